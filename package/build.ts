@@ -73,7 +73,7 @@ async function buildTypes(): Promise<void> {
     platform: 'node',
     // Both are only part of types that are not exported.
     external: [/^node:/, 'dockerode', 'pino'],
-    plugins: [dts({ dtsOnly: true })],
+    plugins: [dts({ dtsOnly: true, tsconfig: 'tsconfig.package.json' })],
     output: { dir: target },
   });
 }
