@@ -39,12 +39,6 @@ export interface TimelineContext {
 }
 
 /**
- * Two election timeouts of etcd's defaults: a cluster that has lost its leader starts an election in
- * that time.
- */
-const steadyMs = 2000;
-
-/**
  * Starts the load, waits for a steady state, runs the drill's own timeline, and records the final state
  * of the cluster. That is also recorded if the timeline throws, unless the run was aborted or the scenario is
  * wrong.
@@ -64,6 +58,8 @@ export async function performTimeline(context: TimelineContext): Promise<Timelin
     recorder.write({ type: 'warning', t: recorder.nowMs(), message });
 
   const progress = hasWrites(spec) ? clients.progress : undefined;
+  // Writes show at once that a new cluster has a leader. Otherwise a lost one shows within two election timeouts.
+  const steadyMs = progress && !hasOthers ? 1000 : 2000;
   let end: TimelineEnd = { kind: 'done' };
   let cuts: PowerCuts | undefined;
   try {
