@@ -23,6 +23,14 @@ export interface JudgeOptions {
   readonly watchedToEnd?: readonly string[];
   /** Every change in who follows the newest leader, in order. Without it, answers about leases are not checked. */
   readonly followers?: readonly Followers[];
+  readonly suspensions?: readonly Suspension[];
+}
+
+/** At some moment between `fromMs` and `t`, the clock of the history stopped for `lastedMs`. Leases kept aging. */
+export interface Suspension {
+  readonly fromMs: number;
+  readonly t: number;
+  readonly lastedMs: number;
 }
 
 /** The whole keyspace as it was at `revision`, before the first operation. */

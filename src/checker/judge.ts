@@ -37,8 +37,15 @@ export function judgeColumns(
     // Whoever else uses the cluster may compact it.
     const mayBeCompactedTo =
       autoCompaction || judgement.shared ? judgement.lastRevision : compactedTo(columns);
-    const compacted = { compactedTo: mayBeCompactedTo };
-    const known = { judgement, byRevision, restarts, watchedToEnd, followers, ...compacted };
+    const known = {
+      judgement,
+      byRevision,
+      restarts,
+      watchedToEnd,
+      followers,
+      suspensions: options.suspensions ?? [],
+      compactedTo: mayBeCompactedTo,
+    };
     const outcomes = new Map(checks.flatMap((check) => outcomesOf(() => check(known))));
     return propertyNames.map((property) => settle(property, judgement, outcomes.get(property)));
   } catch (error) {

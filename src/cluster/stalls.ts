@@ -1,4 +1,5 @@
 import type { JournalEvent } from '../record/journal/events.ts';
+import { formatDuration } from '../lib/duration.ts';
 import { messageOf } from '../lib/errors.ts';
 import type { Session } from './session.ts';
 
@@ -72,12 +73,32 @@ export function watchStalls({ recorders = () => [], nowMs, write }: StallWatch):
   const own = watchOwnStalls(nowMs, (t, lastedMs) =>
     write({ type: 'stall', t, where: 'drill', lastedMs }),
   );
+  const suspensions = watchSuspensions({ nowMs, write });
   return {
     async [Symbol.asyncDispose]() {
       own[Symbol.dispose]();
+      suspensions[Symbol.dispose]();
       await Promise.all(recorders().map((recorder) => readStalls(recorder, nowMs, write)));
     },
   };
+}
+
+/** Smaller jumps are corrections of the clock. */
+const leastSuspendedMs = 1000;
+
+/** While this machine is suspended, the clock of the run stops, but the time of day and a remote cluster go on. */
+function watchSuspensions({ nowMs, write }: StallWatch): Disposable {
+  let last = { t: nowMs(), dayMs: Date.now() };
+  const timer = setInterval(() => {
+    const [t, dayMs, fromMs] = [nowMs(), Date.now(), last.t];
+    const lastedMs = dayMs - last.dayMs - (t - fromMs);
+    last = { t, dayMs };
+    if (lastedMs < leastSuspendedMs) return;
+    write({ type: 'observation', t, name: 'suspended', data: { fromMs, lastedMs } });
+    const message = `The machine that runs drill was suspended for ${formatDuration(lastedMs)}, or its clock jumped. The times of this run leave that out.`;
+    write({ type: 'warning', t, message });
+  }, tickMs);
+  return { [Symbol.dispose]: () => clearInterval(timer) };
 }
 
 async function readStalls(

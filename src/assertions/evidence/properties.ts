@@ -11,7 +11,7 @@ import { epochTitle, firstRevision, epochsOf, type Epoch } from '../../record/hi
 import type { History } from '../../record/history/history.ts';
 import { revisionOf, type Operation } from '../../record/history/operation.ts';
 import type { JournalEventOf } from '../../record/journal/events.ts';
-import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
+import { eventsOf, observed, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import { neverStarted, votersAt } from './cluster.ts';
 import { eventLog } from './event-log.ts';
 
@@ -36,7 +36,13 @@ export function propertiesOf(
   const autoCompaction = started?.spec['autoCompaction'] !== undefined;
   const absent = neverStarted(run);
   const watchedToEnd = votersAt(run, Infinity).filter((voter) => !absent.includes(voter));
-  const options = { restarts, autoCompaction, watchedToEnd, followers: followersOf(run) };
+  const options = {
+    restarts,
+    autoCompaction,
+    watchedToEnd,
+    followers: followersOf(run),
+    suspensions: observed(run, 'suspended'),
+  };
   return judgeEpochs(run.history, options, budget, onEpoch);
 }
 

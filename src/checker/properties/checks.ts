@@ -1,4 +1,4 @@
-import type { Followers, MemberRestart } from '../input.ts';
+import type { Followers, MemberRestart, Suspension } from '../input.ts';
 import type { Judgement } from '../judgement.ts';
 import type { PropertyName } from '../result.ts';
 import type { ByRevision } from '../revision/by-revision.ts';
@@ -20,6 +20,7 @@ export interface Known {
   /** As in `JudgeOptions`. */
   readonly watchedToEnd: readonly string[];
   readonly followers: readonly Followers[];
+  readonly suspensions: readonly Suspension[];
   /** Up to this revision the keyspace may be compacted, and previous values gone. */
   readonly compactedTo: number;
 }

@@ -231,6 +231,8 @@ const schemas = {
   /** A random action that was not possible at its moment. */
   skipped: z.object({ action: z.string(), reason: z.string() }),
   spared: z.object({ fromMs: ms, toMs: ms, beforeFromMs: ms, beforeToMs: ms }),
+  /** The clock of the run stopped for `lastedMs`, at some moment since `fromMs`. */
+  suspended: z.object({ fromMs: ms, lastedMs: ms }),
   trigger: z.object({ proved: z.boolean(), evidence: z.string() }),
   user,
   version: z.object({ from: z.string().default(''), to: z.string() }),

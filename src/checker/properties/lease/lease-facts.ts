@@ -53,6 +53,12 @@ export function firstSeenMs({ columns, lastRevision }: Known['judgement']): Floa
   return seen;
 }
 
+/** How much more time may have passed between two moments than the history shows. */
+export const suspendedMs = ({ suspensions }: Known, sinceMs: number, untilMs: number): number =>
+  suspensions
+    .filter(({ fromMs, t }) => sinceMs <= t && fromMs <= untilMs)
+    .reduce((total, { lastedMs }) => total + lastedMs, 0);
+
 function noteRevoke(columns: Columns, op: number, lease: LeaseFacts): void {
   const { status, revision, invokedMs } = columns;
   if (status[op] === opStatus.failed) return;

@@ -5,7 +5,7 @@ import { report } from '../../result.ts';
 import { revokesByRevision } from '../../revision/credit.ts';
 import { entriesOf } from '../../revision/event-log.ts';
 import type { Known, Outcome } from '../checks.ts';
-import { collectLeases, firstSeenMs, type LeaseFacts } from './lease-facts.ts';
+import { collectLeases, firstSeenMs, type LeaseFacts, suspendedMs } from './lease-facts.ts';
 import { checkTimeToLive } from './time-to-live.ts';
 
 type LeaseProperty =
@@ -43,7 +43,8 @@ const noLeases: Record<LeaseProperty, Outcome> = {
 };
 
 /** Returns the number of expiries: deletions that only the end of a lease explains. */
-function checkExpiries({ judgement, byRevision }: Known, leases: readonly LeaseFacts[]): number {
+function checkExpiries(known: Known, leases: readonly LeaseFacts[]): number {
+  const { judgement, byRevision } = known;
   const { columns, findings } = judgement;
   const seenMs = firstSeenMs(judgement);
   let expiries = 0;
@@ -52,12 +53,13 @@ function checkExpiries({ judgement, byRevision }: Known, leases: readonly LeaseF
     expiries += 1;
     const { grants, protectedUntilMs, renewedBy } = leases[expiry]!;
     const atMs = seenMs[revision]!;
-    if (grants > 1 || atMs >= protectedUntilMs) continue;
+    const earlyMs =
+      protectedUntilMs - atMs - suspendedMs(known, columns.invokedMs[renewedBy]!, atMs);
+    if (grants > 1 || earlyMs <= 0) continue;
     report(findings['lease.no-early-expiry'], 'early-expiry', [renewedBy], atMs, () => {
-      const earlyMs = Math.round(protectedUntilMs - atMs);
       const at = revision + columns.baseRevision;
       const name = columns.leases[expiry];
-      return `the keys of lease ${name} were deleted at revision ${at}, at least ${earlyMs} ms early, as ${describe(columns, renewedBy, 'pluperfect')}`;
+      return `the keys of lease ${name} were deleted at revision ${at}, at least ${Math.round(earlyMs)} ms early, as ${describe(columns, renewedBy, 'pluperfect')}`;
     });
   }
   return expiries;

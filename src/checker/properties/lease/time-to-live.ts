@@ -3,7 +3,7 @@ import { describeResult, textOf } from '../../describe.ts';
 import { tell } from '../../judgement.ts';
 import { entriesOf } from '../../revision/event-log.ts';
 import type { Known } from '../checks.ts';
-import type { LeaseFacts } from './lease-facts.ts';
+import { type LeaseFacts, suspendedMs } from './lease-facts.ts';
 
 /** The clocks of the client and the leader may differ by this much while a lease lives. */
 const driftMs = 100;
@@ -43,7 +43,8 @@ function judgeTime(known: Known, op: number, lease: LeaseFacts, renewal: number)
   const answeredMs = words[offset[op]! + 1]! * 1000;
   const renewed = leaderKnows(known, renewal, op);
   const revoked = leaderKnows(known, revokedBy, op);
-  const leastMs = invokedMs[renewal]! + ttlMs - returnedMs[op]!;
+  const [sinceMs, untilMs] = [invokedMs[renewal]!, returnedMs[op]!];
+  const leastMs = sinceMs + ttlMs - untilMs - suspendedMs(known, sinceMs, untilMs);
   // etcd rounds down.
   const mostMs = exists ? answeredMs + 1000 : 0;
   if (revoked && exists) {
