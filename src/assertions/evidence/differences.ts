@@ -50,7 +50,8 @@ export function differences(
   return found;
 }
 
-function latestEvents(
+/** The last event of each key up to a revision. */
+export function latestEvents(
   { events }: EventLog,
   through: number,
   initial: Iterable<KeyValue>,

@@ -25,10 +25,9 @@ export interface LeftBehind {
 }
 
 /** What remains of a replaced epoch: the initial states of those that have their data from it. */
-export const keptStates = (epoch: Epoch): FinalRead[] =>
-  knownStarts(epoch).map(({ number, start }) => {
+export const keptStates = (epoch: Epoch, reused: number): FinalRead[] =>
+  knownStarts(epoch, reused).map(({ number, start, revision }) => {
     const values = new Map([...start.state()].map((kv) => [kv.key, kv]));
-    const revision = start.restoredRevision;
     const lastPut = values.values().reduce((last, kv) => Math.max(last, kv.modRevision), 1);
     return {
       source: `the state that ${epochTitle(number, start)} began with`,
@@ -36,14 +35,21 @@ export const keptStates = (epoch: Epoch): FinalRead[] =>
       revision,
       values,
       // A forced cluster has had a leader for a moment before its state can be read. Each lease that ends has a revision.
-      mostLeasesEnded: start.kind === 'force-new-cluster' ? revision - lastPut : 0,
+      mostLeasesEnded: start.kind === 'force-new-cluster' ? start.restoredRevision - lastPut : 0,
     };
   });
 
-const knownStarts = ({ keptBy }: Epoch): Epoch['keptBy'] =>
-  keptBy.filter(({ start }) => start.unknownBecause === undefined);
+/** With the last revision that each has from this epoch: the next one wrote its last `reused` revisions itself. */
+const knownStarts = ({ keptBy, next }: Epoch, reused: number) =>
+  keptBy
+    .filter(({ start }) => start.unknownBecause === undefined)
+    .map(({ number, start }) => ({
+      number,
+      start,
+      revision: start.restoredRevision - (start === next ? reused : 0),
+    }));
 
-export function leftBehind(epoch: Epoch): LeftBehind {
+export function leftBehind(epoch: Epoch, reused = 0): LeftBehind {
   const { number, start, next } = epoch;
   const gone = { writes: 0, first: [], goneFromMs: Infinity };
   if (next && isAbandoned(epoch)) {
@@ -52,12 +58,12 @@ export function leftBehind(epoch: Epoch): LeftBehind {
     return { ...gone, aboveRevision: 0, next: title, keptUntilMs: takenMs, goneUntilMs: takenMs };
   }
   const startedMs = start?.startedMs ?? 0;
-  const [least] = knownStarts(epoch).toSorted(
-    (one, other) => one.start.restoredRevision - other.start.restoredRevision,
+  const [least] = knownStarts(epoch, reused).toSorted(
+    (one, other) => one.revision - other.revision,
   );
   return {
     ...gone,
-    aboveRevision: least?.start.restoredRevision ?? Infinity,
+    aboveRevision: least?.revision ?? Infinity,
     next: least === undefined ? '' : epochTitle(least.number, least.start),
     keptUntilMs: startedMs,
     goneUntilMs: startedMs,

@@ -9,19 +9,32 @@ import { eventLog, type EventLog } from './event-log.ts';
 import { fateOf, type Fate } from './fate.ts';
 import { finalReads, type FinalRead } from './final-read.ts';
 import { isAbandoned, keptStates, leftBehind, noteLeftBehind } from './left-behind.ts';
+import { reusedRevisions } from './reused-revisions.ts';
 import { appearedIn, noteUnacknowledged, unacknowledged } from './unacknowledged.ts';
 import { withUnwatchedTail } from './unwatched-tail.ts';
 
 /** All writes of one epoch, by what happened to them. */
-export type Survey = Readonly<ReturnType<typeof surveyWrites>>;
+export type Survey = Readonly<ReturnType<typeof survey>>;
 
 /**
  * Compares every acknowledged write of an epoch with the watch events and with the keyspace at its end: the
  * final reads, or the initial state of the next epoch.
  */
-export function surveyWrites(epoch: Epoch) {
+export function surveyWrites(epoch: Epoch): Survey {
   const log = eventLog(epoch.watchRecords());
-  const reads = epoch.next === undefined ? finalReads(epoch.operations()) : keptStates(epoch);
+  const asRecorded = survey(epoch, log, 0);
+  const reused = isExplained(asRecorded) ? 0 : reusedRevisions(epoch, log);
+  if (reused === 0) return asRecorded;
+  const earlier = survey(epoch, log, reused);
+  return isExplained(earlier) ? earlier : asRecorded;
+}
+
+const isExplained = ({ lost, wrong, undecided }: Survey): boolean =>
+  lost.length + wrong.length + undecided === 0;
+
+function survey(epoch: Epoch, log: EventLog, reused: number) {
+  const reads =
+    epoch.next === undefined ? finalReads(epoch.operations()) : keptStates(epoch, reused);
   const [final] = reads;
   const startRevision = epoch.start === undefined ? 1 : firstRevision(epoch.start);
   // Later epochs may start from different revisions, which watchers saw in part.
@@ -38,7 +51,7 @@ export function surveyWrites(epoch: Epoch) {
         ...differences(whole, read, { initial: epoch.start?.state(), mayBeDeleted }),
       ]),
   );
-  const tally = tallyWrites(epoch, log, reads, differing);
+  const tally = tallyWrites(epoch, log, reads, differing, reused);
   const appeared = appearedIn(log, tally.others, () => epoch.operations());
   return {
     ...tally,
@@ -66,13 +79,14 @@ function tallyWrites(
   log: EventLog,
   reads: readonly FinalRead[],
   differing: Map<number, string>,
+  reused: number,
 ) {
   const [final] = reads;
   // Every state that was kept must have a write. At the end of a run, the latest read speaks for all.
   const decisive = epoch.next === undefined || final === undefined ? [final] : reads;
   const lost: Violation[] = [];
   const others = unacknowledged();
-  const behind = leftBehind(epoch);
+  const behind = leftBehind(epoch, reused);
   const tally = {
     /** Acknowledged writes that changed something. */
     writes: 0,

@@ -1,0 +1,56 @@
+import { expect, test } from 'vitest';
+import { durable } from '../../src/assertions/durable.ts';
+import type { EpochStart } from '../../src/record/history/epoch.ts';
+import { finalRead, keyValue, put, runOf, stream } from '../fixtures/run-builder.ts';
+
+/** Revisions 2 to 8 each put a key. Those of 2 and 3 share a lease, and that of 4 has its own. */
+const written = ['77', '77', '88', '0', '0', '0', '0'].map((lease, index) => ({
+  ...keyValue(`k/${index + 2}`, index + 2),
+  lease,
+}));
+
+function runKeeping(
+  revisions: number[],
+  restoredRevision: number,
+  watchedTo = 8,
+  kind: EpochStart['kind'] = 'force-new-cluster',
+) {
+  const kept = written.filter(({ modRevision }) => revisions.includes(modRevision));
+  const puts = written.map(({ key, modRevision }) =>
+    put(key, modRevision, { at: modRevision * 10 }),
+  );
+  const watched = written.filter(({ modRevision }) => modRevision <= watchedTo);
+  return runOf({
+    operations: [...puts, finalRead(kept, restoredRevision)],
+    watch: stream(
+      'm1',
+      watched.map((kv) => ({ type: 'put', kv })),
+    ),
+    epochStarts: [{ kind, startedMs: 1000, restoredRevision, state: () => kept }],
+  });
+}
+
+const { judge } = durable({ allowedLoss: 'after-restore' });
+
+test.each([
+  ['one lease', runKeeping([4, 5, 6], 7)],
+  ['two leases', runKeeping([5, 6], 8)],
+  ['leases, after the last watch event', runKeeping([5, 6], 8, 5)],
+])(
+  'writes that the survivor lacked count as RPO if their revisions were reused by %s',
+  (_, run) => {
+    expect(judge(run)).toMatchObject({ status: 'held', counts: { lost: 0, leftBehind: 2 } });
+    expect(durable().judge(run).summary).toBe('2 acknowledged writes were lost');
+  },
+);
+
+test.each([
+  ['no lease ended', runKeeping([2, 3, 4, 5, 6], 7)],
+  ['too few leases ended', runKeeping([4, 5, 6], 8)],
+  ['the lease still has a key', runKeeping([3, 4, 5, 6], 7)],
+  ['a later write was kept', runKeeping([4, 5, 7], 7)],
+  ['the survivor had its revision', runKeeping([4, 6], 7)],
+  ['a backup was restored', runKeeping([4, 5, 6], 7, 8, 'restore')],
+])('a missing write is lost if %s', (_, run) => {
+  expect(judge(run).status).toBe('violated');
+});
