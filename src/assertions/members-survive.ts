@@ -70,6 +70,17 @@ const isPanic = /\bpanic: |"level":"d?panic"/;
 /** Mistakes in etcd, which no fault explains. */
 const isMistake = /\bruntime error: |should never fail/;
 
+/** The member lacks log entries that it had acknowledged. */
+const lostEntries = /tocommit\(\d+\) is out of range/;
+
+/** After a failed `fsync`, an etcd that starts again may rely on cached entries that never reach the disk. */
+const faultsThatDropWrites = ['disk-errors', 'pool-full'];
+
+const exitedBetween = (run: RecordedRun, name: string, fromMs: number, toMs: number): boolean =>
+  eventsOf(run, 'member.state').some(
+    ({ member, state, t }) => member === name && state === 'exited' && fromMs <= t && t < toMs,
+  );
+
 /** An exit may be noticed after the revert of the fault. */
 const wasCaused = (run: RecordedRun, { member, t, detail = '' }: StateChange): boolean =>
   !isMistake.test(detail) &&
@@ -77,6 +88,8 @@ const wasCaused = (run: RecordedRun, { member, t, detail = '' }: StateChange): b
     ({ name, targets, injectingMs, overMs }) =>
       faultsThatEndIt.includes(name) &&
       (name !== 'memory-limit' || !isPanic.test(detail)) &&
+      (!lostEntries.test(detail) ||
+        (faultsThatDropWrites.includes(name) && exitedBetween(run, member, injectingMs, t))) &&
       targets.includes(member) &&
       injectingMs <= t &&
       (t <= overMs || (name === 'disk-full' && /no space left/i.test(detail))),

@@ -156,8 +156,34 @@ test('fails if a member of an external cluster crashes, although its host starts
     faultEvents({ name: 'disk-full', injectedMs: 1000, healingMs }).map((event) =>
       event.type === 'fault.injecting' ? { ...event, targets: ['m2'] } : event,
     );
-  expect(after(panic, ...full(2000)).status).toBe('not-exercised');
-  expect(after(panic, ...full(1200)).status).toBe('violated');
+  const unsaved = '{"level":"panic","msg":"failed to save snapshot"}';
+  expect(after(unsaved, ...full(2000)).status).toBe('not-exercised');
+  expect(after(unsaved, ...full(1200)).status).toBe('violated');
   const noSpace = '{"level":"fatal","error":"no space left on device"}';
   expect(after(noSpace, ...full(1200)).status).toBe('not-exercised');
+});
+
+test.each([
+  ['disk-full', 'violated'],
+  ['disk-read-only', 'violated'],
+  ['disk-errors', 'held'],
+  ['pool-full', 'held'],
+])('only a restart after a failed fsync explains lost log entries: %s', (name, afterRestart) => {
+  const fault = faultEvents({ name, injectedMs: 1300, healingMs: 2000 }).map((event) =>
+    event.type === 'fault.injecting' ? { ...event, targets: ['m2'] } : event,
+  );
+  const lost = state(
+    1800,
+    'exited',
+    'exit code 2: panic: tocommit(9) is out of range [lastIndex(7)]',
+  );
+  const after = (...before: JournalEvent[]) =>
+    judge(runOf({ events: [...restart, ...fault, ...before, lost] })).status;
+  expect(after()).toBe('violated');
+  const failed = state(
+    1400,
+    'exited',
+    'exit code 1: {"level":"fatal","error":"input/output error"}',
+  );
+  expect(after(failed, state(1500, 'starting'))).toBe(afterRestart);
 });
