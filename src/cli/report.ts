@@ -1,8 +1,9 @@
 import { resolve } from 'node:path';
-import { exitCode } from '../lib/errors.ts';
+import { DrillError, exitCode } from '../lib/errors.ts';
 import { readRun } from '../record/journal/read.ts';
 import { createReporters } from '../report/formats/create.ts';
 import { outcomeOf } from '../report/model/outcome.ts';
+import { isStillRunning } from '../run/still-running.ts';
 import { command } from './command.ts';
 import { screen } from './screen.ts';
 import { flag } from './flag.ts';
@@ -14,10 +15,15 @@ export default command({
       otherwise: 'all but github',
     }),
   },
-  notes: ['Ends with the exit code of the run.'],
+  notes: ['Ends with the exit code of the run, or with 2 if it is still running.'],
   run: async ({ run: path, reporter: names }) => {
     const folder = resolve(path);
     const run = await readRun(folder);
+    if (isStillRunning(run, folder))
+      throw new DrillError(
+        `The drill in ${path} is still running. Wait for its reports, or follow it with \`drill show\`.`,
+        exitCode.inconclusive,
+      );
     const reporter = createReporters(names.length > 0 ? names : allButGithub, {
       screen,
       environment: process.env,

@@ -7,6 +7,7 @@ import type { Verdict } from '../record/verdict.ts';
 import { type OnProgress, historyChecker } from './history-checker.ts';
 import { judge } from './judge.ts';
 import { type Outcome, end, gravestOf, outcomeOf } from './outcome.ts';
+import { isStillRunning } from './still-running.ts';
 
 /**
  * Judges a saved run again, with its original checks and all general ones. A check defined in a
@@ -16,7 +17,9 @@ export async function judgeSaved(folder: string, onProgress?: OnProgress): Promi
   await using checker = historyChecker();
   checker.start();
   const saved = await readRun(folder);
-  const byItself = endOf(saved);
+  const byItself = isStillRunning(saved, folder)
+    ? end('inconclusive', ['The run has not ended yet'])
+    : endOf(saved);
   // Without a cluster, or with a mistake in the scenario, there was nothing to judge.
   if (byItself.outcome === 'error' && eventsOf(saved, 'verdict').length === 0)
     return { verdicts: [], outcome: byItself };

@@ -25,6 +25,7 @@ export function startEvent(plan: DrillRun, t: number): JournalEvent {
     drill: cell.drill,
     summary: cell.scenario.definition.summary,
     startedAt: new Date().toISOString(),
+    pid: process.pid,
     ...plan.invocation,
     parameters: { ...cell.parameters },
     spec: asJson(spec),

@@ -2,7 +2,7 @@ import { statSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { codeOf } from '../../lib/errors.ts';
+import { processExists } from '../../lib/process-exists.ts';
 import { manifestPath } from './manifest.ts';
 
 /** Path of an unfinished backup. It names the process, so that leftovers of a killed one are known. */
@@ -20,7 +20,7 @@ export async function removeLeftovers(folder: string, nowMs: number): Promise<st
     const [, file, host, pid] = partName.exec(name) ?? [];
     if (file === undefined) continue;
     const isOurs = host === hostname() && Number(pid) !== process.pid;
-    if ((isOurs && isRunning(Number(pid))) || isFresh(join(folder, name), nowMs)) continue;
+    if ((isOurs && processExists(Number(pid))) || isFresh(join(folder, name), nowMs)) continue;
     // The manifest is renamed before the backup.
     await rm(manifestPath(join(folder, file)), { force: true });
     await rm(join(folder, name), { force: true });
@@ -34,14 +34,4 @@ function isFresh(path: string, nowMs: number): boolean {
   const file = statSync(path, { throwIfNoEntry: false });
   // Without a file, the backup was just renamed.
   return file === undefined || nowMs - file.mtimeMs < abandonedAfterMs;
-}
-
-function isRunning(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch (error) {
-    // The process of another user.
-    return codeOf(error) === 'EPERM';
-  }
 }

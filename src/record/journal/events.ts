@@ -77,6 +77,8 @@ export const journalEvent = z.discriminatedUnion('type', [
     drill: z.string(),
     summary: z.string(),
     startedAt: z.iso.datetime(),
+    /** The process that writes the journal. Older journals lack it. */
+    pid: z.int().positive().optional(),
     ...invocation.shape,
     parameters: json,
     spec: json,

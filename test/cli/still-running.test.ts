@@ -1,0 +1,37 @@
+import { spawnSync } from 'node:child_process';
+import { readdirSync, utimesSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { drillHere } from '../fixtures/drill.ts';
+import { runOf } from '../fixtures/run-builder.ts';
+import { temporaryFolder } from '../fixtures/snapshots.ts';
+
+async function withoutEnd(command: string, pid: number | undefined, silentMs = 0) {
+  using folder = temporaryFolder();
+  const journal = join(folder.path, 'journal.jsonl');
+  writeFileSync(journal, `${JSON.stringify({ ...runOf({}).events[0], pid })}\n`);
+  const written = new Date(Date.now() - silentMs);
+  utimesSync(journal, written, written);
+  return { ...(await drillHere([command, folder.path])), files: readdirSync(folder.path) };
+}
+
+test('`report` writes no result for a run that is still going', async () => {
+  const { exitCode, stderr, files } = await withoutEnd('report', process.ppid);
+  expect(stderr).toContain('is still running');
+  expect({ exitCode, files }).toEqual({ exitCode: 2, files: ['journal.jsonl'] });
+});
+
+test('`check` does not call it killed', async () => {
+  const { exitCode, stdout } = await withoutEnd('check', process.ppid);
+  expect(stdout).toContain('The run has not ended yet');
+  expect(exitCode).toBe(2);
+});
+
+test.each([
+  ['its process is gone', spawnSync('true').pid, 0],
+  ['its process id was reused later', process.ppid, 600_000],
+  ['`report` itself has its process id', process.pid, 0],
+  ['an older drill recorded it', undefined, 0],
+])('a run without an end died if %s', async (_, pid, silentMs) => {
+  expect((await withoutEnd('report', pid, silentMs)).stdout).toContain('DIED');
+});
