@@ -1,5 +1,5 @@
 import type { Cut, JournalEvent, JournalEventOf } from '../record/journal/events.ts';
-import { eventsOf, type RecordedRun, observed } from '../record/journal/recorded-run.ts';
+import { eventsOf, memoized, type RecordedRun, observed } from '../record/journal/recorded-run.ts';
 
 /** One fault of a run, in milliseconds since its start. `Infinity`: it did not happen. */
 export interface Fault {
@@ -49,7 +49,7 @@ export interface Evidence {
 }
 
 /** Every fault of a run, in the order of injection. */
-export function faultsOf(run: RecordedRun): Fault[] {
+export const faultsOf = memoized((run: RecordedRun): readonly Fault[] => {
   const lives = new Map<string, JournalEvent[]>();
   for (const event of run.events)
     if ('fault' in event) lives.set(event.fault, [...(lives.get(event.fault) ?? []), event]);
@@ -58,7 +58,7 @@ export function faultsOf(run: RecordedRun): Fault[] {
     const injecting = first(life, 'fault.injecting');
     return injecting === undefined ? [] : [faultOf(run, injecting, life, lastMs)];
   });
-}
+});
 
 function faultOf(
   run: RecordedRun,

@@ -44,16 +44,14 @@ const mayStall = ({ loadsHost, name, targets }: Fault, member: string | undefine
  */
 export function stallsOf(run: RecordedRun, fromMs = -Infinity, toMs = Infinity): Stall[] {
   const met = eventsOf(run, 'stall')
+    .filter(({ t, lastedMs }) => Math.min(toMs, t) > Math.max(fromMs, t - lastedMs))
     .map(({ t, lastedMs, member }) => ({
       fromMs: Math.max(fromMs, t - lastedMs),
       toMs: Math.min(toMs, t),
       member,
-    }))
-    .filter((stall) => stall.toMs > stall.fromMs);
-  // Faults take long to compute, and most times have no stall.
-  const faults = met.length === 0 ? [] : faultsOf(run);
+    }));
   const isCaused = (stall: (typeof met)[number]): boolean =>
-    faults.some(
+    faultsOf(run).some(
       (fault) =>
         mayStall(fault, stall.member) &&
         fault.injectingMs < stall.toMs &&

@@ -26,23 +26,28 @@ export function beforeVerdicts({ events }: RecordedRun): readonly JournalEvent[]
   return end < 0 ? events : events.slice(0, end);
 }
 
-/** The run's events of one type, in order. Checks ask for them again and again, and long runs have a million events. */
-export function eventsOf<T extends JournalEvent['type']>(
-  { events }: Pick<RecordedRun, 'events'>,
-  type: T,
-): JournalEventOf<T>[] {
-  const known = eventsByType.get(events);
-  // More come while a run is recorded.
-  const byType =
-    known?.count === events.length ? known.byType : Map.groupBy(events, (each) => each.type);
-  eventsByType.set(events, { count: events.length, byType });
-  return (byType.get(type) ?? []) as JournalEventOf<T>[];
+/** Remembers what follows from the events alone. Checks ask for it per operation, and long runs have a million events. */
+export function memoized<Run extends Pick<RecordedRun, 'events'>, T>(
+  compute: (run: Run) => T,
+): (run: Run) => T {
+  const results = new WeakMap<Run['events'], { readonly count: number; readonly result: T }>();
+  return (run) => {
+    const known = results.get(run.events);
+    // More come while a run is recorded.
+    if (known?.count === run.events.length) return known.result;
+    const result = compute(run);
+    results.set(run.events, { count: run.events.length, result });
+    return result;
+  };
 }
 
-const eventsByType = new WeakMap<
-  readonly JournalEvent[],
-  { readonly count: number; readonly byType: ReadonlyMap<JournalEvent['type'], JournalEvent[]> }
->();
+const eventsByType = memoized(({ events }) => Map.groupBy(events, ({ type }) => type));
+
+/** The run's events of one type, in order. */
+export const eventsOf = <T extends JournalEvent['type']>(
+  run: Pick<RecordedRun, 'events'>,
+  type: T,
+): JournalEventOf<T>[] => (eventsByType(run).get(type) ?? []) as JournalEventOf<T>[];
 
 const ms = z.number();
 const revision = z.number();
