@@ -1,7 +1,7 @@
 import { isExternal } from '../facts/external.ts';
 import { faultsOf } from '../facts/faults.ts';
 import { agreeWithinMs, lastWriteWithinMs, wasCutShort } from '../facts/load-end.ts';
-import { brokenOffIn } from '../facts/steps.ts';
+import { brokenOffIn, wasAbandoned } from '../facts/steps.ts';
 import { versionAt } from '../facts/versions.ts';
 import { writeGaps } from '../facts/write-gaps.ts';
 import { formatDuration } from '../lib/duration.ts';
@@ -15,6 +15,7 @@ import {
 } from '../record/journal/recorded-run.ts';
 import type { Violation } from '../record/verdict.ts';
 import { atTime, defineCheck, type Findings } from './assertion.ts';
+import { wasBroughtDown } from './evidence/caused-exits.ts';
 import { membersAt, neverStarted, votersAt } from './evidence/cluster.ts';
 import { exitReason, isAboutUser } from './evidence/exit-reason.ts';
 import { tooLate } from './evidence/stalls.ts';
@@ -54,10 +55,11 @@ function judge(run: RecordedRun): Findings {
   const hashes = differentHashes(hashed);
   // What drill itself had stopped could not return.
   const isCut = wasCutShort(run);
-  const told = down.map(({ member, state, detail }) => {
-    const reason = detail === undefined ? '' : `: ${exitReason(detail)}`;
-    return `${member} was down ${isCut ? 'when the run was stopped' : 'at the end'} (${state}${reason})`;
-  });
+  const left = down.filter((last) => isCut || (wasAbandoned(run) && wasBroughtDown(run, last)));
+  const tell = (last: StateChange): string => {
+    const reason = last.detail === undefined ? '' : `: ${exitReason(last.detail)}`;
+    return `${last.member} was down ${left.includes(last) ? 'when the run was stopped' : 'at the end'} (${last.state}${reason})`;
+  };
   const readMs = Math.max(0, ...finals.map(({ t }) => t));
   // On a machine that stalls, members are read only once, at different moments.
   const apartAtOnce = (message: string): Violation =>
@@ -74,7 +76,7 @@ function judge(run: RecordedRun): Findings {
   const apart = others.length === 0 ? '' : `. Not compared: ${listed(others)}`;
   const findings = {
     violations: [
-      ...(isCut ? [] : told),
+      ...down.filter((last) => !left.includes(last)).map(tell),
       ...(first === undefined && !isCut ? refusedWrites(run) : []),
       ...revisions.map(apartAtOnce),
       // Hashes of different revisions differ by nature.
@@ -85,7 +87,7 @@ function judge(run: RecordedRun): Findings {
         .map(({ member }) => apartAtOnce(`${member} was unhealthy at the end`)),
     ],
     gaps: [
-      ...(isCut ? told : []),
+      ...left.map(tell),
       ...unasked.map((member) => whyUnknown(run, member)),
       first === undefined && missing.length === 0 && 'No final state was recorded',
       ...notCompared(finals),

@@ -1,10 +1,10 @@
 import { isExternal } from '../facts/external.ts';
-import { faultsOf } from '../facts/faults.ts';
 import { versionAt } from '../facts/versions.ts';
 import type { JournalEventOf } from '../record/journal/events.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { amount } from '../report/format.ts';
 import { defineCheck, type Findings } from './assertion.ts';
+import { wasCaused } from './evidence/caused-exits.ts';
 import { exitReason } from './evidence/exit-reason.ts';
 
 /**
@@ -53,47 +53,6 @@ function judge(run: RecordedRun): Findings {
 /** Lines of etcd and of Go, as JSON or as text. */
 const isCrash = ({ detail = '' }: StateChange): boolean =>
   /"level":"(?:fatal|d?panic)"|\bpanic: |\bfatal error: | C \| /.test(detail);
-
-/** Without a disk to write to, without memory, or with a flag that it does not understand, etcd has to exit. */
-const faultsThatEndIt = [
-  'disk-errors',
-  'disk-full',
-  'disk-read-only',
-  'memory-limit',
-  'pool-full',
-  'wrong-flag',
-];
-
-/** A memory limit lets the kernel kill etcd, which then has no time to panic. */
-const isPanic = /\bpanic: |"level":"d?panic"/;
-
-/** Mistakes in etcd, which no fault explains. */
-const isMistake = /\bruntime error: |should never fail/;
-
-/** The member lacks log entries that it had acknowledged. */
-const lostEntries = /tocommit\(\d+\) is out of range/;
-
-/** After a failed `fsync`, an etcd that starts again may rely on cached entries that never reach the disk. */
-const faultsThatDropWrites = ['disk-errors', 'pool-full'];
-
-const exitedBetween = (run: RecordedRun, name: string, fromMs: number, toMs: number): boolean =>
-  eventsOf(run, 'member.state').some(
-    ({ member, state, t }) => member === name && state === 'exited' && fromMs <= t && t < toMs,
-  );
-
-/** An exit may be noticed after the revert of the fault. */
-const wasCaused = (run: RecordedRun, { member, t, detail = '' }: StateChange): boolean =>
-  !isMistake.test(detail) &&
-  faultsOf(run).some(
-    ({ name, targets, injectingMs, overMs }) =>
-      faultsThatEndIt.includes(name) &&
-      (name !== 'memory-limit' || !isPanic.test(detail)) &&
-      (!lostEntries.test(detail) ||
-        (faultsThatDropWrites.includes(name) && exitedBetween(run, member, injectingMs, t))) &&
-      targets.includes(member) &&
-      injectingMs <= t &&
-      (t <= overMs || (name === 'disk-full' && /no space left/i.test(detail))),
-  );
 
 type StateChange = JournalEventOf<'member.state'>;
 

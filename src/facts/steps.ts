@@ -1,6 +1,7 @@
 import { exitCode } from '../lib/errors.ts';
 import type { JournalEventOf } from '../record/journal/events.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
+import { stalledMs } from './stalled.ts';
 
 /** One step of the drill. `running`: drill was killed during it, so it lasts until the end of the run. */
 export interface Step
@@ -34,6 +35,22 @@ export function stepsOf(run: RecordedRun, durationMs = run.events.at(-1)?.t ?? 0
 export function brokenOffIn(run: RecordedRun): Step | undefined {
   const loadEndMs = eventsOf(run, 'load.ended').at(-1)?.t ?? 0;
   return stepsOf(run).find(({ outcome, endMs }) => outcome === 'failed' && endMs < loadEndMs);
+}
+
+/** Whether the drill ended early in a step that says nothing about etcd, for example because Docker was too slow. */
+export function wasAbandoned(run: RecordedRun): boolean {
+  const loadEndMs = eventsOf(run, 'load.ended').at(-1)?.t ?? 0;
+  const ended = stepsOf(run).filter(({ endMs }) => endMs < loadEndMs);
+  const step = ended.findLast(({ outcome }) => outcome === 'failed');
+  if (step?.exitCode === undefined || ended.some(({ startMs }) => startMs > step.endMs))
+    return false;
+  return step.exitCode !== exitCode.violated || wasStalled(run, step);
+}
+
+/** What did not happen in time says nothing about etcd if the machine was stalled for half of that time. */
+export function wasStalled(run: RecordedRun, { startMs, endMs }: Step): boolean {
+  const stoodMs = stalledMs(run, startMs, endMs);
+  return stoodMs > 0 && stoodMs >= (endMs - startMs) / 2;
 }
 
 /** The steps with this id, in the order they began. */

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { stalledMs } from '../facts/stalled.ts';
-import { stepsOf } from '../facts/steps.ts';
+import { stepsOf, wasStalled } from '../facts/steps.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import { withControl } from '../record/control.ts';
@@ -60,13 +60,11 @@ export async function conclude(
   return { outcome, recorder, history };
 }
 
-/** What did not happen in time says nothing about etcd if the machine was stalled for half of that time. */
 function excuseStall(end: TimelineEnd, run: RecordedRun): TimelineEnd {
   if (end.kind !== 'failed' || !(end.error instanceof DrillError)) return end;
   const step = stepsOf(run).findLast(({ outcome }) => outcome === 'failed');
-  if (end.error.code !== exitCode.violated || step === undefined) return end;
+  if (end.error.code !== exitCode.violated || step === undefined || !wasStalled(run, step)) return end;
   const stoodMs = stalledMs(run, step.startMs, step.endMs);
-  if (stoodMs === 0 || stoodMs < (step.endMs - step.startMs) / 2) return end;
   const reason = `${end.error.message}, but the machine was stalled for ${formatDuration(stoodMs)} of that time`;
   return { kind: 'failed', error: new DrillError(reason, exitCode.inconclusive, end.error) };
 }

@@ -317,3 +317,32 @@ test('fails if an added member stays down', () => {
     summary: 'm4 was down at the end (exited: tocommit(5) is out of range [lastIndex(3)])',
   });
 });
+
+const failedStep = (exitCode: number): JournalEvent[] => [
+  { type: 'step.started', t: 9000, step: 'Break m1' },
+  { type: 'step.ended', t: 21_000, step: 'Break m1', outcome: 'failed', exitCode },
+];
+const stall: JournalEvent = { type: 'stall', t: 20_000, lastedMs: 7000, where: 'drill' };
+const laterStep: JournalEvent[] = [
+  { type: 'step.started', t: 22_000, step: 'Go on' },
+  { type: 'step.ended', t: 23_000, step: 'Go on', outcome: 'done' },
+];
+
+test.each([
+  ['Docker failed', 'disk-full', 'exited', 'inconclusive', failedStep(3)],
+  ['Docker failed', 'kill', 'killed', 'inconclusive', failedStep(3)],
+  ['the machine stalled', 'bit-flip', 'exited', 'inconclusive', [...failedStep(1), stall]],
+  ['Docker failed', 'partition', 'exited', 'violated', failedStep(3)],
+  ['etcd did not recover', 'disk-full', 'exited', 'violated', failedStep(1)],
+  ['the drill went on', 'kill', 'killed', 'violated', [...failedStep(3), ...laterStep]],
+] as const)('if %s after %s, a member that is %s is %s', (_, name, state, status, steps) => {
+  const events = [
+    ...load({ endMs: 25_000 }),
+    ...faultEvents({ name }),
+    ...steps,
+    memberState('m1', state, 12_000),
+    finalState('m2', same),
+    finalState('m3', same),
+  ];
+  expect(judge(runOf({ events })).status).toBe(status);
+});
