@@ -1,8 +1,9 @@
-import { observed, eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
+import { observed, eventsOf, memoized, type RecordedRun } from '../record/journal/recorded-run.ts';
 
 /** The changes of members to another etcd version, in order; a restart with the same one is none. */
-export const versionChanges = (run: RecordedRun) =>
-  observed(run, 'version').filter(({ from, to }) => from !== to);
+export const versionChanges = memoized((run: RecordedRun) =>
+  observed(run, 'version').filter(({ from, to }) => from !== to),
+);
 
 /** The etcd version of a member at a moment of the run. */
 export function versionAt(run: RecordedRun, member: string, t: number): string | undefined {

@@ -26,10 +26,17 @@ export function knownBugsIn(run: RecordedRun): (finding: BareFinding) => string 
   const pauses = faultsOf(run).filter(
     ({ name, cut }) => name === 'pause' && cut?.down?.some((down) => down === cut.leader),
   );
+  // One response of a watch can cause thousands of findings.
+  const known = new Map<number, string[]>();
+  const versionsAt = (t: number): string[] => {
+    const versions =
+      known.get(t) ?? membersAt(run, t).flatMap((name) => versionAt(run, name, t) ?? []);
+    known.set(t, versions);
+    return versions;
+  };
   return ({ kind, atMs }) => {
     if (kind === 'previous-missing-at-start') return 'known race in etcd';
-    const someHave = (id: FlawId): boolean =>
-      membersAt(run, atMs).some((name) => hasFlaw(versionAt(run, name, atMs) ?? '', id));
+    const someHave = (id: FlawId): boolean => versionsAt(atMs).some((each) => hasFlaw(each, id));
     if (kind === 'bookmark-ahead' || kind === 'after-bookmark')
       return someHave('15220') ? knownBug(15220, knownFlaws.reads[15220]) : undefined;
     if (kind === 'endless')
