@@ -18,13 +18,16 @@ export function explainedBy(id: FlawId | undefined): string {
 export const explanationIn = (message: string): string =>
   / \(known etcd flaw: [^)]*\)$/.exec(message)?.[0] ?? '';
 
-/** Until the deletion of the keys is seen, from when the leader was verified to run again. */
-const seenWithinMs = 1000;
+/**
+ * Faults that freeze a leader, and how long after their revert the deletion of the keys is seen. After a stall of its
+ * disk, the leader first has to write what is pending.
+ */
+const seenWithinMs: Readonly<Record<string, number>> = { pause: 1000, 'disk-stall': 3000 };
 
 /** Names the known bug of etcd whose pattern a finding matches; docs/track-record.md has the proofs. */
 export function knownBugsIn(run: RecordedRun): (finding: BareFinding) => string | undefined {
   const pauses = faultsOf(run).filter(
-    ({ name, cut }) => name === 'pause' && cut?.down?.some((down) => down === cut.leader),
+    ({ name, cut }) => name in seenWithinMs && cut?.down?.some((down) => down === cut.leader),
   );
   // One response of a watch can cause thousands of findings.
   const known = new Map<number, string[]>();
@@ -44,10 +47,10 @@ export function knownBugsIn(run: RecordedRun): (finding: BareFinding) => string 
     if (kind !== 'early-expiry') return undefined;
     // It revokes leases by its old clock before it hears of the new leader.
     const resumed = pauses.some(
-      ({ cut, endsMs, revertedMs }) =>
+      ({ name, cut, endsMs, revertedMs }) =>
         hasFlaw(versionAt(run, cut?.leader ?? '', atMs) ?? '', '15247') &&
         endsMs <= atMs &&
-        atMs <= revertedMs + seenWithinMs,
+        atMs <= revertedMs + (seenWithinMs[name] ?? 0),
     );
     return resumed ? knownBug(15247, knownFlaws.data[15247]) : undefined;
   };

@@ -44,7 +44,12 @@ test('names the etcd bug if a leader resumes and leases end that were kept alive
   );
 });
 
+test('names it after a stall of the disk of the leader, too', () => {
+  expect(violationOn({ fault: 'disk-stall', deletedMs: 21_900 })).toMatch(/^Known etcd bug 15247/);
+});
+
 test.each([
+  ['the disk of a follower stalled', { fault: 'disk-stall', down: 'm2' }],
   ['a follower was paused', { down: 'm2' }],
   ['the leader was killed', { fault: 'kill' }],
   ['the leader was still paused', { deletedMs: 19_900 }],
