@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { faultsOf } from '../facts/faults.ts';
 import { type Recovery, recoveriesOf, recoveryTimeMs } from '../facts/steps.ts';
 import { formatDuration } from '../lib/duration.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
@@ -9,7 +10,8 @@ import { tooLate } from './evidence/stalls.ts';
 /**
  * Recovery time (RTO) of each `stage.recovery`: from the start of the loss to the end of the last phase.
  * The limit applies to the total; phases are only measured. A recovery that failed for a reason other than
- * etcd, or that never started, makes the run inconclusive.
+ * etcd, that never started, or that is late only because drill was still injecting the fault, makes the run
+ * inconclusive.
  */
 export const fullServiceWithin = defineCheck(
   'full-service-within',
@@ -25,6 +27,8 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
     failure === undefined ? [] : [{ recovery, ...failure }],
   );
   const late = ended.filter((recovery) => recoveryTimeMs(recovery) > boundMs);
+  const excusedUntilMs = (recovery: Recovery): number => boundMs + injectionMs(run, recovery);
+  const delayed = late.filter((recovery) => recoveryTimeMs(recovery) <= excusedUntilMs(recovery));
   const bound = formatDuration(boundMs);
   return {
     violations: [
@@ -36,11 +40,11 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
           // How long it waited is not recorded.
           return tooLate(message, { sinceMs: recovery.startMs, tookMs, limitMs: tookMs / 2 });
         }),
-      ...late.map((recovery) =>
+      ...late.filter((recovery) => !delayed.includes(recovery)).map((recovery) =>
         tooLate(`Full service after ${told(recovery, bound)}`, {
           sinceMs: recovery.sinceMs,
           tookMs: recoveryTimeMs(recovery),
-          limitMs: boundMs,
+          limitMs: excusedUntilMs(recovery),
         }),
       ),
     ],
@@ -48,6 +52,10 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
       recoveries.length === 0
         ? ['The run ended before a recovery started']
         : [
+            ...delayed.map(
+              (recovery) =>
+                `Full service after ${told(recovery, bound)}, but drill took ${formatDuration(injectionMs(run, recovery))} of that time to inject the fault`,
+            ),
             ...recoveries
               .filter(({ outcome }) => outcome === 'running')
               .map(({ title }) => `The run ended during "${title}"`),
@@ -61,6 +69,15 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
     measurements: slowest(ended).flatMap((recovery) => measured(recovery, boundMs)),
     held: ended.map((recovery) => `Full service after ${told(recovery, bound)}`).join('. '),
   };
+}
+
+/** How long the recovery had to wait for drill to inject and verify a fault. A busy Docker Engine takes many seconds. */
+function injectionMs(run: RecordedRun, { sinceMs, startMs }: Recovery): number {
+  const waits = faultsOf(run).map(({ injectingMs, evidence }) => {
+    const verifiedMs = evidence.find(({ about }) => about === 'injection')?.t ?? injectingMs;
+    return Math.min(startMs, verifiedMs) - Math.max(sinceMs, injectingMs);
+  });
+  return Math.max(0, ...waits);
 }
 
 /** `3.1 s (limit 90 s): reaction 200 ms, stop 60 ms, restore 1 s` */

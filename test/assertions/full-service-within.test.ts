@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { fullServiceWithin } from '../../src/assertions/full-service-within.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
 import { recoveryEvents } from '../fixtures/recovery-events.ts';
-import { runOf } from '../fixtures/run-builder.ts';
+import { faultEvents, runOf } from '../fixtures/run-builder.ts';
 
 const judge = (events: readonly JournalEvent[]) => fullServiceWithin('3s').judge(runOf({ events }));
 const restored = recoveryEvents('restore', 10_000, [
@@ -33,6 +33,14 @@ describe('full service', () => {
     expect(verdict.summary).toBe(
       'Full service after 3.8 s (limit 3 s): reaction 1.5 s, restore 2.3 s',
     );
+  });
+
+  test('is inconclusive if only the time to inject the fault makes it late', () => {
+    const endingAt = (ms: number) =>
+      judge([...faultEvents(), ...recoveryEvents('restore', 9900, [['restore', 10_500, ms]])]);
+    expect(endingAt(13_100).status).toBe('inconclusive');
+    expect(endingAt(13_100).summary).toMatch(/, but drill took 250 ms of that time to inject/);
+    expect(endingAt(13_200).status).toBe('violated');
   });
 
   test('fails if it is never reached', () => {
