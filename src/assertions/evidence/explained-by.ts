@@ -27,7 +27,8 @@ const seenWithinMs: Readonly<Record<string, number>> = { pause: 1000, 'disk-stal
 /** Names the known bug of etcd whose pattern a finding matches; docs/track-record.md has the proofs. */
 export function knownBugsIn(run: RecordedRun): (finding: BareFinding) => string | undefined {
   const pauses = faultsOf(run).filter(
-    ({ name, cut }) => name in seenWithinMs && cut?.down?.some((down) => down === cut.leader),
+    ({ name, cut, leader, targets }) =>
+      name in seenWithinMs && (cut?.down ?? targets).includes(cut?.leader ?? leader ?? ''),
   );
   // One response of a watch can cause thousands of findings.
   const known = new Map<number, string[]>();
@@ -47,8 +48,8 @@ export function knownBugsIn(run: RecordedRun): (finding: BareFinding) => string 
     if (kind !== 'early-expiry') return undefined;
     // It revokes leases by its old clock before it hears of the new leader.
     const resumed = pauses.some(
-      ({ name, cut, endsMs, revertedMs }) =>
-        hasFlaw(versionAt(run, cut?.leader ?? '', atMs) ?? '', '15247') &&
+      ({ name, cut, leader, endsMs, revertedMs }) =>
+        hasFlaw(versionAt(run, cut?.leader ?? leader ?? '', atMs) ?? '', '15247') &&
         endsMs <= atMs &&
         atMs <= revertedMs + (seenWithinMs[name] ?? 0),
     );

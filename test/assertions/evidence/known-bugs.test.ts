@@ -20,7 +20,7 @@ const firstViolation = (verdict: Verdict): string | undefined =>
   verdict.status === 'violated' ? verdict.violations[0]?.message : undefined;
 
 /** The violation if m1 leads, a fault stops it from 10 s to 20 s, and etcd deletes the keys of a renewed lease. */
-function violationOn({ fault = 'pause', down = 'm1', deletedMs = 20_200, etcd = '3.7.3' }) {
+function violationOn({ fault = 'pause', down = 'm1', leader = 'm1', deletedMs = 20_200, etcd = '3.7.3' }) {
   const operations = [
     ok({ kind: 'lease-grant', ttlSeconds: 4 }, { kind: 'lease-grant', ...granted }, { at: 9000 }),
     ok({ kind: 'put', key: 'a', value: '1', lease }, { kind: 'put', revision: 2 }, { at: 9100 }),
@@ -31,7 +31,8 @@ function violationOn({ fault = 'pause', down = 'm1', deletedMs = 20_200, etcd = 
   const changed = { type: 'observation', t: 1, name: 'version', member: 'm1', data: { to: etcd } };
   const events = [
     changed as JournalEvent,
-    ...faultEvents({ name: fault, cut: membersDown([down]) }),
+    { type: 'leader', t: 5000, leader, term: 2 } as const,
+    ...faultEvents({ name: fault, ...(fault !== 'disk-stall' && { cut: membersDown([down]) }) }),
   ];
   return firstViolation(
     historyAssertion('lease.no-early-expiry').judge(runOf({ operations, watch, events })),
@@ -49,7 +50,7 @@ test('names it after a stall of the disk of the leader, too', () => {
 });
 
 test.each([
-  ['the disk of a follower stalled', { fault: 'disk-stall', down: 'm2' }],
+  ['the disk of a follower stalled', { fault: 'disk-stall', leader: 'm2' }],
   ['a follower was paused', { down: 'm2' }],
   ['the leader was killed', { fault: 'kill' }],
   ['the leader was still paused', { deletedMs: 19_900 }],
