@@ -40,13 +40,15 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
           // How long it waited is not recorded.
           return tooLate(message, { sinceMs: recovery.startMs, tookMs, limitMs: tookMs / 2 });
         }),
-      ...late.filter((recovery) => !delayed.includes(recovery)).map((recovery) =>
-        tooLate(`Full service after ${told(recovery, bound)}`, {
-          sinceMs: recovery.sinceMs,
-          tookMs: recoveryTimeMs(recovery),
-          limitMs: excusedUntilMs(recovery),
-        }),
-      ),
+      ...late
+        .filter((recovery) => !delayed.includes(recovery))
+        .map((recovery) =>
+          tooLate(`Full service after ${told(recovery, bound)}`, {
+            sinceMs: recovery.sinceMs,
+            tookMs: recoveryTimeMs(recovery),
+            limitMs: excusedUntilMs(recovery),
+          }),
+        ),
     ],
     gaps:
       recoveries.length === 0

@@ -63,7 +63,8 @@ export async function conclude(
 function excuseStall(end: TimelineEnd, run: RecordedRun): TimelineEnd {
   if (end.kind !== 'failed' || !(end.error instanceof DrillError)) return end;
   const step = stepsOf(run).findLast(({ outcome }) => outcome === 'failed');
-  if (end.error.code !== exitCode.violated || step === undefined || !wasStalled(run, step)) return end;
+  if (end.error.code !== exitCode.violated || step === undefined || !wasStalled(run, step))
+    return end;
   const stoodMs = stalledMs(run, step.startMs, step.endMs);
   const reason = `${end.error.message}, but the machine was stalled for ${formatDuration(stoodMs)} of that time`;
   return { kind: 'failed', error: new DrillError(reason, exitCode.inconclusive, end.error) };

@@ -13,6 +13,7 @@ import { type UpgradeStage, upgradeMember } from './upgrade-member.ts';
 const passing: ReadonlySet<Refusal['rule']> = new Set([
   'unhealthy-member',
   'learner',
+  'cluster-version',
   'storage-version',
 ]);
 const settlesWithinMs = 15_000;

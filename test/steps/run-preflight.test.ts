@@ -5,8 +5,10 @@ import { runPreflight } from '../../src/steps/run-preflight.ts';
 import type { UpgradeStage } from '../../src/steps/upgrade-member.ts';
 import { exitCode } from '../../src/lib/errors.ts';
 
+/** Cluster versions of the next answers. */
+const earlier: string[] = [];
 const server = createServer((_, response) =>
-  response.end(JSON.stringify({ etcdserver: '3.5.35', etcdcluster: '3.5.0' })),
+  response.end(JSON.stringify({ etcdserver: '3.5.35', etcdcluster: earlier.shift() ?? '3.5.0' })),
 );
 beforeAll(() => new Promise<void>((listening) => server.listen(0, '127.0.0.1', listening)));
 afterAll(() => new Promise<unknown>((closed) => server.close(closed)));
@@ -70,4 +72,11 @@ test('blocks immediately for a finding that does not resolve itself', async () =
   );
   expect(timesAsked()).toBe(1);
   expect(observed).toContain('pre-flight: skipped-minor');
+});
+
+test('waits until a new cluster has its version', async () => {
+  earlier.push('3.0.0', '3.0.0');
+  const { stage, observed } = stageOf(0);
+  await clear(stage, '3.6.16');
+  expect(observed).toEqual(['pre-flight-again: cluster-version']);
 });

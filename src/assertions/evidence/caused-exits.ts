@@ -51,7 +51,9 @@ export const wasBroughtDown = (run: RecordedRun, change: StateChange): boolean =
   wasCaused(run, change) ||
   faultsOf(run).some(
     ({ name, targets, injectedMs }) =>
-      faultsThatDamageIt.includes(name) && targets.includes(change.member) && injectedMs <= change.t,
+      faultsThatDamageIt.includes(name) &&
+      targets.includes(change.member) &&
+      injectedMs <= change.t,
   );
 
 const faultsThatDamageIt = ['bit-flip', 'data-loss', 'truncate'];

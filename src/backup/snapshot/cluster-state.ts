@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { messageOf } from '../../lib/errors.ts';
 import { type Alarm, alarmOf } from '../../etcd/admin-answers.ts';
 import { AlarmMemberSchema } from '../../etcd/proto/etcd_pb.js';
+import { provisionalVersion } from '../../etcd/releases/releases.ts';
 import type { Rehearsal } from '../../record/rehearsal.ts';
 import { readBuckets } from './bolt/buckets.ts';
 import { walk } from './bolt/walk.ts';
@@ -21,6 +22,7 @@ export function readClusterState({ database }: SnapshotFile) {
     Array.from(items(bucket), ({ key, value }) => [key.toString(), value]);
   const meta = new Map(entries('meta'));
   const cluster = new Map(entries('cluster'));
+  const clusterVersion = cluster.get('clusterVersion')?.toString() ?? '';
   const auth = new Map(entries('auth'));
   // A restored cluster finishes a scheduled compaction.
   const compactions = ['finishedCompactRev', 'scheduledCompactRev'].map((name) =>
@@ -28,7 +30,7 @@ export function readClusterState({ database }: SnapshotFile) {
   );
   return {
     version: meta.get('storageVersion')?.toString() ?? '',
-    clusterVersion: cluster.get('clusterVersion')?.toString() ?? '',
+    clusterVersion: clusterVersion === provisionalVersion ? '' : clusterVersion,
     consistentIndex: integer(meta, 'consistent_index'),
     term: integer(meta, 'term'),
     compactRevision: Math.max(...compactions),

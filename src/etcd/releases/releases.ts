@@ -85,3 +85,6 @@ const ranges = new Map(
 const releases: readonly string[] = Object.values(minorVersions).flatMap(({ newest }) =>
   Array.from({ length: patchOf(newest) + 1 }, (_, patch) => `3.${minorOf(newest)}.${patch}`),
 );
+
+/** The version of a new cluster until its leader has heard the versions of all members. It asks every few seconds. */
+export const provisionalVersion = '3.0.0';

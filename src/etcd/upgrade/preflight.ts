@@ -1,6 +1,7 @@
 import { diagnose, type RuleName } from '../diagnosis/diagnose.ts';
 import { remedyText } from '../diagnosis/rule.ts';
 import type { ClusterState } from '../diagnosis/state.ts';
+import { provisionalVersion } from '../releases/releases.ts';
 import type { Refusal, Rule } from './rule.ts';
 import { authEntries } from './rules/auth-entries.ts';
 import { downgradeLeftEnabled } from './rules/downgrade-left-enabled.ts';
@@ -55,6 +56,14 @@ export function preflight(state: ClusterState, to: string): Refusal[] {
     ...findings
       .filter(({ rule, severity }) => !urgent.includes(rule) || severity === 'failure')
       .map((finding) => ({ rule: finding.rule, why: finding.why, first: remedyText(finding) })),
-    ...rules.flatMap((rule) => rule(state, to)),
+    ...(state.clusterVersion === provisionalVersion
+      ? [unsettled]
+      : rules.flatMap((rule) => rule(state, to))),
   ];
 }
+
+const unsettled: Refusal = {
+  rule: 'cluster-version',
+  why: `the cluster version is still ${provisionalVersion}: the leader has not heard the versions of all members yet`,
+  first: 'Make sure that every member runs, and wait 5 s.',
+};

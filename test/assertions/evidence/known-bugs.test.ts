@@ -20,7 +20,13 @@ const firstViolation = (verdict: Verdict): string | undefined =>
   verdict.status === 'violated' ? verdict.violations[0]?.message : undefined;
 
 /** The violation if m1 leads, a fault stops it from 10 s to 20 s, and etcd deletes the keys of a renewed lease. */
-function violationOn({ fault = 'pause', down = 'm1', leader = 'm1', deletedMs = 20_200, etcd = '3.7.3' }) {
+function violationOn({
+  fault = 'pause',
+  down = 'm1',
+  leader = 'm1',
+  deletedMs = 20_200,
+  etcd = '3.7.3',
+}) {
   const operations = [
     ok({ kind: 'lease-grant', ttlSeconds: 4 }, { kind: 'lease-grant', ...granted }, { at: 9000 }),
     ok({ kind: 'put', key: 'a', value: '1', lease }, { kind: 'put', revision: 2 }, { at: 9100 }),
