@@ -73,12 +73,8 @@ export function remedyFor({ target: { address, tls }, error }: Silence): string 
   if (said.includes('authentication failed')) return 'Check the user and its password.';
   if (/wrong version number|packet length too long|before secure TLS/.test(said))
     return `This port may have no TLS: write \`http://${address}\` in \`--endpoints\` or the cluster file, and leave out the certificates.`;
-  if (/unable to|self.signed certificate/.test(said))
-    return 'Another authority signed its certificate, perhaps an intermediate one: name that with `--cacert`, or `ca` in the cluster file.';
-  if (/altnames|cert's (list|CN)|contain a DNS name/.test(said))
-    return 'Its certificate is for other addresses: use one of those, or issue a new certificate.';
-  if (/certificate has expired/.test(said))
-    return `${howToRenew}. To look at the cluster before, add \`--insecure-skip-tls-verify\`.`;
+  const ofCertificate = certificateRemedy(said);
+  if (ofCertificate !== undefined) return `${ofCertificate}.`;
   const isSilent = /no (connection|answer) within/.test(said);
   if (!isSilent && !tlsRefusal.test(said)) return undefined;
   if (tls?.cert && new X509Certificate(tls.cert).validToDate < new Date()) return allExpired;
@@ -93,4 +89,17 @@ export function remedyFor({ target: { address, tls }, error }: Silence): string 
   return isForServersOnly(new X509Certificate(tls.cert))
     ? 'The certificate in `--cert` is for servers only: use one that is valid for clients.'
     : 'It refuses the client certificate: use one that its own authority has signed, and that is still valid. If an intermediate authority signed it, append the certificate of that one to the file.';
+}
+
+export const forOtherAddresses = /altnames|cert's (list|CN)|contain a DNS name/;
+
+/** What to do if this machine rejects the certificate of a member; undefined for other errors. */
+export function certificateRemedy(said: string): string | undefined {
+  if (/unable to|self.signed certificate/.test(said))
+    return 'Another authority signed its certificate, perhaps an intermediate one: name that with `--cacert`, or `ca` in the cluster file';
+  if (forOtherAddresses.test(said))
+    return 'Its certificate is for other addresses: use one of those, or issue a new certificate';
+  if (/certificate has expired/.test(said))
+    return `${howToRenew}. To look at the cluster before, add \`--insecure-skip-tls-verify\``;
+  return undefined;
 }

@@ -270,6 +270,26 @@ test('names a peer certificate that keeps a member out, and does not advise remo
   expect(found({})?.commands).toHaveLength(2);
 });
 
+// github.com/etcd-io/etcd/issues/15949
+test.each([
+  ["is not in the cert's list", 'https://m2:2379', 'failure', '(`--cert-file`) for m2'],
+  ["is not in the cert's list", 'https://tunnel:2379', 'warning', 'use one of those'],
+  ['certificate has expired', 'https://m2:2379', 'warning', 'Renew its certificate'],
+  ['unable to verify the first certificate', 'https://m2:2379', 'warning', '`--cacert`'],
+])('blames the server certificate for "%s" at %s', (unhealthy, endpoint, severity, remedy) => {
+  const members = healthy.members.map((each) =>
+    each.name === 'm2'
+      ? { ...each, id: undefined, endpoint, unhealthy }
+      : { ...each, peers: ['m2-id'] },
+  );
+  const announced = (healthy.listed ?? []).map((each) => ({
+    ...each,
+    clientUrls: [`https://${each.name}:2379`],
+  }));
+  const { findings } = diagnose({ ...healthy, members, listed: announced }, ['unhealthy-member']);
+  expect(findings).toMatchObject([{ severity, remedy: expect.stringContaining(remedy) as string }]);
+});
+
 test('a member that only others can reach is not called broken', () => {
   const members = healthy.members.map((each) =>
     each.name === 'm2'

@@ -1,4 +1,9 @@
-import { refusesLogins, restartForLogins } from '../../explain-silence.ts';
+import {
+  certificateRemedy,
+  forOtherAddresses,
+  refusesLogins,
+  restartForLogins,
+} from '../../explain-silence.ts';
 import { mayHaveData, neverJoined } from '../../find-members.ts';
 import { quorum } from '../../quorum.ts';
 import { listed } from '../../../lib/listed.ts';
@@ -75,6 +80,8 @@ function problemOf(state: ClusterState, member: MemberState): Problem {
   const check = `Read the log of ${name}, and check its disk and the connections between its peer port and the other members`;
   // A member whose disk hangs still answers what it knows.
   if (id !== undefined) return { ...failure, remedy: check };
+  const rejected = rejectedCertificate(state, member);
+  if (rejected) return rejected;
   if (isReached)
     return {
       ...failure,
@@ -120,6 +127,28 @@ function problemOf(state: ClusterState, member: MemberState): Problem {
     ...failure,
     remedy: `Start ${name}, and read its log if it stops again. Only if its data is lost or damaged${distributionOf(state) ? ', or its address has changed' : ''}, ${how}`,
     commands,
+  };
+}
+
+/** A member that shows a certificate runs, and this machine reaches it. */
+function rejectedCertificate(
+  state: ClusterState,
+  { name, endpoint = '', unhealthy = '' }: MemberState,
+): Problem | undefined {
+  const remedy = certificateRemedy(unhealthy);
+  if (remedy === undefined) return undefined;
+  if (forOtherAddresses.test(unhealthy) && listedAs(state, name)?.clientUrls.includes(endpoint))
+    return {
+      severity: 'failure',
+      member: name,
+      why: `clients refuse ${name}, because its server certificate is not for the address that it announces (${unhealthy})`,
+      remedy: `Issue a server certificate (\`--cert-file\`) for ${new URL(endpoint).hostname}, and restart ${name}. That of another member does not work`,
+    };
+  return {
+    severity: linkTo(state, name) === 'heard' ? 'warning' : 'failure',
+    member: name,
+    why: `${name} runs, but drill cannot verify its certificate (${unhealthy})`,
+    remedy,
   };
 }
 
