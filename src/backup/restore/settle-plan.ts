@@ -3,6 +3,7 @@ import minorOf from 'semver/functions/minor.js';
 import { releaseToChoose } from '../../etcd/releases/releases.ts';
 import { type VerifiedBackup, verifyBackup } from '../take/verify-backup.ts';
 import { refuseNewer } from '../snapshot/refuse-newer.ts';
+import { withAddedMembers } from './added-members.ts';
 import type { Tool } from './find-tool.ts';
 import {
   type Address,
@@ -47,15 +48,17 @@ export interface SettledRestore extends VerifiedBackup {
 export async function settlePlan(request: RestoreRequest): Promise<SettledRestore> {
   const { snapshot, members, bump } = request;
   refuseOccupied(localMembers({ members }));
-  const { summary, manifest } = await verifyBackup(snapshot, request);
+  const backup = await verifyBackup(snapshot, request);
+  const { summary, manifest } = backup;
+  const former = await withAddedMembers(backup, members);
   if (!request.newAddresses) {
-    refuseMixedUp(summary, members);
-    refuseLeftOut(summary, members);
+    refuseMixedUp(former, members);
+    refuseLeftOut(former, members);
   }
   const token = request.token ?? `drill-${randomUUID()}`;
-  const probed = await probeAll(placesOf(request, summary), restoredIds(members, token));
+  const probed = await probeAll(placesOf(request, former), restoredIds(members, token));
   refuseRunning(probed, { ...request, kubernetes: summary.kubernetes });
-  if (!request.newAddresses) refuseSecond(summary, probed);
+  if (!request.newAddresses) refuseSecond(former, probed);
   const tool = await request.findTool(manifest?.etcdVersion ?? releaseOf(summary, members));
   refuseNewer(summary, tool.version);
   const plan = {

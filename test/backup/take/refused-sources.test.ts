@@ -53,6 +53,9 @@ test('a backup needs no other answers, and its manifest and verification list th
   });
   const told = ', with the alarm NOSPACE of member 8e9e05c52164694d';
   expect(backupLine(manifest)).toContain(told);
+  expect(backupLine({ ...manifest, member: { id: '7b', name: '' } })).toContain(
+    'from member 7b of',
+  );
   const summary = await openSnapshot(path);
   expect(verifiedLines({ summary }).join('\n')).toContain(told);
   const { alarms: _, ...older } = manifest;

@@ -1,0 +1,30 @@
+import { supports } from '../../etcd/releases/features.ts';
+import type { SnapshotSummary } from '../snapshot/open-snapshot.ts';
+import type { VerifiedBackup } from '../take/verify-backup.ts';
+import type { PlannedMember } from './planned-member.ts';
+import { addressesOf, probeAll } from './running-members.ts';
+
+/** Names the unnamed members of a backup that are in the plan or accept connections, so that they count as started. */
+export async function withAddedMembers(
+  backup: VerifiedBackup,
+  plan: readonly PlannedMember[],
+): Promise<SnapshotSummary> {
+  const { summary } = backup;
+  if (!mayLackNames(backup)) return summary;
+  const members = summary.members.map(async (member) => {
+    const { id, name, peerUrls } = member;
+    if (name !== '') return member;
+    const planned = plan.find((each) => each.peerUrls.some((url) => peerUrls.includes(url)));
+    if (planned) return { ...member, name: planned.name };
+    const probed = await probeAll(addressesOf(peerUrls), []);
+    const runs = probed.some(({ answer }) => answer === 'running' || answer === 'accepted');
+    return runs ? { ...member, name: id } : member;
+  });
+  return { ...summary, members: await Promise.all(members) };
+}
+
+/** Otherwise, a member without a name has never started. */
+export function mayLackNames({ summary, manifest }: VerifiedBackup): boolean {
+  const version = manifest?.etcdVersion ?? summary.clusterVersion;
+  return version !== '' && !supports(version, 'names of added members in snapshots');
+}
