@@ -381,3 +381,32 @@ test('a cluster file fills in hosts and folders, also of a host that is lost', a
     'keeps its log apart, in /wal',
   );
 });
+
+test.each([
+  ['3.5', /WARNING: the backup does not name[^]*for host in kubehelper1 kubehelper3 [\d.]+;/],
+  ['3.6', /for host in kubehelper1 kubehelper3;/],
+])('a member without a name may run only under etcd 3.5: %s', async (version, steps) => {
+  using temporary = temporaryFolder();
+  const snapshot = changed(
+    (database) => {
+      const text = database
+        .toString('latin1')
+        .replaceAll('"name":"kubehelper2"', (name) => '"name":""'.padEnd(name.length))
+        .replaceAll('clusterVersion3.4', `clusterVersion${version}`);
+      database.write(text, 'latin1');
+    },
+    gunzipSync(readFileSync('test/golden-snapshots/kubeadm.db.gz')),
+  );
+  const lines = await kubernetesProcedure({ ...flags, file: written(temporary.path, snapshot) });
+  expect(lines?.join('\n')).toMatch(steps);
+});
+
+test('a cluster file tells which members without a name have joined', async () => {
+  using temporary = temporaryFolder();
+  const file = written(temporary.path, 'members: [{endpoint: 10.0.0.2:2379, host: b}]', 'a.yaml');
+  const unnamed = members.map((each) => ({ ...each, name: '', clientUrls: [] }));
+  expect(await findServers(file, unnamed, 'kubeadm', async () => 'name cp-2\n')).toMatchObject({
+    servers: [{ name: '10.0.0.2', host: 'b' }],
+    warnings: [expect.stringContaining('leave out the member at https://10.0.0.1:2380')],
+  });
+});

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import minorOf from 'semver/functions/minor.js';
+import { mayLackNames } from '../../../backup/restore/added-members.ts';
 import type { Distribution } from '../../../backup/snapshot/kubernetes.ts';
 import { type VerifiedBackup, verifyBackup } from '../../../backup/take/verify-backup.ts';
 import { releaseToChoose } from '../../../etcd/releases/releases.ts';
@@ -16,7 +17,7 @@ import { type RestoreFlags, restoreFlags } from '../restore-flags.ts';
 import { kubeadmSteps } from './kubeadm.ts';
 import { rancherSteps } from './rancher.ts';
 import { type FoundServers, findServers, serversIn, usualFolder } from './read-servers.ts';
-import type { Step } from './steps.ts';
+import type { Server, Step } from './steps.ts';
 
 /**
  * Every command that restores a Kubernetes cluster, for a machine that reaches its hosts by SSH. Undefined if the
@@ -42,19 +43,24 @@ export async function kubernetesProcedure(flags: RestoreFlags): Promise<string[]
     throw new DrillError(
       'This backup is of Kubernetes, but not of kubeadm, k3s or RKE2, so drill does not know how to stop its API servers. Stop them all, and name the members of etcd with `--member`.',
     );
-  const started = members
+  const named = members
     .filter(({ name }) => name !== '')
     .toSorted((a, b) => a.name.localeCompare(b.name));
+  const unnamed = mayLackNames(backup) ? members.filter(({ name }) => name === '') : [];
+  const started = [...named, ...unnamed];
   if (started.length === 0)
     throw new DrillError(`${path} names no member of etcd: name them all with \`--member\`.`);
-  if (distribution === undefined) throw ofExternalEtcd(path, started);
+  if (distribution === undefined) throw ofExternalEtcd(path, serversIn(started, 'kubeadm'));
   const found =
     flags.on === undefined
-      ? { servers: serversIn(started, distribution), warnings: [] }
+      ? { servers: serversIn(started, distribution), warnings: unnamed.map(assumedStarted) }
       : await findServers(flags.on, started, distribution);
   const id = randomUUID().slice(0, 8);
   return procedureLines({ path, backup, distribution, ...found, id, folder: process.cwd() }, flags);
 }
+
+const assumedStarted = ({ peerUrls }: Pick<Server, 'peerUrls'>): string =>
+  `the backup does not name the member at ${peerUrls.join(',')}, so the steps use its address. If it never joined, add \`--on\` with a cluster file that lacks it`;
 
 const ownRestores = {
   OpenShift: 'with its own script: follow "Restoring to a previous cluster state"',
@@ -62,7 +68,7 @@ const ownRestores = {
 };
 
 /** Nobody but its owner knows how it is stopped. */
-function ofExternalEtcd(path: string, members: VerifiedBackup['summary']['members']): DrillError {
+function ofExternalEtcd(path: string, members: readonly Server[]): DrillError {
   const member = members.map(
     ({ name, peerUrls }, index) =>
       `${name}=${peerUrls.join(',')}${index === 0 ? `=${usualFolder.kubeadm}` : ''}`,

@@ -32,7 +32,7 @@ export const usualFolder: Readonly<Record<Distribution, string>> = {
 /** The servers in a backup, with the usual folders. Their hosts are called like the nodes. */
 export const serversIn = (members: readonly Member[], distribution: Distribution): Server[] =>
   members.map(({ name, peerUrls }) => ({
-    name,
+    name: nameOf({ name, peerUrls }),
     peerUrls,
     host: hostOf({ name, peerUrls }, distribution),
     folder: usualFolder[distribution],
@@ -56,29 +56,40 @@ export async function findServers(
         }));
       const settings: Settings = said === undefined ? { joins: true } : settingsIn(said);
       const { address } = endpointOf(endpoint, 'https');
-      const member = members.find(
-        ({ name, clientUrls }) =>
-          name === settings.name ||
-          clientUrls.some((url) => endpointOf(url, 'https').address === address),
-      );
+      const member =
+        members.find(
+          ({ name, clientUrls }) =>
+            name === settings.name ||
+            clientUrls.some((url) => endpointOf(url, 'https').address === address),
+        ) ??
+        members.find(
+          (each) => each.clientUrls.length === 0 && address.startsWith(`${peerHost(each)}:`),
+        );
       if (member === undefined)
         throw new DrillError(
-          `${host ?? endpoint} in ${file} is not a member of the backed-up cluster, which has ${members.map(({ name }) => name).join(', ')}. Correct the file, or leave out \`--on\`.`,
+          `${host ?? endpoint} in ${file} is not a member of the backed-up cluster, which has ${members.map(nameOf).join(', ')}. Correct the file, or leave out \`--on\`.`,
         );
       const [usual] = serversIn([member], distribution);
       const server = {
-        name: member.name,
+        name: nameOf(member),
         peerUrls: member.peerUrls,
         host: host ?? usual?.host ?? member.name,
         folder: settings.folder ?? usualFolder[distribution],
       };
-      return { server, joins: settings.joins };
+      return { member, server, joins: settings.joins };
     }),
   );
-  const missing = members.filter(({ name }) => !found.some(({ server }) => server.name === name));
+  const absent = members.filter(
+    (each) => !found.some(({ member }) => nameOf(member) === nameOf(each)),
+  );
+  const missing = absent.filter(({ name }) => name !== '');
   if (missing.length > 0)
     throw new DrillError(
       `${file} lacks ${missing.map(({ name }) => name).join(', ')} of the backed-up cluster. Add every member, or leave out \`--on\`.`,
+    );
+  for (const { peerUrls } of absent)
+    warnings.push(
+      `the steps leave out the member at ${peerUrls.join(',')}: add it to ${file}, unless it never joined`,
     );
   // The others join the first one.
   const servers = found
@@ -109,9 +120,16 @@ export function settingsIn(text: string): Settings {
 
 /** k3s and RKE2 add a random part to the name of the node. A name that `ssh` could take for an option is none. */
 function hostOf(
-  { name, peerUrls: [url = ''] }: Pick<Member, 'name' | 'peerUrls'>,
+  { name, peerUrls }: Pick<Member, 'name' | 'peerUrls'>,
   distribution: Distribution,
 ): string {
   const node = distribution === 'kubeadm' ? name : name.replace(/-[\da-f]{8}$/, '');
-  return /^\w[\w.-]*$/.test(node) ? node : new URL(url).hostname;
+  return /^\w[\w.-]*$/.test(node) ? node : peerHost({ peerUrls });
 }
+
+/** Any name will do for a restore: a member announces its own when it starts. */
+const nameOf = (member: Pick<Member, 'name' | 'peerUrls'>): string =>
+  member.name || peerHost(member);
+
+const peerHost = ({ peerUrls: [url = ''] }: Pick<Member, 'peerUrls'>): string =>
+  new URL(url).hostname;
