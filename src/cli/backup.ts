@@ -58,7 +58,7 @@ export default command({
         (reason) => void warnings.write(`drill: ${reason}\n`),
         { isSurvivor: flags['from-survivor'] },
       );
-      const missing = await missingV2Keys(targets);
+      const missing = await missingV2Keys([...targets, ...backup.answering]);
       if (missing) warnings.write(`drill: ${missing}\n`);
       const rotateNow = async (): Promise<string[]> => {
         signal.throwIfAborted();

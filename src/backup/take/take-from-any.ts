@@ -1,12 +1,17 @@
 import { DrillError, exitCode, messageOf } from '../../lib/errors.ts';
 import { SeveralClusters } from '../../etcd/by-cluster.ts';
-import type { EtcdClient } from '../../etcd/client.ts';
+import type { EtcdClient, EtcdTarget } from '../../etcd/client.ts';
 import { EtcdError } from '../../etcd/error.ts';
 import { remedyFor, type Silence } from '../../etcd/explain-silence.ts';
 import { findMembers } from '../../etcd/find-members.ts';
 import { acknowledged, needsRoot } from './acknowledged.ts';
 import { noPassword, survivors } from './survivors.ts';
 import { type Backup, type BackupRequest, takeBackup } from './take-backup.ts';
+
+interface ClusterBackup extends Backup {
+  /** The members that answered, named or not. */
+  readonly answering: readonly EtcdTarget[];
+}
 
 /**
  * Takes a backup from the first endpoint that serves a good snapshot. Passes the reason of each
@@ -17,15 +22,20 @@ export async function takeFromAny(
   request: Omit<BackupRequest, 'source' | 'known' | 'cluster'>,
   onRefused: (reason: string) => void,
   { isSurvivor = false }: { readonly isSurvivor?: boolean } = {},
-): Promise<Backup> {
-  const { known, cluster } = isSurvivor ? {} : await wholeCluster(clients, request.signal);
+): Promise<ClusterBackup> {
+  const {
+    known,
+    cluster,
+    members = [],
+  } = isSurvivor ? {} : await wholeCluster(clients, request.signal);
   await using opened = new AsyncDisposableStack();
   const sources = isSurvivor ? await survivors(clients, opened, onRefused) : clients;
   const refused: Silence[] = [];
   let code: DrillError['code'] = exitCode.couldNotRun;
   for (const source of sources) {
     try {
-      return await takeBackup({ ...request, ...(cluster && { cluster }), source, known });
+      const backup = await takeBackup({ ...request, ...(cluster && { cluster }), source, known });
+      return { ...backup, answering: members.map(({ target }) => target) };
     } catch (error) {
       request.signal?.throwIfAborted();
       if (sources.length === 1 && error instanceof DrillError) throw error;
@@ -61,5 +71,5 @@ async function wholeCluster(clients: readonly EtcdClient[], signal?: AbortSignal
   });
   const members = typeof cluster === 'string' ? [] : cluster.members;
   const revisions = members.map(({ status }) => status.revision);
-  return { cluster, known: { clusterId, revision: Math.max(revision, ...revisions) } };
+  return { cluster, members, known: { clusterId, revision: Math.max(revision, ...revisions) } };
 }

@@ -57,7 +57,11 @@ export default command({
 });
 
 async function stateOf(given: FlagValues<typeof flags>): Promise<ClusterState> {
-  const { state: read, voter } = await readCluster(await readTargets(given, process.env), {
+  const {
+    state: read,
+    voter,
+    answering,
+  } = await readCluster(await readTargets(given, process.env), {
     machineOf: await machinesIn(given.on, process.env),
   });
   // They tell a cluster of Kubernetes, where advice differs.
@@ -71,6 +75,6 @@ async function stateOf(given: FlagValues<typeof flags>): Promise<ClusterState> {
     ...state,
     ...loginOf(given, process.env),
     oldEntriesUpTo: given['snapshots-written'] ? 0 : 'unknown',
-    v2Keys: voter && !given['v2store-checked'] ? await readV2Keys(voter) : 'none',
+    v2Keys: given['v2store-checked'] ? 'none' : await readV2Keys(answering),
   };
 }

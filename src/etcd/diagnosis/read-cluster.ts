@@ -39,11 +39,15 @@ export interface ReadOptions {
   readonly machineOf?: (address: string, info: MemberInfo) => Promise<Machine | undefined>;
 }
 
-/** Reads the state of the cluster behind the named addresses, and returns a voter that answers. */
+/** Reads the state of the cluster behind the named addresses, and returns the members that answer, and a voter among them. */
 export async function readCluster(
   named: readonly EtcdTarget[],
   { watchMs = 0, machineOf = async () => undefined }: ReadOptions = {},
-): Promise<{ readonly state: ClusterState; readonly voter: EtcdTarget | undefined }> {
+): Promise<{
+  readonly state: ClusterState;
+  readonly voter: EtcdTarget | undefined;
+  readonly answering: readonly EtcdTarget[];
+}> {
   const { members, missing, strangers, listed: told } = await findMembers(named);
   const forgotten = await forgottenLearners(members);
   const listed = told.map((info) =>
@@ -143,6 +147,7 @@ export async function readCluster(
         strangers: strangers.map(({ target }) => target.address),
       },
       voter,
+      answering: members.map(({ target }) => target),
     };
   } finally {
     for (const client of clients) await client[Symbol.asyncDispose]();

@@ -10,14 +10,20 @@ const answer = z.object({ node: z.object({ nodes: z.array(z.unknown()).optional(
  * `etcdutl check v2store` can tell.
  */
 export async function readV2Keys(
-  target: Pick<EtcdTarget, 'address' | 'tls'>,
+  members: readonly EtcdTarget[],
 ): Promise<NonNullable<ClusterState['v2Keys']>> {
+  // All members have the keys, but only those with `--enable-v2` show them.
+  const shown = await Promise.all(members.map(showsKeys));
+  return shown.includes(true) ? 'some' : 'unknown';
+}
+
+async function showsKeys(target: EtcdTarget): Promise<boolean> {
   try {
     const { status, body } = await getHttp(target, '/v2/keys/', 2000);
-    if (status !== 200) return 'unknown';
+    if (status !== 200) return false;
     const { nodes = [] } = answer.parse(JSON.parse(body)).node;
-    return nodes.length === 0 ? 'unknown' : 'some';
+    return nodes.length > 0;
   } catch {
-    return 'unknown'; // the API is off, as it is by default, or the port serves only gRPC
+    return false; // the API is off, as it is by default, or the port serves only gRPC
   }
 }

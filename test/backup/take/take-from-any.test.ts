@@ -8,11 +8,12 @@ import { openClient } from '../../../src/etcd/client.ts';
 import {
   MemberListResponseSchema,
   RangeResponseSchema,
+  SnapshotResponseSchema,
   StatusResponseSchema,
 } from '../../../src/etcd/proto/etcd_pb.js';
 import { createAuthority } from '../../../src/cluster/pods/authority.ts';
 import { answer, type FakeAnswer, startFakeEtcd } from '../../fixtures/fake-etcd.ts';
-import { temporaryFolder } from '../../fixtures/snapshots.ts';
+import { goldenSnapshot, temporaryFolder } from '../../fixtures/snapshots.ts';
 
 const header = { clusterId: 0xaan, memberId: 1n, revision: 10n };
 const denied: FakeAnswer = { code: 7, details: 'etcdserver: permission denied' };
@@ -100,4 +101,25 @@ test('says what is wrong with the TLS of a connection', async () => {
     'Check the user and its password.',
   );
   expect(adviceOn('connect ECONNREFUSED 10.0.0.1:2379')).toContain('`--listen-client-urls`');
+});
+
+// github.com/etcd-io/etcd/issues/15335
+test('returns members that were not named, because only they may show keys of the v2 API', async () => {
+  using folder = temporaryFolder();
+  const status = { header: { ...header, memberId: 2n }, version: '3.5.35', leader: 1n };
+  await using other = await startFakeEtcd(() => answer(StatusResponseSchema, status));
+  const members = [
+    { ID: 1n, name: 'm1' },
+    { ID: 2n, name: 'm2', clientURLs: [`http://${other.address}`] },
+  ];
+  const all: typeof answers = {
+    ...answers,
+    MemberList: answer(MemberListResponseSchema, { members }),
+    Snapshot: answer(SnapshotResponseSchema, { header, blob: goldenSnapshot('3.5.35') }),
+  };
+  await using etcd = await startFakeEtcd((method) => all[method] ?? denied);
+  await using client = openClient({ member: 'm1', address: etcd.address });
+  const request = { folder: folder.path, now: () => new Date() };
+  const { answering } = await takeFromAny([client], request, () => undefined);
+  expect(answering.map(({ address }) => address)).toEqual([etcd.address, other.address]);
 });

@@ -44,8 +44,9 @@ test.each([
     addresses.set(id, servers.use(server).address);
   }
   const address = addresses.get(2) ?? '';
-  const { state, voter } = await readCluster([{ member: address, address }]);
+  const { state, voter, answering } = await readCluster([{ member: address, address }]);
   expect(voter?.address).toBe(addresses.get(next));
+  expect(answering.map((each) => each.address)).toEqual([...addresses.values()].slice(1));
   expect(diagnose(state, ['unhealthy-member']).findings).toMatchObject([
     {
       severity: 'failure',
