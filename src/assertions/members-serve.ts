@@ -7,6 +7,7 @@ import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import { amount, count } from '../report/format.ts';
 import { atTime, defineCheck, durationOption, type Findings } from './assertion.ts';
 import { tooLate } from './evidence/stalls.ts';
+import { defragmentations } from './evidence/defragmentations.ts';
 
 const options = z.strictObject({ within: durationOption, during: z.string() });
 
@@ -22,8 +23,14 @@ export const membersServe = defineCheck(
 );
 
 function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof options>): Findings {
-  const asked = stepsWithId(run, during).map((step) => askedDuring(run, step));
-  const silences = asked.flatMap(({ silent }) => silent).filter(({ forMs }) => forMs > boundMs);
+  const steps = stepsWithId(run, during);
+  const asked = steps.map((step) => askedDuring(run, step));
+  const silences = steps
+    .flatMap((step) => silencesIn(run, step))
+    .filter(
+      (silence) =>
+        silence.forMs > boundMs && silence.forMs - defragmentedMs(run, silence) > boundMs,
+    );
   const sum = (of: 'requests' | 'unserved' | 'stalled'): number =>
     asked.reduce((total, each) => total + each[of], 0);
   const [requests, unserved, stalled] = [sum('requests'), sum('unserved'), sum('stalled')];
@@ -57,28 +64,60 @@ interface Silence {
 }
 
 function askedDuring(run: RecordedRun, { startMs, endMs }: Step) {
-  const servedMs = new Map<string, number>();
-  const current = new Map<string, Silence>();
-  const found = { requests: 0, unserved: 0, stalled: 0, silent: [] as Silence[] };
-  for (const { member, invokedMs, returnedMs, outcome } of run.history.operations()) {
+  const found = { requests: 0, unserved: 0, stalled: 0 };
+  for (const { invokedMs, returnedMs, outcome } of run.history.operations()) {
     if (invokedMs < startMs || invokedMs >= endMs) continue;
     found.requests += 1;
-    if (isServed(outcome)) {
-      servedMs.set(member, returnedMs);
-      current.delete(member);
-      continue;
-    }
+    if (isServed(outcome)) continue;
     found.unserved += 1;
     if (isNearStall(run, invokedMs, returnedMs)) found.stalled += 1;
-    const silence = current.get(member);
-    if (silence) {
-      silence.forMs = returnedMs - silence.fromMs;
-      continue;
-    }
-    const fromMs = Math.max(invokedMs, servedMs.get(member) ?? startMs);
-    const begun = { member, fromMs, forMs: returnedMs - fromMs };
-    current.set(member, begun);
-    found.silent.push(begun);
   }
   return found;
 }
+
+/** When clients waited for a member or got errors from it, and it served none of them. */
+function silencesIn(run: RecordedRun, step: Step): Silence[] {
+  const servedMs = new Map<string, number>();
+  const current = new Map<string, Silence>();
+  const found: Silence[] = [];
+  for (const { member, askedMs, returnedMs, served } of answersIn(run, step)) {
+    let silence = current.get(member);
+    // The time from an error until a client asks again and is served does not count.
+    if (!silence || (served && askedMs > silence.fromMs + silence.forMs)) {
+      silence = { member, fromMs: Math.max(askedMs, servedMs.get(member) ?? 0), forMs: 0 };
+      current.set(member, silence);
+      found.push(silence);
+    }
+    silence.forMs = returnedMs - silence.fromMs;
+    if (!served) continue;
+    servedMs.set(member, returnedMs);
+    current.delete(member);
+  }
+  return found;
+}
+
+/** `askedMs` is when the oldest request of the step was sent that the member had not answered before this one. */
+function answersIn(run: RecordedRun, { startMs, endMs }: Step) {
+  const answers = [];
+  for (const { member, invokedMs, returnedMs, outcome } of run.history.operations()) {
+    const isInStep = invokedMs >= startMs && invokedMs < endMs;
+    const served = isServed(outcome);
+    if (isInStep || served)
+      answers.push({ member, askedMs: isInStep ? invokedMs : Infinity, returnedMs, served });
+  }
+  const oldestMs = new Map<string, number>();
+  for (const answer of answers.toReversed()) {
+    answer.askedMs = Math.min(answer.askedMs, oldestMs.get(answer.member) ?? Infinity);
+    oldestMs.set(answer.member, answer.askedMs);
+  }
+  return answers;
+}
+
+/** A member answers nobody while drill defragments it. */
+const defragmentedMs = (run: RecordedRun, { member, fromMs, forMs }: Silence): number =>
+  defragmentations(run)
+    .filter((done) => done.member === member)
+    .map(
+      ({ startedMs, endedMs }) => Math.min(endedMs, fromMs + forMs) - Math.max(startedMs, fromMs),
+    )
+    .reduce((sum, ms) => sum + Math.max(0, ms), 0);

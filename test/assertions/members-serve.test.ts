@@ -101,3 +101,30 @@ test('is inconclusive if the machine was stalled for that long, or if nobody ask
   expect(judged(requests(isDown), stall(14_900, 500)).status).toBe('violated');
   expect(judged([]).status).toBe('inconclusive');
 });
+
+test('rejects a member that hangs and then answers every request, unless drill defragmented it', () => {
+  // The newest request is answered first.
+  const late = requests(() => false).map((each) =>
+    isDown(each.member, each.invokedMs)
+      ? { ...each, returnedMs: 15_000 - each.invokedMs / 1e6 }
+      : each,
+  );
+  expect(judged(late)).toMatchObject({
+    status: 'violated',
+    summary: 'm3 served no request for 3 s (limit 1 s) at 12 s',
+  });
+  expect(judged(late, stall(14_900, 2800)).status).toBe('inconclusive');
+  const data = { startedMs: 12_000, durationMs: 3000 };
+  expect(
+    judged(late, { type: 'observation', t: 15_000, name: 'defragmented', member: 'm3', data })
+      .status,
+  ).toBe('held');
+});
+
+test('passes if a request at the end of the step is lost while later ones are served', () => {
+  const lost = notOk('unknown', aPut, { at: 19_990, tookMs: 3000, member: 'm1' });
+  const later = Array.from({ length: 40 }, (_, nth) =>
+    put('k', nth, { at: 20_000 + 100 * nth, member: 'm1' }),
+  );
+  expect(judged([...requests(() => false), lost, ...later]).status).toBe('held');
+});
