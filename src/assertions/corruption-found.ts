@@ -1,11 +1,15 @@
 import { faultsOf } from '../facts/faults.ts';
 import { wasCutShort } from '../facts/load-end.ts';
+import { brokenOffIn, type Step } from '../facts/steps.ts';
 import { formatDuration } from '../lib/duration.ts';
+import { exitCode } from '../lib/errors.ts';
 import type { JournalEventOf } from '../record/journal/events.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
+import type { Violation } from '../record/verdict.ts';
 import { defineCheck, type Findings, measurement } from './assertion.ts';
 import { exitReason } from './evidence/exit-reason.ts';
 import { upAt } from './evidence/quorum-spans.ts';
+import { tooLate } from './evidence/stalls.ts';
 
 const damages = ['bit-flip', 'truncate'];
 
@@ -24,7 +28,8 @@ function judge(run: RecordedRun): Findings {
   const injections = faultsOf(run).filter(({ name }) => damages.includes(name));
   if (injections.length === 0) return { skipped: 'No data file was damaged' };
   const gaps: string[] = [];
-  const unnoticed: string[] = [];
+  const unnoticed: Violation[] = [];
+  const brokenOff = brokenOffIn(run);
   const found: { readonly text: string; readonly tookMs: number }[] = [];
   for (const { title, targets, doubts, injectedMs } of injections) {
     if (doubts.length > 0) {
@@ -46,7 +51,9 @@ function judge(run: RecordedRun): Findings {
         gaps.push(`${member} did not run after "${title}"`);
       else if (wasCutShort(run))
         gaps.push(`etcd had not detected "${title}" when the run was stopped`);
-      else unnoticed.push(`etcd never detected "${title}"`);
+      else if (brokenOff && untilMs === undefined && brokenOff.exitCode !== exitCode.violated)
+        gaps.push(`etcd had not detected "${title}" when "${brokenOff.name}" failed`);
+      else unnoticed.push(neverDetected(title, untilMs === undefined ? brokenOff : undefined));
     }
   }
   return {
@@ -60,6 +67,14 @@ function judge(run: RecordedRun): Findings {
       .map(({ text, tookMs }) => `Detected after ${formatDuration(tookMs)}: ${text}`)
       .join('. '),
   };
+}
+
+/** A machine that was stalled for half of the step that `waited` for it may have left etcd no time. */
+function neverDetected(title: string, waited: Step | undefined): Violation {
+  const message = `etcd never detected "${title}"`;
+  if (waited === undefined) return { message };
+  const tookMs = waited.endMs - waited.startMs;
+  return tooLate(message, { sinceMs: waited.startMs, tookMs, limitMs: tookMs / 2 });
 }
 
 const wasStarted = (run: RecordedRun, member: string, sinceMs: number, untilMs = Infinity) =>

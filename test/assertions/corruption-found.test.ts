@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { corruptionFound } from '../../src/assertions/corruption-found.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
 import { memberState, runOf, load } from '../fixtures/run-builder.ts';
+import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 
 const { judge } = corruptionFound();
 
@@ -152,4 +153,22 @@ test('is inconclusive if the run was stopped before etcd could notice', () => {
   });
   const whole = runOf({ events: [...load({ endMs: 9000 }), ...damage()] });
   expect(judge(whole).status).toBe('violated');
+});
+
+test.for([
+  ['etcd had its time', 1, 100, 'violated'],
+  ['the machine was stalled', 1, 9000, 'inconclusive'],
+  ['Docker failed', 3, 100, 'inconclusive'],
+] as const)('the drill gives up waiting, and %s', ([, exitCode, lastedMs, status]) => {
+  const step = 'Start m2 with the corrupt file';
+  const run = runOf({
+    events: [
+      ...load({ endMs: 13_000 }),
+      ...damage(),
+      { type: 'step.started', t: 1900, step },
+      { type: 'stall', t: 11_900, where: 'drill', lastedMs },
+      { type: 'step.ended', t: 12_000, step, outcome: 'failed', exitCode },
+    ],
+  });
+  expect(excuseStalls(run, judge(run)).status).toBe(status);
 });
