@@ -1,7 +1,9 @@
 import { listed } from '../lib/listed.ts';
-import { observed, type RecordedRun } from '../record/journal/recorded-run.ts';
+import { observed, type Observed, type RecordedRun } from '../record/journal/recorded-run.ts';
+import type { Violation } from '../record/verdict.ts';
 import { amount } from '../report/format.ts';
 import { defineCheck, type Findings } from './assertion.ts';
+import { tooLate } from './evidence/stalls.ts';
 
 /**
  * Reads `login` observations (`tryLogin`). Old tokens may be gone, so that clients have to log in again; a member
@@ -19,12 +21,18 @@ function judge(run: RecordedRun): Findings {
   const lost = tried.filter(({ kept }) => kept === false);
   const events = new Set(lost.map(({ after, member }) => `${member} after ${after}`));
   return {
-    violations: refused.map(
-      (login) =>
-        `${login.member} refused a user who had just logged in, after ${login.after}: ${login.refused}`,
-    ),
+    violations: refused.map(violationOf),
     gaps: [tried.length === 0 && 'Nobody tried to log in'],
     counts: { tried: tried.length, refused: refused.length, forgotten: lost.length },
     held: `${amount(tried.length, 'login')} accepted${lost.length === 0 ? '' : `; old tokens were forgotten by ${listed([...events])}`}`,
   };
+}
+
+/** Silence counts as a refusal, unless the machine was stalled for half of it. */
+function violationOf({ t, member, after, refused = '' }: Observed<'login'>): Violation {
+  const message = `${member} refused a user who had just logged in, after ${after}: ${refused}`;
+  const tookMs = Number(/^no answer within (\d+) ms/.exec(refused)?.[1] ?? 0);
+  return tookMs === 0
+    ? { message }
+    : tooLate(message, { sinceMs: t - tookMs, tookMs, limitMs: tookMs / 2 });
 }

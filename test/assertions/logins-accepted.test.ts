@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { loginsAccepted } from '../../src/assertions/logins-accepted.ts';
 import { runOf } from '../fixtures/run-builder.ts';
+import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 
 const judged = (...logins: readonly { kept: boolean; refused?: string }[]) =>
   loginsAccepted().judge(
@@ -32,4 +33,19 @@ test('rejects a member that refuses a new token', () => {
 
 test('is inconclusive if nobody logged in', () => {
   expect(judged()).toMatchObject({ status: 'inconclusive' });
+});
+
+test.for([
+  ['no answer within 2000 ms', 2500, 'inconclusive'],
+  ['no answer within 2000 ms', 200, 'violated'],
+  ['invalid auth token', 2500, 'violated'],
+] as const)('"%s" after a stall of %i ms is %s', ([refused, lastedMs, status]) => {
+  const data = { after: 'a restart', kept: true, refused };
+  const run = runOf({
+    events: [
+      { type: 'stall', t: 9000, where: 'drill', lastedMs },
+      { type: 'observation', t: 9001, name: 'login', member: 'm1', data },
+    ],
+  });
+  expect(excuseStalls(run, loginsAccepted().judge(run)).status).toBe(status);
 });
