@@ -9,6 +9,9 @@ import { explainedBy } from './evidence/explained-by.ts';
 /** The port of gRPC clients, if HTTP clients have their own. */
 const ignoresRevocations = 'GHSA-3wh4-j44w-pg92';
 
+/** How gRPC and HTTP requests end without an answer. The member may still have accepted the certificate. */
+const timedOut = /no (?:answer|connection) within \d+ ms|operation was aborted/;
+
 /** Reads what `tryCertificates` showed to the ports of a member. A valid certificate must be accepted. */
 export const certificatesRefused = defineCheck(
   'certificates-refused',
@@ -18,7 +21,8 @@ export const certificatesRefused = defineCheck(
 
 function judge(run: RecordedRun): Findings {
   const all = observed(run, 'certificate-shown');
-  const shown = all.filter(({ certificate }) => certificate !== undefined);
+  const unanswered = all.filter(({ error = '' }) => timedOut.test(error));
+  const shown = all.filter((one) => one.certificate !== undefined && !unanswered.includes(one));
   const unreachable = all.filter(({ certificate }) => certificate === undefined);
   const wrong = shown.filter(
     ({ certificate, error }) => (certificate === 'valid') !== (error === undefined),
@@ -29,6 +33,10 @@ function judge(run: RecordedRun): Findings {
     violations: wrong.map((one) => tell(run, one)),
     gaps: [
       refused.length === 0 && 'No certificate was refused',
+      ...unanswered.map(
+        ({ port, member, certificate }) =>
+          `The ${port} port of ${member} did not answer a client whose certificate is ${certificate}`,
+      ),
       ...unreachable.map(
         ({ port, member }) => `The ${port} port of ${member} cannot be reached from this machine`,
       ),

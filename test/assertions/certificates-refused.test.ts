@@ -42,3 +42,13 @@ test('is inconclusive if a port cannot be reached, or nothing was refused', () =
   });
   expect(judged()).toMatchObject({ status: 'inconclusive' });
 });
+
+test.for([
+  ['revoked', 'no answer within 3000 ms'],
+  ['valid', 'The operation was aborted'],
+] as const)('a timeout is not a refusal of a %s certificate', ([certificate, error]) => {
+  expect(judged(valid, expired, shown({ certificate, error }))).toMatchObject({
+    status: 'inconclusive',
+    summary: `The client port of m1 did not answer a client whose certificate is ${certificate}`,
+  });
+});
