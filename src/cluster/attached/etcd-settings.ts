@@ -14,7 +14,8 @@ export function settingOf(
 ): string | undefined {
   if (file) return settingIn(file, name);
   const words = wordsOf(command);
-  const at = words.findIndex((word) => word.replace(/^--?/, '').split('=', 1)[0] === name);
+  // If a flag is repeated, etcd uses the last value.
+  const at = words.findLastIndex((word) => /^--?([^=]*)/.exec(word)?.[1] === name);
   const variable = `ETCD_${name.toUpperCase().replaceAll('-', '_')}=`;
   if (at < 0) return environment.find((each) => each.startsWith(variable))?.slice(variable.length);
   if (words[at]?.includes('=')) return words[at].replace(/^[^=]*=/, '');

@@ -259,3 +259,8 @@ test.for([
 ] as const)('%j starts etcd: %s', ([command, starts]) => {
   expect(startsEtcd(command)).toBe(starts);
 });
+
+test('the last value of a repeated flag counts', () => {
+  const command = ['etcd', '--election-timeout=1000', '--election-timeout', '5000'];
+  expect(settingOf({ command, environment: [] }, 'election-timeout')).toBe('5000');
+});
