@@ -1,13 +1,15 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { watchOwnStalls } from '../cluster/stalls.ts';
 import { openAdmin } from '../etcd/admin.ts';
-import { type EtcdTarget, openClient } from '../etcd/client.ts';
+import { type EtcdClient, type EtcdTarget, openClient } from '../etcd/client.ts';
 import { shownMs, trackGaps, type WriteGaps } from '../load/write-gaps.ts';
 
 /** Outside the keys that a drill records, whose names begin with a letter. */
 const key = 'drill/!heartbeat';
 const everyMs = 200;
 const deadlineMs = 1000;
+/** With its default settings, etcd gives up on a write after this time. */
+const slowestWriteMs = 7000;
 const leadsWithinMs = 3000;
 /** A healthy cluster answers at once; one that does not has no heartbeat. */
 const beginsWithinMs = 3000;
@@ -53,22 +55,27 @@ export async function startHeartbeat(
   let isAlive = false;
   let recent: number[] = [];
   let leader: { readonly name: string; readonly seenMs: number } | undefined;
-  const beat = async (client: (typeof clients)[number]): Promise<void> => {
+  const write = async (client: EtcdClient): Promise<void> => {
+    const put = { kind: 'put', key, value: '' } as const;
+    const { status } = await client.perform(put, { deadlineMs: slowestWriteMs });
+    if (status !== 'ok') return;
+    const t = nowMs();
+    gaps.acknowledged();
+    isAlive = true;
+    recent = [...recent.filter((each) => t - each < 1000), t];
+    first.resolve();
+  };
+  const beat = async (client: EtcdClient): Promise<void> => {
     const admin = openAdmin(client);
-    for (let count = 0; !stopping.signal.aborted; count += 1) {
-      const { status } = await client.perform({ kind: 'put', key, value: '' }, { deadlineMs });
-      if (status === 'ok') {
-        const t = nowMs();
-        gaps.acknowledged();
-        isAlive = true;
-        recent = [...recent.filter((each) => t - each < 1000), t];
-        first.resolve();
-      }
-      if (count % 5 === 0) {
-        const seen = await admin.status(deadlineMs).catch(() => undefined);
-        if (seen?.leader !== undefined && seen.leader === seen.memberId)
-          leader = { name: client.target.member, seenMs: nowMs() };
-      }
+    while (!stopping.signal.aborted) {
+      const [seen] = await Promise.all([
+        // Its short deadline also replaces a dead connection.
+        admin.status(deadlineMs).catch(() => undefined),
+        // A write that is lost must not hold up the next one, and one that is slow still counts.
+        Promise.race([write(client), pause(deadlineMs, undefined, { ref: false })]),
+      ]);
+      if (seen?.leader !== undefined && seen.leader === seen.memberId)
+        leader = { name: client.target.member, seenMs: nowMs() };
       await pause(everyMs);
     }
   };

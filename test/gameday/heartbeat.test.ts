@@ -1,6 +1,9 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { read } from '../../src/gameday/conditions.ts';
 import { startHeartbeat } from '../../src/gameday/heartbeat.ts';
+import { PutResponseSchema } from '../../src/etcd/proto/etcd_pb.js';
+import { answer, startFakeEtcd } from '../fixtures/fake-etcd.ts';
 
 test('a cluster that has never acknowledged a write does not fulfil the hypothesis', async () => {
   await using heartbeat = await startHeartbeat([{ member: 'm1', address: '127.0.0.1:1' }]);
@@ -9,4 +12,15 @@ test('a cluster that has never acknowledged a write does not fulfil the hypothes
     state: 'broken',
     value: 'no write was acknowledged',
   });
+});
+
+test('a write that takes longer than a second counts', async () => {
+  await using etcd = await startFakeEtcd((method) =>
+    method === 'Put'
+      ? pause(1100, answer(PutResponseSchema, { header: { revision: 2n } }))
+      : { code: 12, details: 'not implemented' },
+  );
+  await using heartbeat = await startHeartbeat([{ member: 'm1', address: etcd.address }]);
+  const reading = await read({ check: 'writes', maxGap: '1m' }, () => heartbeat.pausesSince(0));
+  expect(reading.state).toBe('holds');
 });
