@@ -29,7 +29,8 @@ export async function expectAlert(
   const seen = (async () => {
     let silentMs = startedMs;
     let isFirst = true;
-    let blind: string | undefined;
+    /** Times without data, by the last answer before them. */
+    const blind = new Map<number, { forMs: number; value: string }>();
     for (;;) {
       const isLast = ended.signal.aborted;
       const condition = silence(expected);
@@ -39,9 +40,7 @@ export async function expectAlert(
       // One answer can get lost.
       const { state, value } = isLast && seenNow.state === 'no data' ? await look() : seenNow;
       const nowMs = clock.nowMs();
-      const unseenMs = nowMs - silentMs;
-      if (state === 'no data' && unseenMs >= firesForMs)
-        blind = `there was no answer for ${duration(unseenMs)} (${value})`;
+      if (state === 'no data') blind.set(silentMs, { forMs: nowMs - silentMs, value });
       if (state === 'broken' || isLast) return { state, value, nowMs, silentMs, isFirst, blind };
       if (state === 'holds') [silentMs, isFirst] = [nowMs, false];
       await clock.sleep(everyMs, ended.signal);
@@ -53,10 +52,21 @@ export async function expectAlert(
     const { nowMs, silentMs, blind, ...last } = await seen;
     const fromMs = end.injectedMs ?? startedMs;
     const afterMs = nowMs - fromMs;
-    const isLate = afterMs > withinMs && silentMs <= fromMs + withinMs;
-    const isUnseen = last.state === 'holds' || (last.state === 'broken' && isLate);
+    const isInTime = last.state === 'broken' && afterMs <= withinMs;
+    // It may have fired and ended unseen, or have begun to fire before it was seen.
+    const [, unseen] =
+      [...blind].find(
+        ([sinceMs, { forMs }]) =>
+          sinceMs <= fromMs + withinMs &&
+          (last.state === 'broken' ? sinceMs === silentMs : forMs >= firesForMs),
+      ) ?? [];
     const reading =
-      isUnseen && blind !== undefined ? { state: 'no data' as const, value: blind } : last;
+      unseen && !isInTime && last.state !== 'no data'
+        ? {
+            state: 'no data' as const,
+            value: `there was no answer for ${duration(unseen.forMs)} (${unseen.value})`,
+          }
+        : last;
     return withAlert(end, expected, { ...last, ...reading, afterMs });
   } finally {
     ended.abort();

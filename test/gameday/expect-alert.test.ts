@@ -141,3 +141,16 @@ test('an alert is not blamed for a fault that had no effect', () => {
     result: 'The fault had no effect. The alert Down did not fire.',
   });
 });
+
+test.for([
+  ['only after the limit', 10_000, 25_000, silent, 'failed'],
+  ['briefly at the limit', 3000, 8000, firing, 'inconclusive'],
+] as const)('Prometheus does not answer %s', async ([, fromMs, toMs, after, state]) => {
+  const lost: Reading = { state: 'no data', value: 'lost' };
+  const end = await stage(
+    (t) => (t < fromMs ? silent : t < toMs ? lost : after),
+    undefined,
+    30_000,
+  );
+  expect(end.state).toBe(state);
+});
