@@ -1,3 +1,5 @@
+import { accessSync, constants, existsSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { backupsIn } from '../backup/take/rotate.ts';
 import { requireExternal, requirePossible } from '../cluster/attached/guard-faults.ts';
 import { whyNotWrite } from '../cluster/attached/warnings.ts';
@@ -81,6 +83,7 @@ const checkStages = (
       problem:
         (await problemOf(stage)) ??
         (await problemOfStrike(stage, voters)) ??
+        folderProblem(stage) ??
         (await backupProblem(stage, stages.slice(0, index), running)),
     })),
   );
@@ -107,6 +110,16 @@ const checkConditions = (
     }),
   );
 
+/** Why a backup cannot be saved. Its folder is created on the day. */
+function folderProblem({ backup }: Stage): string | undefined {
+  if (backup === undefined) return undefined;
+  let nearest = backup;
+  while (!existsSync(nearest)) nearest = dirname(nearest);
+  // The slash rejects a file.
+  const reason = problemWith(() => accessSync(`${nearest}/`, constants.W_OK | constants.X_OK));
+  return reason && `Cannot write to ${backup}: ${reason}. Choose another folder.`;
+}
+
 /** A rehearsal needs a backup, which an earlier stage may take. If none is `running` yet, it may be of any cluster. */
 async function backupProblem(
   { rehearse }: Stage,
@@ -130,6 +143,19 @@ async function possibleProblem(
   if (drill === undefined) return undefined;
   const { external } = await settleDrill(stage);
   return problemWith(() => requireExternal(drill, external, members));
+}
+
+/** Whether the day breaks something before it takes a backup itself. */
+export async function needsBackup({
+  backup,
+  stages,
+}: Pick<Plan, 'backup' | 'stages'>): Promise<boolean> {
+  for (const stage of stages) {
+    if (stage.backup === backup) return false;
+    if (stage.fault !== undefined) return true;
+    if (stage.drill !== undefined && !(await settleDrill(stage)).harmless) return true;
+  }
+  return false;
 }
 
 /** About how long the day takes. */

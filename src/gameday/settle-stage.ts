@@ -24,6 +24,8 @@ export interface SettledDrill extends Settings {
   readonly values?: Readonly<Record<string, string | number | boolean>>;
   /** The faults that it injects into a running cluster; undefined if it needs its own. */
   readonly external?: Definition<ParameterTable>['external'] | undefined;
+  /** It breaks nothing. */
+  readonly harmless?: boolean | undefined;
 }
 
 /** Finds the drill of a stage, and what the stage sets. */
@@ -31,11 +33,12 @@ export async function settleDrill(stage: Stage): Promise<SettledDrill> {
   const { drill = '', set = {} } = stage;
   try {
     const [found] = await loadScenarios([drill]);
-    const { parameters: table = {}, external } = found?.scenario.definition ?? {};
+    const { parameters: table = {}, external, harmless } = found?.scenario.definition ?? {};
     const settled = settingsOf(stage, table);
     const isRight = settled.mistakes.every(({ at }) => at[0] !== 'set');
     return {
       external,
+      harmless,
       ...settled,
       ...(isRight && { values: readParameters(drill, table, settled.settings) }),
     };

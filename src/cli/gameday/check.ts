@@ -2,6 +2,7 @@ import {
   checkOwnCluster,
   checkPlan,
   durationOf,
+  needsBackup,
   type Precondition,
 } from '../../gameday/check-plan.ts';
 import { notify, receiverName } from '../../gameday/notify.ts';
@@ -87,7 +88,7 @@ async function findingsOnRunning(plan: Plan, cluster: string): Promise<Precondit
     const members = await membersIn(cluster);
     const waiver = 'set `backup: false` in the plan';
     const problem =
-      plan.backup === false || takesBackupFirst(plan)
+      plan.backup === false || !(await needsBackup(plan))
         ? undefined
         : await requireBackup(members, cluster, { backup: plan.backup }, waiver).then(
             () => undefined,
@@ -98,12 +99,4 @@ async function findingsOnRunning(plan: Plan, cluster: string): Promise<Precondit
   } catch (error) {
     return [{ what: `Cluster ${cluster}`, problem: messageOf(error) }];
   }
-}
-
-/** Whether the day itself takes the backup that it needs, before it breaks anything. */
-function takesBackupFirst({ backup, stages }: Plan): boolean {
-  const first = stages.find(
-    (stage) => stage.backup === backup || (stage.drill ?? stage.fault) !== undefined,
-  );
-  return first?.backup !== undefined;
 }
