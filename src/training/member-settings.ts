@@ -36,7 +36,7 @@ export async function readNextStart(
 }
 
 /** The write-ahead log as the trainee's container sees it; undefined if it is not on a disk of the member. */
-function logFolder(name: string, { flags }: Settings): string | undefined {
+export function logFolder(name: string, { flags }: Settings): string | undefined {
   const values = flagValues(flags);
   const folder = values.get('wal-dir') ?? `${values.get('data-dir')}/member/wal`;
   return /^\/(?:data|wal)\//.test(folder) ? `/members/${name}${folder}` : undefined;

@@ -1,5 +1,9 @@
+import type { Session } from '../../cluster/session.ts';
+import { accessFolder } from '../../cluster/tls-flags.ts';
 import { quoted } from '../../lib/advice.ts';
 import { type Exercise, restoreAll } from '../exercise.ts';
+import { settingsFor } from '../member-settings.ts';
+import { flagValues } from '../next-start.ts';
 
 const hourMs = 3_600_000;
 const soonSeconds = 30 * 24 * 3600;
@@ -33,15 +37,7 @@ export const failedHandshakes: Exercise = {
       await member.kill();
       await member.start();
     }
-    return {
-      // etcd reads the authorities only when it starts.
-      causeRemains: async () =>
-        (
-          await shell.must(`( for by in m1 m2 m3; do for of in m1 m2 m3; do
-  openssl verify -attime $(($(date +%s) + ${soonSeconds})) -CAfile /members/$by/tls/ca.pem /members/$of/tls/member.pem || exit 1
-done; done ) >/dev/null 2>&1 && echo valid || echo invalid`)
-        ).trim() !== 'valid',
-    };
+    return { causeRemains: async () => !(await staysValid(shell)) };
   },
   hints: [
     {
@@ -79,3 +75,24 @@ for m in m1 m2 m3; do cp /tmp/cert.pem /members/$m/tls/member.pem; cp /tmp/key.p
     },
   ],
 };
+
+/** Whether all members trust each other's certificates for another month. etcd reads the authorities only when it starts. */
+async function staysValid(shell: Session): Promise<boolean> {
+  const authorities = await filesOf(shell, 'trusted-ca-file');
+  const certificates = await filesOf(shell, 'cert-file');
+  const found = await shell.must(`( for by in ${authorities}; do
+  openssl verify -attime $(($(date +%s) + ${soonSeconds})) -CAfile "$by" ${certificates} || exit 1
+done ) >/dev/null 2>&1 && echo valid || echo invalid`);
+  return found.trim() === 'valid';
+}
+
+/** The files that members name with a flag, for clients and for peers, as words for the trainee's shell. */
+async function filesOf(shell: Session, flag: string): Promise<string> {
+  const files = new Set<string>();
+  for (const name of ['m1', 'm2', 'm3']) {
+    const values = flagValues((await settingsFor(shell, name)).flags);
+    for (const path of [values.get(flag), values.get(`peer-${flag}`)])
+      files.add(quoted(`/members/${name}${path?.replace(accessFolder, '/tls') ?? ''}`));
+  }
+  return [...files].join(' ');
+}

@@ -2,6 +2,8 @@ import { smallestDiskBytes } from '../../cluster/spec.ts';
 import { diskStall } from '../../faults/disk/disk-stall.ts';
 import { sleep } from '../../lib/wait.ts';
 import { type Exercise, startOver } from '../exercise.ts';
+import { logFolder, settingsFor } from '../member-settings.ts';
+import { flagValues } from '../next-start.ts';
 
 /** Longer than an election takes. */
 const stalledMs = 2500;
@@ -29,14 +31,13 @@ export const leaderChanges: Exercise = {
     return {
       // The disks of followers matter, too: each of them may lead next.
       causeRemains: async () => {
-        const flags = await Promise.all(
-          cluster.members.map(({ name }) => shell.must(`cat /members/${name}/flags`)),
-        );
-        return flags.some(
-          (text) =>
-            /^--wal-dir=/m.test(text) &&
-            Number(/^--election-timeout=(\d+)/m.exec(text)?.[1] ?? 0) < 2 * stalledMs,
-        );
+        for (const { name } of cluster.members) {
+          const settings = await settingsFor(shell, name);
+          const isSlow = logFolder(name, settings)?.startsWith(`/members/${name}/wal/`);
+          const electionMs = Number(flagValues(settings.flags).get('election-timeout') ?? 0);
+          if (isSlow && electionMs < 2 * stalledMs) return true;
+        }
+        return false;
       },
     };
   },

@@ -1,0 +1,43 @@
+import { expect, test } from 'vitest';
+import { tlsFlags } from '../../src/cluster/tls-flags.ts';
+import type { Scene } from '../../src/training/exercise.ts';
+import { exerciseOf } from '../../src/training/exercises.ts';
+
+const nothing = (): string => '';
+
+/** Every member has these flags, and `answerTo` answers all other commands. */
+function sceneWith(flags: readonly string[], answerTo: (command: string) => string = nothing) {
+  const members = ['m1', 'm2', 'm3'].map((name) => ({
+    name,
+    renewCertificates: nothing,
+    kill: nothing,
+    start: nothing,
+  }));
+  const must = async (command: string) =>
+    command.endsWith('/flags') ? flags.join('\n') : answerTo(command);
+  const cluster = { members, authority: { signingKey: nothing, expireAt: nothing } };
+  return { cluster, shell: { must }, meanwhile: nothing } as unknown as Scene;
+}
+
+test.for<[string[], boolean]>([
+  [['--wal-dir=/wal/etcd'], true],
+  [['--data-dir=/wal/etcd'], true],
+  [[], false],
+  [['--wal-dir=/data/wal'], false],
+  [['--wal-dir=/wal/etcd', '--election-timeout=10000'], false],
+])('with %j, the cause of leader-changes remains: %j', async ([flags, remains]) => {
+  const scene = sceneWith(['--data-dir=/data/etcd', '--election-timeout=1000', ...flags]);
+  const { causeRemains } = await exerciseOf('leader-changes').break(scene);
+  expect(await causeRemains?.()).toBe(remains);
+});
+
+test.for<[string[], boolean]>([
+  [['--cert-file=/access/new.pem'], true],
+  [['--cert-file=/access/new.pem', '--peer-cert-file=/access/new.pem'], false],
+])('with %j, the cause of failed-handshakes remains: %j', async ([flags, remains]) => {
+  const scene = sceneWith([...tlsFlags, ...flags], (command) =>
+    command.includes('/tls/member.pem') ? 'invalid' : 'valid',
+  );
+  const { causeRemains } = await exerciseOf('failed-handshakes').break(scene);
+  expect(await causeRemains?.()).toBe(remains);
+});
