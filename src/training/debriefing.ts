@@ -55,13 +55,16 @@ export function detours({ commands, lost, outages }: Debriefing): Detour[] {
   );
 }
 
+/** Any other command may be an alias or a script. */
+const harmless = /^\s*(?:check|exit|hint|member|solution)\s*$/;
+
 /** Whether the cluster may have changed after `check` had accepted it or, if it never has, since the start. */
 export const wentOn = ({
   fixedMs = 0,
   commands,
   states,
 }: Pick<TrainingRecord, 'fixedMs' | 'commands' | 'states'>): boolean =>
-  [...commands.filter(({ text }) => changes(text)), ...states].some(({ t }) => t > fixedMs);
+  [...commands.filter(({ text }) => !harmless.test(text)), ...states].some(({ t }) => t > fixedMs);
 
 /** What the `problems` at the end say about the repair. Nobody has to ask `check`; without problems, it is done by then. */
 export const foundAtEnd = (

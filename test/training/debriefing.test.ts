@@ -164,3 +164,7 @@ test('the page escapes what was typed, and fills in the names', () => {
   expect(page).toContain('Remove m3, and add it as a new member');
   expect(page).toContain('drill train missing-member --seed 7');
 });
+
+test.each(['e member add m4', 'bash repair.sh'])('`%s` may have changed the cluster', (text) => {
+  expect(wentOn({ ...debriefing, commands: [command(46_000, text)] })).toBe(true);
+});
