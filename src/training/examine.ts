@@ -130,7 +130,7 @@ const dataOf = ({ admin }: Member): Promise<MemberData | undefined> =>
 export const readMissing = ({
   cluster,
   traffic,
-  broken: { lossAllowedSinceMs = Number.POSITIVE_INFINITY },
+  broken: { written, lossAllowedSinceMs = Number.POSITIVE_INFINITY },
   calledMs,
 }: Patient): Promise<MissingWrites | undefined> =>
   traffic.whileQuiet(async () => {
@@ -144,5 +144,6 @@ export const readMissing = ({
         return { name, values };
       }),
     );
-    return missingWrites(traffic.written, read, [lossAllowedSinceMs, calledMs]);
+    const all = new Map([...traffic.written, ...(written ?? [])]);
+    return missingWrites(all, read, [lossAllowedSinceMs, calledMs]);
   });

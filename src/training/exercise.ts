@@ -4,7 +4,7 @@ import type { ClusterSpecInput } from '../cluster/spec.ts';
 import type { EtcdImage } from '../docker/engine.ts';
 import type { Random } from '../lib/random.ts';
 import type { ServedMember } from '../run/api-server-clients.ts';
-import type { Traffic } from './traffic.ts';
+import type { Traffic, Written } from './traffic.ts';
 
 /** Values for `{name}` in the texts and commands of an exercise. */
 export type Names = Readonly<Record<string, string>>;
@@ -31,6 +31,8 @@ export interface Broken {
   readonly names?: Names;
   /** Whether it will break again; only for causes that the state of the cluster does not show. */
   readonly causeRemains?: () => Promise<boolean>;
+  /** What the exercise itself wrote, by key. It must stay, like the orders. */
+  readonly written?: ReadonlyMap<string, Written>;
   /** Acknowledged writes of this moment or later may be lost. Default: none may. */
   readonly lossAllowedSinceMs?: number;
 }

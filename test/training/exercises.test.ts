@@ -2,6 +2,7 @@ import { globSync } from 'node:fs';
 import { basename } from 'node:path';
 import { expect, test } from 'vitest';
 import { exerciseOf, exercises } from '../../src/training/exercises.ts';
+import type { Scene } from '../../src/training/exercise.ts';
 
 const all = Object.entries(exercises);
 
@@ -21,4 +22,16 @@ test.each(all)('%s gives hints in every situation', (_, { hints }) => {
 
 test('an unknown exercise is refused with the nearest name', () => {
   expect(() => exerciseOf('lost-qorum')).toThrow('Did you mean `lost-quorum`?');
+});
+
+test('the sessions of writes-refused must stay, except the one whose last write is unknown', async () => {
+  let revision = 0;
+  const perform = async () =>
+    ++revision <= 40
+      ? { status: 'ok', result: { revision } }
+      : { status: 'unknown', error: { message: 'database space exceeded' } };
+  const scene = { cluster: { leader: async () => ({ client: { perform } }) }, nowMs: () => 1 };
+  const { written } = await exerciseOf('writes-refused').break(scene as unknown as Scene);
+  expect(written?.get('sessions/1')?.value).toMatch(/^21\./);
+  expect(written?.has('sessions/0')).toBe(false);
 });

@@ -1,4 +1,5 @@
 import { type Exercise, compactNow, reclaimSpace } from '../exercise.ts';
+import type { Written } from '../traffic.ts';
 
 const quotaBytes = 20 * 1024 ** 2;
 const sessionBytes = 64 * 1024;
@@ -22,17 +23,21 @@ export const writesRefused: Exercise = {
   cluster: { quotaBytes },
   alert: 'ShopOrdersFailing: 100% of new orders have failed for 3 minutes. All members run.',
   users: 'They can look at the shop, but not order.',
-  async break({ cluster }) {
+  async break({ cluster, nowMs }) {
     const { client } = await cluster.leader();
     const revisions: number[] = [];
+    const written = new Map<string, Written>();
     for (let number = 0; ; number += 1) {
       const key = `sessions/${number % sessions}`;
       const value = `${number}`.padEnd(sessionBytes, '.');
       const outcome = await client.perform({ kind: 'put', key, value }, { deadlineMs: 10_000 });
       if (outcome.status === 'ok') {
         revisions.push(outcome.result.revision);
+        written.set(key, { value, atMs: nowMs() });
         continue;
       }
+      // etcd may execute the write that crosses the quota.
+      written.delete(key);
       if (outcome.error.message.includes('space exceeded')) break;
       throw new Error(`the database could not be filled: ${outcome.error.message}`);
     }
@@ -40,6 +45,7 @@ export const writesRefused: Exercise = {
     const revision = revisions.at(-1 - sessions);
     if (revision === undefined) throw new Error('the database was full too early');
     return {
+      written,
       causeRemains: async () => {
         const old = await client.perform(
           { kind: 'range', key: 'sessions/0', revision },
