@@ -13,7 +13,7 @@ const options = z.strictObject({ others: durationOption });
 /**
  * While one member is defragmented, requests to the other members take at most `others`, and each of these members
  * serves 99 in 100. How long clients of the member itself wait is only measured: etcd does not answer there.
- * Inconclusive if another member got no requests meanwhile.
+ * Inconclusive if another member got no requests meanwhile, or could not be reached.
  */
 export const defragmentsAlone = defineCheck(
   'defragments-alone',
@@ -26,6 +26,8 @@ export const defragmentsAlone = defineCheck(
 interface Meanwhile {
   readonly done: Defragmentation;
   readonly byMember: Map<string, Asked>;
+  /** How many found no connection. */
+  readonly unsent: Map<string, number>;
 }
 
 interface Asked {
@@ -40,10 +42,15 @@ function judge(run: RecordedRun, { others: boundMs }: z.output<typeof options>):
   const all = defragmentations(run);
   if (all.length === 0) return { skipped: 'No member was defragmented' };
   const looked = askedDuring(run, all);
-  const members = looked.flatMap(({ done, byMember }) =>
+  const members = looked.flatMap(({ done, byMember, unsent }) =>
     votersAt(run, done.startedMs)
       .filter((member) => member !== done.member)
-      .map((member) => ({ done, member, ...byMember.get(member) })),
+      .map((member) => ({
+        done,
+        member,
+        unsent: unsent.get(member) ?? 0,
+        ...byMember.get(member),
+      })),
   );
   const measurements = looked.flatMap(costs);
   if (members.length === 0) return { skipped: 'The cluster has only one member', measurements };
@@ -51,7 +58,9 @@ function judge(run: RecordedRun, { others: boundMs }: z.output<typeof options>):
   const refusing = members.filter(
     ({ tookMs = 0, refused = 0, requests = 0 }) => tookMs <= boundMs && refused > requests / 100,
   );
-  const unasked = members.filter(({ tookMs }) => tookMs === undefined);
+  const unasked = members.filter(
+    ({ requests = 0, unsent }) => requests === 0 || unsent > requests / 100,
+  );
   const worstMs = Math.max(0, ...members.map(({ tookMs = 0 }) => tookMs));
   return {
     violations: [
@@ -71,7 +80,8 @@ function judge(run: RecordedRun, { others: boundMs }: z.output<typeof options>):
       })),
     ],
     gaps: unasked.map(
-      ({ done, member }) => `${member} got no requests while ${done.member} was defragmented`,
+      ({ done, member, requests, unsent }) =>
+        `${member} ${requests ? `could not be reached by ${amount(unsent, 'request')}` : 'got no requests'} while ${done.member} was defragmented`,
     ),
     counts: { defragmented: all.length },
     measurements,
@@ -86,13 +96,20 @@ const startOf = ({ startedMs, member }: Defragmentation) => ({
 });
 
 function askedDuring(run: RecordedRun, all: readonly Defragmentation[]): Meanwhile[] {
-  const looked = all.map((done) => ({ done, byMember: new Map<string, Asked>() }));
+  const looked = all.map((done) => ({
+    done,
+    byMember: new Map<string, Asked>(),
+    unsent: new Map<string, number>(),
+  }));
   for (const { member, invokedMs, returnedMs, outcome } of run.history.operations()) {
-    // A request that was never sent has no response time.
-    if (outcome.status === 'never-sent') continue;
     const met = looked.filter(
       ({ done }) => invokedMs < done.endedMs && returnedMs > done.startedMs,
     );
+    // A request that was never sent has no response time.
+    if (outcome.status === 'never-sent') {
+      for (const { unsent } of met) unsent.set(member, (unsent.get(member) ?? 0) + 1);
+      continue;
+    }
     // Waiting that the member's own defragmentation explains does not count for another one.
     const ownMs = Math.min(
       ...met.filter(({ done }) => done.member === member).map(({ done }) => done.startedMs),

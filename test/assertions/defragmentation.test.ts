@@ -154,3 +154,15 @@ describe('defragments-alone', () => {
     expect(judge(runOf({ events: [...events, learner], operations })).status).toBe('held');
   });
 });
+
+test('defragments-alone cannot tell if clients lose their connection to another member', () => {
+  const operations = [
+    ...three.map((member) => put('k', 2, { at: 1001, member })),
+    notOk('never-sent', { kind: 'put', key: 'k', value: 'v' }, { at: 1100, member: 'm3' }),
+  ];
+  const run = runOf({ events: [defragmented('m1', 1000)], operations });
+  expect(defragmentsAlone({ others: '2s' }).judge(run)).toMatchObject({
+    status: 'inconclusive',
+    summary: 'm3 could not be reached by 1 request while m1 was defragmented',
+  });
+});
