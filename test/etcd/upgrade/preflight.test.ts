@@ -415,3 +415,10 @@ describe('rejects an upgrade', () => {
     ]);
   });
 });
+
+test('blocks a downgrade by two minor versions while the first one is only enabled', () => {
+  const enabled = cluster({ clusterVersion: '3.5.0' }, { storageVersion: '3.5.0' });
+  expect(preflight(enabled, '3.4.45').map(({ why }) => why)).toContain(
+    '3.4.45 is more than one minor version below m1, m2 and m3; etcd downgrades one at a time',
+  );
+});

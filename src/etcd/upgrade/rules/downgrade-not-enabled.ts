@@ -31,6 +31,13 @@ export const downgradeNotEnabled: Rule = (facts, to) => {
       `${to} is ${now - next} minor versions below the cluster version ${clusterVersion}; etcd downgrades one at a time`,
       `Downgrade to ${releaseToChoose(now - 1, facts)}.`,
     );
+  // An enabled downgrade lowers the cluster version before any member has changed.
+  const newer = facts.members.filter(({ version }) => version !== '' && minorOf(version) > now);
+  if (newer.length > 0)
+    return refuse(
+      `${to} is more than one minor version below ${nameList(newer)}; etcd downgrades one at a time`,
+      `Downgrade every member to ${releaseToChoose(now, facts)}.`,
+    );
   if (joins !== undefined)
     return lt(to, joins.least)
       ? refuse(
