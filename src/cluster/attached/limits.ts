@@ -1,5 +1,7 @@
 import type { MemberInfo } from '../../etcd/admin-answers.ts';
+import { isSwitchedOn } from '../../etcd/is-switched-on.ts';
 import { listed, nameList } from '../../lib/listed.ts';
+import { type EtcdInvocation, settingOf } from './etcd-settings.ts';
 import type { HostEtcd } from './host-etcd.ts';
 import { serviceOf } from './host-service.ts';
 import { peerUrlOf } from './peer-address.ts';
@@ -44,6 +46,14 @@ export function lacksOfAddress(info: MemberInfo, members: readonly MemberInfo[])
     (other) => other.id !== info.id && new URL(peerUrlOf(other)).hostname === hostname,
   );
   return neighbour ? { address: `it shares the address ${hostname} with another member` } : {};
+}
+
+/** What the settings of a member rule out in a cluster of this size. */
+export function lacksOfSettings(invocation: EtcdInvocation, size: number): Lacks {
+  if (size === 1 || !isSwitchedOn(settingOf(invocation, 'force-new-cluster'))) return {};
+  const why =
+    'it runs with `--force-new-cluster`, so a restart would split the cluster. Start it without that setting first';
+  return { stop: why, start: why };
 }
 
 /** What a host's missing programs, or the way in which it runs etcd, rule out. */

@@ -15,6 +15,7 @@ const read = [
   'discovery',
   'discovery-srv',
   'election-timeout',
+  'force-new-cluster',
   'heartbeat-interval',
   'initial-cluster',
   'initial-cluster-state',

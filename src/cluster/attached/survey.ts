@@ -8,7 +8,7 @@ import type { EtcdInvocation } from './etcd-settings.ts';
 import { etcdOf, findHostEtcds } from './host-etcd.ts';
 import { serviceOf } from './host-service.ts';
 import type { IdentifiedMember } from './identify-members.ts';
-import { type Lacks, lacksOfAddress, lacksOfHost } from './limits.ts';
+import { type Lacks, lacksOfAddress, lacksOfHost, lacksOfSettings } from './limits.ts';
 import { dataFolderOf, findOwnDisk } from './own-disk.ts';
 import { readInvocation } from './read-invocation.ts';
 import { openHostShell } from './ssh.ts';
@@ -44,7 +44,11 @@ export const survey = (
         host === undefined
           ? await surveyContainer(container ?? '', announce)
           : await surveyHost(member, host);
-      const lacks = { ...lacksOfAddress(info, listed), ...surveyed.lacks };
+      const lacks = {
+        ...lacksOfAddress(info, listed),
+        ...surveyed.lacks,
+        ...(surveyed.invocation && lacksOfSettings(surveyed.invocation, listed.length)),
+      };
       return { ...member, ...surveyed, lacks };
     }),
   );

@@ -38,13 +38,14 @@ const general: readonly RuleName[] = [
   'learner',
   'space',
   'never-started',
+  'own-cluster',
   // A member keeps its connections when a certificate expires, but gets none after its restart.
   'certificates',
   // Two followers that cannot reach each other have no quorum while the leader restarts.
   'peer-address',
 ];
 /** Of these, only what is urgent. */
-const urgent: readonly RuleName[] = ['space', 'certificates', 'peer-address'];
+const urgent: readonly RuleName[] = ['space', 'own-cluster', 'certificates', 'peer-address'];
 
 /**
  * Every known reason not to upgrade or downgrade the cluster to `to`, one member at a time. Unknown facts

@@ -20,7 +20,12 @@ import { reach, startsEtcd } from '../../../src/cluster/attached/find-containers
 import type { Engine } from '../../../src/docker/engine.ts';
 import { faultKinds } from '../../../src/faults/registry.ts';
 import { diskFull, flapping, kill, partition } from '../../../src/index.ts';
-import { lacksOfAddress, lacksOfHost, limitsOf } from '../../../src/cluster/attached/limits.ts';
+import {
+  lacksOfAddress,
+  lacksOfHost,
+  lacksOfSettings,
+  limitsOf,
+} from '../../../src/cluster/attached/limits.ts';
 
 const environment = ['ETCD_NAME=from-environment', 'ETCD_DATA_DIR=/data'];
 
@@ -263,4 +268,16 @@ test.for([
 test('the last value of a repeated flag counts', () => {
   const command = ['etcd', '--election-timeout=1000', '--election-timeout', '5000'];
   expect(settingOf({ command, environment: [] }, 'election-timeout')).toBe('5000');
+});
+
+test.each([
+  [true, 3, { command: ['etcd', '--force-new-cluster', '--name=m1'] }],
+  [true, 3, { environment: ['ETCD_FORCE_NEW_CLUSTER=1'] }],
+  [true, 3, { file: { 'force-new-cluster': true } }],
+  [false, 3, { file: { 'force-new-cluster': false } }],
+  [false, 3, {}],
+  [false, 1, { command: ['etcd', '--force-new-cluster'] }],
+])('restarts are refused (%s) among %i members with %j', (isRefused, size, settings) => {
+  const lacks = lacksOfSettings({ command: ['etcd'], environment: [], ...settings }, size);
+  expect(Object.keys(lacks)).toEqual(isRefused ? ['stop', 'start'] : []);
 });

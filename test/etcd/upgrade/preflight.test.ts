@@ -422,3 +422,13 @@ test('blocks a downgrade by two minor versions while the first one is only enabl
     '3.4.45 is more than one minor version below m1, m2 and m3; etcd downgrades one at a time',
   );
 });
+
+test.each([
+  ['true', 3],
+  ['false', 0],
+])('with `--force-new-cluster=%s`, %i members must not restart', (value, count) => {
+  const state = cluster({}, { settings: { 'force-new-cluster': value } });
+  expect(preflight(state, '3.7.3').filter(({ rule }) => rule === 'own-cluster')).toHaveLength(
+    count,
+  );
+});

@@ -1,10 +1,24 @@
+import { isSwitchedOn } from '../../is-switched-on.ts';
 import { distributionOf } from '../distribution.ts';
 import { judged, type Rule } from '../rule.ts';
 
-/** A member that starts without data creates the cluster in its flags: a separate one if they name no other member. */
+/**
+ * A member that starts without data creates the cluster in its flags: a separate one if they name no other member. With
+ * `--force-new-cluster` it does so at every start.
+ */
 export const ownCluster: Rule = (state) => {
   const { members } = state;
   if (members.length === 1) return { passed: 'the cluster has one member' };
+  const forced = members.filter(({ settings }) => isSwitchedOn(settings?.['force-new-cluster']));
+  if (forced.length > 0)
+    return {
+      problems: forced.map(({ name }) => ({
+        severity: 'failure',
+        member: name,
+        why: `${name} runs with \`--force-new-cluster\`: if it starts like that again, it leaves the cluster and serves data of its own`,
+        remedy: `Remove that setting from the flags, variables or configuration file of ${name}, and only then restart it`,
+      })),
+    };
   if (members.some(({ settings }) => settings === undefined))
     return { unseen: 'the flags of the members: name them with `--on`' };
   const alone = members.filter(({ settings = {} }) => {
