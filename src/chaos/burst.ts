@@ -25,6 +25,7 @@ export async function sendBurst(
   { client, load, random }: Pick<Stage, 'client' | 'load' | 'random'>,
   member: Member,
   { requests, keys, bytes }: ParameterValues<typeof burstParameters>,
+  begins: () => void,
 ): Promise<void> {
   const spec = loadSpec({
     mix: { [requests]: 1 },
@@ -35,6 +36,7 @@ export async function sendBurst(
   const seed = random.integer(2 ** 30);
   const to = client(member);
   if (requests === 'range-txn') await fill(to, keys);
+  begins();
   const send = async (): Promise<void> => {
     const source = requestSource(spec, seed, newProcess()); // no value may be written twice
     for (let sent = 0; sent < each; sent += 1) {

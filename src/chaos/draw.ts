@@ -18,9 +18,9 @@ export interface Draw {
 }
 
 /** How many random groups are drawn; the one with the rarest combinations is taken. */
-const candidates = 40;
-/** Faults that end an operation in the middle. Few operations are written for that. */
-const interrupting: ReadonlySet<string> = new Set(['kill', 'pause']);
+const candidates = 200;
+/** Actions that take the process or the database from an operation in the middle. Few operations are written for that. */
+const interrupting: ReadonlySet<string> = new Set(['kill', 'pause', 'defragment']);
 const interruptionWeight = 8;
 /** The cluster takes about as long to recover. */
 const recoveryMs = 4000;
@@ -48,7 +48,8 @@ export function drawSequence(draw: Draw): Sequence {
     const barred = added > removed ? 'add-member' : 'remove-member';
     const possible = draw.possible.filter((name) => name !== barred);
     const groups = Array.from({ length: tries }, () => drawGroup({ ...draw, possible }));
-    const best = groups.reduce((one, other) => (worth(other) > worth(one) ? other : one));
+    const worths = groups.map(worth);
+    const best = groups[worths.indexOf(Math.max(...worths))] ?? [];
     for (const combination of combinationsOf(best)) count(combination);
     actions.push(...best);
     ms += expectedMs(best);
@@ -80,16 +81,19 @@ const transitionsOf = (sequence: Sequence) =>
     const before = sequence[index - 1];
     if (before === undefined || action.at === 'recovery') return [];
     const isSame = action.on === 'same';
-    const name = `${before.do}, ${action.do}${isSame ? ' on the same member' : ''}`;
+    const name = `${variantOf(before)}, ${variantOf(action)}${isSame ? ' on the same member' : ''}`;
     return { name, interrupts: isSame && endsEarly(action, before) };
   });
 
-/** Whether an action ends the operation before it on the same member. */
+const variantOf = ({ do: name, with: settings = {} }: Action): string =>
+  [name, ...Object.values(settings)].join(' ');
+
+/** Whether an action interrupts the operation before it on the same member. One without a duration takes a moment. */
 function endsEarly(
   { at, do: name }: Action,
-  { do: operation, for: lasts = '0ms' }: Action,
+  { do: operation, for: lasts = '500ms' }: Action,
 ): boolean {
-  if (!isOperation(operation) || !interrupting.has(name)) return false;
+  if (!isOperation(operation) || name === operation || !interrupting.has(name)) return false;
   return /^\d/.test(at) && durationMs(at) < durationMs(lasts);
 }
 

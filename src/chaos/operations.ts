@@ -34,11 +34,14 @@ export interface Operation extends Use {
   /** What it did to the cluster, for headlines. */
   readonly effect: string;
   readonly parameters?: ParameterTable;
+  /** It takes effect only when it calls `begins`, so that the next action does not meet its preparations instead. */
+  readonly prepares?: true;
   /** Resolves with a reason if there was nothing to do. */
   perform(
     stage: Stage,
     member: Member,
     parameters: Readonly<Record<string, string | number | boolean>>,
+    begins: () => void,
   ): Promise<string | void>;
 }
 
@@ -90,8 +93,9 @@ const table = {
     alone: 'burst',
     parameters: burstParameters,
     settings: [{ requests: 'range-txn', keys: '3000' }, { bytes: '10000' }],
-    perform: (stage, member, parameters) =>
-      sendBurst(stage, member, parameters as ParameterValues<typeof burstParameters>),
+    prepares: true,
+    perform: (stage, member, parameters, begins) =>
+      sendBurst(stage, member, parameters as ParameterValues<typeof burstParameters>, begins),
   },
   'fall-behind': {
     title: ({ name }) => `Let ${name} fall behind until it needs a snapshot`,
@@ -100,12 +104,13 @@ const table = {
     isMomentary: true,
     takesMember: true,
     alone: 'cut',
-    async perform(stage, member) {
+    prepares: true,
+    async perform(stage, member, _, begins) {
       let reason: string | undefined;
       const trigger = (hadEffect: boolean, evidence: string): void => {
         if (!hadEffect) reason = evidence;
       };
-      await catchUpBySnapshot({ ...stage, trigger }, member);
+      await catchUpBySnapshot({ ...stage, trigger }, member, begins);
       return reason;
     },
   },

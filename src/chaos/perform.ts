@@ -109,7 +109,7 @@ async function hold(
 /** An operation may fail while faults are active. What it leaves behind is judged at the end of the run. */
 async function operate(
   stage: Stage,
-  { title, effect, parameters: table = {}, perform }: Operation,
+  { title, effect, parameters: table = {}, prepares, perform }: Operation,
   {
     action,
     member,
@@ -118,20 +118,24 @@ async function operate(
 ): Promise<void> {
   const { step, observe, nowMs, load } = stage;
   const parameters = readParameters(action.do, table, settingsOf(action));
-  const untilMs = nowMs() + durationMs(action.for ?? 0);
+  let untilMs: number | undefined;
+  const begins = (): void => {
+    untilMs ??= nowMs() + durationMs(action.for ?? 0);
+    onEffect(true);
+  };
   await step({ id: 'action', title: title(member), effect }, async () => {
     let succeeded = 0;
     try {
       do {
-        onEffect(true);
-        const reason = await perform(stage, member, parameters);
+        if (!prepares) begins();
+        const reason = await perform(stage, member, parameters, begins);
         if (reason !== undefined) {
           onEffect(false);
           return observe('skipped', { action: title(member), reason });
         }
         succeeded += 1;
         await load.run(betweenMs);
-      } while (nowMs() < untilMs);
+      } while (nowMs() < (untilMs ?? 0));
     } catch (error) {
       if (succeeded === 0) onEffect(false);
       observe('skipped', { action: title(member), reason: messageOf(error) });

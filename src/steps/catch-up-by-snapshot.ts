@@ -16,11 +16,12 @@ const flood = { prefix: 'drill/ahead/', keys: 500, valueBytes: 32, atATime: 64 }
  * Isolates a follower until it needs a snapshot, then lets it catch up. A partition is used because a
  * frozen member would find entries in its sockets. Requires a small `snapshotCount`. Reports with
  * `trigger` whether the follower received a snapshot. Resolves with the time span of the catch-up,
- * which starts with the heal and often ends before the heal is verified.
+ * which starts with the heal and often ends before the heal is verified. `onBehind` is called at its start.
  */
 export async function catchUpBySnapshot(
   { cluster, client, step, trigger, nowMs }: Stage,
   follower: Member,
+  onBehind?: () => void,
 ): Promise<{ readonly fromMs: number; readonly toMs: number }> {
   const before = await snapshotsReceived(follower);
   const { target, fromMs } = await step(
@@ -35,6 +36,7 @@ export async function catchUpBySnapshot(
       const { refusedWith } = await writeVersions(writer, { ...flood, totalBytes });
       if (refusedWith !== undefined) trigger(false, `too little was written: ${refusedWith}`);
       const { revision } = await writer.must({ kind: 'range', key: 'drill/ahead/0' });
+      onBehind?.();
       return { target: revision, fromMs: nowMs() };
     },
   );

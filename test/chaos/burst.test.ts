@@ -20,11 +20,16 @@ async function received(answered: number): Promise<Request[]> {
     }),
   };
   const member = { name: 'm1' };
-  await sendBurst(stage as unknown as Stage, member as Member, {
-    requests: 'put',
-    keys: 10,
-    bytes: 100,
-  });
+  await sendBurst(
+    stage as unknown as Stage,
+    member as Member,
+    {
+      requests: 'put',
+      keys: 10,
+      bytes: 100,
+    },
+    () => undefined,
+  );
   return requests;
 }
 

@@ -16,17 +16,18 @@ const draw = (seed: number, more: Partial<Draw> = {}) =>
     ...more,
   });
 const seeds = Array.from({ length: 60 }, (_, seed) => seed);
+const sequences = seeds.map((seed) => draw(seed));
 
 test('a seed always gives the same sequence, which the journal can hold', () => {
   expect(draw(7)).toEqual(draw(7));
   expect(draw(7)).not.toEqual(draw(8));
-  for (const each of seeds.flatMap((seed) => draw(seed))) expect(action.parse(each)).toEqual(each);
+  for (const each of sequences.flat()) expect(action.parse(each)).toEqual(each);
 });
 
 test('begins when the cluster has recovered, and takes about as long as asked', () => {
-  for (const seed of seeds) {
-    expect(draw(seed)[0]?.at).toBe('recovery');
-    const groups = draw(seed).filter(({ at }) => at === 'recovery').length;
+  for (const sequence of sequences) {
+    expect(sequence[0]?.at).toBe('recovery');
+    const groups = sequence.filter(({ at }) => at === 'recovery').length;
     expect(groups).toBeGreaterThanOrEqual(5);
     expect(groups).toBeLessThanOrEqual(15);
   }
@@ -37,8 +38,7 @@ test('does one thing at a time if asked', () => {
 });
 
 test('rarely takes a quorum away', () => {
-  const groups = seeds.flatMap((seed) => {
-    const sequence = draw(seed);
+  const groups = sequences.flatMap((sequence) => {
     const starts = sequence.flatMap(({ at }, index) => (at === 'recovery' ? [index] : []));
     return starts.map((from, index) => sequence.slice(from, starts[index + 1]));
   });
@@ -54,7 +54,7 @@ test('rarely takes a quorum away', () => {
 });
 
 test('stops no member that is already frozen or down', () => {
-  for (const sequence of seeds.map((seed) => draw(seed)))
+  for (const sequence of sequences)
     for (const [index, next] of sequence.entries()) {
       const before = sequence.slice(0, index);
       const own = before.slice(before.findLastIndex(({ on }) => on !== 'same'));
@@ -64,9 +64,9 @@ test('stops no member that is already frozen or down', () => {
 });
 
 test('removes only members that it has added', () => {
-  for (const seed of seeds) {
+  for (const sequence of sequences) {
     let extra = 0;
-    for (const { do: name } of draw(seed)) {
+    for (const { do: name } of sequence) {
       if (name === 'add-member') extra += 1;
       if (name === 'remove-member') extra -= 1;
       expect(extra).toBeGreaterThanOrEqual(0);
@@ -75,13 +75,13 @@ test('removes only members that it has added', () => {
 });
 
 test('prefers combinations that no run had', () => {
-  const twenty = (learn: boolean): number => {
+  const distinct = (learn: boolean): number => {
     const known: string[] = [];
-    for (const seed of seeds.slice(0, 20))
+    for (const seed of seeds)
       known.push(...combinationsOf(draw(seed, { known: learn ? known : undefined })));
     return new Set(known).size;
   };
-  expect(twenty(true)).toBeGreaterThan(1.2 * twenty(false));
+  expect(distinct(true)).toBeGreaterThan(1.2 * distinct(false));
 });
 
 test('leaves moments to chance if asked', () => {

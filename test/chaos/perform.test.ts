@@ -1,10 +1,12 @@
+import { setImmediate } from 'node:timers/promises';
 import { expect, test, vi } from 'vitest';
 import { performSequence } from '../../src/chaos/perform.ts';
+import { seededRandom } from '../../src/lib/random.ts';
 import type { Action } from '../../src/record/sequence.ts';
 import type { Stage } from '../../src/run/stage.ts';
 
-/** Performs one operation on three members, each with this answer to a defragmentation. */
-async function shareOf(action: Action, defragment = async () => undefined) {
+/** Performs operations on three members, each with this answer to a defragmentation. */
+async function shareOf(action: Action | Action[], defragment = async () => undefined, client = {}) {
   const voters = ['m1', 'm2', 'm3'].map((name) => ({
     name,
     state: 'running',
@@ -23,8 +25,10 @@ async function shareOf(action: Action, defragment = async () => undefined) {
     observe: () => undefined,
     nowMs: () => (passedMs += 100),
     trigger,
+    client: () => client,
+    random: seededRandom(1),
   };
-  await performSequence(stage as Stage, [action]);
+  await performSequence(stage as Stage, [action].flat());
   return trigger.mock.calls;
 }
 const none = [[false, '0 of 1 faults and operations took effect']];
@@ -45,4 +49,22 @@ test('an operation took effect only if it succeeded at least once', async () => 
   };
   expect(await shareOf(defragment, failing(0))).toEqual(none);
   expect(await shareOf(defragment, failing(1))).toEqual(all);
+});
+
+test('the next action waits until an operation has ended its preparations', async () => {
+  const order: string[] = [];
+  const client = {
+    async must() {
+      await setImmediate();
+      order.push('prepared');
+      return { count: Infinity };
+    },
+    perform: async () => ({ status: 'failed' }),
+  };
+  const actions: Action[] = [
+    { at: 'recovery', do: 'burst', on: 'leader', with: { requests: 'range-txn' } },
+    { at: '0ms', do: 'defragment', on: 'same' },
+  ];
+  await shareOf(actions, async () => void order.push('defragmented'), client);
+  expect(order).toEqual(['prepared', 'defragmented']);
 });
