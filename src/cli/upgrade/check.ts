@@ -7,6 +7,7 @@ import type { ClusterState } from '../../etcd/diagnosis/state.ts';
 import { isKnownRelease } from '../../etcd/releases/releases.ts';
 import { preflight } from '../../etcd/upgrade/preflight.ts';
 import { readV2Keys } from '../../etcd/upgrade/read-v2-keys.ts';
+import { confirmedV2Keys } from '../../etcd/upgrade/rules/v2-data.ts';
 import { exitCode } from '../../lib/errors.ts';
 import { visible } from '../../report/format.ts';
 import { accessFlags, on, readTargets } from '../access.ts';
@@ -71,10 +72,11 @@ async function stateOf(given: FlagValues<typeof flags>): Promise<ClusterState> {
     // The others block the change.
     if (finding.severity === 'warning')
       warnings.write(`drill: Warning: ${visible(findingText(finding))}\n`);
+  const v2Keys = await readV2Keys(answering);
   return {
     ...state,
     ...loginOf(given, process.env),
     oldEntriesUpTo: given['snapshots-written'] ? 0 : 'unknown',
-    v2Keys: given['v2store-checked'] ? 'none' : await readV2Keys(answering),
+    v2Keys: given['v2store-checked'] ? confirmedV2Keys(v2Keys, given.to) : v2Keys,
   };
 }
