@@ -6,6 +6,9 @@ import type { MemberInfo, MemberStatus } from '../../etcd/admin-answers.ts';
 import { byCluster } from '../../etcd/by-cluster.ts';
 import type { EtcdClient } from '../../etcd/client.ts';
 import { notComparable } from './not-comparable.ts';
+import { restoredRevision } from './restored-revision.ts';
+
+type Asked = MemberStatus & { readonly endpoint: string };
 
 /** A member without a leader answers a read after 7 s. */
 const answeredWithinMs = 10_000;
@@ -19,23 +22,22 @@ export async function requireOneNewCluster(
   clients: readonly [EtcdClient, ...EtcdClient[]],
   { summary, manifest }: VerifiedBackup,
 ): Promise<{ readonly members: number; readonly notAsked: readonly MemberInfo[] }> {
-  const asked: (MemberStatus & { readonly endpoint: string })[] = [];
+  const asked: Asked[] = [];
   for (const client of clients)
     asked.push({ ...(await partOf(client)), endpoint: client.target.member });
-  for (const { endpoint, ...status } of asked) {
-    const isFormer = summary.members.some(({ id }) => id === status.memberId);
-    if (isFormer || status.clusterId === manifest?.clusterId)
-      throw new DrillError(
-        `${endpoint} belongs to the old cluster, not to the restored one: its ids (member ${status.memberId}, cluster ${status.clusterId}) are the old ones. Name endpoints of the new cluster. If this is the restored one, restore it again with \`drill restore\`: it needs a new token, and \`--wal-dir\` if its etcd starts with that flag.`,
-        exitCode.violated,
-      );
-  }
+  const old = asked.filter(
+    ({ memberId, clusterId }) =>
+      summary.members.some(({ id }) => id === memberId) || clusterId === manifest?.clusterId,
+  );
   const { clusters, text } = byCluster(asked);
-  if (clusters > 1)
+  // Old ids in only one of the clusters: that may be the old cluster, which must not be stopped.
+  if (clusters > 1 && byCluster(old).clusters !== 1)
     throw new DrillError(
       `The endpoints belong to ${clusters} clusters: ${text}. They were restored with different tokens or members. Stop them all, and restore them with the commands of one plan.`,
       exitCode.violated,
     );
+  if (old[0])
+    throw new DrillError(explainOldIds(old[0], restoredRevision(summary, 0)), exitCode.violated);
   const releases = new Set(asked.map(({ version }) => version));
   if (releases.size > 1)
     throw new DrillError(
@@ -65,5 +67,15 @@ async function partOf(client: EtcdClient): Promise<MemberStatus> {
     { deadlineMs: answeredWithinMs, requireLeader: true },
   );
   if (read.status !== 'ok') throw notComparable(client, read.error.message);
-  return status;
+  // The revision in a status may lag.
+  return { ...status, revision: read.result.revision };
+}
+
+/** Ids follow from peer addresses and the token, so every member with the old flags has them, whatever its data. */
+function explainOldIds({ endpoint, memberId, revision }: Asked, ofBackup: number): string {
+  const restore =
+    'stop all members, move their data directories away, and run `drill restore` into the directories that etcd uses, with `--wal-dir` if it starts with that flag';
+  return revision < ofBackup
+    ? `${endpoint} does not have the data of the backup: it is at revision ${revision}, and the backup at ${ofBackup}. It was started with the old flags, on an empty data directory or on older data. To restore the backup, ${restore}.`
+    : `${endpoint} (member ${memberId}) has an id from before the restore: it belongs to the old cluster, or was started or restored with the old token. Name endpoints of the new cluster. If this is meant to be the restored one, ${restore}.`;
 }

@@ -156,9 +156,25 @@ test('rejects the old cluster', async () => {
   const old = await member('m1', { memberId: 0x8e9e05c52164694dn });
   await expect(verifyRestore(snapshot, [old])).rejects.toMatchObject({
     code: exitCode.violated,
-    message:
-      'm1 belongs to the old cluster, not to the restored one: its ids (member 8e9e05c52164694d, cluster aa) are the old ones. Name endpoints of the new cluster. If this is the restored one, restore it again with `drill restore`: it needs a new token, and `--wal-dir` if its etcd starts with that flag.',
+    message: expect.stringContaining('it belongs to the old cluster, or was started or restored'),
   });
+  const restored = await member('m2', { clusterId: 0xbbn });
+  await expect(verifyRestore(snapshot, [restored, old])).rejects.toThrow(/^m1 .* the old cluster/);
+});
+
+test('tells an empty cluster with the old flags from the old cluster', async () => {
+  const empty = await member('m1', { memberId: 0x8e9e05c52164694dn, latest: 1n });
+  await expect(verifyRestore(snapshot, [empty])).rejects.toMatchObject({
+    code: exitCode.violated,
+    message: expect.stringContaining('it is at revision 1, and the backup at 10. It was started'),
+  });
+});
+
+test('detects members that were restored separately with the old token', async () => {
+  const memberId = 0x8e9e05c52164694dn;
+  const first = await member('m1', { memberId });
+  const second = await member('m2', { memberId, clusterId: 0xbbn });
+  await expect(verifyRestore(snapshot, [first, second])).rejects.toThrow('belong to 2 clusters');
 });
 
 test('lists five endpoints by their clusters', async () => {
