@@ -10,6 +10,7 @@ import { verifyBackup } from '../backup/take/verify-backup.ts';
 import { type EtcdClient, type EtcdTarget, openClient } from '../etcd/client.ts';
 import { endpointText } from '../etcd/endpoint.ts';
 import { EtcdError } from '../etcd/error.ts';
+import { firstVoter } from '../etcd/locate-member.ts';
 import { countKeys } from '../etcd/read-keys.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import { accessFlags, on, readTargets } from './access.ts';
@@ -39,7 +40,7 @@ const flags = {
     default: 'backups',
   }),
   'skip-hash-check': skipHashCheck,
-  endpoints: flag.text('HOST:PORT,...', 'Ask the first of these members'),
+  endpoints: flag.text('HOST:PORT,...', 'Ask the first voter in this list'),
   on,
   ...accessFlags,
 } as const;
@@ -65,7 +66,7 @@ export default command({
   run: async (given) => {
     if (given.revision !== undefined && given.from !== undefined)
       throw new DrillError('`--revision` and `--from` both say what the keys were. Remove one.');
-    const [target] = await readTargets(given, process.env);
+    const target = await firstVoter(await readTargets(given, process.env));
     if (!target) throw new Error('a list of endpoints was empty');
     await using client = openClient(target);
     try {

@@ -1,7 +1,7 @@
 import { fromBinary } from '@bufbuild/protobuf';
 import { call } from './call.ts';
 import type { CallFailure } from './classify.ts';
-import type { Connection } from './connection.ts';
+import { type Connection, openConnection, type Tls } from './connection.ts';
 import { Auth, AuthenticateResponseSchema } from './proto/etcd_pb.js';
 import { encoded } from './requests.ts';
 
@@ -10,6 +10,8 @@ export interface Credentials {
   readonly user: string;
   /** A function, so that printing the object does not reveal it. */
   readonly password: () => string;
+  /** Where to log in if the member is a learner: it accepts the tokens of voters, but issues none. */
+  readonly voters?: readonly { readonly address: string; readonly tls?: Tls }[];
 }
 
 /** The headers of an authenticated call (names and values in turn), or why there are none. */
@@ -37,12 +39,32 @@ export function openAuthorization(connection: Connection, credentials: Credentia
   };
 
   async function authorize(deadlineMs: number): Promise<Authorized> {
-    const end = await authenticate(connection, credentials, deadlineMs);
+    const end = await logIn(connection, credentials, deadlineMs);
     if (typeof end === 'string') return { kind: 'headers', headers: ['token', end] };
     if (end.message === notEnabled) return { kind: 'headers', headers: [] };
     const message = `could not authenticate as ${credentials.user}: ${end.message}`;
     return { kind: 'refused', message };
   }
+}
+
+export const learnerRefusal = /not supported for learner/;
+
+/** A token from the member or, for a learner, from the first voter that issues one. */
+async function logIn(
+  connection: Connection,
+  credentials: Credentials,
+  deadlineMs: number,
+): Promise<string | CallFailure> {
+  const endsMs = performance.now() + deadlineMs;
+  let end = await authenticate(connection, credentials, deadlineMs);
+  if (typeof end === 'string' || !learnerRefusal.test(end.message)) return end;
+  for (const { address, tls } of credentials.voters ?? []) {
+    const voter = openConnection(address, tls);
+    const leftMs = Math.max(1, endsMs - performance.now());
+    end = await authenticate(voter, credentials, leftMs).finally(() => voter.close());
+    if (typeof end === 'string' || end.message === notEnabled) break;
+  }
+  return end;
 }
 
 /** A new token for a user, or why there is none. */

@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { DrillError, messageOf } from '../lib/errors.ts';
+import { learnerRefusal } from './authorization.ts';
 import { inAnotherCluster } from './by-cluster.ts';
 import type { EtcdTarget } from './client.ts';
 import { isOwnAddress } from './endpoint.ts';
@@ -51,6 +52,8 @@ export const refusesLogins = /invalid auth token/;
 export const restartForLogins =
   'a member that joined a cluster with authentication may refuse every login until it is restarted';
 
+export const nameVoter = 'It is a learner: name a voting member in `--endpoints`.';
+
 const clientAuth = '1.3.6.1.5.5.7.3.2';
 
 /** Servers that demand a certificate refuse it. */
@@ -65,6 +68,7 @@ export function remedyFor({ target: { address, tls }, error }: Silence): string 
   const said = messageOf(error);
   if (/user name is empty|permission denied/.test(said))
     return 'Log in as root with `--user`, or with `user` in the cluster file.';
+  if (learnerRefusal.test(said)) return nameVoter;
   if (refusesLogins.test(said)) return `Restart it: ${restartForLogins}.`;
   if (said.startsWith(inAnotherCluster('')))
     return 'It was started or restored on its own: `drill diagnose` says how to get it back.';

@@ -51,6 +51,19 @@ export async function findMembers(
   named: readonly EtcdTarget[],
   electionMs = 5000,
 ): Promise<FoundCluster> {
+  const cluster = await findAt(named, electionMs);
+  const hasLearner = cluster.listed.some((info) => info.isLearner && !neverStarted(info));
+  if (!hasLearner || named.every(({ credentials }) => !credentials)) return cluster;
+  // A learner needs a token from a voter, so the voters must be found first.
+  const voters = cluster.members.flatMap(({ info, target }) => (info.isLearner ? [] : target));
+  const withVoters = named.map(({ credentials, ...target }) => ({
+    ...target,
+    ...(credentials && { credentials: { ...credentials, voters } }),
+  }));
+  return findAt(withVoters, electionMs);
+}
+
+async function findAt(named: readonly EtcdTarget[], electionMs: number): Promise<FoundCluster> {
   const asked = await askAll(named, electionMs);
   const answers = asked.filter(isAnswer);
   const silent = asked.filter(isSilence);
@@ -59,7 +72,7 @@ export async function findMembers(
   requireOneCluster(first, answers);
   const listed = await listMembers(answers);
   if (!answers.some(hasLeader))
-    return findMembers([...named, await withLeader(first, answers, listed)], electionMs);
+    return findAt([...named, await withLeader(first, answers, listed)], electionMs);
   const behind = new Map<string, readonly string[]>();
   const reached = new Map<string, Answer | Silence>();
   for (const answer of answers) {

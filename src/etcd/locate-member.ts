@@ -1,5 +1,6 @@
 import { openAdmin } from './admin.ts';
 import type { MemberInfo, MemberStatus } from './admin-answers.ts';
+import { learnerRefusal } from './authorization.ts';
 import { inAnotherCluster, SeveralClusters } from './by-cluster.ts';
 import { type EtcdTarget, openClient } from './client.ts';
 import { endpointOf, endpointPattern, isOwnAddress } from './endpoint.ts';
@@ -25,6 +26,18 @@ export async function askStatus(target: EtcdTarget): Promise<Answer | Silence> {
   const asked = await askWith(open);
   const needsUser = isSilence(asked) && messageOf(asked.error).includes('user name is empty');
   return { ...(needsUser && credentials ? await askWith(target) : asked), target };
+}
+
+/** Learners serve almost nothing. If all are learners, returns the last one, whose errors say so. */
+export async function firstVoter(targets: readonly EtcdTarget[]): Promise<EtcdTarget | undefined> {
+  for (const target of targets.slice(0, -1)) {
+    const asked = await askStatus(target);
+    const isLearner = isAnswer(asked)
+      ? asked.status.isLearner
+      : learnerRefusal.test(messageOf(asked.error));
+    if (!isLearner) return target;
+  }
+  return targets.at(-1);
 }
 
 async function askWith(target: EtcdTarget): Promise<Answer | Silence> {

@@ -1,6 +1,7 @@
 import { DrillError, exitCode, messageOf } from '../../lib/errors.ts';
 import { eventually } from '../../lib/wait.ts';
 import { openAdmin } from '../../etcd/admin.ts';
+import { learnerRefusal } from '../../etcd/authorization.ts';
 import { byCluster, nameOneCluster } from '../../etcd/by-cluster.ts';
 import type { EtcdClient } from '../../etcd/client.ts';
 import { remedyFor, type Silence } from '../../etcd/explain-silence.ts';
@@ -70,8 +71,7 @@ export const needsRoot =
 export function adviceFor(silent: readonly Silence[]): string {
   const reasons = silent.map(({ error }) => messageOf(error)).join('\n');
   if (/permission denied|user name is empty/.test(reasons)) return needsRoot;
-  if (/not supported for learner/.test(reasons))
-    return 'A learner serves no backups: name a voting member.';
+  if (learnerRefusal.test(reasons)) return 'A learner serves no backups: name a voting member.';
   if (/no leader|timed out|deadline/i.test(reasons))
     return 'Start members until the cluster has a leader. If the others are lost for good, back up the one that is left with `--from-survivor`.';
   const [remedy] = silent.flatMap((each) => remedyFor(each) ?? []);

@@ -1,5 +1,6 @@
+import { learnerRefusal } from '../../etcd/authorization.ts';
 import type { EtcdError } from '../../etcd/error.ts';
-import { refusesLogins, restartForLogins } from '../../etcd/explain-silence.ts';
+import { nameVoter, refusesLogins, restartForLogins } from '../../etcd/explain-silence.ts';
 import { freeSpace } from '../../etcd/diagnosis/free-space.ts';
 import { DrillError } from '../../lib/errors.ts';
 
@@ -12,6 +13,8 @@ export function explainError(
   revision: number | undefined,
   login: readonly string[],
 ): DrillError {
+  if (learnerRefusal.test(error.details))
+    return new DrillError(`${error.message}. ${nameVoter}`, undefined, error);
   const advice = /compacted/.test(error.details)
     ? 'etcd has removed that revision: take the keys from a backup with `--from FILE`.'
     : /future revision/.test(error.details)

@@ -18,3 +18,11 @@ test('sends nobody who is logged in to look for another user', () => {
     /Name another member with `--endpoints`, and restart this one: /,
   );
 });
+
+test('does not blame the user if a learner refuses the login', () => {
+  const refused = new EtcdError('Status', 'm2', {
+    kind: 'never-sent',
+    message: 'could not authenticate as root: etcdserver: rpc not supported for learner',
+  });
+  expect(explainError(refused, 292, []).message).toContain('name a voting member');
+});
