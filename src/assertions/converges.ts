@@ -18,6 +18,7 @@ import { atTime, defineCheck, type Findings } from './assertion.ts';
 import { wasBroughtDown } from './evidence/caused-exits.ts';
 import { membersAt, neverStarted, votersAt } from './evidence/cluster.ts';
 import { exitReason, isAboutUser } from './evidence/exit-reason.ts';
+import { neverRecovered } from './evidence/never-recovered.ts';
 import { tooLate } from './evidence/stalls.ts';
 import { quorumStopped } from './evidence/without-quorum.ts';
 
@@ -25,7 +26,7 @@ import { quorumStopped } from './evidence/without-quorum.ts';
  * At the end all voters have the same revision, HashKV, members, alarms, leases and users, by their last
  * `final-state` observations. A voter without one fails the check if the journal says it was down, else the
  * run is inconclusive, and so is one that was stopped before the end. A cluster that accepts no writes at the end fails,
- * too.
+ * too, and so does a member that hangs after random faults.
  * Hashes taken after different compactions, or by different versions of etcd, cannot be compared.
  *
  * The data of a shared cluster changes all the time, so its members are hashed at an earlier revision.
@@ -78,6 +79,7 @@ function judge(run: RecordedRun): Findings {
     violations: [
       ...down.filter((last) => !left.includes(last)).map(tell),
       ...(first === undefined && !isCut ? refusedWrites(run) : []),
+      ...(down.length === 0 ? neverRecovered(run, unasked) : []),
       ...revisions.map(apartAtOnce),
       // Hashes of different revisions differ by nature.
       ...(revisions.length === 0 ? comparable(run, hashed).flatMap(differentHashes) : []),

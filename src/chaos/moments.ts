@@ -58,7 +58,7 @@ export async function recovered(
   const ends = await Promise.all(begun.map(({ over }) => over));
   const failed = ends.flat().find((end) => end.status === 'rejected');
   if (failed) throw failed.reason;
-  await step('Recover', () =>
+  await step({ id: 'recover', title: 'Recover' }, () =>
     cluster.converges({ within: convergesWithin }).catch((error: unknown) => {
       // Whether it never recovers is judged by the state at the end.
       throw new DrillError(messageOf(error), exitCode.inconclusive, error);

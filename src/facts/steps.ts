@@ -32,19 +32,21 @@ export function stepsOf(run: RecordedRun, durationMs = run.events.at(-1)?.t ?? 0
 }
 
 /** The step with which the drill broke off. It has not undone what it did, such as filling the database. */
-export function brokenOffIn(run: RecordedRun): Step | undefined {
-  const loadEndMs = eventsOf(run, 'load.ended').at(-1)?.t ?? 0;
-  return stepsOf(run).find(({ outcome, endMs }) => outcome === 'failed' && endMs < loadEndMs);
-}
+export const brokenOffIn = (run: RecordedRun): Step | undefined => lastFailures(run)[0];
 
 /** Whether the drill ended early in a step that says nothing about etcd, for example because Docker was too slow. */
 export function wasAbandoned(run: RecordedRun): boolean {
+  const step = lastFailures(run).at(-1);
+  if (step?.exitCode === undefined) return false;
+  return step.exitCode !== exitCode.violated || wasStalled(run, step);
+}
+
+/** The failed steps after which the drill did not go on, the outermost first. */
+function lastFailures(run: RecordedRun): Step[] {
   const loadEndMs = eventsOf(run, 'load.ended').at(-1)?.t ?? 0;
   const ended = stepsOf(run).filter(({ endMs }) => endMs < loadEndMs);
-  const step = ended.findLast(({ outcome }) => outcome === 'failed');
-  if (step?.exitCode === undefined || ended.some(({ startMs }) => startMs > step.endMs))
-    return false;
-  return step.exitCode !== exitCode.violated || wasStalled(run, step);
+  const lastStartMs = ended.at(-1)?.startMs ?? 0;
+  return ended.filter(({ outcome, endMs }) => outcome === 'failed' && endMs >= lastStartMs);
 }
 
 /** What did not happen in time says nothing about etcd if the machine was stalled for half of that time. */
