@@ -75,8 +75,12 @@ function changedFields(spec: Readonly<Record<string, unknown>>): Found['cluster'
   );
 }
 
+/** Their moments say when a write was acknowledged. Any later action may have lost it. */
+const aboutLostWrites = new Set(['durable', 'objects-kept']);
+
 function begunBeforeFailure(run: RecordedRun, checks: readonly string[]): number {
   const noticed = eventsOf(run, 'verdict')
+    .filter(({ verdict }) => !aboutLostWrites.has(verdict.assertion))
     .flatMap(({ verdict }) =>
       verdict.status === 'violated' && checks.includes(verdict.assertion) ? verdict.violations : [],
     )

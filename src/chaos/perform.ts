@@ -32,7 +32,12 @@ export async function performSequence(
     if (action.at === 'recovery' && begun.length > 0 && (await membersDiffer(stage))) break;
     reached += 1;
     const member = await memberFor(stage, action, begun);
-    if (member === undefined) continue;
+    if (member === undefined) {
+      // `shrink` counts these steps to know how far the run got.
+      const title = `Skip ${action.do}: no member is available`;
+      await stage.step({ id: 'action', title }, async () => undefined);
+      continue;
+    }
     const { term } = stage.cluster.view();
     const started = Promise.withResolvers<void>();
     const work = act(stage, action, member, (hadEffect) => {

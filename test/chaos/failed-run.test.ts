@@ -96,3 +96,8 @@ test('refuses runs that passed or have no sequence', () => {
   expect(() => failedRun(runOf({ events: [sequence] }))).toThrow('No check failed');
   expect(() => failedRun(runOf({ events: [violated('durable')] }))).toThrow('has no sequence');
 });
+
+test('keeps the actions after a write was acknowledged, because one of them lost it', () => {
+  const events = [sequence, ...steps, violated('durable', 3000)];
+  expect(failedRun(runOf({ spec, events })).begun).toEqual(actions);
+});

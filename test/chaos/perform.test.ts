@@ -5,6 +5,8 @@ import { seededRandom } from '../../src/lib/random.ts';
 import type { Action } from '../../src/record/sequence.ts';
 import type { Stage } from '../../src/run/stage.ts';
 
+const step = vi.fn<(name: unknown, work: () => unknown) => unknown>((_name, work) => work());
+
 /** Performs operations on three members, each with this answer to a defragmentation. */
 async function shareOf(action: Action | Action[], defragment = async () => undefined, client = {}) {
   const voters = ['m1', 'm2', 'm3'].map((name) => ({
@@ -20,7 +22,7 @@ async function shareOf(action: Action | Action[], defragment = async () => undef
       view: () => ({ leader: 'm1', term: 2 }),
       converges: async () => undefined,
     },
-    step: (_title: unknown, work: () => unknown) => work(),
+    step,
     load: { run: async () => undefined },
     observe: () => undefined,
     nowMs: () => (passedMs += 100),
@@ -67,4 +69,10 @@ test('the next action waits until an operation has ended its preparations', asyn
   ];
   await shareOf(actions, async () => void order.push('defragmented'), client);
   expect(order).toEqual(['prepared', 'defragmented']);
+});
+
+test('an action without a member has a step, too, by which `shrink` counts actions', async () => {
+  step.mockClear();
+  expect(await shareOf({ at: 'recovery', do: 'defragment', on: 'same' })).toEqual(none);
+  expect(step.mock.calls.map(([name]) => name)).toMatchObject([{ id: 'action' }]);
 });
