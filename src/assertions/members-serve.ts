@@ -27,10 +27,9 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
   const asked = steps.map((step) => askedDuring(run, step));
   const silences = steps
     .flatMap((step) => silencesIn(run, step))
-    .filter(
-      (silence) =>
-        silence.forMs > boundMs && silence.forMs - defragmentedMs(run, silence) > boundMs,
-    );
+    .filter(({ forMs }) => forMs > boundMs)
+    .map((silence) => ({ ...silence, limitMs: boundMs + defragmentedMs(run, silence) }))
+    .filter(({ forMs, limitMs }) => forMs > limitMs);
   const sum = (of: 'requests' | 'unserved' | 'stalled'): number =>
     asked.reduce((total, each) => total + each[of], 0);
   const [requests, unserved, stalled] = [sum('requests'), sum('unserved'), sum('stalled')];
@@ -39,10 +38,10 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
   const isTooMany = (failures: number): boolean => failures > Math.ceil(requests / 100);
   return {
     violations: [
-      ...silences.map(({ member, fromMs, forMs }) => ({
+      ...silences.map(({ member, fromMs, forMs, limitMs }) => ({
         ...tooLate(
           `${member} served no request for ${formatDuration(forMs)} (limit ${formatDuration(boundMs)}) ${atTime(fromMs)}`,
-          { sinceMs: fromMs, tookMs: forMs, limitMs: boundMs },
+          { sinceMs: fromMs, tookMs: forMs, limitMs },
         ),
         moments: [{ t: fromMs, member, text: 'stops serving clients' }],
       })),

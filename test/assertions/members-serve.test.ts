@@ -128,3 +128,16 @@ test('passes if a request at the end of the step is lost while later ones are se
   );
   expect(judged([...requests(() => false), lost, ...later]).status).toBe('held');
 });
+
+test('is inconclusive if a defragmentation and a stall together explain the wait', () => {
+  const late = requests(() => false).map((each) =>
+    isDown(each.member, each.invokedMs) ? { ...each, returnedMs: 15_000 } : each,
+  );
+  const data = { startedMs: 12_000, durationMs: 1500 };
+  const verdict = judged(
+    late,
+    { type: 'observation', t: 13_500, name: 'defragmented', member: 'm3', data },
+    stall(15_000, 1500),
+  );
+  expect(verdict.status).toBe('inconclusive');
+});
