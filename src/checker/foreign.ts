@@ -35,12 +35,12 @@ function search<Call>(
 }
 
 /**
- * A log of get, put and append on text keys, one per line. A get without an answer says nothing and is left out;
- * another operation without one is unknown.
+ * A log of get, put and append on text keys, one per line. A get without an answer says nothing, and an operation that
+ * failed did not happen: both are left out. Any other operation without an answer is unknown.
  */
 export function parseJepsenKv(text: string): SearchOperation<KeyValueCall>[] {
   const pattern =
-    /:process (\d+), :type :(invoke|ok), :f :(get|put|append), :key "((?:[^"\\]|\\.)*)", :value (?:nil|"((?:[^"\\]|\\.)*)")/;
+    /:process (\d+), :type :(invoke|ok|fail), :f :(get|put|append), :key "((?:[^"\\]|\\.)*)", :value (?:nil|"((?:[^"\\]|\\.)*)")/;
   const lineOf = (content: string, at: number): Line | undefined => {
     const [, client, type, name, key, value = ''] = pattern.exec(content) ?? [];
     if (type === undefined || name === undefined || key === undefined) {
@@ -53,6 +53,7 @@ export function parseJepsenKv(text: string): SearchOperation<KeyValueCall>[] {
   };
   const callOf = (asked: Line, answer: Line | undefined): KeyValueCall | undefined => {
     const kind = asked.name as KeyValueCall['kind'];
+    if (answer?.type === 'fail') return undefined;
     if (kind !== 'get') return { kind, value: asked.value };
     return answer && { kind, value: answer.value };
   };
@@ -85,6 +86,8 @@ export function parseJepsenRegister(text: string): SearchOperation<RegisterCall>
     }
     if (name === 'write')
       return answer?.type === 'fail' ? undefined : { kind: 'write', value: value.trim() };
+    // With an error after its values, it may never have compared them.
+    if (answer?.type === 'fail' && /\]\s+\S/.test(answer.value)) return undefined;
     const [from = '', to = ''] = value.replaceAll(/[[\]]/g, '').trim().split(/\s+/);
     return { kind: 'cas', from, to, ...(answer && { ok: answer.type === 'ok' }) };
   };

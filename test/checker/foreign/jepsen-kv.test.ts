@@ -39,3 +39,16 @@ test('refuses a history of which it would leave out operations', () => {
   const get = '{:process 1, :type :invoke, :f :get, :key "0", :value nil}';
   expect(() => parseJepsenKv([get, put].join('\n'))).toThrow('line 2 of the history');
 });
+
+test.each([
+  ['fail', 'illegal'],
+  ['info', 'legal'],
+])('reading the value of a put that ended with :%s is %s', (type, state) => {
+  const text = [
+    '{:process 0, :type :invoke, :f :put, :key "0", :value "x"}',
+    `{:process 0, :type :${type}, :f :put, :key "0", :value "x"}`,
+    '{:process 1, :type :invoke, :f :get, :key "0", :value nil}',
+    '{:process 1, :type :ok, :f :get, :key "0", :value "x"}',
+  ].join('\n');
+  expect(judgeForeign('jepsen-kv', text, ampleBudget()).state).toBe(state);
+});

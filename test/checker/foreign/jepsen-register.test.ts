@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseJepsenRegister } from '../../../src/checker/foreign.ts';
+import { judgeForeign, parseJepsenRegister } from '../../../src/checker/foreign.ts';
 import { explainSearch, judgeSearch } from '../../../src/checker/search/judge-search.ts';
 import { register } from '../../../src/checker/search/register.ts';
 import { ampleBudget } from '../support/budget.ts';
@@ -92,4 +92,14 @@ test.each([
 ])('refuses %s', (_, other) => {
   const text = [line(1, 'invoke', 'write', '3'), other].join('\n');
   expect(() => parseJepsenRegister(text)).toThrow('line 2 of the history is not an operation');
+});
+
+test.each([
+  ['[1 2]', 'illegal'],
+  ['[1 2]\t:connection-refused', 'legal'],
+])('a compare-and-set of the right value that fails with %j is %s', (end, state) => {
+  const text = [':invoke :write 1', ':ok :write 1', ':invoke :cas [1 2]', `:fail :cas ${end}`]
+    .map((each) => `INFO  jepsen.util - 0 ${each}`)
+    .join('\n');
+  expect(judgeForeign('jepsen-register', text, ampleBudget()).state).toBe(state);
 });
