@@ -275,6 +275,7 @@ test.each([
   [true, 3, { environment: ['ETCD_FORCE_NEW_CLUSTER=1'] }],
   [true, 3, { file: { 'force-new-cluster': true } }],
   [false, 3, { file: { 'force-new-cluster': false } }],
+  [false, 3, { file: { 'force-new-cluster': 'no' } }],
   [false, 3, {}],
   [false, 1, { command: ['etcd', '--force-new-cluster'] }],
 ])('restarts are refused (%s) among %i members with %j', (isRefused, size, settings) => {
