@@ -59,7 +59,9 @@ export async function performTimeline(context: TimelineContext): Promise<Timelin
 
   const progress = hasWrites(spec) ? clients.progress : undefined;
   // Writes show at once that a new cluster has a leader. Otherwise a lost one shows within two election timeouts.
-  const steadyMs = progress && !hasOthers ? 1000 : 2000;
+  // Drills of disks compare with this time, so they need more of it.
+  const hasDisks = cluster.members.some(({ disk }) => disk !== undefined);
+  const steadyMs = progress && !hasOthers && !hasDisks ? 1000 : 2000;
   let end: TimelineEnd = { kind: 'done' };
   let cuts: PowerCuts | undefined;
   try {
