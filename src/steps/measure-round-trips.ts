@@ -2,7 +2,8 @@ import { DrillError } from '../lib/errors.ts';
 import type { FaultTarget } from '../cluster/fault.ts';
 import { ping } from '../faults/network/ping.ts';
 
-const plan = { count: 10, spacingMs: 10, payloadBytes: 56, waitMs: 4500 };
+/** Far enough apart that one short stall does not delay them all. */
+const plan = { count: 10, spacingMs: 200, payloadBytes: 56, waitMs: 4500 };
 
 /**
  * Returns the longest round trip between any two members, in milliseconds. Per link the shortest of ten
