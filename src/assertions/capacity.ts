@@ -10,11 +10,10 @@ import {
 import type { Measurement } from '../record/verdict.ts';
 import { bytes, count, duration, quantity } from '../report/format.ts';
 import { defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
+import { mostOfOthers } from './evidence/stalls.ts';
 
 /** Two measurements of the same machine differ by less, unless other programs disturb them. */
 const mostNoise = 0.1;
-/** An idle cluster with its clients needs less of the processors. */
-const mostOfOthers = 0.6;
 const defaultQuotaBytes = 2 * 1024 ** 3;
 const hourMs = 3_600_000;
 

@@ -1,8 +1,9 @@
 import { z } from 'zod';
 import { stepsWithId } from '../facts/steps.ts';
 import { writeGaps } from '../facts/write-gaps.ts';
-import type { RecordedRun } from '../record/journal/recorded-run.ts';
+import { observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { defineCheck, type Findings, measurement } from './assertion.ts';
+import { mostOfOthers } from './evidence/stalls.ts';
 
 const options = z.strictObject({
   /** Acknowledged writes per second. */
@@ -13,7 +14,10 @@ const options = z.strictObject({
   puts: z.number().optional(),
 });
 
-/** The cluster acknowledges enough writes per second in every step with the id `during`. */
+/**
+ * The cluster acknowledges enough writes per second in every step with the id `during`. Too few are inconclusive if other
+ * programs kept the processors busy.
+ */
 export const throughput = defineCheck(
   'throughput',
   'The cluster keeps up with the load',
@@ -38,9 +42,13 @@ function judge(
     return { gaps: [`The run has no step with the id "${during}"`], held: '' };
   const told = (value: number): string => `${value} writes per second (required: ${atLeast})`;
   const done = paces.filter(({ attempted, outcome }) => attempted > 0 && outcome === 'done');
+  const slow = done.filter(({ value }) => value < atLeast);
+  const busy = observed(run, 'idle-load').at(-1)?.busy ?? 0;
+  // Other programs slow a cluster down, but do not stop it.
+  const crowded = slow.filter(({ value }) => value > 0 && busy >= mostOfOthers);
   return {
-    violations: done
-      .filter(({ value }) => value < atLeast)
+    violations: slow
+      .filter((pace) => !crowded.includes(pace))
       .map(({ value, seconds, acknowledged, startMs, endMs }) => ({
         message: `Only ${told(value)}`,
         unlessStalled: {
@@ -49,10 +57,16 @@ function judge(
           forMs: 1000 * (seconds - acknowledged / atLeast),
         },
       })),
-    gaps: paces.flatMap(({ name, attempted, outcome }) => [
-      ...(attempted > 0 ? [] : ['No write was tried']),
-      outcome !== 'done' && `The run ended during "${name}"`,
-    ]),
+    gaps: [
+      ...crowded.map(
+        ({ value }) =>
+          `Only ${told(value)}, but other programs kept the processors ${Math.round(100 * busy)}% busy`,
+      ),
+      ...paces.flatMap(({ name, attempted, outcome }) => [
+        ...(attempted > 0 ? [] : ['No write was tried']),
+        outcome !== 'done' && `The run ended during "${name}"`,
+      ]),
+    ],
     counts: { writes: paces.reduce((sum, { acknowledged }) => sum + acknowledged, 0) },
     measurements: [measurement('throughput', 'Throughput', slowest.value, 'per-second')],
     held: told(slowest.value),

@@ -1,4 +1,5 @@
 import { capacity, duration, flag, integer, scenario, sound, throughput } from '../index.ts';
+import { processorShare } from '../load/send-at-pace.ts';
 import { findCapacity } from '../steps/find-capacity.ts';
 
 const during = 'full-speed';
@@ -50,20 +51,26 @@ export default scenario(
       compaction: false,
       defrag: false,
     }),
-    assertions: ({ p99, required, puts, keys }) => [
+    assertions: ({ p99, required, ...requests }) => [
       p99 > 0
         ? capacity({ p99, atLeast: required })
-        : // No transaction writes a key twice.
-          throughput({ atLeast: required, during, puts: Math.min(puts, keys) }),
+        : throughput({ atLeast: required, during, puts: keysPerWrite(requests) }),
       ...sound(),
     ],
   },
   async (stage) => {
-    const { load, step, parameters } = stage;
-    const { hold, p99 } = parameters;
+    const { load, step, observe, parameters } = stage;
+    const { hold, p99, rate, required } = parameters;
     if (p99 > 0)
-      await findCapacity(stage, { load: requestsOf(parameters), p99Ms: p99, holdMs: hold });
-    else await step({ title: 'Write at full speed', id: during }, () => load.run(hold));
+      return findCapacity(stage, { load: requestsOf(parameters), p99Ms: p99, holdMs: hold });
+    const before = load.counts().acknowledgedWrites;
+    await step({ title: 'Write at full speed', id: during }, () => load.run(hold));
+    const writes = (load.counts().acknowledgedWrites - before) * keysPerWrite(parameters);
+    // With a lower rate, the clients are the limit on any machine.
+    if (rate >= required && writes < (required * hold) / 1000)
+      await step('See how busy the machine is', async () =>
+        observe('idle-load', { busy: await load.whileIdle(() => processorShare(1000)) }),
+      );
   },
 );
 
@@ -81,3 +88,6 @@ const requestsOf = ({ reads, serializable, keys, value, puts }: Requests) => ({
   valueBytes: value,
   putsPerTxn: puts,
 });
+
+/** No transaction writes a key twice. */
+const keysPerWrite = ({ puts, keys }: Requests): number => Math.min(puts, keys);

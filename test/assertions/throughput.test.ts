@@ -87,3 +87,12 @@ test('is inconclusive if no write was tried, or if the run ended during the step
     summary: 'The run ended during "Write at full speed"',
   });
 });
+
+test.each([
+  [0.95, 11, 'inconclusive'],
+  [0.2, 11, 'violated'],
+  [0.95, 10, 'held'],
+])('with processors %d busy without load, requiring %i is %s', (busy, atLeast, status) => {
+  const idle = { type: 'observation', t: 4000, name: 'idle-load', data: { busy } } as const;
+  expect(judged(atLeast, runOf({ events: [...events, idle], operations })).status).toBe(status);
+});

@@ -3,6 +3,9 @@ import type { RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Verdict, Violation } from '../../record/verdict.ts';
 import { isExplained, stalledMs } from '../../facts/stalled.ts';
 
+/** An idle cluster with its clients needs a smaller share of the processors. */
+export const mostOfOthers = 0.6;
+
 /** A violation for a figure over its limit, unless a stall of the machine explains the difference. */
 export const tooLate = (
   message: string,

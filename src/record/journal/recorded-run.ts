@@ -197,6 +197,8 @@ const schemas = {
   }),
   disarmed: z.object({ beganMs: ms.optional() }),
   'final-state': finalState,
+  /** Share of the processor time that was used while the clients sent nothing. */
+  'idle-load': z.object({ busy: z.number() }),
   kept: z.object({ endpoints: z.array(z.string()) }),
   login: z.object({
     after: z.string(),
