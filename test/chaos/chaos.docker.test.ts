@@ -5,7 +5,14 @@ import { endingWithReasons, startRun } from '../fixtures/drill.ts';
 import { onEngine } from '../fixtures/docker/docker.ts';
 
 test('a failed run keeps its sequence and the data of all members', async () => {
-  await using run = await startRun(['chaos', '--control', '--set', 'lasts=1s']);
+  await using run = await startRun([
+    'chaos',
+    '--control',
+    '--set',
+    'lasts=1s',
+    '--set',
+    'actions=partition,kill,defragment,compact',
+  ]);
   const ended = await run.ended;
   expect(ended.exitCode, endingWithReasons(ended.stdout)).toBe(1);
   expect(ended.stdout).toMatch(/\d of \d faults and operations took effect/);
