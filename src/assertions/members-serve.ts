@@ -112,7 +112,7 @@ function answersIn(run: RecordedRun, { startMs, endMs }: Step) {
   return answers;
 }
 
-/** A member answers nobody while drill defragments it. */
+/** A member serves no requests while drill defragments it. */
 const defragmentedMs = (run: RecordedRun, { member, fromMs, forMs }: Silence): number =>
   defragmentations(run)
     .filter((done) => done.member === member)

@@ -15,7 +15,7 @@ export const ownCluster: Rule = (state) => {
       problems: forced.map(({ name }) => ({
         severity: 'failure',
         member: name,
-        why: `${name} runs with \`--force-new-cluster\`: if it starts like that again, it leaves the cluster and serves data of its own`,
+        why: `${name} runs with \`--force-new-cluster\`: if it starts like that again, it forms a separate cluster`,
         remedy: `Remove that setting from the flags, variables or configuration file of ${name}, and only then restart it`,
       })),
     };
