@@ -313,4 +313,24 @@ describe('watches', () => {
     const compacted = { operations: [...operations, compact], watchRecords };
     expect(judge('watch.prevkv', compacted)).toBe('not-exercised');
   });
+
+  test('may lack previous values in several responses only until one has its value', () => {
+    const operations = [2, 3, 4].map((revision) => put('a', revision, { at: revision * 10 }));
+    const kv = (revision: number) => ({
+      ...keyValue('a', revision),
+      createRevision: 2,
+      version: revision - 1,
+    });
+    const [created, events] = stream('m1', []);
+    const request = { ...created!.request!, prevKv: true };
+    const judgeThird = (third: WatchEvent) => {
+      const all = [putEvent('a', 2), third, { type: 'put', kv: kv(4) } as const];
+      const responses = all.map((event) => ({ ...events!, receivedMs: 51, events: [event] }));
+      const watchRecords = [{ ...created!, receivedMs: 50, request }, ...responses];
+      return judge('watch.prevkv', { operations, watchRecords });
+    };
+    const race = 'previous-missing-at-start';
+    expect(judgeThird({ type: 'put', kv: kv(3) })).toEqual([race, race]);
+    expect(judgeThird({ type: 'put', kv: kv(3), prev: kv(2) })).toEqual(['previous-missing']);
+  });
 });

@@ -83,11 +83,13 @@ function judgePrevious(pass: StreamPass, event: number, record: number, entry: L
   if (at === -1 && (before.value === -1 || pass.known.compactedTo >= revision)) return;
   pass.cases.previous += 1;
   if (at === -1) {
-    const isFirst = record === pass.firstRecord;
-    const kind = isFirst ? 'previous-missing-at-start' : 'previous-missing';
+    const kind = racesStart(pass, record, revision)
+      ? 'previous-missing-at-start'
+      : 'previous-missing';
     tell(pass, event, record, 'watch.prevkv', kind);
     return;
   }
+  pass.sawPrevious = true;
   const [, value, create, mod, version, lease] = words.subarray(at, at + kvWords);
   const same =
     value === before.value &&
@@ -96,6 +98,17 @@ function judgePrevious(pass: StreamPass, event: number, record: number, entry: L
     version === before.version &&
     lease === before.lease;
   if (!same) tell(pass, event, record, 'watch.prevkv', 'previous-wrong');
+}
+
+/**
+ * etcd notes that a watch wants previous values after it has started the watch, and before it sends `created`. So the
+ * race cannot hit a write that began after `created` arrived, or follow an event that had its previous value.
+ */
+function racesStart(pass: StreamPass, record: number, revision: number): boolean {
+  const { records, invokedMs } = pass.known.judgement.columns;
+  const createdMs = records.receivedMs[records.firstOf[pass.index]!]!;
+  const beganMs = invokedMs[ownerOf(pass.known, revision)] ?? -Infinity;
+  return !pass.sawPrevious && (record === pass.firstRecord || beganMs <= createdMs);
 }
 
 function entryOf({ known }: StreamPass, revision: number, key: number): number {

@@ -42,6 +42,8 @@ export const startPass = (
   shared: -Infinity,
   /** The first record with events; -1 before any. */
   firstRecord: -1,
+  /** Whether any event so far had a previous value. */
+  sawPrevious: false,
   /** The record that delivered the highest revision, and whether it said that more follows. */
   lastRecord: -1,
   lastWasFragment: false,
