@@ -1,3 +1,4 @@
+import { electionsOf } from '../../facts/elections.ts';
 import { type Fault, powerCutsOf } from '../../facts/faults.ts';
 import { recoveriesOf, recoveryTimeMs, type Step } from '../../facts/steps.ts';
 import { versionChanges } from '../../facts/versions.ts';
@@ -63,7 +64,7 @@ function elections(
   const measured = measurementOf(verdicts, 'election.time');
   const own = measured?.mean === undefined ? measured?.value : undefined;
   // Some come between two faults, or with a revert.
-  const all = eventsOf(run, 'elected').filter(({ t }) => t >= (faults[0]?.injectingMs ?? Infinity));
+  const all = electionsOf(run).filter(({ t }) => t >= (faults[0]?.injectingMs ?? Infinity));
   const under = all.flatMap(({ member, t }) => {
     const fault = faults.findLast(({ injectingMs, endMs }) => injectingMs <= t && t <= endMs);
     if (fault === undefined) return [];

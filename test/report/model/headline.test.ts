@@ -156,3 +156,12 @@ test('describes a drill without faults by the effects of its steps', () => {
   const cut: JournalEvent = { type: 'observation', t: 9000, name: 'power-cut', data };
   expect(headline(cut, cut)).toBe('2 power cuts were checked. No check ran.');
 });
+
+test('names the election of an external cluster whose logs drill cannot read', () => {
+  const events = [leaderSeen('m1', 2, 500), ...faultEvents(), leaderSeen('m2', 3, 11_500), ended];
+  const run = runOf({ events });
+  const began = { kind: 'shared', startedMs: 0, restoredRevision: 1, state: () => [] } as const;
+  expect(reportModel({ ...run, history: { ...run.history, began } }).headline).toContain(
+    'm2 took over as leader after 1.5 s',
+  );
+});
