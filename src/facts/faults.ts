@@ -44,7 +44,7 @@ export interface Fault {
 
 export interface Evidence {
   readonly t: number;
-  readonly about: 'injection' | 'healing' | 'failure';
+  readonly about: 'injection' | 'revert' | 'failure';
   readonly text: string;
 }
 
@@ -118,7 +118,7 @@ function told(story: Story, event: JournalEvent): Story {
       return { ...story, proof: 'unproved', ...saw('failure', event.reason) };
     case 'fault.healed': {
       const state = story.state === 'lease-expired' ? story.state : 'healed';
-      return { ...story, state, ...saw('healing', ...event.evidence) };
+      return { ...story, state, ...saw('revert', ...event.evidence) };
     }
     case 'fault.heal-failed': {
       const byHand = event.commands.map((command) => `To revert it by hand: ${command}`);

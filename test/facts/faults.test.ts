@@ -19,8 +19,8 @@ describe('faultsOf', () => {
     expect(faultsOf(run)[0]?.evidence.map(({ about }) => about)).toEqual([
       'injection',
       'injection',
-      'healing',
-      'healing',
+      'revert',
+      'revert',
     ]);
   });
 
