@@ -39,9 +39,9 @@ export function intervalDiagram(proof: Proof, faults: readonly Fault[]): Safe {
 }
 
 function laneLabel({ client, member, topPx, isProof }: IntervalLane): Safe {
-  const label = `client ${client} @ ${member}`;
-  return html`<text class="${isProof ? 'who' : 'who beside'}" x="0" y="${topPx + 22}"
-    >${label}<title>${label}</title></text
+  return html`<text class="${isProof ? 'who' : 'who beside'}" x="0" y="${topPx + 17}"
+    >client ${client} <tspan x="0" dy="15">at ${member}</tspan
+    ><title>client ${client} at ${member}</title></text
   >`;
 }
 
