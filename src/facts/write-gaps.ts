@@ -50,6 +50,8 @@ interface Watched extends TimeSpan {
   readonly isCalm?: boolean;
   /** Drills stop their clients now and then, so a second or more in which none asked does not count. */
   readonly mayBeIdle?: boolean;
+  /** The part of a gap before this time does not count. */
+  readonly earliestMs?: number;
   /** Further times in which no write was possible. */
   readonly impossible?: readonly TimeSpan[];
 }
@@ -102,7 +104,8 @@ export function writeGaps(
     for (const [index, gap] of found.entries()) {
       const span = spans[index];
       const isIdle = span?.mayBeIdle && askedMs - fromMs >= steadyMs;
-      const sinceMs = span?.isCalm || isIdle || isRare ? Math.max(fromMs, askedMs) : fromMs;
+      const waitedMs = span?.isCalm || isIdle || isRare ? askedMs : fromMs;
+      const sinceMs = Math.max(fromMs, waitedMs, span?.earliestMs ?? fromMs);
       // Most gaps are short, and there are millions.
       if (toMs - sinceMs <= gap.unstalledMs || !overlaps(span, sinceMs, toMs)) continue;
       if (span?.isCalm && (sinceMs < span.startMs || toMs > span.endMs)) continue;
@@ -225,11 +228,9 @@ export function longestWriteGap(run: RecordedRun): TimeSpan | null {
     startMs: startedMs,
     endMs: startedMs + 1,
   }));
-  const loaded = { startMs: started.t, endMs: Infinity, mayBeIdle: true };
+  const loaded = { startMs: started.t, endMs: Infinity, mayBeIdle: true, earliestMs: started.t };
   const [longest] = writeGaps(run, [loaded, ...replaced])
     .flatMap((gap) => gap.longest ?? [])
     .toSorted((one, other) => lengthOf(other) - lengthOf(one));
-  return longest === undefined
-    ? null
-    : { ...longest, startMs: Math.max(longest.startMs, started.t) };
+  return longest ?? null;
 }

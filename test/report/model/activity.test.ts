@@ -90,6 +90,14 @@ describe('the longest write gap', () => {
     });
   });
 
+  test('is not one that lies mostly before the load', () => {
+    const operations = [100, 900, 1200, 1300].map((t) => put(t, ok));
+    expect(activity(operations, load(800, 1400)).longestWriteGap).toEqual({
+      startMs: 900,
+      endMs: 1200,
+    });
+  });
+
   test('lasts until the end of a load without further acknowledged writes', () => {
     const operations = [put(100, ok), put(900, unknown)];
     expect(activity(operations, load(0, 1000)).longestWriteGap).toEqual({
