@@ -77,6 +77,18 @@ test('a failed check and the headline link to a chart of the proof', async () =>
   expect(await page.locator('.hero a').getAttribute('href')).toBe('#proof-1-1');
 });
 
+test('only the first proof is open, and a link opens another one', async () => {
+  await using opened = await openReport(browser, renderReport(violated), {
+    javaScriptEnabled: false,
+  });
+  const { page } = opened;
+  const shown = () => Promise.all([1, 2].map((nth) => page.locator(`#proof-1-${nth}`).isVisible()));
+  expect(await shown()).toEqual([true, false]);
+  await page.locator('.violations a').nth(1).click();
+  await page.locator('#proof-1-2').waitFor();
+  expect(await shown()).toEqual([true, true]);
+});
+
 describe('without JavaScript', () => {
   test('shows all content and tables, and no controls that need it', async () => {
     await using opened = await openReport(browser, renderReport(violated), {

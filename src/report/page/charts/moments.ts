@@ -41,7 +41,7 @@ export function momentsDiagram(model: ReportModel, moments: readonly ViolationMo
           <svg width="100%" height="${heightPx}">${shared.backdrop}</svg>
           ${lanes.map(({ spans }, lane) => spans.map((span) => roleBar(shared, span, (lane + 0.5) * lanePx)))}
           ${shown.map((one, row) => mark(shared, one, bottomPx + row * momentPx, laneOf(one.member)))}
-          ${shared.axis.ticks.map(({ t, label }) => html`<text class="tick-label${t === 0 ? ' first' : null}" x="${shared.axis.at(t)}" y="${heightPx + 16}">${label}</text>`)}
+          ${shared.axis.ticks.map(({ t, label }) => html`<text class="tick-label${t === 0 ? ' first' : null}${t > model.durationMs * 0.97 ? ' last' : null}" x="${shared.axis.at(t)}" y="${heightPx + 16}">${label}</text>`)}
         </svg>
       </div>
     </div>

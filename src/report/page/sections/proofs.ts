@@ -1,5 +1,5 @@
 import type { Verdict } from '../../../record/verdict.ts';
-import { cutText, count, moment } from '../../format.ts';
+import { amount, cutText, count, moment } from '../../format.ts';
 import type { ReportModel } from '../../model.ts';
 import { isRepeated } from '../../model/checks.ts';
 import type { PlacedOperation, Proof } from '../../model/proof.ts';
@@ -11,19 +11,22 @@ import { html, type Safe, list, row, scrolling, table } from '../html.ts';
 
 const mostCharacters = 600;
 
-/** Each failed check with what it means, then a diagram and a table of the operations for each cause. */
+/**
+ * Each failed check with what it means, then a diagram and a table of the operations for each cause. Only the first
+ * diagram is open: one lost write can break six checks, whose diagrams would push the timeline ten screens down.
+ */
 export function proofsSection(model: ReportModel): Safe | null {
   if (model.proofs.length === 0) return null;
   return html`<section>
     <h2>What went wrong</h2>
     ${intervalDefinitions()}
     ${[...Map.groupBy(model.proofs, ({ title }) => title)].map(
-      ([title, proofs]) => html`
+      ([title, proofs], index) => html`
         ${heading(
           title,
           model.verdicts.find((verdict) => verdict.title === title),
         )}
-        ${proofs.map((proof) => card(model, proof))}
+        ${cards(model, proofs, index === 0 ? 1 : 0)}
       `,
     )}
   </section>`;
@@ -35,6 +38,17 @@ function heading(title: string, verdict: Verdict | undefined): Safe {
     return html`<h3 class="broken">Failed: ${title}</h3>`;
   return html`<h3 class="broken">${cutText(verdict.summary, mostCharacters)}</h3>
     <p>Failed check: ${title}</p>`;
+}
+
+function cards(model: ReportModel, proofs: readonly Proof[], open: number): Safe {
+  const all = proofs.map((proof) => card(model, proof));
+  const folded = all.slice(open);
+  if (folded.length === 0) return html`${all}`;
+  return html`${all.slice(0, open)}
+    <details class="proofs">
+      <summary>${amount(folded.length, open === 0 ? 'proof' : 'more proof')}</summary>
+      ${folded}
+    </details>`;
 }
 
 function card(model: ReportModel, proof: Proof): Safe {
