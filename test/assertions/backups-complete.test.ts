@@ -106,7 +106,7 @@ test.each<[string, Row[], string]>([
       ['a', 'X', 2],
       ['b', '2', 3],
     ],
-    'Watchers last saw a put of "a" = "1" at revision 2, but the backup of m2 (revision 3) has it from revision 2',
+    'Watchers last saw a put of "a" = "1" at revision 2, but the backup of m2 (revision 3) has another value from revision 2',
   ],
   [
     'a key is missing',

@@ -34,7 +34,9 @@ export function differences(
     if (agrees) continue;
     if (event.type === 'put' && kv === undefined)
       if (endedWithLease(event.kv) || mayBeDeleted(event.kv)) continue;
-    const shows = kv === undefined ? 'has no such key' : `has it from revision ${kv.modRevision}`;
+    const what = kv?.modRevision === revisionOf(event) ? 'another value' : 'it';
+    const shows =
+      kv === undefined ? 'has no such key' : `has ${what} from revision ${kv.modRevision}`;
     found.set(
       revisionOf(event),
       `watchers last saw ${describeEvent(event)} at revision ${revisionOf(event)}, but ${final.source} (revision ${final.revision}) ${shows}`,
