@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
 import { tlsFlags } from '../../src/cluster/tls-flags.ts';
+import { objectsRange } from '../../src/load/kubernetes/api.ts';
 import type { Scene } from '../../src/training/exercise.ts';
 import { exerciseOf } from '../../src/training/exercises.ts';
+import { missingWrites } from '../../src/training/missing-writes.ts';
 
 const nothing = (): string => '';
 
@@ -40,4 +42,22 @@ test.for<[string[], boolean]>([
   );
   const { causeRemains } = await exerciseOf('failed-handshakes').break(scene);
   expect(await causeRemains?.()).toBe(remains);
+});
+
+test('the objects that deleted-objects has in its backup must stay', async () => {
+  const key = `${objectsRange.key}tea`;
+  const result = { kind: 'range', revision: 9, count: 1, kvs: [{ key, value: '{}' }] };
+  const client = { perform: async () => ({ status: 'ok', result }) };
+  const scene = sceneWith([]);
+  let t = 0;
+  const { written = new Map(), lossAllowedSinceMs = 0 } = await exerciseOf('deleted-objects').break(
+    {
+      ...scene,
+      cluster: { ...scene.cluster, leader: () => ({ client }), elects: nothing },
+      apiServers: [{ api: { send: nothing } }],
+      nowMs: () => ++t,
+    } as unknown as Scene,
+  );
+  const empty = [{ name: 'm1', values: new Map() }];
+  expect(missingWrites(written, empty, [lossAllowedSinceMs, ++t])?.lost).toEqual([key]);
 });

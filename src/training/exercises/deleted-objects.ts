@@ -1,10 +1,12 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { newObject, objectsPath } from '../../load/kubernetes/api.ts';
+import { newObject, objectsPath, objectsRange } from '../../load/kubernetes/api.ts';
 import { isCurrent, listEverywhere } from '../../run/object-lists.ts';
+import { readKeyspace } from '../../run/read-keyspace.ts';
 import { type Exercise, restoreAll } from '../exercise.ts';
 
 const backup = '/backups/last-night.db';
 const raised = ['--bump-revision=1000000000', '--mark-compacted'];
+const restartServers = 'for m in m1 m2 m3; do apiserver restart $m; done';
 const withinMs = 10_000;
 /** After the backup, so that the API servers remember higher revisions than etcd has for a while. */
 const ordersForMs = 3000;
@@ -28,6 +30,9 @@ export const deletedObjects: Exercise = {
         signal: AbortSignal.timeout(withinMs),
       });
     for (const name of ['coffee', 'honey', 'tea']) await create(name);
+    const atMs = nowMs();
+    const stored = await readKeyspace((await cluster.leader()).client, undefined, objectsRange);
+    if (stored.kind !== 'read') throw new Error(`the objects cannot be read: ${stored.reason}`);
     const lossAllowedSinceMs = nowMs();
     await shell.must(`etcdctl snapshot save ${backup} --endpoints=m1:2379`, 30_000);
     for (const name of ['spring-sale', 'summer-sale']) await create(name);
@@ -44,6 +49,7 @@ export const deletedObjects: Exercise = {
     await cluster.elects({ within: '15s' });
     const apis = apiServers.map(({ api }) => api);
     return {
+      written: new Map(stored.kvs.map(({ key, value }) => [key, { value, atMs }])),
       lossAllowedSinceMs,
       causeRemains: async () => !isCurrent(await listEverywhere(members, apis)),
     };
@@ -63,7 +69,7 @@ export const deletedObjects: Exercise = {
   solutions: [
     {
       title: 'Restart every API server',
-      commands: 'for m in m1 m2 m3; do apiserver restart $m; done',
+      commands: restartServers,
     },
     {
       title: 'Stop everything, and restore the data of the last member with a higher revision',
@@ -77,6 +83,11 @@ ${restoreAll('/backups/now.db', '--skip-hash-check', ...raised)}`,
     {
       title: 'Restore the backup again, this time with a higher revision',
       commands: restoreAll(backup, ...raised),
+      losesData: true,
+    },
+    {
+      title: 'Delete all objects, and restart every API server',
+      commands: `etcdctl del ${objectsRange.key} --prefix\n${restartServers}`,
       losesData: true,
     },
     {
