@@ -55,8 +55,8 @@ export function detours({ commands, lost, outages }: Debriefing): Detour[] {
   );
 }
 
-/** Any other command may be an alias or a script. */
-const harmless = /^\s*(?:check|exit|hint|member|solution)\s*$/;
+/** Any other command may be an alias or a script, and another `check` may have found a problem. */
+const harmless = /^\s*(?:exit|hint|member|solution)\s*$/;
 
 /** Whether the cluster may have changed after `check` had accepted it or, if it never has, since the start. */
 export const wentOn = ({

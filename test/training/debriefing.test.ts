@@ -168,3 +168,8 @@ test('the page escapes what was typed, and fills in the names', () => {
 test.each(['e member add m4', 'bash repair.sh'])('`%s` may have changed the cluster', (text) => {
   expect(wentOn({ ...debriefing, commands: [command(46_000, text)] })).toBe(true);
 });
+
+test('a repair is examined again after a later `check`, which may have failed', () => {
+  expect(wentOn({ ...debriefing, commands: [command(35_000, 'check')] })).toBe(false);
+  expect(wentOn({ ...debriefing, commands: [command(46_000, 'check')] })).toBe(true);
+});
