@@ -30,6 +30,7 @@ export interface WritePause {
 export interface Heartbeat extends AsyncDisposable {
   /** The pauses that ended after `sinceMs`, and the current one. */
   pausesSince(sinceMs: number): WritePause[];
+  lastWriteMs(): number;
   longestGapMs(): number;
   /** Pauses of a second or more. */
   gaps(): WriteGaps['long'];
@@ -92,6 +93,7 @@ export async function startHeartbeat(
         stalledMs: stalls.reduce((sum, stall) => sum + overlapMs(span, stall), 0),
       }));
     },
+    lastWriteMs: () => nowMs() - gaps.sinceLastMs(),
     longestGapMs: gaps.longestMs,
     gaps: () => gaps.long.filter(({ fromMs, toMs }) => toMs - fromMs >= shownMs),
     writesPerSecond: () => recent.filter((t) => nowMs() - t < 1000).length,

@@ -122,6 +122,7 @@ export async function runGameDay(
         day.gaps = [...writes.gaps()];
         return read(condition, () => writes.pausesSince(fromMs));
       },
+      lastWriteMs: () => writes.lastWriteMs(),
       perform: (stage) => performStage(stage, place, stop.signal),
       continued() {
         next = Promise.withResolvers();

@@ -19,6 +19,8 @@ export interface StageContext {
   readonly readFirst: (condition: Condition) => Promise<Reading>;
   /** What a condition says about the time since `sinceMs`. */
   readonly read: (condition: Condition, sinceMs: number) => Promise<Reading>;
+  /** When the cluster last acknowledged a write. */
+  readonly lastWriteMs: () => number;
   /** Runs a stage that is not a pause. */
   readonly perform: (stage: Stage) => Promise<StageEnd>;
   /** Resolves when somebody ends a pause. */
@@ -153,11 +155,14 @@ async function firstWrong(
 /** Waits until the hypothesis holds, or the day is stopped; returns what still does not hold after a minute. */
 async function recover(context: StageContext): Promise<Wrong | undefined> {
   const { plan, stop, clock } = context;
-  const untilMs = clock.nowMs() + recoversWithinMs;
+  const endedMs = clock.nowMs();
+  const needsWrites = [...plan.hypothesis, ...plan.stopConditions].some(({ check }) => check);
   while (!stop.signal.aborted) {
     const now = (condition: Condition): Promise<Reading> => context.read(condition, clock.nowMs());
     const wrong = await firstWrong(plan.hypothesis, now, context);
-    if (!wrong || clock.nowMs() > untilMs) return wrong;
+    // A pause of writes that is still within its limit may never end.
+    const isPaused = needsWrites && context.lastWriteMs() < endedMs;
+    if (wrong ? clock.nowMs() > endedMs + recoversWithinMs : !isPaused) return wrong;
     await clock.sleep(lookEveryMs, stop.signal);
   }
   return undefined;

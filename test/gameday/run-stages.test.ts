@@ -16,6 +16,7 @@ const stopCondition: Condition = { alert: 'Down' };
 async function hold(
   read: (condition: Condition, t: number, sinceMs: number) => Reading,
   end: StageEnd = { state: 'passed' },
+  lastWriteMs = (t: number) => t,
 ): Promise<{ day: Day; t: number }> {
   const clock = virtualClock();
   const stop = new AbortController();
@@ -46,6 +47,7 @@ async function hold(
     clock,
     readFirst: async (condition: Condition) => read(condition, clock.nowMs(), clock.nowMs()),
     read: async (condition: Condition, sinceMs: number) => read(condition, clock.nowMs(), sinceMs),
+    lastWriteMs: () => lastWriteMs(clock.nowMs()),
     async perform({ fault }: { fault?: string | undefined }): Promise<StageEnd> {
       if (fault === undefined) return { state: 'passed' };
       await clock.sleep(10_000, stop.signal);
@@ -131,4 +133,17 @@ test('a fault that could not be reverted ends the day', async () => {
     reason: 'Fault stop: something could not be reverted',
     stages: [{ state: 'cleanup-failed' }, { state: 'planned' }],
   });
+});
+
+test.for([
+  [Infinity, 'failed'],
+  [20_000, 'passed'],
+] as const)('writes stop at 5 s, may pause for 30 s, and resume at %d: %s', async ([at, state]) => {
+  const lastWriteMs = (t: number) => (t < at ? Math.min(t, 5000) : t);
+  const { day } = await hold(
+    ({ check }, t) => (t - lastWriteMs(t) > 30_000 && check ? broken : holds),
+    undefined,
+    lastWriteMs,
+  );
+  expect(day).toMatchObject({ state, stages: [{ state }, {}] });
 });
