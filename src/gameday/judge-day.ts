@@ -6,8 +6,15 @@ import type { Day } from './day.ts';
 type Stage = Day['stages'][number];
 export type StageEnd = Pick<Stage, 'state' | 'result' | 'report' | 'injectedMs'>;
 
-/** How a stage ended, by the exit code of its command; null after a signal. */
-export function stageState(code: number | null, isStopped: boolean): Stage['state'] {
+/**
+ * How a stage ended, by the exit code of its command; null after a signal. A backup that cannot be taken or restored is a
+ * failure, but a drill that cannot run says nothing about the cluster.
+ */
+export function stageState(
+  code: number | null,
+  isStopped: boolean,
+  isAboutBackup = false,
+): Stage['state'] {
   switch (code) {
     case exitCode.held:
       return 'passed';
@@ -15,6 +22,8 @@ export function stageState(code: number | null, isStopped: boolean): Stage['stat
       return 'cleanup-failed';
     case exitCode.inconclusive:
       return 'inconclusive';
+    case exitCode.couldNotRun:
+      return isAboutBackup ? 'failed' : 'inconclusive';
     case exitCode.interrupted:
     case null:
       return isStopped ? 'stopped' : 'inconclusive';

@@ -43,7 +43,7 @@ export async function performStage(
       : resultOf(end);
   const report = end.folder && relative(place.folder, join(end.folder, 'report.html'));
   return {
-    state: stageState(end.code, stop.aborted),
+    state: stageState(end.code, stop.aborted, (stage.backup ?? stage.rehearse) !== undefined),
     result,
     ...(report && { report }),
     ...(injectedMs !== undefined && { injectedMs }),

@@ -13,7 +13,7 @@ test.for([
   [0, true, 'passed'],
   [1, false, 'failed'],
   [2, false, 'inconclusive'],
-  [3, false, 'failed'],
+  [3, false, 'inconclusive'],
   [4, false, 'cleanup-failed'],
   [4, true, 'cleanup-failed'],
   [130, true, 'stopped'],
@@ -21,6 +21,10 @@ test.for([
   [null, false, 'inconclusive'],
 ] as const)('exit code %j, day stopped: %j is %s', ([code, isStopped, state]) => {
   expect(stageState(code, isStopped)).toBe(state);
+});
+
+test('a backup that cannot be taken or restored has failed', () => {
+  expect(stageState(3, false, true)).toBe('failed');
 });
 
 const last = (state: 'broken' | 'no data') => ({ title: 'writes', state, value: '9 s' });
