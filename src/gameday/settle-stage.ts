@@ -1,6 +1,7 @@
 import { durationMs, durationText } from '../lib/duration.ts';
-import { messageOf } from '../lib/errors.ts';
+import { DrillError, messageOf } from '../lib/errors.ts';
 import { type ParameterTable, readParameters, readValue } from '../lib/parameters.ts';
+import { loadConfig } from '../run/config.ts';
 import { loadScenarios } from '../run/load-scenarios.ts';
 import type { Definition } from '../run/scenario.ts';
 import type { Condition, Stage } from './plan.ts';
@@ -32,7 +33,10 @@ export interface SettledDrill extends Settings {
 export async function settleDrill(stage: Stage): Promise<SettledDrill> {
   const { drill = '', set = {} } = stage;
   try {
-    const [found] = await loadScenarios([drill]);
+    const config = await loadConfig(process.cwd());
+    const [found, another] = await loadScenarios([drill], config.scenarios);
+    if (another)
+      throw new DrillError(`\`${drill}\` matches several drills. Give each a stage of its own.`);
     const { parameters: table = {}, external, harmless } = found?.scenario.definition ?? {};
     const settled = settingsOf(stage, table);
     const isRight = settled.mistakes.every(({ at }) => at[0] !== 'set');

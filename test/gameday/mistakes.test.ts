@@ -1,4 +1,6 @@
-import { expect, test } from 'vitest';
+import { writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { expect, test, vi } from 'vitest';
 import { checkOwnCluster } from '../../src/gameday/check-plan.ts';
 import { findMistakes, zoneProblem } from '../../src/gameday/find-mistakes.ts';
 import { type Plan, planSchema } from '../../src/gameday/plan.ts';
@@ -33,6 +35,7 @@ test.for([
   [{ drill: 'kill', for: '3m', set: { hold: '1m' } }, ['for'], '`set` contains `hold`'],
   [{ drill: 'kill', set: { hlod: '1m' } }, ['set', 'hlod'], 'Did you mean `hold`'],
   [{ drill: 'partitoin' }, ['drill'], 'Did you mean `partition`'],
+  [{ drill: 'p*' }, ['drill'], 'matches several drills'],
   [{ drill: 'corruption' }, ['drill'], 'needs a cluster of its own'],
   [{ fault: 'kil' }, ['fault'], 'did you mean `kill`'],
   [{ fault: 'bit-flip' }, ['fault'], 'is not supported'],
@@ -51,6 +54,20 @@ test.for([
   expect(found).toEqual([
     { at: ['stages', 0, ...at], problem: expect.stringContaining(problem) as string },
   ]);
+});
+
+test('finds a drill of the configuration by its name, as `drill run` does', async () => {
+  using folder = temporaryFolder();
+  const own = join(folder.path, 'own.mts');
+  const kill = JSON.stringify(resolve('src/scenarios/kill.ts'));
+  writeFileSync(own, `export { default } from ${kill};`);
+  const config = JSON.stringify({ scenarios: [own] });
+  writeFileSync(join(folder.path, 'drill.config.mts'), `export default ${config};`);
+  using _ = vi.spyOn(process, 'cwd').mockReturnValue(folder.path);
+  expect(await settleDrill({ drill: 'own', target: 'follower' })).toMatchObject({
+    settings: ['target=follower'],
+    mistakes: [],
+  });
 });
 
 test('no write tells a gap of 2 ms', async () => {
