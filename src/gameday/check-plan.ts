@@ -14,7 +14,7 @@ import { startHeartbeat } from './heartbeat.ts';
 import { backupToRehearse, identityOf, noBackupIn } from './perform-stage.ts';
 import { conditionTitle, type Plan, type Stage, stageTitle } from './plan.ts';
 import type { Fields } from './read-plan.ts';
-import { holdOf, problemWith, settleDrill } from './settle-stage.ts';
+import { problemWith, settleDrill, waitsOf } from './settle-stage.ts';
 import { problemOfStrike, type Voters } from './try-strike.ts';
 
 /** One thing that has to be right before the day; `problem` says what is wrong and what to do. */
@@ -159,7 +159,7 @@ export async function needsBackup({
 }
 
 /** About how long the day takes. */
-export async function durationOf({ stages }: Plan): Promise<number> {
+export async function durationOf({ cluster, stages }: Plan): Promise<number> {
   const lengths = await Promise.all(
     stages.map(async (stage) => {
       const { drill, fault, backup, exercise, for: length, pause } = stage;
@@ -167,7 +167,7 @@ export async function durationOf({ stages }: Plan): Promise<number> {
       if (exercise !== undefined) return durationMs(length ?? '30m');
       if (fault !== undefined) return aroundMs.fault + durationMs(length ?? '30s');
       if (drill === undefined) return backup === undefined ? aroundMs.rehearse : aroundMs.backup;
-      return aroundMs.drill + holdOf(await settleDrill(stage));
+      return aroundMs.drill + waitsOf(await settleDrill(stage), cluster);
     }),
   );
   return lengths.reduce((sum, each) => sum + each, 0);

@@ -8,7 +8,7 @@ import { sentenceCase } from '../report/format.ts';
 import { type CellEnd, runCell } from '../run/run-cell.ts';
 import { type StageEnd, stageState } from './judge-day.ts';
 import type { Plan, Stage } from './plan.ts';
-import { holdOf, settleDrill } from './settle-stage.ts';
+import { settleDrill, waitsOf } from './settle-stage.ts';
 
 export interface Place extends Identity {
   /** The cluster file. */
@@ -24,8 +24,8 @@ export interface Place extends Identity {
   readonly note: (notice: string) => void;
 }
 
-/** `drill run` aborts a drill after twice this time, unless it is told otherwise. */
-const longMs = 300_000;
+/** For everything in a drill besides waiting. */
+const aroundMs = 600_000;
 
 /** Runs a stage in a process of its own. */
 export async function performStage(
@@ -50,8 +50,8 @@ export async function performStage(
   };
 }
 
-/** The arguments of `drill`, or why there are none. */
-async function wordsOf(stage: Stage, place: Place): Promise<string[] | string> {
+/** The arguments of `drill`, or why there are none. Exported for its test. */
+export async function wordsOf(stage: Stage, place: Place): Promise<string[] | string> {
   const { cluster, isOwn, folder } = place;
   const { drill, fault, target = 'leader', backup, rehearse, exercise, set = {} } = stage;
   const sets = (settings: readonly string[]): string[] =>
@@ -64,8 +64,8 @@ async function wordsOf(stage: Stage, place: Place): Promise<string[] | string> {
   const output = ['--output', join(folder, 'stages')];
   if (drill !== undefined) {
     const settled = await settleDrill(stage);
-    const holdMs = holdOf(settled);
-    const timeout = holdMs < longMs ? [] : ['--timeout', durationText(holdMs + 2 * longMs)];
+    const timeoutMs = Math.max(waitsOf(settled, cluster) + aroundMs, settled.timeoutMs ?? 0);
+    const timeout = ['--timeout', durationText(timeoutMs)];
     return ['run', drill, ...guest, ...sets(settled.settings), ...timeout, ...output];
   }
   if (fault !== undefined) {

@@ -1,10 +1,11 @@
+import { parseClusterFile } from '../cluster/attached/cluster-file.ts';
 import { durationMs, durationText } from '../lib/duration.ts';
 import { DrillError, messageOf } from '../lib/errors.ts';
 import { type ParameterTable, readParameters, readValue } from '../lib/parameters.ts';
 import { loadConfig } from '../run/config.ts';
 import { loadScenarios } from '../run/load-scenarios.ts';
 import type { Definition } from '../run/scenario.ts';
-import type { Condition, Stage } from './plan.ts';
+import type { Condition, Plan, Stage } from './plan.ts';
 import type { Fields } from './read-plan.ts';
 
 /** What is wrong with a field, and what to do. */
@@ -25,6 +26,10 @@ export interface SettledDrill extends Settings {
   readonly values?: Readonly<Record<string, string | number | boolean>>;
   /** The faults that it injects into a running cluster; undefined if it needs its own. */
   readonly external?: Definition<ParameterTable>['external'] | undefined;
+  /** The names of its parameters that are durations. */
+  readonly durations?: readonly string[];
+  /** Of the configuration. */
+  readonly timeoutMs?: number;
   /** It breaks nothing. */
   readonly harmless?: boolean | undefined;
 }
@@ -43,6 +48,8 @@ export async function settleDrill(stage: Stage): Promise<SettledDrill> {
     return {
       external,
       harmless,
+      durations: Object.keys(table).filter((name) => table[name]?.kind === 'duration'),
+      timeoutMs: durationMs(config.timeout ?? 0),
       ...settled,
       ...(isRight && { values: readParameters(drill, table, settled.settings) }),
     };
@@ -54,8 +61,25 @@ export async function settleDrill(stage: Stage): Promise<SettledDrill> {
   }
 }
 
-/** How long a drill holds its faults, in ms. */
-export const holdOf = ({ values }: SettledDrill): number => Number(values?.['hold'] ?? 0);
+/** About how long a drill waits, in ms: its durations, as often as it repeats them. */
+export function waitsOf(
+  { values = {}, durations = [] }: SettledDrill,
+  cluster: Plan['cluster'],
+): number {
+  const { times, rounds, cycles, mode, pace, rest } = values;
+  const onceMs = durations.reduce((sum, name) => sum + Number(values[name] ?? 0), 0);
+  const isInTurn = mode === 'rolling' || (pace ?? rest) !== undefined;
+  return onceMs * (Number(times ?? rounds ?? cycles) || 1) * (isInTurn ? sizeOf(cluster) : 1);
+}
+
+function sizeOf(cluster: Plan['cluster']): number {
+  try {
+    return typeof cluster === 'string' ? parseClusterFile(cluster).members.length : cluster.members;
+  } catch {
+    // Whoever asks the cluster reports what is wrong with its file.
+    return 3;
+  }
+}
 
 /** The fields of a stage that stand for parameters of a drill. */
 const parameterOf = { target: 'target', for: 'hold' } as const;

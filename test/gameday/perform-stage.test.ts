@@ -1,6 +1,17 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { KeptBackup } from '../../src/backup/take/rotate.ts';
-import { backupToRehearse, newerDamaged, resultOf } from '../../src/gameday/perform-stage.ts';
+import {
+  backupToRehearse,
+  newerDamaged,
+  type Place,
+  resultOf,
+  wordsOf,
+} from '../../src/gameday/perform-stage.ts';
+import type { Stage } from '../../src/gameday/plan.ts';
+import { durationMs } from '../../src/lib/duration.ts';
+import { temporaryFolder } from '../fixtures/snapshots.ts';
 
 const backup = (clusterId: string, day: number, isComplete = true): KeptBackup => ({
   path: `${clusterId}-${day}`,
@@ -53,4 +64,28 @@ test('a backup that was taken does not hide that the data of a member differs', 
     'Saved /backups/etcd-r9.db; 8 keys at revision 9; the same data as m2; WARNING: the data of m3 differs: replace this member; data not compared: m4 (no answer).',
   );
   expect(resultOf({ folder: undefined, output: 'one\n\n two \n', code: 3 })).toBe('two');
+});
+
+/** Of a cluster with five members. */
+function placeIn(folder: string, more: object = {}): Place {
+  const cluster = join(folder, 'staging.yaml');
+  const members = [1, 2, 3, 4, 5].map((port) => ({ endpoint: `127.0.0.1:${port}` }));
+  writeFileSync(cluster, JSON.stringify({ members, ...more }));
+  const identity = { clusterId: 'own', revision: 100, askedMs: Date.now() };
+  return { cluster, ...identity, isOwn: false, backup: false, folder, nowMs: () => 0, note() {} };
+}
+
+test.for<[Stage, string]>([
+  [{ drill: 'kill', for: '20m' }, '20m'],
+  [{ drill: 'kill', for: '4m', set: { mode: 'rolling' } }, '20m'],
+  [{ drill: 'kill', for: '4m', set: { times: 3 } }, '12m'],
+  [{ drill: 'chaos', set: { lasts: '15m' } }, '15m'],
+  [{ drill: 'rolling-restart', set: { rest: '5m' } }, '25m'],
+  [{ drill: 'flapping', set: { on: '1m', off: '1m', cycles: 10 } }, '20m'],
+])('%j may take longer than %s', async ([stage, length]) => {
+  using folder = temporaryFolder();
+  const words = await wordsOf(stage, placeIn(folder.path));
+  expect(durationMs(words[words.indexOf('--timeout') + 1] ?? '')).toBeGreaterThan(
+    durationMs(length),
+  );
 });
