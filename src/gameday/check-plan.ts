@@ -1,13 +1,13 @@
 import { accessSync, constants, existsSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { backupsIn } from '../backup/take/rotate.ts';
+import { backupsIn, type KeptBackup } from '../backup/take/rotate.ts';
 import { requireExternal, requirePossible } from '../cluster/attached/guard-faults.ts';
 import { whyNotWrite } from '../cluster/attached/warnings.ts';
 import type { SurveyedMember } from '../cluster/attached/survey.ts';
 import type { Login } from '../etcd/diagnosis/commands.ts';
 import { neverStarted } from '../etcd/find-members.ts';
 import { faultNamed } from '../faults/registry.ts';
-import { durationMs } from '../lib/duration.ts';
+import { durationMs, formatDuration } from '../lib/duration.ts';
 import { type Reading, readWithRule } from './conditions.ts';
 import { silence } from './expect-alert.ts';
 import { startHeartbeat } from './heartbeat.ts';
@@ -145,17 +145,29 @@ async function possibleProblem(
   return problemWith(() => requireExternal(drill, external, members));
 }
 
-/** Whether the day breaks something before it takes a backup itself. */
-export async function needsBackup({
-  backup,
-  stages,
-}: Pick<Plan, 'backup' | 'stages'>): Promise<boolean> {
-  for (const stage of stages) {
-    if (stage.backup === backup) return false;
-    if (stage.fault !== undefined) return true;
-    if (stage.drill !== undefined && !(await settleDrill(stage)).harmless) return true;
+/** About when the last stage begins that breaks something before the day takes a backup itself; undefined if none does. */
+export async function backupNeededAtMs(plan: Plan): Promise<number | undefined> {
+  const { backup, stages } = plan;
+  let last: number | undefined;
+  for (const [index, stage] of stages.entries()) {
+    if (stage.backup === backup) break;
+    if (stage.fault ?? (stage.drill && !(await settleDrill(stage)).harmless)) last = index;
   }
-  return false;
+  return last === undefined ? undefined : durationOf({ ...plan, stages: stages.slice(0, last) });
+}
+
+/** Every stage that breaks something refuses an older backup. */
+const oldestBackupMs = 86_400_000;
+
+/** Why a backup that is recent enough now is not when it is needed. */
+export function expiryProblem(
+  { path, manifest }: KeptBackup,
+  neededAtMs: number,
+  nowMs: number,
+): string | undefined {
+  const leftMs = Date.parse(manifest.takenAt) + oldestBackupMs - nowMs;
+  if (leftMs >= neededAtMs) return undefined;
+  return `The newest backup, ${path}, is too old in ${formatDuration(leftMs)}, and a stage needs it in about ${formatDuration(neededAtMs)}. Take one, or begin with a \`backup\` stage.`;
 }
 
 /** About how long the day takes. */

@@ -1,8 +1,13 @@
+import { newestOf } from '../../backup/take/newest-backup.ts';
+import { backupsIn } from '../../backup/take/rotate.ts';
+import type { SurveyedMember } from '../../cluster/attached/survey.ts';
+import { identityOf } from '../../gameday/perform-stage.ts';
 import {
+  backupNeededAtMs,
   checkOwnCluster,
   checkPlan,
   durationOf,
-  needsBackup,
+  expiryProblem,
   type Precondition,
 } from '../../gameday/check-plan.ts';
 import { notify, receiverName } from '../../gameday/notify.ts';
@@ -86,17 +91,24 @@ async function engineFindings({ cluster, stages }: Plan): Promise<Precondition[]
 async function findingsOnRunning(plan: Plan, cluster: string): Promise<Precondition[]> {
   try {
     const members = await membersIn(cluster);
-    const waiver = 'set `backup: false` in the plan';
-    const problem =
-      plan.backup === false || !(await needsBackup(plan))
-        ? undefined
-        : await requireBackup(members, cluster, { backup: plan.backup }, waiver).then(
-            () => undefined,
-            (error: unknown) => messageOf(error),
-          );
+    const problem = await backupProblem(plan, cluster, members).catch(messageOf);
     const login = loginOf({ on: cluster }, process.env);
     return [{ what: 'Backup', problem }, ...(await checkPlan(plan, members, login))];
   } catch (error) {
     return [{ what: `Cluster ${cluster}`, problem: messageOf(error) }];
   }
+}
+
+/** Throws if there is no backup that the day could use now. */
+async function backupProblem(
+  plan: Plan,
+  cluster: string,
+  members: readonly SurveyedMember[],
+): Promise<string | undefined> {
+  const { backup } = plan;
+  const neededAtMs = await backupNeededAtMs(plan);
+  if (backup === false || neededAtMs === undefined) return undefined;
+  await requireBackup(members, cluster, { backup }, 'set `backup: false` in the plan');
+  const newest = newestOf(await backupsIn(backup), identityOf(members));
+  return newest && expiryProblem(newest, neededAtMs, Date.now());
 }
