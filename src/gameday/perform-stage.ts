@@ -13,6 +13,8 @@ import { settleDrill, waitsOf } from './settle-stage.ts';
 export interface Place extends Identity {
   /** The cluster file. */
   readonly cluster: string;
+  /** Who drill logs in as. */
+  readonly user?: string | undefined;
   /** drill started the cluster for this day. */
   readonly isOwn: boolean;
   readonly backup: Plan['backup'];
@@ -81,7 +83,9 @@ export async function wordsOf(stage: Stage, place: Place): Promise<string[] | st
   if (found === undefined) return noBackupIn(rehearse);
   for (const { path } of newerDamaged(backups, found))
     place.note(`${path} is newer than the backup that was rehearsed, but incomplete.`);
-  return ['rehearse', found.path, ...output];
+  // The restored cluster has the same users; the password is in DRILL_PASSWORD.
+  const { user } = place;
+  return ['rehearse', found.path, ...(user === undefined ? [] : [`--user=${user}`]), ...output];
 }
 
 export const noBackupIn = (folder = ''): string =>

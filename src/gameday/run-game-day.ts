@@ -102,6 +102,7 @@ export async function runGameDay(
     const place = {
       cluster: path,
       ...identityOf(members),
+      user: targets[0]?.credentials?.user,
       isOwn,
       // A cluster that has just started has no backup.
       backup: !isOwn && plan.backup,

@@ -11,6 +11,7 @@ import {
 } from '../../src/gameday/perform-stage.ts';
 import type { Stage } from '../../src/gameday/plan.ts';
 import { durationMs } from '../../src/lib/duration.ts';
+import { manifest } from '../fixtures/rehearsal.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
 
 const backup = (clusterId: string, day: number, isComplete = true): KeptBackup => ({
@@ -67,10 +68,10 @@ test('a backup that was taken does not hide that the data of a member differs', 
 });
 
 /** Of a cluster with five members. */
-function placeIn(folder: string, more: object = {}): Place {
+function placeIn(folder: string): Place {
   const cluster = join(folder, 'staging.yaml');
   const members = [1, 2, 3, 4, 5].map((port) => ({ endpoint: `127.0.0.1:${port}` }));
-  writeFileSync(cluster, JSON.stringify({ members, ...more }));
+  writeFileSync(cluster, JSON.stringify({ members }));
   const identity = { clusterId: 'own', revision: 100, askedMs: Date.now() };
   return { cluster, ...identity, isOwn: false, backup: false, folder, nowMs: () => 0, note() {} };
 }
@@ -88,4 +89,20 @@ test.for<[Stage, string]>([
   expect(durationMs(words[words.indexOf('--timeout') + 1] ?? '')).toBeGreaterThan(
     durationMs(length),
   );
+});
+
+test('rehearses a backup as the user of the cluster', async () => {
+  using folder = temporaryFolder();
+  const file = 'etcd-own-r1.db';
+  const own = {
+    file,
+    clusterId: 'own',
+    revision: 1,
+    sizeBytes: 0,
+    takenAt: '2026-01-01T00:00:00Z',
+  };
+  writeFileSync(join(folder.path, file), '');
+  writeFileSync(join(folder.path, `${file}.json`), JSON.stringify({ ...manifest, ...own }));
+  const place = { ...placeIn(folder.path), user: 'root' };
+  expect(await wordsOf({ rehearse: folder.path }, place)).toContain('--user=root');
 });
