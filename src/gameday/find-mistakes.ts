@@ -1,3 +1,4 @@
+import { Cron } from 'croner';
 import { requirePossible } from '../cluster/attached/guard-faults.ts';
 import { parseEtcdRequest } from '../docker/images/etcd-request.ts';
 import { faultNamed } from '../faults/registry.ts';
@@ -18,7 +19,9 @@ import {
 export async function findMistakes(plan: Plan): Promise<Mistake[]> {
   const { cluster, schedule, hypothesis, stopConditions, stages } = plan;
   const inStages = await Promise.all(
-    stages.map(async (stage, index) => within(['stages', index], await mistakesIn(stage))),
+    stages.map(async (stage, index) =>
+      within(['stages', index], [...(await mistakesIn(stage)), ...forbiddenAlert(stage, plan)]),
+    ),
   );
   const inConditions = Object.entries({ hypothesis, stopConditions }).flatMap(([name, all]) =>
     all.flatMap((condition, index) =>
@@ -34,10 +37,27 @@ export async function findMistakes(plan: Plan): Promise<Mistake[]> {
   return [
     ...(version === undefined ? [] : [{ at: ['cluster', 'etcd'], problem: version }]),
     ...(zone === undefined ? [] : [{ at: ['schedule', 'timeZone'], problem: zone }]),
+    ...(schedule && new Cron(schedule.cron, { paused: true }).nextRun() === null
+      ? [{ at: ['schedule', 'cron'], problem: `No date matches \`${schedule.cron}\`. Correct it.` }]
+      : []),
     ...inConditions,
     ...inStages.flat(),
   ];
 }
+
+/** A day cannot pass if the same alert must fire, and must not. */
+const forbiddenAlert = ({ expectAlert }: Stage, { hypothesis, stopConditions }: Plan): Mistake[] =>
+  expectAlert &&
+  [...hypothesis, ...stopConditions].some(
+    ({ prometheus, alert }) => prometheus === expectAlert.prometheus && alert === expectAlert.name,
+  )
+    ? [
+        {
+          at: ['expectAlert', 'name'],
+          problem: `The stage expects ${expectAlert.name}, but a condition forbids this alert. Remove one of them.`,
+        },
+      ]
+    : [];
 
 /** The writes that measure a gap are 200 ms apart. */
 const leastGapMs = 500;

@@ -70,6 +70,18 @@ test('finds a drill of the configuration by its name, as `drill run` does', asyn
   });
 });
 
+test('a day that can never pass, or never begin, is a mistake', async () => {
+  const prometheus = 'http://p:9090';
+  const stages = [{ fault: 'stop', expectAlert: { prometheus, name: 'Down' } }];
+  const forbidding = (alert: string) =>
+    findMistakes(plan({ stages, stopConditions: [{ prometheus, alert }] }));
+  expect(await forbidding('Down')).toMatchObject([{ at: ['stages', 0, 'expectAlert', 'name'] }]);
+  expect(await forbidding('Other')).toEqual([]);
+  expect(await findMistakes(plan({ schedule: { cron: '0 10 31 4 *' } }))).toMatchObject([
+    { at: ['schedule', 'cron'] },
+  ]);
+});
+
 test('no write tells a gap of 2 ms', async () => {
   const gap = (maxGap: string | number) =>
     findMistakes(plan({ hypothesis: [{ check: 'writes', maxGap }] }));
