@@ -84,11 +84,11 @@ function plansIn(
   say: (path: string, line: string) => void,
 ): Map<string, Planned> {
   const found = new Map<string, Planned>();
-  for (const name of readdirSync(folder).filter((each) => /\.ya?ml$/.test(each))) {
+  for (const name of readdirSync(folder).filter((each) => /\.ya?ml$/i.test(each))) {
     const path = join(folder, name);
     try {
       // Cluster files may be beside the plans.
-      if (!/^stages:/m.test(readText(path))) continue;
+      if (!/^[^#\n]*\bstages["']? *:/m.test(readText(path))) continue;
       const file = readPlan(path);
       const { plan, placeOf } = file;
       if (plan.schedule === undefined) continue;

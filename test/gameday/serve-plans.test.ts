@@ -1,6 +1,7 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, expect, test } from 'vitest';
+import { parse, stringify } from 'yaml';
 import type { Plan } from '../../src/gameday/plan.ts';
 import { servePlans } from '../../src/gameday/serve-plans.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
@@ -81,4 +82,16 @@ test('what is missed is skipped, and saving a plan starts nothing', async () => 
   const lines = await serveFor(60, { run: async () => undefined, at: { 10: slept, 20: save } });
   expect(lines.join('\n')).toMatch(/Skipped a .*: this machine was asleep or busy\./);
   expect(lines.filter((line) => line.endsWith('begins.'))).toEqual([]);
+});
+
+test.for([
+  (plan: object) => JSON.stringify(plan),
+  (plan: object) => stringify(plan).replaceAll(/^/gm, '  '),
+])('serves a plan in any style of YAML, number %#', async (written) => {
+  write('a', '0 9 * * 2', 'a.yaml');
+  const path = join(folder.path, 'a.yaml');
+  writeFileSync(path, written(parse(readFileSync(path, 'utf8')) as object));
+  expect(await serveFor(2, { run: async () => undefined })).toEqual([
+    'a: next on 2026-12-15T08:00:00.000Z',
+  ]);
 });
