@@ -5,6 +5,7 @@ import { neededMetrics, partsOf, rangesOf } from './promql.ts';
 import {
   type RunValues,
   clearsLater,
+  foreignIn,
   missingFor,
   mistakeOf,
   whatItSaw,
@@ -90,6 +91,11 @@ function mustFire(rule: Rule, one: RuleTest): Finding[] {
     firing.get(setup)?.find(({ endMs }) => endMs > wrong.startMs);
   const [usual, pods] = [during('hosts'), during('pods')];
   const missing = missingFor(rule, values);
+  const foreign = foreignIn(rule, values);
+  if (!usual && missing === undefined && foreign !== undefined)
+    return [
+      { state: 'open', text: `silent, but it needs \`${foreign}\`, which drill does not have` },
+    ];
   if (!usual && missing === undefined && wrong.endMs - wrong.startMs < rule.forMs + soonMs)
     return [
       {

@@ -1,8 +1,16 @@
 import type { RuleActivity, Setup } from '../facts/alerts.ts';
 import { formatDuration } from '../lib/duration.ts';
-import { appliedFunctions, keptLabels, partsOf, rangesOf } from './promql.ts';
+import {
+  appliedFunctions,
+  keptLabels,
+  matchersOf,
+  type Part,
+  partsOf,
+  rangesOf,
+} from './promql.ts';
 import type { Rule } from './judge-rule.ts';
 import { promDurationMs } from './read-rules.ts';
+import { isOfAnotherJob } from './setups.ts';
 
 /** What expressions returned during a run. Those without any result are missing. */
 export type RunValues = ReadonlyMap<string, ExpressionValues>;
@@ -22,12 +30,27 @@ interface During {
 /** These exist only with `--metrics=extensive`. */
 const extensive = /^grpc_server_handling_seconds/;
 
-/** What a rule asks for in vain; undefined if everything is there, or if nothing was recorded. */
-export function missingFor(rule: Rule, values: RunValues): string | undefined {
-  if (values.size === 0) return undefined;
-  const missing = partsOf(rule.expr).find(
-    ({ kind, expr }) => (kind === 'metric' || kind === 'selector') && !values.has(expr),
+/** What drill serves. `etcd_request_…` is of the API server of Kubernetes, and a name with `:` of a recording rule. */
+const isServed = (selector: string): boolean =>
+  /^(?:up\b(?!:)|(?:etcd_(?!request)|grpc_|process_|go_|os_)[^:{]*(?:\{|$)|probe_ssl_earliest_cert_expiry)/.test(
+    selector,
+  ) && !matchersOf(selector).some(isOfAnotherJob);
+
+const missingParts = ({ expr }: Rule, values: RunValues): Part[] =>
+  partsOf(expr).filter(
+    (part) =>
+      values.size > 0 &&
+      (part.kind === 'metric' || part.kind === 'selector') &&
+      !values.has(part.expr),
   );
+
+/** What a rule needs of other programs; without it, its silence proves nothing. */
+export const foreignIn = (rule: Rule, values: RunValues): string | undefined =>
+  missingParts(rule, values).find(({ expr }) => !isServed(expr))?.expr;
+
+/** What a rule asks of etcd in vain; undefined if everything is there, or if nothing was recorded. */
+export function missingFor(rule: Rule, values: RunValues): string | undefined {
+  const missing = missingParts(rule, values).find(({ expr }) => isServed(expr));
   if (missing === undefined) return undefined;
   const { kind, expr } = missing;
   if (kind === 'selector') return `\`${expr}\` matches nothing`;

@@ -1,4 +1,5 @@
 import type { Setup } from '../facts/alerts.ts';
+import type { Matcher } from './promql.ts';
 import { matchersFor, targetLabels } from './target-labels.ts';
 
 /** Between two scrapes, and between two evaluations of a rule. */
@@ -16,8 +17,7 @@ export function prometheusConfig(
   secured: readonly string[],
 ): object {
   const matchers = matchersFor(expressions, /^(?:up$|etcd_|grpc_)/).filter(
-    // Other jobs have `up`, too.
-    ({ metric, label, value }) => metric !== 'up' || label !== 'job' || value.includes('etcd'),
+    (each) => !isOfAnotherJob(each),
   );
   const target = (path: string, instance: string, labels: object): object => ({
     targets: [address],
@@ -53,6 +53,10 @@ export function prometheusConfig(
     ],
   };
 }
+
+/** Other jobs have `up`, too. */
+export const isOfAnotherJob = ({ metric, label, value }: Matcher): boolean =>
+  metric === 'up' && label === 'job' && !value.includes('etcd');
 
 /** A second cluster, which is healthy. */
 export const neighbour = 'neighbour';

@@ -261,6 +261,21 @@ describe('a rule', () => {
     expect(worst(changes, { ...quiet, electionsMs })?.state).toBe('open');
   });
 
+  test.for([
+    ['up{job="node"} == 0', 'member-down'],
+    ['up == 0 and on (instance) node_uname_info', 'member-down'],
+    ['consul_raft_has_leader == 0', 'quorum-lost'],
+    ['etcd_cluster:has_leader:min == 0', 'quorum-lost'],
+    ['rate(etcd_request_duration_seconds_sum[5m]) > 1', 'disk-slow'],
+    ['x509_cert_expires_in_seconds < 86400', 'certificates'],
+  ] as const)('that needs metrics of other programs is not decided: %s', ([expr, id]) => {
+    const rule = { ...down, expr };
+    expect(worst(rule, tested(id, rule, []), ...silentTests(rule))).toMatchObject({
+      state: 'open',
+      text: expect.stringContaining('which drill does not have') as string,
+    });
+  });
+
   test('without a test is not decided', () => {
     expect(worst(down)).toMatchObject({ state: 'open' });
     expect(worst({ ...down, expr: 'my_metric > 1' })).toEqual({
