@@ -123,6 +123,14 @@ function mustFire(rule: Rule, one: RuleTest): Finding[] {
   if (wrong.endMs === Infinity)
     return [{ state: 'open', text: `${fired}; the fault could not be reverted` }];
   const clearedMs = Math.max(...(firing.get('hosts') ?? []).map(({ endMs }) => endMs));
+  // Whoever was paged would think that the members are back.
+  if (test.moves?.test('up') && clearedMs < wrong.endMs - soonMs)
+    return [
+      {
+        state: 'part',
+        text: `${fired}, but cleared ${formatDuration(wrong.endMs - clearedMs)} before its end`,
+      },
+    ];
   const [range] = rangesOf(rule.expr);
   const isCleared = clearedMs !== Infinity;
   const willClear = !isCleared && clearsLater(rule, values, wrong.endMs + 3 * soonMs);

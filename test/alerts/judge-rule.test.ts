@@ -276,6 +276,14 @@ describe('a rule', () => {
     });
   });
 
+  test('that clears while the member is still down is right only in part', () => {
+    const one = tested('member-down', down, [firing(2 * minute, 6 * minute)]);
+    expect(worst(down, one, ...silentTests(down))).toMatchObject({
+      state: 'part',
+      text: 'fired 1 min after one of three members stopped, but cleared 5 min before its end',
+    });
+  });
+
   test('without a test is not decided', () => {
     expect(worst(down)).toMatchObject({ state: 'open' });
     expect(worst({ ...down, expr: 'my_metric > 1' })).toEqual({
