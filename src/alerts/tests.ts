@@ -92,6 +92,8 @@ export const alertTests: readonly AlertTest[] = [
   calm('defragmentation', 'defrag-under-load', 'members are defragmented', 3 * minute),
 ];
 
+const isCritical = (severity = ''): boolean => /^crit(?:ical)?$/i.test(severity);
+
 /** Several conditions on the space of the database also have its total size. */
 const narrower: Readonly<Record<string, string>> = { 'space-unused': 'space-full' };
 
@@ -105,7 +107,7 @@ export function testsThatMove(metrics: readonly string[], severity?: string): Al
   const isAboutMembers = moving.some(({ id }) => id === 'member-down');
   const isMinor = severity === undefined || /^(?:info|warn)/i.test(severity);
   const needsLoss =
-    severity === 'critical' || (!isMinor && moving.some(({ id }) => id === 'quorum-lost'));
+    isCritical(severity) || (!isMinor && moving.some(({ id }) => id === 'quorum-lost'));
   return moving.filter(
     ({ id }) => !shadowed.has(id) && (!isAboutMembers || (id === 'quorum-lost') === needsLoss),
   );
@@ -119,7 +121,7 @@ export const mustBeSilent = (
 ): boolean =>
   test.moves === undefined ||
   (test.id === 'member-down' &&
-    ((severity === 'critical' && metrics.some((name) => test.moves?.test(name))) ||
+    ((isCritical(severity) && metrics.some((name) => test.moves?.test(name))) ||
       // It stops a follower, so the leader stays.
       metrics.includes('etcd_server_leader_changes_seen_total'))) ||
   // This cluster has no quota that could be reached.

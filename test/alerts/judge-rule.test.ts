@@ -219,14 +219,17 @@ describe('a rule', () => {
     });
   });
 
-  test('that is critical must not fire while the cluster works', () => {
-    const critical = { ...down, severity: 'critical' };
-    const one = tested('member-down', critical, [firing(2.2 * minute, 12 * minute)]);
-    expect(worst(critical, one)).toMatchObject({
-      state: 'wrong',
-      text: 'fires after 1 min 12 s while one of three members was down, although the cluster works',
-    });
-  });
+  test.for(['critical', 'CRITICAL', 'crit'])(
+    'that is %s must not fire while the cluster works',
+    (severity) => {
+      const critical = { ...down, severity };
+      const one = tested('member-down', critical, [firing(2.2 * minute, 12 * minute)]);
+      expect(worst(critical, one)).toMatchObject({
+        state: 'wrong',
+        text: 'fires after 1 min 12 s while one of three members was down, although the cluster works',
+      });
+    },
+  );
 
   test('with a severity of the team may fire when one member is down, or only without a quorum', () => {
     const page = { ...down, severity: 'page' };
