@@ -30,12 +30,12 @@ export interface RuleFile {
   readonly alerts: readonly FileRule[];
 }
 
-const labels = z.record(z.string(), z.coerce.string());
+const labels = z.preprocess((given) => given ?? {}, z.record(z.string(), z.coerce.string()));
 const rule = z.looseObject({
   alert: z.string().optional(),
   record: z.string().optional(),
   expr: z.coerce.string(),
-  for: z.string().default('0s'),
+  for: z.coerce.string().default('0s'),
   keep_firing_for: z.string().optional(),
   labels: labels.default({}),
 });
@@ -64,7 +64,7 @@ export function readRules(path: string): RuleFile {
     () => readText(path),
     (reason) => `Cannot read ${path}: ${reason}.`,
   );
-  const document = parseDocument(source);
+  const document = parseDocument(source, { merge: true });
   const [syntax] = document.errors;
   if (syntax) {
     const [said = ''] = syntax.message.split(/:?\n/, 1);

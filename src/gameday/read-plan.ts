@@ -22,7 +22,7 @@ export function readPlan(path: string): PlanFile {
     (reason) => `Cannot read ${path}: ${reason}. There are examples in \`gamedays/\`.`,
   );
   const lineCounter = new LineCounter();
-  const parsedYaml = parseDocument(source, { lineCounter, prettyErrors: false });
+  const parsedYaml = parseDocument(source, { lineCounter, prettyErrors: false, merge: true });
   const at = (offset: number): string => {
     const { line, col } = lineCounter.linePos(offset);
     return `${path}:${line}:${col}`;

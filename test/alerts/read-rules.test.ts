@@ -92,3 +92,21 @@ test.each(['{% raw %}', '{{- if .Values.rules }}'])('says to render a template w
   const broken = `${groups}  - { alert: Up, expr: up, annotations: { text: "{{ $value }}" }`;
   expect(() => read(broken)).toThrow(/, column \d+\. Correct the YAML\.$/);
 });
+
+test('reads merge keys, empty labels and `for: 0`, as Prometheus does', () => {
+  const { alerts, groups: passed } = read(`groups:
+- name: a
+  rules:
+  - &usual { alert: Down, expr: up == 0, for: 5m, labels: &loud { severity: critical } }
+  - { <<: *usual, alert: Same }
+  - { alert: Loud, expr: up == 0, labels: { <<: *loud, team: storage } }
+  - { alert: Bare, expr: up == 0, for: 0, labels: }
+`);
+  expect(alerts.map(({ expr, forMs, severity }) => [expr, forMs, severity])).toEqual([
+    ['up == 0', 300_000, 'critical'],
+    ['up == 0', 300_000, 'critical'],
+    ['up == 0', 0, 'critical'],
+    ['up == 0', 0, undefined],
+  ]);
+  expect(JSON.stringify(passed)).not.toContain('<<');
+});

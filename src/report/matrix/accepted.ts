@@ -39,7 +39,7 @@ export type AcceptedBug = Readonly<z.infer<typeof acceptedBug>>;
 export const readAccepted = (path: string): readonly AcceptedBug[] =>
   explained(
     () => {
-      const content: unknown = parse(readText(path)) ?? [];
+      const content: unknown = parse(readText(path), { merge: true }) ?? [];
       const parsed = z.array(acceptedBug).safeParse(content);
       if (parsed.success) return parsed.data;
       const fields = Object.keys(acceptedFields.shape);
