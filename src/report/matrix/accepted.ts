@@ -69,11 +69,11 @@ export function explain(run: RunJson, bugs: readonly AcceptedBug[]): Explanation
     name: failure.assertion,
     // Several bugs may fail the same check.
     causes: failure.violations.map(({ message }) =>
-      own.find((bug) => covers(bug, failure.assertion, message, run)),
+      own.filter((bug) => covers(bug, failure.assertion, message, run)),
     ),
   }));
-  const excused = found.filter(({ causes }) => !causes.includes(undefined));
-  const used = new Set(excused.flatMap(({ causes }) => causes.flatMap((bug) => bug ?? [])));
+  const excused = found.filter(({ causes }) => causes.every(({ length }) => length > 0));
+  const used = new Set(excused.flatMap(({ causes }) => causes.flat()));
   const isWhole = [...used].some((bug) => coversDrill(bug, run));
   return {
     bugs: [...used],

@@ -423,3 +423,20 @@ describe('an accepted bug', () => {
     expect(unusedBugs([whole], [inconclusiveRun])).toHaveLength(0);
   });
 });
+
+test('the order of accepted bugs that cover the same failure does not matter', () => {
+  const entry = { versions: '*', reason: 'known', expires: '2027-06-30', intermittent: false };
+  const bugs: AcceptedBug[] = [
+    { ...entry, check: 'durable' },
+    { ...entry, drills: [held().json.drill] },
+  ];
+  const failed = violated().json;
+  const unsure = {
+    ...failed,
+    verdicts: [...failed.verdicts, verdictOf('converges', 'inconclusive')],
+  };
+  for (const listed of [bugs, bugs.toReversed()]) {
+    expect(statusOf(unsure, listed)).toBe('accepted');
+    expect(unusedBugs(listed, [violated(), held(2)])).toEqual([]);
+  }
+});
