@@ -29,9 +29,12 @@ test('reads an entry', () => {
   ]);
 });
 
-test('reads the number of an issue as text', () => {
-  expect(read('issue: 18667')).toMatchObject([{ issue: '18667' }]);
-});
+test.for(['18667', "'#18667'", 'https://github.com/etcd-io/etcd/issues/18667'])(
+  'reads the issue %s',
+  (issue) => {
+    expect(read(`issue: ${issue}`)).toMatchObject([{ issue: '18667' }]);
+  },
+);
 
 test('reads a file that PowerShell saved', () => {
   using folder = temporaryFolder();

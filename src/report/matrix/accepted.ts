@@ -12,7 +12,10 @@ const acceptedFields = z.strictObject({
   /** Name of the check that finds it, as in `run.json`; default: every check. */
   check: z.string().exactOptional(),
   /** Only failures that name this issue or advisory of etcd, and all of the drill `regression/ISSUE`. */
-  issue: z.union([z.string(), z.int().transform(String)]).exactOptional(),
+  issue: z
+    .union([z.string(), z.int()])
+    .transform((issue) => `${issue}`.replace(/^(?:#|https:.*\/)/, ''))
+    .exactOptional(),
   /** The etcd versions that have it: `>=3.5.16 <3.7.4`. */
   versions: z
     .string()
