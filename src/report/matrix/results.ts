@@ -110,9 +110,10 @@ export function filesIn(folders: readonly string[], names: readonly string[]): s
     searched.add(place);
     const entries = readdirSync(folder);
     // The data of members in the folder of a run may belong to another user, and so does `lost+found`.
-    const below = ofRun.some((name) => entries.includes(name))
-      ? []
-      : entries.filter((name) => name !== 'lost+found').map((name) => join(folder, name));
+    const isRun = ofRun.some((name) => entries.includes(name));
+    const below = entries
+      .filter((name) => name !== 'lost+found' && !(isRun && name === 'data'))
+      .map((name) => join(folder, name));
     return [
       ...entries.filter((name) => names.includes(name)).map((name) => join(folder, name)),
       ...below.filter(isFolder).flatMap(read),

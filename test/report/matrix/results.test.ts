@@ -156,3 +156,16 @@ test('a run that is still going did not die', async () => {
   expect(running.stdout).not.toContain('killed');
   expect((await startedAgo(600_000)).stdout).toContain('drill was killed');
 });
+
+test('a failed run counts below the files of another run', async () => {
+  using folder = temporaryFolder();
+  mkdirSync(join(folder.path, 'other'));
+  for (const [place, outcome] of [
+    ['.', 'held'],
+    ['other', 'violated'],
+  ] as const) {
+    const { json } = resultOf('kill members=3 etcd=3.7.3', { outcome });
+    writeFileSync(join(folder.path, place, 'run.json'), JSON.stringify(json));
+  }
+  expect(await readRuns([folder.path])).toHaveLength(2);
+});
