@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { explained } from '../../lib/errors.ts';
+import { parseJson } from '../../lib/parse-json.ts';
 import { withControl } from '../../record/control.ts';
 import { readRun } from '../../record/journal/read.ts';
 import { type Plan, planFile, readPlan } from '../../record/plan.ts';
@@ -69,18 +70,22 @@ export const readPlans = (folders: readonly string[]): Plan[] =>
   filesIn(folders, [planFile]).flatMap((path) => readPlan(dirname(path)) ?? []);
 
 /**
- * Reads `run.json`, or makes it from the journal if drill was killed before it could write it. A run that died before
+ * Reads `run.json`, or makes it from the journal if it is missing or was cut off. A run that died before
  * its first event has no result.
  */
 export async function readResult(folder: string): Promise<RunResult | undefined> {
   const path = join(folder, 'run.json');
   if (!hasResult(folder)) return undefined;
-  const json = existsSync(path)
-    ? explained(
+  const isLost =
+    !existsSync(path) ||
+    (existsSync(join(folder, 'journal.jsonl')) &&
+      parseJson(readFileSync(path, 'utf8')) === undefined);
+  const json = isLost
+    ? runJsonOf(reportModel(await readRun(folder)))
+    : explained(
         () => withOldControl(runJson.parse(JSON.parse(readFileSync(path, 'utf8')))),
         (reason) => `Could not read ${path}: ${reason}`,
-      )
-    : runJsonOf(reportModel(await readRun(folder)));
+      );
   return { folder, cell: json.cell ?? cellOf(json), json };
 }
 

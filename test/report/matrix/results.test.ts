@@ -169,3 +169,12 @@ test('a failed run counts below the files of another run', async () => {
   }
   expect(await readRuns([folder.path])).toHaveLength(2);
 });
+
+test('a `run.json` that was cut off is made again from the journal', async () => {
+  using folder = temporaryFolder();
+  writeFileSync(join(folder.path, 'run.json'), '{ "schema": 1, "ru');
+  await expect(readRuns([folder.path])).rejects.toThrow('Could not read');
+  const lines = runOf({}).events.map((event) => `${JSON.stringify(event)}\n`);
+  writeFileSync(join(folder.path, 'journal.jsonl'), lines.join(''));
+  expect(await readRuns([folder.path])).toHaveLength(1);
+});
