@@ -137,5 +137,9 @@ function nameOf(cells: readonly SettledCell[], apart: readonly string[]): string
   // A field that a drill sets itself would be the same on both sides.
   const [notice] = cells.flatMap(({ notices }) => notices);
   if (notice !== undefined) throw new DrillError(`Nothing to compare: ${notice}`);
-  return sideOf(cells[0]?.id ?? '', apart);
+  const [name = '', other] = new Set(cells.map(({ id }) => sideOf(id, apart)));
+  if (other === undefined) return name;
+  throw new DrillError(
+    `One side would be both etcd ${name} and etcd ${other}. Compare one drill and one size at a time.`,
+  );
 }

@@ -64,3 +64,10 @@ test('knows how many runs a verdict takes', () => {
   expect(missingForVerdict(2, 1)).toBe(8);
   expect(missingForVerdict(15, 3)).toBeUndefined();
 });
+
+test('rejects a side that differs from drill to drill: it would never get a verdict', async () => {
+  const longer = { ...side('3.7.3'), set: ['hold=8s'] };
+  await expect(settleSides(matrix('kill', 'pause'), [side('3.7.3'), longer])).rejects.toThrow(
+    'One side would be both etcd 3.7.3 hold=1s and etcd 3.7.3 hold=5s.',
+  );
+});
