@@ -125,34 +125,42 @@ interface Replays {
 }
 
 /** Repeats a sequence until one of the same checks has failed `enough` times, at most `runs` times. */
-async function replayUntilFailed(
-  wanted: Found,
-  { runs, enough, workers, folder, interrupt }: Replays,
-): Promise<Found> {
+async function replayUntilFailed(wanted: Found, replays: Replays): Promise<Found> {
+  const { folder, interrupt } = replays;
   const file = join(folder, `${runName('try')}.mts`);
   writeFileSync(file, scenarioFile({ ...wanted, runs: 0, failures: 0 }));
   const words = ['run', file, ...wanted.flags, '--output', folder, '--reporter', 'json'];
+  const once = async (): Promise<boolean | undefined> => {
+    const { folder: place, output: printed } = await runCell(words, process.env, interrupt);
+    const result = place === undefined ? undefined : await readResult(place);
+    if (result === undefined && !interrupt.aborted)
+      throw new DrillError(`A replay did not start:\n${printed}`);
+    return result && hasFailed(result.json, wanted.checks);
+  };
+  return { ...wanted, ...(await countFailures(once, replays)) };
+}
+
+/** Gives up on a sequence whose replays are mostly inconclusive: its actions may depend on those that were left out. */
+export async function countFailures(
+  once: () => Promise<boolean | undefined>,
+  { runs, enough, workers, interrupt }: Omit<Replays, 'folder'>,
+): Promise<Pick<Found, 'runs' | 'failures'>> {
   const ends: boolean[] = [];
   let unclear = 0;
-  const isDone = () => ends.length >= runs || ends.filter(Boolean).length >= enough;
-  while (!isDone() && !interrupt.aborted) {
-    const batch = Array.from({ length: Math.min(workers, runs - ends.length) }, async () => {
-      const { folder: place, output: printed } = await runCell(words, process.env, interrupt);
-      const result = place === undefined ? undefined : await readResult(place);
-      if (result === undefined && !interrupt.aborted)
-        throw new DrillError(`A replay did not start:\n${printed}`);
-      return result && hasFailed(result.json, wanted.checks);
-    });
-    const found = await Promise.all(batch);
+  const failures = () => ends.filter(Boolean).length;
+  const isOpen = () => ends.length < runs && failures() < enough && !interrupt.aborted;
+  while (isOpen() && unclear <= runs + mostUnclear) {
+    const found = await Promise.all(
+      Array.from({ length: Math.min(workers, runs - ends.length) }, once),
+    );
     ends.push(...found.filter((end) => end !== undefined));
     unclear += found.filter((end) => end === undefined).length;
-    if (unclear > runs + mostUnclear && !interrupt.aborted)
-      throw new DrillError(
-        `${unclear} replays were inconclusive. The machine may be overloaded: run \`drill doctor\`, or use fewer \`--workers\`.`,
-        exitCode.inconclusive,
-      );
   }
-  return { ...wanted, runs: ends.length, failures: ends.filter(Boolean).length };
+  if (isOpen())
+    print(
+      `${unclear} replays were inconclusive. If the machine is overloaded, use fewer \`--workers\`.`,
+    );
+  return { runs: ends.length, failures: failures() };
 }
 
 /** Whether one of the same checks failed; undefined if the run cannot tell. */

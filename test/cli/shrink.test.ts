@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { hasFailed, withLast } from '../../src/cli/shrink.ts';
+import { countFailures, hasFailed, withLast } from '../../src/cli/shrink.ts';
 import type { Found } from '../../src/chaos/scenario-file.ts';
 import type { Verdict } from '../../src/record/verdict.ts';
 import type { RunJson } from '../../src/report/formats/run-json.ts';
@@ -52,4 +52,11 @@ test('a sequence that has failed once does not count as one that never fails', (
     runs: 5,
     failures: 4,
   });
+});
+
+test('a sequence that is always inconclusive does not end the search', async () => {
+  const replays = { runs: 4, enough: 1, workers: 2, interrupt: new AbortController().signal };
+  expect(await countFailures(async () => undefined, replays)).toEqual({ runs: 0, failures: 0 });
+  expect(await countFailures(async () => false, replays)).toEqual({ runs: 4, failures: 0 });
+  expect(await countFailures(async () => true, replays)).toEqual({ runs: 2, failures: 2 });
 });
