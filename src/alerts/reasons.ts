@@ -34,7 +34,7 @@ const extensive = /^grpc_server_handling_seconds/;
 const isServed = (selector: string): boolean =>
   /^(?:up\b(?!:)|(?:etcd_(?!request)|grpc_|process_|go_|os_)[^:{]*(?:\{|$)|probe_ssl_earliest_cert_expiry)/.test(
     selector,
-  ) && !matchersOf(selector).some(isOfAnotherJob);
+  ) && !matchersOf(selector).some((each) => isOfAnotherJob(each) || each.label === 'instance');
 
 const missingParts = ({ expr }: Rule, values: RunValues): Part[] =>
   partsOf(expr).filter(

@@ -11,6 +11,7 @@ export function targetLabels(matchers: readonly Matcher[], usual: Labels, others
     const own = matchers.filter((matcher) => matcher.label === label);
     const named = own
       .flatMap(({ value }) => value.split(/[()|]/))
+      .map((text) => text.replaceAll('.*', '').replaceAll('.+', 'x'))
       .filter((text) => plain.test(text));
     const accepting = (value: string): number => own.filter((each) => accepts(each, value)).length;
     return [others[label] ?? '', ...named].reduce(
@@ -18,15 +19,23 @@ export function targetLabels(matchers: readonly Matcher[], usual: Labels, others
       usual[label] ?? '',
     );
   };
+  const selected = matchers.map(({ label }) => label).filter((label) => !taken.test(label));
   return Object.fromEntries(
-    Object.keys({ ...usual, ...others }).map((label) => [label, valueOf(label)]),
+    [...Object.keys({ ...usual, ...others }), ...selected].map((label) => [label, valueOf(label)]),
   );
 }
 
-const plain = /^[\w.-]+$/;
+/** The labels of etcd's own metrics, and of Prometheus. Any other one, such as `env`, is the team's. */
+const taken =
+  /^(?:__|[A-Z]|grpc_|server_|(?:instance|le|action|call|name|op|reason|stage|status|success|type|(?:\w+_)?version)$)/;
+
+const plain = /^[\w./:-]+$/;
 
 function accepts({ operator, value }: Matcher, text: string): boolean {
-  const isEqual = operator.endsWith('~') ? new RegExp(`^(?:${value})$`).test(text) : value === text;
+  // JavaScript does not know `(?i)`.
+  const pattern = () =>
+    new RegExp(`^(?:${value.replace('(?i)', '')})$`, value.includes('(?i)') ? 'i' : '');
+  const isEqual = operator.endsWith('~') ? pattern().test(text) : value === text;
   return isEqual !== operator.startsWith('!');
 }
 

@@ -267,6 +267,7 @@ describe('a rule', () => {
   test.for([
     ['up{job="node"} == 0', 'member-down'],
     ['up == 0 and on (instance) node_uname_info', 'member-down'],
+    ['up{instance=~"10.0.0.*"} == 0', 'member-down'],
     ['consul_raft_has_leader == 0', 'quorum-lost'],
     ['etcd_cluster:has_leader:min == 0', 'quorum-lost'],
     ['rate(etcd_request_duration_seconds_sum[5m]) > 1', 'disk-slow'],

@@ -31,6 +31,18 @@ describe('the labels of members', () => {
     });
   });
 
+  test('include those of the team, but not those that etcd sets', () => {
+    const expr =
+      'grpc_x{job=~"kube-etcd.*", env="prod", zone=~"eu-.+", grpc_code="OK", To="1"} > 1';
+    expect(labelsFor('hosts', expr)).toEqual({
+      job: 'kube-etcd',
+      instance: 'm1:2379',
+      env: 'prod',
+      zone: 'eu-x',
+    });
+    expect(labelsFor('hosts', 'etcd_x{job=~"(?i)ETCD"} > 1')).toMatchObject({ job: 'etcd' });
+  });
+
   test('are those of most rules, so that the others match nothing', () => {
     const usual = 'etcd_x{job="kube-etcd"} > 1';
     expect(labelsFor('hosts', usual, usual, 'etcd_x{job="etdc"} > 1')).toMatchObject({
