@@ -26,7 +26,8 @@ export async function problemOfStrike(
 ): Promise<string | undefined> {
   const { drill, fault } = stage;
   if ((drill ?? fault) === undefined) return undefined;
-  const strike = fault === undefined ? strikeOf(await settleDrill(stage), members) : byHand(stage);
+  const settled = fault === undefined ? await settleDrill(stage) : undefined;
+  const strike = settled ? strikeOf(settled, members) : byHand(stage);
   const voters = members.filter(({ isLearner }) => !isLearner).map(({ name }) => name);
   const missing = Array.from({ length: absent }, (_, index) => `never started ${index}`);
   try {
@@ -37,7 +38,9 @@ export async function problemOfStrike(
         if (!keepsQuorum([...voters, ...missing], reaches))
           return 'It takes the quorum away: nobody could write. Choose fewer members.';
       }
-    return undefined;
+    return settled && !settled.harmless && voters.length === 1
+      ? `${drill} needs more than one voting member.`
+      : undefined;
   } catch (error) {
     return messageOf(error);
   }

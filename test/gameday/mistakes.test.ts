@@ -174,6 +174,8 @@ test.for([
   [{ drill: 'partition', set: { mode: 'pair' } }, 2, lost],
   [{ drill: 'flapping' }, 3, undefined],
   [{ drill: 'latency' }, 3, undefined],
+  [{ drill: 'leader-transfer' }, 1, 'needs more than one voting member'],
+  [{ drill: 'steady-state' }, 1, undefined],
   [{ backup: 'b' }, 3, undefined],
 ] as const)('%j on %i voters: %s', async ([stage, voters, problem]) => {
   const found = await problemOfStrike(stage, cluster(voters));
