@@ -19,14 +19,15 @@ const prefix = 'drill/burst/';
 
 /**
  * Sends 800 writes as fast as the member answers. Followers that are away during several of them need a snapshot, and
- * large values or slow transactions keep every member busy.
+ * large values or slow transactions keep every member busy. `begins` returns the time after which no more are sent.
+ * Resolves with a reason if none was acknowledged.
  */
 export async function sendBurst(
-  { client, load, random }: Pick<Stage, 'client' | 'load' | 'random'>,
+  { client, load, random, nowMs }: Pick<Stage, 'client' | 'load' | 'random' | 'nowMs'>,
   member: Member,
   { requests, keys, bytes }: ParameterValues<typeof burstParameters>,
-  begins: () => void,
-): Promise<void> {
+  begins: () => number,
+): Promise<string | undefined> {
   const spec = loadSpec({
     mix: { [requests]: 1 },
     keys,
@@ -36,15 +37,19 @@ export async function sendBurst(
   const seed = random.integer(2 ** 30);
   const to = client(member);
   if (requests === 'range-txn') await fill(to, keys);
-  begins();
+  const untilMs = begins();
+  let acknowledged = 0;
   const send = async (): Promise<void> => {
     const source = requestSource(spec, seed, newProcess()); // no value may be written twice
     for (let sent = 0; sent < each; sent += 1) {
       const { status } = await to.perform(source.next());
       if (status !== 'ok') return load.run(afterFailureMs);
+      acknowledged += 1;
+      if (nowMs() >= untilMs) return;
     }
   };
   await Promise.all(Array.from({ length: atATime }, send));
+  return acknowledged > 0 ? undefined : `${member.name} acknowledged no write`;
 }
 
 /** These transactions are slow because they compare many keys. */

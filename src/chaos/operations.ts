@@ -36,12 +36,12 @@ export interface Operation extends Use {
   readonly parameters?: ParameterTable;
   /** It takes effect only when it calls `begins`, so that the next action does not meet its preparations instead. */
   readonly prepares?: true;
-  /** Resolves with a reason if there was nothing to do. */
+  /** Resolves with a reason if it had no effect. `begins` returns the time at which the action ends. */
   perform(
     stage: Stage,
     member: Member,
     parameters: Readonly<Record<string, string | number | boolean>>,
-    begins: () => void,
+    begins: () => number,
   ): Promise<string | void>;
 }
 
@@ -51,7 +51,10 @@ const table = {
     effect: 'leadership was transferred',
     on: 'follower',
     isMomentary: true,
-    perform: async ({ cluster }, member) => void (await transferLeadership(cluster, member)),
+    async perform({ cluster }, member) {
+      const { asked } = await transferLeadership(cluster, member);
+      return asked > 0 ? undefined : `${member.name} was the leader already`;
+    },
   },
   restart: {
     title: ({ name }) => `Restart ${name}`,
@@ -75,9 +78,10 @@ const table = {
     async perform(stage, member) {
       const etcd = stage.client(member);
       const { revision } = await etcd.must({ kind: 'range', key: 'drill/compact' });
-      await etcd.perform({ kind: 'compact', revision });
+      const outcome = await etcd.perform({ kind: 'compact', revision });
       using _ = stage.watch(member, { key: '\0', end: '\0', startRevision: revision });
       await stage.load.run(watchedFor);
+      return outcome.status === 'ok' ? undefined : outcome.error.message;
     },
   },
   snapshot: {

@@ -124,27 +124,27 @@ async function operate(
   const { step, observe, nowMs, load } = stage;
   const parameters = readParameters(action.do, table, settingsOf(action));
   let untilMs: number | undefined;
-  const begins = (): void => {
+  const begins = (): number => {
     untilMs ??= nowMs() + durationMs(action.for ?? 0);
     onEffect(true);
+    return action.for === undefined ? Infinity : untilMs;
   };
   await step({ id: 'action', title: title(member), effect }, async () => {
-    let succeeded = 0;
+    let hadEffect = false;
+    let reason: string | void;
     try {
       do {
         if (!prepares) begins();
-        const reason = await perform(stage, member, parameters, begins);
-        if (reason !== undefined) {
-          onEffect(false);
-          return observe('skipped', { action: title(member), reason });
-        }
-        succeeded += 1;
+        const why = await perform(stage, member, parameters, begins);
+        hadEffect ||= why === undefined;
+        reason = hadEffect ? undefined : why;
         await load.run(betweenMs);
       } while (nowMs() < (untilMs ?? 0));
     } catch (error) {
-      if (succeeded === 0) onEffect(false);
-      observe('skipped', { action: title(member), reason: messageOf(error) });
+      reason = messageOf(error);
     }
+    if (!hadEffect) onEffect(false);
+    if (reason !== undefined) observe('skipped', { action: title(member), reason });
   });
 }
 

@@ -7,10 +7,11 @@ type Stage = Parameters<typeof sendBurst>[0];
 type Member = Parameters<typeof sendBurst>[1];
 
 /** What a member receives if it answers the first `answered` requests. */
-async function received(answered: number): Promise<Request[]> {
+async function received(answered: number, untilMs = Infinity): Promise<Request[]> {
   const requests: Request[] = [];
   const stage = {
     random: seededRandom(1),
+    nowMs: () => 100 * requests.length,
     load: { run: async () => undefined },
     client: () => ({
       perform: async (request: Request) => {
@@ -28,7 +29,7 @@ async function received(answered: number): Promise<Request[]> {
       keys: 10,
       bytes: 100,
     },
-    () => undefined,
+    () => untilMs,
   );
   return requests;
 }
@@ -43,4 +44,8 @@ test('sends 800 writes, and never the same value twice', async () => {
 
 test('gives up at once if the member does not answer', async () => {
   expect(await received(0)).toHaveLength(32);
+});
+
+test('sends no more to a slow member once its time is over', async () => {
+  expect((await received(Infinity, 4000)).length).toBeLessThanOrEqual(64);
 });

@@ -28,6 +28,7 @@ async function shareOf(action: Action | Action[], defragment = async () => undef
     nowMs: () => (passedMs += 100),
     trigger,
     client: () => client,
+    watch: () => undefined,
     random: seededRandom(1),
   };
   await performSequence(stage as Stage, [action].flat());
@@ -75,4 +76,19 @@ test('an action without a member has a step, too, by which `shrink` counts actio
   step.mockClear();
   expect(await shareOf({ at: 'recovery', do: 'defragment', on: 'same' })).toEqual(none);
   expect(step.mock.calls.map(([name]) => name)).toMatchObject([{ id: 'action' }]);
+});
+
+test.each(['burst', 'compact'])('%s took effect only if etcd acknowledged it', async (name) => {
+  const action: Action = { at: 'recovery', do: name, on: 'leader', for: '1s' };
+  const acknowledging = (times: number) => ({
+    must: async () => ({ revision: 5 }),
+    perform: async () =>
+      times-- > 0 ? { status: 'ok' } : { status: 'unknown', error: { message: 'timed out' } },
+  });
+  expect(await shareOf(action, undefined, acknowledging(0))).toEqual(none);
+  expect(await shareOf(action, undefined, acknowledging(1))).toEqual(all);
+});
+
+test('a transfer to the leader did not take effect', async () => {
+  expect(await shareOf({ at: 'recovery', do: 'transfer', on: 'leader' })).toEqual(none);
 });
