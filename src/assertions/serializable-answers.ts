@@ -1,3 +1,4 @@
+import { isServed } from '../facts/is-served.ts';
 import { isExplained } from '../facts/stalled.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { listed } from '../lib/listed.ts';
@@ -35,10 +36,11 @@ function judge(
     const isUnheard =
       tookMs >= timeoutMs &&
       isExplained(run, { fromMs: invokedMs, toMs: returnedMs, forMs: tookMs / 2 });
-    if (asked.ending === 'refused' && isUnheard) continue;
+    // A user without permission gets an answer, too.
+    const isFailed = !isServed(asked.operation.outcome);
+    if (isFailed && isUnheard) continue;
     tries.set(member, (tries.get(member) ?? 0) + 1);
-    if (asked.ending === 'refused')
-      unanswered.set(member, [...(unanswered.get(member) ?? []), asked]);
+    if (isFailed) unanswered.set(member, [...(unanswered.get(member) ?? []), asked]);
   }
   const untried = isolated.filter((member) => !tries.has(member));
   const silence = `No serializable read was tried on ${listed(untried)} while isolated`;

@@ -71,3 +71,11 @@ test('is inconclusive if the lease of the fault expired', () => {
 test('is skipped if no member was isolated', () => {
   expect(judge(runOf({})).status).toBe('not-exercised');
 });
+
+test.each([
+  { code: 7, message: 'etcdserver: permission denied' },
+  { code: 11, message: 'etcdserver: mvcc: required revision is a future revision' },
+])('takes "$message" for an answer', (error) => {
+  const operations = [...answered, notOk('failed', request, { at: 13_000 }, error)];
+  expect(judge(runOf({ events, operations })).status).toBe('held');
+});
