@@ -77,9 +77,9 @@ function judgeFault(
   if (slowest.p99Ms <= boundMs) return { broken: [], gaps, held, syncs, measurements };
   // A stall explains only the syncs near it.
   const calm = slowestOf(
-    members.map((member) => ({
+    times.map(({ member, during }) => ({
       member,
-      p99Ms: 0,
+      p99Ms: during === undefined ? Infinity : 0,
       ...fsyncTimes(run, member, { fromMs: injectedMs, toMs: endsMs, calm: true }),
     })),
   );

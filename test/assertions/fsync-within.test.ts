@@ -147,3 +147,13 @@ test('is inconclusive if the members reported no syncs', () => {
 test('is skipped without a fault', () => {
   expect(judge('quorum', [])).toMatchObject({ status: 'not-exercised' });
 });
+
+test('a member without syncs is not part of the quorum, however a stall came', () => {
+  const stall: JournalEvent = { type: 'stall', t: 10_500, where: 'drill', lastedMs: 200 };
+  const two = events(['m1'], ['m1']).filter(
+    (event) => !('member' in event && event.member === 'm3'),
+  );
+  const run = runOf({ events: [...two, stall] });
+  const verdict = fsyncWithin({ p99: '100ms', of: 'quorum' }).judge(run);
+  expect(excuseStalls(run, verdict).status).toBe('violated');
+});
