@@ -7,6 +7,7 @@ import { amount } from '../report/format.ts';
 import { defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
 import { rpoMs, tellLeftBehind, violationsOf } from './evidence/left-behind.ts';
 import { surveyWrites, type Survey } from './evidence/survey-writes.ts';
+import { tooLate } from './evidence/stalls.ts';
 
 /**
  * The loss that a drill allows when it restores a snapshot or forces a new cluster: none, every write after
@@ -86,10 +87,11 @@ function beyond({ behind }: Survey, allowed: Allowed): Violation[] {
   if (behind.writes === 0 || allowed === 'after-restore') return [];
   if (allowed === 'none') return violationsOf(behind, 'this drill allows no loss');
   if (rpoMs(behind) <= allowed.within) return [];
-  return violationsOf(
-    behind,
-    `this drill allows losing the last ${formatDuration(allowed.within)}, not ${formatDuration(rpoMs(behind))}`,
-  );
+  const tookMs = rpoMs(behind);
+  const why = `this drill allows losing the last ${formatDuration(allowed.within)}, not ${formatDuration(tookMs)}`;
+  // A backup gets older while the machine is stalled.
+  const late = { sinceMs: behind.goneUntilMs - tookMs, tookMs, limitMs: allowed.within };
+  return violationsOf(behind, why).map((each) => ({ ...each, ...tooLate(each.message, late) }));
 }
 
 const titled = (

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { durable } from '../../src/assertions/durable.ts';
+import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 import { historyAssertion } from '../../src/assertions/history-checks.ts';
 import type { EpochStart, RecordedEpochStart } from '../../src/record/history/epoch.ts';
 import type { KeyValue, Operation, WatchEvent } from '../../src/record/history/operation.ts';
@@ -568,4 +569,14 @@ describe('on a cluster that others use, too', () => {
     );
     expect(shared(wrong, last)[1]).toBe('violated');
   });
+});
+
+test.each([
+  [15, 'inconclusive'],
+  [5, 'violated'],
+])('a backup that is 10 ms too old after a stall of %d ms is %s', (lastedMs, status) => {
+  const { events, history } = restoredRun();
+  const stall = { type: 'stall', t: 62, where: 'drill', lastedMs } as const;
+  const run = { events: [...events, stall], history };
+  expect(excuseStalls(run, durableAllowing({ within: '10ms' })(run)).status).toBe(status);
 });
