@@ -2,6 +2,7 @@ import { quorum } from '../etcd/quorum.ts';
 import { formatDuration } from '../lib/duration.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import { atTime, defineCheck, type Findings, measurement } from './assertion.ts';
+import { wasRemoved } from './evidence/caused-exits.ts';
 import { onceAnswering } from './evidence/once-answering.ts';
 import { type QuorumSpan, quorumSpans } from './evidence/quorum-spans.ts';
 import { withoutStates } from './evidence/without-quorum.ts';
@@ -13,7 +14,10 @@ import { withoutStates } from './evidence/without-quorum.ts';
 export const keepsQuorum = defineCheck('keeps-quorum', 'A quorum of voters is always up', judge);
 
 function judge(run: RecordedRun): Findings {
-  const started = withoutStates(run, ['starting']);
+  const events = run.events.filter(
+    (event) => event.type !== 'member.state' || !wasRemoved(run, event),
+  );
+  const started = withoutStates({ ...run, events }, ['starting']);
   const spans = quorumSpans(started);
   if (spans.length < 2) return { skipped: 'No member joined, left or went down' };
   const lowest = spans.reduce((one, other) => (other.spare < one.spare ? other : one));

@@ -4,7 +4,7 @@ import type { JournalEventOf } from '../record/journal/events.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { amount } from '../report/format.ts';
 import { defineCheck, type Findings } from './assertion.ts';
-import { wasCaused } from './evidence/caused-exits.ts';
+import { wasCaused, wasRemoved } from './evidence/caused-exits.ts';
 import { exitReason } from './evidence/exit-reason.ts';
 
 /**
@@ -55,16 +55,6 @@ const isCrash = ({ detail = '' }: StateChange): boolean =>
   /"level":"(?:fatal|d?panic)"|\bpanic: |\bfatal error: | C \| /.test(detail);
 
 type StateChange = JournalEventOf<'member.state'>;
-
-/**
- * etcd ends by itself once its member is removed, perhaps before anybody is told of the removal. If it is asked for its
- * status just then, it ends with a panic (etcd issue 21966).
- */
-const wasRemoved = (run: RecordedRun, { member, detail = '' }: StateChange): boolean =>
-  /^exit code 0|failed to find local ID in cluster members/.test(detail) &&
-  eventsOf(run, 'membership').some(
-    (change) => change.member === member && change.standing === 'out',
-  );
 
 /** Whether a member was part of the cluster from the start, or has answered since it was added. */
 const hasJoined = (run: RecordedRun, { member, t }: StateChange): boolean =>

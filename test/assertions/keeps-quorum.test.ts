@@ -104,3 +104,13 @@ test('fails if a voter of an external cluster is missing, whatever its learner d
     summary: 'Only 1 of 2 voters up for 3 s from 9 s on (quorum 2)',
   });
 });
+
+test('passes if a removed member exits before drill hears of its removal', () => {
+  const exited = (detail: string): JournalEvent[] => [
+    membership('m3', 'out', 5000),
+    { type: 'member.state', t: 9000, member: 'm2', state: 'exited', detail },
+    membership('m2', 'out', 9100),
+  ];
+  expect(judged(...exited('exit code 0: no log')).status).toBe('held');
+  expect(judged(...exited('exit code 2: panic: x')).status).toBe('violated');
+});

@@ -187,3 +187,11 @@ test.each([
   );
   expect(after(failed, state(1500, 'starting'))).toBe(afterRestart);
 });
+
+test.each([
+  ['was added again', [membership('m2', 'out', 500), membership('m2', 'voter', 900)]],
+  ['is removed much later', [membership('m2', 'out', 60_000)]],
+])('fails if a member exits as if it was removed, although it %s', (_, changes) => {
+  const events = [...changes, ...restart, state(2000, 'exited', 'exit code 0: no log')];
+  expect(judge(runOf({ events })).status).toBe('violated');
+});

@@ -45,6 +45,21 @@ export const wasCaused = (run: RecordedRun, { member, t, detail = '' }: StateCha
       (t <= overMs || (name === 'disk-full' && /no space left/i.test(detail))),
   );
 
+/** How long drill may wait for etcd to acknowledge a removal. */
+const toldWithinMs = 15_000;
+
+/**
+ * etcd ends by itself once its member is removed, perhaps before anybody is told of the removal. If it is asked for its
+ * status just then, it ends with a panic (etcd issue 21966).
+ */
+export function wasRemoved(run: RecordedRun, { member, t, detail = '' }: StateChange): boolean {
+  if (!/^exit code 0|failed to find local ID in cluster members/.test(detail)) return false;
+  const own = eventsOf(run, 'membership').filter((change) => change.member === member);
+  const before = own.findLast((change) => change.t <= t);
+  const after = own.find((change) => change.t > t && change.t <= t + toldWithinMs);
+  return before?.standing === 'out' || after?.standing === 'out';
+}
+
 /** Whether the member is down because of drill: it was stopped, a fault ended it, or its files were damaged. */
 export const wasBroughtDown = (run: RecordedRun, change: StateChange): boolean =>
   change.state !== 'exited' ||
