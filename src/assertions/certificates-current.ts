@@ -1,5 +1,10 @@
 import { observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { defineCheck, type Findings } from './assertion.ts';
+import { tooLate } from './evidence/stalls.ts';
+
+/** Also if the handshake has not ended after `waitedMs`. */
+const none = 'no certificate';
+const waitedMs = 3000;
 
 /**
  * Compares the serial numbers that ports showed after a rotation (`certificate` observations) with the new ones. Clients
@@ -14,15 +19,19 @@ export const certificatesCurrent = defineCheck(
 function judge(run: RecordedRun): Findings {
   const shown = observed(run, 'certificate');
   const unreached = shown.filter(({ peer }) => peer === '');
-  const compared = shown.flatMap(({ member, expected, client, peer }) =>
-    Object.entries({ client: client || 'no certificate', ...(peer !== '' && { peer }) }).map(
-      ([port, serial]) => ({ port: `the ${port} port of ${member}`, serial, expected }),
+  const compared = shown.flatMap(({ t, member, expected, client, peer }) =>
+    Object.entries({ client: client || none, ...(peer !== '' && { peer }) }).map(
+      ([port, serial]) => ({ port: `the ${port} port of ${member}`, serial, expected, t }),
     ),
   );
   return {
     violations: compared
       .filter(({ serial, expected }) => serial !== expected)
-      .map(({ port, serial, expected }) => `${port} showed ${serial} instead of ${expected}`),
+      .map(({ port, serial, expected, t }) => {
+        const message = `${port} showed ${serial} instead of ${expected}`;
+        const late = { sinceMs: t - waitedMs, tookMs: waitedMs, limitMs: waitedMs / 2 };
+        return serial === none ? tooLate(message, late) : message;
+      }),
     gaps:
       shown.length === 0
         ? ['No certificate was replaced']
