@@ -25,6 +25,7 @@ export interface Written {
 }
 
 const againAfterMs = 100;
+const mostLateMs = 500;
 /** Longer than an election plus the deadline of a put. */
 const patienceMs = 30_000;
 
@@ -36,7 +37,7 @@ export async function writeVersions(client: RecordedClient, versions: Versions):
   const { prefix = 'drill/versions/', keys = 40, valueBytes = 16 * 1024 } = versions;
   const { totalBytes, overMs = 0, atATime = 4 } = versions;
   const total = Math.ceil(totalBytes / valueBytes);
-  const startMs = performance.now();
+  let startMs = performance.now();
   let acknowledgedMs = startMs;
   let next = 0;
   let left = total;
@@ -48,6 +49,8 @@ export async function writeVersions(client: RecordedClient, versions: Versions):
       const number = next++;
       const waitMs = startMs + (overMs * number) / total - performance.now();
       if (waitMs > 1) await pause(waitMs);
+      // Writes that make up for a stall would fill the database before it is compacted.
+      else if (waitMs < -mostLateMs) startMs -= waitMs;
       const value = `${prefix}#${number}.`.padEnd(valueBytes, 'x');
       const key = `${prefix}${number % keys}`;
       const outcome = await client.perform({ kind: 'put', key, value });

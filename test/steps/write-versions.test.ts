@@ -64,3 +64,16 @@ test('is inconclusive if no put is acknowledged for 30 s', async () => {
     ),
   );
 });
+
+test('keeps its pace after a stall', async () => {
+  const now = performance.now.bind(performance);
+  let stalledMs = 0;
+  using _ = vi.spyOn(performance, 'now').mockImplementation(() => now() + stalledMs);
+  const { client } = answering(() => {
+    stalledMs = 10_000;
+    return acknowledged;
+  });
+  const beganMs = now();
+  await writeVersions(client, { ...versions, overMs: 300, atATime: 1 });
+  expect(now() - beganMs).toBeGreaterThan(150);
+});
