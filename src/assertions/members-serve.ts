@@ -3,10 +3,12 @@ import { isServed } from '../facts/is-served.ts';
 import { isNearStall } from '../facts/stalled.ts';
 import { type Step, stepsWithId } from '../facts/steps.ts';
 import { formatDuration } from '../lib/duration.ts';
+import { listed } from '../lib/listed.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import { amount, count } from '../report/format.ts';
 import { atTime, defineCheck, durationOption, type Findings } from './assertion.ts';
 import { tooLate } from './evidence/stalls.ts';
+import { neverStarted, votersAt } from './evidence/cluster.ts';
 import { defragmentations } from './evidence/defragmentations.ts';
 
 const options = z.strictObject({ within: durationOption, during: z.string() });
@@ -36,6 +38,10 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
   const sentence = `${count(requests - unserved)} of ${amount(requests, 'request')} served`;
   // One failure of a small load says little.
   const isTooMany = (failures: number): boolean => failures > Math.ceil(requests / 100);
+  const absent = neverStarted(run);
+  const unasked = votersAt(run, steps[0]?.startMs ?? 0).filter(
+    (voter) => !absent.includes(voter) && !asked.some(({ members }) => members.has(voter)),
+  );
   return {
     violations: [
       ...silences.map(({ member, fromMs, forMs, limitMs }) => ({
@@ -49,6 +55,7 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
     ],
     gaps: [
       requests === 0 && `No request was sent in a step with the id "${during}"`,
+      requests > 0 && unasked.length > 0 && `No request was sent to ${listed(unasked)}`,
       isTooMany(unserved) && `Only ${sentence}, but the machine was stalled meanwhile`,
     ],
     counts: { requests, unserved },
@@ -63,10 +70,11 @@ interface Silence {
 }
 
 function askedDuring(run: RecordedRun, { startMs, endMs }: Step) {
-  const found = { requests: 0, unserved: 0, stalled: 0 };
-  for (const { invokedMs, returnedMs, outcome } of run.history.operations()) {
+  const found = { requests: 0, unserved: 0, stalled: 0, members: new Set<string>() };
+  for (const { member, invokedMs, returnedMs, outcome } of run.history.operations()) {
     if (invokedMs < startMs || invokedMs >= endMs) continue;
     found.requests += 1;
+    found.members.add(member);
     if (isServed(outcome)) continue;
     found.unserved += 1;
     if (isNearStall(run, invokedMs, returnedMs)) found.stalled += 1;

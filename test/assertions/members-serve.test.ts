@@ -22,7 +22,8 @@ const requests = (failing: (member: string, t: number) => boolean): Operation[] 
     ),
   );
 const judged = (operations: readonly Operation[], ...events: JournalEvent[]) => {
-  const run = runOf({ events: [...use, ...events], operations });
+  const members = operations.every(({ member }) => member === 'm1') ? ['m1'] : three;
+  const run = runOf({ members, events: [...use, ...events], operations });
   return excuseStalls(run, membersServe({ within: '1s', during: 'use' }).judge(run));
 };
 const isDown = (member: string, t: number) => member === 'm3' && t >= 12_000 && t < 15_000;
@@ -140,4 +141,11 @@ test('is inconclusive if a defragmentation and a stall together explain the wait
     stall(15_000, 1500),
   );
   expect(verdict.status).toBe('inconclusive');
+});
+
+test('is inconclusive if a member got no request', () => {
+  expect(judged(requests(() => false).filter(({ member }) => member !== 'm3'))).toMatchObject({
+    status: 'inconclusive',
+    summary: 'No request was sent to m3',
+  });
 });
