@@ -29,7 +29,10 @@ export async function performSequence(
   let reached = 0;
   for (const action of sequence) {
     await happened(stage, action.at, begun);
-    if (action.at === 'recovery' && begun.length > 0 && (await membersDiffer(stage))) break;
+    if (action.at === 'recovery' && begun.length > 0 && (await membersDiffer(stage))) {
+      stage.trigger(false, 'The sequence ended early, because the data of members differed');
+      break;
+    }
     reached += 1;
     const member = await memberFor(stage, action, begun);
     if (member === undefined) {

@@ -12,7 +12,12 @@ async function shareOf(action: Action | Action[], defragment = async () => undef
   const voters = ['m1', 'm2', 'm3'].map((name) => ({
     name,
     state: 'running',
-    admin: { defragment },
+    image: { version: '3.7.3' },
+    admin: {
+      defragment,
+      status: async () => ({ revision: 5 }),
+      hashKv: async () => ({ hash: name, compactRevision: 0 }),
+    },
   }));
   let passedMs = 0;
   const trigger = vi.fn<Stage['trigger']>();
@@ -91,4 +96,12 @@ test.each(['burst', 'compact'])('%s took effect only if etcd acknowledged it', a
 
 test('a transfer to the leader did not take effect', async () => {
   expect(await shareOf({ at: 'recovery', do: 'transfer', on: 'leader' })).toEqual(none);
+});
+
+test('a sequence that ends early does not pass, even if the members agree at the end', async () => {
+  const action: Action = { at: 'recovery', do: 'defragment', on: 'leader' };
+  expect(await shareOf([action, action])).toEqual([
+    [false, 'The sequence ended early, because the data of members differed'],
+    ...all,
+  ]);
 });
