@@ -8,7 +8,7 @@ import { duration } from '../../lib/parameters.ts';
 import { defineFault } from '../define-fault.ts';
 import { retryWithin } from '../../lib/wait.ts';
 import { requireRunning } from './require-running.ts';
-import { verifyRecovered } from './restart-recovery.ts';
+import { verifyUnlessCrashed } from './restart-recovery.ts';
 
 /**
  * Kills etcd repeatedly and restarts it at once, like a supervisor that restarts a crashing
@@ -74,7 +74,7 @@ function prepare(member: Member, everyMs: number): PreparedFault {
       await loop;
       if (member.state !== 'running') await member.start();
     },
-    verifyHealed: () => verifyRecovered([member]),
+    verifyHealed: () => verifyUnlessCrashed([member]),
     commands: {
       inject: [
         `while sleep ${everyMs / 1000}; do docker kill ${etcdContainer}; docker start ${etcdContainer}; done`,

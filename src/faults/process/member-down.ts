@@ -5,7 +5,7 @@ import { retryWithin } from '../../lib/wait.ts';
 import { byHand } from '../define-fault.ts';
 import { readProcess } from './etcd-process.ts';
 import { requireRunning } from './require-running.ts';
-import { answersClients, verifyRecovered, verifyUnlessCrashed } from './restart-recovery.ts';
+import { answersClients, verifyUnlessCrashed } from './restart-recovery.ts';
 
 interface Action {
   run(member: Member): Promise<void>;
@@ -34,7 +34,7 @@ const exitsWithinMs = 5000;
 export function membersDown(
   members: readonly Member[],
   takeDown: Action,
-  { bringUp = startAgain, oneByOne = false } = {},
+  { bringUp = startAgain, oneByOne = false, verifyUp = verifyUnlessCrashed } = {},
 ): Pick<HealableFault, 'down' | 'prepare'> {
   const commands = (action: Action): string[] => members.map(action.byHand);
   return {
@@ -53,8 +53,7 @@ export function membersDown(
           if (!oneByOne) await Promise.all(members.map(bringUp.run));
           else for (const member of members) await bringUpAndWait(member, bringUp);
         },
-        verifyHealed: () =>
-          bringUp === startAgain ? verifyUnlessCrashed(members) : verifyRecovered(members),
+        verifyHealed: () => verifyUp(members),
         commands: { inject: commands(takeDown), heal: commands(bringUp) },
       };
     },

@@ -1,6 +1,7 @@
 import { defineFault } from '../define-fault.ts';
 import { membersDown } from './member-down.ts';
 import { recreateCommand } from './recreate-command.ts';
+import { verifyRecovered } from './restart-recovery.ts';
 
 /** Every version of etcd knows this flag, and exits with code 2 because of the value. */
 const flag = '--strict-reconfig-check=perhaps';
@@ -23,6 +24,8 @@ export const wrongFlag = defineFault({
         byHand: ({ etcdContainer }) => recreateCommand(etcdContainer, { withFlag: flag }),
       },
       {
+        // If etcd exits again, it may still have the flag.
+        verifyUp: verifyRecovered,
         bringUp: {
           run: () => member.restart(),
           byHand: ({ etcdContainer }) => recreateCommand(etcdContainer, { withoutFlag: flag }),

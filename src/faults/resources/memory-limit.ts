@@ -1,5 +1,6 @@
-import { FaultNotVerified, type PreparedFault } from '../../cluster/fault.ts';
+import { FaultNotVerified, type PreparedFault, StateNotRestored } from '../../cluster/fault.ts';
 import type { EtcdEnding, Member } from '../../cluster/member.ts';
+import { messageOf } from '../../lib/errors.ts';
 import { retryWithin } from '../../lib/wait.ts';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Cgroup, cgroupOf } from '../cgroup.ts';
@@ -76,7 +77,11 @@ async function prepare(id: string, member: Member): Promise<PreparedFault> {
       await member.start();
     },
     async verifyHealed() {
-      const evidence = await verifyRecovered([member]);
+      // Unless the kernel has killed it again, the limit is gone.
+      const evidence = await verifyRecovered([member]).catch(async (error: unknown) => {
+        const hasCrashed = member.state === 'exited' && !(await ending(member)).outOfMemory;
+        throw hasCrashed ? new StateNotRestored(messageOf(error)) : error;
+      });
       const now = await readLimit();
       if (now !== before)
         throw new Error(`the memory limit of ${name} is ${now}, but was ${before} before`);

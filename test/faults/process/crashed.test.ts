@@ -1,9 +1,12 @@
 import { expect, test } from 'vitest';
 import { injectFault } from '../../../src/cluster/inject-fault.ts';
 import type { Member, MemberState } from '../../../src/cluster/member.ts';
-import { StateNotRestored } from '../../../src/cluster/fault.ts';
+import { type HealableFault, StateNotRestored } from '../../../src/cluster/fault.ts';
 import { kill } from '../../../src/faults/process/kill.ts';
 import { pause } from '../../../src/faults/process/pause.ts';
+import { crashLoop } from '../../../src/faults/process/crash-loop.ts';
+import { slowStart } from '../../../src/faults/process/slow-start.ts';
+import { memoryLimit } from '../../../src/faults/resources/memory-limit.ts';
 import { exitCode } from '../../../src/lib/errors.ts';
 import { UndoStack } from '../../../src/lib/undo-stack.ts';
 import type { JournalEvent } from '../../../src/record/journal/events.ts';
@@ -56,16 +59,32 @@ test('a kill is not over on a cluster that drill did not start, where somebody m
   await expect(killForGood({ scripts })).rejects.toMatchObject({ code: exitCode.notRemoved });
 }, 30_000); // it may take a while to start
 
-test('a pause is over if etcd crashes when it is resumed', async () => {
-  let state: MemberState = 'running';
+/** Why the revert is not verified, if etcd has exited after it. */
+async function afterExit(fault: (member: Member) => HealableFault, outOfMemory = false) {
   const member = {
     name: 'm1',
-    get state() {
-      return state;
-    },
-    session: { must: async () => (state === 'running' ? '7 S' : '') },
+    state: 'running',
+    session: { must: async () => '7 S' },
+    tools: async () => ({ session: { must: async () => '2\n/cg/m1' } }),
+    process: async () => ({ containerId: 'c1' }),
+    ending: async () => ({ exitCode: 2, outOfMemory }),
   };
-  const phases = await prepareFault(pause([member as unknown as Member]));
-  state = 'exited';
-  await expect(phases.verifyHealed()).rejects.toThrow(StateNotRestored);
+  const phases = await prepareFault(fault(member as unknown as Member));
+  member.state = 'exited';
+  return phases.verifyHealed().catch((error: unknown) => error);
+}
+
+test.each<[string, (member: Member) => HealableFault]>([
+  ['pause', (member) => pause([member])],
+  ['crash-loop', (member) => crashLoop(member)],
+  ['slow-start', (member) => slowStart(member)],
+  ['memory-limit', (member) => memoryLimit(member)],
+])('%s is over if etcd crashes afterwards', async (_, fault) => {
+  expect(await afterExit(fault)).toBeInstanceOf(StateNotRestored);
+});
+
+test('memory-limit is not over if the kernel kills etcd again', async () => {
+  const error = await afterExit((member) => memoryLimit(member), true);
+  expect(error).toMatchObject({ message: 'etcd of m1 has crashed' });
+  expect(error).not.toBeInstanceOf(StateNotRestored);
 });
