@@ -10,6 +10,7 @@ import type { ParameterTable, ParameterValues } from '../lib/parameters.ts';
 import type { Clients } from './clients.ts';
 import { asJson } from '../record/journal/events.ts';
 import { seededRandom } from '../lib/random.ts';
+import { ownKeysClient, ownKeysWatch } from './own-keys.ts';
 import type { Stage, StageWatch } from './stage.ts';
 import { stepsOf } from './step.ts';
 import type { TimelineContext } from './timeline.ts';
@@ -22,11 +23,13 @@ const answerWithin = '5s';
 
 /** Creates the stage of one run. What the drill does through it is recorded, and ends with the run. */
 export function createStage(
-  { cell, seed, folder, cluster, images, recorder, undo, signal, onStep }: TimelineContext,
+  { cell, seed, folder, cluster, kubernetes, images, recorder, undo, signal, onStep }: TimelineContext,
   clients: Clients,
 ): Stage & { readonly parameters: ParameterValues<ParameterTable> } {
   const { nowMs, write, history: sink } = recorder;
-  const client = (member: Member) => recordedClient(member.client, { nowMs, sink });
+  const hasOthers = cluster.isShared || kubernetes !== undefined;
+  const client = (member: Member) =>
+    (hasOthers ? ownKeysClient : recordedClient)(member.client, { nowMs, sink });
   const observe: Stage['observe'] = (name, data, member) => {
     const about = member === undefined ? {} : { member: member.name };
     write({ type: 'observation', t: nowMs(), name, data: asJson(data), ...about });
@@ -48,7 +51,9 @@ export function createStage(
     watch(member, request): StageWatch {
       let stream: WatchStream | undefined;
       undo.defer(`close a watch at ${member.name}`, async () => stream?.[Symbol.dispose]());
-      const opened = openWatchStream(member.client, request, { nowMs, sink, label: 'timeline' });
+      const own = hasOthers ? ownKeysWatch(request, sink) : { request, sink };
+      const options = { nowMs, sink: own.sink, label: 'timeline' };
+      const opened = openWatchStream(member.client, own.request, options);
       stream = opened;
       return {
         ...opened,

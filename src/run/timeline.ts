@@ -18,6 +18,7 @@ import { startPowerCuts, type PowerCuts } from './power-cuts.ts';
 import type { UndoStack } from '../lib/undo-stack.ts';
 import type { LoadCounts } from '../load/load.ts';
 import { missingAwait, textOf, thrownAt } from './scenario-place.ts';
+import { requireOwnPrefix } from './own-keys.ts';
 
 export interface TimelineContext {
   readonly cell: Cell & { readonly scenario: Scenario };
@@ -52,6 +53,7 @@ export async function performTimeline(context: TimelineContext): Promise<Timelin
   const own = kubernetes ? { ...usual, compaction: false as const } : usual;
   const spec = cluster.isShared ? guestLoad(usual) : own;
   const hasOthers = cluster.isShared || kubernetes !== undefined;
+  if (hasOthers) requireOwnPrefix(spec);
   const clients = await startClients(cluster, spec, seed, recorder, undo, hasOthers);
   const stage = createStage({ ...context, cluster }, clients);
   const warn = (message: string): void =>

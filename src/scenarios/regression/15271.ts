@@ -22,7 +22,7 @@ export default scenario(
     await catchUpBySnapshot(stage, follower);
     await step('Keep watching', async () => {
       await load.run('2s');
-      const last = await client(leader).must({ kind: 'put', key: 'drill/15271', value: 'end' });
+      const last = await client(leader).must({ kind: 'put', key: 'drill/bug-15271', value: 'end' });
       await stream.reaches(last.revision, '10s');
     });
   },

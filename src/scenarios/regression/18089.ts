@@ -1,6 +1,6 @@
 import { converges, durable, integer, scenario, triggered } from '../../index.ts';
 
-const prefix = 'drill/18089/';
+const prefix = 'drill/bug-18089/';
 
 export default scenario(
   {

@@ -1,6 +1,6 @@
 import { converges, durable, scenario, triggered } from '../../index.ts';
 
-const prefix = 'drill/18667/';
+const prefix = 'drill/bug-18667/';
 
 export default scenario(
   {

@@ -1,0 +1,49 @@
+import { needsOf } from '../checker/access.ts';
+import type { EtcdClient } from '../etcd/client.ts';
+import { type KeyRange, permits } from '../etcd/permissions.ts';
+import { DrillError } from '../lib/errors.ts';
+import {
+  type RecordedClient,
+  type RecordedClientOptions,
+  recordedClient,
+} from '../load/recorded-client.ts';
+import type { LoadSpec } from '../load/spec.ts';
+import type { HistorySink } from '../record/history/history.ts';
+import { isWrite, type Request, type WatchRequest } from '../record/history/operation.ts';
+import { isWhole, ownKeys, ownPrefix } from '../record/history/whole-range.ts';
+import { ScenarioError } from './scenario-error.ts';
+
+/** Where others write, too, the history has only the keys of drill: reads of other keys are left out, writes refused. */
+export function ownKeysClient(client: EtcdClient, options: RecordedClientOptions): RecordedClient {
+  const clientFor = (request: Request): RecordedClient => {
+    const ranges = needsOf(request).flatMap((need) => ('range' in need ? need.range : []));
+    const other = ranges.find((range) => !isOwn(range));
+    if (other !== undefined && isWrite(request))
+      throw new DrillError(`A ${request.kind} names the key ${JSON.stringify(other.key)}. ${rule}`);
+    return recordedClient(client, other === undefined ? options : { ...options, sink: nowhere });
+  };
+  return {
+    member: client.target.member,
+    perform: async (request) => clientFor(request).perform(request),
+    must: async (request) => clientFor(request).must(request),
+  };
+}
+
+/** The same for a watch. One of all keys gets those of drill. */
+export function ownKeysWatch(
+  request: WatchRequest,
+  sink: HistorySink,
+): { readonly request: WatchRequest; readonly sink: HistorySink } {
+  if (isWhole(request)) return { request: { ...request, ...ownKeys }, sink };
+  return { request, sink: isOwn(request) ? sink : nowhere };
+}
+
+export function requireOwnPrefix({ prefix }: Pick<LoadSpec, 'prefix'>): void {
+  if (!isOwn({ key: `${prefix}k` })) throw new ScenarioError(`load.prefix is "${prefix}". ${rule}`);
+}
+
+const rule = `With \`--on\` or \`--kubernetes\`, use keys that begin with \`${ownPrefix}\` and a letter.`;
+
+const isOwn = (range: KeyRange): boolean => permits([{ type: 'read', ...ownKeys }], 'read', range);
+
+const nowhere: HistorySink = { operation: () => undefined, watch: () => undefined };

@@ -1,0 +1,52 @@
+import { expect, test, vi } from 'vitest';
+import type { EtcdClient } from '../../src/etcd/client.ts';
+import type { HistorySink } from '../../src/record/history/history.ts';
+import type { Request } from '../../src/record/history/operation.ts';
+import { ownKeys } from '../../src/record/history/whole-range.ts';
+import { ownKeysClient, ownKeysWatch, requireOwnPrefix } from '../../src/run/own-keys.ts';
+
+const newSink = () => ({ operation: vi.fn<HistorySink['operation']>(), watch: () => undefined });
+
+async function fateOf(request: Request): Promise<string> {
+  const sink = newSink();
+  const client = { target: { member: 'm1' }, perform: async () => ({ status: 'ok' }) };
+  await ownKeysClient(client as unknown as EtcdClient, { nowMs: () => 0, sink }).perform(request);
+  return sink.operation.mock.calls.length > 0 ? 'recorded' : 'left out';
+}
+
+test.each<[Request, string]>([
+  [{ kind: 'put', key: 'drill/a', value: '1' }, 'recorded'],
+  [{ kind: 'range', key: 'drill/a/', end: 'drill/a0' }, 'recorded'],
+  [{ kind: 'lease-grant', ttlSeconds: 5 }, 'recorded'],
+  [{ kind: 'range', key: 'app/config' }, 'left out'],
+  [{ kind: 'range', key: 'drill/a', end: '\0' }, 'left out'],
+])('%j is %s', async (request, fate) => {
+  expect(await fateOf(request)).toBe(fate);
+});
+
+test.each<Request>([
+  { kind: 'put', key: 'app/config', value: '1' },
+  { kind: 'put', key: 'drill/1', value: '1' },
+  { kind: 'delete', key: 'drill/a', end: '\0' },
+  {
+    kind: 'txn',
+    compare: [{ key: 'app/config', target: 'version', is: '>', value: 0 }],
+    success: [{ kind: 'put', key: 'drill/a', value: '1' }],
+    failure: [],
+  },
+])('%j is refused', async (request) => {
+  await expect(fateOf(request)).rejects.toThrow('use keys that begin with `drill/` and a letter.');
+});
+
+test('no watch records the events of others', () => {
+  const sink = newSink();
+  const all = { key: '\0', end: '\0', startRevision: 7 };
+  expect(ownKeysWatch(all, sink)).toEqual({ request: { ...ownKeys, startRevision: 7 }, sink });
+  expect(ownKeysWatch({ key: 'drill/a' }, sink).sink).toBe(sink);
+  expect(ownKeysWatch({ key: 'app/config' }, sink).sink).not.toBe(sink);
+});
+
+test('refuses a load with the keys of others', () => {
+  expect(() => requireOwnPrefix({ prefix: 'app/' })).toThrow('load.prefix is "app/". With `--on`');
+  expect(() => requireOwnPrefix({ prefix: 'drill/' })).not.toThrow();
+});
