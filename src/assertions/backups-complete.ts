@@ -1,16 +1,12 @@
-import {
-  firstRevision,
-  type RecordedEpochStart,
-  epochsOf,
-  type Epoch,
-} from '../record/history/epoch.ts';
+import { firstRevision, epochsOf, type Epoch } from '../record/history/epoch.ts';
 import type { Operation } from '../record/history/operation.ts';
 import { observed, type Observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { amount, sentenceCase } from '../report/format.ts';
 import { describeOperation, defineCheck, type Findings } from './assertion.ts';
 import { differences } from './evidence/differences.ts';
-import { effectsOf } from './evidence/effects.ts';
+import { effectsOf, inRange } from './evidence/effects.ts';
 import { eventLog, type EventLog } from './evidence/event-log.ts';
+import { ownKeys } from '../record/history/whole-range.ts';
 
 /**
  * Each backup (`backup` observation: member, start, revision and contents) ends at or after the revision
@@ -35,7 +31,7 @@ function judge(run: RecordedRun): Findings {
     const log = eventLog(own.length === 0 ? [] : epoch.watchRecords());
     return own.map((backup) => ({
       missing: lacks(backup, epoch),
-      compared: compare(backup, log, start),
+      compared: compare(backup, log, epoch),
     }));
   });
   const missing = judged.flatMap((each) => each.missing);
@@ -81,8 +77,10 @@ function lacks({ member, beganMs, revision }: Observed<'backup'>, epoch: Epoch) 
   ];
 }
 
-function compare(backup: Observed<'backup'>, log: EventLog, start: RecordedEpochStart | undefined) {
-  const { member, revision, contents: held } = backup;
+function compare(backup: Observed<'backup'>, log: EventLog, { start, isShared }: Epoch) {
+  const { member, revision, contents } = backup;
+  // No watcher sees the keys of others.
+  const held = contents.filter(([key]) => !isShared || inRange(key, ownKeys.key, ownKeys.end));
   const base = { keys: held.length, wrong: [], gaps: [] };
   const firstWrite = (start === undefined ? 1 : firstRevision(start)) + 1;
   const covered =

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { backupsComplete } from '../../src/assertions/backups-complete.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
 import type { Operation, WatchRecord } from '../../src/record/history/operation.ts';
-import { runOf, stream } from '../fixtures/run-builder.ts';
+import { putEvent, runOf, stream } from '../fixtures/run-builder.ts';
 
 const { judge } = backupsComplete();
 
@@ -194,4 +194,18 @@ test('compares a backup with the cluster that it is from, after a restore', () =
     );
   expect(judged(later)).toMatchObject({ status: 'held', counts: { backups: 1, keys: 2 } });
   expect(judged(backup(2, [['a', '1', 2]])).status).toBe('violated');
+});
+
+test('compares only the keys of drill if API servers write, too', () => {
+  const statusOf = (...rows: Row[]) => {
+    const { events, history } = runOf({
+      events: [backup(3, [['/registry/a', 'x', 2], ...rows])],
+      operations: [put('drill/a', '1', 3, 1000)],
+      watch: stream('m1', [putEvent('drill/a', 3, '1')]),
+    });
+    const began = { kind: 'shared', startedMs: 0, restoredRevision: 1, state: () => [] } as const;
+    return judge({ events, history: { ...history, began } }).status;
+  };
+  expect(statusOf(['drill/a', '1', 3])).toBe('held');
+  expect(statusOf()).toBe('violated');
 });
