@@ -37,7 +37,7 @@ export function createStage(
   const waiting = (within: Duration) => ({ withinMs: durationMs(within), signal });
   let grants = 0;
   return {
-    cluster,
+    cluster: { ...cluster, onTransfer: (heir) => observe('transfer', {}, heir) },
     load: {
       run: (howLong) => pause(durationMs(howLong), undefined, { signal }),
       counts: () => clients.progress(),

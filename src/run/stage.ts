@@ -26,7 +26,8 @@ export interface StepLabel {
 
 /** What a drill's timeline works with. */
 export interface Stage {
-  readonly cluster: Cluster;
+  /** `onTransfer` records that a member is asked to lead, so that its election is not needless. */
+  readonly cluster: Cluster & { onTransfer?(heir: Member): void };
   /** The clients that use the cluster during the whole drill. */
   readonly load: {
     /** Waits while the clients keep working. */

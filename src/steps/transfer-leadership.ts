@@ -1,7 +1,7 @@
-import type { Cluster } from '../cluster/cluster.ts';
 import type { Member } from '../cluster/member.ts';
 import { type ExitCode, exitCode } from '../lib/errors.ts';
 import { eventually } from '../lib/wait.ts';
+import type { Stage } from '../run/stage.ts';
 
 /** Raft silently abandons a transfer after one election timeout, so it has to be requested again. */
 const transferWithinMs = 2500;
@@ -19,7 +19,7 @@ export interface LeadershipTransfer {
  * leader. Resolves with the number of MoveLeader requests: 0 if an election came first.
  */
 export async function transferLeadership(
-  cluster: Pick<Cluster, 'view' | 'member'>,
+  cluster: Pick<Stage['cluster'], 'view' | 'member' | 'onTransfer'>,
   heir: Member,
   { from, code = exitCode.inconclusive }: LeadershipTransfer = {},
 ): Promise<{ readonly asked: number }> {
@@ -33,6 +33,7 @@ export async function transferLeadership(
     // The new leader knows first; the other members report it a moment later.
     if (named === memberId) return undefined;
     asked += 1;
+    cluster.onTransfer?.(heir);
     await cluster.member(leader).admin.moveLeader(memberId, transferWithinMs);
     return undefined;
   });

@@ -1077,3 +1077,21 @@ test('a leader that led again after a short loss of its quorum needs no election
   ];
   expect(judge(runOf({ events })).status).not.toBe('violated');
 });
+
+test.each([15_000, 22_000])('an election at %d ms is not needless after a transfer', (t) => {
+  const statusOf = (heir: string, ...later: JournalEvent[]) => {
+    const asked: JournalEvent = {
+      type: 'observation',
+      t,
+      name: 'transfer',
+      member: heir,
+      data: {},
+    };
+    const moved = [asked, elected('m2', 3, t + 20), leaderSeen('m2', 3, t + 100), ...later];
+    const events = [...before, ...faultEvents({ cut: isolate(['m3']) }), ...moved];
+    return judge(runOf({ events })).status;
+  };
+  expect(statusOf('m2')).toBe('held');
+  expect(statusOf('m3')).toBe('violated');
+  expect(statusOf('m2', elected('m1', 4, t + 1500))).toBe('violated');
+});

@@ -8,7 +8,7 @@ import { atTime } from '../assertion.ts';
 import type { CutWindow } from './cut-windows.ts';
 import { needless } from './election-bound.ts';
 import { quorumBack } from './election-start.ts';
-import { needlessElections } from './needless-elections.ts';
+import { needlessElections, wasAskedFor } from './needless-elections.ts';
 import { tooLate } from './stalls.ts';
 import { unwatched } from './unwatched.ts';
 
@@ -51,6 +51,11 @@ function judgeKept(
   leader: string,
   boundMs: number,
 ): ElectionFinding {
+  const [first] = electionsDuring(run, cut);
+  if (first !== undefined && wasAskedFor(run, first)) {
+    const held = `Leadership was transferred to ${first.member}, term ${first.term}`;
+    return { broken: replaced(run, cut, first, boundMs), gaps: [], held };
+  }
   const term = termOf(cut);
   const surprises = electionsDuring(run, cut).map((elected) =>
     needless(

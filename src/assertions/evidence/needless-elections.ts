@@ -2,7 +2,7 @@ import { electionsOf } from '../../facts/elections.ts';
 import { faultsOf } from '../../facts/faults.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import { epochAt } from '../../record/history/epoch.ts';
-import type { Cut } from '../../record/journal/events.ts';
+import type { Cut, JournalEventOf } from '../../record/journal/events.ts';
 import { observed, eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Violation } from '../../record/verdict.ts';
 import { effectAt } from './cluster.ts';
@@ -40,6 +40,13 @@ export function needlessElections(
     next.t > Math.min(backBy(cut, boundMs), endOfTimeline(run))
   )
     return [];
+  if (wasAskedFor(run, next))
+    return needlessElections(
+      run,
+      cut,
+      { leader: next.member, term: next.term, sinceMs: next.t },
+      boundMs,
+    );
   const settled = eventsOf(run, 'leader').some(
     (seen) => seen.leader === leader && seen.term === term && seen.t < next.t,
   );
@@ -51,6 +58,19 @@ export function needlessElections(
   const message = `Needless election ${when}: ${next.member}, term ${next.term}, though ${leader} had a quorum`;
   return [needless(run, message, next.t)];
 }
+
+/** As long as drill waits for one MoveLeader. The time of a log line may be a little early. */
+const transferMs = { before: 2500, after: 100 };
+
+/** Whether the scenario transferred leadership to this member. */
+export const wasAskedFor = (run: RecordedRun, elected: JournalEventOf<'elected'>): boolean =>
+  eventsOf(run, 'observation').some(
+    ({ name, member, t }) =>
+      name === 'transfer' &&
+      member === elected.member &&
+      t >= elected.t - transferMs.before &&
+      t <= elected.t + transferMs.after,
+  );
 
 /** The time by which the isolated members have had a chance to campaign, including TCP's backoff. */
 function backBy({ injectedMs, revertedMs, naturalRevert }: CutWindow, boundMs: number): number {
