@@ -23,7 +23,19 @@ const answerWithin = '5s';
 
 /** Creates the stage of one run. What the drill does through it is recorded, and ends with the run. */
 export function createStage(
-  { cell, seed, folder, cluster, kubernetes, images, recorder, undo, signal, onStep }: TimelineContext,
+  {
+    cell,
+    seed,
+    folder,
+    cluster,
+    electionMs,
+    kubernetes,
+    images,
+    recorder,
+    undo,
+    signal,
+    onStep,
+  }: TimelineContext,
   clients: Clients,
 ): Stage & { readonly parameters: ParameterValues<ParameterTable> } {
   const { nowMs, write, history: sink } = recorder;
@@ -76,6 +88,7 @@ export function createStage(
     beginEpoch: (plan, start) => clients.beginEpoch(cluster, plan, start, signal),
     trigger: (proved, evidence) => observe('trigger', { proved, evidence }),
     observe,
+    electionMs,
     folder,
     nowMs,
     random: seededRandom(seed),

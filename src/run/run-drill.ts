@@ -205,6 +205,7 @@ async function perform(
     cell: alerts ? { ...own, scenario: withAlerts(own, alerts, course) } : own,
     seed: plan.invocation.seed,
     cluster,
+    electionMs: spec.electionMs,
     ...(kubernetes && { kubernetes }),
     images: [...images, ...laterImages],
     ...course,

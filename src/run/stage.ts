@@ -69,6 +69,8 @@ export interface Stage {
   trigger(proved: boolean, evidence: string): void;
   /** Records a fact for the assertions and the report. */
   observe(name: string, data: JsonObject, member?: Member): void;
+  /** The election timeout of the members. */
+  readonly electionMs: number;
   /** The folder of the run. Files that the drill saves there are kept. */
   readonly folder: string;
   /** Milliseconds since the start of the run, as in everything recorded. */

@@ -26,6 +26,7 @@ export interface TimelineContext {
   /** Of the run. */
   readonly folder: string;
   readonly cluster: Cluster;
+  readonly electionMs: number;
   /** Only with `--kubernetes`. */
   readonly kubernetes?: Kubernetes;
   /** All versions that the run uses. */

@@ -51,7 +51,8 @@ export default scenario(
       hold: (cycles - 1) * (on + off + 1000),
     });
     const [leader] = flapper;
-    // Another member took over at the first cut and must still lead.
-    if (leader && target === 'leader') await cluster.elects({ other: leader, within: '5s' });
+    // Another member took over at the first cut and must still lead. A shorter cut may end before anybody campaigns.
+    if (leader && target === 'leader' && on > 2 * stage.electionMs)
+      await cluster.elects({ other: leader, within: '5s' });
   },
 );

@@ -1,0 +1,28 @@
+import { expect, test, vi } from 'vitest';
+import { readParameters } from '../../src/lib/parameters.ts';
+import type { Stage } from '../../src/run/stage.ts';
+import flapping from '../../src/scenarios/flapping.ts';
+
+test.each([
+  ['3s', 1000, 1],
+  ['1s', 1000, 0],
+  ['3s', 5000, 0],
+])(
+  'a leader that flaps for %s, with an election timeout of %d ms, must be replaced %d times',
+  async (on, electionMs, times) => {
+    const members = ['m1', 'm2', 'm3'].map((name) => ({ name }));
+    const elects = vi.fn<() => Promise<void>>();
+    const cluster = {
+      members,
+      voters: () => members,
+      leader: async () => members[0],
+      except: () => members.slice(1),
+      elects,
+    };
+    const given = ['target=leader', `on=${on}`];
+    const parameters = readParameters('flapping', flapping.definition.parameters ?? {}, given);
+    const stage = { cluster, electionMs, step: async () => undefined } as unknown as Stage;
+    await flapping.timeline({ ...stage, parameters } as Parameters<typeof flapping.timeline>[0]);
+    expect(elects).toHaveBeenCalledTimes(times);
+  },
+);
