@@ -42,7 +42,7 @@ export default scenario(
     },
     // It would remove the revision with the keys.
     load: { compaction: false },
-    assertions: [fullServiceWithin('30s'), ...sound()],
+    assertions: ({ after }) => [fullServiceWithin(after + 30_000), ...sound()],
   },
   async (stage) => {
     const { cluster, client, load, step, recovery, nowMs, parameters } = stage;

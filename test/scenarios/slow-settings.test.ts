@@ -1,6 +1,8 @@
 import { expect, test, vi } from 'vitest';
 import { readParameters } from '../../src/lib/parameters.ts';
+import { settled } from '../../src/run/cells.ts';
 import type { Stage } from '../../src/run/stage.ts';
+import deletedKeys from '../../src/scenarios/deleted-keys.ts';
 import flapping from '../../src/scenarios/flapping.ts';
 
 test.each([
@@ -26,3 +28,9 @@ test.each([
     expect(elects).toHaveBeenCalledTimes(times);
   },
 );
+
+test('deleted-keys allows for the time that it waits before it writes the keys back', () => {
+  const { parameters: table = {}, assertions } = deletedKeys.definition;
+  const parameters = readParameters('deleted-keys', table, ['after=40s']);
+  expect(settled(assertions, { parameters })[0]?.options).toEqual({ within: 70_000 });
+});
