@@ -50,7 +50,10 @@ function lastFailures(run: RecordedRun): Step[] {
 }
 
 /** What did not happen in time says nothing about etcd if the machine was stalled for half of that time. */
-export function wasStalled(run: RecordedRun, { startMs, endMs }: Step): boolean {
+export function wasStalled(
+  run: RecordedRun,
+  { startMs, endMs }: Pick<Step, 'startMs' | 'endMs'>,
+): boolean {
   const stoodMs = stalledMs(run, startMs, endMs);
   return stoodMs > 0 && stoodMs >= (endMs - startMs) / 2;
 }

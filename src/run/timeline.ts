@@ -90,7 +90,11 @@ export async function performTimeline(context: TimelineContext): Promise<Timelin
       );
   } catch (error) {
     signal.throwIfAborted();
-    end = { kind: 'failed', error: fromScenario(cell.source, error, forgotten()) };
+    end = {
+      kind: 'failed',
+      error: fromScenario(cell.source, error, forgotten()),
+      atMs: recorder.nowMs(),
+    };
     if (end.error instanceof ScenarioError) return end;
   }
   try {

@@ -120,3 +120,30 @@ test.each([
   const { outcome } = await conclude(plan, recorder, historyChecker(), { kind: 'done' }, []);
   expect(outcome.exitCode).toBe(exitCode);
 });
+
+test.each([
+  ['is inconclusive if the host was stalled meanwhile', 25_000, 2],
+  ['is not excused by a stall during an earlier step', 15_000, 1],
+])('a wait outside of steps %s', async (_, t, exitCode) => {
+  using own = temporaryFolder();
+  const recorder = openRecorder(
+    own.path,
+    () => undefined,
+    (error) => expect.unreachable(String(error)),
+  );
+  recorder.write({ type: 'step.started', t: 1000, step: 'Try' });
+  recorder.write({
+    type: 'step.ended',
+    t: 16_000,
+    step: 'Try',
+    outcome: 'failed',
+    error: 'caught',
+  });
+  recorder.write({ type: 'stall', t, where: 'Docker host', lastedMs: 8000 });
+  const plan = { folder: own.path, reporter: {}, cell: { scenario: {} } } as unknown as DrillRun;
+  const error = new DrillError('Timed out after 10 s waiting for a leader', 1);
+  const end = { kind: 'failed', error, atMs: 26_000 } as const;
+
+  const { outcome } = await conclude(plan, recorder, historyChecker(), end, []);
+  expect(outcome.exitCode).toBe(exitCode);
+});
