@@ -10,6 +10,7 @@ import {
   dataLoss,
   loginsAccepted,
   type Member,
+  membersSurvive,
   rebuildMember,
   recover,
   restoreBackup,
@@ -46,6 +47,7 @@ export default scenario(
     assertions: [
       loginsAccepted(),
       writeGapWithin('1s', { during: 'enable-auth' }),
+      membersSurvive(),
       ...sound({ allowedLoss: 'after-restore' }),
     ],
   },

@@ -1,6 +1,7 @@
 import {
   certificatesRefused,
   choice,
+  membersSurvive,
   recover,
   scenario,
   sound,
@@ -30,7 +31,7 @@ export default scenario(
       because: 'members accept revoked certificates unless `--client-crl-file` names a list',
     },
     cluster: { tls: true },
-    assertions: [certificatesRefused(), ...sound()],
+    assertions: [certificatesRefused(), membersSurvive(), ...sound()],
   },
   async (stage) => {
     const { cluster, step, random, parameters } = stage;

@@ -11,6 +11,7 @@ import {
   forceNewCluster,
   fullHealth,
   fullServiceWithin,
+  membersSurvive,
   rebuildMember,
   restoreBackup,
   scenario,
@@ -48,6 +49,7 @@ export default scenario(
     },
     assertions: ({ way, rpo, within }) => [
       fullServiceWithin(within),
+      membersSurvive(),
       ...sound({ allowedLoss: { within: rpo } }),
       ...(way === 'both' ? [survivorKeepsMore()] : []),
       exercised({ writesDuringFault: 0, faultLasted: 0 }),

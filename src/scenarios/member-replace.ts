@@ -7,6 +7,7 @@ import {
   exercised,
   fullServiceWithin,
   keepsQuorum,
+  membersSurvive,
   nameList,
   quorum,
   recoversWithin,
@@ -65,6 +66,7 @@ export default scenario(
       keepsQuorum(),
       writeGapWithin('4200ms', { during: 'replace' }),
       fullServiceWithin('90s'),
+      membersSurvive(),
       ...sound(),
       ...(state === 'dead'
         ? [recoversWithin('4200ms'), exercised({ writesDuringFault: 100, faultLasted: '2s' })]

@@ -3,6 +3,7 @@ import {
   cutPower,
   duration,
   integer,
+  membersSurvive,
   powerLoss,
   recover,
   resolveTargets,
@@ -55,6 +56,7 @@ export default scenario(
         'watch.is-create',
         'timeline',
       ],
+      alongside: ['members-survive'],
       because: 'etcd then acknowledges writes before they are on disk',
     },
     cluster: ({ fsync }) => ({
@@ -63,6 +65,7 @@ export default scenario(
     }),
     assertions: ({ cuts, hold }) => [
       survivesPowerCuts({ expected: cuts > 0 }),
+      membersSurvive(),
       // Without a quorum no write is acknowledged while the power is off. With one member down, the writes of
       // the remaining majority count, after its election.
       ...ridesOut({ within: hold + 15_000, writes: 20, hold }),

@@ -8,6 +8,7 @@ import {
   exercised,
   fullServiceWithin,
   integer,
+  membersSurvive,
   oldWatches,
   quorum,
   restoreBackup,
@@ -58,6 +59,7 @@ export default scenario(
     },
     assertions: ({ bump, rpo, within }) => [
       fullServiceWithin(within),
+      membersSurvive(),
       ...sound({ allowedLoss: { within: rpo } }),
       oldWatches({ expected: bump === 'on' ? 'told' : 'silent' }),
       // Members that still have a quorum serve until the restore stops them.

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { membersSurvive } from '../../src/assertions/members-survive.ts';
 import type { JournalEvent, JournalEventOf } from '../../src/record/journal/events.ts';
-import { faultEvents, membership, runOf, view } from '../fixtures/run-builder.ts';
+import { faultEvents, membership, powerLossEvents, runOf, view } from '../fixtures/run-builder.ts';
 
 const { judge } = membersSurvive();
 const state = (
@@ -194,4 +194,15 @@ test.each([
 ])('fails if a member exits as if it was removed, although it %s', (_, changes) => {
   const events = [...changes, ...restart, state(2000, 'exited', 'exit code 0: no log')];
   expect(judge(runOf({ events })).status).toBe('violated');
+});
+
+test.each([
+  [12_000, 'held'],
+  [16_000, 'violated'],
+])('an exit at %d ms, with lost data and a start at 15 s, is %s', (t, status) => {
+  const lost = powerLossEvents(['m2'], 20_000).map((event) =>
+    event.type === 'fault.injecting' ? { ...event, name: 'data-loss' } : event,
+  );
+  const events = [...lost, state(t, 'exited', 'exit code 1: no such file or directory')];
+  expect(judge(runOf({ events })).status).toBe(status);
 });

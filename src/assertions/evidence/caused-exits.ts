@@ -4,8 +4,9 @@ import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts
 
 type StateChange = JournalEventOf<'member.state'>;
 
-/** Without a disk to write to, without memory, or with a flag that it does not understand, etcd has to exit. */
+/** Without a disk to write to, without its files or memory, or with a flag that it does not understand, etcd has to exit. */
 const faultsThatEndIt = [
+  'data-loss',
   'disk-errors',
   'disk-full',
   'disk-read-only',
@@ -35,13 +36,15 @@ const exitedBetween = (run: RecordedRun, name: string, fromMs: number, toMs: num
 export const wasCaused = (run: RecordedRun, { member, t, detail = '' }: StateChange): boolean =>
   !isMistake.test(detail) &&
   faultsOf(run).some(
-    ({ name, targets, injectingMs, overMs }) =>
+    ({ name, targets, injectingMs, endsMs, overMs }) =>
       faultsThatEndIt.includes(name) &&
       (name !== 'memory-limit' || !isPanic.test(detail)) &&
       (!lostEntries.test(detail) ||
         (faultsThatDropWrites.includes(name) && exitedBetween(run, member, injectingMs, t))) &&
       targets.includes(member) &&
       injectingMs <= t &&
+      // A member must not be started without its data.
+      (name !== 'data-loss' || t <= endsMs) &&
       (t <= overMs || (name === 'disk-full' && /no space left/i.test(detail))),
   );
 
