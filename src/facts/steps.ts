@@ -43,17 +43,26 @@ export function wasAbandoned(run: RecordedRun): boolean {
 
 /** The failed steps after which the drill did not go on, the outermost first. */
 function lastFailures(run: RecordedRun): Step[] {
+  const outside = failedOutsideSteps(run);
+  if (outside !== undefined) return [outside];
   const loadEndMs = eventsOf(run, 'load.ended').at(-1)?.t ?? 0;
   const ended = stepsOf(run).filter(({ endMs }) => endMs < loadEndMs);
   const lastStartMs = ended.at(-1)?.startMs ?? 0;
   return ended.filter(({ outcome, endMs }) => outcome === 'failed' && endMs >= lastStartMs);
 }
 
+/** If the scenario failed outside of any step: the time since the last step or change of a fault, as a step. */
+export function failedOutsideSteps(run: RecordedRun): Step | undefined {
+  const failure = eventsOf(run, 'observation').findLast(({ name }) => name === 'broken-off');
+  if (failure === undefined) return undefined;
+  const { t: endMs, data } = failure;
+  const last = run.events.findLast(({ type, t }) => t < endMs && /^(step|fault)\./.test(type));
+  const ended = { outcome: 'failed', exitCode: Number(data['exitCode']) } as const;
+  return { name: 'the scenario', startMs: last?.t ?? 0, endMs, ...ended };
+}
+
 /** What did not happen in time says nothing about etcd if the machine was stalled for half of that time. */
-export function wasStalled(
-  run: RecordedRun,
-  { startMs, endMs }: Pick<Step, 'startMs' | 'endMs'>,
-): boolean {
+export function wasStalled(run: RecordedRun, { startMs, endMs }: Step): boolean {
   const stoodMs = stalledMs(run, startMs, endMs);
   return stoodMs > 0 && stoodMs >= (endMs - startMs) / 2;
 }

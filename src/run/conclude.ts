@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { stalledMs } from '../facts/stalled.ts';
-import { stepsOf, wasStalled } from '../facts/steps.ts';
+import { failedOutsideSteps, stepsOf, wasStalled } from '../facts/steps.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import { withControl } from '../record/control.ts';
@@ -16,7 +16,6 @@ import { type Outcome, type TimelineEnd, gravestOf, outcomeOf } from './outcome.
 import type { Recorder } from './recorder.ts';
 import type { DrillRun } from './run-drill.ts';
 import { ScenarioError } from './scenario-error.ts';
-import type { TimeSpan } from '../facts/write-gaps.ts';
 
 /** A run that was judged and reported; its journal stays open until `correct`. */
 export interface Concluded {
@@ -65,17 +64,11 @@ function excuseStall(end: TimelineEnd, run: RecordedRun): TimelineEnd {
   if (end.kind !== 'failed' || !(end.error instanceof DrillError)) return end;
   const { message, code } = end.error;
   // A scenario may have caught the error of an earlier step, or wait outside of any.
-  const step = stepsOf(run).findLast(({ error }) => error === message) ?? waitBefore(run, end.atMs);
-  if (code !== exitCode.violated || !wasStalled(run, step)) return end;
+  const step = stepsOf(run).findLast(({ error }) => error === message) ?? failedOutsideSteps(run);
+  if (code !== exitCode.violated || step === undefined || !wasStalled(run, step)) return end;
   const stoodMs = stalledMs(run, step.startMs, step.endMs);
   const reason = `${message}, but the machine was stalled for ${formatDuration(stoodMs)} of that time`;
   return { kind: 'failed', error: new DrillError(reason, exitCode.inconclusive, end.error) };
-}
-
-/** The time since the last step or fault began or ended. */
-function waitBefore({ events }: RecordedRun, endMs = 0): TimeSpan {
-  const last = events.findLast(({ type, t }) => t < endMs && /^(step|fault)\./.test(type));
-  return { startMs: last?.t ?? 0, endMs };
 }
 
 /** Closes the journal. If containers could not be removed, the outcome and every report change first. */

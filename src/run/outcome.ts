@@ -8,7 +8,7 @@ export type TimelineEnd =
   | { readonly kind: 'done' }
   /** Ctrl-C or SIGTERM. */
   | { readonly kind: 'interrupted' }
-  | { readonly kind: 'failed'; readonly error: unknown; readonly atMs?: number };
+  | { readonly kind: 'failed'; readonly error: unknown };
 
 export type Outcome = Pick<
   JournalEventOf<'run.ended'>,

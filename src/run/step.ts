@@ -35,6 +35,17 @@ export async function performStep<T>(
   }
 }
 
+/** Records the error that has ended a scenario, unless a step has: `failedOutsideSteps` reads it. */
+export function recordFailure(
+  error: unknown,
+  { events, nowMs, write }: Pick<Recorder, 'events' | 'nowMs' | 'write'>,
+): void {
+  const message = messageOf(error);
+  if (events.some((event) => event.type === 'step.ended' && event.error === message)) return;
+  const { exitCode } = outcomeOf({ kind: 'failed', error }, [], []);
+  write({ type: 'observation', t: nowMs(), name: 'broken-off', data: { exitCode } });
+}
+
 /** The part of a stage that names what happens. `onStep` is told each title. */
 export function stepsOf(
   recorder: Pick<Recorder, 'nowMs' | 'write'>,

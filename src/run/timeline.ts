@@ -19,6 +19,7 @@ import type { UndoStack } from '../lib/undo-stack.ts';
 import type { LoadCounts } from '../load/load.ts';
 import { missingAwait, textOf, thrownAt } from './scenario-place.ts';
 import { requireOwnPrefix } from './own-keys.ts';
+import { recordFailure } from './step.ts';
 
 export interface TimelineContext {
   readonly cell: Cell & { readonly scenario: Scenario };
@@ -90,12 +91,9 @@ export async function performTimeline(context: TimelineContext): Promise<Timelin
       );
   } catch (error) {
     signal.throwIfAborted();
-    end = {
-      kind: 'failed',
-      error: fromScenario(cell.source, error, forgotten()),
-      atMs: recorder.nowMs(),
-    };
+    end = { kind: 'failed', error: fromScenario(cell.source, error, forgotten()) };
     if (end.error instanceof ScenarioError) return end;
+    recordFailure(error, recorder);
   }
   try {
     await cuts?.stop();

@@ -346,3 +346,19 @@ test.each([
   ];
   expect(judge(runOf({ events })).status).toBe(status);
 });
+
+test.each([
+  [2, 'inconclusive'],
+  [1, 'violated'],
+])(
+  'a member is still killed after an error with exit code %d outside of steps: %s',
+  (exitCode, status) => {
+    const events: JournalEvent[] = [
+      memberState('m3', 'killed', 9000),
+      { type: 'observation', t: 12_000, name: 'broken-off', data: { exitCode } },
+      ...load({ endMs: 14_000 }),
+      ...['m1', 'm2'].map((member) => finalState(member, { revision: 5, hash: 1 })),
+    ];
+    expect(converges().judge(runOf({ events })).status).toBe(status);
+  },
+);

@@ -10,6 +10,7 @@ import { historyChecker } from '../../src/run/history-checker.ts';
 import { openRecorder } from '../../src/run/recorder.ts';
 import type { DrillRun } from '../../src/run/run-drill.ts';
 import { ScenarioError } from '../../src/run/scenario-error.ts';
+import { recordFailure } from '../../src/run/step.ts';
 import { partitionRun } from '../fixtures/recorded-run.ts';
 import { recordingScreen } from '../fixtures/screen.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
@@ -142,7 +143,8 @@ test.each([
   recorder.write({ type: 'stall', t, where: 'Docker host', lastedMs: 8000 });
   const plan = { folder: own.path, reporter: {}, cell: { scenario: {} } } as unknown as DrillRun;
   const error = new DrillError('Timed out after 10 s waiting for a leader', 1);
-  const end = { kind: 'failed', error, atMs: 26_000 } as const;
+  recordFailure(error, { ...recorder, nowMs: () => 26_000 });
+  const end = { kind: 'failed', error } as const;
 
   const { outcome } = await conclude(plan, recorder, historyChecker(), end, []);
   expect(outcome.exitCode).toBe(exitCode);
