@@ -21,6 +21,7 @@ import {
   transferLeadership,
   writeGapWithin,
 } from '../index.ts';
+import { requireMajorityWithoutOne } from '../steps/require-majority-without-one.ts';
 
 const deadlineMs = 10_000;
 
@@ -53,6 +54,7 @@ export default scenario(
   },
   async (stage) => {
     const { cluster, load, step, random, parameters } = stage;
+    requireMajorityWithoutOne(cluster);
     const leader = await cluster.leader();
     const followers = cluster.except(leader);
     const [heir = leader, other = leader] = random.sample(followers, 2);

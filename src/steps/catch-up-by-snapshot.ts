@@ -5,6 +5,7 @@ import { partition } from '../faults/network/partition.ts';
 import type { Stage } from '../run/stage.ts';
 import { eventually } from '../lib/wait.ts';
 import { reachRevision } from './reach-revision.ts';
+import { requireMajorityWithoutOne } from './require-majority-without-one.ts';
 import { writeVersions } from './write-versions.ts';
 
 /** More than the 5,000 entries that a leader keeps for slow followers. */
@@ -23,6 +24,7 @@ export async function catchUpBySnapshot(
   follower: Member,
   onBehind?: () => void,
 ): Promise<{ readonly fromMs: number; readonly toMs: number }> {
+  requireMajorityWithoutOne(cluster);
   const before = await snapshotsReceived(follower);
   const { target, fromMs } = await step(
     `Isolate ${follower.name} while the other members write`,

@@ -2,7 +2,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { quorum } from '../etcd/quorum.ts';
 import { DrillError } from '../lib/errors.ts';
 
-/** For drills that damage the data of one member: without a majority of intact members, that harms the whole cluster. */
+/** For drills that need the cluster to work without one member, for example because they damage its data. */
 export function requireMajorityWithoutOne({ members: { length } }: Pick<Cluster, 'members'>): void {
   if (length > quorum(length)) return;
   throw new DrillError(

@@ -1,9 +1,11 @@
 import { expect, test } from 'vitest';
 import type { Stage } from '../../src/run/stage.ts';
 import { loadScenarios } from '../../src/run/load-scenarios.ts';
+import type { Member } from '../../src/cluster/member.ts';
+import { catchUpBySnapshot } from '../../src/steps/catch-up-by-snapshot.ts';
 
-test.each(['restore-one-member', 'single-node-restore', 'corruption'])(
-  '%s damages no member that the quorum needs',
+test.each(['restore-one-member', 'single-node-restore', 'corruption', 'auth', 'regression/15247'])(
+  '%s takes no member that the quorum needs',
   async (name) => {
     const [loaded] = await loadScenarios([name]);
     const stage = { cluster: { members: ['m1', 'm2'] }, parameters: {} } as unknown as Stage;
@@ -12,3 +14,8 @@ test.each(['restore-one-member', 'single-node-restore', 'corruption'])(
     );
   },
 );
+
+test('no follower is isolated to fall behind if the quorum needs it', async () => {
+  const stage = { cluster: { members: ['m1', 'm2'] } } as unknown as Stage;
+  await expect(catchUpBySnapshot(stage, {} as Member)).rejects.toThrow('needs a majority');
+});

@@ -9,6 +9,7 @@ import {
   scenario,
   triggered,
 } from '../../index.ts';
+import { requireMajorityWithoutOne } from '../../steps/require-majority-without-one.ts';
 
 const leaseCount = 40;
 const diskBytes = 400 * 1024 * 1024;
@@ -28,6 +29,7 @@ export default scenario(
     assertions: [triggered(), durable(), converges()],
   },
   async ({ cluster, leases, load, step, trigger, nowMs, parameters: { stalls, rounds, ttl } }) => {
+    requireMajorityWithoutOne(cluster);
     for (let round = 1; round <= rounds; round += 1) {
       const leader = await cluster.leader();
       await step(
