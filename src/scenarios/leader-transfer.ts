@@ -10,6 +10,7 @@ import {
   writeGapWithin,
 } from '../index.ts';
 import type { Stage } from '../run/stage.ts';
+import { exitCode } from '../lib/errors.ts';
 
 export default scenario(
   {
@@ -66,7 +67,9 @@ async function transfer(
   const title = `Transfer leadership from ${leader.name} to ${next.name}`;
   await step({ id: 'transfer', title, effect: 'leadership was transferred' }, async () => {
     const askedMs = nowMs();
-    const { asked } = await transferLeadership(cluster, next);
+    // The user of an external cluster may lack the permission.
+    const code = cluster.isShared ? exitCode.inconclusive : exitCode.violated;
+    const { asked } = await transferLeadership(cluster, next, { code });
     const tookMs = Math.round(nowMs() - askedMs);
     trigger(asked > 0, `${next.name} leads ${tookMs} ms after MoveLeader was called`);
   });
