@@ -47,8 +47,8 @@ test('etcd 3.4.23 loses a delete event at the compacted revision, and the histor
   expect(ended).toEqual({ exitCode: 1, violated: ['watch.reliable', 'watch.resumable'] });
   expect(proved).toEqual([true, true]);
   expect(watches.map(({ events }) => events)).toEqual([
-    ['put drill/18089/1/c'],
-    ['put drill/18089/2/c'],
+    ['put drill/bug-18089/1/c'],
+    ['put drill/bug-18089/2/c'],
   ]);
 });
 
@@ -58,8 +58,8 @@ test('etcd 3.7.3 does not lose it', async () => {
   expect(proved).toEqual([true, true]);
   expect(watches.map(({ events }) => events)).toEqual(
     watches.map(({ start }, index) => [
-      `delete drill/18089/${index + 1}/a at ${start}`,
-      `put drill/18089/${index + 1}/c`,
+      `delete drill/bug-18089/${index + 1}/a at ${start}`,
+      `put drill/bug-18089/${index + 1}/c`,
     ]),
   );
 });
