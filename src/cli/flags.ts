@@ -118,11 +118,17 @@ function givenWords(
   const flags = Object.keys(table).filter((name) => !isArgument(table[name] as Flag));
   const isSwitch = (name: string): boolean => table[name]?.kind === 'switch';
   const options = flags.map((name) => [name, { type: isSwitch(name) ? 'boolean' : 'string' }]);
+  // There are no short flags, so `-a.yaml` after `--on` is its value.
+  const isValue = (word: string, before = ''): boolean =>
+    /^-[^-]/.test(word) && flags.some((name) => before === `--${name}` && !isSwitch(name));
+  const marked = words.map((word, index) =>
+    isText(word) || isValue(word, words[index - 1]) ? `${textMark}${word}` : word,
+  );
   const {
     _,
     $0: _program,
     ...found
-  } = yargs(words.map((word) => (isText(word) ? `${textMark}${word}` : word)))
+  } = yargs(marked)
     .parserConfiguration(asWritten)
     .options(Object.fromEntries(options))
     .help(false)

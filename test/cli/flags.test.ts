@@ -113,3 +113,12 @@ test('names missing and unexpected arguments', () => {
     '`drill list` takes no argument `a`. See `drill list --help`.',
   );
 });
+
+test('a value may begin with one dash, as in the commands that drill prints', () => {
+  const printed = commandLine('try', table, { name: '-a.yaml', set: ['-b'] }, 'drill');
+  expect(readFlags('try', table, printed.split(' ').slice(2))).toMatchObject({
+    name: '-a.yaml',
+    set: ['-b'],
+  });
+  expect(() => readFlags('try', table, ['--keep', '-a'])).toThrow(/no flag/);
+});
