@@ -29,7 +29,7 @@ import { command } from './command.ts';
 import { loginOf } from './diagnose/login.ts';
 import { flag } from './flag.ts';
 import type { FlagValues } from './flags.ts';
-import { program } from './screen.ts';
+import { program, say } from './screen.ts';
 import { membersIn, surveyPlaces } from './shared-cluster.ts';
 
 const flags = {
@@ -248,4 +248,4 @@ function save(
 }
 
 const print = (lines: readonly string[]): void =>
-  void process.stdout.write(`${lines.map(visible).join('\n')}\n`);
+  say(...lines.map(visible));

@@ -9,7 +9,7 @@ import { runLook } from '../report/looks.ts';
 import { judgeSaved } from '../run/judge-saved.ts';
 import { command, json } from './command.ts';
 import { flag } from './flag.ts';
-import { print } from './screen.ts';
+import { print, say } from './screen.ts';
 
 export default command({
   flags: {
@@ -63,9 +63,9 @@ function checkForeign(path: string, format: ForeignFormat, asJson: boolean): num
   const budget = { now, deadlineMs: now() + searchWithinMs, memoryBytes: searchBytes };
   const result = judgeForeign(format, read(path), budget);
   if (asJson) print(JSON.stringify(result, null, 2));
-  else print(`${result.operations} operations: ${inWords[result.state]}`);
-  if (!asJson && result.state === 'illegal') print(`  ${result.proof}`);
-  if (!asJson && result.state === 'unknown') print(`  ${result.reason}`);
+  else say(`${result.operations} operations: ${inWords[result.state]}`);
+  if (!asJson && result.state === 'illegal') say(`  ${result.proof}`);
+  if (!asJson && result.state === 'unknown') say(`  ${result.reason}`);
   return codes[result.state];
 }
 

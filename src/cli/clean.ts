@@ -6,7 +6,7 @@ import { connectEngine } from '../docker/connect-engine.ts';
 import { command } from './command.ts';
 import { findRun } from './find-run.ts';
 import { advice } from '../lib/advice.ts';
-import { screen } from './screen.ts';
+import { say } from './screen.ts';
 import { flag } from './flag.ts';
 
 export default command({
@@ -22,17 +22,17 @@ export default command({
     const engine = await connectEngine({ env: process.env });
     const runs = await listRuns(engine);
     const chosen = choose(runs, names, all);
-    for (const { run } of chosen) print(...removedLines(run, await removeRun(engine, run)));
-    print(...runs.filter((run) => !chosen.includes(run)).map(skippedLine));
+    for (const { run } of chosen) say(...removedLines(run, await removeRun(engine, run)));
+    say(...runs.filter((run) => !chosen.includes(run)).map(skippedLine));
     // Names limit what is removed, and these disks and containers belong to other runs.
     if (names.length > 0) return;
     const isGone = async (owner: string): Promise<boolean> =>
       (await listRuns(engine)).every(({ run }) => run !== owner);
     const disks = await detachStrayDisks(engine, isGone);
     const probes = await removeProbes(engine);
-    print(...disks.map((device) => `removed loop device ${device}`));
-    print(...probes.map((name) => `removed container ${name}`));
-    if (runs.length + disks.length + probes.length === 0) print('nothing to clean');
+    say(...disks.map((device) => `removed loop device ${device}`));
+    say(...probes.map((name) => `removed container ${name}`));
+    if (runs.length + disks.length + probes.length === 0) say('nothing to clean');
   },
 });
 
@@ -59,8 +59,4 @@ export function skippedLine({ run, state }: RunOnEngine): string {
   return state === 'silent'
     ? `skipped ${run}: it does not answer, but may be alive; remove it with ${advice`clean ${run}`}`
     : `skipped ${run}: it is ${state}`;
-}
-
-function print(...lines: string[]): void {
-  for (const line of lines) screen.write(`${line}\n`);
 }

@@ -5,7 +5,7 @@ import { currentCommand } from '../released/names.ts';
 import type { Command } from './command.ts';
 import { commands } from './commands.ts';
 import { commandHelp, commandList, overview } from './help.ts';
-import { screen, warnings } from './screen.ts';
+import { say, warnings } from './screen.ts';
 
 /** Performs the command line after `drill`, prints its output or error, and returns the exit code. */
 export async function drill(words: readonly string[]): Promise<number> {
@@ -20,12 +20,12 @@ async function perform(words: readonly string[]): Promise<number> {
   const found = await findCommand(words);
   if (found === undefined) {
     const [first = '--help', second = '--help'] = words;
-    print(withoutCommand(first, second));
+    say(withoutCommand(first, second));
     return exitCode.held;
   }
   const { name, command, rest } = found;
   if (rest.includes('--help')) {
-    print(commandHelp(name, command));
+    say(commandHelp(name, command));
     return exitCode.held;
   }
   return command.start(name, rest);
@@ -65,8 +65,4 @@ function report(error: unknown): number {
   const stack = error instanceof Error ? error.stack : undefined;
   process.stderr.write(`drill: this is a bug in drill: ${stack ?? messageOf(error)}\n`);
   return exitCode.couldNotRun;
-}
-
-function print(text: string): void {
-  screen.write(`${text}\n`);
 }

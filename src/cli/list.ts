@@ -4,6 +4,7 @@ import { loadConfig } from '../run/config.ts';
 import { everyBuiltIn, loadScenarios } from '../run/load-scenarios.ts';
 import { command, json } from './command.ts';
 import { listing } from './listing.ts';
+import { warnings } from './screen.ts';
 
 export default command({
   flags: { json },
@@ -17,7 +18,7 @@ export default command({
     // One broken file must not hide the other drills.
     const loaded = [everyBuiltIn, ...files].map((source) =>
       loadScenarios([source]).catch((error: unknown) => {
-        process.stderr.write(`drill: ${messageOf(error)}\n`);
+        warnings.write(`drill: ${messageOf(error)}\n`);
         code = exitCode.couldNotRun;
         return [];
       }),

@@ -9,7 +9,7 @@ import { nearest } from '../../lib/parameters.ts';
 import { command } from '../command.ts';
 import { listRuns } from '../../cluster/pods/list-runs.ts';
 import { findRun } from '../find-run.ts';
-import { screen } from '../screen.ts';
+import { say } from '../screen.ts';
 import { flag } from '../flag.ts';
 
 export default command({
@@ -30,16 +30,16 @@ export default command({
         );
       const connect = () => connectEngine({ env: process.env });
       for (const line of await healAttached(await readClusterFile(on, process.env), connect))
-        print(line);
+        say(line);
       return;
     }
     const engine = await connectEngine({ env: process.env });
     const { run } = findRun(await listRuns(engine), on);
     if (fault !== undefined) await refuseUnknown(engine, run, fault);
     const { faults, members } = await revertRun(engine, run, fault);
-    for (const each of faults) print(`reverted ${each.fault}: ${each.title}`);
-    for (const { member, done } of members) print(`${member}: ${done}`);
-    if (faults.length + members.length === 0) print(`nothing to revert on ${run}`);
+    for (const each of faults) say(`reverted ${each.fault}: ${each.title}`);
+    for (const { member, done } of members) say(`${member}: ${done}`);
+    if (faults.length + members.length === 0) say(`nothing to revert on ${run}`);
   },
 });
 
@@ -52,5 +52,3 @@ async function refuseUnknown(engine: Engine, run: string, fault: string): Promis
     `There is no fault \`${fault}\` on ${run}${hint} To start stopped members, use \`--all\`.`,
   );
 }
-
-const print = (line: string): void => void screen.write(`${line}\n`);

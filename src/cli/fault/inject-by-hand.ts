@@ -26,7 +26,7 @@ import { unwind } from '../../lib/unwind.ts';
 import type { SettledFault } from './settle-fault.ts';
 import { sleep } from '../../lib/wait.ts';
 import { advice } from '../../lib/advice.ts';
-import { print } from '../screen.ts';
+import { print, say } from '../screen.ts';
 import { formatDuration } from '../../lib/duration.ts';
 
 /** Longer than a lease: the container must not revert the fault while this process does. */
@@ -56,7 +56,7 @@ export async function injectByHand(settled: SettledFault): Promise<ExitCode> {
   const lost = new AbortController();
   const write = (event: JournalEvent): void => {
     tellInjecting(event);
-    for (const line of faultLines(event)) print(line);
+    for (const line of faultLines(event)) say(line);
     if (event.type === 'fault.unproved' || event.type === 'fault.lease-expired') lost.abort();
   };
   const owner = `h${randomBytes(3).toString('hex')}`;
@@ -86,7 +86,7 @@ export async function injectByHand(settled: SettledFault): Promise<ExitCode> {
   } catch (error) {
     if (!(error instanceof FaultNotVerified)) throw error;
     // There is no event if preparing shows that the fault cannot have an effect.
-    if (!lost.signal.aborted) print(`  no effect: ${error.message}`);
+    if (!lost.signal.aborted) say(`  no effect: ${error.message}`);
     lost.abort();
   } finally {
     await unwind(undo);
@@ -136,10 +136,10 @@ async function build(
 
 async function printCommands(fault: Fault, id: string): Promise<void> {
   const { commands } = await fault.prepare(id);
-  print(`# ${fault.title} (dry run)`);
-  print('# inject');
+  say(`# ${fault.title} (dry run)`);
+  say('# inject');
   for (const command of commands.inject) print(command);
-  print(fault.undo === 'irreversible' ? '# irreversible; clean up afterwards' : '# revert');
+  say(fault.undo === 'irreversible' ? '# irreversible; clean up afterwards' : '# revert');
   for (const command of commands.heal) print(command);
 }
 

@@ -9,6 +9,7 @@ import { command, json } from '../command.ts';
 import { listRuns } from '../../cluster/pods/list-runs.ts';
 import { findRun } from '../find-run.ts';
 import { listing } from '../listing.ts';
+import { print, say } from '../screen.ts';
 import { flag } from '../flag.ts';
 
 export default command({
@@ -17,7 +18,11 @@ export default command({
     json,
   },
   run: async ({ on, json: asJson }) => {
-    process.stdout.write(on === undefined ? kinds(asJson) : await onRun(on, asJson));
+    if (on === undefined) return void process.stdout.write(kinds(asJson));
+    const faults = await activeFaults(on);
+    if (asJson) print(JSON.stringify(faults, null, 2));
+    else if (faults.length === 0) say(`no leased fault is active on ${on}`);
+    else say(...faults.map(({ fault, owner, title }) => `${fault}  ${title}  (${by(owner)})`));
   },
 });
 
@@ -34,13 +39,6 @@ const describe = (kind: FaultKind): string => {
   const texts = [summary, `Needs ${needs}`, ...describeExternal(kind)];
   return listing(`${name} (${family}, ${undo})`, texts, parameters);
 };
-
-async function onRun(name: string, asJson: boolean): Promise<string> {
-  const faults = await activeFaults(name);
-  if (asJson) return `${JSON.stringify(faults, null, 2)}\n`;
-  if (faults.length === 0) return `no leased fault is active on ${name}\n`;
-  return faults.map(({ fault, owner, title }) => `${fault}  ${title}  (${by(owner)})\n`).join('');
-}
 
 async function activeFaults(name: string): Promise<RegisteredFault[]> {
   const connect = () => connectEngine({ env: process.env });
