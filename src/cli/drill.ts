@@ -58,9 +58,10 @@ function withoutCommand(first: string, second: string): string {
 }
 
 function report(error: unknown): number {
-  if (error instanceof DrillError) {
+  // Errors of the system, such as a full disk, are no bugs either.
+  if (error instanceof DrillError || (error instanceof Error && 'syscall' in error)) {
     warnings.write(`drill: ${error.message}\n`);
-    return error.code;
+    return error instanceof DrillError ? error.code : exitCode.couldNotRun;
   }
   const stack = error instanceof Error ? error.stack : undefined;
   process.stderr.write(`drill: this is a bug in drill: ${stack ?? messageOf(error)}\n`);
