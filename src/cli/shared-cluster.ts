@@ -18,7 +18,7 @@ import { printSteps } from '../docker/setup/print-steps.ts';
 import type { Login } from '../etcd/diagnosis/commands.ts';
 import { advice } from '../lib/advice.ts';
 import { formatDuration } from '../lib/duration.ts';
-import { DrillError } from '../lib/errors.ts';
+import { DrillError, exitCode } from '../lib/errors.ts';
 import { visible } from '../report/format.ts';
 import type { Cell } from '../run/cells.ts';
 import { loginOf } from './diagnose/login.ts';
@@ -178,7 +178,10 @@ async function confirm(name: string, what: string, { yes }: GuestFlags): Promise
     throw new DrillError(`${what} Nobody can confirm it here: add \`--yes\`.`);
   const lines = createInterface({ input: process.stdin, output: process.stderr });
   try {
-    const typed = await lines.question(`${what}\nType ${name} to continue: `);
+    const typed = await lines.question(`${what}\nType ${name} to continue: `).catch(() => {
+      // Ctrl-C or Ctrl-D.
+      throw new DrillError('You did not confirm, so nothing was changed.', exitCode.interrupted);
+    });
     if (typed.trim() !== name)
       throw new DrillError(`You typed "${typed}", so nothing was changed.`);
   } finally {
