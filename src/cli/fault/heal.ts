@@ -8,7 +8,7 @@ import { DrillError } from '../../lib/errors.ts';
 import { nearest } from '../../lib/parameters.ts';
 import { command } from '../command.ts';
 import { listRuns } from '../../cluster/pods/list-runs.ts';
-import { findRun } from '../find-run.ts';
+import { findRun, isClusterFile } from '../find-run.ts';
 import { say } from '../screen.ts';
 import { flag } from '../flag.ts';
 
@@ -23,7 +23,7 @@ export default command({
       throw new DrillError(
         'Name one fault or `--all`. To list the faults: `drill fault list --on RUN`.',
       );
-    if (/\.ya?ml$/.test(on)) {
+    if (isClusterFile(on)) {
       if (!all)
         throw new DrillError(
           'On a cluster of your own, faults are reverted together: add `--all`.',

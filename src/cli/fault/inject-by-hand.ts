@@ -19,7 +19,7 @@ import type { ParameterTable, ParameterValues } from '../../lib/parameters.ts';
 import { seededRandom } from '../../lib/random.ts';
 import { UndoStack } from '../../lib/undo-stack.ts';
 import { listRuns } from '../../cluster/pods/list-runs.ts';
-import { findRun } from '../find-run.ts';
+import { findRun, isClusterFile } from '../find-run.ts';
 import { interruptSignal } from '../interrupt.ts';
 import { tellInjecting } from '../../run/run-cell.ts';
 import { unwind } from '../../lib/unwind.ts';
@@ -38,7 +38,7 @@ const graceMs = 10_000;
  */
 export async function injectByHand(settled: SettledFault): Promise<ExitCode> {
   const engine = await connectEngine({ env: process.env });
-  const members = /\.ya?ml$/.test(settled.on) ? await membersIn(settled.on) : undefined;
+  const members = isClusterFile(settled.on) ? await membersIn(settled.on) : undefined;
   if (members) {
     if (settled.dryRun)
       throw new DrillError(

@@ -7,7 +7,7 @@ import type { FaultKind } from '../../faults/define-fault.ts';
 import { faultKinds } from '../../faults/registry.ts';
 import { command, json } from '../command.ts';
 import { listRuns } from '../../cluster/pods/list-runs.ts';
-import { findRun } from '../find-run.ts';
+import { findRun, isClusterFile } from '../find-run.ts';
 import { listing } from '../listing.ts';
 import { print, say } from '../screen.ts';
 import { flag } from '../flag.ts';
@@ -42,7 +42,7 @@ const describe = (kind: FaultKind): string => {
 
 async function activeFaults(name: string): Promise<RegisteredFault[]> {
   const connect = () => connectEngine({ env: process.env });
-  if (/\.ya?ml$/.test(name))
+  if (isClusterFile(name))
     return faultsOnAttached(await readClusterFile(name, process.env), connect);
   const engine = await connect();
   return registeredFaults(engine, findRun(await listRuns(engine), name).run);
