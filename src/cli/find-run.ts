@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import type { RunOnEngine } from '../cluster/pods/list-runs.ts';
 import { DrillError } from '../lib/errors.ts';
-import { nearest } from '../lib/parameters.ts';
+import { isNear, nearest } from '../lib/parameters.ts';
 
 /** Whether `--on` names a cluster file instead of a run. `drill attach --save` accepts any name. */
 export const isClusterFile = (on: string): boolean =>
@@ -11,13 +11,11 @@ export const isClusterFile = (on: string): boolean =>
 export function findRun(runs: readonly RunOnEngine[], name: string): RunOnEngine {
   const found = runs.find(({ run }) => run === name);
   if (found) return found;
-  const near = nearest(
-    name,
-    runs.map(({ run }) => run),
-  );
-  throw new DrillError(
-    near === ''
-      ? `There is no run \`${name}\`, and no other run. Start one with \`drill up\`.`
-      : `There is no run \`${name}\`: did you mean \`${near}\`?`,
-  );
+  const names = runs.map(({ run }) => run);
+  const near = nearest(name, names);
+  const none = `There is no run \`${name}\``;
+  if (near === '') throw new DrillError(`${none}, and no other run. Start one with \`drill up\`.`);
+  // An unrelated run may be somebody else's, and the command may remove it.
+  if (!isNear(name, near)) throw new DrillError(`${none}, only ${names.join(', ')}.`);
+  throw new DrillError(`${none}: did you mean \`${near}\`?`);
 }

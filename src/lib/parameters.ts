@@ -183,6 +183,10 @@ export function readValue(given: string, kind: ValueKind, text: string): string 
   }
 }
 
+/** Whether `word` may be a misspelt `candidate`. */
+export const isNear = (word: string, candidate: string): boolean =>
+  distance(word, candidate) <= Math.max(word.length, candidate.length) / 2;
+
 /** The candidate most similar to `word`. */
 export const nearest = (word: string, candidates: readonly string[]): string =>
   candidates.toSorted((a, b) => distance(word, a) - distance(word, b))[0] ?? '';

@@ -1,6 +1,5 @@
-import { distance } from 'fastest-levenshtein';
 import type { z } from 'zod';
-import { nearest } from './parameters.ts';
+import { isNear, nearest } from './parameters.ts';
 
 /**
  * Describes a validation error with its field and value: `cluster.members is 12: Too big: …`. For an
@@ -17,8 +16,7 @@ export function describeIssue(
     const [key = ''] = issue.keys;
     const fields = fieldsAt(issue.path);
     const near = nearest(key, fields);
-    const isNear = distance(key, near) <= Math.max(key.length, near.length) / 2;
-    const hint = isNear ? `, did you mean \`${near}\`` : listOf(fields);
+    const hint = isNear(key, near) ? `, did you mean \`${near}\`` : listOf(fields);
     return `${place} has no field \`${key}\`${hint}`;
   }
   const value = issue.path.reduce<unknown>(

@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import { findRun } from '../../src/cli/find-run.ts';
+import type { RunOnEngine } from '../../src/cluster/pods/list-runs.ts';
 import { drillHere } from '../fixtures/drill.ts';
 import { temporaryFolder, written } from '../fixtures/snapshots.ts';
 
@@ -11,3 +13,11 @@ test.for(['list', 'heal --all', 'inject kill'])(
     expect(stderr).toContain(`${file}: cluster.members is []`);
   },
 );
+
+test('suggests a run only if its name is similar', () => {
+  const runs = [{ run: 'up-20261225-1a2b' }, { run: 'kill-20261224-3c4d' }] as RunOnEngine[];
+  expect(() => findRun(runs, 'up-20261225')).toThrow('did you mean `up-20261225-1a2b`?');
+  expect(() => findRun(runs, 'staging')).toThrow(
+    'There is no run `staging`, only up-20261225-1a2b, kill-20261224-3c4d.',
+  );
+});
