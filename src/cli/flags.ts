@@ -1,5 +1,5 @@
 import yargs from 'yargs';
-import { homeFolder } from '../docker/home-folder.ts';
+import { fromHome } from '../docker/home-folder.ts';
 import { DrillError } from '../lib/errors.ts';
 import { nearest, readValue, type ValueKind } from '../lib/parameters.ts';
 
@@ -208,10 +208,6 @@ function missing(command: string, name: string, flag: Flag): DrillError {
 }
 
 const isPath = ({ value }: Flag): boolean => value === 'FILE' || value === 'DIR';
-
-/** The shell replaces the `~` of `--to ~/backups`, but not that of `--to=~/backups`. */
-const fromHome = (path: string): string =>
-  path.replace(/^~(?=\/|$)/, () => homeFolder(process.env));
 
 const unitBytes: Readonly<Record<string, number>> = {
   '': 1,

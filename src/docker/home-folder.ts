@@ -8,3 +8,7 @@ export function homeFolder(env: NodeJS.ProcessEnv): string {
     return '/'; // the user has no entry in /etc/passwd
   }
 }
+
+/** The shell replaces the `~` of `--to ~/backups`, but not that of `--to=~/backups`, or in a file. */
+export const fromHome = (path: string): string =>
+  path.replace(/^~(?=\/|$)/, () => homeFolder(process.env));

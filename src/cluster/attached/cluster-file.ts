@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { parse } from 'yaml';
 import { z } from 'zod';
+import { fromHome } from '../../docker/home-folder.ts';
 import type { EtcdTarget } from '../../etcd/client.ts';
 import type { Tls } from '../../etcd/connection.ts';
 import { endpointOf, endpointPattern } from '../../etcd/endpoint.ts';
@@ -101,7 +102,7 @@ export async function readTls({ host: holder, ...files }: Files, from = '.'): Pr
   const contents = await Promise.all(
     Object.entries(files).map(async ([name, path = '']): Promise<[string, Buffer]> => {
       if (shell) return [name, Buffer.from(await shell.must(`cat ${quoted(path)}`))];
-      const local = resolve(dirname(from), path);
+      const local = resolve(dirname(from), fromHome(path));
       return [
         name,
         explained(

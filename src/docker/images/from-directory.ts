@@ -5,12 +5,13 @@ import { join, resolve } from 'node:path';
 import { binariesTar } from './binaries-tar.ts';
 import { DrillError } from '../../lib/errors.ts';
 import type { EtcdImage } from '../engine.ts';
+import { fromHome } from '../home-folder.ts';
 import { etcdImage, type ImageContext, unfinishedLabels } from './etcd-image.ts';
 import { importImage } from './import-image.ts';
 
 /** Local binaries: `etcd`, `etcdctl` and, if present, `etcdutl`. */
 export async function fromDirectory(context: ImageContext, path: string): Promise<EtcdImage> {
-  const folder = resolve(path);
+  const folder = resolve(fromHome(path));
   const missing = ['etcd', 'etcdctl'].filter((name) => !existsSync(join(folder, name)));
   if (missing.length > 0) throw new DrillError(`${folder} has no ${missing.join(' and no ')}`);
   const files = ['etcd', 'etcdctl', 'etcdutl']
