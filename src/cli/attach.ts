@@ -31,6 +31,7 @@ import { flag } from './flag.ts';
 import type { FlagValues } from './flags.ts';
 import { program, say } from './screen.ts';
 import { membersIn, surveyPlaces } from './shared-cluster.ts';
+import { writableFolder } from './writable-folder.ts';
 
 const flags = {
   cluster: flag.argument('CLUSTER', 'compose:PROJECT, or a file that `--save` wrote'),
@@ -241,11 +242,11 @@ function save(
     ...(tls && { tls: files }),
     ...(user !== undefined && { user }),
   };
+  writableFolder(dirname(path), '--save');
   explained(
     () => writeFileSync(path, stringify(file), { flag: 'wx' }),
     (reason) => `Cannot write ${path}: ${reason}.`,
   );
 }
 
-const print = (lines: readonly string[]): void =>
-  say(...lines.map(visible));
+const print = (lines: readonly string[]): void => say(...lines.map(visible));
