@@ -5,6 +5,7 @@ import type { EtcdTarget } from '../etcd/client.ts';
 import { endpointOf, endpointPattern } from '../etcd/endpoint.ts';
 import { requireUsableTls } from '../etcd/require-usable-tls.ts';
 import { DrillError, explained, messageOf } from '../lib/errors.ts';
+import { textOf } from '../lib/read-text.ts';
 import { type FlagValues, inGroup } from './flags.ts';
 import { flag } from './flag.ts';
 
@@ -152,9 +153,7 @@ export function readCredentials(
   const password =
     file === undefined
       ? (env['DRILL_PASSWORD'] ?? env['ETCDCTL_PASSWORD'] ?? (name === usual ? own : undefined))
-      : read({ path: file, text: `--password-file ${file}` })
-          .toString()
-          .replace(/\r?\n$/, '');
+      : textOf(read({ path: file, text: `--password-file ${file}` })).replace(/\r?\n$/, '');
   if (password === undefined || password === '')
     throw new DrillError(
       `${user === undefined ? `\`ETCDCTL_USER=${name}\`` : `\`--user ${name}\``} needs a password: set ETCDCTL_PASSWORD or use \`--password-file\`.`,

@@ -1,7 +1,8 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { explained } from '../lib/errors.ts';
+import { readText } from '../lib/read-text.ts';
 
 /**
  * `plan.json`: what a command with several runs intends to do, written before the first one starts. Every shard
@@ -22,7 +23,7 @@ export function readPlan(folder: string): Plan | undefined {
   const path = join(folder, planFile);
   if (!existsSync(path)) return undefined;
   return explained(
-    () => plan.parse(JSON.parse(readFileSync(path, 'utf8'))),
+    () => plan.parse(JSON.parse(readText(path))),
     (reason) => `Could not read the plan ${path}: ${reason}`,
   );
 }

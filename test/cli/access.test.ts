@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readEndpoints, readTargets } from '../../src/cli/access.ts';
+import { readCredentials, readEndpoints, readTargets } from '../../src/cli/access.ts';
 import { temporaryFolder, written } from '../fixtures/snapshots.ts';
 
 /** What drill reads of it, before it connects. */
@@ -126,4 +126,10 @@ test('names a wrong setting as it was given', async () => {
   await expect(readTargets({}, { ...endpoints, ETCDCTL_USER: 'root' })).rejects.toThrow(
     '`ETCDCTL_USER=root` needs a password',
   );
+});
+
+test('reads a password that PowerShell saved', () => {
+  using saved = temporaryFolder();
+  const file = written(saved.path, Buffer.from('\uFEFFsecret\r\n', 'utf16le'));
+  expect(readCredentials({ user: 'root', 'password-file': file }, {})?.password()).toBe('secret');
 });

@@ -1,9 +1,9 @@
 import { statSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { DrillError, explained } from '../../lib/errors.ts';
 import { parseJson } from '../../lib/parse-json.ts';
+import { readText } from '../../lib/read-text.ts';
 import { fileHeadBytes } from '../history/block.ts';
 import type { History } from '../history/history.ts';
 import { readHistory } from '../history/read.ts';
@@ -38,7 +38,7 @@ export function historyOf(directory: string): History {
  */
 export async function readJournal(path: string): Promise<JournalEvent[]> {
   const text = await explained(
-    () => readFile(path, 'utf8'),
+    async () => readText(path),
     (reason) =>
       `Could not read the journal ${path}: ${reason}. Pass the folder of a run, as printed at its end.`,
   );
@@ -47,7 +47,9 @@ export async function readJournal(path: string): Promise<JournalEvent[]> {
   const cutOff = last !== '' && !isJson(last);
   if (last !== '' && !cutOff) lines.push(last);
   checkSchema(path, lines[0]);
-  const events = lines.map((line, index) => parseLine(path, line, index + 1));
+  const events = lines.flatMap((line, index) =>
+    line.trim() === '' ? [] : [parseLine(path, line, index + 1)],
+  );
   if (!cutOff) return events;
   const message = `The journal's last line was cut off after ${Buffer.byteLength(last)} bytes and was ignored: the run died while writing it.`;
   return [...events, warning(events, message)];
@@ -72,9 +74,10 @@ function checkSchema(path: string, firstLine: string | undefined): void {
 function parseLine(path: string, line: string, number: number): JournalEvent {
   const parsed = journalEvent.safeParse(parseJson(line));
   if (parsed.success) return parsed.data;
+  const reason = isJson(line) ? z.prettifyError(parsed.error) : 'it is not JSON';
   throw new DrillError(
     `Line ${number} of the journal ${path} is not an event of schema ${journalSchema}: ` +
-      `${z.prettifyError(parsed.error)}. The file was changed or damaged after the run.`,
+      `${reason}. The file was changed or damaged after the run.`,
   );
 }
 

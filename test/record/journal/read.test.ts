@@ -42,8 +42,13 @@ describe('readJournal', () => {
   test('rejects a damaged line anywhere else', async () => {
     writeFileSync(path, `${lines[0]}\n{"type":"warn\n${lines[1]}\n`);
     await expect(readJournal(path)).rejects.toThrow(
-      /^Line 2 of the journal .* is not an event of schema 1: [\s\S]*The file was changed or damaged after the run\.$/,
+      /^Line 2 of the journal .* is not an event of schema 1: it is not JSON\. The file was changed or damaged after the run\.$/,
     );
+  });
+
+  test.for(['utf8', 'utf16le'] as const)('reads what an editor saved as %s', async (encoding) => {
+    writeFileSync(path, `\uFEFF${lines.slice(0, 3).join('\r\n')}\r\n\r\n`, encoding);
+    expect(await readJournal(path)).toEqual(run.events.slice(0, 3));
   });
 
   test('rejects an unknown event', async () => {
