@@ -12,7 +12,7 @@ import { openJournal } from '../record/journal/write.ts';
 import { createReporters, defaultReporters, reporterNames } from '../report/formats/create.ts';
 import { type DrillConfig, loadConfig } from '../run/config.ts';
 import { outcomeOf } from '../run/outcome.ts';
-import { messageOf } from '../lib/errors.ts';
+import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
 import { drillVersion } from '../lib/version.ts';
 import { commandLine } from './command-line.ts';
 import { type RunFlags, runFlags } from './run-flags.ts';
@@ -67,9 +67,11 @@ export async function reportUnstarted(run: Unstarted, error: unknown): Promise<v
   const names = wanted(run.reporter);
   if (names.length === 0) return;
   const name = runName(run.drill);
+  const isInterrupted = error instanceof DrillError && error.code === exitCode.interrupted;
+  const end = { kind: isInterrupted ? 'interrupted' : 'failed', error } as const;
   const events: JournalEvent[] = [
     startEvent(name, run),
-    { type: 'run.ended', t: 0, ...outcomeOf({ kind: 'failed', error }, [], []) },
+    { type: 'run.ended', t: 0, ...outcomeOf(end, [], []) },
   ];
   const output = resolve(run.output ?? runFlags.output.otherwise);
   const folder = join(output, name);

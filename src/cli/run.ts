@@ -13,7 +13,7 @@ import { drillVersion } from '../lib/version.ts';
 import { readRules } from '../alerts/read-rules.ts';
 import { alertsPlan } from './alerts-plan.ts';
 import { command } from './command.ts';
-import { interruptSignal } from './interrupt.ts';
+import { beforeInterruptSignal, interruptSignal } from './interrupt.ts';
 import { isMatrix } from './matrix/planned-runs.ts';
 import { prepareEngine } from './prepare-engine.ts';
 import { reproduce } from './reproduce.ts';
@@ -51,7 +51,7 @@ export default command({
   },
   run: async (flags) => {
     try {
-      return await run(flags);
+      return await beforeInterruptSignal(() => run(flags));
     } catch (error) {
       if (!flags.list) await (await import('./report-failure.ts')).reportFailure(flags, error);
       throw error;

@@ -4,8 +4,8 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { type Images, type Versions, imagesOfAll } from '../../src/cli/prepare-engine.ts';
 import { DrillError } from '../../src/lib/errors.ts';
 import { readRuns } from '../../src/report/matrix/results.ts';
-import { drillHere } from '../fixtures/drill.ts';
-import { temporaryFolder } from '../fixtures/snapshots.ts';
+import { drill, drillHere } from '../fixtures/drill.ts';
+import { temporaryFolder, written } from '../fixtures/snapshots.ts';
 
 afterEach(() => vi.unstubAllEnvs());
 
@@ -47,13 +47,13 @@ test('so does the rehearsal of a damaged backup', async () => {
 test('in a pipeline the usual reports are written, and at a terminal none', async () => {
   using output = temporaryFolder();
   const words = ['run', 'partition', '--on', 'nowhere.yaml', '--output', output.path];
-  const written = (): string[] =>
+  const files = (): string[] =>
     globSync('*/*', { cwd: output.path }).map((path) => path.replace(/.*\//, ''));
   await drillHere(words);
-  expect(written()).toEqual([]);
+  expect(files()).toEqual([]);
   vi.stubEnv('CI', 'true');
   await drillHere(words);
-  expect(written().toSorted()).toEqual(['journal.jsonl', 'junit.xml', 'report.html', 'run.json']);
+  expect(files().toSorted()).toEqual(['journal.jsonl', 'junit.xml', 'report.html', 'run.json']);
 });
 
 test('a version that cannot be had does not keep the other runs of a matrix from starting', async () => {
@@ -67,4 +67,18 @@ test('a version that cannot be had does not keep the other runs of a matrix from
   expect(missing).toEqual([0]);
   expect(images).toMatchObject([{ images: [{ version: '3.6.16' }] }]);
   await expect(imagesOfAll(runs, getImages)).rejects.toThrow('there is no etcd 9.9.9');
+});
+
+test.for([
+  ['a signal', "process.kill(process.pid, 'SIGTERM')", 130, []],
+  ['a stray error', "setTimeout(() => { throw new Error('stray'); })", 3, ['stray']],
+] as const)('%s before the start leaves reports', async ([, act, exitCode, reasons]) => {
+  using folder = temporaryFolder();
+  const waits = 'await new Promise((resolve) => setTimeout(resolve, 60_000));';
+  written(folder.path, `${act};\n${waits}`, 'slow.mts');
+  const ended = await drill(['run', 'slow.mts', '--reporter', 'json'], { cwd: folder.path });
+  expect(ended.exitCode).toBe(exitCode);
+  expect(await readRuns([folder.path])).toMatchObject([
+    { json: { exitCode, reasons } },
+  ]);
 });
