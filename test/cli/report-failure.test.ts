@@ -78,7 +78,14 @@ test.for([
   written(folder.path, `${act};\n${waits}`, 'slow.mts');
   const ended = await drill(['run', 'slow.mts', '--reporter', 'json'], { cwd: folder.path });
   expect(ended.exitCode).toBe(exitCode);
-  expect(await readRuns([folder.path])).toMatchObject([
-    { json: { exitCode, reasons } },
-  ]);
+  expect(await readRuns([folder.path])).toMatchObject([{ json: { exitCode, reasons } }]);
+});
+
+test('a scenario that ends the process does not pass', async () => {
+  using folder = temporaryFolder();
+  written(folder.path, 'process.exit(0);', 'exits.mts');
+  expect(await drill(['run', 'exits.mts'], { cwd: folder.path })).toMatchObject({
+    exitCode: 3,
+    stderr: 'drill: A scenario or the configuration ended the process.',
+  });
 });
