@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // The command of the installed package. Without new syntax, so that an old Node can read it.
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import module from 'node:module';
 
 const { engines } = JSON.parse(
@@ -17,5 +17,7 @@ if (major < minMajor || (major === minMajor && minor < minMinor)) {
 }
 module.enableCompileCache();
 // What a printed command begins with, so that it can be pasted here.
-process.env.DRILL_COMMAND = process.env.npm_command === undefined ? 'drill' : 'npx drill';
+const isOnPath = (process.env.PATH || '').split(':').some((each) => existsSync(`${each}/drill`));
+const direct = isOnPath ? 'drill' : process.argv[1].replace(/[^\w@%+=:,./-]/gu, '\\$&');
+process.env.DRILL_COMMAND = process.env.npm_command === undefined ? direct : 'npx drill';
 await import('./main.js');

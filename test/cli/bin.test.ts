@@ -1,0 +1,20 @@
+import { execFileSync } from 'node:child_process';
+import { cpSync, mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { temporaryFolder, written } from '../fixtures/snapshots.ts';
+
+test('the package begins printed commands in a way that starts it again', () => {
+  using folder = temporaryFolder();
+  const cli = join(folder.path, "it's here/dist/cli");
+  mkdirSync(cli, { recursive: true });
+  cpSync('package.json', join(cli, '../../package.json'));
+  cpSync('src/cli/bin.js', join(cli, 'bin.js'));
+  written(cli, 'process.stdout.write(process.env.DRILL_COMMAND);', 'main.js');
+  const start = (env: NodeJS.ProcessEnv): string =>
+    execFileSync(process.execPath, [join(cli, 'bin.js')], { env, encoding: 'utf8' });
+  expect(start({ npm_command: 'exec' })).toBe('npx drill');
+  expect(start({ PATH: folder.path })).toBe(String.raw`${folder.path}/it\'s\ here/dist/cli/bin.js`);
+  written(folder.path, '', 'drill');
+  expect(start({ PATH: folder.path })).toBe('drill');
+});
