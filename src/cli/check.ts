@@ -1,4 +1,3 @@
-import { resolve } from 'node:path';
 import { type ForeignFormat, foreignFormats, judgeForeign } from '../checker/foreign.ts';
 import { exitCode, explained } from '../lib/errors.ts';
 import { readText } from '../lib/read-text.ts';
@@ -9,6 +8,7 @@ import { runLook } from '../report/looks.ts';
 import { judgeSaved } from '../run/judge-saved.ts';
 import { command, json } from './command.ts';
 import { flag } from './flag.ts';
+import { runFolder } from './run-folder.ts';
 import { print, say } from './screen.ts';
 
 export default command({
@@ -40,10 +40,11 @@ export default command({
 });
 
 async function checkRun(path: string, asJson: boolean): Promise<number> {
+  const folder = runFolder(path, ', or add `--format` for the history of another tool');
   // Progress goes to stderr: a pipe must contain only the verdicts.
   const { stderr, stdout, env } = process;
   const live = liveScreen(stderr, layoutOf(stderr, env));
-  const { verdicts, outcome, control } = await judgeSaved(resolve(path), live.progress);
+  const { verdicts, outcome, control } = await judgeSaved(folder, live.progress);
   live.status();
   const layout = layoutOf(stdout, env);
   const lines = verdicts.flatMap((verdict) => verdictLines(verdict, layout, true));

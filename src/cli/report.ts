@@ -1,10 +1,10 @@
-import { resolve } from 'node:path';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import { readRun } from '../record/journal/read.ts';
 import { createReporters } from '../report/formats/create.ts';
 import { outcomeOf } from '../report/model/outcome.ts';
 import { isStillRunning } from '../run/still-running.ts';
 import { command } from './command.ts';
+import { runFolder } from './run-folder.ts';
 import { screen } from './screen.ts';
 import { flag } from './flag.ts';
 
@@ -17,7 +17,7 @@ export default command({
   },
   notes: ['Ends with the exit code of the run, or with 2 if it is still running.'],
   run: async ({ run: path, reporter: names }) => {
-    const folder = resolve(path);
+    const folder = runFolder(path);
     const run = await readRun(folder);
     if (isStillRunning(run, folder))
       throw new DrillError(

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import { aborted } from '../lib/wait.ts';
 import { command } from './command.ts';
 import { interruptSignal } from './interrupt.ts';
+import { runFolder } from './run-folder.ts';
 import { serveReports } from './show/serve-reports.ts';
 import { flag } from './flag.ts';
 
@@ -23,7 +23,7 @@ export default command({
         `There is no folder ${folder}. Name the one that \`drill run\` writes to.`,
       );
     const interrupt = interruptSignal({ doing: 'closing', left: 'nothing is left' });
-    await using server = await serveReports(resolve(folder), port);
+    await using server = await serveReports(runFolder(folder), port);
     process.stdout.write(`Showing ${folder} at ${server.url} (Ctrl-C to stop)\n`);
     await aborted(interrupt);
     return exitCode.held;
