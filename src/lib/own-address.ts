@@ -1,4 +1,4 @@
-import { connect } from 'node:net';
+import { connect, isIPv6 } from 'node:net';
 
 const withinMs = 3000;
 
@@ -19,3 +19,6 @@ export function ownAddress(address: string): Promise<string | undefined> {
     socket.once('error', () => end());
   });
 }
+
+/** A name or an address as it stands before `:port`. */
+export const hostIn = (address: string): string => (isIPv6(address) ? `[${address}]` : address);

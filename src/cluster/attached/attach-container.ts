@@ -9,7 +9,8 @@ import { openMemberLog, outputOf } from '../member-log.ts';
 import { createMember } from '../pods/create-member.ts';
 import type { Pod } from '../pods/pod.ts';
 import type { Attachment, MemberAttachment } from './attach-cluster.ts';
-import { inspectMember, invocationOf, reach } from './find-containers.ts';
+import { inspectMember, reach } from './find-containers.ts';
+import { invocationOf } from './read-invocation.ts';
 import type { IdentifiedMember } from './identify-members.ts';
 import { joinMember, type JoinedSidecar, type SidecarContext } from './joined-sidecar.ts';
 import { dataFolderOf, findOwnDisk } from './own-disk.ts';
@@ -26,7 +27,7 @@ export async function attachContainer(
   const { name, info, status, target } = found;
   const inspected = await inspectMember(engine, id);
   const etcd = engine.docker.getContainer(inspected.Id);
-  await requireSame(found, reach(inspected, engine).address, id);
+  await requireSame(found, reach(inspected, engine, found.invocation).address, id);
   const context = { ...attachment, onLost: warnLost(attachment) };
   // Covers unplanned exits too, such as on a full disk.
   undo.defer(`leave ${name} running`, async () => {

@@ -1,9 +1,11 @@
 import type Docker from 'dockerode';
 import { docker } from '../../docker/docker-errors.ts';
 import type { Engine } from '../../docker/engine.ts';
-import { endpointOf, isLoopback, isOwnAddress } from '../../etcd/endpoint.ts';
+import { endpointOf, isLoopback, isWildcard } from '../../etcd/endpoint.ts';
 import { DrillError } from '../../lib/errors.ts';
+import { hostIn } from '../../lib/own-address.ts';
 import { type EtcdInvocation, settingOf } from './etcd-settings.ts';
+import { invocationOf, readInvocation } from './read-invocation.ts';
 
 /** A running container of somebody else's that runs etcd, and how this machine reaches its client port. */
 export interface EtcdContainer {
@@ -21,7 +23,8 @@ export async function findContainers(engine: Engine, label: string): Promise<Etc
   const found = await Promise.all(
     listed.map(async ({ Id }) => {
       const info = await inspectMember(engine, Id);
-      return startsEtcd(invocationOf(info).command) ? [reach(info, engine)] : [];
+      if (!startsEtcd(invocationOf(info).command)) return [];
+      return [reach(info, engine, await readInvocation(engine, info))];
     }),
   );
   if (found.flat().length > 0) return found.flat().toSorted((a, b) => (a.name < b.name ? -1 : 1));
@@ -49,18 +52,28 @@ export async function inspectMember(
 
 type PortBindings = Readonly<Record<string, readonly { readonly HostPort?: string }[]>>;
 
-export function reach(info: Docker.ContainerInspectInfo, { location }: Engine): EtcdContainer {
-  const urls = settingOf(invocationOf(info), 'listen-client-urls')?.split(',') ?? [];
-  const listening = urls.map((each) => endpointOf(each, 'http'));
+export function reach(
+  info: Docker.ContainerInspectInfo,
+  { location }: Engine,
+  invocation: EtcdInvocation = invocationOf(info),
+): EtcdContainer {
+  const urls = settingOf(invocation, 'listen-client-urls')?.split(',') ?? [];
+  const listening = urls
+    .filter((url) => !url.startsWith('unix'))
+    .map((url) => endpointOf(url, 'http'));
   const { scheme, address } = listening.find((each) => !isLoopback(each.address)) ??
     listening[0] ?? { scheme: 'http', address: '0.0.0.0:2379' };
   const [, host = '', port = ''] = /^(.*):(\d+)$/.exec(address) ?? [];
   const { Networks, Ports } = info.NetworkSettings;
   const published = Ports[`${port}/tcp`]?.[0];
-  const [inside] = Object.values(Networks).flatMap(({ IPAddress }) => IPAddress || []);
+  const addresses = (['IPAddress', 'GlobalIPv6Address'] as const)
+    .flatMap((kind) => Object.values(Networks).flatMap((network) => network[kind] || []))
+    .map(hostIn);
+  // In several networks, etcd may listen in only one.
+  const inside = addresses.includes(host) ? host : addresses[0];
   const name = info.Name.slice(1);
   if (info.HostConfig.NetworkMode === 'host' && location.kind !== 'beside') {
-    const own = isOwnAddress(address) ? '127.0.0.1' : host;
+    const own = isWildcard(address) ? '127.0.0.1' : host;
     return {
       name,
       address: `${location.kind === 'remote' ? location.address : own}:${port}`,
@@ -80,7 +93,8 @@ export function reach(info: Docker.ContainerInspectInfo, { location }: Engine): 
   );
 }
 
-const loopbackFor = (ip: string): string => (/^(0\.0\.0\.0|::|)$/.test(ip) ? '127.0.0.1' : ip);
+const loopbackFor = (ip: string): string =>
+  /^(0\.0\.0\.0|::|)$/.test(ip) ? '127.0.0.1' : hostIn(ip);
 
 /**
  * Whether a container's command starts etcd: directly, behind a shell or `tini`, or in Bitnami's image. An application with
@@ -89,12 +103,3 @@ const loopbackFor = (ip: string): string => (/^(0\.0\.0\.0|::|)$/.test(ip) ? '12
 export const startsEtcd = (command: readonly string[]): boolean =>
   /\/etcd\//.test(command[0] ?? '') ||
   /(^|(^|\s)(--|-c|exec)\s+)(\S*\/)?etcd(\s|$)/.test(command.join(' '));
-
-export const invocationOf = ({
-  Path,
-  Args,
-  Config,
-}: Docker.ContainerInspectInfo): EtcdInvocation => ({
-  command: [Path, ...Args],
-  environment: Config.Env,
-});

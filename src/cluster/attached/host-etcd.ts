@@ -3,6 +3,7 @@ import type { MemberInfo } from '../../etcd/admin-answers.ts';
 import { endpointOf, isLoopback, isOwnAddress, isWildcard } from '../../etcd/endpoint.ts';
 import { quoted } from '../../lib/advice.ts';
 import { DrillError } from '../../lib/errors.ts';
+import { hostIn } from '../../lib/own-address.ts';
 import type { Session } from '../session.ts';
 import { type EtcdInvocation, settingOf } from './etcd-settings.ts';
 import { podFolders, startsCommand } from './host-service.ts';
@@ -162,11 +163,11 @@ export function etcdOf(
 export function clientUrlsOf({ invocation }: HostEtcd, address: string): string[] {
   const announced = urlsIn(invocation, 'advertise-client-urls');
   const listening = urlsIn(invocation, 'listen-client-urls');
-  const isHere = isLoopback(`${address}:0`);
+  const isHere = isLoopback(`${hostIn(address)}:0`);
   const elsewhere = [...announced, ...listening].filter((url) => isHere || !isOwnUrl(url));
   const everywhere = listening
     .filter((url) => isWildcard(endpointOf(url, 'http').address))
-    .map((url) => url.replace(/\/\/.*:/, `//${address}:`));
+    .map((url) => url.replace(/\/\/.*:/, `//${hostIn(address)}:`));
   return [...new Set([...elsewhere, ...everywhere])];
 }
 

@@ -7,7 +7,6 @@ import { docker } from '../../docker/docker-errors.ts';
 import type { Engine } from '../../docker/engine.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { type EtcdInvocation, settingOf } from './etcd-settings.ts';
-import { invocationOf } from './find-containers.ts';
 
 /** How a container starts etcd, with the content of its `--config-file`, which replaces all flags. */
 export async function readInvocation(
@@ -32,3 +31,12 @@ export async function readInvocation(
   }
   throw new DrillError(`${path} of ${name} has no settings, or is a link.`);
 }
+
+export const invocationOf = ({
+  Path,
+  Args,
+  Config,
+}: Docker.ContainerInspectInfo): EtcdInvocation => ({
+  command: [Path, ...Args],
+  environment: Config.Env,
+});

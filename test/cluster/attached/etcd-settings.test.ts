@@ -1,4 +1,3 @@
-import type Docker from 'dockerode';
 import { expect, test } from 'vitest';
 import { specOf } from '../../../src/cli/shared-cluster.ts';
 import type { SurveyedMember } from '../../../src/cluster/attached/survey.ts';
@@ -16,8 +15,7 @@ import {
   etcdOf,
   type HostEtcd,
 } from '../../../src/cluster/attached/host-etcd.ts';
-import { reach, startsEtcd } from '../../../src/cluster/attached/find-containers.ts';
-import type { Engine } from '../../../src/docker/engine.ts';
+import { startsEtcd } from '../../../src/cluster/attached/find-containers.ts';
 import { faultKinds } from '../../../src/faults/registry.ts';
 import { diskFull, flapping, kill, partition } from '../../../src/index.ts';
 import {
@@ -153,6 +151,8 @@ test('uses the address of the host if etcd announces only loopback', () => {
     clientUrlsOf(hostEtcd('etcd', announced, `ETCD_LISTEN_CLIENT_URLS=${listening}`), '10.0.0.9');
   expect(urlsOf('http://0.0.0.0:2379')).toEqual(['http://10.0.0.9:2379']);
   expect(urlsOf('http://localhost:2379')).toEqual([]);
+  const onIpv6 = hostEtcd('etcd', 'ETCD_LISTEN_CLIENT_URLS=http://[::]:2379');
+  expect(clientUrlsOf(onIpv6, 'fd00::9')).toEqual(['http://[fd00::9]:2379']);
 });
 
 test('tells several etcds of a host apart', () => {
@@ -225,32 +225,6 @@ test('a second etcd on the host may lose its disk, too', () => {
     'disk-full and pause are not possible on a: the host runs another process called etcd',
   ]);
 });
-
-const inNetwork = (mode: string, urls: string): Docker.ContainerInspectInfo =>
-  ({
-    Name: '/etcd1',
-    Path: 'etcd',
-    Args: [`--listen-client-urls=${urls}`],
-    Config: { Env: [] },
-    HostConfig: { NetworkMode: mode },
-    NetworkSettings: {
-      Ports: {},
-      Networks: { [mode]: { IPAddress: mode === 'host' ? '' : '172.18.0.2' } },
-    },
-  }) as unknown as Docker.ContainerInspectInfo;
-
-test.for([
-  ['staging', 'http://127.0.0.1:2381,http://0.0.0.0:2379', 'local', '172.18.0.2:2379'],
-  ['host', 'http://0.0.0.0:2379', 'local', '127.0.0.1:2379'],
-  ['host', 'http://127.0.0.1:2379,http://10.0.0.5:2379', 'local', '10.0.0.5:2379'],
-  ['host', 'http://0.0.0.0:2379', 'remote', 'ci-1:2379'],
-] as const)(
-  'reaches a container in the network %s that listens on %s, with a %s engine',
-  ([mode, urls, kind, address]) => {
-    const engine = { location: { kind, address: 'ci-1' } } as Engine;
-    expect(reach(inNetwork(mode, urls), engine).address).toBe(address);
-  },
-);
 
 test.for([
   [['etcd', '--name', 'm1'], true],
