@@ -23,6 +23,8 @@ export function describeIssue(
     (at, name) => (at as Record<PropertyKey, unknown> | undefined)?.[name],
     input,
   );
+  if (value === undefined && issue.code === 'invalid_type' && issue.path.length > 0)
+    return `${place} is missing`;
   return `${place} is ${shown(value)}: ${issue.message}`;
 }
 

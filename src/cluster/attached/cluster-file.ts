@@ -69,17 +69,19 @@ export async function readClusterFile(path: string, env: NodeJS.ProcessEnv): Pro
   });
 }
 
+const howToWrite = '`drill attach --save` writes such files; see `drill attach --help`.';
+
 /** The content of a cluster file, without reading the files that it names. */
 export function parseClusterFile(path: string): ClusterFile {
   const text = explained(
     () => readText(path),
-    (reason) =>
-      `Cannot read ${path}: ${reason}. \`drill attach --save\` writes such files; see \`drill attach --help\`.`,
+    (reason) => `Cannot read ${path}: ${reason}. ${howToWrite}`,
   );
   const input: unknown = explained(
     () => parse(text),
     (reason) => `${path} is not YAML: ${reason}`,
   );
+  if (input === null) throw new DrillError(`${path} is empty. ${howToWrite}`);
   const parsed = clusterFile.safeParse(input);
   if (parsed.success) return parsed.data;
   const { issues } = parsed.error;

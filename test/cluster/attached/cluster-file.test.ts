@@ -57,6 +57,8 @@ test.for([
     /host is "-oProxyCommand=x"/,
   ],
   ['members: []', /cluster\.members/],
+  ['members: [{ host: etcd-1 }]', /cluster\.members\.0\.endpoint is missing\.$/],
+  ['# nothing', /staging\.yaml is empty/],
   ['members: [', /is not YAML/],
   [
     'members: [{ endpoint: http://10.0.0.1:2379 }]\nuser: drill',
