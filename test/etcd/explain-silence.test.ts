@@ -60,3 +60,14 @@ test('a port without TLS that SRV records announce with TLS is named in full', (
   const error = 'Client network socket disconnected before secure TLS connection was established';
   expect(remedyFor({ target, error })).toContain('write `http://10.0.0.1:2379` in `--endpoints`');
 });
+
+test('each mistake with TLS has its own advice', async () => {
+  const { ca, issue } = await createAuthority('etcd-ca');
+  const forServers = await issue({ commonName: 'root', usage: 'server' });
+  const remedy = (error: string, tls?: Tls) =>
+    remedyFor({ target: { ...target, ...(tls && { tls }) }, error });
+  expect(remedy('alert bad certificate', forServers)).toContain('`--cert` is for servers only');
+  expect(remedy('alert certificate required', { ca })).toContain('add `--cert` and `--key`');
+  expect(remedy('closed before an answer')).toContain('write `https://`');
+  expect(remedy('unable to verify the first certificate', { ca })).toContain('Another authority');
+});

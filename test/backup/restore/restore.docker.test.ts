@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readdirSync, statSync } from 'node:fs';
+import { chownSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { exitCode } from '../../../src/lib/errors.ts';
@@ -71,6 +71,21 @@ test.each([undefined, 1000])(
         `^m1 has compacted revision ${10 + (bump ?? 0)}, at which it was restored, .* verify a restore right after the start\\.$`,
       ) as string,
     });
+  },
+  60_000,
+);
+
+test.skipIf(process.geteuid?.() !== 0)(
+  'root restores the private backup of another user into their private folder, whatever the name',
+  async () => {
+    const dataDir = join(folder.path, 'of another');
+    mkdirSync(dataDir, { mode: 0o700 });
+    const theirs = join(folder.path, 'theirs.db');
+    writeFileSync(theirs, goldenSnapshot('3.7.3'), { mode: 0o600 });
+    for (const path of [dataDir, theirs]) chownSync(path, 1234, 1234);
+    const members = readMembers([`m 1=http://127.0.0.1:1=${dataDir}`]);
+    await restoreFiles({ ...planOf(dataDir), snapshot: theirs, members });
+    expect(statSync(join(dataDir, 'member/snap/db')).uid).toBe(1234);
   },
   60_000,
 );

@@ -1,6 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { controls } from '../../../src/cluster/attached/host-etcd.ts';
+import { controls, findHostEtcds } from '../../../src/cluster/attached/host-etcd.ts';
+import { findOwnDisk } from '../../../src/cluster/attached/own-disk.ts';
+import type { Session } from '../../../src/cluster/session.ts';
 
 // github.com/etcd-io/etcd/issues/13526
 test.each([
@@ -19,4 +21,33 @@ controls etcd.service "\${etcd:-$started}" && echo yes || echo no
 kill $started $(pgrep -P $started)`;
   const { stdout } = spawnSync('sh', ['-c', script], { encoding: 'utf8' });
   expect(stdout).toBe(isControlled ? 'yes\n' : 'no\n');
+});
+
+/** A host that describes its processes with these lines, and has these files. */
+const hostWith = (lines: readonly string[], files: Record<string, string> = {}) =>
+  ({ must: async (script: string) => files[script.slice(4)] ?? lines.join('\n') }) as Session;
+
+test('a gateway beside etcd is no member', async () => {
+  const lines = ['process etcd', 'word gateway', 'process etcd', 'folder /var/lib/etcd'];
+  expect(await findHostEtcds(hostWith(lines), 'h')).toMatchObject([{ folder: '/var/lib/etcd' }]);
+});
+
+test('reads the settings of k3s from the folder that it really uses', async () => {
+  const folder = '/srv/k3s/server/db/etcd';
+  const host = hostWith(['process k3s-server', `folder ${folder}`], {
+    [`${folder}/config`]: 'name: node-1',
+  });
+  expect(await findHostEtcds(host, 'h')).toMatchObject([
+    { folder, invocation: { file: { name: 'node-1' } } },
+  ]);
+});
+
+test('data that no volume holds is named as such', async () => {
+  const run = async (script: string) => {
+    const { status, stdout, stderr } = spawnSync('sh', ['-c', script], { encoding: 'utf8' });
+    return { code: status ?? 1, stdout: `${stdout}${stderr}`, stderr };
+  };
+  expect(await findOwnDisk({ run }, '/nowhere/etcd')).toEqual({
+    unfit: 'its data in /nowhere/etcd is not in a volume',
+  });
 });
