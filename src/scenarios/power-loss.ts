@@ -1,3 +1,4 @@
+import { propertyNames } from '../checker/result.ts';
 import {
   choice,
   cutPower,
@@ -56,7 +57,7 @@ export default scenario(
         'watch.is-create',
         'timeline',
       ],
-      alongside: ['members-survive'],
+      alongside: ['members-survive', ...propertyNames],
       because: 'etcd then acknowledges writes before they are on disk',
     },
     cluster: ({ fsync }) => ({
