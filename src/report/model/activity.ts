@@ -145,12 +145,10 @@ function errorGroups() {
     add(bucket: number, { outcome, member, returnedMs }: Operation) {
       if (outcome.status === 'ok') return;
       const { status, error } = outcome;
-      // grpc-js adds the times and the address of each call.
-      const told = error.message.replace(/^(Deadline exceeded) after .*/, '$1');
-      const own = `${status} ${told}`;
+      const own = `${status} ${error.message}`;
       const isFull = !groups.has(own) && groups.size >= mostGroups;
       const key = isFull ? status : own;
-      const message = isFull ? 'other messages' : told;
+      const message = isFull ? 'other messages' : error.message;
       const group = groups.get(key) ?? opened(status, error.code, message, returnedMs);
       groups.set(key, group);
       group.count += 1;

@@ -71,16 +71,6 @@ describe('activityOf', () => {
     ]);
   });
 
-  test('groups the timeouts of the stock client, whatever their times', () => {
-    const operations = ['1.121s,name resolution: 0.004s', '2.997s,LB pick: 0.024s'].map((times) =>
-      put(1, {
-        status: 'unknown',
-        error: { code: 4, message: `Deadline exceeded after ${times}` },
-      }),
-    );
-    expect(activity(operations).errors).toMatchObject([{ message: 'Deadline exceeded', count: 2 }]);
-  });
-
   test('groups messages beyond the first 40', () => {
     const operations = Array.from({ length: 60 }, (_, index) =>
       put(index + 1, { status: 'failed', error: { code: 1, message: `error ${index}` } }),
