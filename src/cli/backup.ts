@@ -10,7 +10,7 @@ import { missingV2Keys } from './backup/v2-keys.ts';
 import { command, json } from './command.ts';
 import { interruptSignal } from './interrupt.ts';
 import { writableFolder } from './writable-folder.ts';
-import { warnings } from './screen.ts';
+import { print, say, warnings } from './screen.ts';
 import { flag } from './flag.ts';
 
 export default command({
@@ -64,9 +64,7 @@ export default command({
         signal.throwIfAborted();
         return rotate(folder, backup, retention, Date.now());
       };
-      await reportAndRotate(backup, flags.json, rotateNow, (text) =>
-        process.stdout.write(`${text}\n`),
-      );
+      await reportAndRotate(backup, flags.json, rotateNow, flags.json ? print : say);
     } finally {
       for (const client of clients) await client[Symbol.asyncDispose]();
     }

@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import { type VerifiedBackup, verifyBackup } from '../../backup/take/verify-backup.ts';
 import { command, json } from '../command.ts';
 import { amount } from '../../report/format.ts';
+import { print, say } from '../screen.ts';
 import { skipHashCheck } from '../restore/restore-flags.ts';
 import { ageText, alarmText, backupLine, sizeText } from './backup-lines.ts';
 import { kubernetesLines } from './kubernetes-lines.ts';
@@ -22,8 +23,8 @@ export default command({
   },
   run: async ({ file, json: asJson, 'skip-hash-check': isAccepted }) => {
     const verified = await verifyBackup(resolve(file), { skipHashCheck: isAccepted });
-    const lines = asJson ? [JSON.stringify(verified, null, 2)] : verifiedLines(verified);
-    process.stdout.write(`${lines.join('\n')}\n`);
+    if (asJson) print(JSON.stringify(verified, null, 2));
+    else say(...verifiedLines(verified));
   },
 });
 

@@ -79,7 +79,9 @@ function findingLines(
 ): string[] {
   const [first = ''] = why.split(/[ ,]/);
   // Names and addresses keep their case.
-  const isName = /\d/.test(first) || members.some(({ name }) => name === first);
+  const isName =
+    /\d/.test(first) ||
+    members.some(({ name }) => name === first || (name !== '' && why.startsWith(`${name} `)));
   return [
     ...marked(severity === 'failure' ? '✗' : '!', isName ? why : sentenceCase(why)),
     ...wrapped(`${remedy}${commands.length > 0 ? ':' : '.'}`, '      ', columns),

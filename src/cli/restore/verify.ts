@@ -5,6 +5,7 @@ import { exitCode } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';
 import { amount, visible } from '../../report/format.ts';
 import { accessFlags, on, readTargets } from '../access.ts';
+import { say } from '../screen.ts';
 import { command } from '../command.ts';
 import { flag } from '../flag.ts';
 import { restoreFlags, skipHashCheck } from './restore-flags.ts';
@@ -37,7 +38,7 @@ export default command({
         skipHashCheck: flags['skip-hash-check'],
         ...(bump !== undefined && { bump }),
       });
-      process.stdout.write(`${verifiedLines(proof, flags.file).join('\n')}\n`);
+      say(...verifiedLines(proof, flags.file));
       const isWhole = proof.notAsked.length === 0 && proof.keys > 0;
       return isWhole ? exitCode.held : exitCode.inconclusive;
     } finally {

@@ -15,7 +15,7 @@ import { command } from '../command.ts';
 import { loginOf } from '../diagnose/login.ts';
 import { flag } from '../flag.ts';
 import type { FlagTable, FlagValues } from '../flags.ts';
-import { warnings } from '../screen.ts';
+import { say, warnings } from '../screen.ts';
 import { resultText } from './result-text.ts';
 
 const flags = {
@@ -51,7 +51,7 @@ export default command({
     }
     const state = await stateOf(given);
     const refusals = preflight(state, given.to);
-    process.stdout.write(`${resultText(state, given.to, refusals)}\n`);
+    say(resultText(state, given.to, refusals));
     if (refusals.length > 0) return exitCode.violated;
     return isKnownRelease(given.to) ? exitCode.held : exitCode.inconclusive;
   },
