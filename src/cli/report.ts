@@ -15,7 +15,9 @@ export default command({
       otherwise: 'all but github',
     }),
   },
-  notes: ['Ends with the exit code of the run, or with 2 if it is still running.'],
+  notes: [
+    'Ends with the exit code of the run: 2 if it is still running, 3 if a report cannot be written.',
+  ],
   run: async ({ run: path, reporter: names }) => {
     const folder = runFolder(path);
     const run = await readRun(folder);
@@ -24,12 +26,15 @@ export default command({
         `The drill in ${path} is still running. Wait for its reports, or follow it with \`drill show\`.`,
         exitCode.inconclusive,
       );
+    let failures = 0;
     const reporter = createReporters(names.length > 0 ? names : allButGithub, {
       screen,
       environment: process.env,
+      onFailure: () => void (failures += 1),
     });
     for (const event of run.events) reporter.onEvent?.(event);
     await reporter.onEnd?.(run, folder);
+    if (failures > 0) return exitCode.couldNotRun;
     return outcomeOf(run).exitCode ?? exitCode.inconclusive;
   },
 });

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { readdirSync, utimesSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { drillHere } from '../fixtures/drill.ts';
@@ -34,4 +34,13 @@ test.each([
   ['an older drill recorded it', undefined, 0],
 ])('a run without an end died if %s', async (_, pid, silentMs) => {
   expect((await withoutEnd('report', pid, silentMs)).stdout).toContain('DIED');
+});
+
+test('`report` fails if it cannot write a report', async () => {
+  using folder = temporaryFolder();
+  writeFileSync(join(folder.path, 'journal.jsonl'), `${JSON.stringify(runOf({}).events[0])}\n`);
+  mkdirSync(join(folder.path, 'run.json'));
+  const { exitCode, stdout } = await drillHere(['report', folder.path]);
+  expect(stdout).toContain('the json reporter failed: EISDIR');
+  expect(exitCode).toBe(3);
 });

@@ -51,7 +51,10 @@ interface Named {
 }
 
 /** Exported for its test: a reporter that throws cannot be asked for by name. */
-export function multiplexed(all: readonly Named[], { screen }: ReporterContext): Reporter {
+export function multiplexed(
+  all: readonly Named[],
+  { screen, onFailure }: ReporterContext,
+): Reporter {
   const broken = new Set<string>();
   /** Synchronous unless a reporter returns a promise. */
   const tellAll = async (tell: (reporter: Reporter) => unknown): Promise<void> => {
@@ -61,6 +64,7 @@ export function multiplexed(all: readonly Named[], { screen }: ReporterContext):
         if (told instanceof Promise) await told;
       } catch (error) {
         broken.add(name);
+        onFailure?.();
         screen.write(`warning: the ${name} reporter failed: ${messageOf(error)}\n`);
       }
     }

@@ -18,6 +18,8 @@ export interface Reporter {
 
 export interface ReporterContext {
   readonly screen: Screen;
+  /** Called when a reporter fails, for commands that have no other result. */
+  readonly onFailure?: () => void;
   /** Show everything on the screen (`--verbose`). */
   readonly verbose?: boolean;
   /** `NO_COLOR`, `FORCE_COLOR`, `GITHUB_ACTIONS` and `GITHUB_STEP_SUMMARY` are read. */
