@@ -118,8 +118,9 @@ export function withTimeout(id: string, script: string): string {
   const body = `(
 ${script}
 ); echo $? >${end}.new; mv ${end}.new ${end}`;
-  // Its own process group, so that it can be killed as a whole.
-  return `rm -f ${end}
+  // Errors quote the first line. The script has its own process group, so that it can be killed as a whole.
+  return `: disk access
+rm -f ${end}
 setsid sh -c ${quoted(body)} &
 group=$!
 passOn() { if [ -e ${end} ]; then read -r code <${end}; rm ${end}; exit $code; fi; }
