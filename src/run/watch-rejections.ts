@@ -9,8 +9,8 @@ interface Rejections extends Disposable {
 }
 
 /**
- * Ends the run if a promise is rejected that nothing waits for. Usually the scenario lacks an `await`. Without
- * this, Node.js would end the process before anything is reverted.
+ * Ends the run if a promise is rejected that nothing waits for. Usually the scenario lacks an `await`. An error
+ * in a timer or an event handler ends it, too. Otherwise Node.js would exit before anything is reverted.
  */
 export function watchRejections(
   source: string,
@@ -31,9 +31,12 @@ export function watchRejections(
     first ??= { kind: 'failed', error };
     endRun(error);
   };
-  process.on('unhandledRejection', onRejection);
+  const events = ['unhandledRejection', 'uncaughtException'];
+  for (const event of events) process.on(event, onRejection);
   return {
     first: () => first,
-    [Symbol.dispose]: () => void process.off('unhandledRejection', onRejection),
+    [Symbol.dispose]() {
+      for (const event of events) process.off(event, onRejection);
+    },
   };
 }

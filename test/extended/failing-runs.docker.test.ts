@@ -117,6 +117,12 @@ describe.concurrent('a run that must not pass', () => {
       "load.run('5s');",
       ':4: the scenario did not wait for this: put `await` in front of it.',
     ],
+    [
+      'a `catch` in a timer',
+      `setTimeout(() => { throw new Error('too late'); }, 100);
+  await load.run('5s');`,
+      ':4: too late',
+    ],
   ])('names the line of a scenario that lacks %s', async (_, body, reason) => {
     const text = `import { durable, kill, scenario } from 'etcd-drill';
 export default scenario({ summary: 's', assertions: [durable()] }, async ({ cluster, load, step }) => {
