@@ -11,6 +11,8 @@ let hooked = false;
  * `etcd-drill` without an installation, and use `import` in a package whose type is `commonjs`.
  */
 export async function importFile(path: string): Promise<{ readonly default?: unknown }> {
+  // PowerShell saves UTF-16, which Node cannot read.
+  if (readFileSync(path)[0] === 0xff) throw new Error('it is in UTF-16. Save it as UTF-8.');
   // Drill's own files need no hooks, which would make each slower.
   await import(indexUrl);
   if (!hooked) registerHooks({ resolve: resolveOwnName, load: loadAsModule });

@@ -1,4 +1,4 @@
-import { globSync, readdirSync, statSync } from 'node:fs';
+import { existsSync, globSync, readdirSync, statSync } from 'node:fs';
 import { basename, extname, join, matchesGlob } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
@@ -69,7 +69,7 @@ function sourcesOf(
   }
   const owned = globSync([...own]);
   const named = owned.filter((path) => matchesGlob(nameOf(path), pattern));
-  const files = [...globSync(pattern), ...named].filter(
+  const files = [...(existsSync(pattern) ? [pattern] : globSync(pattern)), ...named].filter(
     (path) => ending.test(path) && statSync(path).isFile(),
   );
   if (files.length > 0)

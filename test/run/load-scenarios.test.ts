@@ -145,3 +145,13 @@ describe('scenario files', () => {
     expect(answer('imports.ts')).toMatch(/Cannot find module .*nowhere\.ts/);
   });
 });
+
+test('loads a file whose path looks like a glob, and names UTF-16 as a cause', async () => {
+  const [odd, wide] = [join(folder, 'own [1].ts'), join(folder, 'wide.ts')];
+  writeFileSync(odd, good);
+  writeFileSync(wide, `\uFEFF${good}`, 'utf16le');
+  expect(await loadNatively([odd, wide])).toEqual([
+    expect.stringContaining('"Break it."'),
+    expect.stringContaining('it is in UTF-16. Save it as UTF-8.'),
+  ]);
+});
