@@ -172,7 +172,7 @@ const elsewhere = (
 
 const corrupt = (source: EtcdClient): DrillError =>
   new DrillError(
-    `${source.target.member} has the alarm CORRUPT: the members' data differ, and this member may be the wrong one. Find the member that differs with \`etcdctl endpoint hashkv\`, replace it, and disarm the alarm. Keep the backups from before it.`,
+    `${source.target.member} has the alarm CORRUPT: its data may be wrong. \`drill diagnose\` finds the member that differs, if one still does, and says how to end the alarm. Keep the backups from before it.`,
     exitCode.violated,
   );
 

@@ -33,7 +33,7 @@ test('refuses a backup while the cluster has a CORRUPT alarm', async () => {
   expect(await backup()).toMatchObject({
     exitCode: 1,
     stderr: expect.stringMatching(
-      /(\S+) has the alarm CORRUPT: the members' data differ, and this member may be the wrong one\. Find the member that differs/,
+      /(\S+) has the alarm CORRUPT: its data may be wrong\. .* finds the member that differs/,
     ) as string,
   });
   expect(readdirSync(folder.path)).toEqual(taken);

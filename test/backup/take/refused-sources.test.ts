@@ -77,7 +77,7 @@ test('rejects a cluster with the alarm CORRUPT', async () => {
   const errors = ['memberID:10276657743932975437 alarm:CORRUPT '];
   await expect(taken(folder.path, { errors })).rejects.toMatchObject({
     code: exitCode.violated,
-    message: expect.stringMatching(/^m1 has the alarm CORRUPT: the members' data differ/) as string,
+    message: expect.stringMatching(/^m1 has the alarm CORRUPT: its data may be wrong/) as string,
   });
   expect(readdirSync(folder.path)).toEqual([]);
 });

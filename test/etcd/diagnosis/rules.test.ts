@@ -1293,3 +1293,19 @@ test('what was not looked at never passes', () => {
     'own-cluster',
   ]);
 });
+
+// github.com/etcd-io/etcd-operator/issues/474
+test('the alarm CORRUPT outlasts the member that differed', () => {
+  const left = { ...healthy, alarms: [{ memberId: 'gone', alarm: 'CORRUPT' }] } as const;
+  const findingOf = (changed: Partial<ClusterState>) =>
+    diagnose({ ...left, ...changed }, ['active-alarm']).findings[0];
+  const { members } = all({ hash: 7 });
+  expect(findingOf({ members })).toMatchObject({
+    why: expect.stringContaining('refuses writes, although all members have the same data'),
+    commands: ['etcdctl alarm disarm --endpoints 10.0.0.1:2379'],
+  });
+  const alone = { members: members.slice(0, 1), listed: listed.slice(0, 1) };
+  expect(findingOf(alone)?.why).toContain('no other member is left');
+  for (const unsure of [{ members: members.slice(1) }, all({ hash: 7, differsFrom: ['m1-id'] })])
+    expect(findingOf(unsure)?.remedy).toContain('Compare their revisions');
+});

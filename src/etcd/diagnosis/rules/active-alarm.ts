@@ -81,17 +81,26 @@ function corrupt(state: ClusterState): Problem {
   const names = wrong.map(({ name }) => name);
   const steps = names.map((name) => replacement(state, name, most));
   const disarm = etcdctl(state, ['alarm', 'disarm'], most.slice(0, 1));
+  // Hashes are of the oldest revision among the members, so they miss what only some have.
+  if (most.length === everybody.length && most.every((each) => each.differsFrom?.length === 0))
+    return {
+      severity: 'failure',
+      why: `the alarm CORRUPT is still active, and etcd refuses writes, although ${most.length === 1 ? 'no other member is left to differ' : 'all members have the same data'}`,
+      remedy:
+        'It stays after a member is replaced, and returns with a restored backup. Such a backup may have the wrong data: check that, or restore an older one. Then end the alarm',
+      commands: [disarm],
+    };
   return wrong.length > 0
     ? {
         severity: 'failure',
         member: names[0],
-        why: `the alarm CORRUPT is active, and etcd refuses reads and writes: the data of ${listed(names)} differs from that of most members`,
+        why: `the alarm CORRUPT is active, and etcd refuses writes: the data of ${listed(names)} differs from that of most members`,
         remedy: `Stop ${listed(names)}, ${steps[0]?.how}. End the alarm once it runs`,
         commands: [...steps.flatMap(({ commands }) => commands), disarm],
       }
     : {
         severity: 'failure',
-        why: 'the alarm CORRUPT is active, and etcd refuses reads and writes: the members have different data',
+        why: 'the alarm CORRUPT is active, and etcd refuses writes: the members have different data',
         remedy:
           'Compare their revisions and hashes (each release has its own), replace the member that differs from most, and then end the alarm',
         commands: [
