@@ -1,4 +1,5 @@
 import { quoted } from '../../lib/advice.ts';
+import { listed as list } from '../../lib/listed.ts';
 import { hasFlaw } from '../releases/releases.ts';
 import { startAdded } from '../start-added.ts';
 import { distributionOf } from './distribution.ts';
@@ -77,20 +78,34 @@ export function replacement(
   const info = listedAs(state, name);
   const at = others.slice(0, 1);
   const remove = info ? [etcdctl(state, ['member', 'remove', info.id], at)] : [];
+  const { listed = [] } = state;
+  const down = listed
+    .filter((each) => each !== info && each.name !== name && isMissed(state, each))
+    .map((each) => each.name || each.id);
+  const first =
+    down.length === 0
+      ? ''
+      : `. First start or remove ${list(down)}, too: many releases add no member while a voter is down (\`unhealthy cluster\`)`;
   const distribution = distributionOf(state);
   // They add the member themselves, and fail if it is there already.
   if (distribution)
-    return { how: `remove it from the cluster, and ${distribution.join}`, commands: remove };
-  const { listed = [] } = state;
+    return {
+      how: `remove it from the cluster, and ${distribution.join}${first}`,
+      commands: remove,
+    };
   const start =
     info && listed.some((each) => isShared(each, listed))
       ? startWithAll(info.id, info.peerUrls, listed)
       : startAdded;
   return {
-    how: `remove it from the cluster, add it again, and start it ${start}`,
+    how: `remove it from the cluster, add it again, and start it ${start}${first}`,
     commands: info ? [...remove, etcdctl(state, addAgain(info), at)] : [],
   };
 }
+
+/** A voter that does not answer, and that no other member hears from. */
+const isMissed = ({ members }: Shell, { id, isLearner }: Listed): boolean =>
+  !isLearner && members.every((each) => each.id !== id && !each.peers?.includes(id));
 
 /** A lost learner that comes back as a voter could cost the quorum. */
 const addAgain = ({ name, peerUrls, isLearner }: Listed): string[] => [

@@ -1309,3 +1309,25 @@ test('the alarm CORRUPT outlasts the member that differed', () => {
   for (const unsure of [{ members: members.slice(1) }, all({ hash: 7, differsFrom: ['m1-id'] })])
     expect(findingOf(unsure)?.remedy).toContain('Compare their revisions');
 });
+
+// github.com/etcd-io/etcd/issues/16798
+test('a member cannot be added while another voter is down', () => {
+  const five = [...names, 'm4', 'm5'];
+  const stateWith = (changed: (name: string) => Partial<MemberState>): ClusterState => ({
+    ...healthy,
+    members: five.map((name) => ({ ...member(name), ...changed(name) })),
+    listed: five.map((name) => ({ ...listed[0]!, id: `${name}-id`, name })),
+  });
+  const remediesWithout = (down: readonly string[]) =>
+    diagnose(
+      stateWith((name) => (down.includes(name) ? { id: undefined, unhealthy: 'down' } : {})),
+      ['unhealthy-member'],
+    ).findings.map(({ remedy }) => /First start or remove (\w+)/.exec(remedy)?.[1]);
+  expect(remediesWithout(['m4', 'm5'])).toEqual(['m5', 'm4']);
+  expect(remediesWithout(['m4'])).toEqual([undefined]);
+  const corrupt = stateWith((name) => ({ hash: names.includes(name) ? 7 : 8 }));
+  const alarms = [{ memberId: '0', alarm: 'CORRUPT' }] as const;
+  expect(diagnose({ ...corrupt, alarms }, ['active-alarm']).findings[0]?.remedy).toMatch(
+    /^For one after another: stop it/,
+  );
+});

@@ -95,7 +95,7 @@ function corrupt(state: ClusterState): Problem {
         severity: 'failure',
         member: names[0],
         why: `the alarm CORRUPT is active, and etcd refuses writes: the data of ${listed(names)} differs from that of most members`,
-        remedy: `Stop ${listed(names)}, ${steps[0]?.how}. End the alarm once it runs`,
+        remedy: `${names.length > 1 ? 'For one after another: stop it' : `Stop ${listed(names)}`}, ${steps[0]?.how}. End the alarm once all run`,
         commands: [...steps.flatMap(({ commands }) => commands), disarm],
       }
     : {
