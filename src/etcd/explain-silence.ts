@@ -99,6 +99,9 @@ export const forOtherAddresses = /altnames|cert's (list|CN)|contain a DNS name/;
 
 /** What to do if this machine rejects the certificate of a member; undefined for other errors. */
 export function certificateRemedy(said: string): string | undefined {
+  // With an authority, the error ends with `in certificate chain`.
+  if (/self.signed certificate(?! in)/.test(said))
+    return 'No authority signed its certificate, as with `--auto-tls`: name that certificate in `--cacert`, or accept any with `--insecure-skip-tls-verify`';
   if (/unable to|self.signed certificate/.test(said))
     return 'Another authority signed its certificate, perhaps an intermediate one: name that with `--cacert`, or `ca` in the cluster file';
   if (forOtherAddresses.test(said))

@@ -71,3 +71,10 @@ test('each mistake with TLS has its own advice', async () => {
   expect(remedy('closed before an answer')).toContain('write `https://`');
   expect(remedy('unable to verify the first certificate', { ca })).toContain('Another authority');
 });
+
+// github.com/bitnami/charts/issues/1278
+test('a certificate that etcd made itself has no authority to name', () => {
+  const remedyOf = (error: string) => remedyFor({ target, error });
+  expect(remedyOf('self-signed certificate')).toMatch(/`--auto-tls`.*`--insecure-skip-tls-verify`/);
+  expect(remedyOf('self-signed certificate in certificate chain')).toContain('Another authority');
+});

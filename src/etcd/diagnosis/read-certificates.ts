@@ -57,14 +57,19 @@ export async function readCertificates(
   const leaves = [...shown, ...own].map(([whose, [first]]) => [whose, first] as const);
   return [...leaves, ...intermediate.values(), ...authorities].map(([whose, certificate]) => {
     const peer = listed.find(({ id, name }) => whose === peerCertificateOf(name || id));
+    if (certificate === undefined) return { whose };
+    const ending = { whose, endsAt: certificate.validToDate.toISOString() };
+    if (isAutomatic(certificate) && !isTrusted(certificate)) return { ...ending, isAutomatic: true };
     return {
-      whose,
-      ...(certificate && { endsAt: certificate.validToDate.toISOString() }),
-      ...(certificate && peer && namesOfOthers(certificate, peer)),
-      ...(certificate && peer && isForServersOnly(certificate) && { isForServersOnly: true }),
+      ...ending,
+      ...(peer && namesOfOthers(certificate, peer)),
+      ...(peer && isForServersOnly(certificate) && { isForServersOnly: true }),
     };
   });
 }
+
+const isAutomatic = (certificate: X509Certificate): boolean =>
+  certificate.subject === 'O=etcd' && certificate.verify(certificate.publicKey);
 
 /** Other members verify the host in the URL. */
 function namesOfOthers(

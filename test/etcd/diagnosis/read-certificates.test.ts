@@ -6,7 +6,7 @@ import { expect, test, vi } from 'vitest';
 import { createAuthority } from '../../../src/cluster/pods/authority.ts';
 import { tlsTo } from '../../../src/etcd/connection.ts';
 import { readCertificates } from '../../../src/etcd/diagnosis/read-certificates.ts';
-import { certificateByIntermediate } from '../../fixtures/intermediate-authority.ts';
+import { automaticCertificate, certificateByIntermediate } from '../../fixtures/intermediate-authority.ts';
 
 test('of several authorities, only the one that signed matters', async () => {
   // They must end at different times, or the test could not tell them apart.
@@ -78,4 +78,15 @@ test('an intermediate authority counts, and is enough to trust a member', async 
   await once(socket, 'secureConnect');
   expect(socket.authorized).toBe(true);
   socket.destroy();
+});
+
+// github.com/etcd-io/etcd/issues/13208
+test('the address in a certificate that etcd made itself does not matter', async () => {
+  await using server = createServer(await automaticCertificate());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const peerUrls = [`https://127.0.0.1:${(server.address() as AddressInfo).port}`];
+  const peer = { id: '1', name: 'm1', peerUrls, clientUrls: [], isLearner: false };
+  const [found] = await readCertificates([], [peer]);
+  expect(found).toMatchObject({ isAutomatic: true });
+  expect(found).not.toHaveProperty('onlyFor');
 });

@@ -1331,3 +1331,15 @@ test('a member cannot be added while another voter is down', () => {
     /^For one after another: stop it/,
   );
 });
+
+// github.com/etcd-io/etcd/issues/12427
+test('members work with expired certificates that etcd made itself', () => {
+  const certificates = [
+    { whose: 'the peer certificate of m2', endsAt: startedAt, isAutomatic: true },
+  ];
+  expect(diagnose({ ...healthy, certificates }).findings).toMatchObject([
+    { severity: 'warning', remedy: expect.stringContaining('remove `fixtures`') },
+  ]);
+  const [sick] = diagnose({ ...healthy, ...m2({ unhealthy: 'no leader' }), certificates }).findings;
+  expect(sick?.why).toBe('m2 is not healthy (no leader)');
+});

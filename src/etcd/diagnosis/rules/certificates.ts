@@ -10,10 +10,10 @@ export const certificates: Rule = ({ certificates: all, takenAt, prefixes = [] }
   if (all === undefined || takenAt === undefined) return { unseen: 'the certificates' };
   if (all.length === 0) return { passed: 'no certificate is used' };
   const left = all
-    .flatMap(({ whose, endsAt }) =>
+    .flatMap(({ whose, endsAt, isAutomatic }) =>
       endsAt === undefined
         ? []
-        : { whose, endsAt, leftMs: Date.parse(endsAt) - Date.parse(takenAt) },
+        : { whose, endsAt, isAutomatic, leftMs: Date.parse(endsAt) - Date.parse(takenAt) },
     )
     .toSorted((a, b) => a.leftMs - b.leftMs);
   const soon = left.filter(({ leftMs }) => leftMs <= soonMs);
@@ -21,7 +21,7 @@ export const certificates: Rule = ({ certificates: all, takenAt, prefixes = [] }
   if (soon.length === 0 && unread.length > 0)
     return { unseen: `${listed(unread)}: run this where their ports can be reached` };
   return judged(
-    soon.map(({ whose, endsAt, leftMs }) => {
+    soon.map(({ whose, endsAt, isAutomatic, leftMs }) => {
       const days = Math.floor(leftMs / dayMs);
       const when =
         leftMs < 0
@@ -30,11 +30,13 @@ export const certificates: Rule = ({ certificates: all, takenAt, prefixes = [] }
             ? 'expires within a day'
             : `expires in ${days} days`;
       return {
-        severity: days < 1 ? 'failure' : 'warning',
+        severity: days < 1 && !isAutomatic ? 'failure' : 'warning',
         why: `${whose} ${when} (${endsAt.slice(0, 10)})`,
-        remedy: prefixes.some(({ prefix }) => prefix.startsWith('/registry/'))
-          ? howToRenew
-          : 'Renew it',
+        remedy: isAutomatic
+          ? 'etcd made it itself, and members do not verify it. For a new one, remove `fixtures` from the data directory of that member, and restart it'
+          : prefixes.some(({ prefix }) => prefix.startsWith('/registry/'))
+            ? howToRenew
+            : 'Renew it',
       };
     }),
     `the first certificate expires on ${left[0]?.endsAt.slice(0, 10)}`,

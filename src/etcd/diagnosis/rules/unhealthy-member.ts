@@ -54,7 +54,7 @@ function problemOf(state: ClusterState, member: MemberState): Problem {
     member: name,
     why: `${name} is not healthy (${unhealthy})`,
   } as const;
-  const { onlyFor, endsAt, isForServersOnly } =
+  const { onlyFor, endsAt, isForServersOnly, isAutomatic } =
     state.certificates?.find(({ whose }) => whose === peerCertificateOf(name)) ?? {};
   if (onlyFor !== undefined)
     return {
@@ -68,7 +68,7 @@ function problemOf(state: ClusterState, member: MemberState): Problem {
       why: `${name} is not healthy, and its peer certificate is for servers only: other members refuse it`,
       remedy: issueForBoth(name),
     };
-  if (endsAt !== undefined && Date.parse(endsAt) < Date.parse(state.takenAt ?? ''))
+  if (!isAutomatic && endsAt !== undefined && Date.parse(endsAt) < Date.parse(state.takenAt ?? ''))
     return {
       ...failure,
       why: `${name} is not healthy, and its peer certificate has expired: other members refuse it`,
