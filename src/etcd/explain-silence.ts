@@ -77,6 +77,8 @@ export function remedyFor({ target: { address, tls }, error }: Silence): string 
   if (said.includes('authentication failed')) return 'Check the user and its password.';
   if (/wrong version number|packet length too long|before secure TLS/.test(said))
     return `This port may have no TLS: write \`http://${address}\` in \`--endpoints\` or the cluster file, and leave out the certificates.`;
+  if (said.includes('certificate has expired') && tls?.ca && hasOnlyExpired(tls.ca))
+    return 'The authority in `--cacert` has expired, and new certificates from it do not help: renew its own, for all members and clients. To look at the cluster before, add `--insecure-skip-tls-verify`.';
   const ofCertificate = certificateRemedy(said);
   if (ofCertificate !== undefined) return `${ofCertificate}.`;
   const isSilent = /no (connection|answer) within/.test(said);
@@ -94,6 +96,14 @@ export function remedyFor({ target: { address, tls }, error }: Silence): string 
     ? 'The certificate in `--cert` is for servers only: use one that is valid for clients.'
     : 'It refuses the client certificate: use one that its own authority has signed, and that is still valid. If an intermediate authority signed it, append the certificate of that one to the file.';
 }
+
+const inPem = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
+
+export const certificatesIn = (file: Buffer | string): X509Certificate[] =>
+  (file.toString().match(inPem) ?? []).map((pem) => new X509Certificate(pem));
+
+const hasOnlyExpired = (file: Buffer): boolean =>
+  certificatesIn(file).every(({ validToDate }) => validToDate < new Date());
 
 export const forOtherAddresses = /altnames|cert's (list|CN)|contain a DNS name/;
 

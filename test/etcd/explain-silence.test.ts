@@ -78,3 +78,14 @@ test('a certificate that etcd made itself has no authority to name', () => {
   expect(remedyOf('self-signed certificate')).toMatch(/`--auto-tls`.*`--insecure-skip-tls-verify`/);
   expect(remedyOf('self-signed certificate in certificate chain')).toContain('Another authority');
 });
+
+// github.com/kubernetes/kubeadm/issues/1783
+test('an expired authority is not cured by new certificates', async () => {
+  const { ca, issue } = await createAuthority('etcd-ca');
+  const validity = { notBefore: new Date('2019-01-01'), notAfter: new Date('2020-01-01') };
+  const { cert: old } = await issue({ commonName: 'old', validity });
+  const remedyWith = (file: Buffer) =>
+    remedyFor({ target: { ...target, tls: { ca: file } }, error: 'certificate has expired' });
+  expect(remedyWith(old)).toContain('The authority in `--cacert` has expired');
+  expect(remedyWith(Buffer.concat([old, ca]))).toContain('Renew its certificate');
+});

@@ -3,12 +3,14 @@ import { isIP } from 'node:net';
 import { connect, type DetailedPeerCertificate, type TLSSocket } from 'node:tls';
 import type { MemberInfo } from '../admin-answers.ts';
 import type { EtcdTarget } from '../client.ts';
-import { isForServersOnly } from '../explain-silence.ts';
+import { certificatesIn, isForServersOnly } from '../explain-silence.ts';
 import { tlsTo } from '../connection.ts';
 import type { ClusterState } from './state.ts';
 
 const answersWithinMs = 3000;
-const inPem = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
+
+/** How the names of the certificates of authorities end. */
+export const ofAuthority = 'authority';
 
 export const peerCertificateOf = (name: string): string => `the peer certificate of ${name}`;
 
@@ -18,9 +20,7 @@ export async function readCertificates(
   listed: readonly MemberInfo[] = [],
 ): Promise<NonNullable<ClusterState['certificates']>> {
   const given = (file: 'cert' | 'ca'): X509Certificate[][] =>
-    [...new Set(targets.flatMap(({ tls }) => tls?.[file]?.toString() ?? []))].map((text) =>
-      (text.match(inPem) ?? []).map((pem) => new X509Certificate(pem)),
-    );
+    [...new Set(targets.flatMap(({ tls }) => tls?.[file]?.toString() ?? []))].map(certificatesIn);
   const ports = [
     ...targets
       .filter(({ tls }) => tls !== undefined)
@@ -41,7 +41,7 @@ export async function readCertificates(
   // During a rotation, the file also contains a CA that signed no certificate in use.
   const used = trusted.filter((each) => known.some((certificate) => certificate.checkIssued(each)));
   const authorities = (used.length === 0 ? trusted : used).map(
-    (each) => ['the certificate of the authority', each] as const,
+    (each) => [`the certificate of the ${ofAuthority}`, each] as const,
   );
   const isTrusted = ({ fingerprint256 }: X509Certificate): boolean =>
     trusted.some((each) => each.fingerprint256 === fingerprint256);
@@ -51,7 +51,7 @@ export async function readCertificates(
       .flatMap(([, [, ...signers]]) => signers.filter((each) => !isTrusted(each)))
       .map((each) => [
         each.fingerprint256,
-        ['the certificate of an intermediate authority', each] as const,
+        [`the certificate of an intermediate ${ofAuthority}`, each] as const,
       ]),
   );
   const leaves = [...shown, ...own].map(([whose, [first]]) => [whose, first] as const);

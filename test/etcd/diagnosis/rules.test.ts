@@ -1343,3 +1343,13 @@ test('members work with expired certificates that etcd made itself', () => {
   const [sick] = diagnose({ ...healthy, ...m2({ unhealthy: 'no leader' }), certificates }).findings;
   expect(sick?.why).toBe('m2 is not healthy (no leader)');
 });
+
+// github.com/kubernetes/kubeadm/issues/2814
+test('what renews the certificates of Kubernetes does not renew their authority', () => {
+  const prefixes = [{ prefix: '/registry/pods/', keys: 1, bytes: 1 }];
+  const remedyOf = (whose: string) =>
+    diagnose({ ...healthy, prefixes, certificates: [{ whose, endsAt: takenAt }] }, ['certificates'])
+      .findings[0]?.remedy;
+  expect(remedyOf('the certificate of m1')).toContain('`kubeadm certs renew all`');
+  expect(remedyOf('the certificate of the authority')).toMatch(/same key.*Neither `kubeadm/);
+});

@@ -1,12 +1,14 @@
 import { listed } from '../../../lib/listed.ts';
 import { howToRenew } from '../../explain-silence.ts';
+import { ofAuthority } from '../read-certificates.ts';
 import { judged, type Rule } from '../rule.ts';
+import type { ClusterState } from '../state.ts';
 
 const dayMs = 86_400_000;
 const soonMs = 14 * dayMs;
 
 /** Certificates of members and clients that have expired, or soon will. */
-export const certificates: Rule = ({ certificates: all, takenAt, prefixes = [] }) => {
+export const certificates: Rule = ({ certificates: all, takenAt, prefixes }) => {
   if (all === undefined || takenAt === undefined) return { unseen: 'the certificates' };
   if (all.length === 0) return { passed: 'no certificate is used' };
   const left = all
@@ -32,13 +34,19 @@ export const certificates: Rule = ({ certificates: all, takenAt, prefixes = [] }
       return {
         severity: days < 1 && !isAutomatic ? 'failure' : 'warning',
         why: `${whose} ${when} (${endsAt.slice(0, 10)})`,
-        remedy: isAutomatic
-          ? 'etcd made it itself, and members do not verify it. For a new one, remove `fixtures` from the data directory of that member, and restart it'
-          : prefixes.some(({ prefix }) => prefix.startsWith('/registry/'))
-            ? howToRenew
-            : 'Renew it',
+        remedy: isAutomatic ? removeFixtures : remedyFor(whose, prefixes),
       };
     }),
     `the first certificate expires on ${left[0]?.endsAt.slice(0, 10)}`,
   );
 };
+
+const removeFixtures =
+  'etcd made it itself, and members do not verify it. For a new one, remove `fixtures` from the data directory of that member, and restart it';
+
+function remedyFor(whose: string, prefixes: ClusterState['prefixes'] = []): string {
+  const isKubernetes = prefixes.some(({ prefix }) => prefix.startsWith('/registry/'));
+  if (whose.endsWith(` ${ofAuthority}`))
+    return `Renew it with the same key and subject, so that what it signed stays valid. Give it to all members and clients, and restart them one by one${isKubernetes ? '. Neither `kubeadm certs renew` nor a restart of k3s or RKE2 renews an authority' : ''}`;
+  return isKubernetes ? howToRenew : 'Renew it';
+}
