@@ -85,6 +85,8 @@ export function remedyFor({ target: { address, tls }, error }: Silence): string 
   if (!isSilent && !tlsRefusal.test(said)) return undefined;
   if (tls?.cert && new X509Certificate(tls.cert).validToDate < new Date()) return allExpired;
   if (isSilent) return withoutQuorum;
+  if (tls?.cert && (said.includes('alert certificate expired') || isTooNew(tls.cert)))
+    return `It takes the certificate in \`--cert\`, valid from ${new X509Certificate(tls.cert).validFromDate.toISOString()}, for expired or not yet valid. ${checkClocks}, and whether the authority of the member has expired.`;
   // A port of etcd with TLS closes the connection instead.
   if (tls === undefined && said.includes('Protocol error'))
     return 'This port speaks HTTP, but not gRPC: it may serve only metrics, as 2381 does with kubeadm. Name the port for clients, usually 2379, with `https://` if it has TLS.';
@@ -102,6 +104,10 @@ const inPem = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 export const certificatesIn = (file: Buffer | string): X509Certificate[] =>
   (file.toString().match(inPem) ?? []).map((pem) => new X509Certificate(pem));
 
+const isTooNew = (cert: Buffer): boolean => new X509Certificate(cert).validFromDate > new Date();
+
+const checkClocks = 'Check the clocks of this machine, of the member, and where it was issued';
+
 const hasOnlyExpired = (file: Buffer): boolean =>
   certificatesIn(file).every(({ validToDate }) => validToDate < new Date());
 
@@ -116,6 +122,8 @@ export function certificateRemedy(said: string): string | undefined {
     return 'Another authority signed its certificate, perhaps an intermediate one: name that with `--cacert`, or `ca` in the cluster file';
   if (forOtherAddresses.test(said))
     return 'Its certificate is for other addresses: use one of those, or issue a new certificate';
+  if (said.includes('certificate is not yet valid'))
+    return `Its certificate is valid only in the future. ${checkClocks}`;
   if (/certificate has expired/.test(said))
     return `${howToRenew}. To look at the cluster before, add \`--insecure-skip-tls-verify\``;
   return undefined;

@@ -89,3 +89,17 @@ test('an expired authority is not cured by new certificates', async () => {
   expect(remedyWith(old)).toContain('The authority in `--cacert` has expired');
   expect(remedyWith(Buffer.concat([old, ca]))).toContain('Renew its certificate');
 });
+
+// github.com/kubernetes-sigs/cluster-api/issues/4304
+test('a certificate that is not valid yet points to a wrong clock', async () => {
+  const { issue } = await createAuthority('etcd-ca');
+  const validity = { notBefore: new Date('2098-01-01'), notAfter: new Date('2099-01-01') };
+  const early = await issue({ commonName: 'root', validity });
+  const valid = await issue({ commonName: 'root' });
+  for (const [tls, error] of [
+    [early, 'alert bad certificate'],
+    [valid, 'ssl/tls alert certificate expired'],
+    [valid, 'certificate is not yet valid'],
+  ] as const)
+    expect(remedyFor({ target: { ...target, tls }, error })).toContain('Check the clocks');
+});
