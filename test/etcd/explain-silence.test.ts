@@ -103,3 +103,9 @@ test('a certificate that is not valid yet points to a wrong clock', async () => 
   ] as const)
     expect(remedyFor({ target: { ...target, tls }, error })).toContain('Check the clocks');
 });
+
+// github.com/etcd-io/etcd/issues/11786
+test('members that were all changed to TLS at once need no restore', () => {
+  const remedy = remedyFor({ target, error: 'no connection within 3000 ms' });
+  expect(remedy).toContain('go back to `http://`');
+});

@@ -1353,3 +1353,17 @@ test('what renews the certificates of Kubernetes does not renew their authority'
   expect(remedyOf('the certificate of m1')).toContain('`kubeadm certs renew all`');
   expect(remedyOf('the certificate of the authority')).toMatch(/same key.*Neither `kubeadm/);
 });
+
+// github.com/etcd-io/website/issues/604
+test('flags alone do not change members to TLS', () => {
+  const plain = listed.map((each) => ({ ...each, peerUrls: [`http://${each.name}:2380`] }));
+  const members = healthy.members.map((each) => ({
+    ...each,
+    reaches: each.reaches?.filter((id) => id !== 'm3-id'),
+  }));
+  const { findings } = diagnose({ ...healthy, listed: plain, members }, ['peer-address', 'tls']);
+  expect(findings.map(({ remedy }) => remedy)).toEqual([
+    expect.stringContaining('m3 listens there, without TLS'),
+    expect.stringContaining('one member at a time, run `etcdctl member update`'),
+  ]);
+});

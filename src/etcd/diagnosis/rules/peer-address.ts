@@ -80,7 +80,7 @@ function problemOf(state: ClusterState, { name, id = '' }: MemberState): Problem
   return info === undefined || moved === undefined
     ? {
         ...problem,
-        remedy: `Check that ${name} listens there, that its peer certificate is for this address, and that no firewall blocks the port. If its address has changed, ${joinsAgain ? 'remove it, and add it again as a learner' : `correct it with \`${etcdctl(state, ['member', 'update', id, '--peer-urls=URL'])}\``}`,
+        remedy: `Check that ${name} listens there, ${peerUrls.some((url) => url.startsWith('https:')) ? 'with a peer certificate for this address' : 'without TLS'}, and that no firewall blocks the port. If its address has changed, or only its scheme, ${joinsAgain ? 'remove it, and add it again as a learner' : `correct it with \`${etcdctl(state, ['member', 'update', id, '--peer-urls=URL'])}\``}`,
       }
     : {
         ...problem,

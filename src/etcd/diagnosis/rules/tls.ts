@@ -16,10 +16,13 @@ export const tls: Rule = ({ listed }) => {
           {
             severity: 'warning',
             why: `members talk to ${list(open)} without TLS: the network can read and change everything`,
-            remedy:
-              'Give the members certificates (https://etcd.io/docs/latest/op-guide/security/)',
+            remedy: `Give the members certificates (https://etcd.io/docs/latest/op-guide/security/)${open.includes('other members') ? `. ${inTurn}` : ''}`,
           },
         ],
     'members announce only https',
   );
 };
+
+/** Members read each other's addresses from the member list, which no flag changes. */
+const inTurn =
+  'Members lose each other if only their flags say `https://`. First restart each with its peer certificate; then, one member at a time, run `etcdctl member update`, and restart it with the new `--listen-peer-urls`';
