@@ -1367,3 +1367,16 @@ test('flags alone do not change members to TLS', () => {
     expect.stringContaining('one member at a time, run `etcdctl member update`'),
   ]);
 });
+
+// github.com/kubernetes-retired/etcdadm/issues/383
+test('a member that joined with a smaller quota needs that of the others', () => {
+  const state = { ...healthy, ...m2({ quotaBytes: 1000 }) };
+  const remedy = expect.stringContaining('restart m2 with `--quota-backend-bytes=10000`') as string;
+  expect(diagnose(state).findings).toMatchObject([{ rule: 'space', remedy }]);
+  const alarms = [{ memberId: 'm2-id', alarm: 'NOSPACE' }] as const;
+  expect(diagnose({ ...state, alarms }).findings).toMatchObject([
+    { remedy, commands: [expect.stringContaining('alarm disarm')] },
+  ]);
+  const members = state.members.map((each) => ({ ...each, dbSizeBytes: 9000 }));
+  expect(diagnose({ ...state, members }).findings[0]?.remedy).toContain('Free space');
+});

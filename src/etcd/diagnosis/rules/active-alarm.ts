@@ -6,7 +6,14 @@ import { freeSpace } from '../free-space.ts';
 import { howToCompact } from '../how-to-compact.ts';
 import { judged, type Problem, type Rule } from '../rule.ts';
 import type { ClusterState } from '../state.ts';
-import { currentBytes, mostBelow, noneToFree, quotaOf, warnFrom } from './space.ts';
+import {
+  currentBytes,
+  howToAlignQuotas,
+  mostBelow,
+  noneToFree,
+  quotaOf,
+  warnFrom,
+} from './space.ts';
 
 /** An alarm stops the writes of the whole cluster, whoever raised it: after a restore, that member no longer exists. */
 export const activeAlarm: Rule = (state) => {
@@ -45,6 +52,8 @@ function full(state: ClusterState): Problem {
     severity: 'failure',
     why: `the alarm NOSPACE is active: the database is full${mostBelow(state)}, and etcd refuses writes`,
   } as const;
+  const align = howToAlignQuotas(state);
+  if (align) return { ...problem, remedy: `${align}. Then end the alarm`, commands: [disarm] };
   const current = currentBytes(state, Math.min(...quotas));
   // A member forgets the time when it restarts, but not the revision.
   const isNeverCompacted =

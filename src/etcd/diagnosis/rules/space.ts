@@ -26,6 +26,7 @@ export const space: Rule = (state) => {
   if (share < warnFrom && untold.length > 0) return { unseen: `the quota of ${nameList(untold)}` };
   const current = currentBytes(state, quotaBytes);
   const { how, commands } = freeSpace(state);
+  const align = howToAlignQuotas(state);
   const used = `${(100 * share).toFixed(share > 0.1 ? 0 : 1)}% of its quota of ${bytes(quotaBytes)}`;
   return judged(
     share < warnFrom
@@ -35,19 +36,25 @@ export const space: Rule = (state) => {
             severity: share >= fullFrom ? 'failure' : 'warning',
             member: name,
             why: `the database of ${name} uses ${used}${mostBelow(state)}: nobody can write once it is full`,
-            ...(current === undefined
-              ? {
-                  remedy: `${sentenceCase(how)}, or ${howToRaiseQuota(state)}`,
-                  commands,
-                }
-              : {
-                  remedy: `${noneToFree(current)}, or ${howToRaiseQuota(state)}`,
-                }),
+            remedy:
+              align ??
+              `${current === undefined ? sentenceCase(how) : noneToFree(current)}, or ${howToRaiseQuota(state)}`,
+            ...(align === undefined && current === undefined && { commands }),
           },
         ],
     quotaBytes === Infinity ? 'the databases have no quota' : `the fullest database uses ${used}`,
   );
 };
+
+/** The smallest quota stops the whole cluster. Undefined unless all databases have room in the largest one. */
+export function howToAlignQuotas({ members }: ClusterState): string | undefined {
+  const largest = Math.max(...members.map((member) => quotaOf(member) ?? 0));
+  const smaller = members.filter((member) => (quotaOf(member) ?? largest) < largest);
+  const hasRoom = members.every(({ dbSizeBytes }) => dbSizeBytes < warnFrom * largest);
+  return smaller.length > 0 && hasRoom
+    ? `Other members have a larger quota, with enough room: restart ${nameList(smaller)} with \`--quota-backend-bytes=${largest === Infinity ? -1 : largest}\`, too`
+    : undefined;
+}
 
 /** Infinite if it is switched off; undefined if it is unknown. */
 export function quotaOf({ quotaBytes, settings, id }: MemberState): number | undefined {
