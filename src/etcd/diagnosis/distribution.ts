@@ -13,7 +13,10 @@ export interface Distribution {
   readonly bundle?: string;
 }
 
-const raiseQuota = 'restart all members with a larger `--quota-backend-bytes`';
+/** With such a file, etcd ignores all flags and variables. */
+export const inConfigFile = '(inside their `--config-file`, if they have one)';
+
+const raiseQuota = `restart all members with a larger \`--quota-backend-bytes\` ${inConfigFile}`;
 
 const rancher: Distribution = {
   // It also contains snapshots.

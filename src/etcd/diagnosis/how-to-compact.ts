@@ -1,4 +1,4 @@
-import { distributionOf } from './distribution.ts';
+import { distributionOf, inConfigFile } from './distribution.ts';
 import { quotaOf } from './rules/space.ts';
 import type { ClusterState } from './state.ts';
 import { usualGrowth } from './usual-growth.ts';
@@ -11,7 +11,7 @@ const reserve = 0.8;
 export const howToCompact = (state: ClusterState): string =>
   distributionOf(state)
     ? `Find out why the API servers do not compact, as they do every 5 minutes unless \`--etcd-compaction-interval\` is 0${state.hasAuth === true ? ', or their user lacks the role `root`' : ''}`
-    : `Start all members with ${compactingFlags(state)}`;
+    : `Start all members with ${compactingFlags(state)} ${inConfigFile}`;
 
 /**
  * The flags for compactions that make room before the database is full. With the mode `revision`, etcd reads a time as a

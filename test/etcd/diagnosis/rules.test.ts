@@ -486,7 +486,7 @@ const broken: readonly [string, Partial<ClusterState>, RegExp][] = [
       ...all({ dbSizeBytes: 9900, compactedAtMs: 0 }),
       alarms: [{ memberId: 'x', alarm: 'NOSPACE' }],
     },
-    /Nothing was compacted\. Start .*-retention 1h`, or it fills up again\. First free space in this order/,
+    /Nothing was compacted\. Start .*-retention 1h` .*, or it fills up again\. First free space in this order/,
   ],
   [
     'active-alarm',
@@ -1086,7 +1086,7 @@ test('a learner that receives a snapshot does not shorten the advised retention'
     isLearner: each.name === 'm3',
   }));
   const { findings } = diagnose({ ...healthy, members }, ['compaction']);
-  expect(findings[0]?.remedy).toContain('--auto-compaction-retention 1h');
+  expect(findings[0]?.remedy).toContain('-retention 1h` (inside their `--config-file`');
 });
 
 test('does not say that 3.4 never compacts, because it does not tell when', () => {
