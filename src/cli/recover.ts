@@ -74,7 +74,7 @@ export default command({
       else return await recover(client, given);
     } catch (error) {
       throw error instanceof EtcdError
-        ? explainError(error, given.revision, connectionTo(target, given))
+        ? explainError(error, given.revision, connectionTo(target, given), target)
         : error;
     }
     return exitCode.held;

@@ -1,10 +1,11 @@
 import type { EtcdClient } from '../../etcd/client.ts';
+import { remedyFor } from '../../etcd/explain-silence.ts';
 import { DrillError, exitCode, messageOf } from '../../lib/errors.ts';
 
 /** The error for an endpoint that does not answer, which says nothing about the restore. */
 export const notComparable = (client: EtcdClient, error: unknown): DrillError =>
   new DrillError(
-    `Cannot compare ${client.target.member} with the backup: ${messageOf(error)}. Name endpoints of a cluster that has a leader, and a \`--user\` if it has authentication.`,
+    `Cannot compare ${client.target.member} with the backup: ${messageOf(error)}. ${remedyFor({ target: client.target, error }) ?? 'Name endpoints of a cluster that has a leader.'}`,
     exitCode.inconclusive,
     error,
   );

@@ -1,6 +1,6 @@
-import { learnerRefusal } from '../../etcd/authorization.ts';
+import type { EtcdTarget } from '../../etcd/client.ts';
 import type { EtcdError } from '../../etcd/error.ts';
-import { nameVoter, refusesLogins, restartForLogins } from '../../etcd/explain-silence.ts';
+import { refusesLogins, remedyFor, restartForLogins } from '../../etcd/explain-silence.ts';
 import { freeSpace } from '../../etcd/diagnosis/free-space.ts';
 import { DrillError } from '../../lib/errors.ts';
 
@@ -12,9 +12,8 @@ export function explainError(
   error: EtcdError,
   revision: number | undefined,
   login: readonly string[],
+  target: EtcdTarget,
 ): DrillError {
-  if (learnerRefusal.test(error.details))
-    return new DrillError(`${error.message}. ${nameVoter}`, undefined, error);
   const advice = /compacted/.test(error.details)
     ? 'etcd has removed that revision: take the keys from a backup with `--from FILE`.'
     : /future revision/.test(error.details)
@@ -23,9 +22,10 @@ export function explainError(
         ? fullText(revision, login)
         : refusesLogins.test(error.details)
           ? `Name another member with \`--endpoints\`, and restart this one: ${restartForLogins}.`
-          : /permission denied|auth|user name/.test(error.details)
+          : /permission denied|user name is empty/.test(error.details)
             ? 'Log in as a user who may read and write these keys, with `--user` or `user` in the cluster file.'
-            : 'Check the member, or name another with `--endpoints`, and run the command again.';
+            : (remedyFor({ target, error }) ??
+              'Check the member, or name another with `--endpoints`, and run the command again.');
   return new DrillError(`${error.message}. ${advice}`, undefined, error);
 }
 

@@ -1,5 +1,6 @@
 import { fromBinary } from '@bufbuild/protobuf';
 import { afterAll, expect, test } from 'vitest';
+import { notComparable } from '../../../src/backup/restore/not-comparable.ts';
 import { exitCode } from '../../../src/lib/errors.ts';
 import { openClient, type EtcdClient } from '../../../src/etcd/client.ts';
 import {
@@ -148,7 +149,7 @@ test.each([
   const clients = [await member('m1'), await member('m2', state)] as const;
   await expect(verifyRestore(snapshot, [...clients])).rejects.toMatchObject({
     code: exitCode.inconclusive,
-    message: `Cannot compare m2 with the backup: ${reason}. Name endpoints of a cluster that has a leader, and a \`--user\` if it has authentication.`,
+    message: `Cannot compare m2 with the backup: ${reason}. Name endpoints of a cluster that has a leader.`,
   });
 });
 
@@ -250,4 +251,12 @@ test('counts a bump from the newest revision, even if a compaction is above it',
   expect(await verifyRestore(path, [await member('m1')], { bump: 5 })).toMatchObject({
     revision: 20,
   });
+});
+
+test('says what a secured member needs', async () => {
+  const client = await member('m1');
+  expect(notComparable(client, 'self-signed certificate in certificate chain').message).toContain(
+    '`--cacert`',
+  );
+  expect(notComparable(client, 'etcdserver: user name is empty').message).toContain('`--user`');
 });
