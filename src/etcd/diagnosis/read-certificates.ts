@@ -54,14 +54,21 @@ export async function readCertificates(
         [`the certificate of an intermediate ${ofAuthority}`, each] as const,
       ]),
   );
+  // Tools give all their authorities the same name.
+  const isSigned = (whose: string): boolean =>
+    (new Map(shown).get(whose) ?? []).some((each) =>
+      trusted.some(({ publicKey }) => each.verify(publicKey)),
+    );
   const leaves = [...shown, ...own].map(([whose, [first]]) => [whose, first] as const);
   return [...leaves, ...intermediate.values(), ...authorities].map(([whose, certificate]) => {
     const peer = listed.find(({ id, name }) => whose === peerCertificateOf(name || id));
     if (certificate === undefined) return { whose };
     const ending = { whose, endsAt: certificate.validToDate.toISOString() };
-    if (isAutomatic(certificate) && !isTrusted(certificate)) return { ...ending, isAutomatic: true };
+    if (isAutomatic(certificate) && !isTrusted(certificate))
+      return { ...ending, isAutomatic: true };
     return {
       ...ending,
+      ...(peer && trusted.length > 0 && { isSigned: isSigned(whose) }),
       ...(peer && namesOfOthers(certificate, peer)),
       ...(peer && isForServersOnly(certificate) && { isForServersOnly: true }),
     };

@@ -150,6 +150,8 @@ export const clusterState = z.object({
         onlyFor: z.string().optional(),
         /** Of a peer port: members also use it as clients of each other. */
         isForServersOnly: z.boolean().optional(),
+        /** Of a peer port: whether the authority in `--cacert` signed it. */
+        isSigned: z.boolean().optional(),
         /** Whether etcd made it itself, with `--auto-tls` or `--peer-auto-tls`. Members verify no such certificate. */
         isAutomatic: z.boolean().optional(),
       }),

@@ -6,7 +6,10 @@ import { expect, test, vi } from 'vitest';
 import { createAuthority } from '../../../src/cluster/pods/authority.ts';
 import { tlsTo } from '../../../src/etcd/connection.ts';
 import { readCertificates } from '../../../src/etcd/diagnosis/read-certificates.ts';
-import { automaticCertificate, certificateByIntermediate } from '../../fixtures/intermediate-authority.ts';
+import {
+  automaticCertificate,
+  certificateByIntermediate,
+} from '../../fixtures/intermediate-authority.ts';
 
 test('of several authorities, only the one that signed matters', async () => {
   // They must end at different times, or the test could not tell them apart.
@@ -89,4 +92,16 @@ test('the address in a certificate that etcd made itself does not matter', async
   const [found] = await readCertificates([], [peer]);
   expect(found).toMatchObject({ isAutomatic: true });
   expect(found).not.toHaveProperty('onlyFor');
+});
+
+test('tells authorities with the same name apart', async () => {
+  const [ours, other] = [await createAuthority('etcd-ca'), await createAuthority('etcd-ca')];
+  await using server = createServer(await ours.issue({ commonName: 'm1', hosts: ['127.0.0.1'] }));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const peerUrls = [`https://${address}`];
+  const peer = { id: '1', name: 'm1', peerUrls, clientUrls: [], isLearner: false };
+  const readWith = async (ca: Buffer) =>
+    (await readCertificates([{ member: 'm1', address, tls: { ca } }], [peer]))[1]?.isSigned;
+  expect([await readWith(ours.ca), await readWith(other.ca)]).toEqual([true, false]);
 });

@@ -1380,3 +1380,17 @@ test('a member that joined with a smaller quota needs that of the others', () =>
   const members = state.members.map((each) => ({ ...each, dbSizeBytes: 9000 }));
   expect(diagnose({ ...state, members }).findings[0]?.remedy).toContain('Free space');
 });
+
+// github.com/etcd-io/etcd/issues/14324
+test('a member whose peer certificate is from another authority is refused', () => {
+  const whyWith = (areOthersSigned: boolean) => {
+    const certificates = names.map((name) => ({
+      whose: `the peer certificate of ${name}`,
+      isSigned: name !== 'm2' && areOthersSigned,
+    }));
+    return diagnose({ ...healthy, ...m2({ unhealthy: 'no leader' }), certificates }).findings[0]
+      ?.why;
+  };
+  expect(whyWith(true)).toContain('not from the authority of the healthy members');
+  expect(whyWith(false)).toBe('m2 is not healthy (no leader)');
+});

@@ -54,8 +54,7 @@ function problemOf(state: ClusterState, member: MemberState): Problem {
     member: name,
     why: `${name} is not healthy (${unhealthy})`,
   } as const;
-  const { onlyFor, endsAt, isForServersOnly, isAutomatic } =
-    state.certificates?.find(({ whose }) => whose === peerCertificateOf(name)) ?? {};
+  const { onlyFor, endsAt, isForServersOnly, isAutomatic } = peerCertificate(state, name) ?? {};
   if (onlyFor !== undefined)
     return {
       ...failure,
@@ -73,6 +72,12 @@ function problemOf(state: ClusterState, member: MemberState): Problem {
       ...failure,
       why: `${name} is not healthy, and its peer certificate has expired: other members refuse it`,
       remedy: `Renew the certificate, and restart ${name}`,
+    };
+  if (hasOtherAuthority(state, name))
+    return {
+      ...failure,
+      why: `${name} is not healthy, and its peer certificate is not from the authority of the healthy members: they refuse it, unless they trust both`,
+      remedy: `Issue a peer certificate for ${name} from their authority, let it trust that authority, and restart it. If that does not help, read its log`,
     };
   if (unhealthy !== undefined && refusesLogins.test(unhealthy))
     return { ...failure, remedy: `Restart ${name}: ${restartForLogins}` };
@@ -129,6 +134,17 @@ function problemOf(state: ClusterState, member: MemberState): Problem {
     commands,
   };
 }
+
+const peerCertificate = ({ certificates }: ClusterState, name: string) =>
+  certificates?.find(({ whose }) => whose === peerCertificateOf(name));
+
+/** Members may have another authority than clients, so only a difference between them tells. */
+const hasOtherAuthority = (state: ClusterState, name: string): boolean =>
+  peerCertificate(state, name)?.isSigned === false &&
+  state.members
+    .filter(({ unhealthy }) => unhealthy === undefined)
+    .every((each) => peerCertificate(state, each.name)?.isSigned === true) &&
+  state.members.some(({ unhealthy }) => unhealthy === undefined);
 
 /** A member that shows a certificate runs, and this machine reaches it. */
 function rejectedCertificate(
