@@ -49,6 +49,7 @@ export function changeLines(
           '',
           'To see what can be written back, name the revision before the change:',
           `  ${commandAt(first - 1)}`,
+          ...(log.isSplit() ? [split] : []),
         ]),
   ];
 }
@@ -60,6 +61,9 @@ function sinceItBegan(backups: readonly KeptBackup[], revision: number): readonl
     ofOld.every((old) => old.manifest.takenAt < manifest.takenAt),
   );
 }
+
+const split =
+  'That is before the largest deletion. Keys were written between the deletions, so repeat it for each other one that was a mistake, the newest first.';
 
 const compare = 'To find older deletions, compare with a backup: `--from FILE`.';
 

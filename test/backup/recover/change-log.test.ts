@@ -44,3 +44,20 @@ test('counts keys with a lease apart, and new keys not at all', () => {
   log.add({ type: 'put', kv: { ...kv, version: 2, modRevision: 4 } });
   expect(log.newest('changed')).toMatchObject([{ revision: 4, keys: 1 }]);
 });
+
+test('an earlier deletion does not hide what was written after it', () => {
+  const log = changeLog();
+  const remove = (key: string, writtenAt: number, at: number): void => {
+    const prev = { key, value: '', createRevision: 2, modRevision: writtenAt, version: 1 };
+    log.add({ ...deletion(key, at), prev });
+  };
+  remove('/test', 3, 4);
+  expect([log.beginOfLast(), log.isSplit()]).toEqual([4, false]);
+  for (const key of ['/a', '/b', '/c']) remove(key, 2, 7);
+  remove('/new', 6, 7);
+  expect([log.beginOfLast(), log.isSplit()]).toEqual([7, true]);
+  remove('/lock', 8, 9);
+  expect(log.beginOfLast()).toBe(7);
+  remove('/later', 10, 5000);
+  expect([log.beginOfLast(), log.isSplit()]).toEqual([5000, false]);
+});
