@@ -70,3 +70,10 @@ test('checks that could not look for the same reason share a line', () => {
   const text = diagnosisText({ members } as never, diagnosis, { verbose: true }).join('\n');
   expect(text).toContain('? slow-disk and starved-cpu: not looked at: m2');
 });
+
+test('commands of drill read the password from the same file', () => {
+  const shell = { members, ...loginOf({ user: 'ops', 'password-file': 'pw' }, {}) };
+  expect(drillCommand(shell, ['backup'])).toMatch(/--user ops --password-file pw$/);
+  expect(etcdctl(shell, ['defrag'])).toMatch(/--user ops$/);
+  expect(drillCommand({ ...shell, lacksRoot: true }, ['backup'])).toMatch(/--user root$/);
+});

@@ -4,7 +4,7 @@ import type { Login } from '../../etcd/diagnosis/commands.ts';
 import { fromHere } from '../../lib/from-here.ts';
 import type { AccessFlags } from '../access.ts';
 
-const names = ['cacert', 'cert', 'key', 'user'] as const;
+const names = ['cacert', 'cert', 'key', 'user', 'password-file'] as const;
 
 /** What recommended commands need besides an endpoint. `etcdctl` reads its variables itself. */
 export function loginOf(

@@ -19,7 +19,13 @@ export const answering = ({ members }: Shell): MemberState[] =>
 
 /** With authentication, etcd always has the user root. */
 const loginOf = ({ login = [], lacksRoot }: Login): readonly string[] =>
-  login.map((word, index) => (lacksRoot && login[index - 1] === '--user' ? 'root' : word));
+  lacksRoot
+    ? withoutPassword(login.map((word, index) => (login[index - 1] === '--user' ? 'root' : word)))
+    : login;
+
+/** Only drill has this flag: `etcdctl` prompts for the password. */
+const withoutPassword = (login: readonly string[]): string[] =>
+  login.filter((word, index) => ![word, login[index - 1]].includes('--password-file'));
 
 /** For what takes long with a large database: by default, `etcdctl` gives up after 5 s. */
 export const patiently = ['--command-timeout', '10m'];
@@ -31,7 +37,7 @@ export function etcdctl(
   at: readonly MemberState[] = answering(shell).slice(0, 1),
 ): string {
   const { hasVariable, members } = shell;
-  const login = loginOf(shell);
+  const login = withoutPassword(loginOf(shell));
   const endpoints = at.flatMap(({ endpoint }) => endpoint ?? []).join(',');
   // Its own `etcdctl` uses the v2 API otherwise.
   const api = members.some(({ version }) => version.startsWith('3.3.')) ? 'ETCDCTL_API=3 ' : '';
