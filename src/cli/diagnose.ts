@@ -79,7 +79,13 @@ async function read(given: Flags): Promise<ClusterState> {
   });
   const prefixes = voter && (await readPrefixes(voter));
   const backupAt = await newestBackupOf(state, given.backup ?? 'backups');
-  return { ...state, ...loginOf(given, process.env), ...(prefixes && { prefixes }), backupAt };
+  return {
+    ...state,
+    ...loginOf(given, process.env),
+    ...(prefixes && { prefixes }),
+    backupAt,
+    ...(given.backup && { backupFolder: given.backup }),
+  };
 }
 
 async function newestBackupOf({ clusterId = '', revision }: ClusterState, folder: string) {

@@ -165,6 +165,8 @@ export const clusterState = z.object({
     .optional(),
   /** When the newest known backup was taken; null if there is none. */
   backupAt: z.string().nullable().optional(),
+  /** The folder of the backups, if one was named. */
+  backupFolder: z.string().optional(),
   /** What commands need besides an endpoint: the names of files with certificates, and of the user. */
   login: texts.optional(),
   /** Whether drill logged in as a user without the role root, to whom etcd refuses almost every command. */

@@ -1394,3 +1394,9 @@ test('a member whose peer certificate is from another authority is refused', () 
   expect(whyWith(true)).toContain('not from the authority of the healthy members');
   expect(whyWith(false)).toBe('m2 is not healthy (no leader)');
 });
+
+test('whoever has named the folder of the backups gets a command for that folder', () => {
+  const [finding] = diagnose({ ...healthy, backupAt: null, backupFolder: '/srv/etcd' }).findings;
+  expect(finding?.remedy).not.toContain('`--backup`');
+  expect(finding?.commands).toEqual(['drill backup --to /srv/etcd --endpoints 10.0.0.1:2379']);
+});

@@ -5,7 +5,7 @@ const dayMs = 86_400_000;
 
 /** Only backups of drill are known, in the folder that was named. */
 export const backup: Rule = (state) => {
-  const { backupAt, takenAt = '' } = state;
+  const { backupAt, backupFolder, takenAt = '' } = state;
   if (backupAt === undefined) return { unseen: 'backups' };
   const isRecent = backupAt !== null && Date.parse(takenAt) - Date.parse(backupAt) < dayMs;
   return judged(
@@ -15,8 +15,10 @@ export const backup: Rule = (state) => {
           {
             severity: 'warning',
             why: `no backup of the last 24 hours is known${backupAt === null ? '' : `: the newest is of ${backupAt.slice(0, 10)}`}`,
-            remedy: 'Name the folder of your backups with `--backup`, or take one',
-            commands: [drillCommand(state, ['backup', '--to', 'backups'])],
+            remedy: backupFolder
+              ? 'Only backups that drill took count. Take one'
+              : 'Name the folder of your backups with `--backup`, or take one',
+            commands: [drillCommand(state, ['backup', '--to', backupFolder ?? 'backups'])],
           },
         ],
     `the newest backup is of ${backupAt}`,
