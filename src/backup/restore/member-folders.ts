@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, type Stats, statSync } from 'node:fs';
 import { chmod, lchown, mkdir, open, readdir, rename, rm, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { quoted } from '../../lib/advice.ts';
 import { DrillError, explained } from '../../lib/errors.ts';
 import type { LocalMember } from './planned-member.ts';
 
@@ -19,12 +20,24 @@ interface Folder {
 export function refuseOccupied(members: readonly LocalMember[]): void {
   for (const { owner, what, path } of members.flatMap(foldersOf)) {
     refuseForeign({ owner, what, path });
-    const found = entriesOf({ owner, what, path }).find((entry) => !harmless.has(entry));
-    if (found !== undefined)
+    const found = entriesOf({ owner, what, path }).filter((entry) => !harmless.has(entry));
+    if (found.length > 0)
       throw new DrillError(
-        `The ${what} ${path} of ${owner} is not empty (it has ${found}), and a restore never overwrites files: stop its etcd and move it away (\`mv ${path} ${path}.old\`), or name another.`,
+        `The ${what} ${path} of ${owner} is not empty (it has ${found[0]}), and a restore never overwrites files: stop its etcd and move them away (\`${moveAway(path, found)}\`), or name another.`,
       );
   }
+}
+
+/** The folder itself stays, with its owner: it is often the mount point of a disk. */
+function moveAway(path: string, entries: readonly string[]): string {
+  let old = `${path}.old`;
+  for (let number = 2; existsSync(old); number += 1) old = `${path}.old${number}`;
+  const hidden = entries.filter((entry) => entry.startsWith('.'));
+  const sources = [
+    ...(hidden.length < entries.length ? [`${quoted(path)}/*`] : []),
+    ...hidden.map((entry) => quoted(join(path, entry))),
+  ];
+  return `mkdir ${quoted(old)} && mv ${sources.join(' ')} ${quoted(old)}`;
 }
 
 /**

@@ -286,7 +286,7 @@ describe('rejects a plan with', () => {
     const dataDir = join(host, 'old');
     const planned = readMembers([`m1=http://127.0.0.1:1=${dataDir}`]);
     expect(await refusal(plan({ members: planned }))).toBe(
-      'The data directory /host/old of m1 is not empty (it has member), and a restore never overwrites files: stop its etcd and move it away (`mv /host/old /host/old.old`), or name another.',
+      'The data directory /host/old of m1 is not empty (it has member), and a restore never overwrites files: stop its etcd and move them away (`mkdir /host/old.old && mv /host/old/* /host/old.old`), or name another.',
     );
   });
 

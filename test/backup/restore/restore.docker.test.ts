@@ -114,7 +114,7 @@ describe('a separate WAL directory', () => {
     expect(readdirSync(join(dataDir, 'member'))).toEqual(['snap']);
 
     await expect(restoreFiles(planApart(join(folder.path, 'next'), walDir))).rejects.toThrow(
-      /^The WAL directory \S+wal-apart of m1 is not empty \(it has \S+\), and a restore never overwrites files: stop its etcd and move it away/,
+      /^The WAL directory \S+wal-apart of m1 is not empty \(it has \S+\), and a restore never overwrites files: stop its etcd and move them away/,
     );
     expect(readdirSync(folder.path)).not.toContain('next');
   }, 60_000);
