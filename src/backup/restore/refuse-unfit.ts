@@ -41,8 +41,13 @@ export function refuseLeftOut(
     );
   const leftOut = started.filter((old) => !isPlanned(old));
   if (leftOut.length === 0 || leftOut.length === started.length) return;
+  // Only a quorum can replace members.
+  const next =
+    leftOut.length >= quorum(started.length)
+      ? `If they are still running, do not restore, but replace the others: ${replacement(started.filter(isPlanned), leftOut, former.kubernetes)}. Otherwise name`
+      : 'It cannot have learners: add those after the start. Name';
   throw new DrillError(
-    `The plan lacks some members of the backed-up cluster: ${formerText(leftOut)}. A restore creates a new cluster. If they are still running, do not restore, but replace the others: ${replacement(started.filter(isPlanned), leftOut, former.kubernetes)}. Otherwise name all members with \`--member\`, or confirm a different cluster with \`--new-addresses\`.`,
+    `The plan lacks some members of the backed-up cluster: ${formerText(leftOut)}. A restore creates a new cluster. ${next} all members with \`--member\`, or confirm a different cluster with \`--new-addresses\`.`,
   );
 }
 

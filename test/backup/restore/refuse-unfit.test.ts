@@ -68,3 +68,11 @@ test('rejects a second cluster beside one that has lost a member, and says how t
   expect(() => refuseSecond(summary, [m1, m2, probed('m3', 'running')])).not.toThrow();
   expect(() => refuseSecond(summary, [probed('m1', 'silent')])).not.toThrow();
 });
+
+test('a minority that was left out, such as a learner, cannot replace the others', () => {
+  const members = [...summary.members, { ...former('m4', 'm4.example'), isLearner: true }];
+  const voters = readMembers([1, 2, 3].map((n) => `m${n}=http://m${n}.example:2380=/data/${n}`));
+  expect(() => refuseLeftOut({ members }, voters)).toThrow(
+    /: m4 \S+ A restore creates a new cluster\. It cannot have learners: add those after the start\. Name all .*`--new-addresses`/,
+  );
+});
