@@ -91,7 +91,7 @@ export function remedyFor({ target: { address, tls }, error }: Silence): string 
   if (tls === undefined && said.includes('Protocol error'))
     return 'This port speaks HTTP, but not gRPC: it may serve only metrics, as 2381 does with kubeadm. Name the port for clients, usually 2379, with `https://` if it has TLS.';
   if (tls === undefined)
-    return 'This port may need TLS: write `https://`, and name its authority with `--cacert`, or `ca` in the cluster file.';
+    return 'This port may need TLS: write `https://`, and name its authority with `--cacert`, or `ca` in the cluster file. If it is that of `--listen-client-http-urls`, name the one for gRPC instead.';
   if (tls.cert === undefined)
     return 'It requires a client certificate: add `--cert` and `--key`, or `cert` and `key` in the cluster file.';
   return isForServersOnly(new X509Certificate(tls.cert))

@@ -52,7 +52,7 @@ test('a member that refuses every login must be restarted', () => {
 test('a port for metrics needs no TLS, but another port', () => {
   expect(remedyFor({ target, error: 'Protocol error' })).toMatch(/only metrics.*usually 2379/);
   const error = 'connection closed before the HTTP/2 handshake';
-  expect(remedyFor({ target, error })).toContain('This port may need TLS');
+  expect(remedyFor({ target, error })).toMatch(/may need TLS.*`--listen-client-http-urls`/);
 });
 
 // github.com/etcd-io/etcd/issues/10643

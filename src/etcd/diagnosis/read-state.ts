@@ -43,17 +43,19 @@ export async function readState(
       `No member answers: ${who.join(', ')}. Check that etcd is running, that these are client addresses, and the credentials (\`--cacert\`, \`--cert\`, \`--key\`, \`--user\`).`,
     );
   }
+  const downgradesTo = asked.find((each) => each.downgradesTo !== undefined)?.downgradesTo;
+  const stored = downgradesTo ? asked.flatMap(({ member }) => member.storageVersion ?? []) : [];
   const told =
     versions.find(({ cluster }) => cluster !== undecided)?.cluster ??
     // With `--listen-client-http-urls` this port serves no `/version`. The cluster follows its oldest member.
+    // In a downgrade it goes ahead, and the storage version follows.
     (versions.length === 0
-      ? `3.${Math.min(...answering.map((one) => minorOf(one)))}.0`
+      ? `3.${Math.min(...[...answering, ...stored].map((one) => minorOf(one)))}.0`
       : undefined);
   if (told === undefined)
     throw new DrillError(
       `The cluster has no version yet (\`${undecided}\`): it has no leader, or has just started. Wait until \`/version\` of a member shows one, then run again.`,
     );
-  const downgradesTo = asked.find((each) => each.downgradesTo !== undefined)?.downgradesTo;
   return {
     clusterVersion: told,
     oldEntriesUpTo: unreported.oldEntriesUpTo,

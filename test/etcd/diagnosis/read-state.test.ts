@@ -152,3 +152,16 @@ test.each([
   );
   expect(new Set(members.map(({ unhealthy }) => unhealthy))).toEqual(new Set([reason, undefined]));
 });
+
+test('without `/version`, the storage version tells that a downgrade has begun', async () => {
+  const status = {
+    header: { memberId: 0xabn },
+    version: '3.6.16',
+    storageVersion: '3.5.0',
+    downgradeInfo: { enabled: true, targetVersion: '3.5.0' },
+  };
+  await using etcd = await startFakeEtcd(() => answer(StatusResponseSchema, status));
+  await using client = openClient({ member: 'm1', address: etcd.address });
+  const target = { name: 'm1', address: etcd.address, admin: openAdmin(client) };
+  expect((await readState([target], unreported)).clusterVersion).toBe('3.5.0');
+});
