@@ -59,7 +59,7 @@ export async function settlePlan(request: RestoreRequest): Promise<SettledRestor
   const probed = await probeAll(placesOf(request, former), restoredIds(members, token));
   refuseRunning(probed, { ...request, kubernetes: summary.kubernetes });
   if (!request.newAddresses) refuseSecond(former, probed);
-  const tool = await request.findTool(manifest?.etcdVersion ?? releaseOf(summary, members));
+  const tool = await request.findTool(releaseOf(backup, members));
   refuseNewer(summary, tool.version);
   const plan = {
     snapshot,
@@ -72,12 +72,13 @@ export async function settlePlan(request: RestoreRequest): Promise<SettledRestor
   return { plan, summary, probed, ...(manifest && { manifest }) };
 }
 
-/** Other tools leave no manifest, but the file has the minor version of the cluster. */
+/** The file has the minor version of the cluster. During an upgrade, the member in the manifest may be one ahead. */
 function releaseOf(
-  { clusterVersion, authEnabled }: VerifiedBackup['summary'],
+  { summary: { clusterVersion, authEnabled }, manifest }: VerifiedBackup,
   members: readonly PlannedMember[],
 ): string | undefined {
-  if (clusterVersion === '') return undefined;
+  const own = manifest?.etcdVersion;
+  if (clusterVersion === '' || (own && minorOf(own) !== minorOf(clusterVersion) + 1)) return own;
   return releaseToChoose(minorOf(clusterVersion), { members, hasAuth: authEnabled });
 }
 

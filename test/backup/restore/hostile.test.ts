@@ -334,3 +334,13 @@ describe('rejects a plan with', () => {
     }
   });
 });
+
+test.each([
+  ['3.7.1', /^3\.7\.1$/],
+  ['3.8.0', /^3\.7\./],
+])('restores the backup of a member on %s with the version of its cluster', async (own, usual) => {
+  written(folder.path, whole);
+  written(folder.path, JSON.stringify({ ...right, etcdVersion: own }), 'backup.db.json');
+  const findTool = (version = '') => Promise.resolve(tool(version));
+  expect((await plan({ findTool })).plan.tool.version).toMatch(usual);
+});
