@@ -29,7 +29,9 @@ export async function takeFromAny(
     members = [],
   } = isSurvivor ? {} : await wholeCluster(clients, request.signal);
   await using opened = new AsyncDisposableStack();
-  const sources = isSurvivor ? await survivors(clients, opened, onRefused) : clients;
+  const sources = isSurvivor
+    ? await survivors(clients, opened, onRefused)
+    : votersFirst(clients, members);
   const refused: Silence[] = [];
   let code: DrillError['code'] = exitCode.couldNotRun;
   for (const source of sources) {
@@ -55,6 +57,19 @@ export async function takeFromAny(
     `No member served a good snapshot:\n  ${refused.map(reasonOf).join('\n  ')}\nNo backup was written, and no older one was removed.${advice === undefined ? '' : ` ${advice}`}`,
     code,
   );
+}
+
+/** Some releases let a learner serve a snapshot, but not hash its data for the comparison. */
+export function votersFirst<T extends Pick<EtcdClient, 'target'>>(
+  clients: readonly T[],
+  members: readonly {
+    readonly target: EtcdTarget;
+    readonly info: { readonly isLearner: boolean };
+  }[],
+): T[] {
+  const isLearner = ({ target: { address } }: T): boolean =>
+    members.some(({ target, info }) => info.isLearner && target.address === address);
+  return clients.toSorted((a, b) => Number(isLearner(a)) - Number(isLearner(b)));
 }
 
 const cutOff =

@@ -3,7 +3,7 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { checkServerIdentity, type PeerCertificate } from 'node:tls';
 import { expect, test } from 'vitest';
 import { adviceFor } from '../../../src/backup/take/acknowledged.ts';
-import { takeFromAny } from '../../../src/backup/take/take-from-any.ts';
+import { takeFromAny, votersFirst } from '../../../src/backup/take/take-from-any.ts';
 import { openClient } from '../../../src/etcd/client.ts';
 import {
   MemberListResponseSchema,
@@ -122,4 +122,13 @@ test('returns members that were not named, because only they may show keys of th
   const request = { folder: folder.path, now: () => new Date() };
   const { answering } = await takeFromAny([client], request, () => undefined);
   expect(answering.map(({ address }) => address)).toEqual([etcd.address, other.address]);
+});
+
+test('asks a learner last, because its data cannot be compared', () => {
+  const members = ['m1', 'm2', 'm3'].map((member) => ({
+    target: { member, address: `${member}:2379` },
+    info: { isLearner: member === 'm1' },
+  }));
+  const order = votersFirst(members, members).map(({ target }) => target.member);
+  expect(order).toEqual(['m2', 'm3', 'm1']);
 });
