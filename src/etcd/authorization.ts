@@ -24,19 +24,30 @@ export interface Authorization {
   headers(deadlineMs: number): Promise<Authorized>;
   /** The next call requests a new token. */
   forget(): void;
+  /** The same, but without a new token the old one stays: a member without a quorum issues none. */
+  doubt(): void;
 }
 
 export function openAuthorization(connection: Connection, credentials: Credentials): Authorization {
   let asked: Promise<Authorized> | undefined;
+  let last: Authorized | undefined;
   return {
     async headers(deadlineMs) {
-      asked ??= authorize(deadlineMs);
+      asked ??= last === undefined ? authorize(deadlineMs) : renew(last, deadlineMs);
       const authorized = await asked;
       if (authorized.kind === 'refused') asked = undefined;
+      else last = authorized;
       return authorized;
     },
-    forget: () => (asked = undefined),
+    forget: () => (asked = last = undefined),
+    doubt: () => (asked = undefined),
   };
+
+  /** Leaves half of the time for the call itself. */
+  async function renew(old: Authorized, deadlineMs: number): Promise<Authorized> {
+    const authorized = await authorize(deadlineMs / 2);
+    return authorized.kind === 'refused' ? old : authorized;
+  }
 
   async function authorize(deadlineMs: number): Promise<Authorized> {
     const end = await logIn(connection, credentials, deadlineMs);

@@ -31,7 +31,7 @@ export async function authorizedCall(
   };
   const end = await attempt();
   // After a restore, a member does not answer requests with an old token (etcd issue 11377).
-  if (end.kind === 'failure' && end.failure.kind === 'deadline') authorization.forget();
+  if (end.kind === 'failure' && end.failure.kind === 'deadline') authorization.doubt();
   if (end.kind === 'answer' || !tokenExpired(end.failure)) return end;
   authorization.forget();
   return attempt();

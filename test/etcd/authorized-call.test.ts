@@ -24,3 +24,28 @@ test.each(['etcdserver: invalid auth token', 'auth: invalid auth token'])(
     expect(logins).toBe(2);
   },
 );
+
+test.each([
+  ['the new token if the member issues one', true, '2'],
+  ['the old token if the member has no quorum to issue one', false, '1'],
+])('after a timeout, uses %s', async (_, issues, expected) => {
+  const never = new Promise<never>(() => undefined);
+  let logins = 0;
+  let answers = true;
+  await using etcd = await startFakeEtcd((method, _request, token = '') => {
+    if (method !== 'Authenticate')
+      return answers ? answer(StatusResponseSchema, { header: {}, version: token }) : never;
+    logins += 1;
+    return issues || logins === 1
+      ? answer(AuthenticateResponseSchema, { token: `${logins}` })
+      : never;
+  });
+  const credentials = { user: 'root', password: () => 'secret' };
+  await using client = openClient({ member: 'm1', address: etcd.address, credentials });
+  const admin = openAdmin(client);
+  await admin.status();
+  answers = false;
+  await expect(admin.status(50)).rejects.toThrow('no answer');
+  answers = true;
+  expect(await admin.status(2000)).toMatchObject({ version: expected });
+});
