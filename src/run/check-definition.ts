@@ -35,6 +35,7 @@ const fields = {
   external: z
     .array(z.custom((value) => typeof value === 'function' && 'kind' in value, 'expected a fault'))
     .optional(),
+  shared: z.array(z.string()).optional(),
   harmless: z.literal(true).optional(),
   elects: z.literal(true).optional(),
   keepsData: z.literal(true).optional(),

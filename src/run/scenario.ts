@@ -49,6 +49,8 @@ export interface Definition<P extends ParameterTable> {
    * needs no settings, flags or versions.
    */
   readonly external?: readonly { readonly kind: NamedFault }[];
+  /** @deprecated Use `external`, with the faults instead of their names. */
+  readonly shared?: readonly string[];
   /** It leaves the cluster as it is, whatever its parameters: no backup and no confirmation are needed. */
   readonly harmless?: true;
   /** Its faults cost elections: a longer election timeout than etcd's default raises its limits by as much. */

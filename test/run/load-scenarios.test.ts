@@ -155,3 +155,11 @@ test('loads a file whose path looks like a glob, and names UTF-16 as a cause', a
     expect.stringContaining('it is in UTF-16. Save it as UTF-8.'),
   ]);
 });
+
+test('takes `shared` of release 0.2 for `external`', async () => {
+  const path = join(folder, 'old.ts');
+  writeFileSync(path, good.replace('assertions', "shared: ['kill', 'disk-full'], assertions"));
+  const [loaded] = await loadScenarios([path]);
+  const faults = loaded?.scenario.definition.external?.map(({ kind }) => kind.name);
+  expect(faults).toEqual(['disk-full', 'kill']);
+});
