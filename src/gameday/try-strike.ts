@@ -26,8 +26,7 @@ export async function problemOfStrike(
 ): Promise<string | undefined> {
   const { drill, fault } = stage;
   if ((drill ?? fault) === undefined) return undefined;
-  const settled = fault === undefined ? await settleDrill(stage) : undefined;
-  const strike = settled ? strikeOf(settled, members) : byHand(stage);
+  const strike = fault === undefined ? strikeOf(await settleDrill(stage), members) : byHand(stage);
   const voters = members.filter(({ isLearner }) => !isLearner).map(({ name }) => name);
   const missing = Array.from({ length: absent }, (_, index) => `never started ${index}`);
   try {
@@ -38,7 +37,7 @@ export async function problemOfStrike(
         if (!keepsQuorum([...voters, ...missing], reaches))
           return 'It takes the quorum away: nobody could write. Choose fewer members.';
       }
-    return settled && !settled.harmless && voters.length === 1
+    return drill === 'leader-transfer' && voters.length === 1
       ? `${drill} needs more than one voting member.`
       : undefined;
   } catch (error) {

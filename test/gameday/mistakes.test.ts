@@ -183,6 +183,11 @@ test.for([
   else expect(found).toContain(problem);
 });
 
+test('a scenario without faults can run on one voter', async () => {
+  const drill = `${import.meta.dirname}/../fixtures/no-faults.ts`;
+  expect(await problemOfStrike({ drill }, cluster(1))).toBeUndefined();
+});
+
 test.for([
   [{ fault: 'kill' }, 3],
   [{ drill: 'partition', set: { mode: 'ring' } }, 5],
