@@ -119,10 +119,10 @@ function shortcomings(
 ): string[] {
   if (window.doubts.length > 0) return [...window.doubts];
   const gaps: string[] = [];
-  if (lasted(window) < needs.lastedMs)
-    gaps.push(
-      `"${window.title}" lasted only ${formatDuration(lasted(window))} (${formatDuration(needs.lastedMs)} required)`,
-    );
+  const [took, required] = [formatDuration(lasted(window)), formatDuration(needs.lastedMs)];
+  // A timer may fire a little early.
+  if (lasted(window) < needs.lastedMs && took !== required)
+    gaps.push(`"${window.title}" lasted only ${took} (${required} required)`);
   if (quorumRemained && writes < needs.writes)
     gaps.push(
       `Only ${amount(writes, 'write')} acknowledged during "${window.title}" (${needs.writes} required)`,

@@ -216,3 +216,8 @@ test('requires the usual load beside API servers, and less on an external cluste
   expect(statusWith({})).toBe('held');
   expect(statusWith({ kubernetes: true })).toBe('inconclusive');
 });
+
+test('passes if the fault was shorter only by what people do not see', () => {
+  const almost = faultEvents({ cut, healingMs: 19_999 });
+  expect(judge(runOf({ events: almost, operations: writes(900) })).status).toBe('held');
+});
