@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
+import { converges } from '../../src/assertions/converges.ts';
 import { membersSurvive } from '../../src/assertions/members-survive.ts';
 import type { JournalEvent, JournalEventOf } from '../../src/record/journal/events.ts';
-import { faultEvents, membership, powerLossEvents, runOf, view } from '../fixtures/run-builder.ts';
+import { faultEvents, load, membership, powerLossEvents, runOf, view } from '../fixtures/run-builder.ts';
 
 const { judge } = membersSurvive();
 const state = (
@@ -205,4 +206,21 @@ test.each([
   );
   const events = [...lost, state(t, 'exited', 'exit code 1: no such file or directory')];
   expect(judge(runOf({ events })).status).toBe(status);
+});
+
+const removalTimedOut: JournalEvent[] = [
+  { type: 'step.started', t: 1900, step: 'Remove m2' },
+  { type: 'step.ended', t: 17_000, step: 'Remove m2', outcome: 'failed', exitCode: 1 },
+  ...load({ endMs: 20_000 }),
+];
+const stall: JournalEvent = { type: 'stall', t: 16_000, lastedMs: 14_000, where: 'drill' };
+
+test.each([
+  ['timed out on a stalled machine', [...removalTimedOut, stall], false],
+  ['was interrupted', load(), false],
+  ['timed out without a stall', removalTimedOut, true],
+])('a member exits as if it was removed, and its removal %s', (_, end, fails) => {
+  const run = runOf({ events: [...restart, state(2000, 'exited', 'exit code 0: no log'), ...end] });
+  const statuses = [judge(run), converges().judge(run)].map(({ status }) => status === 'violated');
+  expect(statuses).toEqual([fails, fails]);
 });

@@ -1,4 +1,6 @@
 import { faultsOf } from '../../facts/faults.ts';
+import { wasCutShort } from '../../facts/load-end.ts';
+import { wasAbandoned } from '../../facts/steps.ts';
 import type { JournalEventOf } from '../../record/journal/events.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 
@@ -60,12 +62,14 @@ export function wasRemoved(run: RecordedRun, { member, t, detail = '' }: StateCh
   const own = eventsOf(run, 'membership').filter((change) => change.member === member);
   const before = own.findLast((change) => change.t <= t);
   const after = own.find((change) => change.t > t && change.t <= t + toldWithinMs);
-  return before?.standing === 'out' || after?.standing === 'out';
+  // A run that broke off may never have heard of the removal, and cannot pass anyway.
+  return [before?.standing, after?.standing].includes('out') || wasCutShort(run) || wasAbandoned(run);
 }
 
-/** Whether the member is down because of drill: it was stopped, a fault ended it, or its files were damaged. */
+/** Whether the member is down because of drill: it was stopped or removed, a fault ended it, or its files were damaged. */
 export const wasBroughtDown = (run: RecordedRun, change: StateChange): boolean =>
   change.state !== 'exited' ||
+  wasRemoved(run, change) ||
   wasCaused(run, change) ||
   faultsOf(run).some(
     ({ name, targets, injectedMs }) =>
