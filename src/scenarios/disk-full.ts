@@ -4,6 +4,7 @@ import {
   diskFull,
   duration,
   injectAll,
+  membersSurvive,
   nameList,
   recover,
   ridesOut,
@@ -47,7 +48,11 @@ export default scenario(
     }),
     // Large values make the database grow soon.
     load: { valueBytes: 2000 },
-    assertions: ({ hold }) => [triggered(), ...ridesOut({ within: '5s', writes: 50, hold })],
+    assertions: ({ hold }) => [
+      triggered(),
+      membersSurvive(),
+      ...ridesOut({ within: '5s', writes: 50, hold }),
+    ],
   },
   async (stage) => {
     const { cluster, load, step, random, trigger, nowMs, parameters } = stage;

@@ -3,6 +3,7 @@ import {
   type Stage,
   choice,
   fullHealth,
+  membersSurvive,
   poolFull,
   recover,
   scenario,
@@ -31,12 +32,13 @@ export default scenario(
     short: {},
     control: {
       set: { restart: 'at-once' },
-      violates: ['timeline'],
+      violates: ['timeline', 'members-survive'],
+      alongside: ['converges'],
       because: 'etcd then relies on writes that never reached the disk',
     },
     cluster: { disks: { data: 400 * 1024 * 1024, cloneable: true } },
     load: { valueBytes: 2000 },
-    assertions: [triggered(), ...sound()],
+    assertions: [triggered(), membersSurvive(), ...sound()],
   },
   async (stage) => {
     const { cluster, load, step, parameters } = stage;

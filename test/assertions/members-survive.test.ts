@@ -2,7 +2,14 @@ import { expect, test } from 'vitest';
 import { converges } from '../../src/assertions/converges.ts';
 import { membersSurvive } from '../../src/assertions/members-survive.ts';
 import type { JournalEvent, JournalEventOf } from '../../src/record/journal/events.ts';
-import { faultEvents, load, membership, powerLossEvents, runOf, view } from '../fixtures/run-builder.ts';
+import {
+  faultEvents,
+  load,
+  membership,
+  powerLossEvents,
+  runOf,
+  view,
+} from '../fixtures/run-builder.ts';
 
 const { judge } = membersSurvive();
 const state = (
@@ -223,4 +230,16 @@ test.each([
   const run = runOf({ events: [...restart, state(2000, 'exited', 'exit code 0: no log'), ...end] });
   const statuses = [judge(run), converges().judge(run)].map(({ status }) => status === 'violated');
   expect(statuses).toEqual([fails, fails]);
+});
+
+test.each([
+  ['no space left on device', 'held'],
+  ['input/output error', 'held'],
+  ['removed all voters', 'violated'],
+])('an exit with "%s" after a full storage pool is %s', (error, status) => {
+  const fault = faultEvents({ name: 'pool-full' }).map((event) =>
+    event.type === 'fault.injecting' ? { ...event, targets: ['m2'] } : event,
+  );
+  const events = [...restart, ...fault, state(20_500, 'exited', `exit code 1: ${error}`)];
+  expect(judge(runOf({ events })).status).toBe(status);
 });

@@ -8,9 +8,13 @@ test.each([
   'certificate-refused',
   'certificate-rotation',
   'disaster',
+  'disk-full',
   'grow-shrink',
   'member-replace',
+  'pool-full',
   'power-loss',
+  'regression/13766',
+  'regression/22340',
   'snapshot-restore',
 ])('%s notices a crash of a member that it restarts or removes later', async (name) => {
   const [loaded] = await loadScenarios([name]);

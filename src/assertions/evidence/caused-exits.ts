@@ -29,6 +29,12 @@ const lostEntries = /tocommit\(\d+\) is out of range/;
 /** After a failed `fsync`, an etcd that starts again may rely on cached entries that never reach the disk. */
 const faultsThatDropWrites = ['disk-errors', 'pool-full'];
 
+/** What etcd may still exit with after the revert. A write to a full pool fails only when it is synced. */
+const lateErrors: Readonly<Record<string, RegExp>> = {
+  'disk-full': /no space left/i,
+  'pool-full': /no space left|input\/output error|read-only file system/i,
+};
+
 const exitedBetween = (run: RecordedRun, name: string, fromMs: number, toMs: number): boolean =>
   eventsOf(run, 'member.state').some(
     ({ member, state, t }) => member === name && state === 'exited' && fromMs <= t && t < toMs,
@@ -47,7 +53,7 @@ export const wasCaused = (run: RecordedRun, { member, t, detail = '' }: StateCha
       injectingMs <= t &&
       // A member must not be started without its data.
       (name !== 'data-loss' || t <= endsMs) &&
-      (t <= overMs || (name === 'disk-full' && /no space left/i.test(detail))),
+      (t <= overMs || lateErrors[name]?.test(detail)),
   );
 
 /** How long drill may wait for etcd to acknowledge a removal. */
@@ -63,7 +69,9 @@ export function wasRemoved(run: RecordedRun, { member, t, detail = '' }: StateCh
   const before = own.findLast((change) => change.t <= t);
   const after = own.find((change) => change.t > t && change.t <= t + toldWithinMs);
   // A run that broke off may never have heard of the removal, and cannot pass anyway.
-  return [before?.standing, after?.standing].includes('out') || wasCutShort(run) || wasAbandoned(run);
+  return (
+    [before?.standing, after?.standing].includes('out') || wasCutShort(run) || wasAbandoned(run)
+  );
 }
 
 /** Whether the member is down because of drill: it was stopped or removed, a fault ended it, or its files were damaged. */

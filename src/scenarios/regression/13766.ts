@@ -2,6 +2,7 @@ import {
   converges,
   durable,
   integer,
+  membersSurvive,
   nameList,
   scenario,
   triggered,
@@ -27,7 +28,7 @@ export default scenario(
     // Short batches end more often in the middle of a transaction.
     cluster: { backendBatchIntervalMs: 10 },
     load: { clients: 12, mix: { 'range-txn': 1, get: 3 }, ratePerSecond: 800, prefix },
-    assertions: [triggered(), durable(), converges()],
+    assertions: [triggered(), membersSurvive(), durable(), converges()],
   },
   async ({ cluster, client, load, step, trigger, random, parameters: { rounds } }) => {
     const leader = await cluster.leader();

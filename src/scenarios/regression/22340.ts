@@ -4,6 +4,7 @@ import {
   cutPower,
   durable,
   integer,
+  membersSurvive,
   scenario,
   survivesPowerCuts,
   triggered,
@@ -22,7 +23,13 @@ export default scenario(
       cuts: integer({ min: 1, max: 100 }, 12, 'power cuts per round'),
     },
     cluster: { disks: { data: 400 * 1024 * 1024, cloneable: true } },
-    assertions: [triggered(), survivesPowerCuts({ expected: true }), durable(), converges()],
+    assertions: [
+      triggered(),
+      membersSurvive(),
+      survivesPowerCuts({ expected: true }),
+      durable(),
+      converges(),
+    ],
   },
   async (stage) => {
     const { cluster, step, trigger, parameters } = stage;
