@@ -31,7 +31,7 @@ export interface RuleTest {
   readonly stallsMs: readonly number[];
 }
 
-export interface Finding {
+export interface RuleResult {
   /** `part`: it works, but not all of it. `open`: not tested, or the machine was too slow to say. */
   readonly state: 'right' | 'wrong' | 'part' | 'open';
   readonly text: string;
@@ -41,14 +41,14 @@ export interface Finding {
 export type Rule = Pick<RuleActivity, 'name' | 'expr' | 'forMs' | 'severity' | 'annotations'>;
 
 /** Judges a rule by all tests, the most serious finding first. */
-export function judgeRule(rule: Rule, tests: readonly RuleTest[]): readonly Finding[] {
+export function judgeRule(rule: Rule, tests: readonly RuleTest[]): readonly RuleResult[] {
   const metrics = neededMetrics(rule.expr);
   const moving = testsThatMove(metrics, rule.severity);
   if (moving.length === 0)
     return [
       { state: 'open', text: `drill has no fault for ${metrics.join(', ') || 'this expression'}` },
     ];
-  const findings = tests.flatMap((one): Finding[] => {
+  const findings = tests.flatMap((one): RuleResult[] => {
     const found = moving.includes(one.test)
       ? mustFire(rule, one)
       : mustBeSilent(one.test, metrics, rule.severity)
@@ -59,14 +59,14 @@ export function judgeRule(rule: Rule, tests: readonly RuleTest[]): readonly Find
   const missing = testsFor(rule).filter(({ id }) => tests.every(({ test }) => test.id !== id));
   return [
     ...findings,
-    ...missing.map(({ id }): Finding => ({
+    ...missing.map(({ id }): RuleResult => ({
       state: 'open',
       text: `the test \`${id}\` has no result`,
     })),
   ].toSorted((a, b) => order.indexOf(a.state) - order.indexOf(b.state));
 }
 
-const order: readonly Finding['state'][] = ['wrong', 'open', 'part', 'right'];
+const order: readonly RuleResult['state'][] = ['wrong', 'open', 'part', 'right'];
 
 /** The tests that judge a rule: it must fire in some, and stay silent in others. None if drill has no fault for it. */
 export function testsFor({ expr, severity }: Pick<Rule, 'expr' | 'severity'>): AlertTest[] {
@@ -78,7 +78,7 @@ export function testsFor({ expr, severity }: Pick<Rule, 'expr' | 'severity'>): A
   );
 }
 
-function mustFire(rule: Rule, one: RuleTest): Finding[] {
+function mustFire(rule: Rule, one: RuleTest): RuleResult[] {
   const { test, wrong, activity, values } = one;
   if (wrong === undefined)
     return [{ state: 'open', text: `the drill \`${test.drill}\` did not inject its fault` }];
@@ -167,9 +167,9 @@ function mustFire(rule: Rule, one: RuleTest): Finding[] {
 /** Between the first sign of a fault and its record in the journal. */
 const recordedWithinMs = 10_000;
 
-function mustNotFire(rule: Rule, one: RuleTest): Finding[] {
+function mustNotFire(rule: Rule, one: RuleTest): RuleResult[] {
   const { test, activity, wrong, values } = one;
-  const findings = activity.flatMap(({ setup, spans }): Finding[] => {
+  const findings = activity.flatMap(({ setup, spans }): RuleResult[] => {
     const first = spans.find(isFiring);
     const place = `while ${test.during}${setup === 'hosts' ? '' : `, ${setups[setup]}`}`;
     if (!first)

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { findResult } from '../alerts/find-result.ts';
-import { type Finding, judgeRule, type Rule, testsFor } from '../alerts/judge-rule.ts';
+import { type RuleResult, judgeRule, type Rule, testsFor } from '../alerts/judge-rule.ts';
 import { type FileRule, readRules } from '../alerts/read-rules.ts';
 import { type AlertTest, alertTests } from '../alerts/tests.ts';
 import { recordedTest } from '../alerts/recorded-test.ts';
@@ -180,7 +180,7 @@ function wordsFor(
   ];
 }
 
-const marks: Readonly<Record<Finding['state'], string>> = {
+const marks: Readonly<Record<RuleResult['state'], string>> = {
   right: '✓',
   wrong: '✗',
   part: '!',
@@ -188,7 +188,7 @@ const marks: Readonly<Record<Finding['state'], string>> = {
 };
 
 function show(
-  verdicts: readonly { readonly rule: Rule; readonly findings: readonly Finding[] }[],
+  verdicts: readonly { readonly rule: Rule; readonly findings: readonly RuleResult[] }[],
 ): number {
   const label = ({ name, severity }: Rule): string => (severity ? `${name} (${severity})` : name);
   const width = Math.max(...verdicts.map(({ rule }) => label(rule).length));
@@ -207,7 +207,7 @@ function show(
     }
     return state;
   });
-  const counted = (state: Finding['state'], text: string): string[] => {
+  const counted = (state: RuleResult['state'], text: string): string[] => {
     const count = states.filter((each) => each === state).length;
     return count === 0 ? [] : [`${count} ${text}`];
   };
