@@ -5,8 +5,9 @@ import { supports } from '../../etcd/releases/features.ts';
 import { hasFlaw } from '../../etcd/releases/releases.ts';
 import { tooLarge } from '../../etcd/stream.ts';
 import { DrillError } from '../../lib/errors.ts';
-import { type WatchEvent, type WatchRecord, revisionOf } from '../../record/history/operation.ts';
+import { type WatchEvent, revisionOf } from '../../record/history/operation.ts';
 import { type ChangeLog, changeLog } from './change-log.ts';
+import { watchEvents } from './watch-events.ts';
 
 export interface Changes {
   readonly clusterId: string;
@@ -18,7 +19,8 @@ export interface Changes {
   readonly log: ChangeLog;
 }
 
-const silentWithinMs = 60_000;
+/** A busy member needs more than a minute for an answer with a million events. */
+const silentWithinMs = 300_000;
 const askEveryMs = 200;
 /** An answer has the events of up to 1000 revisions. */
 const mostAnswerBytes = 64 << 20;
@@ -94,27 +96,13 @@ function watchUntil(
   const { member } = client.target;
   const log = changeLog();
   const { promise, resolve, reject } = Promise.withResolvers<WatchResult>();
-  const onRecord = (record: WatchRecord): void => {
-    silent.refresh();
-    if (record.kind === 'canceled') {
-      if (record.compactRevision !== undefined) resolve({ compacted: record.compactRevision });
-      else reject(refused(member, record.reason, isTold));
-      return;
-    }
-    for (const event of record.events)
-      if (revisionOf(event) <= to && keyOf(event).startsWith(prefix)) log.add(event);
-    const newest = record.events.at(-1);
-    const isEnd = isTold
-      ? record.kind === 'progress' && record.revision >= to
-      : newest !== undefined && revisionOf(newest) >= to && record.fragment !== true;
-    if (isEnd) resolve({ log });
-  };
+  let newest = 0;
   // Every revision has an event in the whole keyspace, so there the last one tells the end.
-  const watched = isTold ? prefix : '';
-  const request = {
-    key: watched === '' ? '\0' : watched,
-    end: textOf(endOf(Buffer.from(watched))),
-    startRevision: from,
+  const watched = Buffer.from(isTold ? prefix : '');
+  const value = {
+    key: watched.length === 0 ? Buffer.of(0) : watched,
+    rangeEnd: endOf(watched),
+    startRevision: BigInt(from),
     prevKv: true,
     fragment,
   };
@@ -122,24 +110,39 @@ function watchUntil(
     () =>
       reject(
         new DrillError(
-          `${member} did not send all changes: it was silent for a minute. If it is a proxy: ${nameMember}`,
+          `${member} did not send all changes: it was silent for 5 minutes. List fewer, with a longer \`--prefix\` or with \`--since\`. If it is a proxy: ${nameMember}`,
         ),
       ),
     silentWithinMs,
   );
-  const handle = client.watch(request, {
-    stream: 'recover',
-    nowMs: () => performance.now(),
-    onRecord,
-    onEnd: (failure) =>
-      failure?.message.startsWith(tooLarge)
-        ? resolve({ tooLarge: true })
-        : reject(
-            new DrillError(`${member} ended the watch: ${failure?.message ?? 'no reason given'}`),
-          ),
-    ...(!fragment && { mostBytes: mostAnswerBytes }),
-  });
-  const asking = isTold ? setInterval(() => handle.progress(), askEveryMs) : undefined;
+  const handle = watchEvents(
+    client,
+    { case: 'createRequest', value },
+    {
+      onEvent(event) {
+        newest = revisionOf(event);
+        if (newest <= to && keyOf(event).startsWith(prefix)) log.add(event);
+      },
+      onAnswer(answer, hadEvents) {
+        silent.refresh();
+        const isEnd = isTold
+          ? !hadEvents && !answer.created && Number(answer.header?.revision) >= to
+          : newest >= to && !answer.fragment;
+        if (answer.compactRevision > 0n) resolve({ compacted: Number(answer.compactRevision) });
+        else if (answer.canceled) reject(refused(member, answer.cancelReason, isTold));
+        else if (isEnd) resolve({ log });
+      },
+      onEnd: (failure) =>
+        failure?.message.startsWith(tooLarge)
+          ? resolve({ tooLarge: true })
+          : reject(
+              new DrillError(`${member} ended the watch: ${failure?.message ?? 'no reason given'}`),
+            ),
+      ...(!fragment && { mostBytes: mostAnswerBytes }),
+    },
+  );
+  const ask = (): void => handle.send({ case: 'progressRequest', value: {} });
+  const asking = isTold ? setInterval(ask, askEveryMs) : undefined;
   return promise.finally(() => {
     clearInterval(asking);
     clearTimeout(silent);
@@ -147,16 +150,10 @@ function watchUntil(
   });
 }
 
-/** Some ends are no text: then the watch has none, and gets keys that are ignored. */
-function textOf(end: Buffer): string {
-  const text = end.toString();
-  return Buffer.from(text).equals(end) ? text : '\0';
-}
-
 const keyOf = (event: WatchEvent): string => (event.type === 'put' ? event.kv.key : event.key);
-function refused(member: string, reason = 'no reason given', isTold: boolean): DrillError {
+function refused(member: string, reason: string, isTold: boolean): DrillError {
   const advice = isTold
     ? ''
     : ' This version tells only in the whole keyspace when all changes were sent, so log in as a user who may read every key.';
-  return new DrillError(`${member} refused to watch: ${reason}.${advice}`);
+  return new DrillError(`${member} refused to watch: ${reason || 'no reason given'}.${advice}`);
 }

@@ -10,6 +10,7 @@ import {
   WatchRequestSchema,
   WatchResponseSchema,
 } from '../../../src/etcd/proto/etcd_pb.js';
+import { drill } from '../../fixtures/drill.ts';
 import { answer, startFakeEtcd } from '../../fixtures/fake-etcd.ts';
 
 const newest = 9n;
@@ -59,6 +60,27 @@ test('waits for the last revision where progress comes too early, and lists only
 test('watches only the prefix where progress tells the end', async () => {
   for (const version of ['3.4.25', '3.5.8', '3.6.0'])
     expect((await changesOf(version)).watched).toEqual(['/app/']);
+});
+
+test('an answer with very many events needs little memory', async () => {
+  const encode = (content: MessageInitShape<typeof WatchResponseSchema>) =>
+    toBinary(WatchResponseSchema, create(WatchResponseSchema, content));
+  const header = { revision: newest };
+  const thousand = encode({ events: Array.from({ length: 1000 }, () => deletion('/a', newest)) });
+  // Messages of protobuf merge when they are joined.
+  const many = Buffer.concat([encode({ header }), ...Array.from({ length: 300 }, () => thousand)]);
+  await using etcd = await startFakeEtcd(
+    (method) =>
+      method === 'Status'
+        ? answer(StatusResponseSchema, { header, version: '3.5.7' })
+        : answer(RangeResponseSchema, { header }),
+    () => [many],
+  );
+  const env = { NODE_OPTIONS: '--max-old-space-size=80' };
+  const { stdout } = await drill(['recover', '--prefix', '/', '--endpoints', etcd.address], {
+    env,
+  });
+  expect(stdout).toContain('300,000 keys deleted');
 });
 
 // github.com/etcd-io/etcd/issues/9927
