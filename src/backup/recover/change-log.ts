@@ -25,6 +25,17 @@ export interface ChangeLog {
   isSplit(): boolean;
 }
 
+/** Deletions whose keys all have their last values in the revision before `begin`. */
+interface Part {
+  readonly begin: number;
+  keys: number;
+}
+
+/** What one request deleted: the keys of a revision, or a namespace of Kubernetes with its objects. */
+interface Deletion extends Part {
+  part: Part;
+}
+
 const kept = { deleted: 20, changed: 5 } as const;
 /** Deletions closer than this probably belong together. */
 const oneGoRevisions = 1000;
@@ -35,29 +46,39 @@ export function changeLog(): ChangeLog {
   let changes = 0;
   let expired = 0;
   let end = -Infinity;
-  let part = { begin: 0, keys: 0, isMarked: false };
-  let largest: typeof part | undefined;
+  let part: Part = { begin: 0, keys: 0 };
+  let latest: Deletion = { begin: 0, keys: 0, part };
+  let largest: Part | undefined;
   let isSplit = false;
-  const follow = (revision: number, writtenAt = -1): void => {
+  const namespaces = new Map<string | undefined, Deletion>();
+  const follow = (key: string, revision: number, prev: WatchEvent['prev']): void => {
     const isNew = revision - end > oneGoRevisions;
-    // Kubernetes still writes the objects that it is deleting.
-    const isLater = !isNew && !part.isMarked && writtenAt >= part.begin;
-    if (isNew || isLater) {
-      // Earlier keys of the same revision belong to the new part.
-      const keys = end === revision ? (newest.deleted[0]?.keys ?? 0) : 0;
-      part.keys -= keys;
-      part = { begin: revision, keys, isMarked: false };
-      isSplit = isLater;
+    // This deletion began with the mark.
+    if (largest && isBeingDeleted(prev?.value ?? '')) {
+      if (!isNew) end = revision;
+      return;
     }
-    part.keys += 1;
-    if (isNew || part.keys >= (largest?.keys ?? 0)) largest = part;
+    if (isNew) namespaces.clear();
+    if (latest.begin !== revision) latest = { begin: revision, keys: 0, part };
+    const own = (namespaces.size > 0 && namespaces.get(key.split('/').at(-2))) || latest;
+    // Kubernetes still writes the objects of a namespace that it is deleting.
+    const writtenAt = prev?.modRevision ?? -1;
+    if (isNew || (writtenAt >= own.part.begin && writtenAt < own.begin)) {
+      own.part.keys -= own.keys;
+      own.part = { begin: own.begin, keys: own.keys };
+      if (own.begin > part.begin) part = own.part;
+      isSplit = !isNew;
+    }
+    own.keys += 1;
+    own.part.keys += 1;
+    if (isNew || own.part.keys >= (largest?.keys ?? 0)) largest = own.part;
     end = revision;
   };
   const note = (revision: number, kind: Change['kind'], key: string): void => {
     const list = newest[kind];
-    const [latest] = list;
-    if (latest?.revision === revision) {
-      list[0] = { ...latest, keys: latest.keys + 1, last: key };
+    const [known] = list;
+    if (known?.revision === revision) {
+      list[0] = { ...known, keys: known.keys + 1, last: key };
       return;
     }
     list.unshift({ revision, kind, keys: 1, first: key, last: key });
@@ -71,10 +92,12 @@ export function changeLog(): ChangeLog {
         if (version > 1) note(modRevision, 'changed', key);
         // Kubernetes first marks an object, and removes its key later.
         if (!isBeingDeleted(value)) return;
-        follow(modRevision);
-        part.isMarked = true;
+        follow(key, modRevision, event.prev);
+        const name = namespaceIn(key);
+        if (name && !isBeingDeleted(event.prev?.value ?? '')) namespaces.set(name, latest);
       } else if (event.prev?.lease === undefined) {
-        follow(event.modRevision, event.prev?.modRevision);
+        follow(event.key, event.modRevision, event.prev);
+        namespaces.delete(namespaceIn(event.key));
         note(event.modRevision, 'deleted', event.key);
       } else expired += 1;
     },
@@ -85,3 +108,5 @@ export function changeLog(): ChangeLog {
     isSplit: () => isSplit,
   };
 }
+
+const namespaceIn = (key: string): string | undefined => /\/namespaces\/([^/]+)$/.exec(key)?.[1];

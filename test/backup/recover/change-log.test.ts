@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { changeLog } from '../../../src/backup/recover/change-log.ts';
+import type { KeyValue } from '../../../src/record/history/operation.ts';
 
 const deletion = (key: string, modRevision: number) =>
   ({ type: 'delete', key, modRevision }) as const;
@@ -60,4 +61,53 @@ test('an earlier deletion does not hide what was written after it', () => {
   expect(log.beginOfLast()).toBe(7);
   remove('/later', 10, 5000);
   expect([log.beginOfLast(), log.isSplit()]).toEqual([5000, false]);
+});
+
+/** Takes one step for each revision, from 1 on: `put`, `mark` or `remove`, and a key below /registry/. */
+function inKubernetes(...steps: readonly string[]) {
+  const log = changeLog();
+  const stored = new Map<string, KeyValue>();
+  for (const [index, step] of steps.entries()) {
+    const [verb, name] = step.split(' ');
+    const [key, modRevision] = [`/registry/${name}`, index + 1];
+    const before = stored.get(key);
+    const prev = before && { prev: before };
+    const value = verb === 'mark' ? '{"deletionTimestamp":"2026-12-21T00:00:00Z"}' : '{}';
+    const kv = { key, value, createRevision: 1, modRevision, version: before ? 2 : 1 };
+    log.add({ ...(verb === 'remove' ? deletion(key, modRevision) : { type: 'put', kv }), ...prev });
+    stored.set(key, kv);
+  }
+  return steps[(log.beginOfLast() ?? 0) - 1];
+}
+
+const all = (verb: string, ...names: string[]) => names.map((name) => `${verb} ${name}`);
+const pods = ['pods/shop/a', 'pods/shop/b'];
+const maps = ['configmaps/shop/a', 'configmaps/shop/b', 'configmaps/shop/c'];
+
+test.for([
+  ['is gone', ['mark pods/web/a', 'mark pods/web/a', 'remove pods/web/a']],
+  ['is stuck', ['mark pods/web/a']],
+  ['is a stuck namespace', ['mark namespaces/web']],
+] as const)('an object that was marked earlier and %s hides no later writes', ([, steps]) => {
+  const before = [...all('put', 'namespaces/shop', 'namespaces/web', 'pods/web/a'), ...steps];
+  const written = [...before, ...all('put', ...pods, ...maps)];
+  expect(inKubernetes(...written, ...all('remove', ...maps))).toBe('remove configmaps/shop/a');
+  expect(inKubernetes(...written, ...all('mark', ...pods), ...all('remove', ...pods))).toBe(
+    'mark pods/shop/a',
+  );
+  expect(inKubernetes(...written, 'mark namespaces/shop', ...all('remove', ...maps))).toBe(
+    'mark namespaces/shop',
+  );
+});
+
+test('the deletion of a namespace stays one, whatever is written and deleted meanwhile', () => {
+  const begin = inKubernetes(
+    ...all('put', 'namespaces/shop', ...maps),
+    'mark namespaces/shop',
+    'put pods/web/a',
+    'remove pods/web/a',
+    ...all('put', ...maps),
+    ...all('remove', ...maps, 'namespaces/shop'),
+  );
+  expect(begin).toBe('mark namespaces/shop');
 });
