@@ -19,7 +19,7 @@ import { commandLine } from './command-line.ts';
 import { loginOf } from './diagnose/login.ts';
 import type { FlagValues } from './flags.ts';
 import { changeLines } from './recover/change-lines.ts';
-import { explainError } from './recover/explain-error.ts';
+import { explainError, requireLeader } from './recover/explain-error.ts';
 import { lossLines, writtenLines } from './recover/loss-lines.ts';
 import { skipHashCheck } from './restore/restore-flags.ts';
 import { flag } from './flag.ts';
@@ -73,9 +73,9 @@ export default command({
       if (given.revision === undefined && given.from === undefined) await list(client, given);
       else return await recover(client, given);
     } catch (error) {
-      throw error instanceof EtcdError
-        ? explainError(error, given.revision, connectionTo(target, given), target)
-        : error;
+      if (!(error instanceof EtcdError)) throw error;
+      await requireLeader(target, error);
+      throw explainError(error, given.revision, connectionTo(target, given), target);
     }
     return exitCode.held;
   },

@@ -1,8 +1,11 @@
 import type { EtcdTarget } from '../../etcd/client.ts';
+import { endpointText } from '../../etcd/endpoint.ts';
 import type { EtcdError } from '../../etcd/error.ts';
 import { refusesLogins, remedyFor, restartForLogins } from '../../etcd/explain-silence.ts';
 import { freeSpace } from '../../etcd/diagnosis/free-space.ts';
-import { DrillError } from '../../lib/errors.ts';
+import { findMembers } from '../../etcd/find-members.ts';
+import { askStatus, isAnswer } from '../../etcd/locate-member.ts';
+import { DrillError, messageOf } from '../../lib/errors.ts';
 
 /**
  * What to do about an error of etcd while keys are taken from `revision`, or else from a backup. `login` is how `etcdctl`
@@ -25,9 +28,35 @@ export function explainError(
           : /permission denied|user name is empty/.test(error.details)
             ? 'Log in as a user who may read and write these keys, with `--user` or `user` in the cluster file.'
             : (remedyFor({ target, error }) ??
-              'Check the member, or name another with `--endpoints`, and run the command again.');
+              (withoutLeader.test(error.details)
+                ? 'The cluster has probably lost its quorum, or is overloaded. Start the members that are down, and run the command again. If all are running, `drill diagnose` names the cause.'
+                : 'Check the member, or name another with `--endpoints`, and run the command again.'));
   return new DrillError(`${error.message}. ${advice}`, undefined, error);
 }
+
+const withoutLeader = /no leader|request timed out|no answer within/;
+
+/** Throws with the cause and the next step if the member failed because it has no leader. */
+export async function requireLeader(target: EtcdTarget, error: EtcdError): Promise<void> {
+  if (!withoutLeader.test(error.details)) return;
+  const asked = await askStatus(target);
+  if (!isAnswer(asked) || asked.status.leader !== undefined) return;
+  // The request has waited for an election already.
+  const { members } = await findMembers([target], 0).catch((cause: unknown) => {
+    throw new DrillError(`${messageOf(cause)} ${afterQuorum}`, undefined, error);
+  });
+  const led = members.filter(({ info, status }) => status.leader !== undefined && !info.isLearner);
+  if (led[0] === undefined || led.some(({ info }) => info.id === asked.status.memberId)) return;
+  const { address, tls } = led[0].target;
+  throw new DrillError(
+    `${target.address} has no leader, but other members have one. Run the command again with \`--endpoints ${endpointText({ scheme: tls ? 'https' : 'http', address })}\`.`,
+    undefined,
+    error,
+  );
+}
+
+const afterQuorum =
+  'Then run the command again. Deleted keys survive a restore, except one of Kubernetes or with `--mark-compacted`: then take them from an older backup with `--from FILE`.';
 
 /** Whoever compacts to the newest revision loses the keys that were to be recovered. */
 const fullText = (revision: number | undefined, login: readonly string[]): string =>

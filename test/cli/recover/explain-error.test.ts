@@ -1,6 +1,9 @@
 import { expect, test } from 'vitest';
 import { explainError } from '../../../src/cli/recover/explain-error.ts';
 import { EtcdError } from '../../../src/etcd/error.ts';
+import { MemberListResponseSchema, StatusResponseSchema } from '../../../src/etcd/proto/etcd_pb.js';
+import { drillHere } from '../../fixtures/drill.ts';
+import { answer, startFakeEtcd } from '../../fixtures/fake-etcd.ts';
 
 const message = 'etcdserver: mvcc: database space exceeded';
 const target = { member: 'm1', address: 'm1:2379' };
@@ -34,4 +37,40 @@ test.each([
 ])('explains "%s" as other commands do', (said, remedy) => {
   const error = new EtcdError('Status', 'm1', { kind: 'never-sent', message: said });
   expect(explainError(error, 292, [], target).message).toContain(remedy);
+});
+
+const timedOut = { code: 14, details: 'etcdserver: request timed out' };
+
+/** A member whose reads time out. `urls`: where the members of its cluster serve clients. */
+const startMember = (memberId: bigint, leader: bigint, urls: readonly string[]) =>
+  startFakeEtcd((method) => {
+    const header = { memberId, clusterId: 7n, revision: 9n };
+    const members = urls.map((url, at) => ({
+      ID: BigInt(at + 1),
+      name: `m${at + 1}`,
+      clientURLs: [url],
+    }));
+    if (method === 'MemberList') return answer(MemberListResponseSchema, { header, members });
+    return method === 'Status'
+      ? answer(StatusResponseSchema, { header, version: '3.7.3', leader })
+      : timedOut;
+  });
+
+test('without a leader, names the member that is down, or one that has a leader', async () => {
+  const urls: string[] = [];
+  await using alone = await startMember(1n, 0n, urls);
+  await using other = await startMember(2n, 2n, urls);
+  await using down = await startFakeEtcd(() => timedOut);
+  const recover = () => drillHere(['recover', '--prefix', '/a/', '--endpoints', alone.address]);
+  urls.push(`http://${alone.address}`, `http://${down.address}`);
+  expect((await recover()).stderr).toMatch(
+    /has no leader: 2 of its 2 .* Start those that are down: m2.*backup --from-survivor.* Then run the command again/,
+  );
+  urls[1] = `http://${other.address}`;
+  expect((await recover()).stderr).toContain(`again with \`--endpoints ${urls[1]}\``);
+});
+
+test('suspects the quorum if a login times out', () => {
+  const error = new EtcdError('Status', 'm1', { kind: 'never-sent', message: timedOut.details });
+  expect(explainError(error, 292, [], target).message).toContain('lost its quorum');
 });
