@@ -1,5 +1,6 @@
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { listRuns } from '../../src/cli/show/runs.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
@@ -24,6 +25,17 @@ test('a damaged result is marked, and all others are listed', async () => {
     'Damaged',
     expect.stringMatching(/^Could not read matrix.json: /),
   ]);
+});
+
+test('other work goes on while the runs are read', async () => {
+  using folder = temporaryFolder();
+  for (const name of ['a', 'b']) {
+    mkdirSync(join(folder.path, name));
+    writeFileSync(join(folder.path, name, 'matrix.json'), '{');
+  }
+  const listing = listRuns(folder.path);
+  expect(await Promise.race([listing, setImmediate('other work')])).toBe('other work');
+  expect(await listing).toHaveLength(2);
 });
 
 test('an older control run that passed does not look like a pass', async () => {

@@ -8,6 +8,7 @@ import {
   statSync,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { explained, messageOf } from '../../lib/errors.ts';
 import { lookOfOutcome } from '../../report/looks.ts';
 import type { ListedRun } from '../../report/live/list-page.ts';
@@ -41,23 +42,22 @@ function lastLine(path: string): string {
 
 /** Every run and merged result in the folder and its subfolders, newest first. A damaged one is marked. */
 export async function listRuns(folder: string): Promise<ListedRun[]> {
-  const listed = (
-    file: string,
-    page: string,
-    read: (place: string) => Promise<Result | undefined>,
-  ) =>
-    globSync(`**/${file}`, { cwd: folder }).map(async (path): Promise<ListedRun[]> => {
+  const kinds = [
+    ['matrix.json', 'report.html', merged],
+    ['journal.jsonl', '', single],
+  ] as const;
+  const all: ListedRun[] = [];
+  // One at a time, because a run without a result is read in full.
+  for (const [file, page, read] of kinds)
+    for (const path of globSync(`**/${file}`, { cwd: folder })) {
+      await setImmediate(); // other pages are served meanwhile
       const name = dirname(path);
       const result = await read(join(folder, name)).catch((error: unknown) =>
         damaged(join(folder, path), error),
       );
-      return result === undefined ? [] : [{ name, href: `${hrefOf(name)}${page}`, ...result }];
-    });
-  const all = await Promise.all([
-    ...listed('matrix.json', 'report.html', merged),
-    ...listed('journal.jsonl', '', single),
-  ]);
-  return all.flat().toSorted((a, b) => b.startedAt.localeCompare(a.startedAt));
+      if (result) all.push({ name, href: `${hrefOf(name)}${page}`, ...result });
+    }
+  return all.toSorted((a, b) => b.startedAt.localeCompare(a.startedAt));
 }
 
 type Result = Omit<ListedRun, 'name' | 'href'>;
