@@ -55,10 +55,11 @@ test('commands log in as root if drill did as somebody to whom etcd refuses them
 
 test.each([
   ['default announces nothing', '! default announces nothing'],
+  ['node 1 announces nothing', '! node 1 announces nothing'],
   ['http://10.0.0.1:2380 and m2 share a host', '! http://10.0.0.1:2380'],
   ['the cluster has one voter', '! The cluster'],
 ])('keeps the case of names: %s', (why, line) => {
-  const state = { members: [{ ...members[0], name: 'default' }] } as never;
+  const state = { members: [{ name: 'default' }, { name: 'node 1' }] } as never;
   const finding = { rule: 'voters', severity: 'warning', why, remedy: 'Wait' } as const;
   const diagnosis = { findings: [finding], passed: [], unseen: [] };
   expect(diagnosisText(state, diagnosis, { verbose: false }).join('\n')).toContain(line);

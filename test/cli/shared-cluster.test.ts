@@ -1,10 +1,11 @@
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { createServer as createHttpServer, type RequestListener } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { createServer } from 'node:tls';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { createAuthority } from '../../src/cluster/pods/authority.ts';
 import {
   AlarmResponseSchema,
@@ -18,12 +19,19 @@ import { answer, startFakeEtcd } from '../fixtures/fake-etcd.ts';
 import { temporaryFolder, written } from '../fixtures/snapshots.ts';
 
 const header = { memberId: 1n, clusterId: 7n, revision: 9n };
+const day =
+  'name: Day\nhypothesis: [{ check: writes }]\nstages: [{ fault: stop, for: 5s, expect: Nothing }]\n';
 
 /** One member with a quota of 10,000 bytes. It refuses every write, such as that of the lock. */
-async function startMember({ dbSize = 100n, isFull = false, others = [] as object[] } = {}) {
+async function startMember({
+  dbSize = 100n,
+  isFull = false,
+  others = [] as object[],
+  name = 'm1',
+} = {}) {
   const etcd = await startFakeEtcd((method) => {
     const status = { header, version: '3.7.3', leader: 1n, dbSize, dbSizeQuota: 10_000n };
-    const own = { ID: 1n, name: 'm1', peerURLs: ['http://127.0.0.1:1'], clientURLs: [url] };
+    const own = { ID: 1n, name, peerURLs: ['http://127.0.0.1:1'], clientURLs: [url] };
     const alarms = isFull ? [{ memberID: 1n, alarm: AlarmType.NOSPACE }] : [];
     const answers = {
       Status: answer(StatusResponseSchema, { ...status, dbSizeInUse: dbSize }),
@@ -37,6 +45,12 @@ async function startMember({ dbSize = 100n, isFull = false, others = [] as objec
   return etcd;
 }
 
+async function serve(listener: RequestListener) {
+  const server = createHttpServer(listener);
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  return Object.assign(server, { host: `127.0.0.1:${(server.address() as AddressInfo).port}` });
+}
+
 test.for([
   ['the NOSPACE alarm', { isFull: true, dbSize: 10_000n }, /NOSPACE[^]*defrag[^]*alarm disarm/],
   ['an almost full database', { dbSize: 9980n }, /uses (99|100)% of its quota/],
@@ -47,6 +61,65 @@ test.for([
   const ended = await drillHere(['run', 'steady-state', '--on', file, '--output', folder.path]);
   expect(ended.exitCode).toBe(3);
   expect(ended.stderr.slice(ended.stderr.lastIndexOf('drill: '))).toMatch(why);
+});
+
+test('the NOSPACE alarm keeps a fault from being injected, and the message leads out', async () => {
+  await using etcd = await startMember({ isFull: true, dbSize: 10_000n });
+  // What an engine says about itself, the container of the member, and a probe in it.
+  const about = {
+    Name: '/etcd',
+    ServerVersion: '28.0.0',
+    Architecture: 'x86_64',
+    KernelVersion: '6',
+    NCPU: 1,
+    MemTotal: 1,
+    Id: 'c1',
+    Path: 'etcd',
+    Args: [],
+    StatusCode: 0,
+    HostConfig: {},
+    Config: { Labels: {}, Env: [] },
+  };
+  await using engine = await serve(({ url = '', method }, response) => {
+    response.statusCode = url.includes('/start') || method === 'DELETE' ? 204 : 200;
+    response.end(JSON.stringify(url.includes('/images/json') ? [about] : about));
+  });
+  vi.stubEnv('DOCKER_HOST', `tcp://${engine.host}`);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  using folder = temporaryFolder();
+  const text = `members: [{ endpoint: '${etcd.address}', container: etcd }]`;
+  const file = written(folder.path, text, 'a.yaml');
+  const { exitCode, stderr } = await drillHere(['fault', 'inject', 'stop', '--on', file, '--yes']);
+  expect(exitCode).toBe(3);
+  expect(stderr.slice(stderr.lastIndexOf('drill: '))).toMatch(/NOSPACE[^]*defrag[^]*alarm disarm/);
+});
+
+test('terminal codes in the name of a member are text in `upgrade check`', async () => {
+  await using etcd = await startMember({ name: 'm\x1b[2J', dbSize: 9980n });
+  const { stdout, stderr } = await drillHere([
+    'upgrade',
+    'check',
+    '--to',
+    '3.7.4',
+    '--endpoints',
+    etcd.address,
+  ]);
+  expect(stdout).toContain('m␛[2J');
+  expect(stdout + stderr).not.toContain('\x1b');
+});
+
+test('`gameday check` tries the webhooks of a plan that starts its own cluster', async () => {
+  const asked: unknown[] = [];
+  await using receiver = await serve(({ url }, response) => {
+    asked.push(url);
+    response.writeHead(404).end();
+  });
+  const { host } = receiver;
+  using folder = temporaryFolder();
+  const text = `${day}cluster: { members: 3 }\nnotify: [{ webhook: 'http://${host}/hook' }]`;
+  const { stdout } = await drillHere(['gameday', 'check', written(folder.path, text, 'day.yaml')]);
+  expect(asked).toEqual(['/hook']);
+  expect(stdout).toContain(`✗ Notification to ${host}\n    ${host} answers 404`);
 });
 
 test('a member that never started is a warning', async () => {
@@ -70,13 +143,12 @@ test('a game day without a backup names the field of the plan, not a flag', asyn
   await using etcd = await startMember();
   using folder = temporaryFolder();
   written(folder.path, `members: [{ endpoint: '${etcd.address}' }]`, 'a.yaml');
-  const text =
-    'name: Day\ncluster: a.yaml\nhypothesis: [{ check: writes }]\nstages: [{ fault: stop, for: 5s, expect: Nothing }]';
-  const { stdout } = await drillHere(['gameday', 'check', written(folder.path, text, 'day.yaml')]);
+  const plan = written(folder.path, `${day}cluster: a.yaml`, 'day.yaml');
+  const { stdout } = await drillHere(['gameday', 'check', plan]);
   expect(stdout).toContain('or set `backup: false` in the plan');
 });
 
-test.for(['attach', 'upgrade check --to 3.7.4'])(
+test.for(['attach', 'upgrade check --to 3.7.4', 'gameday check'])(
   '`%s` warns of a certificate that expires in two days',
   async (words) => {
     await using etcd = await startMember();
@@ -92,7 +164,14 @@ test.for(['attach', 'upgrade check --to 3.7.4'])(
     using folder = temporaryFolder();
     const endpoint = `127.0.0.1:${(secured.address() as AddressInfo).port}`;
     const access = ['--endpoints', endpoint, '--cacert', written(folder.path, ca, 'ca.pem')];
-    const { stderr } = await drillHere([...words.split(' '), ...access]);
+    written(
+      folder.path,
+      `{ members: [{ endpoint: '${endpoint}' }], tls: { ca: ca.pem } }`,
+      'a.yaml',
+    );
+    const plan = written(folder.path, `${day}cluster: a.yaml`, 'day.yaml');
+    const rest = words === 'gameday check' ? [plan] : access;
+    const { stderr } = await drillHere([...words.split(' '), ...rest]);
     expect(stderr).toMatch(/Warning: .*certificate of m1 expires in 2 days/);
   },
 );
