@@ -8,15 +8,15 @@ import { temporaryFolder } from '../fixtures/snapshots.ts';
 test('a damaged result is marked, and all others are listed', async () => {
   using folder = temporaryFolder();
   cpSync('reports/sample', join(folder.path, 'whole'), { recursive: true });
-  cpSync('reports/sample', join(folder.path, 'cut'), { recursive: true });
-  writeFileSync(join(folder.path, 'cut', 'run.json'), '{"schema": 1, "ru');
+  cpSync('reports/sample', join(folder.path, 'wrong'), { recursive: true });
+  writeFileSync(join(folder.path, 'wrong', 'run.json'), '{"schema": 1}');
   mkdirSync(join(folder.path, 'merged'));
   writeFileSync(join(folder.path, 'merged', 'matrix.json'), '{"schema": 1');
   const runs = await listRuns(folder.path);
   const found = runs.map(({ name, look, finding }) => [name, look.word, finding]);
   expect(found).toContainEqual(['whole', expect.not.stringMatching('Damaged'), expect.any(String)]);
   expect(found).toContainEqual([
-    'cut',
+    'wrong',
     'Damaged',
     expect.stringMatching(/Could not read .*run.json/),
   ]);
