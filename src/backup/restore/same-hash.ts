@@ -1,13 +1,15 @@
+import { setTimeout } from 'node:timers/promises';
 import { DrillError, exitCode } from '../../lib/errors.ts';
 import { EtcdError } from '../../etcd/error.ts';
 import { openAdmin } from '../../etcd/admin.ts';
 import type { HashKv } from '../../etcd/admin-answers.ts';
 import type { EtcdClient } from '../../etcd/client.ts';
-import { eventually } from '../../lib/wait.ts';
 import { notComparable } from './not-comparable.ts';
 
 /** Members compact at slightly different times. */
 const compactedAlikeWithinMs = 5000;
+/** A member reads its whole database for a hash. */
+const hashedWithinMs = 120_000;
 
 /**
  * Returns the HashKV of all endpoints at a revision. Hashes are comparable only if the members have
@@ -49,30 +51,33 @@ async function comparable(
   revision: number,
 ): Promise<[Hashed, ...Hashed[]]> {
   const [client, ...others] = clients;
-  let seen: readonly Hashed[] = [];
-  try {
-    const wait = { withinMs: compactedAlikeWithinMs, everyMs: 200, code: exitCode.inconclusive };
-    return await eventually({ ...wait, subject: 'comparable hashes' }, async () => {
-      const first = await hashOf(client, revision);
-      const rest = await Promise.all(others.map((each) => hashOf(each, revision)));
-      seen = [first, ...rest];
-      const alike = rest.every(({ compactRevision }) => compactRevision === first.compactRevision);
-      return alike ? [first, ...rest] : undefined;
-    });
-  } catch (error) {
-    if (seen.length === 0) throw error;
-    const places = seen.map(({ member, compactRevision }) => `${member} at ${compactRevision}`);
-    throw new DrillError(
-      `The endpoints' hashes cannot be compared: the members have compacted different revisions, ${places.join(', ')}. Verify again after the compaction.`,
-      exitCode.inconclusive,
-      error,
-    );
+  let untilMs: number | undefined;
+  for (;;) {
+    const first = await hashOf(client, revision);
+    const rest = await Promise.all(others.map((each) => hashOf(each, revision)));
+    if (rest.every(({ compactRevision }) => compactRevision === first.compactRevision))
+      return [first, ...rest];
+    // From the first answers on: hashing a large database takes longer than that.
+    untilMs ??= performance.now() + compactedAlikeWithinMs;
+    if (performance.now() > untilMs) throw compactedApart([first, ...rest]);
+    await setTimeout(200);
   }
+}
+
+function compactedApart(seen: readonly Hashed[]): DrillError {
+  const places = seen.map(({ member, compactRevision }) => `${member} at ${compactRevision}`);
+  return new DrillError(
+    `The endpoints' hashes cannot be compared: the members have compacted different revisions, ${places.join(', ')}. Verify again after the compaction.`,
+    exitCode.inconclusive,
+  );
 }
 
 async function hashOf(client: EtcdClient, revision: number): Promise<Hashed> {
   try {
-    return { member: client.target.member, ...(await openAdmin(client).hashKv(revision)) };
+    return {
+      member: client.target.member,
+      ...(await openAdmin(client).hashKv(revision, hashedWithinMs)),
+    };
   } catch (error) {
     if (error instanceof EtcdError && error.details.includes('future revision'))
       throw new DrillError(

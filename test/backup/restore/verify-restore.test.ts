@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises';
 import { fromBinary } from '@bufbuild/protobuf';
 import { afterAll, expect, test } from 'vitest';
 import { notComparable } from '../../../src/backup/restore/not-comparable.ts';
@@ -13,6 +14,7 @@ import {
   StatusResponseSchema,
 } from '../../../src/etcd/proto/etcd_pb.js';
 import { verifiedLines } from '../../../src/cli/restore/verify.ts';
+import { sameHash } from '../../../src/backup/restore/same-hash.ts';
 import { verifyRestore } from '../../../src/backup/restore/verify-restore.ts';
 import { liveKeys } from '../../../src/backup/snapshot/revisions.ts';
 import { openSnapshotFile } from '../../../src/backup/snapshot/snapshot-file.ts';
@@ -35,6 +37,7 @@ async function member(
     reads = true,
     compactions = [4n],
     hash = 7,
+    hashesInMs = 0,
     latest = 50n,
     ids = [memberId],
     extra = false,
@@ -48,6 +51,7 @@ async function member(
     /** One value per answer; the last one repeats. */
     readonly compactions?: readonly bigint[];
     readonly hash?: number;
+    readonly hashesInMs?: number;
     readonly latest?: bigint;
     /** Of all members. */
     readonly ids?: readonly bigint[];
@@ -73,7 +77,10 @@ async function member(
       if (fromBinary(HashKVRequestSchema, body).revision > applied)
         return { code: 11, details: 'etcdserver: mvcc: required revision is a future revision' };
       const compactRevision = (left.length > 1 ? left.shift() : left[0]) ?? 0n;
-      return answer(HashKVResponseSchema, { header, hash, compactRevision });
+      return setTimeout(
+        hashesInMs,
+        answer(HashKVResponseSchema, { header, hash, compactRevision }),
+      );
     }
     if (!reads) return { code: 14, details: 'etcdserver: no leader' };
     if (fromBinary(RangeRequestSchema, body).revision > latest)
@@ -218,6 +225,10 @@ test('finds a raised revision by itself, and names the flag if keys were written
       'm2 has compacted revision 10, at which it was restored, so its keys cannot be compared. If it was restored with `--bump-revision`, add the same flag here. Otherwise it was compacted since: verify a restore right after the start.',
   });
 });
+
+test('waits for the hash of a large database', async () => {
+  expect(await sameHash([await member('m1', { hashesInMs: 5500 })], 10)).toBe(7);
+}, 20_000);
 
 test('compares hashes only at the same compaction revision', async () => {
   const late = await member('m2', { compactions: [9n, 4n] });
