@@ -1,5 +1,5 @@
 import { distance } from 'fastest-levenshtein';
-import { currentOptions, currentParameter } from '../released/names.ts';
+import { currentOptions, currentParameter, isOldNumber } from '../released/names.ts';
 import { type Duration, durationMs, formatDuration } from './duration.ts';
 import { DrillError } from './errors.ts';
 
@@ -127,6 +127,8 @@ export function readOptions<T extends ParameterTable>(
   if (unknown !== undefined) throw unknownParameter(of, table, unknown);
   const values = Object.entries(table).map(([name, parameter]) => {
     const value: string | number | boolean = options[name] ?? parameter.default;
+    const isNumber = parameter.kind === 'integer' && typeof value === 'number';
+    if (isNumber && isOldNumber(of, name, value, parameter)) return [name, value];
     const unit = parameter.kind === 'duration' && typeof value === 'number' ? 'ms' : '';
     const text = `${value}${unit}`;
     return [name, readValue(`${of} ${name}=${text}`, parameter, text)];

@@ -43,6 +43,37 @@ const oldParameters: Readonly<Record<string, Names>> = {
   'power-loss': { members: 'target' },
 };
 
+type Numbers = Readonly<Record<string, readonly ('fractional' | 'larger')[]>>;
+
+/** How the numbers that the functions of 0.1 took went beyond those of `--set`. */
+const oldNumbers: Readonly<Record<string, Numbers>> = {
+  bandwidth: { kbit: ['fractional'] },
+  corrupt: { percent: ['fractional'] },
+  'cpu-burn': { burners: ['larger'] },
+  'cpu-quota': { percent: ['fractional', 'larger'] },
+  'disk-noisy': { writers: ['larger'] },
+  'disk-throttle': { bytes: ['larger'], iops: ['larger'] },
+  duplicate: { percent: ['fractional'] },
+  loss: { percent: ['fractional'], burst: ['fractional', 'larger'] },
+  reorder: { percent: ['fractional'] },
+  truncate: { percent: ['fractional'] },
+};
+
+/** Whether 0.1 took this number for the option of a fault, whose parameter has this range. */
+export function isOldNumber(
+  fault: string,
+  name: string,
+  value: number,
+  range: { readonly min: number; readonly max: number },
+): boolean {
+  const beyond = oldNumbers[fault]?.[name] ?? [];
+  return (
+    (beyond.includes('fractional') ? Number.isFinite(value) : Number.isSafeInteger(value)) &&
+    value >= range.min &&
+    (beyond.includes('larger') || value <= range.max)
+  );
+}
+
 /** The words of a command line with the current name of the command. */
 export const currentCommand = (words: readonly string[]): readonly string[] =>
   words[0] === 'restore' && words[1] === 'prove' ? ['restore', 'verify', ...words.slice(2)] : words;

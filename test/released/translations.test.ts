@@ -3,12 +3,14 @@ import type { PreparedFault } from '../../src/cluster/fault.ts';
 import type { Member } from '../../src/cluster/member.ts';
 import {
   bitFlip,
+  cpuQuota,
   delay,
   diskFull,
   diskNoisy,
   diskThrottle,
   flapping,
   flipBit,
+  loss,
   partition,
   reorder,
   repeatedly,
@@ -98,4 +100,16 @@ test('an old parameter is translated only where a drill has no such parameter', 
   const own = { members: choice(['all', 'one'], 'all', '') };
   expect(readParameters('power-loss', own, ['members=one'])).toEqual({ members: 'one' });
   expect(() => readParameters('kill', target, ['members=one'])).toThrow('no parameter `members`');
+});
+
+test('faults take the numbers of 0.1 that `--set` does not', () => {
+  expect(loss([m1], others, { percent: 2.5, burst: 1.5 }).parameters).toEqual({
+    percent: 2.5,
+    burst: 1.5,
+  });
+  expect(cpuQuota(m1, { percent: 150 }).parameters).toEqual({ percent: 150 });
+  expect(diskThrottle(m1, { iops: 20_000 }).parameters).toMatchObject({ iops: 20_000 });
+  expect(() => loss([m1], others, { percent: 100.5 })).toThrow('from 1 to 100');
+  expect(() => loss([m1], others, { percent: 0.5 })).toThrow('from 1 to 100');
+  expect(() => diskNoisy(m1, { writers: 1.5 })).toThrow('a whole number');
 });
