@@ -16,7 +16,7 @@ const usualMs = 10_000;
 const leastMs = 100;
 
 const options = z.strictObject({
-  writesDuringFault: z.int().nonnegative().default(500),
+  writesDuringFault: z.number().nonnegative().default(500),
   faultLasted: durationOption.default(usualMs),
 });
 

@@ -14,6 +14,7 @@ import {
   partition,
   reorder,
   repeatedly,
+  ridesOut,
   roundTripsBetween,
   zones,
 } from '../../src/index.ts';
@@ -112,4 +113,11 @@ test('faults take the numbers of 0.1 that `--set` does not', () => {
   expect(() => loss([m1], others, { percent: 100.5 })).toThrow('from 1 to 100');
   expect(() => loss([m1], others, { percent: 0.5 })).toThrow('from 1 to 100');
   expect(() => diskNoisy(m1, { writers: 1.5 })).toThrow('a whole number');
+});
+
+test('a computed number of writes need not be whole', () => {
+  const checks = ridesOut({ within: '10s', writes: 500 / 40, hold: 1500 });
+  expect(checks.find(({ name }) => name === 'exercised')?.options).toMatchObject({
+    writesDuringFault: 12.5,
+  });
 });
