@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { DrillError } from '../lib/errors.ts';
 import { describeIssue } from '../lib/schema-issue.ts';
+import { onceFreeFlags } from '../released/names.ts';
 import { tlsFlags } from './tls-flags.ts';
 
 const bytes = z.number().int().positive();
@@ -122,7 +123,7 @@ const ownedFlags = [
   'election-timeout',
   'logger',
   ...tlsFlags.map(flagName),
-  ...Object.keys(fieldFlags(clusterSpec.parse({}))),
+  ...Object.keys(fieldFlags(clusterSpec.parse({}))).filter((name) => !onceFreeFlags.includes(name)),
 ];
 
 /** Fills in defaults and throws if the settings are invalid. */

@@ -43,6 +43,9 @@ const oldParameters: Readonly<Record<string, Names>> = {
   'power-loss': { members: 'target' },
 };
 
+/** Flags of etcd that scenarios could set themselves before the cluster had a field for them. */
+export const onceFreeFlags: readonly string[] = ['snapshot-catchup-entries'];
+
 type Numbers = Readonly<Record<string, readonly ('fractional' | 'larger')[]>>;
 
 /** How the numbers that the functions of 0.1 took went beyond those of `--set`. */

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { PreparedFault } from '../../src/cluster/fault.ts';
 import type { Member } from '../../src/cluster/member.ts';
+import { parseClusterSpec } from '../../src/cluster/spec.ts';
 import {
   bitFlip,
   cpuQuota,
@@ -120,4 +121,9 @@ test('a computed number of writes need not be whole', () => {
   expect(checks.find(({ name }) => name === 'exercised')?.options).toMatchObject({
     writesDuringFault: 12.5,
   });
+});
+
+test('a flag of etcd that got a field later is still taken as a flag', () => {
+  const extraFlags = ['--snapshot-catchup-entries=100'];
+  expect(parseClusterSpec({ extraFlags })).toMatchObject({ extraFlags });
 });
