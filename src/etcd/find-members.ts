@@ -1,10 +1,10 @@
-import { startAdded } from './start-added.ts';
 import { setTimeout as pause } from 'node:timers/promises';
 import { DrillError } from '../lib/errors.ts';
 import { openAdmin } from './admin.ts';
 import type { MemberInfo, MemberStatus } from './admin-answers.ts';
 import { SeveralClusters } from './by-cluster.ts';
 import { type EtcdTarget, openClient } from './client.ts';
+import { startWithAll } from './diagnosis/initial-cluster.ts';
 import { explainSilence, type Silence } from './explain-silence.ts';
 import {
   type Answer,
@@ -16,6 +16,7 @@ import {
   locate,
 } from './locate-member.ts';
 import { quorum } from './quorum.ts';
+import { startAdded } from './start-added.ts';
 import { quoted } from '../lib/advice.ts';
 
 /** A member of a running cluster, at an address that leads to it and to no other. */
@@ -217,6 +218,7 @@ async function withLeader(
   const [{ target } = first] = running.toSorted((a, b) => b.status.revision - a.status.revision);
   const rescue = rescueFrom(target);
   const needed = quorum(voters.length);
+  const start = ({ id, peerUrls }: MemberInfo): string => startWithAll(id, peerUrls, listed);
   if (voters.length - added.length >= needed) {
     const down = unnamed.filter((_, index) => !asked[index] || !isAnswer(asked[index]));
     const next =
@@ -227,7 +229,7 @@ async function withLeader(
               ? [`Start those that are down: ${down.map(describeMissing).join(', ')}.`]
               : []),
             ...added.map(
-              (info) => `${describeMissing(info)} has never started: start it ${startAdded}.`,
+              (info) => `${describeMissing(info)} has never started: start it ${start(info)}.`,
             ),
             `If they are lost for good, ${rescue}.`,
           ].join(' ');
@@ -237,8 +239,13 @@ async function withLeader(
   }
   const urls = added.flatMap(({ peerUrls }) => peerUrls).join(', ');
   const others = voters.filter((voter) => !neverStarted(voter)).flatMap(({ peerUrls }) => peerUrls);
+  const starts = added.map((info) => `Start it at ${info.peerUrls.join(', ')} ${start(info)}.`);
+  const rejoin =
+    listed.filter((info) => !neverStarted(info)).length > 1
+      ? ` That removes all other members: stop them first, then add them again one by one, and start each ${startAdded}.`
+      : '';
   throw new DrillError(
-    `The cluster has lost its quorum, because a member was added that has never started: ${urls}. Start it there ${startAdded}. If this address is wrong, or it cannot reach ${others.join(', ')}, the member cannot be removed without a quorum: ${rescue}, or restart the member at ${target.address} once with \`--force-new-cluster\`.`,
+    `The cluster has lost its quorum, because a member was added that has never started: ${urls}. ${starts.join(' ')} If this address is wrong, or it cannot reach ${others.join(', ')}, the member cannot be removed without a quorum: ${rescue}, or restart the member at ${target.address} once with \`--force-new-cluster\`.${rejoin}`,
   );
 }
 

@@ -16,16 +16,17 @@ export function restoredAlone({ login, members, listed = [] }: ClusterState): Pr
   });
   if (others.length === 0) return undefined;
   const names = list(others.map(({ other }) => other));
-  // They probably serve clients at the same port.
-  const clients = others.map(({ url }) =>
-    endpoint.replace(/^(https:\/\/)?.*(:\d+)$/, `$1${new URL(url).hostname}$2`),
-  );
-  const there = { login, members: [{ ...member, id: '', endpoint: clients.join(',') }] };
+  // They probably serve clients at the same port, unless they share its host.
+  const elsewhere = others
+    .map(({ url }) => new URL(url).hostname)
+    .filter((host) => own.every((url) => new URL(url).hostname !== host))
+    .map((host) => endpoint.replace(/^(https:\/\/)?.*(:\d+)$/, `$1${host}$2`));
+  const there = { login, members: [{ ...member, id: '', endpoint: elsewhere.join(',') }] };
   return {
     severity: 'warning',
     member: name,
     why: `${name} is alone in its cluster, but its \`--initial-cluster\` also names ${names}: it may have been restored alone`,
-    remedy: `If ${names} still run, they have other data, and miss ${name}. Look at their cluster before you change this one`,
-    commands: [drillCommand(there, ['diagnose'])],
+    remedy: `If ${name} was meant to go on alone, add new members, or correct the flag. Otherwise the old cluster may still run, with other data: look at ${names} before you change this one`,
+    commands: elsewhere.length === 0 ? [] : [drillCommand(there, ['diagnose'])],
   };
 }

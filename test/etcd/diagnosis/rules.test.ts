@@ -1400,3 +1400,16 @@ test('whoever has named the folder of the backups gets a command for that folder
   expect(finding?.remedy).not.toContain('`--backup`');
   expect(finding?.commands).toEqual(['drill backup --to /srv/etcd --endpoints 10.0.0.1:2379']);
 });
+
+// github.com/etcd-io/etcd/issues/3000
+test('a member that went on alone is not sent to its own address for the others', () => {
+  const settings = { 'initial-cluster': 'm1=https://m1:2380,m2=https://m1:2480' };
+  const alone = {
+    ...healthy,
+    members: [{ ...member('m1'), settings }],
+    listed: listed.slice(0, 1),
+  };
+  expect(diagnose(alone, ['voters']).findings).toMatchObject([
+    { remedy: expect.stringContaining('meant to go on alone') as string, commands: [] },
+  ]);
+});
