@@ -5,6 +5,7 @@ import type { MemberInfo } from '../admin-answers.ts';
 import type { EtcdTarget } from '../client.ts';
 import { certificatesIn, isForServersOnly } from '../explain-silence.ts';
 import { tlsTo } from '../connection.ts';
+import { endpointOf, isOwnAddress, isWildcard } from '../endpoint.ts';
 import type { ClusterState } from './state.ts';
 
 const answersWithinMs = 3000;
@@ -75,6 +76,24 @@ export async function readCertificates(
   });
 }
 
+/** The address that a member announces, if drill reached it at another one and its certificate is not for this one. */
+export async function refusedAt(
+  target: EtcdTarget,
+  { clientUrls }: MemberInfo,
+): Promise<{ readonly refusedAt?: string }> {
+  const [url] = clientUrls;
+  const { address } = endpointOf(url ?? '', 'http');
+  const isElsewhere =
+    isWildcard(address) || (isOwnAddress(address) && !isOwnAddress(target.address));
+  const isSecured = clientUrls.every((each) => each.startsWith('https:'));
+  if (url === undefined || !target.tls || !isSecured || isElsewhere) return {};
+  const [own] = await shownBy(target);
+  if (!own || isAutomatic(own) || clientUrls.some((each) => isFor(own, each))) return {};
+  // A proxy in between shows a certificate of its own.
+  const [announced] = await shownBy({ ...target, address });
+  return announced?.fingerprint256 === own.fingerprint256 ? { refusedAt: url } : {};
+}
+
 const isAutomatic = (certificate: X509Certificate): boolean =>
   certificate.subject === 'O=etcd' && certificate.verify(certificate.publicKey);
 
@@ -83,9 +102,12 @@ function namesOfOthers(
   certificate: X509Certificate,
   { peerUrls: [url = ''] }: MemberInfo,
 ): { readonly onlyFor?: string } {
+  return isFor(certificate, url) ? {} : { onlyFor: certificate.subjectAltName ?? 'no address' };
+}
+
+function isFor(certificate: X509Certificate, url: string): boolean {
   const host = new URL(url).hostname.replace(/^\[|\]$/g, '');
-  const isItsOwn = isIP(host) > 0 ? certificate.checkIP(host) : certificate.checkHost(host);
-  return isItsOwn === undefined ? { onlyFor: certificate.subjectAltName ?? 'no address' } : {};
+  return (isIP(host) > 0 ? certificate.checkIP(host) : certificate.checkHost(host)) !== undefined;
 }
 
 /** The certificates that a port shows, its own first; empty if it cannot be reached. */

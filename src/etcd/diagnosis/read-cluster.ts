@@ -19,7 +19,7 @@ import { findDifferences } from './find-differences.ts';
 import { forgottenLearners } from './forgotten-learners.ts';
 import { heardBy } from './heard-by.ts';
 import type { Machine } from './machine.ts';
-import { readCertificates } from './read-certificates.ts';
+import { readCertificates, refusedAt } from './read-certificates.ts';
 import { readInitialCluster } from './read-initial-cluster.ts';
 import { readState, type Unreported } from './read-state.ts';
 import type { ClusterState } from './state.ts';
@@ -77,7 +77,8 @@ export async function readCluster(
     const found = members.find(({ name }) => name === target.member);
     const machine = found && (await machineOf(target.address, found.info));
     if (machine) machines.use(machine);
-    return watchMember(target, watchMs, machine);
+    const seen = await watchMember(target, watchMs, machine);
+    return { ...seen, ...(found && (await refusedAt(target, found.info))) };
   };
   const clusterId = members[0]?.status.clusterId;
   const clients = targets.map((target) => openClient(target));

@@ -53,6 +53,8 @@ const memberState = z.object({
   otherCluster: z.string().optional(),
   /** Whether a member without an answer at least accepts connections. */
   isReached: z.boolean().optional(),
+  /** The URL that it announces to clients, if it answers at another one, and its certificate is not for this one. */
+  refusedAt: z.string().optional(),
   isLeader: z.boolean().optional(),
   isLearner: z.boolean(),
   /** Whether the member list calls this learner a voter. */

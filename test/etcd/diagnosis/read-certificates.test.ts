@@ -5,7 +5,7 @@ import { connect, createServer } from 'node:tls';
 import { expect, test, vi } from 'vitest';
 import { createAuthority } from '../../../src/cluster/pods/authority.ts';
 import { tlsTo } from '../../../src/etcd/connection.ts';
-import { readCertificates } from '../../../src/etcd/diagnosis/read-certificates.ts';
+import { readCertificates, refusedAt } from '../../../src/etcd/diagnosis/read-certificates.ts';
 import {
   automaticCertificate,
   certificateByIntermediate,
@@ -104,4 +104,21 @@ test('tells authorities with the same name apart', async () => {
   const readWith = async (ca: Buffer) =>
     (await readCertificates([{ member: 'm1', address, tls: { ca } }], [peer]))[1]?.isSigned;
   expect([await readWith(ours.ca), await readWith(other.ca)]).toEqual([true, false]);
+});
+
+// github.com/kubermatic/kubermatic/issues/14443
+test('finds a server certificate that is not for the address that its member announces', async () => {
+  const authority = await createAuthority('etcd');
+  const own = await authority.issue({ commonName: 'm1', hosts: ['localhost'] });
+  await using server = createServer(own);
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { port } = server.address() as AddressInfo;
+  const target = { member: 'm1', address: `localhost:${port}`, tls: { ca: authority.ca } };
+  const announcing = (...clientUrls: string[]) =>
+    refusedAt(target, { id: '1', name: 'm1', peerUrls: [], clientUrls, isLearner: false });
+  const wrong = `https://127.0.0.1:${port}`;
+  expect(await announcing(wrong)).toEqual({ refusedAt: wrong });
+  expect(await announcing(wrong, `https://localhost:${port}`)).toEqual({});
+  // The certificate may be that of a proxy.
+  expect(await announcing('https://127.0.0.1:1')).toEqual({});
 });

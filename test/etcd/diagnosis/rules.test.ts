@@ -1413,3 +1413,10 @@ test('a member that went on alone is not sent to its own address for the others'
     { remedy: expect.stringContaining('meant to go on alone') as string, commands: [] },
   ]);
 });
+
+// github.com/kubermatic/kubermatic/issues/14443
+test('a member that drill reaches by another address needs a certificate for the announced one', () => {
+  expect(diagnose({ ...healthy, ...m2({ refusedAt: 'https://m2:2379' }) }).findings).toMatchObject([
+    { member: 'm2', remedy: expect.stringContaining('(`--cert-file`) for m2') as string },
+  ]);
+});

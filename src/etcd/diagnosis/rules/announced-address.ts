@@ -7,7 +7,7 @@ import {
   isWildcard,
 } from '../../endpoint.ts';
 import { distributionOf } from '../distribution.ts';
-import { judged, type Rule } from '../rule.ts';
+import { judged, type Problem, type Rule } from '../rule.ts';
 
 /** Many clients replace their endpoints by those in the member list. */
 export const announcedAddress: Rule = (state) => {
@@ -26,10 +26,14 @@ export const announcedAddress: Rule = (state) => {
     return announcesItself(info) && (hasOthers || isRemote || isAnywhere || hasOwnNetwork);
   });
   const urls = [...new Set(wrong.flatMap(({ clientUrls }) => clientUrls))];
+  const refused = members.flatMap(({ name, refusedAt }) =>
+    refusedAt === undefined ? [] : refusedByClients(name, refusedAt),
+  );
   return judged(
     wrong.length === 0
-      ? []
+      ? refused
       : [
+          ...refused,
           {
             severity: 'warning',
             why: `${list(wrong.map(({ name }) => name))} ${wrong.length === 1 ? 'announces' : 'announce'} ${list(urls)} to clients, which leads them to their own machine`,
@@ -39,3 +43,10 @@ export const announcedAddress: Rule = (state) => {
     'clients can use the addresses in the member list',
   );
 };
+
+export const refusedByClients = (name: string, url: string, evidence = url): Problem => ({
+  severity: 'warning',
+  member: name,
+  why: `clients refuse ${name}, because its server certificate is not for the address that it announces (${evidence})`,
+  remedy: `Issue a server certificate (\`--cert-file\`) for ${new URL(url).hostname}, and restart ${name}. That of another member does not work`,
+});

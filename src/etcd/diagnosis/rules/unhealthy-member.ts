@@ -11,6 +11,7 @@ import { drillCommand, etcdctl, listedAs, replacement } from '../commands.ts';
 import { standstillOf } from '../compare-members.ts';
 import { distributionOf } from '../distribution.ts';
 import { bridges } from '../peer-links.ts';
+import { refusedByClients } from './announced-address.ts';
 import { issueForBoth } from './peer-address.ts';
 import { peerCertificateOf } from '../read-certificates.ts';
 import { judged, type Problem, type Rule } from '../rule.ts';
@@ -154,12 +155,7 @@ function rejectedCertificate(
   const remedy = certificateRemedy(unhealthy);
   if (remedy === undefined) return undefined;
   if (forOtherAddresses.test(unhealthy) && listedAs(state, name)?.clientUrls.includes(endpoint))
-    return {
-      severity: 'failure',
-      member: name,
-      why: `clients refuse ${name}, because its server certificate is not for the address that it announces (${unhealthy})`,
-      remedy: `Issue a server certificate (\`--cert-file\`) for ${new URL(endpoint).hostname}, and restart ${name}. That of another member does not work`,
-    };
+    return { ...refusedByClients(name, endpoint, unhealthy), severity: 'failure' };
   return {
     severity: linkTo(state, name) === 'heard' ? 'warning' : 'failure',
     member: name,
