@@ -70,6 +70,7 @@ export async function readCertificates(
     return {
       ...ending,
       ...(peer && trusted.length > 0 && { isSigned: isSigned(whose) }),
+      ...(peer && { commonName: /^CN=(.*)$/m.exec(certificate.subject)?.[1] ?? '' }),
       ...(peer && namesOfOthers(certificate, peer)),
       ...(peer && isForServersOnly(certificate) && { isForServersOnly: true }),
     };

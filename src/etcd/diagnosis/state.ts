@@ -150,6 +150,8 @@ export const clusterState = z.object({
         endsAt: z.string().optional(),
         /** The names in the certificate of a peer port, if the address of the port is not one of them. */
         onlyFor: z.string().optional(),
+        /** Of a peer port: `--peer-cert-allowed-cn` compares it. */
+        commonName: z.string().optional(),
         /** Of a peer port: members also use it as clients of each other. */
         isForServersOnly: z.boolean().optional(),
         /** Of a peer port: whether the authority in `--cacert` signed it. */

@@ -31,7 +31,7 @@ test('of several authorities, only the one that signed matters', async () => {
   const peer = { id: '1', name: 'm1', peerUrls, clientUrls: [], isLearner: false };
   const away = { ...peer, name: 'm2', peerUrls: ['https://127.0.0.1:1'] };
   expect(await readCertificates([], [peer, away])).toEqual([
-    { whose: 'the peer certificate of m1', endsAt: endsAt(own.cert) },
+    { whose: 'the peer certificate of m1', endsAt: endsAt(own.cert), commonName: 'server' },
     { whose: 'the peer certificate of m2' },
   ]);
   const [, theirs] = await readCertificates([{ member: 'm1', address, tls: { ca: old.ca } }]);

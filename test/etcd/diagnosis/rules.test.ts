@@ -1420,3 +1420,18 @@ test('a member that drill reaches by another address needs a certificate for the
     { member: 'm2', remedy: expect.stringContaining('(`--cert-file`) for m2') as string },
   ]);
 });
+
+test('names `--peer-cert-allowed-cn` for a member with a valid certificate that is cut off', () => {
+  const remedyWith = (own: string, unhealthy = 'no leader') => {
+    const certificates = names.map((name) => ({
+      whose: `the peer certificate of ${name}`,
+      commonName: name === 'm2' ? own : 'peer',
+    }));
+    return diagnose({ ...healthy, ...m2({ unhealthy }), certificates }).findings[0]?.remedy;
+  };
+  expect(remedyWith('other')).toMatch(
+    /`other`.*`--peer-cert-allowed-cn`, issue it one with `peer`/,
+  );
+  expect(remedyWith('peer')).toMatch(/`--peer-cert-allowed-cn`.* the same value as the others/);
+  expect(remedyWith('other', 'it lacks the last 20,000 log entries')).not.toContain('allowed-cn');
+});

@@ -47,7 +47,7 @@ export const neverStarted: Rule = (state) => {
 /** With a wrong certificate the new member stops at once, so `diagnose` cannot look at it. */
 const certificateFor = ([url = '']: readonly string[]): string =>
   url.startsWith('https:')
-    ? `, and check that its peer certificate is for ${new URL(url).hostname}`
+    ? `, and check that its peer certificate is for ${new URL(url).hostname}, and matches any \`--peer-cert-allowed-cn\``
     : '';
 
 /** The addresses with the port at which all other members listen for each other, if these have that for clients. */

@@ -83,7 +83,7 @@ function problemOf(state: ClusterState, member: MemberState): Problem {
   if (unhealthy !== undefined && refusesLogins.test(unhealthy))
     return { ...failure, remedy: `Restart ${name}: ${restartForLogins}` };
   const { how, commands } = replacement(state, name);
-  const check = `Read the log of ${name}, and check its disk and the connections between its peer port and the other members`;
+  const check = `Read the log of ${name}, and check its disk and the connections between its peer port and the other members${notAllowed(state, member)}`;
   // A member whose disk hangs still answers what it knows.
   if (id !== undefined) return { ...failure, remedy: check };
   const rejected = rejectedCertificate(state, member);
@@ -146,6 +146,20 @@ const hasOtherAuthority = (state: ClusterState, name: string): boolean =>
     .filter(({ unhealthy }) => unhealthy === undefined)
     .every((each) => peerCertificate(state, each.name)?.isSigned === true) &&
   state.members.some(({ unhealthy }) => unhealthy === undefined);
+
+/** With `--peer-cert-allowed-cn`, members refuse each other although their certificates are valid. */
+function notAllowed(state: ClusterState, { name, id, unhealthy }: MemberState): string {
+  const own = peerCertificate(state, name)?.commonName;
+  const isCutOff = (id === undefined || unhealthy === 'no leader') && !linkTo(state, name);
+  if (own === undefined || !isCutOff) return '';
+  const healthy = state.members.filter((each) => each.unhealthy === undefined);
+  const [shared, ...more] = new Set(
+    healthy.map((each) => peerCertificate(state, each.name)?.commonName),
+  );
+  return healthy.length > 1 && shared && more.length === 0 && shared !== own
+    ? `. Its peer certificate has the common name \`${own}\`, those of the healthy members \`${shared}\`: if they run with \`--peer-cert-allowed-cn\`, issue it one with \`${shared}\`, allow that name there, too, and restart it`
+    : `. If a log says \`certificate authentication failed\`, \`--peer-cert-allowed-cn\` or \`--peer-cert-allowed-hostname\` refuses a peer certificate: give ${name} the same value as the others, and a certificate that matches it`;
+}
 
 /** A member that shows a certificate runs, and this machine reaches it. */
 function rejectedCertificate(
