@@ -86,8 +86,10 @@ export async function refusedAt(
   const { address } = endpointOf(url ?? '', 'http');
   const isElsewhere =
     isWildcard(address) || (isOwnAddress(address) && !isOwnAddress(target.address));
+  const { tls } = target;
+  const isVerified = tls && tls.serverName === undefined && tls.rejectUnauthorized !== false;
   const isSecured = clientUrls.every((each) => each.startsWith('https:'));
-  if (url === undefined || !target.tls || !isSecured || isElsewhere) return {};
+  if (url === undefined || !isVerified || !isSecured || isElsewhere) return {};
   const [own] = await shownBy(target);
   if (!own || isAutomatic(own) || clientUrls.some((each) => isFor(own, each))) return {};
   // A proxy in between shows a certificate of its own.

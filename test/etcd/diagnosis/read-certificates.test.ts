@@ -119,6 +119,8 @@ test('finds a server certificate that is not for the address that its member ann
   const wrong = `https://127.0.0.1:${port}`;
   expect(await announcing(wrong)).toEqual({ refusedAt: wrong });
   expect(await announcing(wrong, `https://localhost:${port}`)).toEqual({});
+  const info = { id: '1', name: 'm1', peerUrls: [], clientUrls: [wrong], isLearner: false };
+  expect(await refusedAt({ ...target, tls: { rejectUnauthorized: false } }, info)).toEqual({});
   // The certificate may be that of a proxy.
   expect(await announcing('https://127.0.0.1:1')).toEqual({});
 });
