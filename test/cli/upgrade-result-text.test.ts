@@ -155,3 +155,14 @@ test.each(['4.0.0', '2.3.8'])('does not judge a change to etcd %s', async (to) =
     stdout: `Unknown whether it is safe to change to ${to}: this version of drill knows only etcd 3. Read etcd's upgrade guide.`,
   });
 });
+
+test.each([
+  ['v4.0.1-k3s1', 'change to 4.0.1:'],
+  ['4.0.1-0', 'change to 4.0.1:'],
+  ['v4.0.1-k3s1-build20250910', 'change to 4.0.1:'],
+  ['4.0.1-rc.0', '`--to 4.0.1-rc.0`: expected a full etcd version'],
+])('reads the release in the image tag %s', async (to, said) => {
+  const words = ['upgrade', 'check', '--endpoints', '127.0.0.1:1', '--to', to];
+  const { stdout, stderr } = await drillHere(words);
+  expect(stdout + stderr).toContain(said);
+});

@@ -9,6 +9,7 @@ import { preflight } from '../../etcd/upgrade/preflight.ts';
 import { readV2Keys } from '../../etcd/upgrade/read-v2-keys.ts';
 import { confirmedV2Keys } from '../../etcd/upgrade/rules/v2-data.ts';
 import { exitCode } from '../../lib/errors.ts';
+import { readValue } from '../../lib/parameters.ts';
 import { visible } from '../../report/format.ts';
 import { accessFlags, on, readTargets } from '../access.ts';
 import { command } from '../command.ts';
@@ -21,7 +22,12 @@ import { resultText } from './result-text.ts';
 const flags = {
   endpoints: flag.text('HOST:PORT,...', 'Name one member; the cluster lists the others'),
   on,
-  to: { kind: 'version', required: true, help: 'Check the change to this version' },
+  to: {
+    kind: 'text',
+    value: 'VERSION',
+    required: true,
+    help: 'Check the change to this version, or image tag such as 3.6.5-0',
+  },
   'snapshots-written': flag.switch(
     'Confirm that all members wrote a snapshot under etcd 3.6 or later',
   ),
@@ -42,7 +48,8 @@ export default command({
     2: 'Unknown, because drill does not know the release',
     3: 'The check could not run',
   },
-  run: async (given) => {
+  run: async (read) => {
+    const given = { ...read, to: releaseOf(read.to) };
     if (majorOf(given.to) !== 3) {
       process.stdout.write(
         `Unknown whether it is safe to change to ${given.to}: this version of drill knows only etcd 3. Read etcd's upgrade guide.\n`,
@@ -56,6 +63,12 @@ export default command({
     return isKnownRelease(given.to) ? exitCode.held : exitCode.inconclusive;
   },
 });
+
+/** Distributions append their build, as in `3.6.5-0` or `v3.6.5-k3s1`. A release candidate is not the release. */
+function releaseOf(tag: string): string {
+  const release = tag.replace(/[-+](?!alpha|beta|rc|pre|dev)[\w.+-]+$/i, '');
+  return String(readValue(`--to ${tag}`, { kind: 'version' }, release));
+}
 
 async function stateOf(given: FlagValues<typeof flags>): Promise<ClusterState> {
   const {
