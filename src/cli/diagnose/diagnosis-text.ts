@@ -1,4 +1,4 @@
-import { type Diagnosis, type Finding, speedRules } from '../../etcd/diagnosis/diagnose.ts';
+import { type Diagnosis, type RatedProblem, speedRules } from '../../etcd/diagnosis/diagnose.ts';
 import type { ClusterState } from '../../etcd/diagnosis/state.ts';
 import { listed } from '../../lib/listed.ts';
 import { amount, sentenceCase } from '../../report/format.ts';
@@ -16,11 +16,11 @@ export function diagnosisText(
 ): string[] {
   const { clusterId, members, takenAt, lacksRoot } = state;
   const versions = [...new Set(members.map(({ version }) => version).filter(Boolean))];
-  const isSpeed = ({ rule }: Finding): boolean => speedRules.includes(rule);
+  const isSpeed = ({ rule }: RatedProblem): boolean => speedRules.includes(rule);
   const seconds = Math.max(0, ...members.map(({ activity }) => activity?.seconds ?? 0));
   const when = from === undefined ? '' : `, as of ${takenAt}`;
   const slow = findings.filter(isSpeed);
-  const linesOf = (finding: Finding): string[] => findingLines(finding, members);
+  const linesOf = (finding: RatedProblem): string[] => findingLines(finding, members);
   const healthy = passed.find(({ rule }) => rule === 'unhealthy-member');
   return [
     `Cluster ${clusterId} with ${amount(members.length, 'member')}, etcd ${listed(versions)}${when}`,
@@ -74,7 +74,7 @@ function summary(passed: number, unseen: Diagnosis['unseen'], isVerbose: boolean
 }
 
 function findingLines(
-  { severity, why, remedy, commands = [] }: Finding,
+  { severity, why, remedy, commands = [] }: RatedProblem,
   members: ClusterState['members'],
 ): string[] {
   const [first = ''] = why.split(/[ ,]/);

@@ -73,13 +73,13 @@ export const speedRules: readonly RuleName[] = [
   'slow-network',
 ];
 
-export interface Finding extends Problem {
+export interface RatedProblem extends Problem {
   readonly rule: RuleName;
 }
 
 export interface Diagnosis {
   /** Failures first. */
-  readonly findings: readonly Finding[];
+  readonly findings: readonly RatedProblem[];
   readonly passed: readonly { readonly rule: RuleName; readonly why: string }[];
   readonly unseen: readonly { readonly rule: RuleName; readonly what: string }[];
 }
