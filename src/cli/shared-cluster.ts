@@ -1,6 +1,6 @@
 import { basename, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline/promises';
-import { isOfAnother, newestBackup } from '../backup/take/newest-backup.ts';
+import { isOfAnother, newestBackup, oldestBackupMs } from '../backup/take/newest-backup.ts';
 import { backupsIn } from '../backup/take/rotate.ts';
 import { verifyBackup } from '../backup/take/verify-backup.ts';
 import { readClusterFile } from '../cluster/attached/cluster-file.ts';
@@ -25,8 +25,6 @@ import { loginOf } from './diagnose/login.ts';
 import type { Images } from './prepare-engine.ts';
 import type { GuestFlags, RunFlags } from './run-flags.ts';
 import { warnings } from './screen.ts';
-
-const dayMs = 86_400_000;
 
 /** The members in a cluster file: who they are, and what drill can do to them. */
 export const membersIn = async (path: string): Promise<SurveyedMember[]> =>
@@ -162,7 +160,7 @@ export async function requireBackup(
     return refuse(`There is no complete backup of this cluster in ${folder}`);
   const { path, manifest } = newest;
   const ageMs = nowMs - Date.parse(manifest.takenAt);
-  if (ageMs > dayMs) refuse(`The newest backup, ${path}, is ${formatDuration(ageMs)} old`);
+  if (ageMs > oldestBackupMs) refuse(`The newest backup, ${path}, is ${formatDuration(ageMs)} old`);
   const revision = Math.max(...members.map(({ status }) => status.revision));
   if (isOfAnother(newest, revision, nowMs))
     refuse(

@@ -1,5 +1,6 @@
 import { accessSync, constants, existsSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { oldestBackupMs } from '../backup/take/newest-backup.ts';
 import { backupsIn, type KeptBackup } from '../backup/take/rotate.ts';
 import { requireExternal, requirePossible } from '../cluster/attached/guard-faults.ts';
 import { whyNotWrite } from '../cluster/attached/warnings.ts';
@@ -155,9 +156,6 @@ export async function backupNeededAtMs(plan: Plan): Promise<number | undefined> 
   }
   return last === undefined ? undefined : durationOf({ ...plan, stages: stages.slice(0, last) });
 }
-
-/** Every stage that breaks something refuses an older backup. */
-const oldestBackupMs = 86_400_000;
 
 /** Why a backup that is recent enough now is not when it is needed. */
 export function expiryProblem(

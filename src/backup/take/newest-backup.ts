@@ -41,3 +41,6 @@ export function newestOf(
   const newest = newestBackup(backups, nowMs, clusterId);
   return newest && !isOfAnother(newest, revision, askedMs) ? newest : undefined;
 }
+
+/** drill breaks no external cluster whose newest backup is older. */
+export const oldestBackupMs = 86_400_000;
