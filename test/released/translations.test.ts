@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { endpointPattern } from '../../src/etcd/endpoint.ts';
 import type { PreparedFault } from '../../src/cluster/fault.ts';
 import type { Member } from '../../src/cluster/member.ts';
 import { parseClusterSpec } from '../../src/cluster/spec.ts';
@@ -127,3 +128,8 @@ test('a flag of etcd that got a field later is still taken as a flag', () => {
   const extraFlags = ['--snapshot-catchup-entries=100'];
   expect(parseClusterSpec({ extraFlags })).toMatchObject({ extraFlags });
 });
+
+test.each(['http://bücher.example:2379', 'http://[fe80::1%25eth0]:2379'])(
+  'a cluster file of 0.2 may have the endpoint %s',
+  (endpoint) => expect(endpoint).toMatch(endpointPattern),
+);
