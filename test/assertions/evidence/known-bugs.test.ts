@@ -104,7 +104,7 @@ test('tolerates a watch whose first events lack their previous values, but not l
     ok(
       { kind: 'put', key: 'a', value: `${revision}` },
       { kind: 'put', revision },
-      { at: revision },
+      { at: revision < 4 ? revision : 60 },
     );
   const change = (revision: number, version: number) =>
     ({
