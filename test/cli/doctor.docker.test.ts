@@ -1,3 +1,4 @@
+import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
 import { capabilities, freeDisk, leftovers } from '../../src/cli/doctor/examine.ts';
@@ -10,7 +11,7 @@ import { printSteps } from '../../src/docker/setup/print-steps.ts';
 
 const engine = await connectEngine({ env: process.env });
 const announce = printSteps(process.stderr);
-const root = new URL('../..', import.meta.url).pathname;
+const root = fileURLToPath(new URL('../..', import.meta.url));
 const doctor = (words: string[], env = {}) =>
   execa('./drill', ['doctor', ...words], { cwd: root, env, reject: false });
 

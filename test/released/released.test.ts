@@ -1,6 +1,7 @@
 import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
@@ -20,7 +21,7 @@ import { loadConfig } from '../../src/run/config.ts';
 import { drillHere } from '../fixtures/drill.ts';
 
 /** What worked with a released version works with this one. Its folder contains what was made with it. */
-const released = new URL('.', import.meta.url).pathname;
+const released = fileURLToPath(new URL('.', import.meta.url));
 const versions = globSync('*/', { cwd: released }).map((path) => basename(path));
 
 let unpacked: string;

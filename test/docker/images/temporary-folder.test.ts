@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { withTemporaryFolder } from '../../../src/docker/images/temporary-folder.ts';
@@ -30,7 +31,7 @@ await withTemporaryFolder('test', async (folder, signal) => {
 test.each(['SIGINT', 'SIGTERM'] as const)(
   '%s removes the folder and kills its program',
   async (signal) => {
-    const root = new URL('../../..', import.meta.url).pathname;
+    const root = fileURLToPath(new URL('../../..', import.meta.url));
     const child = execa(process.execPath, ['--input-type=module', '-e', script], {
       cwd: root,
       reject: false,
