@@ -5,7 +5,7 @@ import { runPrometheus } from '../../src/alerts/run-prometheus.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
 
 /** Stands in for Prometheus: at its first start, another process has the port. */
-const program = `#!${process.execPath}
+const program = `#!/usr/bin/env node
 const { existsSync, writeFileSync } = require('node:fs');
 const started = __filename + '.started';
 const [, port] = /web.listen-address=127.0.0.1:(\\d+)/.exec(process.argv.join(' '));

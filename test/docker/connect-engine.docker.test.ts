@@ -91,7 +91,7 @@ describe('connects to an engine', () => {
 
   test("by SSH with the user's ssh, including hijacked streams", async () => {
     // Stands in for ssh and `docker system dial-stdio` on the remote host.
-    const script = `#!${process.execPath}
+    const script = `#!/usr/bin/env node
       const socket = require('node:net').connect('${socketPath}');
       process.stdin.pipe(socket).pipe(process.stdout);
       require('node:fs').writeFileSync('${folder}/arguments', process.argv.slice(2).join(' '));`;

@@ -138,7 +138,7 @@ describe('with a Node.js version that is too old', () => {
   test('installs another one, even if the dependencies are complete', async () => {
     markInstalled();
     const { exitCode, stdout } = await drillWith(
-      `[ "$1 $2" = 'install --prefix' ] && mkdir -p "$3/${own}" && /bin/ln -s ${process.execPath} "$3/${own}/node"`,
+      `[ "$1 $2" = 'install --prefix' ] && mkdir -p "$3/${own}" && /bin/ln -s "${process.execPath}" "$3/${own}/node"`,
     );
     expect({ exitCode, path: JSON.parse(stdout).path }).toEqual({
       exitCode: 0,

@@ -72,7 +72,7 @@ describe('openJournal', () => {
       for (let t = 1; t < 10; t += 1) journal.write({ type: 'warning', t, message: 'x'.repeat(5000) });
       await journal.close();`;
     // A file size limit fails in the middle of a line, like a full disk.
-    const node = `${process.execPath} --input-type=module --eval "$0"`;
+    const node = `"${process.execPath}" --input-type=module --eval "$0"`;
     const told = execFileSync('sh', ['-c', `ulimit -f 16; exec ${node}`, program], {
       encoding: 'utf8',
       env: { ...process.env, NODE_DISABLE_COMPILE_CACHE: '1' }, // the cache would exceed the limit too
