@@ -41,7 +41,7 @@ function restored(
 ): () => Assertion {
   return rehearsed(name, title, (rehearsal) =>
     rehearsal.restored === undefined
-      ? { gaps: ['The backup was not restored'] }
+      ? { gaps: ['The rehearsal ended before the comparison'] }
       : judge(rehearsal.restored, rehearsal),
   );
 }

@@ -149,7 +149,7 @@ function rehearsed({ snapshot, restored }: Rehearsal): string {
   if (keys === 0) return `the backup has no keys (revision ${revision}). Is it the right file?`;
   const what = `${amount(keys, 'key')} (${bytes(keyBytes + valueBytes)}) at revision ${revision}`;
   return restored === undefined
-    ? `the backup has ${what}, and was not restored`
+    ? `the backup has ${what}, which were not compared with a restored cluster`
     : `restored ${what} on ${amount(restored.members.length, 'member')}`;
 }
 
