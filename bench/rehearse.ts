@@ -21,7 +21,7 @@ const valueBytes = 512;
 const putsPerTxn = 1000;
 const clients = 4;
 /** Less than the size of the file, which must not be read as a whole. */
-const limitMegabytes = 600;
+const limitMegabytes = 475;
 const version = '3.5.35';
 
 const folder = mkdtempSync(join(tmpdir(), 'drill-bench-rehearse-'));
