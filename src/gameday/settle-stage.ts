@@ -41,7 +41,7 @@ export async function settleDrill(stage: Stage): Promise<SettledDrill> {
     const config = await loadConfig(process.cwd());
     const [found, another] = await loadScenarios([drill], config.scenarios);
     if (another)
-      throw new DrillError(`\`${drill}\` matches several drills. Give each a stage of its own.`);
+      throw new DrillError(`\`${drill}\` matches several drills. Use one stage per drill.`);
     const { parameters: table = {}, external, harmless } = found?.scenario.definition ?? {};
     const settled = settingsOf(stage, table);
     const isRight = settled.mistakes.every(({ at }) => at[0] !== 'set');
@@ -61,7 +61,7 @@ export async function settleDrill(stage: Stage): Promise<SettledDrill> {
   }
 }
 
-/** About how long a drill waits, in ms: its durations, as often as it repeats them. */
+/** About how long a drill waits, in ms: its durations times its repetitions. */
 export function waitsOf(
   { values = {}, durations = [] }: SettledDrill,
   cluster: Plan['cluster'],

@@ -92,7 +92,7 @@ export async function refusedAt(
   if (url === undefined || !isVerified || !isSecured || isElsewhere) return {};
   const [own] = await shownBy(target);
   if (!own || isAutomatic(own) || clientUrls.some((each) => isFor(own, each))) return {};
-  // A proxy in between shows a certificate of its own.
+  // A proxy in between shows its own certificate.
   const [announced] = await shownBy({ ...target, address });
   return announced?.fingerprint256 === own.fingerprint256 ? { refusedAt: url } : {};
 }
