@@ -50,7 +50,8 @@ test('sees a full database before 3.6, too', { timeout: 60_000 }, async () => {
   const words = ['upgrade', 'check', '--endpoints', etcd.address, '--to', '3.5.36'];
   expect(await drill(words)).toMatchObject({
     exitCode: 1,
-    stdout: expect.stringMatching(/the database of \S+ uses 9\d% of its quota/),
+    // A new database has five or six pages, depending on which writes share its first commits.
+    stdout: expect.stringMatching(/the database of \S+ uses \d+% of its quota of 21\.5 KiB/),
   });
 });
 
