@@ -122,7 +122,6 @@ const ownedFlags = [
   'heartbeat-interval',
   'election-timeout',
   'logger',
-  ...tlsFlags.map(flagName),
   ...Object.keys(fieldFlags(clusterSpec.parse({}))).filter((name) => !onceFreeFlags.includes(name)),
 ];
 
@@ -147,13 +146,14 @@ export function parseClusterSpec(input: ClusterSpecInput): ClusterSpec {
     throw new DrillError(
       '`disks` has both `mapper` and `cloneable`, but a device-mapper layer cannot be cloned. Remove one of them, or `--power-cuts`.',
     );
-  refuseOwnedFlags('extraFlags', spec.extraFlags);
+  refuseOwnedFlags('extraFlags', spec.extraFlags, spec.tls === true);
   return spec;
 }
 
 /** Throws if `flags` contains one that drill sets itself. */
-export function refuseOwnedFlags(where: string, flags: readonly string[]): void {
-  const owned = flags.find((flag) => ownedFlags.includes(flagName(flag)));
+export function refuseOwnedFlags(where: string, flags: readonly string[], tls = true): void {
+  const names = [...ownedFlags, ...(tls ? tlsFlags.map(flagName) : [])];
+  const owned = flags.find((flag) => names.includes(flagName(flag)));
   if (owned === undefined) return;
   throw new DrillError(
     `${where} contains \`${owned}\`, which drill sets itself: use the field of the cluster instead, or leave it out.`,

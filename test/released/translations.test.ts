@@ -129,6 +129,12 @@ test('a flag of etcd that got a field later is still taken as a flag', () => {
   expect(parseClusterSpec({ extraFlags })).toMatchObject({ extraFlags });
 });
 
+test('flags for TLS are refused only where drill sets them', () => {
+  const extraFlags = ['--peer-client-cert-auth=false'];
+  expect(parseClusterSpec({ extraFlags })).toMatchObject({ extraFlags });
+  expect(() => parseClusterSpec({ extraFlags, tls: true })).toThrow('which drill sets itself');
+});
+
 test.each(['http://bücher.example:2379', 'http://[fe80::1%25eth0]:2379'])(
   'a cluster file of 0.2 may have the endpoint %s',
   (endpoint) => expect(endpoint).toMatch(endpointPattern),

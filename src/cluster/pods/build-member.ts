@@ -69,6 +69,7 @@ export async function buildMember(
     refuseOwnedFlags(
       'restart',
       flags.filter((flag) => !changeable.includes(flagName(flag))),
+      spec.tls === true,
     );
     const asked = { ...spec, extraFlags: [...spec.extraFlags, ...flags] };
     const known = await supportedFlags(engine, chosen, asked);
