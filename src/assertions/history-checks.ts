@@ -189,7 +189,7 @@ function sortedViolations(
   findings: readonly Finding[],
   rest: readonly BareFinding[],
 ): { readonly unknown: readonly Violation[]; readonly known: readonly Violation[] } {
-  const bugOf = knownBugsIn(run);
+  const bugOf = knownBugsIn(run, [...findings, ...rest]);
   const violationsWith = (isKnown: boolean): Violation[] => {
     const own = <T extends BareFinding>(some: readonly T[]): T[] =>
       some.filter((finding) => (bugOf(finding) !== undefined) === isKnown);

@@ -1,7 +1,7 @@
 import type { BareFinding } from '../../checker/result.ts';
 import { type FlawId, knownFlaws } from '../../etcd/releases/known-flaws.ts';
 import { fixesOf, hasFlaw } from '../../etcd/releases/releases.ts';
-import { faultsOf } from '../../facts/faults.ts';
+import { type Fault, faultsOf } from '../../facts/faults.ts';
 import { versionAt } from '../../facts/versions.ts';
 import type { RecordedRun } from '../../record/journal/recorded-run.ts';
 import { membersAt } from './cluster.ts';
@@ -24,12 +24,23 @@ export const explanationIn = (message: string): string =>
  */
 const seenWithinMs: Readonly<Record<string, number>> = { pause: 1000, 'disk-stall': 3000 };
 
-/** Names the known bug of etcd whose pattern a finding matches; docs/track-record.md has the proofs. */
-export function knownBugsIn(run: RecordedRun): (finding: BareFinding) => string | undefined {
-  const pauses = faultsOf(run).filter(
-    ({ name, cut, leader, targets }) =>
-      name in seenWithinMs && (cut?.down ?? targets).includes(cut?.leader ?? leader ?? ''),
-  );
+/** It revokes 16 leases at a time, and the next ones once it has caught up. Its requests time out after 7 s. */
+const revokes = { nextWithinMs: 3000, allWithinMs: 7000 };
+
+/** Names the known bug of etcd whose pattern one of `findings` matches; docs/track-record.md has the proofs. */
+export function knownBugsIn(
+  run: RecordedRun,
+  findings: readonly BareFinding[],
+): (finding: BareFinding) => string | undefined {
+  const expiries = findings
+    .flatMap(({ kind, atMs }) => (kind === 'early-expiry' ? atMs : []))
+    .toSorted((one, other) => one - other);
+  const pauses = faultsOf(run)
+    .filter(
+      ({ name, cut, leader, targets }) =>
+        name in seenWithinMs && (cut?.down ?? targets).includes(leader ?? ''),
+    )
+    .map((pause) => ({ ...pause, untilMs: revokedUntilMs(pause, expiries) }));
   // One response of a watch can cause thousands of findings.
   const known = new Map<number, string[]>();
   const versionsAt = (t: number): string[] => {
@@ -48,13 +59,21 @@ export function knownBugsIn(run: RecordedRun): (finding: BareFinding) => string 
     if (kind !== 'early-expiry') return undefined;
     // It revokes leases by its old clock before it hears of the new leader.
     const resumed = pauses.some(
-      ({ name, cut, leader, endsMs, revertedMs }) =>
-        hasFlaw(versionAt(run, cut?.leader ?? leader ?? '', atMs) ?? '', '15247') &&
+      ({ leader, endsMs, untilMs }) =>
+        hasFlaw(versionAt(run, leader ?? '', atMs) ?? '', '15247') &&
         endsMs <= atMs &&
-        atMs <= revertedMs + (seenWithinMs[name] ?? 0),
+        atMs <= untilMs,
     );
     return resumed ? knownBug(15247, knownFlaws.data[15247]) : undefined;
   };
+}
+
+/** Until when the leader that this fault froze went on revoking leases. */
+function revokedUntilMs({ name, endsMs, revertedMs }: Fault, expiries: readonly number[]): number {
+  let untilMs = revertedMs + (seenWithinMs[name] ?? 0);
+  for (const atMs of expiries)
+    if (endsMs <= atMs && atMs <= untilMs) untilMs = Math.max(untilMs, atMs + revokes.nextWithinMs);
+  return Math.min(untilMs, revertedMs + revokes.allWithinMs);
 }
 
 const knownBug = (id: number, { what }: { readonly what: string }): string =>

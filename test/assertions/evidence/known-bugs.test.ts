@@ -167,3 +167,29 @@ describe('more findings than are listed', () => {
     );
   });
 });
+
+test('names the etcd bug for as long as the old leader goes on revoking leases', () => {
+  const unexplained = (...times: number[]) => {
+    const findings = times.map((atMs) => ({
+      kind: 'early-expiry',
+      message: `${atMs}`,
+      operations: [],
+      atMs,
+    }));
+    const property = 'lease.no-early-expiry';
+    const events = [
+      { type: 'leader', t: 5000, leader: 'm1', term: 2 } as const,
+      ...faultEvents({ name: 'disk-stall' }),
+    ];
+    const first = findings[0]!;
+    const verdict = historyAssertion(property).judge(runOf({ events }), [
+      { property, advisory: false, counts: {}, state: 'illegal', first, findings, rest: [] },
+    ]);
+    const violations = verdict.status === 'violated' ? verdict.violations : [];
+    return violations.flatMap(({ message }) => /^Early expiry: (\d+)/.exec(message)?.[1] ?? []);
+  };
+  expect(unexplained(20_300, 22_500, 23_500)).toEqual([]);
+  expect(unexplained(20_300, 23_500)).toEqual(['23500']);
+  expect(unexplained(23_500, 23_600)).toEqual(['23500', '23600']);
+  expect(unexplained(22_000, 24_500, 27_000, 27_200)).toEqual(['27200']);
+});
