@@ -10,6 +10,7 @@ import type { KeyRange } from '../etcd/permissions.ts';
 import type { FlawId } from '../etcd/releases/known-flaws.ts';
 import { hasFlaw } from '../etcd/releases/releases.ts';
 import { versionAt } from '../facts/versions.ts';
+import { isOutOfSpace } from '../facts/write-gaps.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { amount } from '../report/format.ts';
@@ -40,6 +41,7 @@ interface Attempt {
 function judge(run: RecordedRun): Findings {
   const users = usersOf(run);
   if (users.size === 0) return { skipped: 'The load had no users to test' };
+  const wasFull = fullAt(run);
   const counts = { executed: 0, refused: 0 };
   const violations: { message: string; operations?: number[] }[] = [];
   const weigh = (attempt: Attempt, attachments: Attachments): void => {
@@ -51,7 +53,7 @@ function judge(run: RecordedRun): Findings {
     counts[end] += 1;
     const wrong =
       granted.state === 'denied' && end === 'executed'
-        ? tellExecuted(run, attempt, granted.missing)
+        ? tellExecuted(run, attempt, granted.missing, wasFull(attempt.t))
         : granted.state === 'allowed' && end === 'refused'
           ? `${attempt.member} refused ${attempt.what} to ${user}, whose role grants it`
           : undefined;
@@ -151,10 +153,20 @@ const otherAttempts = (run: RecordedRun): Attempt[] =>
 const endOf = (error: string): Attempt['end'] =>
   /permission denied|user name is empty/.test(error) ? 'refused' : 'other';
 
-function tellExecuted(run: RecordedRun, attempt: Attempt, missing: Need): string {
+/** Clients put keys all the time, so etcd refuses one within this time if it has the alarm NOSPACE. */
+const refusesWithinMs = 5000;
+
+function fullAt({ history }: RecordedRun): (t: number) => boolean {
+  const refusals: number[] = [];
+  for (const operation of history.operations())
+    if (isOutOfSpace(operation)) refusals.push(operation.returnedMs);
+  return (t) => refusals.some((refusedMs) => Math.abs(refusedMs - t) <= refusesWithinMs);
+}
+
+function tellExecuted(run: RecordedRun, attempt: Attempt, missing: Need, isFull: boolean): string {
   const { member, what, user, t } = attempt;
   const version = versionAt(run, member, t);
-  const flaw = version === undefined ? undefined : uncheckedPermission(version, missing);
+  const flaw = version === undefined ? undefined : uncheckedPermission(version, missing, isFull);
   const { where } = missing;
   const place = where === undefined || where === 'from a key to the end' ? '' : ` ${where}`;
   return `${member} executed ${what} for ${user}, ${obstacle(missing)}${place}${explainedBy(flaw)}`;
@@ -183,7 +195,7 @@ const rangeText = ({ key, end }: KeyRange): string => {
 const inTransaction = new Set<Need['where']>(['in a transaction', 'in a nested transaction']);
 
 /** The permissions that etcd does not check because of a flaw; the closest explanation comes first. */
-const ignored: readonly (readonly [FlawId, (need: Need) => boolean])[] = [
+const ignored: readonly (readonly [FlawId, (need: Need, isFull: boolean) => boolean])[] = [
   ['GHSA-rfx7-8w68-q57q', ({ where }) => where === 'in a nested transaction'],
   ['GHSA-x35m-3gp4-4fh5', ({ kind, where }) => inTransaction.has(where) && kind !== 'write'],
   ['GHSA-xg4h-6gfc-h4m8', ({ where }) => where === 'from a key to the end'],
@@ -191,10 +203,9 @@ const ignored: readonly (readonly [FlawId, (need: Need) => boolean])[] = [
     'GHSA-q8m4-xhhv-38mg',
     ({ kind, where }) => where === undefined && kind !== 'read' && kind !== 'write',
   ],
-  // With an active alarm.
-  ['22386', ({ kind }) => ['read', 'write', 'lease'].includes(kind)],
+  ['22386', ({ kind }, isFull) => isFull && ['read', 'write', 'lease'].includes(kind)],
 ];
 
 /** The known flaw of this etcd version that explains why a permission was not checked. */
-const uncheckedPermission = (version: string, need: Need): FlawId | undefined =>
-  ignored.find(([id, ignores]) => ignores(need) && hasFlaw(version, id))?.[0];
+const uncheckedPermission = (version: string, need: Need, isFull: boolean): FlawId | undefined =>
+  ignored.find(([id, ignores]) => ignores(need, isFull) && hasFlaw(version, id))?.[0];

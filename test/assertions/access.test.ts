@@ -209,3 +209,15 @@ test('does not apply without users, and proves nothing if nothing was refused', 
     summary: 'No request was refused',
   });
 });
+
+test('names the flaw of an active alarm only if the database was full', () => {
+  const data = { to: '3.5.35' };
+  const version = { type: 'observation', t: 0, name: 'version', member: 'm1', data } as const;
+  const summaryAfter = (...earlier: Operation[]): string => {
+    const operations = [...earlier, executed('reader', { kind: 'delete', key: 'z' })];
+    return access().judge(runOf({ events: [...users, version], operations })).summary;
+  };
+  const full = { code: 8, message: 'etcdserver: mvcc: database space exceeded' };
+  expect(summaryAfter(notOk('unknown', put('k'), when(), full))).toContain('#22386');
+  expect(summaryAfter()).toBe('m1 executed a delete for reader, who may not write z');
+});
