@@ -32,8 +32,29 @@ export const capacity = defineCheck(
   options,
 );
 
-function judge(run: RecordedRun, { p99: p99Ms, atLeast }: z.output<typeof options>): Findings {
+/** A scenario may search several times, such as before and under a fault. The lowest capacity speaks for all. */
+function judge(run: RecordedRun, asked: z.output<typeof options>): Findings {
   const paces = observed(run, 'pace');
+  // Each call of `findCapacity` begins with the same pace, and never repeats it in its first search.
+  const starts = paces.flatMap(({ search, perSecond }, index) =>
+    search === 1 && perSecond === paces[0]?.perSecond ? index : [],
+  );
+  const found = starts
+    .map((start, nth) => judgeCall(run, paces.slice(start, starts[nth + 1]), asked))
+    .toSorted((one, other) => one.value - other.value);
+  return {
+    ...found[0],
+    violations: found.flatMap(({ violations = [] }) => violations),
+    gaps: [found.length === 0 && 'No load was sent', ...found.flatMap(({ gaps = [] }) => gaps)],
+    counts: { paces: paces.length, requests: paces.reduce((sum, { sent }) => sum + sent, 0) },
+  };
+}
+
+function judgeCall(
+  run: RecordedRun,
+  paces: readonly Observed<'pace'>[],
+  { p99: p99Ms, atLeast }: z.output<typeof options>,
+): Findings & { readonly value: number } {
   const found = [1, 2].flatMap((nth) => {
     const own = paces.filter(({ search }) => search === nth);
     const sustained = own.filter(({ isSustained }) => isSustained);
@@ -42,6 +63,12 @@ function judge(run: RecordedRun, { p99: p99Ms, atLeast }: z.output<typeof option
   const [first = 0, second = first] = found;
   const value = Math.min(first, second);
   const most = Math.max(first, second);
+  const isMisjudged = ({ isSustained, p99Ms: tookMs }: Observed<'pace'>): boolean =>
+    tookMs !== null && (isSustained ? tookMs > p99Ms : tookMs <= p99Ms && value < atLeast);
+  if (paces.some(isMisjudged)) {
+    const other = `\`findCapacity\` searched with another limit than ${duration(p99Ms)}. Give it the same \`p99Ms\` as this check`;
+    return { value, gaps: [other] };
+  }
   // The next one that was too fast shows what was busy.
   const tooFast = paces
     .filter(({ isSustained, perSecond }) => !isSustained && perSecond > value)
@@ -55,12 +82,10 @@ function judge(run: RecordedRun, { p99: p99Ms, atLeast }: z.output<typeof option
   const limit = tooFast === undefined ? '' : `. ${limitOf(run, tooFast, isLate)}`;
   const told = `${count(value)} requests per second within ${duration(p99Ms)} (required: ${count(atLeast)})${limit}`;
   return {
-    violations: [
-      paces.length > 0 && most < atLeast && !isLate && !isShared && !isOpen && `Only ${told}`,
-    ],
+    value,
+    violations: [most < atLeast && !isLate && !isShared && !isOpen && `Only ${told}`],
     gaps: [
-      paces.length === 0 && 'No load was sent',
-      paces.length > 0 && isOpen && 'The run ended before the limit was found',
+      isOpen && 'The run ended before the limit was found',
       isLate &&
         value < atLeast &&
         `drill sends no more than ${count(value)} requests per second in time on this machine`,
@@ -68,7 +93,6 @@ function judge(run: RecordedRun, { p99: p99Ms, atLeast }: z.output<typeof option
       isNoisy &&
         `The machine is too noisy: one search found ${count(first)} requests per second, the other ${count(second)}${limit}`,
     ],
-    counts: { paces: paces.length, requests: paces.reduce((sum, { sent }) => sum + sent, 0) },
     measurements: [
       measurement('capacity', 'Requests per second', value, 'per-second'),
       ...growth(run, paces, value),

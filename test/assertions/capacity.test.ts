@@ -176,3 +176,43 @@ test('does not fail a search that broke off, although the load went on', () => {
   });
   expect(judged(events.slice(0, -2)).status).toBe('violated');
 });
+
+test('judges each call of findCapacity, not the best of all', () => {
+  const call = (laterMs: number, low: number): JournalEvent[] =>
+    [1, 2]
+      .flatMap((search) =>
+        paces(
+          search,
+          { perSecond: 100, isSustained: true },
+          { perSecond: low, isSustained: true },
+          { perSecond: low + 5, isSustained: false },
+        ),
+      )
+      .map((event) => ({ ...event, t: event.t + laterMs }));
+  expect(judged([...call(0, 2000), ...call(100_000, 150)])).toMatchObject({
+    status: 'violated',
+    summary: expect.stringMatching(/^Only 150 requests per second/) as string,
+  });
+  expect(judged([...call(0, 900), ...call(100_000, 2000)])).toMatchObject({
+    status: 'held',
+    summary: expect.stringMatching(/^900 requests per second/) as string,
+  });
+});
+
+test.each([
+  [2000, 80, 120, 'inconclusive'],
+  [150, 5, 20, 'inconclusive'],
+  [2000, 5, 20, 'held'],
+  [2000, 50, 51, 'held'],
+  [150, 50, 51, 'violated'],
+])(
+  'a search that found %i requests per second between a p99 of %i and %i ms is %s',
+  (low, sustainedMs, tooSlowMs, status) => {
+    const events = both(low, low + 5).map((event) => {
+      if (event.type !== 'observation') return event;
+      const p99Ms = event.data['isSustained'] ? sustainedMs : tooSlowMs;
+      return { ...event, data: { ...event.data, p99Ms } };
+    });
+    expect(judged(events).status).toBe(status);
+  },
+);
