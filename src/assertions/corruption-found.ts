@@ -4,10 +4,10 @@ import { brokenOffIn, type Step } from '../facts/steps.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { exitCode } from '../lib/errors.ts';
 import type { JournalEventOf } from '../record/journal/events.ts';
-import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
+import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Violation } from '../record/verdict.ts';
 import { defineCheck, type Findings, measurement } from './assertion.ts';
-import { exitReason } from './evidence/exit-reason.ts';
+import { exitReason, isAboutDamage, isAboutSystem } from './evidence/exit-reason.ts';
 import { upAt } from './evidence/quorum-spans.ts';
 import { tooLate } from './evidence/stalls.ts';
 
@@ -47,6 +47,10 @@ function judge(run: RecordedRun): Findings {
       if (notice !== undefined) found.push(notice);
       else if (unclear !== undefined)
         gaps.push(`${member} exited, but maybe not because of "${title}": ${unclear}`);
+      else if (hadAlarm(run, injectedMs, untilMs))
+        gaps.push(
+          `etcd raised the alarm CORRUPT after "${title}", but maybe not for ${member}. Record it with \`observe('alarm', { alarm: 'CORRUPT' }, member)\``,
+        );
       else if (!upAt(run, injectedMs).has(member) && !wasStarted(run, member, injectedMs))
         gaps.push(`${member} did not run after "${title}"`);
       else if (wasCutShort(run))
@@ -75,6 +79,17 @@ function neverDetected(title: string, waited: Step | undefined): Violation {
   if (waited === undefined) return { message };
   const tookMs = waited.endMs - waited.startMs;
   return tooLate(message, { sinceMs: waited.startMs, tookMs, limitMs: tookMs / 2 });
+}
+
+/** Whether clients were refused because of an alarm that the scenario did not record. */
+function hadAlarm(run: RecordedRun, sinceMs: number, untilMs = Infinity): boolean {
+  const isMeanwhile = (t: number): boolean => t >= sinceMs && t < untilMs;
+  if (observed(run, 'alarm').some(({ t, alarm }) => alarm === 'CORRUPT' && isMeanwhile(t)))
+    return false;
+  for (const { invokedMs, outcome } of run.history.operations())
+    if (outcome.status !== 'ok' && isMeanwhile(invokedMs))
+      if (outcome.error.message.includes('corrupt cluster')) return true;
+  return false;
 }
 
 const wasStarted = (run: RecordedRun, member: string, sinceMs: number, untilMs = Infinity) =>
@@ -125,7 +140,7 @@ function unclearExit(
       event.t >= sinceMs &&
       event.t < untilMs &&
       hasExited(event, member) &&
-      !unrelated.test(event.detail ?? ''),
+      !isAboutSystem(event.detail),
   );
   return exit && exitReason(exit.detail);
 }
@@ -133,22 +148,11 @@ function unclearExit(
 const hasExited = (event: JournalEventOf<'member.state'>, member: string): boolean =>
   event.member === member && event.state === 'exited';
 
-const namesDamage = ({ detail = '' }: JournalEventOf<'member.state'>): boolean =>
-  !unrelated.test(detail) && damage.test(detail);
-
-/** What the system or the flags prevent, whatever the files contain. */
-const unrelated =
-  /address already in use|cannot assign requested address|permission denied|no space left|too many open files|cannot allocate memory|read-only file system|flag provided but not defined|^exit code 137/;
-
-/** How etcd, its database and the Go runtime name damaged data. */
-const damage =
-  /corrupt|inconsisten|mismatch|checksum|out of range|unmarshal|wire ?type|unexpected (EOF|fault)|cannot be repaired|invalid (database|page)|freelist|freepages|already freed|SIGBUS|SIGSEGV|fatal error: fault/i;
-
 function tells(
   event: RecordedRun['events'][number],
   member: string,
 ): event is JournalEventOf<'member.state'> | JournalEventOf<'observation'> {
-  if (event.type === 'member.state') return hasExited(event, member) && namesDamage(event);
+  if (event.type === 'member.state') return hasExited(event, member) && isAboutDamage(event.detail);
   if (event.type !== 'observation' || event.name !== 'alarm') return false;
   return event.member === member && event.data['alarm'] === 'CORRUPT';
 }

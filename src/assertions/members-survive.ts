@@ -4,7 +4,7 @@ import type { JournalEventOf } from '../record/journal/events.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { amount } from '../report/format.ts';
 import { defineCheck, type Findings } from './assertion.ts';
-import { wasCaused, wasRemoved } from './evidence/caused-exits.ts';
+import { noticedDamage, wasCaused, wasRemoved } from './evidence/caused-exits.ts';
 import { exitReason } from './evidence/exit-reason.ts';
 
 /**
@@ -24,7 +24,8 @@ function judge(run: RecordedRun): Findings {
       change.state === 'exited' &&
       !wasRemoved(run, change) &&
       (!isElsewhere || isCrash(change)) &&
-      !wasCaused(run, change),
+      !wasCaused(run, change) &&
+      !noticedDamage(run, change),
   );
   if (isElsewhere && ends.length === 0)
     return { skipped: 'drill did not start the members, and saw none crash' };

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { corruptionFound } from '../../src/assertions/corruption-found.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
-import { memberState, runOf, load } from '../fixtures/run-builder.ts';
+import { memberState, notOk, runOf, load } from '../fixtures/run-builder.ts';
 import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 
 const { judge } = corruptionFound();
@@ -171,4 +171,17 @@ test.for([
     ],
   });
   expect(excuseStalls(run, judge(run)).status).toBe(status);
+});
+
+test('is inconclusive if etcd raised an alarm that the scenario did not record', () => {
+  const error = { code: 15, message: 'etcdserver: corrupt cluster' };
+  const refusedAt = (at: number) => {
+    const operations = [notOk('failed', { kind: 'put', key: 'k', value: 'v' }, { at }, error)];
+    return judge(runOf({ events: damage(), operations }));
+  };
+  expect(refusedAt(4000)).toMatchObject({
+    status: 'inconclusive',
+    summary: expect.stringContaining("observe('alarm', { alarm: 'CORRUPT' }, member)") as string,
+  });
+  expect(refusedAt(500).status).toBe('violated');
 });

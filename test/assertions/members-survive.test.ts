@@ -6,6 +6,7 @@ import {
   faultEvents,
   load,
   membership,
+  memberState,
   powerLossEvents,
   runOf,
   view,
@@ -242,4 +243,19 @@ test.each([
   );
   const events = [...restart, ...fault, state(20_500, 'exited', `exit code 1: ${error}`)];
   expect(judge(runOf({ events })).status).toBe(status);
+});
+
+test('a member may exit because of files that a fault damaged, but only because of them', () => {
+  const exitWith = (error: string, name = 'bit-flip') => {
+    const detail = `exit code 1: {"level":"fatal","msg":"discovery failed","error":"${error}"}`;
+    const events = [
+      ...faultEvents({ name }),
+      memberState('m1', 'starting', 21_000),
+      { ...memberState('m1', 'exited', 22_000), detail },
+    ];
+    return membersSurvive().judge(runOf({ events })).status;
+  };
+  expect(exitWith('found data inconsistency with peers')).toBe('held');
+  expect(exitWith('found data inconsistency with peers', 'kill')).toBe('violated');
+  expect(exitWith('address already in use')).toBe('violated');
 });

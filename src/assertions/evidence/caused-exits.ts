@@ -3,6 +3,7 @@ import { wasCutShort } from '../../facts/load-end.ts';
 import { wasAbandoned } from '../../facts/steps.ts';
 import type { JournalEventOf } from '../../record/journal/events.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
+import { isAboutDamage } from './exit-reason.ts';
 
 type StateChange = JournalEventOf<'member.state'>;
 
@@ -54,6 +55,20 @@ export const wasCaused = (run: RecordedRun, { member, t, detail = '' }: StateCha
       // A member must not be started without its data.
       (name !== 'data-loss' || t <= endsMs) &&
       (t <= overMs || lateErrors[name]?.test(detail)),
+  );
+
+/** Whether etcd exited because of a file that a fault had damaged. A member that was added again has new files. */
+export const noticedDamage = (run: RecordedRun, { member, t, detail = '' }: StateChange): boolean =>
+  isAboutDamage(detail) &&
+  !isMistake.test(detail) &&
+  faultsOf(run).some(
+    ({ name, targets, injectingMs }) =>
+      ['bit-flip', 'truncate'].includes(name) &&
+      targets.includes(member) &&
+      injectingMs <= t &&
+      !eventsOf(run, 'membership').some(
+        (change) => change.member === member && injectingMs < change.t && change.t < t,
+      ),
   );
 
 /** How long drill may wait for etcd to acknowledge a removal. */

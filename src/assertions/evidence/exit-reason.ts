@@ -10,6 +10,19 @@ export function exitReason(text = 'reason unknown'): string {
   return words.length === 0 ? line : `${line.slice(0, json.index)}${words.join(': ')}`;
 }
 
+/** What the system or the flags prevent, whatever the files contain. */
+export const isAboutSystem = (detail = ''): boolean =>
+  /address already in use|cannot assign requested address|permission denied|no space left|too many open files|cannot allocate memory|read-only file system|flag provided but not defined|^exit code 137/.test(
+    detail,
+  );
+
+/** How etcd, its database and the Go runtime name damaged data. */
+export const isAboutDamage = (detail = ''): boolean =>
+  !isAboutSystem(detail) &&
+  /corrupt|inconsisten|mismatch|checksum|out of range|unmarshal|wire ?type|unexpected (EOF|fault)|cannot be repaired|invalid (database|page)|freelist|freepages|already freed|SIGBUS|SIGSEGV|fatal error: fault/i.test(
+    detail,
+  );
+
 /** Whether a refusal is about the user who asked. */
 export const isAboutUser = (reason: string): boolean =>
   /authentication failed|user name is empty|permission denied/.test(reason);
