@@ -35,6 +35,9 @@ export const noSpace = defineCheck(
   options,
 );
 
+const unrecorded =
+  "The database was full, but the scenario did not record the alarm. Call `observe('alarm', { alarm: 'NOSPACE' })` once every member shows it, and `observe('disarmed', { beganMs })` once it is cleared";
+
 const kinds = ['put', 'read', 'delete'] as const;
 type Kind = (typeof kinds)[number];
 
@@ -47,7 +50,10 @@ interface Outage {
 
 function judge(run: RecordedRun, { again: boundMs }: z.output<typeof options>): Findings {
   const outages = outagesOf(run);
-  if (outages.length === 0) return { skipped: 'No member raised the alarm NOSPACE' };
+  if (outages.length === 0)
+    return Iterator.from(run.history.operations()).some(isOutOfSpace)
+      ? { gaps: [unrecorded] }
+      : { skipped: 'No member raised the alarm NOSPACE' };
   const found = outages.map((outage) => judgeOutage(run, outage, boundMs));
   const total = (kind: keyof Counts): number =>
     found.reduce((sum, { counts }) => sum + counts[kind], 0);

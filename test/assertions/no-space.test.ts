@@ -141,6 +141,13 @@ describe('no-space', () => {
   });
 
   test('is skipped without the alarm', () => {
-    expect(judge(asked, [])).toMatchObject({ status: 'not-exercised' });
+    expect(judge([again], [])).toMatchObject({ status: 'not-exercised' });
+  });
+});
+
+test('is inconclusive if the database was full, but the scenario recorded no alarm', () => {
+  expect(judge(asked, [])).toMatchObject({
+    status: 'inconclusive',
+    summary: expect.stringContaining("observe('alarm', { alarm: 'NOSPACE' })") as string,
   });
 });
