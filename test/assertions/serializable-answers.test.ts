@@ -79,3 +79,21 @@ test.each([
   const operations = [...answered, notOk('failed', request, { at: 13_000 }, error)];
   expect(judge(runOf({ events, operations })).status).toBe('held');
 });
+
+test('expects no answer while the member is cut off from its clients, too', () => {
+  const cut = { ...isolate([]), links: [['clients', 'm1'] as [string, string]] };
+  const unreachable = faultEvents({
+    id: 'f2',
+    cut: { ...cut, scope: 'client' },
+    injectedMs: 14_000,
+    healingMs: 17_000,
+  });
+  const lostAt = (at: number, earlier = answered) => {
+    const operations = [...earlier, notOk('unknown', request, { at, tookMs: 1000 })];
+    return judge(runOf({ events: [...events, ...unreachable], operations })).status;
+  };
+  expect(lostAt(15_000)).toBe('held');
+  expect(lostAt(15_000, [])).toBe('inconclusive');
+  expect(lostAt(12_500)).toBe('violated');
+  expect(lostAt(18_000)).toBe('violated');
+});

@@ -1,3 +1,4 @@
+import { faultsOf } from '../../facts/faults.ts';
 import type { Operation } from '../../record/history/operation.ts';
 import type { RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Findings } from '../assertion.ts';
@@ -35,7 +36,7 @@ export function whileIsolated(
  * Operations sent to isolated members during a verified cut. After `fault.injected` every link is cut, so
  * these operations cannot reach a majority. Earlier operations are left out, and those answered after the
  * heal started are `pending`, because a majority may have confirmed them. Operations that were never sent are
- * left out, too.
+ * left out, too, and those that failed while the member was cut off from its clients.
  */
 function* isolatedOperations(
   run: RecordedRun,
@@ -45,10 +46,17 @@ function* isolatedOperations(
     ({ effect, doubts }) => effect.isolated.length > 0 && doubts.length === 0,
   );
   if (isolating.length === 0) return;
+  const clientCuts = faultsOf(run).filter(({ cut }) => cut?.scope === 'client');
+  const isUnheard = ({ member, invokedMs, returnedMs, outcome }: Operation): boolean =>
+    outcome.status !== 'ok' &&
+    clientCuts.some(
+      ({ targets, injectingMs, overMs }) =>
+        targets.includes(member) && injectingMs <= returnedMs && invokedMs <= overMs,
+    );
   let position = -1;
   for (const operation of run.history.operations()) {
     position += 1;
-    if (operation.outcome.status === 'never-sent') continue;
+    if (operation.outcome.status === 'never-sent' || isUnheard(operation)) continue;
     const cut = isolating.find(
       ({ injectedMs, endsMs, effect }) =>
         operation.invokedMs >= injectedMs &&
