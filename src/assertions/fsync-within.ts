@@ -4,7 +4,7 @@ import { faultsOf, type Fault } from '../facts/faults.ts';
 import { formatDuration } from '../lib/duration.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import { defineCheck, durationOption, type Findings, measurement, worst } from './assertion.ts';
-import { votersAt } from './evidence/cluster.ts';
+import { membersAt, votersAt } from './evidence/cluster.ts';
 import { type FsyncTimes, fsyncTimes } from './evidence/fsync-times.ts';
 
 const options = z.strictObject({
@@ -39,7 +39,7 @@ function judgeFault(
   { p99: boundMs, of }: z.output<typeof options>,
 ) {
   const { title, injectingMs, injectedMs, endsMs } = window;
-  const members = votersAt(run, injectingMs);
+  const members = (of === 'quorum' ? votersAt : membersAt)(run, injectingMs);
   const times = members.map((member) => ({
     member,
     before: fsyncTimes(run, member, { fromMs: 0, toMs: injectingMs }),

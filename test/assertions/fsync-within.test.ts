@@ -157,3 +157,9 @@ test('a member without syncs is not part of the quorum, however a stall came', (
   const verdict = fsyncWithin({ p99: '100ms', of: 'quorum' }).judge(run);
   expect(excuseStalls(run, verdict).status).toBe('violated');
 });
+
+test('a learner counts among the targets, but not for the quorum', () => {
+  const recorded = [membership('m3', 'learner', 500), ...events(['m2', 'm3'], ['m3'])];
+  expect(judge('targets', recorded).status).toBe('violated');
+  expect(judge('quorum', recorded).status).toBe('held');
+});
