@@ -171,7 +171,7 @@ function whyIncomparable(run: RecordedRun, finals: readonly FinalState[]): strin
 }
 
 const isDown = (state: StateChange['state']): boolean =>
-  state === 'killed' || state === 'paused' || state === 'stopped' || state === 'exited';
+  state !== 'starting' && state !== 'running';
 
 /** `Members disagree: m1 and m2 at revision 7, m3 at revision 5`; nothing where all agree. */
 function disagreement(finals: readonly FinalState[], say: (state: FinalState) => string): string[] {

@@ -54,6 +54,7 @@ test('ignores a removed member', () => {
   const events = [
     finalState('m1', same),
     finalState('m2', same),
+    membership('m3', 'out', 8900),
     memberState('m3', 'removed', 9000),
   ];
   expect(judge(runOf({ events })).status).toBe('held');
@@ -362,3 +363,15 @@ test.each([
     expect(converges().judge(runOf({ events })).status).toBe(status);
   },
 );
+
+test('fails if the containers of a member are gone, but it is still in the cluster', () => {
+  const events = [
+    finalState('m1', same),
+    finalState('m2', same),
+    memberState('m3', 'removed', 9000),
+  ];
+  expect(judge(runOf({ events }))).toMatchObject({
+    status: 'violated',
+    summary: 'm3 was down at the end (removed)',
+  });
+});

@@ -19,9 +19,8 @@ export function membersAt(run: RecordedRun, t: number): string[] {
       to.add(event.member);
       from.delete(event.member);
     }
-    if (event.type !== 'member.state') continue;
-    if (event.state === 'removed') present.delete(event.member);
-    if (event.state === 'starting' && !out.has(event.member)) present.add(event.member);
+    if (event.type === 'member.state' && event.state === 'starting' && !out.has(event.member))
+      present.add(event.member);
   }
   return [...present].toSorted();
 }

@@ -16,6 +16,7 @@ const grown = [
   memberState('m1', 'killed', 2000),
   memberState('m1', 'starting', 3000),
   memberState('m4', 'starting', 5000),
+  membership('m3', 'out', 25_000),
   memberState('m3', 'removed', 25_000),
 ];
 
