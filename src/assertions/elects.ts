@@ -41,9 +41,11 @@ function judge(run: RecordedRun, { within }: z.output<typeof options>): Findings
   const boundMs = within ?? electionBound(run);
   if (boundMs === undefined)
     return { gaps: ['The election and heartbeat timeouts of this run are unknown'], counts };
-  const cuts = withLastLed(run, found).map((cut) =>
-    isCutAgain(run, cut, found, boundMs) ? { ...cut, continues: true } : cut,
-  );
+  // Beside faults, steps mostly prepare or repair, so only those count that can be judged.
+  const hasFaults = found.some(({ isStep }) => !isStep);
+  const cuts = withLastLed(run, found)
+    .map((cut) => (isCutAgain(run, cut, found, boundMs) ? { ...cut, continues: true } : cut))
+    .filter((cut) => !hasFaults || !cut.isStep || canBeJudged(run, cut, boundMs));
   const { proven: leaderless, unknown } = leaderlessSpans(run, cuts, boundMs);
   if (cuts.length === 0 && leaderless.length === 0 && unknown.length === 0)
     return { skipped: 'No fault isolated or stopped a member', counts };
@@ -62,6 +64,12 @@ function judge(run: RecordedRun, { within }: z.output<typeof options>): Findings
     measurements: measure(findings),
     held: summarize(proven, findings),
   };
+}
+
+function canBeJudged(run: RecordedRun, cut: CutWindow, boundMs: number): boolean {
+  if (cut.doubts.length > 0) return false;
+  const { broken, gaps } = judgeElections(run, cut, boundMs);
+  return broken.length > 0 || gaps.length === 0;
 }
 
 /** No member had a quorum, and the next cut began before an election was due. What follows is judged with that one. */

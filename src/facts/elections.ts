@@ -27,3 +27,16 @@ export function electionsOf(run: RecordedRun): Election[] {
   );
   return [...logged, ...missing].toSorted((a, b) => a.t - b.t);
 }
+
+/** As long as drill waits for one MoveLeader. The time of a log line may be a little early. */
+const transferMs = { before: 2500, after: 100 };
+
+/** Whether the scenario transferred leadership to this member. */
+export const wasAskedFor = (run: RecordedRun, elected: Election): boolean =>
+  eventsOf(run, 'observation').some(
+    ({ name, member, t }) =>
+      name === 'transfer' &&
+      member === elected.member &&
+      t >= elected.t - transferMs.before &&
+      t <= elected.t + transferMs.after,
+  );

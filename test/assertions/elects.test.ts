@@ -301,8 +301,8 @@ describe('a follower is killed, restarts and deposes the leader', () => {
   });
 
   test('passes if the leader was stopped meanwhile', () => {
-    const stopped = memberState('m1', 'killed', 20_500);
-    expect(judge(runOf({ events: [...before, ...kill, ...back, stopped] })).status).toBe('held');
+    const stopped = [memberState('m1', 'killed', 20_500), leaderSeen('m3', 3, 21_600)];
+    expect(judge(runOf({ events: [...before, ...kill, ...back, ...stopped] })).status).toBe('held');
   });
 });
 
@@ -1094,4 +1094,66 @@ test.each([15_000, 22_000])('an election at %d ms is not needless after a transf
   expect(statusOf('m2')).toBe('held');
   expect(statusOf('m3')).toBe('violated');
   expect(statusOf('m2', elected('m1', 4, t + 1500))).toBe('violated');
+});
+
+test('judges a leader that the scenario killed, even if a fault follows', () => {
+  const electedAt = (t: number) => [
+    ...before,
+    memberState('m1', 'killed', 2000),
+    elected('m2', 3, t),
+    leaderSeen('m2', 3, t + 100),
+    memberState('m1', 'starting', 8000),
+    view('m1', 'm2', 3, 8500),
+    ...faultEvents({ cut: { ...isolate(['m3'], { leader: 'm2' }), term: 3 } }),
+  ];
+  expect(judge(runOf({ events: electedAt(3500) })).status).toBe('held');
+  expect(judge(runOf({ events: electedAt(7000) })).status).toBe('violated');
+});
+
+describe('the leader changes while a fault begins', () => {
+  const transfer = { type: 'observation', name: 'transfer', member: 'm2', data: {} } as const;
+  const paused = faultEvents({ name: 'pause', cut: membersDown(['m2']) });
+  const replaced = [elected('m3', 4, 11_500), leaderSeen('m3', 4, 11_600)];
+
+  test.each([
+    ['before it', [elected('m2', 3, 9900)]],
+    ['by a transfer', [{ ...transfer, t: 9900 }, elected('m2', 3, 9970)]],
+  ])('expects an election if the fault hits a member that was elected %s', (_, change) => {
+    const events = [...before, ...paused, ...change, leaderSeen('m2', 3, 9990)];
+    expect(judge(runOf({ events: [...events, ...replaced] })).status).toBe('held');
+    expect(judge(runOf({ events })).status).toBe('violated');
+  });
+});
+
+test.each([
+  ['m1', 'inconclusive'],
+  ['m4', 'violated'],
+])('an election while a follower is cut off and the disk of %s hangs is %s', (target, status) => {
+  const stall = faultEvents({ id: 'f2', name: 'disk-stall', injectedMs: 12_000 }).map((event) =>
+    event.type === 'fault.injecting' ? { ...event, targets: [target] } : event,
+  );
+  const events = [
+    ...before,
+    ...faultEvents({ cut: isolate(['m5'], { members: five }) }),
+    ...stall,
+    elected('m2', 3, 13_500),
+    leaderSeen('m2', 3, 13_600),
+  ];
+  expect(judge(runOf({ members: five, events })).status).toBe(status);
+});
+
+test('a restart that is too short to judge does not spoil the verdict on a fault', () => {
+  const events = [
+    ...before,
+    memberState('m1', 'killed', 2000),
+    memberState('m1', 'starting', 2300),
+    elected('m2', 3, 3500),
+    view('m1', 'm2', 3, 3600),
+    leaderSeen('m2', 3, 3600),
+    ...faultEvents({ cut: { ...isolate(['m3'], { leader: 'm2' }), term: 3 } }),
+  ];
+  expect(judge(runOf({ events }))).toMatchObject({
+    status: 'held',
+    summary: 'Leader unchanged: m2, term 3',
+  });
 });

@@ -1,5 +1,5 @@
 import type { CutEffect } from '../../etcd/quorum.ts';
-import { electionsOf } from '../../facts/elections.ts';
+import { electionsOf, wasAskedFor } from '../../facts/elections.ts';
 import { faultsOf, type Fault } from '../../facts/faults.ts';
 import { epochTitle } from '../../record/history/epoch.ts';
 import type { Cut } from '../../record/journal/events.ts';
@@ -26,21 +26,23 @@ export interface CutWindow extends Pick<
   readonly ledMs?: number;
   /** Other faults stay active, so the next window judges what follows. */
   readonly continues?: boolean;
+  /** The scenario itself took the members down, and no cut met that time. */
+  readonly isStep?: boolean;
 }
 
 /**
  * The cuts of a run, between members or between them and their clients. Cuts that overlap, with each other, with a time in
  * which a member was down for another reason or with a change of the voters, are returned as phases (see `cutPhases`).
- * `withStops`: if there is no cut, members that the scenario itself killed or paused count as one.
+ * `withStops`: members that the scenario itself killed or paused count as one.
  */
 export function cutWindows(run: RecordedRun, { withStops = false } = {}): CutWindow[] {
-  const cuts = faultsOf(run).filter(
-    (fault): fault is Fault & { cut: Cut } => fault.cut !== undefined,
+  const cuts = faultsOf(run).flatMap(({ cut, ...fault }) =>
+    cut === undefined ? [] : { ...fault, cut: { ...cut, ...newLeader(run, fault, cut) } },
   );
   const stops = cuts.length === 0 && !withStops ? [] : otherStops(run, cuts);
   // A leader that is stopped hands over to another member first.
   const isJudged = (fault: CutFault): boolean =>
-    cuts.length === 0 ? /^(killed|paused) /.test(fault.id) : !stops.includes(fault);
+    !stops.includes(fault) || (withStops && /^(killed|paused) /.test(fault.id));
   const groups: CutFault[][] = [];
   for (const fault of [...cuts, ...stops].toSorted(
     (one, other) => one.injectingMs - other.injectingMs,
@@ -54,9 +56,25 @@ export function cutWindows(run: RecordedRun, { withStops = false } = {}): CutWin
     .flatMap((group) => {
       const joined = voterChanges(run, group);
       const phases = group.length + joined.length > 1 ? cutPhases(run, group, joined) : [];
-      return phases.length > 0 ? phases : group.map((fault) => single(run, fault, group));
+      const windows = phases.length > 0 ? phases : group.map((fault) => single(run, fault, group));
+      const isStep = group.every((fault) => stops.includes(fault));
+      return isStep ? windows.map((window) => ({ ...window, isStep })) : windows;
     })
     .map((cut) => ({ ...cut, doubts: [...cut.doubts, ...replacements(run, cut)] }));
+}
+
+/** A leader that members did not report yet when the fault began. The fault itself may cause later elections, but no transfer. */
+function newLeader(
+  run: RecordedRun,
+  { injectingMs, injectedMs }: Pick<Fault, 'injectingMs' | 'injectedMs'>,
+  { term }: Led,
+): Led | undefined {
+  const last = electionsOf(run).findLast(
+    (elected) =>
+      elected.t < injectingMs ||
+      (elected.t < injectedMs && injectedMs < Infinity && wasAskedFor(run, elected)),
+  );
+  return last && last.term > term ? { leader: last.member, term: last.term } : undefined;
 }
 
 function single(run: RecordedRun, fault: CutFault, group: readonly CutFault[]): CutWindow {

@@ -1,4 +1,4 @@
-import { electionsOf } from '../../facts/elections.ts';
+import { electionsOf, wasAskedFor } from '../../facts/elections.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import { listed } from '../../lib/listed.ts';
 import type { JournalEventOf } from '../../record/journal/events.ts';
@@ -8,7 +8,7 @@ import { atTime } from '../assertion.ts';
 import type { CutWindow } from './cut-windows.ts';
 import { needless } from './election-bound.ts';
 import { quorumBack } from './election-start.ts';
-import { needlessElections, wasAskedFor } from './needless-elections.ts';
+import { hindrances, needlessElections } from './needless-elections.ts';
 import { tooLate } from './stalls.ts';
 import { unwatched } from './unwatched.ts';
 
@@ -56,7 +56,9 @@ function judgeKept(
     const held = `Leadership was transferred to ${first.member}, term ${first.term}`;
     return { broken: replaced(run, cut, first, boundMs), gaps: [], held };
   }
-  const term = termOf(cut);
+  const hindered = first === undefined ? [] : hindrances(run, cut, first.t);
+  if (hindered.length > 0) return { broken: [], gaps: hindered, held: '' };
+  const { term } = cut.cut;
   const surprises = electionsDuring(run, cut).map((elected) =>
     needless(
       run,
@@ -64,10 +66,8 @@ function judgeKept(
       elected.t,
     ),
   );
-  const seen = eventsOf(run, 'leader').find(
-    (view) => within(cut, view.t) && view.leader !== null && view.term > term,
-  );
-  if (surprises.length === 0 && seen !== undefined)
+  const seen = firstLeaderSeen(run, cut, cut.injectingMs);
+  if (surprises.length === 0 && seen !== undefined && seen.t < cut.endsMs)
     surprises.push(
       needless(
         run,
@@ -223,7 +223,7 @@ type LeaderReport = JournalEventOf<'leader'>;
 
 /** The leader of before, if most members report it without an election. */
 const leaderBack = (cut: CutWindow, reports: readonly LeaderReport[]): LeaderReport | undefined =>
-  reports.find(({ leader, term }) => leader !== null && term === termOf(cut));
+  reports.find(({ leader, term }) => leader !== null && term === cut.cut.term);
 
 /** What most members report at `fromMs` and later. */
 function reportsFrom(run: RecordedRun, fromMs: number): LeaderReport[] {
@@ -254,7 +254,7 @@ function electionsFrom(
   cut: CutWindow,
   fromMs: number,
 ): JournalEventOf<'elected'>[] {
-  return electionsOf(run).filter(({ t, term }) => t >= fromMs && term > termOf(cut));
+  return electionsOf(run).filter(({ t, term }) => t >= fromMs && term > cut.cut.term);
 }
 
 /** A member may report the new leader before the new term. */
@@ -264,7 +264,7 @@ const firstLeaderSeen = (
   fromMs: number,
 ): JournalEventOf<'leader'> | undefined =>
   eventsOf(run, 'leader').find(
-    ({ t, leader, term }) => t >= fromMs && leader !== null && term > termOf(cut),
+    ({ t, leader, term }) => t >= fromMs && leader !== null && term > cut.cut.term,
   );
 
 const seenAfter = (sinceMs: number, seen: JournalEventOf<'leader'> | undefined) =>
@@ -290,8 +290,4 @@ const replaced = (
 const neverReported = ({ member, term }: JournalEventOf<'elected'>): string =>
   `${member} was elected at term ${term}, but most members never reported a new leader`;
 
-const within = (cut: CutWindow, t: number): boolean => t >= cut.injectingMs && t < cut.endsMs;
-
 const since = (fromMs: number, toMs: number): string => formatDuration(Math.max(0, toMs - fromMs));
-
-const termOf = (cut: CutWindow): number => cut.cut.term;

@@ -1,8 +1,8 @@
-import { electionsOf } from '../../facts/elections.ts';
+import { electionsOf, wasAskedFor } from '../../facts/elections.ts';
 import { faultsOf } from '../../facts/faults.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import { epochAt } from '../../record/history/epoch.ts';
-import type { Cut, JournalEventOf } from '../../record/journal/events.ts';
+import type { Cut } from '../../record/journal/events.ts';
 import { observed, eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Violation } from '../../record/verdict.ts';
 import { effectAt } from './cluster.ts';
@@ -59,19 +59,6 @@ export function needlessElections(
   return [needless(run, message, next.t)];
 }
 
-/** As long as drill waits for one MoveLeader. The time of a log line may be a little early. */
-const transferMs = { before: 2500, after: 100 };
-
-/** Whether the scenario transferred leadership to this member. */
-export const wasAskedFor = (run: RecordedRun, elected: JournalEventOf<'elected'>): boolean =>
-  eventsOf(run, 'observation').some(
-    ({ name, member, t }) =>
-      name === 'transfer' &&
-      member === elected.member &&
-      t >= elected.t - transferMs.before &&
-      t <= elected.t + transferMs.after,
-  );
-
 /** The time by which the isolated members have had a chance to campaign, including TCP's backoff. */
 function backBy({ injectedMs, revertedMs, naturalRevert }: CutWindow, boundMs: number): number {
   if (revertedMs === Infinity) return revertedMs;
@@ -80,6 +67,16 @@ function backBy({ injectedMs, revertedMs, naturalRevert }: CutWindow, boundMs: n
 
 /** The final state is read at the end of the drill, before its members are stopped one by one. */
 const endOfTimeline = (run: RecordedRun): number => observed(run, 'final-state')[0]?.t ?? Infinity;
+
+/** Faults that cut no link, such as a hanging disk, if the leader has no quorum at `t` without their targets. */
+export function hindrances(run: RecordedRun, { cut, effect }: CutWindow, t: number): string[] {
+  const active = faultsOf(run).filter(
+    (fault) => fault.cut === undefined && fault.injectingMs <= t && t <= fault.overMs,
+  );
+  const down = [...effect.down, ...active.flatMap(({ targets }) => targets)];
+  if (effectAt(run, t, { ...cut, scope: 'peer', down }).leadership.kind === 'kept') return [];
+  return active.map(({ title }) => `"${title}" may explain why ${cut.leader} was replaced`);
+}
 
 /** Whether another fault, or members that stopped or started, may have cost the leader its quorum. */
 function disturbed(
