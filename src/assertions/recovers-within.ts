@@ -9,7 +9,7 @@ import {
   writeGaps,
 } from '../facts/write-gaps.ts';
 import { formatDuration } from '../lib/duration.ts';
-import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
+import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Measurement, Violation } from '../record/verdict.ts';
 import { defineCheck, type Findings, withinOption, measurement, worst } from './assertion.ts';
 import { effectAt } from './evidence/cluster.ts';
@@ -20,7 +20,7 @@ import {
   type Recovery,
 } from './evidence/recovery.ts';
 import { tooLate } from './evidence/stalls.ts';
-import { quorumStopped, withoutStates } from './evidence/without-quorum.ts';
+import { firstStop, quorumStopped, withoutStates } from './evidence/without-quorum.ts';
 
 /**
  * Recovery time (RTO) as clients see it, by acknowledged writes:
@@ -46,7 +46,7 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
   const { found: seen, later, interrupted } = recoveries(run, windows, boundMs);
   const outages = [
     ...later.map((outage) => ({ outage, although: 'while no fault was active' })),
-    ...interrupted.map((outage) => ({ outage, although: 'although a majority could accept one' })),
+    ...interrupted.map((outage) => ({ outage, although: withMajority })),
   ];
   const found = seen.flatMap((recovery, index) => {
     const window = windows[index];
@@ -55,13 +55,7 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
   return {
     violations: [
       ...found.flatMap(({ broken }) => broken),
-      ...outages.map(({ outage, although }) =>
-        tooLong(
-          `No write acknowledged for ${formatDuration(lengthOf(outage))} (limit ${formatDuration(boundMs)}) from ${formatDuration(outage.startMs)} on, ${although}`,
-          outage,
-          boundMs,
-        ),
-      ),
+      ...outages.map(({ outage, although }) => noWrite(outage, although, boundMs)),
     ],
     gaps: found.flatMap(({ gaps }) => gaps),
     counts: { faults: windows.length },
@@ -75,17 +69,14 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
 
 /** In a run without faults, the limit is for members that the scenario itself took down. */
 function judgeStops(run: RecordedRun, boundMs: number): Findings {
-  const loadEndMs = eventsOf(run, 'load.ended').at(-1)?.t ?? Infinity;
-  const first = eventsOf(run, 'member.state').find(
-    ({ t, state }) => t < loadEndMs && ['killed', 'paused', 'stopped'].includes(state),
-  );
+  const first = firstStop(run);
   if (first === undefined) return { skipped: 'No fault was injected' };
   const event = `${first.member} was ${first.state}`;
   const since = { startMs: first.t, endMs: Infinity, mayBeIdle: true };
   const [gap] = writeGaps(run, [since], quorumStopped(run));
   if (gap === undefined || gap.attempted === 0)
     return { gaps: [`No write was tried after ${event}`] };
-  const { outage, avoidable, longestMs } = gap;
+  const { outage, avoidable, interrupted, longestMs } = gap;
   const never = outage && neverResumed(event, outage, boundMs);
   const told = (span: TimeSpan): string =>
     `Writes resumed after ${formatDuration(lengthOf(span))} (limit ${formatDuration(boundMs)})`;
@@ -95,12 +86,22 @@ function judgeStops(run: RecordedRun, boundMs: number): Findings {
       ...gapsOver(gap, boundMs)
         .filter(({ endMs }) => endMs !== outage?.endMs)
         .map((span) => tooLong(`${told(span)}: ${event}`, span, boundMs)),
+      lengthOf(interrupted) > boundMs && noWrite(interrupted, withMajority, boundMs),
     ],
     gaps: never?.gaps ?? [],
     measurements: clusterTimes(longestMs, undefined, undefined),
     held: told(avoidable),
   };
 }
+
+const withMajority = 'although a majority could accept one';
+
+const noWrite = (outage: TimeSpan, although: string, boundMs: number): Violation =>
+  tooLong(
+    `No write acknowledged for ${formatDuration(lengthOf(outage))} (limit ${formatDuration(boundMs)}) from ${formatDuration(outage.startMs)} on, ${although}`,
+    outage,
+    boundMs,
+  );
 
 const tooLong = (message: string, gap: TimeSpan, limitMs: number): Violation =>
   tooLate(message, { sinceMs: gap.startMs, tookMs: lengthOf(gap), limitMs });

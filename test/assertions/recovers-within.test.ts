@@ -610,8 +610,8 @@ test('is inconclusive if the run was stopped right after the quorum returned', (
 
 test('a majority that is missing because voters were added explains no outage', () => {
   const killed = [
-    ...faultEvents({ title: 'kill m3 and delete the data', healingMs: 50_000 }),
-    memberState('m3', 'killed', 9960),
+    ...faultEvents({ title: 'kill m1 and delete the data', healingMs: 50_000 }),
+    memberState('m1', 'killed', 9960),
     membership('m4', 'voter', 12_000),
     memberState('m4', 'starting', 30_000),
   ];
@@ -752,5 +752,41 @@ test('fails if an outage was too long before a fault that may not have been acti
   expect(judged(12_000)).toMatchObject({
     status: 'violated',
     summary: 'No write acknowledged for 8.04 s (limit 5 s) before "cut m1 off" was injected',
+  });
+});
+
+describe('the scenario takes members down itself', () => {
+  const later = faultEvents({ name: 'delay', injectedMs: 30_000, healingMs: 40_000 });
+  const judged = (more: readonly JournalEvent[], fromMs: number, resumedMs: number) => {
+    const operations = [
+      ...steady('m3', 1000, fromMs),
+      notOk('unknown', aPut, { at: fromMs, tookMs: 500 }),
+      ...steady('m3', resumedMs, 50_000),
+    ];
+    return judge(runOf({ events: [...load({ endMs: 50_000 }), ...more], operations })).status;
+  };
+  const down = (members: readonly string[], fromMs: number, toMs: number) =>
+    members.flatMap((name) => [
+      memberState(name, 'killed', fromMs),
+      memberState(name, 'starting', toMs),
+    ]);
+
+  test('a later fault does not hide the outage', () => {
+    const events = [...down(['m1'], 10_000, 20_000), ...later];
+    expect(judged(events, 10_000, 18_000)).toBe('violated');
+    expect(judged(events, 10_000, 11_000)).toBe('held');
+    expect(judged([...down(['m1', 'm2'], 10_000, 17_000), ...later], 10_000, 18_000)).toBe('held');
+  });
+
+  test('a later stop of the majority does not hide the outage', () => {
+    const events = [...down(['m1'], 10_000, 25_000), ...down(['m2'], 18_000, 25_000)];
+    expect(judged(events, 10_000, 26_000)).toBe('violated');
+    expect(judged(events, 14_000, 26_000)).toBe('held');
+  });
+
+  test('a majority that it kills under a fault excuses the outage', () => {
+    const events = [...down(['m2', 'm3'], 31_000, 38_000), ...later];
+    expect(judged(events, 31_000, 39_000)).toBe('held');
+    expect(judged(events, 31_000, 44_000)).toBe('violated');
   });
 });

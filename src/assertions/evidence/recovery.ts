@@ -13,7 +13,7 @@ import type { RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Violation } from '../../record/verdict.ts';
 import { atTime } from '../assertion.ts';
 import { tooLate } from './stalls.ts';
-import { quorumCut, quorumStopped } from './without-quorum.ts';
+import { firstStop, quorumCut, quorumStopped, quorumStoppedBySteps } from './without-quorum.ts';
 
 /** When writes were acknowledged around a fault, in milliseconds of the run. */
 export interface Acknowledgements {
@@ -37,7 +37,7 @@ export interface Recovery {
 
 /**
  * Handles all faults of a run together, because reading the history takes long. `later`: the outages over the limit that
- * began and ended after a fault, while none was active. `interrupted`: those that went on until the quorum was lost.
+ * began and ended after a fault or a stop, while none was active. `interrupted`: those that went on until the quorum was lost.
  */
 export function recoveries(
   run: RecordedRun,
@@ -52,13 +52,9 @@ export function recoveries(
   }));
   // A write is only possible once the quorum is back, whether a fault took it or a planned stop. Under a fault nothing
   // else explains a missing majority, such as voters that were added.
-  const stopped = quorumStopped(run);
-  const anyway = quorumStopped(run, ['exited', 'stopped']);
-  const byStep = stopped.filter(
-    (span) => !anyway.some(({ startMs, endMs }) => startMs < span.endMs && span.startMs < endMs),
-  );
-  const calm = calmSpans(broken, stopped);
-  const gaps = writeGaps(run, [...broken, ...calm], [...quorumCut(run), ...byStep]);
+  const impossible = [...quorumCut(run), ...quorumStoppedBySteps(run)];
+  const calm = calmSpans(broken, quorumStopped(run), firstStop(run)?.t);
+  const gaps = writeGaps(run, [...broken, ...calm], impossible);
   const found = windows.flatMap((window, index) => {
     const gap = gaps[index];
     const endpoints = new Map<string, Acknowledgements>();
@@ -85,15 +81,22 @@ export function recoveries(
   return { found, later, interrupted };
 }
 
-/** The times after the first fault in which no fault was active. */
-function calmSpans(broken: readonly TimeSpan[], impossible: readonly TimeSpan[]) {
+/** The times in which no fault was active, after the first one or after drill first stopped a member. */
+function calmSpans(
+  broken: readonly TimeSpan[],
+  impossible: readonly TimeSpan[],
+  stopMs = Infinity,
+) {
   const sorted = broken.toSorted((one, other) => one.startMs - other.startMs);
   let calmMs = 0;
-  return sorted.flatMap((each, index) => {
+  const after = sorted.map((each, index) => {
     calmMs = Math.max(calmMs, each.endMs);
-    const endMs = sorted[index + 1]?.startMs ?? Infinity;
-    return endMs > calmMs ? [{ startMs: calmMs, endMs, isCalm: true, impossible }] : [];
+    return { startMs: calmMs, endMs: sorted[index + 1]?.startMs ?? Infinity };
   });
+  const before = { startMs: stopMs, earliestMs: stopMs, endMs: sorted[0]?.startMs ?? Infinity };
+  return [before, ...after]
+    .filter(({ startMs, endMs }) => endMs > startMs)
+    .map((span) => ({ ...span, isCalm: true, impossible }));
 }
 
 function note(

@@ -57,6 +57,41 @@ export function quorumStopped(
     .map(({ fromMs, toMs }) => ({ startMs: fromMs, endMs: toMs }));
 }
 
+/** The times in which steps of the scenario had stopped a majority, and faults alone had not. */
+export function quorumStoppedBySteps(run: RecordedRun): TimeSpan[] {
+  const isByFault = ({ member, t }: JournalEventOf<'member.state'>): boolean =>
+    faultsOf(run).some(
+      ({ name, cut, targets, injectingMs, injectedMs, overMs }) =>
+        targets.includes(member) &&
+        injectingMs <= t &&
+        t <= (cut?.down || name === 'crash-loop' ? overMs : injectedMs),
+    );
+  const events = run.events.filter(
+    (event) =>
+      event.type !== 'member.state' ||
+      !['killed', 'paused'].includes(event.state) ||
+      isByFault(event),
+  );
+  const anyway = quorumStopped({ ...run, events }, ['exited', 'stopped']);
+  let lostUntilMs = -Infinity;
+  return quorumStopped(run).filter((span) => {
+    // Steps also repair what faults did, and the quorum does not return in between.
+    const isByFaults =
+      span.startMs === lostUntilMs ||
+      anyway.some(({ startMs, endMs }) => startMs < span.endMs && span.startMs < endMs);
+    if (isByFaults) lostUntilMs = span.endMs;
+    return !isByFaults;
+  });
+}
+
+/** The first member that drill took down while clients sent. */
+export function firstStop(run: RecordedRun): JournalEventOf<'member.state'> | undefined {
+  const loadEndMs = eventsOf(run, 'load.ended').at(-1)?.t ?? Infinity;
+  return eventsOf(run, 'member.state').find(
+    ({ t, state }) => t < loadEndMs && ['killed', 'paused', 'stopped'].includes(state),
+  );
+}
+
 /** The run as if no member that is asked to end had gone on for a while: from then on an outage is excused. */
 const stoppedAtOnce = (run: RecordedRun): RecordedRun => ({
   ...run,
