@@ -35,6 +35,8 @@ async function verifyListening(member: Member): Promise<string> {
   if (hasCrashed(member)) throw new DrillError(`etcd of ${name} has crashed`);
   const { state, pid } = await readProcess(member);
   if (state !== 'running') throw new Error(`the etcd process of ${name} is ${state}`);
+  // Only members that drill started have a known port, and `ss` beside them.
+  if (member.isUp !== undefined) return `${name} runs (PID ${pid})`;
   const listening = await session.must("ss -Hltn 'sport = 2380'");
   if (listening.trim() === '') throw new Error(`${name} does not listen on port 2380`);
   return `${name} runs (PID ${pid}) and listens on port 2380`;

@@ -88,3 +88,15 @@ test('memory-limit is not over if the kernel kills etcd again', async () => {
   expect(error).toMatchObject({ message: 'etcd of m1 has crashed' });
   expect(error).not.toBeInstanceOf(StateNotRestored);
 });
+
+test('a member that drill did not start may listen for its peers on any port', async () => {
+  const member = {
+    name: 'm1',
+    state: 'running',
+    isUp: async () => true,
+    session: { must: async (script: string) => (script.startsWith('ps ') ? '7 S' : '') },
+    admin: { status: async () => ({}) },
+  };
+  const phases = await prepareFault(kill([member as unknown as Member]));
+  expect(await phases.verifyHealed()).toEqual(['m1 runs (PID 7)']);
+}, 30_000); // it may take a while to start
