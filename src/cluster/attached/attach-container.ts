@@ -32,6 +32,7 @@ export async function attachContainer(
   // Covers unplanned exits too, such as on a full disk.
   undo.defer(`leave ${name} running`, async () => {
     const { State } = await etcd.inspect();
+    if (State.Paused) await etcd.unpause();
     if (!State.Running && !State.Restarting) await etcd.start();
     guardian.release(etcd.id);
   });

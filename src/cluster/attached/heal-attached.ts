@@ -6,8 +6,8 @@ import type { Place } from './identify-members.ts';
 import { openHostShell } from './ssh.ts';
 
 /**
- * Reverts every fault on the members of a cluster that drill did not start, whichever run injected them, and starts
- * members that are down. Returns what it did, a line each.
+ * Reverts every fault on the members of a cluster that drill did not start, whichever run injected them, and starts or
+ * resumes members that are down. Returns what it did, a line each.
  */
 export async function healAttached(
   places: readonly Place[],
@@ -24,6 +24,7 @@ export async function healAttached(
       const { docker } = await engine();
       const member = docker.getContainer(container);
       const { State } = await member.inspect();
+      if (State.Paused) return member.unpause().then(() => `${container}: resumed`);
       if (State.Running) return `${container}: it runs`;
       await member.start();
       return `${container}: started`;
@@ -31,7 +32,7 @@ export async function healAttached(
   );
   if (places.every(({ container }) => container === undefined)) return done;
   const connected = await engine();
-  for (const run of await guestRuns(connected)) {
+  for (const run of await guestRuns(connected, places)) {
     await removeRun(connected, run); // reverts its faults first
     done.push(`${run}: its faults are reverted`);
   }

@@ -20,7 +20,7 @@ export async function faultsOnAttached(
   );
   if (places.every(({ container }) => container === undefined)) return onHosts.flat();
   const connected = await engine();
-  const runs = await guestRuns(connected);
+  const runs = await guestRuns(connected, places);
   const inContainers = await Promise.all(runs.map((run) => registeredFaults(connected, run)));
   return [...onHosts, ...inContainers].flat();
 }

@@ -1,0 +1,35 @@
+import { expect, test } from 'vitest';
+import { guestRuns } from '../../../src/cluster/attached/guest-runs.ts';
+import { healAttached } from '../../../src/cluster/attached/heal-attached.ts';
+import { type Engine, labels } from '../../../src/docker/engine.ts';
+
+const places = [{ target: { member: 'm1', address: '127.0.0.1:1' }, container: 'etcd-1' }];
+
+/** An engine with one member, and a sidecar for each run. */
+function engineWith(sidecars: Record<string, object>, State = { Running: true, Paused: false }) {
+  const docker = {
+    listContainers: async () =>
+      Object.keys(sidecars).map((run) => ({ Id: run, Labels: { [labels.run]: run } })),
+    getContainer: (name: string) => ({
+      inspect: async () => ({ Id: `id-${name}`, State, HostConfig: sidecars[name] ?? {} }),
+      unpause: async () => void (State.Paused = false),
+    }),
+  };
+  return { docker } as unknown as Engine;
+}
+
+test('runs on other clusters are left alone', async () => {
+  const engine = engineWith({
+    network: { NetworkMode: 'container:id-etcd-1', VolumesFrom: null },
+    disk: { NetworkMode: 'none', VolumesFrom: ['id-etcd-1'] },
+    other: { NetworkMode: 'container:id-etcd-9', VolumesFrom: null },
+  });
+  expect(await guestRuns(engine, places)).toEqual(['network', 'disk']);
+});
+
+test('a paused container is resumed', async () => {
+  const state = { Running: true, Paused: true };
+  const engine = engineWith({}, state);
+  expect(await healAttached(places, async () => engine)).toEqual(['etcd-1: resumed']);
+  expect(state.Paused).toBe(false);
+});
