@@ -23,10 +23,11 @@ import {
   admit,
   clusterName,
   flagsAbout,
+  ignoredSettings,
   imagesOf,
   membersIn,
   refuseOwnClusters,
-  specOf,
+  specFor,
 } from './shared-cluster.ts';
 import { type SettledCell, type SettledRun, settleRun } from './settle-run.ts';
 import { screen } from './screen.ts';
@@ -96,7 +97,7 @@ async function runOne(
   } = await prepareEngine(process.env, flags, announce, members ? [] : [versions]);
   const [images = imagesOf(members ?? [])] = found;
   const apiServer = cell.kubernetes && (await ensureApiServer({ engine, announce }));
-  const spec = members ? specOf(members) : own;
+  const spec = members ? specFor(cell, members) : own;
   const shared = members && {
     members,
     rules: { allowQuorumLoss: flags['allow-quorum-loss'] },
@@ -135,6 +136,7 @@ async function runOne(
     notices: members
       ? [
           `On the cluster ${clusterName(flags.on ?? '')}: ${members.map(({ target }) => target.address).join(', ')}`,
+          ...ignoredSettings(cell),
           ...notices,
         ]
       : notices,

@@ -1,5 +1,6 @@
 import { basename, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { isOfAnother, newestBackup, oldestBackupMs } from '../backup/take/newest-backup.ts';
 import { backupsIn } from '../backup/take/rotate.ts';
 import { verifyBackup } from '../backup/take/verify-backup.ts';
@@ -16,11 +17,14 @@ import { warningsFor, whyNotWrite } from '../cluster/attached/warnings.ts';
 import { type ClusterSpec, parseClusterSpec } from '../cluster/spec.ts';
 import { printSteps } from '../docker/setup/print-steps.ts';
 import type { Login } from '../etcd/diagnosis/commands.ts';
+import { isSwitchedOn } from '../etcd/is-switched-on.ts';
 import { advice } from '../lib/advice.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
+import { readParameters } from '../lib/parameters.ts';
 import { visible } from '../report/format.ts';
-import type { Cell } from '../run/cells.ts';
+import { type Cell, changedSettings, settled } from '../run/cells.ts';
+import { assertionsOf } from '../run/judge.ts';
 import { loginOf } from './diagnose/login.ts';
 import type { Images } from './prepare-engine.ts';
 import type { GuestFlags, RunFlags } from './run-flags.ts';
@@ -121,21 +125,54 @@ export function flagsAbout(
   return { members: [voters.length], etcd: [[...versions].join(',')] };
 }
 
-const votersAmong = (members: readonly IdentifiedMember[]): readonly IdentifiedMember[] =>
+const votersAmong = <M extends IdentifiedMember>(members: readonly M[]): readonly M[] =>
   members.filter(({ info }) => !info.isLearner);
 
-/** The settings that checks need to know. */
-export function specOf(members: readonly SurveyedMember[]): ClusterSpec {
-  const invocation = members.find((member) => member.invocation !== undefined)?.invocation;
-  const [heartbeatMs, electionMs] = ['heartbeat-interval', 'election-timeout'].map((name) =>
-    Number(invocation && settingOf(invocation, name)),
-  );
-  const preVote = invocation && settingOf(invocation, 'pre-vote');
+/**
+ * The settings that checks need to know. If the timeouts of voters differ, `choose` decides: by default the longest,
+ * because any of them may have to campaign.
+ */
+export function specOf(members: readonly SurveyedMember[], choose = Math.max): ClusterSpec {
+  const voters = votersAmong(members);
+  const valuesOf = (name: string): (string | undefined)[] =>
+    voters.flatMap(({ invocation }) => (invocation ? [settingOf(invocation, name)] : []));
+  const usual = parseClusterSpec({});
+  const timeout = (name: string, usualMs: number): number => {
+    const known = valuesOf(name).map((value) => Number(value) || usualMs);
+    return known.length === 0 ? usualMs : choose(...known);
+  };
+  // One member without pre-vote can depose a leader. Without the setting, the version decides.
+  const preVotes = valuesOf('pre-vote').map((value) => value && isSwitchedOn(value));
+  const preVote = preVotes.includes(false)
+    ? false
+    : preVotes.every(Boolean)
+      ? preVotes[0]
+      : undefined;
   return parseClusterSpec({
-    members: votersAmong(members).length,
-    ...(preVote !== undefined && { preVote: /^(1|t|true)$/i.test(preVote) }),
-    ...(heartbeatMs && { heartbeatMs }),
-    ...(electionMs && { electionMs }),
+    members: voters.length,
+    ...(typeof preVote === 'boolean' && { preVote }),
+    heartbeatMs: timeout('heartbeat-interval', usual.heartbeatMs),
+    electionMs: timeout('election-timeout', usual.electionMs),
+  });
+}
+
+/** The same for a drill. Whether timeouts suit a network depends on the shortest. */
+export function specFor(cell: Cell, members: readonly SurveyedMember[]): ClusterSpec {
+  const judgesTimeouts = assertionsOf(cell).some(({ name }) => name === 'timeouts-fit');
+  return specOf(members, judgesTimeouts ? Math.min : Math.max);
+}
+
+/** A notice for each parameter that only changes the cluster that drill would start. */
+export function ignoredSettings(cell: Cell): string[] {
+  const { cluster = {}, parameters: table = {} } = cell.scenario.definition;
+  const usual = readParameters(cell.drill, table, []);
+  const fields = settled(cluster, cell);
+  return changedSettings(cell).flatMap((setting) => {
+    const [name = ''] = setting.split('=');
+    const parameters = { ...cell.parameters, [name]: usual[name] ?? '' };
+    return isDeepStrictEqual(settled(cluster, { parameters }), fields)
+      ? []
+      : `\`--set ${setting}\` does not change the settings of etcd, because drill did not start this cluster.`;
   });
 }
 

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { createServer } from 'node:tls';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { ignoredSettings } from '../../src/cli/shared-cluster.ts';
 import { createAuthority } from '../../src/cluster/pods/authority.ts';
 import {
   AlarmResponseSchema,
@@ -14,6 +15,7 @@ import {
   RangeResponseSchema,
   StatusResponseSchema,
 } from '../../src/etcd/proto/etcd_pb.js';
+import flapping from '../../src/scenarios/flapping.ts';
 import { drillHere } from '../fixtures/drill.ts';
 import { answer, startFakeEtcd } from '../fixtures/fake-etcd.ts';
 import { temporaryFolder, written } from '../fixtures/snapshots.ts';
@@ -180,4 +182,12 @@ test('hosts may be separated by a comma and a space', async () => {
   // Neither is a valid name, so nothing is asked.
   const { stderr } = await drillHere(['attach', '--hosts', ' a!, b!']);
   expect(stderr).toContain('`--hosts a!`: expected names');
+});
+
+test('a parameter that only changes how drill starts etcd is named in a notice', () => {
+  const parameters = { target: 'leader', on: 3000, off: 3000, cycles: 4, preVote: 'off' };
+  const cell = { drill: 'flapping', source: '', scenario: flapping, parameters, members: 3 };
+  expect(ignoredSettings(cell)).toEqual([
+    '`--set preVote=off` does not change the settings of etcd, because drill did not start this cluster.',
+  ]);
 });

@@ -256,3 +256,20 @@ test.each([
   const lacks = lacksOfSettings({ command: ['etcd'], environment: [], ...settings }, size);
   expect(Object.keys(lacks)).toEqual(isRefused ? ['stop', 'start'] : []);
 });
+
+const startedWith = (...flags: string[]) =>
+  flags.map((each) => ({
+    info: { isLearner: false },
+    invocation: { command: ['etcd', each], environment: [] },
+  })) as unknown as Parameters<typeof specOf>[0];
+
+test('the settings of every member count, not only those of the first', () => {
+  const timeouts = startedWith('--name=m1', '--election-timeout=5000', '--heartbeat-interval=200');
+  expect(specOf(timeouts)).toMatchObject({ electionMs: 5000, heartbeatMs: 200 });
+  expect(specOf(timeouts.toReversed(), Math.min)).toMatchObject({
+    electionMs: 1000,
+    heartbeatMs: 100,
+  });
+  expect(specOf(startedWith('--pre-vote', '--pre-vote=false')).preVote).toBe(false);
+  expect(specOf(startedWith('--pre-vote', '--name=m2')).preVote).toBeUndefined();
+});
