@@ -105,12 +105,13 @@ function partitionOf(
   const { mode, target, joins, direction, scope } = values;
   const heal = values.heal === 'natural' ? 'natural' : 'fast';
   refuseContradictions(values);
-  const followers = cluster.except(leader);
+  const voters = cluster.voters();
+  const followers = voters.filter((member) => member !== leader);
   const chosen = random.sample(followers, 1);
-  const others = cluster.except(leader, ...chosen);
+  const others = followers.filter((member) => !chosen.includes(member));
   if (mode === 'sides') {
-    const majority = quorum(cluster.members.length);
-    const sizes = { leader: 1, minority: cluster.members.length - majority, majority };
+    const majority = quorum(voters.length);
+    const sizes = { leader: 1, minority: voters.length - majority, majority };
     const cutOff =
       target === 'follower' ? chosen : [leader, ...chosen, ...others].slice(0, sizes[target]);
     return partition(cutOff, cluster.except(...cutOff), { scope, direction, heal });
@@ -118,7 +119,7 @@ function partitionOf(
   const shape = {
     pair: () => twoSides(target === 'leader' ? [leader] : others.slice(0, 1), chosen, direction),
     bridge: () => bridgeOf(joins === 'leader' ? [leader] : chosen, [leader, ...chosen, ...others]),
-    ring: () => majoritiesRing(cluster.members),
+    ring: () => majoritiesRing(voters),
   }[mode]();
   return partitionAlong(shape, { heal, scope: scope === 'all' ? 'all' : 'peer' });
 }
