@@ -52,7 +52,7 @@ async function resolveOne(cluster: Cluster, word: string, random: Random): Promi
       const names = await learnersOf(cluster);
       if (word === 'learner') return members.filter(({ name }) => names.has(name));
       const leader = await cluster.leader();
-      const followers = cluster.except(leader).filter(({ name }) => !names.has(name));
+      const followers = cluster.voters().filter((each) => each !== leader && !names.has(each.name));
       const majority = quorum(followers.length + 1);
       if (word === 'follower') return random.sample(followers, Math.min(1, followers.length));
       const size = word === 'majority' ? majority : followers.length + 1 - majority;

@@ -24,10 +24,11 @@ export async function firstWrite({ client }: Pick<Stage, 'client'>, member: Memb
 export async function fullHealth({ cluster }: Pick<Stage, 'cluster'>): Promise<void> {
   const subject = 'every member to become healthy';
   await eventually({ subject, withinMs, code: exitCode.violated }, async () => {
-    const healths = await Promise.all(cluster.members.map((member) => member.health()));
+    const members = cluster.present();
+    const healths = await Promise.all(members.map((member) => member.health()));
     const ill = healths.findIndex(({ healthy }) => !healthy);
     if (ill < 0) return true;
-    const member = cluster.members[ill];
+    const member = members[ill];
     const reason = member?.state === 'exited' ? 'etcd exited' : healths[ill]?.reason;
     throw new Error(`${member?.name} is unhealthy: ${reason ?? 'no reason given'}`);
   });

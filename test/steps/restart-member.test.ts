@@ -28,6 +28,7 @@ function stageWithLearner() {
   const cluster = {
     members,
     member,
+    present: () => members,
     voters: () => members.slice(1),
     except: (...others: Member[]) => members.filter((each) => !others.includes(each)),
     view: () => ({ leader: leading, term: 2 }),
