@@ -11,7 +11,7 @@ export async function cutPower(
   meanwhile: () => Promise<unknown> = () => Promise.resolve(),
 ): Promise<void> {
   const { load, step } = stage;
-  if (times === 0) return;
+  if (times === 0) return void (await meanwhile());
   const cuts = await startPowerCuts(stage, times);
   await step(`Cut the power ${times} times`, async () => {
     await meanwhile();
