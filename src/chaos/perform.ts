@@ -22,6 +22,7 @@ export async function performSequence(
   actions: Sequence,
   { times = 1 }: { readonly times?: number } = {},
 ): Promise<void> {
+  actions.forEach(requireRole);
   const sequence = Array.from({ length: times }, () => actions.map((each) => ({ ...each }))).flat();
   stage.observe('sequence', { actions: sequence });
   const begun: Begun[] = [];
@@ -56,6 +57,14 @@ export async function performSequence(
   await recovered(stage, begun);
   const share = `${effective.size} of ${reached} faults and operations took effect`;
   stage.trigger(effective.size * 2 > reached, share);
+}
+
+/** Anything else, such as the name of a member, would be taken for a follower. */
+function requireRole({ do: name, on = 'leader' }: Action): void {
+  if (/^(leader|follower( \d+)?|same)$/.test(on)) return;
+  throw new DrillError(
+    `The action \`${name}\` has \`on: '${on}'\`. Use \`leader\`, \`follower 1\`, \`follower 2\` or \`same\`.`,
+  );
 }
 
 /** Undefined if there is no such member at the moment. */

@@ -105,3 +105,9 @@ test('a sequence that ends early does not pass, even if the members agree at the
     ...all,
   ]);
 });
+
+test('an action on a member by name is refused, because it would hit another one', async () => {
+  await expect(shareOf({ at: 'recovery', do: 'defragment', on: 'm2' })).rejects.toThrow(
+    "The action `defragment` has `on: 'm2'`.",
+  );
+});
