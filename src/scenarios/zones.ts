@@ -1,4 +1,5 @@
 import {
+  DrillError,
   duration,
   transferLeadership,
   holdFaults,
@@ -48,10 +49,12 @@ export default scenario(
     const { cluster, step, observe, parameters } = stage;
     const { near, far, hold } = parameters;
     const { members } = cluster;
-    await step('Move the leader to the distant region', async () => {
-      const [remote] = members.filter(({ zone }) => zone === 'c');
-      if (remote) await transferLeadership(cluster, remote);
-    });
+    const remote = members.find(({ zone }) => zone === 'c');
+    if (!remote)
+      throw new DrillError(
+        `The drill needs a member in each of three regions, but the cluster has only ${members.length}. Start a larger cluster with \`--members\`.`,
+      );
+    await step('Move the leader to the distant region', () => transferLeadership(cluster, remote));
     await holdFaults(stage, [roundTripsBetween(members, { 'a-b': near, 'a-c': far, 'b-c': far })], {
       hold,
       first: async () => observe('round-trips', { longestMs: await measureRoundTrips(members) }),

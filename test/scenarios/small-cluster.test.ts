@@ -19,3 +19,9 @@ test('no follower is isolated to fall behind if the quorum needs it', async () =
   const stage = { cluster: { members: ['m1', 'm2'] } } as unknown as Stage;
   await expect(catchUpBySnapshot(stage, {} as Member)).rejects.toThrow('needs a majority');
 });
+
+test('`zones` needs a member in the distant region', async () => {
+  const [loaded] = await loadScenarios(['zones']);
+  const stage = { cluster: { members: [{ zone: 'a' }, { zone: 'b' }] }, parameters: {} };
+  await expect(loaded?.scenario.timeline(stage as never)).rejects.toThrow('three regions');
+});
