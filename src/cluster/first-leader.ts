@@ -5,17 +5,18 @@ import type { Observer } from './observer.ts';
 
 const withinMs = 30_000;
 
-/** Waits until all members report the same leader. If a member exits or never answers, throws with its log. */
+/** Waits until all members report the same leader. If a member exits or never answers, throws what `explain` says: by default, its log. */
 export async function awaitFirstLeader(
   members: readonly Member[],
   observer: Observer,
   signal: AbortSignal,
+  explain = didNotStart,
 ): Promise<void> {
   const wait = { subject: 'the first leader', withinMs, code: exitCode.couldNotRun, signal };
   try {
     await eventually(wait, () => {
       const ended = members.find((member) => member.state === 'exited');
-      if (ended) throw didNotStart(ended);
+      if (ended) throw explain(ended);
       const { leader } = observer.majority();
       const known = members.every((member) => observer.view(member.name).leader === leader);
       return leader !== null && known ? true : undefined;
@@ -24,7 +25,7 @@ export async function awaitFirstLeader(
     const silent = members.find(
       (member) => member.state === 'running' && !observer.view(member.name).reachable,
     );
-    throw silent && !signal.aborted ? didNotStart(silent) : error;
+    throw silent && !signal.aborted ? explain(silent) : error;
   }
 }
 

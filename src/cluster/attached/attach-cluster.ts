@@ -1,6 +1,7 @@
 import { neverStarted } from '../../etcd/find-members.ts';
 import { allSettled } from '../../lib/all-settled.ts';
 import { beginDisposable } from '../../lib/begin.ts';
+import { DrillError } from '../../lib/errors.ts';
 import { type Cluster, clusterOf } from '../cluster.ts';
 import { awaitFirstLeader } from '../first-leader.ts';
 import { type Guardian, openGuardian } from '../guardian.ts';
@@ -70,7 +71,7 @@ export async function attachCluster(attachment: Attachment): Promise<Cluster> {
   const observer = await beginDisposable(undo, 'stop observing', () =>
     startObserver(() => members, nowMs, write),
   );
-  await awaitFirstLeader(members, observer, signal);
+  await awaitFirstLeader(members, observer, signal, stoppedAnswering);
   write(startedEvent(nowMs(), members, observer.ids()));
   for (const member of absent) write({ type: 'membership', t: nowMs(), member, standing: 'voter' });
   let injected = 0;
@@ -91,3 +92,8 @@ export async function attachCluster(attachment: Attachment): Promise<Cluster> {
   });
   return guarded(cluster, attachment.members, quorum);
 }
+
+const stoppedAnswering = ({ name, clientAddress }: Member): DrillError =>
+  new DrillError(
+    `${name} stopped answering at ${clientAddress} while drill attached to it. Run \`drill diagnose\` to find out why.`,
+  );
