@@ -98,6 +98,7 @@ export async function createMember(
     while (isAwaited()) {
       await pause(lookEveryMs);
       if (!(await isUp())) continue;
+      await log.follow(outputOf(container));
       await rejoin();
       become('running', 'started again, without the faults in its network');
       void watchExit(container);
