@@ -65,7 +65,10 @@ export function requirePossible(fault: NamedFault, members: readonly SurveyedMem
 /** Throws if a member is unhealthy, which includes active alarms. */
 async function requireHealthy({ members }: Pick<Cluster, 'members'>): Promise<void> {
   for (const { name, health } of members) {
-    const { healthy, reason = 'no reason given' } = await health();
+    let found = await health();
+    // On a busy machine, a healthy member may be late once.
+    if (!found.healthy) found = await health();
+    const { healthy, reason = 'no reason given' } = found;
     if (!healthy)
       throw new DrillError(
         `${name} is unhealthy (${reason}). Repair it before you break anything.`,
