@@ -1,9 +1,10 @@
 import type { BareFinding } from '../../checker/result.ts';
 import { type FlawId, knownFlaws } from '../../etcd/releases/known-flaws.ts';
 import { fixesOf, hasFlaw } from '../../etcd/releases/releases.ts';
+import { electionsOf } from '../../facts/elections.ts';
 import { type Fault, faultsOf } from '../../facts/faults.ts';
 import { versionAt } from '../../facts/versions.ts';
-import type { RecordedRun } from '../../record/journal/recorded-run.ts';
+import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import { membersAt } from './cluster.ts';
 
 /** Ends the message of a violation that a known flaw explains. */
@@ -35,12 +36,10 @@ export function knownBugsIn(
   const expiries = findings
     .flatMap(({ kind, atMs }) => (kind === 'early-expiry' ? atMs : []))
     .toSorted((one, other) => one - other);
-  const pauses = faultsOf(run)
-    .filter(
-      ({ name, cut, leader, targets }) =>
-        name in seenWithinMs && (cut?.down ?? targets).includes(leader ?? ''),
-    )
-    .map((pause) => ({ ...pause, untilMs: revokedUntilMs(pause, expiries) }));
+  const pauses = frozenLeaders(run).map((pause) => ({
+    ...pause,
+    untilMs: revokedUntilMs(pause, expiries),
+  }));
   // One response of a watch can cause thousands of findings.
   const known = new Map<number, string[]>();
   const versionsAt = (t: number): string[] => {
@@ -68,8 +67,33 @@ export function knownBugsIn(
   };
 }
 
-/** Until when the leader that this fault froze went on revoking leases. */
-function revokedUntilMs({ name, endsMs, revertedMs }: Fault, expiries: readonly number[]): number {
+type Freeze = Pick<Fault, 'name' | 'leader' | 'endsMs' | 'revertedMs'>;
+
+/** A member runs again for up to this long before that is recorded. */
+const recordedWithinMs = 1000;
+
+/** The times in which a fault, or the scenario itself, froze the leader. */
+function frozenLeaders(run: RecordedRun): Freeze[] {
+  const byFaults = faultsOf(run).filter(
+    ({ name, cut, leader, targets }) =>
+      name in seenWithinMs && (cut?.down ?? targets).includes(leader ?? ''),
+  );
+  const states = eventsOf(run, 'member.state');
+  const bySteps = states.flatMap(({ t, member, state }): Freeze[] => {
+    if (state !== 'paused') return [];
+    const leader = electionsOf(run).findLast((elected) => elected.t <= t)?.member;
+    const next = states.find((later) => later.member === member && later.t > t);
+    const isByFault = byFaults.some(
+      (fault) => fault.leader === member && fault.injectingMs <= t && t <= fault.endsMs,
+    );
+    if (leader !== member || next?.state !== 'running' || isByFault) return [];
+    return [{ name: 'pause', leader, endsMs: next.t - recordedWithinMs, revertedMs: next.t }];
+  });
+  return [...byFaults, ...bySteps];
+}
+
+/** Until when a leader that was frozen went on revoking leases. */
+function revokedUntilMs({ name, endsMs, revertedMs }: Freeze, expiries: readonly number[]): number {
   let untilMs = revertedMs + (seenWithinMs[name] ?? 0);
   for (const atMs of expiries)
     if (endsMs <= atMs && atMs <= untilMs) untilMs = Math.max(untilMs, atMs + revokes.nextWithinMs);

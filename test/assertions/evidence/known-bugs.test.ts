@@ -5,8 +5,10 @@ import { historyAssertion } from '../../../src/assertions/history-checks.ts';
 import type { JournalEvent } from '../../../src/record/journal/events.ts';
 import {
   deleteEvent,
+  elected,
   faultEvents,
   keyValue,
+  memberState,
   membersDown,
   ok,
   runOf,
@@ -192,4 +194,24 @@ test('names the etcd bug for as long as the old leader goes on revoking leases',
   expect(unexplained(20_300, 23_500)).toEqual(['23500']);
   expect(unexplained(23_500, 23_600)).toEqual(['23500', '23600']);
   expect(unexplained(22_000, 24_500, 27_000, 27_200)).toEqual(['27200']);
+});
+
+test.each([
+  ['m1', 20_200, /^Known etcd bug 15247/],
+  ['m1', 19_800, /^Known etcd bug 15247/],
+  ['m1', 15_000, /^Early expiry/],
+  ['m1', 22_000, /^Early expiry/],
+  ['m2', 20_200, /^Early expiry/],
+])('the scenario itself pauses %s until 20 s, and a lease ends at %i ms', (member, atMs, cause) => {
+  const first = { kind: 'early-expiry', message: 'lease 7', operations: [], atMs };
+  const property = 'lease.no-early-expiry';
+  const events = [
+    elected('m1', 2, 5000),
+    memberState(member, 'paused', 10_000),
+    memberState(member, 'running', 20_000),
+  ];
+  const verdict = historyAssertion(property).judge(runOf({ events }), [
+    { property, advisory: false, counts: {}, state: 'illegal', first, findings: [first], rest: [] },
+  ]);
+  expect(firstViolation(verdict)).toMatch(cause);
 });
