@@ -1,4 +1,5 @@
 import { openAdmin } from '../../etcd/admin.ts';
+import { byCluster } from '../../etcd/by-cluster.ts';
 import { type EtcdClient, openClient } from '../../etcd/client.ts';
 import { explainSilence } from '../../etcd/explain-silence.ts';
 import { type Answer, askStatus, isAnswer, locate } from '../../etcd/locate-member.ts';
@@ -17,6 +18,7 @@ export async function survivors(
     named.map(async (client) => ({ client, answer: await askStatus(client.target) })),
   );
   const answers = asked.map(({ answer }) => answer).filter(isAnswer);
+  refuseSeveral(answers);
   refuseLeader(answers);
   // Only a member with a leader looks at the password.
   const refused = asked.flatMap(({ answer }) =>
@@ -43,8 +45,23 @@ export async function survivors(
     .map(({ client }) => client);
 }
 
+/** A replaced host may have started a new, empty cluster, which has a leader. */
+function refuseSeveral(answers: readonly Answer[]): void {
+  const { clusters, text } = byCluster(
+    answers.map(({ target, status: { clusterId, revision } }) => ({
+      endpoint: `${target.address} at revision ${revision}`,
+      clusterId,
+    })),
+  );
+  if (clusters > 1)
+    throw new DrillError(
+      `The endpoints belong to ${clusters} clusters: ${text}. Name only members of the one that has your data.`,
+    );
+}
+
+/** A learner starts no election, so it goes on naming a leader that is gone. */
 function refuseLeader(answers: readonly Answer[]): void {
-  const led = answers.find(({ status }) => status.leader !== undefined);
+  const led = answers.find(({ status }) => status.leader !== undefined && !status.isLearner);
   if (led)
     throw new DrillError(
       `${led.target.address} has a leader, so nothing needs to be missing: take the backup there, without \`--from-survivor\`.`,
@@ -57,7 +74,7 @@ export const noPassword =
 
 /** Voters that answer at the addresses in the member list. */
 async function otherMembers(answers: readonly Answer[]): Promise<Answer[]> {
-  const [first] = answers;
+  const first = answers.find(({ status }) => !status.isLearner) ?? answers[0];
   if (first === undefined) return [];
   await using client = openClient(first.target);
   const listed = await openAdmin(client).memberList({ linearizable: false });

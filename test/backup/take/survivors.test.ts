@@ -8,14 +8,18 @@ import { answer, type FakeAnswer, startFakeEtcd } from '../../fixtures/fake-etcd
 interface Survivor {
   readonly revision: bigint;
   readonly leader?: bigint;
+  readonly isLearner?: boolean;
+  readonly clusterId?: bigint;
+  readonly isNamed?: boolean;
 }
 
-/** Names only the first member, and returns the members in the order in which they are asked for a snapshot. */
+/** Names the first member, and returns the members in the order in which they are asked for a snapshot. */
 async function order(members: readonly Survivor[], list?: FakeAnswer, user?: Credentials) {
   await using servers = new AsyncDisposableStack();
   const addresses: string[] = [];
-  for (const [index, { revision, leader = 0n }] of members.entries()) {
-    const header = { clusterId: 7n, memberId: BigInt(index + 1), revision };
+  for (const [index, member] of members.entries()) {
+    const { revision, leader = 0n, isLearner = false, clusterId = 7n } = member;
+    const header = { clusterId, memberId: BigInt(index + 1), revision };
     const listed = () =>
       addresses.map((address, at) => ({
         ID: BigInt(at + 1),
@@ -24,7 +28,7 @@ async function order(members: readonly Survivor[], list?: FakeAnswer, user?: Cre
       }));
     const server = await startFakeEtcd((method) =>
       method === 'Status'
-        ? answer(StatusResponseSchema, { header, version: '3.5.36', leader })
+        ? answer(StatusResponseSchema, { header, version: '3.5.36', leader, isLearner })
         : (list ?? answer(MemberListResponseSchema, { header, members: listed() })),
     );
     addresses.push(servers.use(server).address);
@@ -36,7 +40,10 @@ async function order(members: readonly Survivor[], list?: FakeAnswer, user?: Cre
   });
   await using opened = new AsyncDisposableStack();
   const reasons: string[] = [];
-  const found = await survivors([named], opened, (reason) => void reasons.push(reason));
+  const more = addresses
+    .filter((_, index) => members[index]?.isNamed)
+    .map((address) => servers.use(openClient({ member: 'also named', address })));
+  const found = await survivors([named, ...more], opened, (reason) => void reasons.push(reason));
   return { found: found.map(({ target }) => target.member), reasons };
 }
 
@@ -79,3 +86,18 @@ test('blames a password only without a leader', async () => {
     /^Without a quorum etcd accepts no password/,
   );
 });
+
+test('does not believe a learner that names a leader', async () => {
+  const learner = { revision: 9n, leader: 3n, isLearner: true, isNamed: true };
+  expect((await order([{ revision: 9n }, learner])).found).toEqual(['named', 'also named']);
+});
+
+test.for([0n, 2n])(
+  'takes no member of another cluster for a survivor (leader %s)',
+  async (leader) => {
+    const other = { revision: 1n, leader, clusterId: 8n, isNamed: true };
+    await expect(order([{ revision: 9n }, other])).rejects.toThrow(
+      /^The endpoints belong to 2 clusters: 7 \(\S+ at revision 9\) and 8 \(\S+ at revision 1\)/,
+    );
+  },
+);
