@@ -24,7 +24,7 @@ export type Taken = Pick<KeptBackup, 'path' | 'manifest'>;
 /**
  * Returns the backups that no rule keeps. Never the one just taken, because only that one is known to
  * be intact, and never those of other clusters, or of the future: their age is unknown. A survivor may lack writes, so
- * the newest backup from before it stays, too.
+ * the newest backup from before it stays, too, like those of survivors with newer data.
  */
 export function expired(
   backups: readonly KeptBackup[],
@@ -38,7 +38,8 @@ export function expired(
     // A cluster that lost its data and began anew may have the same id: then older backups are all that is left.
     .filter(
       ({ manifest }) =>
-        taken.manifest.survivor === true || manifest.revision <= taken.manifest.revision,
+        manifest.revision <= taken.manifest.revision ||
+        (taken.manifest.survivor === true && !manifest.survivor),
     )
     .filter((backup) => takenMs(backup) <= nowMs)
     .toSorted((a, b) => takenMs(b) - takenMs(a));

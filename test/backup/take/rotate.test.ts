@@ -73,6 +73,12 @@ describe('expired backups', () => {
     expect(names([kept(0), ...backups.slice(1)], undefined, '2')).toEqual(['1 days', '10 days']);
   });
 
+  test('never include a survivor with newer data than the one just taken', () => {
+    const survivor = (days: number, revision: number) =>
+      kept(days, { manifest: manifest(days, { survivor: true, revision }) });
+    expect(names([survivor(0, 20), survivor(1, 30), kept(2)], undefined, '5')).toEqual([]);
+  });
+
   test('a wrong clock takes no place of another backup', () =>
     expect(names([kept(0), kept(-900), kept(3), kept(4)], undefined, '2')).toEqual(['4 days']));
 
