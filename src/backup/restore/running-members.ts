@@ -3,6 +3,7 @@ import { connect } from 'node:net';
 import { z } from 'zod';
 import { DrillError } from '../../lib/errors.ts';
 import type { SnapshotSummary } from '../snapshot/open-snapshot.ts';
+import type { PlannedMember } from './planned-member.ts';
 import { replacement } from './replace-member.ts';
 
 export interface Address {
@@ -16,10 +17,17 @@ export interface Address {
 
 /**
  * `running`: etcd, but not of this restore; `restored`: a member that this restore has created on another host;
- * `accepted`: something that does not say what it is; `silent`: stopped or unreachable; `unresolvable`: the host name has
+ * `used`: the same, but a member of this host has run in its cluster before; `accepted`: something that does not say what it is; `silent`: stopped or unreachable; `unresolvable`: the host name has
  * no address.
  */
-export type Answer = 'running' | 'restored' | 'accepted' | 'refused' | 'silent' | 'unresolvable';
+export type Answer =
+  | 'running'
+  | 'restored'
+  | 'used'
+  | 'accepted'
+  | 'refused'
+  | 'silent'
+  | 'unresolvable';
 export interface Probed extends Address {
   readonly answer: Answer;
 }
@@ -34,10 +42,10 @@ export const addressesOf = (urls: readonly string[], { isUnrelated = false } = {
     return { text, url, host, port: port === '' ? usual : Number(port), isUnrelated };
   });
 
-/** Tries to connect to every address. `restored`: ids of the members that this restore creates. */
+/** Tries to connect to every address. `restored`: the members that this restore creates. */
 export const probeAll = (
   addresses: readonly Address[],
-  restored: readonly string[],
+  restored: readonly RestoredId[],
 ): Promise<Probed[]> =>
   Promise.all(
     addresses.map(async (address) => {
@@ -64,6 +72,12 @@ export function refuseRunning(
   },
 ): void {
   const own = probed.filter(({ isUnrelated }) => !isUnrelated);
+  const replace = `To replace one lost member of a running cluster, do not restore it, because it would lose writes that it acknowledged. Replace it: ${replacement([{ id: 'ID', name: 'NAME', peerUrls: ['URL'] }], [], kubernetes)}.`;
+  const used = own.find(({ answer }) => answer === 'used');
+  if (used !== undefined)
+    throw new DrillError(
+      `The restored cluster is running at ${used.text}, and a member of this host has already run in it. ${replace}`,
+    );
   const running = own.find(
     ({ answer }) => answer === 'running' || (answer === 'accepted' && !oldClusterStopped),
   );
@@ -73,7 +87,7 @@ export function refuseRunning(
         (running.answer === 'running'
           ? ''
           : 'If that is a member that you have just restored, confirm it with `--old-cluster-stopped`. ') +
-        `To replace one lost member of a running cluster, do not restore it, because it would lose writes that it acknowledged. Replace it: ${replacement([{ id: 'ID', name: 'NAME', peerUrls: ['URL'] }], [], kubernetes)}.`,
+        replace,
     );
   const unknown = own.find(({ answer }) => answer === 'unresolvable');
   if (unknown !== undefined && !oldClusterStopped)
@@ -103,32 +117,44 @@ const answerOf = ({ host, port }: Address): Promise<Answer> =>
     });
   });
 
-/** A peer port lists the members, with their ids in decimal. */
-const listed = z.array(z.object({ id: z.string() })).min(1);
+/** A peer port lists the members, with their ids in decimal. Each announces its client addresses when it first runs. */
+const listed = z
+  .array(z.object({ id: z.string(), clientURLs: z.array(z.string()).nullish() }))
+  .min(1);
 
 /** Asks a peer port for the members of its cluster. */
-async function whoIs({ url }: Address, restored: readonly string[]): Promise<Answer> {
+async function whoIs({ url }: Address, restored: readonly RestoredId[]): Promise<Answer> {
   try {
     const response = await fetch(new URL('members', `${url}/`), {
       signal: AbortSignal.timeout(answersWithinMs),
     });
     // Beyond 2^53, so JSON would round them.
     const text = (await response.text()).replaceAll(/"id":(\d+)/g, '"id":"$1"');
-    const ids = listed.parse(JSON.parse(text)).map(({ id }) => BigInt(id).toString(16));
-    return ids.every((id) => restored.includes(id)) ? 'restored' : 'running';
+    const members = listed.parse(JSON.parse(text)).map(({ id, clientURLs }) => ({
+      planned: restored.find((each) => each.id === BigInt(id).toString(16)),
+      hasRun: (clientURLs ?? []).length > 0,
+    }));
+    if (members.some(({ planned }) => planned === undefined)) return 'running';
+    return members.some(({ planned, hasRun }) => planned?.isLocal && hasRun) ? 'used' : 'restored';
   } catch {
     return 'accepted'; // with TLS, or not etcd
   }
 }
 
+interface RestoredId {
+  readonly id: string;
+  /** It is restored on this host. */
+  readonly isLocal: boolean;
+}
+
 /** The ids that etcd gives to the members of a restore. */
 export const restoredIds = (
-  members: readonly { readonly peerUrls: readonly string[] }[],
+  members: readonly Omit<PlannedMember, 'name'>[],
   token: string,
-): string[] =>
-  members.map(({ peerUrls }) => {
+): RestoredId[] =>
+  members.map(({ peerUrls, dataDir }) => {
     const hash = createHash('sha1')
       .update(`${peerUrls.toSorted().join('')}${token}`)
       .digest();
-    return hash.readBigUInt64BE(0).toString(16);
+    return { id: hash.readBigUInt64BE(0).toString(16), isLocal: dataDir !== undefined };
   });

@@ -33,15 +33,15 @@ test('a name that does not resolve does not count as stopped, unless the user sa
 
 test('only a member that this restore has created may run', async () => {
   const members = [{ peerUrls: ['http://10.0.0.1:2380'] }];
-  const [id = ''] = restoredIds(members, 'drill-token');
-  let listed = id;
+  const ids = restoredIds(members, 'drill-token');
+  let listed = ids[0]?.id;
   const server = createHttpServer((_, response) =>
     response.end(`[{"id":${BigInt(`0x${listed}`)},"name":"m1"}]`),
   ).listen(0, '127.0.0.1');
   await once(server, 'listening');
   await using _ = server;
   const { port } = server.address() as AddressInfo;
-  const probe = () => probeAll(addressesOf([`http://127.0.0.1:${port}`]), [id]);
+  const probe = () => probeAll(addressesOf([`http://127.0.0.1:${port}`]), ids);
   expect(() => refuseRunning([], checked)).not.toThrow();
   const restored = await probe();
   expect(restored.map(({ answer }) => answer)).toEqual(['restored']);
@@ -59,6 +59,27 @@ test('only a member that this restore has created may run', async () => {
 test('computes the ids that etcd gives to restored members', () => {
   // From `etcdutl snapshot restore` of 3.7.3.
   expect(restoredIds([{ peerUrls: ['http://10.0.0.1:2380'] }], 'drill-token')).toEqual([
-    'dab1e9e75b6d2a0d',
+    { id: 'dab1e9e75b6d2a0d', isLocal: false },
   ]);
+});
+
+test('restores no member a second time while the others run', async () => {
+  const here = { peerUrls: ['http://127.0.0.2:2380'], dataDir: '/var/lib/etcd' };
+  const ids = restoredIds([{ peerUrls: ['http://127.0.0.3:2380'] }, here], 'drill-token');
+  let started = 1;
+  await using server = createHttpServer((_, response) => {
+    const members = ids.map(
+      ({ id }, index) =>
+        `{"id":${BigInt(`0x${id}`)}${index < started ? ',"clientURLs":["a"]' : ''}}`,
+    );
+    response.end(`[${members.join(',')}]`);
+  }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const addresses = addressesOf([`http://127.0.0.1:${(server.address() as AddressInfo).port}`]);
+  refuseRunning(await probeAll(addresses, ids), checked);
+  started = 2;
+  const probed = await probeAll(addresses, ids);
+  expect(() => refuseRunning(probed, { oldClusterStopped: true })).toThrow(
+    'a member of this host has already run in it. To replace one lost member',
+  );
 });
