@@ -102,7 +102,8 @@ function watchUntil(
   const value = {
     key: watched.length === 0 ? Buffer.of(0) : watched,
     rangeEnd: endOf(watched),
-    startRevision: BigInt(from),
+    // etcd accepts the compacted revision itself, although its deletions or the keys before them are gone.
+    startRevision: BigInt(Math.max(1, from - 1)),
     prevKv: true,
     fragment,
   };
@@ -121,7 +122,7 @@ function watchUntil(
     {
       onEvent(event) {
         newest = revisionOf(event);
-        if (newest <= to && keyOf(event).startsWith(prefix)) log.add(event);
+        if (newest >= from && newest <= to && keyOf(event).startsWith(prefix)) log.add(event);
       },
       onAnswer(answer, hadEvents) {
         silent.refresh();

@@ -99,3 +99,30 @@ test('refuses a proxy before it watches, because old ones panic at a request for
   );
   expect(watches).toBe(0);
 });
+
+test.for([
+  [4n, { from: 5, isCompacted: false }, [9, 5]],
+  [5n, { from: 6, isCompacted: true }, [9]],
+] as const)(
+  'lists changes since 5 only above a compaction at %s',
+  async ([compacted, span, listed]) => {
+    const header = { revision: newest };
+    await using etcd = await startFakeEtcd(
+      (method) =>
+        method === 'Status'
+          ? answer(StatusResponseSchema, { header, version: '3.4.23' })
+          : answer(RangeResponseSchema, { header }),
+      (message) => {
+        const { requestUnion } = fromBinary(WatchRequestSchema, message);
+        const start = requestUnion.case === 'createRequest' ? requestUnion.value.startRevision : 0n;
+        const events = [4n, 5n, newest].filter((at) => at >= start).map((at) => deletion('/a', at));
+        const content = start < compacted ? { compactRevision: compacted } : { events };
+        return [toBinary(WatchResponseSchema, create(WatchResponseSchema, content))];
+      },
+    );
+    await using client = openClient({ member: 'm1', address: etcd.address });
+    const changes = await readChanges(client, '/', 5);
+    expect(changes).toMatchObject(span);
+    expect(changes.log.newest('deleted').map(({ revision }) => revision)).toEqual(listed);
+  },
+);
