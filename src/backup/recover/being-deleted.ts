@@ -1,8 +1,21 @@
+import { z } from 'zod';
+
 /**
  * Whether a value is an object that Kubernetes is deleting. Written back, it is deleted again, and a namespace with
- * everything in it. As JSON or as protobuf, where the time of the deletion (field 9) follows that of the creation (8);
- * bytes that are no text may be replaced.
+ * everything in it. Bytes that are no text may be replaced.
  */
-export const isBeingDeleted = (value: string): boolean =>
-  // oxlint-disable-next-line no-control-regex -- tags of protobuf
-  /"deletionTimestamp":"|B\x08\x08[^]{2,5}\x10\0J\x08/.test(value);
+export function isBeingDeleted(value: string): boolean {
+  if (value.startsWith('k8s\0')) return markedProtobuf.test(value);
+  if (!value.includes('"deletionTimestamp":"')) return false;
+  try {
+    // Other fields, and objects within the object, can have this name, too.
+    return markedJson.safeParse(JSON.parse(value)).success;
+  } catch {
+    return false;
+  }
+}
+
+/** The time of the deletion (field 9) follows that of the creation (8). */
+// oxlint-disable-next-line no-control-regex -- tags of protobuf
+const markedProtobuf = /B\x08\x08[^]{2,5}\x10\0J\x08/;
+const markedJson = z.object({ metadata: z.object({ deletionTimestamp: z.string() }) });

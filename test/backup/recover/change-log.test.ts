@@ -1,6 +1,9 @@
 import { expect, test } from 'vitest';
+import { isBeingDeleted } from '../../../src/backup/recover/being-deleted.ts';
 import { changeLog } from '../../../src/backup/recover/change-log.ts';
 import type { KeyValue } from '../../../src/record/history/operation.ts';
+
+const markedJson = '{"metadata":{"deletionTimestamp":"2026-12-21T00:00:00Z"}}';
 
 const deletion = (key: string, modRevision: number) =>
   ({ type: 'delete', key, modRevision }) as const;
@@ -24,9 +27,9 @@ test('keeps the newest changes, and finds where the last deletions began', () =>
 });
 
 test('a deletion begins where Kubernetes marks the object, in JSON or protobuf', () => {
-  const created = 'B\x08\x08\ufffd\ufffd\ufffd\ufffd\x06\x10\0';
-  const marked = ['{"deletionTimestamp":"2026-12-21T00:00:00Z"}', `${created}J\x08\x08`];
-  const begins = [...marked, created, '{"deletionTimestamp":null}'].map((value) => {
+  const created = 'k8s\0B\x08\x08\ufffd\ufffd\ufffd\ufffd\x06\x10\0';
+  const marked = [markedJson, `${created}J\x08\x08`];
+  const begins = [...marked, created, '{"metadata":{"deletionTimestamp":null}}'].map((value) => {
     const log = changeLog();
     const key = '/registry/namespaces/a';
     log.add({ type: 'put', kv: { key, value, createRevision: 1, modRevision: 33, version: 2 } });
@@ -35,6 +38,12 @@ test('a deletion begins where Kubernetes marks the object, in JSON or protobuf',
   });
   expect(begins).toEqual([33, 33, 49, 49]);
 });
+
+test.for([
+  '{"user":"ann","deletionTimestamp":"2027-01-01"}',
+  `{"metadata":{"name":"a"},"status":{"object":${markedJson}}}`,
+  `k8s\0a ConfigMap with ${markedJson}`,
+])('%j is not being deleted', (value) => expect(isBeingDeleted(value)).toBe(false));
 
 test('counts keys with a lease apart, and new keys not at all', () => {
   const log = changeLog();
@@ -72,7 +81,7 @@ function inKubernetes(...steps: readonly string[]) {
     const [key, modRevision] = [`/registry/${name}`, index + 1];
     const before = stored.get(key);
     const prev = before && { prev: before };
-    const value = verb === 'mark' ? '{"deletionTimestamp":"2026-12-21T00:00:00Z"}' : '{}';
+    const value = verb === 'mark' ? markedJson : '{}';
     const kv = { key, value, createRevision: 1, modRevision, version: before ? 2 : 1 };
     log.add({ ...(verb === 'remove' ? deletion(key, modRevision) : { type: 'put', kv }), ...prev });
     stored.set(key, kv);
