@@ -111,5 +111,12 @@ const inspect = async (
 ): Promise<Restored['members'][number]> => ({
   name,
   dbSizeBytes: await found(async () => (await admin.status(statusWithinMs)).dbSizeBytes),
-  hash: await found(async () => (await admin.hashKv(revision, hashWithinMs)).hash),
+  hash: await found(async () => (await hashOf(admin, revision)).hash),
 });
+
+/** Old releases do not hash the compacted revision. The hash of the first write includes it. */
+const hashOf = (admin: Inspected['admin'], revision: number) =>
+  admin.hashKv(revision, hashWithinMs).catch((error: unknown) => {
+    if (!messageOf(error).includes('compacted')) throw error;
+    return admin.hashKv(revision + 1, hashWithinMs);
+  });

@@ -3,6 +3,7 @@ import { afterAll, expect, test } from 'vitest';
 import { openClient } from '../../../src/etcd/client.ts';
 import {
   AlarmResponseSchema,
+  HashKVRequestSchema,
   HashKVResponseSchema,
   PutRequestSchema,
   PutResponseSchema,
@@ -63,6 +64,22 @@ test('a member that is down does not hide the answers of the others', async () =
     dbSizeBytes: { kind: 'unknown', reason },
     hash: { kind: 'unknown', reason },
   });
+});
+
+test('hashes a fully compacted backup on a release that refuses the compacted revision', async () => {
+  await using etcd = await startFakeEtcd((method, body) =>
+    method === 'HashKV' && fromBinary(HashKVRequestSchema, body).revision === 10n
+      ? { code: 11, details: 'etcdserver: mvcc: required revision has been compacted' }
+      : (answers[method] ?? unimplemented),
+  );
+  await using client = openClient({ member: 'm1', address: etcd.address });
+  const { members } = await inspectRestored(
+    [{ name: 'm1', client, admin: openAdmin(client) }],
+    await openSnapshot(written(folder.path, goldenSnapshot('3.5.35'))),
+    { prefixDepth: 3, showValues: false },
+    { step: (_name, body) => body() },
+  );
+  expect(members[0]?.hash).toEqual({ kind: 'found', value: 77 });
 });
 
 test('the backup of a rehearsed cluster has no key that the next rehearsal writes', async () => {
