@@ -1,5 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
-import { DrillError, exitCode } from '../../lib/errors.ts';
+import { DrillError, exitCode, messageOf } from '../../lib/errors.ts';
 import { EtcdError } from '../../etcd/error.ts';
 import { openAdmin } from '../../etcd/admin.ts';
 import type { HashKv } from '../../etcd/admin-answers.ts';
@@ -9,7 +9,7 @@ import { notComparable } from './not-comparable.ts';
 /** Members compact at slightly different times. */
 const compactedAlikeWithinMs = 5000;
 /** A member reads its whole database for a hash. */
-const hashedWithinMs = 120_000;
+export const hashedWithinMs = 120_000;
 
 /**
  * Returns the HashKV of all endpoints at a revision. Hashes are comparable only if the members have
@@ -74,10 +74,15 @@ function compactedApart(seen: readonly Hashed[]): DrillError {
 
 async function hashOf(client: EtcdClient, revision: number): Promise<Hashed> {
   try {
-    return {
-      member: client.target.member,
-      ...(await openAdmin(client).hashKv(revision, hashedWithinMs)),
-    };
+    const admin = openAdmin(client);
+    const hashed = await admin.hashKv(revision, hashedWithinMs).catch(async (error: unknown) => {
+      if (!messageOf(error).includes('compacted')) throw error;
+      // Old releases hash the compacted revision only as the newest one.
+      const newest = await admin.hashKv(0, hashedWithinMs);
+      if (newest.revision !== revision) throw error;
+      return newest;
+    });
+    return { member: client.target.member, ...hashed };
   } catch (error) {
     if (error instanceof EtcdError && error.details.includes('future revision'))
       throw new DrillError(

@@ -10,13 +10,15 @@ import { verifyBackup } from '../take/verify-backup.ts';
 import { notComparable } from './not-comparable.ts';
 import { requireOneNewCluster } from './one-new-cluster.ts';
 import { restoredRevision } from './restored-revision.ts';
-import { newestOf, sameHash } from './same-hash.ts';
+import { hashedWithinMs, newestOf, sameHash } from './same-hash.ts';
 
 export interface VerifiedRestore {
   /** At which cluster and backup were compared. */
   readonly revision: number;
   readonly keys: number;
-  /** HashKV of every endpoint at that revision. */
+  /** Of the cluster, when it was compared. */
+  readonly newest: number;
+  /** HashKV of every endpoint at `revision`; at `newest` where etcd does not hash a compacted one. */
   readonly hash: number;
   /** Of the restored cluster. */
   readonly members: number;
@@ -51,12 +53,33 @@ export async function verifyRestore(
       exitCode.violated,
     );
   }
-  const hash = await sameHash(clients, revision);
   // Members restored from different backups agree up to the older one.
-  await sameHash(clients, await newestOf(clients));
-  const alarms = await openAdmin(client).alarms();
-  return { ...cluster, revision, keys: served, hash, alarms };
+  const newest = await newestOf(clients);
+  const latest = await sameHash(clients, newest);
+  const admin = openAdmin(client);
+  const earlier =
+    newest > revision
+      ? await admin.hashKv(revision, hashedWithinMs).catch(() => undefined)
+      : undefined;
+  const [{ raftIndex }, alarms] = await answerOf(
+    client,
+    Promise.all([admin.status(answeredWithinMs), admin.alarms(answeredWithinMs)]),
+  );
+  // A later backup contains this one as its history. A restore starts a new log, and each revision takes an entry.
+  if (newest - revision > raftIndex)
+    throw new DrillError(
+      `${client.target.member} was restored from a later backup than ${path}: it is at revision ${newest}, and the backup ends at ${revision}, but it has written at most ${amount(raftIndex, 'revision')} since its restore. Verify it with that backup, or restore this one.`,
+      exitCode.violated,
+    );
+  return { ...cluster, revision, newest, keys: served, hash: earlier?.hash ?? latest, alarms };
 }
+
+const answeredWithinMs = 10_000;
+
+const answerOf = <T>(client: EtcdClient, asking: Promise<T>): Promise<T> =>
+  asking.catch((error: unknown) => {
+    throw notComparable(client, error);
+  });
 
 const outOfRange = 11;
 
@@ -91,7 +114,7 @@ async function comparedRaised(
   client: EtcdClient,
   expected: number,
 ): Promise<ComparedAt> {
-  const { compactRevision } = await openAdmin(client).hashKv();
+  const { compactRevision } = await answerOf(client, openAdmin(client).hashKv(0, hashedWithinMs));
   const found = await compared(summary, client, compactRevision);
   if (found && found.lost + found.changed + found.extra === 0) return found;
   throw new DrillError(

@@ -39,6 +39,7 @@ async function member(
     hash = 7,
     hashesInMs = 0,
     latest = 50n,
+    raftIndex = 100n,
     ids = [memberId],
     extra = false,
     version = '3.5.35',
@@ -53,6 +54,7 @@ async function member(
     readonly hash?: number;
     readonly hashesInMs?: number;
     readonly latest?: bigint;
+    readonly raftIndex?: bigint;
     /** Of all members. */
     readonly ids?: readonly bigint[];
     /** It serves a key that is not in the backup. */
@@ -67,14 +69,17 @@ async function member(
   let applied = latest;
   const etcd = await startFakeEtcd((method, body) => {
     if (method === 'Status')
-      return answer(StatusResponseSchema, { header, version, leader: leads ? 1n : 0n });
+      return answer(StatusResponseSchema, { header, version, raftIndex, leader: leads ? 1n : 0n });
     if (method === 'Alarm') return answer(AlarmResponseSchema, {});
     if (method === 'MemberList')
       return answer(MemberListResponseSchema, {
         members: ids.map((ID) => ({ ID, name: `m${ID}` })),
       });
     if (method === 'HashKV') {
-      if (fromBinary(HashKVRequestSchema, body).revision > applied)
+      const { revision: at } = fromBinary(HashKVRequestSchema, body);
+      if (version === '3.4.23' && at === compactions[0])
+        return { code: 11, details: 'etcdserver: mvcc: required revision has been compacted' };
+      if (at > applied)
         return { code: 11, details: 'etcdserver: mvcc: required revision is a future revision' };
       const compactRevision = (left.length > 1 ? left.shift() : left[0]) ?? 0n;
       return setTimeout(
@@ -129,6 +134,21 @@ test('accepts a cluster that is written to meanwhile', async () => {
     await member('m2', { memberId: 2n, writes }),
   ] as const;
   expect(await verifyRestore(snapshot, [...clients])).toMatchObject({ revision: 10, hash: 7 });
+});
+
+test('detects a cluster that was restored from a later backup', async () => {
+  await expect(
+    verifyRestore(snapshot, [await member('m1', { raftIndex: 39n })]),
+  ).rejects.toMatchObject({
+    code: exitCode.violated,
+    message: expect.stringMatching(/^m1 was restored from a later backup/),
+  });
+  await verifyRestore(snapshot, [await member('m1', { raftIndex: 40n })]);
+});
+
+test.for([10n, 50n])('verifies a fully compacted backup on etcd 3.4, at %s', async (latest) => {
+  const old = await member('m1', { version: '3.4.23', compactions: [10n], latest });
+  expect(await verifyRestore(snapshot, [old])).toMatchObject({ revision: 10, hash: 7 });
 });
 
 test('cannot compare the members of different releases', async () => {
@@ -198,7 +218,10 @@ test('lists five endpoints by their clusters', async () => {
 
 test('names the members that were not asked, also if one was asked twice', async () => {
   const ids = [1n, 2n, 3n];
-  const clients = [await member('a', { ids }), await member('b', { ids })] as const;
+  const clients = [
+    await member('a', { ids, latest: 10n }),
+    await member('b', { ids, latest: 10n }),
+  ] as const;
   const proof = await verifyRestore(snapshot, [...clients]);
   expect(verifiedLines(proof, 'backup.db')).toEqual([
     `inconclusive: 1 of 3 members serves backup.db completely: ${proof.keys} keys at revision 10; hash 7 at it`,
@@ -207,8 +230,9 @@ test('names the members that were not asked, also if one was asked twice', async
   const whole = await verifyRestore(snapshot, [await member('c')]);
   expect(verifiedLines(whole, 'backup.db')).toEqual([
     `verified: the cluster serves backup.db completely: ${proof.keys} keys at revision 10; hash 7 at its endpoint`,
+    expect.stringMatching(/^  it has 40 later revisions: unless clients wrote/),
   ]);
-  expect(verifiedLines({ ...whole, keys: 0 }, 'backup.db')).toEqual([
+  expect(verifiedLines({ ...whole, keys: 0, newest: 10 }, 'backup.db')).toEqual([
     'inconclusive: backup.db has no keys, so there was nothing to compare. Is it the right file?',
   ]);
 });
@@ -243,7 +267,7 @@ test('compares hashes only at the same compaction revision', async () => {
   await expect(verifyRestore(snapshot, [await member('m1'), differs])).rejects.toMatchObject({
     code: exitCode.violated,
     message:
-      'm4 and m1 differ at revision 10 (hashes 8 and 7): they were not restored from the same backup. Stop them all and restore them from one.',
+      'm4 and m1 differ at revision 50 (hashes 8 and 7): they were not restored from the same backup. Stop them all and restore them from one.',
   });
 }, 20_000);
 
