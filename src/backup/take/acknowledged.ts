@@ -3,7 +3,7 @@ import { eventually } from '../../lib/wait.ts';
 import { openAdmin } from '../../etcd/admin.ts';
 import { learnerRefusal } from '../../etcd/authorization.ts';
 import { byCluster, nameOneCluster } from '../../etcd/by-cluster.ts';
-import type { EtcdClient } from '../../etcd/client.ts';
+import { type EtcdClient, type EtcdTarget, openClient } from '../../etcd/client.ts';
 import { remedyFor, type Silence } from '../../etcd/explain-silence.ts';
 
 /** State of a cluster right before a backup. */
@@ -86,11 +86,7 @@ interface Found {
 
 async function ask(client: EtcdClient): Promise<Found | Silence> {
   const { target } = client;
-  // The header of any answer has the revision.
-  const outcome = await client.perform(
-    { kind: 'range', key: '\0' },
-    { deadlineMs: readWithinMs, requireLeader: true },
-  );
+  const outcome = await read(client);
   if (outcome.status !== 'ok') return { target, error: outcome.error.message };
   try {
     const { clusterId } = await openAdmin(client).status();
@@ -99,3 +95,19 @@ async function ask(client: EtcdClient): Promise<Found | Silence> {
     return { target, error };
   }
 }
+
+/** The revision of a linearizable read on each member; undefined if it does not answer. */
+export const readRevisions = (
+  members: readonly { readonly target: EtcdTarget }[],
+): Promise<(number | undefined)[]> =>
+  Promise.all(
+    members.map(async ({ target }) => {
+      await using client = openClient(target);
+      const outcome = await read(client);
+      return outcome.status === 'ok' ? outcome.result.revision : undefined;
+    }),
+  );
+
+/** The header of any answer has the revision. */
+const read = (client: EtcdClient) =>
+  client.perform({ kind: 'range', key: '\0' }, { deadlineMs: readWithinMs, requireLeader: true });

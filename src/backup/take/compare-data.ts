@@ -7,6 +7,7 @@ import { hashInTurn } from '../../etcd/hash-in-turn.ts';
 import { DrillError, exitCode, messageOf } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';
 import { bytes } from '../../report/format.ts';
+import { readRevisions } from './acknowledged.ts';
 
 /** The other members at the revision of a backup, by name. */
 export interface DataComparison {
@@ -37,35 +38,78 @@ export async function compareData(
   const own = members.find(({ info }) => info.id === id);
   if (own === undefined || sharing.length > 0)
     return cannot(`${source.target.member} leads to several members`);
-  const { dbSizeInUseBytes: size = own.status.dbSizeBytes } = own.status;
-  if (size > mostBytes) return cannot(`writes wait while members hash ${bytes(size)}`);
   const others = members.filter((each) => each !== own && !each.info.isLearner);
-  // Releases hash differently.
-  const alike = others.filter(({ status }) => status.version === own.status.version);
-  const [ownHash, ...hashes] = alike.length > 0 ? await hashesOf([own, ...alike], revision) : [];
-  const results = alike.map(({ name }, index) => {
-    const { hash, compactRevision, notHashed } = hashes[index] ?? {};
-    const reason = ownHash?.notHashed ?? notHashed;
-    if (hash === undefined || ownHash?.hash === undefined)
-      return { name, reason: isBehind(reason) ? behindAt(revision) : (reason ?? 'no answer') };
-    return compactRevision === ownHash.compactRevision
-      ? { name, isSame: hash === ownHash.hash }
-      : { name, reason: 'it has compacted another revision' };
+  const { dbSizeInUseBytes: size = own.status.dbSizeBytes } = own.status;
+  const isLarge = size > mostBytes;
+  const hashed = isLarge ? [] : await byHash(own, others, revision);
+  const drifts = await driftsOf(own, others);
+  const results = others.map(({ name }, index): Result & { name: string } => {
+    const drift = drifts[index];
+    return drift === 'ahead' || drift === 'behind'
+      ? { name, data: drift }
+      : { name, ...hashed[index] };
   });
-  const same = results.filter(({ isSame }) => isSame === true).map(({ name }) => name);
-  const different = results.filter(({ isSame }) => isSame === false).map(({ name }) => name);
-  if (different.length > same.length) throw differs(own.name, different, same, revision);
+  const same = results.filter(({ data }) => data === 'same').map(({ name }) => name);
+  const differing = results.filter(({ data }) => data !== undefined && data !== 'same');
+  const different = differing.map(({ name }) => name);
+  // Where only revisions differ, a member with the revision of the backup supports it, too.
+  const supporters = differing.some(({ data }) => typeof data === 'number')
+    ? same.length
+    : results.filter(({ data }, index) => data === 'same' || drifts[index] === 'none').length;
+  if (different.length > supporters) {
+    const groups = [...Map.groupBy(differing, ({ data }) => data).values()];
+    const isOutvoted = groups.some(({ length }) => length > supporters + 1);
+    throw differs(own.name, different, isOutvoted, revision);
+  }
   return {
     same,
     different,
     notCompared: [
+      ...(isLarge ? [`writes wait while members hash ${bytes(size)}`] : []),
       ...results.flatMap(({ name, reason }) => (reason === undefined ? [] : `${name} (${reason})`)),
-      ...others
-        .filter((each) => !alike.includes(each))
-        .map(({ name, status }) => `${name} (it runs etcd ${status.version})`),
       ...missing.map(({ info, silence }) => `${info.name || info.id} (${whyMissing(silence)})`),
     ],
   };
+}
+
+/** A member next to the one that served the backup. */
+interface Result {
+  /** A number is its hash, which differs. */
+  readonly data?: 'same' | 'ahead' | 'behind' | number;
+  /** Why it was not compared. */
+  readonly reason?: string;
+}
+
+async function byHash(
+  own: FoundMember,
+  others: readonly FoundMember[],
+  revision: number,
+): Promise<Result[]> {
+  // Releases hash differently.
+  const alike = others.filter(({ status }) => status.version === own.status.version);
+  const [ownHash, ...hashes] = alike.length > 0 ? await hashesOf([own, ...alike], revision) : [];
+  return others.map((member) => {
+    if (!alike.includes(member)) return { reason: `it runs etcd ${member.status.version}` };
+    const { hash, compactRevision, notHashed } = hashes[alike.indexOf(member)] ?? {};
+    const reason = ownHash?.notHashed ?? notHashed;
+    if (hash === undefined || ownHash?.hash === undefined)
+      return { reason: isBehind(reason) ? behindAt(revision) : (reason ?? 'no answer') };
+    return compactRevision === ownHash.compactRevision
+      ? { data: hash === ownHash.hash ? 'same' : hash }
+      : { reason: 'it has compacted another revision' };
+  });
+}
+
+/** A later linearizable read never has a lower revision, unless the data differs. Undefined without an answer. */
+async function driftsOf(own: FoundMember, others: readonly FoundMember[]) {
+  if (others.length === 0) return [];
+  const [before] = await readRevisions([own]);
+  const theirs = await readRevisions(others);
+  const [after] = await readRevisions([own]);
+  return theirs.map((revision) => {
+    if (before === undefined || revision === undefined || after === undefined) return undefined;
+    return revision < before ? 'behind' : revision > after ? 'ahead' : 'none';
+  });
 }
 
 /** A member that runs alone is worth a look, one that is down is told by its name. */
@@ -93,10 +137,9 @@ async function hashesOf(members: readonly FoundMember[], revision: number) {
 function differs(
   name: string,
   different: readonly string[],
-  same: readonly string[],
+  isOutvoted: boolean,
   revision: number,
 ): DrillError {
-  const isOutvoted = different.length > same.length + 1;
   const remedy = isOutvoted
     ? `Take the backup from another member, and replace ${name}.`
     : 'Nothing tells which is right: save a snapshot of each with `etcdctl snapshot save`, keep the backups that you have, and start the members that are missing.';

@@ -4,7 +4,7 @@ import type { EtcdClient, EtcdTarget } from '../../etcd/client.ts';
 import { EtcdError } from '../../etcd/error.ts';
 import { remedyFor, type Silence } from '../../etcd/explain-silence.ts';
 import { findMembers } from '../../etcd/find-members.ts';
-import { acknowledged, needsRoot } from './acknowledged.ts';
+import { acknowledged, needsRoot, readRevisions } from './acknowledged.ts';
 import { noPassword, survivors } from './survivors.ts';
 import { type Backup, type BackupRequest, takeBackup } from './take-backup.ts';
 
@@ -77,7 +77,7 @@ const cutOff =
 
 const reasonOf = ({ target, error }: Silence): string => `${target.member}: ${messageOf(error)}`;
 
-/** A member whose data differs may answer linearizable reads with an old revision, so all members are asked for theirs. */
+/** A member whose data differs may answer linearizable reads with another revision, so the one that half of the voters have counts. */
 async function wholeCluster(clients: readonly EtcdClient[], signal?: AbortSignal) {
   const { clusterId, revision } = await acknowledged(clients, signal);
   const cluster = await findMembers(clients.map(({ target }) => target)).catch((error: unknown) => {
@@ -85,6 +85,9 @@ async function wholeCluster(clients: readonly EtcdClient[], signal?: AbortSignal
     return messageOf(error);
   });
   const members = typeof cluster === 'string' ? [] : cluster.members;
-  const revisions = members.map(({ status }) => status.revision);
-  return { cluster, members, known: { clusterId, revision: Math.max(revision, ...revisions) } };
+  const revisions = (await readRevisions(members.filter(({ info }) => !info.isLearner)))
+    .filter((each) => each !== undefined)
+    .toSorted((a, b) => a - b);
+  const median = revisions[Math.floor(revisions.length / 2)];
+  return { cluster, members, known: { clusterId, revision: median ?? revision } };
 }

@@ -23,7 +23,7 @@ export function comparisonLines(comparison: DataComparison | undefined): string[
   // Without it, fewer than a majority may be left.
   const next =
     alike > (alike + different.length + notCompared.length) / 2
-      ? 'replace this member'
+      ? 'save its data with `etcdctl snapshot save`, and replace it'
       : 'compare it with the other members before you replace any';
   return [
     ...(same.length > 0 ? [`  the same data as ${listed(same)}`] : []),

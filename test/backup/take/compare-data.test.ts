@@ -6,6 +6,7 @@ import { type FoundCluster, findMembers } from '../../../src/etcd/find-members.t
 import {
   HashKVResponseSchema,
   MemberListResponseSchema,
+  RangeResponseSchema,
   StatusResponseSchema,
 } from '../../../src/etcd/proto/etcd_pb.js';
 import { exitCode } from '../../../src/lib/errors.ts';
@@ -18,6 +19,7 @@ async function compared(
   hashes: readonly (number | undefined)[],
   versions: readonly string[] = [],
   missing: FoundCluster['missing'] = [],
+  { revisions = [], dbSize = 0n }: { revisions?: readonly bigint[]; dbSize?: bigint } = {},
 ) {
   await using stack = new AsyncDisposableStack();
   const members = hashes.map((_, index) => ({
@@ -27,13 +29,19 @@ async function compared(
   }));
   const clients = [];
   for (const [index, hash] of hashes.entries()) {
-    const header = { clusterId: 0xaan, memberId: BigInt(index + 1), revision: 10n };
+    const header = {
+      clusterId: 0xaan,
+      memberId: BigInt(index + 1),
+      revision: revisions[index] ?? 10n,
+    };
     const answers: Readonly<Record<string, FakeAnswer>> = {
       Status: answer(StatusResponseSchema, {
         header,
         version: versions[index] ?? '3.5.35',
         leader: 1n,
+        dbSize,
       }),
+      Range: answer(RangeResponseSchema, { header }),
       MemberList: answer(MemberListResponseSchema, { header, members }),
       ...(hash !== undefined && { HashKV: answer(HashKVResponseSchema, { header, hash }) }),
     };
@@ -78,4 +86,16 @@ test('rejects the data of a member that has no majority', async () => {
       'The data of m1 differs from that of m2 and m3 at revision 10. Take the backup from another member, and replace m1.',
   });
   await expect(compared([8, 7])).rejects.toThrow(/^The data of m1 differs .* Nothing tells which/);
+});
+
+test('blames no member if all differ', async () => {
+  await expect(compared([7, 8, 9])).rejects.toThrow(/ Nothing tells which is right/);
+});
+
+test.for([0n, 1n << 30n])('finds members at another revision, with %s bytes', async (dbSize) => {
+  const at = (...revisions: bigint[]) => compared([7, 7, 7], [], [], { revisions, dbSize });
+  expect((await at(10n, 10n, 10n)).different).toEqual([]);
+  expect((await at(10n, 10n, 35n)).different).toEqual(['m3']);
+  expect((await at(10n, 4n, 10n)).different).toEqual(['m2']);
+  await expect(at(10n, 4n, 4n)).rejects.toThrow(/^The data of m1 differs .* replace m1\.$/);
 });

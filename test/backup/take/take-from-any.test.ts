@@ -132,3 +132,26 @@ test('asks a learner last, because its data cannot be compared', () => {
   const order = votersFirst(members, members).map(({ target }) => target.member);
   expect(order).toEqual(['m2', 'm3', 'm1']);
 });
+
+test('does not take the majority for lagging if one member is at a higher revision', async () => {
+  using folder = temporaryFolder();
+  await using open = new AsyncDisposableStack();
+  const members = [1n, 2n, 3n].map((ID) => ({ ID, name: `m${ID}` }));
+  const clients = [];
+  for (const { ID, name } of members) {
+    const own = { ...header, memberId: ID, revision: ID === 3n ? 35n : 10n };
+    const all: typeof answers = {
+      Range: answer(RangeResponseSchema, { header: own }),
+      Status: answer(StatusResponseSchema, { header: own, version: '3.5.35', leader: 1n }),
+      MemberList: answer(MemberListResponseSchema, { members }),
+      Snapshot: answer(SnapshotResponseSchema, { blob: goldenSnapshot('3.5.35') }),
+    };
+    const { address } = open.use(await startFakeEtcd((method) => all[method] ?? denied));
+    clients.push(open.use(openClient({ member: name, address })));
+  }
+  const request = { folder: folder.path, now: () => new Date() };
+  expect(await takeFromAny(clients, request, () => undefined)).toMatchObject({
+    manifest: { member: { id: '1' } },
+    comparison: { different: ['m3'] },
+  });
+});

@@ -28,7 +28,7 @@ test('prints the removed backups afterwards', async () => {
 });
 
 test.each([
-  [['m2', 'm5'], 'm2 and m5', 'replace this member'],
+  [['m2', 'm5'], 'm2 and m5', 'save its data with `etcdctl snapshot save`, and replace it'],
   // Two of four have no quorum.
   [['m2'], 'm2', 'compare it with the other members before you replace any'],
 ])('says which members have the same data, and which were not compared: %j', async (...given) => {
