@@ -66,9 +66,13 @@ export function doneLines(
     ),
     ...(others === '' ? [] : [`Next: restore ${others} with the commands of the plan.`]),
     `${others === '' ? 'Next' : 'Then'}: ${ofRoot}start all members${quotaText(summary)}, and run`,
-    `  ${program()} restore verify ${quoted(plan.snapshot)} --endpoints HOST:PORT,…${plan.bump === undefined ? '' : ` --bump-revision ${plan.bump}`}${summary.isRaw ? ' --skip-hash-check' : ''}`,
+    `  ${program()} restore verify ${quoted(plan.snapshot)} --endpoints HOST:PORT,…${verifyFlags(plan.bump, summary)}`,
   ];
 }
+
+/** What `restore verify` has to know about a restore, each flag after a space. */
+export const verifyFlags = (bump: number | undefined, { isRaw }: SettledRestore['summary']): string =>
+  `${bump === undefined ? '' : ` --bump-revision ${bump}`}${isRaw ? ' --skip-hash-check' : ''}`;
 
 function placeOf({ dataDir, walDir }: PlannedMember): string {
   if (walDir === undefined) return `${dataDir}`;

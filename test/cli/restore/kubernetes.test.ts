@@ -52,16 +52,18 @@ function procedure(
     path = '/backups/x.db',
     folder = '/home/me',
     backup = { summary, manifest },
+    on,
   }: {
     readonly servers?: ReturnType<typeof serversIn>;
     readonly path?: string;
     readonly folder?: string;
     readonly backup?: VerifiedBackup;
+    readonly on?: string;
   } = {},
 ): string[] {
   return procedureLines(
     { path, backup, distribution, servers, warnings: [], id: '1a2b', folder },
-    flags,
+    { ...flags, ...(on && { on }) },
   );
 }
 
@@ -325,6 +327,13 @@ test('k3s needs a complete snapshot, and old versions of etcd cannot raise the r
   const text = procedure('kubeadm', { backup: old }).join('\n');
   expect(text).toContain('WARNING: etcd 3.5.9 cannot raise the revision');
   expect(text).not.toContain('--bump-revision');
+});
+
+test('verifies a restore with the flags that it needs', () => {
+  const backup = { summary: { ...summary, isRaw: true as const } };
+  expect(procedure('kubeadm', { backup, on: '/c.yaml' })).toContain(
+    'drill restore verify /backups/x.db --on /c.yaml --bump-revision 1000000000 --skip-hash-check',
+  );
 });
 
 // github.com/rancher/rke2/issues/4771

@@ -10,7 +10,7 @@ import { quoted } from '../../../lib/advice.ts';
 import { DrillError } from '../../../lib/errors.ts';
 import { visible } from '../../../report/format.ts';
 import { commandLine } from '../../command-line.ts';
-import { inheritedLines, quotaLines, sourceLines } from '../plan-lines.ts';
+import { inheritedLines, quotaLines, sourceLines, verifyFlags } from '../plan-lines.ts';
 import { readBump, usualBump } from '../read-bump.ts';
 import { restoreCommand } from '../restore-command.ts';
 import { type RestoreFlags, restoreFlags } from '../restore-flags.ts';
@@ -146,7 +146,7 @@ function stepsOf(procedure: Procedure, flags: RestoreFlags, bump: number | undef
     restore: restoreCommand(plan, { ...flags, ...(etcd && { etcd }) }),
     verify:
       flags.on &&
-      `${process.env['DRILL_COMMAND'] ?? 'drill'} restore verify ${quoted(path)} --on ${quoted(resolve(flags.on))}`,
+      `${process.env['DRILL_COMMAND'] ?? 'drill'} restore verify ${quoted(path)} --on ${quoted(resolve(flags.on))}${verifyFlags(bump, backup.summary)}`,
   });
 }
 
