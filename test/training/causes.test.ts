@@ -61,3 +61,23 @@ test('the objects that deleted-objects has in its backup must stay', async () =>
   const empty = [{ name: 'm1', values: new Map() }];
   expect(missingWrites(written, empty, [lossAllowedSinceMs, ++t])?.lost).toEqual([key]);
 });
+
+test.for<[string[], boolean]>([
+  [['--quota-backend-bytes=20971520'], true],
+  [['--quota-backend-bytes=8589934592'], false],
+  [['--quota-backend-bytes=-1'], false],
+  [[], false],
+])('with %j on etcd 3.5, the cause of writes-refused remains: %j', async ([flags, remains]) => {
+  let revision = 0;
+  const perform = async ({ kind }: { kind: string }) =>
+    kind === 'put' && ++revision < 50
+      ? { status: 'ok', result: { revision } }
+      : { status: 'failed', error: { message: kind === 'put' ? 'space exceeded' : 'compacted' } };
+  const members = [{ name: 'm1', admin: { status: async () => ({ dbSizeBytes: 20 << 20 }) } }];
+  const { causeRemains } = await exerciseOf('writes-refused').break({
+    ...sceneWith(flags),
+    cluster: { members, leader: () => ({ client: { perform } }) },
+    nowMs: () => 0,
+  } as unknown as Scene);
+  expect(await causeRemains?.()).toBe(remains);
+});

@@ -1,4 +1,6 @@
 import { type Exercise, compactNow, reclaimSpace } from '../exercise.ts';
+import { settingsFor } from '../member-settings.ts';
+import { flagValues } from '../next-start.ts';
 import type { Written } from '../traffic.ts';
 
 const quotaBytes = 20 * 1024 ** 2;
@@ -23,7 +25,7 @@ export const writesRefused: Exercise = {
   cluster: { quotaBytes },
   alert: 'ShopOrdersFailing: 100% of new orders have failed for 3 minutes. All members run.',
   users: 'They can look at the shop, but not order.',
-  async break({ cluster, nowMs }) {
+  async break({ cluster, shell, nowMs }) {
     const { client } = await cluster.leader();
     const revisions: number[] = [];
     const written = new Map<string, Written>();
@@ -53,10 +55,13 @@ export const writesRefused: Exercise = {
         );
         if (old.status === 'ok') return true;
         if (!old.error.message.includes('compacted')) throw new Error(old.error.message);
-        const read = await Promise.all(cluster.members.map(({ admin }) => admin.status()));
-        return read.some(
-          ({ dbSizeBytes, quotaBytes: quota = quotaBytes }) => dbSizeBytes > nearlyFull * quota,
-        );
+        for (const { name, admin } of cluster.members) {
+          // etcd 3.5 does not report its quota. Without one in the flags, there is room enough.
+          const { flags } = await settingsFor(shell, name);
+          const quota = Number(flagValues(flags).get('quota-backend-bytes'));
+          if (quota > 0 && (await admin.status()).dbSizeBytes > nearlyFull * quota) return true;
+        }
+        return false;
       },
     };
   },
