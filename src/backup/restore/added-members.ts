@@ -1,6 +1,6 @@
 import { supports } from '../../etcd/releases/features.ts';
 import type { SnapshotSummary } from '../snapshot/open-snapshot.ts';
-import type { VerifiedBackup } from '../take/verify-backup.ts';
+import { membersOf, type VerifiedBackup } from '../take/verify-backup.ts';
 import type { PlannedMember } from './planned-member.ts';
 import { addressesOf, probeAll } from './running-members.ts';
 
@@ -9,7 +9,7 @@ export async function withAddedMembers(
   backup: VerifiedBackup,
   plan: readonly PlannedMember[],
 ): Promise<SnapshotSummary> {
-  const { summary } = backup;
+  const summary = { ...backup.summary, members: membersOf(backup) };
   if (!mayLackNames(backup)) return summary;
   const members = summary.members.map(async (member) => {
     const { id, name, peerUrls } = member;

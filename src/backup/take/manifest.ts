@@ -26,6 +26,7 @@ const manifestSchema = z.strictObject({
   keys: z.int(),
   clusterId: z.string(),
   member: z.strictObject({ id: z.string(), name: z.string() }),
+  /** Without those of earlier clusters, which the file may list, too. */
   members: z.array(z.strictObject({ name: z.string(), peerUrls: z.array(z.string()) })),
   etcdVersion: z.string(),
   /** Of the storage format; empty below etcd 3.6. */

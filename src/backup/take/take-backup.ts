@@ -61,7 +61,7 @@ export async function takeBackup(request: BackupRequest): Promise<Backup> {
       request.cluster && (await compareData(source, summary.revision, request.cluster));
     const file = nameOf(takenAt, summary.revision);
     const manifest: Manifest = {
-      ...manifestOf(summary, status, known),
+      ...manifestOf({ ...summary, members: await membersIn(summary, source) }, status, known),
       ...(request.known === undefined && { survivor: true }),
       file,
       takenAt,
@@ -175,6 +175,15 @@ const corrupt = (source: EtcdClient): DrillError =>
     `${source.target.member} has the alarm CORRUPT: its data may be wrong. \`drill diagnose\` finds the member that differs, if one still does, and says how to end the alarm. Keep the backups from before it.`,
     exitCode.violated,
   );
+
+/** A restore with etcd 3.4 or older leaves the members of the old cluster in the database. */
+async function membersIn({ members }: SnapshotSummary, source: EtcdClient) {
+  const listed = await openAdmin(source)
+    .memberList({ linearizable: false })
+    .catch(() => []);
+  const current = members.filter(({ id }) => listed.some((each) => each.id === id));
+  return current.length > 0 ? current : members;
+}
 
 /** From the verified file, because another request to the member could fail. */
 const nameIn = ({ members }: SnapshotSummary, { memberId }: MemberStatus): string =>

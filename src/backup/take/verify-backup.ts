@@ -41,15 +41,22 @@ export function disagreements(summary: SnapshotSummary, manifest: Manifest): str
   // The file has no cluster id, but the ids of the members.
   if (!summary.members.some(({ id }) => id === manifest.member.id))
     wrong.push(`it is from another cluster, without member ${manifest.member.id}`);
-  const [actual, expected] = [summary, manifest].map(({ members }) => membersText(members));
-  if (actual !== expected) wrong.push(`its members are ${actual}, expected ${expected}`);
+  const [actual, expected] = [summary.members.map(memberText), manifest.members.map(memberText)];
+  if (expected.some((each) => !actual.includes(each)))
+    wrong.push(
+      `its members are ${actual.toSorted().join(' ')}, expected ${expected.toSorted().join(' ')}`,
+    );
   return wrong;
 }
 
-const membersText = (
-  members: readonly { readonly name: string; readonly peerUrls: readonly string[] }[],
-): string =>
-  members
-    .map(({ name, peerUrls }) => `${name}=${peerUrls.toSorted().join(',')}`)
-    .toSorted()
-    .join(' ');
+/** The members of the backed-up cluster. If etcd 3.4 or older restored it, the file also lists earlier ones. */
+export function membersOf({ summary, manifest }: VerifiedBackup): SnapshotSummary['members'] {
+  const listed = manifest?.members.map(memberText);
+  const byText = new Map(summary.members.map((member) => [memberText(member), member]));
+  return [...byText].flatMap(([text, member]) => (listed?.includes(text) === false ? [] : member));
+}
+
+const memberText = (member: {
+  readonly name: string;
+  readonly peerUrls: readonly string[];
+}): string => `${member.name}=${member.peerUrls.toSorted().join(',')}`;

@@ -71,7 +71,10 @@ export function doneLines(
 }
 
 /** What `restore verify` has to know about a restore, each flag after a space. */
-export const verifyFlags = (bump: number | undefined, { isRaw }: SettledRestore['summary']): string =>
+export const verifyFlags = (
+  bump: number | undefined,
+  { isRaw }: SettledRestore['summary'],
+): string =>
   `${bump === undefined ? '' : ` --bump-revision ${bump}`}${isRaw ? ' --skip-hash-check' : ''}`;
 
 function placeOf({ dataDir, walDir }: PlannedMember): string {

@@ -28,9 +28,27 @@ test.each([
       isLearner: false,
     }));
     const former = await withAddedMembers(
-      { summary: { ...summary, members }, manifest: { ...manifest, etcdVersion } },
+      { summary: { ...summary, members }, manifest: { ...manifest, etcdVersion, members } },
       [{ name: 'm2', peerUrls: urls.slice(1, 2) }],
     );
     expect(former.members.map(({ name }) => name)).toEqual(names);
   },
 );
+
+const member = (id: string, name: string) => ({
+  id,
+  name,
+  peerUrls: [`http://${name}:2380`],
+  clientUrls: [],
+  isLearner: false,
+});
+
+test('leaves out the members that a restore with etcd 3.4 left in the database', async () => {
+  const restored = { ...summary, members: [member('1', 'a'), member('2', 'b'), member('3', 'b')] };
+  const namesWith = async (about: object) =>
+    (await withAddedMembers({ summary: restored, ...about }, [])).members.map(({ name }) => name);
+  expect(await namesWith({ manifest: { ...manifest, members: [member('3', 'b')] } })).toEqual([
+    'b',
+  ]);
+  expect(await namesWith({})).toEqual(['a', 'b']);
+});

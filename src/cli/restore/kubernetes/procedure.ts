@@ -3,7 +3,11 @@ import { join, resolve } from 'node:path';
 import minorOf from 'semver/functions/minor.js';
 import { mayLackNames } from '../../../backup/restore/added-members.ts';
 import type { Distribution } from '../../../backup/snapshot/kubernetes.ts';
-import { type VerifiedBackup, verifyBackup } from '../../../backup/take/verify-backup.ts';
+import {
+  membersOf,
+  type VerifiedBackup,
+  verifyBackup,
+} from '../../../backup/take/verify-backup.ts';
 import { releaseToChoose } from '../../../etcd/releases/releases.ts';
 import { canBump } from '../../../etcd/restore-tool.ts';
 import { quoted } from '../../../lib/advice.ts';
@@ -32,7 +36,7 @@ export async function kubernetesProcedure(flags: RestoreFlags): Promise<string[]
   }
   const path = resolve(flags.file);
   const backup = await verifyBackup(path, { skipHashCheck: flags['skip-hash-check'] });
-  const { kubernetes, members } = backup.summary;
+  const { kubernetes } = backup.summary;
   if (kubernetes === undefined) return undefined;
   const { distribution, otherOwner } = kubernetes;
   if (otherOwner !== undefined && otherOwner !== 'service')
@@ -43,6 +47,7 @@ export async function kubernetesProcedure(flags: RestoreFlags): Promise<string[]
     throw new DrillError(
       'This backup is of Kubernetes, but not of kubeadm, k3s or RKE2, so drill does not know how to stop its API servers. Stop them all, and name the members of etcd with `--member`.',
     );
+  const members = membersOf(backup);
   const named = members
     .filter(({ name }) => name !== '')
     .toSorted((a, b) => a.name.localeCompare(b.name));
