@@ -15,7 +15,8 @@ export interface NextStart {
 }
 
 /** A member with data ignores how it joined its cluster. The others change nothing that an exercise is about. */
-const harmless = /^(?:initial-|discovery|force-new-cluster$|snapshot-count$|log)/;
+const harmless =
+  /^(?:initial-cluster(?:-state|-token)?|initial-advertise-peer-urls|force-new-cluster|snapshot-count|log-level)$/;
 
 /** What a restart changes; each completes `m1 …`. */
 export function changesAtNextStart({ now, next, keepsData }: NextStart): string[] {

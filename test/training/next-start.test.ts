@@ -29,6 +29,8 @@ test.each<[string, string[], string]>([
   ['changed', now.flags.with(2, '--quota-backend-bytes=8'), '`--quota-backend-bytes`'],
   ['missing', now.flags.toSpliced(2, 1), '`--quota-backend-bytes`'],
   ['added', [...now.flags, '--auto-compaction-retentoin=1'], '`--auto-compaction-retentoin`'],
+  ['gone in 3.7', [...now.flags, '--initial-corrupt-check'], '`--initial-corrupt-check`'],
+  ['misspelled', [...now.flags, '--initial-cluster-stat=new'], '`--initial-cluster-stat`'],
   ['written as one word', now.flags.with(0, '--name m3'), '`--name` and `--name m3`'],
 ])('a flag that is %s has not been tried', (_, flags, named) => {
   expect(changes(flags)).toEqual([`gets other flags than it runs with (${named})`]);
