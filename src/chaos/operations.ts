@@ -146,11 +146,10 @@ const table = {
     isMomentary: true,
     takesMember: true,
     stopsProcess: true,
-    async perform({ cluster, observe }, member) {
+    async perform({ cluster }, member) {
       const newest = newestOf(cluster.members);
       const { version } = member.image;
       if (!semverGt(newest.version, version)) return 'no member runs a newer etcd';
-      observe('version', { from: version, to: newest.version }, member);
       await member.restart({ image: newest });
       return undefined;
     },

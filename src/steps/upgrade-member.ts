@@ -26,14 +26,13 @@ export interface MemberUpgrade {
  * A leader transfers leadership first. A member that exits or is not healthy within 30 s is a violation.
  */
 export async function upgradeMember(
-  { cluster, image, step, observe }: UpgradeStage,
+  { cluster, image, step }: UpgradeStage,
   member: Member,
   { to, title, ending, flags = [] }: MemberUpgrade,
 ): Promise<void> {
   const next = image(to);
   await step({ id: 'change-version', title }, async () => {
     if ((await cluster.leader()) === member) await giveUpLead(cluster, member, to);
-    observe('version', { from: member.image.version, to }, member);
     if (ending === 'kill') await member.kill();
     await member.restart({ image: next, flags });
     const revision = await revisionOf(cluster.except(member));

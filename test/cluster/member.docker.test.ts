@@ -220,6 +220,12 @@ describe('a member', () => {
       await m1.restart({ image: await etcdOf(pods.engine, oldVersion) });
     });
     expect(states).toEqual(['stopped', 'starting', 'running', 'stopped', 'starting', 'running']);
+    expect(
+      pods.events.filter((event) => 'name' in event && event.name === 'version'),
+    ).toMatchObject([
+      { name: 'version', member: 'm1', data: { from: '3.4.23', to: '3.5.16' } },
+      { name: 'version', member: 'm1', data: { from: '3.5.16', to: '3.4.23' } },
+    ]);
   });
 });
 

@@ -22,7 +22,7 @@ import { runTool } from './run-tool.ts';
 export interface MemberContext {
   readonly engine: Engine;
   readonly nowMs: () => number;
-  readonly write: (event: JournalEventOf<'member.state'>) => void;
+  readonly write: (event: JournalEventOf<'member.state' | 'observation'>) => void;
   readonly log: MemberLog;
   /** Only for members that go on when drill ends. */
   readonly guardian?: Guardian;
@@ -228,6 +228,9 @@ export async function createMember(
       await exitRecorded;
       if (state === 'running') await stop();
       container = await replaceContainer(engine, container, create);
+      const data = { from: current.version, to: next.version };
+      if (data.from !== data.to)
+        write({ type: 'observation', t: nowMs(), name: 'version', member: pod.name, data });
       current = next;
       await start();
     },
