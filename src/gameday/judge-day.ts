@@ -7,8 +7,8 @@ type Stage = Day['stages'][number];
 export type StageEnd = Pick<Stage, 'state' | 'result' | 'report' | 'injectedMs'>;
 
 /**
- * How a stage ended, by the exit code of its command; null after a signal. A backup that cannot be taken or restored is a
- * failure, but a drill that cannot run says nothing about the cluster.
+ * How a stage ended, by the exit code of its command; null after a signal. A backup that cannot be taken or is damaged is a
+ * failure, but a drill or rehearsal that cannot run says nothing about the cluster.
  */
 export function stageState(
   code: number | null,

@@ -1,3 +1,4 @@
+import { accessSync, constants } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import { type Identity, newestBackup, newestOf } from '../backup/take/newest-backup.ts';
 import { backupsIn, type KeptBackup } from '../backup/take/rotate.ts';
@@ -8,7 +9,7 @@ import { sentenceCase } from '../report/format.ts';
 import { type CellEnd, runCell } from '../run/run-cell.ts';
 import { type StageEnd, stageState } from './judge-day.ts';
 import type { Plan, Stage } from './plan.ts';
-import { settleDrill, waitsOf } from './settle-stage.ts';
+import { problemWith, settleDrill, waitsOf } from './settle-stage.ts';
 
 export interface Place extends Identity {
   /** The cluster file. */
@@ -44,12 +45,23 @@ export async function performStage(
       ? `It was verified, and reverted after ${lengthOf(stage, '30s')}.`
       : resultOf(end);
   const report = end.folder && relative(place.folder, join(end.folder, 'report.html'));
+  const isAboutBackup =
+    stage.rehearse === undefined
+      ? stage.backup !== undefined
+      : end.code === exitCode.couldNotRun && (await isDamaged(words[1] ?? '', stop));
   return {
-    state: stageState(end.code, stop.aborted, (stage.backup ?? stage.rehearse) !== undefined),
+    state: stageState(end.code, stop.aborted, isAboutBackup),
     result,
     ...(report && { report }),
     ...(injectedMs !== undefined && { injectedMs }),
   };
+}
+
+/** `rehearse` has one exit code for a damaged backup and for a rehearsal that cannot run, for example without Docker. */
+async function isDamaged(backup: string, stop: AbortSignal): Promise<boolean> {
+  if (problemWith(() => accessSync(backup, constants.R_OK)) !== undefined) return false;
+  const { code } = await runCell(['backup', 'verify', backup], process.env, stop);
+  return code === exitCode.violated || code === exitCode.couldNotRun;
 }
 
 /** The arguments of `drill`, or why there are none. Exported for its test. */

@@ -23,7 +23,7 @@ test.for([
   expect(stageState(code, isStopped)).toBe(state);
 });
 
-test('a backup that cannot be taken or restored has failed', () => {
+test('a backup that cannot be taken or is damaged has failed', () => {
   expect(stageState(3, false, true)).toBe('failed');
 });
 

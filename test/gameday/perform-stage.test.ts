@@ -1,10 +1,12 @@
 import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { join, resolve } from 'node:path';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { openSnapshot } from '../../src/backup/snapshot/open-snapshot.ts';
 import type { KeptBackup } from '../../src/backup/take/rotate.ts';
 import {
   backupToRehearse,
   newerDamaged,
+  performStage,
   type Place,
   resultOf,
   wordsOf,
@@ -12,7 +14,7 @@ import {
 import type { Stage } from '../../src/gameday/plan.ts';
 import { durationMs } from '../../src/lib/duration.ts';
 import { manifest } from '../fixtures/rehearsal.ts';
-import { temporaryFolder } from '../fixtures/snapshots.ts';
+import { goldenSnapshot, temporaryFolder } from '../fixtures/snapshots.ts';
 
 const backup = (clusterId: string, day: number, isComplete = true): KeptBackup => ({
   path: `${clusterId}-${day}`,
@@ -106,3 +108,48 @@ test('rehearses a backup as the user of the cluster', async () => {
   const place = { ...placeIn(folder.path), user: 'root' };
   expect(await wordsOf({ rehearse: folder.path }, place)).toContain('--user=root');
 });
+
+test(
+  'without Docker, a rehearsal fails only if the backup is damaged',
+  { timeout: 120_000 },
+  async () => {
+    using folder = temporaryFolder();
+    const { argv } = process;
+    process.argv = argv.with(1, resolve('src/cli/main.ts'));
+    vi.stubEnv('DOCKER_HOST', `unix://${folder.path}/none.sock`);
+    vi.stubEnv('DRILL_PASSWORD', 'secret');
+    onTestFinished(() => {
+      process.argv = argv;
+      vi.unstubAllEnvs();
+    });
+    const file = 'etcd-own-r1.db';
+    const path = join(folder.path, file);
+    const bytes = goldenSnapshot();
+    writeFileSync(path, bytes);
+    const { sizeBytes, sha256, revision, keys, version, members } = await openSnapshot(path);
+    const own = {
+      file,
+      clusterId: 'own',
+      takenAt: '2026-01-01T00:00:00Z',
+      storageVersion: version,
+    };
+    const facts = { sizeBytes, sha256, revision, acknowledgedRevision: revision, keys };
+    const cluster = {
+      member: { id: members[0]?.id, name: '' },
+      members: members.map(({ name, peerUrls }) => ({ name, peerUrls })),
+    };
+    writeFileSync(`${path}.json`, JSON.stringify({ ...manifest, ...own, ...facts, ...cluster }));
+    const place = { ...placeIn(folder.path), revision, user: 'root' };
+    const rehearse = () =>
+      performStage({ rehearse: folder.path }, place, new AbortController().signal);
+    expect(await rehearse()).toMatchObject({
+      state: 'inconclusive',
+      result: expect.stringContaining('DOCKER_HOST') as string,
+    });
+    writeFileSync(path, bytes.fill(0, bytes.length - 32));
+    expect(await rehearse()).toMatchObject({
+      state: 'failed',
+      result: expect.stringContaining('is damaged') as string,
+    });
+  },
+);
