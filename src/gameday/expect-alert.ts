@@ -4,6 +4,7 @@ import type { Reading } from './conditions.ts';
 import type { StageEnd } from './judge-day.ts';
 import type { Condition, Stage } from './plan.ts';
 import type { StageContext } from './run-stages.ts';
+import { problemWith } from './settle-stage.ts';
 
 type ExpectedAlert = NonNullable<Stage['expectAlert']>;
 
@@ -17,11 +18,22 @@ const everyMs = 1000;
 /** Prometheus evaluates rules every few seconds at best, so an alert fires for at least that long. */
 const firesForMs = 10_000;
 
+/** How long the fault of a stage lasts, without its revert and the checks; infinite unless the plan tells. */
+export function faultMs({ fault, drill, for: length, set = {} }: Stage): number {
+  if (fault !== undefined) return durationMs(length ?? '30s');
+  const hold = set['hold'] ?? length;
+  const isRepeated = set['mode'] === 'rolling' || Number(set['times']) > 1;
+  if (drill === undefined || hold === undefined || isRepeated) return Infinity;
+  // A wrong value is reported by the drill.
+  return problemWith(() => durationMs(`${hold}`)) === undefined ? durationMs(`${hold}`) : Infinity;
+}
+
 /** Runs a stage, which only passes if the alert fires in time. */
 export async function expectAlert(
   expected: ExpectedAlert,
   { clock, read, readFirst }: Pick<StageContext, 'clock' | 'read' | 'readFirst'>,
   perform: () => Promise<StageEnd>,
+  lastsMs = Infinity,
 ): Promise<StageEnd> {
   const startedMs = clock.nowMs();
   const withinMs = durationMs(expected.within);
@@ -67,7 +79,8 @@ export async function expectAlert(
             value: `there was no answer for ${duration(unseen.forMs)} (${unseen.value})`,
           }
         : last;
-    return withAlert(end, expected, { ...last, ...reading, afterMs });
+    const hadMs = reading.state === 'holds' ? Math.min(afterMs, lastsMs) : afterMs;
+    return withAlert(end, expected, { ...last, ...reading, afterMs: hadMs });
   } finally {
     ended.abort();
   }

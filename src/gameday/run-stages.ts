@@ -1,7 +1,7 @@
 import { durationMs } from '../lib/duration.ts';
 import type { Reading } from './conditions.ts';
 import type { Day } from './day.ts';
-import { expectAlert } from './expect-alert.ts';
+import { expectAlert, faultMs } from './expect-alert.ts';
 import { judgeDay, type StageEnd, stopReason, withReading, withRecovery } from './judge-day.ts';
 import { type Condition, conditionTitle, type Plan, type Stage } from './plan.ts';
 
@@ -56,7 +56,7 @@ export async function runStages(context: StageContext): Promise<void> {
       const perform = (): Promise<StageEnd> =>
         stage.pause === undefined ? context.perform(stage) : pause(stage, context);
       const end = await (stage.expectAlert
-        ? expectAlert(stage.expectAlert, context, perform)
+        ? expectAlert(stage.expectAlert, context, perform, faultMs(stage))
         : perform());
       Object.assign(shown, end, { endedMs: clock.nowMs() });
       if (end.state === 'cleanup-failed' && (stage.drill ?? stage.fault) !== undefined)

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Reading } from '../../src/gameday/conditions.ts';
 import type { Day } from '../../src/gameday/day.ts';
 import type { StageEnd } from '../../src/gameday/judge-day.ts';
-import type { Condition } from '../../src/gameday/plan.ts';
+import type { Condition, Stage } from '../../src/gameday/plan.ts';
 import { runStages } from '../../src/gameday/run-stages.ts';
 import { virtualClock } from '../fixtures/virtual-clock.ts';
 
@@ -17,6 +17,7 @@ async function hold(
   read: (condition: Condition, t: number, sinceMs: number) => Reading,
   end: StageEnd = { state: 'passed' },
   lastWriteMs = (t: number) => t,
+  first: Stage = { fault: 'stop' },
 ): Promise<{ day: Day; t: number }> {
   const clock = virtualClock();
   const stop = new AbortController();
@@ -40,7 +41,7 @@ async function hold(
     plan: {
       hypothesis: [hypothesis],
       stopConditions: [stopCondition],
-      stages: [{ fault: 'stop' }, { backup: 'x' }],
+      stages: [first, { backup: 'x' }],
     },
     day,
     stop,
@@ -48,8 +49,8 @@ async function hold(
     readFirst: async (condition: Condition) => read(condition, clock.nowMs(), clock.nowMs()),
     read: async (condition: Condition, sinceMs: number) => read(condition, clock.nowMs(), sinceMs),
     lastWriteMs: () => lastWriteMs(clock.nowMs()),
-    async perform({ fault }: { fault?: string | undefined }): Promise<StageEnd> {
-      if (fault === undefined) return { state: 'passed' };
+    async perform({ backup }: Stage): Promise<StageEnd> {
+      if (backup !== undefined) return { state: 'passed' };
       await clock.sleep(10_000, stop.signal);
       return stop.signal.aborted ? { state: 'stopped' } : end;
     },
@@ -146,4 +147,18 @@ test.for([
     lastWriteMs,
   );
   expect(day).toMatchObject({ state, stages: [{ state }, {}] });
+});
+
+// The stage takes 10 s, with the revert and the checks.
+test.for<[Stage, Day['state']]>([
+  [{ fault: 'stop', for: '3s' }, 'inconclusive'],
+  [{ fault: 'stop', for: '8s' }, 'failed'],
+  [{ drill: 'kill', for: '3s' }, 'inconclusive'],
+  [{ drill: 'kill', set: { hold: '3s' } }, 'inconclusive'],
+  [{ drill: 'kill', for: '3s', set: { times: 3 } }, 'failed'],
+  [{ drill: 'rolling-restart' }, 'failed'],
+])('with %j, an alert that may take 8 s and stays silent is %s', async ([stage, state]) => {
+  const expectAlert = { prometheus: 'http://p', name: 'Other', within: '8s' };
+  const { day } = await hold(() => holds, undefined, undefined, { ...stage, expectAlert });
+  expect(day.state).toBe(state);
 });
