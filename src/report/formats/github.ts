@@ -1,4 +1,4 @@
-import { appendFile } from 'node:fs/promises';
+import { appendFile, readFile, writeFile } from 'node:fs/promises';
 import { quantity, visible } from '../format.ts';
 import { verdictLook } from '../looks.ts';
 import { reportModel, type ReportModel } from '../model.ts';
@@ -7,19 +7,33 @@ import { isExplained } from '../model/outcome.ts';
 import type { Reporter, ReporterContext } from './reporter.ts';
 
 /** Annotations and a job summary in GitHub Actions; does nothing elsewhere. */
-export const githubReporter = ({ screen, environment }: ReporterContext): Reporter => ({
-  async onEnd(run) {
-    if (environment['GITHUB_ACTIONS'] !== 'true') return;
-    const model = reportModel(run);
-    screen.write(annotations(model));
-    const summaryPath = environment['GITHUB_STEP_SUMMARY'];
-    if (summaryPath) await appendFile(summaryPath, stepSummary(model));
-  },
-});
+export function githubReporter({ screen, environment }: ReporterContext): Reporter {
+  if (environment['GITHUB_ACTIONS'] !== 'true') return {};
+  const summaryPath = environment['GITHUB_STEP_SUMMARY'];
+  let summary = '';
+  return {
+    async onEnd(run) {
+      const model = reportModel(run);
+      screen.write(annotations(model));
+      summary = stepSummary(model);
+      if (summaryPath) await appendFile(summaryPath, summary);
+    },
+    async onCorrected(run) {
+      const model = reportModel(run);
+      screen.write(outcomeAnnotation(model));
+      if (!summaryPath) return;
+      const before = await readFile(summaryPath, 'utf8');
+      const others = before.endsWith(summary)
+        ? before.slice(0, before.length - summary.length)
+        : before;
+      await writeFile(summaryPath, `${others}${stepSummary(model)}`);
+    },
+  };
+}
 
 /** One workflow command per line: an error for a failed check, a warning for an inconclusive one. */
 export function annotations(model: ReportModel): string {
-  const { header, verdicts, look, headline } = model;
+  const { header, verdicts } = model;
   const lines = verdicts.flatMap((verdict) => {
     const title = `${header.drill}: ${verdict.title}`;
     if (verdict.status === 'violated') {
@@ -29,10 +43,11 @@ export function annotations(model: ReportModel): string {
     if (verdict.status !== 'inconclusive') return [];
     return [command('warning', title, visible(verdict.summary))];
   });
-  if (isExplained(model)) return lines.join('');
-  const itself = command('error', `${header.drill}: ${look.word.toLowerCase()}`, visible(headline));
-  return [itself, ...lines].join('');
+  return [...(isExplained(model) ? [] : [outcomeAnnotation(model)]), ...lines].join('');
 }
+
+const outcomeAnnotation = ({ header, look, headline }: ReportModel): string =>
+  command('error', `${header.drill}: ${look.word.toLowerCase()}`, visible(headline));
 
 /** A workflow command; GitHub shows it beside the job. */
 export const command = (level: 'error' | 'warning', title: string, message: string): string =>

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -8,6 +8,7 @@ import { annotations, githubReporter, stepSummary } from '../../../src/report/fo
 import { partitionRun } from '../../fixtures/recorded-run.ts';
 import { runOf } from '../../fixtures/run-builder.ts';
 import { recordingScreen } from '../../fixtures/screen.ts';
+import { temporaryFolder } from '../../fixtures/snapshots.ts';
 import { heldVerdicts, inconclusiveVerdict, violatedVerdict } from '../../fixtures/verdicts.ts';
 
 const model = (verdicts: readonly Verdict[] = heldVerdicts) =>
@@ -84,6 +85,26 @@ describe('githubReporter', () => {
     expect(text()).toMatch(/^::error title=/);
     expect(readFileSync(summaryPath, 'utf8')).toMatch(/^## drill partition: failed\n/);
     rmSync(folder, { recursive: true });
+  });
+
+  test('corrects the result if containers could not be removed', async () => {
+    using folder = temporaryFolder();
+    const summaryPath = join(folder.path, 'summary.md');
+    const { screen, text } = recordingScreen();
+    const environment = { GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: summaryPath };
+    const reporter = githubReporter({ screen, environment });
+    const verdict = { type: 'verdict', t: 1, verdict: inconclusiveVerdict } as const;
+    const end = { type: 'run.ended', t: 2, outcome: 'inconclusive', exitCode: 2 } as const;
+    const left = { ...end, outcome: 'unhealed', exitCode: 4 } as const;
+    const events = [verdict, { ...end, reasons: [] }];
+    writeFileSync(summaryPath, 'Earlier\n');
+    await reporter.onEnd?.(runOf({ events }), folder.path);
+    const corrected = runOf({ events: [...events, { ...left, reasons: ['m1 is left'] }] });
+    await reporter.onCorrected?.(corrected, folder.path);
+    expect(text()).toMatch(/^::warning .*\n::error .*m1 is left.*\n$/);
+    expect(readFileSync(summaryPath, 'utf8')).toBe(
+      `Earlier\n${stepSummary(reportModel(corrected))}`,
+    );
   });
 
   test('does nothing elsewhere', async () => {
