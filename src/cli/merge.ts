@@ -48,7 +48,7 @@ export default command({
     const runs = found.filter((run) => !mayBeRunning(run));
     const missingRuns = [
       ...found.filter(mayBeRunning).map(notEnded),
-      ...notCopied(folders, found, resolve(output)),
+      ...notCopied(folders, found, plannedSeeds(plans), resolve(output)),
     ];
     if (plans.length + found.length + missingRuns.length === 0)
       throw new DrillError(

@@ -8,6 +8,7 @@ export const matrixJson = z
     headline: z.string(),
     exitCode: z.int(),
     problems: z.array(z.string()).describe('What failed the result beside the cells'),
+    gaps: z.array(z.string()).optional().describe('What could not be judged beside the cells'),
     cells: z.array(
       z.object({
         id: z.string().describe('Drill, changed parameters, size and etcd version'),

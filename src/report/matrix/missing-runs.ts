@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { explained } from '../../lib/errors.ts';
-import type { Plan } from '../../record/plan.ts';
+import type { Plan, PlannedSeeds } from '../../record/plan.ts';
 import { amount } from '../format.ts';
 import { matrixJson } from './matrix-json.ts';
 import { filesIn, type RunResult } from './results.ts';
@@ -13,10 +13,11 @@ export interface MissingRuns {
   readonly reason: string;
 }
 
-/** Runs that a merged result names, but whose folders were not copied with it. */
+/** Runs that a merged result names or misses, but whose folders or plans were not copied with it. */
 export const notCopied = (
   folders: readonly string[],
   runs: readonly RunResult[],
+  planned: PlannedSeeds,
   output: string,
 ): MissingRuns[] =>
   filesIn(folders, ['matrix.json']).flatMap((path) => {
@@ -31,10 +32,19 @@ export const notCopied = (
         .filter(({ run }) => !runs.some(({ json }) => json.run === run))
         .map(({ seed }) => planOf(id, seed)),
     );
-    if (plans.length === 0) return [];
+    const unplanned = cells
+      .filter(({ id, status }) => status === 'missing' && !planned.has(id))
+      .filter(
+        ({ id, runs: named }) => runs.filter(({ cell }) => cell === id).length <= named.length,
+      )
+      .map(({ id }) => ({
+        plans: [],
+        reason: `${path} says that a run of ${id} is missing. Repeat it.`,
+      }));
+    if (plans.length === 0) return unplanned;
     const [whose, them] = plans.length === 1 ? ['folder is', 'it'] : ['folders are', 'them'];
     const reason = `${path} names ${amount(plans.length, 'run')} whose ${whose} missing. Copy ${them}, too.`;
-    return [{ plans, reason }];
+    return [{ plans, reason }, ...unplanned];
   });
 
 /** A running drill writes to its journal every second, except while it checks the history. */

@@ -1,4 +1,4 @@
-import { chmodSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { runJsonOf } from '../../../src/report/formats/run-json.ts';
@@ -135,6 +135,30 @@ test('a failed run counts, even if only `matrix.json` was copied', async () => {
   expect(stdout.replaceAll(/\s+/g, ' ')).toContain(
     `${join(copied, 'matrix.json')} names 1 run whose folder is missing. Copy it, too.`,
   );
+});
+
+test('a missing run stays missing if its plan was not copied', async () => {
+  using folder = temporaryFolder();
+  const [first, output] = [join(folder.path, 'first'), join(folder.path, 'merged')];
+  const ids = ['kill', 'partition'].map((drill) => `${drill} members=3 etcd=3.7.3`);
+  const save = (id: string): void => {
+    const { json } = resultOf(id, { seed: 7 });
+    mkdirSync(join(first, json.run), { recursive: true });
+    writeFileSync(join(first, json.run, 'run.json'), JSON.stringify(json));
+  };
+  const merge = async (to: string) =>
+    (await drillHere(['merge', first, '--output', to, '--reporter', 'json'])).exitCode;
+  save(ids[0] ?? '');
+  const cells = ids.map((id) => ({ id, runs: 1 }));
+  writeFileSync(join(first, 'plan.json'), JSON.stringify({ schema: 1, seed: 7, cells }));
+  expect(await merge(first)).toBe(3);
+  rmSync(join(first, 'plan.json'));
+  expect(await merge(output)).toBe(2);
+  expect(JSON.parse(readFileSync(join(output, 'matrix.json'), 'utf8')).gaps).toEqual([
+    `${join(first, 'matrix.json')} says that a run of ${ids[1]} is missing. Repeat it.`,
+  ]);
+  save(ids[1] ?? '');
+  expect(await merge(output)).toBe(0);
 });
 
 test('a run that is still going did not die', async () => {
