@@ -10,8 +10,10 @@ groups:
         annotations:
           summary: etcd member {{ $labels.instance }} is down. The cluster may not survive another failure.
       - alert: EtcdQuorumLost
+        # Learners are targets, too, so half of the targets may be down while the cluster has a leader.
         expr: |
           sum by (job, namespace, cluster) (up{job="etcd"}) <= count by (job, namespace, cluster) (up{job="etcd"}) / 2
+          unless max by (job, namespace, cluster) (etcd_server_has_leader{job="etcd"}) == 1
           or max by (job, namespace, cluster) (etcd_server_has_leader{job="etcd"}) == 0
         for: 1m
         labels: { severity: critical }
