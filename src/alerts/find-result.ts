@@ -4,6 +4,7 @@ import { parseEtcdRequest } from '../docker/images/etcd-request.ts';
 import type { JournalEventOf } from '../record/journal/events.ts';
 import { readRun } from '../record/journal/read.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
+import { holdMs } from './hold.ts';
 import { type Rule, testsFor } from './judge-rule.ts';
 import { recordedTest } from './recorded-test.ts';
 import type { AlertTest } from './tests.ts';
@@ -34,6 +35,8 @@ export async function findResult(
     const result = { test, run, journal: await readRun(run) };
     const [started] = eventsOf(result.journal, 'run.started');
     if (etcd !== '' && !(started && ranWith(started.versions, etcd))) continue;
+    // With `--only`, a run evaluates all rules, but lasts only as long as the chosen ones need.
+    if (test.lasts && Number(started?.parameters[test.lasts]) < holdMs(test, rules)) continue;
     if (own.every((rule) => recordedTest(result, rule).length > 0)) return result;
   }
   return undefined;

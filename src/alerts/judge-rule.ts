@@ -1,7 +1,9 @@
 import type { AlertSpan, RuleActivity, Setup } from '../facts/alerts.ts';
 import { setups } from '../facts/alerts.ts';
 import { formatDuration } from '../lib/duration.ts';
+import { beyondFault } from './beyond-fault.ts';
 import { neededMetrics, partsOf, rangesOf } from './promql.ts';
+import type { FileRule } from './read-rules.ts';
 import {
   type RunValues,
   clearsLater,
@@ -13,7 +15,7 @@ import {
   whySilent,
 } from './reasons.ts';
 import { neighbour } from './setups.ts';
-import { type AlertTest, alertTests, mustBeSilent, testsThatMove } from './tests.ts';
+import { type AlertTest, alertTests, metricsOf, mustBeSilent, testsThatMove } from './tests.ts';
 
 /** What a rule did in one test. */
 export interface RuleTest {
@@ -38,19 +40,27 @@ export interface RuleResult {
   readonly run?: string;
 }
 
-export type Rule = Pick<RuleActivity, 'name' | 'expr' | 'forMs' | 'severity' | 'annotations'>;
+export type Rule = Pick<RuleActivity, 'name' | 'expr' | 'forMs' | 'severity' | 'annotations'> &
+  Partial<Pick<FileRule, 'everyMs' | 'keepsMs' | 'unfit'>>;
 
 /** Judges a rule by all tests, the most serious finding first. */
 export function judgeRule(rule: Rule, tests: readonly RuleTest[]): readonly RuleResult[] {
-  const metrics = neededMetrics(rule.expr);
-  const moving = testsThatMove(metrics, rule.severity);
+  if (rule.unfit !== undefined) return [{ state: 'open', text: rule.unfit }];
+  const metrics = metricsOf(rule.expr);
+  const isSilent = tests.some(
+    ({ test, activity }) =>
+      test.id === 'member-down' && activity.every(({ spans }) => spans.length === 0),
+  );
+  const moving = testsThatMove(metrics, rule.severity).map((test) =>
+    isSilent ? (worseFault(rule, test) ?? test) : test,
+  );
   if (moving.length === 0)
     return [
       { state: 'open', text: `drill has no fault for ${metrics.join(', ') || 'this expression'}` },
     ];
   const findings = tests.flatMap((one): RuleResult[] => {
     const found = moving.includes(one.test)
-      ? mustFire(rule, one)
+      ? mustFire(rule, one, tests)
       : mustBeSilent(one.test, metrics, rule.severity)
         ? mustNotFire(rule, one)
         : [];
@@ -69,16 +79,23 @@ export function judgeRule(rule: Rule, tests: readonly RuleTest[]): readonly Rule
 const order: readonly RuleResult['state'][] = ['wrong', 'open', 'part', 'right'];
 
 /** The tests that judge a rule: it must fire in some, and stay silent in others. None if drill has no fault for it. */
-export function testsFor({ expr, severity }: Pick<Rule, 'expr' | 'severity'>): AlertTest[] {
-  const metrics = neededMetrics(expr);
-  const moving = testsThatMove(metrics, severity);
-  if (moving.length === 0) return [];
+export function testsFor(rule: Pick<Rule, 'expr' | 'severity' | 'unfit'>): AlertTest[] {
+  const { expr, severity, unfit } = rule;
+  const metrics = metricsOf(expr);
+  const moving = testsThatMove(metrics, severity).flatMap((test) => [test, worseFault(rule, test)]);
+  if (moving.length === 0 || unfit !== undefined) return [];
   return alertTests.filter(
     (test) => moving.includes(test) || mustBeSilent(test, metrics, severity),
   );
 }
 
-function mustFire(rule: Rule, one: RuleTest): RuleResult[] {
+/** A warning that counts members may wait for more than one. */
+const worseFault = ({ expr }: Pick<Rule, 'expr'>, { id }: AlertTest): AlertTest | undefined =>
+  id === 'member-down' && /\b(?:sum|count|avg|max)\b/.test(expr)
+    ? alertTests.find((test) => test.id === 'quorum-lost')
+    : undefined;
+
+function mustFire(rule: Rule, one: RuleTest, all: readonly RuleTest[]): RuleResult[] {
   const { test, wrong, activity, values } = one;
   if (wrong === undefined)
     return [{ state: 'open', text: `the drill \`${test.drill}\` did not inject its fault` }];
@@ -103,6 +120,8 @@ function mustFire(rule: Rule, one: RuleTest): RuleResult[] {
         text: `silent, but its fault was too short: ${formatDuration(wrong.endMs - wrong.startMs)}`,
       },
     ];
+  const beyond = !usual && missing === undefined && beyondFault(rule.expr, test, wrong, values);
+  if (beyond) return [{ state: 'open', text: `silent while ${test.during}, but ${beyond}` }];
   if (!usual) {
     const why = missing === undefined ? whySilent(rule, wrong, activity, values) : `: ${missing}`;
     return [{ state: 'wrong', text: `silent while ${test.during}${why}` }];
@@ -112,7 +131,7 @@ function mustFire(rule: Rule, one: RuleTest): RuleResult[] {
   // The writes that fill a database show before the step in which it is full.
   const slackMs = test.steps ? soonMs : recordedWithinMs;
   if (usual.startMs < wrong.startMs - slackMs && !stalled(one, usual.startMs, rule))
-    return [{ state: 'wrong', text: `fired before ${test.after}` }];
+    return [withoutForeign(rule, one) ?? { state: 'wrong', text: `fired before ${test.after}` }];
   if (test.lasts !== undefined && usual.startMs > wrong.endMs + soonMs)
     return [
       {
@@ -140,7 +159,7 @@ function mustFire(rule: Rule, one: RuleTest): RuleResult[] {
       ? `clears within ${range}, because its metrics hardly grow any more`
       : `not cleared ${formatDuration(one.endMs - wrong.endMs)} after its end`;
   const unmet = partsOf(rule.expr).filter(
-    ({ kind, expr }) => kind === 'condition' && !values.has(expr),
+    ({ kind, expr }) => kind === 'condition' && !all.some((each) => each.values.has(expr)),
   );
   const conditions = partsOf(rule.expr).filter(({ kind }) => kind === 'condition').length;
   if (unmet.length > 0 && unmet.length < conditions)
@@ -176,6 +195,8 @@ function mustNotFire(rule: Rule, one: RuleTest): RuleResult[] {
       return spans.some(({ endMs }) => endMs === Infinity)
         ? [{ state: 'open', text: `pending ${place}, but the run ended before it could fire` }]
         : [];
+    const excuse = withoutForeign(rule, one);
+    if (excuse) return [excuse];
     const mistake = mistakeOf(rule, setup, values) ?? miscounted(rule, one, first.startMs);
     const isSudden = wrong !== undefined && first.startMs - rule.forMs < wrong.startMs + soonMs;
     // A healthy cluster looks ill on a machine that stalls.
@@ -191,6 +212,24 @@ function mustNotFire(rule: Rule, one: RuleTest): RuleResult[] {
   });
   const worst = findings.find(({ state }) => state === 'wrong') ?? findings[0];
   return [worst ?? { state: 'right', text: `silent while ${test.during}` }];
+}
+
+/** A rule may fire because it misses the metrics of another program: it reports that, or they announce maintenance. */
+function withoutForeign(
+  rule: Rule,
+  { test, activity, wrong, values }: RuleTest,
+): RuleResult | undefined {
+  const foreign = foreignIn(rule, values);
+  const isEarly = activity.some(({ spans }) =>
+    spans.some(({ startMs }) => startMs < (wrong?.startMs ?? Infinity)),
+  );
+  const isPlanned = test.moves === undefined && test.id !== 'quiet';
+  const isExcused =
+    (isEarly && /\b(?:absent\w*|vector)\s*\(/.test(rule.expr)) ||
+    (isPlanned && /\bunless\b/.test(rule.expr));
+  return foreign !== undefined && isExcused
+    ? { state: 'open', text: `fired, but it needs \`${foreign}\`, which drill does not have` }
+    : undefined;
 }
 
 /** Counters begin again after a restart or a gap, which some rules take for changes of the leader. */

@@ -24,6 +24,8 @@ export interface Part {
   readonly expr: string;
   /** `value`, `limit`, `rated`: the operator of the comparison. */
   readonly operator?: string;
+  /** `value`: the other side. */
+  readonly limit?: string;
 }
 
 const comparisons: readonly string[] = ['Gtr', 'Gte', 'Lss', 'Lte', 'Eql', 'Neq'];
@@ -56,7 +58,7 @@ export function partsOf(expr: string): Part[] {
     const sign = { operator: textOf(operator) };
     const rated = withRate(expr, left);
     return [
-      { kind: 'value', expr: textOf(left), ...sign },
+      { kind: 'value', expr: textOf(left), ...sign, limit: textOf(right) },
       { kind: 'limit', expr: textOf(right), ...sign },
       ...(rated === undefined ? [] : [{ kind: 'rated', expr: rated, ...sign } as const]),
     ];
@@ -65,32 +67,84 @@ export function partsOf(expr: string): Part[] {
 }
 
 /** The metrics without which an expression cannot fire: not those whose absence it reports. */
-export const neededMetrics = (expr: string): string[] => [
+export const neededMetrics = (expr: string): string[] =>
+  metricsIn(expr, parser.parse(expr).topNode);
+
+/**
+ * The same without those that only say when or where a rule applies: after `unless`, and the state of a member in
+ * `… and etcd_server_is_leader == 1`.
+ */
+export function watchedMetrics(expr: string): string[] {
+  const isState = (side: Node): boolean =>
+    metricsIn(expr, side).every((name) => /^(?:up|etcd_server_(?:has|is)_leader)$/.test(name));
+  const isUsual = (side: Node): boolean =>
+    isState(side) && /==\s*1[\s)]*$/.test(expr.slice(side.from, side.to));
+  const top = parser.parse(expr).topNode;
+  const guards = nodes(top).flatMap((node) => {
+    const { firstChild: left, lastChild: right } = node;
+    if (node.name !== 'BinaryExpr' || left === null || right === null) return [];
+    if (node.getChild('Unless')) return isUsual(left) ? left : right;
+    if (!node.getChild('And') && !node.getChild('Mul')) return [];
+    if (isState(left) !== isState(right)) return isState(left) ? left : right;
+    return [right, left].find(isUsual) ?? [];
+  });
+  return metricsIn(expr, top, guards);
+}
+
+const metricsIn = (expr: string, top: Node, without: readonly Node[] = []): string[] => [
   ...new Set(
-    nodes(parser.parse(expr).topNode).flatMap((node) => {
-      const metric = node.name === 'VectorSelector' ? node.getChild('Identifier') : null;
-      return metric && !isInAbsent(node) ? expr.slice(metric.from, metric.to) : [];
+    selectorsIn(top).flatMap((node) => {
+      const metric = node.getChild('Identifier');
+      const isLeftOut = without.some(({ from, to }) => from <= node.from && node.to <= to);
+      return metric && !isInAbsent(node) && !isLeftOut ? expr.slice(metric.from, metric.to) : [];
     }),
   ),
 ];
 
-/** An expression with the definitions of recording rules in place of their names. */
-export function expanded(expr: string, recorded: ReadonlyMap<string, string>): string {
-  const selectors = nodes(parser.parse(expr).topNode).filter(
-    ({ name }) => name === 'VectorSelector',
-  );
+const selectorsIn = (top: Node): Node[] =>
+  nodes(top).filter(({ name }) => name === 'VectorSelector');
+
+export interface RecordingRule {
+  readonly record: string;
+  readonly expr: string;
+  readonly labels: Readonly<Record<string, string>>;
+}
+
+/** An expression with the definitions of recording rules in place of their names, for the series that it selects. */
+export function expanded(expr: string, recorded: readonly RecordingRule[]): string {
   let text = expr;
-  for (const selector of selectors.toReversed()) {
+  for (const selector of selectorsIn(parser.parse(expr).topNode).toReversed()) {
     const metric = selector.getChild('Identifier');
     const name = metric ? expr.slice(metric.from, metric.to) : '';
-    const definition = recorded.get(name);
-    if (definition === undefined) continue;
-    const others = new Map([...recorded].filter(([each]) => each !== name));
+    const matchers = matchersOf(expr.slice(selector.from, selector.to));
+    // Rules of one name differ by their labels.
+    const named = recorded.filter(({ record }) => record === name);
+    const rule =
+      named.findLast(({ labels }) =>
+        matchers.every(
+          (each) => !(each.label in labels) || accepts(each, labels[each.label] ?? ''),
+        ),
+      ) ?? named.at(-1);
+    if (rule === undefined) continue;
+    const passed = matchers.filter(({ label }) => !(label in rule.labels));
+    const definition = narrowed(withoutComments(rule.expr), passed);
+    const others = recorded.filter(({ record }) => record !== name);
     // The range of a metric becomes a subquery: `x[5m]` → `(sum(up))[5m:]`.
     const rest = text.slice(selector.to).replace(/^(\s*\[[^\]:]*)\]/, '$1:]');
-    text = `${text.slice(0, selector.from)}(${expanded(withoutComments(definition), others)})${rest}`;
+    text = `${text.slice(0, selector.from)}(${expanded(definition, others)})${rest}`;
   }
   return text;
+}
+
+/** Adds conditions to every selector. */
+function narrowed(expr: string, matchers: readonly Matcher[]): string {
+  if (matchers.length === 0) return expr;
+  const added = matchers.map(matcherText).join(', ');
+  return selectorsIn(parser.parse(expr).topNode).reduceRight((text, selector) => {
+    const own = selector.getChild('LabelMatchers');
+    const [at, more] = own ? [own.from + 1, `${added}, `] : [selector.to, `{${added}}`];
+    return `${text.slice(0, at)}${more}${text.slice(at)}`;
+  }, expr);
 }
 
 /** Without those around the expression: one at its end would hide what follows. */
@@ -116,8 +170,28 @@ export function matchersOf(expr: string): Matcher[] {
       metric: textOf(node.parent?.parent?.getChild('Identifier') ?? null),
       label: textOf(node.getChild('LabelName')),
       operator: textOf(node.getChild('MatchOp')),
-      value: textOf(node.getChild('StringLiteral')).slice(1, -1),
+      value: unquoted(textOf(node.getChild('StringLiteral'))),
     }));
+}
+
+const unquoted = (literal: string): string =>
+  literal.startsWith('`') ? literal.slice(1, -1) : literal.slice(1, -1).replaceAll(/\\(.)/g, '$1');
+
+export const matcherText = ({ label, operator, value }: Matcher): string =>
+  `${label}${operator}${JSON.stringify(value)}`;
+
+export function accepts({ operator, value }: Matcher, text: string): boolean {
+  // JavaScript does not know `(?i)`.
+  const source = `^(?:${value.replace('(?i)', '')})$`;
+  try {
+    const isEqual = operator.endsWith('~')
+      ? new RegExp(source, value.includes('(?i)') ? 'i' : '').test(text)
+      : value === text;
+    return isEqual !== operator.startsWith('!');
+  } catch {
+    // Prometheus knows the pattern, or refuses the file.
+    return true;
+  }
 }
 
 const isInAbsent = ({ parent }: Node): boolean =>

@@ -4,6 +4,8 @@ import { durationMs } from '../lib/duration.ts';
 import { DrillError, explained, messageOf } from '../lib/errors.ts';
 import { readText } from '../lib/read-text.ts';
 import { expanded, syntaxError } from './promql.ts';
+import { unmatchedLabels } from './setups.ts';
+import { whyUnfit } from './unfit.ts';
 
 /** An alert rule as its file has it. */
 export interface FileRule {
@@ -21,6 +23,8 @@ export interface FileRule {
   readonly severity?: string;
   /** As JSON. */
   readonly annotations: string;
+  /** Why drill cannot test it with the other rules of its file. */
+  readonly unfit?: string | undefined;
 }
 
 export interface RuleFile {
@@ -80,9 +84,9 @@ export function readRules(path: string): RuleFile {
       undefined,
       parsed.error,
     );
-  const recorded = new Map(
-    parsed.data.groups.flatMap(({ rules }) =>
-      rules.flatMap(({ record, expr }) => (record === undefined ? [] : [[record, expr] as const])),
+  const recorded = parsed.data.groups.flatMap(({ labels: ofGroup, rules }) =>
+    rules.flatMap(({ record, expr, labels: own }) =>
+      record === undefined ? [] : { record, expr, labels: { ...ofGroup, ...own } },
     ),
   );
   const alerts = parsed.data.groups.flatMap(({ name: group, labels: ofGroup, interval, rules }) =>
@@ -109,7 +113,12 @@ export function readRules(path: string): RuleFile {
       }),
   );
   if (alerts.length === 0) throw new DrillError(`${path} has no alerts, only other rules.`);
-  return { path, groups: parsed.data.groups, alerts };
+  const inFile = unmatchedLabels(alerts.map(({ expr }) => expr));
+  return {
+    path,
+    groups: parsed.data.groups,
+    alerts: alerts.map((alert) => ({ ...alert, unfit: whyUnfit(alert.expr, inFile) })),
+  };
 }
 
 function waitOf(text: string, place: string): number {

@@ -22,7 +22,7 @@ export interface ExpressionValues {
   readonly points: readonly (readonly [number, number, number])[];
 }
 
-interface During {
+export interface During {
   readonly startMs: number;
   readonly endMs: number;
 }
@@ -172,14 +172,12 @@ const sidesOf = ({ expr }: Rule) => {
   return (['value', 'limit'] as const).map((kind) => parts.find((part) => part.kind === kind));
 };
 
-function largest(
-  values: ExpressionValues | undefined,
-  { startMs, endMs }: During,
-): number | undefined {
-  const found = values?.points
-    .filter(([t]) => t >= startMs && t <= endMs)
-    .map(([, , most]) => most);
-  return found && found.length > 0 ? Math.max(...found) : undefined;
+export const pointsIn = (values: ExpressionValues | undefined, { startMs, endMs }: During) =>
+  values?.points.filter(([t]) => t >= startMs && t <= endMs) ?? [];
+
+function largest(values: ExpressionValues | undefined, during: During): number | undefined {
+  const found = pointsIn(values, during).map(([, , most]) => most);
+  return found.length > 0 ? Math.max(...found) : undefined;
 }
 
 const shown = (value: number, { expr }: Rule): string =>

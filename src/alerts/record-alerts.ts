@@ -67,8 +67,8 @@ export async function recordAlerts(
     }),
   );
   const note = noteTo(journal);
-  for (const { group, index, name, expr, forMs, severity, annotations } of rules.alerts)
-    note('alert-rule', { rule: `${group}#${index}`, name, expr, forMs, severity, annotations });
+  for (const { group, index, unfit: _, keepsMs = 0, ...rule } of rules.alerts)
+    note('alert-rule', { rule: `${group}#${index}`, ...rule, keepsMs });
 
   const startedMs = journal.nowMs();
   const watches = [...servers].map(([setup, { url }]) => watchAlerts(setup, url, note));

@@ -4,6 +4,7 @@ import { stallsOf } from '../facts/stalled.ts';
 import { stepsOf } from '../facts/steps.ts';
 import { observed, eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Rule, RuleTest } from './judge-rule.ts';
+import { type UnmatchedLabels, unmatchedLabels } from './setups.ts';
 import type { AlertTest } from './tests.ts';
 
 /** Threads of etcd wait for less on every busy machine, which makes no alert fire. */
@@ -18,8 +19,10 @@ export function recordedTest(
   }: { readonly test: AlertTest; readonly run: string; readonly journal: RecordedRun },
   rule: Rule,
 ): RuleTest[] {
+  if (!hadLabels(journal, rule)) return [];
   const activity = alertsOf(journal).filter(
     (each) =>
+      hasTiming(journal, each.rule, rule) &&
       each.name === rule.name &&
       each.expr === rule.expr &&
       each.forMs === rule.forMs &&
@@ -48,6 +51,26 @@ export function recordedTest(
       ),
     },
   ];
+}
+
+/** Parsing all rules for each of them would take minutes in a large file. */
+const unmatchedIn = new WeakMap<RecordedRun, UnmatchedLabels>();
+
+/** Members had the labels that most rules of that run select, and the file may have changed since. */
+function hadLabels(run: RecordedRun, rule: Rule): boolean {
+  const unmatched =
+    unmatchedIn.get(run) ?? unmatchedLabels(observed(run, 'alert-rule').map(({ expr }) => expr));
+  unmatchedIn.set(run, unmatched);
+  return unmatched(rule.expr) === undefined;
+}
+
+/** Whether a rule was evaluated as often, and kept firing as long. Older journals do not tell. */
+function hasTiming(run: RecordedRun, id: string, { everyMs = 0, keepsMs = 0 }: Rule): boolean {
+  const { data = {} } =
+    eventsOf(run, 'observation').find(
+      (each) => each.name === 'alert-rule' && each.data['rule'] === id,
+    ) ?? {};
+  return (data['everyMs'] ?? everyMs) === everyMs && (data['keepsMs'] ?? keepsMs) === keepsMs;
 }
 
 function wrongTime({ steps }: AlertTest, run: RecordedRun): RuleTest['wrong'] {

@@ -1,5 +1,5 @@
-import type { Setup } from '../facts/alerts.ts';
-import type { Matcher } from './promql.ts';
+import { type Setup, setupNames } from '../facts/alerts.ts';
+import { accepts, type Matcher } from './promql.ts';
 import { matchersFor, targetLabels } from './target-labels.ts';
 
 /** Between two scrapes, and between two evaluations of a rule. */
@@ -16,33 +16,24 @@ export function prometheusConfig(
   members: readonly string[],
   secured: readonly string[],
 ): object {
-  const matchers = matchersFor(expressions, /^(?:up$|etcd_|grpc_)/).filter(
-    (each) => !isOfAnotherJob(each),
-  );
   const target = (path: string, instance: string, labels: object): object => ({
     targets: [address],
     labels: { __metrics_path__: path, instance: `${instance}:2379`, ...labels },
   });
   const member = (name: string, cluster: string): object => {
-    const job = 'etcd';
-    const pod = { cluster, namespace: 'kube-system', pod: `etcd-${cluster}-${name}` };
-    const usual = setup === 'pods' ? { job, ...pod } : { job };
-    const others = { ...pod, container: 'etcd', service: '', endpoint: '' };
+    const labels = memberLabels(setup, expressions, name, cluster);
     return cluster === neighbour
-      ? target(`/before/${name}`, `n${name}`, {
-          ...targetLabels(matchers, usual, others),
-          cluster,
-        })
-      : target(`/now/${name}`, name, targetLabels(matchers, usual, others));
+      ? target(`/before/${name}`, `n${name}`, { ...labels, cluster })
+      : target(`/now/${name}`, name, labels);
   };
-  const probed = targetLabels(matchersFor(expressions, /^probe_/), { job: 'certificates' }, {});
+  const probed = probeLabels(expressions);
   return {
     global: { scrape_interval: `${everySeconds}s`, evaluation_interval: `${everySeconds}s` },
     scrape_configs: [
       {
         job_name: 'etcd',
         static_configs: [
-          ...members.map((name) => member(name, 'drilled')),
+          ...members.map((name) => member(name, drilled)),
           ...(setup === 'pods' ? members.map((name) => member(name, neighbour)) : []),
         ],
       },
@@ -53,6 +44,43 @@ export function prometheusConfig(
     ],
   };
 }
+
+const ofMembers = (expressions: readonly string[]): Matcher[] =>
+  matchersFor(expressions, /^(?:up$|etcd_|grpc_)/).filter((each) => !isOfAnotherJob(each));
+
+const ofProbes = (expressions: readonly string[]): Matcher[] => matchersFor(expressions, /^probe_/);
+
+function memberLabels(setup: Setup, expressions: readonly string[], name: string, cluster: string) {
+  const job = 'etcd';
+  const pod = { cluster, namespace: 'kube-system', pod: `etcd-${cluster}-${name}` };
+  const usual = setup === 'pods' ? { job, ...pod } : { job };
+  const others = { ...pod, container: 'etcd', service: '', endpoint: '' };
+  return targetLabels(ofMembers(expressions), usual, others);
+}
+
+const probeLabels = (expressions: readonly string[]) =>
+  targetLabels(ofProbes(expressions), { job: 'certificates' }, {});
+
+/** Finds a condition on a label that members lack in a run with these rules, and the value that they have instead. */
+export function unmatchedLabels(expressions: readonly string[]) {
+  const targets = [
+    ...setupNames.map(
+      (setup) => [ofMembers, memberLabels(setup, expressions, 'm1', drilled)] as const,
+    ),
+    [ofProbes, probeLabels(expressions)] as const,
+  ];
+  return (expr: string): { readonly matcher: Matcher; readonly actual: string } | undefined =>
+    targets.flatMap(([matchersIn, labels]) =>
+      matchersIn([expr]).flatMap((matcher) => {
+        const actual = labels[matcher.label];
+        return actual === undefined || accepts(matcher, actual) ? [] : { matcher, actual };
+      }),
+    )[0];
+}
+
+export type UnmatchedLabels = ReturnType<typeof unmatchedLabels>;
+
+const drilled = 'drilled';
 
 /** Other jobs have `up`, too. */
 export const isOfAnotherJob = ({ metric, label, value }: Matcher): boolean =>

@@ -1,4 +1,4 @@
-import { type Matcher, matchersOf } from './promql.ts';
+import { accepts, type Matcher, matchersOf } from './promql.ts';
 
 type Labels = Readonly<Record<string, string>>;
 
@@ -14,14 +14,17 @@ export function targetLabels(matchers: readonly Matcher[], usual: Labels, others
       .map((text) => text.replaceAll('.*', '').replaceAll('.+', 'x'))
       .filter((text) => plain.test(text));
     const accepting = (value: string): number => own.filter((each) => accepts(each, value)).length;
-    return [others[label] ?? '', ...named].reduce(
+    return [others[label] ?? '', ...new Set(named)].reduce(
       (best, each) => (accepting(each) > accepting(best) ? each : best),
       usual[label] ?? '',
     );
   };
   const selected = matchers.map(({ label }) => label).filter((label) => !taken.test(label));
   return Object.fromEntries(
-    [...Object.keys({ ...usual, ...others }), ...selected].map((label) => [label, valueOf(label)]),
+    [...new Set([...Object.keys({ ...usual, ...others }), ...selected])].map((label) => [
+      label,
+      valueOf(label),
+    ]),
   );
 }
 
@@ -30,14 +33,6 @@ const taken =
   /^(?:__|[A-Z]|grpc_|server_|(?:instance|le|action|call|name|op|reason|stage|status|success|type|(?:\w+_)?version)$)/;
 
 const plain = /^[\w./:-]+$/;
-
-function accepts({ operator, value }: Matcher, text: string): boolean {
-  // JavaScript does not know `(?i)`.
-  const pattern = () =>
-    new RegExp(`^(?:${value.replace('(?i)', '')})$`, value.includes('(?i)') ? 'i' : '');
-  const isEqual = operator.endsWith('~') ? pattern().test(text) : value === text;
-  return isEqual !== operator.startsWith('!');
-}
 
 /** What the rules expect of targets whose metrics are called like this. */
 export const matchersFor = (expressions: readonly string[], metric: RegExp): Matcher[] =>

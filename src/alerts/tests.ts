@@ -1,3 +1,5 @@
+import { neededMetrics, watchedMetrics } from './promql.ts';
+
 /**
  * One run that tests alert rules. `steps` are the ids of the steps in which something is wrong; without them, it is while a
  * fault is active.
@@ -48,7 +50,8 @@ export const alertTests: readonly AlertTest[] = [
   fault('disk-slow', 'slow-disk', {
     after: 'the disk of the leader became slow',
     during: 'the disk of the leader was slow',
-    moves: /^etcd_disk_|slow_apply|heartbeat_send_failures|handling_seconds|request_duration/,
+    moves:
+      /^etcd_disk_(?!.*(defrag|snapshot|wal_write))|slow_apply|heartbeat_send_failures|handling_seconds|request_duration/,
   }),
   fault('network-slow', 'latency', {
     set: ['rtt=400ms'],
@@ -126,3 +129,9 @@ export const mustBeSilent = (
       metrics.includes('etcd_server_leader_changes_seen_total'))) ||
   // This cluster has no quota that could be reached.
   (test.id === 'space-unused' && metrics.includes('etcd_server_quota_backend_bytes'));
+
+/** The metrics that say which fault a rule needs. */
+export function metricsOf(expr: string): string[] {
+  const watched = watchedMetrics(expr);
+  return testsThatMove(watched).length > 0 ? watched : neededMetrics(expr);
+}

@@ -2,8 +2,8 @@ import { randomUUID } from 'node:crypto';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { findPrometheus } from '../alerts/find-prometheus.ts';
-import { rangesOf } from '../alerts/promql.ts';
-import { type FileRule, promDurationMs, type RuleFile } from '../alerts/read-rules.ts';
+import { lookbackMs } from '../alerts/hold.ts';
+import type { RuleFile } from '../alerts/read-rules.ts';
 import type { AlertsPlan } from '../alerts/record-alerts.ts';
 import { runPrometheus } from '../alerts/run-prometheus.ts';
 import type { Announce, Engine } from '../docker/engine.ts';
@@ -31,7 +31,3 @@ export async function alertsPlan(
 export const clearsWithinMs = (alerts: RuleFile['alerts']): number =>
   120_000 +
   Math.max(0, ...alerts.map((rule) => (rule.keepsMs ?? 0) + rule.everyMs + lookbackMs(rule)));
-
-/** How long drill waits for the range of a rule. If it is longer, the metrics say whether its alert will clear. */
-export const lookbackMs = ({ expr }: Pick<FileRule, 'expr'>): number =>
-  Math.min(15 * 60_000, Math.max(0, ...rangesOf(expr).map(promDurationMs)));

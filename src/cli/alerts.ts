@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { findResult } from '../alerts/find-result.ts';
+import { holdMs, lookbackMs } from '../alerts/hold.ts';
 import { type RuleResult, judgeRule, type Rule, testsFor } from '../alerts/judge-rule.ts';
 import { type FileRule, readRules } from '../alerts/read-rules.ts';
 import { type AlertTest, alertTests } from '../alerts/tests.ts';
@@ -10,7 +11,6 @@ import { durationText, formatDuration } from '../lib/duration.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import { nearest } from '../lib/parameters.ts';
 import { runCell } from '../run/run-cell.ts';
-import { lookbackMs } from './alerts-plan.ts';
 import { command } from './command.ts';
 import { flag } from './flag.ts';
 import type { FlagTable, FlagValues } from './flags.ts';
@@ -131,18 +131,6 @@ function chosen(all: readonly FileRule[], names: readonly string[]): readonly Fi
       `There is no alert \`${unknown}\`: did you mean \`${nearest(unknown, known)}\`?`,
     );
   return names.length === 0 ? all : all.filter(({ name }) => names.includes(name));
-}
-
-/**
- * A rule needs its own `for`, and before that up to 5 minutes until its range has more bad than good values. It notices
- * both only when it is evaluated.
- */
-export function holdMs(test: AlertTest, rules: readonly FileRule[]): number {
-  if (!test.lasts) return 0;
-  const needs = rules
-    .filter((rule) => testsFor(rule).includes(test))
-    .map((rule) => rule.forMs + 2 * rule.everyMs + Math.min(5 * 60_000, lookbackMs(rule)));
-  return Math.max(0, ...needs) + 60_000;
 }
 
 /** The fault, everything around it, and the range of the rules that it moves, until they clear. */

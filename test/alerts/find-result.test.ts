@@ -34,8 +34,10 @@ const value: JournalEvent = {
   data: { expr: 'up', points: [[5000, 1, 1]] },
 };
 
-function save(name: string, ...events: JournalEvent[]): string {
-  const run = join(folder, 'quiet', name);
+const save = (name: string, ...events: JournalEvent[]): string =>
+  saveIn(join(folder, 'quiet', name), events);
+
+function saveIn(run: string, events: JournalEvent[]): string {
   mkdirSync(run, { recursive: true });
   const lines = runOf({ events }).events.map((event) => JSON.stringify(event));
   writeFileSync(join(run, 'journal.jsonl'), `${lines.join('\n')}\n`);
@@ -71,4 +73,35 @@ test('a test with the binaries of another folder is repeated', async () => {
   writeFileSync(journal, readFileSync(journal, 'utf8').replace('go:3.7.3', `dir:${resolve('a')}`));
   expect((await findResult(folder, quiet, [rule], 'dir:./a'))?.run).toBe(run);
   expect(await findResult(folder, quiet, [rule], 'dir:b')).toBeUndefined();
+});
+
+const toldOf = (data: object): JournalEvent => ({ ...told, data: { rule: 'etcd#0', ...data } });
+
+// With `--only`, a run evaluates all rules, but its fault lasts only as long as the chosen ones need.
+test('a test whose fault was too short for a rule is repeated', async () => {
+  const memberDown = alertTests[0]!;
+  const run = saveIn(join(folder, memberDown.id, '1'), [told, clear, end('done'), value]);
+  const journal = join(run, 'journal.jsonl');
+  const text = readFileSync(journal, 'utf8');
+  const foundWith = (hold: number) => {
+    writeFileSync(journal, text.replace(/"parameters":\{.*?\}/, `"parameters":{"hold":${hold}}`));
+    return findResult(folder, memberDown, [rule]);
+  };
+  expect(await foundWith(360_000)).toBeDefined();
+  expect(await foundWith(120_000)).toBeUndefined();
+});
+
+test('a test is repeated if members had the labels of other rules', async () => {
+  const [prod, own] = ['prod', 'test'].map((env) => ({ ...rule, expr: `up{env="${env}"} == 0` }));
+  save('6', toldOf({ ...prod, rule: 'etcd#1' }), toldOf(own!), clear, end('done'), value);
+  expect(await findResult(folder, quiet, [prod!])).toBeDefined();
+  expect(await findResult(folder, quiet, [own!])).toBeUndefined();
+});
+
+test('a test is repeated if `keep_firing_for` or the interval has changed', async () => {
+  const own = { ...rule, name: 'Kept', keepsMs: 60_000, everyMs: 0 };
+  save('7', toldOf(own), clear, end('done'), value);
+  expect(await findResult(folder, quiet, [own])).toBeDefined();
+  for (const changed of [{ keepsMs: 0 }, { everyMs: 600_000 }])
+    expect(await findResult(folder, quiet, [{ ...own, ...changed }])).toBeUndefined();
 });

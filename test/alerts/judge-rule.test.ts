@@ -1,62 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { judgeRule, type Rule, type RuleTest, testsFor } from '../../src/alerts/judge-rule.ts';
-import { alertTests } from '../../src/alerts/tests.ts';
-import type { AlertSpan, RuleActivity } from '../../src/facts/alerts.ts';
-
-const minute = 60_000;
-const down: Rule = {
-  name: 'Down',
-  expr: 'up{job="etcd"} == 0',
-  forMs: minute,
-  severity: 'warning',
-};
-
-const firing = (startMs: number, endMs: number): AlertSpan => ({
-  state: 'firing',
-  startMs,
-  endMs,
-  labels: {},
-});
-
-/** A test with a fault from 1 to 11 min; `pods` are the spans with a `pod` label. */
-function tested(
-  id: string,
-  rule: Rule,
-  spans: readonly AlertSpan[],
-  more: Partial<RuleTest> & { readonly pods?: readonly AlertSpan[] } = {},
-): RuleTest {
-  const own = alertTests.find((each) => each.id === id);
-  if (!own) throw new Error(`no test ${id}`);
-  const { pods = spans, ...others } = more;
-  const activity = [
-    { ...rule, rule: 'a#0', setup: 'hosts', spans },
-    { ...rule, rule: 'a#0', setup: 'pods', spans: pods },
-  ] satisfies RuleActivity[];
-  const values = new Map([
-    ['up', { points: [] }],
-    ['up{job="etcd"}', { points: [] }],
-  ]);
-  const wrong = { startMs: minute, endMs: 11 * minute };
-  return {
-    test: own,
-    run: id,
-    wrong,
-    endMs: 13 * minute,
-    activity,
-    values,
-    electionsMs: [],
-    stallsMs: [],
-    ...others,
-  };
-}
-
-/** Silent in every test in which a rule must be silent, except for those in `but`. */
-const silentTests = (rule: Rule, ...but: readonly string[]): RuleTest[] =>
-  testsFor(rule).flatMap(({ id, moves }) =>
-    moves || but.includes(id) ? [] : tested(id, rule, [], { wrong: undefined }),
-  );
-
-const worst = (rule: Rule, ...tests: readonly RuleTest[]) => judgeRule(rule, tests)[0];
+import { judgeRule, type RuleTest } from '../../src/alerts/judge-rule.ts';
+import { down, firing, minute, silentTests, tested, worst } from '../fixtures/alert-tests.ts';
 
 describe('a rule', () => {
   test('that fires and clears is right', () => {

@@ -110,3 +110,38 @@ test('reads merge keys, empty labels and `for: 0`, as Prometheus does', () => {
   ]);
   expect(JSON.stringify(passed)).not.toContain('<<');
 });
+
+const fileOf = (...rules: readonly object[]): string =>
+  JSON.stringify({ groups: [{ name: 'a', rules }] });
+
+test('keeps what a rule selects of a recording rule', () => {
+  const record = (kind: string) => ({
+    record: 'etcd:slow',
+    expr: `rate(etcd_disk_${kind}{job="etcd"}[5m]) / etcd_x`,
+    labels: { kind },
+  });
+  const alert = { alert: 'Slow', expr: 'etcd:slow{kind="wal", env="prod"} > 1' };
+  expect(read(fileOf(record('wal'), record('commit'), alert)).alerts[0]?.expr).toBe(
+    '(rate(etcd_disk_wal{env="prod", job="etcd"}[5m]) / etcd_x{env="prod"}) > 1',
+  );
+});
+
+test.for([
+  [
+    ['up{env="prod"} == 0', 'up{env="test"} == 0'],
+    'it selects `env="test"`, but members have `env="prod"`',
+  ],
+  [['probe_x{env="prod"} < 1', 'probe_x{env="test"} < 1'], 'it selects `env="test"`'],
+  [['up{pod=~"etcd-[0-9]+"} == 0'], 'drill finds no value for `pod`'],
+  [['sum(up{job="etcd"}) < 5'], 'it expects 5 members'],
+  [['sum(up{job="etcd"}) < 3', 'sum(up{job="node"}) < 9'], undefined],
+  [['sum(sum_over_time(up[5m])) < 30'], undefined],
+  [[String.raw`up{job=~"etcd\\d*", instance="a"} == 0`], undefined],
+  [['up{job=~"(?s)etcd"} == 0'], undefined],
+] as const)('the last of %j does not fit the cluster of the tests: %s', ([all, reason]) => {
+  const { alerts } = read(fileOf(...all.map((expr) => ({ alert: 'A', expr }))));
+  expect(alerts.map(({ unfit }) => unfit?.slice(0, reason?.length))).toEqual([
+    ...all.slice(1).map(() => undefined),
+    reason,
+  ]);
+});

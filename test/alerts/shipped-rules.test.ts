@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { neededMetrics, syntaxError } from '../../src/alerts/promql.ts';
+import { syntaxError } from '../../src/alerts/promql.ts';
 import { readRules } from '../../src/alerts/read-rules.ts';
-import { testsThatMove } from '../../src/alerts/tests.ts';
+import { metricsOf, testsThatMove } from '../../src/alerts/tests.ts';
 
 test('drill has a fault for every rule in compose/alerts.yaml', () => {
   const tests = readRules('compose/alerts.yaml').alerts.map(({ name, expr, severity }) => [
     name,
-    ...testsThatMove(neededMetrics(expr), severity).map(({ id }) => id),
+    ...testsThatMove(metricsOf(expr), severity).map(({ id }) => id),
   ]);
   expect(tests).toEqual([
     ['EtcdMemberDown', 'member-down'],

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { readRules } from '../../src/alerts/read-rules.ts';
 import { alertTests } from '../../src/alerts/tests.ts';
-import { holdMs } from '../../src/cli/alerts.ts';
+import { holdMs } from '../../src/alerts/hold.ts';
 import { drillHere } from '../fixtures/drill.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'drill-alerts-'));

@@ -1,0 +1,64 @@
+import { accepts, matchersOf, neededMetrics, type Part, partsOf } from './promql.ts';
+import { type During, pointsIn, type RunValues } from './reasons.ts';
+import { type AlertTest, metricsOf } from './tests.ts';
+
+/** Why a silent rule may wait for another or a worse fault than that of the test; undefined if it had to fire. */
+export function beyondFault(
+  expr: string,
+  test: AlertTest,
+  during: During,
+  values: RunValues,
+): string | undefined {
+  const moved = metricsOf(expr).filter((name) => test.moves?.test(name));
+  const only = (metric: string): boolean => moved.every((name) => name === metric);
+  if (only('etcd_server_is_leader') && !/\b(?:changes|resets)\s*\(/.test(expr))
+    return 'it does not count changes of the leader';
+  if (only(handled) && !seesFailedRequests(expr))
+    return 'it does not watch the requests that failed';
+  const parts = partsOf(expr);
+  // Without `rate()`, the limit is not what keeps it silent.
+  if (parts.some(({ kind }) => kind === 'rated')) return undefined;
+  const unreached = parts.find((part) => isOutOfReach(part, test, during, values));
+  return unreached && `the fault was too mild for its limit of ${unreached.limit}`;
+}
+
+const handled = 'grpc_server_handled_total';
+
+/** Without a quorum, reads and writes end with these codes instead of `OK`. */
+const codes = ['OK', 'Canceled', 'Unknown', 'DeadlineExceeded', 'Unavailable'];
+
+function seesFailedRequests(expr: string): boolean {
+  const own = matchersOf(expr).filter(({ metric }) => metric === handled);
+  const selects = (name: string, ...texts: readonly string[]): boolean =>
+    own.some((each) => each.label === name && texts.some((text) => accepts(each, text)));
+  const allows = (name: string, ...texts: readonly string[]): boolean =>
+    own.every(({ label }) => label !== name) || selects(name, ...texts);
+  return (
+    selects('grpc_code', ...codes) &&
+    allows('grpc_service', 'etcdserverpb.KV') &&
+    allows('grpc_method', 'Range', 'Put', 'Txn')
+  );
+}
+
+/** A limit that is further away than this has the wrong unit, such as milliseconds for seconds. */
+const harsher = 20;
+
+function isOutOfReach(
+  { expr, operator = '', limit }: Part,
+  { id }: AlertTest,
+  during: During,
+  values: RunValues,
+): boolean {
+  const points = pointsIn(values.get(expr), during);
+  if (limit === undefined || neededMetrics(limit).length > 0 || points.length === 0) return false;
+  const bound = Number(limit);
+  const most = Math.max(...points.map(([, , value]) => value));
+  const least = Math.min(...points.map(([, value]) => value));
+  // Teams have larger databases and more clients than the test. A limit such as `2 * 1024 ^ 3` is NaN here.
+  if (/db_total_size|proposals_pending/.test(expr) && !expr.includes('quota'))
+    return operator.startsWith('>')
+      ? !(most > bound)
+      : operator.startsWith('<') && !(least < bound);
+  const hasDegrees = ['disk-slow', 'network-slow', 'leader-changes'].includes(id);
+  return hasDegrees && operator.startsWith('>') && most <= bound && bound < harsher * most;
+}

@@ -1,0 +1,20 @@
+import { type Rule, testsFor } from './judge-rule.ts';
+import { rangesOf } from './promql.ts';
+import { promDurationMs } from './read-rules.ts';
+import type { AlertTest } from './tests.ts';
+
+/**
+ * How long the fault of a test lasts. A rule needs its own `for`, and before that up to 5 minutes until its range has more
+ * bad than good values. It notices both only when it is evaluated.
+ */
+export function holdMs(test: AlertTest, rules: readonly Rule[]): number {
+  if (!test.lasts) return 0;
+  const needs = rules
+    .filter((rule) => testsFor(rule).includes(test))
+    .map((rule) => rule.forMs + 2 * (rule.everyMs ?? 0) + Math.min(5 * 60_000, lookbackMs(rule)));
+  return Math.max(0, ...needs) + 60_000;
+}
+
+/** How long drill waits for the range of a rule. If it is longer, the metrics say whether its alert will clear. */
+export const lookbackMs = ({ expr }: Pick<Rule, 'expr'>): number =>
+  Math.min(15 * 60_000, Math.max(0, ...rangesOf(expr).map(promDurationMs)));

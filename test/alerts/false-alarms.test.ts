@@ -1,0 +1,102 @@
+import { expect, test } from 'vitest';
+import { type Rule, testsFor } from '../../src/alerts/judge-rule.ts';
+import { partsOf } from '../../src/alerts/promql.ts';
+import { down, firing, minute, silentTests, tested, worst } from '../fixtures/alert-tests.ts';
+
+const fired = [firing(2 * minute, 12 * minute)];
+const slow = 'histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m]))';
+const far = 'histogram_quantile(0.99, rate(etcd_network_peer_round_trip_time_seconds_bucket[5m]))';
+const changes = 'etcd_server_leader_changes_seen_total';
+const size = 'etcd_mvcc_db_total_size_in_bytes';
+const used = 'etcd_mvcc_db_total_size_in_use_in_bytes';
+
+/** Every part of the rule has this value, except for those that are `missing`. */
+const valuesOf = ({ expr }: Rule, value: number, missing = /^$/) =>
+  new Map(
+    partsOf(expr)
+      .filter((part) => !missing.test(part.expr))
+      .map((part) => [part.expr, { points: [[5 * minute, value, value]] as const }]),
+  );
+
+test.for([
+  [`${slow} > 0.5 and on (instance) etcd_server_is_leader == 1`, 'disk-slow'],
+  [`${slow} * on (instance) etcd_server_is_leader > 0.5`, 'disk-slow'],
+  [`${slow} > 0.5 and on (job) (max by (job) (etcd_server_has_leader) > 0)`, 'disk-slow'],
+  [`${slow} > 0.5 unless on (job) min_over_time(up[15m]) == 0`, 'disk-slow'],
+  ['etcd_server_has_leader == 0 and on (instance) (up == 1)', 'quorum-lost'],
+  ['up == 1 unless etcd_server_has_leader == 1', 'quorum-lost'],
+  ['etcd_server_id unless on (instance) etcd_server_has_leader == 1', 'quorum-lost'],
+  ['up == 0 and on (instance) node_uname_info', 'member-down'],
+  ['etcd_disk_defrag_inflight == 1', undefined],
+  ['rate(etcd_disk_backend_snapshot_duration_seconds_sum[5m]) > 1', undefined],
+] as const)('%s must fire only in %s', ([expr, id]) => {
+  const faults = testsFor({ ...down, expr }).filter(({ moves }) => moves);
+  expect(faults.map((each) => each.id)).toEqual(id === undefined ? [] : [id]);
+});
+
+test.for([
+  [`${size} > 6 * 1024 ^ 3`, 'space-full', 1.2e8, 'open'],
+  [`${size} / 1e9 > 1.5`, 'space-full', 0.12, 'open'],
+  [`${size} / etcd_server_quota_backend_bytes > 80`, 'space-full', 1, 'wrong'],
+  [`${size} > 1e8`, 'space-full', 1.2e8, 'wrong'],
+  [`${used} / ${size} < 0.3`, 'space-unused', 0.42, 'open'],
+  [`${far} > 1`, 'network-slow', 0.81, 'open'],
+  [`${far} > 150`, 'network-slow', 0.81, 'wrong'],
+  [`${slow} > 5`, 'disk-slow', 2, 'open'],
+  [`${slow} < 0.5`, 'disk-slow', 2, 'wrong'],
+  [`increase(${changes}[1h]) > 20`, 'leader-changes', 11, 'open'],
+  [`rate(${changes}[15m]) > 3`, 'leader-changes', 0.012, 'wrong'],
+  ['etcd_server_proposals_pending > 100', 'quorum-lost', 4, 'open'],
+  ['rate(etcd_server_proposals_failed_total[15m]) > 5', 'quorum-lost', 0.4, 'wrong'],
+  ['sum(etcd_server_is_leader) == 0', 'leader-changes', 1, 'open'],
+  ['changes(etcd_server_is_leader[15m]) > 500', 'leader-changes', 7, 'wrong'],
+  ['rate(grpc_server_handled_total[5m]) > 5000', 'quorum-lost', 9, 'open'],
+  [
+    'rate(grpc_server_handled_total{grpc_code="Unauthenticated"}[5m]) > 0',
+    'quorum-lost',
+    0,
+    'open',
+  ],
+  [
+    'rate(grpc_server_handled_total{grpc_code!="OK", grpc_method="Snapshot"}[5m]) > 0',
+    'quorum-lost',
+    0,
+    'open',
+  ],
+  ['rate(grpc_server_handled_total{grpc_code="Unavailable"}[5m]) > 0', 'quorum-lost', 0, 'wrong'],
+] as const)('%s, silent in %s at %d, is %s', ([expr, id, value, state]) => {
+  const rule = { ...down, expr };
+  expect(worst(rule, tested(id, rule, [], { values: valuesOf(rule, value) }))?.state).toBe(state);
+});
+
+test('a rule that fires because the metrics of another program are missing is not decided', () => {
+  const always = [firing(0, Infinity)];
+  const absent = { ...down, expr: 'up{job="etcd"} == 0 or absent(up{job="node"})' };
+  const values = valuesOf(absent, 1, /node/);
+  for (const id of ['member-down', 'quiet'])
+    expect(worst(absent, tested(id, absent, always, { values }))?.state).toBe('open');
+  const planned = { ...down, expr: 'up{job="etcd"} == 0 unless on (instance) node_maintenance' };
+  const stateIn = (id: string) =>
+    worst(planned, tested(id, planned, fired, { values: valuesOf(planned, 1, /^node/) }))?.state;
+  expect([stateIn('restart'), stateIn('quiet')]).toEqual(['open', 'wrong']);
+});
+
+test('each condition of a rule may be true in another test', () => {
+  const rule = { ...down, expr: `${slow} > 0.5 or ${far} > 0.15` };
+  const disk = tested('disk-slow', rule, fired, { values: valuesOf(rule, 1, /^\(.*peer/) });
+  const network = tested('network-slow', rule, fired, { values: valuesOf(rule, 1, /^\(.*disk/) });
+  expect(worst(rule, disk, network, ...silentTests(rule))?.state).toBe('right');
+  const same = { ...network, values: disk.values };
+  expect(worst(rule, disk, same, ...silentTests(rule))?.state).toBe('part');
+});
+
+test('a warning that counts members may wait until the quorum is lost', () => {
+  const rule = { ...down, expr: 'count by (cluster) (up{job="etcd"} == 0) > 1' };
+  const stateWith = (one: typeof fired, lost: typeof fired) => {
+    const faults = [tested('member-down', rule, one), tested('quorum-lost', rule, lost)];
+    return worst(rule, ...faults, ...silentTests(rule))?.state;
+  };
+  expect(stateWith([], fired)).toBe('right');
+  expect(stateWith(fired, fired)).toBe('right');
+  expect(stateWith([], [])).toBe('wrong');
+});
