@@ -60,6 +60,9 @@ export async function conclude(
   return { outcome, recorder, history };
 }
 
+/** A shorter stall is half of many a step that waits for nothing, and explains no wrong answer in it. */
+const shortestWaitMs = 1000;
+
 function excuseStall(end: TimelineEnd, run: RecordedRun): TimelineEnd {
   if (end.kind !== 'failed' || !(end.error instanceof DrillError)) return end;
   const { message, code } = end.error;
@@ -67,6 +70,7 @@ function excuseStall(end: TimelineEnd, run: RecordedRun): TimelineEnd {
   const step = stepsOf(run).findLast(({ error }) => error === message) ?? failedOutsideSteps(run);
   if (code !== exitCode.violated || step === undefined || !wasStalled(run, step)) return end;
   const stoodMs = stalledMs(run, step.startMs, step.endMs);
+  if (stoodMs < shortestWaitMs && !message.startsWith('Timed out')) return end;
   const reason = `${message}, but the machine was stalled for ${formatDuration(stoodMs)} of that time`;
   return { kind: 'failed', error: new DrillError(reason, exitCode.inconclusive, end.error) };
 }

@@ -149,3 +149,21 @@ test.each([
   const { outcome } = await conclude(plan, recorder, historyChecker(), end, []);
   expect(outcome.exitCode).toBe(exitCode);
 });
+
+test('a moment of stall does not excuse a wrong answer in a short step', async () => {
+  using own = temporaryFolder();
+  const recorder = openRecorder(
+    own.path,
+    () => undefined,
+    (error) => expect.unreachable(String(error)),
+  );
+  const error = 'The user drill-app was granted the key drill/app/ and can read drill/app/one';
+  recorder.write({ type: 'step.started', t: 1000, step: 'Grant' });
+  recorder.write({ type: 'stall', t: 1200, where: 'Docker host', lastedMs: 200 });
+  recorder.write({ type: 'step.ended', t: 1300, step: 'Grant', outcome: 'failed', error });
+  const plan = { folder: own.path, reporter: {}, cell: { scenario: {} } } as unknown as DrillRun;
+  const end = { kind: 'failed', error: new DrillError(error, 1) } as const;
+
+  const { outcome } = await conclude(plan, recorder, historyChecker(), end, []);
+  expect(outcome.exitCode).toBe(1);
+});
