@@ -13,11 +13,10 @@ export function settingOf(
   name: string,
 ): string | undefined {
   if (file) return settingIn(file, name);
-  const words = wordsOf(command);
+  const words = wordsOf({ command, environment });
   // If a flag is repeated, etcd uses the last value.
   const at = words.findLastIndex((word) => /^--?([^=]*)/.exec(word)?.[1] === name);
-  const variable = `ETCD_${name.toUpperCase().replaceAll('-', '_')}=`;
-  if (at < 0) return environment.find((each) => each.startsWith(variable))?.slice(variable.length);
+  if (at < 0) return variableIn(environment, `ETCD_${name.toUpperCase().replaceAll('-', '_')}`);
   if (words[at]?.includes('=')) return words[at].replace(/^[^=]*=/, '');
   const next = words[at + 1];
   // `--pre-vote` alone is a switch; a negative number is a value.
@@ -29,11 +28,11 @@ export function settingOf(
  * secret: they are kept only where newer releases refuse one of them.
  */
 export function namesIn(invocation: EtcdInvocation): string[] {
-  const { command, environment, file } = invocation;
+  const { environment, file } = invocation;
   // In a file, etcd ignores the value of the second.
   const valued = file ? ['logger'] : ['logger', 'v2-deprecation'];
   return [
-    ...wordsOf(command).flatMap(
+    ...wordsOf(invocation).flatMap(
       (word) => /^--?(?!(?:logger|v2-deprecation)(?:=|$))[a-z][\w-]*/.exec(word)?.[0] ?? [],
     ),
     ...valued.flatMap((name) => {
@@ -45,9 +44,19 @@ export function namesIn(invocation: EtcdInvocation): string[] {
   ];
 }
 
-/** A shell may be in between: `sh -c "etcd --name m1"`. */
-const wordsOf = (command: readonly string[]): string[] =>
-  command.join(' ').replaceAll(/["']/g, '').split(/\s+/);
+/** A shell may be in between: `sh -c "etcd --name $NAME"`. Variables that only the shell knows stay as they are. */
+function wordsOf({ command, environment }: EtcdInvocation): string[] {
+  const expand = (whole: string, plain?: string, braced?: string, otherwise?: string): string =>
+    variableIn(environment, plain ?? braced ?? '') || (otherwise ?? whole);
+  return command
+    .join(' ')
+    .replaceAll(/\$(?:(\w+)|\{(\w+)(?::?-([^}]*))?\})/g, expand)
+    .replaceAll(/["']/g, '')
+    .split(/\s+/);
+}
+
+const variableIn = (environment: readonly string[], name: string): string | undefined =>
+  environment.find((each) => each.startsWith(`${name}=`))?.slice(name.length + 1);
 
 /** In files, settings of TLS have shorter names in sections of their own. */
 function settingIn(file: Readonly<Record<string, unknown>>, name: string): string | undefined {

@@ -273,3 +273,15 @@ test('the settings of every member count, not only those of the first', () => {
   expect(specOf(startedWith('--pre-vote', '--pre-vote=false')).preVote).toBe(false);
   expect(specOf(startedWith('--pre-vote', '--name=m2')).preVote).toBeUndefined();
 });
+
+test.each([
+  ['--election-timeout=$ELECTION', '5000'],
+  ['--election-timeout "${ELECTION}"', '5000'],
+  ['--election-timeout=${UNSET:-3000}', '3000'],
+  ['$MORE', '2000'],
+  ['--election-timeout=$UNSET', '$UNSET'],
+])('a shell replaces variables in %s', (flags, value) => {
+  const variables = ['ELECTION=5000', 'MORE=--name m1 --election-timeout 2000'];
+  const command = ['sh', '-c', `exec etcd ${flags}`];
+  expect(settingOf({ command, environment: variables }, 'election-timeout')).toBe(value);
+});
