@@ -10,7 +10,7 @@ import { verifyBackup } from '../backup/take/verify-backup.ts';
 import { type EtcdClient, type EtcdTarget, openClient } from '../etcd/client.ts';
 import { endpointText } from '../etcd/endpoint.ts';
 import { EtcdError } from '../etcd/error.ts';
-import { firstVoter } from '../etcd/locate-member.ts';
+import { askStatus, firstVoter, isAnswer } from '../etcd/locate-member.ts';
 import { countKeys } from '../etcd/read-keys.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import { accessFlags, on, readTargets } from './access.ts';
@@ -40,7 +40,7 @@ const flags = {
     default: 'backups',
   }),
   'skip-hash-check': skipHashCheck,
-  endpoints: flag.text('HOST:PORT,...', 'Ask the first voter in this list'),
+  endpoints: flag.text('HOST:PORT,...', 'Ask the first voter in this list that answers'),
   on,
   ...accessFlags,
 } as const;
@@ -66,7 +66,7 @@ export default command({
   run: async (given) => {
     if (given.revision !== undefined && given.from !== undefined)
       throw new DrillError('`--revision` and `--from` both say what the keys were. Remove one.');
-    const target = await firstVoter(await readTargets(given, process.env));
+    const target = await firstVoter(await reachable(await readTargets(given, process.env)));
     if (!target) throw new Error('a list of endpoints was empty');
     await using client = openClient(target);
     try {
@@ -80,6 +80,16 @@ export default command({
     return exitCode.held;
   },
 });
+
+/** Those that answer, even with an error; all if none does. */
+async function reachable(targets: readonly EtcdTarget[]): Promise<readonly EtcdTarget[]> {
+  if (targets.length === 1) return targets;
+  const asked = await Promise.all(targets.map(askStatus));
+  const found = asked.filter(
+    (each) => isAnswer(each) || (each.error instanceof EtcdError && each.error.kind === 'status'),
+  );
+  return found.length > 0 ? found.map(({ target }) => target) : targets;
+}
 
 /** For `etcdctl`, which refuses endpoints by flag if the shell has them in a variable. */
 function connectionTo({ address, tls }: EtcdTarget, given: Flags): string[] {
