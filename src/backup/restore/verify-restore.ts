@@ -45,7 +45,7 @@ export async function verifyRestore(
   const expected = restoredRevision(summary, bump);
   const { revision, served, lost, changed, extra, differences } =
     (await compared(summary, client, expected)) ??
-    (await comparedRaised(summary, client, expected));
+    (await comparedRaised(summary, client, expected, bump));
   if (lost + changed + extra > 0) {
     const example = JSON.stringify(differences[0]?.key.toString());
     throw new DrillError(
@@ -113,12 +113,17 @@ async function comparedRaised(
   summary: SnapshotSummary,
   client: EtcdClient,
   expected: number,
+  bump: number,
 ): Promise<ComparedAt> {
   const { compactRevision } = await answerOf(client, openAdmin(client).hashKv(0, hashedWithinMs));
   const found = await compared(summary, client, compactRevision);
   if (found && found.lost + found.changed + found.extra === 0) return found;
+  const other =
+    bump === 0
+      ? 'If it was restored with `--bump-revision`, add the same flag here.'
+      : 'It may have been restored from a later backup, or with another `--bump-revision`.';
   throw new DrillError(
-    `${client.target.member} has compacted revision ${expected}, at which it was restored, so its keys cannot be compared. If it was restored with \`--bump-revision\`, add the same flag here. Otherwise it was compacted since: verify a restore right after the start.`,
+    `${client.target.member} has compacted revision ${expected}, at which this backup restores, so its keys cannot be compared. ${other} Otherwise it was compacted since: verify a restore right after the start.`,
     exitCode.inconclusive,
   );
 }

@@ -246,8 +246,11 @@ test('finds a raised revision by itself, and names the flag if keys were written
   await expect(verifyRestore(snapshot, [changedSince])).rejects.toMatchObject({
     code: exitCode.inconclusive,
     message:
-      'm2 has compacted revision 10, at which it was restored, so its keys cannot be compared. If it was restored with `--bump-revision`, add the same flag here. Otherwise it was compacted since: verify a restore right after the start.',
+      'm2 has compacted revision 10, at which this backup restores, so its keys cannot be compared. If it was restored with `--bump-revision`, add the same flag here. Otherwise it was compacted since: verify a restore right after the start.',
   });
+  await expect(verifyRestore(snapshot, [changedSince], { bump: 900 })).rejects.toThrow(
+    'It may have been restored from a later backup',
+  );
 });
 
 test('waits for the hash of a large database', async () => {
