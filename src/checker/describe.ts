@@ -9,6 +9,7 @@ import {
   rangeForm,
   type Columns,
   branchOf,
+  pastRevision,
 } from './columns/columns.ts';
 
 /** `wrote`, or `had written` for what came first. */
@@ -23,10 +24,7 @@ export function describe(columns: Columns, op: number, tense: Tense): string {
     return `${request(columns, op)} by ${client} had failed (${columns.errors.get(op) ?? 'no reason given'})`;
   const at = `at revision ${columns.revision[op]! + columns.baseRevision}`;
   const had = tense === 'past' ? '' : 'had ';
-  const what = isRange(columns.kind[op]!)
-    ? `read ${found(columns, columns.offset[op]!)} ${at}${readKind(columns, op)}`
-    : `${acknowledged(columns, op)} ${at}`;
-  return `${client} ${had}${what}`;
+  return `${client} ${had}${acknowledged(columns, op)} ${at}${readKind(columns, op)}`;
 }
 
 /** A key or value for a sentence: quoted if it has unusual characters, shortened if long. */
@@ -43,15 +41,10 @@ function intervalOf(columns: Columns, lo: number, hi: number): string {
   return hi === lo + 1 ? from : `[${from}, ${textOf(columns.keys[hi])})`;
 }
 
-const isRange = (kind: number): boolean =>
-  kind === opKind.range || kind === opKind.serializableRange;
-
-function readKind(
-  { kind, words, offset, members, member, baseRevision }: Columns,
-  op: number,
-): string {
-  if (kind[op] === opKind.serializableRange) return ` (serializable, from ${members[member[op]!]})`;
-  const asked = words[offset[op]! + 3]!;
+function readKind(columns: Columns, op: number): string {
+  const { serializable, members, member, baseRevision } = columns;
+  if (serializable[op] === 1) return ` (serializable, from ${members[member[op]!]})`;
+  const asked = pastRevision(columns, op);
   return asked === 0 ? '' : ` (as of revision ${asked + baseRevision})`;
 }
 
@@ -93,6 +86,8 @@ function acknowledged(columns: Columns, op: number): string {
   const { words, offset, kind, leases } = columns;
   const at = offset[op]!;
   switch (kind[op]) {
+    case opKind.range:
+      return `read ${found(columns, at)}`;
     case opKind.put:
       return `put ${assignment(columns, at)}${previous(columns, at)}`;
     case opKind.delete:
@@ -143,7 +138,6 @@ function request(columns: Columns, op: number): string {
     case opKind.compact:
       return `the compaction of revision ${words[at]! + columns.baseRevision}`;
     case opKind.range:
-    case opKind.serializableRange:
       return `a read of ${intervalOf(columns, words[at + 1]!, words[at + 2]!)}`;
     default:
       return `a request for lease ${leases[words[at]!]}`;

@@ -92,4 +92,4 @@ function settle(
 }
 
 const sizeOf = ({ count, words, events, records }: Columns): number =>
-  36 * count + 4 * words.length + 28 * events.count + 22 * records.count;
+  37 * count + 4 * words.length + 28 * events.count + 22 * records.count;

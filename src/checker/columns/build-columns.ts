@@ -1,4 +1,4 @@
-import { wrote, type Operation } from '../../record/history/operation.ts';
+import { isSerializableRead, wrote, type Operation } from '../../record/history/operation.ts';
 import { spendMemory, spendTime, type Budget } from '../budget.ts';
 import type { JudgeInput } from '../input.ts';
 import { kvWords, opStatus, type Columns } from './columns.ts';
@@ -44,8 +44,8 @@ interface Rows {
   readonly misfits: number[];
 }
 
-/** `client, member, kind, status, revision, effective, offset` of a row. */
-const rowFields = 7;
+/** `client, member, kind, status, revision, effective, offset, serializable` of a row. */
+const rowFields = 8;
 
 function collectRows(to: Encoder, operations: Iterable<Operation>, budget: Budget): Rows {
   const rows: Rows = { fields: intBuffer(), times: [], errors: new Map(), misfits: [] };
@@ -55,7 +55,7 @@ function collectRows(to: Encoder, operations: Iterable<Operation>, budget: Budge
     count += 1;
     if (count % 65_536 !== 0) continue;
     spendTime(budget, 'reading the history');
-    spendMemory(budget, 4 * to.words.data.length + 44 * count, 'reading the history');
+    spendMemory(budget, 4 * to.words.data.length + 48 * count, 'reading the history');
   }
   return rows;
 }
@@ -72,6 +72,7 @@ function appendRow(to: Encoder, rows: Rows, operation: Operation, row: number): 
   data[at + 4] = known ? outcome.result.revision - to.baseRevision : 0;
   data[at + 5] = Number(known && wrote(outcome.result));
   data[at + 6] = encodeOperation(to, operation);
+  data[at + 7] = Number(isSerializableRead(operation.request));
   rows.times.push(operation.invokedMs, operation.returnedMs);
   if (!known) rows.errors.set(row, outcome.error.message);
   else if (!fits(operation.request, outcome.result)) rows.misfits.push(row);
@@ -92,6 +93,7 @@ function operationColumns({ fields, times }: Rows) {
     revision: new Int32Array(count),
     effective: new Uint8Array(count),
     offset: new Int32Array(count),
+    serializable: new Uint8Array(count),
     invokedMs: new Float64Array(count),
     returnedMs: new Float64Array(count),
   };
@@ -104,6 +106,7 @@ function operationColumns({ fields, times }: Rows) {
     columns.revision[row] = data[at + 4]!;
     columns.effective[row] = data[at + 5]!;
     columns.offset[row] = data[at + 6]!;
+    columns.serializable[row] = data[at + 7]!;
     columns.invokedMs[row] = times[row * 2]!;
     columns.returnedMs[row] = data[at + 3] === opStatus.unknown ? Infinity : times[row * 2 + 1]!;
   }

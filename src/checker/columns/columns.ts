@@ -28,6 +28,8 @@ export interface Columns {
   readonly revision: Int32Array;
   /** 1 where an acknowledged result shows that something was written. */
   readonly effective: Uint8Array;
+  /** 1 for a range or transaction that its member answers alone. */
+  readonly serializable: Uint8Array;
   readonly offset: Int32Array;
   readonly words: Int32Array;
   readonly keys: readonly string[];
@@ -103,8 +105,7 @@ export const opKind = {
   revoke: 5,
   keepalive: 6,
   compact: 7,
-  serializableRange: 8,
-  timeToLive: 9,
+  timeToLive: 8,
 } as const;
 
 export const opStatus = { ok: 0, failed: 1, unknown: 2 } as const;
@@ -126,12 +127,16 @@ export const txnHeadWords = 4;
 /** Exclusive upper bound of a range without end. */
 export const noUpperBound = 0x7fffffff;
 
+/** The past revision that a range asked for; 0 if it asked for none, or is no range. */
+export const pastRevision = ({ kind, words, offset }: Columns, op: number): number =>
+  kind[op] === opKind.range ? words[offset[op]! + 3]! : 0;
+
 /** Visits every put, range and delete that an operation may execute, in whichever branch. */
 export function forEachNode(columns: Columns, op: number, visit: (node: number) => void): void {
   const kind = columns.kind[op]!;
   const at = columns.offset[op]!;
   if (kind === opKind.txn) visitBranches(columns.words, at, visit);
-  else if (kind <= opKind.delete || kind === opKind.serializableRange) visit(at);
+  else if (kind <= opKind.delete) visit(at);
 }
 
 /** Visits those of an acknowledged transaction that were executed. */

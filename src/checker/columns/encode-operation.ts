@@ -51,8 +51,6 @@ export function encodeOperation(to: Encoder, { request, outcome }: Operation): n
 
 export function kindOf(request: Request): number {
   switch (request.kind) {
-    case 'range':
-      return request.serializable === true ? opKind.serializableRange : opKind.range;
     case 'lease-grant':
       return opKind.grant;
     case 'lease-revoke':

@@ -1,4 +1,4 @@
-import { opKind, opStatus, type Columns } from '../columns/columns.ts';
+import { opKind, opStatus, pastRevision, type Columns } from '../columns/columns.ts';
 import { describeResult } from '../describe.ts';
 import { tell } from '../judgement.ts';
 import type { Known, Outcome } from './checks.ts';
@@ -12,7 +12,7 @@ export function checkCompaction({ judgement }: Known): { 'compaction.monotone': 
   const facts = collectFacts(columns);
   const counts = { compactions: facts.filter(({ acknowledged }) => acknowledged).length, reads: 0 };
   for (let op = 0; op < columns.count; op += 1) {
-    const read = pastRead(columns, op);
+    const read = pastRevision(columns, op);
     const served = columns.status[op] === opStatus.ok;
     if (read === 0 || (!served && !refused(columns, op))) continue;
     const broken = facts.find(
@@ -66,7 +66,7 @@ function collectFacts(columns: Columns): CompactionFact[] {
       const below = columns.words[columns.offset[op]!]!;
       facts.push({ op, returnedMs, below, acknowledged, local: false });
     }
-    const read = pastRead(columns, op);
+    const read = pastRevision(columns, op);
     if (read === 0 || !refused(columns, op)) continue;
     facts.push({ op, returnedMs, below: read + 1, acknowledged: false, local: true });
   }
@@ -76,13 +76,7 @@ function collectFacts(columns: Columns): CompactionFact[] {
 const refused = ({ errors }: Columns, op: number): boolean =>
   (errors.get(op) ?? '').includes('has been compacted');
 
-function concerns({ kind, member }: Columns, fact: CompactionFact, op: number): boolean {
-  if (kind[op] !== opKind.serializableRange) return true;
+function concerns({ serializable, member }: Columns, fact: CompactionFact, op: number): boolean {
+  if (serializable[op] === 0) return true;
   return fact.local && member[op] === member[fact.op];
-}
-
-/** The past revision a read asked for, or 0. */
-function pastRead({ kind, words, offset }: Columns, op: number): number {
-  const range = kind[op] === opKind.range || kind[op] === opKind.serializableRange;
-  return range ? words[offset[op]! + 3]! : 0;
 }

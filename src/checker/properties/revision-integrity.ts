@@ -9,6 +9,7 @@ import {
   type Columns,
   branchOf,
   forEachNode,
+  pastRevision,
 } from '../columns/columns.ts';
 import type { Judgement } from '../judgement.ts';
 import { report } from '../result.ts';
@@ -116,7 +117,7 @@ function searchableRows(columns: Columns): number[] {
       kind !== opKind.txn
     )
       continue;
-    const past = kind === opKind.range && columns.words[columns.offset[op]! + 3] !== 0;
+    const past = pastRevision(columns, op) !== 0;
     const unknown = columns.status[op] === opStatus.unknown && mayWrite(columns, op);
     if (unknown || (boundsOthers(columns, op) && !past)) rows.push(op);
   }

@@ -1,4 +1,4 @@
-import { opKind, opStatus } from '../columns/columns.ts';
+import { opKind, opStatus, pastRevision } from '../columns/columns.ts';
 import { describe, explainOrder, describeResult } from '../describe.ts';
 import { type Judgement, tell } from '../judgement.ts';
 import { findFloors } from '../revision/floors.ts';
@@ -14,8 +14,7 @@ export function checkSnapshots({ judgement, byRevision }: Known): {
   for (let op = 0; op < columns.count; op += 1) {
     if (columns.status[op] !== opStatus.ok || !readsSnapshot(columns, op)) continue;
     counts.reads += 1;
-    const asked = columns.words[columns.offset[op]! + 3]!;
-    const read = asked === 0 ? columns.revision[op]! : asked;
+    const read = pastRevision(columns, op) || columns.revision[op]!;
     const future = explainFuture(judgement, op, read, lastRevision);
     if (future !== undefined) {
       const operations = [judgement.slot[read] ?? -1, op];
@@ -73,7 +72,7 @@ function checkLife(judgement: Judgement, member: number, fromMs: number, toMs: n
     columns.kind[op] !== opKind.timeToLive &&
     columns.invokedMs[op]! >= fromMs &&
     columns.returnedMs[op]! < toMs;
-  const serializable = (op: number) => columns.kind[op] === opKind.serializableRange && within(op);
+  const serializable = (op: number) => columns.serializable[op] === 1 && within(op);
   let reads = 0;
   for (let op = 0; op < columns.count && reads === 0; op += 1) if (serializable(op)) reads = 1;
   if (reads === 0) return 0;

@@ -54,7 +54,8 @@ export function judgeByRevision(judgement: Judgement): ByRevision {
     else if (mode.pastReads && isPastRead(found.op)) mode.failed = mode.pastReadsFailed = true;
   });
   // Only linearizable reads of a past revision show what filled a hole; serializable ones may be stale.
-  const isPastRead = (op: number): boolean => judgement.columns.kind[op] === opKind.range;
+  const isPastRead = (op: number): boolean => 
+    judgement.columns.kind[op] === opKind.range && judgement.columns.serializable[op] === 0;
   const failed = (): boolean => {
     const was = mode.failed;
     mode.failed = false;

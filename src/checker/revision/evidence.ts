@@ -50,7 +50,7 @@ function bindGroup(judgement: Judgement, revision: number): void {
 function bindReads(judgement: Judgement, op: number): void {
   const { kind, offset, words } = judgement.columns;
   const at = offset[op]!;
-  if (kind[op] === opKind.range || kind[op] === opKind.serializableRange) {
+  if (kind[op] === opKind.range) {
     bindFound(judgement, op, at);
   } else if (kind[op] === opKind.txn) {
     forEachExecuted(words, at, (node) => {

@@ -32,7 +32,6 @@ export function execute(machine: Machine, columns: Columns, op: number, revision
     case opKind.delete:
       return executeNode(machine, columns, at, revision);
     case opKind.range:
-    case opKind.serializableRange:
       return rangeAgrees(machine, columns, at) ? disagreement.none : disagreement.contents;
     default:
       return disagreement.none;

@@ -42,11 +42,11 @@ export function findFloors(columns: Columns, counts: (op: number) => boolean): F
 }
 
 /** These lease requests are answered without Raft, so their revision says nothing about other operations. */
-export const boundsOthers = ({ status, kind }: Columns, op: number): boolean =>
+export const boundsOthers = ({ status, kind, serializable }: Columns, op: number): boolean =>
   status[op] === opStatus.ok &&
   kind[op] !== opKind.keepalive &&
   kind[op] !== opKind.timeToLive &&
-  kind[op] !== opKind.serializableRange;
+  serializable[op] === 0;
 
 /** Histories are recorded in the order of returns, so sorting is rarely needed. */
 function byReturn({ count, returnedMs }: Columns, counts: (op: number) => boolean): Int32Array {

@@ -79,7 +79,7 @@ export function checkReaders(replay: Replay, revision: number): void {
   const end = readers.start[revision + 1]!;
   for (let place = readers.start[revision]!; place < end; place += 1) {
     const op = readers.items[place]!;
-    if (columns.kind[op] === opKind.range || columns.kind[op] === opKind.serializableRange) {
+    if (columns.kind[op] === opKind.range) {
       if (rangeAgrees(machine, columns, columns.offset[op]!)) continue;
       disagree({ kind: readsSnapshot(columns, op) ? 'snapshot' : 'contents', revision, op });
     } else if (columns.kind[op] === opKind.revoke) {
@@ -160,7 +160,8 @@ function checkEffectFree({ machine, judgement, disagree }: Replay, op: number, r
   const wrote = machine.journal.length > mark;
   if (wrote) rollBack(machine, mark);
   if (found === disagreement.none && !wrote) return;
-  disagree({ kind: found === disagreement.branch ? 'branch' : 'contents', revision, op });
+  const kind = found === disagreement.branch ? 'branch' : 'contents';
+  disagree({ kind: readsSnapshot(judgement.columns, op) ? 'snapshot' : kind, revision, op });
 }
 
 function journaled({ journal }: Machine, mark: number, key: number): boolean {

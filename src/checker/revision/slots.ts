@@ -1,4 +1,4 @@
-import { opKind, opStatus, type Columns } from '../columns/columns.ts';
+import { opKind, opStatus, pastRevision, type Columns } from '../columns/columns.ts';
 import { explainCollision } from '../describe.ts';
 import { report, type Findings } from '../result.ts';
 
@@ -61,19 +61,16 @@ export function bucketReaders(columns: Columns, lastRevision: number): Readers {
 }
 
 /** Whether an operation read a revision other than the one it ran at. */
-export function readsSnapshot({ kind, words, offset }: Columns, op: number): boolean {
-  if (kind[op] === opKind.serializableRange) return true;
-  return kind[op] === opKind.range && words[offset[op]! + 3] !== 0;
-}
+export const readsSnapshot = (columns: Columns, op: number): boolean =>
+  columns.serializable[op] === 1 || pastRevision(columns, op) !== 0;
 
 /** The revision whose state the operation saw; 0 if there is none to compare with. */
 function stateRevision(columns: Columns, op: number, lastRevision: number): number {
-  const { kind, status, effective, revision, words, offset, startRevision } = columns;
+  const { kind, status, effective, revision, startRevision } = columns;
   if (status[op] !== opStatus.ok || effective[op] === 1) return 0;
   const stateless = kind[op]! >= opKind.grant && kind[op]! <= opKind.compact;
   if (stateless && kind[op] !== opKind.revoke) return 0;
-  const asked = readsSnapshot(columns, op) ? words[offset[op]! + 3]! : 0;
-  const at = asked === 0 ? revision[op]! : asked;
+  const at = pastRevision(columns, op) || revision[op]!;
   return at >= startRevision && at <= lastRevision ? at : 0;
 }
 

@@ -250,16 +250,17 @@ export function isWrite(request: Request): boolean {
 }
 
 /** Whether a request reads through a round of the quorum (etcd's default). */
-export function isLinearizableRead(request: Request): boolean {
-  if (request.kind === 'range') return request.serializable !== true;
-  if (request.kind !== 'txn' || isWrite(request)) return false;
-  const reads = singleRequests(request);
-  return reads.length === 0 || !reads.every(isSerializableRead);
-}
+export const isLinearizableRead = (request: Request): boolean =>
+  (request.kind === 'range' || request.kind === 'txn') &&
+  !isWrite(request) &&
+  !isSerializableRead(request);
 
-/** Whether a member answers the read from its own data, without a quorum. */
-export const isSerializableRead = (request: Request): boolean =>
-  request.kind === 'range' && request.serializable === true;
+/** Whether a read asks for a member's own data, without a quorum. A nested transaction always needs one. */
+export function isSerializableRead(request: Request): boolean {
+  if (request.kind !== 'txn') return request.kind === 'range' && request.serializable === true;
+  const ops = [...request.success, ...request.failure];
+  return ops.length > 0 && ops.every((op) => op.kind === 'range' && isSerializableRead(op));
+}
 
 /** Every put, range and delete of a request, in whichever branch, including nested transactions. */
 export function singleRequests(request: Request): readonly SingleRequest[] {
