@@ -1,5 +1,6 @@
 import { milliseconds } from '../report/format.ts';
 import {
+  askedInEtcd,
   kept,
   kvWords,
   nodeWords,
@@ -42,10 +43,10 @@ function intervalOf(columns: Columns, lo: number, hi: number): string {
 }
 
 function readKind(columns: Columns, op: number): string {
-  const { serializable, members, member, baseRevision } = columns;
+  const { serializable, members, member } = columns;
   if (serializable[op] === 1) return ` (serializable, from ${members[member[op]!]})`;
   const asked = pastRevision(columns, op);
-  return asked === 0 ? '' : ` (as of revision ${asked + baseRevision})`;
+  return asked === 0 ? '' : ` (as of revision ${askedInEtcd(columns, asked)})`;
 }
 
 function found(columns: Columns, node: number): string {
@@ -95,7 +96,7 @@ function acknowledged(columns: Columns, op: number): string {
     case opKind.txn:
       return `committed a transaction${words[at] === 1 ? '' : ' on its failure branch'} (${branch(columns, at)})`;
     case opKind.compact:
-      return `compacted revision ${words[at]! + columns.baseRevision}`;
+      return `compacted revision ${askedInEtcd(columns, words[at]!)}`;
     case opKind.timeToLive:
       return words[at + 2] === 0
         ? `found no lease ${leases[words[at]!]}`
@@ -136,7 +137,7 @@ function request(columns: Columns, op: number): string {
     case opKind.txn:
       return 'a transaction';
     case opKind.compact:
-      return `the compaction of revision ${words[at]! + columns.baseRevision}`;
+      return `the compaction of revision ${askedInEtcd(columns, words[at]!)}`;
     case opKind.range:
       return `a read of ${intervalOf(columns, words[at + 1]!, words[at + 2]!)}`;
     default:

@@ -6,17 +6,18 @@ import { encodeKeyValue, encodeOperation, fits, kindOf } from './encode-operatio
 import { encoder, rankKeys, type Encoder } from './encoder.ts';
 import { intBuffer, reserve, trimmed, type IntBuffer } from './int-buffer.ts';
 import { intern, ranked } from './interner.ts';
+import { relativeRevisions } from './relative-revisions.ts';
 import { encodeWatchRecord, watchEncoder, watchColumns } from './watch-columns.ts';
 
 /** Reads a history once into columns; the iterables are not held. */
 export function buildColumns(input: JudgeInput, budget: Budget): Columns {
-  const startRevision = input.initial?.revision ?? 1;
-  const to = encoder(startRevision - 1);
+  const { base, relative, kvs } = relativeRevisions(input.initial ?? { revision: 1, kvs: [] });
+  const to = encoder(relative);
   const rows = collectRows(to, input.operations, budget);
   const watch = watchEncoder();
   for (const record of input.watchRecords) encodeWatchRecord(to, watch, record);
   const initialAt = to.words.length;
-  for (const kv of input.initial?.kvs ?? []) encodeKeyValue(to, reserve(to.words, kvWords), kv);
+  for (const kv of kvs) encodeKeyValue(to, reserve(to.words, kvWords), kv);
   const { texts, rank } = ranked(to.keys);
   rankKeys(to, rank);
   const words = trimmed(to.words);
@@ -28,8 +29,9 @@ export function buildColumns(input: JudgeInput, budget: Budget): Columns {
     values: to.values.texts,
     leases: to.leases.texts,
     members: to.members.texts,
-    baseRevision: to.baseRevision,
-    startRevision: startRevision - to.baseRevision,
+    baseRevision: base,
+    startRevision: 1,
+    absentRevision: relative(0),
     ...watchColumns(watch, words, rank),
     initial: words.subarray(initialAt),
     errors: rows.errors,
@@ -69,7 +71,7 @@ function appendRow(to: Encoder, rows: Rows, operation: Operation, row: number): 
   data[at + 1] = intern(to.members, operation.member);
   data[at + 2] = kindOf(operation.request);
   data[at + 3] = known ? opStatus.ok : failedOrUnknown(operation);
-  data[at + 4] = known ? outcome.result.revision - to.baseRevision : 0;
+  data[at + 4] = known ? to.relative(outcome.result.revision) : 0;
   data[at + 5] = Number(known && wrote(outcome.result));
   data[at + 6] = encodeOperation(to, operation);
   data[at + 7] = Number(isSerializableRead(operation.request));

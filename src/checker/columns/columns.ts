@@ -38,6 +38,8 @@ export interface Columns {
   readonly leases: readonly string[];
   readonly members: readonly string[];
   readonly baseRevision: number;
+  /** Revision 0, which compares see for a key that does not exist. */
+  readonly absentRevision: number;
   readonly streams: readonly Stream[];
   readonly records: RecordColumns;
   readonly events: EventColumns;
@@ -130,6 +132,10 @@ export const noUpperBound = 0x7fffffff;
 /** The past revision that a range asked for; 0 if it asked for none, or is no range. */
 export const pastRevision = ({ kind, words, offset }: Columns, op: number): number =>
   kind[op] === opKind.range ? words[offset[op]! + 3]! : 0;
+
+/** What etcd calls a revision that a read or compaction asked for. */
+export const askedInEtcd = ({ baseRevision }: Columns, asked: number): number =>
+  baseRevision + (asked > 0 ? asked : asked + 1);
 
 /** Visits every put, range and delete that an operation may execute, in whichever branch. */
 export function forEachNode(columns: Columns, op: number, visit: (node: number) => void): void {

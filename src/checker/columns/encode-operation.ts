@@ -22,12 +22,10 @@ import {
   sortField,
   txnHeadWords,
 } from './columns.ts';
-import { placeKey, placeRange, relative, type Encoder } from './encoder.ts';
+import { askedRevision, placeKey, placeRange, type Encoder } from './encoder.ts';
 import { reserve } from './int-buffer.ts';
 import { intern } from './interner.ts';
-
-/** What a compare's revision operand cannot go below; also what an absent key has. */
-export const lowestOperand = -(2 ** 31);
+import { clamped } from './relative-revisions.ts';
 
 /** Appends an operation's request and result to the arena; returns its offset. */
 export function encodeOperation(to: Encoder, { request, outcome }: Operation): number {
@@ -41,7 +39,7 @@ export function encodeOperation(to: Encoder, { request, outcome }: Operation): n
       return encodeTxn(to, request, result?.kind === 'txn' ? result : undefined);
     case 'compact': {
       const at = reserve(to.words, 1);
-      to.words.data[at] = relative(to, request.revision);
+      to.words.data[at] = askedRevision(to, request.revision);
       return at;
     }
     default:
@@ -79,8 +77,8 @@ export function encodeKeyValue(to: Encoder, at: number, kv: KeyValue): void {
   const value = intern(to.values, kv.value);
   const lease = leaseId(to, kv.lease);
   to.words.data[at + 1] = value;
-  to.words.data[at + 2] = kv.createRevision - to.baseRevision;
-  to.words.data[at + 3] = kv.modRevision - to.baseRevision;
+  to.words.data[at + 2] = to.relative(kv.createRevision);
+  to.words.data[at + 3] = to.relative(kv.modRevision);
   to.words.data[at + 4] = kv.version;
   to.words.data[at + 5] = lease;
 }
@@ -113,8 +111,9 @@ function encodeNode(to: Encoder, at: number, request: TxnOp, result: TxnOpResult
     to.words.data[at + 3] = result?.kind === 'delete' ? result.deleted : -1;
     encodePrevious(to, at, request, result?.kind === 'delete' ? (result.prev ?? []) : undefined);
   } else {
-    to.words.data[at + 3] = relative(to, request.revision);
-    to.words.data[at + 4] = request.limit ?? 0;
+    const { revision = 0, limit = 0 } = request;
+    to.words.data[at + 3] = revision > 0 ? askedRevision(to, revision) : 0;
+    to.words.data[at + 4] = clamped(limit);
     to.words.data[at + 6] = formOf(request);
     const found = result?.kind === 'range' ? encodeFound(to, result.kvs, result.count) : -1;
     to.words.data[at + 5] = found;
@@ -179,7 +178,6 @@ function encodeCompare(to: Encoder, at: number, compare: Compare): void {
   to.words.data[at + 3] = operand(to, compare);
 }
 
-/** Revisions of 0 ("no such key") lie far below a base: clamped, the order stays right. */
 function operand(to: Encoder, compare: Compare): number {
   switch (compare.target) {
     case 'value':
@@ -187,9 +185,9 @@ function operand(to: Encoder, compare: Compare): number {
     case 'lease':
       return leaseId(to, compare.value);
     case 'version':
-      return compare.value;
+      return clamped(compare.value);
     default:
-      return Math.max(lowestOperand, compare.value - to.baseRevision);
+      return to.relative(compare.value);
   }
 }
 
@@ -203,21 +201,19 @@ function encodeLease(
   const lease = granted ? result.lease : request.lease;
   const at = reserve(to.words, 2);
   to.words.data[at] = leaseId(to, lease);
-  to.words.data[at + 1] = granted ? Math.min(result.ttlSeconds, mostSeconds) : -1;
+  to.words.data[at + 1] = granted ? clamped(result.ttlSeconds) : -1;
   return at;
 }
 
 /** etcd grants up to 9,000,000,000 s, and up to 3.5.13 it may answer with more. */
-const mostSeconds = 2 ** 31 - 1;
-
 function encodeTimeToLive(
   to: Encoder,
   { lease, ttlSeconds, grantedSeconds, keys }: Extract<Result, { kind: 'lease-timetolive' }>,
 ): number {
   const at = reserve(to.words, 4 + keys.length);
   to.words.data[at] = leaseId(to, lease);
-  to.words.data[at + 1] = Math.min(ttlSeconds, mostSeconds);
-  to.words.data[at + 2] = Math.min(grantedSeconds, mostSeconds);
+  to.words.data[at + 1] = clamped(ttlSeconds);
+  to.words.data[at + 2] = clamped(grantedSeconds);
   to.words.data[at + 3] = keys.length;
   for (const [index, key] of keys.entries()) placeKey(to, at + 4 + index, key);
   return at;

@@ -4,7 +4,7 @@ import { intern, interner } from './interner.ts';
 /** What encoding operations and watch records shares: the arena and the tables of texts. */
 export type Encoder = ReturnType<typeof encoder>;
 
-export const encoder = (baseRevision: number) => ({
+export const encoder = (relative: (revision: number) => number) => ({
   words: intBuffer(1 << 12),
   keys: interner(),
   values: interner(),
@@ -14,7 +14,8 @@ export const encoder = (baseRevision: number) => ({
   keyPlaces: intBuffer(),
   /** Places that hold a key id and need the rank after it: the end of a single key. */
   afterKeyPlaces: intBuffer(),
-  baseRevision,
+  /** See `relativeRevisions`. */
+  relative,
 });
 
 export function placeKey(to: Encoder, at: number, key: string): void {
@@ -48,11 +49,8 @@ export function rankKeys(to: Encoder, rank: Int32Array): void {
   }
 }
 
-/**
- * A past revision asked for, relative; 0 stays 0 ("now"). What lies before this history all counts
- * as -1: there is no state to compare it with.
- */
-export function relative(to: Encoder, revision: number | undefined): number {
-  if (revision === undefined || revision === 0) return 0;
-  return Math.max(-1, revision - to.baseRevision) || -1;
+/** The revision that a read or compaction asks for. Those before the history are one lower, because 0 means "now". */
+export function askedRevision(to: Encoder, revision: number): number {
+  const relative = to.relative(revision);
+  return relative > 0 ? relative : relative - 1;
 }

@@ -171,7 +171,7 @@ function askedOf(to: Encoder, request: WatchRequest, headerRevision: number) {
   const bounds = reserve(to.words, 2);
   placeRange(to, bounds, request.key, request.end);
   const asked = request.startRevision ?? 0;
-  const start = (asked === 0 ? headerRevision + 1 : asked) - to.baseRevision;
+  const start = to.relative(asked === 0 ? headerRevision + 1 : asked);
   return { bounds, start, asked, prevKv: request.prevKv === true, filter: request.filter };
 }
 
@@ -180,7 +180,7 @@ function appendRecord(to: Encoder, watch: WatchEncoder, record: WatchRecord, str
   const { data } = watch.recordFields;
   data[at] = stream;
   data[at + 1] = recordKind[record.kind];
-  data[at + 2] = record.revision - to.baseRevision;
+  data[at + 2] = to.relative(record.revision);
   data[at + 3] = Number(record.fragment === true);
   data[at + 4] = watch.eventFields.length / eventFields;
   watch.receivedMs.push(record.receivedMs);
@@ -193,14 +193,14 @@ function appendEvent(to: Encoder, events: IntBuffer, event: WatchEvent): void {
   const { data } = events;
   if (event.type === 'put') {
     const { kv } = event;
-    data[at] = kv.modRevision - to.baseRevision;
+    data[at] = to.relative(kv.modRevision);
     data[at + 1] = intern(to.keys, kv.key);
     data[at + 2] = intern(to.values, kv.value);
-    data[at + 3] = kv.createRevision - to.baseRevision;
+    data[at + 3] = to.relative(kv.createRevision);
     data[at + 4] = kv.version;
     data[at + 5] = leaseId(to, kv.lease);
   } else {
-    data[at] = event.modRevision - to.baseRevision;
+    data[at] = to.relative(event.modRevision);
     data[at + 1] = intern(to.keys, event.key);
     data[at + 2] = -1;
   }

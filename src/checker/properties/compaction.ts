@@ -1,4 +1,4 @@
-import { opKind, opStatus, pastRevision, type Columns } from '../columns/columns.ts';
+import { askedInEtcd, opKind, opStatus, pastRevision, type Columns } from '../columns/columns.ts';
 import { describeResult } from '../describe.ts';
 import { tell } from '../judgement.ts';
 import type { Known, Outcome } from './checks.ts';
@@ -25,7 +25,7 @@ export function checkCompaction({ judgement }: Known): { 'compaction.monotone': 
     counts.reads += 1;
     if (!served) continue;
     tell(judgement, 'compaction.monotone', 'came-back', [broken.op, op], () => {
-      const floor = broken.below + columns.baseRevision;
+      const floor = askedInEtcd(columns, broken.below);
       return `${describeResult(columns, op)}, although revisions below ${floor} had been compacted`;
     });
   }

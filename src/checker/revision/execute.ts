@@ -8,7 +8,6 @@ import {
   type Columns,
   branchOf,
 } from '../columns/columns.ts';
-import { lowestOperand } from '../columns/encode-operation.ts';
 import { compareBytes } from '../columns/interner.ts';
 import { countLive, nextLive, deleteKey, deleteKeys, putKey, type Machine } from './machine.ts';
 import { previousAgrees, rangeAgrees } from './range-agrees.ts';
@@ -151,12 +150,12 @@ function compareLeases({ leases }: Columns, one: number, other: number): number 
 
 /** etcd: a compare of an absent key's value fails whatever the relation; its numbers are 0. */
 function absentCompares(columns: Columns, at: number): boolean {
-  const { words, baseRevision } = columns;
+  const { words, absentRevision } = columns;
   const target = words[at]! >> 2;
   if (target === compareTarget.lease)
     return ordered(compareLeases(columns, 0, words[at + 3]!), words[at]! & 3);
   if (target === compareTarget.value) return false;
-  const absent = target === compareTarget.version ? 0 : Math.max(lowestOperand, 0 - baseRevision);
+  const absent = target === compareTarget.version ? 0 : absentRevision;
   return ordered(absent - words[at + 3]!, words[at]! & 3);
 }
 

@@ -109,7 +109,7 @@ function comparesHold(columns: Columns, state: Keyspace, at: number): boolean | 
 }
 
 function compareHolds(
-  { words, values }: Columns,
+  { words, values, absentRevision }: Columns,
   state: Keyspace,
   at: number,
 ): boolean | undefined {
@@ -118,8 +118,10 @@ function compareHolds(
   const operand = words[at + 3]!;
   const inside = [...state.keys()].filter((key) => key >= words[at + 1]! && key < words[at + 2]!);
   if (target !== compareTarget.value) {
-    if (inside.length === 0) return ordered(0 - operand, how);
-    return operand === 0 ? how === relation['!='] || how === relation['>'] : undefined;
+    const isRevision = target === compareTarget.create || target === compareTarget.mod;
+    const absent = isRevision ? absentRevision : 0;
+    if (inside.length === 0) return ordered(absent - operand, how);
+    return operand === absent ? how === relation['!='] || how === relation['>'] : undefined;
   }
   if (inside.length === 0) return false;
   return inside.every((key) =>
