@@ -1,8 +1,8 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { judgeHistory } from '../../src/checker/judge.ts';
 import type { PropertyName } from '../../src/checker/result.ts';
 import type { KeyValue, Operation } from '../../src/record/history/operation.ts';
-import { keyValue, notOk, ok, put } from '../fixtures/run-builder.ts';
+import { keyValue, notOk, ok, put, read } from '../fixtures/run-builder.ts';
 import { ampleBudget } from './support/budget.ts';
 
 const [a, b, c, e] = [keyValue('a', 2), keyValue('b', 3), keyValue('c', 5), keyValue('e', 7)];
@@ -112,4 +112,54 @@ test('takes the cause of a revision from a watch that saw only a part of the key
   ] as const;
   const results = judgeHistory({ operations, watchRecords }, ampleBudget());
   expect(results.filter(({ state }) => state === 'illegal')).toEqual([]);
+});
+
+describe.each(['a', 'b'])('of two writes of unknown outcome, that of %s came first', (first) => {
+  const second = first === 'a' ? 'b' : 'a';
+  const violated = (operations: readonly Operation[]) =>
+    judgeHistory({ operations, watchRecords: [] }, ampleBudget())
+      .filter(({ state }) => state === 'illegal')
+      .map(({ property }) => property);
+  const deletes = [
+    put('a', 2, { at: 10 }),
+    put('b', 3, { at: 20 }),
+    notOk('unknown', { kind: 'delete', key: 'a' }, { at: 30 }),
+    notOk('unknown', { kind: 'delete', key: 'b' }, { at: 30 }),
+    put('c', 6, { at: 40 }),
+  ];
+  const gone = { kind: 'range', revision: 4, kvs: [], count: 0 } as const;
+
+  test('as a serializable read shows', () => {
+    const lagging = { at: 50, member: 'm2' };
+    const [one, other] = [first, second].map((key) => read(key, 4, lagging, true));
+    expect(violated([...deletes, one!])).toEqual([]);
+    expect(violated([...deletes, one!, other!])).toEqual(['kv.serializable-snapshot']);
+  });
+
+  test('as a transaction shows that reads an old revision', () => {
+    const success = [{ kind: 'range', key: first, revision: 4 }] as const;
+    const past = ok(
+      { kind: 'txn', compare: [], success, failure: [] },
+      { kind: 'txn', revision: 6, succeeded: true, results: [gone] },
+      { at: 50 },
+    );
+    expect(violated([...deletes, past])).toEqual([]);
+  });
+
+  test('as only the revision shows at which its key was created', () => {
+    const kv = { ...keyValue(first, first === 'a' ? 4 : 5), createRevision: 2, version: 2 };
+    const operations = [
+      notOk('unknown', { kind: 'put', key: 'a', value: 'x' }, { at: 10 }),
+      notOk('unknown', { kind: 'put', key: 'b', value: 'y' }, { at: 10 }),
+      put('a', 4, { at: 20 }),
+      put('b', 5, { at: 30 }),
+      notOk('unknown', { kind: 'put', key: 'c', value: 'z' }, { at: 40 }),
+      ok(
+        { kind: 'range', key: first },
+        { kind: 'range', revision: 6, kvs: [kv], count: 1 },
+        { at: 50 },
+      ),
+    ];
+    expect(violated(operations)).toEqual([]);
+  });
 });

@@ -1,5 +1,4 @@
 import { OutOfBudget, spendTime } from '../budget.ts';
-import { opKind } from '../columns/columns.ts';
 import type { Judgement } from '../judgement.ts';
 import {
   creditCauses,
@@ -36,6 +35,9 @@ export interface ByRevision {
   readonly unknownBecause: string | undefined;
 }
 
+/** The reads that must agree with what fills a hole: of the current revision, of past ones too, or even serializable ones. */
+const trust = { current: 0, past: 1, all: 2 };
+
 /**
  * Algorithm A. etcd numbers every write, so linearizability needs no search: the order of revisions
  * must extend real time, exactly one operation moves the revision from r − 1 to r, and every result
@@ -46,16 +48,19 @@ export function judgeByRevision(judgement: Judgement): ByRevision {
   checkRealTime(judgement);
   bindByEvidence(judgement);
   const readers = bucketReaders(judgement.columns, judgement.lastRevision);
-  const mode = { searching: false, failed: false, pastReads: true, pastReadsFailed: false };
+  const { serializable } = judgement.columns;
+  const mode = { searching: false, failed: false, trusted: trust.all, failedBy: trust.current };
   const replay: Replay = startReplay(judgement, readers, (found) => {
     if (!mode.searching) {
       if (found.kind !== 'lease') reportDisagreement(replay, found);
-    } else if (found.kind !== 'snapshot') mode.failed = true;
-    else if (mode.pastReads && isPastRead(found.op)) mode.failed = mode.pastReadsFailed = true;
+      return;
+    }
+    const ofSnapshot = serializable[found.op] === 1 ? trust.all : trust.past;
+    const needed = found.kind === 'snapshot' ? ofSnapshot : trust.current;
+    if (needed > mode.trusted) return;
+    mode.failed = true;
+    mode.failedBy = Math.max(mode.failedBy, needed);
   });
-  // Only linearizable reads of a past revision show what filled a hole; serializable ones may be stale.
-  const isPastRead = (op: number): boolean => 
-    judgement.columns.kind[op] === opKind.range && judgement.columns.serializable[op] === 0;
   const failed = (): boolean => {
     const was = mode.failed;
     mode.failed = false;
@@ -70,11 +75,13 @@ export function judgeByRevision(judgement: Judgement): ByRevision {
     }
   };
   const searchHoles: SearchHoles = (revision, unowned) => {
+    mode.failedBy = trust.current;
     const found = search(revision, unowned);
-    // If only a wrong read of a past revision is in the way, search again without those reads.
-    if (found.found || isUnexplained(judgement, found) || !mode.pastReadsFailed) return found;
-    mode.pastReads = false;
-    return search(revision, unowned);
+    const isProven = mode.failedBy === trust.past && isUnexplained(judgement, found);
+    if (found.found || isProven || mode.failedBy === trust.current) return found;
+    // Perhaps only wrong reads are in the way, which the replay reports: search again without them.
+    mode.trusted = mode.failedBy - 1;
+    return searchHoles(revision, unowned);
   };
   return replayAll(replay, searchHoles);
 }

@@ -219,9 +219,9 @@ function noteFurthest(search: Search, revision: number): false {
 
 /** Everything that the rest of the search depends on, so that no configuration is tried twice. */
 function describeConfiguration({ volatileKeys, replay, used, unowned }: Search, revision: number) {
-  const { value, mod, version, lease } = replay.machine;
+  const { value, create, mod, version, lease } = replay.machine;
   const state = volatileKeys.map(
-    (key) => `${value[key]}.${mod[key]}.${version[key]}.${lease[key]}`,
+    (key) => `${value[key]}.${create[key]}.${mod[key]}.${version[key]}.${lease[key]}`,
   );
   const causes = unowned.map(({ revision: at, candidates }) => `${at}:${candidates.join('.')}`);
   const taken = [...used].toSorted((a, b) => a - b);
