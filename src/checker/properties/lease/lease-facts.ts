@@ -1,4 +1,4 @@
-import { opKind, opStatus, type Columns } from '../../columns/columns.ts';
+import { kvWords, opKind, opStatus, type Columns } from '../../columns/columns.ts';
 import type { Known } from '../checks.ts';
 
 /** What operations say about one lease. */
@@ -31,7 +31,23 @@ export function collectLeases(columns: Columns): LeaseFacts[] {
     if (kind === opKind.revoke) noteRevoke(columns, op, lease);
     else noteRenewal(columns, op, lease);
   }
+  if (!isWhole(columns)) noteEarlierGrants(columns, facts);
   return facts;
+}
+
+/** Whether the history begins with an empty cluster, so that it has the grant of every lease. */
+export const isWhole = ({ initial, baseRevision }: Columns): boolean =>
+  initial.length === 0 && baseRevision === 0;
+
+/** Clients may choose the id of a lease, and use one again that was granted before the history. */
+function noteEarlierGrants({ initial }: Columns, facts: readonly LeaseFacts[]): void {
+  const attached = new Set(initial.filter((_, at) => at % kvWords === 5));
+  for (const [id, lease] of facts.entries()) {
+    if (lease.grants === 0 || !(attached.has(id) || lease.revokeSentMs < lease.grantSentMs))
+      continue;
+    lease.grants += 1;
+    lease.grantSentMs = -Infinity;
+  }
 }
 
 /** When each revision was first known to exist, by an answer or an event; Infinity if never. */

@@ -5,7 +5,7 @@ import { report } from '../../result.ts';
 import { revokesByRevision } from '../../revision/credit.ts';
 import { entriesOf } from '../../revision/event-log.ts';
 import type { Known, Outcome } from '../checks.ts';
-import { collectLeases, firstSeenMs, type LeaseFacts, suspendedMs } from './lease-facts.ts';
+import { collectLeases, firstSeenMs, isWhole, type LeaseFacts, suspendedMs } from './lease-facts.ts';
 import { checkTimeToLive } from './time-to-live.ts';
 
 type LeaseProperty =
@@ -103,9 +103,8 @@ function invalidBecause(
   lease: LeaseFacts,
   expiredAt: number,
 ): { readonly kind: string; readonly reason: string } | undefined {
-  const wholeLife = columns.initial.length === 0 && columns.baseRevision === 0;
   if (lease.grants === 0) {
-    if (!wholeLife) return undefined;
+    if (!isWhole(columns)) return undefined;
     return { kind: 'never-granted', reason: 'which was never granted' };
   }
   if (columns.returnedMs[op]! < lease.grantSentMs)
