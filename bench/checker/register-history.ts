@@ -12,7 +12,7 @@ export function registerHistory(operations: number): SearchOperation<RegisterCal
     if (request.kind === 'put') {
       history.push({ ...times, key: request.key, call: { kind: 'write', value: request.value } });
     } else if (request.kind === 'range' && result?.kind === 'range') {
-      const value = result.kvs[0]?.value ?? null;
+      const value = result.kvs[0]?.value ?? 'nil';
       history.push({ ...times, key: request.key, call: { kind: 'read', value } });
     }
   }

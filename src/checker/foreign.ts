@@ -28,8 +28,12 @@ function search<Call>(
   kind: ObjectKind<Call>,
   budget: Budget,
 ): ForeignResult {
-  const result = judgeSearch(operations, kind, budget);
   const looked = { operations: operations.length };
+  if (!operations.some(({ call, returned }) => returned !== Infinity && kind.showsValue(call))) {
+    const reason = 'No read was answered, so nothing could have contradicted the writes';
+    return { ...looked, state: 'unknown', reason };
+  }
+  const result = judgeSearch(operations, kind, budget);
   if (result.state !== 'illegal') return { ...looked, ...result };
   return { ...looked, state: 'illegal', proof: explainSearch(operations, result.operations, kind) };
 }
@@ -39,17 +43,25 @@ function search<Call>(
  * failed did not happen: both are left out. Any other operation without an answer is unknown.
  */
 export function parseJepsenKv(text: string): SearchOperation<KeyValueCall>[] {
-  const pattern =
-    /:process (\d+), :type :(invoke|ok|fail), :f :(get|put|append), :key "((?:[^"\\]|\\.)*)", :value (?:nil|"((?:[^"\\]|\\.)*)")/;
   const lineOf = (content: string, at: number): Line | undefined => {
-    const [, client, type, name, key, value = ''] = pattern.exec(content) ?? [];
-    if (type === undefined || name === undefined || key === undefined) {
-      if (!/:process \d.*:type :(invoke|ok)\b/.test(content)) return undefined;
-      throw new DrillError(
-        `line ${at + 1} of the history is not understood: expected \`:get\`, \`:put\` or \`:append\` with a key and a value in quotation marks, received \`${content.trim()}\`.`,
-      );
-    }
-    return { client: Number(client), type, name, key, value };
+    const maps = mapsIn(content).filter((map) => /^\d+$/.test(map.get(':process') ?? ''));
+    const [map] = maps;
+    if (map === undefined) return undefined;
+    const field = (name: string, form: RegExp) => form.exec(map.get(name) ?? '')?.[1];
+    const client = Number(map.get(':process'));
+    const type = field(':type', /^:(invoke|ok|fail|info)$/);
+    const name = field(':f', /^:(\S+)$/) ?? '';
+    const key = field(':key', quoted);
+    const value = map.get(':value') === 'nil' ? '' : field(':value', quoted);
+    const isLost = type === 'info' || (type === 'fail' && map.get(':value') === ':timed-out');
+    if (maps.length === 1 && (isLost || type === 'fail'))
+      return { client, type: isLost ? 'info' : 'fail', name, key: '', value: '' };
+    const isKnown = maps.length === 1 && ['get', 'put', 'append'].includes(name);
+    if (isKnown && type !== undefined && key !== undefined && value !== undefined)
+      return { client, type, name, key, value };
+    throw new DrillError(
+      `line ${at + 1} of the history is not understood: expected one whole \`:get\`, \`:put\` or \`:append\` with a key and a value in quotation marks, received \`${content.trim().slice(0, 200)}\`.`,
+    );
   };
   const callOf = (asked: Line, answer: Line | undefined): KeyValueCall | undefined => {
     const kind = asked.name as KeyValueCall['kind'];
@@ -62,6 +74,28 @@ export function parseJepsenKv(text: string): SearchOperation<KeyValueCall>[] {
   return operationsIn(text, lineOf, callOf, example);
 }
 
+const quoted = /^"(.*)"$/s;
+
+/** The outermost EDN maps that begin in a line, with the text of each value; of a nested one, only its bracket. */
+function mapsIn(content: string): Map<string, string>[] {
+  const maps: string[][] = [];
+  let depth = 0;
+  for (const [token] of content.matchAll(/"(?:[^"\\]|\\.)*"|[()[\]{}]|[^\s,"()[\]{}]+/g)) {
+    if (depth === 0) {
+      if (token === '{') maps.push([]);
+      depth = Number(token === '{');
+      continue;
+    }
+    // A tag such as `#inst` belongs to the next value.
+    if (depth === 1 && token !== '}' && !token.startsWith('#')) maps.at(-1)?.push(token);
+    depth += Number('([{'.includes(token)) - Number(')]}'.includes(token));
+  }
+  return maps.map(
+    (tokens) =>
+      new Map(tokens.flatMap((name, at) => (at % 2 === 0 ? [[name, tokens[at + 1] ?? '']] : []))),
+  );
+}
+
 /**
  * Jepsen's log of one register, with fields separated by tabs. A read that failed or was lost says nothing, and a write
  * that failed did not happen: both are left out. A failed compare-and-set is an answer. Any other operation without an
@@ -72,20 +106,20 @@ export function parseJepsenRegister(text: string): SearchOperation<RegisterCall>
   const lineOf = (content: string, at: number): Line | undefined => {
     const [, client, type, name, value = ''] = pattern.exec(content) ?? [];
     if (type === undefined || name === undefined) return undefined;
-    if (!isOnOneRegister(type, name, value.trim()))
+    // An error may follow the value, even that of an answer.
+    const bare = value.trim().replace(/\t.*|\s+:[\w-]+$/, '');
+    if (!isOnOneRegister(type, name, bare))
       throw new DrillError(
         `line ${at + 1} of the history is not an operation on a single register: expected \`:read nil\`, \`:write 1\` or \`:cas [1 2]\`, received \`${content.trim()}\`. Split a history of several registers into one file for each.`,
       );
     const isLost = value.includes(':timed-out');
-    return { client: Number(client), type: isLost ? 'info' : type, name, key: '', value };
+    return { client: Number(client), type: isLost ? 'info' : type, name, key: '', value: type === 'fail' ? value : bare };
   };
   const callOf = ({ name, value }: Line, answer: Line | undefined): RegisterCall | undefined => {
-    if (name === 'read') {
-      const read = answer?.type === 'ok' ? answer.value.trim() : undefined;
-      return read === undefined ? undefined : { kind: 'read', value: read === 'nil' ? null : read };
-    }
+    if (name === 'read')
+      return answer?.type === 'ok' ? { kind: 'read', value: answer.value } : undefined;
     if (name === 'write')
-      return answer?.type === 'fail' ? undefined : { kind: 'write', value: value.trim() };
+      return answer?.type === 'fail' ? undefined : { kind: 'write', value };
     // With an error after its values, it may never have compared them.
     if (answer?.type === 'fail' && /\]\s+\S/.test(answer.value)) return undefined;
     const [from = '', to = ''] = value.replaceAll(/[[\]]/g, '').trim().split(/\s+/);
@@ -100,7 +134,7 @@ export function parseJepsenRegister(text: string): SearchOperation<RegisterCall>
 function isOnOneRegister(type: string, name: string, value: string): boolean {
   if (name !== 'read' && name !== 'write' && name !== 'cas') return false;
   if (type !== 'invoke' && type !== 'ok') return true;
-  return name === 'cas' ? /^\[[^\s[\]]+ [^\s[\]]+\]$/.test(value) : !value.startsWith('[');
+  return name === 'cas' ? /^\[[^\s[\]]+ [^\s[\]]+\]$/.test(value) : /^[^[]/.test(value);
 }
 
 /** The invocation of an operation, or its end. */
@@ -136,6 +170,10 @@ function operationsIn<Call>(
   for (const [at, content] of text.split(/\r?\n/).entries()) {
     const line = lineOf(content, at);
     if (line === undefined) continue;
+    if (line.type !== 'invoke' && open.get(line.client)?.asked.name !== line.name)
+      throw new DrillError(
+        `line ${at + 1} of the history ends a \`:${line.name}\` that process ${line.client} has not invoked. Pass the whole history of one test.`,
+      );
     if (line.type === 'invoke' || line.type === 'info') close(line.client, Infinity);
     else close(line.client, at, line);
     if (line.type === 'invoke') open.set(line.client, { asked: line, invoked: at });

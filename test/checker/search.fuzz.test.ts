@@ -45,7 +45,7 @@ function compareAll<Call>(
 function randomRegisterCall(random: Random): RegisterCall {
   const value = String(random.below(3));
   const roll = random.next();
-  if (roll < 0.4) return { kind: 'read', value: random.chance(0.2) ? null : value };
+  if (roll < 0.4) return { kind: 'read', value: random.chance(0.2) ? 'nil' : value };
   if (roll < 0.7) return { kind: 'write', value };
   const to = String(random.below(3));
   const ok = random.pick([true, true, false, undefined]);

@@ -17,6 +17,8 @@ export type SearchResult =
 export interface ObjectKind<Call> {
   readonly build: (calls: readonly Call[]) => Model;
   readonly isRead: (call: Call) => boolean;
+  /** Whether its answer depends on the state. */
+  readonly showsValue: (call: Call) => boolean;
   readonly tell: (key: string, call: Call) => string;
 }
 

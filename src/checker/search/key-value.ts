@@ -10,6 +10,7 @@ export type KeyValueCall =
 export const keyValue: ObjectKind<KeyValueCall> = {
   build: keyValueModel,
   isRead: (call) => call.kind === 'get',
+  showsValue: (call) => call.kind === 'get',
   tell: tellCall,
 };
 

@@ -1,27 +1,23 @@
+import { intern, interner } from '../columns/interner.ts';
 import type { ObjectKind } from './judge-search.ts';
 import { anything, nothing, type Model } from './partition.ts';
 
-/** A single register with read, write and compare-and-set. `null` is nil, its initial value. */
+/** A single register with read, write and compare-and-set. Its initial value is `nil`. */
 export type RegisterCall =
-  | { readonly kind: 'read'; readonly value: string | null }
-  | { readonly kind: 'write'; readonly value: string }
+  | { readonly kind: 'read' | 'write'; readonly value: string }
   /** `ok` false is an answer too: the value was not `from`. Absent: not known. */
   | { readonly kind: 'cas'; readonly from: string; readonly to: string; readonly ok?: boolean };
 
 export const register: ObjectKind<RegisterCall> = {
   build: registerModel,
   isRead: (call) => call.kind === 'read' || (call.kind === 'cas' && call.ok === false),
+  showsValue: (call) => call.kind !== 'write',
   tell: tellCall,
 };
 
 function registerModel(calls: readonly RegisterCall[]): Model {
-  const ids = new Map<string | null, number>([[null, 0]]);
-  const idOf = (value: string | null): number => {
-    const known = ids.get(value);
-    if (known !== undefined) return known;
-    ids.set(value, ids.size);
-    return ids.size - 1;
-  };
+  const values = interner('nil');
+  const idOf = (value: string): number => intern(values, value);
   const from = new Int32Array(calls.length);
   const to = new Int32Array(calls.length);
   const fails = new Uint8Array(calls.length);
@@ -31,7 +27,7 @@ function registerModel(calls: readonly RegisterCall[]): Model {
     if (call.kind === 'write') from[op] = anything;
     else from[op] = idOf(call.kind === 'cas' ? call.from : call.value);
     if (call.kind === 'read' || fails[op] === 1) to[op] = nothing;
-    else to[op] = idOf(call.kind === 'write' ? call.value : call.to);
+    else to[op] = idOf(call.kind === 'cas' ? call.to : call.value);
   }
   return {
     initial: 0,
@@ -46,8 +42,7 @@ function registerModel(calls: readonly RegisterCall[]): Model {
 }
 
 function tellCall(_: string, call: RegisterCall): string {
-  if (call.kind === 'read') return `read ${call.value ?? 'nil'}`;
-  if (call.kind === 'write') return `wrote ${call.value}`;
+  if (call.kind !== 'cas') return `${call.kind === 'read' ? 'read' : 'wrote'} ${call.value}`;
   const how = call.ok === false ? 'was refused to change' : 'changed';
   return `${how} ${call.from} to ${call.to}`;
 }

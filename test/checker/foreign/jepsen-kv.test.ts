@@ -52,3 +52,24 @@ test.each([
   ].join('\n');
   expect(judgeForeign('jepsen-kv', text, ampleBudget()).state).toBe(state);
 });
+
+const written = [
+  '{:process 0, :type :invoke, :f :put, :key "0", :value "x"}',
+  '{:process 0, :type :ok, :f :put, :key "0", :value "x"}',
+  '{:process 1, :type :invoke, :f :get, :key "0", :value nil}',
+];
+
+test.each([
+  '{:value "y", :key "0", :time 12, :type :ok, :process 1, :f :get}',
+  '#jepsen.history.Op{:index 3 :type :ok :process 1 :f :get :node {:type :a} :key "0" :value "y"}',
+])('reads fields in any order: %s', (stale) => {
+  const text = [...written, '{:type :info, :process :nemesis, :f :start}', stale].join('\n');
+  expect(judgeForeign('jepsen-kv', text, ampleBudget()).state).toBe('illegal');
+});
+
+test.each([
+  ['on several lines', '{:process 1,\n :type :ok,\n :f :get,\n :key "0",\n :value "y"}'],
+  ['that share a line', `{:process 1, :type :ok, :f :get, :key "0", :value "x"} ${written[0]}`],
+])('refuses operations %s', (_, more) => {
+  expect(() => parseJepsenKv([...written, more].join('\n'))).toThrow('line 4 of the history');
+});

@@ -41,7 +41,7 @@ test('pairs operations by process, keeps lost writes as possible, and ignores lo
 });
 
 test('a write that failed did not happen, unless it only timed out', () => {
-  const judge = (reason: string) =>
+  const stateOf = (reason: string) =>
     judgeSearch(
       parseJepsenRegister(
         [
@@ -54,7 +54,7 @@ test('a write that failed did not happen, unless it only timed out', () => {
       register,
       ampleBudget(),
     ).state;
-  expect([judge('1'), judge(':timed-out')]).toEqual(['illegal', 'legal']);
+  expect([stateOf('1'), stateOf(':timed-out')]).toEqual(['illegal', 'legal']);
 });
 
 test('rejects another format, and says what it expects', () => {
@@ -98,8 +98,40 @@ test.each([
   ['[1 2]', 'illegal'],
   ['[1 2]\t:connection-refused', 'legal'],
 ])('a compare-and-set of the right value that fails with %j is %s', (end, state) => {
-  const text = [':invoke :write 1', ':ok :write 1', ':invoke :cas [1 2]', `:fail :cas ${end}`]
+  const text = [':invoke :write 1', ':ok :write 1', ':invoke :cas [1 2]', `:fail :cas ${end}`, ':invoke :read nil', ':ok :read 1']
     .map((each) => `INFO  jepsen.util - 0 ${each}`)
     .join('\n');
   expect(judgeForeign('jepsen-register', text, ampleBudget()).state).toBe(state);
+});
+
+const judge = (...lines: readonly string[]) => {
+  const text = lines.map((each) => `INFO  jepsen.util - ${each}`).join('\n');
+  return judgeForeign('jepsen-register', text, ampleBudget());
+};
+
+test('nil is the same value in every operation', () => {
+  const created = ['0 :invoke :cas [nil 1]', '0 :ok :cas [nil 1]'];
+  const cleared = ['0 :invoke :write nil', '0 :ok :write nil', '0 :invoke :read nil'];
+  expect(judge(...created, ...cleared, '0 :ok :read nil').state).toBe('legal');
+  expect(judge('0 :invoke :cas [nil 1]', '0 :fail :cas [nil 1]').state).toBe('illegal');
+});
+
+test.each(['\t', ' '])('an error after %j is no part of the value that was read', (space) => {
+  expect(judge('0 :invoke :read nil', `0 :ok :read nil${space}:not-found`).state).toBe('legal');
+});
+
+test('is inconclusive if no answer shows a value', () => {
+  const lost = ['1 :invoke :read nil', '1 :fail :read :timed-out', '2 :invoke :cas [1 2]'];
+  expect(judge('0 :invoke :write 1', '0 :ok :write 1', ...lost)).toMatchObject({
+    state: 'unknown',
+    reason: 'No read was answered, so nothing could have contradicted the writes',
+  });
+});
+
+test.each([
+  ['without its invocation', '1 :ok :write 1'],
+  ['of another operation', '0 :ok :write 1'],
+  ['that is cut off', '0 :ok :read '],
+])('refuses an answer %s', (_, answer) => {
+  expect(() => judge('0 :invoke :read nil', answer)).toThrow('line 2 of the history');
 });
