@@ -4,7 +4,7 @@ import type { Columns } from './columns/columns.ts';
 import type { JudgeInput, JudgeOptions } from './input.ts';
 import { prepareJudgement, type Judgement } from './judgement.ts';
 import { checks, type Outcome } from './properties/checks.ts';
-import { compactedTo } from './properties/compaction.ts';
+import { compactionSentMs } from './properties/compaction.ts';
 import { type PropertyResult, propertyNames, type PropertyName } from './result.ts';
 import { judgeByRevision } from './revision/by-revision.ts';
 
@@ -35,8 +35,8 @@ export function judgeColumns(
     const byRevision = judgeByRevision(judgement);
     const { restarts = [], autoCompaction = false, watchedToEnd = [], followers = [] } = options;
     // Whoever else uses the cluster may compact it.
-    const mayBeCompactedTo =
-      autoCompaction || judgement.shared ? judgement.lastRevision : compactedTo(columns);
+    const compactedMs = compactionSentMs(judgement);
+    if (autoCompaction || judgement.shared) compactedMs.fill(-Infinity);
     const known = {
       judgement,
       byRevision,
@@ -44,7 +44,7 @@ export function judgeColumns(
       watchedToEnd,
       followers,
       suspensions: options.suspensions ?? [],
-      compactedTo: mayBeCompactedTo,
+      compactedMs,
     };
     const outcomes = new Map(checks.flatMap((check) => outcomesOf(() => check(known))));
     return propertyNames.map((property) => settle(property, judgement, outcomes.get(property)));

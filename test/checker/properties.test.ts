@@ -290,7 +290,7 @@ describe('watches', () => {
     expect(judge('watch.bookmarkable', { operations, watchRecords })).toEqual(['after-bookmark']);
   });
 
-  test('may lack the previous value at the compacted revision', () => {
+  test('may lack the previous value only once its compaction was sent', () => {
     const compact = ok(
       { kind: 'compact', revision: 3 },
       { kind: 'compact', revision: 3 },
@@ -310,8 +310,17 @@ describe('watches', () => {
     }));
     const later = { operations, watchRecords: [{ ...created!, request }, ...apart] };
     expect(judge('watch.prevkv', later)).toEqual(['previous-missing']);
-    const compacted = { operations: [...operations, compact], watchRecords };
-    expect(judge('watch.prevkv', compacted)).toBe('not-exercised');
+    const receivedAt = (receivedMs: number) => ({
+      operations: [...operations, compact],
+      watchRecords: later.watchRecords.map((record) => ({ ...record, receivedMs })),
+    });
+    expect(judge('watch.prevkv', receivedAt(30))).toBe('not-exercised');
+    expect(judge('watch.prevkv', receivedAt(29))).toEqual(['previous-missing-at-start']);
+    const tooLate = { ...later, operations: [...operations, compact] };
+    expect(judge('watch.prevkv', tooLate)).toEqual(['previous-missing']);
+    const prev = keyValue('b', 2);
+    const ofOther = { ...events!, events: [putEvent('a', 2), { type: 'put', kv: second, prev } as const] };
+    expect(judge('watch.prevkv', { operations, watchRecords: [watchRecords[0]!, ofOther] })).toEqual(['previous-wrong']);
   });
 
   test('may lack previous values in several responses only until one has its value', () => {

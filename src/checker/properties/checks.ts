@@ -21,8 +21,8 @@ export interface Known {
   readonly watchedToEnd: readonly string[];
   readonly followers: readonly Followers[];
   readonly suspensions: readonly Suspension[];
-  /** Up to this revision the keyspace may be compacted, and previous values gone. */
-  readonly compactedTo: number;
+  /** Per revision: from when on it may be compacted, and the values that it replaced gone. */
+  readonly compactedMs: Float64Array;
 }
 
 /** What a check covered; findings go to `judgement.findings`. */

@@ -1,6 +1,6 @@
 import { askedInEtcd, opKind, opStatus, pastRevision, type Columns } from '../columns/columns.ts';
 import { describeResult } from '../describe.ts';
-import { tell } from '../judgement.ts';
+import { type Judgement, tell } from '../judgement.ts';
 import type { Known, Outcome } from './checks.ts';
 
 /**
@@ -38,14 +38,17 @@ export function checkCompaction({ judgement }: Known): { 'compaction.monotone': 
   return { 'compaction.monotone': { counts } };
 }
 
-/** The highest revision of any compaction that did not fail; 0 without one. */
-export function compactedTo(columns: Columns): number {
-  let highest = 0;
+/** Per revision, when the first compaction of it or of a later one was sent that did not fail; Infinity if none was. */
+export function compactionSentMs({ columns, lastRevision }: Judgement): Float64Array {
+  const sentMs = new Float64Array(lastRevision + 1).fill(Infinity);
   for (let op = 0; op < columns.count; op += 1) {
     if (columns.kind[op] !== opKind.compact || columns.status[op] === opStatus.failed) continue;
-    highest = Math.max(highest, columns.words[columns.offset[op]!]!);
+    const revision = Math.max(0, Math.min(lastRevision, columns.words[columns.offset[op]!]!));
+    sentMs[revision] = Math.min(sentMs[revision]!, columns.invokedMs[op]!);
   }
-  return highest;
+  for (let revision = lastRevision - 1; revision >= 0; revision -= 1)
+    sentMs[revision] = Math.min(sentMs[revision]!, sentMs[revision + 1]!);
+  return sentMs;
 }
 
 /** Everything below `below` was compacted when `op` returned: `local` where its own member said so. */

@@ -76,11 +76,12 @@ function judgeMetadata(pass: StreamPass, event: number, record: number, entry: L
 }
 
 function judgePrevious(pass: StreamPass, event: number, record: number, entry: LogEntry): void {
-  const { events, words } = pass.known.judgement.columns;
+  const { events, records, words } = pass.known.judgement.columns;
   const { before, revision } = entry;
   const at = events.previous[event]!;
   if (!pass.stream.prevKv) return;
-  if (at === -1 && (before.value === -1 || pass.known.compactedTo >= revision)) return;
+  const mayBeCompacted = pass.known.compactedMs[revision]! <= records.receivedMs[record]!;
+  if (at === -1 && (before.value === -1 || mayBeCompacted)) return;
   pass.cases.previous += 1;
   if (at === -1) {
     const kind = racesStart(pass, record, revision)
@@ -90,8 +91,9 @@ function judgePrevious(pass: StreamPass, event: number, record: number, entry: L
     return;
   }
   pass.sawPrevious = true;
-  const [, value, create, mod, version, lease] = words.subarray(at, at + kvWords);
+  const [key, value, create, mod, version, lease] = words.subarray(at, at + kvWords);
   const same =
+    key === entry.key &&
     value === before.value &&
     create === before.create &&
     mod === before.mod &&
