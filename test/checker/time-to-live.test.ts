@@ -122,7 +122,7 @@ describe('the keys of a lease', () => {
 
   test('must have been attached to it', () => {
     expect(judge([attach(100), answer(200, 9, ['a'], 2)])).toBe('legal');
-    expect(judge([attach(100), answer(200, 9, ['b'], 2)])).toEqual(['foreign-key']);
+    expect(judge([attach(100), answer(200, 9, ['a', 'b'], 2)])).toEqual(['foreign-key']);
     expect(judge([answer(100, 9, ['a']), attach(200)])).toEqual(['foreign-key']);
   });
 
@@ -138,5 +138,28 @@ describe('the keys of a lease', () => {
   test('may be outdated if the leader may have changed since', () => {
     const answers = [attach(100), detach(200), renewed(300), answer(400, 9, ['a'], 3)];
     expect(judge(answers, electedAt(250))).toBe('legal');
+  });
+});
+
+describe('a key that was attached during the whole call', () => {
+  const attach = { kind: 'put', key: 'a', value: 'attached', lease } as const;
+  const attached = ok(attach, { kind: 'put', revision: 2 }, { at: 100 });
+  const without = answer(200, 9, [], 2);
+
+  test('must be listed', () => {
+    expect(judge([attached, without])).toEqual(['missing-key']);
+    expect(judge([attached, without, put('b', 3, { at: 300 }), put('a', 4, { at: 400 })])).toEqual([
+      'missing-key',
+    ]);
+  });
+
+  test('may be missing if it came or went meanwhile, or if the leader may have changed', () => {
+    expect(judge([attached, answer(103, 9, [], 2)])).toBe('legal');
+    expect(judge([attached, without, put('a', 3, { at: 204 })])).toBe('legal');
+    const again = ok({ ...attach, value: 'again' }, { kind: 'put', revision: 3 }, { at: 204 });
+    expect(judge([attached, without, again])).toBe('legal');
+    const lost = notOk('unknown', revoke, { at: 150 });
+    expect(judge([attached, lost, without, put('b', 4, { at: 300 })])).toBe('legal');
+    expect(judge([attached, without], electedAt(150))).toBe('not-exercised');
   });
 });

@@ -79,64 +79,81 @@ function leaderKnows({ judgement, followers }: Known, earlier: number, op: numbe
 
 /** The time of a key on a lease: the rows of the writes that attached and detached it; -1 where unknown. */
 interface Attachment {
+  readonly key: number;
   readonly attachedBy: number;
   detachedBy: number;
+  /** The last revision at which it is known to be attached. */
+  through: number;
 }
 
-/** Answers about leases (`asked`) may list only keys that were attached at some moment of the call. */
+/**
+ * Answers about leases (`asked`) may list only keys that were attached at some moment of the call, and must list those
+ * that were attached all the time.
+ */
 function judgeKeys(known: Known, asked: readonly number[]): void {
   if (asked.length === 0) return;
   const { columns } = known.judgement;
   const { words, offset, invokedMs, returnedMs } = columns;
   const attachments = collectAttachments(known);
-  const completeMs = logCompleteUntilMs(known);
+  const sentMs = lastWriteSentMs(known);
   for (const op of asked) {
-    if (returnedMs[op]! >= completeMs) continue;
+    if (returnedMs[op]! >= sentMs.at(-1)!) continue;
     const at = offset[op]!;
-    const attachedMeanwhile = ({ attachedBy, detachedBy }: Attachment): boolean =>
-      (attachedBy === -1 || invokedMs[attachedBy]! <= returnedMs[op]!) &&
-      !leaderKnows(known, detachedBy, op);
-    for (const key of words.subarray(at + 4, at + 4 + words[at + 3]!)) {
-      if (attachments.get(`${words[at]} ${key}`)?.some(attachedMeanwhile)) continue;
-      tell(known.judgement, 'lease.time-to-live', 'foreign-key', [op], () => {
-        const name = textOf(columns.keys[key]);
-        return `${describeResult(columns, op)} and the key ${name}, which was not attached to it`;
-      });
+    const ofLease = attachments.get(words[at]!) ?? [];
+    const listed = new Set(words.subarray(at + 4, at + 4 + words[at + 3]!));
+    const wrong = (kind: string, evidence: number, remark: (name: string) => string, key: number) =>
+      tell(known.judgement, 'lease.time-to-live', kind, [evidence, op], () =>
+        describeResult(columns, op, remark(textOf(columns.keys[key]))),
+      );
+    const foreign = new Set(listed);
+    for (const { key, attachedBy, detachedBy, through } of ofLease) {
+      if (listed.has(key)) {
+        const wasSent = attachedBy === -1 || invokedMs[attachedBy]! <= returnedMs[op]!;
+        if (wasSent && !leaderKnows(known, detachedBy, op)) foreign.delete(key);
+        continue;
+      }
+      // A lease that is about to expire is reported as gone, without keys.
+      const isLive = words[at + 1]! > 0;
+      if (isLive && returnedMs[op]! < sentMs[through]! && leaderKnows(known, attachedBy, op))
+        wrong('missing-key', attachedBy, (name) => `, but without its key ${name}`, key);
     }
+    for (const key of foreign)
+      wrong('foreign-key', -1, (name) => ` and the key ${name}, which was not attached to it`, key);
   }
 }
 
-/** By lease and key. */
-function collectAttachments({ judgement, byRevision }: Known): Map<string, Attachment[]> {
+/** By lease. */
+function collectAttachments({ judgement, byRevision }: Known): Map<number, Attachment[]> {
   const { slot, columns } = judgement;
   const { initial } = columns;
-  const found = new Map<string, Attachment[]>();
+  const found = new Map<number, Attachment[]>();
+  const byKey = new Map<number, Attachment>();
   const attach = (lease: number, key: number, attachedBy: number): void => {
-    const name = `${lease} ${key}`;
-    const all = found.get(name) ?? [];
-    found.set(name, all);
-    all.push({ attachedBy, detachedBy: -1 });
+    const attachment = { key, attachedBy, detachedBy: -1, through: byRevision.knownTo };
+    const all = found.get(lease) ?? [];
+    found.set(lease, all);
+    all.push(attachment);
+    byKey.set(key, attachment);
   };
   for (let at = 0; at < initial.length; at += kvWords)
     if (initial[at + 5] !== 0) attach(initial[at + 5]!, initial[at]!, -1);
   for (const { revision, key, value, lease, before } of entriesOf(byRevision)) {
-    if (value !== -1 && lease === before.lease) continue;
     const owner = slot[revision] ?? -1;
-    const last = found.get(`${before.lease} ${key}`)?.at(-1);
-    if (last !== undefined) last.detachedBy = owner;
+    // Even a put with the same lease detaches its key for a moment.
+    const last = before.lease === 0 ? undefined : byKey.get(key);
+    if (last !== undefined) Object.assign(last, { detachedBy: owner, through: revision - 1 });
     if (value !== -1 && lease !== 0) attach(lease, key, owner);
   }
   return found;
 }
 
-/** Every write that was executed before this time is in the log, because a later one is. */
-function logCompleteUntilMs({ judgement, byRevision }: Known): number {
-  const { effective, revision, invokedMs } = judgement.columns;
-  return invokedMs.reduce(
-    (lastMs, sentMs, op) =>
-      effective[op] === 1 && revision[op]! <= byRevision.knownTo
-        ? Math.max(lastMs, sentMs)
-        : lastMs,
-    -Infinity,
-  );
+/** Per revision of the log, when the last acknowledged write up to it was sent. Later revisions were made after that. */
+function lastWriteSentMs({ judgement: { slot, columns }, byRevision }: Known): Float64Array {
+  const sentMs = new Float64Array(byRevision.knownTo + 1).fill(-Infinity);
+  for (let revision = 1; revision < sentMs.length; revision += 1) {
+    const op = slot[revision]!;
+    const ownMs = columns.effective[op] === 1 ? columns.invokedMs[op]! : -Infinity;
+    sentMs[revision] = Math.max(sentMs[revision - 1]!, ownMs);
+  }
+  return sentMs;
 }
