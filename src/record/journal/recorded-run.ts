@@ -146,7 +146,8 @@ const schemas = {
     setup: z.string(),
     series: z.string(),
     state: z.enum(['pending', 'firing', 'inactive']),
-    value: z.number().optional(),
+    /** Absent if it is infinite or no number, which JSON turns into null. */
+    value: z.number().optional().catch(undefined),
     /** An annotation whose template failed. */
     unreadable: z.string().optional(),
   }),
