@@ -1,9 +1,10 @@
-import type {
-  Compare,
-  Outcome,
-  RangeRequest,
-  Request,
-  TxnOp,
+import {
+  type Compare,
+  type Outcome,
+  type RangeRequest,
+  type Request,
+  type TxnOp,
+  isSerializableRead,
 } from '../record/history/operation.ts';
 import { seededRandom } from '../lib/random.ts';
 import { operationKinds, type LoadSpec, type OperationKind } from './spec.ts';
@@ -27,7 +28,8 @@ export function requestSource(spec: LoadSpec, seed: number, client: number): Req
   let written = 0;
   let swap: { key: string; byValue: boolean } | undefined;
   let read: { key: string; value: string; modRevision: number } | undefined;
-  let lastRevision = 0;
+  /** The revisions that it has seen. The history lacks the state at older ones. */
+  let known: { first: number; last: number } | undefined;
 
   const anyKey = (): string => keys[random.integer(keys.length)] ?? '';
   const put = (at: string) => {
@@ -57,7 +59,8 @@ export function requestSource(spec: LoadSpec, seed: number, client: number): Req
         return { kind: 'range', key: one, serializable: true };
       case 'past-get': {
         const back = random.integer(20);
-        return { kind: 'range', key: one, revision: Math.max(1, lastRevision - back) };
+        const past = known && { revision: Math.max(known.first, known.last - back) };
+        return { kind: 'range', key: one, ...past };
       }
       case 'delete':
         return { kind: 'delete', key: one, ...sometimes({ prevKv: true }) };
@@ -132,8 +135,12 @@ export function requestSource(spec: LoadSpec, seed: number, client: number): Req
       return { kind: 'txn', compare, success: [put(key)], failure: [{ kind: 'range', key }] };
     },
     learn(request, outcome) {
-      if (outcome.status !== 'ok') return;
-      lastRevision = Math.max(lastRevision, outcome.result.revision);
+      if (outcome.status !== 'ok') {
+        known = undefined; // a restore may follow
+        return;
+      }
+      const { revision } = outcome.result;
+      if (!isSerializableRead(request)) known = { first: known?.first ?? revision, last: revision };
       if (request.kind === 'range' && outcome.result.kind === 'range')
         read = outcome.result.kvs.find((kv) => kv.key === request.key);
     },

@@ -151,3 +151,21 @@ test('`putsPerTxn` writes several keys at once, each once', () => {
   }
   expect(new Set(writtenValues(requests)).size).toBe(5 * requests.length);
 });
+
+test('reads no revision from before the first answer, or from before a failure', () => {
+  const source = requestSource(loadSpec({ mix: { 'past-get': 1 } }), 1, 0);
+  const answer = (revision: number): Outcome => ({
+    status: 'ok',
+    result: { kind: 'range', revision, kvs: [], count: 0 },
+  });
+  const askedAfter = (outcome: Outcome) => {
+    source.learn({ kind: 'range', key: 'a' }, outcome);
+    const requests = Array.from({ length: 100 }, () => source.next());
+    return new Set(requests.map((request) => ('revision' in request ? request.revision : 'now')));
+  };
+  expect(source.next()).not.toHaveProperty('revision');
+  expect(askedAfter(answer(500))).toEqual(new Set([500]));
+  expect(askedAfter(answer(502))).toEqual(new Set([500, 501, 502]));
+  expect(askedAfter(failed)).toEqual(new Set(['now']));
+  expect(askedAfter(answer(300))).toEqual(new Set([300]));
+});
