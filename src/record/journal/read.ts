@@ -17,19 +17,16 @@ import { type RecordedRun, recordedRun } from './recorded-run.ts';
 export async function readRun(directory: string): Promise<RecordedRun> {
   const events = await readJournal(join(directory, 'journal.jsonl'));
   const history = historyOf(directory);
-  const problem =
-    history === emptyHistory
-      ? 'history.bin is missing: the run recorded no operations.'
-      : history.cut;
-  if (problem === undefined) return recordedRun(events, history);
-  return recordedRun([...events, warning(events, problem)], history);
+  if (history.cut === undefined) return recordedRun(events, history);
+  return recordedRun([...events, warning(events, history.cut)], history);
 }
 
 /** The history in the folder of a run; empty if drill was killed before it wrote any of `history.bin`. */
 export function historyOf(directory: string): History {
   const path = join(directory, 'history.bin');
   const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
-  return size < fileHeadBytes ? emptyHistory : readHistory(path);
+  if (size >= fileHeadBytes) return readHistory(path);
+  return { ...emptyHistory, cut: 'history.bin is missing or empty.' };
 }
 
 /**

@@ -109,10 +109,10 @@ describe('readRun', () => {
     writeFileSync(path, `${lines.slice(0, 2).join('\n')}\n`);
     writeFileSync(join(folder, 'history.bin'), '');
     const { events, history } = await readRun(folder);
-    expect(history.operationCount).toBe(0);
+    expect(history).toMatchObject({ operationCount: 0, cut: 'history.bin is missing or empty.' });
     expect(events.at(-1)).toMatchObject({
       type: 'warning',
-      message: 'history.bin is missing: the run recorded no operations.',
+      message: 'history.bin is missing or empty.',
     });
   });
 });
