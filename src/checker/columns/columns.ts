@@ -70,6 +70,10 @@ export interface Stream {
   readonly filter: 'noput' | 'nodelete' | undefined;
 }
 
+/** Whether a watch asked for the put, or for the delete (value -1), of a key. */
+export const wants = ({ lo, hi, filter }: Stream, key: number, value: number): boolean =>
+  key >= lo && key < hi && filter !== (value === -1 ? 'nodelete' : 'noput');
+
 /** Responses on watches: those of one watch follow each other, in order of arrival. */
 export interface RecordColumns {
   readonly count: number;

@@ -1,6 +1,5 @@
 import { OutOfBudget, spendTime } from '../budget.ts';
 import { kvWords, opKind, forEachNode } from '../columns/columns.ts';
-import type { Judgement } from '../judgement.ts';
 import {
   creditCauses,
   findCauses,
@@ -9,6 +8,7 @@ import {
   type Unowned,
 } from './credit.ts';
 import { execute, revokeLease } from './execute.ts';
+import { findGlimpses, fitsGlimpses, type Glimpses } from './glimpses.ts';
 import { journalWords, rollBack } from './machine.ts';
 import {
   beginRevision,
@@ -16,7 +16,6 @@ import {
   makeRevision,
   noteWritten,
   type Replay,
-  writesEvent,
 } from './replay.ts';
 import { likeliestGroup } from './watch-log.ts';
 
@@ -46,32 +45,18 @@ export function fillHoles(
   unowned: readonly Unowned[],
   failed: () => boolean,
 ): HoleSearch {
-  const glimpses = findGlimpses(replay.judgement);
-  const search = searchWith(glimpses, replay, first, unowned, failed);
-  // An event that nothing can have caused is a finding about its watch, not about the writes.
-  if (search.found || glimpses.size === 0) return search;
-  return searchWith(new Map(), replay, first, unowned, failed);
-}
-
-/** Events that only watches of a part of the keyspace received, by their revision. */
-type Glimpses = ReadonlyMap<number, readonly number[]>;
-
-function findGlimpses({ columns, slot, log, lastRevision }: Judgement): Glimpses {
-  const { count, revision: revisions } = columns.events;
-  const glimpses = new Map<number, number[]>();
-  for (let event = 0; event < count; event += 1) {
-    const revision = revisions[event]!;
-    if (revision <= columns.startRevision || revision > lastRevision) continue;
-    if (slot[revision] !== -1 || log.head[revision] !== -1) continue;
-    const seen = glimpses.get(revision);
-    if (seen === undefined) glimpses.set(revision, [event]);
-    else seen.push(event);
+  const { judgement } = replay;
+  if (judgement.columns.streams.length > 0) {
+    const glimpses = findGlimpses(judgement, first, findVolatileKeys(replay));
+    const search = searchWith(glimpses, replay, first, unowned, failed);
+    if (search.found) return search;
   }
-  return glimpses;
+  // An event that nothing can have caused is a finding about its watch, not about the writes.
+  return searchWith(undefined, replay, first, unowned, failed);
 }
 
 function searchWith(
-  glimpses: Glimpses,
+  glimpses: Glimpses | undefined,
   replay: Replay,
   first: number,
   unowned: readonly Unowned[],
@@ -94,7 +79,7 @@ function searchWith(
 type Search = ReturnType<typeof startSearch>;
 
 const startSearch = (
-  glimpses: Glimpses,
+  glimpses: Glimpses | undefined,
   replay: Replay,
   first: number,
   unowned: readonly Unowned[],
@@ -105,7 +90,7 @@ const startSearch = (
   failed,
   open: openUnknowns(replay.judgement),
   revokes: revokesByRevision(replay.judgement),
-  volatileKeys: findVolatileKeys(replay),
+  volatileKeys: [...findVolatileKeys(replay)],
   used: new Set<number>(),
   /** Watched revisions without owner met so far. */
   unowned: [...unowned],
@@ -127,11 +112,14 @@ function advance(search: Search, from: number): boolean {
     const caused = noteCauses(search, revision);
     if (!makeRevision(replay, revision)) return branch(search, revision) || undo(search, mark, met);
     checkReaders(replay, revision);
-    if (search.failed() || !caused)
+    if (search.failed() || !caused || !fitsWatches(search, revision))
       return noteFurthest(search, revision) || undo(search, mark, met);
   }
   return everyCauseFits(search) || undo(search, mark, met);
 }
+
+const fitsWatches = ({ replay, glimpses }: Search, revision: number): boolean =>
+  glimpses === undefined || fitsGlimpses(replay, glimpses, revision);
 
 /** False if nothing can have caused the watched events. */
 function noteCauses({ replay, used, open, revokes, unowned }: Search, revision: number): boolean {
@@ -176,8 +164,7 @@ function tryFilling(search: Search, revision: number, filling: Filling): boolean
   if ('op' in filling) execute(machine, judgement.columns, filling.op, revision);
   else revokeLease(machine, filling.lease);
   if (machine.journal.length === mark) return false;
-  const glimpsed = search.glimpses.get(revision) ?? [];
-  if (!glimpsed.every((event) => writesEvent(replay, mark, event))) {
+  if (!fitsWatches(search, revision)) {
     rollBack(machine, mark);
     return false;
   }
@@ -228,7 +215,7 @@ function describeConfiguration({ volatileKeys, replay, used, unowned }: Search, 
   return `${revision}|${taken.join()}|${state.join()}|${causes.join()}`;
 }
 
-function findVolatileKeys({ judgement, machine }: Replay): number[] {
+function findVolatileKeys({ judgement, machine }: Replay): Set<number> {
   const { columns } = judgement;
   const { words } = columns;
   const keys = new Set<number>();
@@ -245,5 +232,5 @@ function findVolatileKeys({ judgement, machine }: Replay): number[] {
     forEachNode(columns, op, open.has(op) ? addRange : addLeased);
   for (let at = 0; at < columns.initial.length; at += kvWords)
     if (columns.initial[at + 5] !== 0) keys.add(columns.initial[at]!);
-  return [...keys];
+  return keys;
 }

@@ -62,6 +62,13 @@ export function deleteKey(machine: Machine, key: number): number {
   return 1;
 }
 
+/** Where the journal has the first write of a key since it was `mark` long, or -1. */
+export function journalEntry({ journal }: Machine, mark: number, key: number): number {
+  for (let at = mark; at < journal.length; at += journalWords)
+    if (journal.data[at] === key) return at;
+  return -1;
+}
+
 /** Undoes every write since the journal was `mark` long. */
 export function rollBack(machine: Machine, mark: number): void {
   const { data } = machine.journal;

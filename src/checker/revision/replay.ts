@@ -4,11 +4,11 @@ import type { Judgement } from '../judgement.ts';
 import { disagreement, execute } from './execute.ts';
 import {
   deleteKey,
+  journalEntry,
   journalWords,
   machineAtStart,
   putKey,
   rollBack,
-  type Machine,
 } from './machine.ts';
 import { rangeAgrees } from './range-agrees.ts';
 import { readsSnapshot, type Readers } from './slots.ts';
@@ -109,7 +109,7 @@ export function writesEvent({ machine, judgement }: Replay, mark: number, event:
   return (
     machine.value[key] === events.value[event] &&
     machine.lease[key] === events.lease[event] &&
-    journaled(machine, mark, key)
+    journalEntry(machine, mark, key) !== -1
   );
 }
 
@@ -162,12 +162,6 @@ function checkEffectFree({ machine, judgement, disagree }: Replay, op: number, r
   if (found === disagreement.none && !wrote) return;
   const kind = found === disagreement.branch ? 'branch' : 'contents';
   disagree({ kind: readsSnapshot(judgement.columns, op) ? 'snapshot' : kind, revision, op });
-}
-
-function journaled({ journal }: Machine, mark: number, key: number): boolean {
-  for (let at = mark; at < journal.length; at += journalWords)
-    if (journal.data[at] === key) return true;
-  return false;
 }
 
 function findNestedReads({ columns, lastRevision }: Judgement): Map<number, NestedRead[]> {

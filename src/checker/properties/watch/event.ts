@@ -1,8 +1,8 @@
-import { kvWords } from '../../columns/columns.ts';
+import { kvWords, wants } from '../../columns/columns.ts';
 import { textOf } from '../../describe.ts';
 import { report, type PropertyName } from '../../result.ts';
 import { entryAt, findEntry, type LogEntry, entriesAt } from '../../revision/event-log.ts';
-import { ownerOf, streamName, wants, type StreamPass, startOf } from './stream-state.ts';
+import { ownerOf, streamName, type StreamPass, startOf } from './stream-state.ts';
 
 /** Judges one delivered event: its place in the stream, then its contents. */
 export function judgeEvent(pass: StreamPass, event: number, record: number): void {

@@ -65,9 +65,5 @@ export function ownerOf({ judgement, byRevision }: Known, revision: number): num
 export const startOf = ({ stream, first }: StreamPass): number =>
   stream.askedRevision === 0 ? Math.min(stream.startRevision, first) : stream.startRevision;
 
-/** Whether a watch asked for the put, or for the delete (value -1), of a key. */
-export const wants = ({ lo, hi, filter }: Stream, key: number, value: number): boolean =>
-  key >= lo && key < hi && filter !== (value === -1 ? 'nodelete' : 'noput');
-
 export const streamName = ({ known, stream }: StreamPass): string =>
   `watch ${stream.name} at ${known.judgement.columns.members[stream.member]}`;
