@@ -29,9 +29,10 @@ export function judgeColumns(
   budget: Budget,
   options: JudgeOptions = {},
 ): PropertyResult[] {
+  let judgement: Judgement | undefined;
   try {
     spendMemory(budget, 2 * sizeOf(columns), 'checking the history');
-    const judgement = prepareJudgement(columns, budget, options.shared);
+    judgement = prepareJudgement(columns, budget, options.shared);
     const byRevision = judgeByRevision(judgement);
     const { restarts = [], autoCompaction = false, watchedToEnd = [], followers = [] } = options;
     // Whoever else uses the cluster may compact it.
@@ -47,10 +48,12 @@ export function judgeColumns(
       compactedMs,
     };
     const outcomes = new Map(checks.flatMap((check) => outcomesOf(() => check(known))));
-    return propertyNames.map((property) => settle(property, judgement, outcomes.get(property)));
+    return settleAll(judgement, (property) => outcomes.get(property));
   } catch (error) {
     if (!(error instanceof OutOfBudget)) throw error;
-    return allUnknown(error.message);
+    if (judgement === undefined) return allUnknown(error.message);
+    // What was found until then stays a violation.
+    return settleAll(judgement, () => ({ counts: {}, unknown: error.message }));
   }
 }
 
@@ -75,6 +78,12 @@ function outcomesOf(
 ): [PropertyName, Outcome][] {
   return Object.entries(check()) as [PropertyName, Outcome][];
 }
+
+const settleAll = (
+  judgement: Judgement,
+  outcomeOf: (property: PropertyName) => Outcome | undefined,
+): PropertyResult[] =>
+  propertyNames.map((property) => settle(property, judgement, outcomeOf(property)));
 
 function settle(
   property: PropertyName,

@@ -1,4 +1,4 @@
-import { OutOfBudget, spendTime } from '../budget.ts';
+import { OutOfBudget, shareOf, spendTime } from '../budget.ts';
 import { kvWords, opKind, forEachNode } from '../columns/columns.ts';
 import {
   creditCauses,
@@ -88,6 +88,8 @@ const startSearch = (
   glimpses,
   replay,
   failed,
+  /** The other checks and epochs need time, too. */
+  budget: shareOf(replay.judgement.budget, 0.5),
   open: openUnknowns(replay.judgement),
   revokes: revokesByRevision(replay.judgement),
   volatileKeys: [...findVolatileKeys(replay)],
@@ -103,8 +105,8 @@ const startSearch = (
 
 /** Replays up to the next hole and branches there; true once the last revision is reached. */
 function advance(search: Search, from: number): boolean {
-  const { replay } = search;
-  const { lastRevision, budget } = replay.judgement;
+  const { replay, budget } = search;
+  const { lastRevision } = replay.judgement;
   const mark = replay.machine.journal.length;
   const met = search.unowned.length;
   for (let revision = from; revision <= lastRevision; revision += 1) {
@@ -146,7 +148,7 @@ function branch(search: Search, revision: number): boolean {
     throw new OutOfBudget(
       `More than ${mostHoles} revisions have no known cause and were seen by no watcher`,
     );
-  spendTime(replay.judgement.budget, 'searching for the cause of unwatched revisions');
+  spendTime(search.budget, 'searching for the cause of unwatched revisions');
   const configuration = describeConfiguration(search, revision);
   if (dead.has(configuration)) return false;
   noteFurthest(search, revision);
