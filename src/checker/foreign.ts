@@ -113,13 +113,18 @@ export function parseJepsenRegister(text: string): SearchOperation<RegisterCall>
         `line ${at + 1} of the history is not an operation on a single register: expected \`:read nil\`, \`:write 1\` or \`:cas [1 2]\`, received \`${content.trim()}\`. Split a history of several registers into one file for each.`,
       );
     const isLost = value.includes(':timed-out');
-    return { client: Number(client), type: isLost ? 'info' : type, name, key: '', value: type === 'fail' ? value : bare };
+    return {
+      client: Number(client),
+      type: isLost ? 'info' : type,
+      name,
+      key: '',
+      value: type === 'fail' ? value : bare,
+    };
   };
   const callOf = ({ name, value }: Line, answer: Line | undefined): RegisterCall | undefined => {
     if (name === 'read')
       return answer?.type === 'ok' ? { kind: 'read', value: answer.value } : undefined;
-    if (name === 'write')
-      return answer?.type === 'fail' ? undefined : { kind: 'write', value };
+    if (name === 'write') return answer?.type === 'fail' ? undefined : { kind: 'write', value };
     // With an error after its values, it may never have compared them.
     if (answer?.type === 'fail' && /\]\s+\S/.test(answer.value)) return undefined;
     const [from = '', to = ''] = value.replaceAll(/[[\]]/g, '').trim().split(/\s+/);

@@ -1,7 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { judgeHistory } from '../../src/checker/judge.ts';
 import type { PropertyName } from '../../src/checker/result.ts';
-import type { KeyValue, Operation, WatchEvent, WatchRecord, WatchRequest } from '../../src/record/history/operation.ts';
+import type {
+  KeyValue,
+  Operation,
+  WatchEvent,
+  WatchRecord,
+  WatchRequest,
+} from '../../src/record/history/operation.ts';
 import { deleteEvent, keyValue, notOk, ok, put, read, stream } from '../fixtures/run-builder.ts';
 import { ampleBudget } from './support/budget.ts';
 
@@ -96,11 +102,11 @@ test('takes the cause of a revision from a watch that saw only a part of the key
     notOk('unknown', { kind: 'put', key: 'b', value: 'value-3' }, { at: 20, client: 2 }),
     notOk('unknown', { kind: 'delete', key: 'a' }, { at: 20, client: 3 }),
   ];
-  const stream = { stream: 'watch-1', member: 'm1', watchId: '0' } as const;
+  const partial = { stream: 'watch-1', member: 'm1', watchId: '0' } as const;
   const watchRecords = [
-    { ...stream, receivedMs: 5, kind: 'created', request: { key: 'a' }, revision: 1, events: [] },
+    { ...partial, receivedMs: 5, kind: 'created', request: { key: 'a' }, revision: 1, events: [] },
     {
-      ...stream,
+      ...partial,
       receivedMs: 30,
       kind: 'events',
       revision: 3,
@@ -164,41 +170,47 @@ describe.each(['a', 'b'])('of two writes of unknown outcome, that of %s came fir
   });
 });
 
-describe.each(['a', 'b'])('a write of %s of unknown outcome made the unwatched revision 4', (key) => {
-  const operations = [
-    put('a', 2, { at: 10 }),
-    put('b', 3, { at: 20 }),
-    notOk('unknown', { kind: 'put', key: 'a', value: 'value-4' }, { at: 30 }),
-    notOk('unknown', { kind: 'put', key: 'b', value: 'value-4' }, { at: 30 }),
-    ok({ kind: 'delete', key: 'a' }, { kind: 'delete', revision: 5, deleted: 1 }, { at: 40 }),
-    put('b', 6, { at: 50 }),
-  ];
-  const violated = (watchRecords: readonly WatchRecord[]) =>
-    judgeHistory({ operations, watchRecords }, ampleBudget())
-      .filter(({ state }) => state === 'illegal')
-      .map(({ property }) => property);
-  const watch = (request: WatchRequest, ...events: WatchEvent[]) =>
-    stream('m1', events, { progress: 6, at: 60 }).map((record) => ({ ...record, request }));
+describe.each(['a', 'b'])(
+  'a write of %s of unknown outcome made the unwatched revision 4',
+  (key) => {
+    const operations = [
+      put('a', 2, { at: 10 }),
+      put('b', 3, { at: 20 }),
+      notOk('unknown', { kind: 'put', key: 'a', value: 'value-4' }, { at: 30 }),
+      notOk('unknown', { kind: 'put', key: 'b', value: 'value-4' }, { at: 30 }),
+      ok({ kind: 'delete', key: 'a' }, { kind: 'delete', revision: 5, deleted: 1 }, { at: 40 }),
+      put('b', 6, { at: 50 }),
+    ];
+    const violated = (watchRecords: readonly WatchRecord[]) =>
+      judgeHistory({ operations, watchRecords }, ampleBudget())
+        .filter(({ state }) => state === 'illegal')
+        .map(({ property }) => property);
+    const watch = (request: WatchRequest, ...events: WatchEvent[]) =>
+      stream('m1', events, { progress: 6, at: 60 }).map((record) => ({ ...record, request }));
 
-  test('as a later version shows', () => {
-    const withVersion = (version: number) =>
-      watch(
-        { key: '\0', end: '\0', startRevision: 6 },
-        { type: 'put', kv: { ...keyValue('b', 6), createRevision: 3, version } },
-      );
-    expect(violated(withVersion(key === 'b' ? 3 : 2))).toEqual([]);
-    expect(violated(withVersion(4))).toEqual(['watch.reliable']);
-  });
+    test('as a later version shows', () => {
+      const withVersion = (version: number) =>
+        watch(
+          { key: '\0', end: '\0', startRevision: 6 },
+          { type: 'put', kv: { ...keyValue('b', 6), createRevision: 3, version } },
+        );
+      expect(violated(withVersion(key === 'b' ? 3 : 2))).toEqual([]);
+      expect(violated(withVersion(4))).toEqual(['watch.reliable']);
+    });
 
-  test('as a later previous value shows', () => {
-    const prev = key === 'a' ? { ...keyValue('a', 4), createRevision: 2, version: 2 } : a;
-    const request = { key: 'a', startRevision: 5, prevKv: true };
-    expect(violated(watch(request, { ...deleteEvent('a', 5), prev }))).toEqual([]);
-  });
+    test('as a later previous value shows', () => {
+      const prev = key === 'a' ? { ...keyValue('a', 4), createRevision: 2, version: 2 } : a;
+      const request = { key: 'a', startRevision: 5, prevKv: true };
+      expect(violated(watch(request, { ...deleteEvent('a', 5), prev }))).toEqual([]);
+    });
 
-  test('as a watch of the other key shows, which received no put', () => {
-    const other = { key: key === 'a' ? 'b' : 'a', startRevision: 4, filter: 'nodelete' } as const;
-    const last = { type: 'put', kv: { ...keyValue('b', 6), createRevision: 3, version: 2 } } as const;
-    expect(violated(watch(other, ...(key === 'a' ? [last] : [])))).toEqual([]);
-  });
-});
+    test('as a watch of the other key shows, which received no put', () => {
+      const other = { key: key === 'a' ? 'b' : 'a', startRevision: 4, filter: 'nodelete' } as const;
+      const last = {
+        type: 'put',
+        kv: { ...keyValue('b', 6), createRevision: 3, version: 2 },
+      } as const;
+      expect(violated(watch(other, ...(key === 'a' ? [last] : [])))).toEqual([]);
+    });
+  },
+);

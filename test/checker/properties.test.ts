@@ -319,8 +319,13 @@ describe('watches', () => {
     const tooLate = { ...later, operations: [...operations, compact] };
     expect(judge('watch.prevkv', tooLate)).toEqual(['previous-missing']);
     const prev = keyValue('b', 2);
-    const ofOther = { ...events!, events: [putEvent('a', 2), { type: 'put', kv: second, prev } as const] };
-    expect(judge('watch.prevkv', { operations, watchRecords: [watchRecords[0]!, ofOther] })).toEqual(['previous-wrong']);
+    const ofOther = {
+      ...events!,
+      events: [putEvent('a', 2), { type: 'put', kv: second, prev } as const],
+    };
+    expect(
+      judge('watch.prevkv', { operations, watchRecords: [watchRecords[0]!, ofOther] }),
+    ).toEqual(['previous-wrong']);
   });
 
   test('may lack previous values in several responses only until one has its value', () => {

@@ -154,7 +154,7 @@ test('`putsPerTxn` writes several keys at once, each once', () => {
 
 test('reads no revision from before the first answer, or from before a failure', () => {
   const source = requestSource(loadSpec({ mix: { 'past-get': 1 } }), 1, 0);
-  const answer = (revision: number): Outcome => ({
+  const at = (revision: number): Outcome => ({
     status: 'ok',
     result: { kind: 'range', revision, kvs: [], count: 0 },
   });
@@ -164,8 +164,8 @@ test('reads no revision from before the first answer, or from before a failure',
     return new Set(requests.map((request) => ('revision' in request ? request.revision : 'now')));
   };
   expect(source.next()).not.toHaveProperty('revision');
-  expect(askedAfter(answer(500))).toEqual(new Set([500]));
-  expect(askedAfter(answer(502))).toEqual(new Set([500, 501, 502]));
+  expect(askedAfter(at(500))).toEqual(new Set([500]));
+  expect(askedAfter(at(502))).toEqual(new Set([500, 501, 502]));
   expect(askedAfter(failed)).toEqual(new Set(['now']));
-  expect(askedAfter(answer(300))).toEqual(new Set([300]));
+  expect(askedAfter(at(300))).toEqual(new Set([300]));
 });

@@ -10,13 +10,7 @@ import {
 import { execute, revokeLease } from './execute.ts';
 import { findGlimpses, fitsGlimpses, type Glimpses } from './glimpses.ts';
 import { journalWords, rollBack } from './machine.ts';
-import {
-  beginRevision,
-  checkReaders,
-  makeRevision,
-  noteWritten,
-  type Replay,
-} from './replay.ts';
+import { beginRevision, checkReaders, makeRevision, noteWritten, type Replay } from './replay.ts';
 import { likeliestGroup } from './watch-log.ts';
 
 /** The cause of a revision that no response and no watcher shows: an operation or a lease expiry. */
@@ -143,7 +137,7 @@ function everyCauseFits({ unowned, used }: Search): boolean {
 }
 
 function branch(search: Search, revision: number): boolean {
-  const { replay, path, dead } = search;
+  const { path, dead } = search;
   if (path.size > mostHoles)
     throw new OutOfBudget(
       `More than ${mostHoles} revisions have no known cause and were seen by no watcher`,

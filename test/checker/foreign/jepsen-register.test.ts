@@ -98,7 +98,14 @@ test.each([
   ['[1 2]', 'illegal'],
   ['[1 2]\t:connection-refused', 'legal'],
 ])('a compare-and-set of the right value that fails with %j is %s', (end, state) => {
-  const text = [':invoke :write 1', ':ok :write 1', ':invoke :cas [1 2]', `:fail :cas ${end}`, ':invoke :read nil', ':ok :read 1']
+  const text = [
+    ':invoke :write 1',
+    ':ok :write 1',
+    ':invoke :cas [1 2]',
+    `:fail :cas ${end}`,
+    ':invoke :read nil',
+    ':ok :read 1',
+  ]
     .map((each) => `INFO  jepsen.util - 0 ${each}`)
     .join('\n');
   expect(judgeForeign('jepsen-register', text, ampleBudget()).state).toBe(state);

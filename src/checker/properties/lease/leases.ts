@@ -5,7 +5,13 @@ import { report } from '../../result.ts';
 import { revokesByRevision } from '../../revision/credit.ts';
 import { entriesOf } from '../../revision/event-log.ts';
 import type { Known, Outcome } from '../checks.ts';
-import { collectLeases, firstSeenMs, isWhole, type LeaseFacts, suspendedMs } from './lease-facts.ts';
+import {
+  collectLeases,
+  firstSeenMs,
+  isWhole,
+  type LeaseFacts,
+  suspendedMs,
+} from './lease-facts.ts';
 import { checkTimeToLive } from './time-to-live.ts';
 
 type LeaseProperty =
