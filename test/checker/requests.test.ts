@@ -8,7 +8,7 @@ import type {
   Result,
   TxnRequest,
 } from '../../src/record/history/operation.ts';
-import { keyValue, ok, put } from '../fixtures/run-builder.ts';
+import { deleteEvent, keyValue, ok, put, putEvent, stream } from '../fixtures/run-builder.ts';
 import { ampleBudget } from './support/budget.ts';
 
 /** Judges one request after `a` was written at revision 2 and `b` at revision 3 and 4. */
@@ -127,4 +127,29 @@ test('nested transactions, which take their branch by the state before the first
   };
   expect(judge(outer, answer(true))).toBe('legal');
   expect(judge(outer, answer(false))).toContain('a nested transaction');
+});
+
+test('a transaction that changes a key twice is not blamed on etcd', () => {
+  const judgeWith = (key: string, watchedValue: string) => {
+    const success = [
+      { kind: 'delete', key: 'b', end: '\0' },
+      { kind: 'put', key, value: 'value-3' },
+    ] as const;
+    const results = [
+      { kind: 'delete', revision: 3, deleted: 1 },
+      { kind: 'put', revision: 3 },
+    ] as const;
+    const replace = ok(
+      { kind: 'txn', compare: [], success, failure: [] },
+      { kind: 'txn', revision: 3, succeeded: true, results },
+      { at: 20 },
+    );
+    const events = [putEvent('b', 2), deleteEvent('b', 3), putEvent(key, 3, watchedValue)];
+    const watchRecords = stream('m1', events, { at: 30 });
+    const operations = [put('b', 2, { at: 10 }), replace];
+    return judgeHistory({ operations, watchRecords }, ampleBudget())[0]?.state;
+  };
+  expect(judgeWith('b', 'value-3')).toBe('unknown');
+  expect(judgeWith('c', 'value-3')).toBe('legal');
+  expect(judgeWith('a', 'wrong')).toBe('illegal');
 });

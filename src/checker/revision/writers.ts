@@ -1,4 +1,13 @@
-import { kept, kvWords, opKind, opStatus, type Columns, forEachNode } from '../columns/columns.ts';
+import {
+  kept,
+  kvWords,
+  noUpperBound,
+  opKind,
+  opStatus,
+  type Columns,
+  forEachExecuted,
+  forEachNode,
+} from '../columns/columns.ts';
 
 /** Who wrote a value: an operation's row, or one of these. */
 export const writer = { nobody: -1, several: -2, initial: -3 } as const;
@@ -57,6 +66,22 @@ export function mayWrite(columns: Columns, op: number): boolean {
     writes ||= columns.words[node] !== opKind.range;
   });
   return writes;
+}
+
+/** etcd refuses a transaction that puts and deletes one key, unless the range of the delete has no end. */
+export function mayChangeKeyTwice(columns: Columns, op: number): boolean {
+  const { words, kind, status, offset } = columns;
+  if (kind[op] !== opKind.txn || status[op] === opStatus.failed) return false;
+  let deletedFrom = Infinity;
+  let highestPut = -1;
+  const visit = (node: number): void => {
+    if (words[node] === opKind.put) highestPut = Math.max(highestPut, words[node + 1]!);
+    if (words[node] === opKind.delete && words[node + 2] === noUpperBound)
+      deletedFrom = Math.min(deletedFrom, words[node + 1]!);
+  };
+  if (status[op] === opStatus.ok) forEachExecuted(words, offset[op]!, visit);
+  else forEachNode(columns, op, visit);
+  return highestPut >= deletedFrom;
 }
 
 /** A failed request does not write, so the other one did. */
