@@ -251,15 +251,13 @@ export function isWrite(request: Request): boolean {
 
 /** Whether a request reads through a round of the quorum (etcd's default). */
 export const isLinearizableRead = (request: Request): boolean =>
-  (request.kind === 'range' || request.kind === 'txn') &&
-  !isWrite(request) &&
-  !isSerializableRead(request);
+  ['range', 'txn'].includes(request.kind) && !isWrite(request) && !isSerializableRead(request);
 
 /** Whether a read asks for a member's own data, without a quorum. A nested transaction always needs one. */
 export function isSerializableRead(request: Request): boolean {
   if (request.kind !== 'txn') return request.kind === 'range' && request.serializable === true;
   const ops = [...request.success, ...request.failure];
-  return ops.length > 0 && ops.every((op) => op.kind === 'range' && isSerializableRead(op));
+  return ops.length > 0 && ops.every((op) => op.kind === 'range' && op.serializable === true);
 }
 
 /** Every put, range and delete of a request, in whichever branch, including nested transactions. */
