@@ -3,17 +3,18 @@ import { resolve } from 'node:path';
 import { newestOf } from '../backup/take/newest-backup.ts';
 import { backupsIn } from '../backup/take/rotate.ts';
 import { machinesIn } from '../cluster/attached/machines.ts';
-import { diagnose } from '../etcd/diagnosis/diagnose.ts';
+import { BrokenCluster, ifBroken } from '../etcd/broken-cluster.ts';
+import { type Diagnosis, diagnose, diagnoseBroken } from '../etcd/diagnosis/diagnose.ts';
 import { readCluster } from '../etcd/diagnosis/read-cluster.ts';
 import { readPrefixes } from '../etcd/diagnosis/read-prefixes.ts';
 import { type ClusterState, clusterState } from '../etcd/diagnosis/state.ts';
-import { DrillError, exitCode, explained } from '../lib/errors.ts';
+import { DrillError, type ExitCode, exitCode, explained } from '../lib/errors.ts';
 import { readText } from '../lib/read-text.ts';
 import { describeIssue } from '../lib/schema-issue.ts';
 import { visible } from '../report/format.ts';
 import { accessFlags, on, readTargets } from './access.ts';
 import { command, json } from './command.ts';
-import { diagnosisText } from './diagnose/diagnosis-text.ts';
+import { brokenText, diagnosisText } from './diagnose/diagnosis-text.ts';
 import { loginOf } from './diagnose/login.ts';
 import type { FlagTable, FlagValues } from './flags.ts';
 import { screen, warnings } from './screen.ts';
@@ -59,15 +60,28 @@ export default command({
     3: 'The cluster could not be read',
   },
   run: async (given) => {
-    const state = given.from === undefined ? await read(given) : readSaved(given.from);
+    const state =
+      given.from === undefined ? await read(given).catch(ifBroken) : readSaved(given.from);
+    if (state instanceof BrokenCluster) {
+      if (given.save !== undefined)
+        warnings.write(
+          `drill: Warning: ${given.save} was not written: too little could be read.\n`,
+        );
+      const diagnosis = diagnoseBroken(state);
+      return report(diagnosis, brokenText(diagnosis), given);
+    }
     if (given.save !== undefined) save(given.save, state);
     const diagnosis = diagnose(state);
-    if (given.json) process.stdout.write(`${JSON.stringify(diagnosis, null, 2)}\n`);
-    else screen.write(`${diagnosisText(state, diagnosis, given).map(visible).join('\n')}\n`);
-    const isBroken = diagnosis.findings.some(({ severity }) => severity === 'failure');
-    return isBroken ? exitCode.violated : exitCode.held;
+    return report(diagnosis, diagnosisText(state, diagnosis, given), given);
   },
 });
+
+function report(diagnosis: Diagnosis, lines: readonly string[], given: Flags): ExitCode {
+  if (given.json) process.stdout.write(`${JSON.stringify(diagnosis, null, 2)}\n`);
+  else screen.write(`${lines.map(visible).join('\n')}\n`);
+  const isBroken = diagnosis.findings.some(({ severity }) => severity === 'failure');
+  return isBroken ? exitCode.violated : exitCode.held;
+}
 
 async function read(given: Flags): Promise<ClusterState> {
   const named = await readTargets(given, process.env);

@@ -52,6 +52,9 @@ export const refusesLogins = /invalid auth token/;
 export const restartForLogins =
   'a member that joined a cluster with authentication may refuse every login until it is restarted';
 
+/** The member accepted the connection, but needs a leader to issue a token. */
+export const unansweredLogin = /could not authenticate.*(no answer within|timed out|no leader)/;
+
 export const nameVoter = 'It is a learner: name a voting member in `--endpoints`.';
 
 const clientAuth = '1.3.6.1.5.5.7.3.2';

@@ -2,6 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { DrillError } from '../lib/errors.ts';
 import { openAdmin } from './admin.ts';
 import type { MemberInfo, MemberStatus } from './admin-answers.ts';
+import { BrokenCluster } from './broken-cluster.ts';
 import { SeveralClusters } from './by-cluster.ts';
 import { type EtcdTarget, openClient } from './client.ts';
 import { startWithAll } from './diagnosis/initial-cluster.ts';
@@ -15,9 +16,9 @@ import {
   isSilence,
   locate,
 } from './locate-member.ts';
+import { explainUnanswered, rescueFrom } from './lost-quorum.ts';
 import { quorum } from './quorum.ts';
 import { startAdded } from './start-added.ts';
-import { quoted } from '../lib/advice.ts';
 
 /** A member of a running cluster, at an address that leads to it and to no other. */
 export interface FoundMember {
@@ -69,7 +70,7 @@ async function findAt(named: readonly EtcdTarget[], electionMs: number): Promise
   const answers = asked.filter(isAnswer);
   const silent = asked.filter(isSilence);
   const [first] = answers;
-  if (first === undefined) throw explainSilence(silent);
+  if (first === undefined) throw await explainUnanswered(silent);
   requireOneCluster(first, answers);
   const listed = await listMembers(answers);
   if (!answers.some(hasLeader))
@@ -190,7 +191,7 @@ async function listMembers(answers: readonly Answer[]): Promise<readonly MemberI
     // It lists proxies, without an id.
     if (!listed.some(({ id }) => id === '0')) return listed;
   } catch (error) {
-    throw explainSilence([{ target, error }]);
+    throw await explainUnanswered([{ target, error }]);
   }
   throw new DrillError(
     `${target.address} is an \`etcd grpc-proxy\`, which does not tell the members. Name them in \`--endpoints\` instead.`,
@@ -223,7 +224,7 @@ async function withLeader(
     const down = unnamed.filter((_, index) => !asked[index] || !isAnswer(asked[index]));
     const next =
       down.length + added.length === 0
-        ? 'All of them answer clients, so check their disks, and the connections between their peer ports.'
+        ? 'All of them answer clients, so check their disks, and the connections between their peer ports'
         : [
             ...(down.length > 0
               ? [`Start those that are down: ${down.map(describeMissing).join(', ')}.`]
@@ -231,10 +232,11 @@ async function withLeader(
             ...added.map(
               (info) => `${describeMissing(info)} has never started: start it ${start(info)}.`,
             ),
-            `If they are lost for good, ${rescue}.`,
+            `If they are lost for good, ${rescue}`,
           ].join(' ');
-    throw new DrillError(
-      `The cluster has no leader: ${needed} of its ${voters.length} voting members must run and reach each other. ${next}`,
+    throw new BrokenCluster(
+      `the cluster has no leader: ${needed} of its ${voters.length} voting members must run and reach each other`,
+      next,
     );
   }
   const urls = added.flatMap(({ peerUrls }) => peerUrls).join(', ');
@@ -242,22 +244,10 @@ async function withLeader(
   const starts = added.map((info) => `Start it at ${info.peerUrls.join(', ')} ${start(info)}.`);
   const rejoin =
     listed.filter((info) => !neverStarted(info)).length > 1
-      ? ` That removes all other members: stop them first, then add them again one by one, and start each ${startAdded}.`
+      ? `. That removes all other members: stop them first, then add them again one by one, and start each ${startAdded}`
       : '';
-  throw new DrillError(
-    `The cluster has lost its quorum, because a member was added that has never started: ${urls}. ${starts.join(' ')} If this address is wrong, or it cannot reach ${others.join(', ')}, the member cannot be removed without a quorum: ${rescue}, or restart the member at ${target.address} once with \`--force-new-cluster\`.${rejoin}`,
+  throw new BrokenCluster(
+    `the cluster has lost its quorum, because a member was added that has never started: ${urls}`,
+    `${starts.join(' ')} If this address is wrong, or it cannot reach ${others.join(', ')}, the member cannot be removed without a quorum: ${rescue}, or restart the member at ${target.address} once with \`--force-new-cluster\`${rejoin}`,
   );
-}
-
-/** How to save the data of a cluster that has lost its quorum for good. */
-function rescueFrom({
-  address,
-  credentials,
-  flags = ['--endpoints', address],
-}: EtcdTarget): string {
-  // Tokens need a leader.
-  if (credentials)
-    return `stop the member at ${address}, copy its \`member/snap/db\`, and restore that with \`--skip-hash-check\``;
-  const command = ['backup', '--from-survivor', ...flags, '--to', 'backups'].map(quoted).join(' ');
-  return `take a backup with \`drill ${command}\`, and restore it`;
 }

@@ -51,6 +51,13 @@ export function diagnosisText(
   ];
 }
 
+/** The same for a cluster that is too broken to be read. */
+export const brokenText = ({ findings }: Diagnosis): string[] => [
+  ...findings.flatMap((finding) => findingLines(finding, [])),
+  '',
+  'Nothing else was checked.',
+];
+
 /** Rules that lack the same share a line. */
 const unseenLines = (unseen: Diagnosis['unseen']): string[] =>
   [...Map.groupBy(unseen, ({ what }) => what)].flatMap(([what, all]) =>

@@ -1,5 +1,6 @@
 import majorOf from 'semver/functions/major.js';
 import { machinesIn } from '../../cluster/attached/machines.ts';
+import { BrokenCluster, ifBroken } from '../../etcd/broken-cluster.ts';
 import { diagnose, findingText } from '../../etcd/diagnosis/diagnose.ts';
 import { readCluster } from '../../etcd/diagnosis/read-cluster.ts';
 import { readPrefixes } from '../../etcd/diagnosis/read-prefixes.ts';
@@ -17,7 +18,7 @@ import { loginOf } from '../diagnose/login.ts';
 import { flag } from '../flag.ts';
 import type { FlagTable, FlagValues } from '../flags.ts';
 import { say, warnings } from '../screen.ts';
-import { resultText } from './result-text.ts';
+import { refusalText, resultText } from './result-text.ts';
 
 const flags = {
   endpoints: flag.text('HOST:PORT,...', 'Name one member; the cluster lists the others'),
@@ -56,7 +57,12 @@ export default command({
       );
       return exitCode.inconclusive;
     }
-    const state = await stateOf(given);
+    const state = await stateOf(given).catch(ifBroken);
+    if (state instanceof BrokenCluster) {
+      const { why, remedy } = state;
+      say(refusalText(given.to, [{ rule: 'unhealthy-member', why, first: `${remedy}.` }]));
+      return exitCode.violated;
+    }
     const refusals = preflight(state, given.to);
     say(resultText(state, given.to, refusals));
     if (refusals.length > 0) return exitCode.violated;

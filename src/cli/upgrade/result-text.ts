@@ -122,13 +122,15 @@ function verdict(
   to: string,
   refusals: readonly Refusal[],
 ): string {
-  if (refusals.length > 0)
-    return [
-      `Not safe to change to ${to}:`,
-      ...refusals.flatMap(({ rule, why, first }) => [`  ${rule}: ${why}.`, `    First: ${first}`]),
-    ].join('\n');
+  if (refusals.length > 0) return refusalText(to, refusals);
   const healthy = `every member is healthy, and the cluster version is ${clusterVersion}`;
   if (isKnownRelease(to)) return `Safe to change to ${to}: ${healthy}.`;
   const newest = minorVersions[minorOf(to)]?.newest ?? Object.values(minorVersions).at(-1)?.newest;
   return `Unknown whether it is safe to change to ${to}: ${healthy}, but the newest release that this version of drill knows is ${newest}. Update drill, or read etcd's changelog and upgrade guide.`;
 }
+
+export const refusalText = (to: string, refusals: readonly Refusal[]): string =>
+  [
+    `Not safe to change to ${to}:`,
+    ...refusals.flatMap(({ rule, why, first }) => [`  ${rule}: ${why}.`, `    First: ${first}`]),
+  ].join('\n');

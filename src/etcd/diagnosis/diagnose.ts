@@ -1,3 +1,4 @@
+import type { BrokenCluster } from '../broken-cluster.ts';
 import { type Problem, remedyText, type Rule } from './rule.ts';
 import { activeAlarm } from './rules/active-alarm.ts';
 import { announcedAddress } from './rules/announced-address.ts';
@@ -100,6 +101,17 @@ export function diagnose(
     unseen: judgements.flatMap(({ rule, result }) =>
       'unseen' in result ? { rule, what: result.unseen } : [],
     ),
+  };
+}
+
+/** No rule has a state to judge. */
+export function diagnoseBroken({ why, remedy }: BrokenCluster): Diagnosis {
+  const rule = 'unhealthy-member';
+  const others = (Object.keys(rules) as RuleName[]).filter((each) => each !== rule);
+  return {
+    findings: [{ severity: 'failure', why, remedy, rule }],
+    passed: [],
+    unseen: others.map((each) => ({ rule: each, what: 'the cluster, which must work first' })),
   };
 }
 

@@ -1,5 +1,6 @@
 import { DrillError, messageOf } from '../../lib/errors.ts';
 import { openAdmin, patientMs } from '../admin.ts';
+import { BrokenCluster } from '../broken-cluster.ts';
 import { nameEach, type Silence, tlsRefusal } from '../explain-silence.ts';
 import { type EtcdTarget, openClient } from '../client.ts';
 import { announcesItself } from '../endpoint.ts';
@@ -164,11 +165,13 @@ function cannotReach(silent: readonly Silence[]): DrillError {
 }
 
 function cannotFind(unknown: readonly MemberInfo[]): DrillError {
-  const who = unknown.map(describeMissing).join(', ');
-  if (unknown.every(neverJoined))
-    return new DrillError(
-      `The cluster was started without ${who}. Start it there if it is down, and name its client address in \`--endpoints\`, too. ${mayHaveData}.`,
+  const absent = unknown.filter(neverJoined);
+  if (absent.length > 0)
+    return new BrokenCluster(
+      `the cluster was started without ${absent.map(describeMissing).join(', ')}`,
+      `Start it there if it is down, and name its client address in \`--endpoints\`, too. ${mayHaveData}`,
     );
+  const who = unknown.map(describeMissing).join(', ');
   return new DrillError(
     unknown.every(announcesItself)
       ? `The member list tells only clients on the same machine where to find ${who}. Name each in \`--endpoints\`, too. If it serves only its own machine, use an SSH tunnel.`

@@ -5,6 +5,7 @@ import { DrillError, messageOf } from '../../lib/errors.ts';
 import { ownAddress } from '../../lib/own-address.ts';
 import type { ClusterState, MemberState } from './state.ts';
 import type { EtcdTarget } from '../client.ts';
+import { BrokenCluster } from '../broken-cluster.ts';
 import { inAnotherCluster } from '../by-cluster.ts';
 import { endpointText } from '../endpoint.ts';
 import { EtcdError } from '../error.ts';
@@ -39,6 +40,12 @@ export async function readState(
     );
     if (/user name is empty|permission denied/.test(who.join()))
       throw new DrillError(`${who.join(', ')}: log in as root with \`--user\`.`);
+    // A member lists alarms through the log, and only after it has told its status.
+    if (/Alarm on \S+ failed: [^)]*(timed out|no answer within|no leader)/.test(who.join()))
+      throw new BrokenCluster(
+        `no member that answers can commit: ${who.join(', ')}`,
+        'Read the logs of the members, and check their disks and the connections between their peer ports',
+      );
     throw new DrillError(
       `No member answers: ${who.join(', ')}. Check that etcd is running, that these are client addresses, and the credentials (\`--cacert\`, \`--cert\`, \`--key\`, \`--user\`).`,
     );

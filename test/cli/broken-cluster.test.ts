@@ -1,0 +1,38 @@
+import { expect, test } from 'vitest';
+import { drillHere } from '../fixtures/drill.ts';
+import { type FakeMember, startFakeMembers } from '../fixtures/fake-members.ts';
+
+async function perform(members: readonly FakeMember[], ...words: readonly string[]) {
+  await using cluster = await startFakeMembers(members);
+  return await drillHere([...words, '--endpoints', cluster.at(1)[0]?.address ?? '']);
+}
+
+const stuck = [{ fails: { Alarm: 'request timed out' } }];
+
+test.each<[string, readonly FakeMember[], string]>([
+  ['has no leader', [{ leader: 0 }, { urls: ['http://127.0.0.1:1'] }], 'The cluster has no leader'],
+  ['commits nothing', stuck, 'No member that answers can commit'],
+  ['a member never joined', [{}, {}, { urls: [] }], 'The cluster was started without m3'],
+])(
+  'a cluster is broken that %s',
+  async (_, members, text) => {
+    const { exitCode, stdout } = await perform(members, 'diagnose', '--quick');
+    expect(stdout).toContain(`✗ ${text}`);
+    expect(exitCode).toBe(1);
+  },
+  30_000,
+);
+
+test('a broken cluster is a finding in JSON, and blocks an upgrade', async () => {
+  const { stdout } = await perform(stuck, 'diagnose', '--quick', '--json');
+  expect(JSON.parse(stdout)).toMatchObject({ findings: [{ severity: 'failure' }], passed: [] });
+  expect(await perform(stuck, 'upgrade', 'check', '--to', '3.7.4')).toMatchObject({
+    exitCode: 1,
+    stdout: expect.stringMatching(/^Not safe to change to 3\.7\.4:/) as string,
+  });
+});
+
+test('a cluster that refuses drill is not broken', async () => {
+  const refusing = [{ fails: { Alarm: 'permission denied' } }];
+  expect(await perform(refusing, 'diagnose', '--quick')).toMatchObject({ exitCode: 3 });
+});
