@@ -158,12 +158,13 @@ async function askAll(
   for (const startedMs = performance.now(); ; await pause(betweenRoundsMs)) {
     const asked = await Promise.all(named.map(askStatus));
     const answers = asked.filter(isAnswer);
-    const isDecided = answers.length === 0 || answers.some(hasLeader);
+    const isDecided = answers.every(({ status }) => status.isLearner) || answers.some(hasLeader);
     if (isDecided || performance.now() - startedMs > electionMs) return asked;
   }
 }
 
-const hasLeader = ({ status }: Answer): boolean => status.leader !== undefined;
+/** A learner calls no election, so it never forgets its last leader. */
+const hasLeader = ({ status }: Answer): boolean => status.leader !== undefined && !status.isLearner;
 
 function requireOneCluster({ target, status }: Answer, answers: readonly Answer[]): void {
   const other = answers.find((each) => each.status.clusterId !== status.clusterId);

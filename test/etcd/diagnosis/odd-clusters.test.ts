@@ -1,0 +1,18 @@
+import { expect, test } from 'vitest';
+import { diagnose } from '../../../src/etcd/diagnosis/diagnose.ts';
+import { readCluster } from '../../../src/etcd/diagnosis/read-cluster.ts';
+import { findMembers } from '../../../src/etcd/find-members.ts';
+import { startFakeMembers } from '../../fixtures/fake-members.ts';
+
+const closed = (port: number) => ({ member: `127.0.0.1:${port}`, address: `127.0.0.1:${port}` });
+const downAt = (port: number) => ({ urls: [`http://127.0.0.1:${port}`] });
+
+async function failuresOf(...given: Parameters<typeof readCluster>) {
+  const { findings } = diagnose((await readCluster(...given)).state);
+  return findings.filter(({ severity }) => severity === 'failure');
+}
+
+test('a learner that remembers a leader does not hide a lost quorum', async () => {
+  await using cluster = await startFakeMembers([{ leader: 0 }, downAt(1), { isLearner: true }]);
+  await expect(findMembers(cluster.at(1, 3), 0)).rejects.toThrow('The cluster has no leader');
+});
