@@ -9,6 +9,7 @@ import { startWithAll } from './diagnosis/initial-cluster.ts';
 import { explainSilence, type Silence } from './explain-silence.ts';
 import {
   type Answer,
+  announces,
   answersWithinMs,
   askStatus,
   idsBehind,
@@ -83,13 +84,20 @@ async function findAt(named: readonly EtcdTarget[], electionMs: number): Promise
     if (ids.length === 1) reached.set(answer.status.memberId, answer);
   }
   const started = listed.filter((info) => !neverStarted(info));
-  const found = await Promise.all(
+  const located = await Promise.all(
     started.map(async (info) => {
-      const located = reached.get(info.id) ?? (await locate(info, first, listed));
-      // A named address that does not answer is probably that of a missing member.
-      return { info, asked: located && isAnswer(located) ? located : (silent.shift() ?? located) };
+      const there = reached.get(info.id) ?? (await locate(info, first, listed));
+      if (there && isAnswer(there)) return { info, there };
+      const own = silent.find(({ target }) => announces(info, target.address));
+      return { info, there, own };
     }),
   );
+  const left = silent.filter((each) => located.every(({ own }) => own !== each));
+  // Any other named address that does not answer is probably that of a missing member.
+  const found = located.map(({ info, there, own }) => ({
+    info,
+    asked: there && isAnswer(there) ? there : (own ?? left.shift() ?? there),
+  }));
   return {
     members: found.flatMap(({ info, asked: answer }) => {
       if (!answer || !isAnswer(answer)) return [];
@@ -100,7 +108,7 @@ async function findAt(named: readonly EtcdTarget[], electionMs: number): Promise
       silence && isAnswer(silence) ? [] : [{ info, ...(silence && { silence }) }],
     ),
     // What is left belongs to no missing member, nor to one that has never started.
-    strangers: silent.slice(listed.length - started.length),
+    strangers: left.slice(listed.length - started.length),
     listed,
     behind,
   };

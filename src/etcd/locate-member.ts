@@ -71,9 +71,10 @@ export async function idsBehind(
 }
 
 const ownersOf = (address: string, listed: readonly MemberInfo[]): MemberInfo[] =>
-  listed.filter(({ clientUrls }) =>
-    clientUrls.some((url) => endpointOf(url, 'http').address === address),
-  );
+  listed.filter((info) => announces(info, address));
+
+export const announces = ({ clientUrls }: MemberInfo, address: string): boolean =>
+  clientUrls.some((url) => endpointOf(url, 'http').address === address);
 
 /**
  * Tries the addresses that a member announces, with the certificates and the user of `asked`. A loopback address in the

@@ -16,3 +16,10 @@ test('a learner that remembers a leader does not hide a lost quorum', async () =
   await using cluster = await startFakeMembers([{ leader: 0 }, downAt(1), { isLearner: true }]);
   await expect(findMembers(cluster.at(1, 3), 0)).rejects.toThrow('The cluster has no leader');
 });
+
+test('a named address that is down belongs to the member that announces it', async () => {
+  await using cluster = await startFakeMembers([{}, {}, {}, downAt(1), downAt(2)]);
+  const { missing, strangers } = await findMembers([...cluster.at(1), ...[3, 2, 1].map(closed)]);
+  expect(missing.map(({ silence }) => silence?.target)).toEqual([1, 2].map(closed));
+  expect(strangers.map(({ target }) => target)).toEqual([closed(3)]);
+});

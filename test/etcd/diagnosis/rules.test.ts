@@ -617,7 +617,7 @@ const broken: readonly [string, Partial<ClusterState>, RegExp][] = [
   [
     'stranger',
     { strangers: ['10.0.0.4:2379'] },
-    /nothing answers at 10\.0\.0\.4:2379, .*misses no member.*member add/i,
+    /nothing answers at 10\.0\.0\.4:2379, .*no member announces this address.*member add/i,
   ],
   ['space', m2({ dbSizeBytes: 8500 }), /m2 uses 85% of its quota of 9\.8 KiB/],
   [

@@ -11,7 +11,7 @@ export const stranger: Rule = (state) => {
   return judged(
     strangers.map((address) => ({
       severity: 'warning',
-      why: `nothing answers at ${address}, and the cluster misses no member: one may have been removed there`,
+      why: `nothing answers at ${address}, and no member announces this address: one may have been removed there`,
       remedy: `If it was removed for good, also remove the address from all clients. To get it back, ${distribution?.join ?? `add it, and start it ${startAdded}`}`,
       ...(!distribution && {
         commands: [etcdctl(state, ['member', 'add', 'NAME', '--peer-urls=URL'])],
