@@ -1435,3 +1435,15 @@ test('names `--peer-cert-allowed-cn` for a member with a valid certificate that 
   expect(remedyWith('peer')).toMatch(/`--peer-cert-allowed-cn`.* the same value as the others/);
   expect(remedyWith('other', 'it lacks the last 20,000 log entries')).not.toContain('allowed-cn');
 });
+
+test('two members that nobody can connect to cannot connect to each other', () => {
+  const members = healthy.members.map((each) => ({
+    ...each,
+    reaches: each.name === 'm1' ? [] : ['m1-id'],
+  }));
+  expect(diagnose({ ...healthy, members }, ['peer-address']).findings).toMatchObject([
+    { severity: 'failure', why: expect.stringMatching(/^m2 and m3 .*if m1 fails/) as string },
+    { severity: 'warning', member: 'm2' },
+    { severity: 'warning', member: 'm3' },
+  ]);
+});

@@ -28,9 +28,7 @@ export const peerAddress: Rule = (state) => {
         ({ whose, isForServersOnly }) => isForServersOnly && whose === peerCertificateOf(name),
       ),
   );
-  const links = peerLinks(
-    members.filter((each) => each.unhealthy === undefined && !alone.includes(each)),
-  );
+  const links = peerLinks(members.filter(({ unhealthy }) => unhealthy === undefined));
   const unknown = links.filter((link) => link.state === 'unknown');
   const problems = [
     ...alone.map((member) => problemOf(state, member)),
