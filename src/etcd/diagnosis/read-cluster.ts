@@ -23,6 +23,7 @@ import type { Machine } from './machine.ts';
 import { readCertificates, refusedAt } from './read-certificates.ts';
 import { readInitialCluster } from './read-initial-cluster.ts';
 import { readState, type Unreported } from './read-state.ts';
+import { splitOff } from './split-off.ts';
 import type { ClusterState } from './state.ts';
 import { revisionToCompact } from './revision-to-compact.ts';
 import { watchMember } from './watch.ts';
@@ -49,7 +50,7 @@ export async function readCluster(
   readonly voter: EtcdTarget | undefined;
   readonly answering: readonly EtcdTarget[];
 }> {
-  const { members, missing, strangers, listed: told } = await findMembers(named);
+  const { members, missing, strangers, behind, listed: told } = await findMembers(named);
   const forgotten = await forgottenLearners(members);
   const listed = told.map((info) =>
     forgotten.includes(info.id) ? { ...info, isLearner: true } : info,
@@ -72,7 +73,8 @@ export async function readCluster(
     a.target.member.localeCompare(b.target.member),
   );
   const targets = all.map(({ target }) => target);
-  const voter = members.find(({ info }) => !info.isLearner)?.target;
+  const apart = await splitOff(members);
+  const voter = members.find(({ info, name }) => !info.isLearner && !apart.includes(name))?.target;
   await using machines = new AsyncDisposableStack();
   const watch = async (target: EtcdTarget) => {
     const found = members.find(({ name }) => name === target.member);
@@ -88,7 +90,8 @@ export async function readCluster(
       readState(
         clients.map((client) => {
           const { member: name, ...rest } = client.target;
-          return { ...rest, name, clusterId, admin: openAdmin(client) };
+          const isSplitOff = apart.includes(name);
+          return { ...rest, name, clusterId, isSplitOff, admin: openAdmin(client) };
         }),
         unreported,
       );
@@ -147,6 +150,9 @@ export async function readCluster(
         certificates,
         ...access,
         strangers: strangers.map(({ target }) => target.address),
+        unlisted: [...behind].flatMap(([address, ids]) =>
+          ids.flatMap((id) => (listed.some((info) => info.id === id) ? [] : { address, id })),
+        ),
       },
       voter,
       answering: members.map(({ target }) => target),

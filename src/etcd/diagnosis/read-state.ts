@@ -17,6 +17,8 @@ export interface StateTarget extends Pick<EtcdTarget, 'address' | 'tls'> {
   readonly admin: EtcdAdmin;
   /** The cluster that it should belong to, if known. */
   readonly clusterId?: string | undefined;
+  /** Whether it runs in another cluster with the same id. */
+  readonly isSplitOff?: boolean;
 }
 
 /** What no member reports; see `ClusterState`. */
@@ -112,7 +114,7 @@ async function ask(target: StateTarget, unreported: Unreported): Promise<Asked> 
       readVersion(target).catch(() => undefined),
     ]);
     const { clusterId: otherCluster } = status;
-    if (target.clusterId !== undefined && otherCluster !== target.clusterId) {
+    if (target.isSplitOff || otherCluster !== (target.clusterId ?? otherCluster)) {
       const unhealthy = inAnotherCluster(otherCluster);
       return { member: { ...known, ...silent, otherCluster, unhealthy } };
     }

@@ -128,6 +128,11 @@ export const clusterState = z.object({
   listed: z.array(listedMember).readonly().optional(),
   /** Named addresses that do not answer, and that belong to no member in the list. */
   strangers: texts.optional(),
+  /** Named addresses at which a member answers that is not in the list. */
+  unlisted: z
+    .array(z.object({ address: z.string(), id: z.string() }))
+    .readonly()
+    .optional(),
   /** Active alarms, each once. */
   alarms: z
     .array(z.object({ memberId: z.string(), alarm: z.enum(['NOSPACE', 'CORRUPT']) }))

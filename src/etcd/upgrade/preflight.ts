@@ -38,6 +38,7 @@ const general: readonly RuleName[] = [
   'learner',
   'space',
   'never-started',
+  'stranger',
   'own-cluster',
   // A member keeps its connections when a certificate expires, but gets none after its restart.
   'certificates',
@@ -45,7 +46,13 @@ const general: readonly RuleName[] = [
   'peer-address',
 ];
 /** Of these, only what is urgent. */
-const urgent: readonly RuleName[] = ['space', 'own-cluster', 'certificates', 'peer-address'];
+const urgent: readonly RuleName[] = [
+  'space',
+  'stranger',
+  'own-cluster',
+  'certificates',
+  'peer-address',
+];
 
 /**
  * Every known reason not to upgrade or downgrade the cluster to `to`, one member at a time. Unknown facts

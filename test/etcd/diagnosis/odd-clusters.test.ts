@@ -23,3 +23,18 @@ test('a named address that is down belongs to the member that announces it', asy
   expect(missing.map(({ silence }) => silence?.target)).toEqual([1, 2].map(closed));
   expect(strangers.map(({ target }) => target)).toEqual([closed(3)]);
 });
+
+test.each([
+  ['only another one is named', [1], /^m3 runs in a cluster of its own.*--force-new-cluster/],
+  ['it is named first', [3, 1], /answers as the member 1, which is not in the member list/],
+])('finds a member that was forced into a cluster of its own, if %s', async (_, named, why) => {
+  await using cluster = await startFakeMembers([{}, {}, { leader: 3, lists: [3] }]);
+  expect(await failuresOf(cluster.at(...named))).toMatchObject([
+    { why: expect.stringMatching(why) as string },
+  ]);
+});
+
+test('two leaders around an election are no split', async () => {
+  await using cluster = await startFakeMembers([{}, {}, { leader: 3 }]);
+  expect(await failuresOf(cluster.at(1))).toEqual([]);
+});

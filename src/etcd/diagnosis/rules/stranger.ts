@@ -1,22 +1,39 @@
 import { startAdded } from '../../start-added.ts';
 import { etcdctl } from '../commands.ts';
 import { distributionOf } from '../distribution.ts';
-import { judged, type Rule } from '../rule.ts';
+import { judged, type Problem, type Rule } from '../rule.ts';
 
 /** A member that was removed does not start again, and its cluster does not miss it. */
 export const stranger: Rule = (state) => {
-  const { strangers } = state;
+  const { strangers, unlisted = [] } = state;
   if (strangers === undefined) return { unseen: 'the addresses that were named' };
   const distribution = distributionOf(state);
   return judged(
-    strangers.map((address) => ({
-      severity: 'warning',
-      why: `nothing answers at ${address}, and no member announces this address: one may have been removed there`,
-      remedy: `If it was removed for good, also remove the address from all clients. To get it back, ${distribution?.join ?? `add it, and start it ${startAdded}`}`,
-      ...(!distribution && {
-        commands: [etcdctl(state, ['member', 'add', 'NAME', '--peer-urls=URL'])],
-      }),
-    })),
+    [
+      ...unlisted.map(stillRunning),
+      ...strangers.map((address): Problem => ({
+        severity: 'warning',
+        why: `nothing answers at ${address}, and no member announces this address: one may have been removed there`,
+        remedy: `If it was removed for good, also remove the address from all clients. To get it back, ${distribution?.join ?? `add it, and start it ${startAdded}`}`,
+        ...(!distribution && {
+          commands: [etcdctl(state, ['member', 'add', 'NAME', '--peer-urls=URL'])],
+        }),
+      })),
+    ],
     'every named address leads to a member',
   );
 };
+
+/** It stops once it hears of its removal, so it is cut off from the members in the list. */
+const stillRunning = ({
+  address,
+  id,
+}: {
+  readonly address: string;
+  readonly id: string;
+}): Problem => ({
+  severity: 'failure',
+  why: `${address} answers as the member ${id}, which is not in the member list: it was removed, or \`--force-new-cluster\` has split the cluster. Its clients see other data`,
+  remedy:
+    'Decide which members to keep. Back up the others, because clients may have written there. Then stop them, and remove their addresses from all clients',
+});

@@ -122,10 +122,14 @@ function problemOf(state: ClusterState, member: MemberState): Problem {
       why: `the cluster was started without ${name}, which does not answer (${unhealthy})`,
       remedy: `Start ${name}, and read its log if it stops again. ${mayHaveData}`,
     };
+  const cause =
+    otherCluster === state.clusterId
+      ? 'with the same id: it was started with `--force-new-cluster`, which it must not use again'
+      : `${otherCluster}: it was started without its data, or restored alone`;
   if (otherCluster !== undefined)
     return {
       ...failure,
-      why: `${name} runs in a cluster of its own, ${otherCluster}: it was started without its data, or restored alone`,
+      why: `${name} runs in a cluster of its own, ${cause}`,
       remedy: `Clients may have written there, so back it up first. Then stop ${name}, ${how}`,
       commands: [backupOf(state, member), ...commands],
     };
