@@ -6,7 +6,6 @@ import { type EtcdTarget, openClient } from '../client.ts';
 import { announcesItself } from '../endpoint.ts';
 import {
   describeMissing,
-  findMembers,
   mayHaveData,
   nameOf,
   neverJoined,
@@ -17,6 +16,7 @@ import { Auth } from '../proto/etcd_pb.js';
 import { rpc } from '../rpc.ts';
 import type { MemberInfo } from '../admin-answers.ts';
 import { findDifferences } from './find-differences.ts';
+import { findNamedCluster } from './find-named-cluster.ts';
 import { forgottenLearners } from './forgotten-learners.ts';
 import { heardBy } from './heard-by.ts';
 import type { Machine } from './machine.ts';
@@ -50,7 +50,7 @@ export async function readCluster(
   readonly voter: EtcdTarget | undefined;
   readonly answering: readonly EtcdTarget[];
 }> {
-  const { members, missing, strangers, behind, listed: told } = await findMembers(named);
+  const { members, missing, strangers, behind, listed: told } = await findNamedCluster(named);
   const forgotten = await forgottenLearners(members);
   const listed = told.map((info) =>
     forgotten.includes(info.id) ? { ...info, isLearner: true } : info,

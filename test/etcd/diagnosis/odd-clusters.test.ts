@@ -38,3 +38,16 @@ test('two leaders around an election are no split', async () => {
   await using cluster = await startFakeMembers([{}, {}, { leader: 3 }]);
   expect(await failuresOf(cluster.at(1))).toEqual([]);
 });
+
+test('a member that started a new cluster is a failure, also if it is named', async () => {
+  await using cluster = await startFakeMembers([{}, {}, { clusterId: 11, leader: 3, lists: [3] }]);
+  expect(await failuresOf(cluster.at(3, 1, 2))).toMatchObject([{ member: 'm3' }]);
+});
+
+test('clusters that do not miss each other cannot be read together', async () => {
+  await using cluster = await startFakeMembers([
+    { lists: [1] },
+    { clusterId: 11, leader: 2, lists: [2] },
+  ]);
+  await expect(readCluster(cluster.at(1, 2))).rejects.toThrow('belong to different clusters');
+});
