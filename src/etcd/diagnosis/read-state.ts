@@ -9,6 +9,7 @@ import { BrokenCluster } from '../broken-cluster.ts';
 import { inAnotherCluster } from '../by-cluster.ts';
 import { endpointText } from '../endpoint.ts';
 import { EtcdError } from '../error.ts';
+import { unansweredLogin } from '../explain-silence.ts';
 import { type MemberVersion, readVersion } from './read-version.ts';
 
 /** How to reach a member. */
@@ -155,6 +156,7 @@ async function ask(target: StateTarget, unreported: Unreported): Promise<Asked> 
     const isReached =
       error instanceof EtcdError &&
       (error.kind !== 'never-sent' ||
+        unansweredLogin.test(unhealthy) ||
         (unhealthy.includes('no connection within') && (await ownAddress(address)) !== undefined));
     return { member: { ...known, ...silent, isReached, unhealthy } };
   }

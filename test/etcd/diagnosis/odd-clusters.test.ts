@@ -51,3 +51,16 @@ test('clusters that do not miss each other cannot be read together', async () =>
   ]);
   await expect(readCluster(cluster.at(1, 2))).rejects.toThrow('belong to different clusters');
 });
+
+test('a member that cannot log anybody in runs, and is not to be started', async () => {
+  await using cluster = await startFakeMembers([
+    {},
+    {},
+    { leader: 0, fails: { Authenticate: 'request timed out' } },
+  ]);
+  const credentials = { user: 'root', password: () => 'secret' };
+  const failures = await failuresOf(cluster.at(1).map((target) => ({ ...target, credentials })));
+  expect(failures).toMatchObject([
+    { member: 'm3', remedy: expect.stringMatching(/^Read the log of m3/) as string },
+  ]);
+});
