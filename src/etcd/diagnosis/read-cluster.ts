@@ -12,6 +12,7 @@ import {
   neverStarted,
 } from '../find-members.ts';
 import { hashInTurn } from '../hash-in-turn.ts';
+import { answersWithinMs } from '../locate-member.ts';
 import { Auth } from '../proto/etcd_pb.js';
 import { rpc } from '../rpc.ts';
 import type { MemberInfo } from '../admin-answers.ts';
@@ -45,6 +46,7 @@ export interface ReadOptions {
 export async function readCluster(
   named: readonly EtcdTarget[],
   { watchMs = 0, machineOf = async () => undefined }: ReadOptions = {},
+  mayRepeat = true,
 ): Promise<{
   readonly state: ClusterState;
   readonly voter: EtcdTarget | undefined;
@@ -74,7 +76,10 @@ export async function readCluster(
   );
   const targets = all.map(({ target }) => target);
   const apart = await splitOff(members);
-  const voter = members.find(({ info, name }) => !info.isLearner && !apart.includes(name))?.target;
+  const voters = members.flatMap(({ info, name, target }) =>
+    info.isLearner || apart.includes(name) ? [] : target,
+  );
+  const [voter] = voters;
   await using machines = new AsyncDisposableStack();
   const watch = async (target: EtcdTarget) => {
     const found = members.find(({ name }) => name === target.member);
@@ -105,6 +110,14 @@ export async function readCluster(
       askForAccess(voter),
       Promise.all(targets.map(watch)),
     ]);
+    // Otherwise a member that was removed meanwhile would count as down.
+    const witness = watchMs > 0 && (await withOtherMembers(voters, told));
+    if (witness)
+      return await readCluster(
+        [...named, witness],
+        { machineOf, watchMs: mayRepeat ? watchMs : 0 },
+        false,
+      );
     // A member that only restarted is back by now, and another one may have failed.
     const state = watchMs > 0 ? await look() : first;
     const known = { takenAt: new Date().toISOString(), ...(clusterId && { clusterId }) };
@@ -160,6 +173,26 @@ export async function readCluster(
   } finally {
     for (const client of clients) await client[Symbol.asyncDispose]();
   }
+}
+
+/** The first voter that answers, if its member list has changed. */
+async function withOtherMembers(
+  voters: readonly EtcdTarget[],
+  before: readonly MemberInfo[],
+): Promise<EtcdTarget | undefined> {
+  const ids = (all: readonly MemberInfo[]): string =>
+    all
+      .map(({ id, name, isLearner }) => `${id} ${name} ${isLearner}`)
+      .toSorted()
+      .join();
+  for (const target of voters) {
+    await using client = openClient(target);
+    const now = await openAdmin(client)
+      .memberList({}, answersWithinMs)
+      .catch(() => undefined);
+    if (now) return ids(now) === ids(before) ? undefined : target;
+  }
+  return undefined;
 }
 
 /** Somebody answered, so a load balancer is in between. */

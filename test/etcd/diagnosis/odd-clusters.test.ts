@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { diagnose } from '../../../src/etcd/diagnosis/diagnose.ts';
 import { readCluster } from '../../../src/etcd/diagnosis/read-cluster.ts';
 import { findMembers } from '../../../src/etcd/find-members.ts';
-import { startFakeMembers } from '../../fixtures/fake-members.ts';
+import { type FakeMember, startFakeMembers } from '../../fixtures/fake-members.ts';
 
 const closed = (port: number) => ({ member: `127.0.0.1:${port}`, address: `127.0.0.1:${port}` });
 const downAt = (port: number) => ({ urls: [`http://127.0.0.1:${port}`] });
@@ -63,4 +63,14 @@ test('a member that cannot log anybody in runs, and is not to be started', async
   expect(failures).toMatchObject([
     { member: 'm3', remedy: expect.stringMatching(/^Read the log of m3/) as string },
   ]);
+});
+
+test('a member that is removed while it is watched is not missed', async () => {
+  const members: FakeMember[] = [{}, {}, {}];
+  let alarms = 0;
+  await using cluster = await startFakeMembers(members, (method) => {
+    if (method !== 'Alarm' || ++alarms !== 3) return;
+    members.splice(0, 3, { lists: [1, 2] }, { lists: [1, 2] }, { fails: { Status: 'stopped' } });
+  });
+  expect(await failuresOf(cluster.at(1), { watchMs: 1 })).toEqual([]);
 });
