@@ -1447,3 +1447,26 @@ test('two members that nobody can connect to cannot connect to each other', () =
     { severity: 'warning', member: 'm3' },
   ]);
 });
+
+test.each([
+  ['8h', {}, true],
+  ['8', {}, true],
+  ['8', { 'auto-compaction-mode': 'periodic' }, true],
+  ['8h0m0s', {}, true],
+  ['1.5h', {}, true],
+  ['300s', {}, false],
+  ['0', {}, false],
+  ['1000', { 'auto-compaction-mode': 'revision' }, false],
+  ['1000', undefined, false],
+])('the retention %s with %j fills the database: %s', (retention, mode, fills) => {
+  const busy = all({
+    flags: mode ? [] : ['--auto-compaction-mode'],
+    quotaBytes: 2 ** 31,
+    inUseBytes: 2 ** 30,
+    compactedAtMs: Date.parse(takenAt) - 60_000,
+    settings: { 'auto-compaction-retention': retention, ...mode },
+    ...doing({ grownBytes: 20 * 2 ** 20 }),
+  });
+  const { findings } = diagnose({ ...healthy, ...busy }, ['growth']);
+  expect(findings.map(({ severity }) => severity)).toEqual(fills ? ['failure'] : []);
+});
