@@ -22,7 +22,7 @@ import { forgottenLearners } from './forgotten-learners.ts';
 import { heardBy } from './heard-by.ts';
 import type { Machine } from './machine.ts';
 import { readCertificates, refusedAt } from './read-certificates.ts';
-import { readInitialCluster } from './read-initial-cluster.ts';
+import { readCommandLine } from './read-command-line.ts';
 import { readState, type Unreported } from './read-state.ts';
 import { splitOff } from './split-off.ts';
 import type { ClusterState } from './state.ts';
@@ -86,7 +86,12 @@ export async function readCluster(
     const machine = found && (await machineOf(target.address, found.info));
     if (machine) machines.use(machine);
     const seen = await watchMember(target, watchMs, machine);
-    return { ...seen, ...(found && (await refusedAt(target, found.info))) };
+    if (!found) return seen;
+    return {
+      ...seen,
+      ...(await refusedAt(target, found.info)),
+      ...(await readCommandLine(target)),
+    };
   };
   const clusterId = members[0]?.status.clusterId;
   const clients = targets.map((target) => openClient(target));
@@ -129,8 +134,6 @@ export async function readCluster(
     const isComparable = new Set(compactions).size === 1;
     const isSilent = state.members.some(({ id }) => id === undefined);
     const heard = isSilent ? await Promise.all(targets.map(heardBy)) : [];
-    const initialCluster =
-      voter && listed.length === 1 ? await readInitialCluster(voter) : undefined;
     const differences = await findDifferences(
       clients.map((client, index) => (state.members[index]?.id ? openAdmin(client) : undefined)),
       clusterId,
@@ -147,7 +150,6 @@ export async function readCluster(
         ...(hash !== undefined && { hash }),
         ...heard[index],
         ...differences[index],
-        ...(initialCluster !== undefined && { initialCluster }),
       };
     });
     const compacted = Math.max(...judged.map(({ compactedRevision = 0 }) => compactedRevision));

@@ -85,8 +85,10 @@ const memberState = z.object({
   flags: texts.optional(),
   /** Settings by the names of their flags, if it is known how etcd was started. */
   settings: z.record(z.string(), z.string()).optional(),
-  /** Its flag `--initial-cluster`, read only from a single member. */
+  /** Its flag `--initial-cluster`, as it reports it. */
   initialCluster: z.string().optional(),
+  /** Whether it reports the flag `--force-new-cluster`. */
+  isForced: z.boolean().optional(),
   /** The host that runs it, if known. */
   host: z.string().optional(),
   /** Whether it runs in a container, where a loopback address leads to no other program. */

@@ -1470,3 +1470,14 @@ test.each([
   const { findings } = diagnose({ ...healthy, ...busy }, ['growth']);
   expect(findings.map(({ severity }) => severity)).toEqual(fills ? ['failure'] : []);
 });
+
+test('the command line of a member tells that it is forced, without its machine', () => {
+  const members = healthy.members.map((each) => ({
+    ...each,
+    settings: undefined,
+    isForced: each.name === 'm2',
+  }));
+  expect(diagnose({ ...healthy, members }, ['own-cluster']).findings).toMatchObject([
+    { severity: 'failure', member: 'm2' },
+  ]);
+});

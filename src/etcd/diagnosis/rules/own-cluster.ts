@@ -9,7 +9,9 @@ import { judged, type Rule } from '../rule.ts';
 export const ownCluster: Rule = (state) => {
   const { members } = state;
   if (members.length === 1) return { passed: 'the cluster has one member' };
-  const forced = members.filter(({ settings }) => isSwitchedOn(settings?.['force-new-cluster']));
+  const forced = members.filter(
+    ({ isForced, settings }) => isForced === true || isSwitchedOn(settings?.['force-new-cluster']),
+  );
   if (forced.length > 0)
     return {
       problems: forced.map(({ name }) => ({
