@@ -41,9 +41,16 @@ export async function readCertificates(
   const known = [...shown, ...own].flatMap(([, chain]) => chain);
   // During a rotation, the file also contains a CA that signed no certificate in use.
   const used = trusted.filter((each) => known.some((certificate) => certificate.checkIssued(each)));
-  const authorities = (used.length === 0 ? trusted : used).map(
-    (each) => [`the certificate of the ${ofAuthority}`, each] as const,
-  );
+  const isRenewed = ({ subject, publicKey, validToDate }: X509Certificate): boolean =>
+    trusted.some(
+      (each) =>
+        each.subject === subject &&
+        each.publicKey.equals(publicKey) &&
+        each.validToDate > validToDate,
+    );
+  const authorities = (used.length === 0 ? trusted : used)
+    .filter((each) => !isRenewed(each))
+    .map((each) => [`the certificate of the ${ofAuthority}`, each] as const);
   const isTrusted = ({ fingerprint256 }: X509Certificate): boolean =>
     trusted.some((each) => each.fingerprint256 === fingerprint256);
   // Members and clients send them along with their own.

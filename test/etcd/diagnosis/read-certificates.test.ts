@@ -9,6 +9,7 @@ import { readCertificates, refusedAt } from '../../../src/etcd/diagnosis/read-ce
 import {
   automaticCertificate,
   certificateByIntermediate,
+  renewedUntil,
 } from '../../fixtures/intermediate-authority.ts';
 
 test('of several authorities, only the one that signed matters', async () => {
@@ -123,4 +124,18 @@ test('finds a server certificate that is not for the address that its member ann
   expect(await refusedAt({ ...target, tls: { rejectUnauthorized: false } }, info)).toEqual({});
   // The certificate may be that of a proxy.
   expect(await announcing('https://127.0.0.1:1')).toEqual({});
+});
+
+test('an authority that was renewed with the same key ends with its newest certificate', async () => {
+  const root = await createAuthority('root');
+  const own = await root.issue({ commonName: 'server', hosts: ['127.0.0.1'] });
+  await using server = createServer(own);
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const ends = ['2020-01-01T00:00:00.000Z', '2049-01-01T00:00:00.000Z'];
+  const ca = Buffer.concat(await Promise.all(ends.map((end) => renewedUntil(root, new Date(end)))));
+  expect(await readCertificates([{ member: 'm1', address, tls: { ca } }])).toMatchObject([
+    { whose: 'the certificate of m1' },
+    { whose: 'the certificate of the authority', endsAt: ends[1] },
+  ]);
 });
