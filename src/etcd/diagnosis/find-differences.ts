@@ -1,4 +1,5 @@
 import { type EtcdAdmin, patientMs } from '../admin.ts';
+import type { MemberStatus } from '../admin-answers.ts';
 import type { MemberState } from './state.ts';
 
 type Difference = Pick<MemberState, 'revision' | 'differsFrom'>;
@@ -17,11 +18,10 @@ export async function findDifferences(
   const [before, after] = [await ask(), await ask()];
   const known = before.map((first, index) => {
     const last = after[index];
-    // A member has revision 1 while it loads a snapshot.
     return first?.appliedIndex !== undefined &&
       last !== undefined &&
       last.clusterId === clusterId &&
-      Math.min(first.revision, last.revision) > 1
+      !mayLoadSnapshot(first, last)
       ? { id: last.memberId, executed: first.appliedIndex, first, last }
       : undefined;
   });
@@ -38,4 +38,12 @@ export async function findDifferences(
         }
       : {},
   );
+}
+
+/** A member has revision 1 meanwhile. So has one without data, but that one has executed its whole log. */
+function mayLoadSnapshot(first: MemberStatus, last: MemberStatus): boolean {
+  const isEmpty = [first, last].every(
+    ({ revision, appliedIndex = 0 }) => revision === 1 && appliedIndex >= last.raftIndex,
+  );
+  return Math.min(first.revision, last.revision) <= 1 && !isEmpty;
 }

@@ -2,13 +2,13 @@ import { expect, test } from 'vitest';
 import type { MemberStatus } from '../../../src/etcd/admin-answers.ts';
 import { findDifferences } from '../../../src/etcd/diagnosis/find-differences.ts';
 
-type Answer = readonly [revision: number, index: number];
+type Answer = readonly [revision: number, index: number, applied?: number];
 
 const memberAt = (memberId: string, ...answers: readonly Answer[]) => {
   const left = [...answers];
   return {
     status: async (): Promise<MemberStatus> => {
-      const [revision, index] = left.shift() ?? [0, 0];
+      const [revision, index, applied = index] = left.shift() ?? [0, 0];
       return {
         memberId,
         clusterId: 'c',
@@ -16,7 +16,7 @@ const memberAt = (memberId: string, ...answers: readonly Answer[]) => {
         version: '3.5.36',
         raftTerm: 2,
         raftIndex: index,
-        appliedIndex: index,
+        appliedIndex: applied,
         dbSizeBytes: 0,
         isLearner: false,
         errors: [],
@@ -75,10 +75,34 @@ test.each<[what: string, m1: readonly Answer[], m2: readonly Answer[], differ: b
     false,
   ],
   [
-    'one that loads a snapshot',
+    'one that was started without the restored data',
     [
       [1, 13],
       [1, 13],
+    ],
+    [
+      [76, 13],
+      [76, 13],
+    ],
+    true,
+  ],
+  [
+    'one that has just loaded a snapshot',
+    [
+      [1, 13],
+      [76, 13],
+    ],
+    [
+      [76, 13],
+      [76, 13],
+    ],
+    false,
+  ],
+  [
+    'one that loads a snapshot',
+    [
+      [1, 13, 9],
+      [1, 13, 9],
     ],
     [
       [76, 13],
