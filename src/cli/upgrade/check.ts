@@ -7,6 +7,7 @@ import { readPrefixes } from '../../etcd/diagnosis/read-prefixes.ts';
 import type { ClusterState } from '../../etcd/diagnosis/state.ts';
 import { isKnownRelease } from '../../etcd/releases/releases.ts';
 import { preflight } from '../../etcd/upgrade/preflight.ts';
+import { readDowngrade } from '../../etcd/upgrade/read-downgrade.ts';
 import { readV2Keys } from '../../etcd/upgrade/read-v2-keys.ts';
 import { confirmedV2Keys } from '../../etcd/upgrade/rules/v2-data.ts';
 import { exitCode } from '../../lib/errors.ts';
@@ -95,6 +96,7 @@ async function stateOf(given: FlagValues<typeof flags>): Promise<ClusterState> {
   return {
     ...state,
     ...loginOf(given, process.env),
+    downgradesTo: await readDowngrade(state, voter),
     oldEntriesUpTo: given['snapshots-written'] ? 0 : 'unknown',
     v2Keys: given['v2store-checked'] ? confirmedV2Keys(v2Keys, given.to) : v2Keys,
   };
