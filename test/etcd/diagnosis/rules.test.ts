@@ -1481,3 +1481,30 @@ test('the command line of a member tells that it is forced, without its machine'
     { severity: 'failure', member: 'm2' },
   ]);
 });
+
+test.each([
+  ['24h', 3, []],
+  ['24h', 26, ['warning']],
+  ['1h', 3, ['warning']],
+])('with the retention %s, no compaction for %i hours is %j', (retention, hours, severities) => {
+  const young = all({
+    compactedAtMs: 0,
+    startedAtMs: Date.parse(takenAt) - hours * 3_600_000,
+    settings: { 'auto-compaction-retention': retention },
+  });
+  const { findings } = diagnose({ ...healthy, ...young }, ['compaction']);
+  expect(findings.map(({ severity }) => severity)).toEqual(severities);
+});
+
+test('a database that is full before its first compaction is a failure', () => {
+  const young = all({
+    quotaBytes: 2 ** 31,
+    compactedAtMs: 0,
+    startedAtMs: Date.parse(takenAt) - 3 * 3_600_000,
+    settings: { 'auto-compaction-retention': '24h' },
+    ...doing({ grownBytes: 4 * 2 ** 20 }),
+  });
+  expect(diagnose({ ...healthy, ...young }, ['growth']).findings).toMatchObject([
+    { severity: 'failure' },
+  ]);
+});

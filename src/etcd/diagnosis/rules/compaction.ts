@@ -2,6 +2,7 @@ import { freeSpace } from '../free-space.ts';
 import { distributionOf } from '../distribution.ts';
 import { judged, type Rule } from '../rule.ts';
 import { howToCompact } from '../how-to-compact.ts';
+import { retentionOf } from '../retention.ts';
 import type { ClusterState } from '../state.ts';
 
 const hourMs = 3_600_000;
@@ -23,6 +24,9 @@ export const compaction: Rule = (state) => {
   const hours = Math.floor(since.quietMs / hourMs);
   if (since.compactedAtMs === 0 && hours < 1 && revision >= manyRevisions)
     return { unseen: 'when etcd last compacted, because all members have just restarted' };
+  // etcd first compacts a whole retention after its start. `growth` tells whether that is too late.
+  const isEarly = since.compactedAtMs === 0 && since.quietMs < 1000 * retentionOf(state);
+  if (isEarly && hours >= 1) return { problems: [] };
   return judged(
     hours < 1 || revision < manyRevisions
       ? []

@@ -1,0 +1,24 @@
+import { distributionOf } from './distribution.ts';
+import type { ClusterState } from './state.ts';
+
+const hourSeconds = 3600;
+
+/** For how many seconds etcd keeps old revisions, by its flags; 0 if that is unknown, or if API servers compact. */
+export function retentionOf(state: ClusterState): number {
+  if (distributionOf(state)) return 0;
+  const { settings = {}, flags = [] } =
+    state.members.find((each) => each.settings?.['auto-compaction-retention']) ?? {};
+  const { 'auto-compaction-retention': retention = '', 'auto-compaction-mode': mode } = settings;
+  if (mode === 'revision') return 0;
+  // A number means hours, but revisions in the other mode.
+  const isPeriodic =
+    mode !== undefined || !flags.some((flag) => /auto.compaction.mode/i.test(flag));
+  if (/^\d+$/.test(retention)) return isPeriodic ? Number(retention) * hourSeconds : 0;
+  return [...retention.matchAll(/([\d.]+)([a-z]+)/g)].reduce(
+    (sum, [, count, unit = '']) => sum + Number(count) * (unitSeconds[unit] ?? 0),
+    0,
+  );
+}
+
+/** Of a duration of Go, such as `1h30m`. */
+const unitSeconds: Readonly<Record<string, number>> = { h: hourSeconds, m: 60, s: 1 };
