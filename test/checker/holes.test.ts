@@ -214,3 +214,33 @@ describe.each(['a', 'b'])(
     });
   },
 );
+
+describe('a lease expires at an unwatched revision', () => {
+  const leased = (key: string, lease: string, revision: number, ttlSeconds: number) => [
+    ok(
+      { kind: 'lease-grant', ttlSeconds },
+      { kind: 'lease-grant', revision: revision - 1, lease, ttlSeconds },
+      { at: revision * 20 },
+    ),
+    ok(
+      { kind: 'put', key, value: key, lease },
+      { kind: 'put', revision },
+      { at: revision * 20 + 10 },
+    ),
+  ];
+  const expiry = (...last: Operation[]) => {
+    const operations = [...leased('a', '1', 2, 60), ...leased('b', '2', 3, 2), ...last];
+    return judgeHistory({ operations, watchRecords: [] }, ampleBudget()).find(
+      ({ property }) => property === 'lease.no-early-expiry',
+    )?.state;
+  };
+
+  test('in time, if one of them was due', () => {
+    expect(expiry(put('c', 5, { at: 3000 }))).toBe('legal');
+  });
+
+  test('early, if none was due, or if the keys of another are gone', () => {
+    expect(expiry(put('c', 5, { at: 1000 }))).toBe('illegal');
+    expect(expiry(read('a', 4, { at: 3000 }))).toBe('illegal');
+  });
+});

@@ -1,5 +1,6 @@
 import { OutOfBudget, shareOf, spendTime } from '../budget.ts';
 import { kvWords, opKind, forEachNode } from '../columns/columns.ts';
+import { earlyExpiries } from '../properties/lease/lease-facts.ts';
 import {
   creditCauses,
   findCauses,
@@ -40,23 +41,32 @@ export function fillHoles(
   failed: () => boolean,
 ): HoleSearch {
   const { judgement } = replay;
-  if (judgement.columns.streams.length > 0) {
-    const glimpses = findGlimpses(judgement, first, findVolatileKeys(replay));
-    const search = searchWith(glimpses, replay, first, unowned, failed);
-    if (search.found) return search;
-  }
-  // An event that nothing can have caused is a finding about its watch, not about the writes.
-  return searchWith(undefined, replay, first, unowned, failed);
+  const glimpses = findGlimpses(judgement, first, findVolatileKeys(replay));
+  const isEarly = earlyExpiries(judgement);
+  // An event or an expiry that nothing else explains is a finding about its watch or lease, not about the writes.
+  const { streams, leases } = judgement.columns;
+  const ofWatches = streams.length > 0 ? [{ glimpses }, {}] : [{}];
+  const ofLeases = leases.length > 1 ? [{ isEarly }, {}] : [{}];
+  let search: HoleSearch | undefined;
+  for (const limits of ofWatches.flatMap((one) => ofLeases.map((other) => ({ ...one, ...other }))))
+    if (search?.found !== true) search = searchWith(limits, replay, first, unowned, failed);
+  return search!;
+}
+
+/** What else must be right about the causes of holes. */
+interface Limits {
+  readonly glimpses?: Glimpses;
+  readonly isEarly?: (lease: number, revision: number) => boolean;
 }
 
 function searchWith(
-  glimpses: Glimpses | undefined,
+  limits: Limits,
   replay: Replay,
   first: number,
   unowned: readonly Unowned[],
   failed: () => boolean,
 ): HoleSearch {
-  const search = startSearch(glimpses, replay, first, unowned, failed);
+  const search = startSearch(limits, replay, first, unowned, failed);
   const mark = replay.machine.journal.length;
   const written = replay.written.length;
   let found = false;
@@ -73,13 +83,13 @@ function searchWith(
 type Search = ReturnType<typeof startSearch>;
 
 const startSearch = (
-  glimpses: Glimpses | undefined,
+  limits: Limits,
   replay: Replay,
   first: number,
   unowned: readonly Unowned[],
   failed: () => boolean,
 ) => ({
-  glimpses,
+  ...limits,
   replay,
   failed,
   /** The other checks and epochs need time, too. */
@@ -182,7 +192,7 @@ function* fillingsAt(search: Search, revision: number): Generator<Filling> {
     if (!used.has(op) && floor[op]! < revision) yield { op };
   const { attached } = replay.machine;
   for (let lease = 1; lease < attached.length; lease += 1)
-    if (attached[lease]! > 0) yield { lease };
+    if (attached[lease]! > 0 && search.isEarly?.(lease, revision) !== true) yield { lease };
 }
 
 function undo({ replay, unowned }: Search, mark: number, met: number): false {

@@ -50,6 +50,14 @@ function noteEarlierGrants({ initial }: Columns, facts: readonly LeaseFacts[]): 
   }
 }
 
+/** Tells whether a lease was still protected when a revision was first seen. */
+export function earlyExpiries(judgement: Known['judgement']) {
+  const leases = collectLeases(judgement.columns);
+  const seenMs = firstSeenMs(judgement);
+  return (lease: number, revision: number): boolean =>
+    leases[lease]!.grants <= 1 && seenMs[revision]! < leases[lease]!.protectedUntilMs;
+}
+
 /** When each revision was first known to exist, by an answer or an event; Infinity if never. */
 export function firstSeenMs({ columns, lastRevision }: Known['judgement']): Float64Array {
   const seen = new Float64Array(lastRevision + 2).fill(Infinity);

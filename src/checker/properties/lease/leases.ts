@@ -53,10 +53,12 @@ function checkExpiries(known: Known, leases: readonly LeaseFacts[]): number {
   const { judgement, byRevision } = known;
   const { columns, findings } = judgement;
   const seenMs = firstSeenMs(judgement);
-  let expiries = 0;
-  for (const { revision, candidates, expiry } of byRevision.unowned) {
-    if (expiry === 0 || candidates.length > 0) continue;
-    expiries += 1;
+  const expiries = byRevision.unowned.filter(
+    ({ expiry, candidates }) => expiry !== 0 && candidates.length === 0,
+  );
+  for (const [revision, filling] of byRevision.fillings)
+    if ('lease' in filling) expiries.push({ revision, candidates: [], expiry: filling.lease });
+  for (const { revision, expiry } of expiries) {
     const { grants, protectedUntilMs, renewedBy } = leases[expiry]!;
     const atMs = seenMs[revision]!;
     const earlyMs =
@@ -68,7 +70,7 @@ function checkExpiries(known: Known, leases: readonly LeaseFacts[]): number {
       return `the keys of lease ${name} were deleted at revision ${at}, at least ${Math.round(earlyMs)} ms early, as ${describe(columns, renewedBy, 'pluperfect')}`;
     });
   }
-  return expiries;
+  return expiries.length;
 }
 
 /** Returns the number of puts with a lease. */
