@@ -117,6 +117,12 @@ test('faults take the numbers of 0.1 that `--set` does not', () => {
   expect(() => diskNoisy(m1, { writers: 1.5 })).toThrow('a whole number');
 });
 
+test('bursts that are too short for the share of lost packets get longer', () => {
+  const titleWith = (percent: number) => loss([m1], others, { percent, burst: 2 }).title;
+  expect(titleWith(66)).toContain('2 in a row');
+  expect(titleWith(80)).toContain('4 in a row');
+});
+
 test('a computed number of writes need not be whole', () => {
   const checks = ridesOut({ within: '10s', writes: 500 / 40, hold: 1500 });
   expect(checks.find(({ name }) => name === 'exercised')?.options).toMatchObject({

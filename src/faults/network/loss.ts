@@ -15,7 +15,10 @@ export const loss = defineFault({
     percent: integer({ min: 1, max: 100 }, 20, 'share of packets to drop, in percent'),
     burst: integer({ min: 1, max: 100 }, 1, 'mean number of packets dropped in a row'),
   },
-  create(targets, towards, { percent, burst }) {
+  create(targets, towards, { percent, burst: asked }) {
+    // At least one packet passes between two bursts, so a large share takes longer ones.
+    const shortest = asked === 1 || percent === 100 ? 1 : Math.ceil(percent / (100 - percent));
+    const burst = Math.max(asked, shortest);
     const links = linksTowards(targets, towards);
     const inBursts = burst === 1 ? '' : `, ${burst} in a row`;
     return {
