@@ -53,8 +53,11 @@ export default scenario(
     const { cluster, random, parameters } = stage;
     const asked = namesIn(parameters.actions, Object.keys(repertoire));
     const possible = possibleOn(cluster).filter((name) => asked.includes(name));
-    if (possible.length === 0)
-      throw new DrillError(`${parameters.actions} is not possible on this cluster: choose others.`);
+    const left = asked.filter((name) => !possible.includes(name));
+    if (parameters.actions === 'all' ? possible.length === 0 : left.length > 0)
+      throw new DrillError(
+        `Not possible on this cluster: ${left.join(', ')}. Choose other actions.`,
+      );
     const sequence = drawSequence({
       random,
       possible,
