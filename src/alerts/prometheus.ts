@@ -116,12 +116,16 @@ const rulesAnswer = z.object({
 /** Of Prometheus itself; servers that only store what others evaluate do not answer like this. */
 const ownAnswer = z.object({ data: z.object({ reloadConfigSuccess: z.boolean() }) });
 
-/** The rules for alerts; undefined if the server evaluates none itself. */
+/** The rules for alerts; undefined if the server evaluates none itself. Old servers ignore `only`. */
 export async function alertRules(
   prometheus: string,
   withinMs?: number,
+  only?: string,
 ): Promise<AlertRule[] | undefined> {
-  const parsed = rulesAnswer.safeParse(await get(prometheus, 'api/v1/rules?type=alert', withinMs));
+  const filter = only === undefined ? '' : `&rule_name[]=${encodeURIComponent(only)}`;
+  const parsed = rulesAnswer.safeParse(
+    await get(prometheus, `api/v1/rules?type=alert${filter}`, withinMs),
+  );
   if (!parsed.success) return undefined;
   const { groups } = parsed.data.data;
   const alerts = groups.flatMap(({ name: group, rules }) =>

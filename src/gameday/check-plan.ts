@@ -9,7 +9,7 @@ import type { Login } from '../etcd/diagnosis/commands.ts';
 import { neverStarted } from '../etcd/find-members.ts';
 import { faultNamed } from '../faults/registry.ts';
 import { durationMs, formatDuration } from '../lib/duration.ts';
-import { type Reading, readWithRule } from './conditions.ts';
+import { type Reading, read } from './conditions.ts';
 import { silence } from './expect-alert.ts';
 import { startHeartbeat } from './heartbeat.ts';
 import { backupToRehearse, identityOf, noBackupIn } from './perform-stage.ts';
@@ -46,11 +46,7 @@ export async function checkPlan(
   await using heartbeat = await startHeartbeat(members.map(({ target }) => target));
   const now = () => heartbeat.pausesSince(performance.now());
   const room = { what: 'Room for the writes of drill', problem: await whyNotWrite(members, login) };
-  return [
-    room,
-    ...stages,
-    ...(await checkConditions(plan, (condition) => readWithRule(condition, now))),
-  ];
+  return [room, ...stages, ...(await checkConditions(plan, (condition) => read(condition, now)))];
 }
 
 /** Checks a plan that starts its own cluster, whose members are m1, m2 and so on. */
@@ -66,7 +62,7 @@ export async function checkOwnCluster(plan: Plan, size: number): Promise<Precond
     ...(await checkStages(plan, { members, absent: 0 }, [], async () => undefined)),
     ...(await checkConditions(
       { hypothesis: asked(hypothesis), stopConditions: asked(stopConditions), stages },
-      (condition) => readWithRule(condition, () => []),
+      (condition) => read(condition, () => []),
     )),
   ];
 }

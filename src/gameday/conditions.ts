@@ -14,7 +14,7 @@ export interface Reading {
 
 const noData = (value: string): Reading => ({ state: 'no data', value });
 
-/** Reads a condition; `pauses` are those between two writes in the time that counts. */
+/** Reads a condition. An alert that cannot fire has no data. `pauses` are those between two writes in the time that counts. */
 export async function read(
   condition: Condition,
   pauses: () => readonly WritePause[],
@@ -24,24 +24,14 @@ export async function read(
   try {
     if (alert === undefined) return judgeQuery(await query(prometheus, promql ?? ''), is);
     const name = JSON.stringify(alert);
-    return judgeAlert(await query(prometheus, `ALERTS{alertname=${name},alertstate="firing"}`));
+    const firing = await query(prometheus, `ALERTS{alertname=${name},alertstate="firing"}`);
+    if (firing.values.length > 0) return { state: 'broken', value: 'firing' };
+    const problem = ruleProblem(alert, await rulesFor(alert, prometheus));
+    if (problem !== undefined) return noData(problem);
+    return incomplete(firing.warnings) ?? { state: 'holds', value: 'silent' };
   } catch (error) {
     return noData(messageOf(error));
   }
-}
-
-/** Like `read`, but an alert that can never fire has no data. */
-export async function readWithRule(
-  condition: Condition,
-  pauses: () => readonly WritePause[],
-): Promise<Reading> {
-  const reading = await read(condition, pauses);
-  const { prometheus = '', alert } = condition;
-  if (alert === undefined || reading.state !== 'holds') return reading;
-  // Servers without this part of the API can still say which alerts fire.
-  const rules = await alertRules(prometheus).catch(() => undefined);
-  const problem = ruleProblem(alert, rules);
-  return problem === undefined ? reading : noData(problem);
 }
 
 /** No pause may be longer. While this machine stalls, no cluster seems to acknowledge anything. */
@@ -76,13 +66,14 @@ export function judgeQuery({ values, warnings }: Answer, is: string): Reading {
   return incomplete(warnings) ?? { state: 'holds', value: `${numbers[0]}` };
 }
 
-function judgeAlert({ values, warnings }: Answer): Reading {
-  if (values.length > 0) return { state: 'broken', value: 'firing' };
-  return incomplete(warnings) ?? { state: 'holds', value: 'silent' };
-}
-
 const incomplete = ([warning]: readonly string[]): Reading | undefined =>
   warning === undefined ? undefined : noData(`the answer may be incomplete: ${warning}`);
+
+/** All rules may be megabytes. Servers without this part of the API can still say which alerts fire. */
+async function rulesFor(name: string, prometheus: string): Promise<AlertRule[] | undefined> {
+  const ask = (only?: string) => alertRules(prometheus, undefined, only).catch(() => undefined);
+  return (await ask(name)) ?? ask();
+}
 
 /** Why an alert cannot fire; undefined if it can, or if the rules are not known. */
 function ruleProblem(alert: string, rules: readonly AlertRule[] | undefined): string | undefined {

@@ -31,7 +31,7 @@ export function faultMs({ fault, drill, for: length, set = {} }: Stage): number 
 /** Runs a stage, which only passes if the alert fires in time. */
 export async function expectAlert(
   expected: ExpectedAlert,
-  { clock, read, readFirst }: Pick<StageContext, 'clock' | 'read' | 'readFirst'>,
+  { clock, read }: Pick<StageContext, 'clock' | 'read'>,
   perform: () => Promise<StageEnd>,
   lastsMs = Infinity,
 ): Promise<StageEnd> {
@@ -45,9 +45,7 @@ export async function expectAlert(
     const blind = new Map<number, { forMs: number; value: string }>();
     for (;;) {
       const isLast = ended.signal.aborted;
-      const condition = silence(expected);
-      // At the end, silence also needs a rule that can fire.
-      const look = () => (isLast ? readFirst(condition) : read(condition, startedMs));
+      const look = () => read(silence(expected), startedMs);
       const seenNow = await look();
       // One answer can get lost.
       const { state, value } = isLast && seenNow.state === 'no data' ? await look() : seenNow;

@@ -6,7 +6,7 @@ import { identifyMembers } from '../cluster/attached/identify-members.ts';
 import { DrillError, messageOf } from '../lib/errors.ts';
 import { drillVersion } from '../lib/version.ts';
 import { sleep } from '../lib/wait.ts';
-import { read, readWithRule } from './conditions.ts';
+import { read } from './conditions.ts';
 import type { Day } from './day.ts';
 import { type Heartbeat, startHeartbeat } from './heartbeat.ts';
 import { notify } from './notify.ts';
@@ -115,7 +115,6 @@ export async function runGameDay(
       day,
       stop,
       clock: { nowMs, sleep },
-      readFirst: (condition) => readWithRule(condition, () => writes.pausesSince(nowMs())),
       async read(condition, fromMs) {
         // After a stall, what happened meanwhile is noticed first.
         await setImmediate();

@@ -15,8 +15,6 @@ export interface StageContext {
     readonly nowMs: () => number;
     readonly sleep: (ms: number, signal: AbortSignal) => Promise<void>;
   };
-  /** What a condition says before the day. */
-  readonly readFirst: (condition: Condition) => Promise<Reading>;
   /** What a condition says about the time since `sinceMs`. */
   readonly read: (condition: Condition, sinceMs: number) => Promise<Reading>;
   /** When the cluster last acknowledged a write. */
@@ -35,11 +33,7 @@ const recoversWithinMs = 60_000;
 /** Runs every stage, unless the day is stopped. The day's state says how it ended. */
 export async function runStages(context: StageContext): Promise<void> {
   const { plan, day, stop, clock, print } = context;
-  const wrong = await firstWrong(
-    [...plan.hypothesis, ...plan.stopConditions],
-    context.readFirst,
-    context,
-  );
+  const wrong = await firstWrong([...plan.hypothesis, ...plan.stopConditions], context);
   if (wrong) {
     day.state = 'not-started';
     day.reason = `Before anything was broken, this did not hold: ${wrong.title} (${wrong.value})`;
@@ -137,9 +131,9 @@ type Wrong = Reading & { readonly title: string };
 /** The first condition that is broken, or else has no data. */
 async function firstWrong(
   conditions: readonly Condition[],
-  ask: (condition: Condition) => Promise<Reading>,
   context: StageContext,
 ): Promise<Wrong | undefined> {
+  const ask = (condition: Condition) => context.read(condition, context.clock.nowMs());
   const readings = await Promise.all(
     conditions.map(async (condition) => ({
       title: conditionTitle(condition),
@@ -158,8 +152,7 @@ async function recover(context: StageContext): Promise<Wrong | undefined> {
   const endedMs = clock.nowMs();
   const needsWrites = [...plan.hypothesis, ...plan.stopConditions].some(({ check }) => check);
   while (!stop.signal.aborted) {
-    const now = (condition: Condition): Promise<Reading> => context.read(condition, clock.nowMs());
-    const wrong = await firstWrong(plan.hypothesis, now, context);
+    const wrong = await firstWrong(plan.hypothesis, context);
     // A pause of writes that is still within its limit may never end.
     const isPaused = needsWrites && context.lastWriteMs() < endedMs;
     if (wrong ? clock.nowMs() > endedMs + recoversWithinMs : !isPaused) return wrong;

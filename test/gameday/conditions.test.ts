@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { judgeQuery, judgeWrites, read, readWithRule } from '../../src/gameday/conditions.ts';
+import { judgeQuery, judgeWrites, read } from '../../src/gameday/conditions.ts';
 import type { Condition } from '../../src/gameday/plan.ts';
 import { numberOf } from '../../src/alerts/prometheus.ts';
 
@@ -27,6 +27,7 @@ const prometheus = createServer((request, response) => {
   const rules = [
     { type: 'alerting', name: 'Down', health: 'ok' },
     { type: 'alerting', name: 'Silent', health: 'ok' },
+    { type: 'alerting', name: 'Partial', health: 'ok' },
     { type: 'alerting', name: 'Broken', health: 'err', lastError: 'many-to-many' },
     { type: 'recording', name: 'Recorded' },
   ];
@@ -77,7 +78,7 @@ test.for([
   await once(empty.listen(0, '127.0.0.1'), 'listening');
   const { port } = empty.address() as AddressInfo;
   const silent = { prometheus: `http://127.0.0.1:${port}`, alert: 'Down' };
-  expect((await readWithRule(silent, () => [])).state).toBe(state);
+  expect((await read(silent, () => [])).state).toBe(state);
   empty.close();
 });
 
@@ -117,7 +118,7 @@ test.for([
 });
 
 test('an alert without a rule, or with one that fails, can never fire', async () => {
-  const first = (alert: string) => readWithRule({ prometheus: address, alert }, () => []);
+  const first = (alert: string) => read({ prometheus: address, alert }, () => []);
   expect((await first('Silent')).state).toBe('holds');
   for (const [alert, why] of Object.entries({
     Group: 'no rule for the alert Group',

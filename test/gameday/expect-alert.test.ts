@@ -10,7 +10,6 @@ const firing: Reading = { state: 'broken', value: 'firing' };
 
 async function stage(
   readAt: (t: number) => Reading,
-  atEnd: (t: number) => Reading = readAt,
   lastsMs = 10_000,
   injectedMs?: number,
 ): Promise<StageEnd> {
@@ -20,7 +19,6 @@ async function stage(
     {
       clock,
       read: async () => readAt(clock.nowMs()),
-      readFirst: async () => atEnd(clock.nowMs()),
     },
     async () => {
       await clock.sleep(lastsMs, new AbortController().signal);
@@ -62,7 +60,7 @@ test.each<[string, (t: number) => Reading, StageEnd]>([
 
 test('the time of an alert counts from the injection', async () => {
   const firesAt = (ms: number, injectedMs: number): Promise<StageEnd> =>
-    stage((t) => (t < ms ? silent : firing), undefined, undefined, injectedMs);
+    stage((t) => (t < ms ? silent : firing), undefined, injectedMs);
   expect(await firesAt(8000, 4000)).toMatchObject({
     state: 'passed',
     result: 'Reverted. The alert Down fired after 4 s.',
@@ -98,18 +96,14 @@ test('one lost answer at the end does not hide that the alert was silent', async
 test('an alert may have fired while Prometheus did not answer', async () => {
   const lost: Reading = { state: 'no data', value: 'no answer within 3 s' };
   const during = (fromMs: number, toMs: number): Promise<StageEnd> =>
-    stage((t) => (t >= fromMs && t < toMs ? lost : silent), undefined, 30_000);
+    stage((t) => (t >= fromMs && t < toMs ? lost : silent), 30_000);
   expect(await during(2000, 20_000)).toEqual({
     state: 'inconclusive',
     result:
       'Reverted. Whether Down fired in time is unknown: there was no answer for 18 s (no answer within 3 s).',
   });
   expect((await during(2000, 5000)).state).toBe('failed');
-  const firesUnseen = await stage(
-    (t) => (t < 2000 ? silent : t < 20_000 ? lost : firing),
-    undefined,
-    30_000,
-  );
+  const firesUnseen = await stage((t) => (t < 2000 ? silent : t < 20_000 ? lost : firing), 30_000);
   expect(firesUnseen.state).toBe('inconclusive');
 });
 
@@ -123,10 +117,7 @@ test('an alert that was never seen silent may be of an earlier stage', async () 
 
 test('an alert without a rule does not count as silent', async () => {
   const noRule: Reading = { state: 'no data', value: 'Prometheus has no rule for the alert Down' };
-  const end = await stage(
-    () => silent,
-    () => noRule,
-  );
+  const end = await stage(() => noRule);
   expect(end).toEqual({
     state: 'inconclusive',
     result:
@@ -147,10 +138,6 @@ test.for([
   ['briefly at the limit', 3000, 8000, firing, 'inconclusive'],
 ] as const)('Prometheus does not answer %s', async ([, fromMs, toMs, after, state]) => {
   const lost: Reading = { state: 'no data', value: 'lost' };
-  const end = await stage(
-    (t) => (t < fromMs ? silent : t < toMs ? lost : after),
-    undefined,
-    30_000,
-  );
+  const end = await stage((t) => (t < fromMs ? silent : t < toMs ? lost : after), 30_000);
   expect(end.state).toBe(state);
 });

@@ -46,7 +46,6 @@ async function hold(
     day,
     stop,
     clock,
-    readFirst: async (condition: Condition) => read(condition, clock.nowMs(), clock.nowMs()),
     read: async (condition: Condition, sinceMs: number) => read(condition, clock.nowMs(), sinceMs),
     lastWriteMs: () => lastWriteMs(clock.nowMs()),
     async perform({ backup }: Stage): Promise<StageEnd> {
