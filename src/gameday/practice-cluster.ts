@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { labels } from '../docker/engine.ts';
 import { advice } from '../lib/advice.ts';
-import { DrillError } from '../lib/errors.ts';
+import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
 import { runCell } from '../run/run-cell.ts';
 import type { Plan } from './plan.ts';
 
@@ -29,22 +29,21 @@ export async function startPractice(
   const printed = await perform('up', '--disks', '--members', String(members), ...version);
   const name = /down (\S+)/.exec(printed)?.[1] ?? '';
   const path = join(folder, 'cluster.yaml');
-  const remove = async (): Promise<void> => {
-    const { code, output } = await runCell(
-      ['down', name],
-      process.env,
-      new AbortController().signal,
-    );
-    if (code !== 0)
-      print(
-        `The cluster ${name} is left: remove it with ${advice`down ${name}`}. ${output.trim()}`,
-      );
-  };
   try {
     await perform('attach', '--label', `${labels.run}=${name}`, '--save', path);
   } catch (error) {
-    await remove();
+    await removePractice(name).catch((left: unknown) => print(messageOf(left)));
     throw error;
   }
-  return { path, [Symbol.asyncDispose]: remove };
+  return { path, [Symbol.asyncDispose]: () => removePractice(name) };
+}
+
+/** Exported for its test. */
+export async function removePractice(name: string): Promise<void> {
+  const { code, output } = await runCell(['down', name], process.env, new AbortController().signal);
+  if (code === 0) return;
+  throw new DrillError(
+    `The cluster ${name} is left: remove it with ${advice`down ${name}`}. ${output.trim()}`,
+    exitCode.notRemoved,
+  );
 }

@@ -60,7 +60,7 @@ export async function servePlans(
       busy.add(clusterOf(plan));
       print(`${plan.name} begins.`);
       const day = run(plan, file)
-        .catch((error: unknown) => print(`${plan.name} could not run: ${messageOf(error)}`))
+        .catch((error: unknown) => print(`${plan.name} ended with an error: ${messageOf(error)}`))
         .finally(() => {
           busy.delete(clusterOf(plan));
           running.delete(day);

@@ -12,6 +12,7 @@ import {
   wordsOf,
 } from '../../src/gameday/perform-stage.ts';
 import type { Stage } from '../../src/gameday/plan.ts';
+import { removePractice } from '../../src/gameday/practice-cluster.ts';
 import { durationMs } from '../../src/lib/duration.ts';
 import { manifest } from '../fixtures/rehearsal.ts';
 import { goldenSnapshot, temporaryFolder } from '../fixtures/snapshots.ts';
@@ -109,19 +110,32 @@ test('rehearses a backup as the user of the cluster', async () => {
   expect(await wordsOf({ rehearse: folder.path }, place)).toContain('--user=root');
 });
 
+function withoutDocker(folder: string): void {
+  const { argv } = process;
+  process.argv = argv.with(1, resolve('src/cli/main.ts'));
+  vi.stubEnv('DOCKER_HOST', `unix://${folder}/none.sock`);
+  vi.stubEnv('DRILL_PASSWORD', 'secret');
+  onTestFinished(() => {
+    process.argv = argv;
+    vi.unstubAllEnvs();
+  });
+}
+
+test('a cluster of the day that cannot be removed is exit code 4', async () => {
+  using folder = temporaryFolder();
+  withoutDocker(folder.path);
+  await expect(removePractice('up-1')).rejects.toMatchObject({
+    code: 4,
+    message: expect.stringContaining('The cluster up-1 is left') as string,
+  });
+});
+
 test(
   'without Docker, a rehearsal fails only if the backup is damaged',
   { timeout: 120_000 },
   async () => {
     using folder = temporaryFolder();
-    const { argv } = process;
-    process.argv = argv.with(1, resolve('src/cli/main.ts'));
-    vi.stubEnv('DOCKER_HOST', `unix://${folder.path}/none.sock`);
-    vi.stubEnv('DRILL_PASSWORD', 'secret');
-    onTestFinished(() => {
-      process.argv = argv;
-      vi.unstubAllEnvs();
-    });
+    withoutDocker(folder.path);
     const file = 'etcd-own-r1.db';
     const path = join(folder.path, file);
     const bytes = goldenSnapshot();

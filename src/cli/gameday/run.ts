@@ -28,7 +28,7 @@ export default command({
     1: 'A stage failed, or the day was stopped',
     2: 'Inconclusive: nothing failed, but something is not known',
     3: 'It did not start',
-    4: 'Something could not be reverted; the report says what to do',
+    4: 'Something could not be reverted or removed; the output says what to do',
   },
   run: async ({ plan: path, output, port, listen }) => {
     const file = readPlan(path);
