@@ -50,12 +50,16 @@ export async function performStage(
       ? stage.backup !== undefined
       : end.code === exitCode.couldNotRun && (await isDamaged(words[1] ?? '', stop));
   return {
-    state: stageState(end.code, stop.aborted, isAboutBackup),
+    state: foundDifference(end) ? 'failed' : stageState(end.code, stop.aborted, isAboutBackup),
     result,
     ...(report && { report }),
     ...(injectedMs !== undefined && { injectedMs }),
   };
 }
+
+/** `backup` succeeds if a majority has its data, but the cluster is broken. Exported for its test. */
+export const foundDifference = ({ code, output }: Pick<CellEnd, 'code' | 'output'>): boolean =>
+  code === exitCode.held && /^ +WARNING: the data of .* differs/m.test(output);
 
 /** `rehearse` has one exit code for a damaged backup and for a rehearsal that cannot run, for example without Docker. */
 async function isDamaged(backup: string, stop: AbortSignal): Promise<boolean> {

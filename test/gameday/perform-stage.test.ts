@@ -3,8 +3,10 @@ import { join, resolve } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { openSnapshot } from '../../src/backup/snapshot/open-snapshot.ts';
 import type { KeptBackup } from '../../src/backup/take/rotate.ts';
+import { comparisonLines } from '../../src/cli/backup/backup-lines.ts';
 import {
   backupToRehearse,
+  foundDifference,
   newerDamaged,
   performStage,
   type Place,
@@ -108,6 +110,14 @@ test('rehearses a backup as the user of the cluster', async () => {
   writeFileSync(join(folder.path, `${file}.json`), JSON.stringify({ ...manifest, ...own }));
   const place = { ...placeIn(folder.path), user: 'root' };
   expect(await wordsOf({ rehearse: folder.path }, place)).toContain('--user=root');
+});
+
+test('a backup that finds a member with other data fails its stage', () => {
+  const findsWith = (different: string[]): boolean => {
+    const lines = comparisonLines({ same: ['m2'], different, notCompared: ['m4 is down'] });
+    return foundDifference({ code: 0, output: ['saved a.db', ...lines].join('\n') });
+  };
+  expect([findsWith([]), findsWith(['m3'])]).toEqual([false, true]);
 });
 
 function withoutDocker(folder: string): void {
