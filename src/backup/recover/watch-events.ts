@@ -4,7 +4,6 @@ import { acquireAuthorized } from '../../etcd/authorized-call.ts';
 import type { EtcdClient } from '../../etcd/client.ts';
 import { pathOf } from '../../etcd/method.ts';
 import {
-  Event_EventType,
   EventSchema,
   Watch,
   type WatchRequestSchema,
@@ -12,8 +11,8 @@ import {
   WatchResponseSchema,
 } from '../../etcd/proto/etcd_pb.js';
 import { encoded } from '../../etcd/requests.ts';
-import { keyValueOf, textOf } from '../../etcd/results.ts';
 import { openStream, type RpcHandlers, type RpcStream } from '../../etcd/stream.ts';
+import { eventOf } from '../../etcd/watch.ts';
 import type { WatchEvent } from '../../record/history/operation.ts';
 
 type Request = NonNullable<MessageInitShape<typeof WatchRequestSchema>['requestUnion']>;
@@ -41,7 +40,7 @@ export function watchEvents(client: EtcdClient, first: Request, handlers: Handle
         continue;
       }
       hadEvents = true;
-      handlers.onEvent(eventIn(reader.bytes()));
+      handlers.onEvent(eventOf(fromBinary(EventSchema, reader.bytes())));
     }
     handlers.onAnswer(fromBinary(WatchResponseSchema, Buffer.concat(rest)), hadEvents);
   };
@@ -55,12 +54,4 @@ export function watchEvents(client: EtcdClient, first: Request, handlers: Handle
     stream?.cancel();
   };
   return { send, close };
-}
-
-function eventIn(bytes: Uint8Array): WatchEvent {
-  const { type, kv, prevKv } = fromBinary(EventSchema, bytes);
-  if (kv === undefined) throw new Error('etcd sent a watch event without a key');
-  const prev = prevKv && { prev: keyValueOf(prevKv) };
-  if (type === Event_EventType.PUT) return { type: 'put', kv: keyValueOf(kv), ...prev };
-  return { type: 'delete', key: textOf(kv.key), modRevision: Number(kv.modRevision), ...prev };
 }
