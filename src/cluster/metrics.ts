@@ -44,6 +44,14 @@ export async function readCounter(
   return text === undefined ? undefined : parseCounter(text, name);
 }
 
+/** Before 3.6 only metrics tell the quota. Infinity if there is none, undefined if it is not known. */
+export async function readQuota(
+  target: Pick<EtcdTarget, 'address' | 'tls'>,
+): Promise<number | undefined> {
+  const told = await readCounter(target, 'etcd_server_quota_backend_bytes', 5000);
+  return told !== undefined && told < 0 ? Infinity : told || undefined;
+}
+
 async function scrape(
   target: Pick<EtcdTarget, 'address' | 'tls'>,
   withinMs: number,

@@ -18,6 +18,8 @@ export interface Place extends Identity {
   readonly user?: string | undefined;
   /** drill started the cluster for this day. */
   readonly isOwn: boolean;
+  /** Of a cluster that drill did not start, if it is known. */
+  readonly quotaBytes?: number | undefined;
   readonly backup: Plan['backup'];
   /** The folder of the day. */
   readonly folder: string;
@@ -100,8 +102,10 @@ export async function wordsOf(stage: Stage, place: Place): Promise<string[] | st
   for (const { path } of newerDamaged(backups, found))
     place.note(`${path} is newer than the backup that was rehearsed, but incomplete.`);
   // The restored cluster has the same users; the password is in DRILL_PASSWORD.
-  const { user } = place;
-  return ['rehearse', found.path, ...(user === undefined ? [] : [`--user=${user}`]), ...output];
+  const { user, quotaBytes } = place;
+  const login = user === undefined ? [] : [`--user=${user}`];
+  const quota = Number.isFinite(quotaBytes) ? [`--quota=${quotaBytes}`] : [];
+  return ['rehearse', found.path, ...login, ...quota, ...output];
 }
 
 export const noBackupIn = (folder = ''): string =>

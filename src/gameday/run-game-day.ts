@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { readClusterFile } from '../cluster/attached/cluster-file.ts';
 import { identifyMembers } from '../cluster/attached/identify-members.ts';
+import { readQuota } from '../cluster/metrics.ts';
 import { DrillError, messageOf } from '../lib/errors.ts';
 import { drillVersion } from '../lib/version.ts';
 import { sleep } from '../lib/wait.ts';
@@ -104,6 +105,7 @@ export async function runGameDay(
       ...identityOf(members),
       user: targets[0]?.credentials?.user,
       isOwn,
+      quotaBytes: isOwn ? undefined : targets[0] && (await readQuota(targets[0])),
       // A cluster that has just started has no backup.
       backup: !isOwn && plan.backup,
       folder,

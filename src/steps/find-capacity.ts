@@ -1,5 +1,5 @@
 import type { Member } from '../cluster/member.ts';
-import { readCounter } from '../cluster/metrics.ts';
+import { readQuota } from '../cluster/metrics.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import { requestSource } from '../load/requests.ts';
 import { processorShare, sendAtPace } from '../load/send-at-pace.ts';
@@ -76,19 +76,14 @@ export async function requireRoom(
   const puts = (requests * putsPerTxn * (mix.put ?? 0)) / weights;
   const neededBytes = pageShare * puts * (valueBytes + overheadBytes);
   for (const { admin, client } of members) {
-    const { dbSizeBytes, quotaBytes = await quotaOf(client) } = await admin.status();
+    const { dbSizeBytes, quotaBytes = (await readQuota(client.target)) ?? defaultQuotaBytes } =
+      await admin.status();
     if (dbSizeBytes + neededBytes <= quotaBytes) continue;
     throw new DrillError(
       `The next load step may write ${bytes(neededBytes)}, but the database has ${bytes(dbSizeBytes)} already, and a quota of ${bytes(quotaBytes)}. Run again with smaller values, a shorter \`hold\`, or a larger quota: \`--cluster quotaBytes=${4 * quotaBytes}\`.`,
       exitCode.inconclusive,
     );
   }
-}
-
-/** Before 3.6 only metrics tell it. */
-async function quotaOf({ target }: Member['client']): Promise<number> {
-  const told = await readCounter(target, 'etcd_server_quota_backend_bytes', 5000);
-  return told !== undefined && told < 0 ? Infinity : told || defaultQuotaBytes;
 }
 
 const sustained = (tried: readonly Tried[]): number =>

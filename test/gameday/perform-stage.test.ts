@@ -96,7 +96,7 @@ test.for<[Stage, string]>([
   );
 });
 
-test('rehearses a backup as the user of the cluster', async () => {
+test('rehearses a backup with the user and the quota of the cluster', async () => {
   using folder = temporaryFolder();
   const file = 'etcd-own-r1.db';
   const own = {
@@ -108,8 +108,10 @@ test('rehearses a backup as the user of the cluster', async () => {
   };
   writeFileSync(join(folder.path, file), '');
   writeFileSync(join(folder.path, `${file}.json`), JSON.stringify({ ...manifest, ...own }));
-  const place = { ...placeIn(folder.path), user: 'root' };
-  expect(await wordsOf({ rehearse: folder.path }, place)).toContain('--user=root');
+  const place = { ...placeIn(folder.path), user: 'root', quotaBytes: 2 ** 33 };
+  expect(await wordsOf({ rehearse: folder.path }, place)).toEqual(
+    expect.arrayContaining(['--user=root', '--quota=8589934592']),
+  );
 });
 
 test('a backup that finds a member with other data fails its stage', () => {
