@@ -7,7 +7,7 @@ import {
   isSerializableRead,
 } from '../record/history/operation.ts';
 import { seededRandom } from '../lib/random.ts';
-import { operationKinds, type LoadSpec, type OperationKind } from './spec.ts';
+import { keysOf, operationKinds, type LoadSpec, type OperationKind } from './spec.ts';
 
 export interface RequestSource {
   next(): Request;
@@ -65,14 +65,14 @@ export function requestSource(spec: LoadSpec, seed: number, client: number): Req
       case 'delete':
         return { kind: 'delete', key: one, ...sometimes({ prevKv: true }) };
       case 'range':
-        return { kind: 'range', key: spec.prefix, end: `${spec.prefix}~`, ...form() };
+        return { kind: 'range', ...keysOf(spec), ...form() };
       case 'cas':
         swap = { key: one, byValue: random.integer(2) === 0 };
         return { kind: 'range', key: one };
       case 'txn':
         return transaction(one, otherKey(one));
       case 'range-txn': {
-        const every = { key: spec.prefix, end: `${spec.prefix}~` };
+        const every = keysOf(spec);
         // Always true: the point is that etcd compares every key.
         const compare = [{ ...every, target: 'version', is: '<', value: 1_000_000_000 }] as const;
         return {

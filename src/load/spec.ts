@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { DrillError } from '../lib/errors.ts';
 import { describeIssue } from '../lib/schema-issue.ts';
+import { ownKeys, ownPrefix } from '../record/history/whole-range.ts';
 
 /**
  * The operations of a load; the numbers of a mix are weights.
@@ -131,3 +132,9 @@ function fieldsOf([name]: readonly PropertyKey[]): readonly string[] {
       return operationKinds;
   }
 }
+
+/** Every key of the load, but not the lock that drill holds on a shared cluster. */
+export const keysOf = ({ prefix }: Pick<LoadSpec, 'prefix'>) => ({
+  key: prefix === ownPrefix ? ownKeys.key : prefix,
+  end: `${prefix}~`,
+});

@@ -2,7 +2,7 @@ import type { WatchRequest } from '../record/history/operation.ts';
 import type { Random } from '../lib/random.ts';
 import { type Feature, supports } from '../etcd/releases/features.ts';
 import { keyName } from './requests.ts';
-import type { LoadSpec } from './spec.ts';
+import { keysOf, type LoadSpec } from './spec.ts';
 
 /**
  * The kinds of watches of a load:
@@ -56,7 +56,7 @@ export function watchRequests(
   lastRevision: number,
   random: Random,
 ): [WatchRequest, ...WatchRequest[]] {
-  const every = { key: spec.prefix, end: `${spec.prefix}~` };
+  const every = keysOf(spec);
   const back = (revisions: number): number =>
     Math.max(1, lastRevision - random.integer(Math.min(revisions, lastRevision + 1)));
   switch (kind) {

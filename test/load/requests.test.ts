@@ -169,3 +169,8 @@ test('reads no revision from before the first answer, or from before a failure',
   expect(askedAfter(failed)).toEqual(new Set(['now']));
   expect(askedAfter(at(300))).toEqual(new Set([300]));
 });
+
+test('with the prefix `drill/`, ranges leave out the lock of a shared cluster', () => {
+  const [request] = sequence(loadSpec({ prefix: 'drill/', mix: { range: 1 } }), 1, 1);
+  expect(request).toMatchObject({ key: 'drill/A', end: 'drill/~' });
+});
