@@ -22,7 +22,7 @@ export interface Member extends FaultTarget, DiskOwner, AsyncDisposable {
   readonly clientAddress: string;
   /** `https://address:2380`, as other members reach it. */
   readonly peerUrl: string;
-  /** As root, if there is authentication. Nothing is recorded: scenarios write with `stage.client`. */
+  /** As root, if there is authentication. Reads are not recorded: scenarios use `stage.client`. */
   readonly client: EtcdClient;
   /** The same endpoint for clients that need only the keys of the load. */
   readonly application: EtcdTarget;

@@ -11,6 +11,7 @@ import type { Clients } from './clients.ts';
 import { asJson } from '../record/journal/events.ts';
 import { seededRandom } from '../lib/random.ts';
 import { ownKeysClient, ownKeysWatch } from './own-keys.ts';
+import { unrecorded } from './record-direct-writes.ts';
 import type { Stage, StageWatch } from './stage.ts';
 import { stepsOf } from './step.ts';
 import type { TimelineContext } from './timeline.ts';
@@ -41,7 +42,7 @@ export function createStage(
   const { nowMs, write, history: sink } = recorder;
   const hasOthers = cluster.isShared || kubernetes !== undefined;
   const client = (member: Member) =>
-    (hasOthers ? ownKeysClient : recordedClient)(member.client, { nowMs, sink });
+    (hasOthers ? ownKeysClient : recordedClient)(unrecorded(member), { nowMs, sink });
   const observe: Stage['observe'] = (name, data, member) => {
     const about = member === undefined ? {} : { member: member.name };
     write({ type: 'observation', t: nowMs(), name, data: asJson(data), ...about });
@@ -78,7 +79,7 @@ export function createStage(
       const prefix = `${leasePrefix}${++grants}.`;
       const ttlSeconds = Math.ceil(durationMs(ttl) / 1000);
       const askers = through.map((member) =>
-        recordedClient(member.client, { nowMs, sink, deadlineMs: keepAliveDeadlineMs }),
+        recordedClient(unrecorded(member), { nowMs, sink, deadlineMs: keepAliveDeadlineMs }),
       );
       let kept: KeptLeases | undefined;
       undo.defer('stop keeping leases alive', async () => kept?.[Symbol.asyncDispose]());
@@ -131,7 +132,7 @@ export function startProbe(
     // The checker allows no operation of a client after one with unknown outcome.
     const client = nextProbeClient++;
     const invokedMs = nowMs();
-    const outcome = await member.client.perform(request, { deadlineMs });
+    const outcome = await unrecorded(member).perform(request, { deadlineMs });
     record({ client, member: member.name, invokedMs, returnedMs: nowMs(), request, outcome });
   };
   const loop = async (member: Member, request: (round: number) => Request): Promise<void> => {

@@ -16,8 +16,7 @@ import { ScenarioError } from './scenario-error.ts';
 /** Where others write, too, the history has only the keys of drill: reads of other keys are left out, writes refused. */
 export function ownKeysClient(client: EtcdClient, options: RecordedClientOptions): RecordedClient {
   const clientFor = (request: Request): RecordedClient => {
-    const ranges = needsOf(request).flatMap((need) => ('range' in need ? need.range : []));
-    const other = ranges.find((range) => !isOwn(range));
+    const other = rangesOf(request).find((range) => !isOwn(range));
     if (other !== undefined && isWrite(request))
       throw new DrillError(`A ${request.kind} names the key ${JSON.stringify(other.key)}. ${rule}`);
     return recordedClient(client, other === undefined ? options : { ...options, sink: nowhere });
@@ -38,11 +37,19 @@ export function ownKeysWatch(
   return { request, sink: isOwn(request) ? sink : nowhere };
 }
 
+export function writesOwnKeys(request: Request): boolean {
+  const ranges = rangesOf(request);
+  return isWrite(request) && ranges.length > 0 && ranges.every(isOwn);
+}
+
 export function requireOwnPrefix({ prefix }: Pick<LoadSpec, 'prefix'>): void {
   if (!isOwn({ key: `${prefix}k` })) throw new ScenarioError(`load.prefix is "${prefix}". ${rule}`);
 }
 
 const rule = `With \`--on\` or \`--kubernetes\`, use keys that begin with \`${ownPrefix}\` and a letter.`;
+
+const rangesOf = (request: Request): KeyRange[] =>
+  needsOf(request).flatMap((need) => ('range' in need ? need.range : []));
 
 const isOwn = (range: KeyRange): boolean => permits([{ type: 'read', ...ownKeys }], 'read', range);
 

@@ -19,6 +19,7 @@ import type { UndoStack } from '../lib/undo-stack.ts';
 import type { LoadCounts } from '../load/load.ts';
 import { missingAwait, textOf, thrownAt } from './scenario-place.ts';
 import { requireOwnPrefix } from './own-keys.ts';
+import { recordDirectWrites } from './record-direct-writes.ts';
 import { recordFailure } from './step.ts';
 
 export interface TimelineContext {
@@ -76,6 +77,11 @@ export async function performTimeline(context: TimelineContext): Promise<Timelin
       ]),
     );
     if (cell.powerCuts !== undefined) cuts = await startPowerCuts(stage, cell.powerCuts);
+    using _ = recordDirectWrites(
+      cluster,
+      { nowMs: recorder.nowMs, sink: recorder.history },
+      hasOthers,
+    );
     await cell.scenario.timeline(stage);
     const mistake = forgotten();
     if (mistake !== undefined) throw new ScenarioError(mistake);

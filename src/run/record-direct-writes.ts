@@ -1,0 +1,40 @@
+import type { Cluster } from '../cluster/cluster.ts';
+import type { Member } from '../cluster/member.ts';
+import type { EtcdClient } from '../etcd/client.ts';
+import { type RecordedClientOptions, recordedClient } from '../load/recorded-client.ts';
+import type { Request } from '../record/history/operation.ts';
+import { writesOwnKeys } from './own-keys.ts';
+
+const originals = new WeakMap<EtcdClient, EtcdClient>();
+
+/**
+ * Until disposed, also records what a scenario changes with `member.client`: checks would blame etcd for a write that the
+ * history lacks. With `hasOthers`, the history has only the keys of drill.
+ */
+export function recordDirectWrites(
+  cluster: Pick<Cluster, 'members' | 'onMembership'>,
+  options: RecordedClientOptions,
+  hasOthers: boolean,
+): Disposable {
+  let isOver = false;
+  const isRecorded = (request: Request): boolean =>
+    !isOver && (hasOthers ? writesOwnKeys(request) : request.kind !== 'range');
+  const follow = (): void => {
+    for (const { client } of cluster.members) {
+      if (originals.has(client)) continue;
+      const original = { ...client };
+      originals.set(client, original);
+      client.perform = (request, call) =>
+        isRecorded(request)
+          ? recordedClient(original, { ...options, ...call }).perform(request)
+          : original.perform(request, call);
+    }
+  };
+  follow();
+  cluster.onMembership(follow);
+  return { [Symbol.dispose]: () => void (isOver = true) };
+}
+
+/** The client of a member, for callers that record their requests themselves. */
+export const unrecorded = ({ client }: Pick<Member, 'client'>): EtcdClient =>
+  originals.get(client) ?? client;
