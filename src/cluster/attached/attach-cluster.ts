@@ -1,4 +1,5 @@
 import { neverStarted } from '../../etcd/find-members.ts';
+import { extraElectionMs } from '../../etcd/timeouts.ts';
 import { allSettled } from '../../lib/all-settled.ts';
 import { beginDisposable } from '../../lib/begin.ts';
 import { DrillError } from '../../lib/errors.ts';
@@ -90,7 +91,7 @@ export async function attachCluster(attachment: Attachment): Promise<Cluster> {
     },
     signal,
   });
-  return guarded(cluster, attachment.members, quorum);
+  return guarded(cluster, attachment.members, quorum, 15_000 + extraElectionMs(attachment.spec));
 }
 
 const stoppedAnswering = ({ name, clientAddress }: Member): DrillError =>

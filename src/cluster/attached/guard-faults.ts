@@ -1,5 +1,7 @@
-import { DrillError } from '../../lib/errors.ts';
+import { DrillError, messageOf } from '../../lib/errors.ts';
+import { retryWithin } from '../../lib/wait.ts';
 import type { Cluster } from '../cluster.ts';
+import type { GivenFault } from '../fault.ts';
 import { limitsOf, type NamedFault } from './limits.ts';
 import type { QuorumGuard } from './quorum-guard.ts';
 import type { SurveyedMember } from './survey.ts';
@@ -9,7 +11,10 @@ export function guarded(
   cluster: Cluster,
   members: readonly SurveyedMember[],
   quorum: QuorumGuard,
+  recoversWithinMs = 0,
 ): Cluster {
+  const injected = new Set<GivenFault>();
+  let isFirst = true;
   return {
     ...cluster,
     async inject(fault, options) {
@@ -17,13 +22,18 @@ export function guarded(
         fault.targets.some(({ name }) => name === member.name),
       );
       requirePossible(fault, struck);
-      await requireHealthy(cluster);
+      // An earlier fault may have left an election under way.
+      const waitMs = isFirst || injected.size > 0 ? 0 : recoversWithinMs;
+      await requireHealthy(cluster, waitMs, injected);
+      isFirst = false;
       const reach = fault.atTimes ?? fault;
       quorum.breaks(fault.title, reach);
       try {
         const active = await cluster.inject(fault, options);
+        if (!fault.momentary) injected.add(fault);
         const heal = async (): Promise<void> => {
           await active.heal();
+          injected.delete(fault);
           quorum.heals(reach);
         };
         return { id: active.id, heal, [Symbol.asyncDispose]: heal };
@@ -62,16 +72,25 @@ export function requirePossible(fault: NamedFault, members: readonly SurveyedMem
   if (limit !== undefined) throw new DrillError(`${limit}.`);
 }
 
-/** Throws if a member is unhealthy, which includes active alarms. */
-async function requireHealthy({ members }: Pick<Cluster, 'members'>): Promise<void> {
-  for (const { name, health } of members) {
-    let found = await health();
-    // On a busy machine, a healthy member may be late once.
-    if (!found.healthy) found = await health();
-    const { healthy, reason = 'no reason given' } = found;
-    if (!healthy)
-      throw new DrillError(
-        `${name} is unhealthy (${reason}). Repair it before you break anything.`,
-      );
-  }
+/** Throws if a member is still unhealthy after `waitMs`, which includes active alarms. */
+async function requireHealthy(
+  { members }: Pick<Cluster, 'members'>,
+  waitMs: number,
+  [active]: Iterable<GivenFault>,
+): Promise<void> {
+  await retryWithin(waitMs, async () => {
+    for (const { name, health } of members) {
+      let found = await health();
+      // On a busy machine, a healthy member may be late once.
+      if (!found.healthy) found = await health();
+      const { healthy, reason = 'no reason given' } = found;
+      if (!healthy) throw new Error(`${name} is unhealthy (${reason})`);
+    }
+  }).catch((error: unknown) => {
+    throw new DrillError(
+      active === undefined
+        ? `${messageOf(error)}. Repair it before you break anything.`
+        : `${messageOf(error)} while “${active.title}” is active. On an external cluster, every member must be healthy before a fault: revert that one first.`,
+    );
+  });
 }

@@ -13,3 +13,28 @@ test.each([
   const { inject } = guarded(cluster as never, [], quorumGuard(['m1'], false));
   expect(await Promise.allSettled([inject(fault as never)])).toMatchObject([end]);
 });
+
+test('advises no repair while a fault of the same run is active', async () => {
+  let healthy = true;
+  const members = [{ name: 'm1', health: async () => ({ healthy, reason: 'no answer' }) }];
+  const cluster = { members, inject: async () => ({ id: 'f1', heal: async () => undefined }) };
+  const fault = { name: 'kill', title: 'Kill m1', external: [], targets: [] } as never;
+  const { inject } = guarded(cluster as never, [], quorumGuard(['m1'], false));
+  const first = await inject(fault);
+  healthy = false;
+  await expect(inject(fault)).rejects.toThrow('while “Kill m1” is active.');
+  await first.heal();
+  await expect(inject(fault)).rejects.toThrow('Repair it');
+});
+
+test('waits for the election after an earlier fault, but not before the first', async () => {
+  let late = 2;
+  const members = [{ name: 'm1', health: async () => ({ healthy: --late < 0 }) }];
+  const cluster = { members, inject: async () => ({ id: 'f1', heal: async () => undefined }) };
+  const fault = { name: 'kill', title: 'Kill m1', external: [], targets: [] } as never;
+  const { inject } = guarded(cluster as never, [], quorumGuard(['m1'], false), 60_000);
+  await expect(inject(fault)).rejects.toThrow('Repair it');
+  await (await inject(fault)).heal();
+  late = 4;
+  expect(await inject(fault)).toMatchObject({ id: 'f1' });
+});
