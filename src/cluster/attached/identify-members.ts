@@ -8,6 +8,7 @@ import {
   findMembers,
 } from '../../etcd/find-members.ts';
 import { DrillError } from '../../lib/errors.ts';
+import { lockHolder } from './lock-cluster.ts';
 
 /** Where a member may be: its client port and, if known, the container or the host that runs it. */
 export interface Place {
@@ -36,11 +37,14 @@ export async function identifyMembers(places: readonly Place[]): Promise<Identif
   const hasMachines = places.some(({ container, host }) => (container ?? host) !== undefined);
   if (hasMachines) requireOneEach(places, cluster);
   const silent = missing.flatMap((each) => each.silence ?? []);
-  if (silent.length > 0)
-    throw explainSilence(
-      silent,
-      `${silent.length} of the ${listed.length} members ${silent.length === 1 ? 'does' : 'do'} not answer`,
+  if (silent.length > 0) {
+    const what = `${silent.length} of the ${listed.length} members ${silent.length === 1 ? 'does' : 'do'} not answer`;
+    const holder = members[0] && (await lockHolder(members[0].target));
+    if (holder === undefined) throw explainSilence(silent, what);
+    throw new DrillError(
+      `${what}, and another drill uses this cluster (${holder}). Its fault may be the cause: wait until it ends.`,
     );
+  }
   if (missing.length > 0)
     throw new DrillError(
       `The cluster has ${listed.length} members, but drill cannot reach these: ${missing.map(({ info }) => describeMissing(info)).join(', ')}.${balancers(cluster)} Name an address for each that leads to no other member, or remove them from the cluster if they are gone.`,

@@ -1,4 +1,4 @@
-import type { EtcdClient } from '../../etcd/client.ts';
+import { type EtcdClient, type EtcdTarget, openClient } from '../../etcd/client.ts';
 import { DrillError, exitCode, messageOf } from '../../lib/errors.ts';
 import type { UndoStack } from '../../lib/undo-stack.ts';
 import { eventually } from '../../lib/wait.ts';
@@ -54,6 +54,15 @@ export async function lockCluster(
       throw new DrillError(`Another drill uses this cluster (${holder}). Wait until it ends.`);
     },
   );
+}
+
+/** The run that has locked the cluster; undefined if there is none, or if this member cannot tell. */
+export async function lockHolder(target: EtcdTarget): Promise<string | undefined> {
+  await using client = openClient(target);
+  const outcome = await client.perform({ kind: 'range', key }, { deadlineMs, requireLeader: true });
+  return outcome.status === 'ok' && 'kvs' in outcome.result
+    ? outcome.result.kvs[0]?.value
+    : undefined;
 }
 
 async function askAny(clients: readonly EtcdClient[], request: Request) {

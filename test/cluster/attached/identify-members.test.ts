@@ -1,13 +1,26 @@
 import { expect, test } from 'vitest';
 import { identifyMembers } from '../../../src/cluster/attached/identify-members.ts';
-import { MemberListResponseSchema, StatusResponseSchema } from '../../../src/etcd/proto/etcd_pb.js';
+import {
+  MemberListResponseSchema,
+  RangeResponseSchema,
+  StatusResponseSchema,
+} from '../../../src/etcd/proto/etcd_pb.js';
 import { answer, startFakeEtcd } from '../../fixtures/fake-etcd.ts';
 
-test('names the member that is down, while the others answer', async () => {
+const lock = { key: Buffer.from('drill/!running'), value: Buffer.from('kill-1a2b') };
+
+test.each([
+  [[], /^1 of the 2 members does not answer: 127\.0\.0\.1:1 \(/],
+  [
+    [lock],
+    /^1 of the 2 members does not answer, and another drill uses this cluster \(kill-1a2b\)/,
+  ],
+])('a member is down, while the others answer (%#)', async (kvs, message) => {
   const header = { memberId: 1n, clusterId: 7n };
   const urls = ['127.0.0.1:1'];
-  await using etcd = await startFakeEtcd((method) =>
-    method === 'Status'
+  await using etcd = await startFakeEtcd((method) => {
+    if (method === 'Range') return answer(RangeResponseSchema, { header, kvs });
+    return method === 'Status'
       ? answer(StatusResponseSchema, { header, version: '3.6.0', leader: 1n })
       : answer(MemberListResponseSchema, {
           header,
@@ -16,10 +29,8 @@ test('names the member that is down, while the others answer', async () => {
             name: `m${index + 1}`,
             clientURLs: [`http://${address}`],
           })),
-        }),
-  );
+        });
+  });
   const target = { member: 'm1', address: etcd.address };
-  await expect(identifyMembers([{ target }])).rejects.toThrow(
-    /^1 of the 2 members does not answer: 127\.0\.0\.1:1 \(/,
-  );
+  await expect(identifyMembers([{ target }])).rejects.toThrow(message);
 });
