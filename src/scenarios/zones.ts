@@ -52,7 +52,7 @@ export default scenario(
     const remote = members.find(({ zone }) => zone === 'c');
     if (!remote)
       throw new DrillError(
-        `The drill needs a member in each of three regions, but the cluster has only ${members.length}. Start a larger cluster with \`--members\`.`,
+        `The drill needs a member in each of three regions, but the cluster has only ${members.length}. Start a larger cluster with \`--members\`, or run \`latency\` for two regions.`,
       );
     await step('Move the leader to the distant region', () => transferLeadership(cluster, remote));
     await holdFaults(stage, [roundTripsBetween(members, { 'a-b': near, 'a-c': far, 'b-c': far })], {
