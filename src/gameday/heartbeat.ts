@@ -69,12 +69,10 @@ export async function startHeartbeat(
   const beat = async (client: EtcdClient): Promise<void> => {
     const admin = openAdmin(client);
     while (!stopping.signal.aborted) {
-      const [seen] = await Promise.all([
-        // Its short deadline also replaces a dead connection.
-        admin.status(deadlineMs).catch(() => undefined),
-        // A write that is lost must not hold up the next one, and one that is slow still counts.
-        Promise.race([write(client), pause(deadlineMs, undefined, { ref: false })]),
-      ]);
+      // Waiting for a write that is lost would add to the pause; one that is slow still counts.
+      void write(client);
+      // Its short deadline also replaces a dead connection.
+      const seen = await admin.status(deadlineMs).catch(() => undefined);
       if (seen?.leader !== undefined && seen.leader === seen.memberId)
         leader = { name: client.target.member, seenMs: nowMs() };
       await pause(everyMs);

@@ -24,3 +24,14 @@ test('a write that takes longer than a second counts', async () => {
   const reading = await read({ check: 'writes', maxGap: '1m' }, () => heartbeat.pausesSince(0));
   expect(reading.state).toBe('holds');
 });
+
+test('writes that are lost, as on their way to a dead leader, do not hold up the next one', async () => {
+  let puts = 0;
+  await using etcd = await startFakeEtcd((method) => {
+    if (method !== 'Put') return { code: 12, details: 'not implemented' };
+    puts += 1;
+    return puts <= 3 ? new Promise(() => undefined) : answer(PutResponseSchema, { header: {} });
+  });
+  await using _ = await startHeartbeat([{ member: 'm1', address: etcd.address }]);
+  expect(puts).toBeGreaterThan(3);
+});
