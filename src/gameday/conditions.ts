@@ -10,6 +10,8 @@ export interface Reading {
   readonly state: 'holds' | 'broken' | 'no data';
   /** The value, or why there is none. */
   readonly value: string;
+  /** An alert does not fire because its rule fails, which says nothing about the cluster. */
+  readonly isSilent?: true;
 }
 
 const noData = (value: string): Reading => ({ state: 'no data', value });
@@ -26,9 +28,8 @@ export async function read(
     const name = JSON.stringify(alert);
     const firing = await query(prometheus, `ALERTS{alertname=${name},alertstate="firing"}`);
     if (firing.values.length > 0) return { state: 'broken', value: 'firing' };
-    const problem = ruleProblem(alert, await rulesFor(alert, prometheus));
-    if (problem !== undefined) return noData(problem);
-    return incomplete(firing.warnings) ?? { state: 'holds', value: 'silent' };
+    const byRules = judgeRules(alert, await rulesFor(alert, prometheus));
+    return byRules ?? incomplete(firing.warnings) ?? { state: 'holds', value: 'silent' };
   } catch (error) {
     return noData(messageOf(error));
   }
@@ -75,14 +76,17 @@ async function rulesFor(name: string, prometheus: string): Promise<AlertRule[] |
   return (await ask(name)) ?? ask();
 }
 
-/** Why an alert cannot fire; undefined if it can, or if the rules are not known. */
-function ruleProblem(alert: string, rules: readonly AlertRule[] | undefined): string | undefined {
+/** Undefined if the alert is silent and can fire, or if the rules are not known. */
+function judgeRules(alert: string, rules: readonly AlertRule[] | undefined): Reading | undefined {
   if (rules === undefined) return undefined;
   const own = rules.filter(({ name }) => name === alert);
   if (own.length === 0)
-    return `Prometheus has no rule for the alert ${alert}, so it can never fire`;
-  const failing = own.every(({ problem }) => problem !== undefined) ? own[0] : undefined;
-  return failing && `Prometheus cannot evaluate the rule: ${failing.problem}`;
+    return noData(`Prometheus has no rule for the alert ${alert}, so it can never fire`);
+  // `ALERTS` has gaps if a rule is evaluated less often than queries look back.
+  if (own.some(({ active }) => active.some(({ state }) => state === 'firing')))
+    return { state: 'broken', value: 'firing' };
+  if (own.some(({ problem }) => problem === undefined)) return undefined;
+  return { ...noData(`Prometheus cannot evaluate the rule: ${own[0]?.problem}`), isSilent: true };
 }
 
 function satisfies(value: number, is: string): boolean {

@@ -38,6 +38,13 @@ export async function expectAlert(
   const startedMs = clock.nowMs();
   const withinMs = durationMs(expected.within);
   const ended = new AbortController();
+  let ruleProblem: string | undefined;
+  const look = async (): Promise<Reading> => {
+    const reading = await read(silence(expected), startedMs);
+    if (!reading.isSilent) return reading;
+    ruleProblem = reading.value;
+    return { ...reading, state: 'holds' };
+  };
   const seen = (async () => {
     let silentMs = startedMs;
     let isFirst = true;
@@ -45,7 +52,6 @@ export async function expectAlert(
     const blind = new Map<number, { forMs: number; value: string }>();
     for (;;) {
       const isLast = ended.signal.aborted;
-      const look = () => read(silence(expected), startedMs);
       const seenNow = await look();
       // One answer can get lost.
       const { state, value } = isLast && seenNow.state === 'no data' ? await look() : seenNow;
@@ -78,7 +84,8 @@ export async function expectAlert(
           }
         : last;
     const hadMs = reading.state === 'holds' ? Math.min(afterMs, lastsMs) : afterMs;
-    return withAlert(end, expected, { ...last, ...reading, afterMs: hadMs });
+    const judged = withAlert(end, expected, { ...last, ...reading, afterMs: hadMs });
+    return ruleProblem ? { ...judged, result: `${judged.result} ${ruleProblem}.` } : judged;
   } finally {
     ended.abort();
   }

@@ -29,6 +29,8 @@ const prometheus = createServer((request, response) => {
     { type: 'alerting', name: 'Silent', health: 'ok' },
     { type: 'alerting', name: 'Partial', health: 'ok' },
     { type: 'alerting', name: 'Broken', health: 'err', lastError: 'many-to-many' },
+    { type: 'alerting', name: 'Seldom', alerts: [{ state: 'firing', labels: {}, value: '1' }] },
+    { type: 'alerting', name: 'Soon', alerts: [{ state: 'pending', labels: {}, value: '1' }] },
     { type: 'recording', name: 'Recorded' },
   ];
   const data = url.pathname.endsWith('rules')
@@ -60,6 +62,8 @@ test.for([
   [{ query: 'up[5m]', is: '>= 1' }, 'no data'],
   [{ alert: 'Down' }, 'broken'],
   [{ alert: 'Silent' }, 'holds'],
+  [{ alert: 'Seldom' }, 'broken'],
+  [{ alert: 'Soon' }, 'holds'],
   [{ alert: 'Partial' }, 'no data'],
 ] as const)('%j %s', async ([condition, state]) => {
   expect((await ask(condition)).state).toBe(state);
@@ -125,8 +129,8 @@ test('an alert without a rule, or with one that fails, can never fire', async ()
     Recorded: 'no rule for the alert Recorded',
     Broken: 'cannot evaluate the rule: many-to-many',
   })) {
-    const { state, value } = await first(alert);
-    expect(state).toBe('no data');
+    const { state, value, isSilent = false } = await first(alert);
+    expect([state, isSilent]).toEqual(['no data', alert === 'Broken']);
     expect(value).toContain(why);
   }
 });

@@ -141,3 +141,11 @@ test.for([
   const end = await stage((t) => (t < fromMs ? silent : t < toMs ? lost : after), 30_000);
   expect(end.state).toBe(state);
 });
+
+test('an alert whose rule cannot be evaluated during the fault did not fire', async () => {
+  const failing: Reading = { state: 'no data', value: 'The rule fails', isSilent: true };
+  expect(await stage((t) => (t > 1000 && t < 20_000 ? failing : silent), 30_000)).toEqual({
+    state: 'failed',
+    result: 'Reverted. The alert Down did not fire. The rule fails.',
+  });
+});
