@@ -71,7 +71,7 @@ export const alertTests: readonly AlertTest[] = [
     steps: ['full'],
     after: 'the database was full',
     during: 'the database was full',
-    moves: /db_total_size_in_bytes|quota_backend_bytes/,
+    moves: /db_total_size|quota_backend_bytes/,
   }),
   fault('space-unused', 'defrag-under-load', {
     set: ['megabytes=260', 'live=110'],
@@ -97,8 +97,9 @@ export const alertTests: readonly AlertTest[] = [
 
 const isCritical = (severity = ''): boolean => /^crit(?:ical)?$/i.test(severity);
 
-/** Several conditions on the space of the database also have its total size. */
-const narrower: Readonly<Record<string, string>> = { 'space-unused': 'space-full' };
+/** It takes both sizes of a database to tell how much is unused. One of them tells how full it is. */
+const isAboutUnused = (metrics: readonly string[]): boolean =>
+  [/size_in_bytes/, /size_in_use/].every((size) => metrics.some((name) => size.test(name)));
 
 /**
  * The tests in which a rule must fire, by its metrics. A critical rule about members must fire when the quorum is lost, and
@@ -106,13 +107,13 @@ const narrower: Readonly<Record<string, string>> = { 'space-unused': 'space-full
  */
 export function testsThatMove(metrics: readonly string[], severity?: string): AlertTest[] {
   const moving = alertTests.filter(({ moves }) => metrics.some((name) => moves?.test(name)));
-  const shadowed = new Set(moving.map(({ id }) => narrower[id]));
+  const shadowed = isAboutUnused(metrics) ? 'space-full' : 'space-unused';
   const isAboutMembers = moving.some(({ id }) => id === 'member-down');
   const isMinor = severity === undefined || /^(?:info|warn)/i.test(severity);
   const needsLoss =
     isCritical(severity) || (!isMinor && moving.some(({ id }) => id === 'quorum-lost'));
   return moving.filter(
-    ({ id }) => !shadowed.has(id) && (!isAboutMembers || (id === 'quorum-lost') === needsLoss),
+    ({ id }) => id !== shadowed && (!isAboutMembers || (id === 'quorum-lost') === needsLoss),
   );
 }
 
