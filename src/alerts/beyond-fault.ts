@@ -11,8 +11,15 @@ export function beyondFault(
 ): string | undefined {
   const moved = metricsOf(expr).filter((name) => test.moves?.test(name));
   const only = (metric: string): boolean => moved.every((name) => name === metric);
-  if (only('etcd_server_is_leader') && !/\b(?:changes|resets)\s*\(/.test(expr))
+  const countsChanges = /\b(?:changes|resets)\s*\(/.test(expr);
+  if (only('etcd_server_is_leader') && !countsChanges)
     return 'it does not count changes of the leader';
+  if (countsChanges && test.lasts) return 'it counts changes, and the fault occurred only once';
+  if (/\b(?:hour|minute|month|day_of_\w+)\s*\(/.test(expr)) return 'it applies only at some times';
+  if (/\boffset\s+\d|\bprocess_start_time_seconds\b/.test(expr))
+    return 'it may need an older cluster than that of the test';
+  if (test.id === 'space-unused' && expr.includes('quota_backend_bytes'))
+    return 'the cluster of this test has no quota';
   if (only(handled) && !seesFailedRequests(expr))
     return 'it does not watch the requests that failed';
   const parts = partsOf(expr);

@@ -1,17 +1,21 @@
 import { type Rule, testsFor } from './judge-rule.ts';
 import { rangesOf } from './promql.ts';
 import { promDurationMs } from './read-rules.ts';
+import { windowMs } from './reasons.ts';
 import type { AlertTest } from './tests.ts';
 
 /**
  * How long the fault of a test lasts. A rule needs its own `for`, and before that up to 5 minutes until its range has more
- * bad than good values. It notices both only when it is evaluated.
+ * bad than good values, or its whole window. It notices both only when it is evaluated.
  */
 export function holdMs(test: AlertTest, rules: readonly Rule[]): number {
   if (!test.lasts) return 0;
   const needs = rules
     .filter((rule) => testsFor(rule).includes(test))
-    .map((rule) => rule.forMs + 2 * (rule.everyMs ?? 0) + Math.min(5 * 60_000, lookbackMs(rule)));
+    .map((rule) => {
+      const fillsMs = Math.min(Math.max(5 * 60_000, windowMs(rule)), lookbackMs(rule));
+      return rule.forMs + 2 * (rule.everyMs ?? 0) + fillsMs;
+    });
   return Math.max(0, ...needs) + 60_000;
 }
 

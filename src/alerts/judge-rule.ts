@@ -13,6 +13,7 @@ import {
   whatItSaw,
   whyNotCleared,
   whySilent,
+  windowMs,
 } from './reasons.ts';
 import { neighbour } from './setups.ts';
 import { type AlertTest, alertTests, metricsOf, mustBeSilent, testsThatMove } from './tests.ts';
@@ -113,7 +114,8 @@ function mustFire(rule: Rule, one: RuleTest, all: readonly RuleTest[]): RuleResu
     return [
       { state: 'open', text: `silent, but it needs \`${foreign}\`, which drill does not have` },
     ];
-  if (!usual && missing === undefined && wrong.endMs - wrong.startMs < rule.forMs + soonMs)
+  const needsMs = rule.forMs + windowMs(rule) + soonMs;
+  if (!usual && missing === undefined && wrong.endMs - wrong.startMs < needsMs)
     return [
       {
         state: 'open',
@@ -202,6 +204,9 @@ function mustNotFire(rule: Rule, one: RuleTest): RuleResult[] {
     // A healthy cluster looks ill on a machine that stalls.
     if (mistake === undefined && !isSudden && stalled(one, first.startMs, rule))
       return [{ state: 'open', text: `fired ${place}, but the machine stalled, too` }];
+    const isYoung = /avg_over_time/.test(rule.expr) && first.startMs - rule.forMs < windowMs(rule);
+    if (mistake === undefined && isYoung && test.id !== 'quiet')
+      return [{ state: 'open', text: `fired ${place}, but the cluster is younger than its range` }];
     const after =
       wrong && first.startMs > wrong.startMs
         ? ` after ${formatDuration(first.startMs - wrong.startMs)}`

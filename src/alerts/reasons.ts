@@ -83,6 +83,10 @@ export function whySilent(
   return `: it saw at most ${shown(seen, rule)}, and its limit is ${limit.expr}${perSecond}`;
 }
 
+/** How long a fault may have to last until it shows: `max_over_time(up[10m]) == 0` waits like `for: 10m`. */
+export const windowMs = ({ expr }: Pick<Rule, 'expr'>): number =>
+  /(?<!last)_over_time\s*\(/.test(expr) ? Math.max(0, ...rangesOf(expr).map(promDurationMs)) : 0;
+
 const sinceStart = 'because it looks at all time since the start';
 
 /** Why a rule still fires after its fault; undefined if it only looks back for a long time. */

@@ -27,6 +27,7 @@ test.for([
   ['up == 1 unless etcd_server_has_leader == 1', 'quorum-lost'],
   ['etcd_server_id unless on (instance) etcd_server_has_leader == 1', 'quorum-lost'],
   ['up == 0 and on (instance) node_uname_info', 'member-down'],
+  [`${used} / ${size} < 0.5`, 'space-unused'],
   ['etcd_disk_defrag_inflight == 1', undefined],
   ['rate(etcd_disk_backend_snapshot_duration_seconds_sum[5m]) > 1', undefined],
 ] as const)('%s must fire only in %s', ([expr, id]) => {
@@ -40,6 +41,18 @@ test.for([
   [`${size} / etcd_server_quota_backend_bytes > 80`, 'space-full', 1, 'wrong'],
   [`${size} > 1e8`, 'space-full', 1.2e8, 'wrong'],
   [`${used} / ${size} < 0.3`, 'space-unused', 0.42, 'open'],
+  [`(${size} - ${used}) / etcd_server_quota_backend_bytes > 0.3`, 'space-unused', -1, 'open'],
+  ['max_over_time(up[30m]) == 0', 'member-down', 1, 'open'],
+  ['max_over_time(up[5m]) == 0', 'member-down', 1, 'wrong'],
+  ['changes(up[15m]) > 4', 'member-down', 2, 'open'],
+  ['up == 0 and on () (hour() >= 8 < 18)', 'member-down', 1, 'open'],
+  ['up == 0 and up offset 1h == 1', 'member-down', 1, 'open'],
+  [
+    'etcd_server_has_leader == 0 and time() - process_start_time_seconds > 3600',
+    'quorum-lost',
+    1,
+    'open',
+  ],
   [`${far} > 1`, 'network-slow', 0.81, 'open'],
   [`${far} > 150`, 'network-slow', 0.81, 'wrong'],
   [`${slow} > 5`, 'disk-slow', 2, 'open'],
@@ -99,4 +112,21 @@ test('a warning that counts members may wait until the quorum is lost', () => {
   expect(stateWith([], fired)).toBe('right');
   expect(stateWith(fired, fired)).toBe('right');
   expect(stateWith([], [])).toBe('wrong');
+});
+
+test('the share of the quota that is in use must fire when the database is full', () => {
+  const rule = { ...down, expr: `${used} / etcd_server_quota_backend_bytes > 0.8` };
+  const values = valuesOf(rule, 1);
+  const full = tested('space-full', rule, fired, { values });
+  const unused = tested('space-unused', rule, [], { values });
+  expect(worst(rule, full, unused, ...silentTests(rule))?.state).toBe('right');
+});
+
+test('an average over more time than the cluster has run makes a restart look long', () => {
+  const stateWith = (range: string, id: string) => {
+    const rule = { ...down, expr: `avg_over_time(up[${range}]) < 0.9`, forMs: 0 };
+    return worst(rule, tested(id, rule, fired))?.state;
+  };
+  expect(stateWith('10m', 'restart')).toBe('open');
+  expect([stateWith('1m', 'restart'), stateWith('10m', 'quiet')]).toEqual(['wrong', 'wrong']);
 });

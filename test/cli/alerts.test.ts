@@ -36,3 +36,8 @@ test('faults last until rules that are evaluated seldom can fire', () => {
   expect(lastsFor({})).toBe(6);
   expect(lastsFor({ interval: '10m' })).toBe(26);
 });
+
+test('faults last until they fill the range of `max_over_time`', () => {
+  const rule = { name: 'Down', expr: 'max_over_time(up[10m]) == 0', forMs: 0 };
+  expect(holdMs(alertTests[0]!, [rule]) / 60_000).toBe(11);
+});
