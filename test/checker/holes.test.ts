@@ -181,8 +181,8 @@ describe.each(['a', 'b'])(
       ok({ kind: 'delete', key: 'a' }, { kind: 'delete', revision: 5, deleted: 1 }, { at: 40 }),
       put('b', 6, { at: 50 }),
     ];
-    const violated = (watchRecords: readonly WatchRecord[]) =>
-      judgeHistory({ operations, watchRecords }, ampleBudget())
+    const violated = (watchRecords: readonly WatchRecord[], ...later: Operation[]) =>
+      judgeHistory({ operations: [...operations, ...later], watchRecords }, ampleBudget())
         .filter(({ state }) => state === 'illegal')
         .map(({ property }) => property);
     const watch = (request: WatchRequest, ...events: WatchEvent[]) =>
@@ -201,7 +201,9 @@ describe.each(['a', 'b'])(
     test('as a later previous value shows', () => {
       const prev = key === 'a' ? { ...keyValue('a', 4), createRevision: 2, version: 2 } : a;
       const request = { key: 'a', startRevision: 5, prevKv: true };
-      expect(violated(watch(request, { ...deleteEvent('a', 5), prev }))).toEqual([]);
+      const records = watch(request, { ...deleteEvent('a', 5), prev });
+      expect(violated(records)).toEqual([]);
+      expect(violated(records, read('b', 6, { at: 70 }))).toEqual(['kv.linearizable']);
     });
 
     test('as a watch of the other key shows, which received no put', () => {
@@ -237,6 +239,10 @@ describe('a lease expires at an unwatched revision', () => {
 
   test('in time, if one of them was due', () => {
     expect(expiry(put('c', 5, { at: 3000 }))).toBe('legal');
+  });
+
+  test('in time, even if a later read is wrong', () => {
+    expect(expiry(put('c', 5, { at: 3000 }), read('c', 5, { at: 3100 }))).toBe('legal');
   });
 
   test('early, if none was due, or if the keys of another are gone', () => {

@@ -47,10 +47,15 @@ export function fillHoles(
   const { streams, leases } = judgement.columns;
   const ofWatches = streams.length > 0 ? [{ glimpses }, {}] : [{}];
   const ofLeases = leases.length > 1 ? [{ isEarly }, {}] : [{}];
-  let search: HoleSearch | undefined;
-  for (const limits of ofWatches.flatMap((one) => ofLeases.map((other) => ({ ...one, ...other }))))
-    if (search?.found !== true) search = searchWith(limits, replay, first, unowned, failed);
-  return search!;
+  const allLimits = ofWatches.flatMap((one) => ofLeases.map((other) => ({ ...one, ...other })));
+  let best: Extract<HoleSearch, { readonly found: false }> | undefined;
+  for (const limits of allLimits) {
+    const search = searchWith(limits, replay, first, unowned, failed);
+    if (search.found) return search;
+    // A looser guess that gets no further would only blame a watch or lease.
+    if (best === undefined || search.furthest > best.furthest) best = search;
+  }
+  return best!;
 }
 
 /** What else must be right about the causes of holes. */
