@@ -90,10 +90,13 @@ describe('refuses, with a remedy,', () => {
 
   test('another host behind an endpoint', async () => {
     const swapped = join(folder.path, 'swapped.yaml');
-    const text = readFileSync(file, 'utf8').replace('host: staging1\n  -', 'host: staging2\n  -');
+    const text = readFileSync(file, 'utf8').replaceAll(
+      /(?<=host: staging)[12](?=\n {2}-)/g,
+      (number) => (number === '1' ? '2' : '1'),
+    );
     writeFileSync(swapped, text);
     const said = await refused('run', 'kill', '--on', swapped, '--yes', '--without-backup');
-    expect(said).toMatch(/The endpoint \S+ is staging1 .*, but staging2 runs staging2 /);
+    expect(said).toMatch(/The member staging\d .* does not run on (staging\d), but \1\./);
   });
 
   test('faults that take the quorum away', async () => {
@@ -104,6 +107,6 @@ describe('refuses, with a remedy,', () => {
     await docker(['exec', 'staging3', 'systemctl', 'stop', 'etcd']);
     const said = await refused(...kill);
     await docker(['exec', 'staging3', 'systemctl', 'start', 'etcd']);
-    expect(said).toMatch(/Cannot identify the member at \S+:2379.*ECONNREFUSED/);
+    expect(said).toMatch(/1 of the 3 members does not answer: \S+:2379.*ECONNREFUSED/);
   });
 });
