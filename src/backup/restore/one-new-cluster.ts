@@ -5,13 +5,15 @@ import { openAdmin } from '../../etcd/admin.ts';
 import type { MemberInfo, MemberStatus } from '../../etcd/admin-answers.ts';
 import { byCluster } from '../../etcd/by-cluster.ts';
 import type { EtcdClient } from '../../etcd/client.ts';
+import { separateWithSameIds } from '../take/same-ids.ts';
 import { notComparable } from './not-comparable.ts';
 import { restoredRevision } from './restored-revision.ts';
 
-type Asked = MemberStatus & { readonly endpoint: string };
+type Asked = MemberStatus & { readonly client: EtcdClient; readonly endpoint: string };
 
 /** A member without a leader answers a read after 7 s. */
 const answeredWithinMs = 10_000;
+const restoreAsOne = 'Stop them all, and restore them with the commands of one plan.';
 
 /**
  * Checks that all endpoints belong to one restored cluster of one release, know a leader and answer linearizable reads.
@@ -24,7 +26,7 @@ export async function requireOneNewCluster(
 ): Promise<{ readonly members: number; readonly notAsked: readonly MemberInfo[] }> {
   const asked: Asked[] = [];
   for (const client of clients)
-    asked.push({ ...(await partOf(client)), endpoint: client.target.member });
+    asked.push({ ...(await partOf(client)), client, endpoint: client.target.member });
   const old = asked.filter(
     ({ memberId, clusterId }) =>
       summary.members.some(({ id }) => id === memberId) || clusterId === manifest?.clusterId,
@@ -33,9 +35,11 @@ export async function requireOneNewCluster(
   // Old ids in only one of the clusters: that may be the old cluster, which must not be stopped.
   if (clusters > 1 && byCluster(old).clusters !== 1)
     throw new DrillError(
-      `The endpoints belong to ${clusters} clusters: ${text}. They were restored with different tokens or members. Stop them all, and restore them with the commands of one plan.`,
+      `The endpoints belong to ${clusters} clusters: ${text}. They were restored with different tokens or members. ${restoreAsOne}`,
       exitCode.violated,
     );
+  const separate = await separateWithSameIds(asked);
+  if (separate) throw new DrillError(`${separate} ${restoreAsOne}`, exitCode.violated);
   if (old[0])
     throw new DrillError(explainOldIds(old[0], restoredRevision(summary, 0)), exitCode.violated);
   const releases = new Set(asked.map(({ version }) => version));

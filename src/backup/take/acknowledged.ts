@@ -5,6 +5,7 @@ import { learnerRefusal } from '../../etcd/authorization.ts';
 import { byCluster, nameOneCluster } from '../../etcd/by-cluster.ts';
 import { type EtcdClient, type EtcdTarget, openClient } from '../../etcd/client.ts';
 import { remedyFor, type Silence } from '../../etcd/explain-silence.ts';
+import { separateWithSameIds } from './same-ids.ts';
 
 /** State of a cluster right before a backup. */
 export interface Acknowledged {
@@ -35,6 +36,8 @@ export async function acknowledged(
       `The endpoints belong to ${clusters} clusters: ${text}. ${nameOneCluster}`,
       exitCode.couldNotRun,
     );
+  const separate = await separateWithSameIds(found);
+  if (separate) throw new DrillError(`${separate} ${nameOneCluster}`);
   const revision = Math.max(...found.map((answer) => answer.revision));
   return { clusterId: first.clusterId, revision };
 }
@@ -79,7 +82,9 @@ export function adviceFor(silent: readonly Silence[]): string {
 }
 
 interface Found {
+  readonly client: EtcdClient;
   readonly endpoint: string;
+  readonly memberId: string;
   readonly clusterId: string;
   readonly revision: number;
 }
@@ -89,8 +94,8 @@ async function ask(client: EtcdClient): Promise<Found | Silence> {
   const outcome = await read(client);
   if (outcome.status !== 'ok') return { target, error: outcome.error.message };
   try {
-    const { clusterId } = await openAdmin(client).status();
-    return { endpoint: target.member, clusterId, revision: outcome.result.revision };
+    const status = await openAdmin(client).status();
+    return { ...status, client, endpoint: target.member, revision: outcome.result.revision };
   } catch (error) {
     return { target, error };
   }

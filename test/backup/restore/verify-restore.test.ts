@@ -41,6 +41,7 @@ async function member(
     latest = 50n,
     raftIndex = 100n,
     ids = [memberId],
+    clientURLs = [],
     extra = false,
     version = '3.5.35',
     writes,
@@ -57,6 +58,7 @@ async function member(
     readonly raftIndex?: bigint;
     /** Of all members. */
     readonly ids?: readonly bigint[];
+    readonly clientURLs?: string[];
     /** It serves a key that is not in the backup. */
     readonly extra?: boolean;
     readonly version?: string;
@@ -73,7 +75,7 @@ async function member(
     if (method === 'Alarm') return answer(AlarmResponseSchema, {});
     if (method === 'MemberList')
       return answer(MemberListResponseSchema, {
-        members: ids.map((ID) => ({ ID, name: `m${ID}` })),
+        members: ids.map((ID) => ({ ID, name: `m${ID}`, clientURLs })),
       });
     if (method === 'HashKV') {
       const { revision: at } = fromBinary(HashKVRequestSchema, body);
@@ -203,6 +205,16 @@ test('detects members that were restored separately with the old token', async (
   const first = await member('m1', { memberId });
   const second = await member('m2', { memberId, clusterId: 0xbbn });
   await expect(verifyRestore(snapshot, [first, second])).rejects.toThrow('belong to 2 clusters');
+});
+
+test('detects members that were each restored alone, with the same ids', async () => {
+  const first = await member('m1', { clientURLs: ['http://127.0.0.1:1'] });
+  const second = await member('m2', { clientURLs: ['http://127.0.0.2:1'] });
+  await expect(verifyRestore(snapshot, [first, second])).rejects.toMatchObject({
+    code: exitCode.violated,
+    message: expect.stringMatching(/^m1 and m2 have the same ids, but are separate clusters/),
+  });
+  await verifyRestore(snapshot, [first, first]);
 });
 
 test('lists five endpoints by their clusters', async () => {

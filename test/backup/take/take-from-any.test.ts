@@ -51,6 +51,22 @@ test('saves no cluster at random if an address leads to several', async () => {
   );
 });
 
+test('saves no cluster at random if several have the same ids', async () => {
+  using folder = temporaryFolder();
+  await using open = new AsyncDisposableStack();
+  const clients = [];
+  for (const name of ['m1', 'm2']) {
+    const MemberList = answer(MemberListResponseSchema, { members: [{ ID: 1n, name }] });
+    const all: typeof answers = { ...answers, MemberList };
+    const { address } = open.use(await startFakeEtcd((method) => all[method] ?? denied));
+    clients.push(open.use(openClient({ member: name, address })));
+  }
+  const request = { folder: folder.path, now: () => new Date() };
+  await expect(takeFromAny(clients, request, () => undefined)).rejects.toThrow(
+    /^m1 and m2 have the same ids, but are separate clusters/,
+  );
+});
+
 test('does not send a survivor for a password, which it would refuse', async () => {
   using folder = temporaryFolder();
   const status = answer(StatusResponseSchema, { header, version: '3.7.4' });
