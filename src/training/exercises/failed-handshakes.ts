@@ -6,7 +6,8 @@ import { settingsFor } from '../member-settings.ts';
 import { flagValues } from '../next-start.ts';
 
 const hourMs = 3_600_000;
-const soonSeconds = 30 * 24 * 3600;
+/** Less than the 30 days of a certificate that openssl issues without `-days`. */
+const soonSeconds = 28 * 24 * 3600;
 
 const renewAll = `
 for m in m1 m2 m3; do
@@ -76,7 +77,7 @@ for m in m1 m2 m3; do cp /tmp/cert.pem /members/$m/tls/member.pem; cp /tmp/key.p
   ],
 };
 
-/** Whether all members trust each other's certificates for another month. etcd reads the authorities only when it starts. */
+/** Whether all members trust each other's certificates for four more weeks. etcd reads the authorities only when it starts. */
 async function staysValid(shell: Session): Promise<boolean> {
   const authorities = await filesOf(shell, 'trusted-ca-file');
   const certificates = await filesOf(shell, 'cert-file');
