@@ -44,6 +44,17 @@ test.for<[string[], boolean]>([
   expect(await causeRemains?.()).toBe(remains);
 });
 
+test.for<[number, boolean]>([
+  [1, true],
+  [30, false], // the default of openssl
+])('with certificates for %j days, the cause remains: %j', async ([days, remains]) => {
+  const scene = sceneWith(tlsFlags, (command) =>
+    Number(/-attime .* \+ (\d+)/.exec(command)?.[1]) < days * 86_400 ? 'valid' : 'invalid',
+  );
+  const { causeRemains } = await exerciseOf('failed-handshakes').break(scene);
+  expect(await causeRemains?.()).toBe(remains);
+});
+
 test('the objects that deleted-objects has in its backup must stay', async () => {
   const key = `${objectsRange.key}tea`;
   const result = { kind: 'range', revision: 9, count: 1, kvs: [{ key, value: '{}' }] };
@@ -68,9 +79,22 @@ test.for<[string[], boolean]>([
   [['--quota-backend-bytes=-1'], false],
   [[], false],
 ])('with %j on etcd 3.5, the cause of writes-refused remains: %j', async ([flags, remains]) => {
+  expect(await remainsFull(flags, { isCompacted: true })).toBe(remains);
+});
+
+test.for<[string[], boolean]>([
+  [[], true],
+  [['--auto-compaction-retention=0'], true],
+  [['--auto-compaction-retention=1h'], false],
+  [['--auto-compaction-retention=1h', '--quota-backend-bytes=20971520'], true],
+])('with %j and old revisions, the cause of writes-refused remains: %j', async ([flags, remains]) => {
+  expect(await remainsFull(flags, { isCompacted: false })).toBe(remains);
+});
+
+async function remainsFull(flags: string[], { isCompacted }: { isCompacted: boolean }) {
   let revision = 0;
   const perform = async ({ kind }: { kind: string }) =>
-    kind === 'put' && ++revision < 50
+    (kind === 'put' ? ++revision < 50 : !isCompacted)
       ? { status: 'ok', result: { revision } }
       : { status: 'failed', error: { message: kind === 'put' ? 'space exceeded' : 'compacted' } };
   const members = [{ name: 'm1', admin: { status: async () => ({ dbSizeBytes: 20 << 20 }) } }];
@@ -79,5 +103,5 @@ test.for<[string[], boolean]>([
     cluster: { members, leader: () => ({ client: { perform } }) },
     nowMs: () => 0,
   } as unknown as Scene);
-  expect(await causeRemains?.()).toBe(remains);
-});
+  return causeRemains?.();
+}

@@ -53,12 +53,13 @@ export const writesRefused: Exercise = {
           { kind: 'range', key: 'sessions/0', revision },
           { deadlineMs: 3000 },
         );
-        if (old.status === 'ok') return true;
-        if (!old.error.message.includes('compacted')) throw new Error(old.error.message);
+        if (old.status !== 'ok' && !old.error.message.includes('compacted')) throw new Error(old.error.message);
         for (const { name, admin } of cluster.members) {
+          const flags = flagValues((await settingsFor(shell, name)).flags);
+          const compactsLater = /[1-9]/.test(flags.get('auto-compaction-retention') ?? '');
+          if (old.status === 'ok' && !compactsLater) return true;
           // etcd 3.5 does not report its quota. Without one in the flags, there is room enough.
-          const { flags } = await settingsFor(shell, name);
-          const quota = Number(flagValues(flags).get('quota-backend-bytes'));
+          const quota = Number(flags.get('quota-backend-bytes'));
           if (quota > 0 && (await admin.status()).dbSizeBytes > nearlyFull * quota) return true;
         }
         return false;
