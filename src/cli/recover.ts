@@ -6,11 +6,13 @@ import { type LostKey, lostKeys, noLosses } from '../backup/recover/lost-keys.ts
 import { readChanges } from '../backup/recover/read-changes.ts';
 import { writeBack } from '../backup/recover/write-back.ts';
 import { backupsIn } from '../backup/take/rotate.ts';
+import { separateWithSameIds } from '../backup/take/same-ids.ts';
 import { verifyBackup } from '../backup/take/verify-backup.ts';
+import { byCluster } from '../etcd/by-cluster.ts';
 import { type EtcdClient, type EtcdTarget, openClient } from '../etcd/client.ts';
 import { endpointText } from '../etcd/endpoint.ts';
 import { EtcdError } from '../etcd/error.ts';
-import { askStatus, firstVoter, isAnswer } from '../etcd/locate-member.ts';
+import { type Answer, askStatus, firstVoter, isAnswer } from '../etcd/locate-member.ts';
 import { countKeys } from '../etcd/read-keys.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import { accessFlags, on, readTargets } from './access.ts';
@@ -66,8 +68,7 @@ export default command({
   run: async (given) => {
     if (given.revision !== undefined && given.from !== undefined)
       throw new DrillError('`--revision` and `--from` both say what the keys were. Remove one.');
-    const target = await firstVoter(await reachable(await readTargets(given, process.env)));
-    if (!target) throw new Error('a list of endpoints was empty');
+    const target = await chosen(await readTargets(given, process.env));
     await using client = openClient(target);
     try {
       if (given.revision === undefined && given.from === undefined) await list(client, given);
@@ -81,14 +82,25 @@ export default command({
   },
 });
 
-/** Those that answer, even with an error; all if none does. */
-async function reachable(targets: readonly EtcdTarget[]): Promise<readonly EtcdTarget[]> {
-  if (targets.length === 1) return targets;
-  const asked = await Promise.all(targets.map(askStatus));
+/** The first voter that answers, even with an error. */
+async function chosen(targets: readonly EtcdTarget[]): Promise<EtcdTarget> {
+  const asked = targets.length === 1 ? [] : await Promise.all(targets.map(askStatus));
   const found = asked.filter(
     (each) => isAnswer(each) || (each.error instanceof EtcdError && each.error.kind === 'status'),
   );
-  return found.length > 0 ? found.map(({ target }) => target) : targets;
+  const target = await firstVoter(found.length > 0 ? found.map((each) => each.target) : targets);
+  if (!target) throw new Error('a list of endpoints was empty');
+  const several = await severalClusters(asked.filter(isAnswer));
+  if (several) warnings.write(`drill: Warning: ${several} Only ${target.member} is asked.\n`);
+  return target;
+}
+
+async function severalClusters(answers: readonly Answer[]): Promise<string | undefined> {
+  const ids = answers.map(({ target, status }) => ({ ...status, target, endpoint: target.member }));
+  const { clusters, text } = byCluster(ids);
+  return clusters > 1
+    ? `the endpoints belong to ${clusters} clusters: ${text}.`
+    : separateWithSameIds(ids);
 }
 
 /** For `etcdctl`, which refuses endpoints by flag if the shell has them in a variable. */

@@ -4,12 +4,12 @@ import { listed } from '../../lib/listed.ts';
 import { openAdmin } from '../../etcd/admin.ts';
 import type { MemberInfo, MemberStatus } from '../../etcd/admin-answers.ts';
 import { byCluster } from '../../etcd/by-cluster.ts';
-import type { EtcdClient } from '../../etcd/client.ts';
+import type { EtcdClient, EtcdTarget } from '../../etcd/client.ts';
 import { separateWithSameIds } from '../take/same-ids.ts';
 import { notComparable } from './not-comparable.ts';
 import { restoredRevision } from './restored-revision.ts';
 
-type Asked = MemberStatus & { readonly client: EtcdClient; readonly endpoint: string };
+type Asked = MemberStatus & { readonly target: EtcdTarget; readonly endpoint: string };
 
 /** A member without a leader answers a read after 7 s. */
 const answeredWithinMs = 10_000;
@@ -26,7 +26,11 @@ export async function requireOneNewCluster(
 ): Promise<{ readonly members: number; readonly notAsked: readonly MemberInfo[] }> {
   const asked: Asked[] = [];
   for (const client of clients)
-    asked.push({ ...(await partOf(client)), client, endpoint: client.target.member });
+    asked.push({
+      ...(await partOf(client)),
+      target: client.target,
+      endpoint: client.target.member,
+    });
   const old = asked.filter(
     ({ memberId, clusterId }) =>
       summary.members.some(({ id }) => id === memberId) || clusterId === manifest?.clusterId,

@@ -82,7 +82,7 @@ export function adviceFor(silent: readonly Silence[]): string {
 }
 
 interface Found {
-  readonly client: EtcdClient;
+  readonly target: EtcdTarget;
   readonly endpoint: string;
   readonly memberId: string;
   readonly clusterId: string;
@@ -95,7 +95,7 @@ async function ask(client: EtcdClient): Promise<Found | Silence> {
   if (outcome.status !== 'ok') return { target, error: outcome.error.message };
   try {
     const status = await openAdmin(client).status();
-    return { ...status, client, endpoint: target.member, revision: outcome.result.revision };
+    return { ...status, target, endpoint: target.member, revision: outcome.result.revision };
   } catch (error) {
     return { target, error };
   }

@@ -88,3 +88,24 @@ test('asks the next member if the first one is down', async () => {
   const { stdout } = await drillHere(['recover', '--prefix', '/', '--endpoints', endpoints]);
   expect(stdout).toContain('The cluster is at revision 1');
 });
+
+test.for([
+  [2n, /Warning: the endpoints belong to 2 clusters: .* Only \S+ is asked/],
+  [1n, /Warning: .* have the same ids, but are separate clusters.* Only \S+ is asked/],
+] as const)('warns that it asks only one of several clusters (%s)', async ([other, warning]) => {
+  const start = (name: string, id: bigint) => {
+    const header = { clusterId: id, memberId: id, revision: 1n };
+    return startFakeEtcd((method) =>
+      method === 'Status'
+        ? answer(StatusResponseSchema, { header, version: '3.7.3', leader: 1n })
+        : method === 'MemberList'
+          ? answer(MemberListResponseSchema, { members: [{ ID: id, name }] })
+          : answer(MemberListResponseSchema, { header }),
+    );
+  };
+  await using first = await start('m1', 1n);
+  await using second = await start('m2', other);
+  const endpoints = `${first.address},${second.address}`;
+  const { stderr } = await drillHere(['recover', '--prefix', '/', '--endpoints', endpoints]);
+  expect(stderr).toMatch(warning);
+});
