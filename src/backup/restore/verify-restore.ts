@@ -6,7 +6,7 @@ import { DrillError, exitCode } from '../../lib/errors.ts';
 import { amount } from '../../report/format.ts';
 import { type Comparison, compareKeyspace } from '../compare/compare-keyspace.ts';
 import type { SnapshotSummary } from '../snapshot/open-snapshot.ts';
-import { verifyBackup } from '../take/verify-backup.ts';
+import { membersOf, verifyBackup } from '../take/verify-backup.ts';
 import { notComparable } from './not-comparable.ts';
 import { requireOneNewCluster } from './one-new-cluster.ts';
 import { restoredRevision } from './restored-revision.ts';
@@ -22,6 +22,8 @@ export interface VerifiedRestore {
   readonly hash: number;
   /** Of the restored cluster. */
   readonly members: number;
+  /** Of the backed-up cluster. */
+  readonly formerMembers: number;
   /** Members that no endpoint leads to, so it is unknown what they serve. */
   readonly notAsked: readonly MemberInfo[];
   /** Of the restored cluster: etcd refuses writes while one is active. */
@@ -71,7 +73,9 @@ export async function verifyRestore(
       `${client.target.member} was restored from a later backup than ${path}: it is at revision ${newest}, and the backup ends at ${revision}, but it has written at most ${amount(raftIndex, 'revision')} since its restore. Verify it with that backup, or restore this one.`,
       exitCode.violated,
     );
-  return { ...cluster, revision, newest, keys: served, hash: earlier?.hash ?? latest, alarms };
+  const hash = earlier?.hash ?? latest;
+  const formerMembers = membersOf(backup).length;
+  return { ...cluster, formerMembers, revision, newest, keys: served, hash, alarms };
 }
 
 const answeredWithinMs = 10_000;

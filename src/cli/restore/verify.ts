@@ -48,7 +48,7 @@ export default command({
 });
 
 export function verifiedLines(
-  { keys, revision, newest, hash, members, notAsked, alarms }: VerifiedRestore,
+  { keys, revision, newest, hash, members, formerMembers, notAsked, alarms }: VerifiedRestore,
   file: string,
 ): string[] {
   const asked = members - notAsked.length;
@@ -64,6 +64,11 @@ export function verifiedLines(
     ...(notAsked.length === 0
       ? []
       : [`  not asked: ${listed(missing)}; verify again with every member`]),
+    ...(members === 1 && formerMembers > 1
+      ? [
+          `  WARNING: it has one member, and the backup lists ${formerMembers}: if other hosts were restored, too, they run separate clusters`,
+        ]
+      : []),
     ...(newest > revision
       ? [
           `  it has ${amount(newest - revision, 'later revision')}: unless clients wrote or leases expired since, it was restored from a later backup`,

@@ -244,6 +244,9 @@ test('names the members that were not asked, also if one was asked twice', async
     `verified: the cluster serves backup.db completely: ${proof.keys} keys at revision 10; hash 7 at its endpoint`,
     expect.stringMatching(/^  it has 40 later revisions: unless clients wrote/),
   ]);
+  expect(verifiedLines({ ...whole, formerMembers: 3 }, 'backup.db')[1]).toMatch(
+    /^ {2}WARNING: it has one member, and the backup lists 3/,
+  );
   expect(verifiedLines({ ...whole, keys: 0, newest: 10 }, 'backup.db')).toEqual([
     'inconclusive: backup.db has no keys, so there was nothing to compare. Is it the right file?',
   ]);
