@@ -87,9 +87,12 @@ test.for<[string[], boolean]>([
   [['--auto-compaction-retention=0'], true],
   [['--auto-compaction-retention=1h'], false],
   [['--auto-compaction-retention=1h', '--quota-backend-bytes=20971520'], true],
-])('with %j and old revisions, the cause of writes-refused remains: %j', async ([flags, remains]) => {
-  expect(await remainsFull(flags, { isCompacted: false })).toBe(remains);
-});
+])(
+  'with %j and old revisions, the cause of writes-refused remains: %j',
+  async ([flags, remains]) => {
+    expect(await remainsFull(flags, { isCompacted: false })).toBe(remains);
+  },
+);
 
 async function remainsFull(flags: string[], { isCompacted }: { isCompacted: boolean }) {
   let revision = 0;

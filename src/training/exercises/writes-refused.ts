@@ -53,7 +53,8 @@ export const writesRefused: Exercise = {
           { kind: 'range', key: 'sessions/0', revision },
           { deadlineMs: 3000 },
         );
-        if (old.status !== 'ok' && !old.error.message.includes('compacted')) throw new Error(old.error.message);
+        if (old.status !== 'ok' && !old.error.message.includes('compacted'))
+          throw new Error(old.error.message);
         for (const { name, admin } of cluster.members) {
           const flags = flagValues((await settingsFor(shell, name)).flags);
           const compactsLater = /[1-9]/.test(flags.get('auto-compaction-retention') ?? '');
