@@ -25,8 +25,22 @@ export function beyondFault(
   const parts = partsOf(expr);
   // Without `rate()`, the limit is not what keeps it silent.
   if (parts.some(({ kind }) => kind === 'rated')) return undefined;
+  if (isBand(parts)) return 'the fault may be outside of its two limits';
   const unreached = parts.find((part) => isOutOfReach(part, test, during, values));
   return unreached && `the fault was too mild for its limit of ${unreached.limit}`;
+}
+
+/** Warnings may end where a critical rule begins: `x > 0.8 < 0.95`, or `3 <= x < 20`. */
+function isBand(parts: readonly Part[]): boolean {
+  const bounds = parts.flatMap(({ expr, operator = '', limit }) => {
+    if (limit === undefined || !/^[<>]/.test(operator)) return [];
+    const [left = '', right = ''] = [expr, limit].map((side) => neededMetrics(side).join());
+    const isLower = operator.startsWith('>') === (right === '');
+    return left && right ? [] : { metrics: left || right, isLower };
+  });
+  return bounds.some((one) =>
+    bounds.some(({ metrics, isLower }) => metrics === one.metrics && isLower !== one.isLower),
+  );
 }
 
 const handled = 'grpc_server_handled_total';
@@ -59,6 +73,8 @@ function isOutOfReach(
   const points = pointsIn(values.get(expr), during);
   if (limit === undefined || neededMetrics(limit).length > 0 || points.length === 0) return false;
   const bound = Number(limit);
+  // The certificates of the test are expired only for seconds.
+  if (id === 'certificates') return operator.startsWith('<') && bound <= 0;
   const most = Math.max(...points.map(([, , value]) => value));
   const least = Math.min(...points.map(([, value]) => value));
   // Teams have larger databases and more clients than the test. A limit such as `2 * 1024 ^ 3` is NaN here.

@@ -63,7 +63,8 @@ export function partsOf(expr: string): Part[] {
       ...(rated === undefined ? [] : [{ kind: 'rated', expr: rated, ...sign } as const]),
     ];
   });
-  return [...new Map(parts.map((part) => [`${part.kind} ${part.expr}`, part])).values()];
+  const keyOf = (part: Part): string => `${part.kind} ${part.expr} ${part.operator ?? ''}`;
+  return [...new Map(parts.map((part) => [keyOf(part), part])).values()];
 }
 
 /** The metrics without which an expression cannot fire: not those whose absence it reports. */

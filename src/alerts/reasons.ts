@@ -30,9 +30,9 @@ export interface During {
 /** These exist only with `--metrics=extensive`. */
 const extensive = /^grpc_server_handling_seconds/;
 
-/** What drill serves. `etcd_request_…` is of the API server of Kubernetes, and a name with `:` of a recording rule. */
+/** What drill serves. `etcd_request_…` and `etcd_db_total_…` are of Kubernetes, and a name with `:` of a recording rule. */
 const isServed = (selector: string): boolean =>
-  /^(?:up\b(?!:)|(?:etcd_(?!request)|grpc_|process_|go_|os_)[^:{]*(?:\{|$)|probe_ssl_earliest_cert_expiry)/.test(
+  /^(?:up\b(?!:)|(?:etcd_(?!request|db_total)|grpc_|process_|go_|os_)[^:{]*(?:\{|$)|probe_ssl_earliest_cert_expiry)/.test(
     selector,
   ) && !matchersOf(selector).some((each) => isOfAnotherJob(each) || each.label === 'instance');
 

@@ -8,6 +8,7 @@ const slow = 'histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds
 const far = 'histogram_quantile(0.99, rate(etcd_network_peer_round_trip_time_seconds_bucket[5m]))';
 const changes = 'etcd_server_leader_changes_seen_total';
 const size = 'etcd_mvcc_db_total_size_in_bytes';
+const expiry = 'probe_ssl_earliest_cert_expiry';
 const used = 'etcd_mvcc_db_total_size_in_use_in_bytes';
 
 /** Every part of the rule has this value, except for those that are `missing`. */
@@ -44,6 +45,12 @@ test.for([
   [`(${size} - ${used}) / etcd_server_quota_backend_bytes > 0.3`, 'space-unused', -1, 'open'],
   ['max_over_time(up[30m]) == 0', 'member-down', 1, 'open'],
   ['max_over_time(up[5m]) == 0', 'member-down', 1, 'wrong'],
+  [`${size} / etcd_server_quota_backend_bytes > 0.8 < 0.95`, 'space-full', 1, 'open'],
+  [`${slow} > 0.1 and ${slow} <= 0.5`, 'disk-slow', 2, 'open'],
+  [`3 <= (${expiry} - time()) / 86400 < 20`, 'certificates', 0, 'open'],
+  [`${expiry} - time() < 0`, 'certificates', 60, 'open'],
+  [`${expiry} < 86400`, 'certificates', 1.8e9, 'wrong'],
+  [`${used} / ${size} < 0.5 and ${used} > 0`, 'space-unused', 0.42, 'wrong'],
   ['changes(up[15m]) > 4', 'member-down', 2, 'open'],
   ['up == 0 and on () (hour() >= 8 < 18)', 'member-down', 1, 'open'],
   ['up == 0 and up offset 1h == 1', 'member-down', 1, 'open'],
@@ -129,4 +136,9 @@ test('an average over more time than the cluster has run makes a restart look lo
   };
   expect(stateWith('10m', 'restart')).toBe('open');
   expect([stateWith('1m', 'restart'), stateWith('10m', 'quiet')]).toEqual(['wrong', 'wrong']);
+});
+
+test('the size that the API server of Kubernetes reports is a metric of another program', () => {
+  const rule = { ...down, expr: 'etcd_db_total_size_in_bytes > 6e9' };
+  expect(worst(rule, tested('space-full', rule, []))?.text).toContain('which drill does not have');
 });
