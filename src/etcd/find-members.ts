@@ -3,7 +3,7 @@ import { DrillError } from '../lib/errors.ts';
 import { openAdmin } from './admin.ts';
 import type { MemberInfo, MemberStatus } from './admin-answers.ts';
 import { BrokenCluster } from './broken-cluster.ts';
-import { SeveralClusters } from './by-cluster.ts';
+import { inAnotherCluster, SeveralClusters } from './by-cluster.ts';
 import { type EtcdTarget, openClient } from './client.ts';
 import { startWithAll } from './diagnosis/initial-cluster.ts';
 import { explainSilence, type Silence } from './explain-silence.ts';
@@ -19,6 +19,7 @@ import {
 } from './locate-member.ts';
 import { explainUnanswered, rescueFrom } from './lost-quorum.ts';
 import { quorum } from './quorum.ts';
+import { splitOff } from './split-off.ts';
 import { startAdded } from './start-added.ts';
 
 /** A member of a running cluster, at an address that leads to it and to no other. */
@@ -41,6 +42,8 @@ export interface FoundCluster {
   readonly listed: readonly MemberInfo[];
   /** Ids of the members behind each named address that answers: several behind a load balancer. */
   readonly behind: ReadonlyMap<string, readonly string[]>;
+  /** Members that follow another leader in a cluster with the same id, named or not. The listed ones are missing. */
+  readonly apart: readonly Answer[];
 }
 
 const betweenRoundsMs = 500;
@@ -51,6 +54,21 @@ const betweenRoundsMs = 500;
  * has no leader.
  */
 export async function findMembers(
+  named: readonly EtcdTarget[],
+  electionMs = 5000,
+): Promise<FoundCluster> {
+  const cluster = await findEvenIfSplit(named, electionMs);
+  const isNamed = ({ target }: Answer): boolean => cluster.behind.has(target.address);
+  const [one, other] = [cluster.members.find(isNamed), cluster.apart.find(isNamed)];
+  if (one && other)
+    throw new SeveralClusters(`${one.target.address} and ${other.target.address} belong to`, [
+      `both with the id ${one.status.clusterId}, as after \`--force-new-cluster\``,
+    ]);
+  return cluster;
+}
+
+/** Like `findMembers`, but accepts addresses in both parts of a cluster that `--force-new-cluster` has split. */
+export async function findEvenIfSplit(
   named: readonly EtcdTarget[],
   electionMs = 5000,
 ): Promise<FoundCluster> {
@@ -92,12 +110,16 @@ async function findAt(named: readonly EtcdTarget[], electionMs: number): Promise
       return { info, there, own };
     }),
   );
+  const running = located.flatMap(({ there }) => (there && isAnswer(there) ? there : []));
+  const split = await splitOff(running);
+  const isUnlisted = (id?: string): boolean => listed.every((info) => info.id !== id);
   const left = silent.filter((each) => located.every(({ own }) => own !== each));
   // Any other named address that does not answer is probably that of a missing member.
-  const found = located.map(({ info, there, own }) => ({
-    info,
-    asked: there && isAnswer(there) ? there : (own ?? left.shift() ?? there),
-  }));
+  const found = located.map(({ info, there, own }) => {
+    if (!there || !isAnswer(there)) return { info, asked: own ?? left.shift() ?? there };
+    const error = new Error(inAnotherCluster(there.status.clusterId));
+    return { info, asked: split.includes(info.id) ? { target: there.target, error } : there };
+  });
   return {
     members: found.flatMap(({ info, asked: answer }) => {
       if (!answer || !isAnswer(answer)) return [];
@@ -111,6 +133,12 @@ async function findAt(named: readonly EtcdTarget[], electionMs: number): Promise
     strangers: left.slice(listed.length - started.length),
     listed,
     behind,
+    apart: [
+      ...running.filter(({ status }) => split.includes(status.memberId)),
+      ...answers.filter(
+        (each) => hasLeader(each) && [each.status.memberId, each.status.leader].every(isUnlisted),
+      ),
+    ],
   };
 }
 

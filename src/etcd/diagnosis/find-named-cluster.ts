@@ -1,12 +1,12 @@
 import { SeveralClusters } from '../by-cluster.ts';
 import type { EtcdTarget } from '../client.ts';
-import { findMembers, type FoundCluster } from '../find-members.ts';
+import { findEvenIfSplit, type FoundCluster } from '../find-members.ts';
 import { announces, askStatus, isAnswer } from '../locate-member.ts';
 
-/** Like `findMembers`. Of several clusters, it takes the one that misses its members at all the other addresses. */
+/** Like `findEvenIfSplit`. Of several clusters, it takes the one that misses its members at all the other addresses. */
 export async function findNamedCluster(named: readonly EtcdTarget[]): Promise<FoundCluster> {
   try {
-    return await findMembers(named);
+    return await findEvenIfSplit(named);
   } catch (error) {
     if (!(error instanceof SeveralClusters)) throw error;
     const answers = (await Promise.all(named.map(askStatus))).filter(isAnswer);
@@ -16,7 +16,7 @@ export async function findNamedCluster(named: readonly EtcdTarget[]): Promise<Fo
       );
       if (others.length === 0) break;
       const own = named.filter(({ address }) => !others.includes(address));
-      const cluster = await findMembers(own, 0).catch(() => undefined); // the first error says more
+      const cluster = await findEvenIfSplit(own, 0).catch(() => undefined); // the first error says more
       const isMissed = (address: string): boolean =>
         cluster?.missing.some(({ info }) => announces(info, address)) === true;
       if (cluster && others.every(isMissed)) return cluster;

@@ -24,7 +24,6 @@ import type { Machine } from './machine.ts';
 import { readCertificates, refusedAt } from './read-certificates.ts';
 import { readCommandLine } from './read-command-line.ts';
 import { readState, type Unreported } from './read-state.ts';
-import { splitOff } from './split-off.ts';
 import type { ClusterState } from './state.ts';
 import { revisionToCompact } from './revision-to-compact.ts';
 import { watchMember } from './watch.ts';
@@ -52,7 +51,8 @@ export async function readCluster(
   readonly voter: EtcdTarget | undefined;
   readonly answering: readonly EtcdTarget[];
 }> {
-  const { members, missing, strangers, behind, listed: told } = await findNamedCluster(named);
+  const cluster = await findNamedCluster(named);
+  const { members, missing, strangers, behind, apart, listed: told } = cluster;
   const forgotten = await forgottenLearners(members);
   const listed = told.map((info) =>
     forgotten.includes(info.id) ? { ...info, isLearner: true } : info,
@@ -75,10 +75,7 @@ export async function readCluster(
     a.target.member.localeCompare(b.target.member),
   );
   const targets = all.map(({ target }) => target);
-  const apart = await splitOff(members);
-  const voters = members.flatMap(({ info, name, target }) =>
-    info.isLearner || apart.includes(name) ? [] : target,
-  );
+  const voters = members.flatMap(({ info, target }) => (info.isLearner ? [] : target));
   const [voter] = voters;
   await using machines = new AsyncDisposableStack();
   const watch = async (target: EtcdTarget) => {
@@ -100,7 +97,7 @@ export async function readCluster(
       readState(
         clients.map((client) => {
           const { member: name, ...rest } = client.target;
-          const isSplitOff = apart.includes(name);
+          const isSplitOff = apart.some(({ target }) => target.address === rest.address);
           return { ...rest, name, clusterId, isSplitOff, admin: openAdmin(client) };
         }),
         unreported,

@@ -34,6 +34,23 @@ test.each([
   ]);
 });
 
+test('a member that was forced into a cluster of its own is missing, also if a new one leads there', async () => {
+  await using cluster = await startFakeMembers([
+    { lists: [1, 2, 3] },
+    { lists: [1, 2, 3] },
+    { leader: 4, lists: [3, 4] },
+    { leader: 4, lists: [3, 4] },
+  ]);
+  expect((await findMembers(cluster.at(1))).missing).toMatchObject([{ info: { name: 'm3' } }]);
+  for (const named of [cluster.at(1, 3), cluster.at(3, 1)])
+    await expect(findMembers(named)).rejects.toThrow('belong to different clusters');
+});
+
+test('a member that has just been removed is no split', async () => {
+  await using cluster = await startFakeMembers([{ lists: [1, 2] }, { lists: [1, 2] }, {}]);
+  expect((await findMembers(cluster.at(1, 3))).members).toHaveLength(2);
+});
+
 test('two leaders around an election are no split', async () => {
   await using cluster = await startFakeMembers([{}, {}, { leader: 3 }]);
   expect(await failuresOf(cluster.at(1))).toEqual([]);
