@@ -11,6 +11,7 @@ import { openHostShell } from './ssh.ts';
 
 /** Settings that rules read. No others are kept: they may contain secrets. */
 const read = [
+  'auto-compaction-mode',
   'auto-compaction-retention',
   'discovery',
   'discovery-srv',

@@ -16,6 +16,7 @@ import {
   type HostEtcd,
 } from '../../../src/cluster/attached/host-etcd.ts';
 import { startsEtcd } from '../../../src/cluster/attached/find-containers.ts';
+import { settingsOf } from '../../../src/cluster/attached/machines.ts';
 import { faultKinds } from '../../../src/faults/registry.ts';
 import { diskFull, flapping, kill, partition } from '../../../src/index.ts';
 import {
@@ -284,4 +285,9 @@ test.each([
   const variables = ['ELECTION=5000', 'MORE=--name m1 --election-timeout 2000'];
   const command = ['sh', '-c', `exec etcd ${flags}`];
   expect(settingOf({ command, environment: variables }, 'election-timeout')).toBe(value);
+});
+
+test('keeps the mode of a retention, which tells hours from revisions', () => {
+  const file = { 'auto-compaction-mode': 'periodic', 'auto-compaction-retention': '8' };
+  expect(settingsOf({ command: [], environment: [], file })).toEqual(file);
 });
