@@ -166,3 +166,10 @@ test.each([
   const { stdout, stderr } = await drillHere(words);
   expect(stdout + stderr).toContain(said);
 });
+
+test('says that only variables and files were not checked if members report their flags', () => {
+  const members = [{ ...member('m1'), commandLine: ['--name'] }];
+  expect(resultText({ ...facts('3.6.0'), members }, '3.7.4', [])).toContain(
+    'Not checked: the variables and configuration files of the members, which etcd does not report.',
+  );
+});

@@ -46,7 +46,7 @@ function requiredFlag({ clusterVersion }: ClusterState, to: string): string[] {
   ];
 }
 
-/** etcd does not report its flags, so a rule can check them only if the machines of the members are known. */
+/** etcd reports at most its command line. The rest can be checked only if the machines of the members are known. */
 function uncheckedFlags(state: ClusterState, to: string): string[] {
   const { clusterVersion, members } = state;
   const isKnown = members.length > 0 && members.every(({ flags }) => flags !== undefined);
@@ -59,6 +59,9 @@ function uncheckedFlags(state: ClusterState, to: string): string[] {
   const except = gone.some((flag) => flag.includes('=')) ? ', but not those with a value' : '';
   const example = minorOf(to) < 6 ? ', such as `--feature-gates` in 3.6' : '';
   if (isDowngrade) gone.push(`flags that came later${example}`);
+  const isReported = members.length > 0 && members.every(({ commandLine }) => commandLine);
+  const what = isReported && !isDowngrade ? 'variables and configuration files' : 'flags';
+  const why = isKnown || (isReported && isDowngrade) ? '' : ', which etcd does not report';
   return [
     ...(lost.length === 0
       ? []
@@ -68,7 +71,7 @@ function uncheckedFlags(state: ClusterState, to: string): string[] {
     ...(gone.length === 0
       ? []
       : [
-          `Not checked: the flags of the members${isKnown ? '' : ', which etcd does not report'}. ${to} does not start with ${gone.join(', ')}, and ignores them as \`ETCD_…\` variables${except}: check how each member is started.`,
+          `Not checked: the ${what} of the members${why}. ${to} does not start with ${gone.join(', ')}, and ignores them as \`ETCD_…\` variables${except}: check how each member is started.`,
         ]),
   ];
 }

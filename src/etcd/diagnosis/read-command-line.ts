@@ -4,12 +4,17 @@ import { getHttp } from '../get-http.ts';
 import { isSwitchedOn } from '../is-switched-on.ts';
 import type { MemberState } from './state.ts';
 
+type Told = Pick<MemberState, 'initialCluster' | 'isForced' | 'commandLine'>;
+
+/** Flags whose values rules read. Those of others may be secret. */
+const valued = ['auto-compaction-mode', 'auto-compaction-retention', 'logger', 'v2-deprecation'];
+
 const variables = z.object({ cmdline: z.array(z.string()) });
 
 /** What the flags of a member tell. What is absent can still be set in a file or a variable. */
 export async function readCommandLine(
   target: Pick<EtcdTarget, 'address' | 'tls'>,
-): Promise<Pick<MemberState, 'initialCluster' | 'isForced'>> {
+): Promise<Told> {
   try {
     const { body } = await getHttp(target, '/debug/vars', 2000);
     return toldBy(variables.parse(JSON.parse(body)).cmdline);
@@ -18,16 +23,23 @@ export async function readCommandLine(
   }
 }
 
-function toldBy(words: readonly string[]): Pick<MemberState, 'initialCluster' | 'isForced'> {
+function toldBy([program = '', ...words]: readonly string[]): Told {
   const valueOf = (name: string, isSwitch = false): string | undefined => {
     const at = words.findLastIndex((word) => /^--?([^=]*)/.exec(word)?.[1] === name);
     if (at === -1) return undefined;
     return /=(.*)/.exec(words[at] ?? '')?.[1] ?? (isSwitch ? 'true' : words[at + 1]);
   };
-  // With such a file, etcd ignores all other flags.
-  if (valueOf('config-file')) return {};
+  // With such a file, etcd ignores all other flags, but still refuses those that it does not know.
+  const hasFile = Boolean(valueOf('config-file'));
+  const commandLine = words
+    .flatMap((word) => /^--?([a-z][a-z\d-]*)(?:=|$)/.exec(word)?.[1] ?? [])
+    .map((name) => `--${name}${valued.includes(name) && !hasFile ? `=${valueOf(name)}` : ''}`);
+  // A program that embeds etcd, such as k3s, has flags of its own.
+  const own = /(?:^|\/)etcd(?:-v?[\d.]+)?$/.test(program) && { commandLine };
+  if (hasFile) return { ...own };
   const initialCluster = valueOf('initial-cluster');
   return {
+    ...own,
     ...(initialCluster !== undefined && { initialCluster }),
     ...(isSwitchedOn(valueOf('force-new-cluster', true)) && { isForced: true }),
   };

@@ -85,6 +85,8 @@ const memberState = z.object({
   flags: texts.optional(),
   /** Settings by the names of their flags, if it is known how etcd was started. */
   settings: z.record(z.string(), z.string()).optional(),
+  /** The flags that it reports; most without their values. */
+  commandLine: texts.optional(),
   /** Its flag `--initial-cluster`, as it reports it. */
   initialCluster: z.string().optional(),
   /** Whether it reports the flag `--force-new-cluster`. */

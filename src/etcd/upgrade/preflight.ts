@@ -56,7 +56,7 @@ const urgent: readonly RuleName[] = [
 
 /**
  * Every known reason not to upgrade or downgrade the cluster to `to`, one member at a time. Unknown facts
- * count as unsafe, except for flags, which no member reports: `flagsRemovedBetween` lists them.
+ * count as unsafe, except for flags that no member reports: `flagsRemovedBetween` lists them.
  */
 export function preflight(state: ClusterState, to: string): Refusal[] {
   const { findings } = diagnose(state, general);

@@ -12,10 +12,24 @@ test.each([
   ['--initial-cluster-state new --initial-cluster a=b', { initialCluster: 'a=b' }],
   ['-initial-cluster=a=b', { initialCluster: 'a=b' }],
 ])('etcd %s', async (flags, told) => {
+  const { commandLine: _, ...rest } = await toldBy(`etcd ${flags}`);
+  expect(rest).toEqual(told);
+});
+
+test.each([
+  ['/usr/bin/etcd -enable-v2 --discovery-password=secret', ['--enable-v2', '--discovery-password']],
+  ['etcd --logger capnslog --name m1', ['--logger=capnslog', '--name']],
+  ['etcd --logger capnslog --config-file etcd.yaml', ['--logger', '--config-file']],
+  ['k3s server --debug', undefined],
+])('the flags of %s', async (line, flags) => {
+  expect((await toldBy(line)).commandLine).toEqual(flags);
+});
+
+async function toldBy(line: string) {
   await using server = createServer((_, response) =>
-    response.end(JSON.stringify({ cmdline: ['etcd', ...flags.split(' ')] })),
+    response.end(JSON.stringify({ cmdline: line.split(' ') })),
   );
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const { port } = server.address() as AddressInfo;
-  expect(await readCommandLine({ address: `127.0.0.1:${port}` })).toEqual(told);
-});
+  return await readCommandLine({ address: `127.0.0.1:${port}` });
+}

@@ -352,6 +352,13 @@ describe('rejects an upgrade', () => {
       'm1 is started with `--enable-v2`, which 3.6.16 does not support',
       'Remove the flag, once no program uses the v2 API, as Patroni does with `etcd:`.',
     ],
+    [
+      'removed-flags',
+      alone(of35('3.5.35', { commandLine: ['--name', '--proxy'] })),
+      '3.6.16',
+      'm1 is started with `--proxy`, which 3.6.16 does not support',
+      'Remove the flag.',
+    ],
   ])('by %s, as %#', (rule, facts, to, why, first) => {
     expect(preflight(facts, to)).toEqual([{ rule, why, first }]);
   });

@@ -5,7 +5,7 @@ import type { Rule } from '../rule.ts';
 
 /** Only flags: `ignoredVariables` finds the rest. */
 export const removedFlags: Rule = ({ members }, to) =>
-  members.flatMap(({ name, flags = [] }) =>
+  members.flatMap(({ name, commandLine = [], flags = commandLine }) =>
     flags.filter(isRemovedIn(to)).map((flag) => ({
       rule: 'removed-flags',
       why: `${name} is started with \`${flag}\`, which ${to} does not support`,
