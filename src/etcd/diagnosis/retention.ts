@@ -1,14 +1,16 @@
 import { distributionOf } from './distribution.ts';
-import type { ClusterState } from './state.ts';
+import type { ClusterState, MemberState } from './state.ts';
 
 const hourSeconds = 3600;
 
 /** For how many seconds etcd keeps old revisions, by its flags; 0 if that is unknown, or if API servers compact. */
 export function retentionOf(state: ClusterState): number {
   if (distributionOf(state)) return 0;
-  const { settings = {}, flags = [] } =
-    state.members.find((each) => each.settings?.['auto-compaction-retention']) ?? {};
-  const { 'auto-compaction-retention': retention = '', 'auto-compaction-mode': mode } = settings;
+  const member = state.members.find((each) => settingOf(each, 'auto-compaction-retention'));
+  if (member === undefined) return 0;
+  const { flags = [] } = member;
+  const retention = settingOf(member, 'auto-compaction-retention') ?? '';
+  const mode = settingOf(member, 'auto-compaction-mode');
   if (mode === 'revision') return 0;
   // A number means hours, but revisions in the other mode.
   const isPeriodic =
@@ -19,6 +21,9 @@ export function retentionOf(state: ClusterState): number {
     0,
   );
 }
+
+const settingOf = ({ settings, commandLine }: MemberState, name: string): string | undefined =>
+  settings?.[name] ?? commandLine?.findLast((flag) => flag.startsWith(`--${name}=`))?.split('=')[1];
 
 /** Of a duration of Go, such as `1h30m`. */
 const unitSeconds: Readonly<Record<string, number>> = { h: hourSeconds, m: 60, s: 1 };
