@@ -52,7 +52,7 @@ export default command({
     'diagnose --endpoints 10.0.0.1:2379 --save state.json': 'Save what somebody else should judge',
   },
   notes: [
-    'It only reads: status, members, alarms, metrics, certificates, and a few keys of each prefix. A saved file has addresses and prefixes of keys, but no keys, values or passwords.',
+    'It only reads: status, members, alarms, metrics, certificates, a few keys of each prefix, and hashes of up to 256 MiB of data. A saved file has addresses and prefixes of keys, but no keys, values or passwords.',
   ],
   exitCodes: {
     0: 'Nothing is broken; there may be warnings',
@@ -89,6 +89,7 @@ async function read(given: Flags): Promise<ClusterState> {
     warnings.write(`Watching the cluster for ${watchMs / 1000} s …\n`);
   const { state, voter } = await readCluster(named, {
     watchMs: given.quick ? 0 : watchMs,
+    comparesValues: true,
     machineOf: await machinesIn(given.on, process.env),
   });
   const prefixes = voter && (await readPrefixes(voter));

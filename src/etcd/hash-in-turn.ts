@@ -10,6 +10,9 @@ export interface HashedMember {
   readonly notHashed?: string;
 }
 
+/** A member hashes more than this for so long that clients notice. */
+export const mostHashedBytes = 2 ** 28;
+
 /** A database of some gigabytes takes longer than other calls. */
 const hashesWithinMs = 60_000;
 /** A compaction between two hashes makes them differ. */

@@ -3,7 +3,7 @@ import { type EtcdClient, openClient } from '../../etcd/client.ts';
 import { inAnotherCluster } from '../../etcd/by-cluster.ts';
 import type { Silence } from '../../etcd/explain-silence.ts';
 import type { FoundCluster, FoundMember } from '../../etcd/find-members.ts';
-import { hashInTurn } from '../../etcd/hash-in-turn.ts';
+import { hashInTurn, mostHashedBytes } from '../../etcd/hash-in-turn.ts';
 import { DrillError, exitCode, messageOf } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';
 import { bytes } from '../../report/format.ts';
@@ -17,9 +17,6 @@ export interface DataComparison {
   /** Each with the reason: `m3 (permission denied)`. */
   readonly notCompared: readonly string[];
 }
-
-/** A member hashes more than this for so long that clients notice. */
-const mostBytes = 2 ** 28;
 
 /**
  * Compares the data of the member that served a backup with that of the others, because etcd itself rarely notices a
@@ -40,7 +37,7 @@ export async function compareData(
     return cannot(`${source.target.member} leads to several members`);
   const others = members.filter((each) => each !== own && !each.info.isLearner);
   const { dbSizeInUseBytes: size = own.status.dbSizeBytes } = own.status;
-  const isLarge = size > mostBytes;
+  const isLarge = size > mostHashedBytes;
   const hashed = isLarge ? [] : await byHash(own, others, revision);
   const drifts = await driftsOf(own, others);
   const results = others.map(({ name }, index): Result & { name: string } => {

@@ -83,6 +83,7 @@ async function stateOf(given: FlagValues<typeof flags>): Promise<ClusterState> {
     voter,
     answering,
   } = await readCluster(await readTargets(given, process.env), {
+    comparesValues: true,
     machineOf: await machinesIn(given.on, process.env),
   });
   // They tell a cluster of Kubernetes, where advice differs.

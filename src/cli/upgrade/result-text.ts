@@ -5,6 +5,7 @@ import { minorVersions } from '../../etcd/releases/minor-versions.ts';
 import type { Flaw } from '../../etcd/releases/known-flaws.ts';
 import { fixesOf, flawsOf, isKnownRelease } from '../../etcd/releases/releases.ts';
 import type { ClusterState } from '../../etcd/diagnosis/state.ts';
+import { hasUncomparedValues } from '../../etcd/diagnosis/rules/different-data.ts';
 import { quotaOf } from '../../etcd/diagnosis/rules/space.ts';
 import { listed, nameList } from '../../lib/listed.ts';
 import type { Refusal } from '../../etcd/upgrade/rule.ts';
@@ -21,6 +22,7 @@ export const resultText = (facts: ClusterState, to: string, refusals: readonly R
     ...interruption(facts),
     ...requiredFlag(facts, to),
     ...uncheckedFlags(facts, to),
+    ...uncheckedValues(facts),
     ...uncheckedSpace(facts),
     ...uncheckedCertificates(facts),
     ...uncheckedLinks(facts),
@@ -75,6 +77,14 @@ function uncheckedFlags(state: ClusterState, to: string): string[] {
         ]),
   ];
 }
+
+/** Under the alarm CORRUPT, the reasons against the change say more. */
+const uncheckedValues = (state: ClusterState): string[] =>
+  hasUncomparedValues(state) && state.alarms.every(({ alarm }) => alarm !== 'CORRUPT')
+    ? [
+        'Not checked: whether the members have the same values. drill compares up to 256 MiB, on members of one release, and needs the role root for it.',
+      ]
+    : [];
 
 /** Below 3.6 only metrics tell the quota, and they may be at another port. */
 function uncheckedSpace({ members }: ClusterState): string[] {

@@ -16,6 +16,7 @@ import { answersWithinMs } from '../locate-member.ts';
 import { Auth } from '../proto/etcd_pb.js';
 import { rpc } from '../rpc.ts';
 import type { MemberInfo } from '../admin-answers.ts';
+import { compareHashes } from './compare-hashes.ts';
 import { findDifferences } from './find-differences.ts';
 import { findNamedCluster } from './find-named-cluster.ts';
 import { forgottenLearners } from './forgotten-learners.ts';
@@ -37,6 +38,8 @@ const unreported: Unreported = {
 export interface ReadOptions {
   /** How long to watch what the members do. */
   readonly watchMs?: number;
+  /** Whether members also hash their data, which delays their writes for a moment. */
+  readonly comparesValues?: boolean;
   /** The machine of the member at this address, if it is known. */
   readonly machineOf?: (address: string, info: MemberInfo) => Promise<Machine | undefined>;
 }
@@ -44,7 +47,7 @@ export interface ReadOptions {
 /** Reads the state of the cluster behind the named addresses, and returns the members that answer, and a voter among them. */
 export async function readCluster(
   named: readonly EtcdTarget[],
-  { watchMs = 0, machineOf = async () => undefined }: ReadOptions = {},
+  { watchMs = 0, comparesValues = false, machineOf = async () => undefined }: ReadOptions = {},
   mayRepeat = true,
 ): Promise<{
   readonly state: ClusterState;
@@ -117,22 +120,21 @@ export async function readCluster(
     if (witness)
       return await readCluster(
         [...named, witness],
-        { machineOf, watchMs: mayRepeat ? watchMs : 0 },
+        { machineOf, comparesValues, watchMs: mayRepeat ? watchMs : 0 },
         false,
       );
     // A member that only restarted is back by now, and another one may have failed.
     const state = watchMs > 0 ? await look() : first;
     const known = { takenAt: new Date().toISOString(), ...(clusterId && { clusterId }) };
     const isCorrupt = state.alarms.some(({ alarm }) => alarm === 'CORRUPT');
-    const hashes = isCorrupt
-      ? await hashInTurn(clients.map((client) => ({ admin: openAdmin(client) })))
-      : [];
+    const admins = clients.map((client) => ({ admin: openAdmin(client) }));
+    const hashes = isCorrupt ? await hashInTurn(admins) : [];
     const compactions = hashes.flatMap(({ compactRevision }) => compactRevision ?? []);
     const isComparable = new Set(compactions).size === 1;
     const isSilent = state.members.some(({ id }) => id === undefined);
     const heard = isSilent ? await Promise.all(targets.map(heardBy)) : [];
     const differences = await findDifferences(
-      clients.map((client, index) => (state.members[index]?.id ? openAdmin(client) : undefined)),
+      admins.map(({ admin }, index) => (state.members[index]?.id ? admin : undefined)),
       clusterId,
     );
     const judged = state.members.map((member, index) => {
@@ -157,7 +159,7 @@ export async function readCluster(
         ...state,
         ...known,
         ...(compactTo !== undefined && { compactTo }),
-        members: judged,
+        members: comparesValues && !isCorrupt ? await compareHashes(judged, admins) : judged,
         listed,
         certificates,
         ...access,

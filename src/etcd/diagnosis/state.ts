@@ -104,9 +104,9 @@ const memberState = z.object({
   reaches: texts.optional(),
   /** How many revisions it has. */
   revision: z.number().optional(),
-  /** Ids of the members that executed the same log, but have another revision. */
+  /** Ids of the members that executed the same log, but have another revision or hash. */
   differsFrom: texts.optional(),
-  /** Of its data, read only if the alarm CORRUPT is active. */
+  /** Of its data, if it can be compared with that of the others. */
   hash: z.number().optional(),
 });
 

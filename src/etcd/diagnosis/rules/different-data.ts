@@ -13,9 +13,16 @@ export const differentData: Rule = (state) => {
     return { unseen: 'the revisions of all members' };
   return judged(
     differing.length > 0 ? [problemOf(state, differing)] : [],
-    'the members have the same revision',
+    hasUncomparedValues(state)
+      ? 'the members have the same revision; their values were not compared'
+      : 'the voters have the same data',
   );
 };
+
+export function hasUncomparedValues({ members }: ClusterState): boolean {
+  const voters = members.filter(({ isLearner, differsFrom }) => !isLearner && differsFrom?.length === 0);
+  return voters.length > 1 && voters.every(({ hash }) => hash === undefined);
+}
 
 function problemOf(state: ClusterState, differing: readonly MemberState[]): Problem {
   const { members, listed: everybody = members } = state;
@@ -33,10 +40,12 @@ function problemOf(state: ClusterState, differing: readonly MemberState[]): Prob
   const save = wrong.map((member) =>
     etcdctl(state, ['snapshot', 'save', `${member.name}.db`], [member]),
   );
-  const revisions = differing.map(({ name, revision }) => `${name} is at revision ${revision}`);
+  const evidence = differing.map(({ name, revision, hash }) =>
+    hash === undefined ? `${name} is at revision ${revision}` : `${name} has the hash ${hash}`,
+  );
   const failure = {
     severity: 'failure',
-    why: `the members have different data, so clients read different values: after the same log, ${listed(revisions)}`,
+    why: `the members have different data, so clients read different values: after the same log, ${listed(evidence)}`,
   } as const;
   if (most.length === 0)
     return {
