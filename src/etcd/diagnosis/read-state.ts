@@ -121,7 +121,7 @@ async function ask(target: StateTarget, unreported: Unreported): Promise<Asked> 
     }
     // Learners do not list alarms, and no member can without a leader.
     const canList = !status.isLearner && status.leader !== undefined;
-    const alarms = canList ? await admin.alarms(patientMs) : undefined;
+    const alarms = canList ? await alarmsOf(admin, status.raftTerm) : undefined;
     const { downgradesTo, quotaBytes, storageVersion, errors, isLearner, dbSizeBytes } = status;
     const { memberId: id, leader, raftIndex, dbSizeInUseBytes: inUseBytes } = status;
     const leaderless = leader === undefined ? ['no leader'] : [];
@@ -159,5 +159,16 @@ async function ask(target: StateTarget, unreported: Unreported): Promise<Asked> 
         unansweredLogin.test(unhealthy) ||
         (unhealthy.includes('no connection within') && (await ownAddress(address)) !== undefined));
     return { member: { ...known, ...silent, isReached, unhealthy } };
+  }
+}
+
+/** The request goes through the log, so it is lost if the leader changes meanwhile. */
+async function alarmsOf(admin: EtcdAdmin, term: number): Promise<readonly Alarm[]> {
+  try {
+    return await admin.alarms(patientMs);
+  } catch (error) {
+    const now = await admin.status().catch(() => undefined); // the first error says more
+    if (now?.leader === undefined || now.raftTerm === term) throw error;
+    return await admin.alarms(patientMs);
   }
 }

@@ -165,3 +165,18 @@ test('without `/version`, the storage version tells that a downgrade has begun',
   const target = { name: 'm1', address: etcd.address, admin: openAdmin(client) };
   expect((await readState([target], unreported)).clusterVersion).toBe('3.5.0');
 });
+
+test('an election that drops a request does not make a member unhealthy', async () => {
+  let raftTerm = 2n;
+  await using etcd = await startFakeEtcd((method) => {
+    if (method === 'Status')
+      return answer(StatusResponseSchema, { header: {}, version: '3.5.35', leader: 1n, raftTerm });
+    return raftTerm++ === 2n
+      ? { code: 14, details: 'etcdserver: request timed out' }
+      : answer(AlarmResponseSchema, {});
+  });
+  const { address } = etcd;
+  await using client = openClient({ member: 'm1', address });
+  const targets = [{ name: 'm1', address, admin: openAdmin(client) }];
+  expect((await readState(targets, unreported)).members[0]).not.toHaveProperty('unhealthy');
+});
