@@ -82,7 +82,7 @@ function uncheckedFlags(state: ClusterState, to: string): string[] {
 const uncheckedValues = (state: ClusterState): string[] =>
   hasUncomparedValues(state) && state.alarms.every(({ alarm }) => alarm !== 'CORRUPT')
     ? [
-        'Not checked: whether the members have the same values. drill compares up to 256 MiB, on members of one release, and needs the role root for it.',
+        'Not checked: whether the members have the same values. That needs the role root, one release on all members, at most 256 MiB of data, and a write since the last compaction.',
       ]
     : [];
 

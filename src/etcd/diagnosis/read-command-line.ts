@@ -12,9 +12,7 @@ const valued = ['auto-compaction-mode', 'auto-compaction-retention', 'logger', '
 const variables = z.object({ cmdline: z.array(z.string()) });
 
 /** What the flags of a member tell. What is absent can still be set in a file or a variable. */
-export async function readCommandLine(
-  target: Pick<EtcdTarget, 'address' | 'tls'>,
-): Promise<Told> {
+export async function readCommandLine(target: Pick<EtcdTarget, 'address' | 'tls'>): Promise<Told> {
   try {
     const { body } = await getHttp(target, '/debug/vars', 2000);
     return toldBy(variables.parse(JSON.parse(body)).cmdline);

@@ -1515,8 +1515,11 @@ test.each([
   [['--auto-compaction-retention=1'], 1],
   [['--auto-compaction-mode=revision', '--auto-compaction-retention=1000'], 1],
   [['--name'], 1],
-])('members that report %j and have not compacted in 2 hours: %i findings', (commandLine, count) => {
-  const startedAtMs = Date.parse(takenAt) - 7_200_000;
-  const early = all({ settings: undefined, commandLine, compactedAtMs: 0, startedAtMs });
-  expect(diagnose({ ...healthy, ...early }, ['compaction']).findings).toHaveLength(count);
-});
+])(
+  'members that report %j and have not compacted in 2 hours: %i findings',
+  (commandLine, count) => {
+    const startedAtMs = Date.parse(takenAt) - 7_200_000;
+    const early = all({ settings: undefined, commandLine, compactedAtMs: 0, startedAtMs });
+    expect(diagnose({ ...healthy, ...early }, ['compaction']).findings).toHaveLength(count);
+  },
+);

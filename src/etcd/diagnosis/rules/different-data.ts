@@ -20,7 +20,9 @@ export const differentData: Rule = (state) => {
 };
 
 export function hasUncomparedValues({ members }: ClusterState): boolean {
-  const voters = members.filter(({ isLearner, differsFrom }) => !isLearner && differsFrom?.length === 0);
+  const voters = members.filter(
+    ({ isLearner, differsFrom }) => !isLearner && differsFrom?.length === 0,
+  );
   return voters.length > 1 && voters.every(({ hash }) => hash === undefined);
 }
 
