@@ -288,6 +288,6 @@ test.each([
 });
 
 test('keeps the mode of a retention, which tells hours from revisions', () => {
-  const file = { 'auto-compaction-mode': 'periodic', 'auto-compaction-retention': '8' };
-  expect(settingsOf({ command: [], environment: [], file })).toEqual(file);
+  const both = { 'auto-compaction-mode': 'periodic', 'auto-compaction-retention': '8' };
+  expect(settingsOf({ command: [], environment: [], file: both })).toEqual(both);
 });

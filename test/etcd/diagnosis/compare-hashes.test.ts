@@ -21,10 +21,12 @@ async function diagnosed(hashes: readonly number[], m3: Partial<MemberState>, co
   const admins = members.map(({ name }) => ({
     admin: {
       status: async () => ({ revision: 9 }) as MemberStatus,
-      hashKv: async () =>
-        name === 'm3'
-          ? { hash: left.shift() ?? hashes.at(-1) ?? 0, compactRevision: compacted, revision: 9 }
-          : { hash: 1, compactRevision: 0, revision: 9 },
+      hashKv: async () => ({
+        memberId: name,
+        revision: 9,
+        hash: name === 'm3' ? (left.shift() ?? hashes.at(-1) ?? 0) : 1,
+        compactRevision: name === 'm3' ? compacted : 0,
+      }),
     },
   }));
   const state = { clusterVersion: '3.6.0', oldEntriesUpTo: 0, alarms: [], revision: 9 };
