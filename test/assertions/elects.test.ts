@@ -1025,6 +1025,25 @@ test('counts from the injection of a fault that itself stops the leader', () => 
   expect(judged(15_000).status).toBe('violated');
 });
 
+test('counts from the last write of a leader that goes on leading while it shuts down', () => {
+  const [injecting, ...stop] = faultEvents({
+    cut: membersDown(['m1']),
+    title: 'stop m1',
+    injectedMs: 18_000,
+  });
+  const events = [...before, { ...injecting!, t: 10_000 }, memberState('m1', 'stopped', 10_000)];
+  events.push(...stop, elected('m2', 3, 17_100), leaderSeen('m2', 3, 17_150));
+  const judged = (...times: number[]) => {
+    const operations = times.map((at) => put('k', at, { at, member: 'm3' }));
+    return judge(runOf({ events, operations }));
+  };
+  expect(judged(17_000, 17_500)).toMatchObject({
+    status: 'held',
+    summary: 'New leader in at most 100 ms (limit 4.2 s): m2, term 3',
+  });
+  expect(judged(11_000, 17_098, 17_500).status).toBe('inconclusive');
+});
+
 test('expects an election if a fault takes the majority while a step stops a member', () => {
   const events = [
     ...before,

@@ -1,3 +1,4 @@
+import { electionsOf } from '../../facts/elections.ts';
 import { acknowledgedWrite } from '../../record/history/operation.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import { votersAt } from './cluster.ts';
@@ -6,24 +7,37 @@ import { type CutWindow, rejoinsWithinMs } from './cut-windows.ts';
 /**
  * Adds to each cut the last moment at which the old leader certainly led: when the last write that it acknowledged was
  * sent, but at the earliest the start of the injection. The injection may end much later than its effect begins: on a
- * busy machine `docker kill` returns seconds after the process has died.
+ * busy machine `docker kill` returns seconds after the process has died. A leader that is asked to stop turns its
+ * clients away and leads for up to 7 s more, so every write until it hands over counts.
  */
 export function withLastLed(run: RecordedRun, cuts: readonly CutWindow[]): CutWindow[] {
   const led = cuts.map((cut) => ({ ...cut, ledMs: Math.min(cut.injectingMs, cut.injectedMs) }));
-  const lost = led.filter(({ effect }) => effect.leadership.kind === 'moves');
+  const lost = led
+    .filter(({ effect }) => effect.leadership.kind === 'moves')
+    .map((cut) => ({ cut, handedOverMs: handOverMs(run, cut) }));
   if (lost.length === 0) return led;
   for (const operation of run.history.operations()) {
-    const { member, invokedMs } = operation;
-    for (const cut of lost)
+    const { member, invokedMs, returnedMs } = operation;
+    for (const { cut, handedOverMs } of lost)
       if (
         invokedMs > cut.ledMs &&
         invokedMs <= cut.injectedMs &&
-        member === cut.cut.leader &&
+        (member === cut.cut.leader || returnedMs < handedOverMs) &&
         acknowledgedWrite(operation)
       )
         cut.ledMs = invokedMs;
   }
   return led;
+}
+
+/** The first election after the leader was asked to stop. */
+function handOverMs(run: RecordedRun, { cut, injectingMs, injectedMs }: CutWindow): number {
+  const isStopped = eventsOf(run, 'member.state').some(
+    ({ t, member, state }) =>
+      member === cut.leader && state === 'stopped' && injectingMs <= t && t <= injectedMs,
+  );
+  const next = electionsOf(run).find(({ t }) => t >= injectingMs);
+  return isStopped && next ? next.t : -Infinity;
 }
 
 /**
