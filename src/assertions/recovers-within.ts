@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { CutEffect } from '../etcd/quorum.ts';
 import { faultsOf, type Fault } from '../facts/faults.ts';
+import { stopsOf } from '../facts/stops.ts';
 import {
   gapsOver,
   lengthOf,
@@ -20,7 +21,7 @@ import {
   type Recovery,
 } from './evidence/recovery.ts';
 import { tooLate } from './evidence/stalls.ts';
-import { firstStop, quorumStopped, withoutStates } from './evidence/without-quorum.ts';
+import { quorumStopped, withoutStates } from './evidence/without-quorum.ts';
 
 /**
  * Recovery time (RTO) as clients see it, by acknowledged writes:
@@ -69,7 +70,7 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
 
 /** In a run without faults, the limit is for members that the scenario itself took down. */
 function judgeStops(run: RecordedRun, boundMs: number): Findings {
-  const first = firstStop(run);
+  const [first] = stopsOf(run);
   if (first === undefined) return { skipped: 'No fault was injected' };
   const event = `${first.member} was ${first.state}`;
   const since = { startMs: first.t, endMs: Infinity, mayBeIdle: true };

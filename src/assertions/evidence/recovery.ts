@@ -1,4 +1,5 @@
 import type { Fault } from '../../facts/faults.ts';
+import { stopsOf } from '../../facts/stops.ts';
 import {
   gapsOver,
   lengthOf,
@@ -13,7 +14,7 @@ import type { RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Violation } from '../../record/verdict.ts';
 import { atTime } from '../assertion.ts';
 import { tooLate } from './stalls.ts';
-import { firstStop, quorumCut, quorumStopped, quorumStoppedBySteps } from './without-quorum.ts';
+import { quorumCut, quorumStopped, quorumStoppedBySteps } from './without-quorum.ts';
 
 /** When writes were acknowledged around a fault, in milliseconds of the run. */
 export interface Acknowledgements {
@@ -53,7 +54,7 @@ export function recoveries(
   // A write is only possible once the quorum is back, whether a fault took it or a planned stop. Under a fault nothing
   // else explains a missing majority, such as voters that were added.
   const impossible = [...quorumCut(run), ...quorumStoppedBySteps(run)];
-  const calm = calmSpans(broken, quorumStopped(run), firstStop(run)?.t);
+  const calm = calmSpans(broken, quorumStopped(run), stopsOf(run)[0]?.t);
   const gaps = writeGaps(run, [...broken, ...calm], impossible);
   const found = windows.flatMap((window, index) => {
     const gap = gaps[index];

@@ -84,14 +84,6 @@ export function quorumStoppedBySteps(run: RecordedRun): TimeSpan[] {
   });
 }
 
-/** The first member that drill took down while clients sent. */
-export function firstStop(run: RecordedRun): JournalEventOf<'member.state'> | undefined {
-  const loadEndMs = eventsOf(run, 'load.ended').at(-1)?.t ?? Infinity;
-  return eventsOf(run, 'member.state').find(
-    ({ t, state }) => t < loadEndMs && ['killed', 'paused', 'stopped'].includes(state),
-  );
-}
-
 /** The run as if no member that is asked to end had gone on for a while: from then on an outage is excused. */
 const stoppedAtOnce = (run: RecordedRun): RecordedRun => ({
   ...run,

@@ -1,6 +1,7 @@
 import { electionsOf } from '../../facts/elections.ts';
 import { type Fault, powerCutsOf } from '../../facts/faults.ts';
 import { recoveriesOf, recoveryTimeMs, type Step } from '../../facts/steps.ts';
+import { stopsOf } from '../../facts/stops.ts';
 import { versionChanges } from '../../facts/versions.ts';
 import { lengthOf } from '../../facts/write-gaps.ts';
 import { listed } from '../../lib/listed.ts';
@@ -10,6 +11,7 @@ import type { Verdict } from '../../record/verdict.ts';
 import { amount, bytes, count, duration, sentenceCase } from '../format.ts';
 import type { Activity } from './activity.ts';
 import { type Checks, lostWrites, failuresOf } from './checks.ts';
+import { membershipOf } from './membership.ts';
 import type { RunOutcome } from './outcome.ts';
 
 const mostPhases = 3;
@@ -132,16 +134,19 @@ const mostEffects = 3;
 /** What the drill did: a restored backup, faults, version changes, or the effects of steps. */
 export function changesOf({ run, faults, steps, backup }: HeadlineFacts): string {
   if (backup !== null) return rehearsed(backup);
-  const injected = faults.filter(({ state }) => state !== 'injecting');
-  if (injected.length > 0) return faultsText(injected);
-  return versionChangesOf(run) ?? (stepsText(steps) || powerCutsText(run));
+  if (faults.length > 0) return faultsText(faults);
+  return versionChangesOf(run) ?? (stepsText(steps) || withoutEffects(run));
 }
 
-/** With `--power-cuts`, also a drill without faults has some. */
-function powerCutsText(run: RecordedRun): string {
+/** Power cuts need no fault, and a scenario may take members down by itself. */
+function withoutEffects(run: RecordedRun): string {
   const { length } = powerCutsOf(run);
-  if (length === 0) return 'no fault was injected';
-  return `${amount(length, 'power cut was', 'power cuts were')} checked`;
+  if (length > 0) return `${amount(length, 'power cut was', 'power cuts were')} checked`;
+  const told = [...Map.groupBy(stopsOf(run), ({ state }) => state)].map(([state, stops]) => {
+    const names = [...new Set(stops.map(({ member }) => member))];
+    return `${listed(names)} ${names.length === 1 ? 'was' : 'were'} ${state}`;
+  });
+  return listed(told) || 'no fault was injected';
 }
 
 function rehearsed({ snapshot, restored }: Rehearsal): string {
@@ -169,15 +174,16 @@ function faultsText(faults: readonly Fault[]): string {
   return told.join('; ');
 }
 
-function effectOf({ effect, title, leader, proof }: Fault): string {
+function effectOf({ effect, title, leader, proof, injectedMs }: Fault): string {
   if (proof === 'unproved') return `the fault “${title}” could not be verified`;
+  if (injectedMs === Infinity) return `the fault “${title}” was not fully injected`;
   if (effect === undefined) return `the fault “${title}” was active`;
   return effect.replace(/[\w.-]+/g, (word) => (word === leader ? `${word} (leader)` : word));
 }
 
-function lasting({ isLasting, proof, state, startMs, endMs }: Fault): string {
-  if (!isLasting || proof === 'unproved') return '';
-  const time = ` for ${duration(endMs - startMs)}`;
+function lasting({ isLasting, proof, state, injectedMs, endMs }: Fault): string {
+  if (!isLasting || proof === 'unproved' || injectedMs === Infinity) return '';
+  const time = ` for ${duration(endMs - injectedMs)}`;
   return state === 'heal-failed' ? `${time} and could not be reverted` : time;
 }
 
@@ -191,50 +197,6 @@ export function versionChangesOf(run: RecordedRun): string | undefined {
   const versions = [first.from, ...later].join(' to ');
   return `members were changed from etcd ${versions}${back ? ' and back' : ''}, one at a time`;
 }
-
-/**
- * Membership changes for the headline: `the cluster went from 3 to 5 to 3 voters: m4 and m5 joined, m1 and m4
- * left`. Undefined if there were none.
- */
-export function membershipOf(run: RecordedRun): string | undefined {
-  const voters = new Set(eventsOf(run, 'cluster.started').flatMap(namesOf));
-  const sizes = [voters.size];
-  const joined = new Set<string>();
-  const left = new Set<string>();
-  const rebuilt = new Set<string>();
-  for (const { member, standing } of eventsOf(run, 'membership')) {
-    if (standing === 'out') left.add(member);
-    else if (left.delete(member)) rebuilt.add(member);
-    else if (!rebuilt.has(member)) joined.add(member);
-    if (standing === 'voter') voters.add(member);
-    else voters.delete(member);
-    sizes.push(voters.size);
-  }
-  if (sizes.length === 1) return undefined;
-  const path = turningPoints(sizes);
-  const size = path.length === 1 ? `kept ${path[0]}` : `went from ${path.join(' to ')}`;
-  const who = [
-    ...told(joined, 'joined'),
-    ...told(rebuilt, 'left and joined again'),
-    ...told(left, 'left'),
-  ];
-  return `the cluster ${size} voters: ${who.join(', ')}`;
-}
-
-const namesOf = ({ members }: { readonly members: readonly { readonly name: string }[] }) =>
-  members.map(({ name }) => name);
-
-/** The first and the last size, and every size at which the direction changed. */
-function turningPoints(sizes: readonly number[]): number[] {
-  const changing = sizes.filter((size, index) => size !== sizes[index - 1]);
-  return changing.filter((size, index) => {
-    const [before, after] = [changing[index - 1], changing[index + 1]];
-    return before === undefined || after === undefined || before < size !== size < after;
-  });
-}
-
-const told = (members: ReadonlySet<string>, what: string): string[] =>
-  members.size === 0 ? [] : [`${listed([...members])} ${what}`];
 
 /** Why the run ended as it did, in one or two sentences. */
 export function resultOf({ outcome, checks: sorted, steps, durationMs }: HeadlineFacts): string {

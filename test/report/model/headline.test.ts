@@ -7,6 +7,8 @@ import {
   elected,
   faultEvents,
   leaderSeen,
+  load,
+  memberState,
   powerLossEvents,
   runOf,
 } from '../../fixtures/run-builder.ts';
@@ -164,4 +166,28 @@ test('names the election of an external cluster whose logs drill cannot read', (
   expect(reportModel({ ...run, history: { ...run.history, began } }).headline).toContain(
     'm2 took over as leader after 1.5 s',
   );
+});
+
+test('names the members that a scenario itself took down', () => {
+  const events = [
+    leaderSeen('m1', 2, 0),
+    ...load({ endMs: 25_000 }),
+    memberState('m1', 'killed', 5000),
+    memberState('m2', 'paused', 10_000),
+    memberState('m3', 'killed', 15_000),
+    memberState('m1', 'killed', 20_000),
+  ];
+  expect(headline(...events)).toBe('m1 and m3 were killed and m2 was paused. No check ran.');
+  const cleanup = [...load({ endMs: 25_000 }), memberState('m1', 'stopped', 26_000)];
+  expect(headline(...cleanup)).toBe('No fault was injected. No check ran.');
+});
+
+test('neither denies nor claims a fault whose injection broke off', () => {
+  const told = 'The fault “cut m1 off” was not fully injected. No check ran.';
+  const events = faultEvents({
+    effect: 'm1 was cut off',
+    without: ['fault.injected', 'fault.proved'],
+  });
+  expect(headline(...events)).toBe(told);
+  expect(headline(...events.slice(0, 1))).toBe(told);
 });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { JournalEvent } from '../../../src/record/journal/events.ts';
-import { membershipOf } from '../../../src/report/model/headline.ts';
+import { membershipOf } from '../../../src/report/model/membership.ts';
 import { membership, runOf } from '../../fixtures/run-builder.ts';
 
 const told = (...events: JournalEvent[]) => membershipOf(runOf({ events }));

@@ -1,0 +1,10 @@
+import type { JournalEventOf } from '../record/journal/events.ts';
+import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
+
+/** When drill took members down, until the end of the load. */
+export function stopsOf(run: RecordedRun): JournalEventOf<'member.state'>[] {
+  const loadEndMs = eventsOf(run, 'load.ended').at(-1)?.t ?? Infinity;
+  return eventsOf(run, 'member.state').filter(
+    ({ t, state }) => t < loadEndMs && ['killed', 'paused', 'stopped'].includes(state),
+  );
+}

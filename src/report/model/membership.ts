@@ -1,0 +1,46 @@
+import { listed } from '../../lib/listed.ts';
+import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
+
+/**
+ * Membership changes for the headline: `the cluster went from 3 to 5 to 3 voters: m4 and m5 joined, m1 and m4
+ * left`. Undefined if there were none.
+ */
+export function membershipOf(run: RecordedRun): string | undefined {
+  const voters = new Set(eventsOf(run, 'cluster.started').flatMap(namesOf));
+  const sizes = [voters.size];
+  const joined = new Set<string>();
+  const left = new Set<string>();
+  const rebuilt = new Set<string>();
+  for (const { member, standing } of eventsOf(run, 'membership')) {
+    if (standing === 'out') left.add(member);
+    else if (left.delete(member)) rebuilt.add(member);
+    else if (!rebuilt.has(member)) joined.add(member);
+    if (standing === 'voter') voters.add(member);
+    else voters.delete(member);
+    sizes.push(voters.size);
+  }
+  if (sizes.length === 1) return undefined;
+  const path = turningPoints(sizes);
+  const size = path.length === 1 ? `kept ${path[0]}` : `went from ${path.join(' to ')}`;
+  const who = [
+    ...told(joined, 'joined'),
+    ...told(rebuilt, 'left and joined again'),
+    ...told(left, 'left'),
+  ];
+  return `the cluster ${size} voters: ${who.join(', ')}`;
+}
+
+const namesOf = ({ members }: { readonly members: readonly { readonly name: string }[] }) =>
+  members.map(({ name }) => name);
+
+/** The first and the last size, and every size at which the direction changed. */
+function turningPoints(sizes: readonly number[]): number[] {
+  const changing = sizes.filter((size, index) => size !== sizes[index - 1]);
+  return changing.filter((size, index) => {
+    const [before, after] = [changing[index - 1], changing[index + 1]];
+    return before === undefined || after === undefined || before < size !== size < after;
+  });
+}
+
+const told = (members: ReadonlySet<string>, what: string): string[] =>
+  members.size === 0 ? [] : [`${listed([...members])} ${what}`];
