@@ -11,6 +11,7 @@ import type { Verdict } from '../../record/verdict.ts';
 import { amount, bytes, count, duration, sentenceCase } from '../format.ts';
 import type { Activity } from './activity.ts';
 import { type Checks, lostWrites, failuresOf } from './checks.ts';
+import { byName } from './leadership.ts';
 import { membershipOf } from './membership.ts';
 import type { RunOutcome } from './outcome.ts';
 
@@ -107,6 +108,8 @@ function recovery(
   verdicts: readonly Verdict[],
   { longestWriteGap }: HeadlineFacts['activity'],
 ): string | undefined {
+  const failures = verdicts.flatMap((one) => (one.status === 'violated' ? one.violations : []));
+  if (failures.some(({ message }) => message.startsWith('Writes never resumed'))) return undefined;
   const afterRevert = measurement(verdicts, 'rto.cluster.after-heal');
   if (afterRevert !== undefined) return `writes resumed ${duration(afterRevert)} after the revert`;
   const rto = measurement(verdicts, 'rto.cluster');
@@ -142,11 +145,15 @@ export function changesOf({ run, faults, steps, backup }: HeadlineFacts): string
 function withoutEffects(run: RecordedRun): string {
   const { length } = powerCutsOf(run);
   if (length > 0) return `${amount(length, 'power cut was', 'power cuts were')} checked`;
-  const told = [...Map.groupBy(stopsOf(run), ({ state }) => state)].map(([state, stops]) => {
-    const names = [...new Set(stops.map(({ member }) => member))];
-    return `${listed(names)} ${names.length === 1 ? 'was' : 'were'} ${state}`;
-  });
+  const told = [...Map.groupBy(stopsOf(run), ({ state }) => state)].map(([state, stops]) =>
+    happenedTo(stops, state),
+  );
   return listed(told) || 'no fault was injected';
+}
+
+function happenedTo(events: readonly { readonly member: string }[], what: string): string {
+  const names = [...new Set(events.map(({ member }) => member))].toSorted(byName);
+  return `${listed(names)} ${names.length === 1 ? 'was' : 'were'} ${what}`;
 }
 
 function rehearsed({ snapshot, restored }: Rehearsal): string {
@@ -195,7 +202,7 @@ export function versionChangesOf(run: RecordedRun): string | undefined {
   const later = new Set(changes.map(({ to }) => to).filter((to) => to !== first.from));
   const back = changes.some(({ to }) => to === first.from);
   const versions = [first.from, ...later].join(' to ');
-  return `members were changed from etcd ${versions}${back ? ' and back' : ''}, one at a time`;
+  return happenedTo(changes, `changed from etcd ${versions}${back ? ' and back' : ''}`);
 }
 
 /** Why the run ended as it did, in one or two sentences. */

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { recoversWithin } from '../../../src/assertions/recovers-within.ts';
 import { formatDuration } from '../../../src/lib/duration.ts';
 import type { JournalEvent } from '../../../src/record/journal/events.ts';
 import { reportModel } from '../../../src/report/model.ts';
@@ -9,7 +10,9 @@ import {
   leaderSeen,
   load,
   memberState,
+  notOk,
   powerLossEvents,
+  put,
   runOf,
 } from '../../fixtures/run-builder.ts';
 import { inconclusiveVerdict, violatedVerdict } from '../../fixtures/verdicts.ts';
@@ -190,4 +193,18 @@ test('neither denies nor claims a fault whose injection broke off', () => {
   });
   expect(headline(...events)).toBe(told);
   expect(headline(...events.slice(0, 1))).toBe(told);
+});
+
+test('gives no length of an outage that never ended', () => {
+  const events = [...load({ endMs: 25_000 }), memberState('m1', 'killed', 5000)];
+  const operations = [
+    put('k', 2, { at: 4900 }),
+    notOk('unknown', { kind: 'put', key: 'k', value: 'v' }, { at: 5000, tookMs: 20_000 }),
+  ];
+  const verdict = recoversWithin('2s').judge(runOf({ events, operations }));
+  events.push({ type: 'verdict', t: 29_000, verdict });
+  events.push({ ...ended, outcome: 'violated', exitCode: 1 } as JournalEvent);
+  expect(reportModel(runOf({ events, operations })).headline).toMatch(
+    /^Writes never resumed .* m1 was killed\.$/,
+  );
 });

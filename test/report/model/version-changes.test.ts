@@ -19,7 +19,7 @@ test('lists versions in the order of the changes', () => {
     changed('m1', '3.6.16', '3.7.3'),
   ];
   expect(versionChangesOf(runOf({ events }))).toBe(
-    'members were changed from etcd 3.5.35 to 3.6.16 to 3.7.3, one at a time',
+    'm1 and m2 were changed from etcd 3.5.35 to 3.6.16 to 3.7.3',
   );
 });
 
@@ -30,7 +30,7 @@ test('includes a change back to an earlier version', () => {
     changed('m1', '3.5.35', '3.6.16'),
   ];
   expect(versionChangesOf(runOf({ events }))).toBe(
-    'members were changed from etcd 3.5.35 to 3.6.16 and back, one at a time',
+    'm1 was changed from etcd 3.5.35 to 3.6.16 and back',
   );
 });
 
