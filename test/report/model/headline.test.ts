@@ -203,7 +203,7 @@ test('gives no length of an outage that never ended', () => {
   ];
   const verdict = recoversWithin('2s').judge(runOf({ events, operations }));
   events.push({ type: 'verdict', t: 29_000, verdict });
-  events.push({ ...ended, outcome: 'violated', exitCode: 1 } as JournalEvent);
+  events.push({ ...ended, outcome: 'violated', exitCode: 1 });
   expect(reportModel(runOf({ events, operations })).headline).toMatch(
     /^Writes never resumed .* m1 was killed\.$/,
   );
