@@ -6,7 +6,7 @@ import { type LostKey, lostKeys, noLosses } from '../backup/recover/lost-keys.ts
 import { readChanges } from '../backup/recover/read-changes.ts';
 import { writeBack } from '../backup/recover/write-back.ts';
 import { backupsIn } from '../backup/take/rotate.ts';
-import { separateWithSameIds } from '../backup/take/same-ids.ts';
+import { findSplit } from '../backup/take/split-cluster.ts';
 import { verifyBackup } from '../backup/take/verify-backup.ts';
 import { byCluster } from '../etcd/by-cluster.ts';
 import { type EtcdClient, type EtcdTarget, openClient } from '../etcd/client.ts';
@@ -98,9 +98,9 @@ async function chosen(targets: readonly EtcdTarget[]): Promise<EtcdTarget> {
 async function severalClusters(answers: readonly Answer[]): Promise<string | undefined> {
   const ids = answers.map(({ target, status }) => ({ ...status, target, endpoint: target.member }));
   const { clusters, text } = byCluster(ids);
-  return clusters > 1
-    ? `the endpoints belong to ${clusters} clusters: ${text}.`
-    : separateWithSameIds(ids);
+  // An isolated member may have an old member list.
+  const led = ids.filter(({ leader }) => leader !== undefined);
+  return clusters > 1 ? `the endpoints belong to ${clusters} clusters: ${text}.` : findSplit(led);
 }
 
 /** For `etcdctl`, which refuses endpoints by flag if the shell has them in a variable. */

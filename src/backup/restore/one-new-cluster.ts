@@ -5,7 +5,7 @@ import { openAdmin } from '../../etcd/admin.ts';
 import type { MemberInfo, MemberStatus } from '../../etcd/admin-answers.ts';
 import { byCluster } from '../../etcd/by-cluster.ts';
 import type { EtcdClient, EtcdTarget } from '../../etcd/client.ts';
-import { separateWithSameIds } from '../take/same-ids.ts';
+import { findSplit } from '../take/split-cluster.ts';
 import { notComparable } from './not-comparable.ts';
 import { restoredRevision } from './restored-revision.ts';
 
@@ -42,8 +42,8 @@ export async function requireOneNewCluster(
       `The endpoints belong to ${clusters} clusters: ${text}. They were restored with different tokens or members. ${restoreAsOne}`,
       exitCode.violated,
     );
-  const separate = await separateWithSameIds(asked);
-  if (separate) throw new DrillError(`${separate} ${restoreAsOne}`, exitCode.violated);
+  const split = await findSplit(asked);
+  if (split) throw new DrillError(`${split} ${restoreAsOne}`, exitCode.violated);
   if (old[0])
     throw new DrillError(explainOldIds(old[0], restoredRevision(summary, 0)), exitCode.violated);
   const releases = new Set(asked.map(({ version }) => version));

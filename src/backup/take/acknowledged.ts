@@ -5,7 +5,7 @@ import { learnerRefusal } from '../../etcd/authorization.ts';
 import { byCluster, nameOneCluster } from '../../etcd/by-cluster.ts';
 import { type EtcdClient, type EtcdTarget, openClient } from '../../etcd/client.ts';
 import { remedyFor, type Silence } from '../../etcd/explain-silence.ts';
-import { separateWithSameIds } from './same-ids.ts';
+import type { Asked } from './split-cluster.ts';
 
 /** State of a cluster right before a backup. */
 export interface Acknowledged {
@@ -27,7 +27,7 @@ const answeredWithinMs = 10_000;
 export async function acknowledged(
   clients: readonly EtcdClient[],
   signal?: AbortSignal,
-): Promise<Acknowledged> {
+): Promise<Acknowledged & { readonly answered: readonly Asked[] }> {
   const found = await answersOf(clients, signal);
   const [first] = found;
   const { clusters, text } = byCluster(found);
@@ -36,10 +36,8 @@ export async function acknowledged(
       `The endpoints belong to ${clusters} clusters: ${text}. ${nameOneCluster}`,
       exitCode.couldNotRun,
     );
-  const separate = await separateWithSameIds(found);
-  if (separate) throw new DrillError(`${separate} ${nameOneCluster}`);
   const revision = Math.max(...found.map((answer) => answer.revision));
-  return { clusterId: first.clusterId, revision };
+  return { clusterId: first.clusterId, revision, answered: found };
 }
 
 async function answersOf(
@@ -81,10 +79,8 @@ export function adviceFor(silent: readonly Silence[]): string {
   return remedy ?? 'Check that etcd is running there, and that these are client addresses.';
 }
 
-interface Found {
-  readonly target: EtcdTarget;
+interface Found extends Asked {
   readonly endpoint: string;
-  readonly memberId: string;
   readonly clusterId: string;
   readonly revision: number;
 }

@@ -1,10 +1,11 @@
 import { DrillError, exitCode, messageOf } from '../../lib/errors.ts';
-import { SeveralClusters } from '../../etcd/by-cluster.ts';
+import { nameOneCluster, SeveralClusters } from '../../etcd/by-cluster.ts';
 import type { EtcdClient, EtcdTarget } from '../../etcd/client.ts';
 import { EtcdError } from '../../etcd/error.ts';
 import { remedyFor, type Silence } from '../../etcd/explain-silence.ts';
 import { findMembers } from '../../etcd/find-members.ts';
 import { acknowledged, needsRoot, readRevisions } from './acknowledged.ts';
+import { findSplit } from './split-cluster.ts';
 import { noPassword, survivors } from './survivors.ts';
 import { type Backup, type BackupRequest, takeBackup } from './take-backup.ts';
 
@@ -79,7 +80,9 @@ const reasonOf = ({ target, error }: Silence): string => `${target.member}: ${me
 
 /** A member whose data differs may answer linearizable reads with another revision, so the one that half of the voters have counts. */
 async function wholeCluster(clients: readonly EtcdClient[], signal?: AbortSignal) {
-  const { clusterId, revision } = await acknowledged(clients, signal);
+  const { clusterId, revision, answered } = await acknowledged(clients, signal);
+  const split = await findSplit(answered);
+  if (split) throw new DrillError(`${split} ${nameOneCluster}`);
   const cluster = await findMembers(clients.map(({ target }) => target)).catch((error: unknown) => {
     if (error instanceof SeveralClusters) throw error;
     return messageOf(error);

@@ -40,7 +40,7 @@ async function member(
     hashesInMs = 0,
     latest = 50n,
     raftIndex = 100n,
-    ids = [memberId],
+    ids = [1n, 2n],
     clientURLs = [],
     extra = false,
     version = '3.5.35',
@@ -212,9 +212,20 @@ test('detects members that were each restored alone, with the same ids', async (
   const second = await member('m2', { clientURLs: ['http://127.0.0.2:1'] });
   await expect(verifyRestore(snapshot, [first, second])).rejects.toMatchObject({
     code: exitCode.violated,
-    message: expect.stringMatching(/^m1 and m2 have the same ids, but are separate clusters/),
+    message: expect.stringMatching(/^m1 and m2 are separate clusters with one id/),
   });
   await verifyRestore(snapshot, [first, first]);
+});
+
+test('detects a member that was forced into a cluster of its own', async () => {
+  const clients = [
+    await member('m1', { ids: [1n] }),
+    await member('m2', { memberId: 2n }),
+  ] as const;
+  await expect(verifyRestore(snapshot, [...clients])).rejects.toMatchObject({
+    code: exitCode.violated,
+    message: expect.stringMatching(/^m1 and m2 are separate clusters with one id/),
+  });
 });
 
 test('lists five endpoints by their clusters', async () => {
@@ -239,7 +250,7 @@ test('names the members that were not asked, also if one was asked twice', async
     `inconclusive: 1 of 3 members serves backup.db completely: ${proof.keys} keys at revision 10; hash 7 at it`,
     '  not asked: m2 and m3; verify again with every member',
   ]);
-  const whole = await verifyRestore(snapshot, [await member('c')]);
+  const whole = await verifyRestore(snapshot, [await member('c', { ids: [1n] })]);
   expect(verifiedLines(whole, 'backup.db')).toEqual([
     `verified: the cluster serves backup.db completely: ${proof.keys} keys at revision 10; hash 7 at its endpoint`,
     expect.stringMatching(/^  it has 40 later revisions: unless clients wrote/),

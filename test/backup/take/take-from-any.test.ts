@@ -63,7 +63,7 @@ test('saves no cluster at random if several have the same ids', async () => {
   }
   const request = { folder: folder.path, now: () => new Date() };
   await expect(takeFromAny(clients, request, () => undefined)).rejects.toThrow(
-    /^m1 and m2 have the same ids, but are separate clusters/,
+    /^m1 and m2 are separate clusters with one id/,
   );
 });
 

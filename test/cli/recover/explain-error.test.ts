@@ -91,7 +91,7 @@ test('asks the next member if the first one is down', async () => {
 
 test.for([
   [2n, /Warning: the endpoints belong to 2 clusters: .* Only \S+ is asked/],
-  [1n, /Warning: .* have the same ids, but are separate clusters.* Only \S+ is asked/],
+  [1n, /Warning: .* are separate clusters with one id.* Only \S+ is asked/],
 ] as const)('warns that it asks only one of several clusters (%s)', async ([other, warning]) => {
   const start = (name: string, id: bigint) => {
     const header = { clusterId: id, memberId: id, revision: 1n };
