@@ -12,6 +12,7 @@ import { asJson } from '../record/journal/events.ts';
 import { seededRandom } from '../lib/random.ts';
 import { ownKeysClient, ownKeysWatch } from './own-keys.ts';
 import { unrecorded } from './record-direct-writes.ts';
+import { recordTransfers } from './record-transfers.ts';
 import type { Stage, StageWatch } from './stage.ts';
 import { stepsOf } from './step.ts';
 import type { TimelineContext } from './timeline.ts';
@@ -49,8 +50,9 @@ export function createStage(
   };
   const waiting = (within: Duration) => ({ withinMs: durationMs(within), signal });
   let grants = 0;
+  recordTransfers(cluster, (heir) => observe('transfer', {}, heir));
   return {
-    cluster: { ...cluster, onTransfer: (heir) => observe('transfer', {}, heir) },
+    cluster,
     load: {
       run: (howLong) => pause(durationMs(howLong), undefined, { signal }),
       counts: () => clients.progress(),

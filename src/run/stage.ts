@@ -26,8 +26,7 @@ export interface StepLabel {
 
 /** What a drill's timeline works with. */
 export interface Stage {
-  /** `onTransfer` records that a member is asked to lead, so that its election is not needless. */
-  readonly cluster: Cluster & { onTransfer?(heir: Member): void };
+  readonly cluster: Cluster;
   /** The clients that use the cluster during the whole drill. */
   readonly load: {
     /** Waits while the clients keep working. */

@@ -19,7 +19,7 @@ export interface LeadershipTransfer {
  * leader. Resolves with the number of MoveLeader requests: 0 if an election came first.
  */
 export async function transferLeadership(
-  cluster: Pick<Stage['cluster'], 'view' | 'member' | 'onTransfer'>,
+  cluster: Pick<Stage['cluster'], 'view' | 'member'>,
   heir: Member,
   { from, code = exitCode.inconclusive }: LeadershipTransfer = {},
 ): Promise<{ readonly asked: number }> {
@@ -33,7 +33,6 @@ export async function transferLeadership(
     // The new leader knows first; the other members report it a moment later.
     if (named === memberId) return undefined;
     asked += 1;
-    cluster.onTransfer?.(heir);
     await cluster.member(leader).admin.moveLeader(memberId, transferWithinMs);
     return undefined;
   });

@@ -38,13 +38,6 @@ test('sends one request if that is enough', async () => {
   expect(asks).toEqual(['m1 to m2']);
 });
 
-test('records whom it asks to lead', async () => {
-  const { m2, cluster: three } = cluster('m2');
-  const onTransfer = vi.fn<(heir: Member) => void>();
-  await transferLeadership({ ...three, onTransfer }, m2);
-  expect(onTransfer.mock.calls).toEqual([[m2]]);
-});
-
 test('retries after a failed transfer, and asks the current leader', async () => {
   const { asks, m2, cluster: three } = cluster('late', 'm3', 'm2');
   expect(await transferLeadership(three, m2)).toEqual({ asked: 3 });
