@@ -135,9 +135,13 @@ function finalStates(run: RecordedRun): FinalState[] {
 
 function whyUnknown(run: RecordedRun, member: string): string {
   const last = observed(run, 'final-state').findLast((state) => state.member === member);
-  return last?.error !== undefined
-    ? `The final state of ${member} could not be read: ${last.error}`
-    : `The final state of ${member} was not recorded`;
+  if (last?.error === undefined) return `The final state of ${member} was not recorded`;
+  const active = faultsOf(run).find(
+    ({ targets, injectingMs, overMs }) =>
+      targets.includes(member) && injectingMs < last.t && last.t < overMs,
+  );
+  const why = active ? `"${active.title}" was still active. Revert it before the end` : last.error;
+  return `The final state of ${member} could not be read: ${why}`;
 }
 
 /** Without a hash, members may have different data and still agree on everything else. */

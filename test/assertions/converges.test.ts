@@ -243,6 +243,15 @@ test('is inconclusive if the state of a member could not be read', () => {
   });
 });
 
+test('names the fault that keeps a member from being read', () => {
+  const unread = three.map((member) => finalState(member, { error: 'no answer' }));
+  const summaryWith = (without: 'fault.healed'[]) =>
+    judge(runOf({ events: [...faultEvents({ without }), ...unread] }));
+  const named = { summary: expect.stringContaining('was still active. Revert it') as string };
+  expect(summaryWith(['fault.healed'])).toMatchObject(named);
+  expect(summaryWith([])).not.toMatchObject(named);
+});
+
 test('is inconclusive if members are compacted at different revisions', () => {
   const events = [
     finalState('m1', same),
