@@ -6,7 +6,7 @@ import { type LostKey, lostKeys, noLosses } from '../backup/recover/lost-keys.ts
 import { readChanges } from '../backup/recover/read-changes.ts';
 import { writeBack } from '../backup/recover/write-back.ts';
 import { backupsIn } from '../backup/take/rotate.ts';
-import { findSplit } from '../backup/take/split-cluster.ts';
+import { findSplit } from '../etcd/split-cluster.ts';
 import { verifyBackup } from '../backup/take/verify-backup.ts';
 import { byCluster } from '../etcd/by-cluster.ts';
 import { type EtcdClient, type EtcdTarget, openClient } from '../etcd/client.ts';

@@ -3,7 +3,7 @@ import { DrillError } from '../lib/errors.ts';
 import { openAdmin } from './admin.ts';
 import type { MemberInfo, MemberStatus } from './admin-answers.ts';
 import { BrokenCluster } from './broken-cluster.ts';
-import { inAnotherCluster, SeveralClusters } from './by-cluster.ts';
+import { inAnotherCluster, nameOneCluster, SeveralClusters } from './by-cluster.ts';
 import { type EtcdTarget, openClient } from './client.ts';
 import { startWithAll } from './diagnosis/initial-cluster.ts';
 import { explainSilence, type Silence } from './explain-silence.ts';
@@ -19,6 +19,7 @@ import {
 } from './locate-member.ts';
 import { explainUnanswered, rescueFrom } from './lost-quorum.ts';
 import { quorum } from './quorum.ts';
+import { findSplit } from './split-cluster.ts';
 import { splitOff } from './split-off.ts';
 import { startAdded } from './start-added.ts';
 
@@ -90,7 +91,7 @@ async function findAt(named: readonly EtcdTarget[], electionMs: number): Promise
   const silent = asked.filter(isSilence);
   const [first] = answers;
   if (first === undefined) throw await explainUnanswered(silent);
-  requireOneCluster(first, answers);
+  await requireOneCluster(first, answers);
   const listed = await listMembers(answers);
   if (!answers.some(hasLeader))
     return findAt([...named, await withLeader(first, answers, listed)], electionMs);
@@ -202,13 +203,19 @@ async function askAll(
 /** A learner calls no election, so it never forgets its last leader. */
 const hasLeader = ({ status }: Answer): boolean => status.leader !== undefined && !status.isLearner;
 
-function requireOneCluster({ target, status }: Answer, answers: readonly Answer[]): void {
+async function requireOneCluster({ target, status }: Answer, answers: readonly Answer[]) {
   const other = answers.find((each) => each.status.clusterId !== status.clusterId);
   if (other)
     throw new SeveralClusters(`${target.address} and ${other.target.address} belong to`, [
       status.clusterId,
       other.status.clusterId,
     ]);
+  // Two addresses with one member id may lead to one member, or to copies of it.
+  const asked = answers.map((each) => ({ target: each.target, memberId: each.status.memberId }));
+  for (const twins of Map.groupBy(asked, ({ memberId }) => memberId).values()) {
+    const split = await findSplit(twins);
+    if (split) throw new DrillError(`${split} ${nameOneCluster}`);
+  }
 }
 
 /** Asks the voter that knows most. Learners refuse to list the members. */

@@ -302,3 +302,12 @@ test('chooses the address that answers', async () => {
   expect(await firstToAnswer([silent, cluster.at(1)])).toEqual(cluster.at(1));
   await expect(firstToAnswer([silent])).rejects.toThrow('No member answers: 127.0.0.1:1 (');
 });
+
+test('tells copies of a member from one member with two addresses', async () => {
+  await using one = await startCluster([{ id: 1 }]);
+  await using copy = await startCluster([{ id: 1 }]);
+  expect((await findMembers([one.at(1), one.balancer])).members).toHaveLength(1);
+  await expect(findMembers([one.at(1), copy.at(1)])).rejects.toThrow(
+    'are separate clusters with one id, as after restores without `--initial-cluster`',
+  );
+});

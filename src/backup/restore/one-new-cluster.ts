@@ -5,7 +5,7 @@ import { openAdmin } from '../../etcd/admin.ts';
 import type { MemberInfo, MemberStatus } from '../../etcd/admin-answers.ts';
 import { byCluster } from '../../etcd/by-cluster.ts';
 import type { EtcdClient, EtcdTarget } from '../../etcd/client.ts';
-import { findSplit } from '../take/split-cluster.ts';
+import { findSplit } from '../../etcd/split-cluster.ts';
 import { notComparable } from './not-comparable.ts';
 import { restoredRevision } from './restored-revision.ts';
 

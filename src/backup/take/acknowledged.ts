@@ -5,7 +5,7 @@ import { learnerRefusal } from '../../etcd/authorization.ts';
 import { byCluster, nameOneCluster } from '../../etcd/by-cluster.ts';
 import { type EtcdClient, type EtcdTarget, openClient } from '../../etcd/client.ts';
 import { remedyFor, type Silence } from '../../etcd/explain-silence.ts';
-import type { Asked } from './split-cluster.ts';
+import type { Asked } from '../../etcd/split-cluster.ts';
 
 /** State of a cluster right before a backup. */
 export interface Acknowledged {

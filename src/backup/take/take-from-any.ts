@@ -5,7 +5,7 @@ import { EtcdError } from '../../etcd/error.ts';
 import { remedyFor, type Silence } from '../../etcd/explain-silence.ts';
 import { findMembers } from '../../etcd/find-members.ts';
 import { acknowledged, needsRoot, readRevisions } from './acknowledged.ts';
-import { findSplit } from './split-cluster.ts';
+import { findSplit } from '../../etcd/split-cluster.ts';
 import { noPassword, survivors } from './survivors.ts';
 import { type Backup, type BackupRequest, takeBackup } from './take-backup.ts';
 

@@ -1,6 +1,6 @@
-import { openAdmin } from '../../etcd/admin.ts';
-import type { MemberInfo } from '../../etcd/admin-answers.ts';
-import { type EtcdTarget, openClient } from '../../etcd/client.ts';
+import { openAdmin } from './admin.ts';
+import type { MemberInfo } from './admin-answers.ts';
+import { type EtcdTarget, openClient } from './client.ts';
 
 export interface Asked {
   readonly target: EtcdTarget;
