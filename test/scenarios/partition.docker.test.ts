@@ -22,6 +22,7 @@ test('rejects a partition that is impossible or has no effect, before any inject
     const cluster: Cluster = {
       ...pods.cluster,
       members: some,
+      voters: () => some,
       leader: () => Promise.resolve(some[0] as Member),
       except: (...not) => some.filter((member) => !not.includes(member)),
     };
