@@ -58,7 +58,7 @@ describe.concurrent('a run that must not pass', () => {
   });
 
   test('is inconclusive if too few writes are acknowledged during the fault', async () => {
-    await using file = await scenarioFile('paused-members');
+    await using file = await scenarioFile('little-load');
     await using run = await startRun([file.path]);
     const { exitCode } = await run.ended;
     const { outcome, verdicts } = run.json();
