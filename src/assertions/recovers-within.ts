@@ -31,8 +31,7 @@ import { quorumStopped, withoutStates } from './evidence/without-quorum.ts';
  * - after the revert: to the next acknowledged write, if the quorum was lost or the endpoint was isolated.
  *
  * The limit applies to the cluster: to its longest gap or, if the quorum was lost, to its time after the
- * revert. Endpoints are only measured. The load must run through the fault: a pause counts as an outage, except at the
- * end of the load.
+ * revert. Endpoints are only measured. Neither `load.whileIdle` nor the end of the load counts as an outage.
  */
 export const recoversWithin = defineCheck(
   'recovers-within',

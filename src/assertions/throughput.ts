@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { stepsWithId } from '../facts/steps.ts';
 import { writeGaps } from '../facts/write-gaps.ts';
-import { observed, type RecordedRun } from '../record/journal/recorded-run.ts';
+import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { defineCheck, type Findings, measurement } from './assertion.ts';
 import { mostOfOthers } from './evidence/stalls.ts';
 
@@ -16,7 +16,7 @@ const options = z.strictObject({
 
 /**
  * The cluster acknowledges enough writes per second in every step with the id `during`. Too few are inconclusive if other
- * programs kept the processors busy.
+ * programs kept the processors busy, or if the load does not send enough.
  */
 export const throughput = defineCheck(
   'throughput',
@@ -29,6 +29,7 @@ function judge(
   run: RecordedRun,
   { atLeast, during, puts = 1 }: z.output<typeof options>,
 ): Findings {
+  const most = puts * (eventsOf(run, 'load.started')[0]?.writesPerSecond ?? Infinity);
   const steps = stepsWithId(run, during).filter(({ startMs, endMs }) => endMs > startMs);
   const gaps = writeGaps(run, steps);
   const paces = steps.map((step, index) => {
@@ -43,6 +44,10 @@ function judge(
   const told = (value: number): string => `${value} writes per second (required: ${atLeast})`;
   const done = paces.filter(({ attempted, outcome }) => attempted > 0 && outcome === 'done');
   const slow = done.filter(({ value }) => value < atLeast);
+  if (slow.length > 0 && most < atLeast) {
+    const why = `the load sends at most ${most}. Raise \`load.ratePerSecond\``;
+    return { gaps: [`Only ${told(slowest.value)}, but ${why}`] };
+  }
   const busy = observed(run, 'idle-load').at(-1)?.busy ?? 0;
   // Other programs slow a cluster down, but do not stop it.
   const crowded = slow.filter(({ value }) => value > 0 && busy >= mostOfOthers);

@@ -4,7 +4,7 @@ import {
   type Operation,
   type Result,
 } from '../record/history/operation.ts';
-import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
+import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { lastWriteWithinMs, sendingEndMs, wasCutShort } from './load-end.ts';
 import { explainedMs } from './stalled.ts';
 
@@ -99,7 +99,13 @@ export function writeGaps(
     }
     return { interrupted, last: { startMs, endMs: toMs } };
   };
-  const close = (fromMs: number, nextMs: number, askedMs: number): void => {
+  const idle = observed(run, 'idle');
+  const close = (lastMs: number, nextMs: number, askedMs: number): void => {
+    // A gap begins after the scenario has stopped its clients, unless writes had stopped before.
+    const rest = idle.findLast(
+      ({ beganMs, t }) => beganMs - lastMs < steadyMs && lastMs < t && t <= nextMs,
+    );
+    const fromMs = rest?.t ?? lastMs;
     const toMs = loadEndMs - fromMs < steadyMs ? Math.min(nextMs, loadEndMs) : nextMs;
     for (const [index, gap] of found.entries()) {
       const span = spans[index];

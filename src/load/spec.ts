@@ -138,3 +138,15 @@ export const keysOf = ({ prefix }: Pick<LoadSpec, 'prefix'>) => ({
   key: prefix === ownPrefix ? ownKeys.key : prefix,
   end: `${prefix}~`,
 });
+
+const reads: ReadonlySet<string> = new Set(['get', 'range', 'serializable-get', 'past-get']);
+
+/** The most writes per second that a load sends, however fast the cluster is. */
+export function mostWrites({ mix, ratePerSecond }: LoadSpec): number {
+  let [writes, all] = [0, 0];
+  for (const [kind, share] of Object.entries(mix)) {
+    all += share;
+    if (!reads.has(kind)) writes += share;
+  }
+  return Math.round((ratePerSecond * writes) / all);
+}

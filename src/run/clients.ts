@@ -12,7 +12,7 @@ import { openGate } from '../load/gate.ts';
 import { type LoadCounts, startLoad } from '../load/load.ts';
 import { readMissingRevisions, maxMissingRevisions } from '../load/read-missing-revisions.ts';
 import { seenRevisions } from '../load/seen-revisions.ts';
-import type { LoadSpec } from '../load/spec.ts';
+import { type LoadSpec, mostWrites } from '../load/spec.ts';
 import type { UserCall } from '../load/user-clients.ts';
 import { addUsers } from '../load/users.ts';
 import { startWatchers } from '../load/watchers.ts';
@@ -116,16 +116,19 @@ export async function startClients(
     load.moveTo(voters);
     companions.moveTo(voters);
   });
-  write({ type: 'load.started', t: nowMs(), clients: spec.clients, description: describe(spec) });
+  const sent = { clients: spec.clients, writesPerSecond: mostWrites(spec) };
+  write({ type: 'load.started', t: nowMs(), ...sent, description: describe(spec) });
 
   return {
     progress: () => load.counts(),
     newest: () => (isBeginning ? undefined : { epoch, revision: seen.newest() }),
     async whileIdle(body) {
+      const beganMs = nowMs();
       gate.hold();
       try {
         return await body();
       } finally {
+        write({ type: 'observation', t: nowMs(), name: 'idle', data: { beganMs } });
         gate.release();
       }
     },

@@ -35,9 +35,9 @@ export default scenario(
     },
     short: { hold: '5s' },
     control: {
-      set: { rate: '50' },
+      set: { required: '1000000' },
       violates: ['throughput'],
-      because: 'clients send fewer writes than are required',
+      because: 'no cluster acknowledges that many writes',
     },
     load: (parameters) => ({
       ...requestsOf(parameters),

@@ -29,6 +29,20 @@ test('rejects a cluster that is too slow', () => {
   });
 });
 
+test.each([
+  [10, 'inconclusive'],
+  [20, 'violated'],
+])('too few writes from a load of %d writes per second are %s', (writesPerSecond, status) => {
+  const load = {
+    type: 'load.started',
+    t: 0,
+    clients: 1,
+    writesPerSecond,
+    description: '',
+  } as const;
+  expect(judged(11, runOf({ events: [load, ...events], operations })).status).toBe(status);
+});
+
 test('counts every key of a write, and rejects too few', () => {
   const withKeys = (atLeast: number) =>
     throughput({ atLeast, during: 'full-speed', puts: 100 }).judge(runOf({ events, operations }));

@@ -163,3 +163,14 @@ test('rejects writes that stop for good after the last step', () => {
   });
   expect(excuseStalls(stalled, assertion.judge(stalled)).status).toBe('violated');
 });
+
+test.each([
+  ['while the scenario has stopped its clients', 1500, 4000, 'held'],
+  ['that began long before that', 2900, 4000, 'violated'],
+  ['that goes on after that', 1500, 3000, 'violated'],
+])('a gap %s', (_, beganMs, t, status) => {
+  const idle = { type: 'observation', t, name: 'idle', data: { beganMs } } as const;
+  const operations = [...steady(500, 1500), ...steady(4000, 5000)];
+  const run = runOf({ events: [...step('m1', 1000, 4500), idle], operations });
+  expect(assertion.judge(run).status).toBe(status);
+});

@@ -219,6 +219,8 @@ export const journalEvent = z.discriminatedUnion('type', [
     type: z.literal('load.started'),
     ...at,
     clients: z.number(),
+    /** The most writes that they send together. Older journals lack it. */
+    writesPerSecond: z.number().optional(),
     description: z.string(),
   }),
   z.object({

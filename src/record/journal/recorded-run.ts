@@ -198,6 +198,8 @@ const schemas = {
   }),
   disarmed: z.object({ beganMs: ms.optional() }),
   'final-state': finalState,
+  /** The scenario had stopped the clients until now. */
+  idle: z.object({ beganMs: z.number() }),
   /** Share of the processor time that was used while the clients sent nothing. */
   'idle-load': z.object({ busy: z.number() }),
   kept: z.object({ endpoints: z.array(z.string()) }),
