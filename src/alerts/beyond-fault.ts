@@ -22,13 +22,31 @@ export function beyondFault(
     return 'the cluster of this test has no quota';
   if (only(handled) && !seesFailedRequests(expr))
     return 'it does not watch the requests that failed';
+  if (moved.length > 0 && metricsOf(expr).every((name) => name.endsWith('_seconds_count')))
+    return 'it counts requests, and does not watch their time';
   const parts = partsOf(expr);
+  if (only('up') && parts.some(waitsForAll)) return 'no test stops all members';
+  if (only('up') && parts.some(watchesSize)) return 'it watches the size of the cluster';
   // Without `rate()`, the limit is not what keeps it silent.
   if (parts.some(({ kind }) => kind === 'rated')) return undefined;
   if (isBand(parts)) return 'the fault may be outside of its two limits';
   const unreached = parts.find((part) => isOutOfReach(part, test, during, values));
   return unreached && `the fault was too mild for its limit of ${unreached.limit}`;
 }
+
+/** The aggregation of an expression without a comparison inside, such as `sum`. */
+const aggregation = (expr = ''): string | undefined =>
+  /^\(*(max|sum|count)\b[^=<>]*(?:\{.*\})?[^=<>]*$/.exec(expr)?.[1];
+
+/** `max(up) == 0`, `sum(up) < 1`, `count(up == 0) == count(up)` */
+const waitsForAll = ({ expr, operator, limit }: Part): boolean =>
+  aggregation(expr) === undefined
+    ? operator === '==' && aggregation(limit) === 'count' && !limit?.includes('/')
+    : aggregation(expr) !== 'count' && ['== 0', '<= 0', '< 1'].includes(`${operator} ${limit}`);
+
+/** `count(up) > 5`, `count(up) % 2 == 0`: members that are down count, too. */
+const watchesSize = ({ expr, operator = '' }: Part): boolean =>
+  aggregation(expr) === 'count' && (operator.startsWith('>') || /% *2/.test(expr));
 
 /** Warnings may end where a critical rule begins: `x > 0.8 < 0.95`, or `3 <= x < 20`. */
 function isBand(parts: readonly Part[]): boolean {
