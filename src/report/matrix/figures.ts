@@ -40,7 +40,12 @@ function served({ total, errors }: RunJson['operations']): number | undefined {
 
 export const figureKinds: readonly FigureKind[] = [
   { name: 'election', label: 'Time to elect a leader', ...time, of: measured(/^election\.time$/) },
-  { name: 'write-gap', label: 'Longest write gap', ...time, of: measured(/^rto\.cluster$/) },
+  {
+    name: 'write-gap',
+    label: 'Longest write gap',
+    ...time,
+    of: measured(/^(rto\.cluster|write-gap\.\d+)$/),
+  },
   {
     name: 'recovery',
     label: 'Recovery after the revert',

@@ -38,6 +38,14 @@ test('the latency of an overload is no figure of a release', () => {
   expect(found('capacity')).toEqual({});
 });
 
+test('the pauses of writes in planned operations are a figure', () => {
+  const gap = (nth: number, value: number) =>
+    ({ name: `write-gap.${nth}`, label: 'gap', value, unit: 'ms' }) as const;
+  const verdicts = [verdictOf('write-gap-within', 'held', [gap(1, 30), gap(2, 50)])];
+  const { json } = resultOf('rolling-restart members=3 etcd=3.7.3', { verdicts });
+  expect(figuresOf(json)).toMatchObject({ 'write-gap': 40 });
+});
+
 describe('comparisonOf', () => {
   const runs = (
     etcd: string,
