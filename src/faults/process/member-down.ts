@@ -41,15 +41,18 @@ export function membersDown(
     down: members.map(({ name }) => name),
     async prepare() {
       requireRunning(...members);
+      let takingDown: Promise<void>[] = [];
       return {
         undoScripts: new Map(),
-        inject: () => Promise.all(members.map(takeDown.run)),
+        inject: () => Promise.all((takingDown = members.map(takeDown.run))),
         verify: () =>
           Promise.all(
             members.map((member) => retryWithin(exitsWithinMs, () => verifyDown(member))),
           ),
         verifyActive: () => Promise.all(members.map(verifyGone)),
         async heal() {
+          // After an interrupt, a member that is still stopping would seem to run.
+          await Promise.allSettled(takingDown);
           if (!oneByOne) await Promise.all(members.map(bringUp.run));
           else for (const member of members) await bringUpAndWait(member, bringUp);
         },
