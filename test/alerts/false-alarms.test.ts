@@ -51,11 +51,6 @@ test.for([
   [`${expiry} - time() < 0`, 'certificates', 60, 'open'],
   [`${expiry} < 86400`, 'certificates', 1.8e9, 'wrong'],
   [`${used} / ${size} < 0.5 and ${used} > 0`, 'space-unused', 0.42, 'wrong'],
-  ['sum by (job) (up{job="etcd"}) < 1', 'quorum-lost', 1, 'open'],
-  ['count(up == 0) == count(up)', 'quorum-lost', 2, 'open'],
-  ['count(up) % 2 == 0', 'quorum-lost', 1, 'open'],
-  ['count(up) < 2', 'quorum-lost', 3, 'wrong'],
-  ['sum(up) < 0', 'quorum-lost', 1, 'wrong'],
   ['rate(etcd_disk_wal_fsync_duration_seconds_count[5m]) == 0', 'disk-slow', 4, 'open'],
   ['changes(up[15m]) > 4', 'member-down', 2, 'open'],
   ['up == 0 and on () (hour() >= 8 < 18)', 'member-down', 1, 'open'],
@@ -93,6 +88,18 @@ test.for([
 ] as const)('%s, silent in %s at %d, is %s', ([expr, id, value, state]) => {
   const rule = { ...down, expr };
   expect(worst(rule, tested(id, rule, [], { values: valuesOf(rule, value) }))?.state).toBe(state);
+});
+
+test.for([
+  ['sum by (job) (up{job="etcd"}) < 1', 1, 'open'],
+  ['count(up == 0) == count(up)', 2, 'open'],
+  ['count(up) % 2 == 0', 1, 'open'],
+  ['count(up) < 2', 3, 'wrong'],
+  ['sum(up) < 0', 1, 'wrong'],
+] as const)('the critical %s, silent without a quorum at %d, is %s', ([expr, value, state]) => {
+  const rule = { ...down, expr, severity: 'critical' };
+  const values = valuesOf(rule, value);
+  expect(worst(rule, tested('quorum-lost', rule, [], { values }))?.state).toBe(state);
 });
 
 test('a rule that fires because the metrics of another program are missing is not decided', () => {
