@@ -1,17 +1,19 @@
 import { DrillError, exitCode, messageOf } from '../../lib/errors.ts';
 import { eventually } from '../../lib/wait.ts';
 import { openAdmin } from '../../etcd/admin.ts';
+import type { MemberStatus } from '../../etcd/admin-answers.ts';
 import { learnerRefusal } from '../../etcd/authorization.ts';
 import { byCluster, nameOneCluster } from '../../etcd/by-cluster.ts';
 import { type EtcdClient, type EtcdTarget, openClient } from '../../etcd/client.ts';
 import { remedyFor, type Silence } from '../../etcd/explain-silence.ts';
-import type { Asked } from '../../etcd/split-cluster.ts';
 
 /** State of a cluster right before a backup. */
 export interface Acknowledged {
   readonly clusterId: string;
   /** Every acknowledged write is at this revision or below. */
   readonly revision: number;
+  /** The members that answered a linearizable read; absent if the cluster has no leader. */
+  readonly answered?: readonly Found[];
 }
 
 /** Short, so that a read during an election is retried. */
@@ -27,7 +29,7 @@ const answeredWithinMs = 10_000;
 export async function acknowledged(
   clients: readonly EtcdClient[],
   signal?: AbortSignal,
-): Promise<Acknowledged & { readonly answered: readonly Asked[] }> {
+): Promise<Required<Acknowledged>> {
   const found = await answersOf(clients, signal);
   const [first] = found;
   const { clusters, text } = byCluster(found);
@@ -79,10 +81,9 @@ export function adviceFor(silent: readonly Silence[]): string {
   return remedy ?? 'Check that etcd is running there, and that these are client addresses.';
 }
 
-interface Found extends Asked {
+interface Found extends MemberStatus {
+  readonly target: EtcdTarget;
   readonly endpoint: string;
-  readonly clusterId: string;
-  readonly revision: number;
 }
 
 async function ask(client: EtcdClient): Promise<Found | Silence> {
@@ -95,6 +96,31 @@ async function ask(client: EtcdClient): Promise<Found | Silence> {
   } catch (error) {
     return { target, error };
   }
+}
+
+/**
+ * Whether a member has applied all that was acknowledged. Its revision does not tell: users, roles and leases change
+ * without one, and a member that `--force-new-cluster` left behind counts its own.
+ */
+export async function isCurrent(
+  client: EtcdClient,
+  own: MemberStatus,
+  { answered }: Acknowledged,
+): Promise<boolean> {
+  if (answered === undefined) return true;
+  // A learner answers no linearizable read.
+  if (own.isLearner)
+    return answered.some(
+      ({ leader, raftTerm, appliedIndex = 0 }) =>
+        own.leader === leader &&
+        own.raftTerm === raftTerm &&
+        (own.appliedIndex ?? 0) >= appliedIndex,
+    );
+  return (
+    answered.some(
+      ({ target, memberId }) => target === client.target && memberId === own.memberId,
+    ) || (await read(client)).status === 'ok'
+  );
 }
 
 /** The revision of a linearizable read on each member; undefined if it does not answer. */

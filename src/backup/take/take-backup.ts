@@ -8,7 +8,7 @@ import type { FoundCluster } from '../../etcd/find-members.ts';
 import { openSnapshot, type SnapshotSummary } from '../snapshot/open-snapshot.ts';
 import { drillVersion } from '../../lib/version.ts';
 import { eventually } from '../../lib/wait.ts';
-import type { Acknowledged } from './acknowledged.ts';
+import { type Acknowledged, isCurrent } from './acknowledged.ts';
 import { compareData, type DataComparison } from './compare-data.ts';
 import { manifestPath, type Manifest } from './manifest.ts';
 import { partPath } from './part-files.ts';
@@ -141,10 +141,12 @@ async function caughtUp(
         ...(signal && { signal }),
       },
       async () => {
-        seen = await admin.status();
-        if (seen.clusterId !== known.clusterId) throw elsewhere(source, seen, known);
-        if (seen.errors.some((text) => /alarm:\s*CORRUPT/.test(text))) throw corrupt(source);
-        return seen.revision >= known.revision ? seen : undefined;
+        const status = await admin.status();
+        seen = status;
+        if (status.clusterId !== known.clusterId) throw elsewhere(source, status, known);
+        if (status.errors.some((text) => /alarm:\s*CORRUPT/.test(text))) throw corrupt(source);
+        if (status.revision < known.revision) return undefined;
+        return (await isCurrent(source, status, known)) ? status : undefined;
       },
     );
   } catch (error) {
@@ -154,11 +156,16 @@ async function caughtUp(
   }
 }
 
-const lags = (source: EtcdClient, revision: number, known: Acknowledged): MemberLags =>
-  new MemberLags(
-    `${source.target.member} lags or is isolated: it is at revision ${revision}, but the cluster has acknowledged revision ${known.revision}. Take the backup from another member, and check this one.`,
+function lags(source: EtcdClient, revision: number, known: Acknowledged): MemberLags {
+  const sign =
+    revision < known.revision
+      ? `it is at revision ${revision}, but the cluster has acknowledged revision ${known.revision}`
+      : 'it cannot confirm with the leader that its data is current';
+  return new MemberLags(
+    `${source.target.member} lags or is isolated: ${sign}. Take the backup from another member, and check this one.`,
     exitCode.violated,
   );
+}
 
 const elsewhere = (
   source: EtcdClient,

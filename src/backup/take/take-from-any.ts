@@ -92,5 +92,5 @@ async function wholeCluster(clients: readonly EtcdClient[], signal?: AbortSignal
     .filter((each) => each !== undefined)
     .toSorted((a, b) => a - b);
   const median = revisions[Math.floor(revisions.length / 2)];
-  return { cluster, members, known: { clusterId, revision: median ?? revision } };
+  return { cluster, members, known: { clusterId, revision: median ?? revision, answered } };
 }
