@@ -8,7 +8,11 @@ import { missingWrites } from '../../src/training/missing-writes.ts';
 const nothing = (): string => '';
 
 /** Every member has these flags, and `answerTo` answers all other commands. */
-function sceneWith(flags: readonly string[], answerTo: (command: string) => string = nothing) {
+function sceneWith(
+  flags: readonly string[],
+  answerTo: (command: string) => string = nothing,
+  etcdctlError = '',
+) {
   const members = ['m1', 'm2', 'm3'].map((name) => ({
     name,
     renewCertificates: nothing,
@@ -17,8 +21,12 @@ function sceneWith(flags: readonly string[], answerTo: (command: string) => stri
   }));
   const must = async (command: string) =>
     command.endsWith('/flags') ? flags.join('\n') : answerTo(command);
+  const run = async (command: string) => {
+    const stderr = command.startsWith('etcdctl') ? etcdctlError : '';
+    return { code: stderr === '' ? 0 : 1, stdout: '', stderr };
+  };
   const cluster = { members, authority: { signingKey: nothing, expireAt: nothing } };
-  return { cluster, shell: { must }, meanwhile: nothing } as unknown as Scene;
+  return { cluster, shell: { must, run }, meanwhile: nothing } as unknown as Scene;
 }
 
 test.for<[string[], boolean]>([
@@ -53,6 +61,18 @@ test.for<[number, boolean]>([
   );
   const { causeRemains } = await exerciseOf('failed-handshakes').break(scene);
   expect(await causeRemains?.()).toBe(remains);
+});
+
+test.for<[string, boolean | 'unknown']>([
+  [
+    'transport: authentication handshake failed: x509: certificate relies on legacy Common Name',
+    true,
+  ],
+  ['connect: connection refused', 'unknown'],
+])('if a new client gets %j, the cause remains: %j', async ([error, remains]) => {
+  const scene = sceneWith(tlsFlags, () => 'valid', error);
+  const { causeRemains } = await exerciseOf('failed-handshakes').break(scene);
+  expect(await causeRemains?.().catch(() => 'unknown')).toBe(remains);
 });
 
 test('the objects that deleted-objects has in its backup must stay', async () => {

@@ -38,7 +38,9 @@ export const failedHandshakes: Exercise = {
       await member.kill();
       await member.start();
     }
-    return { causeRemains: async () => !(await staysValid(shell)) };
+    return {
+      causeRemains: async () => !((await staysValid(shell)) && (await acceptsNewClients(shell))),
+    };
   },
   hints: [
     {
@@ -85,6 +87,17 @@ async function staysValid(shell: Session): Promise<boolean> {
   openssl verify -attime $(($(date +%s) + ${soonSeconds})) -CAfile "$by" ${certificates} || exit 1
 done ) >/dev/null 2>&1 && echo valid || echo invalid`);
   return found.trim() === 'valid';
+}
+
+/**
+ * Open connections outlive a certificate with wrong names or a wrong key. Tries the names of the members, then the
+ * addresses that they advertise. Throws if a member fails for another reason.
+ */
+async function acceptsNewClients(shell: Session): Promise<boolean> {
+  const health = 'etcdctl endpoint health --command-timeout=3s';
+  const { code, stderr } = await shell.run(`${health} && ${health} --cluster`, 20_000);
+  if (code !== 0 && !stderr.includes('handshake failed')) throw new Error(stderr);
+  return code === 0;
 }
 
 /** The files that members name with a flag, for clients and for peers, as words for the trainee's shell. */
