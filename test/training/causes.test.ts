@@ -106,6 +106,8 @@ test.for<[string[], boolean]>([
   [[], true],
   [['--auto-compaction-retention=0'], true],
   [['--auto-compaction-retention=1h'], false],
+  [['--auto-compaction-mode=revision', '--auto-compaction-retention=1h'], true],
+  [['--auto-compaction-mode=revision', '--auto-compaction-retention=100'], false],
   [['--auto-compaction-retention=1h', '--quota-backend-bytes=20971520'], true],
 ])(
   'with %j and old revisions, the cause of writes-refused remains: %j',

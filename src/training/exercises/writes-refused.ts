@@ -57,8 +57,7 @@ export const writesRefused: Exercise = {
           throw new Error(old.error.message);
         for (const { name, admin } of cluster.members) {
           const flags = flagValues((await settingsFor(shell, name)).flags);
-          const compactsLater = /[1-9]/.test(flags.get('auto-compaction-retention') ?? '');
-          if (old.status === 'ok' && !compactsLater) return true;
+          if (old.status === 'ok' && !compactsLater(flags)) return true;
           // etcd 3.5 does not report its quota. Without one in the flags, there is room enough.
           const quota = Number(flags.get('quota-backend-bytes'));
           if (quota > 0 && (await admin.status()).dbSizeBytes > nearlyFull * quota) return true;
@@ -103,3 +102,11 @@ export const writesRefused: Exercise = {
     { title: 'Only disarm the alarm', commands: 'etcdctl alarm disarm; sleep 2' },
   ],
 };
+
+/** With the mode `revision`, etcd reads a time as a huge number of revisions. */
+function compactsLater(flags: ReadonlyMap<string, string>): boolean {
+  const retention = flags.get('auto-compaction-retention') ?? '';
+  return flags.get('auto-compaction-mode') === 'revision'
+    ? Number(retention) > 0
+    : /[1-9]/.test(retention);
+}
