@@ -15,15 +15,26 @@ export interface NextStart {
 }
 
 /** A member with data ignores how it joined its cluster. The others change nothing that an exercise is about. */
-const harmless =
-  /^(?:initial-cluster(?:-state|-token)?|initial-advertise-peer-urls|force-new-cluster|snapshot-count|log-level)$/;
+const harmlessValues = new Map([
+  ['initial-cluster', /^[^"']+$/],
+  ['initial-cluster-state', /^(?:new|existing)$/],
+  ['initial-cluster-token', /^/],
+  ['initial-advertise-peer-urls', /^[^"']+$/],
+  ['force-new-cluster', /^/],
+  ['snapshot-count', /^\d+$/],
+  ['log-level', /^(?:debug|info|warn|error|panic|fatal)$/],
+]);
+
+/** etcd does not start with an invalid value, even if it has no use for it. */
+const isHarmless = (name: string, value: string | undefined): boolean =>
+  value === undefined ? harmlessValues.has(name) : harmlessValues.get(name)?.test(value) === true;
 
 /** What a restart changes; each completes `m1 …`. */
 export function changesAtNextStart({ now, next, keepsData }: NextStart): string[] {
   const [has, gets] = [now, next].map(({ flags }) => flagValues(flags));
   const names = [...new Set([...(has?.keys() ?? []), ...(gets?.keys() ?? [])])];
   const changed = names.filter(
-    (name) => !harmless.test(name) && has?.get(name) !== gets?.get(name),
+    (name) => !isHarmless(name, gets?.get(name)) && has?.get(name) !== gets?.get(name),
   );
   const isForced = (gets?.get('force-new-cluster') ?? 'false') !== 'false';
   return [

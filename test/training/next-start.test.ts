@@ -12,6 +12,8 @@ test.each<[string, string[]]>([
   ['the same flags', now.flags],
   ['another order and spelling', ['-name', 'm3', ...now.flags.slice(1).toReversed()]],
   ['another way to join', now.flags.with(3, '--initial-cluster=b')],
+  ['another state', [...now.flags, '--initial-cluster-state=existing']],
+  ['no way to join', now.flags.slice(0, 3)],
   ['a flag that is off', [...now.flags, '--force-new-cluster=false']],
 ])('nothing changes with %s', (_, flags) => {
   expect(changes(flags)).toEqual([]);
@@ -31,6 +33,8 @@ test.each<[string, string[], string]>([
   ['added', [...now.flags, '--auto-compaction-retentoin=1'], '`--auto-compaction-retentoin`'],
   ['gone in 3.7', [...now.flags, '--initial-corrupt-check'], '`--initial-corrupt-check`'],
   ['misspelled', [...now.flags, '--initial-cluster-stat=new'], '`--initial-cluster-stat`'],
+  ['quoted', now.flags.with(3, '--initial-cluster="b"'), '`--initial-cluster`'],
+  ['invalid', [...now.flags, '--initial-cluster-state=old'], '`--initial-cluster-state`'],
   ['written as one word', now.flags.with(0, '--name m3'), '`--name` and `--name m3`'],
 ])('a flag that is %s has not been tried', (_, flags, named) => {
   expect(changes(flags)).toEqual([`gets other flags than it runs with (${named})`]);
