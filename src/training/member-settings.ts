@@ -32,14 +32,27 @@ export async function readNextStart(
 ): Promise<NextStart> {
   const now = await settingsOf(engine, member);
   const next = await settingsFor(shell, member.name);
-  return { now, next, keepsData: await isWritten(shell, logFolder(member.name, next)) };
+  return {
+    now,
+    next,
+    keepsData: await isWritten(shell, await logFolder(shell, member.name, next)),
+  };
 }
 
 /** The write-ahead log as the trainee's container sees it; undefined if it is not on a disk of the member. */
-export function logFolder(name: string, { flags }: Settings): string | undefined {
+export async function logFolder(
+  shell: Session,
+  name: string,
+  { flags }: Settings,
+): Promise<string | undefined> {
   const values = flagValues(flags);
   const folder = values.get('wal-dir') ?? `${values.get('data-dir')}/member/wal`;
-  return /^\/(?:data|wal)\//.test(folder) ? `/members/${name}${folder}` : undefined;
+  const onDisk = /^\/(?:data|wal)\//;
+  if (!onDisk.test(folder)) return undefined;
+  const root = `/members/${name}`;
+  const real = (await shell.must(`realpath -m ${quoted(root + folder)}`)).trim();
+  // An absolute link names a path in the container of the member.
+  return onDisk.test(real) ? root + real : real;
 }
 
 const writesWithinMs = 3000;

@@ -36,7 +36,22 @@ test.for<[string[], boolean]>([
   [['--wal-dir=/data/wal'], false],
   [['--wal-dir=/wal/etcd', '--election-timeout=10000'], false],
 ])('with %j, the cause of leader-changes remains: %j', async ([flags, remains]) => {
-  const scene = sceneWith(['--data-dir=/data/etcd', '--election-timeout=1000', ...flags]);
+  const scene = sceneWith(
+    ['--data-dir=/data/etcd', '--election-timeout=1000', ...flags],
+    (command) => /\/members[^']*/.exec(command)?.[0] ?? '',
+  );
+  const { causeRemains } = await exerciseOf('leader-changes').break(scene);
+  expect(await causeRemains?.()).toBe(remains);
+});
+
+test.for<[string, boolean]>([
+  ['/members/NAME/data/wal', false],
+  ['/data/wal', false],
+  ['/wal/other', true],
+])('with a link to %j, the cause of leader-changes remains: %j', async ([target, remains]) => {
+  const scene = sceneWith(['--wal-dir=/wal/etcd'], (command) =>
+    target.replace('NAME', /m\d/.exec(command)?.[0] ?? ''),
+  );
   const { causeRemains } = await exerciseOf('leader-changes').break(scene);
   expect(await causeRemains?.()).toBe(remains);
 });

@@ -33,7 +33,9 @@ export const leaderChanges: Exercise = {
       causeRemains: async () => {
         for (const { name } of cluster.members) {
           const settings = await settingsFor(shell, name);
-          const isSlow = logFolder(name, settings)?.startsWith(`/members/${name}/wal/`);
+          const isSlow = (await logFolder(shell, name, settings))?.startsWith(
+            `/members/${name}/wal/`,
+          );
           const electionMs = Number(flagValues(settings.flags).get('election-timeout') ?? 0);
           if (isSlow && electionMs < 2 * stalledMs) return true;
         }
