@@ -128,6 +128,10 @@ export function standstillOf(
     : `it wrote to its disk ${syncs.count} times in ${Math.round(seconds)} s, other members ${usual} times`;
 }
 
+/** Whether it answered nothing for longer than a few lost packets explain. Another rule reports restarts. */
+export const wasSilent = ({ silentMs = 0, hasRestarted }: MemberState): boolean =>
+  silentMs >= 5000 && !hasRestarted;
+
 export function median(values: readonly number[]): number {
   const sorted = values.toSorted((a, b) => a - b);
   return sorted[Math.floor((sorted.length - 1) / 2)] ?? 0;

@@ -79,6 +79,8 @@ const memberState = z.object({
   startedAtMs: z.number().optional(),
   /** Whether it started again while it was watched. */
   hasRestarted: z.boolean().optional(),
+  /** The longest time without an answer while it was watched. */
+  silentMs: z.number().optional(),
   /** Up to which revision it removed old ones, −1 for never. It remembers that. */
   compactedRevision: z.number().optional(),
   /** The flags, `ETCD_…` variables and settings in the file of etcd, if known; some without their values. */

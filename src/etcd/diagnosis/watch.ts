@@ -42,7 +42,7 @@ export async function watchMember(
     inUseBytes: sumOf(metrics, 'etcd_mvcc_db_total_size_in_use_in_bytes'),
   };
   if (watchMs === 0) return known;
-  const [answersMs, recent = first] = await Promise.all([
+  const [{ answersMs, silentMs }, recent = first] = await Promise.all([
     timeAnswers(target, first.atMs + watchMs),
     pause(Math.max(0, watchMs - roundTripsEveryMs)).then(() => readMetrics(target)),
   ]);
@@ -55,6 +55,7 @@ export async function watchMember(
   const startOf = ({ metrics: read }: Reading): number => sumOf(read, 'process_start_time_seconds');
   return {
     ...known,
+    silentMs,
     ...(last && { hasRestarted: startOf(last) !== startOf(first) }),
     ...(later && {
       reaches: [...new Set([...reaches, ...later])].filter((id) => !unreached.includes(id)),
@@ -74,16 +75,26 @@ function shareThrottled(before: CpuPeriods, after: CpuPeriods): number {
 const fromMemory = '/grpc.health.v1.Health/Check';
 
 /** Asks what a member answers from memory, until `endMs`. */
-async function timeAnswers(target: EtcdTarget, endMs: number): Promise<number[]> {
+async function timeAnswers(
+  target: EtcdTarget,
+  endMs: number,
+): Promise<{ readonly answersMs: number[]; readonly silentMs: number }> {
   await using client = openClient(target);
   const nothing = frame(Buffer.alloc(0));
   const answersMs: number[] = [];
+  let [ticks, mostTicks] = [0, 0];
+  // Unlike the clock, ticks stop while drill's own machine is busy or asleep.
+  const ticker = setInterval(() => ticks++, askEveryMs);
   while (performance.now() < endMs) {
     const askedMs = performance.now();
     // Without an answer it has taken that long, too.
-    await call(client.connection, fromMemory, nothing, { deadlineMs: answersWithinMs });
+    const end = await call(client.connection, fromMemory, nothing, { deadlineMs: answersWithinMs });
     answersMs.push(performance.now() - askedMs);
+    mostTicks = Math.max(mostTicks, ticks);
+    // A refusal is an answer, too.
+    if (end.kind === 'answer' || !/^no \w+ within/.test(end.failure.message)) ticks = 0;
     await pause(Math.min(askEveryMs, Math.max(0, endMs - performance.now())));
   }
-  return answersMs;
+  clearInterval(ticker);
+  return { answersMs, silentMs: mostTicks * askEveryMs };
 }

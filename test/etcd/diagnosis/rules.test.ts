@@ -249,6 +249,26 @@ test.each<[ahead: number[], wrong: string[]]>([
   expect(findings.map((each) => each.member)).toEqual(wrong);
 });
 
+test.each([
+  ['two members froze', [0, 20_000, 20_000], ['failure m2', 'failure m3']],
+  ['the way from here may have failed', [4750, 5000, 5250], ['warning m2', 'warning m3']],
+  ['a few packets were lost', [0, 3000, 0], []],
+  ['an older release saved the state', [], []],
+])('members that stop answering for a while: %s', (_, silent, found) => {
+  const members = names.map((name, index) => ({ ...member(name), silentMs: silent[index] }));
+  const { findings, passed } = diagnose({ ...healthy, members }, [
+    'unhealthy-member',
+    'starved-cpu',
+  ]);
+  expect(findings.map((each) => `${each.severity} ${each.member}`)).toEqual(found);
+  expect(passed).toHaveLength(found.length > 0 ? 0 : 2);
+});
+
+test('a member that restarts is not also said to have stopped answering', () => {
+  const state = { ...healthy, ...m2({ hasRestarted: true, silentMs: 8000 }) };
+  expect(diagnose(state, ['unhealthy-member']).findings).toEqual([]);
+});
+
 test('names a peer certificate that keeps a member out, and does not advise removing it', () => {
   const whose = 'the peer certificate of m2';
   const found = (certificate: { onlyFor?: string; endsAt?: string; isForServersOnly?: true }) =>

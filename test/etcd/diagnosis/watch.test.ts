@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { expect, test } from 'vitest';
+import { type AddressInfo, createServer as createSocketServer } from 'node:net';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { unreachedSince } from '../../../src/etcd/diagnosis/heard-by.ts';
 import { watchMember } from '../../../src/etcd/diagnosis/watch.ts';
 
@@ -47,4 +47,24 @@ test.each([
     metrics: { 'etcd_network_peer_round_trip_time_seconds_count{To="a"}': count },
   });
   expect(unreachedSince(at(0, 7), at(40_000, 7 + trips))).toEqual(unreached);
+});
+
+test.each([
+  ['counts while drill runs', ['setInterval', 'clearInterval'], true],
+  ['does not count while drill itself stands still', [], false],
+] as const)('the time without an answer %s', async (_, running, isCounted) => {
+  vi.useFakeTimers({ toFake: ['performance', 'setTimeout', 'clearTimeout', ...running] });
+  onTestFinished(() => void vi.useRealTimers());
+  await using server = createSocketServer((socket) => {
+    socket.once('data', (request) => {
+      // It serves its metrics, but no gRPC.
+      if (!request.toString().startsWith('GET')) vi.advanceTimersByTime(20_000);
+      socket.end('HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n');
+    });
+    socket.on('error', () => undefined);
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const { silentMs } = await watchMember({ member: 'm1', address }, 100);
+  expect(silentMs).toSatisfy((ms: number) => (isCounted ? ms === 20_000 : ms < 20_000));
 });

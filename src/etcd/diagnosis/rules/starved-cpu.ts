@@ -5,6 +5,7 @@ import {
   outliers,
   slowMember,
   unwatched,
+  wasSilent,
   watchedIn,
 } from '../compare-members.ts';
 import type { Rule } from '../rule.ts';
@@ -45,9 +46,11 @@ export const starvedCpu: Rule = (state) => {
     return {
       unseen: `whether all members lack CPU time: they answer after ${milliseconds(usualMs)}, which may also be the way from here`,
     };
+  // A long silence is only a few of its answers, so the median misses it.
+  const silent = state.members.filter(wasSilent).map(({ name }) => name);
   return judgedTogether(
     state,
-    watched,
+    watched.filter(({ name }) => !silent.includes(name)),
     limited.length > 0 ? limited : late,
     'all members answer equally fast',
   );

@@ -8,7 +8,7 @@ import { mayHaveData, neverJoined } from '../../find-members.ts';
 import { quorum } from '../../quorum.ts';
 import { listed } from '../../../lib/listed.ts';
 import { drillCommand, etcdctl, listedAs, replacement } from '../commands.ts';
-import { standstillOf } from '../compare-members.ts';
+import { standstillOf, wasSilent } from '../compare-members.ts';
 import { distributionOf } from '../distribution.ts';
 import { bridges } from '../peer-links.ts';
 import { refusedByClients } from './announced-address.ts';
@@ -30,21 +30,38 @@ export const unhealthyMember: Rule = (state) => {
     const unhealthy = each.unhealthy ?? (each.isLearner ? undefined : standstillOf(state, each));
     return unhealthy === undefined ? [] : { ...each, unhealthy };
   });
+  const problems = [
+    ...sick.map((each) => problemOf(state, each)),
+    ...members
+      .filter((each) => wasSilent(each) && sick.every(({ name }) => name !== each.name))
+      .map((each) => silenceOf(state, each)),
+  ];
   // A member with other data counts for no majority, and another rule says it already.
   const hasOtherData =
     state.alarms.some(({ alarm }) => alarm === 'CORRUPT') ||
     members.some(({ differsFrom = [] }) => differsFrom.length > 0);
-  if (sick.length === 0 && hasOtherData) return { problems: [] };
+  if (hasOtherData) return { problems };
   const needed = bridges(state);
   const may =
     needed.length > 0
       ? `${listed(needed)} must not fail`
       : (['no member may fail', 'one member may fail'][spare] ?? `${spare} members may fail`);
-  return judged(
-    sick.map((each) => problemOf(state, each)),
-    `${may}: ${voters === 1 ? 'one voter, healthy' : `${who}, all healthy`}`,
-  );
+  return judged(problems, `${may}: ${voters === 1 ? 'one voter, healthy' : `${who}, all healthy`}`);
 };
+
+/** Only a member that answered meanwhile shows that the network of this machine worked. */
+function silenceOf(
+  { members }: ClusterState,
+  { name, isLearner, silentMs = 0 }: MemberState,
+): Problem {
+  const hasWitness = members.some((other) => (other.silentMs ?? Infinity) < silentMs / 2);
+  return {
+    severity: hasWitness && !isLearner ? 'failure' : 'warning',
+    member: name,
+    why: `${name} did not answer for ${Math.round(silentMs / 1000)} s while drill watched${hasWitness ? '' : '. The network of this machine may be the cause'}`,
+    remedy: `Read the log of ${name}, and check whether its host was paused, ran out of memory or CPU time, or lost its network`,
+  };
+}
 
 const openShiftBootstrap = 'etcd-bootstrap';
 
