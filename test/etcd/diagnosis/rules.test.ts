@@ -269,6 +269,23 @@ test('a member that restarts is not also said to have stopped answering', () => 
   expect(diagnose(state, ['unhealthy-member']).findings).toEqual([]);
 });
 
+test.each([
+  ['work with one, too', ['m2-id'], false],
+  ['have one, too, and are refused', [], true],
+])('a peer certificate for servers only, if healthy members %s', (_, reaches, isBlamed) => {
+  const members = names.map((name) =>
+    name === 'm3'
+      ? { ...member(name), id: undefined, unhealthy: 'no answer', isReached: true }
+      : { ...member(name), reaches },
+  );
+  const certificates = names.map((name) => ({
+    whose: `the peer certificate of ${name}`,
+    isForServersOnly: true,
+  }));
+  const { findings } = diagnose({ ...healthy, members, certificates }, ['unhealthy-member']);
+  expect(findings.map(({ why }) => why.includes('for servers only'))).toEqual([isBlamed]);
+});
+
 test('names a peer certificate that keeps a member out, and does not advise removing it', () => {
   const whose = 'the peer certificate of m2';
   const found = (certificate: { onlyFor?: string; endsAt?: string; isForServersOnly?: true }) =>

@@ -79,7 +79,7 @@ function problemOf(state: ClusterState, member: MemberState): Problem {
       why: `${name} is not healthy, and its peer certificate is not for its address, only for ${onlyFor}: other members refuse it`,
       remedy: `Issue a peer certificate for the address of ${name}, and restart it. That of another member does not work`,
     };
-  if (isForServersOnly)
+  if (isForServersOnly && !connectWithOtherCertificates(state))
     return {
       ...failure,
       why: `${name} is not healthy, and its peer certificate is for servers only: other members refuse it`,
@@ -159,6 +159,15 @@ function problemOf(state: ClusterState, member: MemberState): Problem {
 
 const peerCertificate = ({ certificates }: ClusterState, name: string) =>
   certificates?.find(({ whose }) => whose === peerCertificateOf(name));
+
+/** With `--peer-client-cert-file`, the certificate of a peer port does not have to be for clients. */
+const connectWithOtherCertificates = (state: ClusterState): boolean =>
+  state.members.some(
+    ({ name, unhealthy, reaches }) =>
+      unhealthy === undefined &&
+      reaches?.length !== 0 &&
+      peerCertificate(state, name)?.isForServersOnly,
+  );
 
 /** Members may have another authority than clients, so only a difference between them tells. */
 const hasOtherAuthority = (state: ClusterState, name: string): boolean =>
