@@ -105,7 +105,7 @@ export async function readCluster(
         }),
         unreported,
       );
-    const [first, certificates, access, seen] = await Promise.all([
+    const [first, certificates, access, admitted, seen] = await Promise.all([
       look(),
       readCertificates(
         targets,
@@ -113,6 +113,7 @@ export async function readCluster(
       ),
       // A learner does not say it.
       askForAccess(voter),
+      askAsStranger(members.map(({ target }) => target)),
       Promise.all(targets.map(watch)),
     ]);
     // Otherwise a member that was removed meanwhile would count as down.
@@ -163,6 +164,7 @@ export async function readCluster(
         listed,
         certificates,
         ...access,
+        ...admitted,
         strangers: strangers.map(({ target }) => target.address),
         unlisted: [...behind].flatMap(([address, ids]) =>
           ids.flatMap((id) => (listed.some((info) => info.id === id) ? [] : { address, id })),
@@ -219,10 +221,10 @@ function cannotFind(unknown: readonly MemberInfo[]): DrillError {
   );
 }
 
-/** Tries to log in without a name and without a certificate, which tells what the cluster requires. */
+/** Tries to log in without a name, which tells what the cluster requires. */
 async function askForAccess(
   target: EtcdTarget | undefined,
-): Promise<Pick<ClusterState, 'hasAuth' | 'needsCertificate' | 'lacksRoot'>> {
+): Promise<Pick<ClusterState, 'hasAuth' | 'lacksRoot'>> {
   if (target === undefined) return {};
   const { member, address, tls } = target;
   const refusal = await refusalOf({ member, address, ...(tls && { tls }) });
@@ -231,12 +233,25 @@ async function askForAccess(
     : refusal.includes('authentication failed') || 'unknown';
   // Without a password, etcd takes the user from the certificate, even one that it does not know.
   const lacksRoot = hasAuth === true && (await isRefusedHashes(target));
-  const known = { hasAuth, ...(lacksRoot && { lacksRoot }) };
-  if (tls?.cert === undefined) return { ...known, needsCertificate: false };
-  const { cert: _, key: __, ...stranger } = tls;
-  const answer = await refusalOf({ member, address, tls: stranger });
-  if (answer.includes('authentication')) return { ...known, needsCertificate: false };
-  return { ...known, ...(tlsRefusal.test(answer) && { needsCertificate: true }) };
+  return { hasAuth, ...(lacksRoot && { lacksRoot }) };
+}
+
+/** Tries the same without a certificate, on every member: each has its own flags. */
+async function askAsStranger(
+  targets: readonly EtcdTarget[],
+): Promise<Pick<ClusterState, 'needsCertificate' | 'openMembers'>> {
+  const needs = await Promise.all(
+    targets.map(async ({ member, address, tls }) => {
+      if (tls?.cert === undefined) return false;
+      const { cert: _, key: __, ...stranger } = tls;
+      const answer = await refusalOf({ member, address, tls: stranger });
+      if (/authentication|not supported for learner/.test(answer)) return false;
+      return tlsRefusal.test(answer) || undefined;
+    }),
+  );
+  if (!needs.includes(false)) return needs.includes(undefined) ? {} : { needsCertificate: true };
+  const openMembers = targets.flatMap(({ member }, at) => (needs[at] === false ? member : []));
+  return { needsCertificate: false, ...(needs.includes(true) && { openMembers }) };
 }
 
 /**

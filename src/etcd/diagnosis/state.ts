@@ -151,6 +151,8 @@ export const clusterState = z.object({
   hasAuth: z.union([z.boolean(), unknown]).optional(),
   /** Whether clients need a certificate. */
   needsCertificate: z.boolean().optional(),
+  /** The members that need no certificate, if others do. */
+  openMembers: texts.optional(),
   /** Whether the store of the v2 API has keys; 3.6 does not start with them. */
   v2Keys: z.enum(['none', 'some', 'unknown']).optional(),
   /** Of members and clients; none without TLS. `endsAt` is absent if a port could not be reached. */

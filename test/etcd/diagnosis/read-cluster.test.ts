@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { createAuthority } from '../../../src/cluster/pods/authority.ts';
 import { diagnose } from '../../../src/etcd/diagnosis/diagnose.ts';
 import { readCluster } from '../../../src/etcd/diagnosis/read-cluster.ts';
 import {
@@ -182,4 +183,44 @@ test('a member that fails while it is watched is not healthy', async () => {
   expect(diagnose(state, ['unhealthy-member']).findings).toMatchObject([
     { severity: 'failure', member: 'm3' },
   ]);
+});
+
+test.each([
+  [[], { passed: [{ why: 'clients need a certificate' }] }],
+  [
+    [3n],
+    { findings: [{ why: expect.stringContaining('a client port of m3 may read') as string }] },
+  ],
+  [
+    [1n, 2n, 3n],
+    { findings: [{ why: expect.stringContaining('a client port may read') as string }] },
+  ],
+])('asks every member whether clients need a certificate: %s do not', async (open, found) => {
+  const authority = await createAuthority('etcd');
+  const own = await authority.issue({ commonName: 'member', hosts: ['127.0.0.1'] });
+  const tls = { ca: authority.ca, ...own };
+  await using servers = new AsyncDisposableStack();
+  const addresses: string[] = [];
+  for (const id of [1n, 2n, 3n]) {
+    const header = { memberId: id, clusterId: 7n };
+    const server = await startFakeEtcd(
+      (method) => {
+        const members = membersAt(addresses).map((each, index) => ({
+          ...each,
+          clientURLs: [`https://${addresses[index]}`],
+        }));
+        if (method === 'Status')
+          return answer(StatusResponseSchema, { header, version: '3.7.4', leader: 1n });
+        if (method === 'MemberList') return answer(MemberListResponseSchema, { members });
+        if (method === 'Alarm') return answer(AlarmResponseSchema, {});
+        return { code: 9, details: 'etcdserver: authentication is not enabled' };
+      },
+      undefined,
+      { ...tls, requestCert: open.every((each) => each !== id) },
+    );
+    addresses.push(servers.use(server).address);
+  }
+  const [address = ''] = addresses;
+  const { state } = await readCluster([{ member: address, address, tls }]);
+  expect(diagnose(state, ['authentication'])).toMatchObject(found);
 });
