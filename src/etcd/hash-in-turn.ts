@@ -48,7 +48,10 @@ export async function hashInTurn(
 
 async function hashAt(admin: Admin, revision: number): Promise<HashedMember> {
   try {
-    const { hash, compactRevision } = await admin.hashKv(revision, hashesWithinMs);
+    const named = await admin.hashKv(revision, hashesWithinMs);
+    // For the revision of a compaction, etcd repeats the hash of that time. For 0, the newest, it reads its data.
+    const newest = named.revision === revision ? await admin.hashKv(0, hashesWithinMs) : named;
+    const { hash, compactRevision } = newest.revision === revision ? newest : named;
     return { hash, compactRevision, hashRevision: revision };
   } catch (error) {
     return { notHashed: messageOf(error) };
