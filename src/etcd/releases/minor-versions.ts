@@ -10,6 +10,8 @@ export interface MinorVersion {
   readonly downgrade?: { readonly least: string; readonly flag: string };
   /** Flags with which it does not start, although the previous minor version had them; `*` stands for any ending. */
   readonly removedFlags: readonly string[];
+  /** Flags with which no release of the previous minor version starts. */
+  readonly addedFlags?: readonly string[];
 }
 
 export const minorVersions: Readonly<Record<number, MinorVersion>> = {
@@ -42,6 +44,37 @@ export const minorVersions: Readonly<Record<number, MinorVersion>> = {
       '--proxy',
       '--proxy-*',
       '--v2-deprecation=not-yet',
+    ],
+    addedFlags: [
+      '--bootstrap-defrag-threshold-megabytes',
+      '--compact-hash-check-time',
+      '--compaction-batch-limit',
+      '--compaction-sleep-interval',
+      '--corrupt-check-time',
+      '--discovery-cacert',
+      '--discovery-cert',
+      '--discovery-dial-timeout',
+      '--discovery-endpoints',
+      '--discovery-insecure-*',
+      '--discovery-keepalive-*',
+      '--discovery-key',
+      '--discovery-password',
+      '--discovery-request-timeout',
+      '--discovery-token',
+      '--discovery-user',
+      '--distributed-tracing-*',
+      '--downgrade-check-time',
+      '--enable-distributed-tracing',
+      '--experimental-warning-unary-request-duration',
+      '--feature-gates',
+      '--log-format',
+      '--max-learners',
+      '--memory-mlock',
+      '--peer-skip-client-san-verification',
+      '--snapshot-catchup-entries',
+      '--warning-apply-duration',
+      '--warning-unary-request-duration',
+      '--watch-progress-notify-interval',
     ],
   },
   7: {

@@ -423,6 +423,17 @@ describe('rejects an upgrade', () => {
   });
 });
 
+test.each([
+  ['3.5.35', ['m1 is started with `--feature-gates`, which 3.5.35 does not support']],
+  ['3.6.17', []],
+])('a flag that came with 3.6 and a change to %s', (to, whys) => {
+  const commandLine = ['--name', '--discovery-srv', '--feature-gates'];
+  const refusals = preflight(cluster({ members: [member('m1', { commandLine })] }), to);
+  expect(refusals.filter(({ rule }) => rule === 'removed-flags').map(({ why }) => why)).toEqual(
+    whys,
+  );
+});
+
 test('blocks a downgrade by two minor versions while the first one is only enabled', () => {
   const enabled = cluster({ clusterVersion: '3.5.0' }, { storageVersion: '3.5.0' });
   expect(preflight(enabled, '3.4.45').map(({ why }) => why)).toContain(

@@ -6,31 +6,40 @@ import type { Rule } from '../rule.ts';
 /** Only flags: `ignoredVariables` finds the rest. */
 export const removedFlags: Rule = ({ members }, to) =>
   members.flatMap(({ name, commandLine = [], flags = commandLine }) =>
-    flags.filter(isRemovedIn(to)).map((flag) => ({
+    flags.filter(isUnknownTo(to)).map((flag) => ({
       rule: 'removed-flags',
       why: `${name} is started with \`${flag}\`, which ${to} does not support`,
-      first: flag.includes('experimental')
-        ? 'Remove the flag, or replace it: most keep their name without `experimental-`, and some became `--feature-gates`.'
-        : /^--?enable-v2/.test(flag)
-          ? 'Remove the flag, once no program uses the v2 API, as Patroni does with `etcd:`.'
-          : 'Remove the flag.',
+      first: remedyFor(flag, to),
     })),
   );
 
+function remedyFor(flag: string, to: string): string {
+  if (addedAfter(to).some((one) => isSame(flag, one)))
+    return 'Remove the flag, or replace it: most have `experimental-` before their name in the older version.';
+  if (flag.includes('experimental'))
+    return 'Remove the flag, or replace it: most keep their name without `experimental-`, and some became `--feature-gates`.';
+  return /^--?enable-v2/.test(flag)
+    ? 'Remove the flag, once no program uses the v2 API, as Patroni does with `etcd:`.'
+    : 'Remove the flag.';
+}
+
+const addedAfter = (version: string): readonly string[] =>
+  minorVersions[minorOf(version) + 1]?.addedFlags ?? [];
+
 /** Variables, and settings in files, that are lost: etcd starts without them, and at most logs a warning. */
 export const ignoredVariables = ({ members }: ClusterState, to: string): string[] => {
-  const isRemoved = isRemovedIn(to);
+  const isUnknown = isUnknownTo(to);
   const asFlag = (name: string) =>
     `--${name.toLowerCase().replace('etcd_', '').replaceAll('_', '-')}`;
   const variables = members.flatMap(({ flags = [] }) =>
-    flags.filter((each) => !each.startsWith('-') && isRemoved(asFlag(each))),
+    flags.filter((each) => !each.startsWith('-') && isUnknown(asFlag(each))),
   );
   return [...new Set(variables)];
 };
 
-function isRemovedIn(version: string): (flag: string) => boolean {
+function isUnknownTo(version: string): (flag: string) => boolean {
   const removed = removedUpTo(minorOf(version)).flatMap(([, names]) => names);
-  return (flag) => removed.some((one) => isSame(flag, one));
+  return (flag) => [...removed, ...addedAfter(version)].some((one) => isSame(flag, one));
 }
 
 /** Names of the flags that were removed after `from`, up to `to`. */
