@@ -31,9 +31,9 @@ test('does not call a prefix the largest if it has not told all of them apart', 
   };
   const prefixes = (await read()) ?? [];
   expect(prefixes.reduce((sum, { keys }) => sum + keys, 0)).toBe(sizes.size);
-  expect(mostBelow({ prefixes })).toBe('');
+  expect(mostBelow({ members: [], prefixes })).toBe('');
   for (const prefix of resources.slice(9)) sizes.delete(prefix);
-  expect(mostBelow({ prefixes: (await read()) ?? [] })).toBe(
+  expect(mostBelow({ members: [], prefixes: (await read()) ?? [] })).toBe(
     ', most of it below /registry/secrets/',
   );
 });

@@ -464,6 +464,16 @@ test('no compaction is advised if the newest values alone fill the quota', () =>
   ]);
 });
 
+test.each([
+  [9500, true],
+  [40, false],
+])('a prefix with %i bytes is most of a full database: %s', (bytes, isMost) => {
+  const prefixes = [{ prefix: '/app/config/', keys: 9, bytes }];
+  const full = { ...healthy, ...all({ dbSizeBytes: 9900, inUseBytes: 9800 }), prefixes };
+  const [space] = diagnose(full, ['space']).findings;
+  expect(space?.why.includes('most of it below /app/config/')).toBe(isMost);
+});
+
 // github.com/etcd-io/etcd/issues/12219
 test('a compaction is not repeated if only some members were defragmented after it', () => {
   const full = all({ dbSizeBytes: 9900, inUseBytes: 900, compactedRevision: healthy.revision });
@@ -1073,6 +1083,12 @@ test.each<[string, Partial<ClusterState>, 'found' | 'unseen' | 'passed']>([
   expect(findings.length > 0 ? 'found' : unseen.length > 0 ? 'unseen' : 'passed').toBe(expected);
   if (expected === 'found')
     expect(findings[0]?.why).toMatch(/in about 5 minutes: .*, unless it is compacted before$/);
+});
+
+test('the largest prefix is not blamed for the growth', () => {
+  const prefixes = [{ prefix: '/app/config/', keys: 9, bytes: 2 ** 30 }];
+  const state = { ...fullSoon, ...compactedEvery('15m', 5), prefixes };
+  expect(diagnose(state, ['growth']).findings[0]?.why).not.toContain('/app/config/');
 });
 
 test('a compaction that is due makes no room if it keeps all that is written now', () => {

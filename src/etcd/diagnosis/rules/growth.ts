@@ -6,7 +6,7 @@ import { nextCompaction } from '../next-compaction.ts';
 import { retentionOf } from '../retention.ts';
 import { usualGrowth } from '../usual-growth.ts';
 import { compaction } from './compaction.ts';
-import { mostBelow, quotaOf } from './space.ts';
+import { quotaOf } from './space.ts';
 
 const hourSeconds = 3600;
 const daySeconds = 86_400;
@@ -69,7 +69,7 @@ export const growth: Rule = (state) => {
           {
             severity: leftSeconds < daySeconds ? 'failure' : 'warning',
             member: member.name,
-            why: `the database of ${member.name} reaches its quota in about ${about(leftSeconds)}: ${rate}${mostBelow(state)}, ${unless}`,
+            why: `the database of ${member.name} reaches its quota in about ${about(leftSeconds)}: ${rate}, ${unless}`,
             remedy: `${howToCompact(state)}, and ${how}`,
             commands,
           },

@@ -64,8 +64,13 @@ export function quotaOf({ quotaBytes, settings, id }: MemberState): number | und
 }
 
 /** `, most of it below /registry/events/`: an estimate. Nothing if a larger one may not have been told apart. */
-export function mostBelow({ prefixes = [] }: Pick<ClusterState, 'prefixes'>): string {
-  const all = prefixes.reduce((sum, each) => sum + each.bytes, 0);
+export function mostBelow({
+  members,
+  prefixes = [],
+}: Pick<ClusterState, 'members' | 'prefixes'>): string {
+  const current = prefixes.reduce((sum, each) => sum + each.bytes, 0);
+  // Old revisions and free pages take the rest, and they may be those of any prefix.
+  const all = Math.max(current, ...members.map(({ dbSizeBytes }) => dbSizeBytes));
   const [largest] = prefixes;
   const isWhole = prefixes.every(({ prefix }) => prefix !== '');
   return largest && isWhole && largest.bytes > all / 2
