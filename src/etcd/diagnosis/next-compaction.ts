@@ -27,6 +27,17 @@ export function nextCompaction(state: ClusterState): {
   return { atLeast: quiet / 4, atMost: Math.max(quiet / 4, hourSeconds - quiet) };
 }
 
+/**
+ * In how many seconds etcd first makes room, if it has just started. Its first compaction comes after a whole retention, and
+ * keeps all that was written since the start. Infinite if it is unknown or overdue.
+ */
+export function firstRoom(state: ClusterState): number {
+  const { compactedAtMs, quietMs = 0 } = lastCompaction(state) ?? {};
+  const retention = retentionOf(state);
+  const due = retention + Math.min(hourSeconds, retention) - quietMs / 1000;
+  return compactedAtMs === 0 && retention > 0 && due > 0 ? due : Infinity;
+}
+
 /** Undefined if it is unknown. */
 function intervalOf(state: ClusterState): number | undefined {
   if (distributionOf(state)) return kubernetesSeconds;

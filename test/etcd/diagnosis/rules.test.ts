@@ -1549,6 +1549,27 @@ test.each([
   expect(findings.map(({ severity }) => severity)).toEqual(severities);
 });
 
+test.each([
+  ['1m', 1, 0],
+  ['1h', 30, 0],
+  // The first compaction removes only what is older than the start.
+  ['5h', 30, 1],
+  ['1m', 30, 1],
+])(
+  'a database is full in 5 hours, keeps %s, and has not compacted in %i minutes: %i findings',
+  (retention, minutes, count) => {
+    const young = all({
+      quotaBytes: 2 ** 31,
+      compactedAtMs: 0,
+      startedAtMs: Date.parse(takenAt) - 60_000 * minutes,
+      commandLine: [`--auto-compaction-retention=${retention}`],
+      ...doing({ grownBytes: 4.5 * 2 ** 20 }),
+    });
+    const { findings, unseen } = diagnose({ ...healthy, ...young, revision: 900 }, ['growth']);
+    expect([findings.length, unseen.length]).toEqual([count, 0]);
+  },
+);
+
 test('a database that is full before its first compaction is a failure', () => {
   const young = all({
     quotaBytes: 2 ** 31,

@@ -2,7 +2,7 @@ import { amount, bytes } from '../../../report/format.ts';
 import { freeSpace } from '../free-space.ts';
 import { judged, type Rule } from '../rule.ts';
 import { howToCompact } from '../how-to-compact.ts';
-import { nextCompaction } from '../next-compaction.ts';
+import { firstRoom, nextCompaction } from '../next-compaction.ts';
 import { retentionOf } from '../retention.ts';
 import { usualGrowth } from '../usual-growth.ts';
 import { compaction } from './compaction.ts';
@@ -47,7 +47,8 @@ export const growth: Rule = (state) => {
     return {
       unseen: `whether the database grows this fast for ${about(leftSeconds)}, until it is full`,
     };
-  const isCompacted = isRegular && leftSeconds >= atLeast && !isKept;
+  const isInTime = fillsInSeconds >= retention && leftSeconds > firstRoom(state);
+  const isCompacted = isInTime || (isRegular && leftSeconds >= atLeast && !isKept);
   if (isCompacted && leftSeconds < atMost)
     return {
       unseen: `whether etcd compacts within ${about(leftSeconds)}, before its database is full`,
