@@ -38,6 +38,7 @@ export function activityBetween(
     reads: handled('Range'),
     writes: handled('Put') + handled('Txn') + handled('DeleteRange'),
     grownBytes: grown('etcd_mvcc_db_total_size_in_use_in_bytes'),
+    newKeys: grown('etcd_debugging_mvcc_keys_total') / Math.max(1, grown('etcd_mvcc_put_total')),
   };
 }
 

@@ -35,6 +35,8 @@ const activity = z.object({
   writes: z.number(),
   /** By how much the part of the database in use grew. */
   grownBytes: z.number(),
+  /** Keys that it gained, per put; negative if it lost some. */
+  newKeys: z.number().optional(),
 });
 
 const memberState = z.object({

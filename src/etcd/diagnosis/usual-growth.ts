@@ -5,10 +5,12 @@ import type { ClusterState } from './state.ts';
 export function usualGrowth({ members }: Pick<ClusterState, 'members'>): {
   readonly grownBytes: number;
   readonly perSecond: number;
+  readonly newKeys: number;
 } {
   const watched = members.flatMap(({ activity }) => activity ?? []);
   return {
     grownBytes: median(watched.map((each) => each.grownBytes)),
     perSecond: median(watched.map((each) => each.grownBytes / each.seconds)),
+    newKeys: median(watched.map(({ newKeys = 0 }) => newKeys)),
   };
 }

@@ -1091,6 +1091,21 @@ test('the largest prefix is not blamed for the growth', () => {
   expect(diagnose(state, ['growth']).findings[0]?.why).not.toContain('/app/config/');
 });
 
+test.each([
+  [80, 1, 'failure'],
+  [80, 0.2, 'unseen'],
+  [2, 1, 'unseen'],
+  [80, 0, 'passed'],
+  [2, 0.01, 'passed'],
+])('%i MiB of writes, %d of them to new keys, with compactions: %s', (size, newKeys, expected) => {
+  const members = compactedEvery('1m', 0.5).members!.map((each) => ({
+    ...each,
+    ...doing({ grownBytes: size * 2 ** 20, newKeys }),
+  }));
+  const { findings, unseen } = diagnose({ ...fullSoon, members }, ['growth']);
+  expect(findings[0]?.severity ?? (unseen.length > 0 ? 'unseen' : 'passed')).toBe(expected);
+});
+
 test('a compaction that is due makes no room if it keeps all that is written now', () => {
   const { findings } = diagnose({ ...fullSoon, ...compactedEvery('1h', 58) }, ['growth']);
   expect(findings).toMatchObject([

@@ -1,4 +1,5 @@
 import { amount, bytes } from '../../../report/format.ts';
+import { howToRaiseQuota } from '../distribution.ts';
 import { freeSpace } from '../free-space.ts';
 import { judged, type Rule } from '../rule.ts';
 import { howToCompact } from '../how-to-compact.ts';
@@ -17,7 +18,7 @@ const leastBytes = 256 * 1024;
 /** When the database will be full, if it goes on growing as while drill watched. */
 export const growth: Rule = (state) => {
   const { members } = state;
-  const { grownBytes, perSecond } = usualGrowth(state);
+  const { grownBytes, perSecond, newKeys } = usualGrowth(state);
   const isReal = grownBytes >= leastBytes;
   const growing = members.flatMap((member) => {
     const { activity, dbSizeBytes, inUseBytes = dbSizeBytes } = member;
@@ -53,6 +54,24 @@ export const growth: Rule = (state) => {
     return {
       unseen: `whether etcd compacts within ${about(leftSeconds)}, before its database is full`,
     };
+  const rate = `it grows by ${bytes(perSecond)} per second`;
+  const reaches = `the database of ${member.name} reaches its quota in about ${about(leftSeconds)}: ${rate}`;
+  // No compaction removes new keys. But clients may delete them later, and a few may be smaller than the other writes.
+  if (isCompacted && newKeys > 0 && leftSeconds / newKeys < daySeconds)
+    return leftSeconds > hourSeconds || newKeys <= 0.5
+      ? {
+          unseen: `whether clients go on adding keys, which may fill the database in about ${about(leftSeconds / newKeys)}`,
+        }
+      : {
+          problems: [
+            {
+              severity: 'failure',
+              member: member.name,
+              why: `${reaches}, and most writes add keys, which no compaction removes`,
+              remedy: `Find the client that adds them, and delete keys you no longer need, or ${howToRaiseQuota(state)}`,
+            },
+          ],
+        };
   // 3.4 does not tell when it compacted last.
   const unless = isKept
     ? `and compactions keep everything for ${about(retention)}`
@@ -62,7 +81,6 @@ export const growth: Rule = (state) => {
   const isSoon = leftSeconds <= soonSeconds && !isCompacted;
   if (isSoon && leftSeconds > hourSeconds && 'unseen' in compactions) return compactions;
   const { how, commands } = freeSpace(state);
-  const rate = `it grows by ${bytes(perSecond)} per second`;
   return judged(
     !isSoon
       ? []
@@ -70,7 +88,7 @@ export const growth: Rule = (state) => {
           {
             severity: leftSeconds < daySeconds ? 'failure' : 'warning',
             member: member.name,
-            why: `the database of ${member.name} reaches its quota in about ${about(leftSeconds)}: ${rate}, ${unless}`,
+            why: `${reaches}, ${unless}`,
             remedy: `${howToCompact(state)}, and ${how}`,
             commands,
           },
