@@ -9,6 +9,7 @@ import { zones } from '../../src/faults/network/zones.ts';
 import { clockSkew } from '../../src/faults/time/clock-skew.ts';
 import { docker } from '../fixtures/docker/docker.ts';
 import { startPods } from '../fixtures/docker/pods.ts';
+import { until } from '../fixtures/until.ts';
 
 /** A cluster without TLS and users that nobody backs up. */
 const usual: readonly RuleName[] = ['tls', 'authentication'];
@@ -61,21 +62,31 @@ async function write({ members }: Cluster, keys: number, bytes: number): Promise
 
 async function restartInTurn({ members }: Cluster): Promise<void> {
   for (const member of members) {
+    await pause(5000); // until it is watched, and the previous member is back
     await member.stop();
     await member.start();
-    await pause(5000);
   }
 }
 
 const mebibyte = 2 ** 20;
 
 test.each<Case>([
-  { finds: [], during: (cluster) => write(cluster, 2000, 100) },
-  { finds: [], during: restartInTurn },
-  { finds: ['known-flaws'], etcd: '3.7.3' },
+  // Twice as much is growth that nothing compacts.
+  { finds: [], during: (cluster) => write(cluster, 1000, 100) },
+  { finds: ['restarts', 'restarts', 'restarts'], during: restartInTurn },
+  { finds: ['known-flaws'], etcd: '3.5.16' },
   { finds: ['voters'], spec: { members: 2 } },
   { finds: ['never-started'], before: (cluster) => cluster.add({ learner: true, start: false }) },
-  { finds: ['learner'], before: (cluster) => cluster.add({ learner: true }) },
+  {
+    finds: ['learner'],
+    before: async (cluster) => {
+      await cluster.add({ learner: true });
+      await until('the learner to publish its name', 30_000, async () => {
+        const listed = await cluster.member('m1').admin.memberList({});
+        return listed.every(({ name }) => name !== '') || undefined;
+      });
+    },
+  },
   {
     finds: ['own-cluster'],
     spec: { members: 1 },
