@@ -25,7 +25,7 @@ test('lists the flags that the new version lacks, because it cannot check them',
     '    First: Promote m1, or remove it.',
     unchecked(
       '3.6.16',
-      '`--enable-v2`, `--experimental-enable-v2v3`, `--proxy`, `--proxy-*`, `--v2-deprecation=not-yet`',
+      '`--auto-compaction-mode=`, `--discovery-fallback=proxy`, `--enable-v2`, `--experimental-enable-v2v3`, `--proxy`, `--proxy-*`, `--v2-deprecation=not-yet`',
       ', but not those with a value',
     ),
   ]);

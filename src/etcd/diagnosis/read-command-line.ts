@@ -7,7 +7,13 @@ import type { MemberState } from './state.ts';
 type Told = Pick<MemberState, 'initialCluster' | 'isForced' | 'commandLine'>;
 
 /** Flags whose values rules read. Those of others may be secret. */
-const valued = ['auto-compaction-mode', 'auto-compaction-retention', 'logger', 'v2-deprecation'];
+const valued = [
+  'auto-compaction-mode',
+  'auto-compaction-retention',
+  'discovery-fallback',
+  'logger',
+  'v2-deprecation',
+];
 
 const variables = z.object({ cmdline: z.array(z.string()) });
 

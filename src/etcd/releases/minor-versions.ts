@@ -39,6 +39,8 @@ export const minorVersions: Readonly<Record<number, MinorVersion>> = {
     inDrills: '3.6.16',
     upgradeFrom: '3.5.32',
     removedFlags: [
+      '--auto-compaction-mode=',
+      '--discovery-fallback=proxy',
       '--enable-v2',
       '--experimental-enable-v2v3',
       '--proxy',

@@ -20,6 +20,7 @@ test.each([
   ['/usr/bin/etcd -enable-v2 --discovery-password=secret', ['--enable-v2', '--discovery-password']],
   ['etcd --logger capnslog --name m1', ['--logger=capnslog', '--name']],
   ['etcd --logger capnslog --config-file etcd.yaml', ['--logger', '--config-file']],
+  ['etcd --discovery-fallback proxy', ['--discovery-fallback=proxy']],
   ['k3s server --debug', undefined],
 ])('the flags of %s', async (line, flags) => {
   expect((await toldBy(line)).commandLine).toEqual(flags);

@@ -434,6 +434,19 @@ test.each([
   );
 });
 
+test.each([
+  ['--discovery-fallback=proxy', 1],
+  ['--discovery-fallback=exit', 0],
+  ['--auto-compaction-mode=', 1],
+  ['--auto-compaction-mode=periodic', 0],
+])('%s on the command line, and an upgrade to 3.6: %i refusals', (flag, count) => {
+  for (const flags of [undefined, [flag.replace(/=.*/, '')]]) {
+    const members = [member('m1', { commandLine: [flag], flags })];
+    const refusals = preflight(cluster({ members }), '3.6.16');
+    expect(refusals.filter(({ rule }) => rule === 'removed-flags')).toHaveLength(count);
+  }
+});
+
 test('blocks a downgrade by two minor versions while the first one is only enabled', () => {
   const enabled = cluster({ clusterVersion: '3.5.0' }, { storageVersion: '3.5.0' });
   expect(preflight(enabled, '3.4.45').map(({ why }) => why)).toContain(

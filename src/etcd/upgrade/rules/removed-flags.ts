@@ -6,11 +6,14 @@ import type { Rule } from '../rule.ts';
 /** Only flags: `ignoredVariables` finds the rest. */
 export const removedFlags: Rule = ({ members }, to) =>
   members.flatMap(({ name, commandLine = [], flags = commandLine }) =>
-    flags.filter(isUnknownTo(to)).map((flag) => ({
-      rule: 'removed-flags',
-      why: `${name} is started with \`${flag}\`, which ${to} does not support`,
-      first: remedyFor(flag, to),
-    })),
+    // Some values are only in the command line.
+    [...new Set([...flags, ...commandLine.filter((flag) => flag.includes('='))])]
+      .filter(isUnknownTo(to))
+      .map((flag) => ({
+        rule: 'removed-flags',
+        why: `${name} is started with \`${flag}\`, which ${to} does not support`,
+        first: remedyFor(flag, to),
+      })),
   );
 
 function remedyFor(flag: string, to: string): string {
