@@ -1164,6 +1164,17 @@ test('does not say that 3.4 never compacts, because it does not tell when', () =
   );
 });
 
+test.each([
+  ['a healthy member', {}, ['failure']],
+  ['a member that another rule reports', m2({ unhealthy: 'no leader' }), []],
+  ['the only member', { members: [member('m2')] }, []],
+])('a peer certificate for another address on %s', (_, change, severities) => {
+  const whose = 'the peer certificate of m2';
+  const certificates = [{ whose, endsAt: '2027-01-10T00:00:00.000Z', onlyFor: 'DNS:m9' }];
+  const { findings } = diagnose({ ...healthy, ...change, certificates }, ['certificates']);
+  expect(findings.map(({ severity }) => severity)).toEqual(severities);
+});
+
 test('a learner with a slow disk breaks nothing', () => {
   const changed = m2({ isLearner: true, ...doing({ syncs: slow }) });
   const { findings } = diagnose({ ...healthy, ...changed });
