@@ -5,6 +5,8 @@ import type { ClusterState } from './state.ts';
 
 /** The longest time between two compactions of etcd itself. */
 const hourSeconds = 3600;
+/** Without a known interval, the last one may have been by hand: only more room than this is enough. */
+const daySeconds = 86_400;
 /** API servers compact every 5 minutes. */
 const kubernetesSeconds = 300;
 
@@ -18,13 +20,14 @@ export function nextCompaction(state: ClusterState): {
   const interval = intervalOf(state);
   // etcd does not compact without new writes, and 3.4 does not report when it last compacted.
   if (compactedAtMs === 0 || quiet >= hourSeconds)
-    return { atLeast: 0, atMost: interval ?? hourSeconds };
+    return { atLeast: 0, atMost: interval ?? daySeconds };
   if (interval !== undefined && quiet < 2 * interval) {
     const due = Math.max(0, interval - quiet);
     return { atLeast: due, atMost: due };
   }
   // It may be due now. With the flags that drill advises, there is room for half of the interval then.
-  return { atLeast: quiet / 4, atMost: Math.max(quiet / 4, hourSeconds - quiet) };
+  const atMost = interval === undefined ? daySeconds : Math.max(quiet / 4, hourSeconds - quiet);
+  return { atLeast: quiet / 4, atMost };
 }
 
 /**

@@ -1106,6 +1106,12 @@ test.each([
   expect(findings[0]?.severity ?? (unseen.length > 0 ? 'unseen' : 'passed')).toBe(expected);
 });
 
+test('one compaction by hand does not promise another one', () => {
+  const slowly = doing({ grownBytes: 4 * 2 ** 20 });
+  const members = compactedEvery('', 1).members!.map((each) => ({ ...each, ...slowly }));
+  expect(diagnose({ ...fullSoon, members }, ['growth']).unseen).toHaveLength(1);
+});
+
 test('a compaction that is due makes no room if it keeps all that is written now', () => {
   const { findings } = diagnose({ ...fullSoon, ...compactedEvery('1h', 58) }, ['growth']);
   expect(findings).toMatchObject([
