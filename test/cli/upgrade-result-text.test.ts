@@ -173,3 +173,20 @@ test('says that only variables and files were not checked if members report thei
     'Not checked: the variables and configuration files of the members, which etcd does not report.',
   );
 });
+
+test('says that it cannot see whether a member would force a new cluster', () => {
+  const text = (settings?: Record<string, string>) => {
+    const members = ['m1', 'm2', 'm3'].map((name) => ({
+      name,
+      version: '3.6.16',
+      isLearner: false,
+      wasLearner: false,
+      dbSizeBytes: 0,
+      snapshotIndex: 0,
+      settings,
+    }));
+    return resultText({ ...facts('3.6.0'), members }, '3.6.17', []);
+  };
+  expect(text()).toContain('Not checked: whether a variable or file sets `force-new-cluster`');
+  expect(text({})).not.toContain('force-new-cluster');
+});

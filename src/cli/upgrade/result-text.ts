@@ -22,6 +22,7 @@ export const resultText = (facts: ClusterState, to: string, refusals: readonly R
     ...interruption(facts),
     ...requiredFlag(facts, to),
     ...uncheckedFlags(facts, to),
+    ...uncheckedForce(facts),
     ...uncheckedValues(facts),
     ...uncheckedSpace(facts),
     ...uncheckedCertificates(facts),
@@ -78,11 +79,17 @@ function uncheckedFlags(state: ClusterState, to: string): string[] {
   ];
 }
 
+const uncheckedForce = (state: ClusterState): string[] =>
+  diagnose(state, ['own-cluster']).unseen.map(
+    () =>
+      'Not checked: whether a variable or file sets `force-new-cluster`, with which a member forms a separate cluster when it restarts. `--on` checks this.',
+  );
+
 /** Under the alarm CORRUPT, the reasons against the change say more. */
 const uncheckedValues = (state: ClusterState): string[] =>
   hasUncomparedValues(state) && state.alarms.every(({ alarm }) => alarm !== 'CORRUPT')
     ? [
-        'Not checked: whether the members have the same values. That needs the role root, one release on all members, at most 256 MiB of data, and a write since the last compaction.',
+        'Not checked: whether the members have the same values. That needs the role root, one release on all members, at most 256 MiB of data, and on older releases a write since the last compaction.',
       ]
     : [];
 
