@@ -4,7 +4,7 @@ import type { Reading } from './conditions.ts';
 import type { StageEnd } from './judge-day.ts';
 import type { Condition, Stage } from './plan.ts';
 import type { StageContext } from './run-stages.ts';
-import { problemWith } from './settle-stage.ts';
+import { settleDrill } from './settle-stage.ts';
 
 type ExpectedAlert = NonNullable<Stage['expectAlert']>;
 
@@ -18,14 +18,13 @@ const everyMs = 1000;
 /** Prometheus evaluates rules every few seconds at best, so an alert fires for at least that long. */
 const firesForMs = 10_000;
 
-/** How long the fault of a stage lasts, without its revert and the checks; infinite unless the plan tells. */
-export function faultMs({ fault, drill, for: length, set = {} }: Stage): number {
-  if (fault !== undefined) return durationMs(length ?? '30s');
-  const hold = set['hold'] ?? length;
-  const isRepeated = set['mode'] === 'rolling' || Number(set['times']) > 1;
-  if (drill === undefined || hold === undefined || isRepeated) return Infinity;
-  // A wrong value is reported by the drill.
-  return problemWith(() => durationMs(`${hold}`)) === undefined ? durationMs(`${hold}`) : Infinity;
+/** How long the fault of a stage lasts, without its revert and the checks; infinite if that is not known. */
+export async function faultMs(stage: Stage): Promise<number> {
+  if (stage.fault !== undefined) return durationMs(stage.for ?? '30s');
+  if (stage.drill === undefined) return Infinity;
+  const { hold, mode, times } = (await settleDrill(stage)).values ?? {};
+  const isRepeated = mode === 'rolling' || Number(times) > 1;
+  return typeof hold !== 'number' || isRepeated ? Infinity : hold;
 }
 
 /** Runs a stage, which only passes if the alert fires in time. */

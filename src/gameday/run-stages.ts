@@ -50,7 +50,7 @@ export async function runStages(context: StageContext): Promise<void> {
       const perform = (): Promise<StageEnd> =>
         stage.pause === undefined ? context.perform(stage) : pause(stage, context);
       const end = await (stage.expectAlert
-        ? expectAlert(stage.expectAlert, context, perform, faultMs(stage))
+        ? expectAlert(stage.expectAlert, context, perform, await faultMs(stage))
         : perform());
       Object.assign(shown, end, { endedMs: clock.nowMs() });
       if (end.state === 'cleanup-failed' && (stage.drill ?? stage.fault) !== undefined)

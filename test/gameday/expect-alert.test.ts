@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Reading } from '../../src/gameday/conditions.ts';
-import { expectAlert, withAlert } from '../../src/gameday/expect-alert.ts';
+import { expectAlert, faultMs, withAlert } from '../../src/gameday/expect-alert.ts';
 import type { StageEnd } from '../../src/gameday/judge-day.ts';
 import { virtualClock } from '../fixtures/virtual-clock.ts';
 
@@ -148,4 +148,10 @@ test('an alert whose rule cannot be evaluated during the fault did not fire', as
     state: 'failed',
     result: 'Reverted. The alert Down did not fire. The rule fails.',
   });
+});
+
+test('a fault lasts as long as its drill holds it by default', async () => {
+  expect(await faultMs({ drill: 'kill' })).toBe(10_000);
+  expect(await faultMs({ drill: 'kill', for: '3m' })).toBe(180_000);
+  expect(await faultMs({ drill: 'kill', set: { times: 2 } })).toBe(Infinity);
 });
