@@ -112,9 +112,11 @@ export function testsThatMove(metrics: readonly string[], severity?: string): Al
   const isMinor = severity === undefined || /^(?:info|warn)/i.test(severity);
   const needsLoss =
     isCritical(severity) || (!isMinor && moving.some(({ id }) => id === 'quorum-lost'));
-  return moving.filter(
-    ({ id }) => id !== shadowed && (!isAboutMembers || (id === 'quorum-lost') === needsLoss),
-  );
+  // One member less does not make a condition such as `etcd_server_has_leader == 0` true.
+  const watchesLeader = metrics.includes('etcd_server_has_leader');
+  const fits = (id: string): boolean =>
+    id === 'quorum-lost' ? needsLoss || watchesLeader : !needsLoss;
+  return moving.filter(({ id }) => id !== shadowed && (!isAboutMembers || fits(id)));
 }
 
 /** Whether a rule must stay silent in a test. */

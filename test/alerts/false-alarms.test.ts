@@ -155,3 +155,11 @@ test('the size that the API server of Kubernetes reports is a metric of another 
   const rule = { ...down, expr: 'etcd_db_total_size_in_bytes > 6e9' };
   expect(worst(rule, tested('space-full', rule, []))?.text).toContain('which drill does not have');
 });
+
+test('a warning for a member that is down or has no leader gets both faults', () => {
+  const faults = testsFor({ ...down, expr: 'up == 0 or etcd_server_has_leader == 0' });
+  expect(faults.flatMap(({ id, moves }) => (moves ? id : []))).toEqual([
+    'member-down',
+    'quorum-lost',
+  ]);
+});
