@@ -1,4 +1,5 @@
 import type { EtcdImage } from '../docker/engine.ts';
+import { openAdmin } from '../etcd/admin.ts';
 import type { MemberInfo } from '../etcd/admin-answers.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import type { JournalEventOf } from '../record/journal/events.ts';
@@ -96,7 +97,8 @@ export function openMembership({
     const others = having('voter').filter((other) => other !== member);
     await askInTurn(changing(`the removal of ${member.name}`), others, async (asked) => {
       const listed = await listedBy(asked, member);
-      if (listed) await asked.admin.memberRemove(listed.id);
+      // In a run, `asked.admin` leads back here.
+      if (listed) await openAdmin(asked.client).memberRemove(listed.id);
     });
     become(member, 'out');
   };

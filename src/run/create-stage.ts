@@ -12,7 +12,7 @@ import { asJson } from '../record/journal/events.ts';
 import { seededRandom } from '../lib/random.ts';
 import { ownKeysClient, ownKeysWatch } from './own-keys.ts';
 import { unrecorded } from './record-direct-writes.ts';
-import { recordTransfers } from './record-transfers.ts';
+import { recordAdmin } from './record-admin.ts';
 import type { Stage, StageWatch } from './stage.ts';
 import { stepsOf } from './step.ts';
 import type { TimelineContext } from './timeline.ts';
@@ -50,7 +50,7 @@ export function createStage(
   };
   const waiting = (within: Duration) => ({ withinMs: durationMs(within), signal });
   let grants = 0;
-  recordTransfers(cluster, (heir) => observe('transfer', {}, heir));
+  recordAdmin(cluster, (heir) => observe('transfer', {}, heir));
   return {
     cluster,
     load: {
