@@ -25,7 +25,9 @@ export async function awaitFirstLeader(
     const silent = members.find(
       (member) => member.state === 'running' && !observer.view(member.name).reachable,
     );
-    throw silent && !signal.aborted ? explain(silent) : error;
+    // While one member exits, the others may not have logged anything yet.
+    const hasExited = members.some((member) => member.state === 'exited');
+    throw silent && !hasExited && !signal.aborted ? explain(silent) : error;
   }
 }
 
