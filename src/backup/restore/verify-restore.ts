@@ -24,6 +24,8 @@ export interface VerifiedRestore {
   readonly members: number;
   /** Of the backed-up cluster. */
   readonly formerMembers: number;
+  /** In the backup. They and their roles are not compared. */
+  readonly users: number;
   /** Members that no endpoint leads to, so it is unknown what they serve. */
   readonly notAsked: readonly MemberInfo[];
   /** Of the restored cluster: etcd refuses writes while one is active. */
@@ -75,7 +77,8 @@ export async function verifyRestore(
     );
   const hash = earlier?.hash ?? latest;
   const formerMembers = membersOf(backup).length;
-  return { ...cluster, formerMembers, revision, newest, keys: served, hash, alarms };
+  const { users } = summary;
+  return { ...cluster, formerMembers, users, revision, newest, keys: served, hash, alarms };
 }
 
 const answeredWithinMs = 10_000;

@@ -48,7 +48,17 @@ export default command({
 });
 
 export function verifiedLines(
-  { keys, revision, newest, hash, members, formerMembers, notAsked, alarms }: VerifiedRestore,
+  {
+    keys,
+    revision,
+    newest,
+    hash,
+    members,
+    formerMembers,
+    users,
+    notAsked,
+    alarms,
+  }: VerifiedRestore,
   file: string,
 ): string[] {
   const asked = members - notAsked.length;
@@ -72,6 +82,11 @@ export function verifiedLines(
     ...(newest > revision
       ? [
           `  it has ${amount(newest - revision, 'later revision')}: unless clients wrote or leases expired since, it was restored from a later backup`,
+        ]
+      : []),
+    ...(users > 0
+      ? [
+          `  not compared: users and roles; \`etcdctl user list\` should show ${amount(users, 'user')}`,
         ]
       : []),
     ...alarms.map(

@@ -249,9 +249,10 @@ test('names the members that were not asked, also if one was asked twice', async
   expect(verifiedLines(proof, 'backup.db')).toEqual([
     `inconclusive: 1 of 3 members serves backup.db completely: ${proof.keys} keys at revision 10; hash 7 at it`,
     '  not asked: m2 and m3; verify again with every member',
+    '  not compared: users and roles; `etcdctl user list` should show 1 user',
   ]);
   const whole = await verifyRestore(snapshot, [await member('c', { ids: [1n] })]);
-  expect(verifiedLines(whole, 'backup.db')).toEqual([
+  expect(verifiedLines({ ...whole, users: 0 }, 'backup.db')).toEqual([
     `verified: the cluster serves backup.db completely: ${proof.keys} keys at revision 10; hash 7 at its endpoint`,
     expect.stringMatching(/^  it has 40 later revisions: unless clients wrote/),
   ]);
