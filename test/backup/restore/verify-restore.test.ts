@@ -259,7 +259,7 @@ test('names the members that were not asked, also if one was asked twice', async
   expect(verifiedLines({ ...whole, formerMembers: 3 }, 'backup.db')[1]).toMatch(
     /^ {2}WARNING: it has one member, and the backup lists 3/,
   );
-  expect(verifiedLines({ ...whole, keys: 0, newest: 10 }, 'backup.db')).toEqual([
+  expect(verifiedLines({ ...whole, keys: 0, users: 0, newest: 10 }, 'backup.db')).toEqual([
     'inconclusive: backup.db has no keys, so there was nothing to compare. Is it the right file?',
   ]);
 });
