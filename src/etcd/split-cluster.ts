@@ -16,12 +16,29 @@ export async function findSplit(asked: readonly Asked[]): Promise<string | undef
   for (const one of known)
     for (const { target, memberId, list } of known) {
       const entry = entryIn(one.list, memberId);
-      const isCopy = memberId === one.memberId && entry !== entryIn(list, memberId);
+      const isCopy =
+        memberId === one.memberId &&
+        target !== one.target &&
+        (entry !== entryIn(list, memberId) || (await goesBack(memberId, one.target, target)));
       if (entry !== undefined && !isCopy) continue;
       const cause = isCopy ? 'restores without `--initial-cluster`' : '`--force-new-cluster`';
       return `${one.target.member} and ${target.member} are separate clusters with one id, as after ${cause}.`;
     }
   return undefined;
+}
+
+/** The revision of a member never falls, whichever address leads to it. */
+async function goesBack(memberId: string, ...targets: readonly EtcdTarget[]): Promise<boolean> {
+  const revisions: number[] = [];
+  for (const target of targets) {
+    await using client = openClient(target);
+    const status = await openAdmin(client)
+      .status()
+      .catch(() => undefined); // without an answer, nothing tells the two apart
+    if (status?.memberId === memberId) revisions.push(status.revision);
+  }
+  const [first = 0, second = first] = revisions;
+  return second < first;
 }
 
 async function listOf({ target }: Asked): Promise<readonly MemberInfo[]> {

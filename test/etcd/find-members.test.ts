@@ -311,3 +311,10 @@ test('tells copies of a member from one member with two addresses', async () => 
     'are separate clusters with one id, as after restores without `--initial-cluster`',
   );
 });
+
+test('tells copies that announce the same address by their revisions', async () => {
+  const urls = ['http://0.0.0.0:2379'];
+  await using one = await startCluster([{ id: 1, urls, revision: 2n }]);
+  await using copy = await startCluster([{ id: 1, urls, revision: 3n }]);
+  await expect(findMembers([one.at(1), copy.at(1)])).rejects.toThrow('separate clusters');
+});
