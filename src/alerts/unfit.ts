@@ -10,7 +10,7 @@ export function whyUnfit(expr: string, inFile: UnmatchedLabels): string | undefi
     const { matcher, actual } = unmatched;
     const alone = unmatchedLabels([expr])(expr)?.matcher;
     return alone === undefined
-      ? `it selects \`${matcherText(matcher)}\`, but members have \`${matcher.label}="${actual}"\` for the other rules; test it in a file of its own`
+      ? `it selects \`${matcherText(matcher)}\`, but members have \`${matcher.label}="${actual}"\` for the other rules; test it in a separate file`
       : `drill finds no value for \`${alone.label}\` that all its selectors accept: \`${matcherText(alone)}\``;
   }
   const size = partsOf(expr).find(

@@ -5,7 +5,7 @@ import type { EtcdTarget } from './client.ts';
 import { readMetrics } from './diagnosis/read-metrics.ts';
 import { explainSilence, type Silence, unansweredLogin } from './explain-silence.ts';
 
-/** Like `explainSilence`. A member without a leader lets nobody log in, so only its metrics tell that it has none. */
+/** Like `explainSilence`. Logins fail on a member without a leader, so drill reads that from its metrics. */
 export async function explainUnanswered(silent: readonly Silence[]): Promise<DrillError> {
   const waiting = silent.filter(({ error }) => unansweredLogin.test(messageOf(error)));
   const readings = await Promise.all(waiting.map(({ target }) => readMetrics(target)));
@@ -13,7 +13,7 @@ export async function explainUnanswered(silent: readonly Silence[]): Promise<Dri
     waiting.find((_, index) => readings[index]?.metrics['etcd_server_has_leader'] === 0) ?? {};
   if (target === undefined) return explainSilence(silent);
   return new BrokenCluster(
-    `the member at ${target.address} has no leader, so nobody can log in there: the cluster has lost its quorum, or this member is cut off`,
+    `the member at ${target.address} has no leader, so logins fail there: the cluster has lost its quorum, or this member is cut off`,
     `Start the members that are down, and check the connections between their peer ports. If others still have a leader, name one in \`--endpoints\`. If most members are lost for good, ${rescueFrom(target)}`,
   );
 }

@@ -7,7 +7,7 @@ export interface Asked {
   readonly memberId: string;
 }
 
-/** Names two endpoints that are separate clusters, although they have one cluster id. Their member lists tell. */
+/** Names two endpoints that are separate clusters, although they have one cluster id, by their member lists or revisions. */
 export async function findSplit(asked: readonly Asked[]): Promise<string | undefined> {
   if (asked.length < 2) return undefined;
   const all = await Promise.all(asked.map(async (each) => ({ ...each, list: await listOf(each) })));

@@ -3,7 +3,7 @@ import { openClient } from './client.ts';
 import type { Answer } from './locate-member.ts';
 
 /**
- * Ids of the members in a cluster of their own, in which another leader is no member. `--force-new-cluster` keeps the ids of
+ * Ids of the members in a separate cluster, which does not list another leader. `--force-new-cluster` keeps the ids of
  * the cluster and of the member, so only its member list tells.
  */
 export async function splitOff(answers: readonly Answer[]): Promise<string[]> {

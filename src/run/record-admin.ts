@@ -2,7 +2,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import type { Member } from '../cluster/member.ts';
 
 /**
- * Makes known what a scenario does with `member.admin`. The election of a member that was asked to lead is not needless,
+ * Records what a scenario does with `member.admin`. The election of a member that was asked to lead is not needless,
  * and a member that was removed does not crash.
  */
 export function recordAdmin(

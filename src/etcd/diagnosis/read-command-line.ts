@@ -38,7 +38,7 @@ function toldBy([program = '', ...words]: readonly string[]): Told {
   const commandLine = words
     .flatMap((word) => /^--?([a-z][a-z\d-]*)(?:=|$)/.exec(word)?.[1] ?? [])
     .map((name) => `--${name}${valued.includes(name) && !hasFile ? `=${valueOf(name)}` : ''}`);
-  // A program that embeds etcd, such as k3s, has flags of its own.
+  // A program that embeds etcd, such as k3s, has different flags.
   const own = /(?:^|\/)etcd(?:-v?[\d.]+)?$/.test(program) && { commandLine };
   if (hasFile) return { ...own };
   const initialCluster = valueOf('initial-cluster');

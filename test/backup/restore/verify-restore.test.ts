@@ -217,7 +217,7 @@ test('detects members that were each restored alone, with the same ids', async (
   await verifyRestore(snapshot, [first, first]);
 });
 
-test('detects a member that was forced into a cluster of its own', async () => {
+test('detects a member that was forced into a separate cluster', async () => {
   const clients = [
     await member('m1', { ids: [1n] }),
     await member('m2', { memberId: 2n }),

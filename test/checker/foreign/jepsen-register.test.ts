@@ -123,7 +123,7 @@ test('nil is the same value in every operation', () => {
   expect(judge('0 :invoke :cas [nil 1]', '0 :fail :cas [nil 1]').state).toBe('illegal');
 });
 
-test.each(['\t', ' '])('an error after %j is no part of the value that was read', (space) => {
+test.each(['\t', ' '])('an error after %j is not part of the value that was read', (space) => {
   expect(judge('0 :invoke :read nil', `0 :ok :read nil${space}:not-found`).state).toBe('legal');
 });
 

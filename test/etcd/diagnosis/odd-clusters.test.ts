@@ -25,16 +25,16 @@ test('a named address that is down belongs to the member that announces it', asy
 });
 
 test.each([
-  ['only another one is named', [1], /^m3 runs in a cluster of its own.*--force-new-cluster/],
+  ['only another one is named', [1], /^m3 runs in a separate cluster.*--force-new-cluster/],
   ['it is named first', [3, 1], /answers as the member 1, which is not in the member list/],
-])('finds a member that was forced into a cluster of its own, if %s', async (_, named, why) => {
+])('finds a member that was forced into a separate cluster, if %s', async (_, named, why) => {
   await using cluster = await startFakeMembers([{}, {}, { leader: 3, lists: [3] }]);
   expect(await failuresOf(cluster.at(...named))).toMatchObject([
     { why: expect.stringMatching(why) as string },
   ]);
 });
 
-test('a member that was forced into a cluster of its own is missing, also if a new one leads there', async () => {
+test('a member that was forced into a separate cluster is missing, also if a new one leads there', async () => {
   await using cluster = await startFakeMembers([
     { lists: [1, 2, 3] },
     { lists: [1, 2, 3] },

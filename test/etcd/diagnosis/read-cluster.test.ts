@@ -124,7 +124,7 @@ test('finds a member that started a new cluster, and backs it up before it is em
     {
       severity: 'failure',
       member: 'm3',
-      why: expect.stringContaining('m3 runs in a cluster of its own, b') as string,
+      why: expect.stringContaining('m3 runs in a separate cluster, b') as string,
       commands: [
         `drill backup --to backups --endpoints ${alone}`,
         `etcdctl member remove 3 --endpoints ${address}`,

@@ -1521,7 +1521,7 @@ test('names `--peer-cert-allowed-cn` for a member with a valid certificate that 
   expect(remedyWith('other', 'it lacks the last 20,000 log entries')).not.toContain('allowed-cn');
 });
 
-test('two members that nobody can connect to cannot connect to each other', () => {
+test('two members with unreachable peer addresses cannot connect to each other', () => {
   const members = healthy.members.map((each) => ({
     ...each,
     reaches: each.name === 'm1' ? [] : ['m1-id'],

@@ -146,7 +146,7 @@ function problemOf(state: ClusterState, member: MemberState): Problem {
   if (otherCluster !== undefined)
     return {
       ...failure,
-      why: `${name} runs in a cluster of its own, ${cause}`,
+      why: `${name} runs in a separate cluster, ${cause}`,
       remedy: `Clients may have written there, so back it up first. Then stop ${name}, ${how}`,
       commands: [backupOf(state, member), ...commands],
     };
