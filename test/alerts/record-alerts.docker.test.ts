@@ -36,10 +36,11 @@ test('a drill records alerts, and Prometheus ends with a killed drill', async ()
   const words = ['kill', '--set', 'target=follower', '--set', 'hold=3m', '--alerts', rules];
   await using run = await startRun(words);
   await using _ = { [Symbol.asyncDispose]: async () => void (await drill(['clean', run.name])) };
+  // Each Prometheus has its own schedule: one can fire before the other has seen the fault.
   const fired = await run.event(
     'observation',
     200_000,
-    ({ name, data }) => name === 'alert' && data['state'] === 'firing',
+    ({ name, data }) => name === 'alert' && data['setup'] === 'hosts' && data['state'] === 'firing',
   );
   expect(fired.data).toMatchObject({ rule: 'etcd#0' });
   expect(prometheusIn(run.folder)).toHaveLength(2);
