@@ -97,8 +97,14 @@ test('puts that keep the value or the lease', () => {
 
 test('compares of leases', () => {
   const compare = [{ key: 'a', target: 'lease', is: '=', value: '7' }] as const;
-  const txn = { kind: 'txn', compare, success: [], failure: [] } as const;
-  expect(judge(txn, { kind: 'txn', revision: 4, succeeded: true, results: [] })).toBe('legal');
+  const txn = {
+    kind: 'txn',
+    compare,
+    success: [{ kind: 'range', key: 'a' }],
+    failure: [],
+  } as const;
+  const results = [{ kind: 'range', revision: 4, kvs: [a], count: 1 }] as const;
+  expect(judge(txn, { kind: 'txn', revision: 4, succeeded: true, results })).toBe('legal');
   expect(judge(txn, { kind: 'txn', revision: 4, succeeded: false, results: [] })).toContain(
     'failure branch',
   );

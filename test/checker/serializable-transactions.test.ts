@@ -26,9 +26,10 @@ function violated(member: string, success: TxnOp[], results: TxnOpResult[], fail
     .map(({ property }) => property);
 }
 
-test('a transaction of serializable reads may be stale, but not one that only compares', () => {
+test('a transaction of serializable reads may be stale, and so may one that only compares', () => {
   expect(violated('m2', [local], right)).toEqual([]);
-  expect(violated('m2', [], [])).toEqual(['kv.linearizable']);
+  expect(violated('m2', [], [])).toEqual([]);
+  expect(violated('m1', [], [])).toEqual(['kv.serializable-monotonic']);
 });
 
 test('it must match its revision, and its member must not go back', () => {
@@ -42,4 +43,14 @@ test.each<TxnOp>([
   { kind: 'txn', compare: [], success: [local], failure: [] },
 ])('it must not be stale with a $kind in the other branch', (other) => {
   expect(violated('m2', [local], right, [other])).toEqual(['kv.linearizable']);
+});
+
+test('one that only compares must take the branch that fits its revision', () => {
+  const compare = [{ key: 'a', target: 'mod', is: '=', value: 2 }] as const;
+  const answer = { kind: 'txn', revision: 2, succeeded: false, results: [] } as const;
+  const asked = ok({ kind: 'txn', compare, success: [], failure: [] }, answer, { at: 30 });
+  const operations = [put('a', 2, { at: 10 }), asked];
+  expect(judgeHistory({ operations, watchRecords: [] }, ampleBudget())).toContainEqual(
+    expect.objectContaining({ property: 'kv.serializable-snapshot', state: 'illegal' }),
+  );
 });

@@ -253,11 +253,11 @@ export function isWrite(request: Request): boolean {
 export const isLinearizableRead = (request: Request): boolean =>
   ['range', 'txn'].includes(request.kind) && !isWrite(request) && !isSerializableRead(request);
 
-/** Whether a read asks for a member's own data, without a quorum. A nested transaction always needs one. */
+/** Whether a read needs no quorum. A transaction that only compares needs none, a nested one always does. */
 export function isSerializableRead(request: Request): boolean {
   if (request.kind !== 'txn') return request.kind === 'range' && request.serializable === true;
   const ops = [...request.success, ...request.failure];
-  return ops.length > 0 && ops.every((op) => op.kind === 'range' && op.serializable === true);
+  return ops.every((op) => op.kind === 'range' && op.serializable === true);
 }
 
 /** Every put, range and delete of a request, in whichever branch, including nested transactions. */
