@@ -17,6 +17,7 @@ import { effectAt } from './evidence/cluster.ts';
 import {
   neverResumed,
   recoveries,
+  unlessRare,
   type Acknowledgements,
   type Recovery,
 } from './evidence/recovery.ts';
@@ -32,6 +33,7 @@ import { quorumStopped, withoutStates } from './evidence/without-quorum.ts';
  *
  * The limit applies to the cluster: to its longest gap or, if the quorum was lost, to its time after the
  * revert. Endpoints are only measured. Neither `load.whileIdle` nor the end of the load counts as an outage.
+ * Inconclusive if the load writes too rarely to show one.
  */
 export const recoversWithin = defineCheck(
   'recovers-within',
@@ -52,19 +54,20 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
     const window = windows[index];
     return window === undefined ? [] : [judgeFault(run, window, recovery, boundMs)];
   });
-  return {
+  const gaps = seen.map(({ gap }) => gap);
+  return unlessRare(run, gaps, boundMs, {
     violations: [
       ...found.flatMap(({ broken }) => broken),
       ...outages.map(({ outage, although }) => noWrite(outage, although, boundMs)),
     ],
-    gaps: found.flatMap(({ gaps }) => gaps),
+    gaps: found.flatMap((each) => each.gaps),
     counts: { faults: windows.length },
     measurements: worst([
       ...found.flatMap(({ measurements }) => measurements),
       ...outages.flatMap(({ outage }) => clusterTimes(lengthOf(outage), undefined, boundMs)),
     ]),
     held: heldSummary(found),
-  };
+  });
 }
 
 /** In a run without faults, the limit is for members that the scenario itself took down. */
@@ -80,7 +83,7 @@ function judgeStops(run: RecordedRun, boundMs: number): Findings {
   const never = outage && neverResumed(event, outage, boundMs);
   const told = (span: TimeSpan): string =>
     `Writes resumed after ${formatDuration(lengthOf(span))} (limit ${formatDuration(boundMs)})`;
-  return {
+  return unlessRare(run, [gap], boundMs, {
     violations: [
       ...(never?.violations ?? []),
       ...gapsOver(gap, boundMs)
@@ -91,7 +94,7 @@ function judgeStops(run: RecordedRun, boundMs: number): Findings {
     gaps: never?.gaps ?? [],
     measurements: clusterTimes(longestMs, undefined, undefined),
     held: told(avoidable),
-  };
+  });
 }
 
 const withMajority = 'although a majority could accept one';

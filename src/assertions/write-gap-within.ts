@@ -11,7 +11,7 @@ import {
   type Findings,
   measurement,
 } from './assertion.ts';
-import { neverResumed } from './evidence/recovery.ts';
+import { neverResumed, unlessRare } from './evidence/recovery.ts';
 
 const options = z.strictObject({ within: durationOption, during: z.string() });
 
@@ -49,7 +49,7 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
   );
   const longestMs = Math.max(0, ...gaps.map((gap) => gap.longestMs));
   const acknowledged = gaps.reduce((sum, gap) => sum + gap.acknowledged, 0);
-  return {
+  return unlessRare(run, gaps, boundMs, {
     violations: [
       ...stopped.flatMap(({ violations }) => violations),
       ...over.map(({ step, span }) => ({
@@ -80,7 +80,7 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
       ),
     ),
     held: `Writes paused for at most ${formatDuration(longestMs)} (limit ${formatDuration(boundMs)}) in ${amount(steps.length, 'step')}`,
-  };
+  });
 }
 
 /** Without write attempts, a gap cannot be seen. */

@@ -29,6 +29,8 @@ export interface WriteGap {
   readonly unstalledMs: number;
   /** The longest part of a gap in which writes were possible, until they were not for a while. */
   readonly interrupted: TimeSpan;
+  /** If writes are rare, the time between two may hide an outage: the longest one that is possible in the span. */
+  readonly hiddenMs: number;
   /** Set if writes stopped in or before the span or, if it is the last one, after it, and never resumed. */
   readonly outage?: Outage;
   /** Writes acknowledged within the span. */
@@ -84,6 +86,7 @@ export function writeGaps(
     unstalled: { startMs: 0, endMs: 0 },
     unstalledMs: 0,
     interrupted: { startMs: 0, endMs: 0 },
+    hiddenMs: 0,
     acknowledged: 0,
     attempted: 0,
   }));
@@ -109,6 +112,10 @@ export function writeGaps(
     const toMs = loadEndMs - fromMs < steadyMs ? Math.min(nextMs, loadEndMs) : nextMs;
     for (const [index, gap] of found.entries()) {
       const span = spans[index];
+      if (isRare && span && overlaps(span, fromMs, toMs)) {
+        const { last } = possibleIn(Math.max(fromMs, span.startMs), toMs, span.impossible);
+        gap.hiddenMs = Math.max(gap.hiddenMs, lengthOf(last));
+      }
       const isIdle = span?.mayBeIdle && askedMs - fromMs >= steadyMs;
       const waitedMs = span?.isCalm || isIdle || isRare ? askedMs : fromMs;
       const sinceMs = Math.max(fromMs, waitedMs, span?.earliestMs ?? fromMs);
@@ -134,7 +141,7 @@ export function writeGaps(
   let triedMs = -Infinity;
   const writes = writesOf(run);
   const askedMs = firstAsked(writes);
-  const isRare = areRare(writes);
+  const isRare = onlyReads(run) || areRare(writes);
   let next = 0;
   for (const [position, { invokedMs, returnedMs, acknowledged }] of writes.entries()) {
     // Whoever stops a run also stops writes that a member would have answered.
@@ -213,6 +220,10 @@ function areRare(writes: readonly Write[]): boolean {
   );
   return writes.length >= fewestWrites && pauses.length > writes.length / 2;
 }
+
+/** Whether the load sends next to no writes. Those of the scenario and of clients with leases may still come. */
+export const onlyReads = (run: RecordedRun): boolean =>
+  eventsOf(run, 'load.started')[0]?.writesPerSecond === 0;
 
 export const lengthOf = ({ startMs, endMs }: TimeSpan): number => endMs - startMs;
 

@@ -497,13 +497,15 @@ test('counts rare writes only from when a client waited for an answer', () => {
     Array.from({ length: (to - from) / 4000 }, (_, index) =>
       put('k', from + index, { at: from + index * 4000, tookMs }),
     );
-  const judged = (...operations: Operation[]) =>
-    recoversWithin('2s').judge(
-      runOf({ events: faultEvents({ cut: isolate(['m3']) }), operations }),
-    );
+  const runWith = (operations: Operation[]) =>
+    runOf({ events: faultEvents({ cut: isolate(['m3']) }), operations });
+  const judged = (...operations: Operation[]) => recoversWithin('2s').judge(runWith(operations));
+  expect(judge(runWith(rare(0, 40_000))).status).toBe('held');
+  // An outage of 3 s fits between two writes.
   expect(judged(...rare(0, 40_000))).toMatchObject({
-    status: 'held',
-    summary: 'Writes resumed after 5 ms (limit 2 s)',
+    status: 'inconclusive',
+    summary:
+      'The load writes too rarely to tell: up to 4 s between two writes (limit 2 s). Add writes to `load`',
   });
   const late = [...rare(0, 12_000), ...rare(12_000, 16_000, 3000), ...rare(16_000, 40_000)];
   expect(judged(...late)).toMatchObject({
@@ -788,5 +790,34 @@ describe('the scenario takes members down itself', () => {
     const events = [...down(['m2', 'm3'], 31_000, 38_000), ...later];
     expect(judged(events, 31_000, 39_000)).toBe('held');
     expect(judged(events, 31_000, 44_000)).toBe('violated');
+  });
+});
+
+describe('a load that only reads', () => {
+  const reads = {
+    type: 'load.started',
+    t: 0,
+    clients: 1,
+    writesPerSecond: 0,
+    description: '1 get',
+  } as const;
+  const ended = { type: 'load.ended', t: 30_000, sentUntilMs: 30_000, counts: {} } as const;
+  const statusOf = (events: readonly JournalEvent[], operations: Operation[]) =>
+    judge(runOf({ events: [reads, ...events, ended], operations })).status;
+  const cut = faultEvents({ cut: isolate(['m3']) });
+  const few = [9000, 13_000, 30_100].map((at, nth) => put('k', nth + 2, { at }));
+
+  test('shows no outage between a few writes of the scenario', () => {
+    expect(statusOf(cut, few)).toBe('inconclusive');
+    expect(statusOf([memberState('m3', 'killed', 10_000)], few)).toBe('inconclusive');
+  });
+
+  test('shows none by a write that the isolated member refuses', () => {
+    const refused = notOk('unknown', aPut, { at: 14_000, tookMs: 6000, member: 'm3' });
+    expect(statusOf(cut, [...few.slice(0, 2), refused, ...few.slice(2)])).toBe('inconclusive');
+  });
+
+  test('passes if others write often enough', () => {
+    expect(statusOf(cut, steady('m2', 8000, 30_000))).toBe('held');
   });
 });

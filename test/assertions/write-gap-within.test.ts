@@ -174,3 +174,12 @@ test.each([
   const run = runOf({ events: [...step('m1', 1000, 4500), idle], operations });
   expect(assertion.judge(run).status).toBe(status);
 });
+
+test('is inconclusive if the load only reads', () => {
+  const reads = load({ endMs: 5000 }).map((event) => ({ ...event, writesPerSecond: 0 }));
+  const operations = [900, 1900, 3500, 5100].map((at) => put('k', at, { at }));
+  expect(assertion.judge(runOf({ events: [...reads, ...events], operations }))).toMatchObject({
+    status: 'inconclusive',
+    summary: expect.stringContaining('The load writes too rarely to tell'),
+  });
+});
