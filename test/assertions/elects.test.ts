@@ -1161,11 +1161,11 @@ test.each([
   expect(judge(runOf({ members: five, events })).status).toBe(status);
 });
 
-test('a restart that is too short to judge does not spoil the verdict on a fault', () => {
+test('a pause that is too short to judge does not spoil the verdict on a fault', () => {
   const events = [
     ...before,
-    memberState('m1', 'killed', 2000),
-    memberState('m1', 'starting', 2300),
+    memberState('m1', 'paused', 2000),
+    memberState('m1', 'running', 2300),
     elected('m2', 3, 3500),
     view('m1', 'm2', 3, 3600),
     leaderSeen('m2', 3, 3600),
@@ -1174,5 +1174,34 @@ test('a restart that is too short to judge does not spoil the verdict on a fault
   expect(judge(runOf({ events }))).toMatchObject({
     status: 'held',
     summary: 'Leader unchanged: m2, term 3',
+  });
+});
+
+describe('a leader that restarts at once', () => {
+  const crash = (t: number, term: number, tookMs: number) => [
+    memberState('m1', 'killed', t),
+    memberState('m1', 'starting', t + 250),
+    memberState('m1', 'running', t + 700),
+    elected('m1', term, t + tookMs),
+    leaderSeen('m1', term, t + tookMs + 100),
+    view('m1', 'm1', term, t + tookMs + 100),
+  ];
+  const loop = faultEvents({ name: 'crash-loop' });
+
+  test.each([
+    ['by a fault', loop],
+    ['by the scenario', []],
+  ])('is replaced in time after each kill %s', (_, fault) => {
+    const events = [...before, ...fault, ...crash(10_000, 3, 1400), ...crash(12_700, 4, 1200)];
+    expect(judge(runOf({ events }))).toMatchObject({
+      status: 'held',
+      summary: 'New leader in 1.4 s (limit 4.2 s): m1, term 3 (slowest of 2 faults)',
+    });
+  });
+
+  test('is replaced too late', () => {
+    const without = noLeaderReported(three, 11_500);
+    const events = [...before, ...loop, ...without, ...crash(10_000, 3, 6000)];
+    expect(judge(runOf({ events })).status).toBe('violated');
   });
 });

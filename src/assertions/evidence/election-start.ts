@@ -59,3 +59,15 @@ export function quorumBack(
   const fromMs = Math.min(back.t, revertedMs);
   return { fromMs, byMs: Math.min(fromMs + rejoinsWithinMs, revertedMs) };
 }
+
+/** The election in time after a cut that ended with a restart: a leader that restarts needs one, however soon it is back. */
+export function electionAfterRestart(run: RecordedRun, window: CutWindow, boundMs: number) {
+  const { cut, effect, injectedMs, endsMs, continues } = window;
+  const elected = electionsOf(run).find(({ t, term }) => t >= endsMs && term > cut.term);
+  if (continues || elected === undefined || elected.t > injectedMs + boundMs) return undefined;
+  const wasRestarted = eventsOf(run, 'member.state').some(
+    ({ t, member, state }) =>
+      state === 'starting' && effect.down.includes(member) && endsMs <= t && t <= elected.t,
+  );
+  return wasRestarted ? elected : undefined;
+}

@@ -7,7 +7,7 @@ import type { Violation } from '../../record/verdict.ts';
 import { atTime } from '../assertion.ts';
 import type { CutWindow } from './cut-windows.ts';
 import { needless } from './election-bound.ts';
-import { quorumBack } from './election-start.ts';
+import { electionAfterRestart, quorumBack } from './election-start.ts';
 import { hindrances, needlessElections } from './needless-elections.ts';
 import { tooLate } from './stalls.ts';
 import { unwatched } from './unwatched.ts';
@@ -98,7 +98,9 @@ function judgeMove(
   const what = lost ? `"${cut.title}"` : `${from} was cut off`;
   const elections = electionsDuring(run, cut);
   const broken = outsiders(run, cut);
-  const elected = elections.find(({ member }) => to.includes(member));
+  const elected =
+    elections.find(({ member }) => to.includes(member)) ??
+    (lost ? electionAfterRestart(run, cut, boundMs) : undefined);
   const seen = firstLeaderSeen(run, cut, cut.injectingMs);
   if (elected === undefined && seen !== undefined && seen.t <= cut.endsMs) {
     const gap = `Most members reported ${seen.leader} as leader at term ${seen.term}, but no log records its election`;

@@ -87,7 +87,7 @@ function disturbed(
   toMs: number,
 ): boolean {
   const changed = eventsOf(run, 'member.state').flatMap(({ t, member }) =>
-    t >= fromMs && t <= toMs && !effect.down.includes(member) ? member : [],
+    t >= fromMs && t <= toMs && (member === leader || !effect.down.includes(member)) ? member : [],
   );
   const without: Cut = { ...cut, scope: 'peer', leader, down: [...effect.down, ...changed] };
   return (
