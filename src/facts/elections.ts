@@ -33,10 +33,9 @@ const transferMs = { before: 2500, after: 100 };
 
 /** Whether the scenario transferred leadership to this member. */
 export const wasAskedFor = (run: RecordedRun, elected: Election): boolean =>
-  eventsOf(run, 'observation').some(
-    ({ name, member, t }) =>
-      name === 'transfer' &&
-      member === elected.member &&
-      t >= elected.t - transferMs.before &&
-      t <= elected.t + transferMs.after,
-  );
+  eventsOf(run, 'observation').some(({ name, member, data, t }) => {
+    if (name !== 'transfer' || member !== elected.member) return false;
+    // Older journals record a transfer when it begins.
+    const beganMs = Number(data['beganMs'] ?? t);
+    return beganMs >= elected.t - transferMs.before && beganMs <= elected.t + transferMs.after;
+  });

@@ -1205,3 +1205,15 @@ describe('a leader that restarts at once', () => {
     expect(judge(runOf({ events })).status).toBe('violated');
   });
 });
+
+test('a transfer is recorded when it has ended, and explains elections since it began', () => {
+  const statusOf = (beganMs: number) => {
+    const data = { beganMs };
+    const asked = { type: 'observation', t: 15_400, name: 'transfer', member: 'm2', data } as const;
+    const moved = [elected('m2', 3, 15_000), leaderSeen('m2', 3, 15_100), asked];
+    const events = [...before, ...faultEvents({ cut: isolate(['m3']) }), ...moved];
+    return judge(runOf({ events })).status;
+  };
+  expect(statusOf(14_980)).toBe('held');
+  expect(statusOf(15_300)).toBe('violated');
+});

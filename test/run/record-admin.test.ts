@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import type { Member } from '../../src/cluster/member.ts';
+import { EtcdError } from '../../src/etcd/error.ts';
 import { recordAdmin } from '../../src/run/record-admin.ts';
 
-test('records the heir once before each transfer, also of a member that joins', async () => {
+test('records the heir once after each transfer, also of a member that joins', async () => {
   const happened: string[] = [];
   const memberWith = (memberId: string) =>
     ({
@@ -20,14 +21,46 @@ test('records the heir once before each transfer, also of a member that joins', 
     onMembership: (listener: () => void) => void (joined = listener),
     expel: async () => undefined,
   };
-  recordAdmin(cluster, ({ name }) => happened.push(name));
+  recordAdmin(
+    cluster,
+    () => 0,
+    ({ name }) => happened.push(name),
+  );
   members.push(m2);
   joined?.();
   await m1.admin.moveLeader('2');
   await m2.admin.moveLeader('1');
   await m1.admin.moveLeader('9');
-  expect(happened).toEqual(['m2', '1 to 2', 'm1', '2 to 1', '1 to 9']);
+  expect(happened).toEqual(['1 to 2', 'm2', '2 to 1', 'm1', '1 to 9']);
 });
+
+test.each([
+  ['etcdserver: not leader', 9, []],
+  ['etcdserver: permission denied', 7, []],
+  ['etcdserver: request timed out, leader transfer took too long', 2, [100]],
+])(
+  'a transfer that ends with "%s" is recorded only if it may have begun',
+  async (message, code, began) => {
+    let nowMs = 100;
+    const admin = {
+      status: async () => ({ memberId: '1' }),
+      async moveLeader() {
+        nowMs += 50;
+        throw new EtcdError('MoveLeader', 'm1', { kind: 'status', code, message });
+      },
+    };
+    const m1 = { name: 'm1', admin } as unknown as Member;
+    const cluster = { members: [m1], onMembership: () => undefined, expel: async () => undefined };
+    const recorded: number[] = [];
+    recordAdmin(
+      cluster,
+      () => nowMs,
+      (_, beganMs) => recorded.push(beganMs),
+    );
+    await expect(m1.admin.moveLeader('1')).rejects.toThrow(message);
+    expect(recorded).toEqual(began);
+  },
+);
 
 test('expels a member that a scenario removes, and leaves strangers to etcd', async () => {
   const happened: string[] = [];
@@ -37,7 +70,11 @@ test('expels a member that a scenario removes, and leaves strangers to etcd', as
   };
   const m1 = { name: 'm1', peerUrl: 'http://1', admin } as unknown as Member;
   const expel = async ({ name }: Member) => void happened.push(`expelled ${name}`);
-  recordAdmin({ members: [m1], onMembership: () => undefined, expel }, () => undefined);
+  recordAdmin(
+    { members: [m1], onMembership: () => undefined, expel },
+    () => 0,
+    () => undefined,
+  );
   for (const id of ['1', '9']) await m1.admin.memberRemove(id);
   expect(happened).toEqual(['expelled m1', 'removed 9']);
 });
