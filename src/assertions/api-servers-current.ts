@@ -6,7 +6,7 @@ import { compareObjects, wrongAt } from './evidence/stale-objects.ts';
 
 /**
  * At the end every API server lists the objects that etcd has, whether it is asked for the newest state or for what it
- * remembers. One whose member is down cannot be judged, nor one that never started.
+ * remembers. One whose member is down or cut off cannot be judged, nor one that never started.
  */
 export const apiServersCurrent = defineCheck(
   'api-servers-current',
@@ -31,7 +31,10 @@ function judge(run: RecordedRun): Findings {
     if (error === undefined) return [];
     const text = `The API server of ${member} does not answer: ${error}`;
     const hasStarted = events.length + writes.length > 0;
-    return { isWrong: hasStarted && upAt(run, t).has(member), text };
+    const isCutOff = observed(run, 'final-state').some(
+      (state) => state.member === member && state.error !== undefined,
+    );
+    return { isWrong: hasStarted && upAt(run, t).has(member) && !isCutOff, text };
   });
   return {
     violations: [

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { apiServersCurrent } from '../../src/assertions/api-servers-current.ts';
 import { apiServer, storedObjects } from '../fixtures/objects.ts';
-import { memberState, runOf } from '../fixtures/run-builder.ts';
+import { finalState, memberState, runOf } from '../fixtures/run-builder.ts';
 
 const stored = { a: 5, b: 6 };
 const running = ['m1', 'm2', 'm3'].map((member) => memberState(member, 'running', 0));
@@ -61,4 +61,11 @@ test('is inconclusive if a member is down, and without any list', () => {
   );
   expect(judge().status).toBe('inconclusive');
   expect(apiServersCurrent().judge(runOf({})).status).toBe('inconclusive');
+});
+
+test('is inconclusive if the member runs, but does not answer either', () => {
+  const statusWith = (state: Parameters<typeof finalState>[1]) =>
+    judge(apiServer('m1', stored), apiServer('m2', stored, silent), finalState('m2', state)).status;
+  expect(statusWith({ error: 'Alarm on m2 failed: deadline exceeded' })).toBe('inconclusive');
+  expect(statusWith({ revision: 6, healthy: true })).toBe('violated');
 });
