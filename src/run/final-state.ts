@@ -55,6 +55,7 @@ async function finalState({ admin, health }: Voter): Promise<FinalState> {
     const { revision, raftTerm: term, leader = '' } = await admin.status();
     const [{ hash, compactRevision }, members, alarms, leases, users, { healthy }] =
       await Promise.all([
+        // etcd may repeat the hash of a compaction at this revision, but that is as recent as the final write.
         admin.hashKv(revision),
         admin.memberList({ linearizable: false }),
         admin.alarms(),
