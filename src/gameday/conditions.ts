@@ -76,7 +76,7 @@ async function rulesFor(name: string, prometheus: string): Promise<AlertRule[] |
   return (await ask(name)) ?? ask();
 }
 
-/** Undefined if the alert is silent and can fire, or if the rules are not known. */
+/** Undefined if the alert is silent and all its rules can fire, or if the rules are not known. */
 function judgeRules(alert: string, rules: readonly AlertRule[] | undefined): Reading | undefined {
   if (rules === undefined) return undefined;
   const own = rules.filter(({ name }) => name === alert);
@@ -85,8 +85,9 @@ function judgeRules(alert: string, rules: readonly AlertRule[] | undefined): Rea
   // `ALERTS` has gaps if a rule is evaluated less often than queries look back.
   if (own.some(({ active }) => active.some(({ state }) => state === 'firing')))
     return { state: 'broken', value: 'firing' };
-  if (own.some(({ problem }) => problem === undefined)) return undefined;
-  return { ...noData(`Prometheus cannot evaluate the rule: ${own[0]?.problem}`), isSilent: true };
+  const [problem] = own.flatMap((rule) => rule.problem ?? []);
+  if (problem === undefined) return undefined;
+  return { ...noData(`Prometheus cannot evaluate the rule: ${problem}`), isSilent: true };
 }
 
 function satisfies(value: number, is: string): boolean {

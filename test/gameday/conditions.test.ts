@@ -29,6 +29,8 @@ const prometheus = createServer((request, response) => {
     { type: 'alerting', name: 'Silent', health: 'ok' },
     { type: 'alerting', name: 'Partial', health: 'ok' },
     { type: 'alerting', name: 'Broken', health: 'err', lastError: 'many-to-many' },
+    { type: 'alerting', name: 'Twice', health: 'ok' },
+    { type: 'alerting', name: 'Twice', health: 'err', lastError: 'duplicate series' },
     { type: 'alerting', name: 'Seldom', alerts: [{ state: 'firing', labels: {}, value: '1' }] },
     { type: 'alerting', name: 'Soon', alerts: [{ state: 'pending', labels: {}, value: '1' }] },
     { type: 'recording', name: 'Recorded' },
@@ -128,9 +130,10 @@ test('an alert without a rule, or with one that fails, can never fire', async ()
     Group: 'no rule for the alert Group',
     Recorded: 'no rule for the alert Recorded',
     Broken: 'cannot evaluate the rule: many-to-many',
+    Twice: 'cannot evaluate the rule: duplicate series',
   })) {
     const { state, value, isSilent = false } = await first(alert);
-    expect([state, isSilent]).toEqual(['no data', alert === 'Broken']);
+    expect([state, isSilent]).toEqual(['no data', why.includes('cannot evaluate')]);
     expect(value).toContain(why);
   }
 });
