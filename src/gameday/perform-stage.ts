@@ -18,7 +18,7 @@ export interface Place extends Identity {
   readonly user?: string | undefined;
   /** drill started the cluster for this day. */
   readonly isOwn: boolean;
-  /** Of a cluster that drill did not start, if it is known. */
+  /** Of a cluster that drill did not start, if it is known; infinite if it has none. */
   readonly quotaBytes?: number | undefined;
   readonly backup: Plan['backup'];
   /** The folder of the day. */
@@ -104,7 +104,9 @@ export async function wordsOf(stage: Stage, place: Place): Promise<string[] | st
   // The restored cluster has the same users; the password is in DRILL_PASSWORD.
   const { user, quotaBytes } = place;
   const login = user === undefined ? [] : [`--user=${user}`];
-  const quota = Number.isFinite(quotaBytes) ? [`--quota=${quotaBytes}`] : [];
+  // `rehearse` needs a quota, so a cluster without one gets enough room.
+  const room = quotaBytes === Infinity ? 2 * Math.max(2 ** 30, found.manifest.sizeBytes) : quotaBytes;
+  const quota = room === undefined ? [] : [`--quota=${room}`];
   return ['rehearse', found.path, ...login, ...quota, ...output];
 }
 

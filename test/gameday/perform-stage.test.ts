@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { truncateSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { openSnapshot } from '../../src/backup/snapshot/open-snapshot.ts';
@@ -96,21 +96,27 @@ test.for<[Stage, string]>([
   );
 });
 
-test('rehearses a backup with the user and the quota of the cluster', async () => {
+test.for([
+  [2 ** 33, 0, 2 ** 33],
+  [Infinity, 0, 2 ** 31],
+  [Infinity, 2 ** 32, 2 ** 33],
+] as const)('with a quota of %d, rehearses a backup of %d bytes with %d', async (sizes) => {
+  const [quotaBytes, sizeBytes, rehearsed] = sizes;
   using folder = temporaryFolder();
   const file = 'etcd-own-r1.db';
   const own = {
     file,
     clusterId: 'own',
     revision: 1,
-    sizeBytes: 0,
+    sizeBytes,
     takenAt: '2026-01-01T00:00:00Z',
   };
   writeFileSync(join(folder.path, file), '');
+  truncateSync(join(folder.path, file), sizeBytes);
   writeFileSync(join(folder.path, `${file}.json`), JSON.stringify({ ...manifest, ...own }));
-  const place = { ...placeIn(folder.path), user: 'root', quotaBytes: 2 ** 33 };
+  const place = { ...placeIn(folder.path), user: 'root', quotaBytes };
   expect(await wordsOf({ rehearse: folder.path }, place)).toEqual(
-    expect.arrayContaining(['--user=root', '--quota=8589934592']),
+    expect.arrayContaining(['--user=root', `--quota=${rehearsed}`]),
   );
 });
 
