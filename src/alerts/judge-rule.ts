@@ -1,10 +1,10 @@
 import type { AlertSpan, RuleActivity, Setup } from '../facts/alerts.ts';
 import { setups } from '../facts/alerts.ts';
 import { formatDuration } from '../lib/duration.ts';
-import { beyondFault } from './beyond-fault.ts';
 import { neededMetrics, partsOf, rangesOf } from './promql.ts';
 import type { FileRule } from './read-rules.ts';
 import {
+  type During,
   type RunValues,
   clearsLater,
   foreignIn,
@@ -17,6 +17,7 @@ import {
 } from './reasons.ts';
 import { neighbour } from './setups.ts';
 import { type AlertTest, alertTests, metricsOf, mustBeSilent, testsThatMove } from './tests.ts';
+import { isWronglySilent } from './wrongly-silent.ts';
 
 /** What a rule did in one test. */
 export interface RuleTest {
@@ -108,26 +109,7 @@ function mustFire(rule: Rule, one: RuleTest, all: readonly RuleTest[]): RuleResu
   const during = (setup: Setup): AlertSpan | undefined =>
     firing.get(setup)?.find(({ endMs }) => endMs > wrong.startMs);
   const [usual, pods] = [during('hosts'), during('pods')];
-  const missing = missingFor(rule, values);
-  const foreign = foreignIn(rule, values);
-  if (!usual && missing === undefined && foreign !== undefined)
-    return [
-      { state: 'open', text: `silent, but it needs \`${foreign}\`, which drill does not have` },
-    ];
-  const needsMs = rule.forMs + windowMs(rule) + soonMs;
-  if (!usual && missing === undefined && wrong.endMs - wrong.startMs < needsMs)
-    return [
-      {
-        state: 'open',
-        text: `silent, but its fault was too short: ${formatDuration(wrong.endMs - wrong.startMs)}`,
-      },
-    ];
-  const beyond = !usual && missing === undefined && beyondFault(rule.expr, test, wrong, values);
-  if (beyond) return [{ state: 'open', text: `silent while ${test.during}, but ${beyond}` }];
-  if (!usual) {
-    const why = missing === undefined ? whySilent(rule, wrong, activity, values) : `: ${missing}`;
-    return [{ state: 'wrong', text: `silent while ${test.during}${why}` }];
-  }
+  if (!usual) return [judgeSilence(rule, one, wrong)];
   if (!pods) return [{ state: 'wrong', text: `silent ${setups.pods} while ${test.during}` }];
   const fired = `fired ${formatDuration(Math.max(0, usual.startMs - wrong.startMs))} after ${test.after}`;
   // The writes that fill a database show before the step in which it is full.
@@ -183,6 +165,34 @@ function mustFire(rule: Rule, one: RuleTest, all: readonly RuleTest[]): RuleResu
   return why === undefined
     ? [{ state: 'open', text: `${fired}, ${end}${lookback}` }]
     : [{ state: 'wrong', text: `${fired}, but ${end}: ${why}` }];
+}
+
+/** A rule that is silent during its fault is wrong only with evidence. */
+function judgeSilence(rule: Rule, { test, activity, values }: RuleTest, wrong: During): RuleResult {
+  const silent = `silent while ${test.during}`;
+  const missing = missingFor(rule, values);
+  if (missing !== undefined) return { state: 'wrong', text: `${silent}: ${missing}` };
+  const foreign = foreignIn(rule, values);
+  if (foreign !== undefined)
+    return {
+      state: 'open',
+      text: `silent, but it needs \`${foreign}\`, which drill does not have`,
+    };
+  const lastedMs = wrong.endMs - wrong.startMs;
+  if (lastedMs < rule.forMs + windowMs(rule) + soonMs)
+    return {
+      state: 'open',
+      text: `silent, but its fault was too short: ${formatDuration(lastedMs)}`,
+    };
+  const wasPending = activity.some(
+    ({ setup, spans }) =>
+      setup === 'hosts' &&
+      spans.some(({ startMs, endMs }) => startMs < wrong.endMs + soonMs && endMs > wrong.startMs),
+  );
+  const why = whySilent(rule, wrong, wasPending, values);
+  return isWronglySilent(rule.expr, test, wrong, values, wasPending)
+    ? { state: 'wrong', text: `${silent}${why}` }
+    : { state: 'open', text: `${silent}, but it may need another or a worse fault${why}` };
 }
 
 /** Between the first sign of a fault and its record in the journal. */

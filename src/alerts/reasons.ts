@@ -1,4 +1,4 @@
-import type { RuleActivity, Setup } from '../facts/alerts.ts';
+import type { Setup } from '../facts/alerts.ts';
 import { formatDuration } from '../lib/duration.ts';
 import {
   appliedFunctions,
@@ -63,7 +63,7 @@ export function missingFor(rule: Rule, values: RunValues): string | undefined {
 export function whySilent(
   rule: Rule,
   during: During,
-  activity: readonly RuleActivity[],
+  wasPending: boolean,
   values: RunValues,
 ): string {
   const [value, limit] = sidesOf(rule);
@@ -72,11 +72,8 @@ export function whySilent(
   const really = rated && largest(values.get(rated.expr), during);
   if (really !== undefined && seen !== undefined && really > seen)
     return `: without \`rate()\` it sees ${shown(seen, rule)}, not ${shown(really, rule)}, ${sinceStart}`;
-  const isPending = activity.some(({ spans }) =>
-    spans.some(({ startMs, endMs }) => startMs < during.endMs && endMs > during.startMs),
-  );
-  if (isPending) return `: it was pending, but never for ${formatDuration(rule.forMs)} at a time`;
-  if (seen === undefined || !value || !limit) return '';
+  if (wasPending) return `: it was pending, but never for ${formatDuration(rule.forMs)} at a time`;
+  if (seen === undefined || !value?.operator?.startsWith('>') || !limit) return '';
   const perSecond = /^\s*rate\(/.test(value.expr)
     ? ` per second, which is ${Number(limit.expr) * 900} in 15 minutes`
     : '';
@@ -137,7 +134,7 @@ export function clearsLater(rule: Rule, values: RunValues, sinceMs: number): boo
 }
 
 /** `100*1024*1024` */
-const product = (text: string): number =>
+export const product = (text: string): number =>
   text.split('*').reduce((value, factor) => value * Number(factor || NaN), 1);
 
 const growth: readonly string[] = ['increase', 'rate', 'irate'];

@@ -44,7 +44,7 @@ test.for([
   [`${used} / ${size} < 0.3`, 'space-unused', 0.42, 'open'],
   [`(${size} - ${used}) / etcd_server_quota_backend_bytes > 0.3`, 'space-unused', -1, 'open'],
   ['max_over_time(up[30m]) == 0', 'member-down', 1, 'open'],
-  ['max_over_time(up[5m]) == 0', 'member-down', 1, 'wrong'],
+  ['max_over_time(up[5m]) == 0', 'member-down', 0, 'wrong'],
   [`${size} / etcd_server_quota_backend_bytes > 0.8 < 0.95`, 'space-full', 1, 'open'],
   [`${slow} > 0.1 and ${slow} <= 0.5`, 'disk-slow', 2, 'open'],
   [`3 <= (${expiry} - time()) / 86400 < 20`, 'certificates', 0, 'open'],
@@ -64,7 +64,11 @@ test.for([
   [`${far} > 1`, 'network-slow', 0.81, 'open'],
   [`${far} > 150`, 'network-slow', 0.81, 'wrong'],
   [`${slow} > 5`, 'disk-slow', 2, 'open'],
-  [`${slow} < 0.5`, 'disk-slow', 2, 'wrong'],
+  ['etcd_server_quota_backend_bytes > 8e9', 'space-full', 1.2e8, 'open'],
+  ['rate(etcd_server_heartbeat_send_failures_total[5m]) > 0', 'disk-slow', 0, 'open'],
+  ['increase(etcd_server_proposals_failed_total[1h]) > 500', 'quorum-lost', 240, 'open'],
+  ['sum(etcd_server_is_leader) > 1', 'leader-changes', 1, 'open'],
+  [`${slow} > 500 and on () hour() > 8`, 'disk-slow', 2, 'wrong'],
   [`increase(${changes}[1h]) > 20`, 'leader-changes', 11, 'open'],
   [`rate(${changes}[15m]) > 3`, 'leader-changes', 0.012, 'wrong'],
   ['etcd_server_proposals_pending > 100', 'quorum-lost', 4, 'open'],
@@ -96,10 +100,48 @@ test.for([
   ['count(up) % 2 == 0', 1, 'open'],
   ['count(up) < 2', 3, 'wrong'],
   ['sum(up) < 0', 1, 'wrong'],
+  ['count by (job) (up{job="etcd"}) < 2', 3, 'wrong'],
+  ['count(up) - count(up == 0) < 1', 1, 'open'],
+  ['avg(up) < 0.2', 0.33, 'open'],
 ] as const)('the critical %s, silent without a quorum at %d, is %s', ([expr, value, state]) => {
   const rule = { ...down, expr, severity: 'critical' };
   const values = valuesOf(rule, value);
   expect(worst(rule, tested('quorum-lost', rule, [], { values }))?.state).toBe(state);
+});
+
+test.for([
+  ['up == 0 and etcd_server_has_leader == 0', 'quorum-lost', [0, 1], [0, 0], 'wrong'],
+  [`${slow} > 0.5 and etcd_server_is_leader == 0`, 'disk-slow', [0.01, 2], [0, 1], 'open'],
+] as const)('%s, silent in %s with the values %j and %j, is %s', ([expr, id, one, two, state]) => {
+  const rule = { ...down, expr, severity: 'page' };
+  const values = valuesOf(rule, 1);
+  for (const [index, part] of partsOf(expr)
+    .filter(({ kind }) => kind === 'value')
+    .entries()) {
+    const [least, most] = index === 0 ? one : two;
+    values.set(part.expr, { points: [[5 * minute, least, most]] });
+  }
+  expect(worst(rule, tested(id, rule, [], { values }))?.state).toBe(state);
+});
+
+test('a silent rule is wrong if the labels of its metrics do not match', () => {
+  const rule = { ...down, expr: `sum(${size}) / etcd_server_quota_backend_bytes > 0.8` };
+  const values = valuesOf(rule, 1, /\//);
+  expect(worst(rule, tested('space-full', rule, [], { values }))?.state).toBe('wrong');
+});
+
+test('a rule for fast growth is not decided if the database is full before it fires', () => {
+  const rule = { ...down, expr: `delta(${size}[5m]) > 1e7`, forMs: 8 * minute };
+  const pending = [{ ...firing(minute, 6 * minute), state: 'pending' } as const];
+  const values = valuesOf(rule, 1e8);
+  expect(worst(rule, tested('space-full', rule, pending, { values }))?.state).toBe('open');
+});
+
+test('a rule that compares the wrong way round fires while nothing is wrong', () => {
+  const rule = { ...down, expr: `${slow} < 0.5` };
+  const disk = tested('disk-slow', rule, [], { values: valuesOf(rule, 2) });
+  const quiet = tested('quiet', rule, [firing(minute, Infinity)], { wrong: undefined });
+  expect(worst(rule, disk, quiet)?.state).toBe('wrong');
 });
 
 test('a rule that fires because the metrics of another program are missing is not decided', () => {
@@ -125,8 +167,12 @@ test('each condition of a rule may be true in another test', () => {
 
 test('a warning that counts members may wait until the quorum is lost', () => {
   const rule = { ...down, expr: 'count by (cluster) (up{job="etcd"} == 0) > 1' };
+  const values = valuesOf(rule, 2).set('up{job="etcd"}', { points: [[5 * minute, 0, 1]] });
   const stateWith = (one: typeof fired, lost: typeof fired) => {
-    const faults = [tested('member-down', rule, one), tested('quorum-lost', rule, lost)];
+    const faults = [
+      tested('member-down', rule, one),
+      tested('quorum-lost', rule, lost, { values }),
+    ];
     return worst(rule, ...faults, ...silentTests(rule))?.state;
   };
   expect(stateWith([], fired)).toBe('right');

@@ -276,7 +276,7 @@ describe('the reason of a silent rule', () => {
 
   test('is unknown without recorded values', () => {
     expect(silent('etcd_disk_old > 1', new Map())).toBe(
-      'silent while the disk of the leader was slow',
+      'silent while the disk of the leader was slow, but it may need another or a worse fault',
     );
   });
 
