@@ -171,7 +171,17 @@ function mustFire(rule: Rule, one: RuleTest, all: readonly RuleTest[]): RuleResu
 function judgeSilence(rule: Rule, { test, activity, values }: RuleTest, wrong: During): RuleResult {
   const silent = `silent while ${test.during}`;
   const missing = missingFor(rule, values);
-  if (missing !== undefined) return { state: 'wrong', text: `${silent}: ${missing}` };
+  // Rules for several releases have the old name of a metric beside the new one.
+  const hasAlternative =
+    /\b(?:or|unless)\b/.test(rule.expr) &&
+    partsOf(rule.expr).some(
+      ({ kind, expr }) =>
+        kind === 'selector' &&
+        values.has(expr) &&
+        neededMetrics(expr).some((name) => test.moves?.test(name)),
+    );
+  if (missing !== undefined && !hasAlternative)
+    return { state: 'wrong', text: `${silent}: ${missing}` };
   const foreign = foreignIn(rule, values);
   if (foreign !== undefined)
     return {

@@ -130,6 +130,15 @@ test('a silent rule is wrong if the labels of its metrics do not match', () => {
   expect(worst(rule, tested('space-full', rule, [], { values }))?.state).toBe('wrong');
 });
 
+test.for([
+  [`(${size} or etcd_debugging_mvcc_db_total_size_in_bytes) > 6e9`, /^etcd_debug/, 'open'],
+  [`(${size} or etcd_debugging_mvcc_db_total_size_in_bytes) > 6e9`, /db_total/, 'wrong'],
+] as const)('the silent %s, without %s, is %s', ([expr, missing, state]) => {
+  const rule = { ...down, expr };
+  const values = valuesOf(rule, 1.2e8, missing);
+  expect(worst(rule, tested('space-full', rule, [], { values }))?.state).toBe(state);
+});
+
 test('a rule for fast growth is not decided if the database is full before it fires', () => {
   const rule = { ...down, expr: `delta(${size}[5m]) > 1e7`, forMs: 8 * minute };
   const pending = [{ ...firing(minute, 6 * minute), state: 'pending' } as const];
