@@ -47,7 +47,7 @@ export function namesIn(invocation: EtcdInvocation): string[] {
 /** A shell may be in between: `sh -c "etcd --name $NAME"`. Variables that only the shell knows stay as they are. */
 function wordsOf({ command, environment }: EtcdInvocation): string[] {
   const expand = (whole: string, plain?: string, braced?: string, otherwise?: string): string =>
-    variableIn(environment, plain ?? braced ?? '') || (otherwise ?? whole);
+    variableIn(environment, plain ?? braced ?? '') ?? otherwise ?? whole;
   return command
     .join(' ')
     .replaceAll(/\$(?:(\w+)|\{(\w+)(?::?-([^}]*))?\})/g, expand)
@@ -55,8 +55,9 @@ function wordsOf({ command, environment }: EtcdInvocation): string[] {
     .split(/\s+/);
 }
 
+/** etcd ignores empty variables. */
 const variableIn = (environment: readonly string[], name: string): string | undefined =>
-  environment.find((each) => each.startsWith(`${name}=`))?.slice(name.length + 1);
+  environment.find((each) => each.startsWith(`${name}=`))?.slice(name.length + 1) || undefined;
 
 /** In files, settings of TLS have shorter names in sections of their own. */
 function settingIn(file: Readonly<Record<string, unknown>>, name: string): string | undefined {
