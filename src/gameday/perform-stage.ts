@@ -105,7 +105,8 @@ export async function wordsOf(stage: Stage, place: Place): Promise<string[] | st
   const { user, quotaBytes } = place;
   const login = user === undefined ? [] : [`--user=${user}`];
   // `rehearse` needs a quota, so a cluster without one gets enough room.
-  const room = quotaBytes === Infinity ? 2 * Math.max(2 ** 30, found.manifest.sizeBytes) : quotaBytes;
+  const room =
+    quotaBytes === Infinity ? 2 * Math.max(2 ** 30, found.manifest.sizeBytes) : quotaBytes;
   const quota = room === undefined ? [] : [`--quota=${room}`];
   return ['rehearse', found.path, ...login, ...quota, ...output];
 }

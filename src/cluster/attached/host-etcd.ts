@@ -147,7 +147,9 @@ export function etcdOf(
   host: string,
 ): HostEtcd {
   const fits = found.filter(({ invocation }) => {
-    const urls = urlsIn(invocation, 'initial-advertise-peer-urls', 'advertise-client-urls');
+    const all = urlsIn(invocation, 'initial-advertise-peer-urls', 'advertise-client-urls');
+    // Members of any cluster may advertise `localhost` or `0.0.0.0`.
+    const urls = all.every(isOwnUrl) ? all : all.filter((url) => !isOwnUrl(url));
     const isSame = urls.some((url) => [...peerUrls, ...clientUrls].includes(url));
     return (settingOf(invocation, 'name') ?? 'default') === name && (isSame || urls.length === 0);
   });

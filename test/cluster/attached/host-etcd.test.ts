@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { controls, findHostEtcds } from '../../../src/cluster/attached/host-etcd.ts';
+import { controls, etcdOf, findHostEtcds } from '../../../src/cluster/attached/host-etcd.ts';
 import { findOwnDisk } from '../../../src/cluster/attached/own-disk.ts';
 import type { Session } from '../../../src/cluster/session.ts';
 
@@ -50,4 +50,29 @@ test('data that no volume holds is named as such', async () => {
   expect(await findOwnDisk({ run }, '/nowhere/etcd')).toEqual({
     unfit: 'its data in /nowhere/etcd is not in a volume',
   });
+});
+
+test.for(['0.0.0.0', '127.0.0.1', 'localhost'])(
+  'a member of another cluster is not the same because both advertise %s',
+  async (own) => {
+    const clientUrls = [`http://${own}:2379`];
+    const found = async (...words: string[]) => {
+      const all = ['--name=etcd-1', `--advertise-client-urls=${clientUrls.join()}`, ...words];
+      const lines = ['process etcd', 'folder /var/lib/etcd', ...all.map((word) => `word ${word}`)];
+      const peerUrls = ['http://10.0.0.1:2380'];
+      const info = { id: '1', name: 'etcd-1', peerUrls, clientUrls, isLearner: false };
+      return etcdOf(info, await findHostEtcds(hostWith(lines), 'h'), 'h');
+    };
+    const peer = (address: string) => `--initial-advertise-peer-urls=http://${address}:2380`;
+    await expect(found(peer('10.9.0.1'))).rejects.toThrow('does not run on h');
+    await expect(found(peer('10.0.0.1'))).resolves.toBeDefined();
+    await expect(found()).resolves.toBeDefined();
+  },
+);
+
+test('an empty variable names no configuration file', async () => {
+  const lines = ['process etcd', 'folder /d', 'variable ETCD_CONFIG_FILE=', 'variable ETCD_NAME='];
+  const found = await findHostEtcds(hostWith(lines, { "''": 'name: other' }), 'h');
+  const info = { id: '1', name: 'default', peerUrls: [], clientUrls: [], isLearner: false };
+  expect(etcdOf(info, found, 'h').invocation.file).toBeUndefined();
 });
