@@ -8,6 +8,7 @@ import {
 } from '../../../src/cluster/fault.ts';
 import { removeChain } from '../../../src/faults/network/iptables-rules.ts';
 import { partition } from '../../../src/faults/network/partition.ts';
+import { expireFault } from '../../fixtures/docker/lease-holder.ts';
 import { type Pods, startPods } from '../../fixtures/docker/pods.ts';
 
 let pods: Pods;
@@ -465,14 +466,11 @@ describe('the life cycle of a partition', () => {
     await fault.heal();
   });
 
-  test('is reverted automatically when the lease expires', async () => {
+  test('is reverted automatically when its time is up', async () => {
     const before = await rulesEverywhere();
     const since = pods.events.length;
     const fault = await pods.cluster.inject(partition([m1], [m2]));
-    // Simulates a dead runner: keeps the lease expired until the fault is reverted.
-    await m2.session.must(
-      `for i in $(seq 180); do echo 0.0 >/run/drill/runner/lease; [ -e /run/drill/runner/expired/${fault.id} ] && exit; sleep 0.05; done; exit 1`,
-    );
+    await expireFault(m2.session, fault.id);
     expect(await m2.session.run(`iptables -nL DRILL_${fault.id}_IN`)).toMatchObject({ code: 1 });
     await fault.heal();
     const types = typesOf(since);

@@ -15,6 +15,7 @@ import { loss } from '../../../src/faults/network/loss.ts';
 import { partition } from '../../../src/faults/network/partition.ts';
 import { reorder } from '../../../src/faults/network/reorder.ts';
 import { roundTripsBetween } from '../../../src/faults/network/zones.ts';
+import { expireFault } from '../../fixtures/docker/lease-holder.ts';
 import { type Pods, startPods } from '../../fixtures/docker/pods.ts';
 
 let pods: Pods;
@@ -296,19 +297,11 @@ describe('shaping is not verified if', () => {
   });
 });
 
-test('shaping is reverted automatically when the lease expires', async () => {
+test('shaping is reverted automatically when its time is up', async () => {
   const before = await tracesEverywhere();
   const since = pods.events.length;
   const fault = await pods.cluster.inject(roundTripsBetween([m1, m2, m3], { 'a-b': 60 }));
-  // Simulates a dead runner: keeps the lease expired until the fault is reverted.
-  await Promise.all(
-    [m1, m2, m3].map(({ session }) =>
-      session.must(
-        `for i in $(seq 180); do echo 0.0 >/run/drill/runner/lease; [ -e /run/drill/runner/expired/${fault.id} ] && exit; sleep 0.05; done; exit 1`,
-        20_000,
-      ),
-    ),
-  );
+  await Promise.all([m1, m2, m3].map(({ session }) => expireFault(session, fault.id)));
   await expect.poll(() => shortestRttMs(m1, m3), { timeout: 30_000 }).toBeLessThan(30);
   await fault.heal();
   const types = pods.events.slice(since).map(({ type }) => type);
