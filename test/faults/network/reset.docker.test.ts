@@ -56,8 +56,8 @@ describe('a reset', () => {
     await expect(reset([deaf], [m2]).prepare('reset4')).rejects.toThrow(
       'The kernel under m1 cannot reset connections: `ss -K` needs CONFIG_INET_DIAG_DESTROY. Cut the link with `partition` instead.',
     );
-    // etcd may open more at any moment.
-    expect(await peersOf(m1)).toEqual(expect.arrayContaining(before));
+    // A reset would close all of them. etcd opens and closes some at any moment, to probe its peers.
+    expect((await peersOf(m1)).filter((each) => before.includes(each))).not.toEqual([]);
   });
 
   test('needs members and peers', () => {
