@@ -201,7 +201,7 @@ describe('disk-throttle', () => {
     expect(() => diskThrottle(m1, { iops: 0 })).toThrow(
       'disk-throttle needs a limit: set `bytes`, `iops`, or both.',
     );
-    const first = await diskThrottle(m1, { iops: 500 }).prepare(`t${++id}`);
+    const first = await diskThrottle(m1, { iops: 20 }).prepare(`t${++id}`);
     await first.inject();
     await expect(diskThrottle(m1, { iops: 5 }).prepare(`t${++id}`)).rejects.toThrow(
       /^The data disk of m1 is already throttled \(`/,
@@ -225,10 +225,11 @@ describe('disk-noisy', () => {
     const inCgroup = async (): Promise<number> =>
       lines(await m1.disk!.session.must(`cat $(find /cg -path '*${containerId}*' -name cgroup.procs | grep -E 'blkio|/cg/[^/]*[.]slice')`)).length; // oxfmt-ignore
     const alone = await inCgroup();
+    // The fault is verified once any writer has synced, which may be before the last one joins.
     await injectAndCompare(diskNoisy(m1, { writers: 3, limited: true }), async () =>
-      expect(await inCgroup()).toBe(alone + 3),
+      expect.poll(inCgroup, { timeout: 30_000 }).toBe(alone + 3),
     );
-    expect(await inCgroup()).toBe(alone);
+    await expect.poll(inCgroup, { timeout: 30_000 }).toBe(alone);
   });
 
   test('is not active if its writers were killed by its undo', () =>
