@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { execa } from 'execa';
@@ -21,21 +21,23 @@ describe.concurrent('a script with a timeout', () => {
 
   test('is killed with its child processes, so that nothing runs later', async () => {
     using folder = temporaryFolder();
-    const late = join(folder.path, 'late');
+    const [late, back] = [join(folder.path, 'late'), join(folder.path, 'back')];
+    const hang = `for i in $(seq 300); do [ -e ${back} ] || sleep 0.1; done`;
     // As with a hanging disk: the shell waits for a command, and then runs the next one.
-    const script = `trap '' TERM; (sleep 9; touch ${late}-below) & sleep 9; touch ${late}`;
+    const script = `trap '' TERM; (${hang}; touch ${late}-below) & ${hang}; touch ${late}`;
     expect(await run('hangs', script)).toMatchObject({
       exitCode: 124,
       stdout: '',
       stderr: 'no result after 7 s, it was killed: does the disk hang?',
     });
-    await pause(3000);
+    writeFileSync(back, '');
+    await pause(1000);
     expect([late, `${late}-below`].filter((path) => existsSync(path))).toEqual([]);
   }, 30_000);
 
   test('times out by the clock, even if each sleep takes longer', async () => {
     const slowly = 'sleep() { command sleep 1; echo nap; }';
-    const script = withTimeout(`drill-test-slow-${process.pid}`, 'exec sleep 10 >/dev/null 2>&1');
+    const script = withTimeout(`drill-test-slow-${process.pid}`, 'exec sleep 25 >/dev/null 2>&1');
     const { exitCode, stdout } = await execa('sh', ['-c', `${slowly}\n${script}`], {
       reject: false,
     });

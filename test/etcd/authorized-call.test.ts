@@ -47,5 +47,6 @@ test.each([
   answers = false;
   await expect(admin.status(50)).rejects.toThrow('no answer');
   answers = true;
-  expect(await admin.status(2000)).toMatchObject({ version: expected });
+  // Half of the deadline is for the login.
+  expect(await admin.status(issues ? 30_000 : 6000)).toMatchObject({ version: expected });
 });

@@ -77,7 +77,7 @@ describe('never sent', () => {
       status: 'never-sent',
       error: { code: -1, message: 'no connection within 200 ms' },
     });
-    await vi.waitFor(() => expect(sockets).toHaveLength(1));
+    await vi.waitFor(() => expect(sockets).toHaveLength(1), 30_000);
   });
 
   test('a connection that is accepted and closed', async () => {

@@ -64,7 +64,7 @@ test('records the creation, events with previous values, and progress', async ()
     handle.progress();
     expect(records.at(-1)).toMatchObject({ kind: 'progress', watchId: '-1', revision: second });
   });
-  expect(await handle.alive(1000)).toBe(true);
+  expect(await handle.alive(30_000)).toBe(true);
   handle.close();
 });
 

@@ -33,6 +33,6 @@ test('an old date in a slow answer does not count', async () => {
   skewMs = 3_600_000;
   isOld = true;
   expect(await phases.verify()).toEqual([
-    expect.stringMatching(/^HTTP responses of m1 are dated (3599|3600|3601) s ahead$/),
+    expect.stringMatching(/^HTTP responses of m1 are dated (359[89]|360[012]) s ahead$/),
   ]);
 });

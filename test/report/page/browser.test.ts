@@ -67,7 +67,7 @@ test('a failed check and the headline link to a chart of the proof', async () =>
   });
   const { page } = opened;
   await page.locator('.violations a').first().click();
-  expect(page.url()).toMatch(/#proof-1-1$/);
+  await page.waitForURL(/#proof-1-1$/);
   expect(await page.locator('#proof-1-1 .interval.proves').count()).toBe(2);
   expect(await page.locator('#proof-1-1 .precedence').count()).toBeLessThanOrEqual(1);
   expect(await page.locator('#proof-1-1 table.proof tbody tr').count()).toBe(2);
