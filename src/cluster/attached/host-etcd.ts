@@ -29,6 +29,9 @@ export interface HostEtcd {
 /** A gateway, a proxy, and k3s without etcd have no database. */
 const folderOf = `readlink /proc/$pid/fd/* 2>/dev/null | sed -n 's,/member/snap/db$,,p' | head -n 1`;
 
+/** An etcd in a container may have the same path for its data. */
+const hasHostNetwork = '[ "$(readlink /proc/$pid/ns/net)" = "$(readlink /proc/self/ns/net)" ]';
+
 /**
  * Shell function that checks whether a systemd unit controls a process: `controls etcd.service 123`. It may run in a shell
  * that runs nothing else. A unit such as cron.service starts processes that it does not control.
@@ -47,7 +50,7 @@ for pid in $(pgrep -x 'etcd|k3s-server'); do
   echo "process $name"
   data=$(${folderOf})
   [ -z "$data" ] || echo "folder $data"
-  [ "$(readlink /proc/$pid/ns/net)" = "$(readlink /proc/self/ns/net)" ] || echo 'network other'
+  ${hasHostNetwork} || echo 'network other'
   unit=$(sed -n 's,.*/\\([^/]*\\.service\\)$,\\1,p' /proc/$pid/cgroup | head -n 1)
   controls "$unit" $pid && echo "unit $unit"
   tr '\\0' '\\n' </proc/$pid/cmdline | sed 's/^/word /'
@@ -59,7 +62,7 @@ for tool in ${hostPrograms.join(' ')}; do command -v $tool >/dev/null || echo "m
 /** Prints the id of the process that uses a data folder; `known` is the last one, and may have ended. */
 export const pidOf = ({ processName, folder }: HostEtcd, known = 0): string =>
   `[ "$(cat /proc/${known}/comm 2>/dev/null)" = ${processName} ] && echo ${known} ||
-for pid in $(pgrep -x ${processName}); do [ "$(${folderOf})" != ${quoted(folder)} ] || echo $pid; done`;
+for pid in $(pgrep -x ${processName}); do [ "$(${folderOf})" != ${quoted(folder)} ] || ! ${hasHostNetwork} || echo $pid; done`;
 
 /** Finds every etcd of a host: in systemd units, in static pods, and in k3s. */
 export async function findHostEtcds(session: Session, host: string): Promise<HostEtcd[]> {

@@ -1,6 +1,12 @@
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { controls, etcdOf, findHostEtcds } from '../../../src/cluster/attached/host-etcd.ts';
+import {
+  controls,
+  etcdOf,
+  findHostEtcds,
+  type HostEtcd,
+  pidOf,
+} from '../../../src/cluster/attached/host-etcd.ts';
 import { findOwnDisk } from '../../../src/cluster/attached/own-disk.ts';
 import type { Session } from '../../../src/cluster/session.ts';
 
@@ -75,4 +81,17 @@ test('an empty variable names no configuration file', async () => {
   const found = await findHostEtcds(hostWith(lines, { "''": 'name: other' }), 'h');
   const info = { id: '1', name: 'default', peerUrls: [], clientUrls: [], isLearner: false };
   expect(etcdOf(info, found, 'h').invocation.file).toBeUndefined();
+});
+
+test('an etcd in a container is not the member, although its data has the same path', () => {
+  const script = `pgrep() { echo 11 12; }
+readlink() {
+  case $1 in
+    /proc/12/ns/net) echo container;;
+    */ns/net) echo host;;
+    *) echo /var/lib/etcd/member/snap/db;;
+  esac
+}
+${pidOf({ processName: 'etcd', folder: '/var/lib/etcd' } as HostEtcd)}`;
+  expect(spawnSync('sh', ['-c', script], { encoding: 'utf8' }).stdout).toBe('11\n');
 });
