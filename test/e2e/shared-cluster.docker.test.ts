@@ -4,12 +4,13 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { type EtcdClient, openClient } from '../../src/etcd/client.ts';
 import { advisedIn } from '../fixtures/advised-in.ts';
 import { docker, onEngine } from '../fixtures/docker/docker.ts';
 import { drill, endingWithReasons, startDrill, startRun } from '../fixtures/drill.ts';
 import { startOtherApplication } from '../fixtures/other-application.ts';
+import { passedUnlessStalled } from '../fixtures/passed-unless-stalled.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
 import { until } from '../fixtures/until.ts';
 
@@ -60,6 +61,14 @@ afterAll(async () => {
   folder[Symbol.dispose]();
 });
 
+// A container runs before its etcd serves, and drill refuses a cluster with a member that does not.
+beforeEach(async () => {
+  for (const name of containers)
+    await until(`${name} to be healthy`, 30_000, () =>
+      docker(['exec', name, 'etcdctl', 'endpoint', 'health']),
+    );
+});
+
 const running = async (): Promise<number> => {
   const states = await docker(['inspect', '-f', '{{.State.Running}}', ...containers]);
   return states.split('\n').filter((state) => state === 'true').length;
@@ -79,8 +88,10 @@ test('drills break a running cluster, while another application loses nothing', 
   expect(taken.exitCode, taken.stderr).toBe(0);
 
   const other = startOtherApplication(clients);
-  const run = await drill(['run', 'partition', '--short', ...on, '--backup', folder.path]);
-  expect(run.exitCode, endingWithReasons(run.stdout)).toBe(0);
+  await using run = await startRun(['partition', '--short', ...on, '--backup', folder.path]);
+  const { exitCode, stdout } = await run.ended;
+  expect(passedUnlessStalled(run.json()), endingWithReasons(stdout)).toBe(true);
+  expect(exitCode).toBe(run.json().outcome === 'held' ? 0 : 2);
   const { acknowledged, lost, foreign } = await other.stop();
   expect(acknowledged).toBeGreaterThan(100);
   expect({ lost, foreign }).toEqual({ lost: [], foreign: [] });

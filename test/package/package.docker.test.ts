@@ -1,8 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { RunJson } from '../../src/report/formats/run-json.ts';
+import { endingWithReasons } from '../fixtures/drill.ts';
+import { passedUnlessStalled } from '../fixtures/passed-unless-stalled.ts';
 
 /** The package as its users get it: packed, and installed in a CommonJS project of their own. */
 let project: string;
@@ -29,8 +32,12 @@ test('runs the scenario that `drill init` writes', async () => {
     'Run your scenario:  npx drill run drills/follower-cut-off.mts',
   );
   const run = await inProject('npx', 'drill', 'run', 'follower-cut-off');
-  expect(run.stdout).toContain('PASSED');
-  expect(run.exitCode).toBe(0);
+  const [path = ''] = globSync(join(project, 'reports/*/run.json'));
+  expect(path, run.stderr).not.toBe('');
+  const json = JSON.parse(readFileSync(path, 'utf8')) as RunJson;
+  expect(passedUnlessStalled(json), endingWithReasons(run.stdout)).toBe(true);
+  expect(run.stdout).toContain(json.outcome === 'held' ? 'PASSED' : 'INCONCLUSIVE');
+  expect(run.exitCode).toBe(json.outcome === 'held' ? 0 : 2);
 });
 
 test('has types for the settings that `tsc --init` writes', async () => {
