@@ -27,10 +27,10 @@ const listedFaults = async () =>
 async function injectPartition(): Promise<Started & { readonly fault: string }> {
   const words = ['fault', 'inject', 'partition', '--on', run, '--target', 'm1', '--for', '5m'];
   const started = startDrill(words);
-  const [held] = await until('a fault on the run', 60_000, async () => {
-    const faults = await listedFaults();
-    return faults.length > 0 && (await rules()).length > 0 ? faults : undefined;
-  });
+  // It is listed and has rules earlier, but ends by itself if a test disturbs its verification.
+  await until('a verified fault', 60_000, () => started.says('  verified:') || undefined);
+  expect(await rules()).not.toEqual([]);
+  const [held] = await listedFaults();
   return { ...started, fault: held?.fault ?? '' };
 }
 
