@@ -1,9 +1,18 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { read } from '../../src/gameday/conditions.ts';
-import { startHeartbeat } from '../../src/gameday/heartbeat.ts';
+import { type Heartbeat, startHeartbeat } from '../../src/gameday/heartbeat.ts';
 import { PutResponseSchema } from '../../src/etcd/proto/etcd_pb.js';
 import { answer, startFakeEtcd } from '../fixtures/fake-etcd.ts';
+import { until } from '../fixtures/until.ts';
+
+/** A heartbeat starts after 3 s without a write, too, which a stall of this process can use up. */
+const acknowledged = (heartbeat: Heartbeat): Promise<true> =>
+  until(
+    'an acknowledged write',
+    20_000,
+    () => heartbeat.pausesSince(0).every(({ lengthMs }) => lengthMs < Infinity) || undefined,
+  );
 
 test('a cluster that has never acknowledged a write does not fulfil the hypothesis', async () => {
   await using heartbeat = await startHeartbeat([{ member: 'm1', address: '127.0.0.1:1' }]);
@@ -21,17 +30,24 @@ test('a write that takes longer than a second counts', async () => {
       : { code: 12, details: 'not implemented' },
   );
   await using heartbeat = await startHeartbeat([{ member: 'm1', address: etcd.address }]);
+  await acknowledged(heartbeat);
   const reading = await read({ check: 'writes', maxGap: '1m' }, () => heartbeat.pausesSince(0));
   expect(reading.state).toBe('holds');
 });
 
 test('writes that are lost, as on their way to a dead leader, do not hold up the next one', async () => {
   let puts = 0;
+  const fourth = Promise.withResolvers<void>();
   await using etcd = await startFakeEtcd((method) => {
     if (method !== 'Put') return { code: 12, details: 'not implemented' };
     puts += 1;
-    return puts <= 3 ? new Promise(() => undefined) : answer(PutResponseSchema, { header: {} });
+    if (puts === 4) fourth.resolve();
+    // Only the first is answered, and only once three more were sent while it was pending.
+    return puts === 1
+      ? fourth.promise.then(() => answer(PutResponseSchema, { header: {} }))
+      : new Promise(() => undefined);
   });
-  await using _ = await startHeartbeat([{ member: 'm1', address: etcd.address }]);
+  await using heartbeat = await startHeartbeat([{ member: 'm1', address: etcd.address }]);
+  await acknowledged(heartbeat);
   expect(puts).toBeGreaterThan(3);
 });
