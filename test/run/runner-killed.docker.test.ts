@@ -2,6 +2,8 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { listRuns } from '../../src/cluster/pods/list-runs.ts';
+import { connectEngine } from '../../src/docker/connect-engine.ts';
 import { docker, faultRules, onEngine } from '../fixtures/docker/docker.ts';
 import { drill, startRun, type Run } from '../fixtures/drill.ts';
 import { until } from '../fixtures/until.ts';
@@ -53,6 +55,11 @@ describe('`kill -9` of the runner during a fault', () => {
   });
 
   test('the next run mentions what is left', async () => {
+    // The lease of the run may have been renewed up to a second after those of its fault.
+    const engine = await connectEngine({ env: process.env });
+    await until('the lease of the run to expire', healsWithinMs, async () =>
+      (await listRuns(engine)).find((each) => each.run === run.name && each.state === 'dead'),
+    );
     const { stderr } = await drill(['run', 'partition', '--etcd', 'deb:no-such-suite']);
     expect(stderr).toMatch(
       new RegExp(
