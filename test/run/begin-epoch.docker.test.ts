@@ -95,7 +95,8 @@ test('a restore, a forced cluster and a restore with a revision bump under load 
   recorder.write({ ...started, assertions: asked });
   const undo = new UndoStack();
   const { signal } = new AbortController();
-  const spec = loadSpec({ clients: 5, ratePerSecond: 200 });
+  const others = { leases: { clients: 3 }, lock: { clients: 3 } };
+  const spec = loadSpec({ clients: 5, ratePerSecond: 200, ...others });
   const clients = await startClients(pods.cluster, spec, 11, recorder, undo);
   const waitForWrites = async (more: number): Promise<void> => {
     const enough = clients.progress().acknowledgedWrites + more;
@@ -152,8 +153,9 @@ test('a restore, a forced cluster and a restore with a revision bump under load 
   expect(kept?.summary).toContain(` not in epoch 2 (restored at revision ${first}): `);
   expect(kept?.status).toBe('held');
   expect(kept?.counts['epoch 1: leftBehind']).toBeGreaterThanOrEqual(40);
-  // etcd drops acknowledged entries that its WAL does not mark as committed.
-  expect(kept?.counts['epoch 2: leftBehind']).toBeLessThanOrEqual(5);
+  // etcd drops acknowledged entries that its WAL does not mark as committed: on a slow disk, one of each client.
+  const writers = spec.clients + others.leases.clients + others.lock.clients;
+  expect(kept?.counts['epoch 2: leftBehind']).toBeLessThanOrEqual(writers);
   expect(kept?.counts['epoch 3: leftBehind']).toBeGreaterThanOrEqual(15);
 
   const run = { events: recorder.events, history: readHistory(join(folder, 'history.bin')) };
