@@ -13,13 +13,10 @@ test.each([
   'members without a name that run, are planned or are gone, in a backup of %s',
   async (etcdVersion, names) => {
     await using peer = createServer((_, response) => response.end('[{"id":1}]'));
-    const stopped = [createServer(), createServer()];
-    const urls: string[] = [];
-    for (const server of [peer, ...stopped]) {
-      await once(server.listen(0, '127.0.0.1'), 'listening');
-      urls.push(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
-    }
-    for (const server of stopped) await server[Symbol.asyncDispose]();
+    await once(peer.listen(0, '127.0.0.1'), 'listening');
+    // The port of a server that was closed could go to one of another test.
+    const ports = [(peer.address() as AddressInfo).port, 1, 2];
+    const urls = ports.map((port) => `http://127.0.0.1:${port}`);
     const members = urls.map((url, index) => ({
       id: `id${index}`,
       name: '',

@@ -76,15 +76,13 @@ test('suspects the quorum if a login times out', () => {
 });
 
 test('asks the next member if the first one is down', async () => {
-  const down = await startFakeEtcd(() => timedOut);
-  await down[Symbol.asyncDispose]();
   const header = { revision: 1n };
   await using up = await startFakeEtcd((method) =>
     method === 'Status'
       ? answer(StatusResponseSchema, { header, version: '3.7.3', leader: 1n })
       : answer(MemberListResponseSchema, { header }),
   );
-  const endpoints = `${down.address},${up.address}`;
+  const endpoints = `127.0.0.1:1,${up.address}`;
   const { stdout } = await drillHere(['recover', '--prefix', '/', '--endpoints', endpoints]);
   expect(stdout).toContain('The cluster is at revision 1');
 });
