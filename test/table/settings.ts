@@ -8,5 +8,7 @@ export const settings: Readonly<
   'disk-full': { set: [`free=${32 * 1024 * 1024}`] },
   // A busy disk may not reach the default limit of 20 requests/s.
   'disk-throttle': { set: ['iops=5'] },
+  // On a fast machine, an idle member may never need the default of 5 ms in a period of 100 ms.
+  'cpu-quota': { set: ['percent=2'] },
   zones: { target: 'all' },
 };
