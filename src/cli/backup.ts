@@ -33,7 +33,7 @@ export default command({
   },
   notes: [
     'Every backup is a full one: etcd has no incremental backups. If the cluster is lost, so are all writes after the last backup.',
-    'With both `--keep` and `--keep-last`, a backup is removed only if neither keeps it. The new backup, those of other clusters, and files without a manifest are never removed.',
+    'With both `--keep` and `--keep-last`, a backup is removed only if neither keeps it. The new backup, those of other clusters (even with the same id), and files without a manifest are never removed.',
   ],
   exitCodes: {
     0: 'The backup was taken and verified',
@@ -52,17 +52,15 @@ export default command({
     try {
       await removeLeftovers(folder, Date.now());
       const now = () => new Date();
-      const backup = await takeFromAny(
-        clients,
-        { folder, now, signal },
-        (reason) => void warnings.write(`drill: ${reason}\n`),
-        { isSurvivor: flags['from-survivor'] },
-      );
+      const warn = (message: string): void => void warnings.write(`drill: ${message}\n`);
+      const backup = await takeFromAny(clients, { folder, now, signal }, warn, {
+        isSurvivor: flags['from-survivor'],
+      });
       const missing = await missingV2Keys([...targets, ...backup.answering]);
-      if (missing) warnings.write(`drill: ${missing}\n`);
+      if (missing) warn(missing);
       const rotateNow = async (): Promise<string[]> => {
         signal.throwIfAborted();
-        return rotate(folder, backup, retention, Date.now());
+        return rotate(folder, backup, retention, Date.now(), warn);
       };
       await reportAndRotate(backup, flags.json, rotateNow, flags.json ? print : say);
     } finally {

@@ -15,13 +15,18 @@ export interface StoredRevision {
   readonly isNewest: boolean;
 }
 
-/** Reads every revision, newest first, so that only a hash per key is needed to find the live ones. */
-export function* revisions(file: SnapshotFile): Generator<StoredRevision, void> {
+/** Reads every revision up to `last`, newest first, so that only a hash per key is needed to find the live ones. */
+export function* revisions(file: SnapshotFile, last?: number): Generator<StoredRevision, void> {
   const { path } = file.database;
   const root = readBuckets(file.database).get('key');
   if (root === undefined) throw damaged(path, 'it has no bucket `key`, so no keyspace');
   const met = new FingerprintSet();
-  for (const { key, value } of walk(file.database, root, 'descending')) {
+  for (const { key, value } of walk(
+    file.database,
+    root,
+    'descending',
+    last === undefined ? undefined : keyOf(last + 1),
+  )) {
     const isTombstone = key.length === markedBytes && key[markedBytes - 1] === tombstoneMark;
     if (!isTombstone && key.length !== revisionBytes)
       throw damaged(path, `0x${key.toString('hex')} in its bucket \`key\` is not a revision`);
@@ -43,6 +48,12 @@ export function* revisions(file: SnapshotFile): Generator<StoredRevision, void> 
 export function* liveKeys(file: SnapshotFile): Generator<StoredKeyValue, void> {
   for (const { kv, isNewest, isTombstone } of revisions(file))
     if (isNewest && !isTombstone) yield kv;
+}
+
+function keyOf(revision: number): Buffer {
+  const key = Buffer.alloc(8);
+  key.writeBigUInt64BE(BigInt(revision));
+  return key;
 }
 
 /** Main and sub revision, eight bytes each, with an underscore between them. */

@@ -2,7 +2,9 @@ import { statSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { DrillError, explained } from '../../lib/errors.ts';
+import { amount } from '../../report/format.ts';
 import { manifestPath, readManifest, type Manifest } from './manifest.ts';
+import { hasSameOrigin } from './same-origin.ts';
 
 /** A backup is removed if neither rule keeps it; without any rule, none is removed. */
 export interface Retention {
@@ -52,16 +54,33 @@ export function expired(
   );
 }
 
-/** Removes expired backups and their manifests. Leaves files without a manifest of drill alone. */
+/**
+ * Removes expired backups and their manifests. Leaves files without a manifest of drill alone, and backups that may be
+ * of another cluster with the same id: `warn` gets a message about those.
+ */
 export async function rotate(
   folder: string,
   taken: Taken,
   retention: Retention,
   nowMs: number,
+  warn: (message: string) => void,
 ): Promise<string[]> {
+  if (retention.withinMs === undefined && retention.last === undefined) return [];
   const remove = async (): Promise<string[]> => {
     const backups = await backupsIn(folder);
-    const paths = expired(backups, taken, retention, nowMs).map(({ path }) => path);
+    const others = backups.filter(
+      (backup) =>
+        backup.isComplete &&
+        backup.path !== taken.path &&
+        backup.manifest.clusterId === taken.manifest.clusterId &&
+        !hasSameOrigin(backup, taken),
+    );
+    if (others[0])
+      warn(
+        `Warning: kept ${amount(others.length, 'backup')} with this cluster's id but other data or addresses, such as ${others[0].path}. Give each cluster its own folder. If this cluster has lost its data or changed its addresses, remove its old backups by hand.`,
+      );
+    const own = backups.filter((backup) => !others.includes(backup));
+    const paths = expired(own, taken, retention, nowMs).map(({ path }) => path);
     for (const path of paths) {
       await rm(path, { force: true });
       await rm(manifestPath(path));

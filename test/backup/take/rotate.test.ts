@@ -6,7 +6,7 @@ import { readRetention } from '../../../src/backup/take/read-retention.ts';
 import { exitCode } from '../../../src/lib/errors.ts';
 import { expired, type KeptBackup, rotate } from '../../../src/backup/take/rotate.ts';
 import { isOfAnother, newestOf } from '../../../src/backup/take/newest-backup.ts';
-import { temporaryFolder } from '../../fixtures/snapshots.ts';
+import { goldenSnapshot, temporaryFolder, written } from '../../fixtures/snapshots.ts';
 
 const dayMs = 86_400_000;
 const nowMs = Date.parse('2026-06-30T12:00:00Z');
@@ -110,9 +110,13 @@ test('a cluster that began anew has no backup, however small older ones are', ()
 test('keeps files that drill did not create', async () => {
   using folder = temporaryFolder();
   const write = (name: string, text: string): void => writeFileSync(join(folder.path, name), text);
+  const snapshot = goldenSnapshot();
   for (const days of [1, 10, 20]) {
-    write(`etcd-${days}-r9.db`, 'hash');
-    write(`etcd-${days}-r9.db.json`, JSON.stringify(manifest(days)));
+    written(folder.path, snapshot, `etcd-${days}-r9.db`);
+    write(
+      `etcd-${days}-r9.db.json`,
+      JSON.stringify(manifest(days, { sizeBytes: snapshot.length })),
+    );
   }
   const strangers = [
     'etcd-30-r9.db',
@@ -126,7 +130,7 @@ test('keeps files that drill did not create', async () => {
   // The manifest of another file, copied by hand.
   write('etcd-50-r9.db.json', JSON.stringify(manifest(20)));
   const taken = { path: join(folder.path, 'etcd-1-r9.db'), manifest: manifest(1) };
-  const removed = await rotate(folder.path, taken, { withinMs: 5 * dayMs }, nowMs);
+  const removed = await rotate(folder.path, taken, { withinMs: 5 * dayMs }, nowMs, expect.fail);
   expect(removed).toEqual([10, 20].map((days) => join(folder.path, `etcd-${days}-r9.db`)));
   expect(readdirSync(folder.path).toSorted()).toEqual(
     [
@@ -139,13 +143,30 @@ test('keeps files that drill did not create', async () => {
   );
 });
 
+test('keeps the backups of another node with the same ids, and does not count them', async () => {
+  using folder = temporaryFolder();
+  const save = (days: number, bytes: Buffer) => {
+    const about = manifest(days, { sizeBytes: bytes.length });
+    written(folder.path, JSON.stringify(about), `${about.file}.json`);
+    return { path: written(folder.path, bytes, about.file), manifest: about };
+  };
+  const [own, other] = [goldenSnapshot(), goldenSnapshot('3.5.35')];
+  const [taken, ofOther, , oldest] = [save(1, own), save(2, other), save(3, own), save(4, own)];
+  const warnings: string[] = [];
+  const removed = await rotate(folder.path, taken, { last: 2 }, nowMs, (text) =>
+    warnings.push(text),
+  );
+  expect(removed).toEqual([oldest.path]);
+  expect(warnings).toEqual([expect.stringContaining(ofOther.path)]);
+});
+
 test('reports old backups that cannot be removed, and the new backup', async () => {
   using folder = temporaryFolder();
   // A folder in place of the backup file.
   mkdirSync(join(folder.path, 'etcd-20-r9.db'));
   writeFileSync(join(folder.path, 'etcd-20-r9.db.json'), JSON.stringify(manifest(20)));
   const taken = { path: join(folder.path, 'etcd-1-r9.db'), manifest: manifest(1) };
-  const work = rotate(folder.path, taken, { withinMs: 5 * dayMs }, nowMs);
+  const work = rotate(folder.path, taken, { withinMs: 5 * dayMs }, nowMs, expect.fail);
   await expect(work).rejects.toMatchObject({
     code: exitCode.couldNotRun,
     message: expect.stringMatching(

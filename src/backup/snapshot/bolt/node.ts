@@ -10,6 +10,8 @@ export interface BoltNode {
   readonly count: number;
   /** The page number of a child; only for a branch. */
   child(index: number): number;
+  /** The first key below a child, or the key of an item. */
+  key(index: number): Buffer;
   /** Only for a leaf. */
   item(index: number): BoltItem;
 }
@@ -35,6 +37,12 @@ export function parseNode(path: string, page: number, pages: number, bytes: Buff
     pages,
     count,
     child: (index) => Number(bytes.readBigUInt64LE(headBytes + index * elementBytes + 8)),
+    key(index) {
+      const element = headBytes + index * elementBytes;
+      const position = flags === branchFlag ? element : element + 4;
+      const start = element + bytes.readUInt32LE(position);
+      return bytes.subarray(start, start + bytes.readUInt32LE(position + 4));
+    },
     item(index) {
       const element = headBytes + index * elementBytes;
       const start = element + bytes.readUInt32LE(element + 4);

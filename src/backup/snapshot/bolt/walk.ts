@@ -5,13 +5,14 @@ import type { BoltItem, BoltNode } from './node.ts';
 export type WalkOrder = 'ascending' | 'descending';
 
 /**
- * Reads all items below `root`, sorted by key. Holds one page per level. Throws for a page that is
- * reached twice, so it terminates for any damaged file, and for keys out of order.
+ * Reads the items below `root`, sorted by key: all, or those before the key `end`. Holds one page per level. Throws for
+ * a page that is reached twice, so it terminates for any damaged file, and for keys out of order.
  */
 export function* walk(
   database: Database,
   root: BoltNode,
   order: WalkOrder,
+  end?: Buffer,
 ): Generator<BoltItem, void> {
   const { path } = database;
   const visit = visitor(database);
@@ -26,6 +27,7 @@ export function* walk(
     }
     const index = order === 'ascending' ? top.taken : node.count - 1 - top.taken;
     top.taken += 1;
+    if (end !== undefined && node.key(index).compare(end) >= 0) continue;
     if (node.kind === 'branch') {
       const child = database.readNode(node.child(index));
       visit(child);
