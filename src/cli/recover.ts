@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { isBeingDeleted } from '../backup/recover/being-deleted.ts';
 import { readCurrent } from '../backup/recover/current-keys.ts';
+import { currentVoter } from '../backup/recover/current-voter.ts';
 import { keysAt, keysIn } from '../backup/recover/earlier-keys.ts';
 import { type LostKey, lostKeys, noLosses } from '../backup/recover/lost-keys.ts';
 import { readChanges } from '../backup/recover/read-changes.ts';
@@ -42,7 +43,7 @@ const flags = {
     default: 'backups',
   }),
   'skip-hash-check': skipHashCheck,
-  endpoints: flag.text('HOST:PORT,...', 'Ask the first voter in this list that answers'),
+  endpoints: flag.text('HOST:PORT,...', 'Ask the first voter in this list that is up to date'),
   on,
   ...accessFlags,
 } as const;
@@ -68,7 +69,7 @@ export default command({
   run: async (given) => {
     if (given.revision !== undefined && given.from !== undefined)
       throw new DrillError('`--revision` and `--from` both say what the keys were. Remove one.');
-    const target = await chosen(await readTargets(given, process.env));
+    const target = await chosen(await readTargets(given, process.env), given.prefix);
     await using client = openClient(target);
     try {
       if (given.revision === undefined && given.from === undefined) await list(client, given);
@@ -82,16 +83,19 @@ export default command({
   },
 });
 
-/** The first voter that answers, even with an error. */
-async function chosen(targets: readonly EtcdTarget[]): Promise<EtcdTarget> {
+/** The first voter that is up to date; otherwise, and among several clusters, the first that answers, even with an error. */
+async function chosen(targets: readonly EtcdTarget[], prefix: string): Promise<EtcdTarget> {
   const asked = targets.length === 1 ? [] : await Promise.all(targets.map(askStatus));
   const found = asked.filter(
     (each) => isAnswer(each) || (each.error instanceof EtcdError && each.error.kind === 'status'),
   );
   const target = await firstVoter(found.length > 0 ? found.map((each) => each.target) : targets);
   if (!target) throw new Error('a list of endpoints was empty');
-  const several = await severalClusters(asked.filter(isAnswer));
-  if (several) warnings.write(`drill: Warning: ${several} Only ${target.member} is asked.\n`);
+  const answers = asked.filter(isAnswer);
+  const several = await severalClusters(answers);
+  // A user may have permission for the prefix only.
+  if (!several) return (await currentVoter(answers, prefix || '\0')) ?? target;
+  warnings.write(`drill: Warning: ${several} Only ${target.member} is asked.\n`);
   return target;
 }
 

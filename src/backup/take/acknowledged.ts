@@ -126,15 +126,22 @@ export async function isCurrent(
 /** The revision of a linearizable read on each member; undefined if it does not answer. */
 export const readRevisions = (
   members: readonly { readonly target: EtcdTarget }[],
+  key?: string,
 ): Promise<(number | undefined)[]> =>
   Promise.all(
     members.map(async ({ target }) => {
       await using client = openClient(target);
-      const outcome = await read(client);
+      const outcome = await read(client, key);
       return outcome.status === 'ok' ? outcome.result.revision : undefined;
     }),
   );
 
+/** The revision that half of the members that answered have. */
+export function medianOf(revisions: readonly (number | undefined)[]): number | undefined {
+  const sorted = revisions.filter((each) => each !== undefined).toSorted((a, b) => a - b);
+  return sorted[Math.floor(sorted.length / 2)];
+}
+
 /** The header of any answer has the revision. */
-const read = (client: EtcdClient) =>
-  client.perform({ kind: 'range', key: '\0' }, { deadlineMs: readWithinMs, requireLeader: true });
+const read = (client: EtcdClient, key = '\0') =>
+  client.perform({ kind: 'range', key }, { deadlineMs: readWithinMs, requireLeader: true });

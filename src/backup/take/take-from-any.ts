@@ -4,7 +4,7 @@ import type { EtcdClient, EtcdTarget } from '../../etcd/client.ts';
 import { EtcdError } from '../../etcd/error.ts';
 import { remedyFor, type Silence } from '../../etcd/explain-silence.ts';
 import { findMembers } from '../../etcd/find-members.ts';
-import { acknowledged, needsRoot, readRevisions } from './acknowledged.ts';
+import { acknowledged, medianOf, needsRoot, readRevisions } from './acknowledged.ts';
 import { findSplit } from '../../etcd/split-cluster.ts';
 import { noPassword, survivors } from './survivors.ts';
 import { type Backup, type BackupRequest, takeBackup } from './take-backup.ts';
@@ -88,9 +88,6 @@ async function wholeCluster(clients: readonly EtcdClient[], signal?: AbortSignal
     return messageOf(error);
   });
   const members = typeof cluster === 'string' ? [] : cluster.members;
-  const revisions = (await readRevisions(members.filter(({ info }) => !info.isLearner)))
-    .filter((each) => each !== undefined)
-    .toSorted((a, b) => a - b);
-  const median = revisions[Math.floor(revisions.length / 2)];
+  const median = medianOf(await readRevisions(members.filter(({ info }) => !info.isLearner)));
   return { cluster, members, known: { clusterId, revision: median ?? revision, answered } };
 }
