@@ -2,7 +2,7 @@ import type { Tool } from '../../backup/restore/find-tool.ts';
 import { localMembers, type PlannedMember } from '../../backup/restore/planned-member.ts';
 import type { RestorePlan } from '../../backup/restore/restore-files.ts';
 import { restoredRevision } from '../../backup/restore/restored-revision.ts';
-import type { Probed } from '../../backup/restore/running-members.ts';
+import { type Probed, restoredIds } from '../../backup/restore/running-members.ts';
 import type { SettledRestore } from '../../backup/restore/settle-plan.ts';
 import type { VerifiedBackup } from '../../backup/take/verify-backup.ts';
 import { canBump } from '../../etcd/restore-tool.ts';
@@ -22,6 +22,7 @@ export const planLines = (
   ...sourceLines(plan.snapshot, { summary, ...(manifest && { manifest }) }),
   `  tool: ${toolText(plan.tool)}`,
   `  cluster token: ${plan.token}`,
+  ...oldTokenLines(plan, summary),
   '  members:',
   ...plan.members.map(
     (member) =>
@@ -81,6 +82,14 @@ function placeOf({ dataDir, walDir }: PlannedMember): string {
   if (walDir === undefined) return `${dataDir}`;
   return `${dataDir}, with its log in ${walDir} (start it with \`--wal-dir=${walDir}\`)`;
 }
+
+/** Ids follow from the peer addresses and the token. */
+const oldTokenLines = (plan: RestorePlan, { members }: SettledRestore['summary']): string[] =>
+  restoredIds(plan.members, plan.token).some(({ id }) => members.some((old) => old.id === id))
+    ? [
+        '  WARNING: the old cluster had this token: a member with old data could join, and `restore verify` fails. Make a new plan without `--token`',
+      ]
+    : [];
 
 /** etcd starts without an error, but ignores what was restored. */
 const logLines = (plan: RestorePlan): string[] =>
