@@ -193,7 +193,7 @@ const leaseLines = ({ leasedKeys }: SettledRestore['summary']): string[] =>
   leasedKeys === 0
     ? []
     : [
-        `  with a lease: ${amount(leasedKeys, 'key')}, deleted soon after the start unless the owners return`,
+        `  with a lease: ${amount(leasedKeys, 'key')}, deleted up to one TTL after the start unless the owners return`,
       ];
 
 /** What etcd allows without `--quota-backend-bytes`. */

@@ -205,3 +205,8 @@ test('the plan warns of the token of the old cluster', () => {
   expect(linesWith('my-cluster')).toContain('WARNING: the old cluster had this token');
   expect(linesWith('drill-token')).not.toContain('had this token');
 });
+
+test('the plan says that keys with a lease may stay for a whole TTL', () => {
+  const lines = planLines({ plan, summary: { ...summary, leasedKeys: 2 }, probed: [] }, flags);
+  expect(lines).toContainEqual(expect.stringContaining('2 keys, deleted up to one TTL after'));
+});
