@@ -57,7 +57,7 @@ export async function useMember(
   const served = await serveMember(member, context, signal);
   const { api, container } = served;
   const log = await container.logs({ follow: true, stdout: true, stderr: true });
-  const file = createWriteStream(join(logFolder, `${member.name}-api.log`));
+  const file = createWriteStream(join(logFolder, `${member.name}-api.log`), { flags: 'a' });
   pipeline(log, file).catch(() => undefined); // it ends with the container
   return {
     ...served,

@@ -38,11 +38,16 @@ export async function startKubernetes(
   const { nowMs, write } = recorder;
   const credentials = await createApiCredentials();
   const served = new Map<Member, Promise<UsedMember>>();
+  const leaving = new Map<string, Promise<void>>();
   const serve = (member: Member): Promise<UsedMember> => {
     const started = begin(
       undo,
       `stop the clients of Kubernetes at ${member.name}`,
-      () => useMember(member, { ...context, credentials }, nowMs, signal),
+      async () => {
+        // A member that is added again needs the name and the port of its old API server.
+        await leaving.get(member.name);
+        return useMember(member, { ...context, credentials }, nowMs, signal);
+      },
       stopClients,
     );
     started.catch(() => undefined); // reported where it is awaited
@@ -65,7 +70,8 @@ export async function startKubernetes(
     for (const [member, started] of served) {
       if (voters.includes(member)) continue;
       served.delete(member);
-      leave(member, started).catch(() => undefined); // its container is removed with the run
+      const left = leave(member, started).catch(() => undefined); // its container is removed with the run
+      leaving.set(member.name, left);
     }
   });
   await allSettled(cluster.voters().map(serve));

@@ -20,6 +20,7 @@ test.each([
   ['rolling-restart'],
   ['snapshot-restore'],
   ['member-replace'],
+  ['restore-one-member'],
 ])('%s passes', async (...words) => {
   const { exitCode, stdout, checks } = await run(...words);
   expect(exitCode, stdout).toBe(0);
