@@ -2,11 +2,13 @@ import { z } from 'zod';
 import { reducedLoad } from '../facts/external.ts';
 import { faultsOf, type Fault } from '../facts/faults.ts';
 import { sendingEndMs } from '../facts/load-end.ts';
+import { stalledMs } from '../facts/stalled.ts';
 import { type Duration, durationMs, formatDuration } from '../lib/duration.ts';
 import { acknowledgedWrite } from '../record/history/operation.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { amount } from '../report/format.ts';
 import { defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
+import { butStalled } from './evidence/stalls.ts';
 import { quorumCut, quorumStopped } from './evidence/without-quorum.ts';
 
 /** How long a fault lasts unless the run asks for less. */
@@ -49,7 +51,7 @@ function judge(
   const keepsQuorum = ({ injectedMs, endsMs }: Fault): boolean =>
     !lost.some(({ startMs, endMs }) => startMs < endsMs && injectedMs < endMs);
   const gaps = windows.flatMap((window, index) =>
-    shortcomings(window, during[index] ?? 0, keepsQuorum(window), {
+    shortcomings(run, window, during[index] ?? 0, keepsQuorum(window), {
       writes,
       lastedMs: requiredMs,
     }),
@@ -112,6 +114,7 @@ function acknowledged(run: RecordedRun, windows: readonly Fault[]) {
 }
 
 function shortcomings(
+  run: RecordedRun,
   window: Fault,
   writes: number,
   quorumRemained: boolean,
@@ -123,9 +126,10 @@ function shortcomings(
   // A timer may fire a little early.
   if (lasted(window) < needs.lastedMs && took !== required)
     gaps.push(`"${window.title}" lasted only ${took} (${required} required)`);
+  const stalled = stalledMs(run, window.injectedMs, window.endsMs);
   if (quorumRemained && writes < needs.writes)
     gaps.push(
-      `Only ${amount(writes, 'write')} acknowledged during "${window.title}" (${needs.writes} required)`,
+      `Only ${amount(writes, 'write')} acknowledged during "${window.title}" (${needs.writes} required)${stalled > 0 ? butStalled(stalled) : ''}`,
     );
   return gaps;
 }

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
+import { butStalled } from '../assertions/evidence/stalls.ts';
 import { stalledMs } from '../facts/stalled.ts';
 import { failedOutsideSteps, stepsOf, wasStalled } from '../facts/steps.ts';
-import { formatDuration } from '../lib/duration.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import { withControl } from '../record/control.ts';
 import type { History } from '../record/history/history.ts';
@@ -71,7 +71,7 @@ function excuseStall(end: TimelineEnd, run: RecordedRun): TimelineEnd {
   if (code !== exitCode.violated || step === undefined || !wasStalled(run, step)) return end;
   const stoodMs = stalledMs(run, step.startMs, step.endMs);
   if (stoodMs < shortestWaitMs && !message.startsWith('Timed out')) return end;
-  const reason = `${message}, but the machine was stalled for ${formatDuration(stoodMs)} of that time`;
+  const reason = message + butStalled(stoodMs);
   return { kind: 'failed', error: new DrillError(reason, exitCode.inconclusive, end.error) };
 }
 

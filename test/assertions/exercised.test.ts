@@ -110,6 +110,14 @@ test('is inconclusive with too few writes', () => {
   });
 });
 
+test('says that the machine was stalled while too few writes were acknowledged', () => {
+  const stall = { type: 'stall', t: 15_000, where: 'drill', lastedMs: 2000 } as const;
+  expect(judge(runOf({ events: [...events, stall], operations: writes(499) }))).toMatchObject({
+    status: 'inconclusive',
+    summary: expect.stringMatching(/required\), but the machine was stalled for 2 s of that time$/),
+  });
+});
+
 test('is inconclusive if no write was acknowledged', () => {
   const operations = [notOk('unknown', { kind: 'put', key: 'k', value: 'v' }, { at: 1 })];
   const majority = faultEvents({ cut: onlyLinks([]) });

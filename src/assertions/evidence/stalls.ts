@@ -29,6 +29,8 @@ export function excuseStalls(run: RecordedRun, verdict: Verdict): Verdict {
     longestMs = Math.max(longestMs, stalledMs(run, unlessStalled.fromMs, unlessStalled.toMs));
   }
   const { violations: _, ...rest } = verdict;
-  const summary = `${verdict.summary}, but the machine was stalled for ${formatDuration(longestMs)} of that time`;
-  return { ...rest, status: 'inconclusive', summary };
+  return { ...rest, status: 'inconclusive', summary: verdict.summary + butStalled(longestMs) };
 }
+
+export const butStalled = (forMs: number): string =>
+  `, but the machine was stalled for ${formatDuration(forMs)} of that time`;
