@@ -19,8 +19,7 @@ import {
 } from './locate-member.ts';
 import { explainUnanswered, rescueFrom } from './lost-quorum.ts';
 import { quorum } from './quorum.ts';
-import { findSplit } from './split-cluster.ts';
-import { splitOff } from './split-off.ts';
+import { findSplit, splitOff } from './split-cluster.ts';
 import { startAdded } from './start-added.ts';
 
 /** A member of a running cluster, at an address that leads to it and to no other. */
@@ -112,7 +111,7 @@ async function findAt(named: readonly EtcdTarget[], electionMs: number): Promise
     }),
   );
   const running = located.flatMap(({ there }) => (there && isAnswer(there) ? there : []));
-  const split = await splitOff(running);
+  const split = await splitOff(running.map(({ target, status }) => ({ ...status, target })));
   const isUnlisted = (id?: string): boolean => listed.every((info) => info.id !== id);
   const left = silent.filter((each) => located.every(({ own }) => own !== each));
   // Any other named address that does not answer is probably that of a missing member.
