@@ -62,16 +62,20 @@ interface Replacement extends Pick<Distribution, 'join'> {
 export const replacementOf = (owner: string | undefined): Replacement | undefined =>
   owner === 'service' ? undefined : (replacements[owner ?? ''] ?? other);
 
+/** Other programs use `/registry/`, too. Large clusters keep events, leases or pods in a separate etcd. */
+export const hasKubernetesKeys = (prefixes: ClusterState['prefixes'] = []): boolean =>
+  prefixes.some(({ prefix }) =>
+    /^\/registry\/([^/]+\.k8s\.io|masterleases|events|leases|pods)\//.test(prefix),
+  );
+
 /** Undefined if no Kubernetes is known to use the cluster. */
 export function distributionOf({
   members,
   listed,
   prefixes,
 }: Pick<ClusterState, 'members' | 'listed' | 'prefixes'>): Distribution | undefined {
-  const hasKeys = (root: string): boolean =>
-    prefixes?.some(({ prefix }) => prefix.startsWith(root)) === true;
-  if (hasKeys('/kubernetes.io/')) return openShift;
-  const isKubernetes = hasKeys('/registry/');
+  if (prefixes?.some(({ prefix }) => prefix.startsWith('/kubernetes.io/'))) return openShift;
+  const isKubernetes = hasKubernetesKeys(prefixes);
   // k3s and RKE2 name members after their hosts, with a suffix. Elsewhere, it may be a date.
   const names = (listed ?? members).map(({ name }) => name);
   const hasSuffix = names.some((name) => /-[0-9a-f]{8}$/.test(name));

@@ -124,7 +124,10 @@ const openShift = { prefixes: [{ prefix: '/kubernetes.io/pods/', keys: 1, bytes:
 const joining = { id: 'new', name: '', peerUrls: ['https://m4:2380'], clientUrls: [] };
 const fullOfValues: Partial<ClusterState> = {
   ...all({ dbSizeBytes: 9900, inUseBytes: 9800 }),
-  prefixes: [{ prefix: '/registry/reports/', keys: 9, bytes: 9500 }],
+  prefixes: [
+    { prefix: '/registry/reports/', keys: 9, bytes: 9500 },
+    { prefix: '/registry/pods/', keys: 1, bytes: 1 },
+  ],
 };
 
 test.each<[rule: keyof typeof rules, state: Partial<ClusterState>, text: RegExp]>([
@@ -380,6 +383,17 @@ test.each([
   };
   const { findings } = diagnose(state, ['announced-address']);
   expect(findings).toHaveLength(problems);
+});
+
+test.each([
+  ['/registry/apiregistration.k8s.io/', true],
+  ['/registry/events/', true],
+  ['/registry/services/', false],
+  ['/registry/go.micro.srv/', false],
+])('keys below %s are those of Kubernetes: %s', (prefix, isKubernetes) => {
+  const state = { ...healthy, prefixes: [{ prefix, keys: 1, bytes: 1 }] };
+  const [passed] = diagnose(state, ['announced-address']).passed;
+  expect(passed?.why.includes('API servers')).toBe(isKubernetes);
 });
 
 // github.com/etcd-io/etcd/issues/8458

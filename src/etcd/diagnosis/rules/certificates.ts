@@ -1,5 +1,6 @@
 import { listed } from '../../../lib/listed.ts';
 import { howToRenew } from '../../explain-silence.ts';
+import { hasKubernetesKeys } from '../distribution.ts';
 import { ofAuthority, peerCertificateOf } from '../read-certificates.ts';
 import { judged, type Problem, type Rule } from '../rule.ts';
 import type { ClusterState } from '../state.ts';
@@ -62,8 +63,8 @@ const forOtherAddresses = ({ members, certificates: all = [] }: ClusterState): P
 const removeFixtures =
   'etcd made it itself, and members do not verify it. For a new one, remove `fixtures` from the data directory of that member, and restart it';
 
-function remedyFor(whose: string, prefixes: ClusterState['prefixes'] = []): string {
-  const isKubernetes = prefixes.some(({ prefix }) => prefix.startsWith('/registry/'));
+function remedyFor(whose: string, prefixes: ClusterState['prefixes']): string {
+  const isKubernetes = hasKubernetesKeys(prefixes);
   if (whose.endsWith(` ${ofAuthority}`))
     return `Renew it with the same key and subject, so that what it signed stays valid. Give it to all members and clients, and restart them one by one${isKubernetes ? '. Neither `kubeadm certs renew` nor a restart of k3s or RKE2 renews an authority' : ''}`;
   return isKubernetes ? howToRenew : 'Renew it';
