@@ -60,7 +60,7 @@ function uncheckedFlags(state: ClusterState, to: string): string[] {
     ({ version }) => version !== '' && minorOf(version) > minorOf(to),
   );
   const except = gone.some((flag) => flag.includes('=')) ? ', but not those with a value' : '';
-  const example = minorOf(to) < 6 ? ', such as `--feature-gates` in 3.6' : '';
+  const example = minorOf(to) === 5 ? ', such as `--feature-gates` in 3.6' : '';
   if (isDowngrade) gone.push(`flags that came later${example}`);
   const isReported = members.length > 0 && members.every(({ commandLine }) => commandLine);
   const what = isReported && !isDowngrade ? 'variables and configuration files' : 'flags';

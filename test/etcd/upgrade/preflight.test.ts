@@ -435,6 +435,16 @@ test.each([
 });
 
 test.each([
+  ['--socket-reuse-port', '3.4.45', 1],
+  ['--v2-deprecation=write-only', '3.4.45', 1],
+  ['--tls-min-version', '3.4.45', 0],
+  ['--socket-reuse-port', '3.5.36', 0],
+])('%s on 3.5, and a change to %s: %i refusals', (flag, to, count) => {
+  const refusals = preflight(alone(of35('3.5.35', { commandLine: [flag] })), to);
+  expect(refusals.filter(({ rule }) => rule === 'removed-flags')).toHaveLength(count);
+});
+
+test.each([
   ['--discovery-fallback=proxy', 1],
   ['--discovery-fallback=exit', 0],
   ['--auto-compaction-mode=', 1],

@@ -18,7 +18,9 @@ export const removedFlags: Rule = ({ members }, to) =>
 
 function remedyFor(flag: string, to: string): string {
   if (addedAfter(to).some((one) => isSame(flag, one)))
-    return 'Remove the flag, or replace it: most have `experimental-` before their name in the older version.';
+    return minorOf(to) < 5
+      ? 'Remove the flag.'
+      : 'Remove the flag, or replace it: most have `experimental-` before their name in the older version.';
   if (flag.includes('experimental'))
     return 'Remove the flag, or replace it: most keep their name without `experimental-`, and some became `--feature-gates`.';
   return /^--?enable-v2/.test(flag)
