@@ -25,14 +25,43 @@ export async function watchMember(
     ...(machine.host && { host: machine.host }),
     ...(machine.hasOwnNetwork && { hasOwnNetwork: true }),
   };
-  const [first, cpuBefore] = await Promise.all([readMetrics(target), machine?.readCpu()]);
-  if (first === undefined) return { ...told };
-  const { metrics, clockAheadMs } = first;
+  const endMs = performance.now() + watchMs;
+  // A member that hangs has no metrics either, so nothing waits for them.
+  const [first, cpuBefore, probed, recent] = await Promise.all([
+    readMetrics(target),
+    machine?.readCpu(),
+    watchMs > 0 && timeAnswers(target, endMs),
+    watchMs > roundTripsEveryMs
+      ? pause(watchMs - roundTripsEveryMs).then(() => readMetrics(target))
+      : undefined,
+  ]);
+  if (!probed) return { ...told, ...(first && toldBy(first)) };
+  const { answersMs, silentMs, cameUp } = probed;
+  const [last, cpuAfter] = await Promise.all([readMetrics(target), machine?.readCpu()]);
+  const either = first ?? last;
+  const known = { ...told, ...(either && toldBy(either)), silentMs };
+  if (!first || !last) return { ...known, ...(cameUp && { hasRestarted: true }) };
+  const activity = activityBetween(first, last, answersMs, recent);
+  const throttled = cpuBefore && cpuAfter && shareThrottled(cpuBefore, cpuAfter);
+  // A member that restarts is not connected for a moment.
+  const later = connectedTo(last.metrics);
+  const unreached = unreachedSince(first, last);
+  const reaches = known.reaches && later && [...new Set([...known.reaches, ...later])];
+  return {
+    ...known,
+    hasRestarted: toldBy(last).startedAtMs !== known.startedAtMs,
+    ...(reaches && { reaches: reaches.filter((id) => !unreached.includes(id)) }),
+    ...(activity && {
+      activity: { ...activity, ...(throttled !== undefined && { throttled }) },
+    }),
+  };
+}
+
+function toldBy({ metrics, clockAheadMs }: Reading): Partial<MemberState> {
   const compactedAt = metrics['etcd_debugging_mvcc_db_compaction_last'];
   const compactedRevision = metrics['etcd_debugging_mvcc_compact_revision'];
   const reaches = connectedTo(metrics);
-  const known = {
-    ...told,
+  return {
     ...(reaches && { reaches }),
     ...(clockAheadMs !== undefined && { clockAheadMs }),
     ...(compactedAt !== undefined && { compactedAtMs: 1000 * compactedAt }),
@@ -40,29 +69,6 @@ export async function watchMember(
     startedAtMs: 1000 * sumOf(metrics, 'process_start_time_seconds'),
     quotaBytes: sumOf(metrics, 'etcd_server_quota_backend_bytes'),
     inUseBytes: sumOf(metrics, 'etcd_mvcc_db_total_size_in_use_in_bytes'),
-  };
-  if (watchMs === 0) return known;
-  const [{ answersMs, silentMs }, recent = first] = await Promise.all([
-    timeAnswers(target, first.atMs + watchMs),
-    pause(Math.max(0, watchMs - roundTripsEveryMs)).then(() => readMetrics(target)),
-  ]);
-  const [last, cpuAfter] = await Promise.all([readMetrics(target), machine?.readCpu()]);
-  const activity = last && activityBetween(first, last, answersMs, recent);
-  const throttled = cpuBefore && cpuAfter && shareThrottled(cpuBefore, cpuAfter);
-  // A member that restarts is not connected for a moment.
-  const later = reaches && last && connectedTo(last.metrics);
-  const unreached = last ? unreachedSince(first, last) : [];
-  const startOf = ({ metrics: read }: Reading): number => sumOf(read, 'process_start_time_seconds');
-  return {
-    ...known,
-    silentMs,
-    ...(last && { hasRestarted: startOf(last) !== startOf(first) }),
-    ...(later && {
-      reaches: [...new Set([...reaches, ...later])].filter((id) => !unreached.includes(id)),
-    }),
-    ...(activity && {
-      activity: { ...activity, ...(throttled !== undefined && { throttled }) },
-    }),
   };
 }
 
@@ -74,15 +80,16 @@ function shareThrottled(before: CpuPeriods, after: CpuPeriods): number {
 /** `Status` would wait for the disk: it reads the database. */
 const fromMemory = '/grpc.health.v1.Health/Check';
 
-/** Asks what a member answers from memory, until `endMs`. */
+/** Asks what a member answers from memory, until `endMs`. `cameUp`: it answered after its port was closed. */
 async function timeAnswers(
   target: EtcdTarget,
   endMs: number,
-): Promise<{ readonly answersMs: number[]; readonly silentMs: number }> {
+): Promise<{ readonly answersMs: number[]; readonly silentMs: number; readonly cameUp: boolean }> {
   await using client = openClient(target);
   const nothing = frame(Buffer.alloc(0));
   const answersMs: number[] = [];
   let [ticks, mostTicks] = [0, 0];
+  let [wasClosed, cameUp] = [false, false];
   // Unlike the clock, ticks stop while drill's own machine is busy or asleep.
   const ticker = setInterval(() => ticks++, askEveryMs);
   while (performance.now() < endMs) {
@@ -91,10 +98,13 @@ async function timeAnswers(
     const end = await call(client.connection, fromMemory, nothing, { deadlineMs: answersWithinMs });
     answersMs.push(performance.now() - askedMs);
     mostTicks = Math.max(mostTicks, ticks);
+    const failure = end.kind === 'failure' ? end.failure.message : '';
+    wasClosed ||= failure.includes('ECONNREFUSED');
+    cameUp ||= wasClosed && end.kind === 'answer';
     // A refusal is an answer, too.
-    if (end.kind === 'answer' || !/^no \w+ within/.test(end.failure.message)) ticks = 0;
+    if (!/^no \w+ within/.test(failure)) ticks = 0;
     await pause(Math.min(askEveryMs, Math.max(0, endMs - performance.now())));
   }
   clearInterval(ticker);
-  return { answersMs, silentMs: mostTicks * askEveryMs };
+  return { answersMs, silentMs: mostTicks * askEveryMs, cameUp };
 }

@@ -50,16 +50,17 @@ test.each([
 });
 
 test.each([
-  ['counts while drill runs', ['setInterval', 'clearInterval'], true],
-  ['does not count while drill itself stands still', [], false],
-] as const)('the time without an answer %s', async (_, running, isCounted) => {
+  ['counts while drill runs', ['setInterval', 'clearInterval'], true, 200],
+  ['counts for a member without metrics', ['setInterval', 'clearInterval'], true, 404],
+  ['does not count while drill itself stands still', [], false, 200],
+] as const)('the time without an answer %s', async (_, running, isCounted, status) => {
   vi.useFakeTimers({ toFake: ['performance', 'setTimeout', 'clearTimeout', ...running] });
   onTestFinished(() => void vi.useRealTimers());
   await using server = createSocketServer((socket) => {
     socket.once('data', (request) => {
-      // It serves its metrics, but no gRPC.
+      // It serves HTTP, but no gRPC.
       if (!request.toString().startsWith('GET')) vi.advanceTimersByTime(20_000);
-      socket.end('HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n');
+      socket.end(`HTTP/1.1 ${status} OK\r\nConnection: close\r\n\r\n`);
     });
     socket.on('error', () => undefined);
   });

@@ -54,7 +54,9 @@ function silenceOf(
   { members }: ClusterState,
   { name, isLearner, silentMs = 0 }: MemberState,
 ): Problem {
-  const hasWitness = members.some((other) => (other.silentMs ?? Infinity) < silentMs / 2);
+  const hasWitness = members.some(
+    (other) => other.id !== undefined && (other.silentMs ?? Infinity) < silentMs / 2,
+  );
   return {
     severity: hasWitness && !isLearner ? 'failure' : 'warning',
     member: name,
