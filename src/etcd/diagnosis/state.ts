@@ -81,6 +81,8 @@ const memberState = z.object({
   startedAtMs: z.number().optional(),
   /** Whether it started again while it was watched. */
   hasRestarted: z.boolean().optional(),
+  /** How often at least: a quick restart can go unnoticed. */
+  starts: z.number().optional(),
   /** The longest time without an answer while it was watched. */
   silentMs: z.number().optional(),
   /** Up to which revision it removed old ones, −1 for never. It remembers that. */

@@ -36,11 +36,11 @@ export async function watchMember(
       : undefined,
   ]);
   if (!probed) return { ...told, ...(first && toldBy(first)) };
-  const { answersMs, silentMs, cameUp } = probed;
+  const { answersMs, silentMs, starts } = probed;
   const [last, cpuAfter] = await Promise.all([readMetrics(target), machine?.readCpu()]);
   const either = first ?? last;
-  const known = { ...told, ...(either && toldBy(either)), silentMs };
-  if (!first || !last) return { ...known, ...(cameUp && { hasRestarted: true }) };
+  const known = { ...told, ...(either && toldBy(either)), silentMs, starts };
+  if (!first || !last) return { ...known, ...(starts > 0 && { hasRestarted: true }) };
   const activity = activityBetween(first, last, answersMs, recent);
   const throttled = cpuBefore && cpuAfter && shareThrottled(cpuBefore, cpuAfter);
   // A member that restarts is not connected for a moment.
@@ -80,16 +80,16 @@ function shareThrottled(before: CpuPeriods, after: CpuPeriods): number {
 /** `Status` would wait for the disk: it reads the database. */
 const fromMemory = '/grpc.health.v1.Health/Check';
 
-/** Asks what a member answers from memory, until `endMs`. `cameUp`: it answered after its port was closed. */
+/** Asks what a member answers from memory, until `endMs`. `starts`: how often it answered after its port was closed. */
 async function timeAnswers(
   target: EtcdTarget,
   endMs: number,
-): Promise<{ readonly answersMs: number[]; readonly silentMs: number; readonly cameUp: boolean }> {
+): Promise<{ readonly answersMs: number[]; readonly silentMs: number; readonly starts: number }> {
   await using client = openClient(target);
   const nothing = frame(Buffer.alloc(0));
   const answersMs: number[] = [];
   let [ticks, mostTicks] = [0, 0];
-  let [wasClosed, cameUp] = [false, false];
+  let [wasClosed, starts] = [false, 0];
   // Unlike the clock, ticks stop while drill's own machine is busy or asleep.
   const ticker = setInterval(() => ticks++, askEveryMs);
   while (performance.now() < endMs) {
@@ -100,11 +100,11 @@ async function timeAnswers(
     mostTicks = Math.max(mostTicks, ticks);
     const failure = end.kind === 'failure' ? end.failure.message : '';
     wasClosed ||= failure.includes('ECONNREFUSED');
-    cameUp ||= wasClosed && end.kind === 'answer';
+    if (wasClosed && end.kind === 'answer') [wasClosed, starts] = [false, starts + 1];
     // A refusal is an answer, too.
     if (!/^no \w+ within/.test(failure)) ticks = 0;
     await pause(Math.min(askEveryMs, Math.max(0, endMs - performance.now())));
   }
   clearInterval(ticker);
-  return { answersMs, silentMs: mostTicks * askEveryMs, cameUp };
+  return { answersMs, silentMs: mostTicks * askEveryMs, starts };
 }

@@ -267,6 +267,15 @@ test.each([
   expect(passed).toHaveLength(found.length > 0 ? 0 : 2);
 });
 
+test.each([
+  [0, 'warning', 'm2 restarted while drill watched'],
+  [1, 'warning', 'm2 restarted while drill watched'],
+  [2, 'failure', 'm2 restarted 2 times while drill watched'],
+])('a member that was seen to start %i times is a %s', (starts, severity, why) => {
+  const state = { ...healthy, ...m2({ hasRestarted: true, starts }) };
+  expect(diagnose(state, ['restarts']).findings).toMatchObject([{ severity, why }]);
+});
+
 test('a member that restarts is not also said to have stopped answering', () => {
   const state = { ...healthy, ...m2({ hasRestarted: true, silentMs: 8000 }) };
   expect(diagnose(state, ['unhealthy-member']).findings).toEqual([]);

@@ -13,12 +13,13 @@ export const restarts: Rule = ({ members }) => {
   return judged(
     members
       .filter(({ hasRestarted }) => hasRestarted)
-      .map(({ name }) => ({
-        severity: 'warning',
+      .map(({ name, isLearner, starts = 1 }) => ({
+        // One restart may be planned.
+        severity: starts > 1 && !isLearner ? 'failure' : 'warning',
         member: name,
-        why: `${name} restarted while drill watched`,
+        why: `${name} restarted${starts > 1 ? ` ${starts} times` : ''} while drill watched`,
         remedy:
-          'If this restart was not planned, check the logs of etcd and its service, for example with `journalctl -u etcd`. systemd kills etcd if it does not report readiness in time: with `Type=notify`, `ExecStart` must start etcd directly, not through a shell',
+          'If this was not planned, check the logs of etcd and its service, for example with `journalctl -u etcd`. systemd kills etcd if it does not report readiness in time: with `Type=notify`, `ExecStart` must start etcd directly, not through a shell',
       })),
     'no member restarted',
   );
