@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { defaultQuotaBytes } from '../etcd/quota.ts';
 import { wasCutShort } from '../facts/load-end.ts';
 import { stepsOf } from '../facts/steps.ts';
 import {
@@ -14,7 +15,6 @@ import { mostOfOthers } from './evidence/stalls.ts';
 
 /** Two measurements of the same machine differ by less, unless other programs disturb them. */
 const mostNoise = 0.1;
-const defaultQuotaBytes = 2 * 1024 ** 3;
 const hourMs = 3_600_000;
 
 const options = z.strictObject({

@@ -1,5 +1,6 @@
 import type { Member } from '../cluster/member.ts';
 import { readQuota } from '../cluster/metrics.ts';
+import { defaultQuotaBytes } from '../etcd/quota.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import { requestSource } from '../load/requests.ts';
 import { processorShare, sendAtPace } from '../load/send-at-pace.ts';
@@ -61,7 +62,6 @@ export async function findCapacity(
   if (capacity > 0) await search(2, Math.round(0.7 * capacity));
 }
 
-const defaultQuotaBytes = 2 * 1024 ** 3;
 /** What etcd stores beside the value of a key, about; large values also leave parts of pages empty. */
 const overheadBytes = 200;
 const pageShare = 2;

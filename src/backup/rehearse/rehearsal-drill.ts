@@ -1,6 +1,7 @@
 import { rehearsalAssertions } from '../../assertions/rehearsal-checks.ts';
 import { type ClusterSpec, parseClusterSpec } from '../../cluster/spec.ts';
 import { type EtcdTarget, openClient } from '../../etcd/client.ts';
+import { defaultQuotaBytes } from '../../etcd/quota.ts';
 import { countKeys } from '../../etcd/read-keys.ts';
 import { allSettled } from '../../lib/all-settled.ts';
 import { type Rehearsal, rehearsalObservation } from '../../record/rehearsal.ts';
@@ -29,9 +30,6 @@ export interface RehearsalPlan extends DescribeOptions {
   /** Leaves the restored cluster running. */
   readonly keep: boolean;
 }
-
-/** etcd's own, without `--quota-backend-bytes`. */
-const defaultQuotaBytes = 2 * 2 ** 30;
 
 /**
  * Restores a backup into a private cluster and compares every key with the file. The file and the

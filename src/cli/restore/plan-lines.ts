@@ -5,6 +5,7 @@ import { restoredRevision } from '../../backup/restore/restored-revision.ts';
 import { type Probed, restoredIds } from '../../backup/restore/running-members.ts';
 import type { SettledRestore } from '../../backup/restore/settle-plan.ts';
 import type { VerifiedBackup } from '../../backup/take/verify-backup.ts';
+import { defaultQuotaBytes } from '../../etcd/quota.ts';
 import { canBump } from '../../etcd/restore-tool.ts';
 import { quoted } from '../../lib/advice.ts';
 import { amount } from '../../report/format.ts';
@@ -196,8 +197,6 @@ const leaseLines = ({ leasedKeys }: SettledRestore['summary']): string[] =>
         `  with a lease: ${amount(leasedKeys, 'key')}, deleted up to one TTL after the start unless the owners return`,
       ];
 
-/** What etcd allows without `--quota-backend-bytes`. */
-const defaultQuotaBytes = 2 * 2 ** 30;
 /** From here on `drill diagnose` warns. */
 const roomyBytes = 0.8 * defaultQuotaBytes;
 

@@ -1,5 +1,6 @@
 import { bytes, sentenceCase } from '../../../report/format.ts';
 import { nameList } from '../../../lib/listed.ts';
+import { defaultQuotaBytes } from '../../quota.ts';
 import { howToRaiseQuota } from '../distribution.ts';
 import { freeSpace } from '../free-space.ts';
 import { judged, type Rule } from '../rule.ts';
@@ -8,7 +9,6 @@ import type { ClusterState, MemberState } from '../state.ts';
 /** Shares of the quota. A full database stops all writes. */
 export const warnFrom = 0.8;
 const fullFrom = 0.9;
-const defaultQuotaBytes = 2 * 1024 ** 3;
 
 export const space: Rule = (state) => {
   // The alarm says it already.
