@@ -73,18 +73,30 @@ for m in m1 m2 m3; do cp /tmp/cert.pem /members/$m/tls/member.pem; cp /tmp/key.p
       losesData: true,
     },
     {
+      title: 'Renew the certificates, then replace one with a certificate for servers only',
+      commands: `${renewAll}
+timeout 60 bash -c 'until etcdctl endpoint health; do sleep 1; done'
+openssl x509 -req -in /tmp/m3.csr -copy_extensions copy -extfile <(echo extendedKeyUsage=serverAuth) -CA /root/ca/ca.pem -CAkey /root/ca/ca-key.pem -days 365 -out /members/m3/tls/member.pem
+`,
+    },
+    {
       title: 'Restart every member',
       commands: 'for m in m1 m2 m3; do member stop $m; member start $m; done',
     },
   ],
 };
 
-/** Whether all members trust each other's certificates for four more weeks. etcd reads the authorities only when it starts. */
+/**
+ * Whether all members trust each other's certificates for four more weeks, also as clients of their peers. etcd reads the
+ * authorities only when it starts.
+ */
 async function staysValid(shell: Session): Promise<boolean> {
-  const authorities = await filesOf(shell, 'trusted-ca-file');
-  const certificates = await filesOf(shell, 'cert-file');
+  const authorities = await filesOf(shell, 'trusted-ca-file', 'peer-trusted-ca-file');
+  const certificates = await filesOf(shell, 'cert-file', 'peer-cert-file');
+  const ofPeers = await filesOf(shell, 'peer-cert-file');
   const found = await shell.must(`( for by in ${authorities}; do
   openssl verify -attime $(($(date +%s) + ${soonSeconds})) -CAfile "$by" ${certificates} || exit 1
+  openssl verify -purpose sslclient -CAfile "$by" ${ofPeers} || exit 1
 done ) >/dev/null 2>&1 && echo valid || echo invalid`);
   return found.trim() === 'valid';
 }
@@ -100,12 +112,12 @@ async function acceptsNewClients(shell: Session): Promise<boolean> {
   return code === 0;
 }
 
-/** The files that members name with a flag, for clients and for peers, as words for the trainee's shell. */
-async function filesOf(shell: Session, flag: string): Promise<string> {
+/** The files that members name with these flags, as words for the trainee's shell. */
+async function filesOf(shell: Session, ...flags: string[]): Promise<string> {
   const files = new Set<string>();
   for (const name of ['m1', 'm2', 'm3']) {
     const values = flagValues((await settingsFor(shell, name)).flags);
-    for (const path of [values.get(flag), values.get(`peer-${flag}`)])
+    for (const path of flags.map((flag) => values.get(flag)))
       files.add(quoted(`/members/${name}${path?.replace(accessFolder, '/tls') ?? ''}`));
   }
   return [...files].join(' ');
