@@ -105,7 +105,9 @@ function uncheckedSpace({ members }: ClusterState): string[] {
 
 /** Peer ports are often closed to everybody else. */
 function uncheckedCertificates({ certificates = [] }: ClusterState): string[] {
-  const unread = certificates.flatMap(({ whose, endsAt }) => (endsAt === undefined ? whose : []));
+  const unread = certificates.flatMap(({ whose, endsAt, isUnusable }) =>
+    endsAt === undefined && !isUnusable ? whose : [],
+  );
   return unread.length === 0
     ? []
     : [

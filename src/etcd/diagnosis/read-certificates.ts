@@ -33,9 +33,12 @@ export async function readCertificates(
         : [],
     ),
   ];
-  const shown = await Promise.all(
-    ports.map(async ({ whose, ...port }) => [whose, await shownBy(port)] as const),
+  const answers = new Map(
+    await Promise.all(
+      ports.map(async ({ whose, ...port }) => [whose, await shownBy(port)] as const),
+    ),
   );
+  const shown = [...answers].map(([whose, { chain }]) => [whose, chain] as const);
   const own = given('cert').map((chain) => ['the client certificate', chain] as const);
   const trusted = given('ca').flat();
   const known = [...shown, ...own].flatMap(([, chain]) => chain);
@@ -64,20 +67,24 @@ export async function readCertificates(
   );
   // Tools give all their authorities the same name.
   const isSigned = (whose: string): boolean =>
-    (new Map(shown).get(whose) ?? []).some((each) =>
+    (answers.get(whose)?.chain ?? []).some((each) =>
       trusted.some(({ publicKey }) => each.verify(publicKey)),
     );
   const leaves = [...shown, ...own].map(([whose, [first]]) => [whose, first] as const);
   return [...leaves, ...intermediate.values(), ...authorities].map(([whose, certificate]) => {
     const peer = listed.find(({ id, name }) => whose === peerCertificateOf(name || id));
-    if (certificate === undefined) return { whose };
+    if (certificate === undefined)
+      return { whose, ...(answers.get(whose)?.isUnusable && { isUnusable: true }) };
     const ending = { whose, endsAt: certificate.validToDate.toISOString() };
     if (isAutomatic(certificate) && !isTrusted(certificate))
       return { ...ending, isAutomatic: true };
     return {
       ...ending,
       ...(peer && trusted.length > 0 && { isSigned: isSigned(whose) }),
-      ...(peer && { commonName: /^CN=(.*)$/m.exec(certificate.subject)?.[1] ?? '' }),
+      ...(peer && {
+        commonName: /^CN=(.*)$/m.exec(certificate.subject)?.[1] ?? '',
+        beginsAt: certificate.validFromDate.toISOString(),
+      }),
       ...(peer && namesOfOthers(certificate, peer)),
       ...(peer && isForServersOnly(certificate) && { isForServersOnly: true }),
     };
@@ -97,10 +104,10 @@ export async function refusedAt(
   const isVerified = tls && tls.serverName === undefined && tls.rejectUnauthorized !== false;
   const isSecured = clientUrls.every((each) => each.startsWith('https:'));
   if (url === undefined || !isVerified || !isSecured || isElsewhere) return {};
-  const [own] = await shownBy(target);
+  const [own] = (await shownBy(target)).chain;
   if (!own || isAutomatic(own) || clientUrls.some((each) => isFor(own, each))) return {};
   // A proxy in between shows its own certificate.
-  const [announced] = await shownBy({ ...target, address });
+  const [announced] = (await shownBy({ ...target, address })).chain;
   return announced?.fingerprint256 === own.fingerprint256 ? { refusedAt: url } : {};
 }
 
@@ -112,19 +119,28 @@ function namesOfOthers(
   certificate: X509Certificate,
   { peerUrls: [url = ''] }: MemberInfo,
 ): { readonly onlyFor?: string } {
-  return isFor(certificate, url) ? {} : { onlyFor: certificate.subjectAltName ?? 'no address' };
+  return isFor(certificate, url)
+    ? {}
+    : { onlyFor: certificate.subjectAltName ?? 'a common name, which Go ignores' };
 }
 
 function isFor(certificate: X509Certificate, url: string): boolean {
   const host = new URL(url).hostname.replace(/^\[|\]$/g, '');
-  return (isIP(host) > 0 ? certificate.checkIP(host) : certificate.checkHost(host)) !== undefined;
+  return (
+    (isIP(host) > 0
+      ? certificate.checkIP(host)
+      : certificate.checkHost(host, { subject: 'never' })) !== undefined
+  );
 }
 
-/** The certificates that a port shows, its own first; empty if it cannot be reached. */
-function shownBy({
-  address,
-  tls = {},
-}: Pick<EtcdTarget, 'address' | 'tls'>): Promise<readonly X509Certificate[]> {
+interface Shown {
+  /** Its own certificate first; empty if the port cannot be reached. */
+  readonly chain: readonly X509Certificate[];
+  /** Whether etcd answered that it cannot load its certificate. */
+  readonly isUnusable: boolean;
+}
+
+function shownBy({ address, tls = {} }: Pick<EtcdTarget, 'address' | 'tls'>): Promise<Shown> {
   const { hostname, port } = new URL(`https://${address}`);
   return new Promise((resolve) => {
     const socket = connect({
@@ -133,8 +149,9 @@ function shownBy({
       ...tlsTo(address, tls),
       rejectUnauthorized: false,
     });
-    const end = (): void => {
-      resolve(chainOf(socket));
+    const end = (error?: NodeJS.ErrnoException): void => {
+      const isUnusable = error?.code === 'ERR_SSL_TLSV1_ALERT_INTERNAL_ERROR';
+      resolve({ chain: chainOf(socket), isUnusable });
       socket.destroy();
     };
     socket.setTimeout(answersWithinMs, end);

@@ -165,6 +165,10 @@ export const clusterState = z.object({
       z.object({
         whose: z.string(),
         endsAt: z.string().optional(),
+        /** Of a peer port. */
+        beginsAt: z.string().optional(),
+        /** Whether its port answers that it cannot load it. */
+        isUnusable: z.boolean().optional(),
         /** The names in the certificate of a peer port, if the address of the port is not one of them. */
         onlyFor: z.string().optional(),
         /** Of a peer port: `--peer-cert-allowed-cn` compares it. */

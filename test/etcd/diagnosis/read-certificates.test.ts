@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
-import type { AddressInfo } from 'node:net';
+import { type AddressInfo, createServer as createPlainServer } from 'node:net';
 import { connect, createServer } from 'node:tls';
 import { expect, test, vi } from 'vitest';
 import { createAuthority } from '../../../src/cluster/pods/authority.ts';
@@ -32,7 +32,12 @@ test('of several authorities, only the one that signed matters', async () => {
   const peer = { id: '1', name: 'm1', peerUrls, clientUrls: [], isLearner: false };
   const away = { ...peer, name: 'm2', peerUrls: ['https://127.0.0.1:1'] };
   expect(await readCertificates([], [peer, away])).toEqual([
-    { whose: 'the peer certificate of m1', endsAt: endsAt(own.cert), commonName: 'server' },
+    {
+      whose: 'the peer certificate of m1',
+      beginsAt: new X509Certificate(own.cert).validFromDate.toISOString(),
+      endsAt: endsAt(own.cert),
+      commonName: 'server',
+    },
     { whose: 'the peer certificate of m2' },
   ]);
   const [, theirs] = await readCertificates([{ member: 'm1', address, tls: { ca: old.ca } }]);
@@ -48,6 +53,29 @@ test('finds a peer certificate that was copied from another member', async () =>
   const peerUrls = [`https://127.0.0.1:${(server.address() as AddressInfo).port}`];
   const peer = { id: '1', name: 'm1', peerUrls, clientUrls: [], isLearner: false };
   expect(await readCertificates([], [peer])).toMatchObject([{ onlyFor: 'IP Address:10.0.0.1' }]);
+});
+
+test('a common name does not stand for an address, as in Go', async () => {
+  const authority = await createAuthority('etcd');
+  await using server = createServer(await authority.issue({ commonName: 'localhost' }));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const peerUrls = [`https://localhost:${(server.address() as AddressInfo).port}`];
+  const peer = { id: '1', name: 'm1', peerUrls, clientUrls: [], isLearner: false };
+  expect(await readCertificates([], [peer])).toMatchObject([
+    { onlyFor: 'a common name, which Go ignores' },
+  ]);
+});
+
+test('finds a port that cannot load its certificate', async () => {
+  /** The alert `internal error`, which etcd sends if the key is that of another certificate. */
+  const alert = Buffer.from('15030300020250', 'hex');
+  await using server = createPlainServer((socket) => socket.once('data', () => socket.end(alert)));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const peerUrls = [`https://127.0.0.1:${(server.address() as AddressInfo).port}`];
+  const peer = { id: '1', name: 'm1', peerUrls, clientUrls: [], isLearner: false };
+  expect(await readCertificates([], [peer])).toEqual([
+    { whose: 'the peer certificate of m1', isUnusable: true },
+  ]);
 });
 
 // github.com/etcd-io/etcd/issues/9785

@@ -1204,6 +1204,35 @@ test.each([
   expect(findings.map(({ severity }) => severity)).toEqual(severities);
 });
 
+test.each([
+  ['etcd cannot load', { isUnusable: true, endsAt: undefined }, {}, 1],
+  ['is for servers only', { isForServersOnly: true }, {}, 1],
+  ['another authority signed', { isSigned: false }, {}, 1],
+  ['is right', { isSigned: true }, {}, 0],
+  [
+    'its member started with',
+    { isForServersOnly: true, isSigned: false },
+    { startedAtMs: 3000 },
+    0,
+  ],
+  [
+    'is not used as a client',
+    { isForServersOnly: true },
+    { commandLine: ['--peer-client-cert-file'] },
+    0,
+  ],
+])('a renewed peer certificate that %s', (_, renewal, started, failures) => {
+  const valid = { beginsAt: new Date(2000).toISOString(), endsAt: '2099-01-01T00:00:00.000Z' };
+  const certificates = [
+    { whose: 'the peer certificate of m1', ...valid, isSigned: true },
+    { whose: 'the peer certificate of m2', ...valid, ...renewal },
+  ];
+  const state = { ...healthy, ...m2({ startedAtMs: 1000, ...started }), certificates };
+  expect(diagnose(state, ['certificates']).findings).toMatchObject(
+    Array.from({ length: failures }, () => ({ severity: 'failure' })),
+  );
+});
+
 test('a learner with a slow disk breaks nothing', () => {
   const changed = m2({ isLearner: true, ...doing({ syncs: slow }) });
   const { findings } = diagnose({ ...healthy, ...changed });

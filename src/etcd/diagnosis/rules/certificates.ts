@@ -22,12 +22,15 @@ export const certificates: Rule = (state) => {
     .toSorted((a, b) => a.leftMs - b.leftMs);
   const soon = left.filter(({ leftMs }) => leftMs <= soonMs);
   const unread = all.filter(({ endsAt }) => endsAt === undefined).map(({ whose }) => whose);
-  const misnamed = forOtherAddresses(state);
-  if (soon.length + misnamed.length === 0 && unread.length > 0)
+  const wrong = [
+    ...all.filter(({ isUnusable }) => isUnusable).map(unusable),
+    ...wronglyRenewed(state),
+  ];
+  if (soon.length + wrong.length === 0 && unread.length > 0)
     return { unseen: `${listed(unread)}: run this where their ports can be reached` };
   return judged(
     [
-      ...misnamed,
+      ...wrong,
       ...soon.map(({ whose, endsAt, isAutomatic, leftMs }): Problem => {
         const days = Math.floor(leftMs / dayMs);
         const when =
@@ -47,18 +50,53 @@ export const certificates: Rule = (state) => {
   );
 };
 
+type Certificate = NonNullable<ClusterState['certificates']>[number];
+
+const unusable = ({ whose }: Certificate): Problem => ({
+  severity: 'failure',
+  why: `${whose} cannot be loaded: every new connection fails`,
+  remedy: 'Check that its key belongs to it, and that etcd can read both files',
+});
+
 /** Members keep their connections after a wrong renewal. `unhealthy-member` reports one that has lost them. */
-const forOtherAddresses = ({ members, certificates: all = [] }: ClusterState): Problem[] =>
-  members.flatMap(({ name, unhealthy }) => {
-    const { whose, onlyFor } = all.find((each) => each.whose === peerCertificateOf(name)) ?? {};
-    if (onlyFor === undefined || unhealthy !== undefined || members.length === 1) return [];
-    return {
-      severity: 'failure',
-      member: name,
-      why: `${whose} is not for its address, only for ${onlyFor}: other members refuse it when they connect again`,
-      remedy: `Issue a peer certificate for the address of ${name} before any member restarts`,
-    };
-  });
+function wronglyRenewed({ members, certificates: all = [] }: ClusterState): Problem[] {
+  const ofPeers = members.map(({ name }) =>
+    all.find((each) => each.whose === peerCertificateOf(name)),
+  );
+  return members.flatMap(
+    ({ name, unhealthy, startedAtMs = Infinity, flags = [], commandLine = [] }, index) => {
+      const own = ofPeers[index];
+      if (own === undefined || unhealthy !== undefined || members.length === 1) return [];
+      const refused = (flaw: string, remedy: string): Problem => ({
+        severity: 'failure',
+        member: name,
+        why: `${own.whose} ${flaw}: other members refuse it when they connect again`,
+        remedy,
+      });
+      if (own.onlyFor !== undefined)
+        return refused(
+          `is not for its address, only for ${own.onlyFor}`,
+          `Issue a peer certificate for the address of ${name} before any member restarts`,
+        );
+      // A healthy member that started with this certificate shows that it works.
+      if (!(Date.parse(own.beginsAt ?? '') > startedAtMs)) return [];
+      const tryIt = `restart ${name} alone to see that it joins again`;
+      if (own.isForServersOnly && ![...flags, ...commandLine].some((each) => clientFile.test(each)))
+        return refused(
+          `was renewed while ${name} ran, and is for servers only`,
+          `Issue one for \`serverAuth\` and \`clientAuth\` before any member restarts. If members need no client certificate, ${tryIt}`,
+        );
+      if (own.isSigned === false && ofPeers.some((each) => each?.isSigned))
+        return refused(
+          `was renewed while ${name} ran, by another authority than that of other members`,
+          `Issue one from their authority before any member restarts. If they have trusted both since their start, ${tryIt}`,
+        );
+      return [];
+    },
+  );
+}
+
+const clientFile = /peer.client.cert.file/i;
 
 const removeFixtures =
   'etcd made it itself, and members do not verify it. For a new one, remove `fixtures` from the data directory of that member, and restart it';
