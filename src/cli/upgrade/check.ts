@@ -1,12 +1,12 @@
 import majorOf from 'semver/functions/major.js';
 import { machinesIn } from '../../cluster/attached/machines.ts';
 import { BrokenCluster, ifBroken } from '../../etcd/broken-cluster.ts';
-import { diagnose, findingText } from '../../etcd/diagnosis/diagnose.ts';
+import { findingText } from '../../etcd/diagnosis/diagnose.ts';
 import { readCluster } from '../../etcd/diagnosis/read-cluster.ts';
 import { readPrefixes } from '../../etcd/diagnosis/read-prefixes.ts';
 import type { ClusterState } from '../../etcd/diagnosis/state.ts';
 import { isKnownRelease } from '../../etcd/releases/releases.ts';
-import { preflight } from '../../etcd/upgrade/preflight.ts';
+import { preflight, preflightWarnings } from '../../etcd/upgrade/preflight.ts';
 import { readDowngrade } from '../../etcd/upgrade/read-downgrade.ts';
 import { readV2Keys } from '../../etcd/upgrade/read-v2-keys.ts';
 import { confirmedV2Keys } from '../../etcd/upgrade/rules/v2-data.ts';
@@ -64,6 +64,8 @@ export default command({
       say(refusalText(given.to, [{ rule: 'unhealthy-member', why, first: `${remedy}.` }]));
       return exitCode.violated;
     }
+    for (const finding of preflightWarnings(state, given.to))
+      warnings.write(`drill: Warning: ${visible(findingText(finding))}\n`);
     const refusals = preflight(state, given.to);
     say(resultText(state, given.to, refusals));
     if (refusals.length > 0) return exitCode.violated;
@@ -89,10 +91,6 @@ async function stateOf(given: FlagValues<typeof flags>): Promise<ClusterState> {
   // They tell a cluster of Kubernetes, where advice differs.
   const prefixes = voter && (await readPrefixes(voter));
   const state = { ...read, ...(prefixes && { prefixes }) };
-  for (const finding of diagnose(state, ['certificates']).findings)
-    // The others block the change.
-    if (finding.severity === 'warning')
-      warnings.write(`drill: Warning: ${visible(findingText(finding))}\n`);
   const v2Keys = await readV2Keys(answering);
   return {
     ...state,

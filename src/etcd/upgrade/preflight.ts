@@ -1,4 +1,5 @@
-import { diagnose, type RuleName } from '../diagnosis/diagnose.ts';
+import minorOf from 'semver/functions/minor.js';
+import { diagnose, type RatedProblem, type RuleName } from '../diagnosis/diagnose.ts';
 import { remedyText } from '../diagnosis/rule.ts';
 import type { ClusterState } from '../diagnosis/state.ts';
 import { provisionalVersion } from '../releases/releases.ts';
@@ -62,12 +63,28 @@ export function preflight(state: ClusterState, to: string): Refusal[] {
   const { findings } = diagnose(state, general);
   return [
     ...findings
-      .filter(({ rule, severity }) => !urgent.includes(rule) || severity === 'failure')
+      .filter((finding) => blocks(finding, state, to))
       .map((finding) => ({ rule: finding.rule, why: finding.why, first: remedyText(finding) })),
     ...(state.clusterVersion === provisionalVersion
       ? [unsettled]
       : rules.flatMap((rule) => rule(state, to))),
   ];
+}
+
+/** Risks that do not block the change, but matter when members restart. */
+export const preflightWarnings = (state: ClusterState, to: string): RatedProblem[] =>
+  diagnose(state, ['certificates', 'peer-address']).findings.filter(
+    (finding) => !blocks(finding, state, to),
+  );
+
+function blocks(
+  { rule, severity, member }: RatedProblem,
+  { clusterVersion }: ClusterState,
+  to: string,
+): boolean {
+  if (severity === 'failure' || !urgent.includes(rule)) return true;
+  // The cluster version changes only once the leader has asked every member at its peer port.
+  return rule === 'peer-address' && member !== undefined && minorOf(to) !== minorOf(clusterVersion);
 }
 
 const unsettled: Refusal = {

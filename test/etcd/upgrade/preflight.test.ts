@@ -1,7 +1,7 @@
 import minorOf from 'semver/functions/minor.js';
 import { describe, expect, test } from 'vitest';
 import type { ClusterState, MemberState } from '../../../src/etcd/diagnosis/state.ts';
-import { preflight } from '../../../src/etcd/upgrade/preflight.ts';
+import { preflight, preflightWarnings } from '../../../src/etcd/upgrade/preflight.ts';
 
 const member = (name: string, changed: Partial<MemberState> = {}): MemberState => ({
   name,
@@ -472,4 +472,26 @@ test.each([
   expect(preflight(state, '3.7.3').filter(({ rule }) => rule === 'own-cluster')).toHaveLength(
     count,
   );
+});
+
+test.each([
+  ['3.7.3', 1, 0],
+  ['3.6.17', 0, 1],
+])('no member reaches m3, and a change to %s: %i refusals, %i warnings', (to, refused, warned) => {
+  const names = ['m1', 'm2', 'm3'];
+  const state = cluster({
+    listed: names.map((name) => ({
+      id: name,
+      name,
+      peerUrls: [`http://${name}:2380`],
+      clientUrls: [],
+      isLearner: false,
+    })),
+    members: names.map((id) =>
+      member(id, { id, reaches: ['m1', 'm2'].filter((other) => other !== id) }),
+    ),
+  });
+  const found = { rule: 'peer-address', why: expect.stringContaining('can connect to m3') };
+  expect(preflight(state, to)).toMatchObject(Array.from({ length: refused }, () => found));
+  expect(preflightWarnings(state, to)).toMatchObject(Array.from({ length: warned }, () => found));
 });
