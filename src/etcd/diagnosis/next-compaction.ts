@@ -1,5 +1,5 @@
 import { distributionOf } from './distribution.ts';
-import { retentionOf } from './retention.ts';
+import { keptRevisions, retentionOf } from './retention.ts';
 import { lastCompaction } from './rules/compaction.ts';
 import type { ClusterState } from './state.ts';
 
@@ -9,6 +9,8 @@ const hourSeconds = 3600;
 const daySeconds = 86_400;
 /** API servers compact every 5 minutes. */
 const kubernetesSeconds = 300;
+/** So does etcd in the mode `revision`. */
+const revisionSeconds = 300;
 
 /** In how many seconds a cluster that is compacted regularly will be compacted again. */
 export function nextCompaction(state: ClusterState): {
@@ -36,9 +38,20 @@ export function nextCompaction(state: ClusterState): {
  */
 export function firstRoom(state: ClusterState): number {
   const { compactedAtMs, quietMs = 0 } = lastCompaction(state) ?? {};
+  const kept = keptRevisions(state);
+  if (kept !== undefined && compactedAtMs === 0) return secondsUntil(state, kept) + revisionSeconds;
   const retention = retentionOf(state);
   const due = retention + Math.min(hourSeconds, retention) - quietMs / 1000;
   return compactedAtMs === 0 && retention > 0 && due > 0 ? due : Infinity;
+}
+
+/** Until the cluster has this revision, if clients go on writing as while drill watched. */
+function secondsUntil({ members, revision }: ClusterState, wanted: number): number {
+  const perSecond = members.reduce(
+    (sum, { activity }) => sum + (activity ? activity.writes / activity.seconds : 0),
+    0,
+  );
+  return revision >= wanted ? 0 : (wanted - revision) / perSecond;
 }
 
 /** Undefined if it is unknown. */

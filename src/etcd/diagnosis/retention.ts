@@ -22,6 +22,14 @@ export function retentionOf(state: ClusterState): number {
   );
 }
 
+/** How many revisions etcd keeps, if it compacts by their number. Only the leader compacts. */
+export function keptRevisions({ members }: ClusterState): number | undefined {
+  const leader = members.find(({ isLeader }) => isLeader);
+  if (!leader || settingOf(leader, 'auto-compaction-mode') !== 'revision') return undefined;
+  const count = Number(settingOf(leader, 'auto-compaction-retention'));
+  return count > 0 ? count : undefined;
+}
+
 const settingOf = ({ settings, commandLine }: MemberState, name: string): string | undefined =>
   settings?.[name] ?? commandLine?.findLast((flag) => flag.startsWith(`--${name}=`))?.split('=')[1];
 

@@ -1681,3 +1681,37 @@ test.each([
     expect(diagnose({ ...healthy, ...early }, ['compaction']).findings).toHaveLength(count);
   },
 );
+
+const byRevision = (kept: string, changed: Partial<MemberState>) =>
+  all({
+    commandLine: ['--auto-compaction-mode=revision', `--auto-compaction-retention=${kept}`],
+    compactedAtMs: 0,
+    ...changed,
+  });
+
+test.each([
+  ['1000', 2000, 0],
+  ['10000', 0, 1],
+  ['100000', 2000, 0],
+  // More revisions than fit.
+  ['10000000', 2000, 1],
+  // etcd reads a time as a huge number.
+  ['1h', 2000, 1],
+  ['0', 2000, 1],
+])(
+  'a new database is full in 5 hours, keeps %s revisions, and has %i writes: %i findings',
+  (kept, writes, count) => {
+    const young = byRevision(kept, {
+      quotaBytes: 2 ** 31,
+      ...doing({ grownBytes: 4.5 * 2 ** 20, writes }),
+    });
+    const { findings } = diagnose({ ...healthy, ...young, revision: 900 }, ['growth']);
+    expect(findings).toHaveLength(count);
+  },
+);
+
+test.each([0, 5000])('the revisions that etcd must keep after %i need no compaction', (upTo) => {
+  const startedAtMs = Date.parse(takenAt) - 7_200_000;
+  const quiet = byRevision('15000', { startedAtMs, compactedRevision: upTo });
+  expect(diagnose({ ...healthy, ...quiet }, ['compaction']).findings).toEqual([]);
+});

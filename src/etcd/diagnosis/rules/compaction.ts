@@ -2,7 +2,7 @@ import { freeSpace } from '../free-space.ts';
 import { distributionOf } from '../distribution.ts';
 import { judged, type Rule } from '../rule.ts';
 import { howToCompact } from '../how-to-compact.ts';
-import { retentionOf } from '../retention.ts';
+import { keptRevisions, retentionOf } from '../retention.ts';
 import type { ClusterState } from '../state.ts';
 
 const hourMs = 3_600_000;
@@ -16,19 +16,20 @@ export const compaction: Rule = (state) => {
     return { problems: [] };
   const compacted = Math.max(0, ...members.map(({ compactedRevision = 0 }) => compactedRevision));
   const kept = revision - compacted;
+  const tooMany = manyRevisions + (keptRevisions(state) ?? 0);
   // While nobody writes, there is nothing to compact, either.
-  if (compacted > 0 && kept < manyRevisions) return { passed: 'old revisions are compacted' };
+  if (compacted > 0 && kept < tooMany) return { passed: 'old revisions are compacted' };
   const since = lastCompaction(state);
   if (since === undefined) return { unseen: 'when etcd last compacted' };
   const { how, commands } = freeSpace(state);
   const hours = Math.floor(since.quietMs / hourMs);
-  if (since.compactedAtMs === 0 && hours < 1 && revision >= manyRevisions)
+  if (since.compactedAtMs === 0 && hours < 1 && revision >= tooMany)
     return { unseen: 'when etcd last compacted, because all members have just restarted' };
   // etcd first compacts a whole retention after its start. `growth` tells whether that is too late.
   const isEarly = since.compactedAtMs === 0 && since.quietMs < 1000 * retentionOf(state);
   if (isEarly && hours >= 1) return { problems: [] };
   return judged(
-    hours < 1 || revision < manyRevisions
+    hours < 1 || revision < tooMany
       ? []
       : [
           {
