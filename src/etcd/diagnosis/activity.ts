@@ -4,6 +4,8 @@ import type { Activity } from './state.ts';
 
 /** No network on earth takes longer, there and back. */
 const longestWayMs = 400;
+/** etcd sends a snapshot in messages of this size. */
+const chunkBytes = 32 * 1024;
 
 /**
  * What a member did between two readings. Undefined if it restarted: then its counters began again. The round trips are
@@ -23,6 +25,9 @@ export function activityBetween(
   // The quickest answer only had to travel.
   const wayMs = Math.min(longestWayMs, ...answersMs);
   const handled = (method: string): number => grown('grpc_server_handled_total', `="${method}"`);
+  const puts = Math.max(1, grown('etcd_mvcc_put_total'));
+  // An event may also contain the previous value.
+  const eventBytes = (2 * grown('etcd_debugging_mvcc_total_put_size_in_bytes')) / puts;
   return {
     seconds,
     cores: grown('process_cpu_seconds_total') / seconds,
@@ -34,11 +39,14 @@ export function activityBetween(
       sumOf(later, 'etcd_disk_defrag_inflight'),
     leaderChanges: grown('etcd_server_leader_changes_seen_total'),
     sentBytes: grown('etcd_network_client_grpc_sent_bytes_total'),
+    streamedBytes:
+      eventBytes * grown('etcd_debugging_mvcc_events_total') +
+      chunkBytes * grown('grpc_server_msg_sent_total', '="Snapshot"'),
     slowRequests: grown('etcd_server_slow_apply_total'),
     reads: handled('Range'),
     writes: handled('Put') + handled('Txn') + handled('DeleteRange'),
     grownBytes: grown('etcd_mvcc_db_total_size_in_use_in_bytes'),
-    newKeys: grown('etcd_debugging_mvcc_keys_total') / Math.max(1, grown('etcd_mvcc_put_total')),
+    newKeys: grown('etcd_debugging_mvcc_keys_total') / puts,
   };
 }
 

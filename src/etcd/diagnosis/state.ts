@@ -29,6 +29,8 @@ const activity = z.object({
   leaderChanges: z.number().optional(),
   /** Sent to clients. */
   sentBytes: z.number(),
+  /** A generous estimate of the part that watches and snapshots sent. */
+  streamedBytes: z.number().optional(),
   /** Requests that took longer than 100 ms to execute. */
   slowRequests: z.number(),
   reads: z.number(),

@@ -28,3 +28,15 @@ test('has no round trip to a member that was never reached', () => {
   const activity = activityBetween({ atMs: 0, metrics: {} }, { atMs: 1000, metrics }, []);
   expect(activity?.roundTripsMs).toEqual({ a: 50 });
 });
+
+test('estimates what watches and snapshots sent', () => {
+  const metrics = {
+    etcd_debugging_mvcc_events_total: 60,
+    etcd_debugging_mvcc_total_put_size_in_bytes: 10_000,
+    etcd_mvcc_put_total: 10,
+    'grpc_server_msg_sent_total{grpc_method="Snapshot"}': 2,
+    'grpc_server_msg_sent_total{grpc_method="Range"}': 500,
+  };
+  const activity = activityBetween({ atMs: 0, metrics: {} }, { atMs: 1000, metrics }, []);
+  expect(activity?.streamedBytes).toBe(120_000 + 65_536);
+});

@@ -1715,3 +1715,14 @@ test.each([0, 5000])('the revisions that etcd must keep after %i need no compact
   const quiet = byRevision('15000', { startedAtMs, compactedRevision: upTo });
   expect(diagnose({ ...healthy, ...quiet }, ['compaction']).findings).toEqual([]);
 });
+
+test.each([
+  ['watch events', 1e9, 'slow-disk'],
+  ['reads and some watch events', 1e8, 'heavy-requests'],
+])('a member that syncs slowly and sends many %s', (_, streamedBytes, rule) => {
+  const busy = m2(doing({ sentBytes: 1e9, streamedBytes, slowRequests: 40, syncs: slow }));
+  const { findings, passed } = diagnose({ ...healthy, ...busy });
+  expect(findings).toMatchObject([{ rule, member: 'm2' }]);
+  // The share of the events is only an estimate.
+  expect(passed.map((each) => each.rule)).not.toContain('heavy-requests');
+});

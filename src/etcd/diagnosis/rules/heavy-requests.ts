@@ -11,21 +11,27 @@ export const heavyRequests: Rule = (state) => {
   if (watched.length === 0) return unwatched;
   return judgedTogether(
     state,
-    watched,
+    // An estimate cannot rule out that reads sent the bytes.
+    watched.filter(({ activity }) => !isHeavy(activity, activity.sentBytes)),
     watched
-      .filter(({ activity }) => isHeavy(activity))
-      .toSorted((a, b) => b.activity.sentBytes - a.activity.sentBytes)
-      .map(({ name, activity: { sentBytes, seconds, reads, slowRequests } }) => ({
+      .map(({ name, activity }) => ({ name, ...activity, readBytes: readBytesOf(activity) }))
+      .filter((each) => isHeavy(each, each.readBytes))
+      .toSorted((a, b) => b.readBytes - a.readBytes)
+      .map(({ name, readBytes, seconds, reads, slowRequests }) => ({
         severity: 'failure',
         member: name,
-        why: `clients read too much at once from ${name}: ${bytes(sentBytes / seconds)} per second in ${reads} reads, and ${slowRequests} requests took over 100 ms`,
+        why: `clients read too much at once from ${name}: ${bytes(readBytes / seconds)} per second in ${reads} reads, and ${slowRequests} requests took over 100 ms`,
         remedy: 'Read in pages (`limit`), and watch instead of reading again',
       })),
     'no member sends large answers',
   );
 };
 
-function isHeavy({ sentBytes, seconds, reads, writes, slowRequests }: Activity): boolean {
+/** etcd counts the bytes of reads, watches and snapshots together. */
+const readBytesOf = ({ sentBytes, streamedBytes = 0 }: Activity): number =>
+  sentBytes - streamedBytes;
+
+function isHeavy({ seconds, reads, writes, slowRequests }: Activity, sentBytes: number): boolean {
   const isLarge =
     sentBytes > most.bytesPerSecond * seconds || sentBytes > most.bytesPerAnswer * (reads + writes);
   return isLarge && reads > 0 && slowRequests >= most.slowRequests;
