@@ -32,6 +32,7 @@ export function activityBetween(
     seconds,
     cores: grown('process_cpu_seconds_total') / seconds,
     syncs: timingOf(bucketsBetween('etcd_disk_wal_fsync_duration_seconds', earlier, later)),
+    commits: timingOf(bucketsBetween('etcd_disk_backend_commit_duration_seconds', earlier, later)),
     answers: timingOf(answersMs.map((ms) => ({ fromMs: ms - wayMs, toMs: ms - wayMs, count: 1 }))),
     roundTripsMs: roundTrips(recent, last),
     defragmentations:

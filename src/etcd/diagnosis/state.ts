@@ -20,6 +20,8 @@ const activity = z.object({
   throttled: z.number().optional(),
   /** Syncs of the log. */
   syncs: timing,
+  /** Commits of the database, which may be on another disk than the log. */
+  commits: timing.optional(),
   /** Answers that need no disk and no other member, without the way to the member and back. */
   answers: timing,
   /** Round trips to other members, by their ids, as etcd measures them every 30 s. */

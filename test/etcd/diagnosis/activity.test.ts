@@ -40,3 +40,9 @@ test('estimates what watches and snapshots sent', () => {
   const activity = activityBetween({ atMs: 0, metrics: {} }, { atMs: 1000, metrics }, []);
   expect(activity?.streamedBytes).toBe(120_000 + 65_536);
 });
+
+test('times the commits of the database', () => {
+  const metrics = { 'etcd_disk_backend_commit_duration_seconds_bucket{le="0.2"}': 30 };
+  const activity = activityBetween({ atMs: 0, metrics: {} }, { atMs: 1000, metrics }, []);
+  expect(activity?.commits).toMatchObject({ count: 30, p50Ms: 100 });
+});

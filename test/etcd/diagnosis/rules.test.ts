@@ -1726,3 +1726,35 @@ test.each([
   // The share of the events is only an estimate.
   expect(passed.map((each) => each.rule)).not.toContain('heavy-requests');
 });
+
+const dataDisk = { severity: 'failure', why: expect.stringMatching(/^the data disk of m\d is/) };
+
+test.each([
+  ['one slow data disk', [300, 5, 5], 5, [{ ...dataDisk, member: 'm1', commands: [] }]],
+  ['two slow data disks', [5, 400, 300], 5, [dataDisk, dataDisk]],
+  ['only slow data disks', [300, 300, 300], 5, [{ severity: 'warning' }]],
+  ['a data disk that is a little slower', [60, 5, 5], 5, []],
+  ['a busy host', [400, 200, 250], 60, []],
+])('a cluster with %s', (_, commitsMs, syncMs, found) => {
+  const members = healthy.members.map((each, index) => ({
+    ...each,
+    ...doing({
+      syncs: { ...quick, p50Ms: syncMs },
+      commits: { count: 80, p50Ms: commitsMs[index] ?? 0, p99Ms: 500 },
+    }),
+  }));
+  expect(diagnose({ ...healthy, members }).findings).toMatchObject(found);
+});
+
+test.each([
+  ['once, if it also holds the log', { syncs: slow, commits: slow }, [/^the disk of m2 is slow/]],
+  ['not for a few slow commits', { commits: { ...slow, count: 3 } }, []],
+])('a data disk is named %s', (_, activity, whys) => {
+  const members = healthy.members.map((each) => ({
+    ...each,
+    ...doing(each.name === 'm2' ? activity : { commits: quick }),
+  }));
+  expect(diagnose({ ...healthy, members }).findings.map(({ why }) => why)).toEqual(
+    whys.map((why) => expect.stringMatching(why)),
+  );
+});

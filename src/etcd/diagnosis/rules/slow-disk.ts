@@ -8,8 +8,8 @@ import {
   type Watched,
   watchedIn,
 } from '../compare-members.ts';
-import type { Rule } from '../rule.ts';
-import type { ClusterState } from '../state.ts';
+import type { Problem, Rule } from '../rule.ts';
+import type { Activity, ClusterState } from '../state.ts';
 import { defragmentation } from './defragmentation.ts';
 import { heavyRequests } from './heavy-requests.ts';
 import { starvedCpu } from './starved-cpu.ts';
@@ -56,6 +56,7 @@ export const slowDisk: Rule = (state) => {
   const stalling = outliers(writing, longestMs, { atLeast: stallsMs, times: 3 }).filter(
     ({ name }) => slow.every((each) => each.name !== name),
   );
+  const named = new Set([...slow, ...stalling].map(({ name }) => name));
   return judgedTogether(
     state,
     writing,
@@ -74,13 +75,46 @@ export const slowDisk: Rule = (state) => {
         // Most writes do not wait for a follower.
         ...(!isLeader(state, name) && ({ severity: 'warning' } as const)),
       })),
+      ...slowDataDisks(state, synced).filter(({ member = '' }) => !named.has(member)),
     ],
     'all disks sync equally fast',
   );
 };
 
-const isWriting = ({ activity: { syncs } }: Watched): boolean =>
-  syncs.count >= leastSyncs || syncs.count * syncs.p50Ms >= leastSyncingMs;
+/** With `--wal-dir`, only commits use the data disk. They delay the clients of that member, whether it leads or not. */
+function slowDataDisks({ members }: ClusterState, synced: readonly Watched[]): Problem[] {
+  const committing = synced.filter(({ activity: { commits } }) => commits && isEnough(commits));
+  const commitMs = ({ activity }: Watched): number => activity.commits?.p50Ms ?? 0;
+  const slow = outliers(committing, commitMs, { atLeast: slowMs, times: 3 });
+  const remedy = `Move \`--data-dir\` to a dedicated fast disk${inCloud}`;
+  if (slow.length > 0)
+    return slow.map(({ name, value, usual }) => ({
+      severity: members.some((each) => each.name === name && each.isLearner)
+        ? 'warning'
+        : 'failure',
+      member: name,
+      why: `the data disk of ${name} is slow: half of its commits take ${milliseconds(value)} (others: ${milliseconds(usual)})`,
+      remedy,
+      commands: [],
+    }));
+  const usualMs = median(committing.map(commitMs));
+  const logMs = median(committing.map(({ activity }) => activity.syncs.p50Ms));
+  // A commit syncs twice, and a busy host also slows the log. Large writes can explain it, so it is only a risk.
+  return usualMs >= Math.max(2 * slowMs, 10 * logMs) && committing.length > members.length / 2
+    ? [
+        {
+          severity: 'warning',
+          why: `the data disks of most members seem slow: half of their commits take ${milliseconds(usualMs)} (syncs of the log: ${milliseconds(logMs)})`,
+          remedy,
+        },
+      ]
+    : [];
+}
+
+const isWriting = ({ activity }: Watched): boolean => isEnough(activity.syncs);
+
+const isEnough = ({ count, p50Ms }: Activity['syncs']): boolean =>
+  count >= leastSyncs || count * p50Ms >= leastSyncingMs;
 
 /** What one in 100 syncs takes. Of fewer syncs, it would be the slowest one. */
 const longestMs = ({ activity: { syncs } }: Watched): number =>
