@@ -4,6 +4,7 @@ import { BrokenCluster, ifBroken } from '../../etcd/broken-cluster.ts';
 import { findingText } from '../../etcd/diagnosis/diagnose.ts';
 import { readCluster } from '../../etcd/diagnosis/read-cluster.ts';
 import { readPrefixes } from '../../etcd/diagnosis/read-prefixes.ts';
+import { unseenAuthority } from '../../etcd/diagnosis/rules/certificates.ts';
 import type { ClusterState } from '../../etcd/diagnosis/state.ts';
 import { isKnownRelease } from '../../etcd/releases/releases.ts';
 import { preflight, preflightWarnings } from '../../etcd/upgrade/preflight.ts';
@@ -68,6 +69,8 @@ export default command({
       warnings.write(`drill: Warning: ${visible(findingText(finding))}\n`);
     const refusals = preflight(state, given.to);
     say(resultText(state, given.to, refusals));
+    const authority = unseenAuthority(state);
+    if (authority !== undefined) say(`Not checked: ${authority}.`);
     if (refusals.length > 0) return exitCode.violated;
     return isKnownRelease(given.to) ? exitCode.held : exitCode.inconclusive;
   },

@@ -1758,3 +1758,20 @@ test.each([
     whys.map((why) => expect.stringMatching(why)),
   );
 });
+
+test.each([
+  [{ isSigned: false }, true, 1],
+  [{}, false, 1],
+  [{ isSigned: true }, true, 0],
+  [{ isAutomatic: true }, false, 0],
+  // Saved by a release that did not tell who signed it.
+  [{}, true, 0],
+])('a peer certificate with %j, `--cacert` %s: %i unseen authorities', (peer, hasCa, count) => {
+  const endsAt = '2027-01-10T00:00:00.000Z';
+  const certificates = [
+    { whose: 'the peer certificate of m1', endsAt, ...peer },
+    ...(hasCa ? [{ whose: 'the certificate of the authority', endsAt }] : []),
+  ];
+  const { passed, unseen } = diagnose({ ...healthy, certificates }, ['certificates']);
+  expect([passed.length, unseen.length]).toEqual([1 - count, count]);
+});

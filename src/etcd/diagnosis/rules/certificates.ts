@@ -28,6 +28,8 @@ export const certificates: Rule = (state) => {
   ];
   if (soon.length + wrong.length === 0 && unread.length > 0)
     return { unseen: `${listed(unread)}: run this where their ports can be reached` };
+  const authority = unseenAuthority(state);
+  if (soon.length + wrong.length === 0 && authority !== undefined) return { unseen: authority };
   return judged(
     [
       ...wrong,
@@ -49,6 +51,18 @@ export const certificates: Rule = (state) => {
     `the first certificate expires on ${left[0]?.endsAt.slice(0, 10)}`,
   );
 };
+
+/** A peer port does not show its authority, which k3s and RKE2 keep apart from that of clients. */
+export function unseenAuthority({ certificates: all = [] }: ClusterState): string | undefined {
+  // States of older versions do not tell who signed.
+  const hasAuthority = all.some(({ whose }) => whose.endsWith(` the ${ofAuthority}`));
+  return all.some(
+    ({ whose, endsAt, isAutomatic, isSigned = hasAuthority }) =>
+      whose.startsWith(peerCertificateOf('')) && endsAt !== undefined && !isAutomatic && !isSigned,
+  )
+    ? 'when the authority of the peer certificates expires, because it is not in `--cacert`'
+    : undefined;
+}
 
 type Certificate = NonNullable<ClusterState['certificates']>[number];
 
