@@ -1775,3 +1775,18 @@ test.each([
   const { passed, unseen } = diagnose({ ...healthy, certificates }, ['certificates']);
   expect([passed.length, unseen.length]).toEqual([1 - count, count]);
 });
+
+test.each([
+  [59, [1, 1, 1], 'warning'],
+  [59, [1, 58, 1], 'failure'],
+  // etcd adds the size of a request to that of the file, whatever is free in it.
+  [63.5, [1, 1, 1], 'failure'],
+])('files of %d of 64 MiB, with %j MiB in use, are a %s', (size, inUse, severity) => {
+  const members = healthy.members.map((each, index) => ({
+    ...each,
+    quotaBytes: 64 * 2 ** 20,
+    dbSizeBytes: size * 2 ** 20,
+    inUseBytes: (inUse[index] ?? 0) * 2 ** 20,
+  }));
+  expect(diagnose({ ...healthy, members }, ['space']).findings).toMatchObject([{ severity }]);
+});

@@ -9,6 +9,8 @@ import type { ClusterState, MemberState } from '../state.ts';
 /** Shares of the quota. A full database stops all writes. */
 export const warnFrom = 0.8;
 const fullFrom = 0.9;
+/** The largest request that etcd accepts by default, with a reserve. */
+const requestBytes = 2 * 1024 ** 2;
 
 export const space: Rule = (state) => {
   // The alarm says it already.
@@ -33,7 +35,7 @@ export const space: Rule = (state) => {
       ? []
       : [
           {
-            severity: share >= fullFrom ? 'failure' : 'warning',
+            severity: known.some(isAlmostFull) ? 'failure' : 'warning',
             member: name,
             why: `the database of ${name} uses ${used}${mostBelow(state)}: nobody can write once it is full`,
             remedy:
@@ -45,6 +47,13 @@ export const space: Rule = (state) => {
     quotaBytes === Infinity ? 'the databases have no quota' : `the fullest database uses ${used}`,
   );
 };
+
+/** A file that is mostly free does not grow. But etcd refuses a request that does not fit between its size and the quota. */
+function isAlmostFull(member: MemberState & { readonly quotaBytes: number }): boolean {
+  const { dbSizeBytes, inUseBytes = dbSizeBytes, quotaBytes } = member;
+  const hasRoom = inUseBytes < dbSizeBytes / 2 && dbSizeBytes + requestBytes < quotaBytes;
+  return dbSizeBytes / quotaBytes >= fullFrom && !hasRoom;
+}
 
 /** The smallest quota stops the whole cluster. Undefined unless all databases have room in the largest one. */
 export function howToAlignQuotas({ members }: ClusterState): string | undefined {
