@@ -4,6 +4,8 @@ import type { Activity } from './state.ts';
 
 /** No network on earth takes longer, there and back. */
 const longestWayMs = 400;
+/** Two heartbeats. */
+const stallMs = 200;
 /** etcd sends a snapshot in messages of this size. */
 const chunkBytes = 32 * 1024;
 
@@ -24,6 +26,7 @@ export function activityBetween(
   const seconds = (last.atMs - first.atMs) / 1000;
   // The quickest answer only had to travel.
   const wayMs = Math.min(longestWayMs, ...answersMs);
+  const stallsMs = answersMs.map((ms) => ms - wayMs).filter((ms) => ms >= stallMs);
   const handled = (method: string): number => grown('grpc_server_handled_total', `="${method}"`);
   const puts = Math.max(1, grown('etcd_mvcc_put_total'));
   // An event may also contain the previous value.
@@ -34,6 +37,7 @@ export function activityBetween(
     syncs: timingOf(bucketsBetween('etcd_disk_wal_fsync_duration_seconds', earlier, later)),
     commits: timingOf(bucketsBetween('etcd_disk_backend_commit_duration_seconds', earlier, later)),
     answers: timingOf(answersMs.map((ms) => ({ fromMs: ms - wayMs, toMs: ms - wayMs, count: 1 }))),
+    stalled: Math.min(1, stallsMs.reduce((sum, ms) => sum + ms, 0) / (1000 * seconds)),
     roundTripsMs: roundTrips(recent, last),
     defragmentations:
       grown('etcd_disk_backend_defrag_duration_seconds_count') +

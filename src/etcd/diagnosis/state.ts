@@ -24,6 +24,8 @@ const activity = z.object({
   commits: timing.optional(),
   /** Answers that need no disk and no other member, without the way to the member and back. */
   answers: timing,
+  /** Share of the time in which one of these answers was very late. */
+  stalled: z.number().optional(),
   /** Round trips to other members, by their ids, as etcd measures them every 30 s. */
   roundTripsMs: z.record(z.string(), z.number()),
   defragmentations: z.number(),

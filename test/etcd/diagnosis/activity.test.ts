@@ -46,3 +46,8 @@ test('times the commits of the database', () => {
   const activity = activityBetween({ atMs: 0, metrics: {} }, { atMs: 1000, metrics }, []);
   expect(activity?.commits).toMatchObject({ count: 30, p50Ms: 100 });
 });
+
+test('tells the share of the time in which answers were very late, without the way', () => {
+  const reading = (atMs: number) => ({ atMs, metrics: {} });
+  expect(activityBetween(reading(0), reading(2000), [300, 350, 800])?.stalled).toBe(0.25);
+});

@@ -1790,3 +1790,23 @@ test.each([
   }));
   expect(diagnose({ ...healthy, members }, ['space']).findings).toMatchObject([{ severity }]);
 });
+
+test.each([
+  ['one member', [0.35, 0.02, 0], {}, ['starved-cpu']],
+  [
+    'one member, whose disk is slow, too',
+    [0.35, 0, 0],
+    { syncs: slow },
+    ['starved-cpu', 'slow-disk'],
+  ],
+  ['one member, for a moment', [0.1, 0, 0], {}, []],
+  ['a busy host', [0.4, 0.15, 0.2], {}, []],
+])('short stalls of %s', (_, shares, ofFirst, found) => {
+  const members = healthy.members.map((each, index) => ({
+    ...each,
+    ...doing({ stalled: shares[index], ...(index === 0 && ofFirst) }),
+  }));
+  expect(diagnose({ ...healthy, members }).findings).toMatchObject(
+    found.map((rule) => ({ rule, member: 'm1' })),
+  );
+});

@@ -12,7 +12,7 @@ import type { Problem, Rule } from '../rule.ts';
 import type { Activity, ClusterState } from '../state.ts';
 import { defragmentation } from './defragmentation.ts';
 import { heavyRequests } from './heavy-requests.ts';
-import { starvedCpu } from './starved-cpu.ts';
+import { alwaysStarved } from './starved-cpu.ts';
 
 const leastSyncs = 20;
 /** The slowest disks end only a few syncs in all that time. */
@@ -26,7 +26,12 @@ const inCloud = ' (in a cloud, with guaranteed IOPS)';
 
 /** Half of the syncs tell: a member without CPU time has only some slow ones. */
 export const slowDisk: Rule = (state) => {
-  const watched = watchedIn(state, defragmentation(state), heavyRequests(state), starvedCpu(state));
+  const watched = watchedIn(
+    state,
+    defragmentation(state),
+    heavyRequests(state),
+    alwaysStarved(state),
+  );
   if (watched.length === 0) return unwatched;
   // A member that is cut off writes nothing.
   const synced = watched.filter(({ activity }) => activity.syncs.count > 0);

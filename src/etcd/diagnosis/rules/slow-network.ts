@@ -14,7 +14,7 @@ import type { Problem, Rule } from '../rule.ts';
 import type { ClusterState } from '../state.ts';
 import { defragmentation } from './defragmentation.ts';
 import { heavyRequests } from './heavy-requests.ts';
-import { starvedCpu } from './starved-cpu.ts';
+import { alwaysStarved } from './starved-cpu.ts';
 
 /** Half of the usual interval between heartbeats is left for everything else. */
 const longMs = 40;
@@ -23,7 +23,12 @@ const longLinkMs = 100;
 
 /** A member is slow if all of its links are. */
 export const slowNetwork: Rule = (state) => {
-  const watched = watchedIn(state, defragmentation(state), heavyRequests(state), starvedCpu(state));
+  const watched = watchedIn(
+    state,
+    defragmentation(state),
+    heavyRequests(state),
+    alwaysStarved(state),
+  );
   if (watched.length === 0) return unwatched;
   const links = linksIn(state);
   const nearest = ({ name }: Watched): number => {

@@ -20,8 +20,32 @@ const slowMs = 100;
 /** Which no way explains. */
 const lateMs = 1000;
 
-/** A member without CPU time answers late even what it knows by heart. Its syncs take longer, too. */
+/** Share of the time in which a member answers nothing. */
+const mostStalled = 0.2;
+
+/** A stall is one answer, however long it lasts, so the median misses a member that stalls every few seconds. */
 export const starvedCpu: Rule = (state) => {
+  const steady = alwaysStarved(state);
+  if ('problems' in steady) return steady;
+  // Another rule reports a member that hangs.
+  const silent = state.members.filter(wasSilent).map(({ name }) => name);
+  const problems = outliers(
+    watchedIn(state, defragmentation(state), heavyRequests(state)),
+    ({ activity }) => activity.stalled ?? 0,
+    { atLeast: mostStalled, times: 4 },
+  )
+    .filter(({ name, standsStill }) => !standsStill && !silent.includes(name))
+    .map(({ name, value, usual }) =>
+      slowMember(state, name, {
+        why: `${name} stalls: it answers nothing for ${Math.round(100 * value)}% of the time (others: ${Math.round(100 * usual)}%)`,
+        remedy: 'Check its host for steal time, swapping and lost packets',
+      }),
+    );
+  return problems.length > 0 ? { problems } : steady;
+};
+
+/** A member without CPU time answers late even what it knows by heart. Unlike stalls, that also explains slow syncs and round trips. */
+export const alwaysStarved: Rule = (state) => {
   const watched = watchedIn(state, defragmentation(state), heavyRequests(state));
   if (watched.length === 0) return unwatched;
   const limited = watched
