@@ -124,12 +124,13 @@ function namesOfOthers(
     : { onlyFor: certificate.subjectAltName ?? 'a common name, which Go ignores' };
 }
 
-function isFor(certificate: X509Certificate, url: string): boolean {
+/** By the rules of Go. OpenSSL refuses `*.etcd`. */
+export function isFor(certificate: X509Certificate, url: string): boolean {
   const host = new URL(url).hostname.replace(/^\[|\]$/g, '');
-  return (
-    (isIP(host) > 0
-      ? certificate.checkIP(host)
-      : certificate.checkHost(host, { subject: 'never' })) !== undefined
+  if (isIP(host) > 0) return certificate.checkIP(host) !== undefined;
+  const name = host.replace(/\.$/, '');
+  return [name, name.replace(/^[^.]+\./, '*.')].some(
+    (each) => certificate.checkHost(each, { subject: 'never', wildcards: false }) !== undefined,
   );
 }
 

@@ -5,7 +5,11 @@ import { connect, createServer } from 'node:tls';
 import { expect, test, vi } from 'vitest';
 import { createAuthority } from '../../../src/cluster/pods/authority.ts';
 import { tlsTo } from '../../../src/etcd/connection.ts';
-import { readCertificates, refusedAt } from '../../../src/etcd/diagnosis/read-certificates.ts';
+import {
+  isFor,
+  readCertificates,
+  refusedAt,
+} from '../../../src/etcd/diagnosis/read-certificates.ts';
 import {
   automaticCertificate,
   certificateByIntermediate,
@@ -166,4 +170,16 @@ test('an authority that was renewed with the same key ends with its newest certi
     { whose: 'the certificate of m1' },
     { whose: 'the certificate of the authority', endsAt: ends[1] },
   ]);
+});
+
+test.each([
+  ['*.etcd', 'etcd-1.etcd', true],
+  ['*.Etcd.svc', 'etcd-1.etcd.svc.', true],
+  ['*.etcd', 'a.etcd-1.etcd', false],
+  ['*.etcd', 'etcd', false],
+  ['etcd-*.etcd.svc', 'etcd-1.etcd.svc', false],
+])('as in Go, %s is for %s: %s', async (name, host, matches) => {
+  const authority = await createAuthority('etcd');
+  const { cert } = await authority.issue({ commonName: 'm1', hosts: [name] });
+  expect(isFor(new X509Certificate(cert), `https://${host}:2380`)).toBe(matches);
 });
