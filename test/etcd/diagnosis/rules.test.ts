@@ -1810,3 +1810,20 @@ test.each([
     found.map((rule) => ({ rule, member: 'm1' })),
   );
 });
+
+test.each([
+  [
+    ['https://m2:2379', 'http://m2:2378'],
+    [{ why: expect.stringContaining('port of m2 may read') }],
+  ],
+  // It may only announce the wrong scheme.
+  [['http://m2:2379'], []],
+])('a member that requires certificates, and announces %j', (clientUrls, found) => {
+  const state = {
+    ...healthy,
+    hasAuth: false,
+    needsCertificate: true,
+    listed: listed.map((each) => (each.name === 'm2' ? { ...each, clientUrls } : each)),
+  };
+  expect(diagnose(state, ['authentication']).findings).toMatchObject(found);
+});

@@ -6,9 +6,25 @@ import { judged, type Rule } from '../rule.ts';
 export const authentication: Rule = (state) => {
   const { hasAuth = 'unknown', needsCertificate, openMembers } = state;
   if (hasAuth === true) return { passed: 'clients have to log in' };
-  if (needsCertificate) return { passed: 'clients need a certificate' };
+  const plain = (state.listed ?? [])
+    .filter(({ clientUrls }) =>
+      ['http:', 'https:'].every((scheme) => clientUrls.some((url) => url.startsWith(scheme))),
+    )
+    .map(({ name }) => name);
+  if (needsCertificate && plain.length === 0) return { passed: 'clients need a certificate' };
   if (hasAuth === 'unknown' || needsCertificate === undefined)
     return { unseen: 'whether clients have to log in' };
+  if (needsCertificate)
+    return {
+      problems: [
+        {
+          severity: 'warning',
+          why: `whoever reaches the plain client port of ${listed(plain)} may read and delete everything`,
+          remedy:
+            'Remove the `http://` addresses from `--listen-client-urls` and `--advertise-client-urls`',
+        },
+      ],
+    };
   return judged(
     [
       {
