@@ -46,6 +46,10 @@ export function parseJepsenKv(text: string): SearchOperation<KeyValueCall>[] {
   const lineOf = (content: string, at: number): Line | undefined => {
     const maps = mapsIn(content).filter((map) => /^\d+$/.test(map.get(':process') ?? ''));
     const [map] = maps;
+    if (map === undefined && /^[\s,]*:process \d/.test(content))
+      throw new DrillError(
+        `line ${at + 1} of the history continues an operation, but each must be on one line: print them with \`prn\`, not \`pprint\`.`,
+      );
     if (map === undefined) return undefined;
     const field = (name: string, form: RegExp) => form.exec(map.get(name) ?? '')?.[1];
     const client = Number(map.get(':process'));

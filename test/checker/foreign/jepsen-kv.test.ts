@@ -67,6 +67,11 @@ test.each([
   expect(judgeForeign('jepsen-kv', text, ampleBudget()).state).toBe('illegal');
 });
 
+test('refuses an operation whose process is not on its first line', () => {
+  const text = [...written, '{:type :ok,', ' :f :get,', ' :process 1}'].join('\n');
+  expect(() => parseJepsenKv(text)).toThrow('line 6 of the history continues an operation');
+});
+
 test.each([
   ['on several lines', '{:process 1,\n :type :ok,\n :f :get,\n :key "0",\n :value "y"}'],
   ['that share a line', `{:process 1, :type :ok, :f :get, :key "0", :value "x"} ${written[0]}`],
