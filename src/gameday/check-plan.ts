@@ -1,11 +1,13 @@
 import { accessSync, constants, existsSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { needsRoot } from '../backup/take/acknowledged.ts';
 import { oldestBackupMs } from '../backup/take/newest-backup.ts';
 import { backupsIn, type KeptBackup } from '../backup/take/rotate.ts';
 import { requireExternal, requirePossible } from '../cluster/attached/guard-faults.ts';
 import { whyNotWrite } from '../cluster/attached/warnings.ts';
 import type { SurveyedMember } from '../cluster/attached/survey.ts';
 import type { Login } from '../etcd/diagnosis/commands.ts';
+import { readCluster } from '../etcd/diagnosis/read-cluster.ts';
 import { neverStarted } from '../etcd/find-members.ts';
 import { faultNamed } from '../faults/registry.ts';
 import { durationMs, formatDuration } from '../lib/duration.ts';
@@ -137,6 +139,10 @@ async function possibleProblem(
 ): Promise<string | undefined> {
   const { drill, fault } = stage;
   if (fault !== undefined) return problemWith(() => requirePossible(faultNamed(fault), members));
+  if (stage.backup !== undefined) {
+    const { state } = await readCluster(members.map(({ target }) => target));
+    return state.lacksRoot ? needsRoot : undefined;
+  }
   if (drill === undefined) return undefined;
   const { external } = await settleDrill(stage);
   return problemWith(() => requireExternal(drill, external, members));

@@ -24,22 +24,28 @@ const header = { memberId: 1n, clusterId: 7n, revision: 9n };
 const day =
   'name: Day\nhypothesis: [{ check: writes }]\nstages: [{ fault: stop, for: 5s, expect: Nothing }]\n';
 
-/** One member with a quota of 10,000 bytes. It refuses every write, such as that of the lock. */
+/** One member, by default with a quota of 10,000 bytes. It refuses every write, such as that of the lock. */
 async function startMember({
   dbSize = 100n,
   isFull = false,
   others = [] as object[],
   name = 'm1',
+  sizes = {},
+  lacksRoot = false,
 } = {}) {
   const etcd = await startFakeEtcd((method) => {
     const status = { header, version: '3.7.3', leader: 1n, dbSize, dbSizeQuota: 10_000n };
     const own = { ID: 1n, name, peerURLs: ['http://127.0.0.1:1'], clientURLs: [url] };
     const alarms = isFull ? [{ memberID: 1n, alarm: AlarmType.NOSPACE }] : [];
     const answers = {
-      Status: answer(StatusResponseSchema, { ...status, dbSizeInUse: dbSize }),
+      Status: answer(StatusResponseSchema, { ...status, dbSizeInUse: dbSize, ...sizes }),
       MemberList: answer(MemberListResponseSchema, { header, members: [own, ...others] }),
       Alarm: answer(AlarmResponseSchema, { header, alarms }),
       Range: answer(RangeResponseSchema, { header }),
+      ...(lacksRoot && {
+        Authenticate: { code: 3, details: 'etcdserver: authentication failed' },
+        HashKV: { code: 7, details: 'etcdserver: permission denied' },
+      }),
     };
     return answers[method as keyof typeof answers] ?? { code: 12, details: `no ${method}` };
   });
@@ -56,6 +62,11 @@ async function serve(listener: RequestListener) {
 test.for([
   ['the NOSPACE alarm', { isFull: true, dbSize: 10_000n }, /NOSPACE[^]*defrag[^]*alarm disarm/],
   ['an almost full database', { dbSize: 9980n }, /uses (99|100)% of its quota/],
+  [
+    'a large file that is mostly free',
+    { dbSize: 92_000_000n, sizes: { dbSizeQuota: 100_000_000n, dbSizeInUse: 1n } },
+    /uses 92% of its quota/,
+  ],
 ] as const)('%s keeps a drill from writing, and the message leads out', async ([, state, why]) => {
   await using etcd = await startMember(state);
   using folder = temporaryFolder();
@@ -148,6 +159,18 @@ test('a game day without a backup names the field of the plan, not a flag', asyn
   const plan = written(folder.path, `${day}cluster: a.yaml`, 'day.yaml');
   const { stdout } = await drillHere(['gameday', 'check', plan]);
   expect(stdout).toContain('or set `backup: false` in the plan');
+});
+
+test.for([true, false])('a backup stage for a user who lacks root (%j)', async (lacksRoot) => {
+  await using etcd = await startMember({ lacksRoot });
+  using folder = temporaryFolder();
+  written(folder.path, `members: [{ endpoint: '${etcd.address}' }]`, 'a.yaml');
+  const text =
+    'name: Day\nhypothesis: [{ check: writes }]\nstages: [{ backup: b }]\ncluster: a.yaml';
+  const { stdout } = await drillHere(['gameday', 'check', written(folder.path, text, 'day.yaml')]);
+  expect(stdout).toContain(
+    lacksRoot ? '✗ Take a backup\n    Log in as a user with the role root' : '✓ Take a backup',
+  );
 });
 
 test.for(['attach', 'upgrade check --to 3.7.4', 'gameday check'])(

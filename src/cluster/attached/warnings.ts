@@ -1,6 +1,7 @@
 import type { Login } from '../../etcd/diagnosis/commands.ts';
 import { diagnose, findingText } from '../../etcd/diagnosis/diagnose.ts';
 import { readCluster } from '../../etcd/diagnosis/read-cluster.ts';
+import { fullFrom, quotaOf } from '../../etcd/diagnosis/rules/space.ts';
 import type { ClusterState } from '../../etcd/diagnosis/state.ts';
 import { describeMissing, neverStarted } from '../../etcd/find-members.ts';
 import { settingsOf } from './machines.ts';
@@ -37,8 +38,13 @@ export async function whyNotWrite(
   members: readonly SurveyedMember[],
   login: Login,
 ): Promise<string | undefined> {
-  const { findings } = diagnose(await stateOf(members, login), ['active-alarm', 'space']);
-  const [worst] = findings.filter(({ severity }) => severity === 'failure');
+  const state = await stateOf(members, login);
+  const { findings } = diagnose(state, ['active-alarm', 'space']);
+  // Also if most of the file is free: the load of a drill may fill that.
+  const isLarge = state.members.some(
+    (member) => member.dbSizeBytes >= fullFrom * (quotaOf(member) ?? Infinity),
+  );
+  const worst = findings.find(({ severity }) => severity === 'failure' || isLarge);
   return worst && findingText(worst);
 }
 

@@ -8,7 +8,7 @@ import type { ClusterState, MemberState } from '../state.ts';
 
 /** Shares of the quota. A full database stops all writes. */
 export const warnFrom = 0.8;
-const fullFrom = 0.9;
+export const fullFrom = 0.9;
 /** The largest request that etcd accepts by default, with a reserve. */
 const requestBytes = 2 * 1024 ** 2;
 
