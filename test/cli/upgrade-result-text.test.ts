@@ -77,14 +77,17 @@ test('says that the space was not checked if a member tells no quota', () => {
 });
 
 test('names the certificates that it could not read', () => {
-  const text = (endsAt?: string) => {
-    const certificates = [{ whose: 'the peer certificate of m1', ...(endsAt && { endsAt }) }];
+  const text = (endsAt?: string, isSigned?: boolean) => {
+    const certificates = [
+      { whose: 'the peer certificate of m1', isSigned, ...(endsAt && { endsAt }) },
+    ];
     return resultText({ ...facts('3.7.0'), certificates }, '3.7.4', []);
   };
   expect(text()).toContain(
     'Not checked: the peer certificate of m1, whose ports cannot be reached',
   );
-  expect(text('2036-01-01T00:00:00Z')).not.toContain('Not checked');
+  expect(text('2036-01-01T00:00:00Z', true)).not.toContain('Not checked');
+  expect(text('2036-01-01T00:00:00Z', false)).toContain('Not checked: when the authority');
 });
 
 test('says that it does not know whether the followers reach each other', () => {

@@ -4,7 +4,6 @@ import { BrokenCluster, ifBroken } from '../../etcd/broken-cluster.ts';
 import { findingText } from '../../etcd/diagnosis/diagnose.ts';
 import { readCluster } from '../../etcd/diagnosis/read-cluster.ts';
 import { readPrefixes } from '../../etcd/diagnosis/read-prefixes.ts';
-import { unseenAuthority } from '../../etcd/diagnosis/rules/certificates.ts';
 import type { ClusterState } from '../../etcd/diagnosis/state.ts';
 import { isKnownRelease } from '../../etcd/releases/releases.ts';
 import { preflight, preflightWarnings } from '../../etcd/upgrade/preflight.ts';
@@ -45,6 +44,9 @@ export default command({
     'upgrade check --on staging.yaml --to 3.7.4':
       'Also check the flags with which its hosts or containers start etcd',
   },
+  notes: [
+    'It relies on what members say about their connections. If a firewall drops packets between two followers, they notice only after about four minutes: wait that long after a change to the network.',
+  ],
   exitCodes: {
     0: 'Safe',
     1: 'Blocked',
@@ -69,8 +71,6 @@ export default command({
       warnings.write(`drill: Warning: ${visible(findingText(finding))}\n`);
     const refusals = preflight(state, given.to);
     say(resultText(state, given.to, refusals));
-    const authority = unseenAuthority(state);
-    if (authority !== undefined) say(`Not checked: ${authority}.`);
     if (refusals.length > 0) return exitCode.violated;
     return isKnownRelease(given.to) ? exitCode.held : exitCode.inconclusive;
   },

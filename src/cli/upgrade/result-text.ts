@@ -4,6 +4,7 @@ import { diagnose } from '../../etcd/diagnosis/diagnose.ts';
 import { minorVersions } from '../../etcd/releases/minor-versions.ts';
 import type { Flaw } from '../../etcd/releases/known-flaws.ts';
 import { fixesOf, flawsOf, isKnownRelease } from '../../etcd/releases/releases.ts';
+import { unseenAuthority } from '../../etcd/diagnosis/rules/certificates.ts';
 import type { ClusterState } from '../../etcd/diagnosis/state.ts';
 import { hasUncomparedValues } from '../../etcd/diagnosis/rules/different-data.ts';
 import { quotaOf } from '../../etcd/diagnosis/rules/space.ts';
@@ -104,13 +105,17 @@ function uncheckedSpace({ members }: ClusterState): string[] {
 }
 
 /** Peer ports are often closed to everybody else. */
-function uncheckedCertificates({ certificates = [] }: ClusterState): string[] {
+function uncheckedCertificates(state: ClusterState): string[] {
+  const { certificates = [] } = state;
+  const authority = unseenAuthority(state);
+  const ofAuthority = authority === undefined ? [] : [`Not checked: ${authority}.`];
   const unread = certificates.flatMap(({ whose, endsAt, isUnusable }) =>
     endsAt === undefined && !isUnusable ? whose : [],
   );
   return unread.length === 0
-    ? []
+    ? ofAuthority
     : [
+        ...ofAuthority,
         `Not checked: ${listed(unread)}, whose ports cannot be reached from here. With an expired one, a member does not join again after its restart.`,
       ];
 }
