@@ -40,7 +40,8 @@ export async function surveyPlaces(
   login: Login,
 ): Promise<SurveyedMember[]> {
   const members = await survey(await identifyMembers(places), printSteps(process.stderr));
-  for (const warning of await warningsFor(members, login))
+  const unread = members.flatMap(({ warning }) => warning ?? []);
+  for (const warning of [...unread, ...(await warningsFor(members, login))])
     warnings.write(`drill: Warning: ${visible(warning)}\n`);
   return members;
 }

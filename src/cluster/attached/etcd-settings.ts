@@ -44,6 +44,10 @@ export function namesIn(invocation: EtcdInvocation): string[] {
   ];
 }
 
+/** Whether a command runs etcd: directly, or behind a shell or `tini`. An application with `--host etcd` does not. */
+export const namesEtcd = (command: readonly string[]): boolean =>
+  /(^|(^|\s)(--|-c|exec)\s+)(\S*\/)?etcd(\s|$)/.test(command.join(' '));
+
 /** A shell may be in between: `sh -c "etcd --name $NAME"`. Variables that only the shell knows stay as they are. */
 function wordsOf({ command, environment }: EtcdInvocation): string[] {
   const expand = (whole: string, plain?: string, braced?: string, otherwise?: string): string =>

@@ -4,7 +4,7 @@ import type { Engine } from '../../docker/engine.ts';
 import { endpointOf, isLoopback, isWildcard } from '../../etcd/endpoint.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { hostIn } from '../../lib/own-address.ts';
-import { type EtcdInvocation, settingOf } from './etcd-settings.ts';
+import { type EtcdInvocation, namesEtcd, settingOf } from './etcd-settings.ts';
 import { invocationOf, readInvocation } from './read-invocation.ts';
 
 /** A running container of somebody else's that runs etcd, and how this machine reaches its client port. */
@@ -96,10 +96,6 @@ export function reach(
 const loopbackFor = (ip: string): string =>
   /^(0\.0\.0\.0|::|)$/.test(ip) ? '127.0.0.1' : hostIn(ip);
 
-/**
- * Whether a container's command starts etcd: directly, behind a shell or `tini`, or in Bitnami's image. An application with
- * `--host etcd` does not.
- */
+/** Whether a container's command starts etcd, also with a script as in Bitnami's image. */
 export const startsEtcd = (command: readonly string[]): boolean =>
-  /\/etcd\//.test(command[0] ?? '') ||
-  /(^|(^|\s)(--|-c|exec)\s+)(\S*\/)?etcd(\s|$)/.test(command.join(' '));
+  /\/etcd\//.test(command[0] ?? '') || namesEtcd(command);

@@ -43,7 +43,7 @@ export async function machinesIn(
   };
 }
 
-/** Undefined if only the endpoint of the member is known, or if its configuration file cannot be read. */
+/** Undefined if only the endpoint of the member is known, or if its settings cannot be read. */
 export async function machineOf(
   { host, container }: Place,
   info: MemberInfo,
@@ -53,7 +53,7 @@ export async function machineOf(
   const engine = await connectEngine({ env: process.env });
   const inspected = await inspectMember(engine, container);
   const invocation = await readInvocation(engine, inspected).catch(() => undefined);
-  if (invocation === undefined) return undefined;
+  if (invocation === undefined || invocation.isGuess) return undefined;
   return {
     hasOwnNetwork: inspected.HostConfig.NetworkMode !== 'host',
     settings: settingsOf(invocation),

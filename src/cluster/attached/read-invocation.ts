@@ -6,10 +6,24 @@ import { parse } from 'yaml';
 import { docker } from '../../docker/docker-errors.ts';
 import type { Engine } from '../../docker/engine.ts';
 import { DrillError } from '../../lib/errors.ts';
-import { type EtcdInvocation, settingOf } from './etcd-settings.ts';
+import { type EtcdInvocation, namesEtcd, settingOf } from './etcd-settings.ts';
+import { readProcess } from './read-process.ts';
 
-/** How a container starts etcd, with the content of its `--config-file`, which replaces all flags. */
+/** How a container starts etcd. It `isGuess` if a program in between may add settings, and the process cannot be read. */
 export async function readInvocation(
+  engine: Engine,
+  info: Docker.ContainerInspectInfo,
+): Promise<EtcdInvocation & { readonly isGuess?: boolean }> {
+  const running = /(^|\/)etcd$/.test(info.Path)
+    ? undefined
+    : await readProcess(engine.docker.getContainer(info.Id)).catch(() => undefined);
+  if (running) return running;
+  const declared = await readDeclared(engine, info);
+  return { ...declared, isGuess: !namesEtcd(declared.command) };
+}
+
+/** What Docker knows, with the content of the `--config-file`, which replaces all flags. */
+async function readDeclared(
   engine: Engine,
   info: Docker.ContainerInspectInfo,
 ): Promise<EtcdInvocation> {

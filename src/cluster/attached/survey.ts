@@ -21,6 +21,8 @@ export interface SurveyedMember extends IdentifiedMember {
   readonly invocation?: EtcdInvocation;
   /** What people must know before they break it. */
   readonly notice?: string;
+  /** What drill could not find out. */
+  readonly warning?: string;
 }
 
 /** Finds out what drill can do to each member. Changes nothing. */
@@ -95,6 +97,9 @@ async function surveyContainer(id: string, announce: Announce): Promise<Survey> 
   return {
     runsAs: `container ${info.Name.slice(1)}`,
     invocation,
+    ...(invocation.isGuess && {
+      warning: `drill cannot read the settings of etcd in ${info.Name.slice(1)}, which ${info.Path} starts. It assumes etcd's defaults, unless the container has flags or variables. Check that \`--force-new-cluster\` is not set.`,
+    }),
     lacks: {
       // The sidecar ends with the member, but the rules of the host stay.
       ...(info.HostConfig.NetworkMode === 'host' && {

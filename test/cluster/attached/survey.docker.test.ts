@@ -4,6 +4,7 @@ import type { IdentifiedMember } from '../../../src/cluster/attached/identify-me
 import { machineOf } from '../../../src/cluster/attached/machines.ts';
 import { survey } from '../../../src/cluster/attached/survey.ts';
 import { connectEngine } from '../../../src/docker/connect-engine.ts';
+import { ensureToolbox } from '../../../src/docker/images/ensure-toolbox.ts';
 import { resolveEtcdImage } from '../../../src/docker/images/resolve-etcd-image.ts';
 import { docker } from '../../fixtures/docker/docker.ts';
 import { temporaryFolder, written } from '../../fixtures/snapshots.ts';
@@ -35,4 +36,43 @@ test('reads the settings of a container from its configuration file', async () =
   } finally {
     await docker(['rm', '--force', container]);
   }
+});
+
+/** Surveys a container whose script ends with this line. A shell called etcd stands in for it. */
+async function startedBy(line: string) {
+  const announce = <T>(_: string, task: () => Promise<T>) => task();
+  const image = await ensureToolbox({ engine: await connectEngine({ env: process.env }), announce });
+  const script = `cp /bin/sh /tmp/etcd; cd /tmp; wait='touch /tmp/ready; sleep 600; :'; ${line}`;
+  const start = ['--entrypoint=sh', `--env=SCRIPT=${script}`, image, '-c', 'eval "$SCRIPT"'];
+  const container = await docker(['run', '--detach', '--network=none', '--tmpfs=/tmp:exec', ...start]);
+  try {
+    await docker(['exec', container, 'sh', '-c', 'until [ -e /tmp/ready ]; do sleep 0.1; done']);
+    const info = { id: '1', isLearner: false, peerUrls: ['http://10.0.0.1:2380'] };
+    const listed = [info, info, info];
+    const member = { name: 'm1', container, info, listed } as unknown as IdentifiedMember;
+    const place = { target: { member: 'm1', address: '' }, container };
+    await using machine = await machineOf(place, member.info);
+    return { members: await survey([member], announce), machine };
+  } finally {
+    await docker(['rm', '--force', container]);
+  }
+}
+
+const nobody = 'setpriv --reuid=65534 --regid=65534 --clear-groups';
+
+test.for([
+  'exec ./etcd -c "$wait" --election-timeout 5000 --force-new-cluster',
+  `ETCD_ELECTION_TIMEOUT=5000 ETCD_FORCE_NEW_CLUSTER=true ${nobody} ./etcd -c "$wait"; :`,
+  'echo "{ election-timeout: 5000, force-new-cluster: true }" >c.yml; exec ./etcd -c "$wait" --config-file c.yml',
+])('reads the settings that a script gives to etcd: %s', async (line) => {
+  const { members, machine } = await startedBy(line);
+  expect(specOf(members)).toMatchObject({ electionMs: 5000 });
+  expect(members[0]?.lacks.stop).toContain('--force-new-cluster');
+  expect(machine?.settings).toEqual({ 'election-timeout': '5000', 'force-new-cluster': 'true' });
+});
+
+test('says that the settings are unknown if it finds no etcd process', async () => {
+  const { members, machine } = await startedBy('eval "$wait"');
+  expect(machine).toBeUndefined();
+  expect(members[0]?.warning).toContain('cannot read the settings of etcd');
 });

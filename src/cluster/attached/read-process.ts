@@ -1,0 +1,53 @@
+import { PassThrough } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { finished } from 'node:stream/promises';
+import type Docker from 'dockerode';
+import { parse } from 'yaml';
+import { quoted } from '../../lib/advice.ts';
+import { type EtcdInvocation, settingOf } from './etcd-settings.ts';
+
+/** Prints the id and the owner of each etcd process. */
+const findEtcds = `for each in /proc/[0-9]*; do
+  read -r name <$each/comm || continue
+  case $name in etcd | etcd-[0-9]* | etcd-v[0-9]*) ;; *) continue ;; esac
+  case $(cat $each/cmdline) in '' | *"$name"gateway* | *"$name"grpc-proxy*) continue ;; esac
+  while read -r field id _; do case $field in Uid:) user=$id ;; Gid:) group=$id ;; esac; done <$each/status
+  echo "$each $user:$group"
+done; true`;
+
+const answersWithinMs = 20_000;
+const done = '\ndrill-done';
+
+/** How the etcd in a container was really started. Throws unless the container runs, and has a shell and one etcd. */
+export async function readProcess(container: Docker.Container): Promise<EtcdInvocation> {
+  const [, folder, owner] = /^(\S+) (\S+)\n$/.exec(await outputOf(container, findEtcds)) ?? [];
+  if (folder === undefined) throw new Error('the container does not run exactly one etcd');
+  // In a container, not even root may read the variables of another user.
+  const read = (path: string) => outputOf(container, `cd ${folder} && cat ${quoted(path)}`, owner);
+  const [words, variables] = await Promise.all([read('cmdline'), read('environ')]);
+  const started = {
+    command: words.split('\0').slice(0, -1),
+    environment: variables.split('\0').filter((each) => each.startsWith('ETCD_')),
+  };
+  const path = settingOf(started, 'config-file');
+  if (path === undefined) return started;
+  const file: unknown = parse(await read(path.startsWith('/') ? path : `cwd/${path}`));
+  return { ...started, file: { ...(file as object) } };
+}
+
+async function outputOf(container: Docker.Container, script: string, user = ''): Promise<string> {
+  const signal = AbortSignal.timeout(answersWithinMs);
+  const exec = await container.exec({
+    Cmd: ['sh', '-c', `{ ${script}; } 2>/dev/null && printf %s '${done}'`],
+    User: user,
+    AttachStdout: true,
+    abortSignal: signal,
+  });
+  const stream = await exec.start({ abortSignal: signal });
+  const output = new PassThrough();
+  container.modem.demuxStream(stream, output, output);
+  const ended = finished(stream, { signal, writable: false }).finally(() => output.end());
+  const [printed] = await Promise.all([text(output), ended]);
+  if (!printed.endsWith(done)) throw new Error(`the script failed: ${script}`);
+  return printed.slice(0, -done.length);
+}
