@@ -25,8 +25,11 @@ export async function lockCluster(
   undo.defer('release the lock of the cluster', async () => {
     clearInterval(renewing);
     await askAny(clients, { kind: 'lease-revoke', lease }).catch((error: unknown) => {
-      if (!messageOf(error).includes('requested lease not found')) throw error;
-      warn('The lock of the cluster expired before the end: another drill may have used it, too.');
+      warn(
+        messageOf(error).includes('requested lease not found')
+          ? 'The lock of the cluster expired before the end: another drill may have used it, too.'
+          : `The lock of the cluster could not be released. It expires about ${ttlSeconds} s after the cluster has a leader.`,
+      );
     });
   });
   const renewing = setInterval(() => {

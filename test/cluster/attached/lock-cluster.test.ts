@@ -39,10 +39,12 @@ test('a lock that expired is a warning, because nothing is left to remove', asyn
   ]);
 });
 
-test('a lock that cannot be released is a failure', async () => {
+test('a lock that cannot be released is a warning, because it expires', async () => {
   const { failures, warnings } = await released({ code: 14, details: 'etcdserver: no leader' });
-  expect(failures).toMatchObject([{ title: 'release the lock of the cluster' }]);
-  expect(warnings).toEqual([]);
+  expect(failures).toEqual([]);
+  expect(warnings).toEqual([
+    'The lock of the cluster could not be released. It expires about 10 s after the cluster has a leader.',
+  ]);
 });
 
 test('names the permission that the user lacks', async () => {
