@@ -34,6 +34,12 @@ export interface FaultReach {
   readonly scope?: Cut['scope'];
   /** Members whose process does not answer while the fault is active. */
   readonly down?: readonly string[];
+  /** Slow links, which are as good as severed once a round trip takes an election timeout. */
+  readonly delays?: readonly {
+    readonly from: string;
+    readonly to: string;
+    readonly delayMs: number;
+  }[];
 }
 
 interface FaultData extends FaultReach {

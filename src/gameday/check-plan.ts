@@ -36,11 +36,13 @@ export async function checkPlan(
   plan: Plan,
   members: readonly SurveyedMember[],
   login: Login,
+  electionMs: number,
 ): Promise<Precondition[]> {
   const absent = (members[0]?.listed ?? []).filter((each) => neverStarted(each) && !each.isLearner);
   const voters: Voters = {
     members: members.map(({ name, info }) => ({ name, isLearner: info.isLearner })),
     absent: absent.length,
+    electionMs,
   };
   const stages = await checkStages(plan, voters, members, (stage) =>
     possibleProblem(stage, members),

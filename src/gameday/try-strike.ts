@@ -14,6 +14,8 @@ import { type SettledDrill, settleDrill } from './settle-stage.ts';
 export interface Voters {
   readonly members: readonly { readonly name: string; readonly isLearner: boolean }[];
   readonly absent: number;
+  /** Default: that of etcd. */
+  readonly electionMs?: number;
 }
 
 /**
@@ -22,11 +24,12 @@ export interface Voters {
  */
 export async function problemOfStrike(
   stage: Stage,
-  { members, absent }: Voters,
+  { members, absent, electionMs }: Voters,
 ): Promise<string | undefined> {
   const { drill, fault } = stage;
   if ((drill ?? fault) === undefined) return undefined;
-  const strike = fault === undefined ? strikeOf(await settleDrill(stage), members) : byHand(stage);
+  const strike =
+    fault === undefined ? strikeOf(drill, await settleDrill(stage), members) : byHand(stage);
   const voters = members.filter(({ isLearner }) => !isLearner).map(({ name }) => name);
   const missing = Array.from({ length: absent }, (_, index) => `never started ${index}`);
   try {
@@ -34,7 +37,7 @@ export async function problemOfStrike(
       for (const random of [first, last]) {
         const faults = await build(strike, standIns(members, leader), random);
         const reaches = [{ down: missing }, ...faults.map((each) => each.atTimes ?? each)];
-        if (!keepsQuorum([...voters, ...missing], reaches))
+        if (!keepsQuorum([...voters, ...missing], reaches, electionMs))
           return 'It takes the quorum away: nobody could write. Choose fewer members.';
       }
     return drill === 'leader-transfer' && voters.length === 1
@@ -67,10 +70,11 @@ const byHand = ({ fault = '', target = 'leader', set = {} }: Stage): Strike => (
 
 /** What drills with these parameters have in common. */
 function strikeOf(
+  drill: string | undefined,
   { external = [], values = {} }: SettledDrill,
   members: Voters['members'],
 ): Strike {
-  const { mode, order, scope, target = 'leader' } = values;
+  const { mode, order, scope, percent, rtt, target = 'leader' } = values;
   const names = external.map(({ kind }) => kind.name);
   // Only drill's own ones are known here.
   const faults = names.filter((name) => faultKinds.some((kind) => kind.name === name));
@@ -78,13 +82,19 @@ function strikeOf(
   const isKnown = String(target)
     .split(',')
     .every((word) => known.includes(word));
-  const isAll = mode === 'all' || mode === 'ring' || order === 'at-once';
+  // `packet-loss` and `latency` act on all links.
+  const shaping = [
+    ...(drill === 'packet-loss' ? [`percent=${percent}`] : []),
+    ...(drill === 'latency' ? [`delay=${Math.max(1, Math.floor(Number(rtt) / 2))}ms`] : []),
+  ];
+  const isAll = shaping.length > 0 || mode === 'all' || mode === 'ring' || order === 'at-once';
   const isCut = faults.includes('partition');
   return {
     faults,
     target: isAll ? 'all' : isKnown && mode !== 'bridge' ? String(target) : 'leader',
     ...(mode === 'pair' && { towards: target === 'leader' ? 'follower' : 'leader' }),
     settings: [
+      ...shaping,
       ...(isCut && (mode === 'ring' || mode === 'bridge') ? [`shape=${mode}`] : []),
       ...(isCut && scope !== undefined ? [`scope=${scope}`] : []),
     ],

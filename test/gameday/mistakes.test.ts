@@ -156,7 +156,6 @@ test.for([
   [{ fault: 'disk-full', target: 'minority' }, 5, 'takes one target'],
   [{ fault: 'disk-full', set: { disk: 'wal' } }, 3, 'no separate wal disk'],
   [{ fault: 'delay', target: 'all' }, 3, undefined],
-  [{ fault: 'loss', target: 'all', set: { percent: 99 } }, 3, undefined],
   [{ fault: 'loss', target: 'all', set: { percent: 100 } }, 3, lost],
   [{ fault: 'partition', target: 'majority' }, 3, undefined],
   [{ fault: 'partition', target: 'all' }, 3, 'members on both sides'],
@@ -174,6 +173,18 @@ test.for([
   [{ drill: 'partition', set: { mode: 'pair' } }, 2, lost],
   [{ drill: 'flapping' }, 3, undefined],
   [{ drill: 'latency' }, 3, undefined],
+  [{ drill: 'latency', set: { rtt: '900ms' } }, 3, undefined],
+  [{ drill: 'latency', set: { rtt: '1s' } }, 3, lost],
+  [{ drill: 'packet-loss' }, 3, undefined],
+  [{ drill: 'packet-loss', set: { percent: 80 } }, 3, lost],
+  [{ fault: 'loss', target: 'all', set: { percent: 1 } }, 3, undefined],
+  [{ fault: 'loss', target: 'all', set: { percent: 39 } }, 3, undefined],
+  [{ fault: 'loss', target: 'all', set: { percent: 40 } }, 3, lost],
+  [{ fault: 'loss', target: 'leader', set: { percent: 80 } }, 3, undefined],
+  [{ fault: 'delay', target: 'all', set: { delay: '50ms' } }, 3, undefined],
+  [{ fault: 'delay', target: 'all', set: { delay: '500ms' } }, 3, lost],
+  [{ fault: 'delay', target: 'leader', set: { delay: '2s' } }, 3, undefined],
+  [{ fault: 'delay', target: 'leader', set: { delay: '900ms' } }, 2, undefined],
   [{ drill: 'leader-transfer' }, 1, 'needs more than one voting member'],
   [{ drill: 'steady-state' }, 1, undefined],
   [{ backup: 'b' }, 3, undefined],
@@ -181,6 +192,11 @@ test.for([
   const found = await problemOfStrike(stage, cluster(voters));
   if (problem === undefined) expect(found).toBeUndefined();
   else expect(found).toContain(problem);
+});
+
+test('a longer election timeout allows a longer delay', async () => {
+  const stage = { fault: 'delay', target: 'all', set: { delay: '2s' } };
+  expect(await problemOfStrike(stage, { ...cluster(3), electionMs: 5000 })).toBeUndefined();
 });
 
 test('a scenario without faults can run on one voter', async () => {

@@ -20,7 +20,7 @@ import { exitCode, messageOf } from '../../lib/errors.ts';
 import { amount, duration } from '../../report/format.ts';
 import { command } from '../command.ts';
 import { loginOf } from '../diagnose/login.ts';
-import { membersIn, requireBackup } from '../shared-cluster.ts';
+import { membersIn, requireBackup, specOf } from '../shared-cluster.ts';
 import { print } from './print.ts';
 import { advice } from '../../lib/advice.ts';
 import { flag } from '../flag.ts';
@@ -93,7 +93,7 @@ async function findingsOnRunning(plan: Plan, cluster: string): Promise<Precondit
     const members = await membersIn(cluster);
     const problem = await backupProblem(plan, cluster, members).catch(messageOf);
     const login = loginOf({ on: cluster }, process.env);
-    return [{ what: 'Backup', problem }, ...(await checkPlan(plan, members, login))];
+    return [{ what: 'Backup', problem }, ...(await checkPlan(plan, members, login, specOf(members).electionMs))];
   } catch (error) {
     return [{ what: `Cluster ${cluster}`, problem: messageOf(error) }];
   }

@@ -41,7 +41,7 @@ export interface MemberAttachment extends Attachment {
 
 /** Attaches to a running cluster that drill did not start. Its members stay as they are. */
 export async function attachCluster(attachment: Attachment): Promise<Cluster> {
-  const { engine, identity, undo, removal, nowMs, write, signal } = attachment;
+  const { engine, identity, undo, removal, nowMs, write, signal, rules, spec } = attachment;
   removal.defer(`remove the sidecars of ${identity.run}`, async () => {
     await removeRun(engine, identity.run);
   });
@@ -51,7 +51,12 @@ export async function attachCluster(attachment: Attachment): Promise<Cluster> {
   const absent = (attachment.members[0]?.listed ?? [])
     .filter((info) => neverStarted(info) && !info.isLearner)
     .map(({ id }) => id);
-  const quorum = quorumGuard([...voters, ...absent], attachment.rules.allowQuorumLoss, absent);
+  const quorum = quorumGuard(
+    [...voters, ...absent],
+    rules.allowQuorumLoss,
+    absent,
+    spec.electionMs,
+  );
   const shared = { ...attachment, tools, guardian, quorum };
   const attach = (found: SurveyedMember): Promise<Member> => {
     const { host, container, lacks } = found;
@@ -91,7 +96,7 @@ export async function attachCluster(attachment: Attachment): Promise<Cluster> {
     },
     signal,
   });
-  return guarded(cluster, attachment.members, quorum, 15_000 + extraElectionMs(attachment.spec));
+  return guarded(cluster, attachment.members, quorum, 15_000 + extraElectionMs(spec));
 }
 
 const stoppedAnswering = ({ name, clientAddress }: Member): DrillError =>

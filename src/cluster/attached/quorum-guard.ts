@@ -1,6 +1,7 @@
 import { effectOf } from '../../etcd/quorum.ts';
 import { DrillError } from '../../lib/errors.ts';
 import type { FaultReach } from '../fault.ts';
+import { parseClusterSpec } from '../spec.ts';
 
 /** Keeps a majority of a cluster intact that others use. */
 export interface QuorumGuard {
@@ -14,11 +15,12 @@ export function quorumGuard(
   members: readonly string[],
   allowQuorumLoss: boolean,
   absent: readonly string[] = [],
+  electionMs?: number,
 ): QuorumGuard {
   const broken = new Set<FaultReach>([{ down: absent }]);
   return {
     breaks(what, reach) {
-      if (keepsQuorum(members, [...broken, reach])) return void broken.add(reach);
+      if (keepsQuorum(members, [...broken, reach], electionMs)) return void broken.add(reach);
       // Checks expect elections of the members that run, so they would be wrong.
       if (absent.length > 0)
         throw new DrillError(
@@ -35,14 +37,28 @@ export function quorumGuard(
 }
 
 /** Whether one of the voting `members` can still lead. Clients that are cut off do not affect Raft. */
-export function keepsQuorum(members: readonly string[], reaches: readonly FaultReach[]): boolean {
+export function keepsQuorum(
+  members: readonly string[],
+  reaches: readonly FaultReach[],
+  electionMs = parseClusterSpec({}).electionMs,
+): boolean {
   const all = reaches.filter(({ scope }) => scope !== 'client');
   const { electable } = effectOf(members, {
-    links: all.flatMap(({ links = [] }) => links),
+    links: [...all.flatMap(({ links = [] }) => links), ...tooSlow(all, electionMs)],
     down: all.flatMap(({ down = [] }) => down),
     scope: 'peer',
     leader: null,
     term: 0,
   });
   return electable.length > 0;
+}
+
+/** Links on which a vote may come back only after the election has timed out. */
+function tooSlow(reaches: readonly FaultReach[], electionMs: number): [string, string][] {
+  const all = reaches.flatMap(({ delays = [] }) => delays);
+  const oneWayMs = (from: string, to: string): number =>
+    all.reduce((sum, each) => sum + (each.from === from && each.to === to ? each.delayMs : 0), 0);
+  return all
+    .filter(({ from, to }) => oneWayMs(from, to) + oneWayMs(to, from) >= electionMs)
+    .map(({ from, to }) => [from, to]);
 }

@@ -44,6 +44,7 @@ export const delay = defineFault({
     return {
       title: `Delay packets ${along(links)} by ${formatDuration(delayMs)}${jitter}`,
       effect: `packets ${along(links)} were delayed by ${formatDuration(delayMs)}${jitter}`,
+      atTimes: { delays: links.map(({ from, to }) => ({ from: from.name, to: to.name, delayMs })) },
       ...shapeTraffic(
         links,
         () => delayShape({ delayMs, jitterMs, distribution }),

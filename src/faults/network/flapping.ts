@@ -59,7 +59,7 @@ export function repeatedly(fault: GivenFault<HealableFault>, duty: DutyCycle): H
     undo: fault.undo,
     external: fault.external,
     targets: fault.targets,
-    atTimes: fault,
+    atTimes: fault.atTimes ?? fault,
     parameters: {
       fault: fault.name,
       on: onMs,

@@ -4,6 +4,9 @@ import { passAll } from './packet-queue.ts';
 import { type Pings, pingsFor } from './ping.ts';
 import { linksTowards, shapeTraffic } from './shape-traffic.ts';
 
+/** From this share on, the backoff of TCP keeps a link silent for many election timeouts. */
+const severingPercent = 40;
+
 export const loss = defineFault({
   name: 'loss',
   summary: 'Drop a share of the packets from the targets to their peers.',
@@ -24,7 +27,7 @@ export const loss = defineFault({
     return {
       title: `Drop ${percent}% of the packets ${along(links)}${inBursts}`,
       effect: `${percent}% of the packets ${along(links)} were lost`,
-      ...(percent === 100 && {
+      ...(percent >= severingPercent && {
         atTimes: { links: links.map(({ from, to }): [string, string] => [from.name, to.name]) },
       }),
       ...shapeTraffic(

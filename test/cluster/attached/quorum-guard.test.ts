@@ -35,3 +35,11 @@ test('a member that has never started counts, whatever the owner allows', () => 
   );
   quorumGuard([...names, 'd', '7f'], false, ['7f']).breaks('Stop a', { down: ['a'] });
 });
+
+test('adds up the delays of both directions and of several faults', () => {
+  const guard = quorumGuard(['a', 'b'], false, [], 2000);
+  guard.breaks('Delay a', { delays: [{ from: 'a', to: 'b', delayMs: 1500 }] });
+  expect(() => guard.breaks('Delay b', { delays: [{ from: 'b', to: 'a', delayMs: 500 }] })).toThrow(
+    /takes the quorum/,
+  );
+});

@@ -41,10 +41,19 @@ test('reads the settings of a container from its configuration file', async () =
 /** Surveys a container whose script ends with this line. A shell called etcd stands in for it. */
 async function startedBy(line: string) {
   const announce = <T>(_: string, task: () => Promise<T>) => task();
-  const image = await ensureToolbox({ engine: await connectEngine({ env: process.env }), announce });
+  const image = await ensureToolbox({
+    engine: await connectEngine({ env: process.env }),
+    announce,
+  });
   const script = `cp /bin/sh /tmp/etcd; cd /tmp; wait='touch /tmp/ready; sleep 600; :'; ${line}`;
   const start = ['--entrypoint=sh', `--env=SCRIPT=${script}`, image, '-c', 'eval "$SCRIPT"'];
-  const container = await docker(['run', '--detach', '--network=none', '--tmpfs=/tmp:exec', ...start]);
+  const container = await docker([
+    'run',
+    '--detach',
+    '--network=none',
+    '--tmpfs=/tmp:exec',
+    ...start,
+  ]);
   try {
     await docker(['exec', container, 'sh', '-c', 'until [ -e /tmp/ready ]; do sleep 0.1; done']);
     const info = { id: '1', isLearner: false, peerUrls: ['http://10.0.0.1:2380'] };
