@@ -4,6 +4,7 @@ import { newestOf } from '../backup/take/newest-backup.ts';
 import { backupsIn } from '../backup/take/rotate.ts';
 import { machinesIn } from '../cluster/attached/machines.ts';
 import { BrokenCluster, ifBroken } from '../etcd/broken-cluster.ts';
+import type { EtcdTarget } from '../etcd/client.ts';
 import { type Diagnosis, diagnose, diagnoseBroken } from '../etcd/diagnosis/diagnose.ts';
 import { readCluster } from '../etcd/diagnosis/read-cluster.ts';
 import { readPrefixes } from '../etcd/diagnosis/read-prefixes.ts';
@@ -87,13 +88,13 @@ async function read(given: Flags): Promise<ClusterState> {
   const named = await readTargets(given, process.env);
   if (!given.quick && process.stderr.isTTY)
     warnings.write(`Watching the cluster for ${watchMs / 1000} s …\n`);
-  const { state, voter } = await readCluster(named, {
+  const { state, voter, answering } = await readCluster(named, {
     watchMs: given.quick ? 0 : watchMs,
     comparesValues: true,
     machineOf: await machinesIn(given.on, process.env),
   });
   const prefixes = voter && (await readPrefixes(voter));
-  const backupAt = await newestBackupOf(state, given.backup ?? 'backups');
+  const backupAt = await newestBackupOf(state, answering, given.backup ?? 'backups');
   return {
     ...state,
     ...loginOf(given, process.env),
@@ -103,9 +104,13 @@ async function read(given: Flags): Promise<ClusterState> {
   };
 }
 
-async function newestBackupOf({ clusterId = '', revision }: ClusterState, folder: string) {
+async function newestBackupOf(
+  { clusterId = '', revision }: ClusterState,
+  targets: readonly EtcdTarget[],
+  folder: string,
+) {
   const backups = await backupsIn(resolve(folder)).catch(() => []);
-  const newest = newestOf(backups, { clusterId, revision, askedMs: Date.now() });
+  const newest = await newestOf(backups, { clusterId, revision, askedMs: Date.now(), targets });
   return newest?.manifest.takenAt ?? null;
 }
 

@@ -2,6 +2,7 @@ import { basename, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { isOfAnother, newestBackup, oldestBackupMs } from '../backup/take/newest-backup.ts';
+import { hasOtherHistory } from '../backup/take/other-history.ts';
 import { backupsIn } from '../backup/take/rotate.ts';
 import { verifyBackup } from '../backup/take/verify-backup.ts';
 import { readClusterFile } from '../cluster/attached/cluster-file.ts';
@@ -205,6 +206,11 @@ export async function requireBackup(
       `The newest backup, ${path}, ends at revision ${manifest.revision}, but the cluster is at ${revision}: it began anew since, or is another one`,
     );
   await verifyBackup(path);
+  const targets = members.map(({ target }) => target);
+  if (await hasOtherHistory(newest, targets))
+    refuse(
+      `The newest backup, ${path}, has other data than the cluster had at revision ${manifest.revision}: the cluster was rebuilt or restored since, or is another one`,
+    );
 }
 
 /** On a terminal, people type the name of the cluster; schedules need `--yes`. */

@@ -129,7 +129,7 @@ async function backupProblem(
 ): Promise<string | undefined> {
   if (rehearse === undefined || earlier.some(({ backup }) => backup === rehearse)) return undefined;
   const backups = await backupsIn(rehearse).catch(() => []);
-  return backupToRehearse(backups, identityOf(running), running.length === 0)
+  return (await backupToRehearse(backups, identityOf(running), running.length === 0))
     ? undefined
     : `${noBackupIn(rehearse)} Take one, or let an earlier stage do it.`;
 }

@@ -97,7 +97,7 @@ export async function wordsOf(stage: Stage, place: Place): Promise<string[] | st
     return ['train', exercise, '--without-shell', '--for', lengthOf(stage, '30m'), ...output];
   if (backup !== undefined) return ['backup', '--on', cluster, '--to', backup];
   const backups = await backupsIn(rehearse ?? '').catch(() => []);
-  const found = backupToRehearse(backups, place, isOwn);
+  const found = await backupToRehearse(backups, place, isOwn);
   if (found === undefined) return noBackupIn(rehearse);
   for (const { path } of newerDamaged(backups, found))
     place.note(`${path} is newer than the backup that was rehearsed, but incomplete.`);
@@ -115,23 +115,26 @@ export const noBackupIn = (folder = ''): string =>
   `There is no complete backup of this cluster in ${folder}.`;
 
 /** What tells which backups are of a cluster; without members, none is. */
-export const identityOf = (members: readonly Pick<IdentifiedMember, 'status'>[]): Identity => ({
+export const identityOf = (
+  members: readonly Pick<IdentifiedMember, 'status' | 'target'>[],
+): Identity => ({
   clusterId: members[0]?.status.clusterId ?? '',
   revision: Math.max(0, ...members.map(({ status }) => status.revision)),
   askedMs: Date.now(),
+  targets: members.map(({ target }) => target),
 });
 
 /**
  * The newest complete backup of the cluster. On a day that starts its own cluster, teams also rehearse the backups of
  * other ones.
  */
-export const backupToRehearse = (
+export const backupToRehearse = async (
   backups: readonly KeptBackup[],
   cluster: Identity,
   isOwn: boolean,
   nowMs = Date.now(),
-): KeptBackup | undefined =>
-  newestOf(backups, cluster, nowMs) ?? (isOwn ? newestBackup(backups, nowMs) : undefined);
+): Promise<KeptBackup | undefined> =>
+  (await newestOf(backups, cluster, nowMs)) ?? (isOwn ? newestBackup(backups, nowMs) : undefined);
 
 export const newerDamaged = (
   backups: readonly KeptBackup[],

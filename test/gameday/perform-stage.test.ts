@@ -29,7 +29,7 @@ const backup = (clusterId: string, day: number, isComplete = true): KeptBackup =
   isComplete,
 });
 
-test('rehearses the newest complete backup of this cluster', () => {
+test('rehearses the newest complete backup of this cluster', async () => {
   const survivor = backup('own', 3);
   const backups = [
     backup('own', 1),
@@ -40,23 +40,25 @@ test('rehearses the newest complete backup of this cluster', () => {
     backup('other', 4),
   ];
   const nowMs = Date.parse('2026-12-08T10:00:00.000Z');
-  const own = { clusterId: 'own', revision: 700, askedMs: nowMs };
-  expect(backupToRehearse(backups, own, false, nowMs)?.path).toBe('own-2');
-  expect(backupToRehearse(backups, own, true, nowMs)?.path).toBe('own-2');
+  const own = { clusterId: 'own', revision: 700, askedMs: nowMs, targets: [] };
+  expect((await backupToRehearse(backups, own, false, nowMs))?.path).toBe('own-2');
+  expect((await backupToRehearse(backups, own, true, nowMs))?.path).toBe('own-2');
   expect(newerDamaged(backups, backup('own', 2)).map(({ path }) => path)).toEqual(['own-3']);
   expect(newerDamaged(backups, backup('own', 4))).toEqual([]);
   const third = { ...own, clusterId: 'third' };
-  expect(backupToRehearse(backups, third, false, nowMs)).toBeUndefined();
-  expect(backupToRehearse(backups, third, true, nowMs)?.path).toBe('other-4');
+  expect(await backupToRehearse(backups, third, false, nowMs)).toBeUndefined();
+  expect((await backupToRehearse(backups, third, true, nowMs))?.path).toBe('other-4');
 });
 
-test('rehearses no backup from before the cluster lost its data, but one of the same day', () => {
+test('rehearses no backup from before the cluster lost its data, but one of the same day', async () => {
   const askedMs = Date.parse('2026-12-05T10:00:00.000Z');
-  const anew = { clusterId: 'own', revision: 150, askedMs };
+  const anew = { clusterId: 'own', revision: 150, askedMs, targets: [] };
   const nowMs = askedMs + 7 * 86_400_000;
   const [old, before] = [backup('own', 1), backup('own', 4)];
-  expect(backupToRehearse([before, old], anew, false, nowMs)).toBeUndefined();
-  expect(backupToRehearse([before, old, backup('own', 6)], anew, false, nowMs)?.path).toBe('own-6');
+  expect(await backupToRehearse([before, old], anew, false, nowMs)).toBeUndefined();
+  expect((await backupToRehearse([before, old, backup('own', 6)], anew, false, nowMs))?.path).toBe(
+    'own-6',
+  );
 });
 
 test('a backup that was taken does not hide that the data of a member differs', () => {
@@ -77,7 +79,7 @@ function placeIn(folder: string): Place {
   const cluster = join(folder, 'staging.yaml');
   const members = [1, 2, 3, 4, 5].map((port) => ({ endpoint: `127.0.0.1:${port}` }));
   writeFileSync(cluster, JSON.stringify({ members }));
-  const identity = { clusterId: 'own', revision: 100, askedMs: Date.now() };
+  const identity = { clusterId: 'own', revision: 100, askedMs: Date.now(), targets: [] };
   return { cluster, ...identity, isOwn: false, backup: false, folder, nowMs: () => 0, note() {} };
 }
 

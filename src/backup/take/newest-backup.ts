@@ -1,3 +1,5 @@
+import type { EtcdTarget } from '../../etcd/client.ts';
+import { hasOtherHistory } from './other-history.ts';
 import type { KeptBackup } from './rotate.ts';
 
 /**
@@ -30,16 +32,19 @@ export interface Identity {
   readonly clusterId: string;
   readonly revision: number;
   readonly askedMs: number;
+  /** Members whose data can be compared with a backup. */
+  readonly targets: readonly EtcdTarget[];
 }
 
 /** The newest complete backup of a cluster. If it began anew since, older ones are not of it either. */
-export function newestOf(
+export async function newestOf(
   backups: readonly KeptBackup[],
-  { clusterId, revision, askedMs }: Identity,
+  { clusterId, revision, askedMs, targets }: Identity,
   nowMs = askedMs,
-): KeptBackup | undefined {
+): Promise<KeptBackup | undefined> {
   const newest = newestBackup(backups, nowMs, clusterId);
-  return newest && !isOfAnother(newest, revision, askedMs) ? newest : undefined;
+  if (newest === undefined || isOfAnother(newest, revision, askedMs)) return undefined;
+  return (await hasOtherHistory(newest, targets)) ? undefined : newest;
 }
 
 /** drill breaks no external cluster whose newest backup is older. */

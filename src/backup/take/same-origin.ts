@@ -41,11 +41,17 @@ function nodeIn(file: SnapshotFile, { member }: Manifest): string {
 }
 
 function hasWrite(file: SnapshotFile, write: StoredKeyValue): boolean {
+  const found = writeIn(file, write);
+  return found !== undefined && recordOf(found) === recordOf(write);
+}
+
+/** What a file has for the same key and revision. */
+export function writeIn(file: SnapshotFile, write: StoredKeyValue): StoredKeyValue | undefined {
   for (const { revision, kv } of revisions(file, write.modRevision)) {
     if (revision < write.modRevision) break;
-    if (kv.key.equals(write.key)) return recordOf(kv) === recordOf(write);
+    if (kv.key.equals(write.key)) return kv;
   }
-  return false;
+  return undefined;
 }
 
 /** After a compaction of all those writes, a key still has the revision that created it. Keys with a lease come and go. */

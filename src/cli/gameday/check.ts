@@ -93,7 +93,10 @@ async function findingsOnRunning(plan: Plan, cluster: string): Promise<Precondit
     const members = await membersIn(cluster);
     const problem = await backupProblem(plan, cluster, members).catch(messageOf);
     const login = loginOf({ on: cluster }, process.env);
-    return [{ what: 'Backup', problem }, ...(await checkPlan(plan, members, login, specOf(members).electionMs))];
+    return [
+      { what: 'Backup', problem },
+      ...(await checkPlan(plan, members, login, specOf(members).electionMs)),
+    ];
   } catch (error) {
     return [{ what: `Cluster ${cluster}`, problem: messageOf(error) }];
   }
@@ -109,6 +112,6 @@ async function backupProblem(
   const neededAtMs = await backupNeededAtMs(plan);
   if (backup === false || neededAtMs === undefined) return undefined;
   await requireBackup(members, cluster, { backup }, 'set `backup: false` in the plan');
-  const newest = newestOf(await backupsIn(backup), identityOf(members));
+  const newest = await newestOf(await backupsIn(backup), identityOf(members));
   return newest && expiryProblem(newest, neededAtMs, Date.now());
 }

@@ -99,12 +99,12 @@ test('a backup with later revisions is from before the cluster began anew', () =
   expect(isOfAnother(kept(0), 8, nowMs)).toBe(false);
 });
 
-test('a cluster that began anew has no backup, however small older ones are', () => {
+test('a cluster that began anew has no backup, however small older ones are', async () => {
   const [last, older] = [kept(1), kept(2, { manifest: manifest(2, { revision: 3 }) })];
   const { clusterId } = last.manifest;
-  const at = (revision: number) => ({ clusterId, revision, askedMs: nowMs });
-  expect(newestOf([last, older], at(8))).toBeUndefined();
-  expect(newestOf([last, older], at(9))).toBe(last);
+  const at = (revision: number) => ({ clusterId, revision, askedMs: nowMs, targets: [] });
+  expect(await newestOf([last, older], at(8))).toBeUndefined();
+  expect(await newestOf([last, older], at(9))).toBe(last);
 });
 
 test('keeps files that drill did not create', async () => {

@@ -1,0 +1,66 @@
+import type { MessageInitShape } from '@bufbuild/protobuf';
+import { type EtcdClient, type EtcdTarget, openClient } from '../../etcd/client.ts';
+import { EtcdError } from '../../etcd/error.ts';
+import { KV, type RangeRequestSchema } from '../../etcd/proto/etcd_pb.js';
+import { rpc } from '../../etcd/rpc.ts';
+import { DrillError, messageOf } from '../../lib/errors.ts';
+import { recordOf, storedOf } from '../compare/key-record.ts';
+import { liveKeys } from '../snapshot/revisions.ts';
+import { openSnapshotFile, type SnapshotFile } from '../snapshot/snapshot-file.ts';
+import type { Taken } from './rotate.ts';
+import { writeIn } from './same-origin.ts';
+
+/** Of the backup, with values, and of the cluster, without. */
+const compared = { saved: 10, running: 200 };
+const deadlineMs = 5000;
+const zero = Buffer.of(0);
+
+/**
+ * Whether running members show that their cluster had other data at the revision of a backup. What was compacted,
+ * written later or cannot be read shows nothing, and neither does one member that differs from the others.
+ */
+export async function hasOtherHistory(
+  { path, manifest }: Taken,
+  targets: readonly EtcdTarget[],
+): Promise<boolean> {
+  let isOther = false;
+  for (const target of targets) {
+    await using client = openClient(target);
+    try {
+      using file = openSnapshotFile(path);
+      const differs = await differsFrom(file, manifest.revision, client);
+      if (differs === false) return false;
+      isOther ||= differs === true;
+    } catch (error) {
+      if (!(error instanceof EtcdError || error instanceof DrillError)) throw error;
+    }
+  }
+  return isOther;
+}
+
+/** Undefined if the member has not reached the revision. */
+async function differsFrom(
+  file: SnapshotFile,
+  revision: number,
+  client: EtcdClient,
+): Promise<boolean | undefined> {
+  const range = (request: MessageInitShape<typeof RangeRequestSchema>) =>
+    rpc(client, KV.method.range, { ...request, serializable: true }, deadlineMs);
+  const first = { key: zero, rangeEnd: zero, limit: BigInt(compared.running), keysOnly: true };
+  const then = await range({ ...first, revision: BigInt(revision) }).catch((error: unknown) => {
+    if (!messageOf(error).includes('has been compacted')) throw error;
+  });
+  const { header, kvs } = then ?? (await range(first));
+  if (Number(header?.revision ?? 0) < revision) return undefined;
+  // A key that was last written before the backup is in it, whatever was compacted.
+  if (kvs.map(storedOf).some((kv) => kv.modRevision <= revision && !writeIn(file, kv))) return true;
+  for (const saved of liveKeys(file).take(compared.saved)) {
+    const answer = await range({ key: saved.key, revision: BigInt(then ? revision : 0) });
+    const [found] = answer.kvs.map(storedOf);
+    const differs = found
+      ? found.modRevision <= revision && recordOf(found) !== recordOf(saved)
+      : then !== undefined;
+    if (differs) return true;
+  }
+  return false;
+}
