@@ -37,6 +37,7 @@ export default scenario(
     control: {
       set: { renew: 'clients' },
       violates: ['timeline', 'full-service-within'],
+      alongside: ['write-gap-within'],
       because: 'members with expired certificates cannot connect to each other',
     },
     cluster: { tls: true },
