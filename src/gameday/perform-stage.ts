@@ -18,7 +18,7 @@ export interface Place extends Identity {
   readonly user?: string | undefined;
   /** drill started the cluster for this day. */
   readonly isOwn: boolean;
-  /** Of a cluster that drill did not start, if it is known; infinite if it has none. */
+  /** The quota of an external cluster, if known. `Infinity` if it is switched off. */
   readonly quotaBytes?: number | undefined;
   readonly backup: Plan['backup'];
   /** The folder of the day. */

@@ -132,7 +132,7 @@ export function neverResumed(
 }
 
 /**
- * What rare writes leave of the findings about `gaps`. An outage may hide between two writes. Without writes of the load,
+ * Makes findings inconclusive if writes are too rare. An outage may hide between two writes. Without writes of the load,
  * a late one shows none either: the scenario may have sent it to an isolated member.
  */
 export function unlessRare(

@@ -52,7 +52,7 @@ test.each([
 test.each([
   ['counts while drill runs', ['setInterval', 'clearInterval'], true, 200],
   ['counts for a member without metrics', ['setInterval', 'clearInterval'], true, 404],
-  ['does not count while drill itself stands still', [], false, 200],
+  ['does not count while drill itself is stalled', [], false, 200],
 ] as const)('the time without an answer %s', async (_, running, isCounted, status) => {
   vi.useFakeTimers({ toFake: ['performance', 'setTimeout', 'clearTimeout', ...running] });
   onTestFinished(() => void vi.useRealTimers());
