@@ -38,7 +38,7 @@ function judge(run: RecordedRun): Findings {
   });
   return {
     violations: [
-      ...compareObjects('API server', listed, stored),
+      ...compareObjects(run, 'API server', listed, stored),
       ...silent.flatMap(({ isWrong, text }) => (isWrong ? text : [])),
     ].map((message) => wrongAt(readMs, message)),
     gaps: [

@@ -22,7 +22,7 @@ function judge(run: RecordedRun): Findings {
     consistent ? { member, objects: knownObjects(events), events: events.length } : [],
   );
   return {
-    violations: compareObjects('Informer', informed, stored).map((message) =>
+    violations: compareObjects(run, 'Informer', informed, stored).map((message) =>
       wrongAt(readMs, message),
     ),
     gaps: [informed.length === 0 && 'No informer followed the objects until the end'],

@@ -8,6 +8,9 @@ export interface RestoreTool {
   readonly environment: readonly string[];
 }
 
+/** More revisions than any cluster writes between a backup and its restore. */
+export const usualBump = 1_000_000_000;
+
 /** Whether its snapshots can continue the revision of the old cluster. */
 export const canBump = (version: string): boolean => supports(version, 'raised revisions');
 

@@ -1,6 +1,7 @@
 import type { RecordedClient } from '../load/recorded-client.ts';
 import { exitCode } from '../lib/errors.ts';
 import type { KeyValue } from '../record/history/operation.ts';
+import { advisedBump } from '../steps/restore-backup.ts';
 import {
   backUpThenWrite,
   choice,
@@ -60,7 +61,7 @@ export default scenario(
         await load.run(after);
       },
     );
-    if (way === 'restore') await restoreBackup(stage, backup, deletedMs);
+    if (way === 'restore') await restoreBackup(stage, backup, deletedMs, advisedBump(cluster));
     else
       await recovery(`Write them back as at revision ${revision}`, deletedMs, async (phase) => {
         const old = await phase('read', () => application.must({ ...range, revision }));

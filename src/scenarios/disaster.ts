@@ -1,4 +1,5 @@
 import { majorityWithout } from '../steps/majority-without.ts';
+import { advisedBump } from '../steps/restore-backup.ts';
 import type { Member } from '../cluster/member.ts';
 import {
   type Stage,
@@ -100,5 +101,5 @@ async function restored(stage: Stage, backup: Awaited<ReturnType<typeof backUpTh
   const lost = majorityWithout(survivor, { members: cluster.members, leader, random });
   const lostMs = nowMs();
   await using _ = await cluster.inject(dataLoss(lost));
-  await restoreBackup(stage, backup, lostMs);
+  await restoreBackup(stage, backup, lostMs, advisedBump(cluster));
 }

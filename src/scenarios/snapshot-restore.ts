@@ -1,4 +1,4 @@
-import { restoreTool } from '../etcd/restore-tool.ts';
+import { restoreTool, usualBump } from '../etcd/restore-tool.ts';
 import { ownKeys } from '../record/history/whole-range.ts';
 import {
   backUpThenWrite,
@@ -20,8 +20,6 @@ import {
 } from '../index.ts';
 
 const prefix = 'drill/kept/';
-/** The value that the operations guide of etcd recommends. */
-const bumpBy = 1_000_000_000;
 
 export default scenario(
   {
@@ -68,7 +66,7 @@ export default scenario(
   },
   async (stage) => {
     const { cluster, load, step, client, watch, random, nowMs, parameters } = stage;
-    const bump = parameters.bump === 'on' ? bumpBy : undefined;
+    const bump = parameters.bump === 'on' ? usualBump : undefined;
     for (const { image } of cluster.members) restoreTool(image.version, { bump });
     const leader = await cluster.leader();
     const stale =

@@ -1,9 +1,14 @@
 import { restoreMembers } from '../backup/restore/restore-members.ts';
 import type { Backup } from '../backup/take/take-backup.ts';
+import { canBump, usualBump } from '../etcd/restore-tool.ts';
 import type { Phase } from '../lib/phase.ts';
 import type { EpochStart } from '../record/history/epoch.ts';
 import type { Stage } from '../run/stage.ts';
 import { firstWrite, fullHealth } from './full-service.ts';
+
+/** Raises the revision where etcd can, so that API servers and other watchers read everything again. */
+export const advisedBump = ({ members }: Stage['cluster']): number | undefined =>
+  members.every(({ image }) => canBump(image.version)) ? usualBump : undefined;
 
 /**
  * Restores a backup on all members, which lost data at `lostMs`, and starts the next epoch of the history with

@@ -37,6 +37,17 @@ test('fails if only cached reads are stale', () => {
   });
 });
 
+test('names a restore that did not raise the revision as the cause', () => {
+  const events = [...running, storedObjects(stored), apiServer('m1', { ...stored, c: 7 })];
+  const start = { kind: 'restore', startedMs: 5, restoredRevision: 4, state: () => [] } as const;
+  const summaryAfter = (more: object) =>
+    apiServersCurrent().judge(runOf({ events, epochStarts: [{ ...start, ...more }] })).summary;
+  expect(summaryAfter({})).toContain(
+    'gone: c. The revision was not raised for epoch 2 (restored at revision 4)',
+  );
+  expect(summaryAfter({ bumpedTo: 1000 })).toMatch(/gone: c$/);
+});
+
 const silent = { consistent: undefined, cached: undefined, error: 'HTTP 500' };
 
 test('fails if an API server does not answer although its member runs', () => {

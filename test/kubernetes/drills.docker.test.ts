@@ -19,6 +19,7 @@ test.each([
   ['kill'],
   ['rolling-restart'],
   ['snapshot-restore'],
+  ['disaster'],
   ['member-replace'],
   ['restore-one-member'],
 ])('%s passes', async (...words) => {

@@ -1,4 +1,6 @@
 import { listed } from '../../lib/listed.ts';
+import { epochTitle } from '../../record/history/epoch.ts';
+import type { RecordedRun } from '../../record/journal/recorded-run.ts';
 import { agreesWithinMs, type Objects } from '../../record/objects.ts';
 import type { Violation } from '../../record/verdict.ts';
 import { amount } from '../../report/format.ts';
@@ -21,8 +23,17 @@ export const wrongAt = (t: number, message: string): Violation =>
     limitMs: agreesWithinMs / 2,
   });
 
+/** The usual cause of stale objects, if the run has it, for the end of the first message. */
+function revisionsReused({ history }: RecordedRun): string {
+  const starts = history.epochStarts ?? [];
+  const last = starts.at(-1);
+  if (last === undefined || last.bumpedTo !== undefined) return '';
+  return `. The revision was not raised for ${epochTitle(starts.length + 1, last)}, so API servers trust their old caches until they restart`;
+}
+
 /** How answers differ from what etcd has. Equal differences are told once: `Informers of m1 and m2: 1 object missing: m3-7`. */
 export function compareObjects(
+  run: RecordedRun,
   who: 'API server' | 'Informer',
   shown: readonly Shown[],
   stored: Objects,
@@ -30,13 +41,15 @@ export function compareObjects(
   const found = shown.flatMap(({ member, how, objects }) =>
     differences(objects, stored).map((difference) => ({ member, how, difference })),
   );
-  return [...Map.groupBy(found, ({ difference }) => difference)].map(([difference, same]) => {
-    const members = [...new Set(same.map(({ member }) => member))];
-    const [how, another] = new Set(same.map((each) => each.how));
-    const where = how === undefined || another !== undefined ? '' : ` ${how}`;
-    const subject = `${who}${members.length === 1 ? '' : 's'} of ${listed(members)}`;
-    return `${subject}${where}: ${difference}`;
-  });
+  return [...Map.groupBy(found, ({ difference }) => difference)].map(
+    ([difference, same], index) => {
+      const members = [...new Set(same.map(({ member }) => member))];
+      const [how, another] = new Set(same.map((each) => each.how));
+      const where = how === undefined || another !== undefined ? '' : ` ${how}`;
+      const subject = `${who}${members.length === 1 ? '' : 's'} of ${listed(members)}`;
+      return `${subject}${where}: ${difference}${index === 0 ? revisionsReused(run) : ''}`;
+    },
+  );
 }
 
 function differences(objects: Objects, stored: Objects): string[] {

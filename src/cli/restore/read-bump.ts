@@ -1,5 +1,5 @@
 import type { SettledRestore } from '../../backup/restore/settle-plan.ts';
-import { canBump } from '../../etcd/restore-tool.ts';
+import { canBump, usualBump } from '../../etcd/restore-tool.ts';
 import { DrillError } from '../../lib/errors.ts';
 
 /** The value of `--bump-revision`; etcd takes it only together with `--mark-compacted`. */
@@ -11,9 +11,6 @@ export function readBump(bump: number | undefined, markCompacted: boolean): numb
       : '`--bump-revision` needs `--mark-compacted`: without it, watchers of old revisions wait forever.',
   );
 }
-
-/** More revisions than any cluster writes between a backup and its restore. */
-export const usualBump = 1_000_000_000;
 
 /** API servers that keep running trust what they remember, unless the revision is raised. */
 export function raisedForKubernetes(settled: SettledRestore): SettledRestore {

@@ -9,13 +9,13 @@ import {
   verifyBackup,
 } from '../../../backup/take/verify-backup.ts';
 import { releaseToChoose } from '../../../etcd/releases/releases.ts';
-import { canBump } from '../../../etcd/restore-tool.ts';
+import { canBump, usualBump } from '../../../etcd/restore-tool.ts';
 import { quoted } from '../../../lib/advice.ts';
 import { DrillError } from '../../../lib/errors.ts';
 import { visible } from '../../../report/format.ts';
 import { commandLine } from '../../command-line.ts';
 import { inheritedLines, quotaLines, sourceLines, verifyFlags } from '../plan-lines.ts';
-import { readBump, usualBump } from '../read-bump.ts';
+import { readBump } from '../read-bump.ts';
 import { restoreCommand } from '../restore-command.ts';
 import { type RestoreFlags, restoreFlags } from '../restore-flags.ts';
 import { kubeadmSteps } from './kubeadm.ts';
