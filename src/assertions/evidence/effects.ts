@@ -32,7 +32,7 @@ export function putsOf({ request }: Operation): { readonly key: string; readonly
 
 /** Whether `key` lies in etcd's range `[from, end)`; `'\0'` as end means every key from `from` on. */
 export function inRange(key: string, from: string, end: string | undefined): boolean {
-  if (end === undefined) return key === from;
+  if (!end) return key === from;
   return compareKeys(key, from) >= 0 && (end === '\0' || compareKeys(key, end) < 0);
 }
 

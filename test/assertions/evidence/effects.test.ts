@@ -48,6 +48,8 @@ describe('effectsOf', () => {
 test.each([
   ['b', 'b', undefined, true],
   ['b', 'a', undefined, false],
+  ['b', 'b', '', true],
+  ['b', 'a', '', false],
   ['b', 'a', 'c', true],
   ['c', 'a', 'c', false],
   ['z', 'a', '\0', true],
