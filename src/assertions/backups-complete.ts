@@ -1,6 +1,11 @@
 import { firstRevision, epochsOf, type Epoch } from '../record/history/epoch.ts';
 import type { Operation } from '../record/history/operation.ts';
-import { observed, type Observed, type RecordedRun } from '../record/journal/recorded-run.ts';
+import {
+  eventsOf,
+  observed,
+  type Observed,
+  type RecordedRun,
+} from '../record/journal/recorded-run.ts';
 import { amount, sentenceCase } from '../report/format.ts';
 import { describeOperation, defineCheck, type Findings } from './assertion.ts';
 import { differences } from './evidence/differences.ts';
@@ -21,6 +26,11 @@ export const backupsComplete = defineCheck(
 function judge(run: RecordedRun): Findings {
   const backups = observed(run, 'backup');
   const refused = observed(run, 'backup-refused');
+  if (
+    backups.length === 0 &&
+    eventsOf(run, 'observation').some(({ name }) => name === 'backup-saved')
+  )
+    return { gaps: ['`saveBackup` does not record what a backup holds. Take one with `backUp`'] };
   if (backups.length + refused.length === 0) return { skipped: 'No backup was taken' };
   const judged = epochsOf(run.history).flatMap((epoch) => {
     const { number, start, next } = epoch;

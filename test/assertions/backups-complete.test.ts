@@ -209,3 +209,15 @@ test('compares only the keys of drill if API servers write, too', () => {
   expect(statusOf(['drill/a', '1', 3])).toBe('held');
   expect(statusOf()).toBe('violated');
 });
+
+test('is inconclusive if the only backup was saved without its contents', () => {
+  const saved = { type: 'observation', t: 3000, name: 'backup-saved', data: {} } as const;
+  for (const events of [[saved], [refused, saved]])
+    expect(judge(runOf({ events, operations, watch }))).toMatchObject({
+      status: 'inconclusive',
+      summary: '`saveBackup` does not record what a backup holds. Take one with `backUp`',
+    });
+  const checked = backup(2, [['a', '1', 2]]);
+  const early = operations.slice(0, 1);
+  expect(judge(runOf({ events: [saved, checked], operations: early, watch })).status).toBe('held');
+});
