@@ -50,7 +50,7 @@ export function createStage(
   };
   const waiting = (within: Duration) => ({ withinMs: durationMs(within), signal });
   let grants = 0;
-  recordAdmin(cluster, nowMs, (heir, beganMs) => observe('transfer', { beganMs }, heir));
+  recordAdmin(cluster, nowMs, observe);
   return {
     cluster,
     load: {

@@ -1,21 +1,23 @@
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Member } from '../cluster/member.ts';
+import { patientMs } from '../etcd/admin.ts';
 import { EtcdError } from '../etcd/error.ts';
+import type { Stage } from './stage.ts';
 
 /**
  * Records what a scenario does with `member.admin`. The election of a member that was asked to lead is not needless,
- * and a member that was removed does not crash.
+ * a member that was removed does not crash, and one that is defragmented does not answer.
  */
 export function recordAdmin(
   cluster: Pick<Cluster, 'members' | 'onMembership' | 'expel'>,
   nowMs: () => number,
-  onTransfer: (heir: Member, beganMs: number) => void,
+  observe: Stage['observe'],
 ): void {
   const followed = new Set<Member>();
   const follow = (): void => {
     for (const member of cluster.members.filter((each) => !followed.has(each))) {
       followed.add(member);
-      const { moveLeader, memberRemove, memberList } = { ...member.admin };
+      const { moveLeader, memberRemove, memberList, defragment } = { ...member.admin };
       member.admin.moveLeader = async (to, deadlineMs) => {
         // A member that does not answer is not elected either.
         let heir = await memberWith(to, cluster.members).catch(() => undefined);
@@ -26,8 +28,16 @@ export function recordAdmin(
           if (wasRefused(error)) heir = undefined;
           throw error;
         } finally {
-          if (heir) onTransfer(heir, beganMs);
+          if (heir) observe('transfer', { beganMs }, heir);
         }
+      };
+      member.admin.defragment = async (deadlineMs) => {
+        const before = await sizeOf(member, 'beforeBytes');
+        const startedMs = nowMs();
+        await defragment(deadlineMs);
+        const times = { startedMs, durationMs: nowMs() - startedMs };
+        const after = await sizeOf(member, 'afterBytes');
+        observe('defragmented', { ...times, ...before, ...after }, member);
       };
       member.admin.memberRemove = async (id) => {
         const listed = (await memberList({ linearizable: false })).find((each) => each.id === id);
@@ -38,6 +48,12 @@ export function recordAdmin(
   };
   follow();
   cluster.onMembership(follow);
+}
+
+/** Empty if it is unknown. A frozen member is not asked, so that the defragmentation waits for it instead. */
+async function sizeOf({ admin, state }: Member, name: string): Promise<Record<string, number>> {
+  const status = state === 'running' && (await admin.status(patientMs).catch(() => undefined));
+  return status ? { [name]: status.dbSizeBytes } : {};
 }
 
 /** After any other error, such as a timeout, the transfer may have begun. */

@@ -24,7 +24,7 @@ test('records the heir once after each transfer, also of a member that joins', a
   recordAdmin(
     cluster,
     () => 0,
-    ({ name }) => happened.push(name),
+    (_name, _data, heir) => happened.push(heir?.name ?? ''),
   );
   members.push(m2);
   joined?.();
@@ -51,11 +51,11 @@ test.each([
     };
     const m1 = { name: 'm1', admin } as unknown as Member;
     const cluster = { members: [m1], onMembership: () => undefined, expel: async () => undefined };
-    const recorded: number[] = [];
+    const recorded: unknown[] = [];
     recordAdmin(
       cluster,
       () => nowMs,
-      (_, beganMs) => recorded.push(beganMs),
+      (_, { beganMs }) => recorded.push(beganMs),
     );
     await expect(m1.admin.moveLeader('1')).rejects.toThrow(message);
     expect(recorded).toEqual(began);
@@ -77,4 +77,24 @@ test('expels a member that a scenario removes, and leaves strangers to etcd', as
   );
   for (const id of ['1', '9']) await m1.admin.memberRemove(id);
   expect(happened).toEqual(['expelled m1', 'removed 9']);
+});
+
+test.each([
+  ['running', { beforeBytes: 900, afterBytes: 300 }],
+  ['paused', {}],
+])('records the defragmentation of a %s member', async (state, sizes) => {
+  let [nowMs, dbSizeBytes] = [100, 900];
+  const admin = {
+    status: async () => ({ dbSizeBytes }),
+    defragment: async () => void ([nowMs, dbSizeBytes] = [150, 300]),
+  };
+  const m1 = { name: 'm1', state, admin } as unknown as Member;
+  const recorded: unknown[] = [];
+  recordAdmin(
+    { members: [m1], onMembership: () => undefined, expel: async () => undefined },
+    () => nowMs,
+    (...observation) => recorded.push(observation),
+  );
+  await m1.admin.defragment();
+  expect(recorded).toEqual([['defragmented', { startedMs: 100, durationMs: 50, ...sizes }, m1]]);
 });
