@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { CutEffect } from '../etcd/quorum.ts';
 import { faultsOf, type Fault } from '../facts/faults.ts';
-import { stopsOf } from '../facts/stops.ts';
+import { firstStopOf } from '../facts/stops.ts';
 import {
   gapsOver,
   lengthOf,
@@ -70,11 +70,11 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
   });
 }
 
-/** In a run without faults, the limit is for members that the scenario itself took down. */
+/** In a run without faults, the limit is for members that the scenario itself took down or removed. */
 function judgeStops(run: RecordedRun, boundMs: number): Findings {
-  const [first] = stopsOf(run);
+  const first = firstStopOf(run);
   if (first === undefined) return { skipped: 'No fault was injected' };
-  const event = `${first.member} was ${first.state}`;
+  const event = first.text;
   const since = { startMs: first.t, endMs: Infinity, mayBeIdle: true };
   const [gap] = writeGaps(run, [since], quorumStopped(run));
   if (gap === undefined || gap.attempted === 0)

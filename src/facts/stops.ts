@@ -8,3 +8,14 @@ export function stopsOf(run: RecordedRun): JournalEventOf<'member.state'>[] {
     ({ t, state }) => t < loadEndMs && ['killed', 'paused', 'stopped'].includes(state),
   );
 }
+
+/** When the scenario first took a member down or removed it. */
+export function firstStopOf(run: RecordedRun): { t: number; text: string } | undefined {
+  const [first] = [
+    ...stopsOf(run),
+    ...eventsOf(run, 'membership').flatMap(({ t, member, standing }) =>
+      standing === 'out' ? { t, member, state: 'removed' } : [],
+    ),
+  ].toSorted((one, other) => one.t - other.t);
+  return first && { t: first.t, text: `${first.member} was ${first.state}` };
+}

@@ -621,6 +621,25 @@ test('a majority that is missing because voters were added explains no outage', 
   expect(judge(runOf({ events: killed, operations })).status).toBe('violated');
 });
 
+test('the restart of a forced cluster does not split the outage after a loss of data', () => {
+  const events: JournalEvent[] = [
+    ...load({ endMs: 40_000 }),
+    ...powerLossEvents(['m1', 'm3'], 30_000).filter(({ t }) => t !== 15_010),
+    memberState('m2', 'killed', 11_000),
+    memberState('m2', 'starting', 12_000),
+    membership('m1', 'out', 13_000),
+    membership('m3', 'out', 13_050),
+    memberState('m2', 'stopped', 13_100),
+    memberState('m2', 'starting', 15_000),
+    { type: 'observation', t: 17_000, name: 'epoch', data: { startedMs: 12_000 } },
+  ];
+  const operations = [...steady('m2', 8000, 10_000), ...steady('m2', 17_000, 40_000)];
+  expect(judge(runOf({ events, operations }))).toMatchObject({
+    status: 'violated',
+    summary: 'Writes resumed after 7.1 s (limit 5 s): "cut the power"',
+  });
+});
+
 test('a step that stops a member excuses an outage at once, a crash never', () => {
   const cut = faultEvents({ cut: isolate(['m2']), injectedMs: 32_600, healingMs: 37_600 });
   const operations = [put('k', 0, { at: 32_000 }), put('k', 1, { at: 34_300 })];
@@ -778,6 +797,14 @@ describe('the scenario takes members down itself', () => {
     expect(judged(events, 10_000, 18_000)).toBe('violated');
     expect(judged(events, 10_000, 11_000)).toBe('held');
     expect(judged([...down(['m1', 'm2'], 10_000, 17_000), ...later], 10_000, 18_000)).toBe('held');
+  });
+
+  test('judges the removal of a member', () => {
+    const removed = membership('m1', 'out', 10_000);
+    for (const events of [[removed], [removed, ...later]]) {
+      expect(judged(events, 10_000, 18_000)).toBe('violated');
+      expect(judged(events, 10_000, 11_000)).toBe('held');
+    }
   });
 
   test('a later stop of the majority does not hide the outage', () => {

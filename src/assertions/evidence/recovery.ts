@@ -1,5 +1,5 @@
 import type { Fault } from '../../facts/faults.ts';
-import { stopsOf } from '../../facts/stops.ts';
+import { firstStopOf } from '../../facts/stops.ts';
 import {
   gapsOver,
   lengthOf,
@@ -55,7 +55,7 @@ export function recoveries(
   // A write is only possible once the quorum is back, whether a fault took it or a planned stop. Under a fault nothing
   // else explains a missing majority, such as voters that were added.
   const impossible = [...quorumCut(run), ...quorumStoppedBySteps(run)];
-  const calm = calmSpans(broken, quorumStopped(run), stopsOf(run)[0]?.t);
+  const calm = calmSpans(broken, quorumStopped(run), firstStopOf(run)?.t);
   const gaps = writeGaps(run, [...broken, ...calm], impossible);
   const found = windows.flatMap((window, index) => {
     const gap = gaps[index];

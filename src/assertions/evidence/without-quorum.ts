@@ -73,11 +73,13 @@ export function quorumStoppedBySteps(run: RecordedRun): TimeSpan[] {
       isByFault(event),
   );
   const anyway = quorumStopped({ ...run, events }, ['exited', 'stopped']);
+  const epochs = eventsOf(run, 'observation').filter(({ name }) => name === 'epoch');
   let lostUntilMs = -Infinity;
   return quorumStopped(run).filter((span) => {
     // Steps also repair what faults did, and the quorum does not return in between.
     const isByFaults =
       span.startMs === lostUntilMs ||
+      epochs.some(({ data, t }) => Number(data['startedMs']) <= lostUntilMs && span.startMs < t) ||
       anyway.some(({ startMs, endMs }) => startMs < span.endMs && span.startMs < endMs);
     if (isByFaults) lostUntilMs = span.endMs;
     return !isByFaults;
