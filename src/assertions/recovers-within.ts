@@ -17,10 +17,10 @@ import { effectAt } from './evidence/cluster.ts';
 import {
   neverResumed,
   recoveries,
-  unlessRare,
   type Acknowledgements,
   type Recovery,
 } from './evidence/recovery.ts';
+import { unlessRare } from './evidence/rare-writes.ts';
 import { tooLate } from './evidence/stalls.ts';
 import { quorumStopped, withoutStates } from './evidence/without-quorum.ts';
 

@@ -11,7 +11,8 @@ import {
   type Findings,
   measurement,
 } from './assertion.ts';
-import { neverResumed, unlessRare } from './evidence/recovery.ts';
+import { unlessRare } from './evidence/rare-writes.ts';
+import { neverResumed } from './evidence/recovery.ts';
 
 const options = z.strictObject({ within: durationOption, during: z.string() });
 

@@ -848,3 +848,41 @@ describe('a load that only reads', () => {
     expect(statusOf(cut, steady('m2', 8000, 30_000))).toBe('held');
   });
 });
+
+describe('a small load', () => {
+  const judged = (clients: number, writesPerSecond: number, resumedMs: number) => {
+    const events: JournalEvent[] = [
+      { type: 'load.started', t: 0, clients, writesPerSecond, description: '1 put' },
+      ...faultEvents({ cut: isolate(['m1'], { leader: 'm2' }) }),
+      { type: 'load.ended', t: 30_000, sentUntilMs: 30_000, counts: {} },
+    ];
+    const operations = [
+      ...steady('m1', 8000, 10_000),
+      notOk('unknown', aPut, { at: 10_000, tookMs: 1000 }),
+      ...(resumedMs < 30_000
+        ? steady('m1', resumedMs, 30_000)
+        : [notOk('unknown', aPut, { at: 29_000 })]),
+    ];
+    return recoversWithin('1s').judge(runOf({ events, operations }));
+  };
+
+  test('shows no outage if its only client waits for an isolated member', () => {
+    expect(judged(1, 70, 20_000)).toMatchObject({
+      status: 'inconclusive',
+      summary:
+        'The load reaches too few members to tell whether a pause of 10.1 s was an outage. Set `load.clients` to 2 or more',
+    });
+    expect(judged(2, 70, 20_000).status).toBe('violated');
+    expect(judged(1, 70, Infinity).status).toBe('violated');
+    expect(judged(1, 70, 10_500).status).toBe('held');
+  });
+
+  test('shows no outage by a few missing writes', () => {
+    expect(judged(10, 3, 12_000)).toMatchObject({
+      status: 'inconclusive',
+      summary:
+        'The load writes too rarely to tell whether a pause of 2.1 s was an outage. Add writes to `load`',
+    });
+    expect(judged(10, 3, 15_000).status).toBe('violated');
+  });
+});

@@ -3,7 +3,6 @@ import { firstStopOf } from '../../facts/stops.ts';
 import {
   gapsOver,
   lengthOf,
-  onlyReads,
   type TimeSpan,
   type WriteGap,
   writeGaps,
@@ -13,7 +12,7 @@ import { formatDuration } from '../../lib/duration.ts';
 import { acknowledgedWrite, isWrite } from '../../record/history/operation.ts';
 import type { RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Violation } from '../../record/verdict.ts';
-import { atTime, type Findings } from '../assertion.ts';
+import { atTime } from '../assertion.ts';
 import { tooLate } from './stalls.ts';
 import { quorumCut, quorumStopped, quorumStoppedBySteps } from './without-quorum.ts';
 
@@ -129,27 +128,4 @@ export function neverResumed(
   // A short stall explains no outage that clients waited out, however long the limit is.
   const late = { sinceMs: possibleMs, tookMs, limitMs: tookMs > limitMs ? limitMs : tookMs / 2 };
   return { violations: [tooLate(told, late)], gaps: [] };
-}
-
-/**
- * Makes findings inconclusive if writes are too rare. An outage may hide between two writes. Without writes of the load,
- * a late one shows none either: the scenario may have sent it to an isolated member.
- */
-export function unlessRare(
-  run: RecordedRun,
-  gaps: readonly WriteGap[],
-  limitMs: number,
-  findings: Findings,
-): Findings {
-  const hiddenMs = Math.max(0, ...gaps.map((gap) => gap.hiddenMs));
-  const isUnproven = onlyReads(run) && findings.violations?.some(Boolean);
-  if (hiddenMs <= limitMs && !isUnproven) return findings;
-  const pause =
-    hiddenMs > limitMs
-      ? `: up to ${formatDuration(hiddenMs)} between two writes (limit ${formatDuration(limitMs)})`
-      : '';
-  return {
-    gaps: [`The load writes too rarely to tell${pause}. Add writes to \`load\``],
-    ...(!isUnproven && { violations: findings.violations ?? [] }),
-  };
 }

@@ -1,0 +1,56 @@
+import { quorum } from '../../etcd/quorum.ts';
+import type { WriteGap } from '../../facts/write-gaps.ts';
+import { formatDuration } from '../../lib/duration.ts';
+import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
+import type { Findings } from '../assertion.ts';
+import { votersAt } from './cluster.ts';
+
+/** Clients choose their requests at random, and some wait for a member that is down: fewer may be missing by chance. */
+const fewestMissed = 10;
+
+/**
+ * Makes findings inconclusive if the load cannot show them. An outage may hide between two rare writes. A pause is no
+ * outage if the load would have sent only a few writes in it, or if all its clients may have waited for a minority.
+ */
+export function unlessRare(
+  run: RecordedRun,
+  gaps: readonly WriteGap[],
+  limitMs: number,
+  findings: Findings,
+): Findings {
+  const hiddenMs = Math.max(0, ...gaps.map((gap) => gap.hiddenMs));
+  const { violations = [] } = findings;
+  // The final write is sent to every member.
+  const askedAll = gaps.some(({ outage }) => outage !== undefined);
+  const doubts = violations.map((violation) => {
+    const pause = typeof violation === 'object' && violation.unlessStalled;
+    return pause && whyUnproven(run, pause, askedAll);
+  });
+  const hidden =
+    hiddenMs > limitMs &&
+    tooRare(
+      `: up to ${formatDuration(hiddenMs)} between two writes (limit ${formatDuration(limitMs)})`,
+    );
+  const doubt = hidden || doubts.find(Boolean);
+  if (!doubt) return findings;
+  return { gaps: [doubt], violations: violations.filter((_, index) => !doubts[index]) };
+}
+
+function whyUnproven(
+  run: RecordedRun,
+  { fromMs, toMs }: { readonly fromMs: number; readonly toMs: number },
+  askedAll: boolean,
+): string | undefined {
+  const { clients = 0, writesPerSecond } = eventsOf(run, 'load.started')[0] ?? {};
+  if (writesPerSecond === undefined) return undefined;
+  const pause = `a pause of ${formatDuration(toMs - fromMs)}`;
+  if ((writesPerSecond * (toMs - fromMs)) / 1000 < fewestMissed)
+    return tooRare(` whether ${pause} was an outage`);
+  const { length } = votersAt(run, fromMs);
+  const minority = length - quorum(length);
+  if (askedAll || clients > minority) return undefined;
+  return `The load reaches too few members to tell whether ${pause} was an outage. Set \`load.clients\` to ${minority + 1} or more`;
+}
+
+const tooRare = (what: string): string =>
+  `The load writes too rarely to tell${what}. Add writes to \`load\``;
