@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { electionsOf } from '../facts/elections.ts';
 import { faultsOf, type Fault } from '../facts/faults.ts';
 import { type Step, stepsWithId } from '../facts/steps.ts';
+import { firstStopOf } from '../facts/stops.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Violation } from '../record/verdict.ts';
@@ -16,6 +17,7 @@ const options = z.strictObject({ during: z.string().optional() });
 /**
  * For faults that slow members down and isolate none: no election between injection and revert, and no time
  * without a leader for most members. With `during`, the same for steps with this id, in which nothing is broken.
+ * In a run without faults, the same from when the scenario first took a member down.
  * Inconclusive if too few members answered to tell.
  */
 export const stableLeader = defineCheck(
@@ -36,8 +38,9 @@ const asSpan = ({ name, startMs, endMs }: Step): Span => ({
 });
 
 function judge(run: RecordedRun, { during }: z.output<typeof options>): Findings {
-  const windows: readonly Span[] =
-    during === undefined ? faultsOf(run) : stepsWithId(run, during).map(asSpan);
+  const stop = during === undefined && faultsOf(run).length === 0 ? sinceFirstStop(run) : undefined;
+  const spans = during === undefined ? faultsOf(run) : stepsWithId(run, during).map(asSpan);
+  const windows: readonly Span[] = stop ? [stop] : spans;
   if (windows.length === 0 && during === undefined) return { skipped: 'No fault was injected' };
   if (windows.length === 0) return { gaps: [`The run has no step with the id "${during}"`] };
   const lost = windows.flatMap((window) => lossesDuring(run, window));
@@ -46,13 +49,21 @@ function judge(run: RecordedRun, { during }: z.output<typeof options>): Findings
     ...unseenBefore(run, window),
     ...silences(run, window),
   ]);
-  const held = `Leader unchanged during ${amount(windows.length, during === undefined ? 'fault' : 'step')}`;
+  const held = stop
+    ? `Leader unchanged after ${stop.title}`
+    : `Leader unchanged during ${amount(windows.length, during === undefined ? 'fault' : 'step')}`;
   return {
     violations: lost,
     gaps: [...new Set(gaps)],
-    counts: { [during === undefined ? 'faults' : 'steps']: windows.length, losses: lost.length },
+    counts: { [during === undefined ? 'faults' : 'steps']: spans.length, losses: lost.length },
     held,
   };
+}
+
+function sinceFirstStop(run: RecordedRun): Span | undefined {
+  const stop = firstStopOf(run);
+  const endsMs = eventsOf(run, 'load.ended').at(-1)?.t ?? Infinity;
+  return stop && { title: stop.text, injectingMs: stop.t, endsMs, doubts: [] };
 }
 
 function lossesDuring(run: RecordedRun, window: Span): Violation[] {

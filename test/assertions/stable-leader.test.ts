@@ -5,6 +5,8 @@ import {
   elected,
   faultEvents,
   leaderSeen,
+  load,
+  memberState,
   noAnswer,
   noLeaderReported,
   runOf,
@@ -34,6 +36,18 @@ describe('stable-leader', () => {
       status: 'violated',
       summary: `Leader changed at 15 s during "${title}": m2, term 3`,
       violations: [{ moments: [{ t: 15_000, member: 'm2', text: 'elected at term 3' }] }],
+    });
+  });
+
+  test('without a fault, judges the time after the scenario took a member down', () => {
+    const fault = [...load({ endMs: 30_000 }), memberState('m3', 'paused', 10_000)];
+    expect(judged([elected('m2', 3, 15_000)], { fault })).toMatchObject({
+      status: 'violated',
+      summary: 'Leader changed at 15 s during "m3 was paused": m2, term 3',
+    });
+    expect(judged([elected('m2', 3, 31_000)], { fault })).toMatchObject({
+      status: 'held',
+      summary: 'Leader unchanged after m3 was paused',
     });
   });
 
