@@ -8,6 +8,7 @@ import { defineCheck, durationOption, type Findings, measurement } from './asser
 import { rpoMs, tellLeftBehind, violationsOf } from './evidence/left-behind.ts';
 import { surveyWrites, type Survey } from './evidence/survey-writes.ts';
 import { tooLate } from './evidence/stalls.ts';
+import { unjudgedPowerCuts } from './survives-power-cuts.ts';
 
 /**
  * The loss that a drill allows when it restores a snapshot or forces a new cluster: none, every write after
@@ -54,16 +55,18 @@ function judge(
       ? ['No write was acknowledged, so none could be lost']
       : surveys.flatMap((survey, index) => survey.gaps.map((gap) => prefixed(epochs, index, gap)));
   const missing = counts.lost + (allowed === 'none' ? total(({ behind }) => behind.writes) : 0);
+  const cuts = unjudgedPowerCuts(run);
   return {
     violations: [
       ...lost,
+      ...(cuts.violations ?? []),
       ...surveys.flatMap((survey) => beyond(survey, allowed)),
       ...titled(epochs, surveys, (survey) => survey.wrong),
     ],
     ...(missing > 0 && {
       consequence: `${amount(missing, 'acknowledged write was', 'acknowledged writes were')} lost`,
     }),
-    gaps,
+    gaps: [...gaps, ...(cuts.gaps ?? [])],
     counts: epochs.length === 1 ? counts : { ...counts, ...countsByEpoch(surveys) },
     measurements: rpo(surveys, counts.lost, gaps, allowed),
     held: heldSummary(surveys, counts),

@@ -3,7 +3,7 @@ import { type PowerCut, powerCutsOf } from '../facts/faults.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { listed } from '../lib/listed.ts';
 import { wrote, type Operation } from '../record/history/operation.ts';
-import type { RecordedRun } from '../record/journal/recorded-run.ts';
+import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Violation } from '../record/verdict.ts';
 import { amount } from '../report/format.ts';
 import { describeOperation, defineCheck, type Findings } from './assertion.ts';
@@ -22,6 +22,13 @@ export const survivesPowerCuts = defineCheck(
   judge,
   options,
 );
+
+/** What the power cuts of a scenario show that does not name this check. */
+export function unjudgedPowerCuts(run: RecordedRun): Findings {
+  const named = eventsOf(run, 'run.started')[0]?.assertions ?? [];
+  const isNamed = named.some(({ name }) => name === 'survives-power-cuts');
+  return isNamed ? {} : judge(run, { expected: false });
+}
 
 function judge(run: RecordedRun, { expected }: z.output<typeof options>): Findings {
   const cuts = powerCutsOf(run);

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
+import { durable } from '../../src/assertions/durable.ts';
 import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 import { survivesPowerCuts } from '../../src/assertions/survives-power-cuts.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
-import { put, runOf } from '../fixtures/run-builder.ts';
+import { finalRead, keyValue, put, putEvent, runOf, stream } from '../fixtures/run-builder.ts';
 
 const { judge } = survivesPowerCuts();
 
@@ -104,4 +105,24 @@ test('is inconclusive if a cut was expected, and there was none', () => {
   expect(survivesPowerCuts({ expected: true }).judge(runOf({}))).toMatchObject({
     status: 'inconclusive',
   });
+});
+
+test('`durable` judges the power cuts of a scenario that lacks this check', () => {
+  const statusOf = (found: JournalEvent, names: readonly string[]) => {
+    const run = runOf({
+      events: [found],
+      operations: [put('a', 2, { at: 10 }), finalRead([keyValue('a', 2)], 2)],
+      watch: stream('m1', [putEvent('a', 2)]),
+    });
+    const assertions = names.map((name) => ({ name, options: {} }));
+    const events = run.events.map((event) =>
+      event.type === 'run.started' ? { ...event, assertions } : event,
+    );
+    return durable().judge({ ...run, events }).status;
+  };
+  const lost = cut({ reached: 8, keys: 2, lost: '9', returned: '' });
+  expect(statusOf(lost, [])).toBe('violated');
+  expect(statusOf(cut({ unknown: 'no answer' }), [])).toBe('inconclusive');
+  expect(statusOf(equal, [])).toBe('held');
+  expect(statusOf(lost, ['survives-power-cuts'])).toBe('held');
 });
