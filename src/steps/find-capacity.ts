@@ -31,13 +31,15 @@ export async function findCapacity(
 ): Promise<void> {
   const spec = loadSpec(load);
   const { next } = requestSource(spec, stage.random.integer(2 ** 31), ownClient);
-  const clients = stage.cluster.members.map((member) => stage.client(member));
+  // Learners refuse these requests.
+  const voters = stage.cluster.voters();
+  const clients = voters.map((member) => stage.client(member));
   const search = async (nth: number, startAt: number): Promise<number> => {
     const tried: Tried[] = [];
     for (let pace = nextPace(tried, startAt); pace !== undefined; pace = nextPace(tried, startAt)) {
       const perSecond = pace;
       await stage.step(`Send ${perSecond} requests per second`, async () => {
-        await requireRoom(stage.cluster.members, spec, (perSecond * holdMs) / 1000);
+        await requireRoom(voters, spec, (perSecond * holdMs) / 1000);
         const beganMs = stage.nowMs();
         const found = await sendAtPace({ ...stage, clients, next, perSecond, forMs: holdMs });
         const isSustained = found.p99Ms <= p99Ms;

@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
 import type { Member } from '../../src/cluster/member.ts';
-import { nextPace, requireRoom } from '../../src/steps/find-capacity.ts';
+import { seededRandom } from '../../src/lib/random.ts';
+import type { Stage } from '../../src/run/stage.ts';
+import { findCapacity, nextPace, requireRoom } from '../../src/steps/find-capacity.ts';
 
 /** Searches a cluster that sustains exactly `limit` requests per second. */
 function search(limit: number, startAt = 100): number[] {
@@ -34,4 +36,16 @@ test('does not take a full database for a slow cluster', async () => {
     'The next load step may write 1.9 GiB, but the database has 1 GiB already, and a quota of 2 GiB.',
   );
   await expect(send(100_000, { put: 10, get: 90 })).resolves.toBeUndefined();
+});
+
+test('sends no requests to a learner', async () => {
+  const asked: string[] = [];
+  const stage = {
+    cluster: { members: ['m1', 'learner'], voters: () => ['m1'] },
+    client: (member: string) => asked.push(member),
+    step: () => Promise.reject(new Error('stopped')),
+    random: seededRandom(1),
+  } as unknown as Stage;
+  await expect(findCapacity(stage, { load: {}, p99Ms: 50, holdMs: 1 })).rejects.toThrow('stopped');
+  expect(asked).toEqual(['m1']);
 });
