@@ -134,15 +134,17 @@ function pausesOf({ operations, endMs, isCutShort }: Simulation, limitMs: number
   });
 }
 
+/** When a step first stopped or removed a member. */
+const stoppedMs = ({ run, endMs }: Simulation): number | undefined =>
+  eventsOf(run, 'member.state').find(
+    ({ t, state }) => (state === 'stopped' || state === 'removed') && t < endMs,
+  )?.t;
+
 function writesInTime(truth: Simulation): Allowed {
-  const { faults, moments, run, endMs } = truth;
+  const { faults, moments, endMs } = truth;
   const [first] = faults;
-  // Without a fault, members that a step stopped count.
-  const stopped = eventsOf(run, 'member.state').find(
-    ({ t, state }) => state === 'stopped' && t < endMs,
-  );
-  const sinceMs = first?.injectingMs ?? stopped?.t;
-  if (sinceMs === undefined) return ['not-exercised'];
+  const sinceMs = Math.min(first?.injectingMs ?? Infinity, stoppedMs(truth) ?? Infinity);
+  if (sinceMs === Infinity) return ['not-exercised'];
   if (endMs <= (first?.injectedMs ?? sinceMs)) return any;
   const doubtful = faults.filter(({ isProven }) => !isProven);
   const excused = moments.filter(
@@ -232,11 +234,14 @@ function tookEffect({ faults, moments, operations, endMs }: Simulation): Allowed
   return lacks.includes('unclear') ? any : ['held'];
 }
 
-function leaderStayed({ faults, moments, flaw }: Simulation): Allowed {
-  if (faults.length === 0) return ['not-exercised'];
+function leaderStayed(truth: Simulation): Allowed {
+  const { faults, moments, flaw, endMs } = truth;
+  const sinceMs = faults[0]?.injectingMs ?? stoppedMs(truth);
+  if (sinceMs === undefined) return ['not-exercised'];
+  const spans = faults.length > 0 ? faults : [{ injectingMs: sinceMs, endsMs: endMs }];
   const nameBefore = (nth: number) => moments.slice(0, nth).findLast((one) => one.leader)?.leader;
   const isLost = (marginMs: number) =>
-    faults.some(({ injectingMs, endsMs }) =>
+    spans.some(({ injectingMs, endsMs }) =>
       moments.some(
         ({ t, leader }, nth) =>
           t >= injectingMs + marginMs &&
