@@ -113,6 +113,16 @@ test('is skipped for a bridge, which isolates no member', () => {
   });
 });
 
+test.each([
+  ['partition', 'inconclusive'],
+  ['delay', 'not-exercised'],
+])('a flapping %s is %s, because its phases are not recorded', (fault, status) => {
+  const flaps = faultEvents({ name: 'flapping' }).map((event) =>
+    event.type === 'fault.injecting' ? { ...event, parameters: { fault } } : event,
+  );
+  expect(judge(runOf({ events: flaps })).status).toBe(status);
+});
+
 test('ignores killed members, but the remaining minority must refuse requests', () => {
   const killed = faultEvents({ cut: membersDown(['m2', 'm3']), title: 'kill m2, m3' });
   expect(judge(runOf({ events: killed, operations: refused }))).toMatchObject({

@@ -1,6 +1,6 @@
 import { faultsOf } from '../../facts/faults.ts';
 import type { Operation } from '../../record/history/operation.ts';
-import type { RecordedRun } from '../../record/journal/recorded-run.ts';
+import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Findings } from '../assertion.ts';
 import { type CutWindow, cutWindows } from './cut-windows.ts';
 
@@ -22,7 +22,7 @@ export function whileIsolated(
   const isolated = isolatedMembers(cuts);
   const counts = { cuts: cuts.length };
   if (isolated.length === 0)
-    return { skipped: 'No fault isolated a member from the quorum', counts };
+    return { skipped: 'No fault isolated a member from the quorum', gaps: flapping(run), counts };
   const found = judge(isolated, isolatedOperations(run, cuts));
   const doubts = cuts.flatMap((cut) => cut.doubts);
   return {
@@ -31,6 +31,12 @@ export function whileIsolated(
     counts: { ...counts, isolated: isolated.length, ...found.counts },
   };
 }
+
+/** The journal does not say when a flapping partition was active. */
+const flapping = (run: RecordedRun): string[] =>
+  eventsOf(run, 'fault.injecting')
+    .filter(({ parameters: { fault, scope } }) => fault === 'partition' && scope !== 'client')
+    .map(({ title }) => `"${title}" cannot be checked. Inject the partition in a loop instead`);
 
 /**
  * Operations sent to isolated members during a verified cut. After `fault.injected` every link is cut, so
