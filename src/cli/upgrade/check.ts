@@ -8,6 +8,7 @@ import type { ClusterState } from '../../etcd/diagnosis/state.ts';
 import { isKnownRelease } from '../../etcd/releases/releases.ts';
 import { preflight, preflightWarnings } from '../../etcd/upgrade/preflight.ts';
 import { readDowngrade } from '../../etcd/upgrade/read-downgrade.ts';
+import { heartbeatsOf, withSilentLinks } from '../../etcd/upgrade/read-silent-links.ts';
 import { readV2Keys } from '../../etcd/upgrade/read-v2-keys.ts';
 import { confirmedV2Keys } from '../../etcd/upgrade/rules/v2-data.ts';
 import { exitCode } from '../../lib/errors.ts';
@@ -45,7 +46,7 @@ export default command({
       'Also check the flags with which its hosts or containers start etcd',
   },
   notes: [
-    'It relies on what members say about their connections. If a firewall drops packets between two followers, they notice only after about four minutes: wait that long after a change to the network.',
+    'With three or more members it listens for 5 to 15 s, to see that followers still hear each other: they need to while the leader restarts.',
   ],
   exitCodes: {
     0: 'Safe',
@@ -97,6 +98,9 @@ async function stateOf(given: FlagValues<typeof flags>): Promise<ClusterState> {
   const v2Keys = await readV2Keys(answering);
   return {
     ...state,
+    members: await withSilentLinks(state.members, (name) =>
+      heartbeatsOf(answering.find(({ member }) => member === name)),
+    ),
     ...loginOf(given, process.env),
     downgradesTo: await readDowngrade(state, voter),
     oldEntriesUpTo: given['snapshots-written'] ? 0 : 'unknown',
