@@ -4,7 +4,7 @@ import { diagnose } from '../../etcd/diagnosis/diagnose.ts';
 import { minorVersions } from '../../etcd/releases/minor-versions.ts';
 import type { Flaw } from '../../etcd/releases/known-flaws.ts';
 import { fixesOf, flawsOf, isKnownRelease } from '../../etcd/releases/releases.ts';
-import { unseenAuthority } from '../../etcd/diagnosis/rules/certificates.ts';
+import { unseenOfPeers } from '../../etcd/diagnosis/rules/certificates.ts';
 import type { ClusterState } from '../../etcd/diagnosis/state.ts';
 import { hasUncomparedValues } from '../../etcd/diagnosis/rules/different-data.ts';
 import { quotaOf } from '../../etcd/diagnosis/rules/space.ts';
@@ -107,15 +107,14 @@ function uncheckedSpace({ members }: ClusterState): string[] {
 /** Peer ports are often closed to everybody else. */
 function uncheckedCertificates(state: ClusterState): string[] {
   const { certificates = [] } = state;
-  const authority = unseenAuthority(state);
-  const ofAuthority = authority === undefined ? [] : [`Not checked: ${authority}.`];
+  const ofPeers = unseenOfPeers(state).map((what) => `Not checked: ${what}.`);
   const unread = certificates.flatMap(({ whose, endsAt, isUnusable }) =>
     endsAt === undefined && !isUnusable ? whose : [],
   );
   return unread.length === 0
-    ? ofAuthority
+    ? ofPeers
     : [
-        ...ofAuthority,
+        ...ofPeers,
         `Not checked: ${listed(unread)}, whose ports cannot be reached from here. With an expired one, a member does not join again after its restart.`,
       ];
 }

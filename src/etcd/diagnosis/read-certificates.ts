@@ -84,9 +84,11 @@ export async function readCertificates(
       ...(peer && {
         commonName: /^CN=(.*)$/m.exec(certificate.subject)?.[1] ?? '',
         beginsAt: certificate.validFromDate.toISOString(),
+        issuers: answers.get(whose)?.chain.map(issuerOf),
       }),
       ...(peer && namesOfOthers(certificate, peer)),
       ...(peer && isForServersOnly(certificate) && { isForServersOnly: true }),
+      ...(peer && isForClientsOnly(certificate) && { isForClientsOnly: true }),
     };
   });
 }
@@ -113,6 +115,21 @@ export async function refusedAt(
 
 const isAutomatic = (certificate: X509Certificate): boolean =>
   certificate.subject === 'O=etcd' && certificate.verify(certificate.publicKey);
+
+/** The authority key identifier, which Node does not decode, tells authorities with the same name apart. */
+function issuerOf({ issuer: name, raw }: X509Certificate): { name: string; keyId?: string } {
+  const [, keyId] = /0603551d2304.{6,14}?8014(.{40})/.exec(raw.toString('hex')) ?? [];
+  return { name, ...(keyId && { keyId }) };
+}
+
+/** `serverAuth` and `anyExtendedKeyUsage`. */
+const serverUses = ['1.3.6.1.5.5.7.3.1', '2.5.29.37.0'];
+
+function isForClientsOnly(certificate: X509Certificate): boolean {
+  // Absent in certificates for any use, whatever its type says.
+  const uses: readonly string[] | undefined = certificate.keyUsage;
+  return uses !== undefined && !uses.some((use) => serverUses.includes(use));
+}
 
 /** Other members verify the host in the URL. */
 function namesOfOthers(

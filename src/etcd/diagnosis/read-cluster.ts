@@ -109,7 +109,10 @@ export async function readCluster(
       look(),
       readCertificates(
         targets,
-        listed.filter((info) => !neverStarted(info)),
+        // Rules find them by the names of their members, which are addresses where names are equal.
+        all
+          .filter(({ info }) => !neverStarted(info))
+          .map(({ info, target }) => ({ ...info, name: target.member })),
       ),
       // A learner does not say it.
       askForAccess(voter),

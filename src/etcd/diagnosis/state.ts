@@ -181,6 +181,10 @@ export const clusterState = z.object({
         commonName: z.string().optional(),
         /** Of a peer port: members also use it as clients of each other. */
         isForServersOnly: z.boolean().optional(),
+        /** Of a peer port. */
+        isForClientsOnly: z.boolean().optional(),
+        /** Of a peer port: who signed it, and the intermediate authorities that come with it. */
+        issuers: z.array(z.object({ name: z.string(), keyId: z.string().optional() })).optional(),
         /** Of a peer port: whether the authority in `--cacert` signed it. */
         isSigned: z.boolean().optional(),
         /** Whether etcd made it itself, with `--auto-tls` or `--peer-auto-tls`. Members verify no such certificate. */

@@ -41,6 +41,7 @@ test('of several authorities, only the one that signed matters', async () => {
       beginsAt: new X509Certificate(own.cert).validFromDate.toISOString(),
       endsAt: endsAt(own.cert),
       commonName: 'server',
+      issuers: [{ name: new X509Certificate(own.cert).issuer }],
     },
     { whose: 'the peer certificate of m2' },
   ]);
@@ -83,14 +84,17 @@ test('finds a port that cannot load its certificate', async () => {
 });
 
 // github.com/etcd-io/etcd/issues/9785
-test('finds a peer certificate that is for servers only', async () => {
+test.each([
+  ['server', { isForServersOnly: true }],
+  ['client', { isForClientsOnly: true }],
+] as const)('finds a peer certificate that is for %ss only', async (usage, found) => {
   const authority = await createAuthority('etcd');
-  const own = await authority.issue({ commonName: 'm1', hosts: ['127.0.0.1'], usage: 'server' });
+  const own = await authority.issue({ commonName: 'm1', hosts: ['127.0.0.1'], usage });
   await using server = createServer(own);
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const peerUrls = [`https://127.0.0.1:${(server.address() as AddressInfo).port}`];
   const peer = { id: '1', name: 'm1', peerUrls, clientUrls: [], isLearner: false };
-  expect(await readCertificates([], [peer])).toMatchObject([{ isForServersOnly: true }]);
+  expect(await readCertificates([], [peer])).toMatchObject([found]);
 });
 
 test('an intermediate authority counts, and is enough to trust a member', async () => {

@@ -1207,6 +1207,7 @@ test.each([
 test.each([
   ['etcd cannot load', { isUnusable: true, endsAt: undefined }, {}, 1],
   ['is for servers only', { isForServersOnly: true }, {}, 1],
+  ['is for clients only', { isForClientsOnly: true }, {}, 1],
   ['another authority signed', { isSigned: false }, {}, 1],
   ['is right', { isSigned: true }, {}, 0],
   [

@@ -1,4 +1,4 @@
-import { listed } from '../../../lib/listed.ts';
+import { listed, nameList } from '../../../lib/listed.ts';
 import { howToRenew } from '../../explain-silence.ts';
 import { hasKubernetesKeys } from '../distribution.ts';
 import { ofAuthority, peerCertificateOf } from '../read-certificates.ts';
@@ -28,8 +28,8 @@ export const certificates: Rule = (state) => {
   ];
   if (soon.length + wrong.length === 0 && unread.length > 0)
     return { unseen: `${listed(unread)}: run this where their ports can be reached` };
-  const authority = unseenAuthority(state);
-  if (soon.length + wrong.length === 0 && authority !== undefined) return { unseen: authority };
+  const unseen = unseenOfPeers(state);
+  if (soon.length + wrong.length === 0 && unseen.length > 0) return { unseen: unseen.join('; ') };
   return judged(
     [
       ...wrong,
@@ -52,16 +52,37 @@ export const certificates: Rule = (state) => {
   );
 };
 
-/** A peer port does not show its authority, which k3s and RKE2 keep apart from that of clients. */
-export function unseenAuthority({ certificates: all = [] }: ClusterState): string | undefined {
+/** What peer ports do not show. Members read their authorities only when they start. */
+export function unseenOfPeers(state: ClusterState): string[] {
+  const peers = peersIn(state);
+  const untried = peers.filter(
+    ({ own, isRenewed, has }) =>
+      isRenewed &&
+      (has(allowedNames) || !peers.some((each) => !each.isRenewed && haveSameIssuer(own, each.own))),
+  );
+  return [
+    ...(lacksAuthority(state)
+      ? ['when the authority of the peer certificates expires, because it is not in `--cacert`']
+      : []),
+    ...(untried.length > 0
+      ? [
+          `whether members accept the renewed peer certificates of ${nameList(untried)}: restart one member alone to see that it joins again`,
+        ]
+      : []),
+    ...(peers.some(({ has }) => has(clientFile))
+      ? ['the certificates in `--peer-client-cert-file`, which no port shows']
+      : []),
+  ];
+}
+
+/** k3s and RKE2 keep the authority of peers apart from that of clients. */
+function lacksAuthority({ certificates: all = [] }: ClusterState): boolean {
   // States of older versions do not tell who signed.
   const hasAuthority = all.some(({ whose }) => whose.endsWith(` the ${ofAuthority}`));
   return all.some(
     ({ whose, endsAt, isAutomatic, isSigned = hasAuthority }) =>
       whose.startsWith(peerCertificateOf('')) && endsAt !== undefined && !isAutomatic && !isSigned,
-  )
-    ? 'when the authority of the peer certificates expires, because it is not in `--cacert`'
-    : undefined;
+  );
 }
 
 type Certificate = NonNullable<ClusterState['certificates']>[number];
@@ -72,45 +93,65 @@ const unusable = ({ whose }: Certificate): Problem => ({
   remedy: 'Check that its key belongs to it, and that etcd can read both files',
 });
 
+/** Members with their peer certificates. A healthy one that started with its certificate shows that it works. */
+const peersIn = ({ members, certificates: all = [] }: ClusterState) =>
+  members.flatMap(({ name, unhealthy, startedAtMs = Infinity, flags = [], commandLine = [] }) => {
+    const own = all.find(({ whose }) => whose === peerCertificateOf(name));
+    if (own === undefined || unhealthy !== undefined || members.length === 1) return [];
+    const isRenewed = Date.parse(own.beginsAt ?? '') > startedAtMs;
+    const has = (flag: RegExp): boolean => [...flags, ...commandLine].some((one) => flag.test(one));
+    return { name, own, isRenewed, has };
+  });
+
+/** Undefined if one of them does not tell. */
+const haveSameIssuer = ({ issuers }: Certificate, other: Certificate): boolean | undefined =>
+  other.issuers &&
+  issuers?.some((one) =>
+    other.issuers?.some(
+      ({ name, keyId = one.keyId }) => name === one.name && keyId === (one.keyId ?? keyId),
+    ),
+  );
+
 /** Members keep their connections after a wrong renewal. `unhealthy-member` reports one that has lost them. */
-function wronglyRenewed({ members, certificates: all = [] }: ClusterState): Problem[] {
-  const ofPeers = members.map(({ name }) =>
-    all.find((each) => each.whose === peerCertificateOf(name)),
-  );
-  return members.flatMap(
-    ({ name, unhealthy, startedAtMs = Infinity, flags = [], commandLine = [] }, index) => {
-      const own = ofPeers[index];
-      if (own === undefined || unhealthy !== undefined || members.length === 1) return [];
-      const refused = (flaw: string, remedy: string): Problem => ({
-        severity: 'failure',
-        member: name,
-        why: `${own.whose} ${flaw}: other members refuse it when they connect again`,
-        remedy,
-      });
-      if (own.onlyFor !== undefined)
-        return refused(
-          `is not for its address, only for ${own.onlyFor}`,
-          `Issue a peer certificate for the address of ${name} before any member restarts`,
-        );
-      // A healthy member that started with this certificate shows that it works.
-      if (!(Date.parse(own.beginsAt ?? '') > startedAtMs)) return [];
-      const tryIt = `restart ${name} alone to see that it joins again`;
-      if (own.isForServersOnly && ![...flags, ...commandLine].some((each) => clientFile.test(each)))
-        return refused(
-          `was renewed while ${name} ran, and is for servers only`,
-          `Issue one for \`serverAuth\` and \`clientAuth\` before any member restarts. If members need no client certificate, ${tryIt}`,
-        );
-      if (own.isSigned === false && ofPeers.some((each) => each?.isSigned))
-        return refused(
-          `was renewed while ${name} ran, by another authority than that of other members`,
-          `Issue one from their authority before any member restarts. If they have trusted both since their start, ${tryIt}`,
-        );
-      return [];
-    },
-  );
+function wronglyRenewed(state: ClusterState): Problem[] {
+  const peers = peersIn(state);
+  return peers.flatMap(({ name, own, isRenewed, has }) => {
+    const refused = (flaw: string, remedy: string): Problem => ({
+      severity: 'failure',
+      member: name,
+      why: `${own.whose} ${flaw}: other members refuse it when they connect again`,
+      remedy,
+    });
+    if (own.onlyFor !== undefined)
+      return refused(
+        `is not for its address, only for ${own.onlyFor}`,
+        `Issue a peer certificate for the address of ${name} before any member restarts`,
+      );
+    if (own.isForClientsOnly) return refused('is for clients only', forBoth);
+    if (!isRenewed) return [];
+    const tryIt = `restart ${name} alone to see that it joins again`;
+    if (own.isForServersOnly && !has(clientFile))
+      return refused(
+        `was renewed while ${name} ran, and is for servers only`,
+        `${forBoth}. If members need no client certificate, ${tryIt}`,
+      );
+    const working = peers.filter((each) => !each.isRenewed);
+    // `--cacert` has both authorities during a rotation.
+    const isOther = ({ own: theirs }: (typeof peers)[number]): boolean =>
+      !(own.isSigned && theirs.isSigned) &&
+      !(haveSameIssuer(own, theirs) ?? !(own.isSigned === false && theirs.isSigned));
+    if (working.length > 0 ? working.every(isOther) : !own.isSigned && peers.some(isOther))
+      return refused(
+        `was renewed while ${name} ran, by another authority than that of other members`,
+        `Issue one from their authority before any member restarts. If they have trusted both since their start, ${tryIt}`,
+      );
+    return [];
+  });
 }
 
+const forBoth = 'Issue one for `serverAuth` and `clientAuth` before any member restarts';
 const clientFile = /peer.client.cert.file/i;
+const allowedNames = /peer.cert.allowed/i;
 
 const removeFixtures =
   'etcd made it itself, and members do not verify it. For a new one, remove `fixtures` from the data directory of that member, and restart it';

@@ -1,0 +1,52 @@
+import { expect, test } from 'vitest';
+import { diagnose } from '../../../src/etcd/diagnosis/diagnose.ts';
+
+/** `NAME:KEY` of each issuer in the chain; `new` if it was renewed, and `signed` if by an authority in `--cacert`. */
+function diagnosed(peers: readonly string[], commandLine: string[] = []) {
+  const members = peers.map((_, index) => ({
+    name: `m${index + 1}`,
+    version: '3.6.16',
+    isLearner: false,
+    wasLearner: false,
+    dbSizeBytes: 0,
+    snapshotIndex: 0,
+    startedAtMs: 1000,
+    commandLine,
+  }));
+  const certificates = peers.map((text, index) => ({
+    whose: `the peer certificate of m${index + 1}`,
+    beginsAt: new Date(text.includes('new') ? 2000 : 0).toISOString(),
+    endsAt: '2099-01-01T00:00:00.000Z',
+    ...(text.includes('signed') && { isSigned: true }),
+    issuers: Array.from(text.matchAll(/(\w+):(\w+)?/g), ([, name = '', keyId]) => ({ name, keyId })),
+  }));
+  const known = { clusterVersion: '3.6.0', oldEntriesUpTo: 0, alarms: [], revision: 1 };
+  const state = { ...known, takenAt: '2027-01-01T00:00:00.000Z', members, certificates };
+  const { findings, unseen } = diagnose(state, ['certificates']);
+  return { refused: findings.map(({ member }) => member), unseen: unseen[0]?.what ?? '' };
+}
+
+test.each([
+  ['the same authority', ['ca:1', 'new ca:1'], []],
+  ['another authority', ['ca:1', 'new other:2', 'new other:2'], ['m2', 'm3']],
+  ['an authority with the same name', ['ca:1', 'new ca:2'], ['m2']],
+  ['a tool that leaves out the key', ['ca:1', 'new ca:'], []],
+  ['another intermediate authority', ['a:2 ca:1', 'new b:3 ca:1'], []],
+  ['a new authority that only `--cacert` has', ['ca:1', 'new signed ca:2'], ['m2']],
+  ['the second authority in `--cacert`', ['signed ca:1', 'new signed ca:2'], []],
+  ['an authority with which a member started', ['ca:1', 'ca:2', 'new ca:2'], []],
+  ['two authorities, one in `--cacert`', ['new signed ca:1', 'new ca:2'], ['m2']],
+])('a renewal by %s', (_, peers, refused) => {
+  expect(diagnosed(peers).refused).toEqual(refused);
+});
+
+test('says what no port shows', () => {
+  const [all, one] = [
+    ['new signed ca:1', 'new signed ca:1'],
+    ['signed ca:1', 'new signed ca:1'],
+  ];
+  expect(diagnosed(one).unseen).toBe('');
+  expect(diagnosed(all).unseen).toContain('accept the renewed peer certificates of m1 and m2');
+  expect(diagnosed(one, ['--peer-cert-allowed-cn']).unseen).toContain('certificates of m2:');
+  expect(diagnosed(one, ['--peer-client-cert-file']).unseen).toContain('which no port shows');
+});
