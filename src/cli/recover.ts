@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { isBeingDeleted } from '../backup/recover/being-deleted.ts';
 import { readCurrent } from '../backup/recover/current-keys.ts';
-import { currentVoter } from '../backup/recover/current-voter.ts';
+import { clusterIdOf, currentVoter } from '../backup/recover/current-voter.ts';
 import { keysAt, keysIn } from '../backup/recover/earlier-keys.ts';
 import { type LostKey, lostKeys, noLosses } from '../backup/recover/lost-keys.ts';
 import { readChanges } from '../backup/recover/read-changes.ts';
@@ -13,6 +13,7 @@ import { byCluster } from '../etcd/by-cluster.ts';
 import { type EtcdClient, type EtcdTarget, openClient } from '../etcd/client.ts';
 import { endpointText } from '../etcd/endpoint.ts';
 import { EtcdError } from '../etcd/error.ts';
+import type { Silence } from '../etcd/explain-silence.ts';
 import { type Answer, askStatus, firstVoter, isAnswer } from '../etcd/locate-member.ts';
 import { countKeys } from '../etcd/read-keys.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
@@ -91,19 +92,28 @@ async function chosen(targets: readonly EtcdTarget[], prefix: string): Promise<E
   );
   const target = await firstVoter(found.length > 0 ? found.map((each) => each.target) : targets);
   if (!target) throw new Error('a list of endpoints was empty');
-  const answers = asked.filter(isAnswer);
-  const several = await severalClusters(answers);
   // A user may have permission for the prefix only.
-  if (!several) return (await currentVoter(answers, prefix || '\0')) ?? target;
+  const key = prefix || '\0';
+  const several = await severalClusters(found, key);
+  if (!several) return (await currentVoter(found, key)) ?? target;
   warnings.write(`drill: Warning: ${several} Only ${target.member} is asked.\n`);
   return target;
 }
 
-async function severalClusters(answers: readonly Answer[]): Promise<string | undefined> {
-  const ids = answers.map(({ target, status }) => ({ ...status, target, endpoint: target.member }));
-  const { clusters, text } = byCluster(ids);
+async function severalClusters(
+  found: readonly (Answer | Silence)[],
+  key: string,
+): Promise<string | undefined> {
+  const ids = found.map(async (each) => {
+    const clusterId = isAnswer(each) ? each.status.clusterId : await clusterIdOf(each.target, key);
+    return clusterId === undefined ? [] : [{ endpoint: each.target.member, clusterId }];
+  });
+  const { clusters, text } = byCluster((await Promise.all(ids)).flat());
   // An isolated member may have an old member list.
-  const led = ids.filter(({ leader }) => leader !== undefined);
+  const led = found
+    .filter(isAnswer)
+    .map(({ target, status }) => ({ ...status, target }))
+    .filter(({ leader }) => leader !== undefined);
   return clusters > 1 ? `the endpoints belong to ${clusters} clusters: ${text}.` : findSplit(led);
 }
 

@@ -1,4 +1,8 @@
-import type { EtcdTarget } from '../../etcd/client.ts';
+import { toHex } from '../../etcd/admin-answers.ts';
+import { type EtcdTarget, openClient } from '../../etcd/client.ts';
+import { answersWithinMs } from '../../etcd/locate-member.ts';
+import { KV } from '../../etcd/proto/etcd_pb.js';
+import { rpc } from '../../etcd/rpc.ts';
 import { medianOf, readRevisions } from '../take/acknowledged.ts';
 
 /**
@@ -15,4 +19,14 @@ export async function currentVoter(
   // Somebody may have written between the first reads.
   const after = await readRevisions(answering, key);
   return answering.find((_, index) => (after[index] ?? -1) >= least)?.target;
+}
+
+/** From a read of `key`, because some releases tell their status only to root. Undefined without an answer. */
+export async function clusterIdOf(target: EtcdTarget, key: string): Promise<string | undefined> {
+  await using client = openClient(target);
+  const request = { key: Buffer.from(key), countOnly: true, serializable: true };
+  const answer = await rpc(client, KV.method.range, request, answersWithinMs).catch(
+    () => undefined,
+  );
+  return answer && toHex(answer.header?.clusterId);
 }

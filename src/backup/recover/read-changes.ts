@@ -4,7 +4,7 @@ import { countKeys, endOf } from '../../etcd/read-keys.ts';
 import { supports } from '../../etcd/releases/features.ts';
 import { hasFlaw } from '../../etcd/releases/releases.ts';
 import { tooLarge } from '../../etcd/stream.ts';
-import { DrillError } from '../../lib/errors.ts';
+import { DrillError, messageOf } from '../../lib/errors.ts';
 import { type WatchEvent, revisionOf } from '../../record/history/operation.ts';
 import { type ChangeLog, changeLog } from './change-log.ts';
 import { watchEvents } from './watch-events.ts';
@@ -35,10 +35,10 @@ export async function readChanges(
   since?: number,
 ): Promise<Changes> {
   await refuseProxy(client);
-  const { version } = await openAdmin(client).status();
+  const isTold = await tellsProgress(client);
   // A linearizable read, because the member may lag.
   const { revision: to, clusterId } = await countKeys(client, 0, Buffer.from(prefix));
-  const span = { prefix, to, isTold: tellsProgress(version) };
+  const span = { prefix, to, isTold };
   let fragment = false;
   let isCompacted = false;
   let from = since ?? Math.max(1, to - usualRevisions);
@@ -70,8 +70,16 @@ async function refuseProxy(client: EtcdClient): Promise<void> {
 const nameMember = 'Name a member in `--endpoints` instead.';
 
 /** Older members announce progress before they send all older events (etcd issue 15220), and 3.3 never does. */
-const tellsProgress = (version: string): boolean =>
-  supports(version, 'watch progress requests') && !hasFlaw(version, '15220');
+async function tellsProgress(client: EtcdClient): Promise<boolean> {
+  try {
+    const { version } = await openAdmin(client).status();
+    return supports(version, 'watch progress requests') && !hasFlaw(version, '15220');
+  } catch (error) {
+    // Only later releases keep their status from users without the role root.
+    if (messageOf(error).includes('permission denied')) return true;
+    throw error;
+  }
+}
 
 interface Span {
   readonly prefix: string;

@@ -21,7 +21,7 @@ const deletion = (key: string, modRevision: bigint) => ({
 });
 
 /** What a member reports if it announces progress before the events, as etcd did before 3.4.25 and 3.5.8. */
-async function changesOf(version: string) {
+async function changesOf(version: string | undefined) {
   const header = { revision: newest };
   const response = (content: MessageInitShape<typeof WatchResponseSchema>) =>
     toBinary(WatchResponseSchema, create(WatchResponseSchema, Object.assign(content, { header })));
@@ -29,7 +29,9 @@ async function changesOf(version: string) {
   await using etcd = await startFakeEtcd(
     (method) =>
       method === 'Status'
-        ? answer(StatusResponseSchema, { header, version })
+        ? version === undefined
+          ? { code: 7, details: 'etcdserver: permission denied' }
+          : answer(StatusResponseSchema, { header, version })
         : answer(RangeResponseSchema, { header }),
     (message) => {
       const { requestUnion } = fromBinary(WatchRequestSchema, message);
@@ -60,6 +62,11 @@ test('waits for the last revision where progress comes too early, and lists only
 test('watches only the prefix where progress tells the end', async () => {
   for (const version of ['3.4.25', '3.5.8', '3.6.0'])
     expect((await changesOf(version)).watched).toEqual(['/app/']);
+});
+
+// github.com/etcd-io/etcd/issues/21466
+test('needs no permission for the status, which only releases with right progress refuse', async () => {
+  expect((await changesOf(undefined)).watched).toEqual(['/app/']);
 });
 
 test('an answer with very many events needs little memory', async () => {
