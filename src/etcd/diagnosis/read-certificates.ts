@@ -13,6 +13,9 @@ const answersWithinMs = 3000;
 /** How the names of the certificates of authorities end. */
 export const ofAuthority = 'authority';
 
+/** That with which drill connects. */
+export const clientCertificate = 'the client certificate';
+
 export const peerCertificateOf = (name: string): string => `the peer certificate of ${name}`;
 
 /** The certificates of members and clients, and when they end. */
@@ -39,7 +42,7 @@ export async function readCertificates(
     ),
   );
   const shown = [...answers].map(([whose, { chain }]) => [whose, chain] as const);
-  const own = given('cert').map((chain) => ['the client certificate', chain] as const);
+  const own = given('cert').map((chain) => [clientCertificate, chain] as const);
   const trusted = given('ca').flat();
   const known = [...shown, ...own].flatMap(([, chain]) => chain);
   // During a rotation, the file also contains a CA that signed no certificate in use.

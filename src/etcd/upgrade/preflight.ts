@@ -1,5 +1,6 @@
 import minorOf from 'semver/functions/minor.js';
 import { diagnose, type RatedProblem, type RuleName } from '../diagnosis/diagnose.ts';
+import { clientCertificate } from '../diagnosis/read-certificates.ts';
 import { remedyText } from '../diagnosis/rule.ts';
 import type { ClusterState } from '../diagnosis/state.ts';
 import { provisionalVersion } from '../releases/releases.ts';
@@ -78,10 +79,12 @@ export const preflightWarnings = (state: ClusterState, to: string): RatedProblem
   );
 
 function blocks(
-  { rule, severity, member }: RatedProblem,
+  { rule, severity, member, why }: RatedProblem,
   { clusterVersion }: ClusterState,
   to: string,
 ): boolean {
+  // Members do not need it to restart.
+  if (why.startsWith(clientCertificate)) return false;
   if (severity === 'failure' || !urgent.includes(rule)) return true;
   // The cluster version changes only once the leader has asked every member at its peer port.
   return rule === 'peer-address' && member !== undefined && minorOf(to) !== minorOf(clusterVersion);
