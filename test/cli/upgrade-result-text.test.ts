@@ -193,3 +193,14 @@ test('says that it cannot see whether a member would force a new cluster', () =>
   expect(text()).toContain('Not checked: whether a variable or file sets `force-new-cluster`');
   expect(text({})).not.toContain('force-new-cluster');
 });
+
+test.each([
+  ['ETCD_DISCOVERY_FALLBACK', '3.5.35', '`--discovery-fallback=proxy`'],
+  ['ETCD_FEATURE_GATES', '3.7.3', '`--feature-gates=FastLeaseKeepAlive` or'],
+  ['feature-gates', '3.7.3', '`--feature-gates=FastLeaseKeepAlive` or'],
+])('says that it does not know the value of %s', (name, version, refused) => {
+  const members = [{ ...member('m1', version), flags: [name, 'ETCD_NAME'] }];
+  expect(resultText({ ...facts('3.6.0'), members }, '3.6.17', [])).toContain(
+    `Not checked: the value of \`${name}\`. 3.6.17 does not start with ${refused}`,
+  );
+});

@@ -11,7 +11,11 @@ import { quotaOf } from '../../etcd/diagnosis/rules/space.ts';
 import { listed, nameList } from '../../lib/listed.ts';
 import type { Refusal } from '../../etcd/upgrade/rule.ts';
 import { asRoot } from '../diagnose/as-root.ts';
-import { flagsRemovedBetween, ignoredVariables } from '../../etcd/upgrade/rules/removed-flags.ts';
+import {
+  flagsRemovedBetween,
+  ignoredVariables,
+  unreadValues,
+} from '../../etcd/upgrade/rules/removed-flags.ts';
 
 /** What `drill upgrade check` prints: reasons against the change, what was not checked, and known flaws. */
 export const resultText = (facts: ClusterState, to: string, refusals: readonly Refusal[]): string =>
@@ -60,9 +64,8 @@ function uncheckedFlags(state: ClusterState, to: string): string[] {
   const isDowngrade = members.some(
     ({ version }) => version !== '' && minorOf(version) > minorOf(to),
   );
+  if (isDowngrade) gone.push(`flags that came later${laterFlags[minorOf(to)] ?? ''}`);
   const except = gone.some((flag) => flag.includes('=')) ? ', but not those with a value' : '';
-  const example = minorOf(to) === 5 ? ', such as `--feature-gates` in 3.6' : '';
-  if (isDowngrade) gone.push(`flags that came later${example}`);
   const isReported = members.length > 0 && members.every(({ commandLine }) => commandLine);
   const what = isReported && !isDowngrade ? 'variables and configuration files' : 'flags';
   const why = isKnown || (isReported && isDowngrade) ? '' : ', which etcd does not report';
@@ -72,6 +75,11 @@ function uncheckedFlags(state: ClusterState, to: string): string[] {
       : [
           `${to} ignores ${listed(lost)}: remove or replace ${lost.length === 1 ? 'it, or its setting is' : 'them, or their settings are'} lost.`,
         ]),
+    ...Array.from(
+      unreadValues(state, to),
+      ([name, refused]) =>
+        `Not checked: the value of \`${name}\`. ${to} does not start with \`${refused.join('` or `')}\`.`,
+    ),
     ...(gone.length === 0
       ? []
       : [
@@ -79,6 +87,12 @@ function uncheckedFlags(state: ClusterState, to: string): string[] {
         ]),
   ];
 }
+
+/** Examples, by the minor version that lacks them. */
+const laterFlags: Readonly<Record<number, string>> = {
+  5: ', such as `--feature-gates` in 3.6',
+  6: ', such as `--feature-gates=PriorityRequest` in 3.7',
+};
 
 const uncheckedForce = (state: ClusterState): string[] =>
   diagnose(state, ['own-cluster']).unseen.map(

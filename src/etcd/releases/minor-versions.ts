@@ -108,5 +108,6 @@ export const minorVersions: Readonly<Record<number, MinorVersion>> = {
     inDrills: '3.7.3',
     upgradeFrom: '3.6.11',
     removedFlags: ['--discovery', '--discovery-proxy', '--experimental-*'],
+    addedFlags: ['--feature-gates=FastLeaseKeepAlive', '--feature-gates=PriorityRequest'],
   },
 };

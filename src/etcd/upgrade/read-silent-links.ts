@@ -30,14 +30,18 @@ export async function withSilentLinks(
       [leader, ...suspects].map(({ name }) => listen(name)),
     );
     isCounted = all > 0 && !heard.includes(undefined);
-    if (isCounted) suspects = suspects.filter((_, at) => (heard[at] ?? 0) < all * (1 - 0.5 / others));
+    if (isCounted)
+      suspects = suspects.filter((_, at) => (heard[at] ?? 0) < all * (1 - 0.5 / others));
   }
   const ids = suspects.map(({ id }) => id);
   // Only of two members is it clear whom they miss.
   const isCut = isCounted && suspects.length === 2;
   return members.map((member) =>
     suspects.includes(member)
-      ? { ...member, reaches: isCut ? member.reaches?.filter((id) => !ids.includes(id)) : undefined }
+      ? {
+          ...member,
+          reaches: isCut ? member.reaches?.filter((id) => !ids.includes(id)) : undefined,
+        }
       : member,
   );
 }

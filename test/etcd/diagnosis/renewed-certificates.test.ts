@@ -18,7 +18,10 @@ function diagnosed(peers: readonly string[], commandLine: string[] = []) {
     beginsAt: new Date(text.includes('new') ? 2000 : 0).toISOString(),
     endsAt: '2099-01-01T00:00:00.000Z',
     ...(text.includes('signed') && { isSigned: true }),
-    issuers: Array.from(text.matchAll(/(\w+):(\w+)?/g), ([, name = '', keyId]) => ({ name, keyId })),
+    issuers: Array.from(text.matchAll(/(\w+):(\w+)?/g), ([, name = '', keyId]) => ({
+      name,
+      keyId,
+    })),
   }));
   const known = { clusterVersion: '3.6.0', oldEntriesUpTo: 0, alarms: [], revision: 1 };
   const state = { ...known, takenAt: '2027-01-01T00:00:00.000Z', members, certificates };

@@ -495,3 +495,26 @@ test.each([
   expect(preflight(state, to)).toMatchObject(Array.from({ length: refused }, () => found));
   expect(preflightWarnings(state, to)).toMatchObject(Array.from({ length: warned }, () => found));
 });
+
+test.each([
+  [{ commandLine: ['--feature-gates=LeaseCheckpoint=true, PriorityRequest=false'] }, '3.6.17', 1],
+  [{ commandLine: ['--feature-gates=FastLeaseKeepAlive=false'] }, '3.6.17', 1],
+  [{ commandLine: ['--feature-gates=FastLeaseKeepAlive=false'] }, '3.7.4', 0],
+  [{ commandLine: ['--feature-gates=LeaseCheckpoint=true'] }, '3.6.17', 0],
+  [{ commandLine: ['--feature-gates=AllAlpha=true'], flags: ['--feature-gates'] }, '3.5.36', 1],
+  [{ flags: ['auto-compaction-mode'], settings: { 'auto-compaction-mode': '' } }, '3.6.17', 1],
+  [{ flags: ['discovery'], settings: { discovery: '' } }, '3.7.4', 0],
+  [{ flags: ['ETCD_EXPERIMENTAL_PEER_SKIP_CLIENT_SAN_VERIFICATION'] }, '3.7.4', 1],
+  [{ flags: ['ETCD_EXPERIMENTAL_PEER_SKIP_CLIENT_SAN_VERIFICATION'] }, '3.6.17', 0],
+  [{ flags: ['peer-skip-client-san-verification'] }, '3.7.4', 0],
+])('%j, and a change to %s: %i refusals', (started, to, count) => {
+  const refusals = preflight(cluster({ members: [member('m1', started)] }), to);
+  expect(refusals.filter(({ rule }) => rule === 'removed-flags')).toHaveLength(count);
+});
+
+test('only warns of its own client certificate, which is often valid for a few hours', () => {
+  const certificates = [{ whose: 'the client certificate', endsAt: '2027-01-01T08:00:00.000Z' }];
+  const state = cluster({ certificates, takenAt: '2027-01-01T00:00:00.000Z' });
+  expect(preflight(state, '3.6.17')).toEqual([]);
+  expect(preflightWarnings(state, '3.6.17')).toHaveLength(1);
+});

@@ -58,7 +58,8 @@ export function unseenOfPeers(state: ClusterState): string[] {
   const untried = peers.filter(
     ({ own, isRenewed, has }) =>
       isRenewed &&
-      (has(allowedNames) || !peers.some((each) => !each.isRenewed && haveSameIssuer(own, each.own))),
+      (has(allowedNames) ||
+        !peers.some((each) => !each.isRenewed && haveSameIssuer(own, each.own))),
   );
   return [
     ...(lacksAuthority(state)

@@ -1,22 +1,47 @@
 import minorOf from 'semver/functions/minor.js';
 import { minorVersions } from '../../releases/minor-versions.ts';
-import type { ClusterState } from '../../diagnosis/state.ts';
+import type { ClusterState, MemberState } from '../../diagnosis/state.ts';
 import type { Rule } from '../rule.ts';
 
-/** Only flags: `ignoredVariables` finds the rest. */
+/** Flags with which `to` does not start, and the variable without which members refuse each other. */
 export const removedFlags: Rule = ({ members }, to) =>
-  members.flatMap(({ name, commandLine = [], flags = commandLine }) =>
-    // Some values are only in the command line.
-    [...new Set([...flags, ...commandLine.filter((flag) => flag.includes('='))])]
-      .filter(isUnknownTo(to))
-      .map((flag) => ({
-        rule: 'removed-flags',
-        why: `${name} is started with \`${flag}\`, which ${to} does not support`,
-        first: remedyFor(flag, to),
-      })),
+  members.flatMap((member) => {
+    const refuse = (why: string, first: string) => ({
+      rule: 'removed-flags',
+      why: `${member.name} is started with ${why}`,
+      first,
+    });
+    return [
+      ...flagsOf(member)
+        .filter(isUnknownTo(to))
+        .map((flag) => refuse(`\`${flag}\`, which ${to} does not support`, remedyFor(flag, to))),
+      ...ignoredVariables({ members: [member] }, to)
+        .filter((name) => asFlag(name).endsWith('peer-skip-client-san-verification'))
+        .map((name) =>
+          refuse(
+            `\`${name}\`, which ${to} ignores: it then refuses members whose certificates lack the address from which they connect`,
+            'Rename it: 3.5 knows it only with `experimental` in its name, 3.7 only without, and 3.6 in both ways. If it is `false`, remove it.',
+          ),
+        ),
+    ];
+  });
+
+/** With their values where these are known, and each feature gate as a flag of its own. */
+function flagsOf({ commandLine = [], flags = commandLine, settings }: MemberState): string[] {
+  const valued = [
+    ...commandLine.filter((flag) => flag.includes('=')),
+    ...(settings?.['auto-compaction-mode'] === '' ? ['--auto-compaction-mode='] : []),
+  ];
+  const others = flags.filter((flag) => !valued.some((each) => each.startsWith(`${flag}=`)));
+  return [...new Set([...others, ...valued])].flatMap((flag) =>
+    flag.startsWith(gates) ? flag.replaceAll(/\s*,\s*/g, `,${gates}`).split(',') : flag,
   );
+}
+
+const gates = '--feature-gates=';
 
 function remedyFor(flag: string, to: string): string {
+  if (flag.startsWith(gates) && minorOf(to) >= 6) return 'Remove this feature gate.';
   if (addedAfter(to).some((one) => isSame(flag, one)))
     return minorOf(to) < 5
       ? 'Remove the flag.'
@@ -32,15 +57,31 @@ const addedAfter = (version: string): readonly string[] =>
   minorVersions[minorOf(version) + 1]?.addedFlags ?? [];
 
 /** Variables, and settings in files, that are lost: etcd starts without them, and at most logs a warning. */
-export const ignoredVariables = ({ members }: ClusterState, to: string): string[] => {
+export function ignoredVariables({ members }: Pick<ClusterState, 'members'>, to: string): string[] {
   const isUnknown = isUnknownTo(to);
-  const asFlag = (name: string) =>
-    `--${name.toLowerCase().replace('etcd_', '').replaceAll('_', '-')}`;
   const variables = members.flatMap(({ flags = [] }) =>
     flags.filter((each) => !each.startsWith('-') && isUnknown(asFlag(each))),
   );
   return [...new Set(variables)];
-};
+}
+
+/** Variables, and settings in files, whose values drill does not read, with the values that `to` refuses there, too. */
+export function unreadValues({ members }: ClusterState, to: string): Map<string, string[]> {
+  const found = members.flatMap(({ version, flags = [] }) => {
+    if (version === '') return [];
+    const refused = [
+      ...flagsRemovedBetween(version, to),
+      ...(minorOf(version) > minorOf(to) ? addedAfter(to) : []),
+    ];
+    return flags
+      .filter((name) => /^(ETCD_DISCOVERY_FALLBACK|ETCD_FEATURE_GATES|feature-gates)$/.test(name))
+      .map((name) => [name, refused.filter((one) => one.startsWith(`${asFlag(name)}=`))] as const);
+  });
+  return new Map(found.filter(([, refused]) => refused.length > 0));
+}
+
+const asFlag = (name: string): string =>
+  `--${name.toLowerCase().replace('etcd_', '').replaceAll('_', '-')}`;
 
 function isUnknownTo(version: string): (flag: string) => boolean {
   const removed = removedUpTo(minorOf(version)).flatMap(([, names]) => names);
