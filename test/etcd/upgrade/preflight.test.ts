@@ -518,3 +518,13 @@ test('only warns of its own client certificate, which is often valid for a few h
   expect(preflight(state, '3.6.17')).toEqual([]);
   expect(preflightWarnings(state, '3.6.17')).toHaveLength(1);
 });
+
+test.each([
+  ['3.6.17', {}, ['downgrade-not-enabled']],
+  ['3.6.17', { downgradesTo: '3.6.0' }, []],
+  ['3.6.17', { members: [member('m1'), member('m2', { version: '3.7.3' })] }, []],
+  ['3.7.4', {}, []],
+])('right after the last member was upgraded, a change to %s with %j', (to, change, rules) => {
+  const state = { ...cluster({}, { version: '3.7.3' }), ...change };
+  expect(preflight(state, to).map(({ rule }) => rule)).toEqual(rules);
+});

@@ -17,8 +17,15 @@ const lowestEnabled = 5;
 export const downgradeNotEnabled: Rule = (facts, to) => {
   const { clusterVersion, downgradesTo } = facts;
   const [now, next] = [minorOf(clusterVersion), minorOf(to)];
-  if (next >= now) return [];
   const refuse = (why: string, first: string) => [{ rule: 'downgrade-not-enabled', why, first }];
+  const newer = facts.members.filter(({ version }) => version !== '' && minorOf(version) > now);
+  const isRising = downgradesTo === undefined && newer.length === facts.members.length;
+  if (next === now && isRising && newer.length > 0)
+    return refuse(
+      `every member runs 3.${now + 1}, so the cluster version is about to rise from ${clusterVersion}`,
+      `Wait until it is 3.${now + 1}.0, and run this command again.`,
+    );
+  if (next >= now) return [];
   const previous = `3.${now - 1}`;
   const joins = minorVersions[now - 1]?.downgrade;
   if (now - 1 < lowestEnabled && joins === undefined)
@@ -32,7 +39,6 @@ export const downgradeNotEnabled: Rule = (facts, to) => {
       `Downgrade to ${releaseToChoose(now - 1, facts)}.`,
     );
   // An enabled downgrade lowers the cluster version before any member has changed.
-  const newer = facts.members.filter(({ version }) => version !== '' && minorOf(version) > now);
   if (newer.length > 0)
     return refuse(
       `${to} is more than one minor version below ${nameList(newer)}; etcd downgrades one at a time`,
