@@ -83,6 +83,7 @@ export async function readCertificates(
       return { ...ending, isAutomatic: true };
     return {
       ...ending,
+      ...(isTrusted(certificate) && { beginsAt: certificate.validFromDate.toISOString() }),
       ...(peer && trusted.length > 0 && { isSigned: isSigned(whose) }),
       ...(peer && {
         commonName: /^CN=(.*)$/m.exec(certificate.subject)?.[1] ?? '',

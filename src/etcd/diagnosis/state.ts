@@ -171,7 +171,7 @@ export const clusterState = z.object({
       z.object({
         whose: z.string(),
         endsAt: z.string().optional(),
-        /** Of a peer port. */
+        /** Of a peer port, and of an authority. */
         beginsAt: z.string().optional(),
         /** Whether its port answers that it cannot load it. */
         isUnusable: z.boolean().optional(),

@@ -27,10 +27,15 @@ test('of several authorities, only the one that signed matters', async () => {
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   const ca = Buffer.concat([old.ca, Buffer.from('\n'), current.ca]);
   const endsAt = (pem: Buffer) => new X509Certificate(pem).validToDate.toISOString();
+  const authority = (pem: Buffer) => ({
+    whose: 'the certificate of the authority',
+    beginsAt: new X509Certificate(pem).validFromDate.toISOString(),
+    endsAt: endsAt(pem),
+  });
   expect(await readCertificates([{ member: 'm1', address, tls: { ca, ...own } }])).toEqual([
     { whose: 'the certificate of m1', endsAt: endsAt(own.cert) },
     { whose: 'the client certificate', endsAt: endsAt(own.cert) },
-    { whose: 'the certificate of the authority', endsAt: endsAt(current.ca) },
+    authority(current.ca),
   ]);
   const peerUrls = [`https://${address}`];
   const peer = { id: '1', name: 'm1', peerUrls, clientUrls: [], isLearner: false };
@@ -46,7 +51,7 @@ test('of several authorities, only the one that signed matters', async () => {
     { whose: 'the peer certificate of m2' },
   ]);
   const [, theirs] = await readCertificates([{ member: 'm1', address, tls: { ca: old.ca } }]);
-  expect(theirs).toEqual({ whose: 'the certificate of the authority', endsAt: endsAt(old.ca) });
+  expect(theirs).toEqual(authority(old.ca));
 });
 
 // github.com/etcd-io/etcd/issues/15949

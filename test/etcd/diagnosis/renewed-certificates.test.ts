@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { diagnose } from '../../../src/etcd/diagnosis/diagnose.ts';
 
 /** `NAME:KEY` of each issuer in the chain; `new` if it was renewed, and `signed` if by an authority in `--cacert`. */
-function diagnosed(peers: readonly string[], commandLine: string[] = []) {
+function diagnosed(peers: readonly string[], commandLine: string[] = [], authorityBeginsMs = 0) {
   const members = peers.map((_, index) => ({
     name: `m${index + 1}`,
     version: '3.6.16',
@@ -15,7 +15,7 @@ function diagnosed(peers: readonly string[], commandLine: string[] = []) {
   }));
   const certificates = peers.map((text, index) => ({
     whose: `the peer certificate of m${index + 1}`,
-    beginsAt: new Date(text.includes('new') ? 2000 : 0).toISOString(),
+    beginsAt: new Date(text.includes('new') ? 3000 : 0).toISOString(),
     endsAt: '2099-01-01T00:00:00.000Z',
     ...(text.includes('signed') && { isSigned: true }),
     issuers: Array.from(text.matchAll(/(\w+):(\w+)?/g), ([, name = '', keyId]) => ({
@@ -23,8 +23,18 @@ function diagnosed(peers: readonly string[], commandLine: string[] = []) {
       keyId,
     })),
   }));
+  const authority = {
+    whose: 'the certificate of the authority',
+    beginsAt: new Date(authorityBeginsMs).toISOString(),
+    endsAt: '2099-01-01T00:00:00.000Z',
+  };
   const known = { clusterVersion: '3.6.0', oldEntriesUpTo: 0, alarms: [], revision: 1 };
-  const state = { ...known, takenAt: '2027-01-01T00:00:00.000Z', members, certificates };
+  const state = {
+    ...known,
+    takenAt: '2027-01-01T00:00:00.000Z',
+    members,
+    certificates: [...certificates, authority],
+  };
   const { findings, unseen } = diagnose(state, ['certificates']);
   return { refused: findings.map(({ member }) => member), unseen: unseen[0]?.what ?? '' };
 }
@@ -49,6 +59,7 @@ test('says what no port shows', () => {
     ['signed ca:1', 'new signed ca:1'],
   ];
   expect(diagnosed(one).unseen).toBe('');
+  expect(diagnosed(one, [], 3000).unseen).toContain('the authority that m1 and m2 trust expires');
   expect(diagnosed(all).unseen).toContain('accept the renewed peer certificates of m1 and m2');
   expect(diagnosed(one, ['--peer-cert-allowed-cn']).unseen).toContain('certificates of m2:');
   expect(diagnosed(one, ['--peer-client-cert-file']).unseen).toContain('which no port shows');

@@ -1228,7 +1228,7 @@ test.each([
     { whose: 'the peer certificate of m1', ...valid, isSigned: true },
     { whose: 'the peer certificate of m2', ...valid, ...renewal },
   ];
-  const state = { ...healthy, ...m2({ startedAtMs: 1000, ...started }), certificates };
+  const state = { ...healthy, ...m2({ startedAtMs: 0, ...started }), certificates };
   expect(diagnose(state, ['certificates']).findings).toMatchObject(
     Array.from({ length: failures }, () => ({ severity: 'failure' })),
   );

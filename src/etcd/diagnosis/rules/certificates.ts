@@ -52,7 +52,7 @@ export const certificates: Rule = (state) => {
   );
 };
 
-/** What peer ports do not show. Members read their authorities only when they start. */
+/** What peer ports do not show. */
 export function unseenOfPeers(state: ClusterState): string[] {
   const peers = peersIn(state);
   const untried = peers.filter(
@@ -61,9 +61,15 @@ export function unseenOfPeers(state: ClusterState): string[] {
       (has(allowedNames) ||
         !peers.some((each) => !each.isRenewed && haveSameIssuer(own, each.own))),
   );
+  const outdated = peers.filter(({ hasOldAuthority }) => hasOldAuthority);
   return [
     ...(lacksAuthority(state)
       ? ['when the authority of the peer certificates expires, because it is not in `--cacert`']
+      : []),
+    ...(outdated.length > 0
+      ? [
+          `when the authority that ${nameList(outdated)} trust${outdated.length === 1 ? 's' : ''} expires: the one in \`--cacert\` is newer, and members read it only when they start`,
+        ]
       : []),
     ...(untried.length > 0
       ? [
@@ -79,7 +85,7 @@ export function unseenOfPeers(state: ClusterState): string[] {
 /** k3s and RKE2 keep the authority of peers apart from that of clients. */
 function lacksAuthority({ certificates: all = [] }: ClusterState): boolean {
   // States of older versions do not tell who signed.
-  const hasAuthority = all.some(({ whose }) => whose.endsWith(` the ${ofAuthority}`));
+  const hasAuthority = all.some(isAuthority);
   return all.some(
     ({ whose, endsAt, isAutomatic, isSigned = hasAuthority }) =>
       whose.startsWith(peerCertificateOf('')) && endsAt !== undefined && !isAutomatic && !isSigned,
@@ -87,6 +93,8 @@ function lacksAuthority({ certificates: all = [] }: ClusterState): boolean {
 }
 
 type Certificate = NonNullable<ClusterState['certificates']>[number];
+
+const isAuthority = ({ whose }: Certificate): boolean => whose.endsWith(` the ${ofAuthority}`);
 
 const unusable = ({ whose }: Certificate): Problem => ({
   severity: 'failure',
@@ -99,9 +107,12 @@ const peersIn = ({ members, certificates: all = [] }: ClusterState) =>
   members.flatMap(({ name, unhealthy, startedAtMs = Infinity, flags = [], commandLine = [] }) => {
     const own = all.find(({ whose }) => whose === peerCertificateOf(name));
     if (own === undefined || unhealthy !== undefined || members.length === 1) return [];
-    const isRenewed = Date.parse(own.beginsAt ?? '') > startedAtMs;
+    // The start of a process is known to the second.
+    const isNew = ({ beginsAt = '' }: Certificate): boolean =>
+      Date.parse(beginsAt) > startedAtMs + 1000;
+    const hasOldAuthority = own.isSigned && all.some((each) => isAuthority(each) && isNew(each));
     const has = (flag: RegExp): boolean => [...flags, ...commandLine].some((one) => flag.test(one));
-    return { name, own, isRenewed, has };
+    return { name, own, isRenewed: isNew(own), hasOldAuthority, has };
   });
 
 /** Undefined if one of them does not tell. */
