@@ -13,6 +13,7 @@ import { minimumRelease } from './rules/minimum-release.ts';
 import { oldEntries } from './rules/old-entries.ts';
 import { promotedLearners } from './rules/promoted-learners.ts';
 import { removedFlags } from './rules/removed-flags.ts';
+import { shadowedVariables } from './rules/shadowed-variables.ts';
 import { skippedMinor } from './rules/skipped-minor.ts';
 import { storageVersionPending } from './rules/storage-version.ts';
 import { v2Data } from './rules/v2-data.ts';
@@ -27,6 +28,7 @@ const rules: readonly Rule[] = [
   v2Data,
   authEntries,
   removedFlags,
+  shadowedVariables,
   skippedMinor,
   oldEntries,
   storageVersionPending,

@@ -528,3 +528,15 @@ test.each([
   const state = { ...cluster({}, { version: '3.7.3' }), ...change };
   expect(preflight(state, to).map(({ rule }) => rule)).toEqual(rules);
 });
+
+// github.com/etcd-io/etcd/issues/8380
+test.each([
+  [['--data-dir', 'ETCD_DATA_DIR'], '3.4.45', 1],
+  [['--data-dir', 'ETCD_DATA_DIR'], '3.3.27', 0],
+  [['--data-dir', 'ETCD_NAME'], '3.4.45', 0],
+  [['--data-dir', 'ETCD_DATA_DIR', '--config-file'], '3.4.45', 0],
+])('%j on 3.3, and a change to %s: %i refusals', (flags, to, count) => {
+  const members = [member('m1', { version: '3.3.25', flags })];
+  const refusals = preflight(cluster({ clusterVersion: '3.3.0', members }), to);
+  expect(refusals.filter(({ rule }) => rule === 'shadowed-variables')).toHaveLength(count);
+});
