@@ -62,9 +62,10 @@ async function write({ members }: Cluster, keys: number, bytes: number): Promise
 
 async function restartInTurn({ members }: Cluster): Promise<void> {
   for (const member of members) {
-    await pause(5000); // until it is watched, and the previous member is back
+    await pause(5000); // until it is watched
     await member.stop();
     await member.start();
+    await until('the member to answer', 60_000, () => member.admin.status());
   }
 }
 

@@ -128,9 +128,14 @@ export function standstillOf(
     : `it wrote to its disk ${syncs.count} times in ${Math.round(seconds)} s, other members ${usual} times`;
 }
 
-/** Whether it answered nothing for longer than a few lost packets explain. Another rule reports restarts. */
-export const wasSilent = ({ silentMs = 0, hasRestarted }: MemberState): boolean =>
-  silentMs >= 5000 && !hasRestarted;
+/** Longer than a few lost packets or an election explain. */
+export const outageMs = 5000;
+
+/** The longest time in which it answered nothing. A member that starts may take its time. */
+export const silentMsOf = ({ silentMs = 0, hungMs = 0, hasRestarted }: MemberState): number =>
+  hasRestarted ? hungMs : silentMs;
+
+export const wasSilent = (member: MemberState): boolean => silentMsOf(member) >= outageMs;
 
 export function median(values: readonly number[]): number {
   const sorted = values.toSorted((a, b) => a - b);

@@ -91,6 +91,15 @@ const memberState = z.object({
   starts: z.number().optional(),
   /** The longest time without an answer while it was watched. */
   silentMs: z.number().optional(),
+  /** The same if it began on an open connection: a member that stops closes these first. */
+  hungMs: z.number().optional(),
+  /** The longest time in which it answered that it has no leader. */
+  leaderlessMs: z.number().optional(),
+  /** From when to when it did not answer, by a clock that is the same for all members. */
+  downMs: z
+    .array(z.tuple([z.number(), z.number()]))
+    .readonly()
+    .optional(),
   /** Up to which revision it removed old ones, −1 for never. It remembers that. */
   compactedRevision: z.number().optional(),
   /** The flags, `ETCD_…` variables and settings in the file of etcd, if known; some without their values. */

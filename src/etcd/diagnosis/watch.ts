@@ -1,15 +1,12 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { call } from '../call.ts';
-import { type EtcdTarget, openClient } from '../client.ts';
-import { frame } from '../frames.ts';
+import type { EtcdTarget } from '../client.ts';
 import { activityBetween } from './activity.ts';
 import { connectedTo, unreachedSince } from './heard-by.ts';
 import type { CpuPeriods, Machine } from './machine.ts';
 import { type Reading, readMetrics, sumOf } from './read-metrics.ts';
 import type { MemberState } from './state.ts';
+import { outagesIn, timeAnswers } from './time-answers.ts';
 
-const askEveryMs = 250;
-const answersWithinMs = 5000;
 /** etcd measures them every 30 s. */
 const roundTripsEveryMs = 31_000;
 
@@ -36,11 +33,12 @@ export async function watchMember(
       : undefined,
   ]);
   if (!probed) return { ...told, ...(first && toldBy(first)) };
-  const { answersMs, silentMs, starts } = probed;
+  // Without an answer it has taken that long, too.
+  const answersMs = probed.map(({ askedMs, endedMs }) => endedMs - askedMs);
   const [last, cpuAfter] = await Promise.all([readMetrics(target), machine?.readCpu()]);
   const either = first ?? last;
-  const known = { ...told, ...(either && toldBy(either)), silentMs, starts };
-  if (!first || !last) return { ...known, ...(starts > 0 && { hasRestarted: true }) };
+  const known = { ...told, ...(either && toldBy(either)), ...outagesIn(probed) };
+  if (!first || !last) return { ...known, ...(known.starts > 0 && { hasRestarted: true }) };
   const activity = activityBetween(first, last, answersMs, recent);
   const throttled = cpuBefore && cpuAfter && shareThrottled(cpuBefore, cpuAfter);
   // A member that restarts is not connected for a moment.
@@ -75,36 +73,4 @@ function toldBy({ metrics, clockAheadMs }: Reading): Partial<MemberState> {
 function shareThrottled(before: CpuPeriods, after: CpuPeriods): number {
   const periods = after.periods - before.periods;
   return periods === 0 ? 0 : (after.throttled - before.throttled) / periods;
-}
-
-/** `Status` would wait for the disk: it reads the database. */
-const fromMemory = '/grpc.health.v1.Health/Check';
-
-/** Asks what a member answers from memory, until `endMs`. `starts`: how often it answered after its port was closed. */
-async function timeAnswers(
-  target: EtcdTarget,
-  endMs: number,
-): Promise<{ readonly answersMs: number[]; readonly silentMs: number; readonly starts: number }> {
-  await using client = openClient(target);
-  const nothing = frame(Buffer.alloc(0));
-  const answersMs: number[] = [];
-  let [ticks, mostTicks] = [0, 0];
-  let [wasClosed, starts] = [false, 0];
-  // Unlike the clock, ticks stop while drill's own machine is busy or asleep.
-  const ticker = setInterval(() => ticks++, askEveryMs);
-  while (performance.now() < endMs) {
-    const askedMs = performance.now();
-    // Without an answer it has taken that long, too.
-    const end = await call(client.connection, fromMemory, nothing, { deadlineMs: answersWithinMs });
-    answersMs.push(performance.now() - askedMs);
-    mostTicks = Math.max(mostTicks, ticks);
-    const failure = end.kind === 'failure' ? end.failure.message : '';
-    wasClosed ||= failure.includes('ECONNREFUSED');
-    if (wasClosed && end.kind === 'answer') [wasClosed, starts] = [false, starts + 1];
-    // A refusal is an answer, too.
-    if (!/^no \w+ within/.test(failure)) ticks = 0;
-    await pause(Math.min(askEveryMs, Math.max(0, endMs - performance.now())));
-  }
-  clearInterval(ticker);
-  return { answersMs, silentMs: mostTicks * askEveryMs, starts };
 }

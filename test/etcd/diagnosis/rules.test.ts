@@ -1828,3 +1828,49 @@ test.each([
   };
   expect(diagnose(state, ['authentication']).findings).toMatchObject(found);
 });
+
+const downFor = (fromMs: number, toMs: number): Partial<MemberState> => ({
+  hasRestarted: true,
+  activity: undefined,
+  downMs: [[fromMs, toMs]],
+});
+const changing = (...changes: readonly Partial<MemberState>[]): ClusterState => ({
+  ...healthy,
+  members: healthy.members.map((each, index) => ({ ...each, ...changes[index] })),
+});
+
+test.each<[string, Partial<MemberState>[], RegExp[]]>([
+  [
+    'a majority restarts together',
+    [{ leaderlessMs: 8000 }, downFor(0, 10_000), downFor(300, 9000)],
+    [/^the cluster had no quorum while m2 and m3 restarted$/],
+  ],
+  ['members restart in turn', [downFor(0, 3200), downFor(3000, 6000), downFor(6000, 9000)], []],
+  ['a learner restarts with one of 2 voters', [{}, {}, { ...downFor(0, 9), isLearner: true }], []],
+  [
+    'a member hangs and restarts',
+    [{ silentMs: 250 }, { ...downFor(0, 16_000), silentMs: 15_000, hungMs: 15_000 }],
+    [/^m2 did not answer for 15 s/],
+  ],
+  [
+    'members lose each other for a while',
+    [{ leaderlessMs: 12_000 }, { leaderlessMs: 13_000 }, { leaderlessMs: 13_000 }],
+    [/^m1, m2 and m3 had no leader for 12 s/],
+  ],
+  ['an election takes two rounds', [{ leaderlessMs: 2000 }, { leaderlessMs: 2000 }], []],
+])('the failures if %s', (_, changes, whys) => {
+  const { findings } = diagnose(changing(...changes));
+  expect(findings.filter(({ severity }) => severity === 'failure')).toMatchObject(
+    whys.map((why) => ({ why: expect.stringMatching(why) as string })),
+  );
+});
+
+test('a member that keeps restarting leaves none that may fail', () => {
+  const state = changing({ hasRestarted: true, starts: 3 });
+  expect(diagnose(state, ['unhealthy-member']).passed).toEqual([]);
+});
+
+test('each member that restarts may hand the leadership over', () => {
+  const state = changing(downFor(0, 1000), downFor(5000, 6000), doing({ leaderChanges: 2 }));
+  expect(diagnose(state, ['leader-changes']).findings).toEqual([]);
+});

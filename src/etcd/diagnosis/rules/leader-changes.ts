@@ -7,8 +7,6 @@ import { slowNetwork } from './slow-network.ts';
 import { starvedCpu } from './starved-cpu.ts';
 import { timeouts } from './timeouts.ts';
 
-/** One may be a restart, or somebody who moved the leadership. */
-const most = 1;
 const causes = [defragmentation, heavyRequests, starvedCpu, slowDisk, slowNetwork, timeouts];
 
 /** Writes wait during each election. */
@@ -20,6 +18,8 @@ export const leaderChanges: Rule = (state) => {
   // Another rule says why. What is only a warning breaks nothing.
   if (causes.some((rule) => hasFailure(rule(state)))) return { problems: [] };
   const changes = median(counted);
+  // Somebody may have moved the leadership, and each member that restarts hands it over.
+  const most = Math.max(1, state.members.filter(({ hasRestarted }) => hasRestarted).length);
   const seconds = Math.round(Math.max(...watched.map(({ activity }) => activity.seconds)));
   return judged(
     changes <= most
@@ -32,7 +32,8 @@ export const leaderChanges: Rule = (state) => {
               'Read in the logs of the members why they called elections, and check their disks, their processors and the network between them',
           },
         ],
-    changes === 0 ? 'the leader stayed' : 'the leader changed once',
+    ['the leader stayed', 'the leader changed once'][changes] ??
+      `the leader changed ${changes} times, as members restarted`,
   );
 };
 

@@ -1,6 +1,7 @@
 import { nameList } from '../../../lib/listed.ts';
 import { unwatched } from '../compare-members.ts';
 import { judged, type Rule } from '../rule.ts';
+import type { MemberState } from '../state.ts';
 
 /** A member that is stopped again and again answers in between, so it looks healthy. */
 export const restarts: Rule = ({ members }) => {
@@ -13,9 +14,8 @@ export const restarts: Rule = ({ members }) => {
   return judged(
     members
       .filter(({ hasRestarted }) => hasRestarted)
-      .map(({ name, isLearner, starts = 1 }) => ({
-        // One restart may be planned.
-        severity: starts > 1 && !isLearner ? 'failure' : 'warning',
+      .map(({ name, isLearner, starts = 1, hasRestarted }) => ({
+        severity: keepsRestarting({ isLearner, starts, hasRestarted }) ? 'failure' : 'warning',
         member: name,
         why: `${name} restarted${starts > 1 ? ` ${starts} times` : ''} while drill watched`,
         remedy:
@@ -24,3 +24,11 @@ export const restarts: Rule = ({ members }) => {
     'no member restarted',
   );
 };
+
+/** One restart may be planned, and no write waits for a learner. */
+export const keepsRestarting = ({
+  isLearner,
+  hasRestarted = false,
+  starts = 1,
+}: Pick<MemberState, 'isLearner' | 'hasRestarted' | 'starts'>): boolean =>
+  hasRestarted && starts > 1 && !isLearner;

@@ -8,11 +8,13 @@ import { mayHaveData, neverJoined } from '../../find-members.ts';
 import { quorum } from '../../quorum.ts';
 import { listed } from '../../../lib/listed.ts';
 import { drillCommand, etcdctl, listedAs, replacement } from '../commands.ts';
-import { standstillOf, wasSilent } from '../compare-members.ts';
+import { standstillOf } from '../compare-members.ts';
 import { distributionOf } from '../distribution.ts';
+import { pastOutages } from '../past-outages.ts';
 import { bridges } from '../peer-links.ts';
 import { refusedByClients } from './announced-address.ts';
 import { issueForBoth } from './peer-address.ts';
+import { keepsRestarting } from './restarts.ts';
 import { peerCertificateOf } from '../read-certificates.ts';
 import { judged, type Problem, type Rule } from '../rule.ts';
 import type { ClusterState, MemberState } from '../state.ts';
@@ -32,15 +34,13 @@ export const unhealthyMember: Rule = (state) => {
   });
   const problems = [
     ...sick.map((each) => problemOf(state, each)),
-    ...members
-      .filter((each) => wasSilent(each) && sick.every(({ name }) => name !== each.name))
-      .map((each) => silenceOf(state, each)),
+    ...pastOutages(state).filter(({ member }) => sick.every(({ name }) => name !== member)),
   ];
-  // A member with other data counts for no majority, and another rule says it already.
+  // A member that has other data or keeps restarting counts for no majority, and other rules say it already.
   const hasOtherData =
     state.alarms.some(({ alarm }) => alarm === 'CORRUPT') ||
     members.some(({ differsFrom = [] }) => differsFrom.length > 0);
-  if (hasOtherData) return { problems };
+  if (hasOtherData || members.some(keepsRestarting)) return { problems };
   const needed = bridges(state);
   const may =
     needed.length > 0
@@ -48,22 +48,6 @@ export const unhealthyMember: Rule = (state) => {
       : (['no member may fail', 'one member may fail'][spare] ?? `${spare} members may fail`);
   return judged(problems, `${may}: ${voters === 1 ? 'one voter, healthy' : `${who}, all healthy`}`);
 };
-
-/** Only a member that answered meanwhile shows that the network of this machine worked. */
-function silenceOf(
-  { members }: ClusterState,
-  { name, isLearner, silentMs = 0 }: MemberState,
-): Problem {
-  const hasWitness = members.some(
-    (other) => other.id !== undefined && (other.silentMs ?? Infinity) < silentMs / 2,
-  );
-  return {
-    severity: hasWitness && !isLearner ? 'failure' : 'warning',
-    member: name,
-    why: `${name} did not answer for ${Math.round(silentMs / 1000)} s while drill watched${hasWitness ? '' : '. The network of this machine may be the cause'}`,
-    remedy: `Read the log of ${name}, and check whether its host was paused, ran out of memory or CPU time, or lost its network`,
-  };
-}
 
 const openShiftBootstrap = 'etcd-bootstrap';
 

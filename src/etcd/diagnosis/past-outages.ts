@@ -1,0 +1,75 @@
+import { nameList } from '../../lib/listed.ts';
+import { quorum } from '../quorum.ts';
+import { outageMs, silentMsOf, wasSilent } from './compare-members.ts';
+import type { Problem } from './rule.ts';
+import type { ClusterState, MemberState } from './state.ts';
+
+/** Members are asked every 250 ms, so one that is back can look down for a moment. */
+const leastOverlapMs = 500;
+
+/** When members did not serve while drill watched, even if they have recovered. */
+export function pastOutages(state: ClusterState): Problem[] {
+  const together = restartedTogether(state);
+  return [
+    ...state.members.filter(wasSilent).map((each) => silenceOf(state, each)),
+    ...(together.length > 0 ? together : withoutLeader(state)),
+  ];
+}
+
+/** Only a member that answered meanwhile shows that the network of this machine worked. */
+function silenceOf({ members }: ClusterState, member: MemberState): Problem {
+  const { name, isLearner } = member;
+  const silentMs = silentMsOf(member);
+  const hasWitness = members.some(
+    (other) => other.id !== undefined && (other.silentMs ?? Infinity) < silentMs / 2,
+  );
+  return {
+    severity: hasWitness && !isLearner ? 'failure' : 'warning',
+    member: name,
+    why: `${name} did not answer for ${seconds(silentMs)} while drill watched${hasWitness ? '' : '. The network of this machine may be the cause'}`,
+    remedy: `Read the log of ${name}, and check whether its host was paused, ran out of memory or CPU time, or lost its network`,
+  };
+}
+
+function restartedTogether({ members }: ClusterState): Problem[] {
+  const voters = members.filter(({ isLearner }) => !isLearner);
+  const restarted = voters.filter(({ hasRestarted }) => hasRestarted);
+  const down = restarted
+    .flatMap(({ downMs = [] }) => downMs)
+    .map(([atMs]) =>
+      restarted.filter(({ downMs = [] }) =>
+        downMs.some(([fromMs, toMs]) => fromMs <= atMs && atMs + leastOverlapMs < toMs),
+      ),
+    )
+    .find(({ length }) => voters.length - length < quorum(voters.length));
+  if (down === undefined) return [];
+  return [
+    {
+      severity: 'failure',
+      why: `the cluster had no quorum while ${nameList(down)} restarted`,
+      remedy:
+        voters.length < 3
+          ? 'Use 3 voters, so that one can restart'
+          : 'Restart one member at a time, and wait until it is healthy. If this was not planned, look for what they share, such as a host or automatic updates',
+    },
+  ];
+}
+
+/** Another finding names a member that still has no leader. */
+function withoutLeader({ members }: ClusterState): Problem[] {
+  const lost = members.filter(
+    ({ leaderlessMs = 0, unhealthy }) => leaderlessMs >= outageMs && unhealthy === undefined,
+  );
+  if (lost.length === 0) return [];
+  const ms = Math.min(...lost.map(({ leaderlessMs = 0 }) => leaderlessMs));
+  return [
+    {
+      severity: 'failure',
+      member: lost.length === 1 ? lost[0]?.name : undefined,
+      why: `${nameList(lost)} had no leader for ${seconds(ms)} while drill watched, and accepted no writes meanwhile`,
+      remedy: 'Read the logs of the members, and check the connections between their peer ports',
+    },
+  ];
+}
+
+const seconds = (ms: number): string => `${Math.round(ms / 1000)} s`;

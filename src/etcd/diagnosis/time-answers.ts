@@ -1,0 +1,91 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { call, type CallEnd } from '../call.ts';
+import { type EtcdTarget, openClient } from '../client.ts';
+import { frame } from '../frames.ts';
+import type { MemberState } from './state.ts';
+
+const askEveryMs = 250;
+/** `Status` would wait for the disk: it reads the database. */
+const fromMemory = '/grpc.health.v1.Health/Check';
+/** With this metadata, a member refuses at once while it has no leader. */
+const options = { deadlineMs: 5000, metadata: ['hasleader', 'true'] };
+
+export interface Probe {
+  readonly askedMs: number;
+  readonly endedMs: number;
+  /** When it was asked and when it ended, by a clock that stops while drill's own machine is busy or asleep. */
+  readonly awakeMs: readonly [asked: number, ended: number];
+  /** `hung`: no answer on an open connection. `silent`: no new connection, and no refusal either. */
+  readonly outcome: 'answered' | 'leaderless' | 'hung' | 'silent' | 'closed' | 'lost';
+}
+
+/** Asks what a member answers from memory, until `endMs`. */
+export async function timeAnswers(target: EtcdTarget, endMs: number): Promise<Probe[]> {
+  await using client = openClient(target);
+  const nothing = frame(Buffer.alloc(0));
+  const probes: Probe[] = [];
+  let awakeMs = 0;
+  const ticker = setInterval(() => (awakeMs += askEveryMs), askEveryMs);
+  while (performance.now() < endMs) {
+    const [askedMs, before] = [performance.now(), awakeMs];
+    const outcome = outcomeOf(await call(client.connection, fromMemory, nothing, options));
+    probes.push({ askedMs, endedMs: performance.now(), awakeMs: [before, awakeMs], outcome });
+    await pause(Math.min(askEveryMs, Math.max(0, endMs - performance.now())));
+  }
+  clearInterval(ticker);
+  return probes;
+}
+
+function outcomeOf(end: CallEnd): Probe['outcome'] {
+  if (end.kind === 'answer') return 'answered';
+  const { kind, message } = end.failure;
+  if (kind === 'status') return message.includes('no leader') ? 'leaderless' : 'answered';
+  if (kind === 'deadline') return 'hung';
+  if (message.startsWith('no connection within')) return 'silent';
+  // A proxy, such as that of Docker for a published port, accepts the connection and closes it.
+  return kind === 'never-sent' && /ECONNRE|EPIPE|closed before|disconnected before/.test(message)
+    ? 'closed'
+    : 'lost';
+}
+
+/** For how long a member did not serve, and why. */
+export function outagesIn(probes: readonly Probe[]) {
+  const silences = runsOf(probes, ['hung', 'silent']);
+  const downs = runsOf(probes, ['hung', 'silent', 'closed', 'lost']);
+  const longest = (runs: readonly Run[]): number =>
+    Math.max(0, ...runs.map(({ first, last }) => last.awakeMs[1] - first.awakeMs[0]));
+  // It waited for the answer that follows a silence, too.
+  const waits = (runs: readonly Run[]): number =>
+    longest(runs.map((run) => ({ ...run, last: run.next ?? run.last })));
+  return {
+    silentMs: Math.max(waits(silences), longest(probes.map((one) => ({ first: one, last: one })))),
+    hungMs: waits(silences.filter(({ first }) => first.outcome === 'hung')),
+    leaderlessMs: longest(runsOf(probes, ['leaderless'])),
+    starts: downs.filter(({ wasClosed, next }) => wasClosed && next).length,
+    downMs: downs.map(({ first, last, next = last }): [number, number] => [
+      Math.round(first.askedMs),
+      Math.round(next.endedMs),
+    ]),
+  } satisfies Partial<MemberState>;
+}
+
+interface Run {
+  readonly first: Probe;
+  last: Probe;
+  next?: Probe;
+  wasClosed?: boolean;
+}
+
+/** Probes in a row with one of these outcomes. */
+function runsOf(probes: readonly Probe[], outcomes: readonly Probe['outcome'][]): Run[] {
+  const runs: Run[] = [];
+  for (const probe of probes) {
+    const open = runs.find(({ next }) => next === undefined);
+    const wasClosed = probe.outcome === 'closed';
+    if (!outcomes.includes(probe.outcome)) {
+      if (open) open.next = probe;
+    } else if (open) [open.last, open.wasClosed] = [probe, open.wasClosed === true || wasClosed];
+    else runs.push({ first: probe, last: probe, wasClosed });
+  }
+  return runs;
+}
