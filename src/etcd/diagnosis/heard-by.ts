@@ -43,6 +43,24 @@ export function unreachedSince(first: Reading, last: Reading): string[] {
     .map(({ id }) => id);
 }
 
+/**
+ * Ids of the followers among which this follower misses one or more between two readings, and whether it misses them all.
+ * Followers send each other only heartbeats, as many as every member sends. etcd counts those that arrive as from member 0.
+ */
+export function unheardSince(
+  first: Reading,
+  last: Reading,
+): { readonly among: string[]; readonly isCertain: boolean } {
+  const grown = (key: string): number => (last.metrics[key] ?? 0) - (first.metrics[key] ?? 0);
+  const from = (id: string): number => grown(`etcd_network_peer_received_bytes_total{From="${id}"}`);
+  const connected = connectedTo(last.metrics) ?? [];
+  const followers = connected.filter((id) => from(id) === 0);
+  const sent = followers.map((id) => grown(`etcd_network_peer_sent_bytes_total{To="${id}"}`));
+  const isFollower = last.metrics['etcd_server_is_leader'] === 0 && from('0') > 0;
+  const missed = isFollower ? Math.round(connected.length - from('0') / Math.min(...sent)) : 0;
+  return { among: missed > 0 ? followers : [], isCertain: missed === followers.length };
+}
+
 const peersIn = (metrics: Metrics, pattern: RegExp) =>
   Object.entries(metrics).flatMap(([key, value]) => {
     const [, id] = pattern.exec(key) ?? [];

@@ -21,8 +21,10 @@ export const peerLinks = (members: readonly MemberState[]): PeerLink[] =>
     }),
   );
 
-const reachesFrom = ({ reaches }: MemberState, { id = '' }: MemberState): boolean | undefined =>
-  reaches?.includes(id);
+const reachesFrom = (
+  { reaches, doubts = [] }: MemberState,
+  { id = '' }: MemberState,
+): boolean | undefined => (doubts.includes(id) ? undefined : reaches?.includes(id));
 
 /** Voters without which the others have no quorum, because links between these are cut. */
 export function bridges({ members }: Pick<ClusterState, 'members'>): string[] {

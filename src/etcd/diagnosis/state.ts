@@ -123,6 +123,8 @@ const memberState = z.object({
   connected: texts.optional(),
   /** Ids of the members to which it could connect at some time while it was watched. */
   reaches: texts.optional(),
+  /** Ids of members among which it did not hear from at least one, although their connections look open. */
+  doubts: texts.optional(),
   /** How many revisions it has. */
   revision: z.number().optional(),
   /** Ids of the members that executed the same log, but have another revision or hash. */

@@ -1874,3 +1874,12 @@ test('each member that restarts may hand the leadership over', () => {
   const state = changing(downFor(0, 1000), downFor(5000, 6000), doing({ leaderChanges: 2 }));
   expect(diagnose(state, ['leader-changes']).findings).toEqual([]);
 });
+
+test.each<[string, Partial<MemberState>[]]>([
+  ['without a watch', names.map(() => ({ activity: undefined }))],
+  ['if two members miss somebody', [{}, { doubts: ['m3-id'] }, { doubts: ['m2-id'] }]],
+])('the links between followers are not vouched for %s', (_, changes) => {
+  const { passed } = diagnose(changing(...changes), ['unhealthy-member', 'peer-address']);
+  expect(passed[0]?.why).toMatch(/^one member may fail, if the others reach each other/);
+  expect(passed[1]?.why).not.toBe('members can connect to each other');
+});

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { type AddressInfo, createServer as createSocketServer } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { unreachedSince } from '../../../src/etcd/diagnosis/heard-by.ts';
+import { unheardSince, unreachedSince } from '../../../src/etcd/diagnosis/heard-by.ts';
 import { watchMember } from '../../../src/etcd/diagnosis/watch.ts';
 
 test.each([
@@ -68,4 +68,24 @@ test.each([
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   const { silentMs } = await watchMember({ member: 'm1', address }, 100);
   expect(silentMs).toSatisfy((ms: number) => (isCounted ? ms === 20_000 : ms < 20_000));
+});
+
+test.each([
+  ['hears the leader and the other follower', ['b'], 1480, [], false],
+  ['hears only the leader', ['b'], 760, ['b'], true],
+  ['missed the other follower for a few seconds', ['b'], 1300, [], false],
+  ['misses one of three other followers', ['b', 'c', 'd'], 2200, ['b', 'c', 'd'], false],
+  ['has no other follower', [], 720, [], false],
+])('a follower that %s', (_, followers, heartbeatBytes, among, isCertain) => {
+  const metrics = Object.fromEntries([
+    ['etcd_server_is_leader', 0],
+    ['etcd_network_peer_received_bytes_total{From="0"}', heartbeatBytes],
+    ['etcd_network_peer_received_bytes_total{From="a"}', 11_000],
+    ...['a', ...followers].flatMap((id) => [
+      [`etcd_network_active_peers{Local="f",Remote="${id}"}`, 1],
+      [`etcd_network_peer_sent_bytes_total{To="${id}"}`, id === 'a' ? 12_000 : 720],
+    ]),
+  ]) as Record<string, number>;
+  const found = unheardSince({ atMs: 0, metrics: {} }, { atMs: 31_000, metrics });
+  expect(found).toEqual({ among, isCertain });
 });

@@ -39,7 +39,9 @@ export const peerAddress: Rule = (state) => {
     ? { unseen: `the connection between ${unknown.map(({ ends }) => list(ends)).join(', ')}` }
     : judged(
         problems,
-        `${members.some(({ unhealthy }) => unhealthy !== undefined) ? 'healthy members' : 'members'} can connect to each other`,
+        members.some(({ activity }) => activity)
+          ? `${members.some(({ unhealthy }) => unhealthy !== undefined) ? 'healthy members' : 'members'} can connect to each other`
+          : 'no member reports a lost connection, but dropped packets show only after minutes',
       );
 };
 

@@ -11,7 +11,7 @@ import { drillCommand, etcdctl, listedAs, replacement } from '../commands.ts';
 import { standstillOf } from '../compare-members.ts';
 import { distributionOf } from '../distribution.ts';
 import { pastOutages } from '../past-outages.ts';
-import { bridges } from '../peer-links.ts';
+import { bridges, peerLinks } from '../peer-links.ts';
 import { refusedByClients } from './announced-address.ts';
 import { issueForBoth } from './peer-address.ts';
 import { keepsRestarting } from './restarts.ts';
@@ -46,7 +46,15 @@ export const unhealthyMember: Rule = (state) => {
     needed.length > 0
       ? `${listed(needed)} must not fail`
       : (['no member may fail', 'one member may fail'][spare] ?? `${spare} members may fail`);
-  return judged(problems, `${may}: ${voters === 1 ? 'one voter, healthy' : `${who}, all healthy`}`);
+  // Followers do not miss each other until the leader fails.
+  const isLinked =
+    members.some(({ activity }) => activity) &&
+    peerLinks(members.filter(({ isLearner }) => !isLearner)).every(
+      (link) => link.state !== 'unknown',
+    );
+  const unless = spare === 0 || needed.length > 0 || isLinked ? '' : ', if the others reach each other';
+  const health = voters === 1 ? 'one voter, healthy' : `${who}, all healthy`;
+  return judged(problems, `${may}${unless}: ${health}`);
 };
 
 const openShiftBootstrap = 'etcd-bootstrap';
