@@ -31,10 +31,12 @@ export function activityBetween(
   const puts = Math.max(1, grown('etcd_mvcc_put_total'));
   // An event may also contain the previous value.
   const eventBytes = (2 * grown('etcd_debugging_mvcc_total_put_size_in_bytes')) / puts;
+  const syncs = bucketsBetween('etcd_disk_wal_fsync_duration_seconds', earlier, later);
   return {
     seconds,
     cores: grown('process_cpu_seconds_total') / seconds,
-    syncs: timingOf(bucketsBetween('etcd_disk_wal_fsync_duration_seconds', earlier, later)),
+    syncs: timingOf(syncs),
+    longestSyncMs: syncs.findLast(({ count }) => count > 0)?.fromMs ?? 0,
     commits: timingOf(bucketsBetween('etcd_disk_backend_commit_duration_seconds', earlier, later)),
     answers: timingOf(answersMs.map((ms) => ({ fromMs: ms - wayMs, toMs: ms - wayMs, count: 1 }))),
     stalled: Math.min(1, stallsMs.reduce((sum, ms) => sum + ms, 0) / (1000 * seconds)),

@@ -20,6 +20,8 @@ const activity = z.object({
   throttled: z.number().optional(),
   /** Syncs of the log. */
   syncs: timing,
+  /** What its slowest sync took at least. */
+  longestSyncMs: z.number().optional(),
   /** Commits of the database, which may be on another disk than the log. */
   commits: timing.optional(),
   /** Answers that need no disk and no other member, without the way to the member and back. */

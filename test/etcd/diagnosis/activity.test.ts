@@ -51,3 +51,10 @@ test('tells the share of the time in which answers were very late, without the w
   const reading = (atMs: number) => ({ atMs, metrics: {} });
   expect(activityBetween(reading(0), reading(2000), [300, 350, 800])?.stalled).toBe(0.25);
 });
+
+test('tells what the slowest sync took at least', () => {
+  const bucket = (le: string) => `etcd_disk_wal_fsync_duration_seconds_bucket{le="${le}"}`;
+  const metrics = { [bucket('0.008')]: 384, [bucket('8.192')]: 384, [bucket('+Inf')]: 385 };
+  const activity = activityBetween({ atMs: 0, metrics: {} }, { atMs: 1000, metrics }, []);
+  expect(activity?.longestSyncMs).toBe(8192);
+});

@@ -1883,3 +1883,10 @@ test.each<[string, Partial<MemberState>[]]>([
   expect(passed[0]?.why).toMatch(/^one member may fail, if the others reach each other/);
   expect(passed[1]?.why).not.toBe('members can connect to each other');
 });
+
+test.each([
+  [8192, [{ severity: 'failure', why: 'the disk of m2 hung: a sync took more than 8 s' }]],
+  [2048, []],
+])('a disk with one sync of more than %i ms', (longestSyncMs, findings) => {
+  expect(diagnose(changing({}, doing({ longestSyncMs }))).findings).toMatchObject(findings);
+});

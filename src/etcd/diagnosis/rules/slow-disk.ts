@@ -5,10 +5,11 @@ import {
   outliers,
   slowMember,
   unwatched,
+  wasSilent,
   type Watched,
   watchedIn,
 } from '../compare-members.ts';
-import type { Problem, Rule } from '../rule.ts';
+import type { Judgement, Problem, Rule } from '../rule.ts';
 import type { Activity, ClusterState } from '../state.ts';
 import { defragmentation } from './defragmentation.ts';
 import { heavyRequests } from './heavy-requests.ts';
@@ -21,10 +22,13 @@ const leastSyncingMs = 10_000;
 const slowMs = 100;
 /** By then, other members call an election. */
 const stallsMs = 1000;
+/** A bound of etcd's histogram. Requests time out after 5 to 7 s. */
+const hangsMs = 4096;
 /** Small disks there are fast only for a while. */
 const inCloud = ' (in a cloud, with guaranteed IOPS)';
+const remedy = `Move etcd to a dedicated fast disk${inCloud}`;
 
-/** Half of the syncs tell: a member without CPU time has only some slow ones. */
+/** A disk that hangs once is one sync among hundreds, so no percentile shows it. */
 export const slowDisk: Rule = (state) => {
   const watched = watchedIn(
     state,
@@ -33,6 +37,21 @@ export const slowDisk: Rule = (state) => {
     alwaysStarved(state),
   );
   if (watched.length === 0) return unwatched;
+  const usual = alwaysSlow(state, watched);
+  if ('problems' in usual) return usual;
+  const problems = watched.flatMap(({ name, activity: { longestSyncMs = 0 } }) =>
+    longestSyncMs < hangsMs || state.members.some((each) => each.name === name && wasSilent(each))
+      ? []
+      : slowMember(state, name, {
+          why: `the disk of ${name} hung: a sync took more than ${Math.floor(longestSyncMs / 1000)} s`,
+          remedy,
+        }),
+  );
+  return problems.length > 0 ? { problems } : usual;
+};
+
+/** Half of the syncs tell: a member without CPU time has only some slow ones. */
+function alwaysSlow(state: ClusterState, watched: readonly Watched[]): Judgement {
   // A member that is cut off writes nothing.
   const synced = watched.filter(({ activity }) => activity.syncs.count > 0);
   const writing = synced.filter(isWriting);
@@ -52,7 +71,6 @@ export const slowDisk: Rule = (state) => {
         },
       ],
     };
-  const remedy = `Move etcd to a dedicated fast disk${inCloud}`;
   // If the leader is that slow, the others have little to write.
   const slow = outliers(synced, ({ activity }) => activity.syncs.p50Ms, {
     atLeast: 20,
@@ -82,16 +100,16 @@ export const slowDisk: Rule = (state) => {
       })),
       ...slowDataDisks(state, synced).filter(({ member = '' }) => !named.has(member)),
     ],
-    'all disks sync equally fast',
+    `half of the syncs take at most ${milliseconds(Math.max(...writing.map(({ activity }) => activity.syncs.p50Ms)))} on each disk`,
   );
-};
+}
 
 /** With `--wal-dir`, only commits use the data disk. They delay the clients of that member, whether it leads or not. */
 function slowDataDisks({ members }: ClusterState, synced: readonly Watched[]): Problem[] {
   const committing = synced.filter(({ activity: { commits } }) => commits && isEnough(commits));
   const commitMs = ({ activity }: Watched): number => activity.commits?.p50Ms ?? 0;
   const slow = outliers(committing, commitMs, { atLeast: slowMs, times: 3 });
-  const remedy = `Move \`--data-dir\` to a dedicated fast disk${inCloud}`;
+  const move = `Move \`--data-dir\` to a dedicated fast disk${inCloud}`;
   if (slow.length > 0)
     return slow.map(({ name, value, usual }) => ({
       severity: members.some((each) => each.name === name && each.isLearner)
@@ -99,7 +117,7 @@ function slowDataDisks({ members }: ClusterState, synced: readonly Watched[]): P
         : 'failure',
       member: name,
       why: `the data disk of ${name} is slow: half of its commits take ${milliseconds(value)} (others: ${milliseconds(usual)})`,
-      remedy,
+      remedy: move,
       commands: [],
     }));
   const usualMs = median(committing.map(commitMs));
@@ -110,7 +128,7 @@ function slowDataDisks({ members }: ClusterState, synced: readonly Watched[]): P
         {
           severity: 'warning',
           why: `the data disks of most members seem slow: half of their commits take ${milliseconds(usualMs)} (syncs of the log: ${milliseconds(logMs)})`,
-          remedy,
+          remedy: move,
         },
       ]
     : [];
