@@ -3,8 +3,10 @@ import { expect, test } from 'vitest';
 import type { Cluster } from '../../src/cluster/cluster.ts';
 import type { ClusterSpecInput } from '../../src/cluster/spec.ts';
 import { machineOf } from '../../src/cluster/attached/machines.ts';
+import { activityBetween } from '../../src/etcd/diagnosis/activity.ts';
 import { diagnose, type RuleName } from '../../src/etcd/diagnosis/diagnose.ts';
 import { readCluster } from '../../src/etcd/diagnosis/read-cluster.ts';
+import { readMetrics } from '../../src/etcd/diagnosis/read-metrics.ts';
 import { zones } from '../../src/faults/network/zones.ts';
 import { clockSkew } from '../../src/faults/time/clock-skew.ts';
 import { docker } from '../fixtures/docker/docker.ts';
@@ -153,13 +155,6 @@ test.each<Case>([
     before: ({ members, inject }) => inject(zones(members, { rtt: '250ms' }), { untilEnd: true }),
     during: (cluster) => write(cluster, 200, 10),
   },
-  {
-    finds: ['defragmentation'],
-    during: async (cluster) => {
-      await pause(5000); // until it is watched
-      await cluster.member('m2').admin.defragment();
-    },
-  },
 ])('finds $finds', { timeout: 180_000 }, async ({ finds, spec, etcd = '3.7.4', ...broken }) => {
   await using pods = await startPods(spec, { name: 'diagnose', etcd });
   const found = await findings(pods.cluster, broken);
@@ -188,4 +183,16 @@ test('the commands against a full database make room', { timeout: 180_000 }, asy
   }
   const left = (await findings(cluster, {})).map(({ rule }) => rule);
   expect(left).toEqual(usual);
+});
+
+// How long it takes decides whether it is a finding.
+test('sees a defragmentation, and how long it took', { timeout: 180_000 }, async () => {
+  await using pods = await startPods({ members: 1 }, { name: 'diagnose', etcd: '3.7.4' });
+  const { client, admin } = pods.cluster.member('m1');
+  const before = await readMetrics(client.target);
+  await admin.defragment();
+  const after = await readMetrics(client.target);
+  const activity = before && after && activityBetween(before, after, []);
+  expect(activity?.defragmentations).toBe(1);
+  expect(activity?.defragmentedMs).toBeGreaterThan(0);
 });

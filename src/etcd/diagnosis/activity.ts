@@ -32,6 +32,7 @@ export function activityBetween(
   // An event may also contain the previous value.
   const eventBytes = (2 * grown('etcd_debugging_mvcc_total_put_size_in_bytes')) / puts;
   const syncs = bucketsBetween('etcd_disk_wal_fsync_duration_seconds', earlier, later);
+  const defragmenting = sumOf(later, 'etcd_disk_defrag_inflight');
   return {
     seconds,
     cores: grown('process_cpu_seconds_total') / seconds,
@@ -43,7 +44,10 @@ export function activityBetween(
     roundTripsMs: roundTrips(recent, last),
     defragmentations:
       grown('etcd_disk_backend_defrag_duration_seconds_count') +
-      sumOf(later, 'etcd_disk_defrag_inflight'),
+      defragmenting,
+    ...(defragmenting === 0 && {
+      defragmentedMs: 1000 * grown('etcd_disk_backend_defrag_duration_seconds_sum'),
+    }),
     leaderChanges: grown('etcd_server_leader_changes_seen_total'),
     sentBytes: grown('etcd_network_client_grpc_sent_bytes_total'),
     streamedBytes:

@@ -31,6 +31,8 @@ const activity = z.object({
   /** Round trips to other members, by their ids, as etcd measures them every 30 s. */
   roundTripsMs: z.record(z.string(), z.number()),
   defragmentations: z.number(),
+  /** What they took together; absent while one is under way. */
+  defragmentedMs: z.number().optional(),
   /** How often it got another leader. */
   leaderChanges: z.number().optional(),
   /** Sent to clients. */

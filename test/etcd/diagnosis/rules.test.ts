@@ -1890,3 +1890,11 @@ test.each([
 ])('a disk with one sync of more than %i ms', (longestSyncMs, findings) => {
   expect(diagnose(changing({}, doing({ longestSyncMs }))).findings).toMatchObject(findings);
 });
+
+test.each([
+  [40, 'slow-disk'],
+  [3000, 'defragmentation'],
+])('a member that defragments for %i ms and syncs slowly: %s', (defragmentedMs, rule) => {
+  const state = changing({}, doing({ defragmentations: 1, defragmentedMs, syncs: slow }));
+  expect(diagnose(state).findings).toMatchObject([{ rule }]);
+});

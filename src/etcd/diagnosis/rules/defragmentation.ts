@@ -1,21 +1,29 @@
+import { milliseconds } from '../../../report/format.ts';
 import { judgedTogether, unwatched, watchedIn } from '../compare-members.ts';
 import type { Rule } from '../rule.ts';
+
+/** Less than an election takes. Many teams defragment by a schedule. */
+const briefMs = 1000;
 
 /** A member answers no client while it defragments its database. */
 export const defragmentation: Rule = (state) => {
   const watched = watchedIn(state);
   if (watched.length === 0) return unwatched;
+  const defragmented = watched.filter(({ activity }) => activity.defragmentations > 0);
+  const longestMs = Math.max(0, ...defragmented.map(({ activity }) => activity.defragmentedMs ?? 0));
   return judgedTogether(
     state,
     watched,
-    watched
-      .filter(({ activity }) => activity.defragmentations > 0)
+    defragmented
+      .filter(({ activity: { defragmentedMs = Infinity } }) => defragmentedMs >= briefMs)
       .map(({ name }) => ({
         severity: 'failure',
         member: name,
         why: `${name} defragmented its database while drill watched, and did not answer clients meanwhile`,
         remedy: 'Defragment one member at a time, the leader last, and only after a compaction',
       })),
-    'no member defragmented its database',
+    defragmented.length === 0
+      ? 'no member defragmented its database'
+      : `no member defragmented its database for more than ${milliseconds(longestMs)}`,
   );
 };
