@@ -11,7 +11,7 @@ export interface PeerLink {
 export const peerLinks = (members: readonly MemberState[]): PeerLink[] =>
   members.flatMap((one, index) =>
     members.slice(index + 1).map((other): PeerLink => {
-      const told = [reachesFrom(one, other), reachesFrom(other, one)];
+      const told = [reachesFrom(one, other, members), reachesFrom(other, one, members)];
       const isCut = told.every((each) => each === false);
       const isConnected = told.includes(true) && !told.includes(false);
       return {
@@ -21,10 +21,18 @@ export const peerLinks = (members: readonly MemberState[]): PeerLink[] =>
     }),
   );
 
-const reachesFrom = (
-  { reaches, doubts = [] }: MemberState,
+/** A member that another one does not hear misses that one, too. */
+function reachesFrom(
+  { id: own = '', reaches, doubts = [] }: MemberState,
   { id = '' }: MemberState,
-): boolean | undefined => (doubts.includes(id) ? undefined : reaches?.includes(id));
+  members: readonly MemberState[],
+): boolean | undefined {
+  if (!doubts.includes(id)) return reaches?.includes(id);
+  const mutual = members.filter(
+    (each) => doubts.includes(each.id ?? '') && each.doubts?.includes(own),
+  );
+  return mutual.length === 1 ? mutual[0]?.id !== id : undefined;
+}
 
 /** Voters without which the others have no quorum, because links between these are cut. */
 export function bridges({ members }: Pick<ClusterState, 'members'>): string[] {

@@ -43,7 +43,7 @@ export async function watchMember(
   const throttled = cpuBefore && cpuAfter && shareThrottled(cpuBefore, cpuAfter);
   // A member that restarts is not connected for a moment.
   const later = connectedTo(last.metrics);
-  const { among = [], isCertain = false } = activity ? unheardSince(recent ?? first, last) : {};
+  const { among = [], isCertain = false } = activity && recent ? unheardSince(recent, last) : {};
   const unreached = [...unreachedSince(first, last), ...(isCertain ? among : [])];
   const reaches = known.reaches && later && [...new Set([...known.reaches, ...later])];
   return {

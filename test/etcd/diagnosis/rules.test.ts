@@ -1877,7 +1877,7 @@ test('each member that restarts may hand the leadership over', () => {
 
 test.each<[string, Partial<MemberState>[]]>([
   ['without a watch', names.map(() => ({ activity: undefined }))],
-  ['if two members miss somebody', [{}, { doubts: ['m3-id'] }, { doubts: ['m2-id'] }]],
+  ['if no member tells them', names.map(() => ({ reaches: undefined }))],
 ])('the links between followers are not vouched for %s', (_, changes) => {
   const { passed } = diagnose(changing(...changes), ['unhealthy-member', 'peer-address']);
   expect(passed[0]?.why).toMatch(/^one member may fail, if the others reach each other/);
@@ -1897,4 +1897,11 @@ test.each([
 ])('a member that defragments for %i ms and syncs slowly: %s', (defragmentedMs, rule) => {
   const state = changing({}, doing({ defragmentations: 1, defragmentedMs, syncs: slow }));
   expect(diagnose(state).findings).toMatchObject([{ rule }]);
+});
+
+test('two followers that each miss somebody miss each other', () => {
+  const state = changing({}, { doubts: ['m3-id', 'm4-id'] }, { doubts: ['m2-id', 'm4-id'] });
+  expect(diagnose(state).findings).toMatchObject([
+    { why: 'm2 and m3 cannot connect to each other: if m1 fails, nobody can write' },
+  ]);
 });
