@@ -40,7 +40,8 @@ export function firstRoom(state: ClusterState): number {
   const { compactedAtMs, quietMs = 0 } = lastCompaction(state) ?? {};
   const kept = keptRevisions(state);
   if (kept !== undefined && compactedAtMs === 0) return secondsUntil(state, kept) + revisionSeconds;
-  const retention = retentionOf(state);
+  // API servers first compact what was written before their previous turn.
+  const retention = distributionOf(state) ? 2 * kubernetesSeconds : retentionOf(state);
   const due = retention + Math.min(hourSeconds, retention) - quietMs / 1000;
   return compactedAtMs === 0 && retention > 0 && due > 0 ? due : Infinity;
 }

@@ -1905,3 +1905,29 @@ test('two followers that each miss somebody miss each other', () => {
     { why: 'm2 and m3 cannot connect to each other: if m1 fails, nobody can write' },
   ]);
 });
+
+test.each<[string, Partial<MemberState>, minutes: number, ClusterState['prefixes'], string[]]>([
+  ['Kubernetes', {}, 3, [{ prefix: '/registry/pods/', keys: 1, bytes: 1 }], []],
+  ['Kubernetes', {}, 30, [{ prefix: '/registry/pods/', keys: 1, bytes: 1 }], ['failure']],
+  ['variables', { commandLine: [] }, 3, [], ['warning']],
+  ['variables', { commandLine: [] }, 90, [], ['failure']],
+  ['a file', { commandLine: ['--config-file'] }, 3, [], ['warning']],
+  ['flags without compaction', { commandLine: ['--name'] }, 3, [], ['failure']],
+])('a database is full in 5 hours, with %s %j after %i minutes', (...given) => {
+  const [, changed, minutes, prefixes, severities] = given;
+  const young = all({
+    quotaBytes: 2 ** 31,
+    compactedAtMs: 0,
+    startedAtMs: Date.parse(takenAt) - 60_000 * minutes,
+    settings: undefined,
+    ...doing({ grownBytes: 4.5 * 2 ** 20 }),
+    ...changed,
+  });
+  const { findings } = diagnose({ ...healthy, ...young, prefixes, revision: 900 }, ['growth']);
+  expect(findings.map(({ severity }) => severity)).toEqual(severities);
+});
+
+test('a compaction during the watch hides the growth', () => {
+  const state = { ...healthy, ...all(doing({ grownBytes: -(2 ** 24) })) };
+  expect(diagnose(state, ['growth']).unseen).toHaveLength(1);
+});

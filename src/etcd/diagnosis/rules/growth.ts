@@ -1,12 +1,12 @@
 import { amount, bytes } from '../../../report/format.ts';
-import { howToRaiseQuota } from '../distribution.ts';
+import { distributionOf, howToRaiseQuota } from '../distribution.ts';
 import { freeSpace } from '../free-space.ts';
 import { judged, type Rule } from '../rule.ts';
 import { howToCompact } from '../how-to-compact.ts';
 import { firstRoom, nextCompaction } from '../next-compaction.ts';
-import { retentionOf } from '../retention.ts';
+import { mayHideRetention, retentionOf } from '../retention.ts';
 import { usualGrowth } from '../usual-growth.ts';
-import { compaction } from './compaction.ts';
+import { compaction, lastCompaction } from './compaction.ts';
 import { quotaOf } from './space.ts';
 
 const hourSeconds = 3600;
@@ -32,6 +32,8 @@ export const growth: Rule = (state) => {
   });
   const [first] = growing.toSorted((a, b) => a.leftSeconds - b.leftSeconds);
   if (first === undefined) return { unseen: 'the growth of the database: leave out `--quick`' };
+  if (grownBytes <= -leastBytes)
+    return { unseen: 'the growth of the database, because it was compacted meanwhile' };
   const { member, leftSeconds, fillsInSeconds } = first;
   const compactions = compaction(state);
   const hasCompacted = members.some(
@@ -54,7 +56,7 @@ export const growth: Rule = (state) => {
     return {
       unseen: `whether etcd compacts within ${about(leftSeconds)}, before its database is full`,
     };
-  const rate = `it grows by ${bytes(perSecond)} per second`;
+  const rate = `it grows by ${bytes(Math.max(0, Math.round(perSecond)))} per second`;
   const reaches = `the database of ${member.name} reaches its quota in about ${about(leftSeconds)}: ${rate}`;
   // No compaction removes new keys. But clients may delete them later, and a few may be smaller than the other writes.
   if (isCompacted && newKeys > 0 && leftSeconds / newKeys < daySeconds)
@@ -80,15 +82,19 @@ export const growth: Rule = (state) => {
       : 'and nothing is compacted';
   const isSoon = leftSeconds <= soonSeconds && !isCompacted;
   if (isSoon && leftSeconds > hourSeconds && 'unseen' in compactions) return compactions;
+  // With the usual retention of an hour, etcd first compacts an hour after its start.
+  const isYoung = (lastCompaction(state)?.quietMs ?? Infinity) < 1000 * hourSeconds;
+  const mayCompact = !hasCompacted && isYoung && retention === 0 && members.some(mayHideRetention);
+  const isUnsure = mayCompact && !distributionOf(state) && leftSeconds > 2 * hourSeconds;
   const { how, commands } = freeSpace(state);
   return judged(
     !isSoon
       ? []
       : [
           {
-            severity: leftSeconds < daySeconds ? 'failure' : 'warning',
+            severity: leftSeconds < daySeconds && !isUnsure ? 'failure' : 'warning',
             member: member.name,
-            why: `${reaches}, ${unless}`,
+            why: `${reaches}, ${isUnsure ? 'unless a variable or a file turns on compaction, which has not run yet' : unless}`,
             remedy: `${howToCompact(state)}, and ${how}`,
             commands,
           },
