@@ -11,6 +11,7 @@ const valued = [
   'auto-compaction-mode',
   'auto-compaction-retention',
   'discovery-fallback',
+  'election-timeout',
   'feature-gates',
   'logger',
   'v2-deprecation',

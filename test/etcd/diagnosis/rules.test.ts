@@ -1931,3 +1931,12 @@ test('a compaction during the watch hides the growth', () => {
   const state = { ...healthy, ...all(doing({ grownBytes: -(2 ** 24) })) };
   expect(diagnose(state, ['growth']).unseen).toHaveLength(1);
 });
+
+test('a distant follower is only a risk if its command line allows for the distance', () => {
+  const members = links({ m1: 2, m2: 2, m3: 150 }).members!.map((each) => ({
+    ...each,
+    settings: undefined,
+    commandLine: ['--election-timeout=2500'],
+  }));
+  expect(diagnose({ ...healthy, members }).findings).toMatchObject([{ severity: 'warning' }]);
+});

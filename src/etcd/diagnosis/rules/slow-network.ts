@@ -10,6 +10,7 @@ import {
   type Watched,
   watchedIn,
 } from '../compare-members.ts';
+import { settingOf } from '../retention.ts';
 import type { Problem, Rule } from '../rule.ts';
 import type { ClusterState } from '../state.ts';
 import { defragmentation } from './defragmentation.ts';
@@ -86,6 +87,7 @@ const breaksNothing = (state: ClusterState, { ends, ms }: Link): boolean =>
 
 /** A witness in another region is far away by design. No write waits for it unless it leads, and it misses no heartbeats. */
 function mayBeFar({ members }: ClusterState, name: string, ms: number): boolean {
-  const { isLeader, settings = {} } = members.find((each) => each.name === name) ?? {};
-  return isLeader !== true && 10 * ms <= Number(settings['election-timeout'] ?? 1000);
+  const member = members.find((each) => each.name === name);
+  const electionMs = Number((member && settingOf(member, 'election-timeout')) ?? 1000);
+  return member?.isLeader !== true && 10 * ms <= electionMs;
 }
