@@ -1940,3 +1940,8 @@ test('a distant follower is only a risk if its command line allows for the dista
   }));
   expect(diagnose({ ...healthy, members }).findings).toMatchObject([{ severity: 'warning' }]);
 });
+
+test('members that all stall do not pass', () => {
+  const { unseen } = diagnose({ ...healthy, ...all(doing({ stalled: 0.4 })) }, ['starved-cpu']);
+  expect(unseen[0]?.what).toContain('40% of the time');
+});

@@ -29,8 +29,9 @@ export const starvedCpu: Rule = (state) => {
   if ('problems' in steady) return steady;
   // Another rule reports a member that hangs.
   const silent = state.members.filter(wasSilent).map(({ name }) => name);
+  const watched = watchedIn(state, defragmentation(state), heavyRequests(state));
   const problems = outliers(
-    watchedIn(state, defragmentation(state), heavyRequests(state)),
+    watched,
     ({ activity }) => activity.stalled ?? 0,
     { atLeast: mostStalled, times: 4 },
   )
@@ -41,7 +42,13 @@ export const starvedCpu: Rule = (state) => {
         remedy: 'Check its host for steal time, swapping and lost packets',
       }),
     );
-  return problems.length > 0 ? { problems } : steady;
+  if (problems.length > 0) return { problems };
+  const most = Math.max(0, ...watched.map(({ activity }) => activity.stalled ?? 0));
+  return 'passed' in steady && most >= mostStalled
+    ? {
+        unseen: `why drill waited for answers ${Math.round(100 * most)}% of the time: members may stall, or the way from here`,
+      }
+    : steady;
 };
 
 /** A member without CPU time answers late even what it knows by heart. Unlike stalls, that also explains slow syncs and round trips. */
@@ -76,6 +83,6 @@ export const alwaysStarved: Rule = (state) => {
     state,
     watched.filter(({ name }) => !silent.includes(name)),
     limited.length > 0 ? limited : late,
-    'all members answer equally fast',
+    `half of the answers take at most ${milliseconds(Math.max(...watched.map(({ activity }) => activity.answers.p50Ms)))} on each member`,
   );
 };
