@@ -33,7 +33,7 @@ export function diagnosisText(
     ...(seconds === 0 ? [] : ['', `Watched for ${Math.round(seconds)} s`]),
     ...slow.flatMap(linesOf),
     ...(speedRules.every((rule) => passed.some((each) => each.rule === rule))
-      ? marked('✓', 'No member is slower than the others')
+      ? marked('✓', `No ${members.length > 1 ? 'member is much slower than the others' : 'cause of slowness was found'}`)
       : unseenLines(
           unseen.filter(
             ({ rule }) => seconds > 0 && slow.length === 0 && !verbose && speedRules.includes(rule),
@@ -74,7 +74,7 @@ function summary(passed: number, unseen: Diagnosis['unseen'], isVerbose: boolean
         ]
       : []),
     ...(unseen.length > needMachines
-      ? [`${unseen.length - needMachines} had nothing to look at`]
+      ? [`${unseen.length - needMachines} could not run`]
       : []),
   ];
   return `${parts.join(', ')}.${isVerbose ? '' : ' Details: `--verbose`'}`;

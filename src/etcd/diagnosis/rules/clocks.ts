@@ -29,7 +29,7 @@ export const clocks: Rule = ({ members }) => {
       remedy: `Synchronize it with NTP, for example with \`chronyc makestep\` on the host of ${name}`,
     })),
     known.length === 1
-      ? 'the clock of the member is right'
-      : `the clocks of ${known.length} members agree`,
+      ? `the clock of the member is within ${mostMs / 1000} s of this machine's`
+      : `the clocks of ${known.length} members agree within ${mostMs / 1000} s`,
   );
 };

@@ -1,3 +1,4 @@
+import { amount } from '../../../report/format.ts';
 import { freeSpace } from '../free-space.ts';
 import { distributionOf } from '../distribution.ts';
 import { judged, type Rule } from '../rule.ts';
@@ -17,8 +18,9 @@ export const compaction: Rule = (state) => {
   const compacted = Math.max(0, ...members.map(({ compactedRevision = 0 }) => compactedRevision));
   const kept = revision - compacted;
   const tooMany = manyRevisions + (keptRevisions(state) ?? 0);
+  const keeps = `etcd keeps ${amount(kept, 'revision')}`;
   // While nobody writes, there is nothing to compact, either.
-  if (compacted > 0 && kept < tooMany) return { passed: 'old revisions are compacted' };
+  if (compacted > 0 && kept < tooMany) return { passed: keeps };
   const since = lastCompaction(state);
   if (since === undefined) return { unseen: 'when etcd last compacted' };
   const { how, commands } = freeSpace(state);
@@ -39,7 +41,7 @@ export const compaction: Rule = (state) => {
             commands,
           },
         ],
-    since.compactedAtMs ? 'old revisions are compacted' : 'there is nothing to compact yet',
+    since.compactedAtMs ? keeps : `${keeps}, and has not compacted since its start`,
   );
 };
 

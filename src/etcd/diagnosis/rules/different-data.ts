@@ -15,7 +15,7 @@ export const differentData: Rule = (state) => {
     differing.length > 0 ? [problemOf(state, differing)] : [],
     hasUncomparedValues(state)
       ? 'the members have the same revision; their values were not compared'
-      : 'the voters have the same data',
+      : 'the healthy voters have the same keys and values',
   );
 };
 

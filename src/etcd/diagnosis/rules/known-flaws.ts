@@ -35,6 +35,6 @@ export const knownFlaws: Rule = (state) => {
     ? { unseen: `the flaws of etcd ${list(unknown)}: update drill` }
     : judged(
         problems,
-        `no release has fewer known flaws that concern members on ${list(versions)}`,
+        `no patch release has fewer known flaws that concern members on ${list(versions)}`,
       );
 };

@@ -16,5 +16,5 @@ export const rewrittenKeys: Rule = ({ members, revision, compactTo }) =>
                   'Write or delete any other key now, and change the client to delete and write in separate transactions',
               },
             ],
-        'a compaction keeps every key',
+        'a compaction to the newest revision keeps every key',
       );

@@ -62,7 +62,9 @@ export const slowNetwork: Rule = (state) => {
         remedy: `Check the connection between ${list(ends)}`,
       })),
     ],
-    'all members are equally near',
+    links.length === 0
+      ? 'the cluster has one member'
+      : `round trips between members take at most ${milliseconds(Math.max(...links.map(({ ms }) => ms)))}`,
   );
 };
 
