@@ -18,6 +18,8 @@ export function diagnosisText(
   const versions = [...new Set(members.map(({ version }) => version).filter(Boolean))];
   const isSpeed = ({ rule }: RatedProblem): boolean => speedRules.includes(rule);
   const seconds = Math.max(0, ...members.map(({ activity }) => activity?.seconds ?? 0));
+  // Members without metrics on this port tell nothing about their activity.
+  const isWatched = seconds > 0 || members.some(({ silentMs }) => silentMs !== undefined);
   const when = from === undefined ? '' : `, as of ${takenAt}`;
   const slow = findings.filter(isSpeed);
   const linesOf = (finding: RatedProblem): string[] => findingLines(finding, members);
@@ -33,10 +35,13 @@ export function diagnosisText(
     ...(seconds === 0 ? [] : ['', `Watched for ${Math.round(seconds)} s`]),
     ...slow.flatMap(linesOf),
     ...(speedRules.every((rule) => passed.some((each) => each.rule === rule))
-      ? marked('✓', `No ${members.length > 1 ? 'member is much slower than the others' : 'cause of slowness was found'}`)
+      ? marked(
+          '✓',
+          `No ${members.length > 1 ? 'member is much slower than the others' : 'cause of slowness was found'}`,
+        )
       : unseenLines(
           unseen.filter(
-            ({ rule }) => seconds > 0 && slow.length === 0 && !verbose && speedRules.includes(rule),
+            ({ rule }) => isWatched && slow.length === 0 && !verbose && speedRules.includes(rule),
           ),
         )),
     '',
@@ -73,9 +78,7 @@ function summary(passed: number, unseen: Diagnosis['unseen'], isVerbose: boolean
           `${needMachines} ${needMachines === 1 ? 'needs' : 'need'} \`--on\` with hosts or containers`,
         ]
       : []),
-    ...(unseen.length > needMachines
-      ? [`${unseen.length - needMachines} could not run`]
-      : []),
+    ...(unseen.length > needMachines ? [`${unseen.length - needMachines} could not run`] : []),
   ];
   return `${parts.join(', ')}.${isVerbose ? '' : ' Details: `--verbose`'}`;
 }

@@ -42,9 +42,7 @@ export function activityBetween(
     answers: timingOf(answersMs.map((ms) => ({ fromMs: ms - wayMs, toMs: ms - wayMs, count: 1 }))),
     stalled: Math.min(1, stallsMs.reduce((sum, ms) => sum + ms, 0) / (1000 * seconds)),
     roundTripsMs: roundTrips(recent, last),
-    defragmentations:
-      grown('etcd_disk_backend_defrag_duration_seconds_count') +
-      defragmenting,
+    defragmentations: grown('etcd_disk_backend_defrag_duration_seconds_count') + defragmenting,
     ...(defragmenting === 0 && {
       defragmentedMs: 1000 * grown('etcd_disk_backend_defrag_duration_seconds_sum'),
     }),

@@ -52,7 +52,8 @@ export function unheardSince(
   last: Reading,
 ): { readonly among: string[]; readonly isCertain: boolean } {
   const grown = (key: string): number => (last.metrics[key] ?? 0) - (first.metrics[key] ?? 0);
-  const from = (id: string): number => grown(`etcd_network_peer_received_bytes_total{From="${id}"}`);
+  const from = (id: string): number =>
+    grown(`etcd_network_peer_received_bytes_total{From="${id}"}`);
   const connected = connectedTo(last.metrics) ?? [];
   const followers = connected.filter((id) => from(id) === 0);
   const sent = followers.map((id) => grown(`etcd_network_peer_sent_bytes_total{To="${id}"}`));

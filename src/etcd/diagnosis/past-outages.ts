@@ -34,15 +34,15 @@ function silenceOf({ members }: ClusterState, member: MemberState): Problem {
 function restartedTogether({ members }: ClusterState): Problem[] {
   const voters = members.filter(({ isLearner }) => !isLearner);
   const restarted = voters.filter(({ hasRestarted }) => hasRestarted);
-  const down = restarted
+  const [down = []] = restarted
     .flatMap(({ downMs = [] }) => downMs)
     .map(([atMs]) =>
       restarted.filter(({ downMs = [] }) =>
         downMs.some(([fromMs, toMs]) => fromMs <= atMs && atMs + leastOverlapMs < toMs),
       ),
     )
-    .find(({ length }) => voters.length - length < quorum(voters.length));
-  if (down === undefined) return [];
+    .toSorted((a, b) => b.length - a.length);
+  if (down.length === 0 || voters.length - down.length >= quorum(voters.length)) return [];
   return [
     {
       severity: 'failure',

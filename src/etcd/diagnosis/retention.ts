@@ -32,9 +32,13 @@ export function keptRevisions({ members }: ClusterState): number | undefined {
 
 /** Whether a member may have its retention in a variable or a file, which etcd does not report. */
 export const mayHideRetention = ({ settings, commandLine = [] }: MemberState): boolean =>
-  settings === undefined && (commandLine.includes('--config-file') || !commandLine.includes('--name'));
+  settings === undefined &&
+  (commandLine.includes('--config-file') || !commandLine.includes('--name'));
 
-export const settingOf = ({ settings, commandLine }: MemberState, name: string): string | undefined =>
+export const settingOf = (
+  { settings, commandLine }: MemberState,
+  name: string,
+): string | undefined =>
   settings?.[name] ?? commandLine?.findLast((flag) => flag.startsWith(`--${name}=`))?.split('=')[1];
 
 /** Of a duration of Go, such as `1h30m`. */

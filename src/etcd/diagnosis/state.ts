@@ -95,7 +95,7 @@ const memberState = z.object({
   starts: z.number().optional(),
   /** The longest time without an answer while it was watched. */
   silentMs: z.number().optional(),
-  /** The same if it began on an open connection: a member that stops closes these first. */
+  /** The same if it began before the watch, or on an open connection: a member that stops closes these first. */
   hungMs: z.number().optional(),
   /** The longest time in which it answered that it has no leader. */
   leaderlessMs: z.number().optional(),

@@ -59,7 +59,7 @@ export function outagesIn(probes: readonly Probe[]) {
     longest(runs.map((run) => ({ ...run, last: run.next ?? run.last })));
   return {
     silentMs: Math.max(waits(silences), longest(probes.map((one) => ({ first: one, last: one })))),
-    hungMs: waits(silences.filter(({ first }) => first.outcome === 'hung')),
+    hungMs: waits(silences.filter(({ first }) => first.outcome === 'hung' || first === probes[0])),
     leaderlessMs: longest(runsOf(probes, ['leaderless'])),
     starts: downs.filter(({ wasClosed, next }) => wasClosed && next).length,
     downMs: downs.map(({ first, last, next = last }): [number, number] => [

@@ -1846,7 +1846,8 @@ test.each<[string, Partial<MemberState>[], RegExp[]]>([
     [/^the cluster had no quorum while m2 and m3 restarted$/],
   ],
   ['members restart in turn', [downFor(0, 3200), downFor(3000, 6000), downFor(6000, 9000)], []],
-  ['a learner restarts with one of 2 voters', [{}, {}, { ...downFor(0, 9), isLearner: true }], []],
+  ['a learner restarts', [{}, {}, { ...downFor(0, 9000), isLearner: true }], []],
+  ['all restart', [downFor(0, 1300), downFor(90, 1300), downFor(95, 1300)], [/m1, m2 and m3/]],
   [
     'a member hangs and restarts',
     [{ silentMs: 250 }, { ...downFor(0, 16_000), silentMs: 15_000, hungMs: 15_000 }],

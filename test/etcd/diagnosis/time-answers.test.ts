@@ -15,6 +15,7 @@ test.each([
   ['answered answered', { silentMs: 1000, hungMs: 0, leaderlessMs: 0, starts: 0, downMs: [] }],
   ['answered hung silent closed answered', { hungMs: 11_000, starts: 1, downMs: [[1000, 13_000]] }],
   ['answered closed silent silent answered', { silentMs: 11_000, hungMs: 0, starts: 1 }],
+  ['silent silent closed answered', { hungMs: 11_000, starts: 1 }],
   ['closed answered lost answered closed leaderless closed', { starts: 2 }],
   ['leaderless answered leaderless leaderless answered', { leaderlessMs: 2000, downMs: [] }],
 ])('the outages in: %s', (outcomes, outages) => {

@@ -10,7 +10,10 @@ export const defragmentation: Rule = (state) => {
   const watched = watchedIn(state);
   if (watched.length === 0) return unwatched;
   const defragmented = watched.filter(({ activity }) => activity.defragmentations > 0);
-  const longestMs = Math.max(0, ...defragmented.map(({ activity }) => activity.defragmentedMs ?? 0));
+  const longestMs = Math.max(
+    0,
+    ...defragmented.map(({ activity }) => activity.defragmentedMs ?? 0),
+  );
   return judgedTogether(
     state,
     watched,

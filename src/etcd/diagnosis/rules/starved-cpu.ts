@@ -30,11 +30,10 @@ export const starvedCpu: Rule = (state) => {
   // Another rule reports a member that hangs.
   const silent = state.members.filter(wasSilent).map(({ name }) => name);
   const watched = watchedIn(state, defragmentation(state), heavyRequests(state));
-  const problems = outliers(
-    watched,
-    ({ activity }) => activity.stalled ?? 0,
-    { atLeast: mostStalled, times: 4 },
-  )
+  const problems = outliers(watched, ({ activity }) => activity.stalled ?? 0, {
+    atLeast: mostStalled,
+    times: 4,
+  })
     .filter(({ name, standsStill }) => !standsStill && !silent.includes(name))
     .map(({ name, value, usual }) =>
       slowMember(state, name, {

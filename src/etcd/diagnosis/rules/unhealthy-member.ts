@@ -52,7 +52,8 @@ export const unhealthyMember: Rule = (state) => {
     peerLinks(members.filter(({ isLearner }) => !isLearner)).every(
       (link) => link.state !== 'unknown',
     );
-  const unless = spare === 0 || needed.length > 0 || isLinked ? '' : ', if the others reach each other';
+  const unless =
+    spare === 0 || needed.length > 0 || isLinked ? '' : ', if the others reach each other';
   const health = voters === 1 ? 'one voter, healthy' : `${who}, all healthy`;
   return judged(problems, `${may}${unless}: ${health}`);
 };
