@@ -1,4 +1,5 @@
 import { amount, bytes } from '../../../report/format.ts';
+import { unwatched } from '../compare-members.ts';
 import { distributionOf, howToRaiseQuota } from '../distribution.ts';
 import { freeSpace } from '../free-space.ts';
 import { judged, type Rule } from '../rule.ts';
@@ -31,7 +32,7 @@ export const growth: Rule = (state) => {
     };
   });
   const [first] = growing.toSorted((a, b) => a.leftSeconds - b.leftSeconds);
-  if (first === undefined) return { unseen: 'the growth of the database: leave out `--quick`' };
+  if (first === undefined) return unwatched;
   if (grownBytes <= -leastBytes)
     return { unseen: 'the growth of the database, because it was compacted meanwhile' };
   const { member, leftSeconds, fillsInSeconds } = first;
