@@ -40,8 +40,8 @@ test('finds other values at the same revision', async () => {
 });
 
 test.each([
-  ['a hash that differs for a moment', [2, 1], {}, 0, 'the same data'],
-  ['a learner', [2], { isLearner: true }, 0, 'the same data'],
+  ['a hash that differs for a moment', [2, 1], {}, 0, 'the same keys'],
+  ['a learner', [2], { isLearner: true }, 0, 'the same keys'],
   ['another release', [2], { version: '3.6.17' }, 0, 'not compared'],
   ['a large database', [2], { dbSizeBytes: 2 ** 30 }, 0, 'not compared'],
   ['another compaction', [2], {}, 5, 'not compared'],
