@@ -46,7 +46,7 @@ function restartedTogether({ members }: ClusterState): Problem[] {
   return [
     {
       severity: 'failure',
-      why: `the cluster had no quorum while ${nameList(down)} restarted`,
+      why: `${nameList(down)} restarted${down.length > 1 ? ' at the same time' : ''}, which leaves the cluster without a quorum`,
       remedy:
         voters.length < 3
           ? 'Use 3 voters, so that one can restart'

@@ -1843,7 +1843,7 @@ test.each<[string, Partial<MemberState>[], RegExp[]]>([
   [
     'a majority restarts together',
     [{ leaderlessMs: 8000 }, downFor(0, 10_000), downFor(300, 9000)],
-    [/^the cluster had no quorum while m2 and m3 restarted$/],
+    [/^m2 and m3 restarted at the same time, which leaves the cluster without a quorum$/],
   ],
   ['members restart in turn', [downFor(0, 3200), downFor(3000, 6000), downFor(6000, 9000)], []],
   ['a learner restarts', [{}, {}, { ...downFor(0, 9000), isLearner: true }], []],
