@@ -82,12 +82,7 @@ describe('probes', () => {
     ]);
     expect(rules).toMatchObject({ state: 'missing', affects: 'partition', blocks: true });
     expect(disk).toMatchObject({ state: 'missing', affects: 'every drill', blocks: true });
-    expect(reset).toMatchObject({
-      state: 'missing',
-      affects: '`partition` with heal=fast',
-      remedy: 'run it with `--set heal=natural`',
-      blocks: false,
-    });
+    expect(reset).toMatchObject({ state: 'missing', subject: 'connection reset', blocks: true });
     expect(granted).toMatchObject({
       state: 'missing',
       detail: 'Docker denies containers NET_ADMIN, NET_RAW, SYS_ADMIN, SYS_PTRACE, KILL',

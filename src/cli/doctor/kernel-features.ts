@@ -36,8 +36,9 @@ export const kernelFeatures = [
   exit(system("ss", "-KHtn", "dport = 2380") >> 8);
 ' | grep -q ^ESTAB || { echo 'the kernel lacks CONFIG_INET_DIAG_DESTROY'; exit 1; }; echo supported`,
     hostConfig: netAdmin,
-    affects: '`partition` with heal=fast',
-    remedy: 'run it with `--set heal=natural`',
+    affects: 'drills that cut links, and the fault `reset`',
+    remedy: 'run `partition` with `--set heal=natural`, or use a kernel that has it',
+    blocks: true,
   },
   {
     subject: 'netem',
