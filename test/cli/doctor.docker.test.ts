@@ -35,6 +35,7 @@ describe('drill doctor', () => {
       'device-mapper',
       'capabilities',
       'free disk',
+      'load',
       'images',
       'leftovers',
     ]);

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { canRun } from '../../src/cli/doctor.ts';
+import { loadFinding } from '../../src/cli/doctor/examine.ts';
 import { type KernelFeature, kernelFeatures } from '../../src/cli/doctor/kernel-features.ts';
 
 const ok = { state: 'ok', subject: 'cgroups', detail: '' } as const;
@@ -15,4 +16,12 @@ test('does not claim what was not checked', () => {
 test('`drill run partition` needs a kernel that can reset connections', () => {
   const reset: KernelFeature = kernelFeatures[1];
   expect([reset.subject, reset.blocks]).toEqual(['connection reset', true]);
+});
+
+test.for([
+  ['0.52 0.40 0.31 1/212 9', 'ok', '0.52 in the last minute, on 2 processors'],
+  ['42.97 19.01 11.77 40/900 9', 'attention', '42.97 in the last minute, on 2 processors'],
+  ['500 server error', 'attention', 'not checked: 500 server error'],
+] as const)('the load %s is %s', ([loadavg, state, detail]) => {
+  expect(loadFinding(loadavg, 2)).toMatchObject({ state, detail });
 });

@@ -6,6 +6,7 @@ import { defaultEtcdVersion, publishedImages } from '../../docker/images/etcd-ve
 import { findImage } from '../../docker/images/find-or-build.ts';
 import { toolboxRecipe } from '../../docker/images/toolbox-recipe.ts';
 import { messageOf } from '../../lib/errors.ts';
+import { amount } from '../../report/format.ts';
 import { type DoctorLine, type ProbeContext, tryScript } from './doctor-line.ts';
 import { kernelFeatures, probeFeature } from './kernel-features.ts';
 
@@ -36,6 +37,7 @@ async function hostFindings(engine: Engine, toolbox: string | undefined): Promis
       ...kernelFeatures.map((feature) => probeFeature(feature, context)),
       capabilities(context),
       freeDisk(context),
+      load(context),
     ]);
   }
   return [
@@ -65,6 +67,28 @@ export async function freeDisk(context: ProbeContext): Promise<DoctorLine> {
     remedy: 'run `docker system prune`, or use a larger disk',
     affects: 'every drill',
     blocks: true,
+  };
+}
+
+/** Errors of slow runs send people here. A container sees the load of its host. */
+async function load(context: ProbeContext): Promise<DoctorLine> {
+  const { output } = await tryScript(context, 'cat /proc/loadavg');
+  return loadFinding(output, context.engine.cpus);
+}
+
+/** `loadavg` is the content of `/proc/loadavg`, or why it could not be read. */
+export function loadFinding(loadavg: string, processors: number): DoctorLine {
+  const subject = 'load';
+  const average = Number(/^\d+\.\d+ /.exec(loadavg)?.[0]);
+  const detail = Number.isNaN(average)
+    ? `not checked: ${loadavg}`
+    : `${average} in the last minute, on ${amount(processors, 'processor')}`;
+  if (average <= 2 * processors) return { state: 'ok', subject, detail };
+  return {
+    state: 'attention',
+    subject,
+    detail,
+    remedy: 'stop other work on the Docker host: on a busy one, drills are inconclusive',
   };
 }
 
