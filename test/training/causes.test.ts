@@ -114,7 +114,7 @@ test.for<[string[], boolean]>([
   [['--quota-backend-bytes=-1'], false],
   [[], false],
 ])('with %j on etcd 3.5, the cause of writes-refused remains: %j', async ([flags, remains]) => {
-  expect(await remainsFull(flags, { isCompacted: true })).toBe(remains);
+  expect(await remainsFull(flags, { compactedTo: 300 })).toBe(remains);
 });
 
 test.for<[string[], boolean]>([
@@ -127,14 +127,24 @@ test.for<[string[], boolean]>([
 ])(
   'with %j and old revisions, the cause of writes-refused remains: %j',
   async ([flags, remains]) => {
-    expect(await remainsFull(flags, { isCompacted: false })).toBe(remains);
+    expect(await remainsFull(flags, { compactedTo: 0 })).toBe(remains);
   },
 );
 
-async function remainsFull(flags: string[], { isCompacted }: { isCompacted: boolean }) {
+test.for([
+  [200, false],
+  [20, true],
+] as const)(
+  'compacted to revision %d of 300, the cause of writes-refused remains: %j',
+  async ([compactedTo, remains]) => {
+    expect(await remainsFull([], { compactedTo })).toBe(remains);
+  },
+);
+
+async function remainsFull(flags: string[], { compactedTo }: { compactedTo: number }) {
   let revision = 0;
-  const perform = async ({ kind }: { kind: string }) =>
-    (kind === 'put' ? ++revision < 50 : !isCompacted)
+  const perform = async ({ kind, revision: read = 0 }: { kind: string; revision?: number }) =>
+    (kind === 'put' ? ++revision <= 300 : read >= compactedTo)
       ? { status: 'ok', result: { revision } }
       : { status: 'failed', error: { message: kind === 'put' ? 'space exceeded' : 'compacted' } };
   const members = [{ name: 'm1', admin: { status: async () => ({ dbSizeBytes: 20 << 20 }) } }];

@@ -43,8 +43,8 @@ export const writesRefused: Exercise = {
       if (outcome.error.message.includes('space exceeded')) break;
       throw new Error(`the database could not be filled: ${outcome.error.message}`);
     }
-    // After it, every session was written once more.
-    const revision = revisions.at(-1 - sessions);
+    // A compaction may keep recent history, but must free half of the space.
+    const revision = revisions[Math.floor(revisions.length / 2)];
     if (revision === undefined) throw new Error('the database was full too early');
     return {
       written,
