@@ -1,4 +1,4 @@
-import { neededMetrics, watchedMetrics } from './promql.ts';
+import { appliedFunctions, neededMetrics, watchedMetrics } from './promql.ts';
 
 /**
  * One run that tests alert rules. `steps` are the ids of the steps in which something is wrong; without them, it is while a
@@ -95,6 +95,9 @@ export const alertTests: readonly AlertTest[] = [
   calm('defragmentation', 'defrag-under-load', 'members are defragmented', 3 * minute),
 ];
 
+const hasLeader = 'etcd_server_has_leader';
+const isLeader = 'etcd_server_is_leader';
+
 const isCritical = (severity = ''): boolean => /^crit(?:ical)?$/i.test(severity);
 
 /** It takes both sizes of a database to tell how much is unused. One of them tells how full it is. */
@@ -113,7 +116,7 @@ export function testsThatMove(metrics: readonly string[], severity?: string): Al
   const needsLoss =
     isCritical(severity) || (!isMinor && moving.some(({ id }) => id === 'quorum-lost'));
   // One member less does not make a condition such as `etcd_server_has_leader == 0` true.
-  const watchesLeader = metrics.includes('etcd_server_has_leader');
+  const watchesLeader = metrics.includes(hasLeader);
   const fits = (id: string): boolean =>
     id === 'quorum-lost' ? needsLoss || watchesLeader : !needsLoss;
   return moving.filter(({ id }) => id !== shadowed && (!isAboutMembers || fits(id)));
@@ -127,7 +130,8 @@ export const mustBeSilent = (
 ): boolean =>
   test.moves === undefined ||
   (test.id === 'member-down' &&
-    ((isCritical(severity) && metrics.some((name) => test.moves?.test(name))) ||
+    ((isCritical(severity) &&
+      metrics.some((name) => test.moves?.test(name) || name === hasLeader)) ||
       // It stops a follower, so the leader stays.
       metrics.includes('etcd_server_leader_changes_seen_total'))) ||
   // This cluster has no quota that could be reached.
@@ -136,5 +140,13 @@ export const mustBeSilent = (
 /** The metrics that say which fault a rule needs. */
 export function metricsOf(expr: string): string[] {
   const watched = watchedMetrics(expr);
-  return testsThatMove(watched).length > 0 ? watched : neededMetrics(expr);
+  const metrics = testsThatMove(watched).length > 0 ? watched : neededMetrics(expr);
+  return metrics.map((name) => (name === isLeader && !watchesChanges(expr) ? hasLeader : name));
 }
+
+/** Otherwise, a rule about who leads asks whether there is a leader. */
+const watchesChanges = (expr: string): boolean =>
+  /\boffset\b/i.test(expr) ||
+  appliedFunctions(expr).some(
+    ({ name, metric }) => metric === isLeader && !name.endsWith('_over_time'),
+  );
