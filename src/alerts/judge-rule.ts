@@ -93,7 +93,7 @@ export function testsFor(rule: Pick<Rule, 'expr' | 'severity' | 'unfit'>): Alert
 
 /** A warning that counts members may wait for more than one. */
 const worseFault = ({ expr }: Pick<Rule, 'expr'>, { id }: AlertTest): AlertTest | undefined =>
-  id === 'member-down' && /\b(?:sum|count|avg|max)\b/.test(expr)
+  id === 'member-down' && /\b(?:sum|count|avg|max)\b/i.test(expr)
     ? alertTests.find((test) => test.id === 'quorum-lost')
     : undefined;
 
@@ -173,7 +173,7 @@ function judgeSilence(rule: Rule, { test, activity, values }: RuleTest, wrong: D
   const missing = missingFor(rule, values);
   // Rules for several releases have the old name of a metric beside the new one.
   const hasAlternative =
-    /\b(?:or|unless)\b/.test(rule.expr) &&
+    /\b(?:or|unless)\b/i.test(rule.expr) &&
     partsOf(rule.expr).some(
       ({ kind, expr }) =>
         kind === 'selector' &&
@@ -251,7 +251,7 @@ function withoutForeign(
   const isPlanned = test.moves === undefined && test.id !== 'quiet';
   const isExcused =
     (isEarly && /\b(?:absent\w*|vector)\s*\(/.test(rule.expr)) ||
-    (isPlanned && /\bunless\b/.test(rule.expr));
+    (isPlanned && /\bunless\b/i.test(rule.expr));
   return foreign !== undefined && isExcused
     ? { state: 'open', text: `fired, but it needs \`${foreign}\`, which drill does not have` }
     : undefined;

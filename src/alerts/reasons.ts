@@ -159,13 +159,13 @@ export function mistakeOf(rule: Rule, setup: Setup, values: RunValues): string |
   );
 }
 
-/** The largest value that a rule saw, as the end of a sentence. */
+/** The worst value that a rule saw, as the end of a sentence. */
 export function whatItSaw(rule: Rule, values: RunValues): string {
   const [value, limit] = sidesOf(rule);
-  const seen = value && largest(values.get(value.expr), { startMs: 0, endMs: Infinity });
-  return seen === undefined || !limit || limit.expr === '0'
-    ? ''
-    : `: it saw ${shown(seen, rule)}, and its limit is ${limit.expr}`;
+  const seen = values.get(value?.expr ?? '')?.points.flatMap(([, ...both]) => both) ?? [];
+  if (seen.length === 0 || !limit || limit.expr === '0') return '';
+  const worst = limit.operator?.startsWith('>') ? Math.max(...seen) : Math.min(...seen);
+  return `: it saw ${shown(worst, rule)}, and its limit is ${limit.expr}`;
 }
 
 const sidesOf = ({ expr }: Rule) => {

@@ -17,7 +17,7 @@ export function whyUnfit(expr: string, inFile: UnmatchedLabels): string | undefi
     ({ expr: value, operator = '', limit }) =>
       ['<', '<=', '!='].includes(operator) &&
       Number(limit) > members &&
-      /^[\s(]*(?:sum|count)\b/.test(value) &&
+      /^[\s(]*(?:sum|count)\b/i.test(value) &&
       rangesOf(value).length === 0 &&
       !matchersOf(value).some(isOfAnotherJob) &&
       neededMetrics(value).every((name) => /^(?:up|etcd_server_(?:has_leader|id))$/.test(name)),

@@ -20,7 +20,7 @@ export function isWronglySilent(
   if (parts.some(({ kind }) => kind === 'rated')) return true;
   const comparisons = parts.filter(({ kind }) => kind === 'value');
   const seen = (part: Part): Point[] => pointsIn(values.get(part.expr), during);
-  const isPlain = !/\b(?:unless|offset)\b/.test(expr);
+  const isPlain = !/\b(?:unless|offset)\b/i.test(expr);
   if (isPlain && !wasPending && wereAllTrue(comparisons, seen)) return true;
   return comparisons.some((part) => {
     if (!neededMetrics(part.expr).some((name) => test.moves?.test(name))) return false;
@@ -35,13 +35,17 @@ export function isWronglySilent(
 
 type Point = ExpressionValues['points'][number];
 
-/** Two comparisons that are true only for some members may be so for different ones. */
+/**
+ * Two comparisons that are true only for some members may be so for different ones. A short peak may come between two
+ * evaluations, so they must be true for a third of the time.
+ */
 function wereAllTrue(comparisons: readonly Part[], seen: (part: Part) => Point[]): boolean {
   const trueAt = new Map<number, number>();
   for (const part of comparisons)
     for (const point of seen(part))
       trueAt.set(point[0], (trueAt.get(point[0]) ?? 0) + timesTrue(part, point));
-  return [...trueAt.values()].some((times) => times >= 2 * comparisons.length - 1);
+  const { length } = [...trueAt.values()].filter((times) => times >= 2 * comparisons.length - 1);
+  return length > 0 && length >= trueAt.size / 3;
 }
 
 /** For how many of the smallest and the largest value a comparison with a number is true. */
