@@ -10,6 +10,7 @@ import {
   foreignIn,
   missingFor,
   mistakeOf,
+  watchesGrowth,
   whatItSaw,
   whyNotCleared,
   whySilent,
@@ -101,8 +102,6 @@ function mustFire(rule: Rule, one: RuleTest, all: readonly RuleTest[]): RuleResu
   const { test, wrong, activity, values } = one;
   if (wrong === undefined)
     return [{ state: 'open', text: `the drill \`${test.drill}\` did not inject its fault` }];
-  // The neighbour is healthy, so its alerts have nothing to do with the fault.
-  const isOwn = ({ labels }: AlertSpan): boolean => labels['cluster'] !== neighbour;
   const firing = new Map(
     activity.map(({ setup, spans }) => [setup, spans.filter((s) => isFiring(s) && isOwn(s))]),
   );
@@ -110,7 +109,11 @@ function mustFire(rule: Rule, one: RuleTest, all: readonly RuleTest[]): RuleResu
     firing.get(setup)?.find(({ endMs }) => endMs > wrong.startMs);
   const [usual, pods] = [during('hosts'), during('pods')];
   if (!usual) return [judgeSilence(rule, one, wrong)];
-  if (!pods) return [{ state: 'wrong', text: `silent ${setups.pods} while ${test.during}` }];
+  if (!pods) {
+    // The two servers scrape at different moments, which decides if a value is near its limit.
+    const state = wasActive(one, 'pods', wrong) ? 'open' : 'wrong';
+    return [{ state, text: `silent ${setups.pods} while ${test.during}` }];
+  }
   const fired = `fired ${formatDuration(Math.max(0, usual.startMs - wrong.startMs))} after ${test.after}`;
   // The writes that fill a database show before the step in which it is full.
   const slackMs = test.steps ? soonMs : recordedWithinMs;
@@ -168,7 +171,8 @@ function mustFire(rule: Rule, one: RuleTest, all: readonly RuleTest[]): RuleResu
 }
 
 /** A rule that is silent during its fault is wrong only with evidence. */
-function judgeSilence(rule: Rule, { test, activity, values }: RuleTest, wrong: During): RuleResult {
+function judgeSilence(rule: Rule, one: RuleTest, wrong: During): RuleResult {
+  const { test, values } = one;
   const silent = `silent while ${test.during}`;
   const missing = missingFor(rule, values);
   // Rules for several releases have the old name of a metric beside the new one.
@@ -194,16 +198,20 @@ function judgeSilence(rule: Rule, { test, activity, values }: RuleTest, wrong: D
       state: 'open',
       text: `silent, but its fault was too short: ${formatDuration(lastedMs)}`,
     };
-  const wasPending = activity.some(
-    ({ setup, spans }) =>
-      setup === 'hosts' &&
-      spans.some(({ startMs, endMs }) => startMs < wrong.endMs + soonMs && endMs > wrong.startMs),
-  );
+  const wasPending = wasActive(one, 'hosts', wrong);
   const why = whySilent(rule, wrong, wasPending, values);
   return isWronglySilent(rule.expr, test, wrong, values, wasPending)
     ? { state: 'wrong', text: `${silent}${why}` }
     : { state: 'open', text: `${silent}, but it may need another or a worse fault${why}` };
 }
+
+/** The neighbour is healthy, so its alerts have nothing to do with the fault. */
+const isOwn = ({ labels }: AlertSpan): boolean => labels['cluster'] !== neighbour;
+
+const wasActive = ({ activity }: RuleTest, setup: Setup, wrong: During): boolean =>
+  activity
+    .flatMap((each) => (each.setup === setup ? each.spans.filter(isOwn) : []))
+    .some(({ startMs, endMs }) => startMs < wrong.endMs + soonMs && endMs > wrong.startMs);
 
 /** Between the first sign of a fault and its record in the journal. */
 const recordedWithinMs = 10_000;
@@ -227,6 +235,8 @@ function mustNotFire(rule: Rule, one: RuleTest): RuleResult[] {
     const isYoung = /avg_over_time/.test(rule.expr) && first.startMs - rule.forMs < windowMs(rule);
     if (mistake === undefined && isYoung && test.id !== 'quiet')
       return [{ state: 'open', text: `fired ${place}, but the cluster is younger than its range` }];
+    if (mistake === undefined && test.drill === 'defrag-under-load' && watchesGrowth(rule))
+      return [{ state: 'open', text: `fired ${place}, but the test fills the database first` }];
     const after =
       wrong && first.startMs > wrong.startMs
         ? ` after ${formatDuration(first.startMs - wrong.startMs)}`

@@ -84,6 +84,10 @@ export function whySilent(
 export const windowMs = ({ expr }: Pick<Rule, 'expr'>): number =>
   /(?<!last)_over_time\s*\(/.test(expr) ? Math.max(0, ...rangesOf(expr).map(promDurationMs)) : 0;
 
+/** Whether a rule is about how fast the database grows. */
+export const watchesGrowth = ({ expr }: Rule): boolean =>
+  expr.includes('db_total_size') && /\b(?:i?delta|deriv|predict_linear|offset)\b/i.test(expr);
+
 const sinceStart = 'because it looks at all time since the start';
 
 /** Why a rule still fires after its fault; undefined if it only looks back for a long time. */

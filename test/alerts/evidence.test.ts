@@ -1,9 +1,12 @@
 import { expect, test } from 'vitest';
-import { type Rule, testsFor } from '../../src/alerts/judge-rule.ts';
+import { judgeRule, type Rule, testsFor } from '../../src/alerts/judge-rule.ts';
 import { partsOf } from '../../src/alerts/promql.ts';
 import { unmatchedLabels } from '../../src/alerts/setups.ts';
 import { whyUnfit } from '../../src/alerts/unfit.ts';
+import type { AlertSpan } from '../../src/facts/alerts.ts';
 import { down, firing, minute, tested, worst } from '../fixtures/alert-tests.ts';
+
+const size = 'etcd_mvcc_db_total_size_in_bytes';
 
 /** Every part of the rule has these values, one a minute from the start of the fault on. */
 const valuesOf = ({ expr }: Rule, ...values: number[]) =>
@@ -37,4 +40,24 @@ test('keywords may be in capitals', () => {
   const rule = { ...down, expr: 'up == 0 UNLESS ON (job) etcd_server_has_leader' };
   const values = valuesOf(rule, 0);
   expect(worst(rule, tested('member-down', rule, [], { values }))?.state).toBe('open');
+});
+
+test.for([
+  [`predict_linear(${size}[1h], 86400) > 2e9`, 'defragmentation', 'open'],
+  [`${size} > 1.5 * ${size} offset 5m`, 'defragmentation', 'open'],
+  [`deriv(${size}[5m]) > 0`, 'quiet', 'wrong'],
+  [`${size} > 1e6`, 'defragmentation', 'wrong'],
+] as const)('%s, firing in %s, is %s', ([expr, id, state]) => {
+  const rule = { ...down, expr };
+  const one = tested(id, rule, [firing(2 * minute, 4 * minute)], { wrong: undefined });
+  expect(judgeRule(rule, [one]).find(({ run }) => run === id)?.state).toBe(state);
+});
+
+test('a rule that is only pending with a `pod` label has the right labels', () => {
+  const fired = firing(2 * minute, 12 * minute);
+  const stateWith = (...pods: AlertSpan[]) =>
+    judgeRule(down, [tested('member-down', down, [fired], { pods })]).find(({ run }) => run)?.state;
+  expect(stateWith({ ...fired, state: 'pending' })).toBe('open');
+  expect(stateWith({ ...fired, state: 'pending', labels: { cluster: 'neighbour' } })).toBe('wrong');
+  expect(stateWith()).toBe('wrong');
 });
