@@ -70,6 +70,8 @@ const unseen = {
   reachable: false,
   leader: null as string | null,
   term: 0,
+  /** The last term that this process won. */
+  won: 0,
   learner: false,
 };
 type Self = Readonly<typeof unseen>;
@@ -81,14 +83,16 @@ function observe(selves: Map<string, Self>, event: JournalEvent): void {
     const running = event.state === 'running' || event.state === 'starting';
     selves.set(event.member, running ? { ...self, running } : { ...unseen, running });
   } else if (event.type === 'view') {
-    const { reachable, leader, term, learner = false } = event;
+    const { reachable, leader, learner = false } = event;
+    // A status has the term of the last applied entry, so a new leader may report the one before.
+    const term = leader === event.member ? Math.max(event.term, self.won) : event.term;
     // A member that is down does not answer, so this adds nothing.
     const running = reachable || self.running;
-    selves.set(event.member, { seen: true, running, reachable, leader, term, learner });
+    selves.set(event.member, { ...self, seen: true, running, reachable, leader, term, learner });
   } else if (event.type === 'elected') {
     const { member, term } = event;
     const { running } = self; // its log is read a moment later, maybe after its end
-    const led = { leader: member, term, learner: false };
+    const led = { leader: member, term, won: running ? term : 0, learner: false };
     selves.set(member, { seen: true, running, reachable: running, ...led });
   }
 }

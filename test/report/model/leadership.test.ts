@@ -18,6 +18,21 @@ describe('leadershipOf', () => {
     ]);
   });
 
+  test('does not call a new leader stale while its status still has the old term', () => {
+    const events: JournalEvent[] = [
+      { type: 'elected', t: 10, member: 'm2', term: 3 },
+      { type: 'view', t: 20, member: 'm2', reachable: true, leader: 'm2', term: 2 },
+      { type: 'view', t: 30, member: 'm2', reachable: false, leader: null, term: 2 },
+      { type: 'view', t: 40, member: 'm2', reachable: true, leader: 'm2', term: 2 },
+    ];
+    const [lane] = leadershipOf({ ...partitionRun(), events }, 100).lanes;
+    expect(lane?.spans.map(({ role, term }) => `${role} ${term}`)).toEqual([
+      'leader 3',
+      'unreachable 2',
+      'leader 3',
+    ]);
+  });
+
   test('shows a killed member as down, and nothing before a member was seen', () => {
     const events: JournalEvent[] = [
       { type: 'member.state', t: 10, member: 'm1', state: 'starting' },
