@@ -1,4 +1,4 @@
-import { accepts, matchersOf, neededMetrics, type Part, partsOf } from './promql.ts';
+import { neededMetrics, type Part, partsOf } from './promql.ts';
 import {
   type During,
   type ExpressionValues,
@@ -86,7 +86,6 @@ function isUnreachable(
       return !isAbove && limit > 0;
     case 'member-down':
     case 'quorum-lost':
-      if (expr.includes(handled)) return isAbove && most === 0 && watchesFailures(expr);
       // The limit of `rate()` is per second.
       if (isAbove) return limit >= 1 && /\brate\(\s*etcd_server_proposals_failed_total/.test(expr);
       // `count(up)` includes members that are down.
@@ -98,16 +97,3 @@ function isUnreachable(
 
 /** `sum by (job) (up{job="etcd"})` */
 const ofUp = /^(?:sum|count)(?:\s*by\s*\([^)]*\))?\s*\(up(?:\{[^}]*\})?\)(?:\s*by\s*\([^)]*\))?$/;
-
-/** Whether it selects a code of an outage, in all requests for keys. */
-const watchesFailures = (expr: string): boolean =>
-  matchersOf(expr).every(
-    (each) => ofOutage[each.label]?.some((text) => accepts(each, text)) ?? true,
-  );
-
-const ofOutage: Readonly<Record<string, readonly string[]>> = {
-  grpc_code: ['Unavailable', 'DeadlineExceeded'],
-  grpc_service: ['etcdserverpb.KV'],
-  grpc_method: ['Range', 'Put', 'Txn'],
-  grpc_type: ['unary'],
-};

@@ -88,7 +88,7 @@ test.for([
     0,
     'open',
   ],
-  ['rate(grpc_server_handled_total{grpc_code="Unavailable"}[5m]) > 0', 'quorum-lost', 0, 'wrong'],
+  ['rate(grpc_server_handled_total{grpc_code="Unavailable"}[5m]) > 0', 'quorum-lost', 0, 'open'],
 ] as const)('%s, silent in %s at %d, is %s', ([expr, id, value, state]) => {
   const rule = { ...down, expr };
   expect(worst(rule, tested(id, rule, [], { values: valuesOf(rule, value) }))?.state).toBe(state);
