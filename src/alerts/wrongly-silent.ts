@@ -79,7 +79,7 @@ function isUnreachable(
     case 'disk-slow':
     case 'network-slow':
     case 'leader-changes':
-      return isAbove && most > 0 && limit >= harsher * most && !/^[^/]*_count\b[^/]*$/.test(expr);
+      return isAbove && most > 0 && limit >= harsher * most && !growsWithLoad.test(expr);
     case 'space-full':
       return isAbove && /db_total_size.*\/.*quota_backend_bytes/s.test(expr);
     case 'certificates':
@@ -94,6 +94,9 @@ function isUnreachable(
       return false;
   }
 }
+
+/** Counts of requests, unless they are shares: drill's load is small. */
+const growsWithLoad = /^[^/]*(?:_count|slow_apply_total)\b[^/]*$/;
 
 /** `sum by (job) (up{job="etcd"})` */
 const ofUp = /^(?:sum|count)(?:\s*by\s*\([^)]*\))?\s*\(up(?:\{[^}]*\})?\)(?:\s*by\s*\([^)]*\))?$/;

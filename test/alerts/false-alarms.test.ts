@@ -52,6 +52,7 @@ test.for([
   [`${expiry} < 86400`, 'certificates', 1.8e9, 'wrong'],
   [`${used} / ${size} < 0.5 and ${used} > 0`, 'space-unused', 0.42, 'wrong'],
   ['rate(etcd_disk_wal_fsync_duration_seconds_count[5m]) == 0', 'disk-slow', 4, 'open'],
+  ['rate(etcd_server_slow_apply_total[5m]) > 50', 'disk-slow', 2, 'open'],
   ['changes(up[15m]) > 4', 'member-down', 2, 'open'],
   ['up == 0 and on () (hour() >= 8 < 18)', 'member-down', 1, 'open'],
   ['up == 0 and up offset 1h == 1', 'member-down', 1, 'open'],
