@@ -1,4 +1,5 @@
 import type { Engine } from '../../docker/engine.ts';
+import { DrillError, messageOf } from '../../lib/errors.ts';
 import { removeRun } from '../pods/remove-run.ts';
 import { guestRuns } from './guest-runs.ts';
 import { endHostLease } from './host-lease.ts';
@@ -7,34 +8,48 @@ import { openHostShell } from './ssh.ts';
 
 /**
  * Reverts every fault on the members of a cluster that drill did not start, whichever run injected them, and starts or
- * resumes members that are down. Returns what it did, a line each.
+ * resumes members that are down. Returns what it did, a line each. Throws only after it has tried every member.
  */
 export async function healAttached(
   places: readonly Place[],
   engine: () => Promise<Engine>,
 ): Promise<string[]> {
+  const failed = new Set<Place>();
   const done = await Promise.all(
-    places.map(async ({ host, container, target }) => {
-      if (host !== undefined) {
-        await using shell = await openHostShell(host);
-        await endHostLease(shell);
-        return `${host}: no fault of drill is left`;
-      }
-      if (container === undefined) return `${target.address}: only its client port is known`;
-      const { docker } = await engine();
-      const member = docker.getContainer(container);
-      const { State } = await member.inspect();
-      if (State.Paused) return member.unpause().then(() => `${container}: resumed`);
-      if (State.Running) return `${container}: it runs`;
-      await member.start();
-      return `${container}: started`;
-    }),
+    places.map((place) =>
+      healMember(place, engine).catch((error: unknown) => {
+        failed.add(place);
+        return `${place.host ?? place.container}: ${messageOf(error)}`;
+      }),
+    ),
   );
-  if (places.every(({ container }) => container === undefined)) return done;
-  const connected = await engine();
-  for (const run of await guestRuns(connected, places)) {
-    await removeRun(connected, run); // reverts its faults first
-    done.push(`${run}: its faults are reverted`);
+  const reached = places.filter((place) => !failed.has(place));
+  if (reached.some(({ container }) => container !== undefined)) {
+    const connected = await engine();
+    for (const run of await guestRuns(connected, reached)) {
+      await removeRun(connected, run); // reverts its faults first
+      done.push(`${run}: its faults are reverted`);
+    }
   }
-  return done;
+  if (failed.size === 0) return done;
+  throw new DrillError(['Faults may be left on some members.', ...done].join('\n'));
+}
+
+async function healMember(
+  { host, container, target }: Place,
+  engine: () => Promise<Engine>,
+): Promise<string> {
+  if (host !== undefined) {
+    await using shell = await openHostShell(host);
+    await endHostLease(shell);
+    return `${host}: no fault of drill is left`;
+  }
+  if (container === undefined) return `${target.address}: only its client port is known`;
+  const { docker } = await engine();
+  const member = docker.getContainer(container);
+  const { State } = await member.inspect();
+  if (State.Paused) return member.unpause().then(() => `${container}: resumed`);
+  if (State.Running) return `${container}: it runs`;
+  await member.start();
+  return `${container}: started`;
 }

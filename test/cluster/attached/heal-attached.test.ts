@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { guestRuns } from '../../../src/cluster/attached/guest-runs.ts';
 import { healAttached } from '../../../src/cluster/attached/heal-attached.ts';
@@ -31,5 +32,21 @@ test('a paused container is resumed', async () => {
   const state = { Running: true, Paused: true };
   const engine = engineWith({}, state);
   expect(await healAttached(places, async () => engine)).toEqual(['etcd-1: resumed']);
+  expect(state.Paused).toBe(false);
+});
+
+test('a member that cannot be reached does not keep the faults of the others active', async () => {
+  const state = { Running: true, Paused: true };
+  const engine = engineWith({}, state);
+  const { getContainer } = engine.docker;
+  const gone = { inspect: () => Promise.reject(new Error('no such container')) };
+  const connect = async () => (await setImmediate(), engine);
+  Object.assign(engine.docker, {
+    getContainer: (name: string) => (name === 'gone' ? gone : getContainer(name)),
+  });
+  const all = [{ target: { member: 'm2', address: '127.0.0.1:2' }, container: 'gone' }, ...places];
+  await expect(healAttached(all, connect)).rejects.toThrow(
+    'gone: no such container\netcd-1: resumed',
+  );
   expect(state.Paused).toBe(false);
 });
