@@ -6,6 +6,9 @@ import type { Day } from './day.ts';
 type Stage = Day['stages'][number];
 export type StageEnd = Pick<Stage, 'state' | 'result' | 'report' | 'injectedMs'>;
 
+/** How long the cluster may take to recover after a stage. */
+export const recoversWithinMs = 60_000;
+
 /**
  * How a stage ended, by the exit code of its command; null after a signal. A backup that cannot be taken or is damaged is a
  * failure, but a drill or rehearsal that cannot run says nothing about the cluster.

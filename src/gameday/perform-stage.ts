@@ -3,11 +3,14 @@ import { basename, join, relative } from 'node:path';
 import { type Identity, newestBackup, newestOf } from '../backup/take/newest-backup.ts';
 import { backupsIn, type KeptBackup } from '../backup/take/rotate.ts';
 import type { IdentifiedMember } from '../cluster/attached/identify-members.ts';
+import { readHealth } from '../cluster/health.ts';
+import { openClient } from '../etcd/client.ts';
 import { durationMs, durationText } from '../lib/duration.ts';
-import { exitCode } from '../lib/errors.ts';
+import { exitCode, messageOf } from '../lib/errors.ts';
+import { retryWithin } from '../lib/wait.ts';
 import { sentenceCase } from '../report/format.ts';
 import { type CellEnd, runCell } from '../run/run-cell.ts';
-import { type StageEnd, stageState } from './judge-day.ts';
+import { recoversWithinMs, type StageEnd, stageState } from './judge-day.ts';
 import type { Plan, Stage } from './plan.ts';
 import { problemWith, settleDrill, waitsOf } from './settle-stage.ts';
 
@@ -42,10 +45,9 @@ export async function performStage(
   if (typeof words === 'string') return { state: 'failed', result: words };
   let injectedMs: number | undefined;
   const end = await runCell(words, process.env, stop, () => (injectedMs ??= place.nowMs()));
-  const result =
-    stage.fault !== undefined && end.code === exitCode.held
-      ? `It was verified, and reverted after ${lengthOf(stage, '30s')}.`
-      : resultOf(end);
+  const injected = injectedMs === undefined ? {} : { injectedMs };
+  if (stage.fault !== undefined && end.code === exitCode.held)
+    return { ...(await afterFault(stage, place.targets, stop)), ...injected };
   const report = end.folder && relative(place.folder, join(end.folder, 'report.html'));
   const isAboutBackup =
     stage.rehearse === undefined
@@ -53,10 +55,33 @@ export async function performStage(
       : end.code === exitCode.couldNotRun && (await isDamaged(words[1] ?? '', stop));
   return {
     state: foundDifference(end) ? 'failed' : stageState(end.code, stop.aborted, isAboutBackup),
-    result,
+    result: resultOf(end),
     ...(report && { report }),
-    ...(injectedMs !== undefined && { injectedMs }),
+    ...injected,
   };
+}
+
+/** A drill checks that every member recovers; a fault alone does not, and a majority meets the hypothesis. Exported for its test. */
+export async function afterFault(
+  stage: Stage,
+  targets: Place['targets'],
+  stop: AbortSignal,
+  withinMs = recoversWithinMs,
+): Promise<StageEnd> {
+  const result = `It was verified, and reverted after ${lengthOf(stage, '30s')}.`;
+  await using clients = new AsyncDisposableStack();
+  const members = targets.map((target) => clients.use(openClient(target)));
+  const problem = await retryWithin(withinMs, async () => {
+    for (const client of stop.aborted ? [] : members) {
+      const { healthy, reason } = await readHealth(client);
+      if (!healthy)
+        throw new Error(
+          `${client.target.member} is unhealthy ${withinMs / 1000} s later: ${reason}`,
+        );
+    }
+  }).catch(messageOf);
+  if (problem !== undefined) return { state: 'failed', result: `${result} ${problem}.` };
+  return { state: stop.aborted ? 'stopped' : 'passed', result };
 }
 
 /** `backup` succeeds if a majority has its data, but the cluster is broken. Exported for its test. */

@@ -2,7 +2,14 @@ import { durationMs } from '../lib/duration.ts';
 import type { Reading } from './conditions.ts';
 import type { Day } from './day.ts';
 import { expectAlert, faultMs } from './expect-alert.ts';
-import { judgeDay, type StageEnd, stopReason, withReading, withRecovery } from './judge-day.ts';
+import {
+  judgeDay,
+  recoversWithinMs,
+  type StageEnd,
+  stopReason,
+  withReading,
+  withRecovery,
+} from './judge-day.ts';
 import { type Condition, conditionTitle, type Plan, type Stage } from './plan.ts';
 
 export interface StageContext {
@@ -28,7 +35,6 @@ export interface StageContext {
 
 const lookEveryMs = 1000;
 const pauseMs = 600_000;
-const recoversWithinMs = 60_000;
 
 /** Runs every stage, unless the day is stopped. The day's state says how it ended. */
 export async function runStages(context: StageContext): Promise<void> {

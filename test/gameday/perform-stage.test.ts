@@ -5,6 +5,7 @@ import { openSnapshot } from '../../src/backup/snapshot/open-snapshot.ts';
 import type { KeptBackup } from '../../src/backup/take/rotate.ts';
 import { comparisonLines } from '../../src/cli/backup/backup-lines.ts';
 import {
+  afterFault,
   backupToRehearse,
   foundDifference,
   newerDamaged,
@@ -16,6 +17,7 @@ import {
 import type { Stage } from '../../src/gameday/plan.ts';
 import { removePractice } from '../../src/gameday/practice-cluster.ts';
 import { durationMs } from '../../src/lib/duration.ts';
+import { startFakeMembers } from '../fixtures/fake-members.ts';
 import { manifest } from '../fixtures/rehearsal.ts';
 import { goldenSnapshot, temporaryFolder } from '../fixtures/snapshots.ts';
 
@@ -128,6 +130,17 @@ test('a backup that finds a member with other data fails its stage', () => {
     return foundDifference({ code: 0, output: ['saved a.db', ...lines].join('\n') });
   };
   expect([findsWith([]), findsWith(['m3'])]).toEqual([false, true]);
+});
+
+test('a fault after which a member stays unhealthy fails its stage', async () => {
+  await using cluster = await startFakeMembers([{}, { isLearner: true }, { leader: 0 }]);
+  const after = (...ids: number[]) =>
+    afterFault({ fault: 'stop' }, cluster.at(...ids), new AbortController().signal, 0);
+  expect(await after(1, 2)).toMatchObject({ state: 'passed' });
+  expect(await after(1, 2, 3)).toMatchObject({
+    state: 'failed',
+    result: expect.stringContaining('is unhealthy 0 s later: it has no leader.') as string,
+  });
 });
 
 function withoutDocker(folder: string): void {
