@@ -74,7 +74,7 @@ function strikeOf(
   { external = [], values = {} }: SettledDrill,
   members: Voters['members'],
 ): Strike {
-  const { mode, order, scope, percent, rtt, target = 'leader' } = values;
+  const { mode, order, scope, percent, burst, rtt, jitter, target = 'leader' } = values;
   const names = external.map(({ kind }) => kind.name);
   // Only drill's own ones are known here.
   const faults = names.filter((name) => faultKinds.some((kind) => kind.name === name));
@@ -84,8 +84,10 @@ function strikeOf(
     .every((word) => known.includes(word));
   // `packet-loss` and `latency` act on all links.
   const shaping = [
-    ...(drill === 'packet-loss' ? [`percent=${percent}`] : []),
-    ...(drill === 'latency' ? [`delay=${Math.max(1, Math.floor(Number(rtt) / 2))}ms`] : []),
+    ...(drill === 'packet-loss' ? [`percent=${percent}`, `burst=${burst}`] : []),
+    ...(drill === 'latency'
+      ? [`delay=${Math.max(1, Math.floor(Number(rtt) / 2))}ms`, `jitter=${jitter}ms`]
+      : []),
   ];
   const isAll = shaping.length > 0 || mode === 'all' || mode === 'ring' || order === 'at-once';
   const isCut = faults.includes('partition');

@@ -4,8 +4,8 @@ import { passAll } from './packet-queue.ts';
 import { type Pings, pingsFor } from './ping.ts';
 import { linksTowards, shapeTraffic } from './shape-traffic.ts';
 
-/** From this share on, the backoff of TCP keeps a link silent for many election timeouts. */
-const severingPercent = 40;
+/** From this share on, the backoff of TCP stops writes at least half of the time; bursts also hit its retries. */
+const severingPercent = (burst: number): number => (burst === 1 ? 30 : 20);
 
 export const loss = defineFault({
   name: 'loss',
@@ -27,7 +27,7 @@ export const loss = defineFault({
     return {
       title: `Drop ${percent}% of the packets ${along(links)}${inBursts}`,
       effect: `${percent}% of the packets ${along(links)} were lost`,
-      ...(percent >= severingPercent && {
+      ...(percent >= severingPercent(burst) && {
         atTimes: { links: links.map(({ from, to }): [string, string] => [from.name, to.name]) },
       }),
       ...shapeTraffic(
