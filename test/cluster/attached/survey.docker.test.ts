@@ -46,7 +46,9 @@ async function startedBy(line: string) {
     announce,
   });
   const script = `cp /bin/sh /tmp/etcd; cd /tmp; wait='touch /tmp/ready; sleep 600; :'; ${line}`;
-  const start = ['--entrypoint=sh', `--env=SCRIPT=${script}`, image, '-c', 'eval "$SCRIPT"'];
+  // drill would expand `$SCRIPT`, and find the flags without the process.
+  const run = 'eval "$(printenv SCRIPT)"';
+  const start = ['--entrypoint=sh', `--env=SCRIPT=${script}`, image, '-c', run];
   const container = await docker([
     'run',
     '--detach',
