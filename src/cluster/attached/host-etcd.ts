@@ -48,6 +48,7 @@ ${controls}
 for pid in $(pgrep -x 'etcd|k3s-server'); do
   read -r name </proc/$pid/comm
   echo "process $name"
+  echo "pid $pid"
   data=$(${folderOf})
   [ -z "$data" ] || echo "folder $data"
   ${hasHostNetwork} || echo 'network other'
@@ -92,10 +93,12 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
       const started = { command: process('word'), environment: process('variable') };
       // k3s writes the settings of its etcd to this file.
       const path = processName === 'etcd' ? settingOf(started, 'config-file') : `${folder}/config`;
+      // As the process sees it: it has a working directory, and in a container files, of its own.
+      const seen = `/proc/${process('pid')[0]}/${path?.startsWith('/') ? 'root' : 'cwd/'}${path}`;
       const file =
         path === undefined
           ? undefined
-          : (parse(await session.must(`cat ${quoted(path)}`)) as Record<string, unknown>);
+          : (parse(await session.must(`cat ${quoted(seen)}`)) as Record<string, unknown>);
       return {
         processName,
         folder,

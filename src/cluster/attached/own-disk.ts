@@ -18,7 +18,11 @@ device=$(stat -c %d "$data" 2>/dev/null) || exit 1
 for other in ${others}; do
   [ "$(stat -c %d $other 2>/dev/null)" != "$device" ] || { echo $other; exit 2; }
 done
-stat -c %m "$data"`);
+mount=$(stat -c %m "$data")
+for open in $(find /proc/[0-9]*/fd -lname "$mount/*" ! -lname "$data/*" 2>/dev/null); do
+  ! grep -qsvx etcd "\${open%/fd/*}/comm" || ! readlink "$open" || exit 2
+done
+echo "$mount"`);
   const said = stdout.trim();
   if (code === 0) return { path: said };
   return {

@@ -1,4 +1,5 @@
 import { spawnSync } from 'node:child_process';
+import { realpathSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import {
   controls,
@@ -9,6 +10,7 @@ import {
 } from '../../../src/cluster/attached/host-etcd.ts';
 import { findOwnDisk } from '../../../src/cluster/attached/own-disk.ts';
 import type { Session } from '../../../src/cluster/session.ts';
+import { temporaryFolder } from '../../fixtures/snapshots.ts';
 
 // github.com/etcd-io/etcd/issues/13526
 test.each([
@@ -40,19 +42,42 @@ test('a gateway beside etcd is no member', async () => {
 
 test('reads the settings of k3s from the folder that it really uses', async () => {
   const folder = '/srv/k3s/server/db/etcd';
-  const host = hostWith(['process k3s-server', `folder ${folder}`], {
-    [`${folder}/config`]: 'name: node-1',
+  const host = hostWith(['process k3s-server', 'pid 7', `folder ${folder}`], {
+    [`/proc/7/root${folder}/config`]: 'name: node-1',
   });
   expect(await findHostEtcds(host, 'h')).toMatchObject([
     { folder, invocation: { file: { name: 'node-1' } } },
   ]);
 });
 
+test('reads a configuration file from the working directory of etcd', async () => {
+  const lines = ['process etcd', 'pid 7', 'folder /data', 'word --config-file=etcd.yml'];
+  const host = hostWith(lines, { '/proc/7/cwd/etcd.yml': 'name: m1' });
+  expect(await findHostEtcds(host, 'h')).toMatchObject([{ invocation: { file: { name: 'm1' } } }]);
+});
+
+const run = async (script: string) => {
+  const { status, stdout, stderr } = spawnSync('sh', ['-c', script], { encoding: 'utf8' });
+  return { code: status ?? 1, stdout: `${stdout}${stderr}`, stderr };
+};
+
+test.runIf(process.platform === 'linux')(
+  'a disk on which another program has a file open is not filled',
+  async () => {
+    using folder = temporaryFolder();
+    const mount = realpathSync(folder.path);
+    // The folder stands in for a file system.
+    const stat = `stat() { case $2 in %m) echo ${mount} ;; *) echo "$3" ;; esac; }`;
+    const find = (before: string) =>
+      findOwnDisk({ run: (script) => run(`${stat}; ${before}; ${script}`) }, `${mount}/etcd`);
+    expect(await find(`mkdir ${mount}/etcd; exec 7>${mount}/etcd/db`)).toEqual({ path: mount });
+    expect(await find(`exec 7>${mount}/app.db`)).toEqual({
+      unfit: `its data in ${mount}/etcd is on the same file system as ${mount}/app.db`,
+    });
+  },
+);
+
 test('data that no volume holds is named as such', async () => {
-  const run = async (script: string) => {
-    const { status, stdout, stderr } = spawnSync('sh', ['-c', script], { encoding: 'utf8' });
-    return { code: status ?? 1, stdout: `${stdout}${stderr}`, stderr };
-  };
   expect(await findOwnDisk({ run }, '/nowhere/etcd')).toEqual({
     unfit: 'its data in /nowhere/etcd is not in a volume',
   });
