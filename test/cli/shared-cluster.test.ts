@@ -91,7 +91,9 @@ test('the NOSPACE alarm keeps a fault from being injected, and the message leads
     Args: [],
     StatusCode: 0,
     HostConfig: {},
-    Config: { Labels: {}, Env: [] },
+    State: { Running: true },
+    Mounts: [],
+    Config: { Labels: {}, Env: [], WorkingDir: '' },
   };
   await using engine = await serve(({ url = '', method }, response) => {
     response.statusCode = url.includes('/start') || method === 'DELETE' ? 204 : 200;

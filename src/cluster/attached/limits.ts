@@ -1,3 +1,5 @@
+import { posix } from 'node:path';
+import type Docker from 'dockerode';
 import type { MemberInfo } from '../../etcd/admin-answers.ts';
 import { isSwitchedOn } from '../../etcd/is-switched-on.ts';
 import { listed, nameList } from '../../lib/listed.ts';
@@ -54,6 +56,27 @@ export function lacksOfSettings(invocation: EtcdInvocation, size: number): Lacks
   const why =
     'it runs with `--force-new-cluster`, so a restart would split the cluster. Start it without that setting first';
   return { stop: why, start: why };
+}
+
+/** Why the member in a container, with its data in `folder`, would not come back after it has exited. */
+export function whyNotStop(
+  { Config: { Labels, WorkingDir }, HostConfig, Mounts }: Docker.ContainerInspectInfo,
+  folder: string,
+): string | undefined {
+  if (Labels['com.docker.swarm.task.id']) return 'Swarm would replace its container';
+  if (Labels['io.kubernetes.pod.name']) return 'Kubernetes would replace its container';
+  if (HostConfig.AutoRemove)
+    return 'Docker would remove its container, because it was started with `docker run --rm`';
+  const data = `${posix.resolve('/', WorkingDir, folder)}/`;
+  const [innermost] = [
+    ...Mounts,
+    ...Object.keys(HostConfig.Tmpfs ?? {}).map((Destination) => ({ Destination, Type: 'tmpfs' })),
+  ]
+    .filter(({ Destination }) => data.startsWith(posix.join(Destination, '/')))
+    .toSorted((a, b) => b.Destination.length - a.Destination.length);
+  return innermost?.Type === 'tmpfs'
+    ? `its data in ${folder} is on a tmpfs, which a restart would empty`
+    : undefined;
 }
 
 /** What a host's missing programs, or the way in which it runs etcd, rule out. */

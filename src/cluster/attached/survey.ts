@@ -3,13 +3,15 @@ import { docker } from '../../docker/docker-errors.ts';
 import type { Announce } from '../../docker/engine.ts';
 import { ensureToolbox } from '../../docker/images/ensure-toolbox.ts';
 import { runOnce } from '../../docker/run-once.ts';
+import { allSettled } from '../../lib/all-settled.ts';
 import { confined } from '../pods/confined.ts';
 import type { EtcdInvocation } from './etcd-settings.ts';
 import { etcdOf, findHostEtcds } from './host-etcd.ts';
 import { serviceOf } from './host-service.ts';
 import type { IdentifiedMember } from './identify-members.ts';
-import { type Lacks, lacksOfAddress, lacksOfHost, lacksOfSettings } from './limits.ts';
+import { type Lacks, lacksOfAddress, lacksOfHost, lacksOfSettings, whyNotStop } from './limits.ts';
 import { dataFolderOf, findOwnDisk } from './own-disk.ts';
+import { peerUrlOf, whyMissPeers } from './peer-address.ts';
 import { readInvocation } from './read-invocation.ts';
 import { openHostShell } from './ssh.ts';
 
@@ -44,11 +46,11 @@ export const survey = (
       }
       const surveyed =
         host === undefined
-          ? await surveyContainer(container ?? '', announce)
+          ? await surveyContainer(container ?? '', peerUrlOf(info), announce)
           : await surveyHost(member, host);
       const lacks = {
-        ...lacksOfAddress(info, listed),
         ...surveyed.lacks,
+        ...lacksOfAddress(info, listed),
         ...(surveyed.invocation && lacksOfSettings(surveyed.invocation, listed.length)),
       };
       return { ...member, ...surveyed, lacks };
@@ -61,25 +63,33 @@ async function surveyHost({ name, info }: IdentifiedMember, host: string): Promi
   await using session = await openHostShell(host);
   const etcd = etcdOf(info, await findHostEtcds(session, host), host);
   const disk = await findOwnDisk(session, etcd.folder);
+  const address = await whyMissPeers(session, peerUrlOf(info));
   const { processName } = etcd;
   const isK3s = processName !== 'etcd';
   return {
     runsAs: `${serviceOf(etcd)?.name ?? processName} on ${host}`,
     invocation: etcd.invocation,
-    lacks: lacksOfHost(etcd, 'path' in disk ? undefined : disk.unfit),
+    lacks: {
+      ...lacksOfHost(etcd, 'path' in disk ? undefined : disk.unfit),
+      ...(address !== undefined && { address }),
+    },
     ...(isK3s && {
       notice: `${name} runs inside k3s: whatever stops or pauses it also stops the API server there.`,
     }),
   };
 }
 
-async function surveyContainer(id: string, announce: Announce): Promise<Survey> {
+async function surveyContainer(id: string, peerUrl: string, announce: Announce): Promise<Survey> {
   const engine = await connectEngine({ env: process.env });
   const container = engine.docker.getContainer(id);
   const info = await docker(engine, `find the container ${id}`, () => container.inspect());
   const image = await ensureToolbox({ engine, announce });
   const run = async (script: string) => {
-    const hostConfig = { ...confined, VolumesFrom: [`${info.Id}:ro`] };
+    const hostConfig = {
+      ...confined,
+      VolumesFrom: [`${info.Id}:ro`],
+      ...(info.State.Running && { NetworkMode: `container:${info.Id}` }),
+    };
     const { status, output } = await runOnce(engine, {
       image,
       command: ['sh', '-c', script],
@@ -89,11 +99,11 @@ async function surveyContainer(id: string, announce: Announce): Promise<Survey> 
   };
   const invocation = await readInvocation(engine, info);
   const folder = dataFolderOf(invocation);
-  const disk = await findOwnDisk({ run }, folder);
-  const { Labels } = info.Config;
-  const owner = Labels['com.docker.swarm.task.id'] ? 'Swarm' : 'Kubernetes';
-  const isReplaced = Labels['com.docker.swarm.task.id'] ?? Labels['io.kubernetes.pod.name'];
-  const replaced = `${owner} would replace its container`;
+  const [disk, address] = await allSettled([
+    findOwnDisk({ run }, folder),
+    whyMissPeers({ run }, peerUrl),
+  ]);
+  const lost = whyNotStop(info, folder);
   return {
     runsAs: `container ${info.Name.slice(1)}`,
     invocation,
@@ -105,8 +115,9 @@ async function surveyContainer(id: string, announce: Announce): Promise<Survey> 
       ...(info.HostConfig.NetworkMode === 'host' && {
         network: 'it uses the network of its host, where the fault could outlive it',
       }),
+      ...(address !== undefined && { address }),
       ...('unfit' in disk && { disk: disk.unfit }),
-      ...(isReplaced && { stop: replaced, start: replaced }),
+      ...(lost !== undefined && { stop: lost, start: lost }),
     },
     ...(engine.location.kind === 'beside' && {
       notice: `drill runs in a container, too: if that is killed, a member that ${info.Name.slice(1)} runs may stay stopped.`,

@@ -1,0 +1,18 @@
+import { expect, test } from 'vitest';
+import { whyNotStop } from '../../../src/cluster/attached/limits.ts';
+
+const volume = { Type: 'volume', Destination: '/srv/etcd' };
+
+test.for([
+  [{}, [volume], '/srv/etcd', undefined],
+  [{ AutoRemove: true }, [volume], '/srv/etcd', '--rm'],
+  [{ Tmpfs: { '/srv/etcd/': '' } }, [], '/srv/etcd', 'tmpfs'],
+  [{ Tmpfs: { '/srv': '' } }, [], 'default.etcd', 'tmpfs'],
+  [{}, [{ ...volume, Type: 'tmpfs' }], '/srv/etcd/m1', 'tmpfs'],
+  [{ Tmpfs: { '/srv': '' } }, [volume], '/srv/etcd', undefined],
+  [{ Tmpfs: { '/srv/etcd': '' } }, [], '/srv/etcd-1', undefined],
+] as const)('a container with %j, %j and data in %s cannot be stopped: %s', (row) => {
+  const [HostConfig, Mounts, folder, reason] = row;
+  const info = { Config: { Labels: {}, WorkingDir: '/srv' }, HostConfig, Mounts };
+  expect(whyNotStop(info as never, folder)).toEqual(reason && expect.stringContaining(reason));
+});
