@@ -10,6 +10,7 @@ import { createMember } from '../pods/create-member.ts';
 import type { Pod } from '../pods/pod.ts';
 import type { Attachment, MemberAttachment } from './attach-cluster.ts';
 import { inspectMember, reach } from './find-containers.ts';
+import { guardStop } from './guard-faults.ts';
 import { invocationOf } from './read-invocation.ts';
 import type { IdentifiedMember } from './identify-members.ts';
 import { joinMember, type JoinedSidecar, type SidecarContext } from './joined-sidecar.ts';
@@ -59,7 +60,6 @@ export async function attachContainer(
     rejoin,
     sidecar: () => sidecar,
   });
-  const down = { down: [name] };
   const refuse = (): Promise<never> =>
     Promise.reject(
       new DrillError(`drill does not change the settings of ${name}, because it did not start it.`),
@@ -73,10 +73,7 @@ export async function attachContainer(
         nowMs,
         write,
         log: memberLog,
-        guardian: {
-          hold: async () => quorum.breaks(`Stop ${name}`, down),
-          release: () => quorum.heals(down),
-        },
+        guardian: guardStop(found, quorum),
         plan: refuse,
         security: { root: target, application: target },
         newAccess: refuse,

@@ -11,13 +11,14 @@ import type { DiskTarget } from '../member-disk.ts';
 import { type Output, openMemberLog } from '../member-log.ts';
 import type { Member, MemberState } from '../member.ts';
 import type { MemberAttachment } from './attach-cluster.ts';
+import { guardStop } from './guard-faults.ts';
 import { etcdOf, findHostEtcds, pidOf } from './host-etcd.ts';
 import { endHostLease, requireNoLease, startHostLease, standbyUndo } from './host-lease.ts';
 import { type HostService, serviceOf } from './host-service.ts';
-import type { IdentifiedMember } from './identify-members.ts';
 import { findOwnDisk } from './own-disk.ts';
 import { peerAddressOf, peerUrlOf } from './peer-address.ts';
 import { openHostShell, runOnHost } from './ssh.ts';
+import type { SurveyedMember } from './survey.ts';
 
 const lookEveryMs = 500;
 /** A kubelet may notice a manifest only after 20 s. */
@@ -26,7 +27,7 @@ const stopWithinMs = 100_000;
 
 /** Attaches to a member that runs on a host of its own, through SSH. */
 export async function attachHost(
-  found: IdentifiedMember,
+  found: SurveyedMember,
   host: string,
   { undo, logFolder, log, nowMs, write, quorum }: MemberAttachment,
 ): Promise<Member> {
@@ -58,7 +59,7 @@ export async function attachHost(
   const peerUrl = peerUrlOf(info);
   const address = await peerAddressOf(session, peerUrl);
   const disk = await diskOf(host, etcd.folder, session);
-  const down = { down: [name] };
+  const guard = guardStop(found, quorum);
 
   let state: MemberState = 'running';
   const released = new AbortController();
@@ -91,7 +92,7 @@ export async function attachHost(
   });
   const takeDown = async (next: 'stopped' | 'killed', verb: 'stop' | 'kill'): Promise<void> => {
     if (service === undefined) return refuse();
-    quorum.breaks(`Stop ${name}`, down);
+    await guard.hold();
     await startAgain(); // the host may have done it once already
     become(next);
     pid = await readPid();
@@ -114,7 +115,7 @@ export async function attachHost(
     };
     await eventually(wait, async () => (pid = await readPid()) !== 0 || undefined);
     become('running');
-    quorum.heals(down);
+    guard.release();
   };
   const stop = (): Promise<void> => takeDown('stopped', 'stop');
   const image: EtcdImage = { reference: host, version: status.version, source: 'running cluster' };

@@ -45,6 +45,18 @@ export function guarded(
   };
 }
 
+/** `hold` throws unless the member may be stopped. Scenarios can do that without a fault, as in `member.restart()`. */
+export function guardStop({ name, lacks }: SurveyedMember, quorum: QuorumGuard) {
+  const down = { down: [name] };
+  return {
+    async hold(): Promise<void> {
+      if (lacks.stop !== undefined) throw new DrillError(`Cannot stop ${name}: ${lacks.stop}.`);
+      quorum.breaks(`Stop ${name}`, down);
+    },
+    release: (): void => quorum.heals(down),
+  };
+}
+
 /** Throws if a drill that injects `faults` cannot run on these members; undefined if it needs its own cluster. */
 export function requireExternal(
   drill: string,

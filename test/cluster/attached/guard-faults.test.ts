@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { guarded } from '../../../src/cluster/attached/guard-faults.ts';
+import { guarded, guardStop } from '../../../src/cluster/attached/guard-faults.ts';
 import { quorumGuard } from '../../../src/cluster/attached/quorum-guard.ts';
 
 test.each([
@@ -37,4 +37,12 @@ test('waits for the election after an earlier fault, but not before the first', 
   await (await inject(fault)).heal();
   late = 4;
   expect(await inject(fault)).toMatchObject({ id: 'f1' });
+});
+
+test('a scenario cannot stop a member that no fault may stop', async () => {
+  const quorum = quorumGuard(['m1', 'm2', 'm3'], false);
+  const guardOf = (name: string, lacks = {}) => guardStop({ name, lacks } as never, quorum);
+  await expect(guardOf('m1', { stop: 'why' }).hold()).rejects.toThrow('Cannot stop m1: why.');
+  await guardOf('m2').hold();
+  await expect(guardOf('m3').hold()).rejects.toThrow('takes the quorum away');
 });
