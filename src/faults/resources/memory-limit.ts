@@ -64,7 +64,10 @@ async function prepare(id: string, member: Member): Promise<PreparedFault> {
       });
       const { exitCode, outOfMemory } = await ending(member);
       if (outOfMemory) return [`the kernel killed ${name}: out of memory (exit code ${exitCode})`];
-      throw new FaultNotVerified(`${name} exited with code ${exitCode}, but not out of memory`);
+      // A busy Docker Engine sometimes loses the event.
+      throw new FaultNotVerified(
+        `${name} exited with code ${exitCode}, but Docker did not report that it ran out of memory`,
+      );
     },
     async verifyActive() {
       const { state } = await readProcess(member);
