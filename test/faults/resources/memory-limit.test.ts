@@ -28,6 +28,6 @@ test('waits until Docker reports why etcd was killed', async () => {
 
 test('is not verified if etcd exited by itself', async () => {
   await expect(verified({ exitCode: 2, outOfMemory: false })).rejects.toThrow(
-    'm1 exited with code 2, but not out of memory',
+    'm1 exited with code 2, but Docker did not report that it ran out of memory',
   );
 });
