@@ -3,9 +3,11 @@ import type { Cluster } from '../cluster/cluster.ts';
 import type { EtcdImage } from '../docker/engine.ts';
 import { allSettled } from '../lib/all-settled.ts';
 import { messageOf } from '../lib/errors.ts';
+import { processorShare } from '../load/send-at-pace.ts';
 import { loadSpec, hasWrites } from '../load/spec.ts';
 import { guestLoad } from './begin-shared.ts';
 import { type Cell, settled } from './cells.ts';
+import { checksOf } from './judge.ts';
 import type { Kubernetes } from './kubernetes.ts';
 import type { Scenario } from './scenario.ts';
 import { fromScenario, ScenarioError } from './scenario-error.ts';
@@ -106,6 +108,9 @@ export async function performTimeline(context: TimelineContext): Promise<Timelin
     await stage.step('Check the final state', async () => {
       await kubernetes?.recordFinalState();
       await clients.recordFinalState(cluster);
+      // The load has stopped, so what keeps the processors busy now are other programs.
+      if (checksOf(cell).some(({ assertion }) => assertion.name === 'throughput'))
+        stage.observe('idle-load', { busy: await processorShare(1000) });
     });
   } catch (error) {
     signal.throwIfAborted();

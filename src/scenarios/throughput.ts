@@ -1,5 +1,4 @@
 import { capacity, duration, flag, integer, scenario, sound, throughput } from '../index.ts';
-import { processorShare } from '../load/send-at-pace.ts';
 import { findCapacity } from '../steps/find-capacity.ts';
 
 const during = 'full-speed';
@@ -59,18 +58,11 @@ export default scenario(
     ],
   },
   async (stage) => {
-    const { load, step, observe, parameters } = stage;
-    const { hold, p99, rate, required } = parameters;
+    const { load, step, parameters } = stage;
+    const { hold, p99 } = parameters;
     if (p99 > 0)
       return findCapacity(stage, { load: requestsOf(parameters), p99Ms: p99, holdMs: hold });
-    const before = load.counts().acknowledgedWrites;
     await step({ title: 'Write at full speed', id: during }, () => load.run(hold));
-    const writes = (load.counts().acknowledgedWrites - before) * keysPerWrite(parameters);
-    // With a lower rate, the clients are the limit on any machine.
-    if (rate >= required && writes < (required * hold) / 1000)
-      await step('See how busy the machine is', async () =>
-        observe('idle-load', { busy: await load.whileIdle(() => processorShare(1000)) }),
-      );
   },
 );
 

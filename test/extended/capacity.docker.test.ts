@@ -41,3 +41,17 @@ test.each([
   const { stdout } = await run.ended;
   expect(stdout, endingWithReasons(stdout)).toContain(limit);
 });
+
+test('measures other programs after any scenario that checks the throughput', async () => {
+  await using file = await scenarioFile(
+    'own-throughput',
+    `import { scenario, throughput } from 'etcd-drill';
+export default scenario(
+  { summary: 'Write.', assertions: [throughput({ atLeast: 1, during: 'write' })] },
+  ({ step, load }) => step({ title: 'Write', id: 'write' }, () => load.run('1s')),
+);`,
+  );
+  await using run = await startRun([file.path]);
+  await run.ended;
+  expect(run.events()).toContainEqual(expect.objectContaining({ name: 'idle-load' }));
+});
