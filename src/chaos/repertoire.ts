@@ -27,7 +27,8 @@ export const repertoire: Readonly<Record<string, Use>> = { ...faults, ...operati
 export const isOperation = (name: string): name is OperationName => Object.hasOwn(operations, name);
 
 /** What works on this cluster: on one that drill did not start, only what reverts itself if drill dies. */
-export function possibleOn({ isShared, members }: Pick<Cluster, 'isShared' | 'members'>): string[] {
+export function possibleOn(cluster: Pick<Cluster, 'isShared' | 'members' | 'supports'>): string[] {
+  const { isShared, members, supports = () => true } = cluster;
   const has = {
     disks: members.every(({ disk }) => disk !== undefined),
     'newer-version': new Set(members.map(({ image }) => image.version)).size > 1,
@@ -37,6 +38,8 @@ export function possibleOn({ isShared, members }: Pick<Cluster, 'isShared' | 'me
     if (!isShared) return [name];
     if (isOperation(name)) return [];
     const { undo, external } = faultNamed(name);
-    return undo === 'leased' && external !== undefined ? [name] : [];
+    return undo === 'leased' && external !== undefined && supports({ name, external })
+      ? [name]
+      : [];
   });
 }

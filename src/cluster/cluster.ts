@@ -19,6 +19,8 @@ export interface Cluster extends Membership {
   readonly hasUsers: boolean;
   /** Others use it, too: drill touches only its own keys, and neither compacts nor hashes. */
   readonly isShared: boolean;
+  /** Only if others use it: whether every member has what this fault needs. */
+  readonly supports?: (fault: Pick<GivenFault, 'name' | 'external'>) => boolean;
   /** Only if its disks are `cloneable`. */
   readonly revival?: PrepareRevival;
   /** The leader and term that a majority of the members reports. */

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { type Draw, combinationsOf, drawSequence, timesWithin } from '../../src/chaos/draw.ts';
 import { possibleOn, repertoire } from '../../src/chaos/repertoire.ts';
+import { guarded } from '../../src/cluster/attached/guard-faults.ts';
 import { seededRandom } from '../../src/lib/random.ts';
 import { action } from '../../src/record/sequence.ts';
 
@@ -104,6 +105,12 @@ describe('what is possible', () => {
   test('on clusters that drill did not start: only what reverts itself', () => {
     const shared = possibleOn({ isShared: true, members: [member] as never });
     expect(shared.toSorted()).toEqual(['delay', 'loss', 'partition', 'pause', 'reset']);
+  });
+
+  test('on hosts without `tc`: neither delay nor loss', () => {
+    const hosts = [{ name: 'a', lacks: { tc: 'the host has no `tc`' } }];
+    const cluster = guarded({ isShared: true, members: [member] } as never, hosts as never, {} as never); // oxfmt-ignore
+    expect(possibleOn(cluster).toSorted()).toEqual(['partition', 'pause', 'reset']);
   });
 
   test('an upgrade needs a member with a newer etcd', () => {

@@ -17,6 +17,7 @@ export function guarded(
   let isFirst = true;
   return {
     ...cluster,
+    supports: (fault) => limitsOf(members, [fault]).length === 0,
     async inject(fault, options) {
       const struck = members.filter((member) =>
         fault.targets.some(({ name }) => name === member.name),
