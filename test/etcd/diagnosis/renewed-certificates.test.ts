@@ -15,7 +15,9 @@ function diagnosed(peers: readonly string[], commandLine: string[] = [], authori
   }));
   const certificates = peers.map((text, index) => ({
     whose: `the peer certificate of m${index + 1}`,
-    beginsAt: new Date(text.includes('new') ? 3000 : 0).toISOString(),
+    beginsAt: new Date(
+      text.includes('early') ? '2027-01-02' : text.includes('new') ? 3000 : 0,
+    ).toISOString(),
     endsAt: '2099-01-01T00:00:00.000Z',
     ...(text.includes('signed') && { isSigned: true }),
     issuers: Array.from(text.matchAll(/(\w+):(\w+)?/g), ([, name = '', keyId]) => ({
@@ -45,6 +47,9 @@ test.each([
   ['an authority with the same name', ['ca:1', 'new ca:2'], ['m2']],
   ['a tool that leaves out the key', ['ca:1', 'new ca:'], []],
   ['another intermediate authority', ['a:2 ca:1', 'new b:3 ca:1'], []],
+  ['an intermediate authority that is not sent along', ['a:2 ca:1', 'new a:2'], ['m2']],
+  ['an intermediate authority that members trust', ['a:2', 'new a:2 ca:1'], []],
+  ['an authority whose clock is a day ahead', ['ca:1', 'early ca:1'], ['m2']],
   ['a new authority that only `--cacert` has', ['ca:1', 'new signed ca:2'], ['m2']],
   ['the second authority in `--cacert`', ['signed ca:1', 'new signed ca:2'], []],
   ['an authority with which a member started', ['ca:1', 'ca:2', 'new ca:2'], []],
@@ -63,4 +68,11 @@ test('says what no port shows', () => {
   expect(diagnosed(all).unseen).toContain('accept the renewed peer certificates of m1 and m2');
   expect(diagnosed(one, ['--peer-cert-allowed-cn']).unseen).toContain('certificates of m2:');
   expect(diagnosed(one, ['--peer-client-cert-file']).unseen).toContain('which no port shows');
+});
+
+test('does not pass a certificate of another authority that may be installed after the start', () => {
+  const { refused, unseen } = diagnosed(['signed ca:1', 'signed ca:1', 'other:2']);
+  expect(refused).toEqual([]);
+  expect(unseen).toContain('whether m3 has ever started with its peer certificate');
+  expect(unseen).not.toContain('m1');
 });

@@ -58,8 +58,7 @@ export function unseenOfPeers(state: ClusterState): string[] {
   const untried = peers.filter(
     ({ own, isRenewed, has }) =>
       isRenewed &&
-      (has(allowedNames) ||
-        !peers.some((each) => !each.isRenewed && haveSameIssuer(own, each.own))),
+      (has(allowedNames) || !peers.some((each) => !each.isRenewed && leadsTo(own, each.own))),
   );
   const outdated = peers.filter(({ hasOldAuthority }) => hasOldAuthority);
   return [
@@ -76,6 +75,13 @@ export function unseenOfPeers(state: ClusterState): string[] {
           `whether members accept the renewed peer certificates of ${nameList(untried)}: restart one member alone to see that it joins again`,
         ]
       : []),
+    // A certificate may be installed long after it became valid.
+    ...peers.flatMap((peer) => {
+      const doubt = !peer.isRenewed && doubtAbout(peer, peers);
+      return doubt
+        ? `whether ${peer.name} has ever started with its peer certificate, which ${doubt.flaw}`
+        : [];
+    }),
     ...(peers.some(({ has }) => has(clientFile))
       ? ['the certificates in `--peer-client-cert-file`, which no port shows']
       : []),
@@ -115,19 +121,44 @@ const peersIn = ({ members, certificates: all = [] }: ClusterState) =>
     return { name, own, isRenewed: isNew(own), hasOldAuthority, has };
   });
 
-/** Undefined if one of them does not tell. */
-const haveSameIssuer = ({ issuers }: Certificate, other: Certificate): boolean | undefined =>
-  other.issuers &&
-  issuers?.some((one) =>
-    other.issuers?.some(
-      ({ name, keyId = one.keyId }) => name === one.name && keyId === (one.keyId ?? keyId),
-    ),
+type Peer = ReturnType<typeof peersIn>[number];
+
+/** Whether its chain leads to the authority at which the other one ends. Undefined if one of them does not tell. */
+function leadsTo({ issuers }: Certificate, other: Certificate): boolean | undefined {
+  const top = other.issuers?.at(-1);
+  return (
+    top &&
+    issuers?.some(({ name, keyId = top.keyId }) => name === top.name && keyId === (top.keyId ?? keyId)) // oxfmt-ignore
   );
+}
+
+/** What members refuse unless they were set up for it, which only a start with this certificate shows. */
+function doubtAbout({ name, own, isRenewed, has }: Peer, peers: readonly Peer[]) {
+  const tryIt = `restart ${name} alone to see that it joins again`;
+  if (own.isForServersOnly && !has(clientFile))
+    return {
+      flaw: 'is for servers only',
+      remedy: `${forBoth}. If members need no client certificate, ${tryIt}`,
+    };
+  // `--cacert` has both authorities during a rotation.
+  const isOther = ({ own: theirs }: Peer): boolean =>
+    theirs.isSigned && own.isSigned !== undefined ? !own.isSigned : leadsTo(own, theirs) === false;
+  const working = peers.filter((each) => !each.isRenewed && each.own !== own);
+  const isAlone =
+    working.length > 0 ? working.every(isOther) : isRenewed && !own.isSigned && peers.some(isOther);
+  return isAlone
+    ? {
+        flaw: 'has another authority than that of other members, or lacks an intermediate one',
+        remedy: `Issue one from their authority, with its whole chain, before any member restarts. If they have trusted both since their start, ${tryIt}`,
+      }
+    : undefined;
+}
 
 /** Members keep their connections after a wrong renewal. `unhealthy-member` reports one that has lost them. */
 function wronglyRenewed(state: ClusterState): Problem[] {
   const peers = peersIn(state);
-  return peers.flatMap(({ name, own, isRenewed, has }) => {
+  return peers.flatMap((peer) => {
+    const { name, own, isRenewed } = peer;
     const refused = (flaw: string, remedy: string): Problem => ({
       severity: 'failure',
       member: name,
@@ -140,27 +171,14 @@ function wronglyRenewed(state: ClusterState): Problem[] {
         `Issue a peer certificate for the address of ${name} before any member restarts`,
       );
     if (own.isForClientsOnly) return refused('is for clients only', forBoth);
-    if (!isRenewed) return [];
-    const tryIt = `restart ${name} alone to see that it joins again`;
-    if (own.isForServersOnly && !has(clientFile))
-      return refused(
-        `was renewed while ${name} ran, and is for servers only`,
-        `${forBoth}. If members need no client certificate, ${tryIt}`,
-      );
-    const working = peers.filter((each) => !each.isRenewed);
-    // `--cacert` has both authorities during a rotation.
-    const isOther = ({ own: theirs }: (typeof peers)[number]): boolean =>
-      !(own.isSigned && theirs.isSigned) &&
-      !(haveSameIssuer(own, theirs) ?? !(own.isSigned === false && theirs.isSigned));
-    if (working.length > 0 ? working.every(isOther) : !own.isSigned && peers.some(isOther))
-      return refused(
-        `was renewed while ${name} ran, by another authority than that of other members`,
-        `Issue one from their authority before any member restarts. If they have trusted both since their start, ${tryIt}`,
-      );
-    return [];
+    if (Date.parse(own.beginsAt ?? '') > Date.parse(state.takenAt ?? '') + clocksDifferMs)
+      return refused(`is valid only from ${own.beginsAt}`, 'Restart no member before then');
+    const doubt = isRenewed && doubtAbout(peer, peers);
+    return doubt ? refused(`was renewed while ${name} ran, and ${doubt.flaw}`, doubt.remedy) : [];
   });
 }
 
+const clocksDifferMs = 60_000;
 const forBoth = 'Issue one for `serverAuth` and `clientAuth` before any member restarts';
 const clientFile = /peer.client.cert.file/i;
 const allowedNames = /peer.cert.allowed/i;
