@@ -2,13 +2,13 @@ import majorOf from 'semver/functions/major.js';
 import { machinesIn } from '../../cluster/attached/machines.ts';
 import { BrokenCluster, ifBroken } from '../../etcd/broken-cluster.ts';
 import { findingText } from '../../etcd/diagnosis/diagnose.ts';
+import { readLinks } from '../../etcd/diagnosis/heard-by.ts';
 import { readCluster } from '../../etcd/diagnosis/read-cluster.ts';
 import { readPrefixes } from '../../etcd/diagnosis/read-prefixes.ts';
 import type { ClusterState } from '../../etcd/diagnosis/state.ts';
 import { isKnownRelease } from '../../etcd/releases/releases.ts';
 import { preflight, preflightWarnings } from '../../etcd/upgrade/preflight.ts';
 import { readDowngrade } from '../../etcd/upgrade/read-downgrade.ts';
-import { heartbeatsOf, withSilentLinks } from '../../etcd/upgrade/read-silent-links.ts';
 import { readV2Keys } from '../../etcd/upgrade/read-v2-keys.ts';
 import { confirmedV2Keys } from '../../etcd/upgrade/rules/v2-data.ts';
 import { exitCode } from '../../lib/errors.ts';
@@ -96,11 +96,13 @@ async function stateOf(given: FlagValues<typeof flags>): Promise<ClusterState> {
   const prefixes = voter && (await readPrefixes(voter));
   const state = { ...read, ...(prefixes && { prefixes }) };
   const v2Keys = await readV2Keys(answering);
+  const members = state.members.map(async (each) => {
+    const target = answering.find(({ member }) => member === each.name);
+    return { ...each, ...(target && (await readLinks(target))) };
+  });
   return {
     ...state,
-    members: await withSilentLinks(state.members, (name) =>
-      heartbeatsOf(answering.find(({ member }) => member === name)),
-    ),
+    members: await Promise.all(members),
     ...loginOf(given, process.env),
     downgradesTo: await readDowngrade(state, voter),
     oldEntriesUpTo: given['snapshots-written'] ? 0 : 'unknown',

@@ -2,6 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { EtcdTarget } from '../client.ts';
 import type { Metrics } from '../../lib/histogram.ts';
 import { type Reading, readMetrics } from './read-metrics.ts';
+import type { MemberState } from './state.ts';
 
 /** Many heartbeats. */
 const listensForMs = 2000;
@@ -43,14 +44,13 @@ export function unreachedSince(first: Reading, last: Reading): string[] {
     .map(({ id }) => id);
 }
 
+type Links = Pick<MemberState, 'reaches' | 'doubts'>;
+
 /**
- * Ids of the followers among which this follower misses one or more between two readings, and whether it misses them all.
- * Followers send each other only heartbeats, as many as every member sends. etcd counts those that arrive as from member 0.
+ * Corrects whom a follower `reaches` by the heartbeats that it missed between two readings. Followers send each other only
+ * heartbeats, as many as every member sends. etcd counts those that arrive as from member 0.
  */
-export function unheardSince(
-  first: Reading,
-  last: Reading,
-): { readonly among: string[]; readonly isCertain: boolean } {
+export function linksBetween(first: Reading, last: Reading, reaches: readonly string[]): Links {
   const grown = (key: string): number => (last.metrics[key] ?? 0) - (first.metrics[key] ?? 0);
   const from = (id: string): number =>
     grown(`etcd_network_peer_received_bytes_total{From="${id}"}`);
@@ -59,7 +59,28 @@ export function unheardSince(
   const sent = followers.map((id) => grown(`etcd_network_peer_sent_bytes_total{To="${id}"}`));
   const isFollower = last.metrics['etcd_server_is_leader'] === 0 && from('0') > 0;
   const missed = isFollower ? Math.round(connected.length - from('0') / Math.min(...sent)) : 0;
-  return { among: missed > 0 ? followers : [], isCertain: missed === followers.length };
+  if (missed === followers.length)
+    return { reaches: reaches.filter((id) => !followers.includes(id)) };
+  return { reaches, ...(missed > 0 && followers.length > 0 && { doubts: followers }) };
+}
+
+/** Each connection between members carries three heartbeats in this time. */
+const periodMs = 5000;
+
+/** The same without a watch. It listens for up to three periods, because heartbeats may come late. */
+export async function readLinks(
+  target: EtcdTarget,
+  readAfter = (ms: number) => pause(ms).then(() => readMetrics(target)),
+): Promise<Links> {
+  const first = await readAfter(0);
+  const reaches = first && connectedTo(first.metrics);
+  if (!reaches || reaches.length < 2 || first.metrics['etcd_server_is_leader'] !== 0) return {};
+  for (let period = 1; ; period += 1) {
+    const last = await readAfter(periodMs);
+    if (!last) return { reaches: undefined };
+    const links = linksBetween(first, last, reaches);
+    if (period === 3 || (!links.doubts && links.reaches?.length === reaches.length)) return links;
+  }
 }
 
 const peersIn = (metrics: Metrics, pattern: RegExp) =>

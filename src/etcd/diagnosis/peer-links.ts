@@ -1,10 +1,11 @@
+import minorOf from 'semver/functions/minor.js';
 import { effectOf } from '../quorum.ts';
 import type { ClusterState, MemberState } from './state.ts';
 
 /** The connections between two members, whose names are `ends`. */
 export interface PeerLink {
   readonly ends: readonly [string, string];
-  /** `unknown`: neither end tells, or they disagree, because etcd may notice a dead connection late. */
+  /** `unknown`: neither end can tell, or they disagree, because etcd may notice a dead connection late. */
   readonly state: 'connected' | 'cut' | 'unknown';
 }
 
@@ -13,13 +14,18 @@ export const peerLinks = (members: readonly MemberState[]): PeerLink[] =>
     members.slice(index + 1).map((other): PeerLink => {
       const told = [reachesFrom(one, other, members), reachesFrom(other, one, members)];
       const isCut = told.every((each) => each === false);
-      const isConnected = told.includes(true) && !told.includes(false);
+      const isHeard = one.isLeader === true || other.isLeader === true || !areMixed(members);
+      const isConnected = isHeard && told.includes(true) && !told.includes(false);
       return {
         ends: [one.name, other.name],
         state: isCut ? 'cut' : isConnected ? 'connected' : 'unknown',
       };
     }),
   );
+
+/** The heartbeats of an older version are larger, so they hide those that a follower misses. */
+const areMixed = (members: readonly MemberState[]): boolean =>
+  new Set(members.flatMap(({ version }) => (version === '' ? [] : minorOf(version)))).size > 1;
 
 /** A member that another one does not hear misses that one, too. */
 function reachesFrom(

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { EtcdTarget } from '../client.ts';
 import { activityBetween } from './activity.ts';
-import { connectedTo, unheardSince, unreachedSince } from './heard-by.ts';
+import { connectedTo, linksBetween, unreachedSince } from './heard-by.ts';
 import type { CpuPeriods, Machine } from './machine.ts';
 import { type Reading, readMetrics, sumOf } from './read-metrics.ts';
 import type { MemberState } from './state.ts';
@@ -43,14 +43,13 @@ export async function watchMember(
   const throttled = cpuBefore && cpuAfter && shareThrottled(cpuBefore, cpuAfter);
   // A member that restarts is not connected for a moment.
   const later = connectedTo(last.metrics);
-  const { among = [], isCertain = false } = activity && recent ? unheardSince(recent, last) : {};
-  const unreached = [...unreachedSince(first, last), ...(isCertain ? among : [])];
-  const reaches = known.reaches && later && [...new Set([...known.reaches, ...later])];
+  const unreached = unreachedSince(first, last);
+  const open = known.reaches && later && [...new Set([...known.reaches, ...later])];
+  const reaches = open?.filter((id) => !unreached.includes(id));
   return {
     ...known,
     hasRestarted: toldBy(last).startedAtMs !== known.startedAtMs,
-    ...(reaches && { reaches: reaches.filter((id) => !unreached.includes(id)) }),
-    ...(among.length > 0 && !isCertain && { doubts: among }),
+    ...(reaches && (activity && recent ? linksBetween(recent, last, reaches) : { reaches })),
     ...(activity && {
       activity: { ...activity, ...(throttled !== undefined && { throttled }) },
     }),

@@ -1879,6 +1879,7 @@ test('each member that restarts may hand the leadership over', () => {
 test.each<[string, Partial<MemberState>[]]>([
   ['without a watch', names.map(() => ({ activity: undefined }))],
   ['if no member tells them', names.map(() => ({ reaches: undefined }))],
+  ['during an upgrade', [{ version: '3.5.35' }]],
 ])('the links between followers are not vouched for %s', (_, changes) => {
   const { passed } = diagnose(changing(...changes), ['unhealthy-member', 'peer-address']);
   expect(passed[0]?.why).toMatch(/^one member may fail, if the others reach each other/);

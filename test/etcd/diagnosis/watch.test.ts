@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { type AddressInfo, createServer as createSocketServer } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { unheardSince, unreachedSince } from '../../../src/etcd/diagnosis/heard-by.ts';
+import { linksBetween, unreachedSince } from '../../../src/etcd/diagnosis/heard-by.ts';
 import { watchMember } from '../../../src/etcd/diagnosis/watch.ts';
 
 test.each([
@@ -71,12 +71,12 @@ test.each([
 });
 
 test.each([
-  ['hears the leader and the other follower', ['b'], 1480, [], false],
-  ['hears only the leader', ['b'], 760, ['b'], true],
-  ['missed the other follower for a few seconds', ['b'], 1300, [], false],
-  ['misses one of three other followers', ['b', 'c', 'd'], 2200, ['b', 'c', 'd'], false],
-  ['has no other follower', [], 720, [], false],
-])('a follower that %s', (_, followers, heartbeatBytes, among, isCertain) => {
+  ['hears the leader and the other follower', ['b'], 1480, {}],
+  ['hears only the leader', ['b'], 760, { reaches: ['a'] }],
+  ['missed the other follower for a few seconds', ['b'], 1300, {}],
+  ['misses one of three other followers', ['b', 'c', 'd'], 2200, { doubts: ['b', 'c', 'd'] }],
+  ['has no other follower', [], 720, {}],
+])('a follower that %s', (_, followers, heartbeatBytes, changed) => {
   const metrics = Object.fromEntries([
     ['etcd_server_is_leader', 0],
     ['etcd_network_peer_received_bytes_total{From="0"}', heartbeatBytes],
@@ -86,6 +86,7 @@ test.each([
       [`etcd_network_peer_sent_bytes_total{To="${id}"}`, id === 'a' ? 12_000 : 720],
     ]),
   ]) as Record<string, number>;
-  const found = unheardSince({ atMs: 0, metrics: {} }, { atMs: 31_000, metrics });
-  expect(found).toEqual({ among, isCertain });
+  const reaches = ['a', ...followers];
+  const found = linksBetween({ atMs: 0, metrics: {} }, { atMs: 31_000, metrics }, reaches);
+  expect(found).toEqual({ reaches, ...changed });
 });
