@@ -17,6 +17,8 @@ export const removedFlags: Rule = ({ members }, to) =>
         .map((flag) => refuse(`\`${flag}\`, which ${to} does not support`, remedyFor(flag, to))),
       ...ignoredVariables({ members: [member] }, to)
         .filter((name) => asFlag(name).endsWith('peer-skip-client-san-verification'))
+        // A member that ignores it already does not depend on it.
+        .filter((name) => member.version === '' || !isUnknownTo(member.version)(asFlag(name)))
         .map((name) =>
           refuse(
             `\`${name}\`, which ${to} ignores: it then refuses members whose certificates lack the address from which they connect`,
