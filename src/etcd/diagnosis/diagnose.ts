@@ -1,3 +1,4 @@
+import { sentenceCase } from '../../report/format.ts';
 import type { BrokenCluster } from '../broken-cluster.ts';
 import { type Problem, remedyText, type Rule } from './rule.ts';
 import { activeAlarm } from './rules/active-alarm.ts';
@@ -117,4 +118,4 @@ export function diagnoseBroken({ why, remedy }: BrokenCluster): Diagnosis {
 
 /** A finding as a sentence, with what to do. */
 export const findingText = (finding: Problem): string =>
-  `${finding.why.charAt(0).toUpperCase()}${finding.why.slice(1)}. ${remedyText(finding)}`;
+  `${sentenceCase(finding.why)}. ${remedyText(finding)}`;

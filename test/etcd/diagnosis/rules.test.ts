@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { diagnose, rules } from '../../../src/etcd/diagnosis/diagnose.ts';
+import { diagnose, findingText, rules } from '../../../src/etcd/diagnosis/diagnose.ts';
 import type { Activity, ClusterState, MemberState } from '../../../src/etcd/diagnosis/state.ts';
 
 const quick = { count: 1000, p50Ms: 5, p99Ms: 40 };
@@ -1946,4 +1946,9 @@ test('a distant follower is only a risk if its command line allows for the dista
 test('members that all stall do not pass', () => {
   const { unseen } = diagnose({ ...healthy, ...all(doing({ stalled: 0.4 })) }, ['starved-cpu']);
   expect(unseen[0]?.what).toContain('40% of the time');
+});
+
+test('a warning keeps the case of the member that it begins with', () => {
+  const finding = { severity: 'warning', why: 'm2 restarted', remedy: 'Read its log' } as const;
+  expect(findingText(finding)).toBe('m2 restarted. Read its log.');
 });
