@@ -46,7 +46,7 @@ export default command({
       'Also check the flags with which its hosts or containers start etcd',
   },
   notes: [
-    'With three or more members it listens for 5 to 15 s, to see that followers still hear each other: they need to while the leader restarts.',
+    'With three or more members, it counts heartbeats for 5 to 15 s to check that followers reach each other. While members run different minor versions, it may miss a lost connection, and says so.',
   ],
   exitCodes: {
     0: 'Safe',

@@ -13,7 +13,7 @@ const answersWithinMs = 3000;
 /** How the names of the certificates of authorities end. */
 export const ofAuthority = 'authority';
 
-/** That with which drill connects. */
+/** The certificate that drill connects with. */
 export const clientCertificate = 'the client certificate';
 
 export const peerCertificateOf = (name: string): string => `the peer certificate of ${name}`;

@@ -507,7 +507,11 @@ test.each([
   [{ flags: ['ETCD_EXPERIMENTAL_PEER_SKIP_CLIENT_SAN_VERIFICATION'] }, '3.7.4', 1],
   [{ flags: ['ETCD_EXPERIMENTAL_PEER_SKIP_CLIENT_SAN_VERIFICATION'] }, '3.6.17', 0],
   [{ flags: ['peer-skip-client-san-verification'] }, '3.7.4', 0],
-  [{ version: '3.7.3', flags: ['ETCD_EXPERIMENTAL_PEER_SKIP_CLIENT_SAN_VERIFICATION'] }, '3.7.4', 0],
+  [
+    { version: '3.7.3', flags: ['ETCD_EXPERIMENTAL_PEER_SKIP_CLIENT_SAN_VERIFICATION'] },
+    '3.7.4',
+    0,
+  ],
   [{ version: '3.5.35', flags: ['ETCD_PEER_SKIP_CLIENT_SAN_VERIFICATION'] }, '3.5.36', 0],
   [{ flags: ['ETCD_PEER_SKIP_CLIENT_SAN_VERIFICATION'] }, '3.5.36', 1],
 ])('%j, and a change to %s: %i refusals', (started, to, count) => {

@@ -23,7 +23,7 @@ export const heavyRequests: Rule = (state) => {
         why: `clients read too much at once from ${name}: ${bytes(readBytes / seconds)} per second in ${reads} reads, and ${slowRequests} requests took over 100 ms`,
         remedy: 'Read in pages (`limit`), and watch instead of reading again',
       })),
-    'large reads slow no member down',
+    'no member is slow because of large reads',
   );
 };
 

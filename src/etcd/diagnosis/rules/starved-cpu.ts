@@ -45,7 +45,7 @@ export const starvedCpu: Rule = (state) => {
   const most = Math.max(0, ...watched.map(({ activity }) => activity.stalled ?? 0));
   return 'passed' in steady && most >= mostStalled
     ? {
-        unseen: `why drill waited for answers ${Math.round(100 * most)}% of the time: members may stall, or the way from here`,
+        unseen: `why drill waited for answers ${Math.round(100 * most)}% of the time: the members or the network of this machine may be the cause`,
       }
     : steady;
 };

@@ -22,7 +22,7 @@ export const removedFlags: Rule = ({ members }, to) =>
         .map((name) =>
           refuse(
             `\`${name}\`, which ${to} ignores: it then refuses members whose certificates lack the address from which they connect`,
-            'Rename it: 3.5 knows it only with `experimental` in its name, 3.7 only without, and 3.6 in both ways. If it is `false`, remove it.',
+            'Rename it: 3.5 needs the name with `experimental`, 3.7 needs the one without, and 3.6 accepts either. If it is `false`, remove it.',
           ),
         ),
     ];

@@ -17,7 +17,7 @@ export const shadowedVariables: Rule = ({ members }, to) =>
     if (twice.length === 0) return [];
     return {
       rule: 'shadowed-variables',
-      why: `${name} has flags for ${listed(twice.map((each) => `\`${each}\``))}, too, and ${to} does not start with a setting that is both a flag and a variable`,
+      why: `${name} sets ${listed(twice.map((each) => `\`${each}\``))} both as a variable and as a flag, which ${to} refuses`,
       first: 'Remove the flag or the variable. The value of the flag is the one in use.',
     };
   });
