@@ -4,6 +4,7 @@ import { fixesOf, hasFlaw } from '../../etcd/releases/releases.ts';
 import { electionsOf } from '../../facts/elections.ts';
 import { type Fault, faultsOf } from '../../facts/faults.ts';
 import { versionAt } from '../../facts/versions.ts';
+import { epochAt } from '../../record/history/epoch.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import { membersAt } from './cluster.ts';
 
@@ -48,9 +49,14 @@ export function knownBugsIn(
     known.set(t, versions);
     return versions;
   };
+  const starts = run.history.epochStarts ?? [];
   return ({ kind, atMs }) => {
     if (kind === 'previous-missing-at-start') return 'known race in etcd';
     const someHave = (id: FlawId): boolean => versionsAt(atMs).some((each) => hasFlaw(each, id));
+    // The survivor keeps writes that it discards from its log, from which new members get their data.
+    const isForced = starts[epochAt(starts, atMs) - 2]?.kind === 'force-new-cluster';
+    if (isForced && kind !== 'early-expiry' && kind !== 'endless' && someHave('20055'))
+      return knownBug(20055, knownFlaws.data[20055]);
     if (kind === 'bookmark-ahead' || kind === 'after-bookmark')
       return someHave('15220') ? knownBug(15220, knownFlaws.reads[15220]) : undefined;
     if (kind === 'endless')

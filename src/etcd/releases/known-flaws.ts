@@ -67,6 +67,10 @@ export const knownFlaws = {
       what: 'can write a part of a transaction before it crashes',
       affects: '3.5.5 - 3.5.16',
     },
+    20055: {
+      what: 'can leave members with different data after `--force-new-cluster`',
+      affects: '<3.5.22 || 3.6.0',
+    },
     20271: {
       what: 'can corrupt a member that catches up from a snapshot during a defragmentation',
       affects: '<3.4.38 || 3.5.0 - 3.5.22 || 3.6.0 - 3.6.4',

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { PropertyName } from '../../../src/checker/result.ts';
 import type { Verdict } from '../../../src/record/verdict.ts';
+import { knownBugsIn } from '../../../src/assertions/evidence/explained-by.ts';
 import { historyAssertion } from '../../../src/assertions/history-checks.ts';
 import type { JournalEvent } from '../../../src/record/journal/events.ts';
 import {
@@ -214,4 +215,18 @@ test.each([
     { property, advisory: false, counts: {}, state: 'illegal', first, findings: [first], rest: [] },
   ]);
   expect(firstViolation(verdict)).toMatch(cause);
+});
+
+test.each([
+  ['force-new-cluster', '3.5.21', 2000, true],
+  ['force-new-cluster', '3.5.21', 500, false],
+  ['force-new-cluster', '3.5.22', 2000, false],
+  ['restore', '3.5.21', 2000, false],
+] as const)('after %s on %s, a contradiction at %d ms is bug 20055: %s', (kind, to, atMs, is) => {
+  const run = runOf({
+    events: [{ type: 'observation', t: 1, name: 'version', member: 'm1', data: { to } }],
+    epochStarts: [{ kind, startedMs: 1000, restoredRevision: 4, state: () => [] }],
+  });
+  const finding = { kind: 'state-mismatch', atMs } as const;
+  expect(knownBugsIn(run, [finding])(finding)?.includes('20055') ?? false).toBe(is);
 });

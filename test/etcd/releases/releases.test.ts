@@ -21,6 +21,8 @@ test.each<[FlawId, string, string]>([
   ['18799', '3.5.16', '3.5.17'],
   ['19179', '3.4.35', '3.4.36'],
   ['19179', '3.5.17', '3.5.18'],
+  ['20055', '3.5.21', '3.5.22'],
+  ['20055', '3.6.0', '3.6.1'],
   ['20271', '3.4.37', '3.4.38'],
   ['20271', '3.5.22', '3.5.23'],
   ['20271', '3.6.4', '3.6.5'],
@@ -73,7 +75,7 @@ test('chooses the release with the fewest flaws, and tells which losses are left
     return [found?.release, ...(found?.losses ?? []).map(({ id }) => id)];
   };
   // 3.4.33 can lose data in fewer ways, but lacks seven fixes.
-  expect(best(4)).toEqual(['3.4.45', '15247', '18667', '22376']);
+  expect(best(4)).toEqual(['3.4.45', '15247', '18667', '20055', '22376']);
   expect(best(7)).toEqual(['3.7.4', '15247', '22376']);
   expect(bestRelease(8, cluster)).toBeUndefined();
 });

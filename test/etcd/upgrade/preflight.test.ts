@@ -98,6 +98,10 @@ describe('allows', () => {
 
 const stillIn35 =
   'this one still can delete the keys of leases that were kept alive, after the leader was paused; it leaves members with different data after a transaction that writes and reads a compacted revision; it can lose keys in a compaction to the very transaction that deleted and rewrote them';
+const stillIn34 = stillIn35.replace(
+  'revision; ',
+  '$&it can leave members with different data after `--force-new-cluster`; ',
+);
 
 describe('rejects an upgrade', () => {
   test.each<[string, ClusterState, string, string, string]>([
@@ -235,14 +239,14 @@ describe('rejects an upgrade', () => {
       'known-data-loss',
       of34('3.4.23'),
       '3.5.2',
-      '3.5.2 can leave members with different data after a restart if leases have negative ids (https://github.com/etcd-io/etcd/issues/13676), and can leave members with different data after a SIGKILL under load (https://github.com/etcd-io/etcd/issues/13766), and can leave members with different data after one recovered from a snapshot (https://github.com/etcd-io/etcd/issues/14648), and can leave members with different data after a crash during a defragmentation (https://github.com/etcd-io/etcd/issues/14733), and can corrupt a member that catches up from a snapshot during a defragmentation (https://github.com/etcd-io/etcd/issues/20271)',
+      '3.5.2 can leave members with different data after a restart if leases have negative ids (https://github.com/etcd-io/etcd/issues/13676), and can leave members with different data after a SIGKILL under load (https://github.com/etcd-io/etcd/issues/13766), and can leave members with different data after one recovered from a snapshot (https://github.com/etcd-io/etcd/issues/14648), and can leave members with different data after a crash during a defragmentation (https://github.com/etcd-io/etcd/issues/14733), and can leave members with different data after `--force-new-cluster` (https://github.com/etcd-io/etcd/issues/20055), and can corrupt a member that catches up from a snapshot during a defragmentation (https://github.com/etcd-io/etcd/issues/20271)',
       `Choose 3.5.36 instead. No release of 3.5 is without such flaws: ${stillIn35}.`,
     ],
     [
       'known-data-loss',
       alone(of34('3.4.23')),
       '3.5.4',
-      '3.5.4 can lose acknowledged writes of a single-member cluster (https://github.com/etcd-io/etcd/issues/14370), and can leave members with different data after one recovered from a snapshot (https://github.com/etcd-io/etcd/issues/14648), and can leave members with different data after a crash during a defragmentation (https://github.com/etcd-io/etcd/issues/14733), and can corrupt a member that catches up from a snapshot during a defragmentation (https://github.com/etcd-io/etcd/issues/20271)',
+      '3.5.4 can lose acknowledged writes of a single-member cluster (https://github.com/etcd-io/etcd/issues/14370), and can leave members with different data after one recovered from a snapshot (https://github.com/etcd-io/etcd/issues/14648), and can leave members with different data after a crash during a defragmentation (https://github.com/etcd-io/etcd/issues/14733), and can leave members with different data after `--force-new-cluster` (https://github.com/etcd-io/etcd/issues/20055), and can corrupt a member that catches up from a snapshot during a defragmentation (https://github.com/etcd-io/etcd/issues/20271)',
       `Choose 3.5.36 instead. No release of 3.5 is without such flaws: ${stillIn35}.`,
     ],
     [
@@ -250,7 +254,7 @@ describe('rejects an upgrade', () => {
       alone(of34('3.3.25', '3.3.0')),
       '3.4.20',
       '3.4.20 can leave members with different data after a restart (https://github.com/etcd-io/etcd/issues/14355), and can lose acknowledged writes of a single-member cluster (https://github.com/etcd-io/etcd/issues/14370), and can leave members with different data after one recovered from a snapshot (https://github.com/etcd-io/etcd/issues/14648), and can corrupt a member that catches up from a snapshot during a defragmentation (https://github.com/etcd-io/etcd/issues/20271)',
-      `Choose 3.4.45 instead. No release of 3.4 is without such flaws: ${stillIn35}.`,
+      `Choose 3.4.45 instead. No release of 3.4 is without such flaws: ${stillIn34}.`,
     ],
     [
       'promoted-learners',
