@@ -6,7 +6,7 @@ const hourSeconds = 3600;
 /** For how many seconds etcd keeps old revisions, by its flags; 0 if that is unknown, or if API servers compact. */
 export function retentionOf(state: ClusterState): number {
   if (distributionOf(state)) return 0;
-  const member = state.members.find((each) => settingOf(each, 'auto-compaction-retention'));
+  const member = compactors(state).find((each) => settingOf(each, 'auto-compaction-retention'));
   if (member === undefined) return 0;
   const { flags = [] } = member;
   const retention = settingOf(member, 'auto-compaction-retention') ?? '';
@@ -30,10 +30,17 @@ export function keptRevisions({ members }: ClusterState): number | undefined {
   return count > 0 ? count : undefined;
 }
 
-/** Whether a member may have its retention in a variable or a file, which etcd does not report. */
-export const mayHideRetention = ({ settings, commandLine = [] }: MemberState): boolean =>
-  settings === undefined &&
-  (commandLine.includes('--config-file') || !commandLine.includes('--name'));
+/** Whether the retention may be in a variable or a file, which etcd does not report. */
+export const mayHideRetention = (state: ClusterState): boolean =>
+  compactors(state).some(
+    (member) => !member.settings && settingOf(member, 'auto-compaction-retention') === undefined,
+  );
+
+/** Only the leader compacts. If nothing is known about its flags, those of the other members stand in. */
+function compactors({ members }: ClusterState): readonly MemberState[] {
+  const leaders = members.filter((each) => each.isLeader && (each.settings ?? each.commandLine));
+  return leaders.length > 0 ? leaders : members;
+}
 
 export const settingOf = (
   { settings, commandLine }: MemberState,

@@ -1119,7 +1119,9 @@ test.each([
   [80, 0.2, 'unseen'],
   [2, 1, 'unseen'],
   [80, 0, 'passed'],
-  [2, 0.01, 'passed'],
+  // The few new keys may be the large ones.
+  [2, 0.01, 'unseen'],
+  [0.26, 0.01, 'passed'],
 ])('%i MiB of writes, %d of them to new keys, with compactions: %s', (size, newKeys, expected) => {
   const members = compactedEvery('1m', 0.5).members!.map((each) => ({
     ...each,
@@ -1914,7 +1916,9 @@ test.each<[string, Partial<MemberState>, minutes: number, ClusterState['prefixes
   ['variables', { commandLine: [] }, 3, [], ['warning']],
   ['variables', { commandLine: [] }, 90, [], ['failure']],
   ['a file', { commandLine: ['--config-file'] }, 3, [], ['warning']],
-  ['flags without compaction', { commandLine: ['--name'] }, 3, [], ['failure']],
+  ['flags, and perhaps variables', { commandLine: ['--name'] }, 3, [], ['warning']],
+  ['flags, and perhaps variables', { commandLine: ['--name'] }, 90, [], ['failure']],
+  ['compaction off', { commandLine: ['--auto-compaction-retention=0'] }, 3, [], ['failure']],
 ])('a database is full in 5 hours, with %s %j after %i minutes', (...given) => {
   const [, changed, minutes, prefixes, severities] = given;
   const young = all({
@@ -1926,6 +1930,36 @@ test.each<[string, Partial<MemberState>, minutes: number, ClusterState['prefixes
     ...changed,
   });
   const { findings } = diagnose({ ...healthy, ...young, prefixes, revision: 900 }, ['growth']);
+  expect(findings.map(({ severity }) => severity)).toEqual(severities);
+});
+
+test.each([
+  [240, 64, 'unseen'],
+  [240, 2048, 'passed'],
+  [8, 64, 'passed'],
+  [-8, 64, 'passed'],
+])('%i KiB of growth without compaction, and %i MiB of quota: %s', (kib, quota, expected) => {
+  const slowly = all({
+    quotaBytes: quota * 2 ** 20,
+    compactedAtMs: 0,
+    ...doing({ grownBytes: kib * 1024 }),
+  });
+  expect(rules.growth({ ...healthy, ...slowly, revision: 900 })).toHaveProperty(expected);
+});
+
+test.each([
+  ['m1', []],
+  ['m3', ['failure']],
+])('only the leader compacts, and only %s has a retention: %j', (name, severities) => {
+  const members = healthy.members.map((each) => ({
+    ...each,
+    quotaBytes: 2 ** 28,
+    compactedAtMs: 0,
+    startedAtMs: Date.parse(takenAt) - 60_000,
+    commandLine: each.name === name ? ['--auto-compaction-retention=10m'] : [],
+    ...doing({ grownBytes: 3 * 2 ** 20 }),
+  }));
+  const { findings } = diagnose({ ...healthy, members, revision: 900 }, ['growth']);
   expect(findings.map(({ severity }) => severity)).toEqual(severities);
 });
 

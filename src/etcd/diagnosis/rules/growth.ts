@@ -13,7 +13,7 @@ import { quotaOf } from './space.ts';
 const hourSeconds = 3600;
 const daySeconds = 86_400;
 const soonSeconds = 30 * daySeconds;
-/** Less than this is noise: the database grows by whole pages. */
+/** Less than this may be noise: the database grows by whole pages. */
 const leastBytes = 256 * 1024;
 
 /** When the database will be full, if it goes on growing as while drill watched. */
@@ -25,10 +25,12 @@ export const growth: Rule = (state) => {
     const { activity, dbSizeBytes, inUseBytes = dbSizeBytes } = member;
     const quotaBytes = quotaOf(member);
     if (activity === undefined || quotaBytes === undefined) return [];
+    const roomBytes = quotaBytes - inUseBytes;
+    const matters = isReal || (perSecond > 0 && roomBytes < perSecond * daySeconds);
     return {
       member,
-      leftSeconds: isReal ? (quotaBytes - inUseBytes) / perSecond : Infinity,
-      fillsInSeconds: isReal ? quotaBytes / perSecond : Infinity,
+      leftSeconds: matters ? roomBytes / perSecond : Infinity,
+      fillsInSeconds: matters ? quotaBytes / perSecond : Infinity,
     };
   });
   const [first] = growing.toSorted((a, b) => a.leftSeconds - b.leftSeconds);
@@ -36,6 +38,9 @@ export const growth: Rule = (state) => {
   if (grownBytes <= -leastBytes)
     return { unseen: 'the growth of the database, because it was compacted meanwhile' };
   const { member, leftSeconds, fillsInSeconds } = first;
+  const mayGoOn = {
+    unseen: `whether the database grows this fast for ${about(leftSeconds)}, until it is full`,
+  };
   const compactions = compaction(state);
   const hasCompacted = members.some(
     ({ compactedAtMs = 0, compactedRevision = 0 }) => compactedAtMs > 0 || compactedRevision > 0,
@@ -47,10 +52,7 @@ export const growth: Rule = (state) => {
   // What is written now stays for that long, however soon the next one comes.
   const isKept = isRegular && fillsInSeconds < retention;
   // Long before, compactions remove what was written a retention ago, and clients may write less.
-  if (isKept && leftSeconds > hourSeconds)
-    return {
-      unseen: `whether the database grows this fast for ${about(leftSeconds)}, until it is full`,
-    };
+  if (isKept && leftSeconds > hourSeconds) return mayGoOn;
   const isInTime = fillsInSeconds >= retention && leftSeconds > firstRoom(state);
   const isCompacted = isInTime || (isRegular && leftSeconds >= atLeast && !isKept);
   if (isCompacted && leftSeconds < atMost)
@@ -59,11 +61,11 @@ export const growth: Rule = (state) => {
     };
   const rate = `it grows by ${bytes(Math.max(0, Math.round(perSecond)))} per second`;
   const reaches = `the database of ${member.name} reaches its quota in about ${about(leftSeconds)}: ${rate}`;
-  // No compaction removes new keys. But clients may delete them later, and a few may be smaller than the other writes.
-  if (isCompacted && newKeys > 0 && leftSeconds / newKeys < daySeconds)
-    return leftSeconds > hourSeconds || newKeys <= 0.5
+  // No compaction removes new keys. But clients may delete them later, and etcd does not report their share of the bytes.
+  if (isCompacted && newKeys > 0 && leftSeconds < daySeconds)
+    return leftSeconds > hourSeconds || newKeys <= 0.5 || !isReal
       ? {
-          unseen: `whether clients go on adding keys, which may fill the database in about ${about(leftSeconds / newKeys)}`,
+          unseen: `whether clients go on adding keys, which may fill the database in about ${about(leftSeconds)}`,
         }
       : {
           problems: [
@@ -82,10 +84,11 @@ export const growth: Rule = (state) => {
       ? 'unless it is compacted before'
       : 'and nothing is compacted';
   const isSoon = leftSeconds <= soonSeconds && !isCompacted;
+  if (isSoon && !isReal) return mayGoOn;
   if (isSoon && leftSeconds > hourSeconds && 'unseen' in compactions) return compactions;
   // With the usual retention of an hour, etcd first compacts an hour after its start.
   const isYoung = (lastCompaction(state)?.quietMs ?? Infinity) < 1000 * hourSeconds;
-  const mayCompact = !hasCompacted && isYoung && retention === 0 && members.some(mayHideRetention);
+  const mayCompact = !hasCompacted && isYoung && retention === 0 && mayHideRetention(state);
   const isUnsure = mayCompact && !distributionOf(state) && leftSeconds > 2 * hourSeconds;
   const { how, commands } = freeSpace(state);
   return judged(
