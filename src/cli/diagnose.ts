@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { newestOf } from '../backup/take/newest-backup.ts';
+import { newestIntactOf } from '../backup/take/newest-backup.ts';
 import { backupsIn } from '../backup/take/rotate.ts';
 import { machinesIn } from '../cluster/attached/machines.ts';
 import { BrokenCluster, ifBroken } from '../etcd/broken-cluster.ts';
@@ -110,7 +110,12 @@ async function newestBackupOf(
   folder: string,
 ) {
   const backups = await backupsIn(resolve(folder)).catch(() => []);
-  const newest = await newestOf(backups, { clusterId, revision, askedMs: Date.now(), targets });
+  const newest = await newestIntactOf(backups, {
+    clusterId,
+    revision,
+    askedMs: Date.now(),
+    targets,
+  });
   return newest?.manifest.takenAt ?? null;
 }
 

@@ -1,6 +1,9 @@
+import { access, constants } from 'node:fs/promises';
 import type { EtcdTarget } from '../../etcd/client.ts';
+import { DrillError } from '../../lib/errors.ts';
 import { hasOtherHistory } from './other-history.ts';
 import type { KeptBackup } from './rotate.ts';
+import { verifyBackup } from './verify-backup.ts';
 
 /**
  * The newest complete backup of a cluster; without `clusterId`, of any. One of a survivor may lack writes, and one of
@@ -45,6 +48,29 @@ export async function newestOf(
   const newest = newestBackup(backups, nowMs, clusterId);
   if (newest === undefined || isOfAnother(newest, revision, askedMs)) return undefined;
   return (await hasOtherHistory(newest, targets)) ? undefined : newest;
+}
+
+/** The same without damaged files. One that this user may not read counts by its manifest. */
+export async function newestIntactOf(
+  backups: readonly KeptBackup[],
+  cluster: Identity,
+): Promise<KeptBackup | undefined> {
+  const newest = await newestOf(backups, cluster);
+  if (newest === undefined) return undefined;
+  try {
+    const isReadable = await access(newest.path, constants.R_OK).then(
+      () => true,
+      () => false,
+    );
+    if (isReadable) await verifyBackup(newest.path);
+    return newest;
+  } catch (error) {
+    if (!(error instanceof DrillError)) throw error;
+    return await newestIntactOf(
+      backups.filter((each) => each !== newest),
+      cluster,
+    );
+  }
 }
 
 /** drill breaks no external cluster whose newest backup is older. */

@@ -5,7 +5,7 @@ import type { Manifest } from '../../../src/backup/take/manifest.ts';
 import { readRetention } from '../../../src/backup/take/read-retention.ts';
 import { exitCode } from '../../../src/lib/errors.ts';
 import { expired, type KeptBackup, rotate } from '../../../src/backup/take/rotate.ts';
-import { isOfAnother, newestOf } from '../../../src/backup/take/newest-backup.ts';
+import { isOfAnother, newestIntactOf, newestOf } from '../../../src/backup/take/newest-backup.ts';
 import { goldenSnapshot, temporaryFolder, written } from '../../fixtures/snapshots.ts';
 
 const dayMs = 86_400_000;
@@ -105,6 +105,17 @@ test('a cluster that began anew has no backup, however small older ones are', as
   const at = (revision: number) => ({ clusterId, revision, askedMs: nowMs, targets: [] });
   expect(await newestOf([last, older], at(8))).toBeUndefined();
   expect(await newestOf([last, older], at(9))).toBe(last);
+});
+
+test('a damaged backup of the right size does not count', async () => {
+  using folder = temporaryFolder();
+  const snapshot = goldenSnapshot();
+  const half = Buffer.from(snapshot).fill(0, snapshot.length / 2);
+  const backups = [Buffer.alloc(snapshot.length), half, snapshot].map((bytes, days) =>
+    kept(days, { path: written(folder.path, bytes, `${days}.db`) }),
+  );
+  const cluster = { clusterId: 'c1', revision: 9, askedMs: nowMs, targets: [] };
+  expect(await newestIntactOf(backups, cluster)).toBe(backups[2]);
 });
 
 test('keeps files that drill did not create', async () => {

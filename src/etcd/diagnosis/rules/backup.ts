@@ -16,7 +16,7 @@ export const backup: Rule = (state) => {
             severity: 'warning',
             why: `no backup of the last 24 hours is known${backupAt === null ? '' : `: the newest is of ${backupAt.slice(0, 10)}`}`,
             remedy: backupFolder
-              ? 'Only backups that drill took count. Take one'
+              ? 'Only intact backups that drill took count. Take one'
               : 'Name the folder of your backups with `--backup`, or take one',
             commands: [drillCommand(state, ['backup', '--to', backupFolder ?? 'backups'])],
           },
