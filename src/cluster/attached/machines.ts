@@ -20,6 +20,7 @@ const read = [
   'heartbeat-interval',
   'initial-cluster',
   'initial-cluster-state',
+  'listen-client-urls',
   'quota-backend-bytes',
 ];
 

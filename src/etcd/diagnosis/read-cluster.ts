@@ -1,7 +1,7 @@
 import { DrillError, messageOf } from '../../lib/errors.ts';
-import { openAdmin, patientMs } from '../admin.ts';
+import { openAdmin } from '../admin.ts';
 import { BrokenCluster } from '../broken-cluster.ts';
-import { nameEach, type Silence, tlsRefusal } from '../explain-silence.ts';
+import { nameEach, type Silence } from '../explain-silence.ts';
 import { type EtcdTarget, openClient } from '../client.ts';
 import { announcesItself } from '../endpoint.ts';
 import {
@@ -13,8 +13,6 @@ import {
 } from '../find-members.ts';
 import { hashInTurn } from '../hash-in-turn.ts';
 import { answersWithinMs } from '../locate-member.ts';
-import { Auth } from '../proto/etcd_pb.js';
-import { rpc } from '../rpc.ts';
 import type { MemberInfo } from '../admin-answers.ts';
 import { compareHashes } from './compare-hashes.ts';
 import { findDifferences } from './find-differences.ts';
@@ -22,6 +20,7 @@ import { findNamedCluster } from './find-named-cluster.ts';
 import { forgottenLearners } from './forgotten-learners.ts';
 import { heardBy } from './heard-by.ts';
 import type { Machine } from './machine.ts';
+import { askAsStranger, askForAccess } from './read-access.ts';
 import { readCertificates, refusedAt } from './read-certificates.ts';
 import { readCommandLine } from './read-command-line.ts';
 import { readState, type Unreported } from './read-state.ts';
@@ -114,8 +113,12 @@ export async function readCluster(
           .filter(({ info }) => !neverStarted(info))
           .map(({ info, target }) => ({ ...info, name: target.member })),
       ),
-      // A learner does not say it.
-      askForAccess(voter),
+      // A learner does not say it, and a member without a leader only times out.
+      askForAccess(
+        members.flatMap(({ info, status, target }) =>
+          target === voter || (!info.isLearner && status.leader) ? target : [],
+        ),
+      ),
       askAsStranger(members.map(({ target }) => target)),
       Promise.all(targets.map(watch)),
     ]);
@@ -222,54 +225,4 @@ function cannotFind(unknown: readonly MemberInfo[]): DrillError {
       ? `The member list tells only clients on the same machine where to find ${who}. Name each in \`--endpoints\`, too. If it serves only its own machine, use an SSH tunnel.`
       : `Cannot find ${who}. Name each in \`--endpoints\`, too, by an address that no balancer shares: every member matters.`,
   );
-}
-
-/** Tries to log in without a name, which tells what the cluster requires. */
-async function askForAccess(
-  target: EtcdTarget | undefined,
-): Promise<Pick<ClusterState, 'hasAuth' | 'lacksRoot'>> {
-  if (target === undefined) return {};
-  const { member, address, tls } = target;
-  const refusal = await refusalOf({ member, address, ...(tls && { tls }) });
-  const hasAuth: ClusterState['hasAuth'] = refusal.includes('authentication is not enabled')
-    ? false
-    : refusal.includes('authentication failed') || 'unknown';
-  // Without a password, etcd takes the user from the certificate, even one that it does not know.
-  const lacksRoot = hasAuth === true && (await isRefusedHashes(target));
-  return { hasAuth, ...(lacksRoot && { lacksRoot }) };
-}
-
-/** Tries the same without a certificate, on every member: each has its own flags. */
-async function askAsStranger(
-  targets: readonly EtcdTarget[],
-): Promise<Pick<ClusterState, 'needsCertificate' | 'openMembers'>> {
-  const needs = await Promise.all(
-    targets.map(async ({ member, address, tls }) => {
-      if (tls?.cert === undefined) return false;
-      const { cert: _, key: __, ...stranger } = tls;
-      const answer = await refusalOf({ member, address, tls: stranger });
-      if (/authentication|not supported for learner/.test(answer)) return false;
-      return tlsRefusal.test(answer) || undefined;
-    }),
-  );
-  if (!needs.includes(false)) return needs.includes(undefined) ? {} : { needsCertificate: true };
-  const openMembers = targets.flatMap(({ member }, at) => (needs[at] === false ? member : []));
-  return { needsCertificate: false, ...(needs.includes(true) && { openMembers }) };
-}
-
-/**
- * Only the role root may ask for hashes, and none is computed for a revision of the future. Some releases let everybody list
- * the users during the alarm NOSPACE.
- */
-async function isRefusedHashes(target: EtcdTarget): Promise<boolean> {
-  await using client = openClient(target);
-  const refusal = await openAdmin(client)
-    .hashKv(Number.MAX_SAFE_INTEGER, patientMs)
-    .then(() => '', messageOf);
-  return /permission denied|user name not found/.test(refusal);
-}
-
-async function refusalOf(target: EtcdTarget): Promise<string> {
-  await using client = openClient(target);
-  return await rpc(client, Auth.method.authenticate, {}, patientMs).then(() => '', messageOf);
 }

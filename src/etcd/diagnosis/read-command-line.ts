@@ -13,6 +13,7 @@ const valued = [
   'discovery-fallback',
   'election-timeout',
   'feature-gates',
+  'listen-client-urls',
   'logger',
   'v2-deprecation',
 ];

@@ -70,10 +70,23 @@ export async function readState(
     clusterVersion: told,
     oldEntriesUpTo: unreported.oldEntriesUpTo,
     members: withLag(asked.map(({ member }) => member)),
-    alarms: asked.find(({ alarms }) => alarms !== undefined)?.alarms ?? [],
+    alarms: alarmsIn(asked),
     revision: Math.max(...asked.map(({ revision = 0 }) => revision)),
     ...(downgradesTo === undefined ? {} : { downgradesTo }),
   };
+}
+
+/** Members that were restored from different backups can have different alarms. */
+function alarmsIn(asked: readonly Asked[]): ClusterState['alarms'] {
+  const listing = asked.filter(({ alarms }) => alarms !== undefined);
+  const all = listing.flatMap(({ alarms = [] }) => alarms);
+  const distinct = new Map(all.map((each) => [`${each.memberId} ${each.alarm}`, each]));
+  return [...distinct.values()].map((found) => {
+    const onlyOn = listing
+      .filter(({ alarms }) => alarms?.some(({ alarm }) => alarm === found.alarm))
+      .map(({ member }) => member.name);
+    return { ...found, ...(onlyOn.length < listing.length && { onlyOn }) };
+  });
 }
 
 const undecided = 'not_decided';

@@ -166,7 +166,14 @@ export const clusterState = z.object({
     .optional(),
   /** Active alarms, each once. */
   alarms: z
-    .array(z.object({ memberId: z.string(), alarm: z.enum(['NOSPACE', 'CORRUPT']) }))
+    .array(
+      z.object({
+        memberId: z.string(),
+        alarm: z.enum(['NOSPACE', 'CORRUPT']),
+        /** The members that list it, if others do not. */
+        onlyOn: texts.optional(),
+      }),
+    )
     .readonly(),
   /** The newest one that a member reports. */
   revision: z.number(),
@@ -174,6 +181,8 @@ export const clusterState = z.object({
   compactTo: z.union([z.number(), z.literal('none')]).optional(),
   /** Whether clients have to log in. */
   hasAuth: z.union([z.boolean(), unknown]).optional(),
+  /** The members on which authentication is off, if it is on for others. */
+  withoutAuth: texts.optional(),
   /** Whether clients need a certificate. */
   needsCertificate: z.boolean().optional(),
   /** The members that need no certificate, if others do. */

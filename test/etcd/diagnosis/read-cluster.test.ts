@@ -1,9 +1,10 @@
 import { expect, test } from 'vitest';
 import { createAuthority } from '../../../src/cluster/pods/authority.ts';
-import { diagnose } from '../../../src/etcd/diagnosis/diagnose.ts';
+import { diagnose, rules } from '../../../src/etcd/diagnosis/diagnose.ts';
 import { readCluster } from '../../../src/etcd/diagnosis/read-cluster.ts';
 import {
   AlarmResponseSchema,
+  AlarmType,
   AuthenticateResponseSchema,
   MemberListResponseSchema,
   StatusResponseSchema,
@@ -186,7 +187,7 @@ test('a member that fails while it is watched is not healthy', async () => {
 });
 
 test.each([
-  [[], { passed: [{ why: 'clients need a certificate' }] }],
+  [[], { passed: [{ why: expect.stringMatching(/^clients need a certificate/) as string }] }],
   [
     [3n],
     { findings: [{ why: expect.stringContaining('a client port of m3 may read') as string }] },
@@ -223,4 +224,55 @@ test.each([
   const [address = ''] = addresses;
   const { state } = await readCluster([{ member: address, address, tls }]);
   expect(diagnose(state, ['authentication'])).toMatchObject(found);
+});
+
+/** Three members, of which those in `odd` have the alarm NOSPACE, and have authentication off. */
+async function stateWith(odd: readonly number[]) {
+  await using servers = new AsyncDisposableStack();
+  const addresses: string[] = [];
+  for (const id of [1, 2, 3]) {
+    const status = {
+      header: { memberId: BigInt(id), clusterId: 7n },
+      version: '3.7.4',
+      leader: 2n,
+    };
+    const alarms = odd.includes(id) ? [{ memberID: 9n, alarm: AlarmType.NOSPACE }] : [];
+    const server = await startFakeEtcd((method) => {
+      if (method === 'Status') return answer(StatusResponseSchema, status);
+      if (method === 'MemberList')
+        return answer(MemberListResponseSchema, { members: membersAt(addresses) });
+      if (method === 'Alarm') return answer(AlarmResponseSchema, { alarms });
+      return {
+        code: 9,
+        details: `authentication ${odd.includes(id) ? 'is not enabled' : 'failed'}`,
+      };
+    });
+    addresses.push(servers.use(server).address);
+  }
+  return (await readCluster(addresses.map((address) => ({ member: address, address })))).state;
+}
+
+test.each([1, 3])('finds that only m%i has authentication off', async (id) => {
+  const state = await stateWith([id]);
+  expect(diagnose(state, ['different-data']).findings).toMatchObject([
+    { severity: 'failure', why: expect.stringContaining(`is off on m${id},`) as string },
+  ]);
+  expect(rules.authentication(state)).not.toHaveProperty('passed');
+});
+
+test.each([1, 3])('finds an alarm that only m%i has, and ends it there', async (id) => {
+  const state = await stateWith([id]);
+  expect(diagnose(state, ['active-alarm']).findings).toMatchObject([
+    {
+      severity: 'failure',
+      why: expect.stringContaining(`NOSPACE is active only on m${id}`) as string,
+      commands: [`etcdctl alarm disarm --endpoints ${state.members[id - 1]?.endpoint}`],
+    },
+  ]);
+});
+
+test('members that agree have each alarm once, and the same authentication', async () => {
+  const state = await stateWith([1, 2, 3]);
+  expect(state.alarms).toEqual([{ memberId: '9', alarm: 'NOSPACE' }]);
+  expect([state.hasAuth, state.withoutAuth]).toEqual([false, undefined]);
 });

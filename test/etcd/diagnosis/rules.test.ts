@@ -1986,3 +1986,20 @@ test('a warning keeps the case of the member that it begins with', () => {
   const finding = { severity: 'warning', why: 'm2 restarted', remedy: 'Read its log' } as const;
   expect(findingText(finding)).toBe('m2 restarted. Read its log.');
 });
+
+test.each<[string, Partial<MemberState>, string]>([
+  [
+    'a flag',
+    { commandLine: ['--listen-client-urls=https://m2:2379,http://[::1]:2378'] },
+    'problems',
+  ],
+  [
+    'a variable',
+    { settings: { 'listen-client-urls': 'http://m2:2378,https://m2:2379' } },
+    'problems',
+  ],
+  ['nothing', { settings: { 'listen-client-urls': 'https://m2:2379' } }, 'passed'],
+])('a plain port that is not announced, opened by %s', (_, changed, expected) => {
+  const state = { ...healthy, ...m2(changed), hasAuth: false, needsCertificate: true };
+  expect(rules.authentication(state)).toHaveProperty(expected);
+});

@@ -17,18 +17,32 @@ import {
 
 /** An alarm stops the writes of the whole cluster, whoever raised it: after a restore, that member no longer exists. */
 export const activeAlarm: Rule = (state) => {
-  const isActive = (name: string): boolean => state.alarms.some(({ alarm }) => alarm === name);
+  const problemOf = (name: string, everywhere: typeof full): Problem[] => {
+    const active = state.alarms.find(({ alarm }) => alarm === name);
+    if (active === undefined) return [];
+    return [active.onlyOn ? partial(state, name, active.onlyOn) : everywhere(state)];
+  };
   const canTell = state.members.some(({ unhealthy, isLearner }) => !unhealthy && !isLearner);
   if (state.alarms.length === 0 && !canTell)
     return { unseen: 'alarms, which only a voter with a leader lists' };
   return judged(
-    [
-      ...(isActive('NOSPACE') ? [full(state)] : []),
-      ...(isActive('CORRUPT') ? [corrupt(state)] : []),
-    ],
+    [...problemOf('NOSPACE', full), ...problemOf('CORRUPT', corrupt)],
     'no alarm is active',
   );
 };
+
+/** `etcdctl` ends only the alarms that its endpoint lists. */
+function partial(state: ClusterState, alarm: string, names: readonly string[]): Problem {
+  const having = state.members.filter(({ name }) => names.includes(name));
+  return {
+    severity: 'failure',
+    member: names[0],
+    why: `the alarm ${alarm} is active only on ${listed(names)}, so writes that other members acknowledge are lost there`,
+    remedy:
+      'Perhaps each member was restored from a different backup. End the alarm, then run `drill diagnose` again to compare their data',
+    commands: [etcdctl(state, ['alarm', 'disarm'], having.slice(0, 1))],
+  };
+}
 
 /** etcd never ends the alarm itself, even if somebody has freed space or raised the quota. */
 function full(state: ClusterState): Problem {

@@ -1,17 +1,26 @@
 import { listed } from '../../../lib/listed.ts';
 import { distributionOf } from '../distribution.ts';
+import { settingOf } from '../retention.ts';
 import { judged, type Rule } from '../rule.ts';
 
 /** Whether strangers are kept out, by users or by certificates. */
 export const authentication: Rule = (state) => {
-  const { hasAuth = 'unknown', needsCertificate, openMembers } = state;
+  const { hasAuth = 'unknown', needsCertificate, openMembers, members } = state;
+  // `different-data` reports it.
+  if (state.withoutAuth) return { problems: [] };
   if (hasAuth === true) return { passed: 'clients have to log in' };
-  const plain = (state.listed ?? [])
+  const announcing = (state.listed ?? [])
     .filter(({ clientUrls }) =>
       ['http:', 'https:'].every((scheme) => clientUrls.some((url) => url.startsWith(scheme))),
     )
     .map(({ name }) => name);
-  if (needsCertificate && plain.length === 0) return { passed: 'clients need a certificate' };
+  const urls = members.map((member) => settingOf(member, 'listen-client-urls'));
+  const listening = members.flatMap(({ name }, at) => (urls[at]?.includes('http://') ? name : []));
+  const plain = [...new Set([...announcing, ...listening])];
+  if (needsCertificate && plain.length === 0)
+    return {
+      passed: `clients need a certificate${urls.includes(undefined) ? '; ports that members do not announce were not checked' : ''}`,
+    };
   if (hasAuth === 'unknown' || needsCertificate === undefined)
     return { unseen: 'whether clients have to log in' };
   if (needsCertificate)

@@ -5,10 +5,11 @@ import type { ClusterState, MemberState } from '../state.ts';
 
 /** etcd notices this only if corruption checks are enabled. The usual cause: each member was restored from a different backup. */
 export const differentData: Rule = (state) => {
-  const { members, alarms } = state;
+  const { members, alarms, withoutAuth } = state;
   // The alarm says it already.
   if (alarms.some(({ alarm }) => alarm === 'CORRUPT')) return { problems: [] };
   const differing = members.filter(({ differsFrom = [] }) => differsFrom.length > 0);
+  if (differing.length === 0 && withoutAuth) return { problems: [differentAuth(withoutAuth)] };
   if (differing.length === 0 && members.some(({ differsFrom }) => differsFrom === undefined))
     return { unseen: 'the revisions of all members' };
   return judged(
@@ -25,6 +26,15 @@ export function hasUncomparedValues({ members }: ClusterState): boolean {
   );
   return voters.length > 1 && voters.every(({ hash }) => hash === undefined);
 }
+
+/** Users and roles are in no revision and no hash of the keys. */
+const differentAuth = (names: readonly string[]): Problem => ({
+  severity: 'failure',
+  member: names[0],
+  why: `the members have different data: authentication is off on ${listed(names)}, so clients need no login there, but it is on for other members`,
+  remedy:
+    'Perhaps each was restored from a different backup. Replace the members that are wrong, or stop all members, and restore all of them from one file with `drill restore`',
+});
 
 function problemOf(state: ClusterState, differing: readonly MemberState[]): Problem {
   const { members, listed: everybody = members } = state;
