@@ -1,9 +1,10 @@
 import { isExternal } from '../facts/external.ts';
 import { versionAt } from '../facts/versions.ts';
+import { listed } from '../lib/listed.ts';
 import type { JournalEventOf } from '../record/journal/events.ts';
-import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
+import { eventsOf, outOfMemory, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { amount } from '../report/format.ts';
-import { defineCheck, type Findings } from './assertion.ts';
+import { atTime, defineCheck, type Findings } from './assertion.ts';
 import { noticedDamage, wasCaused, wasRemoved } from './evidence/caused-exits.ts';
 import { exitReason } from './evidence/exit-reason.ts';
 
@@ -11,7 +12,7 @@ import { exitReason } from './evidence/exit-reason.ts';
  * Members are stopped, killed and started, but etcd never exits on its own, unless it was removed from the cluster or a
  * fault leaves it no choice.
  * Reports the version (from `version` observations) and the reason from the member's log. On an external cluster, others
- * may restart members, so only what etcd says before a crash counts.
+ * may restart members, so a crash needs evidence from etcd or Docker, and any other unclean exit is inconclusive.
  */
 export const membersSurvive = defineCheck('members-survive', 'No member crashes', judge);
 
@@ -19,16 +20,15 @@ function judge(run: RecordedRun): Findings {
   const isElsewhere = isExternal(run);
   const states = eventsOf(run, 'member.state');
   const starts = states.filter(({ state }) => state === 'starting').length;
-  const ends = states.filter(
+  const exits = states.filter(
     (change) =>
       change.state === 'exited' &&
       !wasRemoved(run, change) &&
-      (!isElsewhere || isCrash(change)) &&
       !wasCaused(run, change) &&
       !noticedDamage(run, change),
   );
-  if (isElsewhere && ends.length === 0)
-    return { skipped: 'drill did not start the members, and saw none crash' };
+  const ends = exits.filter((change) => !isElsewhere || isCrash(change));
+  if (isElsewhere && ends.length === 0) return withoutCrash(exits);
   const [late = [], crashes = []] = [false, true].map((hadJoined) =>
     ends.filter((change) => hasJoined(run, change) === hadJoined),
   );
@@ -51,8 +51,26 @@ function judge(run: RecordedRun): Findings {
   };
 }
 
+function withoutCrash(exits: readonly StateChange[]): Findings {
+  const exited = [...new Set(exits.map(({ member }) => member))];
+  return {
+    gaps: exits.flatMap(({ member, t, detail = '' }) => {
+      // A regular stop ends with 0 or SIGTERM. Hosts report no code.
+      const [, code] = /^exit code (?!0:|143:)(\d+)/.exec(detail) ?? [];
+      return code === undefined
+        ? []
+        : `${member} exited with code ${code} ${atTime(t)}, and drill cannot tell whether it crashed`;
+    }),
+    skipped:
+      exited.length === 0
+        ? 'drill did not start the members, and saw none crash'
+        : `${listed(exited)} exited during the run, and drill does not know why`,
+  };
+}
+
 /** Lines of etcd and of Go, as JSON or as text. */
 const isCrash = ({ detail = '' }: StateChange): boolean =>
+  detail.endsWith(outOfMemory) ||
   /"level":"(?:fatal|d?panic)"|\bpanic: |\bfatal error: | C \| /.test(detail);
 
 type StateChange = JournalEventOf<'member.state'>;

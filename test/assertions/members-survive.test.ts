@@ -161,6 +161,17 @@ test('fails if a member of an external cluster crashes, although its host starts
   });
   expect(after('exit code 2: panic: x').status).toBe('violated');
   expect(after('{"level":"info","msg":"closed etcd server"}').status).toBe('not-exercised');
+  expect(after('exit code 137: the kernel killed it: out of memory')).toMatchObject({
+    status: 'violated',
+    summary: 'm2 (etcd 3.7.3) crashed: the kernel killed it: out of memory',
+  });
+  expect(after('exit code 137: no log').status).toBe('inconclusive');
+  expect(after('exit code 1: no log').status).toBe('inconclusive');
+  expect(after('exit code 143: no log').status).toBe('not-exercised');
+  expect(after('exit code 0: no log')).toMatchObject({
+    status: 'not-exercised',
+    summary: 'm2 exited during the run, and drill does not know why',
+  });
   const full = (healingMs: number) =>
     faultEvents({ name: 'disk-full', injectedMs: 1000, healingMs }).map((event) =>
       event.type === 'fault.injecting' ? { ...event, targets: ['m2'] } : event,

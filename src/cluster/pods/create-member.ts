@@ -2,10 +2,12 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import type { Engine, EtcdImage } from '../../docker/engine.ts';
 import { docker, isConflict, unlessDone } from '../../docker/docker-errors.ts';
+import { ranOutOfMemory } from '../../docker/out-of-memory.ts';
 import { openAdmin } from '../../etcd/admin.ts';
 import { openClient } from '../../etcd/client.ts';
 import { DrillError } from '../../lib/errors.ts';
 import type { JournalEventOf } from '../../record/journal/events.ts';
+import { outOfMemory } from '../../record/journal/recorded-run.ts';
 import type { Guardian } from '../guardian.ts';
 import { readHealth } from '../health.ts';
 import { listUndos } from '../leases/undo-scripts.ts';
@@ -86,7 +88,8 @@ export async function createMember(
   };
   /** Uses the time of the exit, although the log arrives later. */
   const recordExit = async (code: number, endedMs: number): Promise<void> => {
-    const said = await log.lastWords();
+    const isStarved = pod.rejoin && code === 137 && (await ranOutOfMemory(engine, container.id));
+    const said = isStarved ? outOfMemory : await log.lastWords();
     become('exited', `exit code ${code}: ${said ?? 'no log'}`, endedMs);
     if (pod.rejoin) void awaitReturn(pod.rejoin).catch(() => undefined); // the run has ended
   };

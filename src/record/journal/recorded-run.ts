@@ -266,3 +266,6 @@ export const observed = <N extends Name>(run: RecordedRun, name: N): Observed<N>
     const { data, success } = schemas[name].safeParse(event.data);
     return success ? [{ ...data, t: event.t, member: event.member ?? '' } as Observed<N>] : [];
   });
+
+/** How the `detail` of a `member.state` event ends if Docker has reported that reason. */
+export const outOfMemory = 'the kernel killed it: out of memory';

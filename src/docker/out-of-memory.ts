@@ -1,0 +1,23 @@
+import { text } from 'node:stream/consumers';
+import type { Engine } from './engine.ts';
+
+/**
+ * Whether Docker reports that a container has just run out of memory. Reads its events, because a restart policy resets
+ * `OOMKilled` at once.
+ */
+export function ranOutOfMemory({ docker }: Engine, id: string): Promise<boolean> {
+  const nowS = Date.now() / 1000;
+  return docker
+    .getEvents({
+      since: nowS - 3,
+      // The event may follow the exit.
+      until: nowS + 0.5,
+      filters: { container: [id], event: ['oom'] },
+      abortSignal: AbortSignal.timeout(3000),
+    })
+    .then(text)
+    .then(
+      (events) => events !== '',
+      () => false,
+    );
+}
