@@ -68,10 +68,10 @@ export function whyNotStop(
   if (HostConfig.AutoRemove)
     return 'Docker would remove its container, because it was started with `docker run --rm`';
   const data = `${posix.resolve('/', WorkingDir, folder)}/`;
-  const [innermost] = [
-    ...Mounts,
-    ...Object.keys(HostConfig.Tmpfs ?? {}).map((Destination) => ({ Destination, Type: 'tmpfs' })),
-  ]
+  // Docker does not list its own: `/dev`, with `/dev/shm` unless that is the host's.
+  const builtIn = HostConfig.IpcMode === 'host' && data.startsWith('/dev/shm/') ? [] : ['/dev'];
+  const tmpfs = [...Object.keys(HostConfig.Tmpfs ?? {}), ...builtIn];
+  const [innermost] = [...Mounts, ...tmpfs.map((Destination) => ({ Destination, Type: 'tmpfs' }))]
     .filter(({ Destination }) => data.startsWith(posix.join(Destination, '/')))
     .toSorted((a, b) => b.Destination.length - a.Destination.length);
   return innermost?.Type === 'tmpfs'

@@ -11,6 +11,9 @@ test.for([
   [{}, [{ ...volume, Type: 'tmpfs' }], '/srv/etcd/m1', 'tmpfs'],
   [{ Tmpfs: { '/srv': '' } }, [volume], '/srv/etcd', undefined],
   [{ Tmpfs: { '/srv/etcd': '' } }, [], '/srv/etcd-1', undefined],
+  [{}, [], '/dev/shm/etcd', 'tmpfs'],
+  [{ IpcMode: 'host' }, [], '/dev/shm/etcd', undefined],
+  [{}, [{ Type: 'bind', Destination: '/dev/shm' }], '/dev/shm/etcd', undefined],
 ] as const)('a container with %j, %j and data in %s cannot be stopped: %s', (row) => {
   const [HostConfig, Mounts, folder, reason] = row;
   const info = { Config: { Labels: {}, WorkingDir: '/srv' }, HostConfig, Mounts };
