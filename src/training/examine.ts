@@ -71,6 +71,7 @@ async function look(patient: Patient): Promise<Examination> {
     const acceptsWrites = written[index]?.acceptsWrites === true;
     return {
       name,
+      hosts: [member.address, name, member.container],
       acceptsWrites,
       list: await known(admin.memberList({ linearizable: false }, 2000)),
       alarms: (await known(admin.alarms()))?.map(({ alarm }) => alarm),

@@ -1,7 +1,8 @@
+import type { MemberInfo } from '../etcd/admin-answers.ts';
 import { listed, nameList } from '../lib/listed.ts';
 import { count } from '../report/format.ts';
 import type { MissingWrites } from './missing-writes.ts';
-import { changesAtNextStart, type NextStart } from './next-start.ts';
+import { changesAtNextStart, flagValues, type NextStart } from './next-start.ts';
 
 /** One line of `check`. */
 export interface CheckLine {
@@ -20,9 +21,11 @@ export interface Examination {
 
 export interface ExaminedMember {
   readonly name: string;
+  /** The address and the names by which other members reach it. */
+  readonly hosts: readonly string[];
   readonly acceptsWrites: boolean;
   /** etcd's member list; the name is empty until a member has started. */
-  readonly list: readonly { readonly name: string; readonly isLearner: boolean }[] | undefined;
+  readonly list: readonly Pick<MemberInfo, 'name' | 'isLearner' | 'peerUrls'>[] | undefined;
   readonly alarms: readonly string[] | undefined;
   /** While nothing was written. */
   readonly data: MemberData | undefined;
@@ -43,6 +46,7 @@ export const judge = ({ leader, members, writes, cause }: Examination): CheckLin
   leader === null ? bad('There is no leader') : good(`${leader} leads`),
   writesAccepted(members),
   membersListed(members),
+  ...members.flatMap(unreachable),
   noAlarm(members),
   ...(leader === null ? [bad('The data cannot be read')] : [sameData(members), writesKept(writes)]),
   ...(cause === undefined ? [] : [causeGone(cause)]),
@@ -88,6 +92,21 @@ function membersListed(members: readonly ExaminedMember[]): CheckLine {
   return silent.length === 0
     ? good(`The member list is complete: ${members.length} voters`)
     : bad(`No member list from ${nameList(silent)}`);
+}
+
+/** A member works through the connections that it opens itself, until it needs a snapshot. */
+function unreachable({ name, hosts, list, nextStart: start }: ExaminedMember): CheckLine[] {
+  const urls = list?.find((each) => each.name === name)?.peerUrls;
+  const listens = start && flagValues(start.now.flags).get('listen-peer-urls')?.split(',');
+  if (urls === undefined || listens === undefined) return [];
+  const isServed = (url: string): boolean => {
+    const to = URL.parse(url);
+    const isAt = (at: URL | null) => at?.protocol === to?.protocol && at?.port === to?.port;
+    return hosts.includes(to?.hostname ?? '') && listens.some((each) => isAt(URL.parse(each)));
+  };
+  return urls.some(isServed)
+    ? []
+    : [bad(`It will break again: no other member can connect to ${name} at ${listed(urls)}`)];
 }
 
 function noAlarm(members: readonly ExaminedMember[]): CheckLine {

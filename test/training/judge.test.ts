@@ -7,9 +7,14 @@ import {
 } from '../../src/training/judge.ts';
 
 const settings = { version: '3.6.16', flags: ['--name=m1', '--data-dir=/data/etcd'] };
-const list = ['m1', 'm2', 'm3'].map((name) => ({ name, isLearner: false }));
+const list = ['m1', 'm2', 'm3'].map((name) => ({
+  name,
+  isLearner: false,
+  peerUrls: [`http://${name}:2380`],
+}));
 const working = (name: string): ExaminedMember => ({
   name,
+  hosts: [name, '10.0.0.3'],
   acceptsWrites: true,
   list,
   alarms: [],
@@ -40,6 +45,23 @@ test('a repaired cluster has no problem, and every check says what it saw', () =
     '✓ The cause is gone',
     '✓ The next restart changes nothing',
   ]);
+});
+
+test.each([
+  ['http://m3:2380', true],
+  ['http://10.0.0.3:2380', true],
+  ['http://m3:2379', false],
+  ['https://m3:2380', false],
+  ['http://localhost:2380', false],
+])('other members reach m3 at %s: %s', (url, isReached) => {
+  const now = { ...settings, flags: ['--listen-peer-urls=http://0.0.0.0:2380'] };
+  const found = problemsWith({
+    list: list.with(2, { name: 'm3', isLearner: false, peerUrls: [url] }),
+    nextStart: { now, next: now, keepsData: true },
+  });
+  expect(found).toEqual(
+    isReached ? [] : [`It will break again: no other member can connect to m3 at ${url}`],
+  );
 });
 
 describe('finds', () => {
@@ -74,12 +96,12 @@ describe('finds', () => {
     ['refused writes', { acceptsWrites: false }, 'No writes through m3'],
     [
       'a member that was added, but never started',
-      { list: [...list.slice(0, 2), { name: '', isLearner: false }] },
+      { list: [...list.slice(0, 2), { name: '', isLearner: false, peerUrls: [] }] },
       'The member list has 2 started voters among 3, instead of 3',
     ],
     [
       'a learner',
-      { list: list.with(2, { name: 'm3', isLearner: true }) },
+      { list: list.with(2, { name: 'm3', isLearner: true, peerUrls: ['http://m3:2380'] }) },
       'The member list has 2 started voters among 3, instead of 3',
     ],
     [
@@ -89,7 +111,7 @@ describe('finds', () => {
     ],
     [
       'a member that was left in the list',
-      { list: [...list, { name: 'm4', isLearner: false }] },
+      { list: [...list, { name: 'm4', isLearner: false, peerUrls: [] }] },
       'The member list has 4 started voters among 4, instead of 3',
     ],
     ['a member without a list', { list: undefined }, 'No member list from m3'],
