@@ -93,13 +93,21 @@ const coversDrill = ({ check, issue }: AcceptedBug, { drill }: RunJson): boolean
   check === undefined && (issue === undefined || drill === regressionOf(issue));
 
 const covers = (
-  { check = '', issue }: AcceptedBug,
+  { check = '', issue, versions }: AcceptedBug,
   assertion: string,
   message: string,
   { drill }: RunJson,
 ): boolean =>
   (check || assertion) === assertion &&
+  versionsIn(message).every((version) => isAmong(version, versions)) &&
   (issue === undefined || drill === regressionOf(issue) || issuesIn(message).includes(issue));
+
+/** A run may use several versions, so a crash names that of its member: `m1 (etcd 3.7.3) crashed`. */
+const versionsIn = (message: string): string[] =>
+  /^\S+ \(etcd (\S+)\)/.exec(message)?.slice(1) ?? [];
+
+const isAmong = (version: string, range: string): boolean =>
+  semver.satisfies(version, range, { includePrerelease: true });
 
 const regressionOf = (issue: string): string => `regression/${issue}`;
 
@@ -112,9 +120,7 @@ const issuesIn = (message: string): string[] =>
 /** Whether the run has a version and a drill of the entry. */
 const concerns = ({ versions, drills }: AcceptedBug, run: RunJson): boolean =>
   (drills ?? [run.drill]).includes(run.drill) &&
-  run.versions.etcd
-    .split(', ')
-    .some((version) => semver.satisfies(version, versions, { includePrerelease: true }));
+  run.versions.etcd.split(', ').some((version) => isAmong(version, versions));
 
 /** The entries that are still valid, and what is wrong with the others. */
 export function judgeAccepted({

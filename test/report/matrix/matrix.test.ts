@@ -313,6 +313,15 @@ describe('an accepted bug', () => {
       expect(statusWith(found('kill', 'wrong'), { drills: ['pause'] })).toBe('violated');
     });
 
+    test('does not cover the crash of another version in the same run', () => {
+      const statusOn = (version: string) => {
+        const { json } = found('pause', `m1 (etcd ${version}) crashed: panic`);
+        const versions = { ...json.versions, etcd: '3.6.16, 3.7.3' };
+        return statusOf({ ...json, versions }, [{ ...any, drills: ['pause'] }]);
+      };
+      expect(['3.6.16', '3.7.3'].map(statusOn)).toEqual(['violated', 'accepted']);
+    });
+
     test('covers what names its issue, and the drill that reproduces it', () => {
       const issue = '15247';
       expect(statusWith(found('pause', known), { issue })).toBe('accepted');
