@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { isServed } from '../facts/is-served.ts';
+import { isServed, whyRejected } from '../facts/is-served.ts';
 import { isNearStall } from '../facts/stalled.ts';
 import { type Step, stepsWithId } from '../facts/steps.ts';
 import { formatDuration } from '../lib/duration.ts';
@@ -35,7 +35,8 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
   const sum = (of: 'requests' | 'unserved' | 'stalled'): number =>
     asked.reduce((total, each) => total + each[of], 0);
   const [requests, unserved, stalled] = [sum('requests'), sum('unserved'), sum('stalled')];
-  const sentence = `${count(requests - unserved)} of ${amount(requests, 'request')} served`;
+  const rejected = asked.flatMap((each) => each.rejected);
+  const sentence = `${count(requests - unserved - rejected.length)} of ${amount(requests, 'request')} served`;
   // One failure of a small load says little.
   const isTooMany = (failures: number): boolean => failures > Math.ceil(requests / 100);
   const absent = neverStarted(run);
@@ -57,6 +58,9 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
       requests === 0 && `No request was sent in a step with the id "${during}"`,
       requests > 0 && unasked.length > 0 && `No request was sent to ${listed(unasked)}`,
       isTooMany(unserved) && `Only ${sentence}, but the machine was stalled meanwhile`,
+      !isTooMany(unserved) &&
+        isTooMany(unserved + rejected.length) &&
+        `Only ${sentence}, because the cluster does not allow this load: ${rejected[0]}`,
     ],
     counts: { requests, unserved },
     held: sentence,
@@ -71,15 +75,19 @@ interface Silence {
 
 function askedDuring(run: RecordedRun, { startMs, endMs }: Step) {
   const found = { requests: 0, unserved: 0, stalled: 0, members: new Set<string>() };
-  for (const { member, invokedMs, returnedMs, outcome } of run.history.operations()) {
+  const rejected: string[] = [];
+  for (const operation of run.history.operations()) {
+    const { member, invokedMs, returnedMs, outcome } = operation;
     if (invokedMs < startMs || invokedMs >= endMs) continue;
     found.requests += 1;
     found.members.add(member);
-    if (isServed(outcome)) continue;
+    const why = whyRejected(operation);
+    if (why !== undefined) rejected.push(why);
+    if (why !== undefined || isServed(outcome)) continue;
     found.unserved += 1;
     if (isNearStall(run, invokedMs, returnedMs)) found.stalled += 1;
   }
-  return found;
+  return { ...found, rejected };
 }
 
 /** When clients waited for a member or got errors from it, and it served none of them. */

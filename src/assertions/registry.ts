@@ -88,6 +88,16 @@ export const assertionsFrom = (
     );
   });
 
+/** A check of a scenario may have the name of a built-in one by chance, but not its title and options. */
+export function isBuiltIn({ name, title, options }: Assertion): boolean {
+  try {
+    const made = makers.get(name)?.(options as never);
+    return made !== undefined && made.title === title;
+  } catch {
+    return false;
+  }
+}
+
 /** Each validates the options that it gets. */
 type Maker = (options: never) => Assertion;
 

@@ -8,3 +8,15 @@ export const isServed = (outcome: Operation['outcome']): boolean =>
   outcome.status === 'ok' || isRefusal(outcome.error);
 
 export const isRefusal = ({ code }: { readonly code: number }): boolean => refusals.includes(code);
+
+/** Whether a valid request exceeded the limit of etcd for its size or its number of operations. */
+export const isOverLimit = ({ message }: { readonly message: string }): boolean =>
+  /too many operations in txn request|request is too large/.test(message);
+
+/** Why the settings or permissions of the cluster reject a valid request of the load, if they do. */
+export function whyRejected({ outcome, user }: Operation): string | undefined {
+  if (outcome.status === 'ok') return undefined;
+  // Requests with a `user` are meant to test permissions.
+  const isDenied = outcome.error.code === 7 && user === undefined;
+  return isDenied || isOverLimit(outcome.error) ? outcome.error.message : undefined;
+}

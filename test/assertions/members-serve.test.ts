@@ -84,6 +84,25 @@ test('counts a refusal of a wrong request as served', () => {
   expect(judged([...requests(() => false), ...refused]).status).toBe('held');
 });
 
+test.each([
+  [3, 'etcdserver: too many operations in txn request', {}, 'inconclusive'],
+  [3, 'etcdserver: request is too large', {}, 'inconclusive'],
+  [7, 'etcdserver: permission denied', {}, 'inconclusive'],
+  [7, 'etcdserver: permission denied', { user: 'drill-reader' }, 'held'],
+])('with code %i, "%s" and %j, it is %s', (code, message, who, status) => {
+  const refused = Array.from({ length: 50 }, (_, nth) => ({
+    ...notOk('failed', aPut, { at: 11_000 + nth }, { code, message }),
+    ...who,
+  }));
+  expect(judged([...requests(() => false), ...refused])).toMatchObject({
+    status,
+    summary:
+      status === 'held'
+        ? '650 of 650 requests served'
+        : `Only 600 of 650 requests served, because the cluster does not allow this load: ${message}`,
+  });
+});
+
 test('rejects a member that forgets who its clients are', () => {
   const forgotten = { code: 16, message: 'etcdserver: invalid auth token' };
   const operations = requests(() => false).map((each) =>

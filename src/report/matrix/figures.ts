@@ -1,5 +1,5 @@
 import { mean } from 'simple-statistics';
-import { isRefusal } from '../../facts/is-served.ts';
+import { isOverLimit, isRefusal } from '../../facts/is-served.ts';
 import type { Measurement } from '../../record/verdict.ts';
 import type { RunJson } from '../formats/run-json.ts';
 
@@ -34,7 +34,9 @@ const isCalm = ({ faults, verdicts }: RunJson): boolean =>
 /** In percent. */
 function served({ total, errors }: RunJson['operations']): number | undefined {
   const requests = total.ok + total.unknown + total.failed;
-  const refused = errors.filter(isRefusal).reduce((sum, { count }) => sum + count, 0);
+  const refused = errors
+    .filter((error) => isRefusal(error) && !isOverLimit(error))
+    .reduce((sum, { count }) => sum + count, 0);
   return requests === 0 ? undefined : (100 * (total.ok + refused)) / requests;
 }
 
