@@ -27,11 +27,11 @@ export async function judgeSaved(folder: string, onProgress?: OnProgress): Promi
   const checked = checker.check(run, folder, onProgress);
   const [started] = eventsOf(run, 'run.started');
   const stored = started?.assertions ?? [];
-  // A check of the scenario may have the name of a general one, which was there as well.
+  // Older journals lack `custom`, but have the general check of the same name as well.
   const [known = [], foreign = []] = [true, false].map((isKnown) =>
-    stored.filter(({ name, general: isGeneral }) => {
+    stored.filter(({ name, general: isGeneral, custom }) => {
       const isTaken = !isGeneral && stored.some((other) => other.general && other.name === name);
-      return (assertionNames.includes(name) && !isTaken) === isKnown;
+      return (assertionNames.includes(name) && !custom && !isTaken) === isKnown;
     }),
   );
   const then = new Set(stored.map(({ name }) => name));

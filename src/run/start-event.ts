@@ -1,3 +1,4 @@
+import { isBuiltIn } from '../assertions/registry.ts';
 import { sizeWarning } from '../cluster/spec.ts';
 import type { JournalEvent } from '../record/journal/events.ts';
 import { asJson, journalSchema } from '../record/journal/events.ts';
@@ -36,10 +37,11 @@ export function startEvent(plan: DrillRun, t: number): JournalEvent {
       engine: `Docker ${engine.version}`,
       kernel: engine.kernel,
     },
-    assertions: checksOf(cell).map(({ assertion: { name, options }, general }) => ({
-      name,
-      options: asJson(options),
+    assertions: checksOf(cell).map(({ assertion, general }) => ({
+      name: assertion.name,
+      options: asJson(assertion.options),
       ...(general && { general }),
+      ...(!isBuiltIn(assertion) && { custom: true as const }),
     })),
     ...(cell.control && {
       control: cell.control.because,

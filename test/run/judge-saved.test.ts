@@ -126,6 +126,15 @@ test("does not take drill's check for one of the scenario that has the same name
   expect(found.map(({ status }) => status).toSorted()).toEqual(['inconclusive', 'not-exercised']);
 }, 30_000);
 
+test('does not run a built-in check in place of a custom one', async () => {
+  const assertions = [{ name: 'triggered', options: {}, custom: true } as const];
+  const events = runOf({}).events.map((event) =>
+    event.type === 'run.started' ? { ...event, assertions } : event,
+  );
+  const { verdicts } = await judgeSaved(saveAll([...events, ended('violated', 1)]));
+  expect(verdicts).toMatchObject([{ summary: expect.stringContaining('part of the scenario') }]);
+}, 30_000);
+
 test('is inconclusive if there is no history to check', async () => {
   const { verdicts } = await judgeSaved(save(ended('held', 0)));
   expect(verdicts.find(({ assertion }) => assertion === 'kv.linearizable')?.status).not.toBe(

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { access } from '../../src/assertions/access.ts';
 import { type Assertion, conclude } from '../../src/assertions/assertion.ts';
 import { durable } from '../../src/assertions/durable.ts';
+import { isBuiltIn } from '../../src/assertions/registry.ts';
 import type { RecordedRun } from '../../src/record/journal/recorded-run.ts';
 import type { Cell } from '../../src/run/cells.ts';
 import { assertionsOf, judge } from '../../src/run/judge.ts';
@@ -97,6 +98,11 @@ test.each([
 test('a check of the scenario does not replace the general one that has its name', () => {
   const named = assertionsOf(cellOf([holds('access')])).filter(({ name }) => name === 'access');
   expect(named.map(({ title }) => title)).toEqual(['access', access().title]);
+});
+
+test('tells a built-in check from a custom one with the same name', () => {
+  expect([durable(), access()].map(isBuiltIn)).toEqual([true, true]);
+  expect(['durable', 'throughput', 'mine'].map(holds).filter(isBuiltIn)).toEqual([]);
 });
 
 test('looks for crashes wherever the host starts members again', () => {

@@ -97,6 +97,8 @@ export const journalEvent = z.discriminatedUnion('type', [
         options: json,
         /** It is a check of every run, not one that the drill adds. */
         general: z.literal(true).optional(),
+        /** The scenario defines it, even if a check of drill has the same name. */
+        custom: z.literal(true).optional(),
       }),
     ),
     /** Why the drill must fail; absent if this is no control run. */
