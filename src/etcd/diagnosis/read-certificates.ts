@@ -135,12 +135,12 @@ function isForClientsOnly(certificate: X509Certificate): boolean {
   return uses !== undefined && !uses.some((use) => serverUses.includes(use));
 }
 
-/** Other members verify the host in the URL. */
+/** Other members verify the host in a URL, and try the next URL if that fails. */
 function namesOfOthers(
   certificate: X509Certificate,
-  { peerUrls: [url = ''] }: MemberInfo,
+  { peerUrls }: MemberInfo,
 ): { readonly onlyFor?: string } {
-  return isFor(certificate, url)
+  return peerUrls.some((url) => isFor(certificate, url))
     ? {}
     : { onlyFor: certificate.subjectAltName ?? 'a common name, which Go ignores' };
 }

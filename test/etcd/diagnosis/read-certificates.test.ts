@@ -63,6 +63,9 @@ test('finds a peer certificate that was copied from another member', async () =>
   const peerUrls = [`https://127.0.0.1:${(server.address() as AddressInfo).port}`];
   const peer = { id: '1', name: 'm1', peerUrls, clientUrls: [], isLearner: false };
   expect(await readCertificates([], [peer])).toMatchObject([{ onlyFor: 'IP Address:10.0.0.1' }]);
+  // Only the first address is asked for the certificate.
+  const moving = { ...peer, peerUrls: [...peerUrls, 'https://10.0.0.1:2380'] };
+  expect((await readCertificates([], [moving]))[0]).not.toHaveProperty('onlyFor');
 });
 
 test('a common name does not stand for an address, as in Go', async () => {
