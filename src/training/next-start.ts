@@ -19,7 +19,7 @@ const harmlessValues = new Map([
   ['initial-cluster', /^[^"']+$/],
   ['initial-cluster-state', /^(?:new|existing)$/],
   ['initial-cluster-token', /^/],
-  ['initial-advertise-peer-urls', /^[^"']+$/],
+  ['initial-advertise-peer-urls', /^(?:https?:\/\/[^"',/]+:\d+(?:,(?!$)|$))+$/],
   ['force-new-cluster', /^/],
   ['snapshot-count', /^\d+$/],
   ['log-level', /^(?:debug|info|warn|error|panic|fatal)$/],

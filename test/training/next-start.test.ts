@@ -13,6 +13,7 @@ test.each<[string, string[]]>([
   ['another order and spelling', ['-name', 'm3', ...now.flags.slice(1).toReversed()]],
   ['another way to join', now.flags.with(3, '--initial-cluster=b')],
   ['another state', [...now.flags, '--initial-cluster-state=existing']],
+  ['two addresses', [...now.flags, '--initial-advertise-peer-urls=http://a:1,https://[::1]:2380']],
   ['no way to join', now.flags.slice(0, 3)],
   ['a flag that is off', [...now.flags, '--force-new-cluster=false']],
 ])('nothing changes with %s', (_, flags) => {
@@ -35,6 +36,11 @@ test.each<[string, string[], string]>([
   ['misspelled', [...now.flags, '--initial-cluster-stat=new'], '`--initial-cluster-stat`'],
   ['quoted', now.flags.with(3, '--initial-cluster="b"'), '`--initial-cluster`'],
   ['invalid', [...now.flags, '--initial-cluster-state=old'], '`--initial-cluster-state`'],
+  [
+    'no URL',
+    [...now.flags, '--initial-advertise-peer-urls=m3:2380'],
+    '`--initial-advertise-peer-urls`',
+  ],
   ['written as one word', now.flags.with(0, '--name m3'), '`--name` and `--name m3`'],
 ])('a flag that is %s has not been tried', (_, flags, named) => {
   expect(changes(flags)).toEqual([`gets other flags than it runs with (${named})`]);
