@@ -11,6 +11,7 @@ import { notComparable } from './not-comparable.ts';
 import { requireOneNewCluster } from './one-new-cluster.ts';
 import { restoredRevision } from './restored-revision.ts';
 import { hashedWithinMs, newestOf, sameHash } from './same-hash.ts';
+import { requireSameState } from './same-state.ts';
 
 export interface VerifiedRestore {
   /** At which cluster and backup were compared. */
@@ -33,7 +34,7 @@ export interface VerifiedRestore {
 }
 
 /**
- * Compares every key of a restored cluster with the backup, and the hashes of its members. Writes
+ * Compares every key of a restored cluster with the backup, and its members with each other. Writes
  * since the restore do not matter, but a compaction does. Throws a `DrillError`: exit code 1 if they
  * differ, 2 if they cannot be compared.
  */
@@ -60,6 +61,7 @@ export async function verifyRestore(
   // Members restored from different backups agree up to the older one.
   const newest = await newestOf(clients);
   const latest = await sameHash(clients, newest);
+  await requireSameState(clients);
   const admin = openAdmin(client);
   const earlier =
     newest > revision

@@ -8,6 +8,9 @@ import {
   HashKVRequestSchema,
   HashKVResponseSchema,
   AlarmResponseSchema,
+  AlarmType,
+  AuthUserListResponseSchema,
+  LeaseLeasesResponseSchema,
   MemberListResponseSchema,
   RangeRequestSchema,
   RangeResponseSchema,
@@ -45,6 +48,10 @@ async function member(
     extra = false,
     version = '3.5.35',
     writes,
+    hasAuth = false,
+    users = [],
+    alarms = [],
+    leases = [[]],
   }: {
     readonly clusterId?: bigint;
     readonly memberId?: bigint;
@@ -62,6 +69,11 @@ async function member(
     /** It serves a key that is not in the backup. */
     readonly extra?: boolean;
     readonly version?: string;
+    readonly hasAuth?: boolean;
+    readonly users?: string[];
+    readonly alarms?: readonly AlarmType[];
+    /** One list per answer; the last one repeats. */
+    readonly leases?: readonly (readonly bigint[])[];
     /** Those of the whole cluster: another client writes before every read, and a member follows with its own reads. */
     readonly writes?: { newest: bigint };
   } = {},
@@ -69,10 +81,22 @@ async function member(
   const header = { clusterId, memberId, revision: latest };
   const left = [...compactions];
   let applied = latest;
+  const lists = [...leases];
   const etcd = await startFakeEtcd((method, body) => {
     if (method === 'Status')
       return answer(StatusResponseSchema, { header, version, raftIndex, leader: leads ? 1n : 0n });
-    if (method === 'Alarm') return answer(AlarmResponseSchema, {});
+    if (method === 'Alarm')
+      return answer(AlarmResponseSchema, { alarms: alarms.map((alarm) => ({ alarm })) });
+    if (method === 'UserList') return answer(AuthUserListResponseSchema, { users });
+    if (method === 'Authenticate')
+      return {
+        code: 9,
+        details: `etcdserver: authentication ${hasAuth ? 'failed' : 'is not enabled'}`,
+      };
+    if (method === 'LeaseLeases') {
+      const list = (lists.length > 1 ? lists.shift() : lists[0]) ?? [];
+      return answer(LeaseLeasesResponseSchema, { leases: list.map((ID) => ({ ID })) });
+    }
     if (method === 'MemberList')
       return answer(MemberListResponseSchema, {
         members: ids.map((ID) => ({ ID, name: `m${ID}`, clientURLs })),
@@ -122,6 +146,33 @@ test('detects members that were restored from different backups of one cluster',
     code: exitCode.violated,
     message: expect.stringContaining('m1 lacks revision 50, which another member has'),
   });
+});
+
+test.each([
+  ['the lease 00000000000000ff', { leases: [[255n]] }],
+  ['the alarm NOSPACE', { alarms: [AlarmType.NOSPACE] }],
+  ['the user "app"', { users: ['app'] }],
+  ['authentication on', { hasAuth: true }],
+])('detects that only one member has %s', async (what, state) => {
+  const clients = [await member('m1'), await member('m2', { memberId: 2n, ...state })] as const;
+  await expect(verifyRestore(snapshot, clients)).rejects.toMatchObject({
+    code: exitCode.violated,
+    message: expect.stringContaining(`m2 has ${what}, but m1 does not`),
+  });
+});
+
+test('accepts leases that are granted and revoked meanwhile', async () => {
+  const clients = [
+    await member('m1', {
+      leases: [
+        [1n, 2n],
+        [1n, 2n, 3n],
+        [2n, 3n, 4n],
+      ],
+    }),
+    await member('m2', { memberId: 2n, leases: [[1n], [2n], [2n, 3n]] }),
+  ] as const;
+  expect(await verifyRestore(snapshot, clients)).toMatchObject({ revision: 10 });
 });
 
 test('accepts the endpoints of one new cluster', async () => {
