@@ -204,3 +204,11 @@ test.each([
     `Not checked: the value of \`${name}\`. 3.6.17 does not start with ${refused}`,
   );
 });
+
+test('says that a user without the role root cannot see an enabled downgrade', () => {
+  const state = { ...facts('3.5.0'), lacksRoot: true };
+  expect(resultText({ ...state, isDowngradeUnknown: true }, '3.5.36', [])).toMatch(
+    /^Not checked: whether a downgrade to 3.4 is still enabled.* the role root\.$/m,
+  );
+  expect(resultText(state, '3.5.36', [])).not.toContain('whether a downgrade');
+});

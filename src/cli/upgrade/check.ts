@@ -9,6 +9,7 @@ import type { ClusterState } from '../../etcd/diagnosis/state.ts';
 import { isKnownRelease } from '../../etcd/releases/releases.ts';
 import { preflight, preflightWarnings } from '../../etcd/upgrade/preflight.ts';
 import { readDowngrade } from '../../etcd/upgrade/read-downgrade.ts';
+import { readUsers } from '../../etcd/upgrade/read-users.ts';
 import { readV2Keys } from '../../etcd/upgrade/read-v2-keys.ts';
 import { confirmedV2Keys } from '../../etcd/upgrade/rules/v2-data.ts';
 import { exitCode } from '../../lib/errors.ts';
@@ -104,7 +105,8 @@ async function stateOf(given: FlagValues<typeof flags>): Promise<ClusterState> {
     ...state,
     members: await Promise.all(members),
     ...loginOf(given, process.env),
-    downgradesTo: await readDowngrade(state, voter),
+    ...(await readDowngrade(state, voter)),
+    ...(await readUsers(state, voter)),
     oldEntriesUpTo: given['snapshots-written'] ? 0 : 'unknown',
     v2Keys: given['v2store-checked'] ? confirmedV2Keys(v2Keys, given.to) : v2Keys,
   };

@@ -28,6 +28,7 @@ export const resultText = (facts: ClusterState, to: string, refusals: readonly R
     ...requiredFlag(facts, to),
     ...uncheckedFlags(facts, to),
     ...uncheckedForce(facts),
+    ...uncheckedDowngrade(facts),
     ...uncheckedValues(facts),
     ...uncheckedSpace(facts),
     ...uncheckedCertificates(facts),
@@ -99,6 +100,13 @@ const uncheckedForce = (state: ClusterState): string[] =>
     () =>
       'Not checked: whether a variable or file sets `force-new-cluster`, with which a member forms a separate cluster when it restarts. `--on` checks this.',
   );
+
+const uncheckedDowngrade = ({ isDowngradeUnknown, lacksRoot }: ClusterState): string[] =>
+  isDowngradeUnknown
+    ? [
+        `Not checked: whether a downgrade to 3.4 is still enabled, with which no member of 3.5 starts again.${lacksRoot ? ' That needs the role root.' : ''}`,
+      ]
+    : [];
 
 /** Under the alarm CORRUPT, the reasons against the change say more. */
 const uncheckedValues = (state: ClusterState): string[] =>

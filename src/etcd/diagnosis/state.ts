@@ -149,6 +149,8 @@ export const clusterState = z.object({
   clusterVersion: z.string(),
   /** Set while a downgrade is enabled, `3.6.0`. */
   downgradesTo: z.string().optional(),
+  /** Whether a member of 3.5 refused to tell that. */
+  isDowngradeUnknown: z.boolean().optional(),
   /**
    * Highest Raft index that members below 3.6 may have written, which 3.7 cannot read. 0 if the cluster
    * was created with 3.6 or later.
@@ -187,6 +189,8 @@ export const clusterState = z.object({
   needsCertificate: z.boolean().optional(),
   /** The members that need no certificate, if others do. */
   openMembers: texts.optional(),
+  /** Whether users exist, although authentication is off. */
+  hasUsers: z.union([z.boolean(), unknown]).optional(),
   /** Whether the store of the v2 API has keys; 3.6 does not start with them. */
   v2Keys: z.enum(['none', 'some', 'unknown']).optional(),
   /** Of members and clients; none without TLS. `endsAt` is absent if a port could not be reached. */

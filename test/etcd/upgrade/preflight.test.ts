@@ -551,3 +551,14 @@ test.each([
   const refusals = preflight(cluster({ clusterVersion: '3.3.0', members }), to);
   expect(refusals.filter(({ rule }) => rule === 'shadowed-variables')).toHaveLength(count);
 });
+
+test.each([
+  [true, '3.4.45', ['auth-entries']],
+  ['unknown', '3.4.45', ['auth-entries']],
+  [false, '3.4.45', []],
+  [true, '3.5.36', []],
+] as const)('without authentication, users (%s) and %s give %j', (hasUsers, to, rules) => {
+  const state = { ...of35('3.5.35'), hasAuth: false, hasUsers };
+  expect(preflight(state, to).map(({ rule }) => rule)).toEqual(rules);
+});
+
