@@ -26,9 +26,16 @@ export async function readCertificates(
   const given = (file: 'cert' | 'ca'): X509Certificate[][] =>
     [...new Set(targets.flatMap(({ tls }) => tls?.[file]?.toString() ?? []))].map(certificatesIn);
   const ports = [
-    ...targets
-      .filter(({ tls }) => tls !== undefined)
-      .map((target) => ({ ...target, whose: `the certificate of ${target.member}` })),
+    ...targets.flatMap((target) => {
+      const whose = `the certificate of ${target.member}`;
+      if (target.tls !== undefined) return { ...target, whose };
+      // Operators often use a plain port, and applications the announced one.
+      const { clientUrls = [] } = listed.find(({ name }) => name === target.member) ?? {};
+      const url = clientUrls.find((each) => each.startsWith('https:'));
+      if (url === undefined) return [];
+      const { address } = endpointOf(url, 'https');
+      return { address: leadsElsewhere(address, target) ? undefined : address, tls: {}, whose };
+    }),
     // It may be another one, and without it a member loses the others.
     ...listed.flatMap(({ id, name, peerUrls: [url = ''] }) =>
       url.startsWith('https:')
@@ -38,7 +45,10 @@ export async function readCertificates(
   ];
   const answers = new Map(
     await Promise.all(
-      ports.map(async ({ whose, ...port }) => [whose, await shownBy(port)] as const),
+      ports.map(
+        async ({ whose, address, ...port }) =>
+          [whose, address === undefined ? unreached : await shownBy({ ...port, address })] as const,
+      ),
     ),
   );
   const shown = [...answers].map(([whose, { chain }]) => [whose, chain] as const);
@@ -73,6 +83,14 @@ export async function readCertificates(
     (answers.get(whose)?.chain ?? []).some((each) =>
       trusted.some(({ publicKey }) => each.verify(publicKey)),
     );
+  // Nobody verifies the signature of a root.
+  const hasSha1 = (whose: string): boolean =>
+    (answers.get(whose)?.chain ?? []).some(
+      (each) =>
+        /sha1/i.test(each.signatureAlgorithm ?? '') &&
+        !isTrusted(each) &&
+        !each.verify(each.publicKey),
+    );
   const leaves = [...shown, ...own].map(([whose, [first]]) => [whose, first] as const);
   return [...leaves, ...intermediate.values(), ...authorities].map(([whose, certificate]) => {
     const peer = listed.find(({ id, name }) => whose === peerCertificateOf(name || id));
@@ -91,6 +109,7 @@ export async function readCertificates(
         issuers: answers.get(whose)?.chain.map(issuerOf),
       }),
       ...(peer && namesOfOthers(certificate, peer)),
+      ...(peer && hasSha1(whose) && { hasSha1: true }),
       ...(peer && isForServersOnly(certificate) && { isForServersOnly: true }),
       ...(peer && isForClientsOnly(certificate) && { isForClientsOnly: true }),
     };
@@ -104,8 +123,7 @@ export async function refusedAt(
 ): Promise<{ readonly refusedAt?: string }> {
   const [url] = clientUrls;
   const { address } = endpointOf(url ?? '', 'http');
-  const isElsewhere =
-    isWildcard(address) || (isOwnAddress(address) && !isOwnAddress(target.address));
+  const isElsewhere = isWildcard(address) || leadsElsewhere(address, target);
   const { tls } = target;
   const isVerified = tls && tls.serverName === undefined && tls.rejectUnauthorized !== false;
   const isSecured = clientUrls.every((each) => each.startsWith('https:'));
@@ -116,6 +134,10 @@ export async function refusedAt(
   const [announced] = (await shownBy({ ...target, address })).chain;
   return announced?.fingerprint256 === own.fingerprint256 ? { refusedAt: url } : {};
 }
+
+/** Whether an announced address leads to this machine, although the member runs on another one. */
+const leadsElsewhere = (announced: string, { address }: EtcdTarget): boolean =>
+  isOwnAddress(announced) && !isOwnAddress(address);
 
 const isAutomatic = (certificate: X509Certificate): boolean =>
   certificate.subject === 'O=etcd' && certificate.verify(certificate.publicKey);
@@ -161,6 +183,8 @@ interface Shown {
   /** Whether etcd answered that it cannot load its certificate. */
   readonly isUnusable: boolean;
 }
+
+const unreached: Shown = { chain: [], isUnusable: false };
 
 function shownBy({ address, tls = {} }: Pick<EtcdTarget, 'address' | 'tls'>): Promise<Shown> {
   const { hostname, port } = new URL(`https://${address}`);

@@ -215,6 +215,8 @@ export const clusterState = z.object({
         issuers: z.array(z.object({ name: z.string(), keyId: z.string().optional() })).optional(),
         /** Of a peer port: whether the authority in `--cacert` signed it. */
         isSigned: z.boolean().optional(),
+        /** Of a peer port: whether it, or an intermediate authority, is signed with SHA-1. */
+        hasSha1: z.boolean().optional(),
         /** Whether etcd made it itself, with `--auto-tls` or `--peer-auto-tls`. Members verify no such certificate. */
         isAutomatic: z.boolean().optional(),
       }),

@@ -13,6 +13,7 @@ import { minimumRelease } from './rules/minimum-release.ts';
 import { oldEntries } from './rules/old-entries.ts';
 import { promotedLearners } from './rules/promoted-learners.ts';
 import { removedFlags } from './rules/removed-flags.ts';
+import { sha1Certificates } from './rules/sha1-certificates.ts';
 import { shadowedVariables } from './rules/shadowed-variables.ts';
 import { skippedMinor } from './rules/skipped-minor.ts';
 import { storageVersionPending } from './rules/storage-version.ts';
@@ -27,6 +28,7 @@ const rules: readonly Rule[] = [
   promotedLearners,
   v2Data,
   authEntries,
+  sha1Certificates,
   removedFlags,
   shadowedVariables,
   skippedMinor,

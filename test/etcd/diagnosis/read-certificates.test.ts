@@ -195,3 +195,32 @@ test.each([
   const { cert } = await authority.issue({ commonName: 'm1', hosts: [name] });
   expect(isFor(new X509Certificate(cert), `https://${host}:2380`)).toBe(matches);
 });
+
+test('reads the announced port of a member that was named by a plain one', async () => {
+  const authority = await createAuthority('etcd');
+  const own = await authority.issue({ commonName: 'm1', hosts: ['127.0.0.1'] });
+  await using server = createServer(own);
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const clientUrls = [`https://127.0.0.1:${(server.address() as AddressInfo).port}`];
+  const info = { id: '1', name: 'm1', peerUrls: [], clientUrls, isLearner: false };
+  const readAt = (address: string) => readCertificates([{ member: 'm1', address }], [info]);
+  const whose = 'the certificate of m1';
+  const endsAt = new X509Certificate(own.cert).validToDate.toISOString();
+  expect(await readAt('127.0.0.1:1')).toEqual([{ whose, endsAt }]);
+  // The announced address is that of another machine's loopback.
+  expect(await readAt('m1.invalid:1')).toEqual([{ whose }]);
+});
+
+test.each([
+  ['SHA-1', true],
+  ['SHA-256', undefined],
+])('tells whether a peer certificate with %s has a weak signature', async (hash, hasSha1) => {
+  const root = await createAuthority('root');
+  const own = await certificateByIntermediate(root, new Date('2099-01-01'), hash);
+  await using server = createServer({ ...own, ciphers: 'DEFAULT@SECLEVEL=0' });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const peerUrls = [`https://127.0.0.1:${(server.address() as AddressInfo).port}`];
+  const peer = { id: '1', name: 'm1', peerUrls, clientUrls: [], isLearner: false };
+  const [found] = await readCertificates([], [peer]);
+  expect(found?.hasSha1).toBe(hasSha1);
+});

@@ -562,3 +562,9 @@ test.each([
   expect(preflight(state, to).map(({ rule }) => rule)).toEqual(rules);
 });
 
+test('peer certificates with SHA-1 block a change, unless the member has no peers', () => {
+  const certificates = [{ whose: 'the peer certificate of m1', hasSha1: true }];
+  const state = { ...of34('3.3.27', '3.3.0'), certificates };
+  expect(preflight(state, '3.4.45')).toMatchObject([{ rule: 'sha1-certificates' }]);
+  expect(preflight(alone(state), '3.4.45')).toEqual([]);
+});
