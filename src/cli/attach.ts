@@ -22,7 +22,9 @@ import { firstToAnswer } from '../etcd/find-members.ts';
 import { faultKinds } from '../faults/registry.ts';
 import { quoted } from '../lib/advice.ts';
 import { DrillError, explained } from '../lib/errors.ts';
+import { readParameters } from '../lib/parameters.ts';
 import { amount, visible } from '../report/format.ts';
+import { settled } from '../run/cells.ts';
 import { everyBuiltIn, loadScenarios } from '../run/load-scenarios.ts';
 import { type AccessFlags, accessFlags, readEndpoints, readTargets } from './access.ts';
 import { command } from './command.ts';
@@ -199,8 +201,9 @@ const canSpare = (members: readonly SurveyedMember[]): boolean =>
 /** The drills that work there. */
 export const drillsFor = async (members: readonly SurveyedMember[]): Promise<string[]> =>
   (await loadScenarios([everyBuiltIn])).flatMap(({ name, scenario }) => {
-    const { external, harmless = false } = scenario.definition;
-    const faults = external?.map(({ kind }) => kind);
+    const { external, harmless = false, parameters: table = {} } = scenario.definition;
+    const parameters = readParameters(name, table, []);
+    const faults = external && settled(external, { parameters }).map(({ kind }) => kind);
     const isFit = harmless || canSpare(members);
     return faults && isFit && limitsOf(members, faults).length === 0 ? [name] : [];
   });

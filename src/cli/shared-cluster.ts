@@ -71,12 +71,14 @@ export function refuseOwnClusters(flags: RunFlags): void {
 /** Checks that the drill suits a shared cluster, that there is a backup, and that somebody wants it. */
 export async function admit(
   flags: RunFlags,
-  { drill, scenario }: Cell,
+  cell: Cell,
   members: readonly SurveyedMember[],
 ): Promise<void> {
-  requireExternal(drill, scenario.definition.external, members);
+  const { drill, scenario } = cell;
+  const { external, harmless } = scenario.definition;
+  requireExternal(drill, external && settled(external, cell), members);
   await requireRoom(members, flags.on);
-  if (!scenario.definition.harmless) await agree(drill, flags.on ?? '', members, flags);
+  if (!harmless) await agree(drill, flags.on ?? '', members, flags);
 }
 
 /** Throws if the cluster has no room for the writes of drill. */

@@ -2,9 +2,10 @@ import { parseClusterFile } from '../cluster/attached/cluster-file.ts';
 import { durationMs, durationText } from '../lib/duration.ts';
 import { DrillError, messageOf } from '../lib/errors.ts';
 import { type ParameterTable, readParameters, readValue } from '../lib/parameters.ts';
+import { settled } from '../run/cells.ts';
 import { loadConfig } from '../run/config.ts';
 import { loadScenarios } from '../run/load-scenarios.ts';
-import type { Definition } from '../run/scenario.ts';
+import type { ExternalFaults } from '../run/scenario.ts';
 import type { Condition, Plan, Stage } from './plan.ts';
 import type { Fields } from './read-plan.ts';
 
@@ -25,7 +26,7 @@ export interface SettledDrill extends Settings {
   /** All its parameters; durations in milliseconds. Undefined if the drill or a setting does not exist. */
   readonly values?: Readonly<Record<string, string | number | boolean>>;
   /** The faults that it injects into a running cluster; undefined if it needs its own. */
-  readonly external?: Definition<ParameterTable>['external'] | undefined;
+  readonly external?: ExternalFaults | undefined;
   /** The names of its parameters that are durations. */
   readonly durations?: readonly string[];
   /** Of the configuration. */
@@ -37,27 +38,29 @@ export interface SettledDrill extends Settings {
 /** Finds the drill of a stage, and what the stage sets. */
 export async function settleDrill(stage: Stage): Promise<SettledDrill> {
   const { drill = '', set = {} } = stage;
+  let given: Settings = { settings: words(set), mistakes: [] };
   try {
     const config = await loadConfig(process.cwd());
     const [found, another] = await loadScenarios([drill], config.scenarios);
     if (another)
       throw new DrillError(`\`${drill}\` matches several drills. Use one stage per drill.`);
     const { parameters: table = {}, external, harmless } = found?.scenario.definition ?? {};
-    const settled = settingsOf(stage, table);
-    const isRight = settled.mistakes.every(({ at }) => at[0] !== 'set');
+    given = settingsOf(stage, table);
+    const isRight = given.mistakes.every(({ at }) => at[0] !== 'set');
+    const parameters = isRight && readParameters(drill, table, given.settings);
     return {
-      external,
       harmless,
       durations: Object.keys(table).filter((name) => table[name]?.kind === 'duration'),
       timeoutMs: durationMs(config.timeout ?? 0),
-      ...settled,
-      ...(isRight && { values: readParameters(drill, table, settled.settings) }),
+      ...given,
+      ...(parameters && {
+        values: parameters,
+        external: external && settled(external, { parameters }),
+      }),
     };
   } catch (error) {
-    return {
-      settings: words(set),
-      mistakes: [{ at: ['drill'], problem: messageOf(error) }],
-    };
+    const mistake = { at: ['drill'], problem: messageOf(error) };
+    return { ...given, mistakes: [...given.mistakes, mistake] };
   }
 }
 

@@ -8,6 +8,7 @@ import type { Definition, Scenario } from './scenario.ts';
 const settings = z.record(z.string(), z.string());
 /** Checked once the parameters are known. */
 const later = z.unknown().optional();
+const isFault = (value: unknown): boolean => typeof value === 'function' && 'kind' in value;
 
 const fields = {
   summary: z.string(),
@@ -32,9 +33,10 @@ const fields = {
     })
     .optional(),
   matrix: z.strictObject({ members: z.array(z.int().min(1).max(9)).min(1).optional() }).optional(),
-  external: z
-    .array(z.custom((value) => typeof value === 'function' && 'kind' in value, 'expected a fault'))
-    .optional(),
+  external: z.preprocess(
+    (value) => (typeof value === 'function' && !isFault(value) ? [] : value),
+    z.array(z.custom(isFault, 'expected a fault')).optional(),
+  ),
   shared: z.array(z.string()).optional(),
   harmless: z.literal(true).optional(),
   elects: z.literal(true).optional(),

@@ -30,6 +30,8 @@ export type FromParameters<T, P extends ParameterTable> =
   | T
   | ((parameters: ParameterValues<P>) => T);
 
+export type ExternalFaults = readonly { readonly kind: NamedFault }[];
+
 /** What a drill declares: everything but its timeline. */
 export interface Definition<P extends ParameterTable> {
   /** One sentence: what breaks, and what must still work. */
@@ -46,9 +48,9 @@ export interface Definition<P extends ParameterTable> {
   readonly matrix?: Matrix;
   /**
    * The faults that it injects, such as `[kill]`, if it also works on a cluster that drill did not start (`--on`): it
-   * needs no settings, flags or versions.
+   * needs no settings, flags or versions. A function may throw to refuse its parameters.
    */
-  readonly external?: readonly { readonly kind: NamedFault }[];
+  readonly external?: FromParameters<ExternalFaults, P>;
   /** @deprecated Use `external`, with the faults instead of their names. */
   readonly shared?: readonly string[];
   /** It leaves the cluster as it is, whatever its parameters: no backup and no confirmation are needed. */

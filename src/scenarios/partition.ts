@@ -59,7 +59,10 @@ export default scenario(
       'Cut members off from the cluster. The majority elects a leader and keeps serving; isolated members refuse writes.',
     teaches:
       'What etcd does depends on the links that are left. A leader that loses its majority is replaced within about two election timeouts, and its side refuses writes and linearizable reads instead of serving stale data. A leader that keeps a majority stays, even if some members cannot reach it: in a bridge or a ring these members have no leader and cannot elect one, because every member that hears the leader refuses its vote. TCP needs both directions, so a cut in one direction cuts the link completely. A write that timed out may still have been executed. Clients that cannot reach the leader change nothing for Raft.',
-    external: [partition],
+    external(values) {
+      refuseContradictions(values);
+      return [partition];
+    },
     elects: true,
     matrix: { members: [3, 5, 7] },
     parameters,

@@ -37,6 +37,11 @@ test.for([
   [{ drill: 'partitoin' }, ['drill'], 'Did you mean `partition`'],
   [{ drill: 'p*' }, ['drill'], 'matches several drills'],
   [{ drill: 'corruption' }, ['drill'], 'needs a cluster of its own'],
+  [
+    { drill: 'partition', target: 'majority', set: { mode: 'pair' } },
+    ['drill'],
+    'cannot be combined',
+  ],
   [{ fault: 'kil' }, ['fault'], 'did you mean `kill`'],
   [{ fault: 'bit-flip' }, ['fault'], 'is not supported'],
   [{ fault: 'delay', set: { dely: '1ms' } }, ['set', 'dely'], 'Did you mean `delay`'],

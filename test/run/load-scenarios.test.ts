@@ -160,6 +160,7 @@ test('takes `shared` of release 0.2 for `external`', async () => {
   const path = join(folder, 'old.ts');
   writeFileSync(path, good.replace('assertions', "shared: ['kill', 'disk-full'], assertions"));
   const [loaded] = await loadScenarios([path]);
-  const faults = loaded?.scenario.definition.external?.map(({ kind }) => kind.name);
-  expect(faults).toEqual(['disk-full', 'kill']);
+  expect(loaded?.scenario.definition.external).toMatchObject(
+    ['disk-full', 'kill'].map((name) => ({ kind: { name } })),
+  );
 });
