@@ -1,16 +1,24 @@
 import { accessSync, constants, existsSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { openSnapshot } from '../backup/snapshot/open-snapshot.ts';
 import { needsRoot } from '../backup/take/acknowledged.ts';
 import { oldestBackupMs } from '../backup/take/newest-backup.ts';
 import { backupsIn, type KeptBackup } from '../backup/take/rotate.ts';
-import { requireExternal, requirePossible } from '../cluster/attached/guard-faults.ts';
+import {
+  requireExternal,
+  requireHealthy,
+  requirePossible,
+} from '../cluster/attached/guard-faults.ts';
 import { whyNotWrite } from '../cluster/attached/warnings.ts';
 import type { SurveyedMember } from '../cluster/attached/survey.ts';
+import { readHealth } from '../cluster/health.ts';
+import { openClient } from '../etcd/client.ts';
 import type { Login } from '../etcd/diagnosis/commands.ts';
 import { readCluster } from '../etcd/diagnosis/read-cluster.ts';
 import { neverStarted } from '../etcd/find-members.ts';
 import { faultNamed } from '../faults/registry.ts';
 import { durationMs, formatDuration } from '../lib/duration.ts';
+import { messageOf } from '../lib/errors.ts';
 import { type Reading, read } from './conditions.ts';
 import { silence } from './expect-alert.ts';
 import { startHeartbeat } from './heartbeat.ts';
@@ -44,13 +52,28 @@ export async function checkPlan(
     absent: absent.length,
     electionMs,
   };
-  const stages = await checkStages(plan, voters, members, (stage) =>
-    possibleProblem(stage, members),
+  const { state } = await readCluster(members.map(({ target }) => target));
+  const stages = await checkStages(plan, voters, members, state.hasAuth === true, (stage) =>
+    possibleProblem(stage, members, state.lacksRoot === true),
   );
+  const health = plan.stages.some(({ drill, fault }) => drill ?? fault)
+    ? [{ what: 'Health of the members', problem: await healthProblem(members) }]
+    : [];
   await using heartbeat = await startHeartbeat(members.map(({ target }) => target));
   const now = () => heartbeat.pausesSince(performance.now());
   const room = { what: 'Room for the writes of drill', problem: await whyNotWrite(members, login) };
-  return [room, ...stages, ...(await checkConditions(plan, (condition) => read(condition, now)))];
+  const conditions = await checkConditions(plan, (condition) => read(condition, now));
+  return [...health, room, ...stages, ...conditions];
+}
+
+/** Asks the guard that precedes every fault. */
+async function healthProblem(members: readonly SurveyedMember[]): Promise<string | undefined> {
+  await using clients = new AsyncDisposableStack();
+  const asked = members.map(({ name, target }) => ({
+    name,
+    health: () => readHealth(clients.use(openClient(target))),
+  }));
+  return await requireHealthy(asked).then(() => undefined, messageOf);
 }
 
 /** Checks a plan that starts its own cluster, whose members are m1, m2 and so on. */
@@ -63,7 +86,7 @@ export async function checkOwnCluster(plan: Plan, size: number): Promise<Precond
   const asked = (conditions: Plan['hypothesis']): Plan['hypothesis'] =>
     conditions.filter(({ check }) => check === undefined);
   return [
-    ...(await checkStages(plan, { members, absent: 0 }, [], async () => undefined)),
+    ...(await checkStages(plan, { members, absent: 0 }, [], false, async () => undefined)),
     ...(await checkConditions(
       { hypothesis: asked(hypothesis), stopConditions: asked(stopConditions), stages },
       (condition) => read(condition, () => []),
@@ -75,6 +98,7 @@ const checkStages = (
   { stages }: Plan,
   voters: Voters,
   running: readonly SurveyedMember[],
+  hasAuth: boolean,
   problemOf: (stage: Stage) => Promise<string | undefined>,
 ): Promise<Precondition[]> =>
   Promise.all(
@@ -85,7 +109,7 @@ const checkStages = (
         (await problemOf(stage)) ??
         (await problemOfStrike(stage, voters)) ??
         folderProblem(stage) ??
-        (await backupProblem(stage, stages.slice(0, index), running)),
+        (await backupProblem(stage, stages.slice(0, index), running, hasAuth)),
     })),
   );
 
@@ -126,28 +150,45 @@ async function backupProblem(
   { rehearse }: Stage,
   earlier: readonly Stage[],
   running: readonly SurveyedMember[],
+  hasAuth: boolean,
 ): Promise<string | undefined> {
-  if (rehearse === undefined || earlier.some(({ backup }) => backup === rehearse)) return undefined;
+  if (rehearse === undefined) return undefined;
+  if (earlier.some(({ backup }) => backup === rehearse)) return lockedOut(hasAuth, running);
   const backups = await backupsIn(rehearse).catch(() => []);
-  return (await backupToRehearse(backups, identityOf(running), running.length === 0))
-    ? undefined
-    : `${noBackupIn(rehearse)} Take one, or let an earlier stage do it.`;
+  const found = await backupToRehearse(backups, identityOf(running), running.length === 0);
+  if (found === undefined)
+    return `${noBackupIn(rehearse)} Take one, or let an earlier stage do it.`;
+  return openSnapshot(found.path).then(
+    ({ authEnabled }) => lockedOut(authEnabled, running),
+    messageOf,
+  );
 }
+
+/** A restored cluster has the users of its backup, but accepts none of their certificates. */
+const lockedOut = (hasAuth: boolean, [member]: readonly SurveyedMember[]): string | undefined =>
+  hasAuth && member?.target.credentials === undefined
+    ? 'The backup has authentication on, so the rehearsal needs a password. Name a user who may read every key with `user` in the cluster file, and set DRILL_PASSWORD.'
+    : undefined;
 
 /** Why drill cannot run a stage on these members. */
 async function possibleProblem(
   stage: Stage,
   members: readonly SurveyedMember[],
+  lacksRoot: boolean,
 ): Promise<string | undefined> {
   const { drill, fault } = stage;
   if (fault !== undefined) return problemWith(() => requirePossible(faultNamed(fault), members));
-  if (stage.backup !== undefined) {
-    const { state } = await readCluster(members.map(({ target }) => target));
-    return state.lacksRoot ? needsRoot : undefined;
-  }
+  if (stage.backup !== undefined) return lacksRoot ? needsRoot : undefined;
   if (drill === undefined) return undefined;
   const { external } = await settleDrill(stage);
-  return problemWith(() => requireExternal(drill, external, members));
+  // `converges` judges every drill.
+  const compares = members.filter(({ info }) => !info.isLearner).length > 1;
+  return (
+    problemWith(() => requireExternal(drill, external, members)) ??
+    (lacksRoot && compares
+      ? `${drill} would be inconclusive: etcd lets only users with the role root compare the data of members. Name one with \`user\` in the cluster file.`
+      : undefined)
+  );
 }
 
 /** About when the last stage begins that breaks something before the day takes a backup itself; undefined if none does. */

@@ -2,8 +2,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { KeptBackup } from '../../src/backup/take/rotate.ts';
-import { backupNeededAtMs, checkOwnCluster, expiryProblem } from '../../src/gameday/check-plan.ts';
+import { identifyMembers } from '../../src/cluster/attached/identify-members.ts';
+import {
+  backupNeededAtMs,
+  checkOwnCluster,
+  checkPlan,
+  expiryProblem,
+} from '../../src/gameday/check-plan.ts';
 import { planSchema, type Stage } from '../../src/gameday/plan.ts';
+import { type FakeMember, startFakeMembers } from '../fixtures/fake-members.ts';
 
 const planOf = (...stages: Stage[]) =>
   planSchema.parse({ name: 'Day', cluster: {}, hypothesis: [{ check: 'writes' }], stages });
@@ -38,3 +45,34 @@ test('the folder of a backup must be writable, but need not exist', async () => 
   expect(possible?.problem).toBeUndefined();
   expect(belowFile?.problem).toContain('Cannot write to');
 });
+
+/** What `check` objects to, on members of which drill knows only the client ports. */
+async function problemsOn(fakes: readonly FakeMember[], ...stages: Stage[]): Promise<string[]> {
+  await using cluster = await startFakeMembers(fakes);
+  const found = await identifyMembers(cluster.at(1, 2, 3).map((target) => ({ target })));
+  const members = found.map((each) => ({ ...each, runsAs: '', lacks: { access: 'no access' } }));
+  const points = await checkPlan({ ...planOf(...stages), hypothesis: [] }, members, {}, 1000);
+  return points.flatMap(({ problem }) => problem ?? []);
+}
+
+const root = { fails: { Authenticate: 'authentication failed' } };
+const other = { fails: { ...root.fails, HashKV: 'permission denied' } };
+const backup = join(tmpdir(), 'backups');
+
+test.concurrent.for<[string, FakeMember, FakeMember, Stage[]]>([
+  ['', {}, {}, [{ drill: 'leader-transfer' }, { backup }, { rehearse: backup }]],
+  ['', root, root, [{ drill: 'leader-transfer' }, { backup }]],
+  ['', {}, { leader: 0 }, [{ backup }]],
+  ['m3 is unhealthy (it has no leader)', {}, { leader: 0 }, [{ drill: 'steady-state' }]],
+  ['kill is not possible', {}, {}, [{ drill: 'leader-transfer', set: { how: 'kill' } }]],
+  ['the role root', other, other, [{ drill: 'leader-transfer' }]],
+  ['needs a password', root, root, [{ backup }, { rehearse: backup }]],
+])(
+  'finds "%s" with %j and %j for %j',
+  { timeout: 60_000 },
+  async ([problem, first, last, stages], context) => {
+    context
+      .expect(await problemsOn([first, first, last], ...stages))
+      .toEqual(problem === '' ? [] : [expect.stringContaining(problem)]);
+  },
+);

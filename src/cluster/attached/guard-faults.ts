@@ -2,6 +2,7 @@ import { DrillError, messageOf } from '../../lib/errors.ts';
 import { retryWithin } from '../../lib/wait.ts';
 import type { Cluster } from '../cluster.ts';
 import type { GivenFault } from '../fault.ts';
+import type { Member } from '../member.ts';
 import { limitsOf, type NamedFault } from './limits.ts';
 import type { QuorumGuard } from './quorum-guard.ts';
 import type { SurveyedMember } from './survey.ts';
@@ -25,7 +26,7 @@ export function guarded(
       requirePossible(fault, struck);
       // An earlier fault may have left an election under way.
       const waitMs = isFirst || injected.size > 0 ? 0 : recoversWithinMs;
-      await requireHealthy(cluster, waitMs, injected);
+      await requireHealthy(cluster.members, waitMs, injected);
       isFirst = false;
       const reach = fault.atTimes ?? fault;
       quorum.breaks(fault.title, reach);
@@ -86,10 +87,10 @@ export function requirePossible(fault: NamedFault, members: readonly SurveyedMem
 }
 
 /** Throws if a member is still unhealthy after `waitMs`, which includes active alarms. */
-async function requireHealthy(
-  { members }: Pick<Cluster, 'members'>,
-  waitMs: number,
-  [active]: Iterable<GivenFault>,
+export async function requireHealthy(
+  members: readonly Pick<Member, 'name' | 'health'>[],
+  waitMs = 0,
+  [active]: Iterable<GivenFault> = [],
 ): Promise<void> {
   await retryWithin(waitMs, async () => {
     for (const { name, health } of members) {
