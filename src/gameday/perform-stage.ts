@@ -1,8 +1,8 @@
 import { accessSync, constants } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import { type Identity, newestBackup, newestOf } from '../backup/take/newest-backup.ts';
-import { backupsIn, type KeptBackup } from '../backup/take/rotate.ts';
-import type { IdentifiedMember } from '../cluster/attached/identify-members.ts';
+import { backupsIn, type KeptBackup, withoutManifest } from '../backup/take/rotate.ts';
+import { type IdentifiedMember, identifyMembers } from '../cluster/attached/identify-members.ts';
 import { readHealth } from '../cluster/health.ts';
 import { openClient } from '../etcd/client.ts';
 import { durationMs, durationText } from '../lib/duration.ts';
@@ -76,11 +76,13 @@ export async function afterFault(
       const { healthy, reason } = await readHealth(client);
       if (!healthy)
         throw new Error(
-          `${client.target.member} is unhealthy ${withinMs / 1000} s later: ${reason}`,
+          `${client.target.member} is unhealthy ${withinMs / 1000} s later: ${reason}.`,
         );
     }
+    // A member that lost its data may begin a cluster of its own, which is healthy, too.
+    if (!stop.aborted) await identifyMembers(targets.map((target) => ({ target })));
   }).catch(messageOf);
-  if (problem !== undefined) return { state: 'failed', result: `${result} ${problem}.` };
+  if (problem !== undefined) return { state: 'failed', result: `${result} ${problem}` };
   return { state: stop.aborted ? 'stopped' : 'passed', result };
 }
 
@@ -126,6 +128,10 @@ export async function wordsOf(stage: Stage, place: Place): Promise<string[] | st
   if (found === undefined) return noBackupIn(rehearse);
   for (const { path } of newerDamaged(backups, found))
     place.note(`${path} is newer than the backup that was rehearsed, but incomplete.`);
+  // Names begin with the time.
+  for (const path of await withoutManifest(rehearse ?? '', backups))
+    if (path > found.path)
+      place.note(`${path} is newer than the backup that was rehearsed, but has no valid manifest.`);
   // The restored cluster has the same users; the password is in DRILL_PASSWORD.
   const { user, quotaBytes } = place;
   const login = user === undefined ? [] : [`--user=${user}`];

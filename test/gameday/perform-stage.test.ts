@@ -1,5 +1,5 @@
 import { truncateSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { openSnapshot } from '../../src/backup/snapshot/open-snapshot.ts';
 import type { KeptBackup } from '../../src/backup/take/rotate.ts';
@@ -141,6 +141,34 @@ test('a fault after which a member stays unhealthy fails its stage', async () =>
     state: 'failed',
     result: expect.stringContaining('is unhealthy 0 s later: it has no leader.') as string,
   });
+});
+
+test.for([{ clusterId: 8 }, {}])(
+  'so does one after which it is a cluster of its own: %j',
+  async (id) => {
+    const rest = { leader: 2 };
+    await using cluster = await startFakeMembers([rest, rest, { leader: 3, lists: [3], ...id }]);
+    const { signal } = new AbortController();
+    expect(await afterFault({ fault: 'stop' }, cluster.at(1, 2, 3), signal, 0)).toMatchObject({
+      state: 'failed',
+      result: expect.stringContaining('different clusters') as string,
+    });
+  },
+);
+
+test('a rehearsal names newer backups whose manifest is empty or missing', async () => {
+  using folder = temporaryFolder();
+  const pathOf = (day: number) => join(folder.path, `etcd-2026010${day}T000000000Z-r1.db`);
+  for (const day of [1, 2, 3, 4]) writeFileSync(pathOf(day), '');
+  const own = { file: basename(pathOf(2)), clusterId: 'own', revision: 1, sizeBytes: 0 };
+  const takenAt = '2026-01-02T00:00:00Z';
+  writeFileSync(`${pathOf(2)}.json`, JSON.stringify({ ...manifest, ...own, takenAt }));
+  writeFileSync(`${pathOf(3)}.json`, '');
+  const notices: string[] = [];
+  const place = { ...placeIn(folder.path), note: (text: string) => void notices.push(text) };
+  expect(await wordsOf({ rehearse: folder.path }, place)).toContain(pathOf(2));
+  const named = notices.map((text) => text.replace(/ is newer.*/, ''));
+  expect(named.toSorted()).toEqual([3, 4].map(pathOf));
 });
 
 function withoutDocker(folder: string): void {
