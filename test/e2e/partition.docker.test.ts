@@ -125,7 +125,7 @@ describe('`drill run partition`', () => {
     const before = files.map((file) => run.read(file));
     expect(before.every((text) => text.length > 0)).toBe(true);
     const { exitCode } = await drill(['report', run.folder]);
-    expect(exitCode).toBe(0);
+    expect(exitCode).toBe(ended.exitCode);
     expect(files.map((file) => run.read(file) === before[files.indexOf(file)])).toEqual([
       true,
       true,
