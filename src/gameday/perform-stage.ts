@@ -79,7 +79,7 @@ export async function afterFault(
           `${client.target.member} is unhealthy ${withinMs / 1000} s later: ${reason}.`,
         );
     }
-    // A member that lost its data may begin a cluster of its own, which is healthy, too.
+    // A member that lost its data may start a separate cluster, which also looks healthy.
     if (!stop.aborted) await identifyMembers(targets.map((target) => ({ target })));
   }).catch(messageOf);
   if (problem !== undefined) return { state: 'failed', result: `${result} ${problem}` };

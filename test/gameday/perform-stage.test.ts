@@ -144,7 +144,7 @@ test('a fault after which a member stays unhealthy fails its stage', async () =>
 });
 
 test.for([{ clusterId: 8 }, {}])(
-  'so does one after which it is a cluster of its own: %j',
+  'a fault stage fails if a member comes back as a separate cluster: %j',
   async (id) => {
     const rest = { leader: 2 };
     await using cluster = await startFakeMembers([rest, rest, { leader: 3, lists: [3], ...id }]);

@@ -45,7 +45,7 @@ async function stateOf(client: EtcdClient) {
   }
 }
 
-/** Tries to log in without a name: etcd 3.4 has no call that tells it. */
+/** etcd 3.4 has no AuthStatus call, so this tries to log in without a name. */
 async function hasAuth({ target: { member, address, tls } }: EtcdClient): Promise<boolean> {
   await using client = openClient({ member, address, ...(tls && { tls }) });
   try {

@@ -93,7 +93,7 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
       const started = { command: process('word'), environment: process('variable') };
       // k3s writes the settings of its etcd to this file.
       const path = processName === 'etcd' ? settingOf(started, 'config-file') : `${folder}/config`;
-      // As the process sees it: it has a working directory, and in a container files, of its own.
+      // Resolved as the process would: from its working directory, and inside its container.
       const seen = `/proc/${process('pid')[0]}/${path?.startsWith('/') ? 'root' : 'cwd/'}${path}`;
       const file =
         path === undefined

@@ -523,7 +523,7 @@ test.each([
   expect(refusals.filter(({ rule }) => rule === 'removed-flags')).toHaveLength(count);
 });
 
-test('only warns of its own client certificate, which is often valid for a few hours', () => {
+test('only warns if the client certificate expires soon, because many last just hours', () => {
   const certificates = [{ whose: 'the client certificate', endsAt: '2027-01-01T08:00:00.000Z' }];
   const state = cluster({ certificates, takenAt: '2027-01-01T00:00:00.000Z' });
   expect(preflight(state, '3.6.17')).toEqual([]);

@@ -28,7 +28,7 @@ export const removedFlags: Rule = ({ members }, to) =>
     ];
   });
 
-/** With their values where these are known, and each feature gate as a flag of its own. */
+/** The flags with their values where known, and one entry per feature gate. */
 function flagsOf({ commandLine = [], flags = commandLine, settings }: MemberState): string[] {
   const valued = [
     ...commandLine.filter((flag) => flag.includes('=')),
