@@ -394,3 +394,49 @@ describe('golden histories of the checker', () => {
     });
   });
 });
+
+test('a refused put is not blamed for a value that a put of unknown outcome kept', () => {
+  const keeps = { kind: 'put', key: 'k/9', value: '', ignoreValue: true } as const;
+  const run = runOf({
+    operations: [
+      notOk('failed', aPut, { at: 1 }),
+      put('k/9', 2, { at: 20 }, 'unsure'),
+      notOk('unknown', keeps, { at: 40 }),
+      finalRead([keyValue('k/9', 3, 'unsure')], 3),
+    ],
+    watch: stream('m1', [putEvent('k/9', 2, 'unsure'), putEvent('k/9', 3, 'unsure')]),
+  });
+  expect(judge(run).status).toBe('held');
+});
+
+describe('a transaction that deletes all keys from one on, and puts one of them', () => {
+  const success = [
+    { kind: 'delete', key: 'k/', end: '\0' },
+    { kind: 'put', key: 'k/2', value: 'value-3' },
+  ] as const;
+  const results = [
+    { kind: 'delete', revision: 3, deleted: 1 },
+    { kind: 'put', revision: 3 },
+  ] as const;
+  const replaced = ok(
+    { kind: 'txn', compare: [], success, failure: [] },
+    { kind: 'txn', revision: 3, succeeded: true, results },
+    { at: 20 },
+  );
+  const both = [deleteEvent('k/2', 3), putEvent('k/2', 3)];
+  const watchOn = (member: string, last: readonly WatchEvent[]): WatchRecord[] => {
+    const records = stream(member, events(2));
+    return [...records, { ...records.at(-1)!, revision: 3, events: last }];
+  };
+  const statusOf = (watch: readonly WatchRecord[], kept = [keyValue('k/2', 3)]) =>
+    judge(runOf({ operations: [...puts(2), replaced, finalRead(kept, 3)], watch })).status;
+
+  test('passes, also if a watch without deletes is first', () => {
+    expect(statusOf([...watchOn('m1', both), ...watchOn('m2', both)])).toBe('held');
+    expect(statusOf([...watchOn('m1', both.slice(1)), ...watchOn('m2', both)])).toBe('held');
+  });
+
+  test('fails if the put is lost', () => {
+    expect(statusOf(watchOn('m1', both), [])).toBe('violated');
+  });
+});

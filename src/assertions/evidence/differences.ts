@@ -64,7 +64,7 @@ export function latestEvents(
     if (revision > through) continue;
     for (const event of changes) {
       const known = latest.get(keyOf(event));
-      if (known === undefined || revisionOf(known) < revision) latest.set(keyOf(event), event);
+      if (known === undefined || revisionOf(known) <= revision) latest.set(keyOf(event), event);
     }
   }
   return latest;

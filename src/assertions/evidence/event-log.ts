@@ -25,7 +25,7 @@ export function eventLog(watchRecords: Iterable<WatchRecord>): EventLog {
   for (const record of watchRecords) {
     if (record.kind === 'created') open(streams, record);
     for (const event of record.events) {
-      const contradiction = add(events, event, record.member);
+      const contradiction = add(events, event, record);
       if (contradiction !== undefined) contradictions.push(contradiction);
     }
     advance(streams, record);
@@ -71,7 +71,7 @@ function advance(
 function add(
   events: Map<number, WatchEvent[]>,
   event: WatchEvent,
-  member: string,
+  { member, events: received }: WatchRecord,
 ): string | undefined {
   const revision = revisionOf(event);
   const present = events.get(revision);
@@ -79,18 +79,25 @@ function add(
     events.set(revision, [event]);
     return undefined;
   }
-  const same = present.find((other) => keyOf(other) === keyOf(event));
-  if (same === undefined) {
+  const isOfKey = (other: WatchEvent): boolean =>
+    keyOf(other) === keyOf(event) && revisionOf(other) === revision;
+  const known = present.filter(isOfKey);
+  const [first] = known;
+  if (first === undefined) {
     present.push(event);
     return undefined;
   }
-  const equal =
-    same.type === event.type &&
-    (same.type !== 'put' || event.type !== 'put' || same.kv.value === event.kv.value);
-  return equal
-    ? undefined
-    : `members disagree at revision ${revision}: the watch on ${member} saw ${describeEvent(event)}, another saw ${describeEvent(same)}`;
+  if (known.some((other) => valueOf(other) === valueOf(event))) return undefined;
+  // A transaction may both put and delete a key, if the range of the delete has no end.
+  const changes = received.filter(isOfKey);
+  if (!changes.some((one) => valueOf(one) === valueOf(first)))
+    return `members disagree at revision ${revision}: the watch on ${member} saw ${describeEvent(event)}, another saw ${describeEvent(first)}`;
+  events.set(revision, [...present.filter((other) => !isOfKey(other)), ...changes]);
+  return undefined;
 }
+
+const valueOf = (event: WatchEvent): string | undefined =>
+  event.type === 'put' ? event.kv.value : undefined;
 
 /** `a put of "k/3" = "v1"`, `a delete of "k/3"`. */
 export function describeEvent(event: WatchEvent): string {

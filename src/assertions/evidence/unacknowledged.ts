@@ -1,4 +1,4 @@
-import { type Operation, wrote, isWrite } from '../../record/history/operation.ts';
+import { type Operation, wrote, isWrite, singleRequests } from '../../record/history/operation.ts';
 import { sentenceCase } from '../../report/format.ts';
 import { describeOperation } from '../assertion.ts';
 import { putsOf } from './effects.ts';
@@ -8,6 +8,8 @@ import type { EventLog } from './event-log.ts';
 export const unacknowledged = () => ({
   failed: new Map<string, { readonly operation: Operation; readonly position: number }>(),
   unknown: new Map<string, number>(),
+  /** Keys whose value a put of unknown outcome may have written again (`ignoreValue`). */
+  kept: new Set<string>(),
 });
 type Unacknowledged = ReturnType<typeof unacknowledged>;
 
@@ -23,12 +25,14 @@ export function noteUnacknowledged(
     if (status === 'unknown') into.unknown.set(identity(put.key, put.value), position);
     else into.failed.set(identity(put.key, put.value), { operation, position });
   }
+  for (const each of status === 'unknown' ? singleRequests(operation.request) : [])
+    if (each.kind === 'put' && each.ignoreValue) into.kept.add(each.key);
 }
 
 /** Writes that failed although watchers saw them, and how many of unknown outcome they saw. */
 export function appearedIn(
   log: EventLog,
-  { failed, unknown }: Unacknowledged,
+  { failed, unknown, kept }: Unacknowledged,
   operations: () => Iterable<Operation>,
 ) {
   const visible: { revision: number; message: string; operations: number[] }[] = [];
@@ -40,7 +44,7 @@ export function appearedIn(
       const position = unknown.get(id);
       const refused = failed.get(id);
       if (position !== undefined) executed.add(position);
-      else if (refused !== undefined) {
+      else if (refused !== undefined && !kept.has(event.kv.key)) {
         const message = `${sentenceCase(describeOperation(refused.operation, refused.position))} was applied anyway, at revision ${revision}`;
         visible.push({ revision, message, operations: [refused.position] });
       }
