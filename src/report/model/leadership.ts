@@ -44,8 +44,12 @@ export function leadershipOf(run: RecordedRun, durationMs: number): Leadership {
     if (now > epoch) newestTerm = 0; // a restored cluster begins its terms anew
     epoch = now;
     if (event.type === 'leader') {
-      const { leader, term, t: startMs } = event;
-      append(leaders, { leader, term, startMs, endMs: durationMs });
+      const { leader, t: startMs } = event;
+      // Members report a new leader before its term.
+      const term = Math.max(event.term, selves.get(leader ?? '')?.won ?? 0);
+      const last = leaders.at(-1);
+      if (last?.leader !== leader || last.term !== term)
+        append(leaders, { leader, term, startMs, endMs: durationMs });
     }
     if (event.type === 'leader' || event.type === 'elected')
       newestTerm = Math.max(newestTerm, event.term);

@@ -5,7 +5,7 @@ import { timeAxis } from '../../../src/report/page/charts/frame.ts';
 import { leadersChart } from '../../../src/report/page/charts/leaders.ts';
 import { html } from '../../../src/report/page/html.ts';
 import { inMemoryHistory, partitionRun } from '../../fixtures/recorded-run.ts';
-import { runOf, view } from '../../fixtures/run-builder.ts';
+import { elected, leaderSeen, runOf, view } from '../../fixtures/run-builder.ts';
 
 describe('leadershipOf', () => {
   test('shows the old leader as stale until it steps down', () => {
@@ -91,6 +91,19 @@ describe('leadershipOf', () => {
     const canvas = { axis: timeAxis(100), backdrop: html`` };
     const shown = String(leadersChart(canvas, { lanes, leaders: [] }));
     expect(shown).toContain('learner');
+  });
+
+  test('lists a new leader with its own term, although members first report the one before', () => {
+    const events = [
+      leaderSeen('m1', 2, 10),
+      elected('m2', 3, 50),
+      leaderSeen('m2', 2, 60),
+      leaderSeen('m2', 3, 70),
+    ];
+    expect(leadershipOf(runOf({ events }), 100).leaders).toEqual([
+      { leader: 'm1', term: 2, startMs: 10, endMs: 60 },
+      { leader: 'm2', term: 3, startMs: 60, endMs: 100 },
+    ]);
   });
 
   test('lists the leaders by majority, and the time without one', () => {
