@@ -180,6 +180,8 @@ export async function startClients(
         sink,
         isShared,
       });
+      // A learner refuses watches.
+      watchers.follow(targetsOf(now.voters()));
       // They had the time of the reads, too, which is long if a member stays cut off.
       const leftMs = Math.max(watchersAtLeastMs, writtenMs + watchersCatchUpMs - nowMs());
       for (const { member, seenRevision } of await watchers.caughtUpTo(revision, leftMs)) {
