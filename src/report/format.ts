@@ -58,9 +58,16 @@ export const instant = (iso: string): string =>
 export const prefixName = (prefix: string | null): string =>
   prefix === '' ? '(no prefix)' : (prefix ?? '(other prefixes)');
 
-/** Keeps a first word with a digit, because it is the name of a member. */
-export const sentenceCase = (text: string): string =>
-  /^\w*\d/.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
+/** Keeps the name of one of `members`, and any first word with a digit: it is a name or an address. */
+export function sentenceCase(
+  text: string,
+  members: readonly { readonly name: string }[] = [],
+): string {
+  const isName =
+    /^[^ ,]*\d/.test(text) ||
+    members.some(({ name }) => text.startsWith(name) && !/\w/.test(text.charAt(name.length)));
+  return isName ? text : text.charAt(0).toUpperCase() + text.slice(1);
+}
 
 const trimmed = (value: number, digits: number): string => String(Number(value.toFixed(digits)));
 

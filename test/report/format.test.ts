@@ -1,9 +1,15 @@
 import { describe, expect, test } from 'vitest';
-import { bytes, count, instant, moment, quantity } from '../../src/report/format.ts';
+import { bytes, count, instant, moment, quantity, sentenceCase } from '../../src/report/format.ts';
 
 describe('format', () => {
   test('groups thousands independent of the locale', () => {
     expect(count(1_234_567.891)).toBe('1,234,567.89');
+  });
+
+  test('keeps the case of a member at the start of a sentence', () => {
+    expect(sentenceCase('etcd-1 is full')).toBe('etcd-1 is full');
+    expect(sentenceCase("etcd-a's disk is full", [{ name: 'etcd-a' }])).toMatch(/^etcd-a/);
+    expect(sentenceCase('all is well', [{ name: 'a' }, { name: '' }])).toBe('All is well');
   });
 
   test('formats quantities with their units', () => {

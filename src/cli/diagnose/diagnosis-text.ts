@@ -87,13 +87,8 @@ function findingLines(
   { severity, why, remedy, commands = [] }: RatedProblem,
   members: ClusterState['members'],
 ): string[] {
-  const [first = ''] = why.split(/[ ,]/);
-  // Names and addresses keep their case.
-  const isName =
-    /\d/.test(first) ||
-    members.some(({ name }) => name === first || (name !== '' && why.startsWith(`${name} `)));
   return [
-    ...marked(severity === 'failure' ? '✗' : '!', isName ? why : sentenceCase(why)),
+    ...marked(severity === 'failure' ? '✗' : '!', sentenceCase(why, members)),
     ...wrapped(`${remedy}${commands.length > 0 ? ':' : '.'}`, '      ', columns),
     // A command is never wrapped, so that it can be copied.
     ...commands.map((each) => `        ${each.replace(/^drill(?= )/, () => program())}`),

@@ -70,7 +70,7 @@ export default command({
       return exitCode.violated;
     }
     for (const finding of preflightWarnings(state, given.to))
-      warnings.write(`drill: Warning: ${visible(findingText(finding))}\n`);
+      warnings.write(`drill: Warning: ${visible(findingText(finding, state.members))}\n`);
     const refusals = preflight(state, given.to);
     say(resultText(state, given.to, refusals));
     if (refusals.length > 0) return exitCode.violated;

@@ -12,17 +12,14 @@ export async function warningsFor(
   members: readonly SurveyedMember[],
   login: Login,
 ): Promise<string[]> {
-  const { findings, unseen } = diagnose(await stateOf(members, login), [
-    'never-started',
-    'certificates',
-    'space',
-  ]);
+  const state = await stateOf(members, login);
+  const { findings, unseen } = diagnose(state, ['never-started', 'certificates', 'space']);
   const named = new Set(members.map(({ info }) => info.id));
   const unnamed = (members[0]?.listed ?? []).filter(
     (info) => !neverStarted(info) && !named.has(info.id),
   );
   return [
-    ...findings.map(findingText),
+    ...findings.map((finding) => findingText(finding, state.members)),
     ...unnamed.map(
       (info) =>
         `The learner ${describeMissing(info)} was not named, or does not answer. drill leaves it out.`,
@@ -45,7 +42,7 @@ export async function whyNotWrite(
     (member) => member.dbSizeBytes >= fullFrom * (quotaOf(member) ?? Infinity),
   );
   const worst = findings.find(({ severity }) => severity === 'failure' || isLarge);
-  return worst && findingText(worst);
+  return worst && findingText(worst, state.members);
 }
 
 async function stateOf(members: readonly SurveyedMember[], login: Login): Promise<ClusterState> {

@@ -117,5 +117,5 @@ export function diagnoseBroken({ why, remedy }: BrokenCluster): Diagnosis {
 }
 
 /** A finding as a sentence, with what to do. */
-export const findingText = (finding: Problem): string =>
-  `${sentenceCase(finding.why)}. ${remedyText(finding)}`;
+export const findingText = (finding: Problem, members: ClusterState['members']): string =>
+  `${sentenceCase(finding.why, members)}. ${remedyText(finding)}`;

@@ -34,14 +34,17 @@ export function headlineOf(facts: HeadlineFacts): string {
   const result = resultOf(facts);
   const { kind } = facts.outcome;
   const sentences = kind === 'held' ? [...story, result] : [result, failureBefore(facts), ...story];
-  return sentences.flatMap((one) => (one === undefined ? [] : [sentence(one)])).join(' ');
+  const members = eventsOf(facts.run, 'cluster.started').flatMap((started) => started.members);
+  return sentences
+    .flatMap((one) => (one === undefined ? [] : [sentenceCase(withFullStop(one), members)]))
+    .join(' ');
 }
 
 /** What had failed in a run that ended for another reason. */
 const failureBefore = ({ outcome: { kind }, checks }: HeadlineFacts): string | undefined =>
   kind === 'violated' ? undefined : failuresOf(checks.open)[0]?.summary;
 
-const sentence = (text: string): string => sentenceCase(/[.!?]$/.test(text) ? text : `${text}.`);
+const withFullStop = (text: string): string => (/[.!?]$/.test(text) ? text : `${text}.`);
 
 function consequences({ run, faults, checks, activity }: HeadlineFacts): string | undefined {
   const verdicts = [...checks.open, ...checks.own, ...checks.general];

@@ -1984,7 +1984,7 @@ test('members that all stall do not pass', () => {
 
 test('a warning keeps the case of the member that it begins with', () => {
   const finding = { severity: 'warning', why: 'm2 restarted', remedy: 'Read its log' } as const;
-  expect(findingText(finding)).toBe('m2 restarted. Read its log.');
+  expect(findingText(finding, [])).toBe('m2 restarted. Read its log.');
 });
 
 test.each<[string, Partial<MemberState>, string]>([
