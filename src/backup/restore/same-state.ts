@@ -1,8 +1,10 @@
 import { openAdmin, patientMs } from '../../etcd/admin.ts';
-import { type EtcdClient, openClient } from '../../etcd/client.ts';
-import { Auth } from '../../etcd/proto/etcd_pb.js';
-import { rpc } from '../../etcd/rpc.ts';
-import { DrillError, exitCode, messageOf } from '../../lib/errors.ts';
+import type { EtcdClient } from '../../etcd/client.ts';
+import { askForAccess } from '../../etcd/diagnosis/read-access.ts';
+import { DrillError, exitCode } from '../../lib/errors.ts';
+import { readUserNames } from '../snapshot/cluster-state.ts';
+import type { SnapshotSummary } from '../snapshot/open-snapshot.ts';
+import { openSnapshotFile } from '../snapshot/snapshot-file.ts';
 import { notComparable } from './not-comparable.ts';
 
 /**
@@ -25,15 +27,34 @@ export async function requireSameState(clients: readonly EtcdClient[]): Promise<
     }
 }
 
+/** The authentication and the users of the backup that the cluster lacks. Leases may expire, and alarms are disarmed. */
+export async function missingAccess(
+  client: EtcdClient,
+  { path, authEnabled }: SnapshotSummary,
+): Promise<string[]> {
+  using file = openSnapshotFile(path);
+  const expected = accessOf(authEnabled, readUserNames(file));
+  if (expected.length === 0) return [];
+  const { entries } = await stateOf(client);
+  return expected.filter((entry) => !entries.has(entry));
+}
+
+const accessOf = (hasAuth: boolean, users: readonly string[]): string[] => [
+  ...(hasAuth ? ['authentication on'] : []),
+  ...users.map((name) => `the user ${JSON.stringify(name)}`),
+];
+
 async function stateOf(client: EtcdClient) {
   const admin = openAdmin(client);
   try {
     // This goes through the log, so the member has caught up when it lists its leases.
     const alarms = await admin.alarms(patientMs);
+    const { hasAuth } = await askForAccess([client.target]);
+    if (typeof hasAuth !== 'boolean')
+      throw new Error('it did not say whether authentication is on');
     const entries = new Set([
-      ...((await hasAuth(client)) ? ['authentication on'] : []),
+      ...accessOf(hasAuth, await admin.users()),
       ...alarms.map(({ alarm }) => `the alarm ${alarm}`),
-      ...(await admin.users()).map((name) => `the user ${JSON.stringify(name)}`),
       // As etcdctl prints them.
       ...(await admin.leases()).map(
         (id) => `the lease ${BigInt(id).toString(16).padStart(16, '0')}`,
@@ -43,16 +64,4 @@ async function stateOf(client: EtcdClient) {
   } catch (error) {
     throw notComparable(client, error);
   }
-}
-
-/** etcd 3.4 has no AuthStatus call, so this tries to log in without a name. */
-async function hasAuth({ target: { member, address, tls } }: EtcdClient): Promise<boolean> {
-  await using client = openClient({ member, address, ...(tls && { tls }) });
-  try {
-    await rpc(client, Auth.method.authenticate, {}, patientMs);
-  } catch (error) {
-    if (messageOf(error).includes('authentication is not enabled')) return false;
-    if (!messageOf(error).includes('authentication failed')) throw error;
-  }
-  return true;
 }

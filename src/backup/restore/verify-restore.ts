@@ -11,7 +11,7 @@ import { notComparable } from './not-comparable.ts';
 import { requireOneNewCluster } from './one-new-cluster.ts';
 import { restoredRevision } from './restored-revision.ts';
 import { hashedWithinMs, newestOf, sameHash } from './same-hash.ts';
-import { requireSameState } from './same-state.ts';
+import { missingAccess, requireSameState } from './same-state.ts';
 
 export interface VerifiedRestore {
   /** At which cluster and backup were compared. */
@@ -25,8 +25,10 @@ export interface VerifiedRestore {
   readonly members: number;
   /** Of the backed-up cluster. */
   readonly formerMembers: number;
-  /** In the backup. They and their roles are not compared. */
+  /** In the backup. Their passwords and roles are not compared. */
   readonly users: number;
+  /** What only the backup has, such as `the user "app"`. It may have been removed since the restore. */
+  readonly missingAccess: readonly string[];
   /** Members that no endpoint leads to, so it is unknown what they serve. */
   readonly notAsked: readonly MemberInfo[];
   /** Of the restored cluster: etcd refuses writes while one is active. */
@@ -80,7 +82,17 @@ export async function verifyRestore(
   const hash = earlier?.hash ?? latest;
   const formerMembers = membersOf(backup).length;
   const { users } = summary;
-  return { ...cluster, formerMembers, users, revision, newest, keys: served, hash, alarms };
+  return {
+    ...cluster,
+    formerMembers,
+    users,
+    revision,
+    newest,
+    keys: served,
+    hash,
+    alarms,
+    missingAccess: await missingAccess(client, summary),
+  };
 }
 
 const answeredWithinMs = 10_000;

@@ -43,6 +43,13 @@ export function readClusterState({ database }: SnapshotFile) {
   };
 }
 
+/** Not in the summary, which reports contain. */
+export function readUserNames({ database }: SnapshotFile): string[] {
+  const root = readBuckets(database).get('authUsers');
+  if (root === undefined) return [];
+  return Array.from(walk(database, root, 'ascending'), ({ key }) => key.toString());
+}
+
 /** Counts without an array, because there can be a million leases. */
 function lengthOf(items: Iterable<unknown>): number {
   let length = 0;

@@ -25,7 +25,7 @@ export default command({
   exitCodes: {
     0: 'The cluster serves what the backup contains',
     1: 'The cluster serves something else',
-    2: 'Inconclusive: a member was not asked, or the backup has no keys',
+    2: 'Inconclusive: a member was not asked, users differ, or the backup has no keys',
     3: 'The cluster or the backup could not be read',
   },
   run: async (flags) => {
@@ -39,7 +39,8 @@ export default command({
         ...(bump !== undefined && { bump }),
       });
       say(...verifiedLines(proof, flags.file));
-      const isWhole = proof.notAsked.length === 0 && proof.keys > 0;
+      const { notAsked, missingAccess, keys } = proof;
+      const isWhole = notAsked.length + missingAccess.length === 0 && keys > 0;
       return isWhole ? exitCode.held : exitCode.inconclusive;
     } finally {
       for (const client of [first, ...others]) await client?.[Symbol.asyncDispose]();
@@ -56,20 +57,25 @@ export function verifiedLines(
     members,
     formerMembers,
     users,
+    missingAccess,
     notAsked,
     alarms,
   }: VerifiedRestore,
   file: string,
 ): string[] {
   const asked = members - notAsked.length;
-  const serves = `${file} completely: ${amount(keys, 'key')} at revision ${revision}; hash ${hash} at`;
+  const [word, what] =
+    missingAccess.length === 0
+      ? ['verified', `${file} completely`]
+      : ['inconclusive', `the keys of ${file}`];
+  const serves = `${what}: ${amount(keys, 'key')} at revision ${revision}; hash ${hash} at`;
   const missing = notAsked.map(({ name, peerUrls }) => visible(name || peerUrls.join(',')));
   const empty = `inconclusive: ${file} has no keys, so there was nothing to compare. Is it the right file?`;
   return [
     keys === 0
       ? empty
       : notAsked.length === 0
-        ? `verified: the cluster serves ${serves} ${members === 1 ? 'its endpoint' : `all ${members} members`}`
+        ? `${word}: the cluster serves ${serves} ${members === 1 ? 'its endpoint' : `all ${members} members`}`
         : `inconclusive: ${asked} of ${members} members ${asked === 1 ? 'serves' : 'serve'} ${serves} ${asked === 1 ? 'it' : 'each'}`,
     ...(notAsked.length === 0
       ? []
@@ -84,11 +90,12 @@ export function verifiedLines(
           `  it has ${amount(newest - revision, 'later revision')}: unless clients wrote or leases expired since, it was restored from a later backup`,
         ]
       : []),
-    ...(users > 0
+    ...(missingAccess.length > 0
       ? [
-          `  not compared: users and roles; \`etcdctl user list\` should show ${amount(users, 'user')}`,
+          `  the backup has ${visible(listed(missingAccess))}, but the cluster does not: unless that was changed since, it was restored from another backup`,
         ]
       : []),
+    ...(users > 0 ? ['  not compared: passwords and roles'] : []),
     ...alarms.map(
       ({ alarm }) => `  WARNING: the alarm ${alarm} is active, so the cluster refuses writes`,
     ),

@@ -161,6 +161,16 @@ test.each([
   });
 });
 
+test.each([
+  [{ hasAuth: true, users: ['root'] }, 'verified'],
+  [{ hasAuth: true, users: ['root', 'added'] }, 'verified'],
+  [{ hasAuth: false, users: ['root'] }, 'inconclusive'],
+  [{ hasAuth: true, users: ['other'] }, 'inconclusive'],
+])('compares users and authentication with the backup: %j is %s', async (state, word) => {
+  const proof = await verifyRestore(snapshot, [await member('m1', { ids: [1n], ...state })]);
+  expect(verifiedLines(proof, 'backup.db')[0]).toMatch(new RegExp(`^${word}: the cluster serves`));
+});
+
 test('accepts leases that are granted and revoked meanwhile', async () => {
   const clients = [
     await member('m1', {
@@ -298,11 +308,13 @@ test('names the members that were not asked, also if one was asked twice', async
   ] as const;
   const proof = await verifyRestore(snapshot, [...clients]);
   expect(verifiedLines(proof, 'backup.db')).toEqual([
-    `inconclusive: 1 of 3 members serves backup.db completely: ${proof.keys} keys at revision 10; hash 7 at it`,
+    `inconclusive: 1 of 3 members serves the keys of backup.db: ${proof.keys} keys at revision 10; hash 7 at it`,
     '  not asked: m2 and m3; verify again with every member',
-    '  not compared: users and roles; `etcdctl user list` should show 1 user',
+    '  the backup has authentication on and the user "root", but the cluster does not: unless that was changed since, it was restored from another backup',
+    '  not compared: passwords and roles',
   ]);
-  const whole = await verifyRestore(snapshot, [await member('c', { ids: [1n] })]);
+  const found = await verifyRestore(snapshot, [await member('c', { ids: [1n] })]);
+  const whole = { ...found, missingAccess: [] };
   expect(verifiedLines({ ...whole, users: 0 }, 'backup.db')).toEqual([
     `verified: the cluster serves backup.db completely: ${proof.keys} keys at revision 10; hash 7 at its endpoint`,
     expect.stringMatching(/^  it has 40 later revisions: unless clients wrote/),
