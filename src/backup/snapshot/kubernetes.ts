@@ -60,7 +60,7 @@ export function kubernetesReader(): {
       resources.sort((a, b) => b.bytes - a.bytes);
       return {
         resources,
-        encryptedWith: [...encryptedWith],
+        encryptedWith: [...encryptedWith].filter((key) => !(hasBootstrap && ofRancher.test(key))),
         needsToken: hasBootstrap,
         ...(distribution && { distribution }),
         ...(otherOwner && { otherOwner }),
@@ -74,6 +74,8 @@ const registry = Buffer.from('/registry/');
 const roots = [registry, Buffer.from('/kubernetes.io/'), Buffer.from('/openshift.io/')];
 const bootstrap = Buffer.from('/bootstrap/');
 const encrypted = Buffer.from('k8s:enc:');
+/** k3s and RKE2 keep the keys that they generate with their certificates, below `/bootstrap/`. */
+const ofRancher = /^(aescbc|secretbox)key\b/;
 const longestHead = 300;
 
 /** An object that each distribution creates in every cluster. */

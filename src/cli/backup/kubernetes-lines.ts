@@ -16,7 +16,7 @@ export function kubernetesLines(kubernetes: Kubernetes | undefined): string[] {
     `  Kubernetes: ${amount(objects, 'object')} of ${amount(resources.length, 'resource')}; largest: ${largest.join(', ')}`,
     ...encryptedWith.map(
       (key) =>
-        `  not in the backup: the key ${visible(key)}, without which encrypted objects are lost; it is in the file of the API server’s \`--encryption-provider-config\``,
+        `  not in the backup: the key ${visible(key)}, without which encrypted objects are lost; it is in ${key.endsWith('(kms)') ? 'your key management service' : 'the file of the API server’s `--encryption-provider-config`'}`,
     ),
     ...(needsToken
       ? [

@@ -73,3 +73,16 @@ test('takes no other application for Kubernetes', () => {
   );
   expect(kubernetesLines(undefined)).toEqual([]);
 });
+
+test('says where the keys of k3s and of a KMS are', () => {
+  const lines = (value: string, other: string) =>
+    kubernetesLines(read({ '/registry/secrets/default/s': value, [other]: '' })).slice(1);
+  const ofK3s = 'k8s:enc:aescbc:v1:aescbckey-2026-01-02T03:04:05Z:\u0001';
+  expect(lines(ofK3s, '/bootstrap/2f5a')).toEqual([
+    expect.stringContaining('the token of the k3s'),
+  ]);
+  expect(lines(ofK3s, '/other')).toEqual([expect.stringContaining('the key aescbckey')]);
+  expect(lines('k8s:enc:kms:v2:vault:\u0001', '/other')).toEqual([
+    expect.stringMatching(/the key vault \(kms\).*; it is in your key management service$/),
+  ]);
+});
