@@ -9,6 +9,8 @@ export const isServed = (outcome: Operation['outcome']): boolean =>
 
 export const isRefusal = ({ code }: { readonly code: number }): boolean => refusals.includes(code);
 
+export const isDenied = ({ code }: { readonly code: number }): boolean => code === 7;
+
 /** Whether a valid request exceeded the limit of etcd for its size or its number of operations. */
 export const isOverLimit = ({ message }: { readonly message: string }): boolean =>
   /too many operations in txn request|request is too large/.test(message);
@@ -17,6 +19,6 @@ export const isOverLimit = ({ message }: { readonly message: string }): boolean 
 export function whyRejected({ outcome, user }: Operation): string | undefined {
   if (outcome.status === 'ok') return undefined;
   // Requests with a `user` are meant to test permissions.
-  const isDenied = outcome.error.code === 7 && user === undefined;
-  return isDenied || isOverLimit(outcome.error) ? outcome.error.message : undefined;
+  const lacksPermission = isDenied(outcome.error) && user === undefined;
+  return lacksPermission || isOverLimit(outcome.error) ? outcome.error.message : undefined;
 }

@@ -1,5 +1,5 @@
-import { mean } from 'simple-statistics';
-import { isOverLimit, isRefusal } from '../../facts/is-served.ts';
+import { mean, sum } from 'simple-statistics';
+import { isDenied, isOverLimit, isRefusal } from '../../facts/is-served.ts';
 import type { Measurement } from '../../record/verdict.ts';
 import type { RunJson } from '../formats/run-json.ts';
 
@@ -32,11 +32,15 @@ const isCalm = ({ faults, verdicts }: RunJson): boolean =>
   faults.length === 0 && verdicts.every(({ assertion }) => assertion !== 'capacity');
 
 /** In percent. */
-function served({ total, errors }: RunJson['operations']): number | undefined {
+function served({ operations: { total, errors }, verdicts }: RunJson): number | undefined {
   const requests = total.ok + total.unknown + total.failed;
-  const refused = errors
-    .filter((error) => isRefusal(error) && !isOverLimit(error))
-    .reduce((sum, { count }) => sum + count, 0);
+  const countOf = (found: typeof errors): number => sum(found.map(({ count }) => count));
+  const denied = countOf(errors.filter(isDenied));
+  // Only requests that test a permission are meant to be denied.
+  const tests = verdicts.find(({ assertion }) => assertion === 'access')?.counts['refused'] ?? 0;
+  const refused =
+    countOf(errors.filter((error) => isRefusal(error) && !isOverLimit(error))) -
+    Math.max(0, denied - tests);
   return requests === 0 ? undefined : (100 * (total.ok + refused)) / requests;
 }
 
@@ -79,7 +83,7 @@ export const figureKinds: readonly FigureKind[] = [
     unit: 'percent',
     better: 'higher',
     negligible: 0.01,
-    of: (run) => (isCalm(run) ? served(run.operations) : undefined),
+    of: (run) => (isCalm(run) ? served(run) : undefined),
   },
 ];
 
