@@ -4,12 +4,15 @@ import { exercised } from '../../src/assertions/exercised.ts';
 import { recoversWithin } from '../../src/assertions/recovers-within.ts';
 import { formatDuration } from '../../src/lib/duration.ts';
 import { quantity } from '../../src/report/format.ts';
+import { annotations, stepSummary } from '../../src/report/formats/github.ts';
 import { junitXml } from '../../src/report/formats/junit.ts';
 import { runJsonOf } from '../../src/report/formats/run-json.ts';
 import { resultLines } from '../../src/report/formats/terminal/result.ts';
 import { reportModel } from '../../src/report/model.ts';
 import { renderReport } from '../../src/report/page/render.ts';
+import { end, gravestOf } from '../../src/run/outcome.ts';
 import { partitionRun } from '../fixtures/recorded-run.ts';
+import { inconclusiveVerdict, violatedVerdict } from '../fixtures/verdicts.ts';
 
 const recorded = partitionRun({ verdicts: [] });
 const judged = partitionRun({
@@ -64,6 +67,33 @@ test.each(Object.entries({ ...formats, page: firstScreen(formats.page) }))(
     expect(told.filter((duration) => !known.includes(duration))).toEqual([]);
   },
 );
+
+test.each([
+  [violatedVerdict, [end('error', ['Docker is gone'])]],
+  [violatedVerdict, [end('violated', ['No leader came'])]],
+  [violatedVerdict, [end('unhealed', ['Rule A is left', 'Rule B is left'])]],
+  [inconclusiveVerdict, [end('inconclusive', ['The fault had no effect'])]],
+  [inconclusiveVerdict, [end('interrupted'), end('error', ['Docker is gone'])]],
+] as const)('every report says why a run ended, beside its checks (%#)', (verdict, ends) => {
+  const ended = gravestOf([
+    ...ends,
+    end(verdict.status === 'violated' ? 'violated' : 'inconclusive'),
+  ]);
+  const run = partitionRun({ operationsPerSecond: 20, verdicts: [verdict] });
+  const whole = { ...run, events: [...run.events, { type: 'run.ended' as const, t: 1, ...ended }] };
+  const shown = reportModel(whole);
+  const texts = {
+    terminal: resultLines(shown, undefined, layout).join('\n'),
+    page: firstScreen(renderReport(whole)),
+    JUnit: junitXml(shown),
+    Markdown: stepSummary(shown),
+    annotations: annotations(shown),
+  };
+  const silent = Object.entries(texts).filter(([, text]) =>
+    ended.reasons.some((reason) => !text.includes(reason)),
+  );
+  expect(silent.map(([name]) => name)).toEqual([]);
+});
 
 function firstScreen(page: string): string {
   return page.slice(page.indexOf('<header'), page.indexOf('</header>')).replaceAll(/<[^>]*>/g, '');

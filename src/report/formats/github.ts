@@ -3,7 +3,7 @@ import { quantity, visible } from '../format.ts';
 import { verdictLook } from '../looks.ts';
 import { reportModel, type ReportModel } from '../model.ts';
 import { violationLines } from '../model/checks.ts';
-import { isExplained } from '../model/outcome.ts';
+import { furtherReasons, isExplained } from '../model/outcome.ts';
 import type { Reporter, ReporterContext } from './reporter.ts';
 
 /** Annotations and a job summary in GitHub Actions; does nothing elsewhere. */
@@ -46,8 +46,11 @@ export function annotations(model: ReportModel): string {
   return [...(isExplained(model) ? [] : [outcomeAnnotation(model)]), ...lines].join('');
 }
 
-const outcomeAnnotation = ({ header, look, headline }: ReportModel): string =>
-  command('error', `${header.drill}: ${look.word.toLowerCase()}`, visible(headline));
+function outcomeAnnotation(model: ReportModel): string {
+  const { header, look, headline } = model;
+  const lines = [headline, ...furtherReasons(model)].map(visible);
+  return command('error', `${header.drill}: ${look.word.toLowerCase()}`, lines.join('\n'));
+}
 
 /** A workflow command; GitHub shows it beside the job. */
 export const command = (level: 'error' | 'warning', title: string, message: string): string =>
@@ -61,7 +64,8 @@ const escapedProperty = (text: string): string =>
   escapedData(text).replaceAll(':', '%3A').replaceAll(',', '%2C');
 
 /** Markdown: the headline, a row per verdict, the key figures, the command. */
-export function stepSummary({ header, headline, look, verdicts, keyFigures }: ReportModel) {
+export function stepSummary(model: ReportModel) {
+  const { header, headline, look, verdicts, keyFigures } = model;
   const rows = verdicts.map(
     ({ status, title, summary }) =>
       `| ${verdictLook[status].word} | ${plain(title)} | ${plain(summary)} |`,
@@ -73,8 +77,7 @@ export function stepSummary({ header, headline, look, verdicts, keyFigures }: Re
   return [
     `## drill ${plain(header.drill)}: ${look.word.toLowerCase()}`,
     '',
-    plain(headline),
-    '',
+    ...[headline, ...furtherReasons(model), ...header.notices].flatMap((text) => [plain(text), '']),
     ...(rows.length === 0 ? [] : ['| result | check | finding |', '|---|---|---|', ...rows, '']),
     ...figures,
     '',

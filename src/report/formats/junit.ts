@@ -4,7 +4,7 @@ import type { Verdict, Violation } from '../../record/verdict.ts';
 import { visible } from '../format.ts';
 import { type ReportModel, reportModel } from '../model.ts';
 import { violationGroups } from '../model/checks.ts';
-import { isExplained } from '../model/outcome.ts';
+import { furtherReasons, isExplained } from '../model/outcome.ts';
 
 /**
  * One test case per check: failed is a failure, inconclusive an error, skipped a skip. An outcome that no check
@@ -77,9 +77,11 @@ const proofs = (violations: readonly Violation[]): string[] =>
 function runItself(model: ReportModel): object[] {
   const { header, outcome, headline } = model;
   if (isExplained(model)) return [];
-  // The headline has the first reason.
-  const why = reason(visible(headline), outcome.kind, outcome.reasons.slice(1).map(visible));
-  const result = outcome.kind === 'violated' ? { failure: why } : { error: why };
+  const why = reason(visible(headline), outcome.kind, furtherReasons(model).map(visible));
+  const result =
+    outcome.kind === 'violated' && outcome.apartFromChecks === undefined
+      ? { failure: why }
+      : { error: why };
   return [testCase(header.drill, 'run', 'the run itself', result)];
 }
 

@@ -26,11 +26,23 @@ export function outcomeOf(run: RecordedRun): RunOutcome {
   return { kind: 'died', reasons: ['drill was killed during the run, so nothing was checked.'] };
 }
 
-/** Whether the run passed, or a check says why not. Otherwise reports must show the outcome itself. */
+/** Whether the run passed, or only checks say why not. Otherwise reports must show the outcome itself. */
 export const isExplained = ({
   outcome,
   verdicts,
 }: {
   readonly outcome: RunOutcome;
   readonly verdicts: readonly Verdict[];
-}): boolean => outcome.kind === 'held' || verdicts.some(({ status }) => status === outcome.kind);
+}): boolean =>
+  outcome.kind === 'held' ||
+  (outcome.reasons.length === 0 && verdicts.some(({ status }) => status === outcome.kind));
+
+/** The reasons that a report must show beside the headline. */
+export const furtherReasons = ({
+  outcome,
+  headline,
+}: {
+  readonly outcome: RunOutcome;
+  readonly headline: string;
+}): string[] =>
+  outcome.reasons.filter((reason) => !headline.toLowerCase().includes(reason.toLowerCase()));

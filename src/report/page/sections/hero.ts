@@ -1,12 +1,12 @@
 import { instant, quantity } from '../../format.ts';
 import type { ReportModel } from '../../model.ts';
 import type { KeyFigure } from '../../model/key-figures.ts';
+import { furtherReasons } from '../../model/outcome.ts';
 import { html, type Safe, list } from '../html.ts';
 
 /** The result, the reason and the figures that matter. */
 export function hero(model: ReportModel): Safe {
-  const { header, outcome, look, headline, keyFigures, members } = model;
-  const unsaid = outcome.reasons.filter((reason) => !headline.includes(reason));
+  const { header, look, headline, keyFigures, members } = model;
   const facts = [
     instant(header.startedAt),
     `etcd ${header.versions.etcd}`,
@@ -21,7 +21,7 @@ export function hero(model: ReportModel): Safe {
     </p>
     <h1><span class="mark" aria-hidden="true">${look.mark}</span>${look.word}</h1>
     <p class="headline">${unbroken(headline)}${proofLink(model)}</p>
-    ${list('reasons', unsaid)} ${list('notices', header.notices)}
+    ${list('reasons', furtherReasons(model))} ${list('notices', header.notices)}
     <dl class="figures">${keyFigures.map(figure)}</dl>
     <p class="command">
       <code id="command">${header.command}</code
