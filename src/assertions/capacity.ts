@@ -76,9 +76,11 @@ function judgeCall(
   const isLate = tooFast !== undefined && tooFast.lateMs > p99Ms / 2;
   const isShared = tooFast !== undefined && tooFast.busyBefore >= mostOfOthers;
   const hasEnded = !wasCutShort(run) && stepsOf(run).every(({ outcome }) => outcome !== 'failed');
+  const differ = most > value * (1 + mostNoise) || (value < atLeast && atLeast <= most);
+  // A second search that broke off has found less than it would have.
   const isOpen =
-    tooFast === undefined || (!hasEnded && most < atLeast && atLeast < tooFast.perSecond);
-  const isNoisy = most > value * (1 + mostNoise) || (value < atLeast && atLeast <= most);
+    tooFast === undefined ||
+    (!hasEnded && (differ || (most < atLeast && atLeast < tooFast.perSecond)));
   const limit = tooFast === undefined ? '' : `. ${limitOf(run, tooFast, isLate)}`;
   const told = `${count(value)} requests per second within ${duration(p99Ms)} (required: ${count(atLeast)})${limit}`;
   return {
@@ -90,7 +92,8 @@ function judgeCall(
         value < atLeast &&
         `drill sends no more than ${count(value)} requests per second in time on this machine`,
       isShared && !isLate && value < atLeast && `Only ${told}. Repeat it on a quiet machine`,
-      isNoisy &&
+      differ &&
+        hasEnded &&
         `The machine is too noisy: one search found ${count(first)} requests per second, the other ${count(second)}${limit}`,
     ],
     measurements: [
@@ -189,7 +192,7 @@ function bottleneckIn(run: RecordedRun, { fromMs, toMs, machine, isLate }: Busy)
     return `the processors of this machine, which are ${percent(machine)} busy`;
   if (disks >= mostlySyncing) return `the disks, which sync ${percent(disks)} of the time`;
   if (isLate) return 'drill itself: the cluster may answer more';
-  return `the network: disks sync ${percent(disks)} of the time, and processors are ${percent(machine)} busy`;
+  return `the network or slow single syncs: disks sync ${percent(disks)} of the time, and processors are ${percent(machine)} busy`;
 }
 
 const percent = (share: number): string => quantity(Math.round(100 * share), 'percent');

@@ -71,7 +71,12 @@ test.each([
   ],
   ['the processors of this machine, which are 97% busy', { syncs: 0.7 }, {}, 0.97],
   ['the disks, which sync 95% of the time', { syncs: 0.95 }, {}, 0.9],
-  ['the network: disks sync 5% of the time, and processors are 20% busy', { syncs: 0.05 }, {}, 0.2],
+  [
+    'the network or slow single syncs: disks sync 5% of the time, and processors are 20% busy',
+    { syncs: 0.05 },
+    {},
+    0.2,
+  ],
 ])('names the limit: %s', (limit, activity, spec, busy) => {
   const { status, summary } = judged([...both(2000, 2100, { busy }), ...metrics(activity)], spec);
   expect(status).toBe('held');
@@ -119,7 +124,8 @@ test('says how fast the database grows, and when it is full', () => {
   ]);
 });
 
-const idle = '. The limit is the network: disks sync 0% of the time, and processors are 20% busy';
+const idle =
+  '. The limit is the network or slow single syncs: disks sync 0% of the time, and processors are 20% busy';
 
 test('rejects a cluster that answers too few requests in time', () => {
   expect(judged([...both(150, 155), ...metrics({})])).toMatchObject({
@@ -216,3 +222,18 @@ test.each([
     expect(judged(events).status).toBe(status);
   },
 );
+
+test('does not call a machine noisy because the second search broke off', () => {
+  const step = 'Send 1400 requests per second';
+  const events: JournalEvent[] = [
+    ...load({ endMs: 90_000 }),
+    ...paces(1, { perSecond: 1000, isSustained: true }, { perSecond: 1040, isSustained: false }),
+    ...paces(2, { perSecond: 700, isSustained: true }),
+    { type: 'step.started', t: 70_000, step },
+    { type: 'step.ended', t: 70_100, step, outcome: 'failed', error: 'no room' },
+  ];
+  expect(judged(events)).toMatchObject({
+    status: 'inconclusive',
+    summary: 'The run ended before the limit was found',
+  });
+});
