@@ -71,9 +71,10 @@ export function explain(run: RunJson, bugs: readonly AcceptedBug[]): Explanation
   const found = failuresOf(run.verdicts).map((failure) => ({
     name: failure.assertion,
     // Several bugs may fail the same check.
-    causes: failure.violations.map(({ message }) =>
-      own.filter((bug) => covers(bug, failure.assertion, message, run)),
-    ),
+    causes: failure.violations.map(({ message }) => {
+      const causes = own.filter((bug) => covers(bug, failure.assertion, message, run));
+      return leavesNoVersion(causes, message, run) ? causes : [];
+    }),
   }));
   const excused = found.filter(({ causes }) => causes.every(({ length }) => length > 0));
   const used = new Set(excused.flatMap(({ causes }) => causes.flat()));
@@ -102,6 +103,14 @@ const covers = (
   versionsIn(message).every((version) => isAmong(version, versions)) &&
   (issue === undefined || drill === regressionOf(issue) || issuesIn(message).includes(issue));
 
+/** Any version of a run may have caused a failure, unless it names one, or an entry names its issue or its drill. */
+const leavesNoVersion = (bugs: readonly AcceptedBug[], message: string, run: RunJson): boolean =>
+  versionsIn(message).length > 0 ||
+  bugs.some(({ issue, drills }) => issue ?? drills) ||
+  versionsOf(run).every((version) => bugs.some(({ versions }) => isAmong(version, versions)));
+
+const versionsOf = ({ versions }: RunJson): string[] => versions.etcd.split(', ');
+
 /** A run may use several versions, so a crash names that of its member: `m1 (etcd 3.7.3) crashed`. */
 const versionsIn = (message: string): string[] =>
   /^\S+ \(etcd (\S+)\)/.exec(message)?.slice(1) ?? [];
@@ -120,7 +129,7 @@ const issuesIn = (message: string): string[] =>
 /** Whether the run has a version and a drill of the entry. */
 const concerns = ({ versions, drills }: AcceptedBug, run: RunJson): boolean =>
   (drills ?? [run.drill]).includes(run.drill) &&
-  run.versions.etcd.split(', ').some((version) => isAmong(version, versions));
+  versionsOf(run).some((version) => isAmong(version, versions));
 
 /** The entries that are still valid, and what is wrong with the others. */
 export function judgeAccepted({

@@ -401,12 +401,19 @@ describe('an accepted bug', () => {
     expect(judged([late], [1], [bug]).status).toBe('violated');
   });
 
-  test('is one of the members in a mixed cluster, and of pre-releases', () => {
-    const statusOn = (etcd: string) =>
-      statusOf({ ...run().json, versions: { ...run().json.versions, etcd } }, [bug]);
-    expect(statusOn('3.6.16, 3.7.3')).toBe('accepted');
+  const statusOn = (etcd: string, bugs = [bug]) =>
+    statusOf({ ...run().json, versions: { ...run().json.versions, etcd } }, bugs);
+
+  test('covers its versions and their pre-releases', () => {
     expect(statusOn('3.7.1-rc.0')).toBe('accepted');
     expect(statusOn('3.6.16')).toBe('violated');
+  });
+
+  test('does not cover what another version in the same run may have caused', () => {
+    const both = '3.6.16, 3.7.3';
+    expect(statusOn(both)).toBe('violated');
+    expect(statusOn(both, [bug, { ...bug, versions: '3.6.x' }])).toBe('accepted');
+    expect(statusOn(both, [{ ...bug, drills: [run().json.drill] }])).toBe('accepted');
   });
 
   test('is unused only if what it covers passed, and nothing failed because of it', () => {
