@@ -4,7 +4,7 @@ import { connectEngine } from '../../docker/connect-engine.ts';
 import type { Engine } from '../../docker/engine.ts';
 import { printSteps } from '../../docker/setup/print-steps.ts';
 import { quoted } from '../../lib/advice.ts';
-import { DrillError, exitCode, gravestCode } from '../../lib/errors.ts';
+import { DrillError, exitCode } from '../../lib/errors.ts';
 import { fromHere } from '../../lib/from-here.ts';
 import {
   type Plan,
@@ -112,17 +112,18 @@ export async function runMatrix(
     comparison: compared && comparisonOf(runs, compared.baseline, compared.candidate),
     // Another shard may need the rest.
     isWhole: shards === 1 && skipped.length === 0,
+    isInterrupted: interrupt.aborted,
     notices:
       skipped.length === 0 ? [] : [`Not started (\`--bail\`): ${amount(skipped.length, 'run')}.`],
   });
   // The merged result of all shards has the annotations.
   const reporters = flags.reporter.filter((name) => shards === 1 || name !== 'github');
   await writeMatrix(matrix, folder, reporters, context);
-  if (interrupt.aborted || matrix.gaps.length > 0)
+  if (matrix.gaps.length > 0)
     process.stdout.write(
-      `\nTo continue, run the same command with \`--resume ${quoted(fromHere(folder))}\`${matrix.gaps.length > 0 ? ' and more `--runs`' : ''}.\n`,
+      `\nTo continue, run the same command with \`--resume ${quoted(fromHere(folder))}\`${interrupt.aborted ? '' : ' and more `--runs`'}.\n`,
     );
-  return gravestCode([matrix.exitCode, ...(interrupt.aborted ? [exitCode.interrupted] : [])]);
+  return matrix.exitCode;
 }
 
 function checkFlags({ json, keep, subnet, workers = 1, engine }: RunFlags): void {

@@ -23,6 +23,7 @@ export const cellLook = {
 
 /** How the whole result is shown: as the cell that decided the exit code. */
 export function lookOf({ exitCode: code }: Pick<Matrix, 'exitCode'>): Look {
+  if (code === exitCode.interrupted) return cellLook.interrupted;
   const statuses = Object.entries(codeOf) as [CellStatus, number][];
   return cellLook[statuses.find(([, each]) => each === code)?.[0] ?? 'violated'];
 }
@@ -54,6 +55,8 @@ interface Merged {
   readonly accepted?: readonly AcceptedBug[] | undefined;
   /** Whether these are all runs, so that an accepted bug that was not found is out of date. */
   readonly isWhole: boolean;
+  /** Whether the command itself was interrupted. */
+  readonly isInterrupted?: boolean;
   /** What could not be judged, beside the cells. */
   readonly gaps?: readonly string[];
   /** Further ones for readers, beside those of the runs. */
@@ -77,7 +80,11 @@ export function matrixOf(merged: Merged): Matrix {
   const isComplete = cells.every(({ status }) => codeOf[status] !== exitCode.couldNotRun);
   const outdated = merged.isWhole && isComplete ? unusedBugs(bugs, runs) : [];
   const failures = [...(comparison ? regressionsIn(comparison) : []), ...problems, ...outdated];
-  const gaps = [...(merged.gaps ?? []), ...(comparison ? openFigures(comparison) : [])];
+  const gaps = [
+    ...(merged.isInterrupted ? ['The command was interrupted.'] : []),
+    ...(merged.gaps ?? []),
+    ...(comparison ? openFigures(comparison) : []),
+  ];
   return {
     cells,
     problems: failures,
@@ -99,6 +106,7 @@ export function matrixOf(merged: Merged): Matrix {
     // Control runs that failed, as they must, count only if nothing else went wrong.
     exitCode:
       gravestCode([
+        ...(merged.isInterrupted ? [exitCode.interrupted] : []),
         ...(cells.length === 0 ? [exitCode.couldNotRun] : []),
         // A comparison only has fewer figures if a run is inconclusive.
         ...cells

@@ -4,7 +4,7 @@ import { conclude } from '../../../src/assertions/assertion.ts';
 import { type AcceptedBug, unusedBugs } from '../../../src/report/matrix/accepted.ts';
 import { comparisonOf } from '../../../src/report/matrix/comparison.ts';
 import { matrixJunit } from '../../../src/report/matrix/formats.ts';
-import { endedWell, matrixOf, statusOf } from '../../../src/report/matrix/matrix.ts';
+import { endedWell, lookOf, matrixOf, statusOf } from '../../../src/report/matrix/matrix.ts';
 import type { RunResult } from '../../../src/report/matrix/results.ts';
 import { resultOf, verdictOf } from '../../fixtures/results.ts';
 
@@ -454,5 +454,14 @@ test('the order of accepted bugs that cover the same failure does not matter', (
   for (const listed of [bugs, bugs.toReversed()]) {
     expect(statusOf(unsure, listed)).toBe('accepted');
     expect(unusedBugs(listed, [violated(), held(2)])).toEqual([]);
+  }
+});
+
+test('an interrupted command has the same result in its reports as in its exit code', () => {
+  for (const runs of [[held()], [violated()], []]) {
+    const planned = new Map([[cell, new Set([1])]]);
+    const matrix = matrixOf({ planned, runs, isWhole: true, isInterrupted: true });
+    expect([matrix.exitCode, lookOf(matrix).word]).toEqual([130, 'Interrupted']);
+    expect(matrixJunit(matrix)).toContain('<error message="The command was interrupted.');
   }
 });
