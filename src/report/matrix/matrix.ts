@@ -257,8 +257,8 @@ export function endedWell(run: RunJson, bugs: readonly AcceptedBug[]): boolean {
 export function findingOf({ json }: RunResult, status: CellStatus = statusOf(json, [])): string {
   const { verdicts, reasons, headline } = json;
   const [reason] = reasons;
-  // What ended a run early is also why checks lack evidence.
-  if (reason !== undefined && (status === 'inconclusive' || status === 'error')) return reason;
+  // What ended a run early is also why checks lack evidence, and what was not removed needs action first.
+  if (reason !== undefined && ['inconclusive', 'error', 'unhealed'].includes(status)) return reason;
   const sought =
     status === 'held' || status === 'inconclusive'
       ? verdicts.find((verdict) => verdict.status === status)

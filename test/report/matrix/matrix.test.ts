@@ -101,6 +101,12 @@ describe('a cell', () => {
     expect(judged([left])).toMatchObject({ status: 'unhealed', exitCode: 4 });
   });
 
+  test('says what was not removed, although a check failed, too', () => {
+    const reasons = ['The partition is still active'];
+    const left = resultOf(cell, { seed: 1, outcome: 'unhealed', verdicts: broken, reasons });
+    expect(judged([left]).matrix.cells[0]?.finding).toBe(reasons[0]);
+  });
+
   test('says why it failed, and what else happened', () => {
     const [found] = judged([inconclusive(), violated()]).matrix.cells;
     expect(found).toMatchObject({
