@@ -32,13 +32,15 @@ export function activityBetween(
   // An event may also contain the previous value.
   const eventBytes = (2 * grown('etcd_debugging_mvcc_total_put_size_in_bytes')) / puts;
   const syncs = bucketsBetween('etcd_disk_wal_fsync_duration_seconds', earlier, later);
+  const commits = bucketsBetween('etcd_disk_backend_commit_duration_seconds', earlier, later);
   const defragmenting = sumOf(later, 'etcd_disk_defrag_inflight');
   return {
     seconds,
     cores: grown('process_cpu_seconds_total') / seconds,
     syncs: timingOf(syncs),
-    longestSyncMs: syncs.findLast(({ count }) => count > 0)?.fromMs ?? 0,
-    commits: timingOf(bucketsBetween('etcd_disk_backend_commit_duration_seconds', earlier, later)),
+    longestSyncMs: longestOf(syncs),
+    commits: timingOf(commits),
+    longestCommitMs: longestOf(commits),
     answers: timingOf(answersMs.map((ms) => ({ fromMs: ms - wayMs, toMs: ms - wayMs, count: 1 }))),
     stalled: Math.min(1, stallsMs.reduce((sum, ms) => sum + ms, 0) / (1000 * seconds)),
     roundTripsMs: roundTrips(recent, last),
@@ -58,6 +60,9 @@ export function activityBetween(
     newKeys: grown('etcd_debugging_mvcc_keys_total') / puts,
   };
 }
+
+const longestOf = (buckets: readonly Bucket[]): number =>
+  buckets.findLast(({ count }) => count > 0)?.fromMs ?? 0;
 
 function timingOf(buckets: readonly Bucket[]): Activity['syncs'] {
   const sorted = buckets.toSorted((a, b) => a.toMs - b.toMs);

@@ -6,6 +6,7 @@ import type { EtcdTarget } from '../client.ts';
 import { certificatesIn, isForServersOnly } from '../explain-silence.ts';
 import { tlsTo } from '../connection.ts';
 import { endpointOf, isOwnAddress, isWildcard } from '../endpoint.ts';
+import { readAuthorities } from './read-authorities.ts';
 import type { ClusterState } from './state.ts';
 
 const answersWithinMs = 3000;
@@ -91,6 +92,12 @@ export async function readCertificates(
         !isTrusted(each) &&
         !each.verify(each.publicKey),
     );
+  const peers = ports.flatMap(({ whose, address }) => {
+    const { chain = [] } = answers.get(whose) ?? {};
+    const isPeer = whose.startsWith(peerCertificateOf(''));
+    return isPeer && address && chain.length > 0 ? { whose, address, chain } : [];
+  });
+  const rotating = await inRotation(peers);
   const leaves = [...shown, ...own].map(([whose, [first]]) => [whose, first] as const);
   return [...leaves, ...intermediate.values(), ...authorities].map(([whose, certificate]) => {
     const peer = listed.find(({ id, name }) => whose === peerCertificateOf(name || id));
@@ -108,12 +115,35 @@ export async function readCertificates(
         beginsAt: certificate.validFromDate.toISOString(),
         issuers: answers.get(whose)?.chain.map(issuerOf),
       }),
+      ...(rotating.includes(whose) && { isInRotation: true }),
       ...(peer && namesOfOthers(certificate, peer)),
       ...(peer && hasSha1(whose) && { hasSha1: true }),
       ...(peer && isForServersOnly(certificate) && { isForServersOnly: true }),
       ...(peer && isForClientsOnly(certificate) && { isForClientsOnly: true }),
     };
   });
+}
+
+/** The peer certificates whose authority every member trusts, if they come from several. */
+async function inRotation(
+  peers: readonly { whose: string; address: string; chain: readonly X509Certificate[] }[],
+): Promise<string[]> {
+  const tops = peers.flatMap(({ chain }) => chain.slice(-1).map(issuerOf));
+  const count = new Set(tops.map(({ name, keyId }) => `${name} ${keyId}`)).size;
+  if (count < 2) return [];
+  const lists = await Promise.all(
+    peers.map(({ address }) => readAuthorities(address, answersWithinMs)),
+  );
+  const leadsTo = (name: Buffer) => (peer: (typeof peers)[number]) =>
+    peer.chain.some(({ raw }) => raw.includes(name));
+  // Tools give all their authorities the same name, so a member must list as many as are in use.
+  const trustsAll = (names: readonly Buffer[]): boolean =>
+    names.filter((name) => peers.some(leadsTo(name))).length >= count;
+  return peers
+    .filter((peer) =>
+      lists.every((names) => trustsAll(names) && names.some((name) => leadsTo(name)(peer))),
+    )
+    .map(({ whose }) => whose);
 }
 
 /** The address that a member announces, if drill reached it at another one and its certificate is not for this one. */

@@ -24,6 +24,7 @@ const activity = z.object({
   longestSyncMs: z.number().optional(),
   /** Commits of the database, which may be on another disk than the log. */
   commits: timing.optional(),
+  longestCommitMs: z.number().optional(),
   /** Answers that need no disk and no other member, without the way to the member and back. */
   answers: timing,
   /** Share of the time in which one of these answers was very late. */
@@ -135,6 +136,8 @@ const memberState = z.object({
   differsFrom: texts.optional(),
   /** Of its data, if it can be compared with that of the others. */
   hash: z.number().optional(),
+  /** The error with which it refused to hash its data. */
+  notHashed: z.string().optional(),
 });
 
 /**
@@ -215,6 +218,8 @@ export const clusterState = z.object({
         issuers: z.array(z.object({ name: z.string(), keyId: z.string().optional() })).optional(),
         /** Of a peer port: whether the authority in `--cacert` signed it. */
         isSigned: z.boolean().optional(),
+        /** Of a peer port: whether every member lists its authority, and that of another member, as trusted. */
+        isInRotation: z.boolean().optional(),
         /** Of a peer port: whether it, or an intermediate authority, is signed with SHA-1. */
         hasSha1: z.boolean().optional(),
         /** Whether etcd made it itself, with `--auto-tls` or `--peer-auto-tls`. Members verify no such certificate. */

@@ -58,3 +58,10 @@ test('tells what the slowest sync took at least', () => {
   const activity = activityBetween({ atMs: 0, metrics: {} }, { atMs: 1000, metrics }, []);
   expect(activity?.longestSyncMs).toBe(8192);
 });
+
+test('tells the longest commit', () => {
+  const bucket = (le: string) => `etcd_disk_backend_commit_duration_seconds_bucket{le="${le}"}`;
+  const metrics = { [bucket('4.096')]: 384, [bucket('8.192')]: 385, [bucket('+Inf')]: 385 };
+  const activity = activityBetween({ atMs: 0, metrics: {} }, { atMs: 1000, metrics }, []);
+  expect(activity?.longestCommitMs).toBe(4096);
+});

@@ -39,14 +39,20 @@ export const slowDisk: Rule = (state) => {
   if (watched.length === 0) return unwatched;
   const usual = alwaysSlow(state, watched);
   if ('problems' in usual) return usual;
-  const problems = watched.flatMap(({ name, activity: { longestSyncMs = 0 } }) =>
-    longestSyncMs < hangsMs || state.members.some((each) => each.name === name && wasSilent(each))
+  const problems = watched.flatMap(({ name, activity }) => {
+    const { longestSyncMs = 0, longestCommitMs = 0 } = activity;
+    // With `--wal-dir`, only commits use the data disk.
+    const [disk, step, ms] =
+      longestSyncMs >= hangsMs
+        ? ['disk', 'sync', longestSyncMs]
+        : ['data disk', 'commit', longestCommitMs];
+    return ms < hangsMs || state.members.some((each) => each.name === name && wasSilent(each))
       ? []
       : slowMember(state, name, {
-          why: `the disk of ${name} hung: a sync took more than ${Math.floor(longestSyncMs / 1000)} s`,
+          why: `the ${disk} of ${name} hung: a ${step} took more than ${Math.floor(ms / 1000)} s`,
           remedy,
-        }),
-  );
+        });
+  });
   return problems.length > 0 ? { problems } : usual;
 };
 
