@@ -37,7 +37,7 @@ const flags = {
     otherwise: 'backups',
     help: 'Look for backups of the cluster in DIR',
   },
-  verbose: { kind: 'switch', help: 'Also print what passed, and what was not looked at' },
+  verbose: { kind: 'switch', help: 'Also print the checks that passed' },
   json,
   save: { kind: 'text', value: 'FILE', help: 'Write what was read to FILE, for `--from`' },
   from: { kind: 'text', value: 'FILE', help: 'Judge a saved cluster instead of a running one' },
@@ -56,7 +56,7 @@ export default command({
     'It only reads: status, members, alarms, metrics, certificates, a few keys of each prefix, and hashes of up to 256 MiB of data. A saved file has addresses and prefixes of keys, but no keys, values or passwords.',
   ],
   exitCodes: {
-    0: 'Nothing is broken; there may be warnings',
+    0: 'No failure was found; there may be warnings and incomplete checks',
     1: 'Something is broken, or will be within a day',
     3: 'The cluster could not be read',
   },

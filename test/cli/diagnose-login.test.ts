@@ -68,8 +68,21 @@ test.each([
 test('checks that could not look for the same reason share a line', () => {
   const unseen = (['slow-disk', 'starved-cpu'] as const).map((rule) => ({ rule, what: 'm2' }));
   const diagnosis = { findings: [], passed: [], unseen };
-  const text = diagnosisText({ members } as never, diagnosis, { verbose: true }).join('\n');
-  expect(text).toContain('? slow-disk and starved-cpu: not looked at: m2');
+  const text = diagnosisText({ members } as never, diagnosis, { verbose: false }).join('\n');
+  expect(text).toContain('? slow-disk and starved-cpu: not checked: m2');
+});
+
+test('the last line counts findings and incomplete checks, too', () => {
+  const diagnosis = {
+    findings: [{ rule: 'space', severity: 'failure', why: 'it is full', remedy: 'Compact' }],
+    passed: [{ rule: 'tls', why: 'members announce only https' }],
+    unseen: [{ rule: 'growth', what: 'whether clients go on adding keys' }],
+  } as const;
+  expect(diagnosisText({ members } as never, diagnosis, { verbose: false }).slice(-3)).toEqual([
+    '  ? growth: not checked: whether clients go on adding keys',
+    '',
+    '1 failure, 1 check passed, 1 incomplete. Details: `--verbose`',
+  ]);
 });
 
 test('commands of drill read the password from the same file', () => {

@@ -1,34 +1,104 @@
 import { expect, test } from 'vitest';
-import { resultText } from '../../src/cli/upgrade/result-text.ts';
+import { resultCode, resultText } from '../../src/cli/upgrade/result-text.ts';
+import type { ClusterState, MemberState } from '../../src/etcd/diagnosis/state.ts';
 import { drillHere } from '../fixtures/drill.ts';
 
-const facts = (clusterVersion: string) => ({
-  clusterVersion,
-  oldEntriesUpTo: 0,
-  members: [],
-  alarms: [],
-  revision: 9,
-  hasAuth: false,
+const member = (name: string, version = '3.6.17'): MemberState => ({
+  name,
+  id: name,
+  version,
+  isLeader: name === 'm1',
+  isLearner: name === 'learner',
+  wasLearner: false,
+  dbSizeBytes: 0,
+  quotaBytes: 2 ** 31,
+  snapshotIndex: 0,
+  commandLine: ['--name'],
+  reaches: ['m1', 'm2', 'm3'],
+  differsFrom: [],
+  hash: 7,
 });
-const unchecked = (to: string, flags: string, except = '') =>
-  `Not checked: the flags of the members, which etcd does not report. ${to} does not start with ${flags}, and ignores them as \`ETCD_…\` variables${except}: check how each member is started.`;
 
-test('lists the flags that the new version lacks, because it cannot check them', () => {
-  expect(resultText(facts('3.6.0'), '3.7.3', []).split('\n').slice(0, 2)).toEqual([
-    'Safe to change to 3.7.3: every member is healthy, and the cluster version is 3.6.0.',
-    unchecked('3.7.3', '`--discovery`, `--discovery-proxy`, `--experimental-*`'),
-  ]);
+/** A healthy cluster that was read without `--on`. */
+function facts(clusterVersion: string, each: Partial<MemberState> = {}): ClusterState {
+  const names = ['m1', 'm2', 'm3'];
+  const urls = { peerUrls: ['http://m:2380'], clientUrls: ['http://m:2379'] };
+  return {
+    takenAt: '2027-01-01T00:00:00Z',
+    clusterVersion,
+    oldEntriesUpTo: 0,
+    members: names.map((name) => ({ ...member(name, clusterVersion), ...each })),
+    listed: names.map((name) => ({ id: name, name, ...urls, isLearner: false })),
+    strangers: [],
+    certificates: [],
+    alarms: [],
+    revision: 9,
+    hasAuth: false,
+  };
+}
+
+const withMachines = { flags: ['--name'], settings: {} };
+const peer = { whose: 'the peer certificate of m1', endsAt: '2036-01-01T00:00:00Z' };
+const on35 = (change: Partial<ClusterState>) => ({ ...facts('3.5.0'), ...change });
+const unhashed = (each: Partial<MemberState>) => facts('3.5.0', { hash: undefined, ...each });
+
+test.each<[string, ClusterState]>([
+  ['a downgrade to 3.4 is still enabled', on35({ isDowngradeUnknown: true })],
+  ['same values, because that needs the role root', { ...unhashed({}), lacksRoot: true }],
+  ['same values, because no answer', unhashed({ notHashed: 'no answer' })],
+  ['the revisions of all members', unhashed({ differsFrom: undefined, dbSizeBytes: 2 ** 29 })],
+  ['the quota', facts('3.5.0', { quotaBytes: undefined })],
+  ['the connections between members', facts('3.5.0', { reaches: undefined })],
+  ['the flags of m1, m2 and m3', facts('3.5.0', { commandLine: undefined })],
+  ['where their ports can be reached', on35({ certificates: [{ whose: peer.whose }] })],
+  ['when the authority', on35({ certificates: [{ ...peer, isSigned: false }] })],
+  [
+    'whether m1 has ever started with its peer certificate',
+    on35({ certificates: [{ ...peer, isSigned: true, isForServersOnly: true }] }),
+  ],
+])('the verdict is unknown without a fact that can block: %s', (what, state) => {
+  const [verdict, ...rest] = resultText(state, '3.6.17', []).split('\n');
+  expect(verdict).toMatch(/^Unknown whether it is safe to change to 3\.6\.17: /);
+  expect(rest.filter((line) => line.startsWith('Not checked: ')).join()).toContain(what);
+  expect(resultCode(state, '3.6.17', [])).toBe(2);
+});
+
+test.each<[string, ClusterState]>([
+  ['the variables and configuration files', facts('3.5.0')],
+  ['whether a variable or file sets `force-new-cluster`', facts('3.5.0')],
+  ['hashing more than 256 MiB', unhashed({ dbSizeBytes: 2 ** 29 })],
+  ['a write after a compaction', unhashed({ notHashed: 'required revision has been compacted' })],
+  [
+    'm2 and m3, while members run different minor versions',
+    on35({ members: [member('m1'), member('m2'), member('m3', '3.5.36')] }),
+  ],
+])('a healthy cluster is safe as far as checked: %s', (what, state) => {
+  const text = resultText(state, '3.6.17', []);
+  expect(text).toMatch(/^Safe to change to 3\.6\.17, as far as checked: /);
+  expect(text).toContain(what);
+  expect(resultCode(state, '3.6.17', [])).toBe(0);
+});
+
+test('is safe without a reservation if everything was read', () => {
+  const text = resultText(facts('3.6.0', withMachines), '3.7.4', []);
+  expect(text).toMatch(/^Safe to change to 3\.7\.4: every member is healthy/);
+  expect(text).not.toContain('Not checked');
+});
+
+test('a single member needs no peer certificate', () => {
+  const state = on35({ members: [member('m1')], certificates: [{ whose: peer.whose }] });
+  expect(resultCode(state, '3.6.17', [])).toBe(0);
+});
+
+test('lists the reasons against a change, and the flags that the new version lacks', () => {
   const refusal = { rule: 'unwell', why: 'm1 is a learner', first: 'Promote m1, or remove it.' };
-  expect(resultText(facts('3.5.0'), '3.6.16', [refusal]).split('\n').slice(0, 4)).toEqual([
-    'Not safe to change to 3.6.16:',
+  expect(resultText(facts('3.6.0'), '3.7.3', [refusal]).split('\n').slice(0, 4)).toEqual([
+    'Not safe to change to 3.7.3:',
     '  unwell: m1 is a learner.',
     '    First: Promote m1, or remove it.',
-    unchecked(
-      '3.6.16',
-      '`--auto-compaction-mode=`, `--discovery-fallback=proxy`, `--enable-v2`, `--experimental-enable-v2v3`, `--proxy`, `--proxy-*`, `--v2-deprecation=not-yet`',
-      ', but not those with a value',
-    ),
+    'Not checked: the variables and configuration files of the members, which etcd does not report. 3.7.3 does not start with `--discovery`, `--discovery-proxy`, `--experimental-*`, and ignores them as `ETCD_…` variables. `--on` checks this.',
   ]);
+  expect(resultCode(facts('3.6.0'), '3.7.3', [refusal])).toBe(1);
 });
 
 test('says that a recommended command needs the user root', () => {
@@ -40,74 +110,23 @@ test('says that a recommended command needs the user root', () => {
 });
 
 test('does not mention flags if the new version has them all', () => {
-  for (const to of ['3.7.3', '3.6.17'])
-    expect(resultText(facts('3.7.0'), to, [])).not.toContain('Not checked');
-});
-
-const member = (name: string, version = '3.6.17') => ({
-  name,
-  version,
-  isLearner: name === 'learner',
-  wasLearner: false,
-  dbSizeBytes: 0,
-  snapshotIndex: 0,
+  expect(resultText(facts('3.7.0'), '3.7.3', [])).not.toContain('does not start with');
 });
 
 test('names what the new version ignores or refuses, if the flags are known', () => {
   const variable = 'ETCD_EXPERIMENTAL_INITIAL_CORRUPT_CHECK';
   const flags = ['--experimental-x', variable, 'ETCD_NAME', 'experimental-memory-mlock', 'name'];
-  const text = resultText(
-    { ...facts('3.6.0'), members: [{ ...member('m1'), flags }] },
-    '3.7.4',
-    [],
-  );
+  const text = resultText(facts('3.6.0', { flags, settings: {} }), '3.7.4', []);
   expect(text).toContain(
     `3.7.4 ignores \`${variable}\` and \`experimental-memory-mlock\`: remove or replace them, or their settings are lost.`,
   );
   expect(text).not.toContain('Not checked');
 });
 
-test('says that the space was not checked if a member tells no quota', () => {
-  const text = (quotaBytes?: number) => {
-    const told = { ...member('m1'), id: '1', ...(quotaBytes !== undefined && { quotaBytes }) };
-    return resultText({ ...facts('3.5.0'), members: [told] }, '3.5.36', []);
-  };
-  expect(text()).toContain('Not checked: how full the databases are, because m1 did not tell');
-  expect(text(1e9)).not.toContain('how full the databases are');
-});
-
-test('names the certificates that it could not read', () => {
-  const text = (endsAt?: string, isSigned?: boolean) => {
-    const certificates = [
-      { whose: 'the peer certificate of m1', isSigned, ...(endsAt && { endsAt }) },
-    ];
-    return resultText({ ...facts('3.7.0'), certificates }, '3.7.4', []);
-  };
-  expect(text()).toContain(
-    'Not checked: the peer certificate of m1, whose ports cannot be reached',
-  );
-  expect(text('2036-01-01T00:00:00Z', true)).not.toContain('Not checked');
-  expect(text('2036-01-01T00:00:00Z', false)).toContain('Not checked: when the authority');
-});
-
-test('says that it does not know whether the followers reach each other', () => {
-  const listed = ['m1', 'm2', 'm3'].map((name) => ({
-    id: name,
-    name,
-    peerUrls: [`http://${name}:2380`],
-    clientUrls: [],
-    isLearner: false,
-  }));
-  const members = listed.map(({ id, name }) => ({ ...member(name), id }));
-  expect(resultText({ ...facts('3.6.0'), listed, members }, '3.6.17', [])).toContain(
-    'Not checked: the connections between members. If followers cannot reach each other, nobody',
-  );
-});
-
 test('says that flags of the newer version were not checked before a downgrade', () => {
   const downgrade = { ...facts('3.5.0'), downgradesTo: '3.5.0', members: [member('m1')] };
   expect(resultText(downgrade, '3.5.36', [])).toContain(
-    unchecked('3.5.36', 'flags that came later, such as `--feature-gates` in 3.6'),
+    '3.5.36 does not start with later flags such as `--',
   );
 });
 
@@ -168,47 +187,4 @@ test.each([
   const words = ['upgrade', 'check', '--endpoints', '127.0.0.1:1', '--to', to];
   const { stdout, stderr } = await drillHere(words);
   expect(stdout + stderr).toContain(said);
-});
-
-test('says that only variables and files were not checked if members report their flags', () => {
-  const members = [{ ...member('m1'), commandLine: ['--name'] }];
-  expect(resultText({ ...facts('3.6.0'), members }, '3.7.4', [])).toContain(
-    'Not checked: the variables and configuration files of the members, which etcd does not report.',
-  );
-});
-
-test('says that it cannot see whether a member would force a new cluster', () => {
-  const text = (settings?: Record<string, string>) => {
-    const members = ['m1', 'm2', 'm3'].map((name) => ({
-      name,
-      version: '3.6.16',
-      isLearner: false,
-      wasLearner: false,
-      dbSizeBytes: 0,
-      snapshotIndex: 0,
-      settings,
-    }));
-    return resultText({ ...facts('3.6.0'), members }, '3.6.17', []);
-  };
-  expect(text()).toContain('Not checked: whether a variable or file sets `force-new-cluster`');
-  expect(text({})).not.toContain('force-new-cluster');
-});
-
-test.each([
-  ['ETCD_DISCOVERY_FALLBACK', '3.5.35', '`--discovery-fallback=proxy`'],
-  ['ETCD_FEATURE_GATES', '3.7.3', '`--feature-gates=FastLeaseKeepAlive` or'],
-  ['feature-gates', '3.7.3', '`--feature-gates=FastLeaseKeepAlive` or'],
-])('says that it does not know the value of %s', (name, version, refused) => {
-  const members = [{ ...member('m1', version), flags: [name, 'ETCD_NAME'] }];
-  expect(resultText({ ...facts('3.6.0'), members }, '3.6.17', [])).toContain(
-    `Not checked: the value of \`${name}\`. 3.6.17 does not start with ${refused}`,
-  );
-});
-
-test('says that a user without the role root cannot see an enabled downgrade', () => {
-  const state = { ...facts('3.5.0'), lacksRoot: true };
-  expect(resultText({ ...state, isDowngradeUnknown: true }, '3.5.36', [])).toMatch(
-    /^Not checked: whether a downgrade to 3.4 is still enabled.* the role root\.$/m,
-  );
-  expect(resultText(state, '3.5.36', [])).not.toContain('whether a downgrade');
 });

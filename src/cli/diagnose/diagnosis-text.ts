@@ -18,8 +18,6 @@ export function diagnosisText(
   const versions = [...new Set(members.map(({ version }) => version).filter(Boolean))];
   const isSpeed = ({ rule }: RatedProblem): boolean => speedRules.includes(rule);
   const seconds = Math.max(0, ...members.map(({ activity }) => activity?.seconds ?? 0));
-  // Members without metrics on this port tell nothing about their activity.
-  const isWatched = seconds > 0 || members.some(({ silentMs }) => silentMs !== undefined);
   const when = from === undefined ? '' : `, as of ${takenAt}`;
   const slow = findings.filter(isSpeed);
   const linesOf = (finding: RatedProblem): string[] => findingLines(finding, members);
@@ -39,20 +37,12 @@ export function diagnosisText(
           '✓',
           `No ${members.length > 1 ? 'member is much slower than the others' : 'cause of slowness was found'}`,
         )
-      : unseenLines(
-          unseen.filter(
-            ({ rule }) => isWatched && slow.length === 0 && !verbose && speedRules.includes(rule),
-          ),
-        )),
-    '',
-    ...(verbose
-      ? [
-          ...passed.flatMap(({ rule, why }) => marked('✓', `${rule}: ${why}`)),
-          ...unseenLines(unseen),
-          '',
-        ]
       : []),
-    summary(passed.length, unseen, verbose),
+    '',
+    ...(verbose ? passed.flatMap(({ rule, why }) => marked('✓', `${rule}: ${why}`)) : []),
+    ...unseenLines(unseen),
+    ...(verbose || unseen.length > 0 ? [''] : []),
+    summary({ findings, passed, unseen }, verbose),
   ];
 }
 
@@ -66,19 +56,17 @@ export const brokenText = ({ findings }: Diagnosis): string[] => [
 /** Rules that lack the same share a line. */
 const unseenLines = (unseen: Diagnosis['unseen']): string[] =>
   [...Map.groupBy(unseen, ({ what }) => what)].flatMap(([what, all]) =>
-    marked('?', `${listed(all.map(({ rule }) => rule))}: not looked at: ${what}`),
+    marked('?', `${listed(all.map(({ rule }) => rule))}: not checked: ${what}`),
   );
 
-function summary(passed: number, unseen: Diagnosis['unseen'], isVerbose: boolean): string {
-  const needMachines = unseen.filter(({ what }) => what.includes('`--on`')).length;
+function summary({ findings, passed, unseen }: Diagnosis, isVerbose: boolean): string {
+  const found = [...Map.groupBy(findings, ({ severity }) => severity)].map(([severity, all]) =>
+    amount(all.length, severity),
+  );
   const parts = [
-    `${passed} checks passed`,
-    ...(needMachines > 0
-      ? [
-          `${needMachines} ${needMachines === 1 ? 'needs' : 'need'} \`--on\` with hosts or containers`,
-        ]
-      : []),
-    ...(unseen.length > needMachines ? [`${unseen.length - needMachines} could not run`] : []),
+    ...found,
+    `${amount(passed.length, 'check')} passed`,
+    ...(unseen.length > 0 ? [`${unseen.length} incomplete`] : []),
   ];
   return `${parts.join(', ')}.${isVerbose ? '' : ' Details: `--verbose`'}`;
 }

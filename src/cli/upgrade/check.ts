@@ -6,7 +6,6 @@ import { readLinks } from '../../etcd/diagnosis/heard-by.ts';
 import { readCluster } from '../../etcd/diagnosis/read-cluster.ts';
 import { readPrefixes } from '../../etcd/diagnosis/read-prefixes.ts';
 import type { ClusterState } from '../../etcd/diagnosis/state.ts';
-import { isKnownRelease } from '../../etcd/releases/releases.ts';
 import { preflight, preflightWarnings } from '../../etcd/upgrade/preflight.ts';
 import { readDowngrade } from '../../etcd/upgrade/read-downgrade.ts';
 import { readUsers } from '../../etcd/upgrade/read-users.ts';
@@ -21,7 +20,7 @@ import { loginOf } from '../diagnose/login.ts';
 import { flag } from '../flag.ts';
 import type { FlagTable, FlagValues } from '../flags.ts';
 import { say, warnings } from '../screen.ts';
-import { refusalText, resultText } from './result-text.ts';
+import { refusalText, resultCode, resultText } from './result-text.ts';
 
 const flags = {
   endpoints: flag.text('HOST:PORT,...', 'Name one member; the cluster lists the others'),
@@ -50,9 +49,9 @@ export default command({
     'With three or more members, it counts heartbeats for 5 to 15 s to check that followers reach each other. While members run different minor versions, it may miss a lost connection, and says so.',
   ],
   exitCodes: {
-    0: 'Safe',
+    0: 'Safe, as far as checked',
     1: 'Blocked',
-    2: 'Unknown, because drill does not know the release',
+    2: 'Unknown: drill does not know the release, or could not check something',
     3: 'The check could not run',
   },
   run: async (read) => {
@@ -73,8 +72,7 @@ export default command({
       warnings.write(`drill: Warning: ${visible(findingText(finding, state.members))}\n`);
     const refusals = preflight(state, given.to);
     say(resultText(state, given.to, refusals));
-    if (refusals.length > 0) return exitCode.violated;
-    return isKnownRelease(given.to) ? exitCode.held : exitCode.inconclusive;
+    return resultCode(state, given.to, refusals);
   },
 });
 

@@ -161,5 +161,10 @@ export const linksIn = ({ members }: ClusterState): Link[] =>
   );
 
 export const unwatched = {
-  unseen: 'what the members do: leave out `--quick`, and name the port with their metrics',
+  unseen: 'what the members do, which needs their metrics, and a run without `--quick`',
 } as const;
+
+export const withoutFlags =
+  'the settings of the members, which need `--on` with hosts or containers';
+
+export const noMetrics = 'because the client ports serve no metrics';

@@ -100,7 +100,7 @@ export function diagnose(
       'passed' in result ? { rule, why: result.passed } : [],
     ),
     unseen: judgements.flatMap(({ rule, result }) =>
-      'unseen' in result ? { rule, what: result.unseen } : [],
+      'unseen' in result && result.unseen ? { rule, what: result.unseen } : [],
     ),
   };
 }

@@ -15,7 +15,8 @@ export interface Problem {
 }
 
 export type Judgement =
-  | { readonly problems: readonly Problem[] }
+  /** A problem in one place says nothing about what could not be read in another. */
+  | { readonly problems: readonly Problem[]; readonly unseen?: string }
   /** With the evidence. */
   | { readonly passed: string }
   /** Why it could not be judged: this never counts as passed. */
@@ -24,9 +25,15 @@ export type Judgement =
 /** Judges one thing about a live cluster. It reads nothing but the state. */
 export type Rule = (state: ClusterState) => Judgement;
 
-/** Passed, unless there are problems. */
-export const judged = (problems: readonly Problem[], passed: string): Judgement =>
-  problems.length > 0 ? { problems } : { passed };
+/** Passed, unless there are problems, or something is `unseen`. */
+export function judged(
+  problems: readonly Problem[],
+  passed: string,
+  unseen: string | false = false,
+): Judgement {
+  if (problems.length > 0) return { problems, ...(unseen && { unseen }) };
+  return unseen ? { unseen } : { passed };
+}
 
 /** The remedy with its commands, as one sentence. */
 export const remedyText = ({ remedy, commands = [] }: Problem): string =>

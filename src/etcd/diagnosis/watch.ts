@@ -3,7 +3,7 @@ import type { EtcdTarget } from '../client.ts';
 import { activityBetween } from './activity.ts';
 import { connectedTo, linksBetween, unreachedSince } from './heard-by.ts';
 import type { CpuPeriods, Machine } from './machine.ts';
-import { type Reading, readMetrics, sumOf } from './read-metrics.ts';
+import { type Reading, readMetrics } from './read-metrics.ts';
 import type { MemberState } from './state.ts';
 import { outagesIn, timeAnswers } from './time-answers.ts';
 
@@ -48,7 +48,9 @@ export async function watchMember(
   const reaches = open?.filter((id) => !unreached.includes(id));
   return {
     ...known,
-    hasRestarted: toldBy(last).startedAtMs !== known.startedAtMs,
+    ...(known.startedAtMs !== undefined && {
+      hasRestarted: toldBy(last).startedAtMs !== known.startedAtMs,
+    }),
     ...(reaches && (activity && recent ? linksBetween(recent, last, reaches) : { reaches })),
     ...(activity && {
       activity: { ...activity, ...(throttled !== undefined && { throttled }) },
@@ -59,15 +61,18 @@ export async function watchMember(
 function toldBy({ metrics, clockAheadMs }: Reading): Partial<MemberState> {
   const compactedAt = metrics['etcd_debugging_mvcc_db_compaction_last'];
   const compactedRevision = metrics['etcd_debugging_mvcc_compact_revision'];
+  const startedAt = metrics['process_start_time_seconds'];
+  const quotaBytes = metrics['etcd_server_quota_backend_bytes'];
+  const inUseBytes = metrics['etcd_mvcc_db_total_size_in_use_in_bytes'];
   const reaches = connectedTo(metrics);
   return {
     ...(reaches && { reaches }),
     ...(clockAheadMs !== undefined && { clockAheadMs }),
     ...(compactedAt !== undefined && { compactedAtMs: 1000 * compactedAt }),
     ...(compactedRevision !== undefined && { compactedRevision }),
-    startedAtMs: 1000 * sumOf(metrics, 'process_start_time_seconds'),
-    quotaBytes: sumOf(metrics, 'etcd_server_quota_backend_bytes'),
-    inUseBytes: sumOf(metrics, 'etcd_mvcc_db_total_size_in_use_in_bytes'),
+    ...(startedAt !== undefined && { startedAtMs: 1000 * startedAt }),
+    ...(quotaBytes !== undefined && { quotaBytes }),
+    ...(inUseBytes !== undefined && { inUseBytes }),
   };
 }
 

@@ -37,7 +37,7 @@ const rules: readonly Rule[] = [
 ];
 
 /** Each member restarts once, so nothing else may be wrong. */
-const general: readonly RuleName[] = [
+export const general: readonly RuleName[] = [
   'active-alarm',
   'different-data',
   'unhealthy-member',
@@ -61,8 +61,8 @@ const urgent: readonly RuleName[] = [
 ];
 
 /**
- * Every known reason not to upgrade or downgrade the cluster to `to`, one member at a time. Unknown facts
- * count as unsafe, except for flags that no member reports: `flagsRemovedBetween` lists them.
+ * Every known reason not to upgrade or downgrade the cluster to `to`, one member at a time. What could
+ * not be read either blocks here, or is in `uncheckedFacts`.
  */
 export function preflight(state: ClusterState, to: string): Refusal[] {
   const { findings } = diagnose(state, general);

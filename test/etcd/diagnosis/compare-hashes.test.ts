@@ -42,9 +42,18 @@ test('finds other values at the same revision', async () => {
 test.each([
   ['a hash that differs for a moment', [2, 1], {}, 0, 'the same keys'],
   ['a learner', [2], { isLearner: true }, 0, 'the same keys'],
-  ['another release', [2], { version: '3.6.17' }, 0, 'not compared'],
-  ['a large database', [2], { dbSizeBytes: 2 ** 30 }, 0, 'not compared'],
-  ['another compaction', [2], {}, 5, 'not compared'],
 ])('%s is no difference', async (_, hashes, m3, compacted, why) => {
   expect((await diagnosed(hashes, m3, compacted)).passed[0]?.why).toContain(why);
+});
+
+test.each([
+  [{ version: '3.6.17' }, 0, 'their releases may hash differently'],
+  [{ dbSizeBytes: 2 ** 30 }, 0, 'more than 256 MiB'],
+  [{}, 5, 'no comparable hashes'],
+])('values that were not compared do not pass: %j, compacted to %i', async (m3, compacted, why) => {
+  expect(await diagnosed([2], m3, compacted)).toMatchObject({
+    findings: [],
+    passed: [],
+    unseen: [{ what: expect.stringContaining(why) }],
+  });
 });

@@ -224,3 +224,32 @@ test.each([
   const [found] = await readCertificates([], [peer]);
   expect(found?.hasSha1).toBe(hasSha1);
 });
+
+test.each([
+  ['both authorities', ['old', 'new'], true],
+  ['only the old one', ['old'], undefined],
+  ['the old one and an unused one', ['old', 'unused'], undefined],
+] as const)('a rotation in which m1 trusts %s', async (_, trusted, isInRotation) => {
+  const authorities = {
+    old: await createAuthority('old'),
+    new: await createAuthority('new'),
+    unused: await createAuthority('unused'),
+  };
+  await using servers = new AsyncDisposableStack();
+  const start = async (
+    name: string,
+    by: 'old' | 'new',
+    trusts: readonly (keyof typeof authorities)[],
+  ) => {
+    const own = await authorities[by].issue({ commonName: name, hosts: ['127.0.0.1'] });
+    const ca = trusts.map((each) => authorities[each].ca);
+    const server = servers.use(createServer({ ...own, ca, requestCert: true }));
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const peerUrls = [`https://127.0.0.1:${(server.address() as AddressInfo).port}`];
+    return { id: name, name, peerUrls, clientUrls: [], isLearner: false };
+  };
+  const peers = [await start('m1', 'old', trusted), await start('m2', 'new', ['old', 'new'])];
+  const [, renewed] = await readCertificates([], peers);
+  expect(renewed).toMatchObject({ commonName: 'm2' });
+  expect(renewed?.isInRotation).toBe(isInRotation);
+});

@@ -187,7 +187,8 @@ test('a member that fails while it is watched is not healthy', async () => {
 });
 
 test.each([
-  [[], { passed: [{ why: expect.stringMatching(/^clients need a certificate/) as string }] }],
+  // A port that is not announced may still be open.
+  [[], { findings: [], unseen: [{ what: expect.stringContaining('`--on`') as string }] }],
   [
     [3n],
     { findings: [{ why: expect.stringContaining('a client port of m3 may read') as string }] },

@@ -20,6 +20,7 @@ function diagnosed(peers: readonly string[], commandLine: string[] = [], authori
     ).toISOString(),
     endsAt: '2099-01-01T00:00:00.000Z',
     ...(text.includes('signed') && { isSigned: true }),
+    ...(text.includes('rotating') && { isInRotation: true }),
     issuers: Array.from(text.matchAll(/(\w+):(\w+)?/g), ([, name = '', keyId]) => ({
       name,
       keyId,
@@ -52,6 +53,7 @@ test.each([
   ['an authority whose clock is a day ahead', ['ca:1', 'early ca:1'], ['m2']],
   ['a new authority that only `--cacert` has', ['ca:1', 'new signed ca:2'], ['m2']],
   ['the second authority in `--cacert`', ['signed ca:1', 'new signed ca:2'], []],
+  ['a second authority that all members list', ['ca:1', 'new rotating ca:2'], []],
   ['an authority with which a member started', ['ca:1', 'ca:2', 'new ca:2'], []],
   ['two authorities, one in `--cacert`', ['new signed ca:1', 'new ca:2'], ['m2']],
 ])('a renewal by %s', (_, peers, refused) => {

@@ -1,5 +1,10 @@
 import { expect, test } from 'vitest';
-import { diagnose, findingText, rules } from '../../../src/etcd/diagnosis/diagnose.ts';
+import {
+  diagnose,
+  findingText,
+  type RuleName,
+  rules,
+} from '../../../src/etcd/diagnosis/diagnose.ts';
 import type { Activity, ClusterState, MemberState } from '../../../src/etcd/diagnosis/state.ts';
 
 const quick = { count: 1000, p50Ms: 5, p99Ms: 40 };
@@ -535,7 +540,7 @@ test('a full database is told once, whichever members raise the alarm', () => {
 });
 
 test('a healthy cluster has no findings, and every rule looks at it', () => {
-  const { findings, passed, unseen } = diagnose(healthy);
+  const { findings, passed, unseen } = diagnose({ ...healthy, ...all({ hash: 7 }) });
   expect({ findings, unseen }).toEqual({ findings: [], unseen: [] });
   expect(passed.map(({ rule }) => rule)).toEqual(Object.keys(rules));
 });
@@ -987,7 +992,10 @@ test.each([
 test('a member that forgot the compactions when it restarted does not fill its quota', () => {
   const restarted = m2({ ...growing, compactedAtMs: 0 });
   expect(diagnose({ ...healthy, ...restarted }).findings).toEqual([]);
-  const { findings, unseen } = diagnose({ ...healthy, ...all({ ...growing, compactedAtMs: 0 }) });
+  const { findings, unseen } = diagnose({
+    ...healthy,
+    ...all({ ...growing, compactedAtMs: 0, hash: 7 }),
+  });
   expect(findings).toEqual([]);
   expect(unseen.map(({ rule }) => rule)).toEqual(['growth', 'compaction']);
 });
@@ -1366,12 +1374,14 @@ test.each([
   ['certificates', { certificates: [{ whose: 'the peer certificate of m1' }] }],
   ['authentication', { hasAuth: false }],
 ] as const)('%s does not pass without evidence', (rule, change) => {
-  const { unseen } = diagnose({ ...healthy, ...change });
+  const state = { ...healthy, ...change };
+  const members = state.members.map((each) => ({ ...each, hash: 7 }));
+  const { unseen } = diagnose({ ...state, members });
   expect(unseen.map((each) => each.rule)).toEqual([rule]);
 });
 
 test('without a measured round trip, nobody knows the network', () => {
-  const { unseen } = diagnose({ ...healthy, ...all(doing({ roundTripsMs: {} })) });
+  const { unseen } = diagnose({ ...healthy, ...all({ ...doing({ roundTripsMs: {} }), hash: 7 }) });
   expect(unseen.map(({ rule }) => rule)).toEqual(['timeouts', 'slow-network']);
 });
 
@@ -1893,6 +1903,28 @@ test.each([
   [2048, []],
 ])('a disk with one sync of more than %i ms', (longestSyncMs, findings) => {
   expect(diagnose(changing({}, doing({ longestSyncMs }))).findings).toMatchObject(findings);
+});
+
+test.each([
+  [4096, [{ severity: 'failure', why: 'the data disk of m2 hung: a commit took more than 4 s' }]],
+  [2048, []],
+])('a separate data disk with one commit of more than %i ms', (longestCommitMs, findings) => {
+  expect(diagnose(changing({}, doing({ longestCommitMs }))).findings).toMatchObject(findings);
+});
+
+test.each<[RuleName, Partial<ClusterState>]>([
+  ['space', changing({ dbSizeBytes: 8500 }, { quotaBytes: undefined, settings: undefined })],
+  ['restarts', changing({ hasRestarted: true }, { hasRestarted: undefined })],
+  ['known-flaws', changing({ version: '3.7.0' }, { version: '3.7.99' })],
+  [
+    'certificates',
+    { certificates: [{ whose: 'one', endsAt: '2026-01-20T00:00:00.000Z' }, { whose: 'another' }] },
+  ],
+])('a warning of %s does not hide what it could not read', (rule, change) => {
+  expect(diagnose({ ...healthy, ...change }, [rule])).toMatchObject({
+    findings: [{ severity: 'warning' }],
+    unseen: [{ rule }],
+  });
 });
 
 test.each([

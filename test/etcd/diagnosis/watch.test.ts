@@ -19,6 +19,14 @@ test.each([
   expect(await watchMember({ member: 'm1', address }, 100)).toMatchObject({ hasRestarted });
 });
 
+test('a missing metric is unknown, not zero', async () => {
+  await using server = createServer((_, answer) => answer.end('etcd_server_has_leader 1\n'));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const { startedAtMs, quotaBytes, inUseBytes } = await watchMember({ member: 'm1', address }, 0);
+  expect([startedAtMs, quotaBytes, inUseBytes]).toEqual([undefined, undefined, undefined]);
+});
+
 // Its connections stay open for minutes, but etcd measures round trips more often while that fails.
 test('a member whose packets are dropped is not reached', async () => {
   const counts = { a: 7, b: 7 };

@@ -507,6 +507,22 @@ test.each([
   [{ commandLine: ['--feature-gates=LeaseCheckpoint=true'] }, '3.6.17', 0],
   [{ commandLine: ['--feature-gates=AllAlpha=true'], flags: ['--feature-gates'] }, '3.5.36', 1],
   [{ flags: ['auto-compaction-mode'], settings: { 'auto-compaction-mode': '' } }, '3.6.17', 1],
+  [
+    { flags: ['ETCD_FEATURE_GATES'], settings: { 'feature-gates': 'PriorityRequest=true' } },
+    '3.6.17',
+    1,
+  ],
+  [
+    { flags: ['ETCD_FEATURE_GATES'], settings: { 'feature-gates': 'PriorityRequest=true' } },
+    '3.5.36',
+    0,
+  ],
+  [
+    { flags: ['ETCD_DISCOVERY_FALLBACK'], settings: { 'discovery-fallback': 'proxy' } },
+    '3.6.17',
+    1,
+  ],
+  [{ flags: ['ETCD_DISCOVERY_FALLBACK'], settings: { 'discovery-fallback': 'exit' } }, '3.6.17', 0],
   [{ flags: ['discovery'], settings: { discovery: '' } }, '3.7.4', 0],
   [{ flags: ['ETCD_EXPERIMENTAL_PEER_SKIP_CLIENT_SAN_VERIFICATION'] }, '3.7.4', 1],
   [{ flags: ['ETCD_EXPERIMENTAL_PEER_SKIP_CLIENT_SAN_VERIFICATION'] }, '3.6.17', 0],

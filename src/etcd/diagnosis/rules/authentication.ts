@@ -1,4 +1,5 @@
 import { listed } from '../../../lib/listed.ts';
+import { withoutFlags } from '../compare-members.ts';
 import { distributionOf } from '../distribution.ts';
 import { settingOf } from '../retention.ts';
 import { judged, type Rule } from '../rule.ts';
@@ -18,9 +19,12 @@ export const authentication: Rule = (state) => {
   const listening = members.flatMap(({ name }, at) => (urls[at]?.includes('http://') ? name : []));
   const plain = [...new Set([...announcing, ...listening])];
   if (needsCertificate && plain.length === 0)
-    return {
-      passed: `clients need a certificate${urls.includes(undefined) ? '; ports that members do not announce were not checked' : ''}`,
-    };
+    return judged(
+      [],
+      'clients need a certificate',
+      members.some((each) => !each.settings && !settingOf(each, 'listen-client-urls')) &&
+        withoutFlags,
+    );
   if (hasAuth === 'unknown' || needsCertificate === undefined)
     return { unseen: 'whether clients have to log in' };
   if (needsCertificate)

@@ -21,15 +21,10 @@ export const certificates: Rule = (state) => {
     )
     .toSorted((a, b) => a.leftMs - b.leftMs);
   const soon = left.filter(({ leftMs }) => leftMs <= soonMs);
-  const unread = all.filter(({ endsAt }) => endsAt === undefined).map(({ whose }) => whose);
   const wrong = [
     ...all.filter(({ isUnusable }) => isUnusable).map(unusable),
     ...wronglyRenewed(state),
   ];
-  if (soon.length + wrong.length === 0 && unread.length > 0)
-    return { unseen: `${listed(unread)}: run this where their ports can be reached` };
-  const unseen = unseenOfPeers(state);
-  if (soon.length + wrong.length === 0 && unseen.length > 0) return { unseen: unseen.join('; ') };
   return judged(
     [
       ...wrong,
@@ -49,11 +44,15 @@ export const certificates: Rule = (state) => {
       }),
     ],
     `the first certificate expires on ${left[0]?.endsAt.slice(0, 10)}`,
+    unseenOf(state).join('; '),
   );
 };
 
-/** What peer ports do not show. */
-export function unseenOfPeers(state: ClusterState): string[] {
+/** What ports do not show. Peer ports are often closed to everybody else. */
+function unseenOf(state: ClusterState): string[] {
+  const unread = certificatesInUse(state).flatMap(({ whose, endsAt, isUnusable }) =>
+    endsAt === undefined && !isUnusable ? whose : [],
+  );
   const peers = peersIn(state);
   const untried = peers.filter(
     ({ own, isRenewed, has }) =>
@@ -62,8 +61,9 @@ export function unseenOfPeers(state: ClusterState): string[] {
   );
   const outdated = peers.filter(({ hasOldAuthority }) => hasOldAuthority);
   return [
+    ...(unread.length > 0 ? [`${listed(unread)}: run this where their ports can be reached`] : []),
     ...(lacksAuthority(state)
-      ? ['when the authority of the peer certificates expires, because it is not in `--cacert`']
+      ? ['when the authority of the peer certificates expires: add it to the file in `--cacert`']
       : []),
     ...(outdated.length > 0
       ? [
@@ -79,7 +79,7 @@ export function unseenOfPeers(state: ClusterState): string[] {
     ...peers.flatMap((peer) => {
       const doubt = !peer.isRenewed && doubtAbout(peer, peers);
       return doubt
-        ? `whether ${peer.name} has ever started with its peer certificate, which ${doubt.flaw}`
+        ? `whether ${peer.name} has ever started with its peer certificate, which ${doubt.flaw}: restart it alone to see that it joins again`
         : [];
     }),
     ...(peers.some(({ has }) => has(clientFile))
@@ -88,8 +88,13 @@ export function unseenOfPeers(state: ClusterState): string[] {
   ];
 }
 
+/** A single member has no use for its peer certificate. */
+const certificatesInUse = ({ certificates: all = [], members }: ClusterState) =>
+  all.filter(({ whose }) => members.length !== 1 || !whose.startsWith(peerCertificateOf('')));
+
 /** k3s and RKE2 keep the authority of peers apart from that of clients. */
-function lacksAuthority({ certificates: all = [] }: ClusterState): boolean {
+function lacksAuthority(state: ClusterState): boolean {
+  const all = certificatesInUse(state);
   // States of older versions do not tell who signed.
   const hasAuthority = all.some(isAuthority);
   return all.some(
@@ -140,6 +145,7 @@ function doubtAbout({ name, own, isRenewed, has }: Peer, peers: readonly Peer[])
       flaw: 'is for servers only',
       remedy: `${forBoth}. If members need no client certificate, ${tryIt}`,
     };
+  if (own.isInRotation) return undefined;
   // `--cacert` has both authorities during a rotation.
   const isOther = ({ own: theirs }: Peer): boolean =>
     theirs.isSigned && own.isSigned !== undefined ? !own.isSigned : leadsTo(own, theirs) === false;

@@ -19,8 +19,6 @@ export const clocks: Rule = ({ members }) => {
   const usual = known.length > 2 || areAlike ? middle : 0;
   const wrong = known.filter(({ clockAheadMs }) => Math.abs(clockAheadMs - usual) > mostMs);
   const untold = members.filter((each) => each.id !== undefined && each.clockAheadMs === undefined);
-  if (wrong.length === 0 && untold.length > 0)
-    return { unseen: `the clock of ${nameList(untold)}` };
   return judged(
     wrong.map(({ name, clockAheadMs }) => ({
       severity: 'warning',
@@ -31,5 +29,6 @@ export const clocks: Rule = ({ members }) => {
     known.length === 1
       ? `the clock of the member is within ${mostMs / 1000} s of this machine's`
       : `the clocks of ${known.length} members agree within ${mostMs / 1000} s`,
+    untold.length > 0 && `the clock of ${nameList(untold)}`,
   );
 };

@@ -1,5 +1,6 @@
 import { listed } from '../../../lib/listed.ts';
 import { etcdctl, replacement } from '../commands.ts';
+import { whyNotToHash } from '../compare-hashes.ts';
 import { judged, type Problem, type Rule } from '../rule.ts';
 import type { ClusterState, MemberState } from '../state.ts';
 
@@ -14,17 +15,38 @@ export const differentData: Rule = (state) => {
     return { unseen: 'the revisions of all members' };
   return judged(
     differing.length > 0 ? [problemOf(state, differing)] : [],
-    hasUncomparedValues(state)
-      ? 'the members have the same revision; their values were not compared'
-      : 'the healthy voters have the same keys and values',
+    'the healthy voters have the same keys and values',
+    differing.length === 0 &&
+      hasUncomparedValues(state) &&
+      `whether the members have the same values, ${whyUncompared(state)}`,
   );
 };
 
-export function hasUncomparedValues({ members }: ClusterState): boolean {
-  const voters = members.filter(
-    ({ isLearner, differsFrom }) => !isLearner && differsFrom?.length === 0,
+const comparable = ({ members }: ClusterState): MemberState[] =>
+  members.filter(
+    ({ isLearner, unhealthy, differsFrom }) =>
+      !isLearner && !unhealthy && differsFrom?.length === 0,
   );
+
+function hasUncomparedValues(state: ClusterState): boolean {
+  const voters = comparable(state);
   return voters.length > 1 && voters.every(({ hash }) => hash === undefined);
+}
+
+function whyUncompared(state: ClusterState): string {
+  const refusal = state.members.find(({ notHashed }) => notHashed)?.notHashed;
+  const why = state.lacksRoot
+    ? 'that needs the role root'
+    : (refusal ?? 'they gave no comparable hashes');
+  return `because ${whyUnhashable(state) ?? why}`;
+}
+
+/** Set if the values of this cluster cannot be compared, whoever asks. */
+export function whyUnhashable(state: ClusterState): string | undefined {
+  const voters = comparable(state);
+  return voters.some(({ notHashed }) => notHashed?.includes('has been compacted'))
+    ? 'this release needs a write after a compaction to hash them'
+    : whyNotToHash(voters);
 }
 
 /** Users and roles are in no revision and no hash of the keys. */

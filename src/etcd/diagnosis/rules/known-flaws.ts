@@ -31,10 +31,9 @@ export const knownFlaws: Rule = (state) => {
         commands: [drillCommand(state, ['upgrade', 'check', '--to', release])],
       };
     });
-  return problems.length === 0 && unknown.length > 0
-    ? { unseen: `the flaws of etcd ${list(unknown)}: update drill` }
-    : judged(
-        problems,
-        `no patch release has fewer known flaws that concern members on ${list(versions)}`,
-      );
+  return judged(
+    problems,
+    `no patch release has fewer known flaws that concern members on ${list(versions)}`,
+    unknown.length > 0 && `the flaws of etcd ${list(unknown)}: update drill`,
+  );
 };

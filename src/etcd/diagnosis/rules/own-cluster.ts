@@ -1,4 +1,5 @@
 import { isSwitchedOn } from '../../is-switched-on.ts';
+import { withoutFlags } from '../compare-members.ts';
 import { distributionOf } from '../distribution.ts';
 import { judged, type Rule } from '../rule.ts';
 
@@ -21,8 +22,7 @@ export const ownCluster: Rule = (state) => {
         remedy: `Remove that setting from the flags, variables or configuration file of ${name}, and only then restart it`,
       })),
     };
-  if (members.some(({ settings }) => settings === undefined))
-    return { unseen: 'the flags of the members: name them with `--on`' };
+  if (members.some(({ settings }) => settings === undefined)) return { unseen: withoutFlags };
   const alone = members.filter(({ settings = {} }) => {
     const { 'initial-cluster': initial = '', 'initial-cluster-state': began } = settings;
     const isManaged = 'discovery' in settings || 'discovery-srv' in settings;

@@ -2,6 +2,7 @@ import { isIP } from 'node:net';
 import { listed as list } from '../../../lib/listed.ts';
 import { startAdded } from '../../start-added.ts';
 import { changeAddress, etcdctl, listedAs, mustJoinAgain } from '../commands.ts';
+import { noMetrics } from '../compare-members.ts';
 import { bridges, type PeerLink, peerLinks } from '../peer-links.ts';
 import { peerCertificateOf } from '../read-certificates.ts';
 import { judged, type Problem, type Rule } from '../rule.ts';
@@ -13,7 +14,7 @@ export const peerAddress: Rule = (state) => {
   if (listed === undefined) return { unseen: 'the member list' };
   if (listed.length === 1) return { passed: 'no other member has to connect to this one' };
   const known = members.filter(({ reaches }) => reaches !== undefined);
-  if (known.length === 0) return { unseen: 'the connections between members' };
+  if (known.length === 0) return { unseen: `the connections between members, ${noMetrics}` };
   const isAlone = ({ id, unhealthy }: MemberState): boolean => {
     const others = known.filter((each) => each.id !== id);
     if (id === undefined || unhealthy !== undefined || others.length === 0) return false;
@@ -35,14 +36,14 @@ export const peerAddress: Rule = (state) => {
     ...refused.map(({ name }) => refusedBy(name)),
     ...links.filter((link) => link.state === 'cut').map((link) => cutOff(state, link)),
   ];
-  return problems.length === 0 && unknown.length > 0
-    ? { unseen: `the connection between ${unknown.map(({ ends }) => list(ends)).join(', ')}` }
-    : judged(
-        problems,
-        members.some(({ activity }) => activity)
-          ? `${members.some(({ unhealthy }) => unhealthy !== undefined) ? 'healthy members' : 'members'} can connect to each other`
-          : 'no member reports a lost connection, but dropped packets show only after minutes',
-      );
+  return judged(
+    problems,
+    members.some(({ activity }) => activity)
+      ? `${members.some(({ unhealthy }) => unhealthy !== undefined) ? 'healthy members' : 'members'} can connect to each other`
+      : 'no member reports a lost connection, but dropped packets show only after minutes',
+    unknown.length > 0 &&
+      `the connection between ${unknown.map(({ ends }) => list(ends)).join(', ')}`,
+  );
 };
 
 /** Others connect to it, so it works, but it can send them no snapshot while it leads. */

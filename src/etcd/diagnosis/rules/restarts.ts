@@ -7,10 +7,6 @@ import type { MemberState } from '../state.ts';
 export const restarts: Rule = ({ members }) => {
   const untold = members.filter(({ hasRestarted }) => hasRestarted === undefined);
   if (untold.length === members.length) return unwatched;
-  if (untold.length > 0 && !members.some(({ hasRestarted }) => hasRestarted))
-    return {
-      unseen: `${nameList(untold)}, which had no metrics on this port when drill began to watch`,
-    };
   return judged(
     members
       .filter(({ hasRestarted }) => hasRestarted)
@@ -22,6 +18,8 @@ export const restarts: Rule = ({ members }) => {
           'If this was not planned, check the logs of etcd and its service, for example with `journalctl -u etcd`. systemd kills etcd if it does not report readiness in time: with `Type=notify`, `ExecStart` must start etcd directly, not through a shell',
       })),
     'no member restarted',
+    untold.length > 0 &&
+      `${nameList(untold)}, which had no metrics on this port when drill began to watch`,
   );
 };
 

@@ -1,6 +1,7 @@
 import { bytes, sentenceCase } from '../../../report/format.ts';
 import { nameList } from '../../../lib/listed.ts';
 import { defaultQuotaBytes } from '../../quota.ts';
+import { noMetrics } from '../compare-members.ts';
 import { howToRaiseQuota } from '../distribution.ts';
 import { freeSpace } from '../free-space.ts';
 import { judged, type Rule } from '../rule.ts';
@@ -22,10 +23,9 @@ export const space: Rule = (state) => {
   const [fullest] = known
     .map((member) => ({ ...member, share: member.dbSizeBytes / member.quotaBytes }))
     .toSorted((a, b) => b.share - a.share);
-  if (fullest === undefined) return { unseen: 'the quota of the database' };
+  if (fullest === undefined) return { unseen: `the quota of the database, ${noMetrics}` };
   const { name, share, quotaBytes } = fullest;
   const untold = state.members.filter((each) => each.id !== undefined && !quotaOf(each));
-  if (share < warnFrom && untold.length > 0) return { unseen: `the quota of ${nameList(untold)}` };
   const current = currentBytes(state, quotaBytes);
   const { how, commands } = freeSpace(state);
   const align = howToAlignQuotas(state);
@@ -45,6 +45,7 @@ export const space: Rule = (state) => {
           },
         ],
     quotaBytes === Infinity ? 'the databases have no quota' : `the fullest database uses ${used}`,
+    untold.length > 0 && `the quota of ${nameList(untold)}`,
   );
 };
 

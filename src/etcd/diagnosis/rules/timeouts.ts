@@ -1,5 +1,5 @@
 import { fits, timeoutsFor } from '../../timeouts.ts';
-import { linksIn } from '../compare-members.ts';
+import { linksIn, withoutFlags } from '../compare-members.ts';
 import { judged, type Rule } from '../rule.ts';
 import { slowNetwork } from './slow-network.ts';
 
@@ -16,8 +16,7 @@ export const timeouts: Rule = (state) => {
         },
   );
   const [first] = set;
-  if (first === undefined || set.length < members.length)
-    return { unseen: 'the flags of the members: name them with `--on`' };
+  if (first === undefined || set.length < members.length) return { unseen: withoutFlags };
   const different = set.find(({ heartbeatMs, electionMs }) =>
     [heartbeatMs - first.heartbeatMs, electionMs - first.electionMs].some((by) => by !== 0),
   );

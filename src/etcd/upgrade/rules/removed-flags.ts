@@ -12,7 +12,7 @@ export const removedFlags: Rule = ({ members }, to) =>
       first,
     });
     return [
-      ...flagsOf(member)
+      ...flagsOf(member, to)
         .filter(isUnknownTo(to))
         .map((flag) => refuse(`\`${flag}\`, which ${to} does not support`, remedyFor(flag, to))),
       ...ignoredVariables({ members: [member] }, to)
@@ -29,11 +29,15 @@ export const removedFlags: Rule = ({ members }, to) =>
   });
 
 /** The flags with their values where known, and one entry per feature gate. */
-function flagsOf({ commandLine = [], flags = commandLine, settings }: MemberState): string[] {
-  const valued = [
-    ...commandLine.filter((flag) => flag.includes('=')),
-    ...(settings?.['auto-compaction-mode'] === '' ? ['--auto-compaction-mode='] : []),
-  ];
+function flagsOf(
+  { commandLine = [], flags = commandLine, settings = {} }: MemberState,
+  to: string,
+): string[] {
+  // A release ignores a variable that it does not know, but refuses a wrong value in one that it knows.
+  const set = ['auto-compaction-mode', 'discovery-fallback', 'feature-gates']
+    .filter((name) => name in settings && !isUnknownTo(to)(`--${name}`))
+    .map((name) => `--${name}=${settings[name]}`);
+  const valued = [...commandLine.filter((flag) => flag.includes('=')), ...set];
   const others = flags.filter((flag) => !valued.some((each) => each.startsWith(`${flag}=`)));
   return [...new Set([...others, ...valued])].flatMap((flag) =>
     flag.startsWith(gates) ? flag.replaceAll(/\s*,\s*/g, `,${gates}`).split(',') : flag,
@@ -67,21 +71,6 @@ export function ignoredVariables({ members }: Pick<ClusterState, 'members'>, to:
   return [...new Set(variables)];
 }
 
-/** Variables, and settings in files, whose values drill does not read, with the values that `to` refuses there, too. */
-export function unreadValues({ members }: ClusterState, to: string): Map<string, string[]> {
-  const found = members.flatMap(({ version, flags = [] }) => {
-    if (version === '') return [];
-    const refused = [
-      ...flagsRemovedBetween(version, to),
-      ...(minorOf(version) > minorOf(to) ? addedAfter(to) : []),
-    ];
-    return flags
-      .filter((name) => /^(ETCD_DISCOVERY_FALLBACK|ETCD_FEATURE_GATES|feature-gates)$/.test(name))
-      .map((name) => [name, refused.filter((one) => one.startsWith(`${asFlag(name)}=`))] as const);
-  });
-  return new Map(found.filter(([, refused]) => refused.length > 0));
-}
-
 const asFlag = (name: string): string =>
   `--${name.toLowerCase().replace('etcd_', '').replaceAll('_', '-')}`;
 
@@ -90,8 +79,14 @@ function isUnknownTo(version: string): (flag: string) => boolean {
   return (flag) => [...removed, ...addedAfter(version)].some((one) => isSame(flag, one));
 }
 
+/** Flags with which a member of the release `from` starts, and one of `to` does not. */
+export const flagsUnknownTo = (to: string, from: string): string[] => [
+  ...flagsRemovedBetween(from, to),
+  ...(minorOf(from) > minorOf(to) ? addedAfter(to) : []),
+];
+
 /** Names of the flags that were removed after `from`, up to `to`. */
-export const flagsRemovedBetween = (from: string, to: string): string[] =>
+const flagsRemovedBetween = (from: string, to: string): string[] =>
   removedUpTo(minorOf(to))
     .filter(([minor]) => minor > minorOf(from))
     .flatMap(([, names]) => names);

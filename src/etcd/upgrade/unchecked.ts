@@ -1,0 +1,74 @@
+import minorOf from 'semver/functions/minor.js';
+import { nameList } from '../../lib/listed.ts';
+import { diagnose } from '../diagnosis/diagnose.ts';
+import { peerLinks } from '../diagnosis/peer-links.ts';
+import { whyUnhashable } from '../diagnosis/rules/different-data.ts';
+import type { ClusterState } from '../diagnosis/state.ts';
+import { general } from './preflight.ts';
+import { flagsUnknownTo } from './rules/removed-flags.ts';
+
+/** A fact that can block a version change, and that was not read. */
+export interface Unchecked {
+  readonly what: string;
+  /** Whether it is out of reach in healthy clusters, too. Any other one leaves the verdict unknown. */
+  readonly isUsual: boolean;
+}
+
+export const uncheckedFacts = (state: ClusterState, to: string): Unchecked[] => [
+  ...flags(state, to),
+  ...downgrade(state, to),
+  ...diagnose(state, general).unseen.map(({ rule, what }): Unchecked => {
+    if (rule === 'own-cluster') return force(state);
+    if (rule === 'different-data')
+      return { what, isUsual: haveRevisions(state) && whyUnhashable(state) !== undefined };
+    if (rule === 'peer-address' && hidesHeartbeats(state))
+      return { what: `${what}, while members run different minor versions`, isUsual: true };
+    return { what, isUsual: false };
+  }),
+];
+
+function force({ members }: ClusterState): Unchecked {
+  const isUsual = members.every((member) => member.flags ?? member.commandLine);
+  const what = `whether a ${isUsual ? '' : 'flag, '}variable or file sets \`force-new-cluster\`, with which a member forms a separate cluster when it restarts. \`--on\` checks this`;
+  return { what, isUsual };
+}
+
+const haveRevisions = ({ members }: ClusterState): boolean =>
+  members.every(({ differsFrom }) => differsFrom);
+
+/** Whether all members report their connections, and only their versions leave a doubt. */
+const hidesHeartbeats = ({ members }: ClusterState): boolean =>
+  peerLinks(members.map((member) => ({ ...member, version: '' }))).every(
+    ({ state }) => state === 'connected',
+  );
+
+/** etcd reports at most its command line. The rest can be checked only if the machines of the members are known. */
+function flags({ members }: ClusterState, to: string): Unchecked[] {
+  const unread = members.filter((member) => member.version !== '' && member.flags === undefined);
+  const refused = [...new Set(unread.flatMap(({ version }) => flagsUnknownTo(to, version)))];
+  if (refused.length === 0) return [];
+  const silent = unread.filter(({ commandLine }) => commandLine === undefined);
+  const what =
+    silent.length > 0
+      ? `flags of ${nameList(silent)}`
+      : 'variables and configuration files of the members';
+  const isUpgrade = unread.some(({ version }) => minorOf(version) < minorOf(to));
+  const named = (isUpgrade ? refused : refused.slice(0, 3)).map((flag) => `\`${flag}\``).join(', ');
+  const except = named.includes('=') ? ', but not those with a value' : '';
+  return [
+    {
+      what: `the ${what}, which etcd does not report. ${to} does not start with ${isUpgrade ? '' : 'later flags such as '}${named}, and ignores them as \`ETCD_…\` variables${except}. \`--on\` checks this`,
+      isUsual: silent.length === 0,
+    },
+  ];
+}
+
+const downgrade = ({ isDowngradeUnknown, lacksRoot }: ClusterState, to: string): Unchecked[] =>
+  isDowngradeUnknown && minorOf(to) > 4
+    ? [
+        {
+          what: `whether a downgrade to 3.4 is still enabled, with which no member of 3.5 starts again${lacksRoot ? '. That needs the role root' : ''}`,
+          isUsual: false,
+        },
+      ]
+    : [];
