@@ -2,9 +2,10 @@ import { resolve } from 'node:path';
 import { DrillError } from '../lib/errors.ts';
 import { plannedSeeds } from '../record/plan.ts';
 import { createReporters, defaultReporters } from '../report/formats/create.ts';
+import { regressionsOf } from '../report/matrix/comparison-text.ts';
 import { matrixOf } from '../report/matrix/matrix.ts';
 import { keepFigures } from '../report/matrix/releases.ts';
-import { mayBeRunning, notCopied, notEnded } from '../report/matrix/missing-runs.ts';
+import { mayBeRunning, notCopied, notEnded, readMerged } from '../report/matrix/missing-runs.ts';
 import { emptyRuns, hasResults, isFolder, readPlans, readRuns } from '../report/matrix/results.ts';
 import { writeMatrix } from '../report/matrix/write.ts';
 import { acceptedBugs } from './accepted-bugs.ts';
@@ -30,7 +31,7 @@ export default command({
   ],
   exitCodes: {
     0: 'Every run passed, or failed only because of accepted bugs',
-    1: 'A run failed, or an accepted bug expired or was not found',
+    1: 'A run or a comparison failed, or an accepted bug expired or was not found',
     2: 'A run is inconclusive, or a folder has no results',
     3: 'A run is missing',
     4: 'A run could not remove a fault or container',
@@ -46,9 +47,10 @@ export default command({
     const plans = readPlans(folders);
     const found = await readRuns(folders);
     const runs = found.filter((run) => !mayBeRunning(run));
+    const earlier = readMerged(folders, resolve(output));
     const missingRuns = [
       ...found.filter(mayBeRunning).map(notEnded),
-      ...notCopied(folders, found, plannedSeeds(plans), resolve(output)),
+      ...notCopied(earlier, found, plannedSeeds(plans)),
     ];
     if (plans.length + found.length + missingRuns.length === 0)
       throw new DrillError(
@@ -60,6 +62,7 @@ export default command({
       runs,
       accepted: accepted === undefined ? undefined : acceptedBugs(accepted),
       isWhole: true,
+      regressions: earlier.flatMap(regressionsOf),
       gaps: [
         ...missingRuns.map(({ reason }) => reason),
         ...folders

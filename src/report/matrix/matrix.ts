@@ -55,6 +55,8 @@ interface Merged {
   readonly accepted?: readonly AcceptedBug[] | undefined;
   /** Whether these are all runs, so that an accepted bug that was not found is out of date. */
   readonly isWhole: boolean;
+  /** What got worse in comparisons that these runs belong to. */
+  readonly regressions?: readonly string[];
   /** Whether the command itself was interrupted. */
   readonly isInterrupted?: boolean;
   /** What could not be judged, beside the cells. */
@@ -79,7 +81,8 @@ export function matrixOf(merged: Merged): Matrix {
     );
   const isComplete = cells.every(({ status }) => codeOf[status] !== exitCode.couldNotRun);
   const outdated = merged.isWhole && isComplete ? unusedBugs(bugs, runs) : [];
-  const failures = [...(comparison ? regressionsIn(comparison) : []), ...problems, ...outdated];
+  const regressions = comparison ? regressionsIn(comparison) : (merged.regressions ?? []);
+  const failures = [...regressions, ...problems, ...outdated];
   const gaps = [
     ...(merged.isInterrupted ? ['The command was interrupted.'] : []),
     ...(merged.gaps ?? []),
@@ -99,6 +102,7 @@ export function matrixOf(merged: Merged): Matrix {
     headline: [
       ...(comparison ? [comparisonHeadline(comparison)] : []),
       headlineOf(cells),
+      ...(!comparison && regressions.length > 0 ? ['A comparison failed.'] : []),
       ...(outdated.length + problems.length > 0
         ? ['The list of accepted bugs is out of date.']
         : []),

@@ -13,20 +13,24 @@ export interface MissingRuns {
   readonly reason: string;
 }
 
+/** The results of earlier commands in these folders, except the one that is about to be replaced. */
+export const readMerged = (folders: readonly string[], output: string) =>
+  filesIn(folders, ['matrix.json'])
+    .filter((path) => dirname(path) !== output)
+    .map((path) =>
+      explained(
+        () => ({ path, ...matrixJson.parse(JSON.parse(readFileSync(path, 'utf8'))) }),
+        (reason) => `Could not read ${path}: ${reason}`,
+      ),
+    );
+
 /** Runs that a merged result names or misses, but whose folders or plans were not copied with it. */
 export const notCopied = (
-  folders: readonly string[],
+  merged: ReturnType<typeof readMerged>,
   runs: readonly RunResult[],
   planned: PlannedSeeds,
-  output: string,
 ): MissingRuns[] =>
-  filesIn(folders, ['matrix.json']).flatMap((path) => {
-    // It is about to be replaced.
-    if (dirname(path) === output) return [];
-    const { cells } = explained(
-      () => matrixJson.parse(JSON.parse(readFileSync(path, 'utf8'))),
-      (reason) => `Could not read ${path}: ${reason}`,
-    );
+  merged.flatMap(({ path, cells }) => {
     const plans = cells.flatMap(({ id, runs: named }) =>
       named
         .filter(({ run }) => !runs.some(({ json }) => json.run === run))

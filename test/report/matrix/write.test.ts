@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { plannedSeeds } from '../../../src/record/plan.ts';
+import { comparisonOf } from '../../../src/report/matrix/comparison.ts';
 import { keepFigures } from '../../../src/report/matrix/releases.ts';
 import { matrixOf } from '../../../src/report/matrix/matrix.ts';
 import { type RunResult, readPlans, readRuns } from '../../../src/report/matrix/results.ts';
@@ -104,6 +105,25 @@ test('a merged folder without results is not a pass', async () => {
   expect(exitCode).toBe(2);
   expect(stdout).toContain('has no results. Did its job end too early?');
   expect((await drill(words.toSpliced(2, 1))).exitCode).toBe(0);
+});
+
+test('a figure that got worse in a comparison fails the merged result', async () => {
+  const runs = ['3.6.16', '3.7.3'].flatMap((etcd, side) =>
+    Array.from({ length: 10 }, (_, seed) => {
+      const value = 1000 * (1 + side) + seed;
+      const time = { name: 'election.time', label: 'e', value, unit: 'ms' } as const;
+      const verdicts = [verdictOf('elects', 'held', [time])];
+      return resultOf(`kill members=3 etcd=${etcd}`, { seed, verdicts });
+    }),
+  );
+  const place = writeShard('compared', runs);
+  rmSync(join(place, 'plan.json'));
+  const comparison = comparisonOf(runs, '3.6.16', '3.7.3');
+  const matrix = matrixOf({ planned: new Map(), runs, isWhole: true, comparison });
+  await writeMatrix(matrix, place, ['json'], { screen: recordingScreen().screen, environment: {} });
+  const { exitCode, stdout } = await drill(['merge', place, '--output', join(folder, 'worse')]);
+  expect(stdout).toContain('Time to elect a leader got worse in kill members=3');
+  expect(exitCode).toBe(1);
 });
 
 test('one page shows 200 runs in less than 5 MB', async () => {
