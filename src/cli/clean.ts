@@ -12,7 +12,7 @@ import { flag } from './flag.ts';
 export default command({
   flags: {
     runs: flag.arguments('RUN', 'Remove these runs, even if they are alive'),
-    all: flag.switch('Remove live and kept runs too'),
+    all: flag.switch('Remove live and kept runs too, unless RUN is given'),
   },
   examples: {
     clean: 'Remove crashed runs, and list the others',
@@ -36,15 +36,14 @@ export default command({
   },
 });
 
-/** Without names, only crashed runs. */
+/** The named runs, even with `all`; without either, only crashed runs. */
 export function choose(
   runs: readonly RunOnEngine[],
   names: readonly string[],
   all: boolean,
 ): readonly RunOnEngine[] {
-  if (all) return runs;
-  if (names.length === 0) return runs.filter(({ state }) => state === 'dead');
-  return names.map((name) => findRun(runs, name));
+  if (names.length > 0) return names.map((name) => findRun(runs, name));
+  return all ? runs : runs.filter(({ state }) => state === 'dead');
 }
 
 const removedLines = (run: string, removed: Removed): string[] => [

@@ -16,4 +16,5 @@ test('removes crashed runs, the named ones, or all', () => {
   expect(chosen([])).toEqual(['dead']);
   expect(chosen(['alive'])).toEqual(['alive']);
   expect(chosen([], true)).toEqual(states);
+  expect(chosen(['kept'], true)).toEqual(['kept']);
 });
