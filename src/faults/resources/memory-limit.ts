@@ -43,6 +43,10 @@ async function prepare(id: string, member: Member): Promise<PreparedFault> {
     return (await session.must(`cat ${limitFile(now)}`)).trim();
   };
   const before = await readLimit();
+  // The counter of the host, because that of the cgroup is removed with the container.
+  const countKills = async (): Promise<number> =>
+    Number(await session.must("sed -n 's/^oom_kill //p' /proc/vmstat"));
+  const killsBefore = await countKills();
   const file = limitFile(cgroup);
   const phases = shellPhases({
     target,
@@ -63,10 +67,11 @@ async function prepare(id: string, member: Member): Promise<PreparedFault> {
           throw new FaultNotVerified(`the kernel did not kill ${name}`);
       });
       const { exitCode, outOfMemory } = await ending(member);
-      if (outOfMemory) return [`the kernel killed ${name}: out of memory (exit code ${exitCode})`];
       // A busy Docker Engine sometimes loses the event.
+      if (outOfMemory || (exitCode === killedCode && (await countKills()) > killsBefore))
+        return [`the kernel killed ${name}: out of memory (exit code ${exitCode})`];
       throw new FaultNotVerified(
-        `${name} exited with code ${exitCode}, but Docker did not report that it ran out of memory`,
+        `${name} exited with code ${exitCode}, but neither Docker nor the kernel reports that it ran out of memory`,
       );
     },
     async verifyActive() {

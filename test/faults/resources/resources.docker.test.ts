@@ -140,7 +140,7 @@ test('memory-limit is reverted by its undo script, even if etcd was not killed y
 test('memory-limit is not verified if etcd exited for another reason', async () => {
   const phases = await prepareFault(memoryLimit(m1));
   await docker(['kill', '--signal', 'ABRT', m1.etcdContainer]);
-  await expect(phases.verify()).rejects.toThrow(/^m1 exited with code \d+, but Docker did not report that it ran out of memory$/); // oxfmt-ignore
+  await expect(phases.verify()).rejects.toThrow(/^m1 exited with code \d+, but neither Docker nor the kernel reports that it ran out of memory$/); // oxfmt-ignore
   await phases.heal();
   await phases.verifyHealed();
 });
