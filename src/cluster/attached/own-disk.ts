@@ -5,6 +5,9 @@ import { type EtcdInvocation, settingOf } from './etcd-settings.ts';
 /** Whoever else would notice a full disk. In containers, Docker's own files are behind `/etc/hosts`. */
 const others = '/ /etc/hosts /var /var/lib /var/log /home /tmp /usr';
 
+/** File systems with space of their own. Subvolumes of btrfs and ZFS, and network shares, take it from a pool. */
+const bounded = 'ext[234] | xfs | f2fs | tmpfs';
+
 export const dataFolderOf = (invocation: EtcdInvocation): string =>
   settingOf(invocation, 'data-dir') ?? `${settingOf(invocation, 'name') ?? 'default'}.etcd`;
 
@@ -19,16 +22,21 @@ for other in ${others}; do
   [ "$(stat -c %d $other 2>/dev/null)" != "$device" ] || { echo $other; exit 2; }
 done
 mount=$(stat -c %m "$data")
+findmnt -n -r -o FSTYPE,FSROOT -T "$data" | tail -n 1 | {
+  read -r type root
+  case $type in ${bounded}) ;; *) echo "\${type:-an unknown file system}, whose free space may be shared"; exit 3 ;; esac
+  [ "$root" = / ] || { echo "a file system of which only $root is mounted, so others may use it"; exit 3; }
+} || exit 3
+# A running etcd locks its database, even if its process is in another container.
+find "$mount" -xdev -maxdepth 6 -path '*/member/snap/db' ! -samefile "$data/member/snap/db" 2>/dev/null | while read -r db; do
+  flock -n -s -E 9 "$db" true 2>/dev/null; [ $? -ne 9 ] || { echo "$db"; exit 2; }
+done || exit 2
 for open in $(find /proc/[0-9]*/fd -lname "$mount/*" ! -lname "$data/*" 2>/dev/null); do
   ! grep -qsvx etcd "\${open%/fd/*}/comm" || ! readlink "$open" || exit 2
 done
 echo "$mount"`);
   const said = stdout.trim();
   if (code === 0) return { path: said };
-  return {
-    unfit:
-      code === 2
-        ? `its data in ${folder} is on the same file system as ${said}`
-        : `its data in ${folder} is not in a volume`,
-  };
+  const where = { 2: `on the same file system as ${said}`, 3: `on ${said}` }[code];
+  return { unfit: `its data in ${folder} is ${where ?? 'not in a volume'}` };
 }

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { realpathSync } from 'node:fs';
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import {
   controls,
   etcdOf,
@@ -61,21 +61,49 @@ const run = async (script: string) => {
   return { code: status ?? 1, stdout: `${stdout}${stderr}`, stderr };
 };
 
-test.runIf(process.platform === 'linux')(
-  'a disk on which another program has a file open is not filled',
-  async () => {
+describe.runIf(process.platform === 'linux')('a disk is not filled', () => {
+  /** The folder stands in for a file system. */
+  const find = (mount: string, before: string, mounted = 'ext4 /') => {
+    const fakes = `stat() { case $2 in %m) echo ${mount} ;; *) echo "$3" ;; esac; }
+findmnt() { echo '${mounted}'; }
+for each in etcd other; do mkdir -p ${mount}/$each/member/snap; : >${mount}/$each/member/snap/db; done`;
+    return findOwnDisk({ run: (script) => run(`${fakes}; ${before}; ${script}`) }, `${mount}/etcd`);
+  };
+
+  test('if another program has a file open on it', async () => {
     using folder = temporaryFolder();
     const mount = realpathSync(folder.path);
-    // The folder stands in for a file system.
-    const stat = `stat() { case $2 in %m) echo ${mount} ;; *) echo "$3" ;; esac; }`;
-    const find = (before: string) =>
-      findOwnDisk({ run: (script) => run(`${stat}; ${before}; ${script}`) }, `${mount}/etcd`);
-    expect(await find(`mkdir ${mount}/etcd; exec 7>${mount}/etcd/db`)).toEqual({ path: mount });
-    expect(await find(`exec 7>${mount}/app.db`)).toEqual({
+    const own = `exec 7>${mount}/etcd/member/snap/db; flock 7`;
+    expect(await find(mount, own)).toEqual({ path: mount });
+    expect(await find(mount, `exec 7>${mount}/app.db`)).toEqual({
       unfit: `its data in ${mount}/etcd is on the same file system as ${mount}/app.db`,
     });
-  },
-);
+  });
+
+  test('if an etcd in another container has its database on it', async () => {
+    using folder = temporaryFolder();
+    const mount = realpathSync(folder.path);
+    const db = `${mount}/other/member/snap/db`;
+    const unseen = `find() { case $1 in /proc/*) ;; *) command find "$@" ;; esac; }`;
+    expect(await find(mount, `${unseen}; exec 7>${db}; flock 7`)).toEqual({
+      unfit: `its data in ${mount}/etcd is on the same file system as ${db}`,
+    });
+  });
+
+  test.for([
+    ['btrfs /etcd', 'btrfs, whose free space may be shared'],
+    ['zfs /', 'zfs, whose free space may be shared'],
+    ['nfs4 /', 'nfs4, whose free space may be shared'],
+    ['', 'an unknown file system, whose free space may be shared'],
+    ['xfs /etcd1', 'a file system of which only /etcd1 is mounted, so others may use it'],
+  ])('if it is mounted as `%s`', async ([mounted, what]) => {
+    using folder = temporaryFolder();
+    const mount = realpathSync(folder.path);
+    expect(await find(mount, 'true', mounted)).toEqual({
+      unfit: `its data in ${mount}/etcd is on ${what}`,
+    });
+  });
+});
 
 test('data that no volume holds is named as such', async () => {
   expect(await findOwnDisk({ run }, '/nowhere/etcd')).toEqual({
