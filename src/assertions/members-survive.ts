@@ -55,11 +55,11 @@ function withoutCrash(exits: readonly StateChange[]): Findings {
   const exited = [...new Set(exits.map(({ member }) => member))];
   return {
     gaps: exits.flatMap(({ member, t, detail = '' }) => {
-      // A regular stop ends with 0 or SIGTERM. Hosts report no code.
-      const [, code] = /^exit code (?!0:|143:)(\d+)/.exec(detail) ?? [];
-      return code === undefined
-        ? []
-        : `${member} exited with code ${code} ${atTime(t)}, and drill cannot tell whether it crashed`;
+      // A regular stop ends with 0 or SIGTERM. Static pods report no code.
+      const [, code] = /^exit code (\d+)/.exec(detail) ?? [];
+      if (code === '0' || code === '143') return [];
+      const how = code === undefined ? '' : ` with code ${code}`;
+      return `${member} exited${how} ${atTime(t)}, and drill cannot tell whether it crashed`;
     }),
     skipped:
       exited.length === 0

@@ -121,5 +121,5 @@ export function openMemberLog(
   };
 }
 
-const withoutTrace = (line?: string): string | undefined =>
+export const withoutTrace = (line?: string): string | undefined =>
   line?.replace(/,"stacktrace":"(?:[^"\\]|\\.)*"/, '');

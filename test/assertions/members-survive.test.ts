@@ -160,7 +160,7 @@ test('fails if a member of an external cluster crashes, although its host starts
     summary: 'm2 (etcd 3.7.3) crashed: tocommit(9) is out of range',
   });
   expect(after('exit code 2: panic: x').status).toBe('violated');
-  expect(after('{"level":"info","msg":"closed etcd server"}').status).toBe('not-exercised');
+  expect(after('no log').status).toBe('inconclusive');
   expect(after('exit code 137: the kernel killed it: out of memory')).toMatchObject({
     status: 'violated',
     summary: 'm2 (etcd 3.7.3) crashed: the kernel killed it: out of memory',

@@ -59,6 +59,23 @@ test.for(['partition', 'kill', 'pause', 'disk-full', 'leader-transfer', 'rolling
   },
 );
 
+describe('a member that systemd restarts', () => {
+  const on = ['--on', file, '--yes', '--without-backup'];
+  const sh = (script: string) => docker(['exec', 'staging3', 'sh', '-c', script]);
+
+  test('fails the drill if it panics once when drill starts it', async () => {
+    const once = 'if rm /run/panic; then echo panic: once; exit 2; fi; exec /usr/bin/etcd';
+    const unit = `[Service]\nRestart=always\nExecStart=\nExecStart=/bin/sh -c "${once}"`;
+    const dropIn = '/run/systemd/system/etcd.service.d';
+    await sh(`mkdir -p ${dropIn}; echo '${unit}' >${dropIn}/panic.conf; touch /run/panic`);
+    await sh('systemctl daemon-reload');
+    const { exitCode, stdout } = await onHosts('run', 'rolling-restart', '--short', ...on);
+    await sh(`rm -r ${dropIn}; systemctl daemon-reload`);
+    expect(stdout).toMatch(/staging3 .*crashed: panic: once/);
+    expect(exitCode).toBe(1);
+  });
+});
+
 describe('refuses, with a remedy,', () => {
   const refused = async (...words: string[]): Promise<string> => {
     const { exitCode, stdout, stderr } = await onHosts(...words);

@@ -1,3 +1,4 @@
+import { createInterface } from 'node:readline';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { EtcdImage } from '../../docker/engine.ts';
 import { openAdmin } from '../../etcd/admin.ts';
@@ -19,8 +20,11 @@ import { findOwnDisk } from './own-disk.ts';
 import { peerAddressOf, peerUrlOf } from './peer-address.ts';
 import { openHostShell, runOnHost } from './ssh.ts';
 import type { SurveyedMember } from './survey.ts';
+import { exitOfUnit, isAboutExit, isFatal } from './unit-exit.ts';
 
 const lookEveryMs = 500;
+/** How far apart an exit and its lines in the journal may be. */
+const loggedWithinMs = 1500;
 /** A kubelet may notice a manifest only after 20 s. */
 const startsWithinMs = 60_000;
 const stopWithinMs = 100_000;
@@ -54,7 +58,13 @@ export async function attachHost(
   };
   // Covers unplanned exits too, such as on a full disk.
   await startAgain();
-  if (unit !== undefined) await memberLog.follow(journalOf(host, unit));
+  const exitLines: { readonly t: number; readonly line: string }[] = [];
+  const onLine = (line: string): void => {
+    if (isAboutExit(line)) exitLines.push({ t: nowMs(), line });
+  };
+  const linesSince = (sinceMs: number): string[] =>
+    exitLines.filter(({ t }) => t > sinceMs).map(({ line }) => line);
+  if (unit !== undefined) await memberLog.follow(journalOf(host, unit, onLine));
   const client = openClient(target);
   const peerUrl = peerUrlOf(info);
   const address = await peerAddressOf(session, peerUrl);
@@ -63,25 +73,31 @@ export async function attachHost(
 
   let state: MemberState = 'running';
   const released = new AbortController();
-  const become = (next: MemberState, detail?: string): void => {
+  const become = (next: MemberState, detail?: string, t = nowMs()): void => {
     state = next;
-    const changed = { type: 'member.state', t: nowMs(), member: name, state: next } as const;
+    const changed = { type: 'member.state', t, member: name, state: next } as const;
     write({ ...changed, ...(detail !== undefined && { detail }) });
   };
   let pid = 0;
   const readPid = async (): Promise<number> => Number((await session.run(pidOf(etcd, pid))).stdout);
   pid = await readPid();
 
+  let exitRecorded = Promise.resolve();
+  /** Ignores lines from before etcd was last seen: they are about earlier exits. */
+  const recordExit = async (seenMs: number, endedMs: number): Promise<void> => {
+    await pause(loggedWithinMs);
+    become('exited', exitOfUnit(linesSince(seenMs - loggedWithinMs)), endedMs);
+  };
   /** Notices when etcd exits by itself, and when the host starts it again. */
   const watch = async (): Promise<void> => {
-    for (; !released.signal.aborted; await pause(lookEveryMs)) {
+    for (let seenMs = nowMs(); !released.signal.aborted; await pause(lookEveryMs)) {
       const before = state;
       const now = await readPid();
       if (state !== before) continue;
-      if (state === 'running' && now !== pid)
-        become('exited', (await memberLog.lastWords()) ?? 'no log');
+      const t = nowMs();
+      if (state === 'running' && now !== pid) await (exitRecorded = recordExit(seenMs, t));
       if (state === 'exited' && now !== 0) become('running', 'started again');
-      pid = now;
+      [pid, seenMs] = [now, t];
     }
   };
 
@@ -94,6 +110,7 @@ export async function attachHost(
     if (service === undefined) return refuse();
     await guard.hold();
     await startAgain(); // the host may have done it once already
+    await exitRecorded;
     become(next);
     pid = await readPid();
     await session.must(scriptsOf(service)[verb], stopWithinMs);
@@ -106,7 +123,9 @@ export async function attachHost(
     );
   const start = async (): Promise<void> => {
     if (service === undefined) return refuse();
+    await exitRecorded;
     become('starting');
+    const startedMs = nowMs();
     await session.must(service.start);
     const wait = {
       subject: `${name} to start`,
@@ -115,10 +134,19 @@ export async function attachHost(
     };
     await eventually(wait, async () => (pid = await readPid()) !== 0 || undefined);
     become('running');
+    // systemd may have replaced a process that crashed before it was seen.
+    if (linesSince(startedMs).some(isFatal)) {
+      become('exited', exitOfUnit(linesSince(startedMs)));
+      become('running', 'started again');
+    }
     guard.release();
   };
   const stop = (): Promise<void> => takeDown('stopped', 'stop');
   const image: EtcdImage = { reference: host, version: status.version, source: 'running cluster' };
+  undo.defer(`stop watching ${name}`, async () => {
+    released.abort();
+    await exitRecorded;
+  });
   void watch().catch(() => undefined); // the lease tells that the host cannot be reached
 
   return {
@@ -187,11 +215,12 @@ async function diskOf(
 
 /** Ends with its input, so that nothing is left on the host if drill dies. */
 const journalOf =
-  (host: string, unit: string): Output =>
+  (host: string, unit: string, onLine: (line: string) => void): Output =>
   async (stdout, stderr) => {
     const follow = `journalctl -f -n 0 -o cat -u ${unit} & cat >/dev/null; kill $!`;
     const child = runOnHost(host, `sh -c '${follow}'`);
     if (!child.stdout || !child.stderr) throw new Error('ssh has no pipes');
+    createInterface({ input: child.stdout }).on('line', onLine);
     child.stdout.pipe(stdout, { end: false });
     child.stderr.pipe(stderr, { end: false });
     child.stdout.once('close', () => child.stdin?.end());

@@ -1,0 +1,26 @@
+import { outOfMemory } from '../../record/journal/recorded-run.ts';
+import { withoutTrace } from '../member-log.ts';
+import { parseLogLine } from '../parse-log.ts';
+
+/** `systemctl show` forgets the exit code when it restarts a unit, so it is read from the journal. */
+const failed = /^\S+: [Mm]ain process exited, code=(exited|killed|dumped), status=(\d+)/;
+const stopped = /^\S+: (?:Deactivated successfully|Succeeded)\.$|^Stopped /;
+const starved = /^\S+: Failed with result 'oom-kill'/;
+
+/** Whether a line in the journal of a unit is about an exit of etcd. */
+export const isAboutExit = (line: string): boolean =>
+  isFatal(line) || [failed, stopped, starved].some((pattern) => pattern.test(line));
+
+/** How etcd exited according to these lines, in the same form as for a container: `exit code 2: panic: …`. */
+export function exitOfUnit(lines: readonly string[]): string {
+  const failure = lines.findLast((line) => failed.test(line));
+  const end = failure ?? lines.find((line) => stopped.test(line));
+  const fatal = withoutTrace(lines.find(isFatal));
+  if (end === undefined) return fatal ?? 'no log';
+  const [, how = 'exited', status = 0] = failed.exec(end) ?? [];
+  const code = Number(status) + (how === 'exited' ? 0 : 128);
+  const said = lines.some((line) => starved.test(line)) ? outOfMemory : (fatal ?? end);
+  return `exit code ${code}: ${said}`;
+}
+
+export const isFatal = (line: string): boolean => parseLogLine(line).level === 'fatal';

@@ -1,0 +1,26 @@
+import { expect, test } from 'vitest';
+import { exitOfUnit, isAboutExit } from '../../../src/cluster/attached/unit-exit.ts';
+
+const exited = (how: string) => `etcd.service: Main process exited, ${how}`;
+const killed = exited('code=killed, status=9/KILL');
+const clean = 'etcd.service: Deactivated successfully.';
+const restarted = ['Stopped etcd.service - etcd.', '{"level":"info","msg":"starting"}'];
+
+test.for([
+  [[killed], `exit code 137: ${killed}`],
+  [['panic: x', exited('code=exited, status=2/INVALIDARGUMENT')], 'exit code 2: panic: x'],
+  [[exited('code=exited, status=2/INVALIDARGUMENT'), 'panic: x'], 'exit code 2: panic: x'],
+  [
+    [killed, "etcd.service: Failed with result 'oom-kill'."],
+    'exit code 137: the kernel killed it: out of memory',
+  ],
+  [[clean], `exit code 0: ${clean}`],
+  [[clean, killed], `exit code 137: ${killed}`],
+] as const)('reads %j as %s', ([lines, detail]) => {
+  expect(exitOfUnit([...lines, ...restarted].filter(isAboutExit))).toBe(detail);
+});
+
+test('has no exit code if systemd logged none', () => {
+  expect(exitOfUnit([])).toBe('no log');
+  expect(exitOfUnit(['panic: x'])).toBe('panic: x');
+});
