@@ -40,6 +40,12 @@ async function prepare(member: Member, percent: number): Promise<PreparedFault> 
     version === 1 ? await session.must(`cat ${folder}/cpu.cfs_period_us`) : before.split(' ')[1],
   );
   const quotaUs = Math.round((percent / 100) * periodUs);
+  // Without a limit it is -1 or `max`.
+  const beforeUs = Number.parseInt(before, 10);
+  if (beforeUs > 0 && beforeUs <= quotaUs)
+    throw new FaultNotVerified(
+      `${name} is already limited to ${Math.round((100 * beforeUs) / periodUs)}% of a CPU`,
+    );
   const limited = version === 1 ? `${quotaUs}` : `${quotaUs} ${periodUs}`;
   const verifyActive = async (): Promise<void> => {
     const now = await read();
