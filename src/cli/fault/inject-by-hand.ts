@@ -23,6 +23,7 @@ import { findRun, isClusterFile } from '../find-run.ts';
 import { interruptSignal } from '../interrupt.ts';
 import { tellInjecting } from '../../run/run-cell.ts';
 import { unwind } from '../../lib/unwind.ts';
+import { awaitRecovery, healthyOf } from './await-recovery.ts';
 import type { SettledFault } from './settle-fault.ts';
 import { sleep } from '../../lib/wait.ts';
 import { advice } from '../../lib/advice.ts';
@@ -61,6 +62,7 @@ export async function injectByHand(settled: SettledFault): Promise<ExitCode> {
   };
   const owner = `h${randomBytes(3).toString('hex')}`;
   const startedAt = performance.now();
+  let hasRecovered = true;
   try {
     const context = {
       log: pino({ level: 'silent' }),
@@ -82,7 +84,13 @@ export async function injectByHand(settled: SettledFault): Promise<ExitCode> {
         });
     const fault = await build(cluster, settled);
     if (settled.dryRun) await printCommands(fault, owner);
-    else await hold(cluster, fault, settled.holdMs, AbortSignal.any([interrupt, lost.signal]));
+    else {
+      const healthy = await healthyOf(cluster.members);
+      const ends = AbortSignal.any([interrupt, lost.signal]);
+      await hold(cluster, fault, settled.holdMs, ends);
+      if (fault.undo !== 'irreversible' && !ends.aborted)
+        hasRecovered = await awaitRecovery(healthy, fault, say, interrupt);
+    }
   } catch (error) {
     if (!(error instanceof FaultNotVerified)) throw error;
     // There is no event if preparing shows that the fault cannot have an effect.
@@ -92,6 +100,7 @@ export async function injectByHand(settled: SettledFault): Promise<ExitCode> {
     await unwind(undo);
   }
   if (interrupt.aborted) return exitCode.interrupted;
+  if (!hasRecovered) return exitCode.violated;
   return lost.signal.aborted ? exitCode.inconclusive : exitCode.held;
 }
 

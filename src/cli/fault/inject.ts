@@ -14,6 +14,7 @@ export default command({
   ],
   exitCodes: {
     0: 'The fault was injected, verified and reverted',
+    1: 'The fault was reverted, but a member did not recover',
     2: 'The fault had no effect, or ended early',
     3: 'The fault could not be injected',
     4: 'The fault could not be reverted; the message says what to do',

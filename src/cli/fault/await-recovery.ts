@@ -1,0 +1,47 @@
+import type { Fault } from '../../cluster/fault.ts';
+import type { Member } from '../../cluster/member.ts';
+import { formatDuration } from '../../lib/duration.ts';
+import { nameList } from '../../lib/listed.ts';
+import { sleep } from '../../lib/wait.ts';
+
+type Checked = Pick<Member, 'name' | 'state' | 'health'>;
+
+const recoversWithinMs = 60_000;
+/** After a long cut, TCP may wait this long before it tries again. */
+const backoffMs = 120_000;
+const askEveryMs = 250;
+
+export async function healthyOf<M extends Checked>(members: readonly M[]): Promise<M[]> {
+  const healths = await Promise.all(members.map((member) => member.health()));
+  return members.filter((_, index) => healths[index]?.healthy);
+}
+
+/** Waits until the members that were healthy before a fault are healthy again, and says whether they are. */
+export async function awaitRecovery(
+  members: readonly Checked[],
+  { atTimes, parameters }: Pick<Fault, 'atTimes' | 'parameters'>,
+  say: (line: string) => void,
+  interrupt: AbortSignal,
+  withinMs = recoversWithinMs + (parameters['heal'] === 'natural' ? backoffMs : 0),
+): Promise<boolean> {
+  if (members.length === 0) return true;
+  say(`  waiting up to ${formatDuration(withinMs)} for ${nameList(members)} to be healthy`);
+  const endMs = performance.now() + withinMs;
+  for (; !interrupt.aborted; await sleep(askEveryMs, interrupt)) {
+    // etcd has to exit on a full disk, and the revert does not start it.
+    const down = members.filter(
+      ({ name, state }) => state === 'exited' && atTimes?.down?.includes(name),
+    );
+    const awaited = members.filter((member) => !down.includes(member));
+    const healths = await Promise.all(awaited.map((member) => member.health()));
+    const problems = healths.flatMap(({ healthy, reason }, index) =>
+      healthy ? [] : `${awaited[index]?.name} is unhealthy (${reason})`,
+    );
+    if (problems.length > 0 && performance.now() < endMs) continue;
+    if (down.length > 0) say(`  warning: ${nameList(down)} exited during the fault`);
+    if (problems.length > 0) say(`  not recovered: ${problems.join('; ')}`);
+    else if (awaited.length > 0) say(`  healthy: ${nameList(awaited)}`);
+    return problems.length === 0;
+  }
+  return false;
+}

@@ -1,0 +1,44 @@
+import { expect, test } from 'vitest';
+import { awaitRecovery, healthyOf } from '../../../src/cli/fault/await-recovery.ts';
+
+/** A member that is healthy from its answer number `from` on. */
+function member(name: string, from: number, state: 'running' | 'exited' = 'running') {
+  let asked = 0;
+  const health = async () => ({ healthy: ++asked >= from, reason: 'it has no leader' });
+  return { name, state, health };
+}
+
+async function after(members: ReturnType<typeof member>[], withinMs: number, down: string[] = []) {
+  const lines: string[] = [];
+  const say = (line: string) => void lines.push(line.trim());
+  const { signal } = new AbortController();
+  return [
+    await awaitRecovery(members, { atTimes: { down }, parameters: {} }, say, signal, withinMs),
+    lines.at(-1),
+  ];
+}
+
+test('waits for a member that takes a while to rejoin', async () => {
+  expect(await after([member('m1', 1), member('m2', 2)], 60_000)).toEqual([
+    true,
+    'healthy: m1 and m2',
+  ]);
+});
+
+test.for(['running', 'exited'] as const)('fails if a member is %s and unhealthy', async (state) => {
+  expect(await after([member('m1', 1), member('m2', Infinity, state)], 0)).toEqual([
+    false,
+    'not recovered: m2 is unhealthy (it has no leader)',
+  ]);
+});
+
+test('only names a member that had to exit', async () => {
+  expect(await after([member('m2', Infinity, 'exited')], 0, ['m2'])).toEqual([
+    true,
+    'warning: m2 exited during the fault',
+  ]);
+});
+
+test('expects nothing of members that were unhealthy before', async () => {
+  expect(await healthyOf([member('m1', 1), member('m2', 2)])).toMatchObject([{ name: 'm1' }]);
+});
