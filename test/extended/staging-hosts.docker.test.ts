@@ -64,10 +64,10 @@ describe('a member that systemd restarts', () => {
   const sh = (script: string) => docker(['exec', 'staging3', 'sh', '-c', script]);
 
   test('fails the drill if it panics once when drill starts it', async () => {
-    const once = 'if rm /run/panic; then echo panic: once; exit 2; fi; exec /usr/bin/etcd';
+    const once = 'if rm /var/lib/etcd/panic; then echo panic: once; exit 2; fi; exec /usr/bin/etcd';
     const unit = `[Service]\nRestart=always\nExecStart=\nExecStart=/bin/sh -c "${once}"`;
     const dropIn = '/run/systemd/system/etcd.service.d';
-    await sh(`mkdir -p ${dropIn}; echo '${unit}' >${dropIn}/panic.conf; touch /run/panic`);
+    await sh(`mkdir -p ${dropIn}; echo '${unit}' >${dropIn}/panic.conf; touch /var/lib/etcd/panic`);
     await sh('systemctl daemon-reload');
     const { exitCode, stdout } = await onHosts('run', 'rolling-restart', '--short', ...on);
     await sh(`rm -r ${dropIn}; systemctl daemon-reload`);

@@ -6,16 +6,18 @@ import { parseLogLine } from '../parse-log.ts';
 const failed = /^\S+: [Mm]ain process exited, code=(exited|killed|dumped), status=(\d+)/;
 const stopped = /^\S+: (?:Deactivated successfully|Succeeded)\.$|^Stopped /;
 const starved = /^\S+: Failed with result 'oom-kill'/;
+/** etcd 3.4 writes to the journal without a level. */
+const full = /no space left/i;
 
 /** Whether a line in the journal of a unit is about an exit of etcd. */
 export const isAboutExit = (line: string): boolean =>
-  isFatal(line) || [failed, stopped, starved].some((pattern) => pattern.test(line));
+  isFatal(line) || [failed, stopped, starved, full].some((pattern) => pattern.test(line));
 
 /** How etcd exited according to these lines, in the same form as for a container: `exit code 2: panic: …`. */
 export function exitOfUnit(lines: readonly string[]): string {
   const failure = lines.findLast((line) => failed.test(line));
   const end = failure ?? lines.find((line) => stopped.test(line));
-  const fatal = withoutTrace(lines.find(isFatal));
+  const fatal = withoutTrace(lines.find(isFatal) ?? lines.find((line) => full.test(line)));
   if (end === undefined) return fatal ?? 'no log';
   const [, how = 'exited', status = 0] = failed.exec(end) ?? [];
   const code = Number(status) + (how === 'exited' ? 0 : 128);

@@ -14,6 +14,10 @@ test.for([
     [killed, "etcd.service: Failed with result 'oom-kill'."],
     'exit code 137: the kernel killed it: out of memory',
   ],
+  [
+    ['cannot commit tx (no space left on device)', exited('code=exited, status=1/FAILURE')],
+    'exit code 1: cannot commit tx (no space left on device)',
+  ],
   [[clean], `exit code 0: ${clean}`],
   [[clean, killed], `exit code 137: ${killed}`],
 ] as const)('reads %j as %s', ([lines, detail]) => {
