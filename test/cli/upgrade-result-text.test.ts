@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { resultCode, resultText } from '../../src/cli/upgrade/result-text.ts';
+import { diagnose } from '../../src/etcd/diagnosis/diagnose.ts';
 import type { ClusterState, MemberState } from '../../src/etcd/diagnosis/state.ts';
 import { drillHere } from '../fixtures/drill.ts';
 
@@ -51,7 +52,11 @@ test.each<[string, ClusterState]>([
   ['the connections between members', facts('3.5.0', { reaches: undefined })],
   ['the flags of m1, m2 and m3', facts('3.5.0', { commandLine: undefined })],
   ['where their ports can be reached', on35({ certificates: [{ whose: peer.whose }] })],
-  ['when the authority', on35({ certificates: [{ ...peer, isSigned: false }] })],
+  [
+    'when the authority',
+    on35({ certificates: [{ ...peer, whose: 'the certificate of m1' }, peer] }),
+  ],
+  ['what has changed in etcd 3.6.99', facts('3.6.0', { version: '3.6.99' })],
   [
     'whether m1 has ever started with its peer certificate',
     on35({ certificates: [{ ...peer, isSigned: true, isForServersOnly: true }] }),
@@ -66,6 +71,7 @@ test.each<[string, ClusterState]>([
 test.each<[string, ClusterState]>([
   ['the variables and configuration files', facts('3.5.0')],
   ['whether a variable or file sets `force-new-cluster`', facts('3.5.0')],
+  ['when the authority', on35({ certificates: [peer] })],
   ['hashing more than 256 MiB', unhashed({ dbSizeBytes: 2 ** 29 })],
   ['a write after a compaction', unhashed({ notHashed: 'required revision has been compacted' })],
   [
@@ -88,6 +94,9 @@ test('is safe without a reservation if everything was read', () => {
 test('a single member needs no peer certificate', () => {
   const state = on35({ members: [member('m1')], certificates: [{ whose: peer.whose }] });
   expect(resultCode(state, '3.6.17', [])).toBe(0);
+  expect(diagnose(state, ['certificates']).passed).toMatchObject([
+    { why: 'no certificate is used' },
+  ]);
 });
 
 test('lists the reasons against a change, and the flags that the new version lacks', () => {

@@ -14,8 +14,15 @@ export const features = {
   'check for v2 data in the log': ['3.5.32'],
   /** Earlier releases of 3.5 never update a member in the database, so it has no client URLs there, either. */
   'names of added members in snapshots': ['3.3.0', '3.4.0', '3.5.20'],
+  '--v2-deprecation=write-only-skip-check': ['3.5.32', '3.6.13'],
 } as const satisfies Readonly<Record<string, readonly string[]>>;
 export type Feature = keyof typeof features;
+
+/** Flags that came with a patch release. Those that only releases with known data loss lack are left out. */
+export const flagsLackedBy = (version: string): Feature[] =>
+  (Object.keys(features) as Feature[]).filter(
+    (feature) => feature.startsWith('--') && !supports(version, feature),
+  );
 
 export function supports(version: string, feature: Feature): boolean {
   const since: readonly string[] = features[feature];

@@ -1,9 +1,12 @@
+import gt from 'semver/functions/gt.js';
 import minorOf from 'semver/functions/minor.js';
 import { nameList } from '../../lib/listed.ts';
 import { diagnose } from '../diagnosis/diagnose.ts';
 import { peerLinks } from '../diagnosis/peer-links.ts';
+import { hiddenAuthority } from '../diagnosis/rules/certificates.ts';
 import { whyUnhashable } from '../diagnosis/rules/different-data.ts';
 import type { ClusterState } from '../diagnosis/state.ts';
+import { isKnownRelease } from '../releases/releases.ts';
 import { general } from './preflight.ts';
 import { flagsUnknownTo } from './rules/removed-flags.ts';
 
@@ -15,6 +18,7 @@ export interface Unchecked {
 }
 
 export const uncheckedFacts = (state: ClusterState, to: string): Unchecked[] => [
+  ...newerReleases(state, to),
   ...flags(state, to),
   ...downgrade(state, to),
   ...diagnose(state, general).unseen.map(({ rule, what }): Unchecked => {
@@ -23,7 +27,7 @@ export const uncheckedFacts = (state: ClusterState, to: string): Unchecked[] => 
       return { what, isUsual: haveRevisions(state) && whyUnhashable(state) !== undefined };
     if (rule === 'peer-address' && hidesHeartbeats(state))
       return { what: `${what}, while members run different minor versions`, isUsual: true };
-    return { what, isUsual: false };
+    return { what, isUsual: what === hiddenAuthority };
   }),
 ];
 
@@ -41,6 +45,15 @@ const hidesHeartbeats = ({ members }: ClusterState): boolean =>
   peerLinks(members.map((member) => ({ ...member, version: '' }))).every(
     ({ state }) => state === 'connected',
   );
+
+/** A release that drill does not know may have flags and data that an older one refuses. */
+const newerReleases = ({ members }: ClusterState, to: string): Unchecked[] =>
+  [...new Set(members.map(({ version }) => version))]
+    .filter((version) => version !== '' && gt(version, to) && !isKnownRelease(version))
+    .map((version) => ({
+      what: `what has changed in etcd ${version}, which this version of drill does not know`,
+      isUsual: false,
+    }));
 
 /** etcd reports at most its command line. The rest can be checked only if the machines of the members are known. */
 function flags({ members }: ClusterState, to: string): Unchecked[] {

@@ -12,7 +12,8 @@ const soonMs = 14 * dayMs;
 export const certificates: Rule = (state) => {
   const { certificates: all, takenAt, prefixes } = state;
   if (all === undefined || takenAt === undefined) return { unseen: 'the certificates' };
-  if (all.length === 0) return { passed: 'no certificate is used' };
+  if (all.every(({ endsAt }) => !endsAt) && certificatesInUse(state).length === 0)
+    return { passed: 'no certificate is used' };
   const left = all
     .flatMap(({ whose, endsAt, isAutomatic }) =>
       endsAt === undefined
@@ -59,12 +60,13 @@ function unseenOf(state: ClusterState): string[] {
       isRenewed &&
       (has(allowedNames) || !peers.some((each) => !each.isRenewed && leadsTo(own, each.own))),
   );
+  const takesCacert = certificatesInUse(state).some(
+    ({ whose }) => !whose.startsWith(peerCertificateOf('')),
+  );
   const outdated = peers.filter(({ hasOldAuthority }) => hasOldAuthority);
   return [
     ...(unread.length > 0 ? [`${listed(unread)}: run this where their ports can be reached`] : []),
-    ...(lacksAuthority(state)
-      ? ['when the authority of the peer certificates expires: add it to the file in `--cacert`']
-      : []),
+    ...(lacksAuthority(state) ? [takesCacert ? addAuthority : hiddenAuthority] : []),
     ...(outdated.length > 0
       ? [
           `when the authority that ${nameList(outdated)} trust${outdated.length === 1 ? 's' : ''} expires: the one in \`--cacert\` is newer, and members read it only when they start`,
@@ -87,6 +89,12 @@ function unseenOf(state: ClusterState): string[] {
       : []),
   ];
 }
+
+const addAuthority =
+  'when the authority of the peer certificates expires: add it to the file in `--cacert`';
+/** drill refuses `--cacert` for client ports without TLS. */
+export const hiddenAuthority =
+  'when the authority of the peer certificates expires, which no port shows';
 
 /** A single member has no use for its peer certificate. */
 const certificatesInUse = ({ certificates: all = [], members }: ClusterState) =>

@@ -1,4 +1,5 @@
 import minorOf from 'semver/functions/minor.js';
+import { flagsLackedBy } from '../../releases/features.ts';
 import { minorVersions } from '../../releases/minor-versions.ts';
 import type { ClusterState, MemberState } from '../../diagnosis/state.ts';
 import type { Rule } from '../rule.ts';
@@ -52,6 +53,8 @@ function remedyFor(flag: string, to: string): string {
     return minorOf(to) < 5
       ? 'Remove the flag.'
       : 'Remove the flag, or replace it: most have `experimental-` before their name in the older version.';
+  if (flagsLackedBy(to).some((one) => isSame(flag, one)))
+    return 'Choose a later patch release, or remove the flag.';
   if (flag.includes('experimental'))
     return 'Remove the flag, or replace it: most keep their name without `experimental-`, and some became `--feature-gates`.';
   return /^--?enable-v2/.test(flag)
@@ -76,12 +79,16 @@ const asFlag = (name: string): string =>
 
 function isUnknownTo(version: string): (flag: string) => boolean {
   const removed = removedUpTo(minorOf(version)).flatMap(([, names]) => names);
-  return (flag) => [...removed, ...addedAfter(version)].some((one) => isSame(flag, one));
+  return (flag) =>
+    [...removed, ...addedAfter(version), ...flagsLackedBy(version)].some((one) =>
+      isSame(flag, one),
+    );
 }
 
 /** Flags with which a member of the release `from` starts, and one of `to` does not. */
 export const flagsUnknownTo = (to: string, from: string): string[] => [
   ...flagsRemovedBetween(from, to),
+  ...flagsLackedBy(to).filter((flag) => !flagsLackedBy(from).includes(flag)),
   ...(minorOf(from) > minorOf(to) ? addedAfter(to) : []),
 ];
 
