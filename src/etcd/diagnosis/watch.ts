@@ -46,10 +46,14 @@ export async function watchMember(
   const unreached = unreachedSince(first, last);
   const open = known.reaches && later && [...new Set([...known.reaches, ...later])];
   const reaches = open?.filter((id) => !unreached.includes(id));
+  const { startedAtMs, compactedAtMs, compactedRevision } = toldBy(last);
   return {
     ...known,
+    // A member forgets the time of its last compaction when it restarts.
+    ...(compactedAtMs && { compactedAtMs }),
+    ...(compactedRevision !== undefined && { compactedRevision }),
     ...(known.startedAtMs !== undefined && {
-      hasRestarted: toldBy(last).startedAtMs !== known.startedAtMs,
+      hasRestarted: startedAtMs !== known.startedAtMs,
     }),
     ...(reaches && (activity && recent ? linksBetween(recent, last, reaches) : { reaches })),
     ...(activity && {

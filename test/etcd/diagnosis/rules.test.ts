@@ -1124,8 +1124,8 @@ test('the largest prefix is not blamed for the growth', () => {
 
 test.each([
   [80, 1, 'failure'],
-  [80, 0.2, 'unseen'],
-  [2, 1, 'unseen'],
+  [80, 0.2, 'warning'],
+  [2, 1, 'warning'],
   [80, 0, 'passed'],
   // The few new keys may be the large ones.
   [2, 0.01, 'unseen'],
@@ -1966,7 +1966,8 @@ test.each<[string, Partial<MemberState>, minutes: number, ClusterState['prefixes
 });
 
 test.each([
-  [240, 64, 'unseen'],
+  [240, 64, 'warning'],
+  [32, 8, 'unseen'],
   [240, 2048, 'passed'],
   [8, 64, 'passed'],
   [-8, 64, 'passed'],
@@ -1976,7 +1977,10 @@ test.each([
     compactedAtMs: 0,
     ...doing({ grownBytes: kib * 1024 }),
   });
-  expect(rules.growth({ ...healthy, ...slowly, revision: 900 })).toHaveProperty(expected);
+  const judgement = rules.growth({ ...healthy, ...slowly, revision: 900 });
+  expect(
+    'problems' in judgement ? judgement.problems[0]?.severity : Object.keys(judgement)[0],
+  ).toBe(expected);
 });
 
 test.each([

@@ -19,6 +19,19 @@ test.each([
   expect(await watchMember({ member: 'm1', address }, 100)).toMatchObject({ hasRestarted });
 });
 
+test('tells the last compaction as of the end of the watch', async () => {
+  let compactedAt = 100;
+  await using server = createServer((_, answer) => {
+    answer.end(`etcd_debugging_mvcc_db_compaction_last ${compactedAt}\n`);
+    compactedAt = 140;
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  expect(await watchMember({ member: 'm1', address }, 100)).toMatchObject({
+    compactedAtMs: 140_000,
+  });
+});
+
 test('a missing metric is unknown, not zero', async () => {
   await using server = createServer((_, answer) => answer.end('etcd_server_has_leader 1\n'));
   await once(server.listen(0, '127.0.0.1'), 'listening');

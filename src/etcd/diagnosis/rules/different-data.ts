@@ -37,7 +37,7 @@ function whyUncompared(state: ClusterState): string {
   const refusal = state.members.find(({ notHashed }) => notHashed)?.notHashed;
   const why = state.lacksRoot
     ? 'that needs the role root'
-    : (refusal ?? 'they gave no comparable hashes');
+    : (refusal ?? 'no comparable hashes were read');
   return `because ${whyUnhashable(state) ?? why}`;
 }
 

@@ -14,6 +14,8 @@ const hourSeconds = 3600;
 const daySeconds = 86_400;
 const soonSeconds = 30 * daySeconds;
 /** Less than this may be noise: the database grows by whole pages. */
+const noiseBytes = 64 * 1024;
+/** Less than this may be a few large writes, so it is only a risk. */
 const leastBytes = 256 * 1024;
 
 /** When the database will be full, if it goes on growing as while drill watched. */
@@ -61,22 +63,26 @@ export const growth: Rule = (state) => {
     };
   const rate = `it grows by ${bytes(Math.max(0, Math.round(perSecond)))} per second`;
   const reaches = `the database of ${member.name} reaches its quota in about ${about(leftSeconds)}: ${rate}`;
+  const mayReach = `the database of ${member.name} may reach its quota in about ${about(leftSeconds)}: ${rate}`;
   // No compaction removes new keys. But clients may delete them later, and etcd does not report their share of the bytes.
-  if (isCompacted && newKeys > 0 && leftSeconds < daySeconds)
-    return leftSeconds > hourSeconds || newKeys <= 0.5 || !isReal
-      ? {
-          unseen: `whether clients go on adding keys, which may fill the database in about ${about(leftSeconds)}`,
-        }
-      : {
-          problems: [
-            {
-              severity: 'failure',
-              member: member.name,
-              why: `${reaches}, and most writes add keys, which no compaction removes`,
-              remedy: `Find the client that adds them, and delete keys you no longer need, or ${howToRaiseQuota(state)}`,
-            },
-          ],
-        };
+  if (isCompacted && newKeys > 0 && leftSeconds < daySeconds) {
+    const [isNear, isMost] = [leftSeconds <= hourSeconds, newKeys > 0.5];
+    if (!isReal || !(isNear || isMost))
+      return {
+        unseen: `whether clients go on adding keys, which may fill the database in about ${about(leftSeconds)}`,
+      };
+    const isSure = isNear && isMost;
+    return {
+      problems: [
+        {
+          severity: isSure ? 'failure' : 'warning',
+          member: member.name,
+          why: `${isSure ? reaches : mayReach}, and ${isMost ? 'most' : 'some'} writes add keys, which no compaction removes`,
+          remedy: `Find the client that adds them, and delete keys you no longer need, or ${howToRaiseQuota(state)}`,
+        },
+      ],
+    };
+  }
   // 3.4 does not tell when it compacted last.
   const unless = isKept
     ? `and compactions keep everything for ${about(retention)}`
@@ -84,7 +90,7 @@ export const growth: Rule = (state) => {
       ? 'unless it is compacted before'
       : 'and nothing is compacted';
   const isSoon = leftSeconds <= soonSeconds && !isCompacted;
-  if (isSoon && !isReal) return mayGoOn;
+  if (isSoon && grownBytes < noiseBytes) return mayGoOn;
   if (isSoon && leftSeconds > hourSeconds && 'unseen' in compactions) return compactions;
   // With the usual retention of an hour, etcd first compacts an hour after its start.
   const isYoung = (lastCompaction(state)?.quietMs ?? Infinity) < 1000 * hourSeconds;
@@ -96,9 +102,9 @@ export const growth: Rule = (state) => {
       ? []
       : [
           {
-            severity: leftSeconds < daySeconds && !isUnsure ? 'failure' : 'warning',
+            severity: leftSeconds < daySeconds && isReal && !isUnsure ? 'failure' : 'warning',
             member: member.name,
-            why: `${reaches}, ${isUnsure ? 'unless a variable or a file turns on compaction, which has not run yet' : unless}`,
+            why: `${isReal ? reaches : mayReach}, ${isUnsure ? 'unless a variable or a file turns on compaction, which has not run yet' : unless}`,
             remedy: `${howToCompact(state)}, and ${how}`,
             commands,
           },
