@@ -7,6 +7,7 @@ import { generalAssertions, kubernetesAssertions } from '../assertions/registry.
 import { survivesPowerCuts } from '../assertions/survives-power-cuts.ts';
 import type { PropertyResult } from '../checker/result.ts';
 import { messageOf } from '../lib/errors.ts';
+import type { History } from '../record/history/history.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import { type Verdict, verdict as verdictSchema } from '../record/verdict.ts';
 import { type Cell, settled } from './cells.ts';
@@ -66,13 +67,37 @@ async function judgeOne(
   run: RecordedRun,
   properties?: readonly PropertyResult[],
 ): Promise<Verdict> {
+  const { cut } = run.history;
+  const { history, wasRead } = noteReads(run.history);
   try {
     // A scenario's own check may be asynchronous: Node.js strips types without checking them.
-    const given: unknown = assertion.judge(run, properties);
+    const given: unknown = assertion.judge(
+      cut === undefined ? run : { ...run, history },
+      properties,
+    );
     const found = verdictSchema.safeParse(await given);
-    if (found.success) return shorten(excuseStalls(run, found.data));
-    throw new Error(`it returned no verdict. ${z.prettifyError(found.error)}`);
+    if (!found.success) throw new Error(`it returned no verdict. ${z.prettifyError(found.error)}`);
+    const verdict = cut !== undefined && wasRead() ? provenPart(found.data, cut) : found.data;
+    return shorten(excuseStalls(run, verdict));
   } catch (error) {
     return conclude(assertion, { gaps: [`The check itself failed: ${messageOf(error)}`] });
   }
+}
+
+function noteReads(history: History): { history: History; wasRead: () => boolean } {
+  let isRead = false;
+  const noted = <T>(records: T): T => {
+    isRead = true;
+    return records;
+  };
+  const operations = () => noted(history.operations());
+  const watchRecords = () => noted(history.watchRecords());
+  return { history: { ...history, operations, watchRecords }, wasRead: () => isRead };
+}
+
+/** The missing end of a history looks like an outage, and may hide one. Only recorded operations prove something. */
+function provenPart(verdict: Verdict, cut: string): Verdict {
+  const all = verdict.status === 'violated' ? verdict.violations : [];
+  const violations = all.filter(({ operations = [] }) => operations.length > 0);
+  return conclude({ name: verdict.assertion, title: verdict.title }, { violations, gaps: [cut] });
 }

@@ -120,3 +120,21 @@ test('adds every general check once, after those of the drill', () => {
   expect(names).toContain('watch.reliable');
   expect(new Set(names).size).toBe(names.length);
 });
+
+test('a check that reads a history without its end is inconclusive, unless an operation proves a violation', async () => {
+  const cut = 'The history is cut off.';
+  const reads = (...violations: Violation[]): Assertion => ({
+    ...holds('reads'),
+    judge: ({ history }) =>
+      conclude(holds('reads'), { held: `${[...history.operations()].length} checked`, violations }),
+  });
+  const never = { message: 'Writes never resumed' };
+  const proven = { message: 'm1 acknowledged a write', operations: [0] };
+  const checks = [holds('events'), reads(), reads(never), reads(never, proven)];
+  expect(await judge(checks, { ...run, history: { ...run.history, cut } })).toMatchObject([
+    { status: 'held' },
+    { status: 'inconclusive', summary: cut },
+    { status: 'inconclusive', summary: cut },
+    { status: 'violated', summary: proven.message, violations: [proven] },
+  ]);
+});
