@@ -26,7 +26,7 @@ const options = z.strictObject({ allowedLoss: allowedLoss.optional() });
 /**
  * Every acknowledged write is among the events that watchers saw, at the revision of its response, and the
  * last event of each key matches the final reads through every member or, before a restore, the state that
- * the next epoch starts with. A write that was refused or never sent must not appear; one of unknown
+ * the next epoch starts with, including leases and versions. A write that was refused or never sent must not appear; one of unknown
  * outcome may. Passes only if watchers cover every revision, and the last read started after the last
  * acknowledgement.
  */

@@ -523,7 +523,7 @@ describe('a second restore from a backup of the first epoch', () => {
         }),
       ).status;
     };
-    const kept = [{ ...keyValue('k', 3), createRevision: 2, version: 2 }];
+    const kept = [keyValue('k', 3)];
     expect(judged(kept, [2, 3])).toBe('held');
     expect(judged(kept, [2])).toBe('inconclusive');
     // The later deletion explains no missing key.
@@ -579,4 +579,21 @@ test.each([
   const stall = { type: 'stall', t: 62, where: 'drill', lastedMs } as const;
   const run = { events: [...events, stall], history };
   expect(excuseStalls(run, durableAllowing({ within: '10ms' })(run)).status).toBe(status);
+});
+
+test.each([
+  [{ version: 7 }, 'version 7 instead of 1'],
+  [{ createRevision: 1 }, 'create revision 1 instead of 2'],
+  [{ lease: '9' }, 'lease 9 instead of none'],
+])('durable fails if a restore changes a key to %o', (change, told) => {
+  const state = upTo4.with(0, { ...keyValue('k/2', 2), ...change });
+  const run = restoredRun({
+    start: startOf(state),
+    afterwards: [put('k/new', 5, { at: 1100 }, 'new'), finalRead([...state, newKey(5)], 5)],
+  });
+  expect(durableAllowing('after-restore')(run)).toMatchObject({
+    status: 'violated',
+    summary: expect.stringContaining(`has key "k/2" with ${told}`),
+    counts: { lost: 0 },
+  });
 });

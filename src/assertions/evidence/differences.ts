@@ -52,6 +52,29 @@ export function differences(
   return found;
 }
 
+/** Keys that kept their last write in `state`, but not their lease, version or create revision. */
+export function* alteredKeys(
+  log: EventLog,
+  state: FinalRead,
+  initial: Iterable<KeyValue> = [],
+): Generator<string> {
+  for (const [key, event] of latestEvents(log, state.revision, initial)) {
+    const kv = state.values.get(key);
+    if (event.type !== 'put' || kv?.modRevision !== event.kv.modRevision) continue;
+    for (const [field, name] of metadata) {
+      const [is = 'none', was = 'none'] = [kv[field], event.kv[field]];
+      if (is !== was)
+        yield `${state.source} has key ${JSON.stringify(key)} with ${name} ${is} instead of ${was}`;
+    }
+  }
+}
+
+const metadata = [
+  ['lease', 'lease'],
+  ['version', 'version'],
+  ['createRevision', 'create revision'],
+] as const;
+
 /** The last event of each key up to a revision. */
 export function latestEvents(
   { events }: EventLog,

@@ -3,7 +3,7 @@ import type { Operation } from '../../record/history/operation.ts';
 import type { Violation } from '../../record/verdict.ts';
 import { amount, sentenceCase } from '../../report/format.ts';
 import { describeOperation } from '../assertion.ts';
-import { differences } from './differences.ts';
+import { alteredKeys, differences } from './differences.ts';
 import { effectsOf } from './effects.ts';
 import { eventLog, type EventLog } from './event-log.ts';
 import { fateOf, type Fate } from './fate.ts';
@@ -51,6 +51,10 @@ function survey(epoch: Epoch, log: EventLog, reused: number) {
         ...differences(whole, read, { initial: epoch.start?.state(), mayBeDeleted }),
       ]),
   );
+  // Within an epoch, the history checker compares them.
+  const altered = (epoch.next === undefined ? [] : comparable).flatMap(({ read }) => [
+    ...alteredKeys(log, read, epoch.start?.state()),
+  ]);
   const tally = tallyWrites(epoch, log, reads, differing, reused);
   const appeared = appearedIn(log, tally.others, () => epoch.operations());
   return {
@@ -58,7 +62,7 @@ function survey(epoch: Epoch, log: EventLog, reused: number) {
     /** Whatever contradicts the evidence beside lost writes. */
     wrong: [
       ...appeared.failed,
-      ...[...log.contradictions, ...differing.values()].map((message) => ({
+      ...[...log.contradictions, ...differing.values(), ...altered].map((message) => ({
         message: sentenceCase(message),
       })),
     ],
