@@ -159,3 +159,28 @@ test('a transaction that changes a key twice is not blamed on etcd', () => {
   expect(judgeWith('c', 'value-3')).toBe('legal');
   expect(judgeWith('a', 'wrong')).toBe('illegal');
 });
+
+test('a lease may be written in hexadecimal', () => {
+  const leased = { kind: 'put', key: 'c', value: 'new', lease: '0x07' } as const;
+  const read = { kind: 'range', key: 'c' } as const;
+  const kvs = [{ ...keyValue('c', 5, 'new'), lease: '7' }];
+  const results = [
+    { kind: 'put', revision: 5 },
+    { kind: 'range', revision: 5, kvs, count: 1 },
+  ] as const;
+  expect(
+    judge(
+      { kind: 'txn', compare: [], success: [leased, read], failure: [] },
+      { kind: 'txn', revision: 5, succeeded: true, results },
+    ),
+  ).toBe('legal');
+});
+
+test('a watch of the empty key gets the events of the lowest key', () => {
+  const watchRecords = stream('m1', [putEvent('\0', 2)]).map((record) =>
+    record.kind === 'created' ? { ...record, request: { key: '' } } : record,
+  );
+  const operations = [put('\0', 2, { at: 0 })];
+  const results = judgeHistory({ operations, watchRecords }, ampleBudget());
+  expect(results.filter(({ state }) => state === 'illegal')).toEqual([]);
+});

@@ -83,9 +83,12 @@ export function encodeKeyValue(to: Encoder, at: number, kv: KeyValue): void {
   to.words.data[at + 5] = lease;
 }
 
-/** etcd writes a lease that is not there as 0. */
-export const leaseId = (to: Encoder, lease: string | undefined): number =>
-  lease === undefined || lease === '0' ? 0 : intern(to.leases, lease);
+/** etcd writes a lease that is not there as 0. It answers in decimal, even if a scenario wrote `0x1f`. */
+export function leaseId(to: Encoder, lease: string | undefined): number {
+  if (lease === undefined) return 0;
+  const decimal = lease.startsWith('0') ? String(BigInt(lease)) : lease;
+  return decimal === '0' ? 0 : intern(to.leases, decimal);
+}
 
 function encodeSingle(to: Encoder, request: SingleRequest, result: Result | undefined): number {
   const at = reserve(to.words, nodeWords);

@@ -169,7 +169,8 @@ function streamOf(to: Encoder, watch: WatchEncoder, record: WatchRecord): number
  */
 function askedOf(to: Encoder, request: WatchRequest, headerRevision: number) {
   const bounds = reserve(to.words, 2);
-  placeRange(to, bounds, request.key, request.end);
+  // etcd watches the lowest key instead of an empty one.
+  placeRange(to, bounds, request.key || '\0', request.end);
   const asked = request.startRevision ?? 0;
   const start = to.relative(asked === 0 ? headerRevision + 1 : asked);
   return { bounds, start, asked, prevKv: request.prevKv === true, filter: request.filter };
