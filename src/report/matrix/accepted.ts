@@ -64,12 +64,14 @@ export interface Explanation {
   readonly open: readonly string[];
   /** Names of checks that are inconclusive for another reason. */
   readonly unknown: readonly string[];
+  /** What the first failure that is left found. */
+  readonly finding: string | undefined;
 }
 
 export function explain(run: RunJson, bugs: readonly AcceptedBug[]): Explanation {
   const own = bugs.filter((bug) => concerns(bug, run));
   const found = failuresOf(run.verdicts).map((failure) => ({
-    name: failure.assertion,
+    failure,
     // Several bugs may fail the same check.
     causes: failure.violations.map(({ message }) => {
       const causes = own.filter((bug) => covers(bug, failure.assertion, message, run));
@@ -79,13 +81,19 @@ export function explain(run: RunJson, bugs: readonly AcceptedBug[]): Explanation
   const excused = found.filter(({ causes }) => causes.every(({ length }) => length > 0));
   const used = new Set(excused.flatMap(({ causes }) => causes.flat()));
   const isWhole = [...used].some((bug) => coversDrill(bug, run));
+  const left = found.filter((each) => !excused.includes(each));
+  const reasons = (run.apartFromChecks ?? run.outcome) === 'violated' ? run.reasons : [];
+  // The summary of a check is often its first violation, which may be an accepted one.
+  const findings = left.map(({ failure, causes }) =>
+    causes.some(({ length }) => length > 0)
+      ? failure.violations[causes.findIndex(({ length }) => length === 0)]?.message
+      : failure.summary,
+  );
   return {
     bugs: [...used],
     unknown: isWhole ? [] : inconclusiveIn(run),
-    open: [
-      ...found.filter((each) => !excused.includes(each)).map(({ name }) => name),
-      ...((run.apartFromChecks ?? run.outcome) === 'violated' ? run.reasons : []),
-    ],
+    open: [...left.map(({ failure }) => failure.assertion), ...reasons],
+    finding: findings[0] ?? reasons[0],
   };
 }
 

@@ -176,7 +176,7 @@ function cellOf(
     finding:
       decisive === undefined
         ? `${missing} of ${seeds.length} runs without a result`
-        : findingOf(decisive, status),
+        : findingOf(decisive, bugs),
     /** What a reader must know about the runs, e.g. that one was repeated. */
     notes: [
       ...(decisive ? excusesOf(decisive.json, bugs) : []),
@@ -258,7 +258,10 @@ export function endedWell(run: RunJson, bugs: readonly AcceptedBug[]): boolean {
 }
 
 /** Why a run did not pass, else what its first check found. */
-export function findingOf({ json }: RunResult, status: CellStatus = statusOf(json, [])): string {
+export function findingOf({ json }: RunResult, bugs: readonly AcceptedBug[] = []): string {
+  const status = statusOf(json, bugs);
+  const { finding } = explain(json, bugs);
+  if (status === 'violated' && finding !== undefined) return finding;
   const { verdicts, reasons, headline } = json;
   const [reason] = reasons;
   // What ended a run early is also why checks lack evidence, and what was not removed needs action first.

@@ -268,11 +268,21 @@ describe('an accepted bug', () => {
       'fixed in 3.7.4',
       'Not covered by the accepted bugs: converges',
     ]);
+    expect(matrix.cells[0]?.finding).toBe('converges: violated');
+  });
+
+  test('is not the finding of a check that also failed for another reason', () => {
+    const violations = [{ message: 'Known etcd bug 15247' }, { message: 'A write was lost' }];
+    const verdicts = [{ ...verdictOf('durable', 'violated'), violations }];
+    const both = resultOf(cell, { ...run().json, verdicts });
+    const { matrix } = judged([both], [1], [{ ...bug, issue: '15247' }]);
+    expect(matrix.cells[0]?.finding).toBe('A write was lost');
   });
 
   test('does not excuse a failure that no check found', () => {
     const stopped = resultOf(cell, { ...run().json, reasons: ['m1 did not start'] });
-    expect(judged([stopped], [1], [bug]).status).toBe('violated');
+    const { status, matrix } = judged([stopped], [1], [bug]);
+    expect([status, matrix.cells[0]?.finding]).toEqual(['violated', 'm1 did not start']);
   });
 
   test.each([
