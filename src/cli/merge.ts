@@ -1,11 +1,17 @@
 import { resolve } from 'node:path';
-import { DrillError } from '../lib/errors.ts';
+import { DrillError, exitCode } from '../lib/errors.ts';
 import { plannedSeeds } from '../record/plan.ts';
 import { createReporters, defaultReporters } from '../report/formats/create.ts';
-import { regressionsOf } from '../report/matrix/comparison-text.ts';
+import { isComparison, isRegression } from '../report/matrix/comparison-text.ts';
 import { matrixOf } from '../report/matrix/matrix.ts';
 import { keepFigures } from '../report/matrix/releases.ts';
-import { mayBeRunning, notCopied, notEnded, readMerged } from '../report/matrix/missing-runs.ts';
+import {
+  mayBeRunning,
+  notCopied,
+  notEnded,
+  readMerged,
+  refuseComparison,
+} from '../report/matrix/missing-runs.ts';
 import { emptyRuns, hasResults, isFolder, readPlans, readRuns } from '../report/matrix/results.ts';
 import { writeMatrix } from '../report/matrix/write.ts';
 import { acceptedBugs } from './accepted-bugs.ts';
@@ -32,7 +38,7 @@ export default command({
   exitCodes: {
     0: 'Every run passed, or failed only because of accepted bugs',
     1: 'A run or a comparison failed, or an accepted bug expired or was not found',
-    2: 'A run is inconclusive, or a folder has no results',
+    2: 'A run or a comparison is inconclusive, or a folder has no results',
     3: 'A run is missing',
     4: 'A run could not remove a fault or container',
   },
@@ -44,10 +50,12 @@ export default command({
     const context = { screen, environment: process.env };
     const reporters = reporter.length > 0 ? reporter : defaultReporters(process.env);
     createReporters(reporters, context); // rejects unknown names
+    refuseComparison(output);
     const plans = readPlans(folders);
     const found = await readRuns(folders);
     const runs = found.filter((run) => !mayBeRunning(run));
     const earlier = readMerged(folders, resolve(output));
+    const comparisons = earlier.filter(isComparison);
     const missingRuns = [
       ...found.filter(mayBeRunning).map(notEnded),
       ...notCopied(earlier, found, plannedSeeds(plans)),
@@ -62,8 +70,13 @@ export default command({
       runs,
       accepted: accepted === undefined ? undefined : acceptedBugs(accepted),
       isWhole: true,
-      regressions: earlier.flatMap(regressionsOf),
+      regressions: comparisons.flatMap(({ problems }) => problems.filter(isRegression)),
       gaps: [
+        // Older results have no `gaps`.
+        ...comparisons.flatMap(
+          ({ gaps, headline, exitCode: code }) =>
+            gaps ?? (code === exitCode.inconclusive ? headline : []),
+        ),
         ...missingRuns.map(({ reason }) => reason),
         ...folders
           .filter((folder) => !hasResults(folder))

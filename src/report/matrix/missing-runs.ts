@@ -1,8 +1,10 @@
-import { readFileSync } from 'node:fs';
-import { dirname } from 'node:path';
-import { explained } from '../../lib/errors.ts';
+import { existsSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { DrillError, explained } from '../../lib/errors.ts';
+import { parseJson } from '../../lib/parse-json.ts';
 import type { Plan, PlannedSeeds } from '../../record/plan.ts';
 import { amount } from '../format.ts';
+import { isComparison } from './comparison-text.ts';
 import { matrixJson } from './matrix-json.ts';
 import { filesIn, type RunResult } from './results.ts';
 
@@ -23,6 +25,14 @@ export const readMerged = (folders: readonly string[], output: string) =>
         (reason) => `Could not read ${path}: ${reason}`,
       ),
     );
+
+/** Only its `matrix.json` tells what a comparison found, so a merged result must not replace it. */
+export function refuseComparison(output: string): void {
+  const path = join(output, 'matrix.json');
+  const saved = matrixJson.safeParse(existsSync(path) && parseJson(readFileSync(path, 'utf8')));
+  if (saved.success && isComparison(saved.data))
+    throw new DrillError(`${output} has the result of a comparison. Choose another \`--output\`.`);
+}
 
 /** Runs that a merged result names or misses, but whose folders or plans were not copied with it. */
 export const notCopied = (

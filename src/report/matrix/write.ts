@@ -29,7 +29,8 @@ export async function writeMatrix(
     junit: ['junit.xml', () => matrixJunit(matrix)],
   };
   await mkdir(folder, { recursive: true });
-  for (const name of reporters) {
+  // `drill merge` reads what a comparison found from its JSON.
+  for (const name of new Set([...reporters, ...(matrix.comparison ? ['json'] : [])])) {
     const [file, text] = files[name] ?? [];
     if (file !== undefined && text !== undefined) await writeWhole(join(folder, file), text());
   }

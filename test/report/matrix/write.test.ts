@@ -107,23 +107,49 @@ test('a merged folder without results is not a pass', async () => {
   expect((await drill(words.toSpliced(2, 1))).exitCode).toBe(0);
 });
 
-test('a figure that got worse in a comparison fails the merged result', async () => {
+/** The folder of a comparison in which the candidate takes twice as long to elect a leader. */
+async function writeComparison(name: string, length: number, reporters = ['json']) {
   const runs = ['3.6.16', '3.7.3'].flatMap((etcd, side) =>
-    Array.from({ length: 10 }, (_, seed) => {
+    Array.from({ length }, (_, seed) => {
       const value = 1000 * (1 + side) + seed;
       const time = { name: 'election.time', label: 'e', value, unit: 'ms' } as const;
       const verdicts = [verdictOf('elects', 'held', [time])];
       return resultOf(`kill members=3 etcd=${etcd}`, { seed, verdicts });
     }),
   );
-  const place = writeShard('compared', runs);
+  const place = writeShard(name, runs);
   rmSync(join(place, 'plan.json'));
   const comparison = comparisonOf(runs, '3.6.16', '3.7.3');
   const matrix = matrixOf({ planned: new Map(), runs, isWhole: true, comparison });
-  await writeMatrix(matrix, place, ['json'], { screen: recordingScreen().screen, environment: {} });
-  const { exitCode, stdout } = await drill(['merge', place, '--output', join(folder, 'worse')]);
-  expect(stdout).toContain('Time to elect a leader got worse in kill members=3');
-  expect(exitCode).toBe(1);
+  await writeMatrix(matrix, place, reporters, {
+    screen: recordingScreen().screen,
+    environment: {},
+  });
+  return place;
+}
+
+test.each(['json', 'junit'])(
+  'a figure that got worse in a comparison with the report %s fails the merged result',
+  async (reporter) => {
+    const place = await writeComparison(`compared-${reporter}`, 10, [reporter]);
+    const { exitCode, stdout } = await drill(['merge', place, '--output', join(folder, 'worse')]);
+    expect(stdout).toContain('Time to elect a leader got worse in kill members=3');
+    expect(exitCode).toBe(1);
+  },
+);
+
+test('a comparison without enough runs makes the merged result inconclusive', async () => {
+  const place = await writeComparison('few', 2);
+  const { exitCode, stdout } = await drill(['merge', place, '--output', join(folder, 'open')]);
+  expect(stdout).toContain('not enough runs');
+  expect(exitCode).toBe(2);
+});
+
+test('a merged result does not replace the result of a comparison', async () => {
+  const place = await writeComparison('replaced', 10);
+  const { exitCode, stderr } = await drill(['merge', place, '--output', place]);
+  expect(stderr).toContain('has the result of a comparison');
+  expect(exitCode).toBe(3);
 });
 
 test('one page shows 200 runs in less than 5 MB', async () => {
