@@ -119,7 +119,9 @@ function mustFire(rule: Rule, one: RuleTest, all: readonly RuleTest[]): RuleResu
   const slackMs = test.steps ? soonMs : recordedWithinMs;
   if (usual.startMs < wrong.startMs - slackMs && !stalled(one, usual.startMs, rule))
     return [withoutForeign(rule, one) ?? { state: 'wrong', text: `fired before ${test.after}` }];
-  if (test.lasts !== undefined && usual.startMs > wrong.endMs + soonMs)
+  // Unless it was pending during the fault, it may react to the recovery.
+  const lateMs = wasActive(one, 'hosts', wrong, 0) ? soonMs : 0;
+  if (test.lasts !== undefined && usual.startMs > wrong.endMs + lateMs)
     return [
       {
         state: 'open',
@@ -208,10 +210,15 @@ function judgeSilence(rule: Rule, one: RuleTest, wrong: During): RuleResult {
 /** The neighbour is healthy, so its alerts have nothing to do with the fault. */
 const isOwn = ({ labels }: AlertSpan): boolean => labels['cluster'] !== neighbour;
 
-const wasActive = ({ activity }: RuleTest, setup: Setup, wrong: During): boolean =>
+const wasActive = (
+  { activity }: RuleTest,
+  setup: Setup,
+  wrong: During,
+  slackMs = soonMs,
+): boolean =>
   activity
     .flatMap((each) => (each.setup === setup ? each.spans.filter(isOwn) : []))
-    .some(({ startMs, endMs }) => startMs < wrong.endMs + soonMs && endMs > wrong.startMs);
+    .some(({ startMs, endMs }) => startMs < wrong.endMs + slackMs && endMs > wrong.startMs);
 
 /** Between the first sign of a fault and its record in the journal. */
 const recordedWithinMs = 10_000;

@@ -122,6 +122,17 @@ describe('a rule', () => {
     });
   });
 
+  test('that fires when the member is back is not decided, unless it was pending', () => {
+    const spans = [firing(11 * minute + 20_000, 13 * minute)];
+    expect(worst(down, tested('member-down', down, spans), ...silentTests(down))).toMatchObject({
+      state: 'open',
+      text: 'silent while one of three members was down, but fired 20 s after its end',
+    });
+    const pending = { ...firing(10 * minute, 11 * minute + 20_000), state: 'pending' } as const;
+    const slow = tested('member-down', down, [pending, ...spans]);
+    expect(worst(down, slow, ...silentTests(down))?.state).toBe('right');
+  });
+
   test('that could not fire because the fault was too short is not decided', () => {
     const wrong = { startMs: minute, endMs: 1.5 * minute };
     expect(worst(down, tested('member-down', down, [], { wrong }))?.state).toBe('open');
