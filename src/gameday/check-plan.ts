@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { openSnapshot } from '../backup/snapshot/open-snapshot.ts';
 import { needsRoot } from '../backup/take/acknowledged.ts';
 import { oldestBackupMs } from '../backup/take/newest-backup.ts';
-import { backupsIn, type KeptBackup } from '../backup/take/rotate.ts';
+import type { KeptBackup } from '../backup/take/rotate.ts';
 import {
   requireExternal,
   requireHealthy,
@@ -15,6 +15,7 @@ import { readHealth } from '../cluster/health.ts';
 import { openClient } from '../etcd/client.ts';
 import type { Login } from '../etcd/diagnosis/commands.ts';
 import { readCluster } from '../etcd/diagnosis/read-cluster.ts';
+import type { ClusterState } from '../etcd/diagnosis/state.ts';
 import { neverStarted } from '../etcd/find-members.ts';
 import { faultNamed } from '../faults/registry.ts';
 import { durationMs, formatDuration } from '../lib/duration.ts';
@@ -22,7 +23,7 @@ import { messageOf } from '../lib/errors.ts';
 import { type Reading, read } from './conditions.ts';
 import { silence } from './expect-alert.ts';
 import { startHeartbeat } from './heartbeat.ts';
-import { backupToRehearse, identityOf, noBackupIn } from './perform-stage.ts';
+import { identityOf, requireNewest } from './perform-stage.ts';
 import { conditionTitle, type Plan, type Stage, stageTitle } from './plan.ts';
 import type { Fields } from './read-plan.ts';
 import { problemWith, settleDrill, waitsOf } from './settle-stage.ts';
@@ -36,6 +37,8 @@ export interface Precondition {
   readonly problem?: string | undefined;
 }
 
+type Access = Pick<ClusterState, 'hasAuth' | 'lacksRoot'>;
+
 /** Estimates of everything besides waiting, in ms. */
 const aroundMs = { drill: 20_000, fault: 10_000, backup: 10_000, rehearse: 60_000 };
 
@@ -48,12 +51,12 @@ export async function checkPlan(
 ): Promise<Precondition[]> {
   const absent = (members[0]?.listed ?? []).filter((each) => neverStarted(each) && !each.isLearner);
   const voters: Voters = {
-    members: members.map(({ name, info }) => ({ name, isLearner: info.isLearner })),
+    members: members.map(({ name, info, lacks }) => ({ name, isLearner: info.isLearner, lacks })),
     absent: absent.length,
     electionMs,
   };
   const { state } = await readCluster(members.map(({ target }) => target));
-  const stages = await checkStages(plan, voters, members, state.hasAuth === true, (stage) =>
+  const stages = await checkStages(plan, voters, members, state, (stage) =>
     possibleProblem(stage, members, state.lacksRoot === true),
   );
   const health = plan.stages.some(({ drill, fault }) => drill ?? fault)
@@ -81,12 +84,13 @@ export async function checkOwnCluster(plan: Plan, size: number): Promise<Precond
   const members = Array.from({ length: size }, (_, index) => ({
     name: `m${index + 1}`,
     isLearner: false,
+    lacks: {},
   }));
   const { hypothesis, stopConditions, stages } = plan;
   const asked = (conditions: Plan['hypothesis']): Plan['hypothesis'] =>
     conditions.filter(({ check }) => check === undefined);
   return [
-    ...(await checkStages(plan, { members, absent: 0 }, [], false, async () => undefined)),
+    ...(await checkStages(plan, { members, absent: 0 }, [], {}, async () => undefined)),
     ...(await checkConditions(
       { hypothesis: asked(hypothesis), stopConditions: asked(stopConditions), stages },
       (condition) => read(condition, () => []),
@@ -98,7 +102,7 @@ const checkStages = (
   { stages }: Plan,
   voters: Voters,
   running: readonly SurveyedMember[],
-  hasAuth: boolean,
+  access: Access,
   problemOf: (stage: Stage) => Promise<string | undefined>,
 ): Promise<Precondition[]> =>
   Promise.all(
@@ -109,7 +113,7 @@ const checkStages = (
         (await problemOf(stage)) ??
         (await problemOfStrike(stage, voters)) ??
         folderProblem(stage) ??
-        (await backupProblem(stage, stages.slice(0, index), running, hasAuth)),
+        (await backupProblem(stage, stages.slice(0, index), running, access)),
     })),
   );
 
@@ -150,24 +154,25 @@ async function backupProblem(
   { rehearse }: Stage,
   earlier: readonly Stage[],
   running: readonly SurveyedMember[],
-  hasAuth: boolean,
+  access: Access,
 ): Promise<string | undefined> {
   if (rehearse === undefined) return undefined;
-  if (earlier.some(({ backup }) => backup === rehearse)) return lockedOut(hasAuth, running);
-  const backups = await backupsIn(rehearse).catch(() => []);
-  const found = await backupToRehearse(backups, identityOf(running), running.length === 0);
-  if (found === undefined)
-    return `${noBackupIn(rehearse)} Take one, or let an earlier stage do it.`;
-  return openSnapshot(found.path).then(
-    ({ authEnabled }) => lockedOut(authEnabled, running),
-    messageOf,
-  );
+  if (earlier.some(({ backup }) => backup === rehearse)) return lockedOut(access, running);
+  return requireNewest(rehearse, identityOf(running), running.length === 0)
+    .then(({ path }) => openSnapshot(path))
+    .then(({ authEnabled }) => lockedOut({ ...access, hasAuth: authEnabled }, running), messageOf);
 }
 
-/** A restored cluster has the users of its backup, but accepts none of their certificates. */
-const lockedOut = (hasAuth: boolean, [member]: readonly SurveyedMember[]): string | undefined =>
-  hasAuth && member?.target.credentials === undefined
-    ? 'The backup has authentication on, so the rehearsal needs a password. Name a user who may read every key with `user` in the cluster file, and set DRILL_PASSWORD.'
+/**
+ * A restored cluster has the users of its backup, but accepts none of their certificates. Only root may compare its
+ * members. Exported for its test.
+ */
+export const lockedOut = (
+  { hasAuth, lacksRoot }: Access,
+  [member]: readonly SurveyedMember[],
+): string | undefined =>
+  hasAuth === true && (lacksRoot || member?.target.credentials === undefined)
+    ? 'The backup has authentication on, so the rehearsal needs a password and a user with the role root. Name one with `user` in the cluster file, and set DRILL_PASSWORD.'
     : undefined;
 
 /** Why drill cannot run a stage on these members. */

@@ -1,12 +1,17 @@
 import { accessSync, constants } from 'node:fs';
 import { basename, join, relative } from 'node:path';
-import { type Identity, newestBackup, newestOf } from '../backup/take/newest-backup.ts';
+import {
+  type Identity,
+  newestBackup,
+  newestOf,
+  oldestBackupMs,
+} from '../backup/take/newest-backup.ts';
 import { backupsIn, type KeptBackup, withoutManifest } from '../backup/take/rotate.ts';
 import { type IdentifiedMember, identifyMembers } from '../cluster/attached/identify-members.ts';
 import { readHealth } from '../cluster/health.ts';
 import { openClient } from '../etcd/client.ts';
-import { durationMs, durationText } from '../lib/duration.ts';
-import { exitCode, messageOf } from '../lib/errors.ts';
+import { durationMs, durationText, formatDuration } from '../lib/duration.ts';
+import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
 import { retryWithin } from '../lib/wait.ts';
 import { sentenceCase } from '../report/format.ts';
 import { type CellEnd, runCell } from '../run/run-cell.ts';
@@ -41,8 +46,13 @@ export async function performStage(
   place: Place,
   stop: AbortSignal,
 ): Promise<StageEnd> {
-  const words = await wordsOf(stage, place);
-  if (typeof words === 'string') return { state: 'failed', result: words };
+  let words: string[];
+  try {
+    words = await wordsOf(stage, place);
+  } catch (error) {
+    if (!(error instanceof DrillError)) throw error;
+    return { state: stageState(error.code, stop.aborted), result: error.message };
+  }
   let injectedMs: number | undefined;
   const end = await runCell(words, process.env, stop, () => (injectedMs ??= place.nowMs()));
   const injected = injectedMs === undefined ? {} : { injectedMs };
@@ -97,8 +107,8 @@ async function isDamaged(backup: string, stop: AbortSignal): Promise<boolean> {
   return code === exitCode.violated || code === exitCode.couldNotRun;
 }
 
-/** The arguments of `drill`, or why there are none. Exported for its test. */
-export async function wordsOf(stage: Stage, place: Place): Promise<string[] | string> {
+/** The arguments of `drill`; throws if there is no backup to rehearse. Exported for its test. */
+export async function wordsOf(stage: Stage, place: Place): Promise<string[]> {
   const { cluster, isOwn, folder } = place;
   const { drill, fault, target = 'leader', backup, rehearse, exercise, set = {} } = stage;
   const sets = (settings: readonly string[]): string[] =>
@@ -123,15 +133,12 @@ export async function wordsOf(stage: Stage, place: Place): Promise<string[] | st
   if (exercise !== undefined)
     return ['train', exercise, '--without-shell', '--for', lengthOf(stage, '30m'), ...output];
   if (backup !== undefined) return ['backup', '--on', cluster, '--to', backup];
-  const backups = await backupsIn(rehearse ?? '').catch(() => []);
-  const found = await backupToRehearse(backups, place, isOwn);
-  if (found === undefined) return noBackupIn(rehearse);
-  for (const { path } of newerDamaged(backups, found))
-    place.note(`${path} is newer than the backup that was rehearsed, but incomplete.`);
-  // Names begin with the time.
-  for (const path of await withoutManifest(rehearse ?? '', backups))
-    if (path > found.path)
-      place.note(`${path} is newer than the backup that was rehearsed, but has no valid manifest.`);
+  const found = await requireNewest(rehearse ?? '', place, isOwn);
+  const ageMs = Date.now() - Date.parse(found.manifest.takenAt);
+  if (ageMs > oldestBackupMs)
+    place.note(
+      `The newest backup, ${found.path}, is ${formatDuration(ageMs)} old. Check that backups are still taken.`,
+    );
   // The restored cluster has the same users; the password is in DRILL_PASSWORD.
   const { user, quotaBytes } = place;
   const login = user === undefined ? [] : [`--user=${user}`];
@@ -142,8 +149,40 @@ export async function wordsOf(stage: Stage, place: Place): Promise<string[] | st
   return ['rehearse', found.path, ...login, ...quota, ...output];
 }
 
-export const noBackupIn = (folder = ''): string =>
-  `There is no complete backup of this cluster in ${folder}.`;
+/** The newest backup of the cluster in a folder. Throws if it is unusable, because an older one says nothing about it. */
+export async function requireNewest(
+  folder: string,
+  cluster: Identity,
+  isOwn: boolean,
+): Promise<KeptBackup> {
+  const backups = await backupsIn(folder).catch(() => []);
+  const found = await backupToRehearse(backups, cluster, isOwn);
+  if (found === undefined)
+    throw new DrillError(
+      `There is no complete backup of this cluster in ${folder}. Take one, or let an earlier stage do it.`,
+      exitCode.violated,
+    );
+  const { clusterId, takenAt } = found.manifest;
+  const damaged = backups.find(
+    ({ isComplete, manifest }) =>
+      !isComplete &&
+      manifest.clusterId === clusterId &&
+      Date.parse(manifest.takenAt) > Date.parse(takenAt),
+  );
+  if (damaged)
+    throw new DrillError(
+      `The backup ${damaged.path} is incomplete or missing, and no newer one is complete. Take a new one.`,
+      exitCode.violated,
+    );
+  // Names begin with the time.
+  const unknown = (await withoutManifest(folder, backups)).find((path) => path > found.path);
+  if (unknown !== undefined)
+    throw new DrillError(
+      `${unknown} has no valid manifest, and may be the newest backup of this cluster. Take a new one, or move this file away.`,
+      exitCode.inconclusive,
+    );
+  return found;
+}
 
 /** What tells which backups are of a cluster; without members, none is. */
 export const identityOf = (
@@ -166,17 +205,6 @@ export const backupToRehearse = async (
   nowMs = Date.now(),
 ): Promise<KeptBackup | undefined> =>
   (await newestOf(backups, cluster, nowMs)) ?? (isOwn ? newestBackup(backups, nowMs) : undefined);
-
-export const newerDamaged = (
-  backups: readonly KeptBackup[],
-  { manifest: { clusterId, takenAt } }: KeptBackup,
-): KeptBackup[] =>
-  backups.filter(
-    ({ isComplete, manifest }) =>
-      !isComplete &&
-      manifest.clusterId === clusterId &&
-      Date.parse(manifest.takenAt) > Date.parse(takenAt),
-  );
 
 const lengthOf = ({ for: length }: Stage, otherwise: string): string =>
   durationText(durationMs(length ?? otherwise));

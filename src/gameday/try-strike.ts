@@ -1,4 +1,6 @@
 import type { Cluster } from '../cluster/cluster.ts';
+import { requirePossible } from '../cluster/attached/guard-faults.ts';
+import type { Lacks } from '../cluster/attached/limits.ts';
 import { keepsQuorum } from '../cluster/attached/quorum-guard.ts';
 import type { Fault } from '../cluster/fault.ts';
 import type { Member } from '../cluster/member.ts';
@@ -12,7 +14,11 @@ import { type SettledDrill, settleDrill } from './settle-stage.ts';
 
 /** The members that run, and the number of voters that have never started. */
 export interface Voters {
-  readonly members: readonly { readonly name: string; readonly isLearner: boolean }[];
+  readonly members: readonly {
+    readonly name: string;
+    readonly isLearner: boolean;
+    readonly lacks: Lacks;
+  }[];
   readonly absent: number;
   /** Default: that of etcd. */
   readonly electionMs?: number;
@@ -36,6 +42,12 @@ export async function problemOfStrike(
     for (const leader of voters)
       for (const random of [first, last]) {
         const faults = await build(strike, standIns(members, leader), random);
+        // What a fault needs may depend on its parameters. Drills declare it.
+        for (const each of fault === undefined ? [] : faults)
+          requirePossible(
+            each,
+            members.filter(({ name }) => each.targets.some((one) => one.name === name)),
+          );
         const reaches = [{ down: missing }, ...faults.map((each) => each.atTimes ?? each)];
         if (!keepsQuorum([...voters, ...missing], reaches, electionMs))
           return 'It takes the quorum away: nobody could write. Choose fewer members.';

@@ -2,6 +2,7 @@ import { drawSequence } from '../chaos/draw.ts';
 import { earlierCombinations, keepSequence } from '../chaos/earlier-runs.ts';
 import { performSequence } from '../chaos/perform.ts';
 import { possibleOn, repertoire } from '../chaos/repertoire.ts';
+import { faultNamed } from '../faults/registry.ts';
 import { DrillError } from '../lib/errors.ts';
 import { namesIn, someOf } from '../lib/parameters.ts';
 import {
@@ -23,7 +24,11 @@ export default scenario(
       'Break the cluster at random, and look after it meanwhile: faults and operations that overlap or follow closely.',
     teaches:
       'Drills break what their authors had in mind, but bugs live in combinations: a member catches up from a snapshot while another defragments and the leader is paused. `drill shrink` reduces a failed run to the few actions that it takes.',
-    external: [partition, pause],
+    external({ actions }) {
+      if (actions === 'all') return [partition, pause];
+      const names = chosen(actions, possibleOn({ isShared: true, members: [] }));
+      return names.map((name) => ({ kind: faultNamed(name) }));
+    },
     keepsData: true,
     matrix: { members: [3, 5] },
     parameters: {
@@ -51,16 +56,9 @@ export default scenario(
   },
   async (stage) => {
     const { cluster, random, parameters } = stage;
-    const asked = namesIn(parameters.actions, Object.keys(repertoire));
-    const possible = possibleOn(cluster).filter((name) => asked.includes(name));
-    const left = asked.filter((name) => !possible.includes(name));
-    if (parameters.actions === 'all' ? possible.length === 0 : left.length > 0)
-      throw new DrillError(
-        `Not possible on this cluster: ${left.join(', ')}. Choose other actions.`,
-      );
     const sequence = drawSequence({
       random,
-      possible,
+      possible: chosen(parameters.actions, possibleOn(cluster)),
       members: cluster.members.length,
       lastsMs: parameters.lasts,
       together: cluster.isShared ? 1 : parameters.together,
@@ -73,3 +71,12 @@ export default scenario(
       await cluster.inject(kill([last]), { untilEnd: true });
   },
 );
+
+/** Throws if an action that was named is not possible, or if none is. */
+function chosen(actions: string, possible: readonly string[]): string[] {
+  const asked = namesIn(actions, Object.keys(repertoire));
+  const left = asked.filter((name) => !possible.includes(name));
+  if (actions === 'all' ? possible.length === 0 : left.length > 0)
+    throw new DrillError(`Not possible on this cluster: ${left.join(', ')}. Choose other actions.`);
+  return possible.filter((name) => asked.includes(name));
+}

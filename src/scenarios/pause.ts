@@ -17,7 +17,7 @@ export default scenario(
       'Freeze members. The other members keep serving, and a leader that wakes up must not serve stale data.',
     teaches:
       'Freezing a process closes no connection: the kernel keeps acknowledging packets, so only missing heartbeats reveal it. A frozen leader is replaced as fast as a dead one. When it wakes up it still believes it leads, and must hear from a majority before it answers. etcd 3.5.16 and later may still revoke leases that were kept alive meanwhile: the check then fails and names the known bug, #15247.',
-    external: [pause],
+    external: ({ means }) => [{ kind: pause([], { means }) }],
     elects: true,
     matrix: { members: [3, 5, 7] },
     parameters: {

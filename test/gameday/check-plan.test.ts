@@ -2,12 +2,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { KeptBackup } from '../../src/backup/take/rotate.ts';
+import { type Lacks, lacksOfHost } from '../../src/cluster/attached/limits.ts';
+import type { HostEtcd } from '../../src/cluster/attached/host-etcd.ts';
 import { identifyMembers } from '../../src/cluster/attached/identify-members.ts';
 import {
   backupNeededAtMs,
   checkOwnCluster,
   checkPlan,
   expiryProblem,
+  lockedOut,
 } from '../../src/gameday/check-plan.ts';
 import { planSchema, type Stage } from '../../src/gameday/plan.ts';
 import { type FakeMember, startFakeMembers } from '../fixtures/fake-members.ts';
@@ -46,11 +49,15 @@ test('the folder of a backup must be writable, but need not exist', async () => 
   expect(belowFile?.problem).toContain('Cannot write to');
 });
 
-/** What `check` objects to, on members of which drill knows only the client ports. */
-async function problemsOn(fakes: readonly FakeMember[], ...stages: Stage[]): Promise<string[]> {
+/** What `check` objects to, on members with these limits. */
+async function problemsOn(
+  fakes: readonly FakeMember[],
+  stages: Stage[],
+  lacks: Lacks = { access: 'no access' },
+): Promise<string[]> {
   await using cluster = await startFakeMembers(fakes);
   const found = await identifyMembers(cluster.at(1, 2, 3).map((target) => ({ target })));
-  const members = found.map((each) => ({ ...each, runsAs: '', lacks: { access: 'no access' } }));
+  const members = found.map((each) => ({ ...each, runsAs: '', lacks }));
   const points = await checkPlan({ ...planOf(...stages), hypothesis: [] }, members, {}, 1000);
   return points.flatMap(({ problem }) => problem ?? []);
 }
@@ -72,7 +79,37 @@ test.concurrent.for<[string, FakeMember, FakeMember, Stage[]]>([
   { timeout: 60_000 },
   async ([problem, first, last, stages], context) => {
     context
-      .expect(await problemsOn([first, first, last], ...stages))
+      .expect(await problemsOn([first, first, last], stages))
       .toEqual(problem === '' ? [] : [expect.stringContaining(problem)]);
   },
 );
+
+test('a rehearsal needs the role root, which compares the restored members', () => {
+  const members = [{ target: { credentials: { user: 'reader' } } }] as never;
+  expect(lockedOut({ hasAuth: true }, members)).toBeUndefined();
+  expect(lockedOut({ hasAuth: false, lacksRoot: true }, members)).toBeUndefined();
+  expect(lockedOut({ hasAuth: true, lacksRoot: true }, members)).toContain('the role root');
+});
+
+const host = lacksOfHost({
+  unit: 'etcd.service',
+  manifests: [],
+  missing: ['iptables'],
+  processName: 'etcd',
+} as unknown as HostEtcd);
+const freezer = { means: 'freezer' };
+
+test.concurrent.for<[Stage, Lacks, string]>([
+  [{ drill: 'pause' }, host, ''],
+  [{ drill: 'pause', set: freezer }, host, 'cgroup freezer'],
+  [{ fault: 'pause', set: freezer }, host, 'cgroup freezer'],
+  [{ drill: 'pause', set: freezer }, {}, ''],
+  [{ fault: 'pause', set: freezer }, {}, ''],
+  [{ drill: 'chaos', set: { actions: 'delay,pause' } }, host, ''],
+  [{ drill: 'chaos', set: { actions: 'partition,delay,loss,pause' } }, {}, ''],
+  [{ drill: 'chaos', set: { actions: 'delay' } }, { tc: 'no tc' }, 'delay is not possible'],
+])('%j with the limits %j', { timeout: 60_000 }, async ([stage, lacks, problem], context) => {
+  context
+    .expect(await problemsOn([{}, {}, {}], [stage], lacks))
+    .toEqual(problem === '' ? [] : [expect.stringContaining(problem)]);
+});

@@ -42,6 +42,11 @@ test.for([
     ['drill'],
     'cannot be combined',
   ],
+  [
+    { drill: 'chaos', set: { actions: 'pause,defragment,cpu-quota' } },
+    ['drill'],
+    'cluster: defragment, cpu-quota',
+  ],
   [{ fault: 'kil' }, ['fault'], 'did you mean `kill`'],
   [{ fault: 'bit-flip' }, ['fault'], 'is not supported'],
   [{ fault: 'delay', set: { dely: '1ms' } }, ['set', 'dely'], 'Did you mean `delay`'],
@@ -137,8 +142,12 @@ test('a rehearsal needs a backup, which an earlier stage may take', async () => 
 /** Voters m1, m2 and so on, and a learner. */
 const cluster = (voters: number, absent = 0): Voters => ({
   members: [
-    ...Array.from({ length: voters }, (_, index) => ({ name: `m${index + 1}`, isLearner: false })),
-    { name: 'l1', isLearner: true },
+    ...Array.from({ length: voters }, (_, index) => ({
+      name: `m${index + 1}`,
+      isLearner: false,
+      lacks: {},
+    })),
+    { name: 'l1', isLearner: true, lacks: {} },
   ],
   absent,
 });

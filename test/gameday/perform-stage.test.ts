@@ -1,5 +1,5 @@
-import { truncateSync, writeFileSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { openSnapshot } from '../../src/backup/snapshot/open-snapshot.ts';
 import type { KeptBackup } from '../../src/backup/take/rotate.ts';
@@ -8,7 +8,6 @@ import {
   afterFault,
   backupToRehearse,
   foundDifference,
-  newerDamaged,
   performStage,
   type Place,
   resultOf,
@@ -19,7 +18,7 @@ import { removePractice } from '../../src/gameday/practice-cluster.ts';
 import { durationMs } from '../../src/lib/duration.ts';
 import { startFakeMembers } from '../fixtures/fake-members.ts';
 import { manifest } from '../fixtures/rehearsal.ts';
-import { goldenSnapshot, temporaryFolder } from '../fixtures/snapshots.ts';
+import { goldenSnapshot, temporaryFolder, written } from '../fixtures/snapshots.ts';
 
 const backup = (clusterId: string, day: number, isComplete = true): KeptBackup => ({
   path: `${clusterId}-${day}`,
@@ -45,8 +44,6 @@ test('rehearses the newest complete backup of this cluster', async () => {
   const own = { clusterId: 'own', revision: 700, askedMs: nowMs, targets: [] };
   expect((await backupToRehearse(backups, own, false, nowMs))?.path).toBe('own-2');
   expect((await backupToRehearse(backups, own, true, nowMs))?.path).toBe('own-2');
-  expect(newerDamaged(backups, backup('own', 2)).map(({ path }) => path)).toEqual(['own-3']);
-  expect(newerDamaged(backups, backup('own', 4))).toEqual([]);
   const third = { ...own, clusterId: 'third' };
   expect(await backupToRehearse(backups, third, false, nowMs)).toBeUndefined();
   expect((await backupToRehearse(backups, third, true, nowMs))?.path).toBe('other-4');
@@ -156,19 +153,41 @@ test.for([{ clusterId: 8 }, {}])(
   },
 );
 
-test('a rehearsal names newer backups whose manifest is empty or missing', async () => {
+/** An empty backup of the `day` in January 2026. */
+function keep(folder: string, day: number, sizeBytes = 0, clusterId = 'own'): string {
+  const file = `etcd-2026010${day}T000000000Z-r1.db`;
+  const own = { file, clusterId, revision: 1, sizeBytes, takenAt: `2026-01-0${day}T00:00:00Z` };
+  writeFileSync(join(folder, `${file}.json`), JSON.stringify({ ...manifest, ...own }));
+  return written(folder, '', file);
+}
+
+test.for<[string, string, (folder: string) => unknown]>([
+  ['failed', 'is incomplete', (folder) => keep(folder, 3, 4096)],
+  ['failed', 'is incomplete', (folder) => rmSync(keep(folder, 3))],
+  ['inconclusive', 'has no valid manifest', (folder) => rmSync(`${keep(folder, 3)}.json`)],
+  ['inconclusive', 'has no valid manifest', (folder) => truncateSync(`${keep(folder, 3)}.json`)],
+])('a rehearsal is %s if the newest backup %s', async ([state, why, damage]) => {
   using folder = temporaryFolder();
-  const pathOf = (day: number) => join(folder.path, `etcd-2026010${day}T000000000Z-r1.db`);
-  for (const day of [1, 2, 3, 4]) writeFileSync(pathOf(day), '');
-  const own = { file: basename(pathOf(2)), clusterId: 'own', revision: 1, sizeBytes: 0 };
-  const takenAt = '2026-01-02T00:00:00Z';
-  writeFileSync(`${pathOf(2)}.json`, JSON.stringify({ ...manifest, ...own, takenAt }));
-  writeFileSync(`${pathOf(3)}.json`, '');
+  withoutDocker(folder.path);
+  keep(folder.path, 2);
+  damage(folder.path);
+  const { signal } = new AbortController();
+  expect(await performStage({ rehearse: folder.path }, placeIn(folder.path), signal)).toEqual({
+    state,
+    result: expect.stringMatching(`20260103.*${why}`) as string,
+  });
+});
+
+test('older damage and other clusters do not matter, but the age of the backup does', async () => {
+  using folder = temporaryFolder();
+  keep(folder.path, 1, 4096);
+  rmSync(`${keep(folder.path, 2)}.json`);
+  const path = keep(folder.path, 3);
+  keep(folder.path, 4, 4096, 'other');
   const notices: string[] = [];
   const place = { ...placeIn(folder.path), note: (text: string) => void notices.push(text) };
-  expect(await wordsOf({ rehearse: folder.path }, place)).toContain(pathOf(2));
-  const named = notices.map((text) => text.replace(/ is newer.*/, ''));
-  expect(named.toSorted()).toEqual([3, 4].map(pathOf));
+  expect(await wordsOf({ rehearse: folder.path }, place)).toContain(path);
+  expect(notices).toEqual([expect.stringMatching(/20260103.* is \d.* old/)]);
 });
 
 function withoutDocker(folder: string): void {

@@ -77,7 +77,10 @@ export function requireExternal(
 }
 
 /** Throws if drill cannot inject this fault into each of these members. */
-export function requirePossible(fault: NamedFault, members: readonly SurveyedMember[]): void {
+export function requirePossible(
+  fault: NamedFault,
+  members: readonly Pick<SurveyedMember, 'name' | 'lacks'>[],
+): void {
   if (fault.external === undefined)
     throw new DrillError(
       `${fault.name} is not supported on a cluster that drill did not start. Start one with \`drill up\`, or choose a fault that \`drill attach\` lists.`,

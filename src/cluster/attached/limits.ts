@@ -17,12 +17,21 @@ type HostProgram = (typeof hostPrograms)[number];
  *
  * - `address`: its own IPv4 peer address with port 2380, because network faults tell members apart by it;
  * - `network`: a network whose rules end with the member or with a lease;
+ * - `cgroup`: a container, whose cgroup drill can find;
  * - `name`: no other process of the same name;
  * - `disk`: a file system that only etcd uses;
  * - `stop`: a way to stop it until drill starts it again;
  * - `start`: a way to start it at once after it has exited by itself.
  */
-export type Need = HostProgram | 'address' | 'network' | 'name' | 'disk' | 'stop' | 'start';
+export type Need =
+  | HostProgram
+  | 'address'
+  | 'network'
+  | 'cgroup'
+  | 'name'
+  | 'disk'
+  | 'stop'
+  | 'start';
 
 /** A fault as far as it matters here; without `external` it needs a cluster that drill starts. */
 export interface NamedFault {
@@ -89,6 +98,7 @@ export function lacksOfHost(etcd: HostEtcd, diskIsShared?: string): Lacks {
       : 'no systemd unit and no static pod has its command, so drill could not start it again';
   return {
     ...Object.fromEntries(missing.map((tool) => [tool, `the host has no \`${tool}\``])),
+    cgroup: 'drill can use the cgroup freezer only in containers. Use `means=signal`',
     ...(unit === undefined && { start: 'its kubelet waits longer after each crash' }),
     ...(serviceOf(etcd) === undefined && { stop: unknown, start: unknown }),
     // The disk may be that of another cluster.

@@ -27,6 +27,7 @@ export const pause = defineFault({
     title: `Pause ${nameList(members)} (${means})`,
     effect: happenedTo(members, 'paused'),
     down: members.map(({ name }) => name),
+    ...(means === 'freezer' && { external: ['cgroup'] }),
     async prepare() {
       requireRunning(...members);
       return prepare(await Promise.all(members.map(means === 'signal' ? bySignal : byFreezer)));
