@@ -3,6 +3,7 @@ import { messageOf } from '../lib/errors.ts';
 import { duration } from '../report/format.ts';
 import type { WritePause } from './heartbeat.ts';
 import { comparison, type Condition } from './plan.ts';
+import { partsOf } from '../alerts/promql.ts';
 import { type AlertRule, alertRules, type Answer, numberOf, query } from '../alerts/prometheus.ts';
 
 /** What a condition says. Without data it is neither kept nor broken. */
@@ -33,6 +34,22 @@ export async function read(
   } catch (error) {
     return noData(messageOf(error));
   }
+}
+
+/** How old the newest sample behind a query is, by the clock of Prometheus. 0 if there is no query, or no sample. */
+export async function dataAgeMs({
+  prometheus = '',
+  query: promql = '',
+}: Condition): Promise<number> {
+  const answers = await Promise.all(
+    partsOf(promql)
+      .filter(({ kind }) => kind === 'selector')
+      .map(({ expr }) =>
+        query(prometheus, `time() - max(timestamp(${expr}))`).catch(() => undefined),
+      ),
+  );
+  const seconds = answers.flatMap((answer) => answer?.values ?? []);
+  return seconds.length === 0 ? 0 : 1000 * Math.min(...seconds);
 }
 
 /** No pause may be longer. While this machine stalls, no cluster seems to acknowledge anything. */
@@ -83,7 +100,8 @@ function judgeRules(alert: string, rules: readonly AlertRule[] | undefined): Rea
   if (own.length === 0)
     return noData(`Prometheus has no rule for the alert ${alert}, so it can never fire`);
   // `ALERTS` has gaps if a rule is evaluated less often than queries look back.
-  if (own.some(({ active }) => active.some(({ state }) => state === 'firing')))
+  // A rule that fails keeps its last alerts.
+  if (own.some(({ active, problem }) => !problem && active.some(({ state }) => state === 'firing')))
     return { state: 'broken', value: 'firing' };
   const [problem] = own.flatMap((rule) => rule.problem ?? []);
   if (problem === undefined) return undefined;

@@ -7,7 +7,7 @@ import { readQuota } from '../cluster/metrics.ts';
 import { DrillError, messageOf } from '../lib/errors.ts';
 import { drillVersion } from '../lib/version.ts';
 import { sleep } from '../lib/wait.ts';
-import { read } from './conditions.ts';
+import { dataAgeMs, read } from './conditions.ts';
 import type { Day } from './day.ts';
 import { type Heartbeat, startHeartbeat } from './heartbeat.ts';
 import { notify } from './notify.ts';
@@ -124,6 +124,7 @@ export async function runGameDay(
         day.gaps = [...writes.gaps()];
         return read(condition, () => writes.pausesSince(fromMs));
       },
+      dataAgeMs,
       lastWriteMs: () => writes.lastWriteMs(),
       perform: (stage) => performStage(stage, place, stop.signal),
       continued() {

@@ -1,4 +1,5 @@
 import { durationMs } from '../lib/duration.ts';
+import { duration } from '../report/format.ts';
 import type { Reading } from './conditions.ts';
 import type { Day } from './day.ts';
 import { expectAlert, faultMs } from './expect-alert.ts';
@@ -24,6 +25,8 @@ export interface StageContext {
   };
   /** What a condition says about the time since `sinceMs`. */
   readonly read: (condition: Condition, sinceMs: number) => Promise<Reading>;
+  /** How old the data behind a condition is. */
+  readonly dataAgeMs: (condition: Condition) => Promise<number>;
   /** When the cluster last acknowledged a write. */
   readonly lastWriteMs: () => number;
   /** Runs a stage that is not a pause. */
@@ -35,6 +38,8 @@ export interface StageContext {
 
 const lookEveryMs = 1000;
 const pauseMs = 600_000;
+/** Prometheus needs a scrape at least every 2 minutes. */
+const scrapesWithinMs = 150_000;
 
 /** Runs every stage, unless the day is stopped. The day's state says how it ended. */
 export async function runStages(context: StageContext): Promise<void> {
@@ -59,10 +64,13 @@ export async function runStages(context: StageContext): Promise<void> {
         ? expectAlert(stage.expectAlert, context, perform, await faultMs(stage))
         : perform());
       Object.assign(shown, end, { endedMs: clock.nowMs() });
-      if (end.state === 'cleanup-failed' && (stage.drill ?? stage.fault) !== undefined)
+      const breaks = (stage.drill ?? stage.fault) !== undefined;
+      if (end.state === 'cleanup-failed' && breaks)
         stop.abort(`${shown.title}: something could not be reverted`);
-      const unrecovered = await recover(context);
-      if (unrecovered) Object.assign(shown, withRecovery(end, unrecovered, recoversWithinMs));
+      const stale = breaks ? await awaitScrape(context) : undefined;
+      const unrecovered = stale ?? (await recover(context));
+      const waitedMs = stale ? scrapesWithinMs : recoversWithinMs;
+      if (unrecovered) Object.assign(shown, withRecovery(end, unrecovered, waitedMs));
       print(`  ${shown.state}: ${shown.result ?? ''}`);
     }
   } finally {
@@ -150,6 +158,31 @@ async function firstWrong(
     readings.find(({ state }) => state === 'broken') ??
     readings.find(({ state }) => state === 'no data')
   );
+}
+
+/** Waits for a new sample behind every query of the hypothesis, because Prometheus answers with old ones for 5 minutes. */
+async function awaitScrape({
+  plan,
+  stop,
+  clock,
+  dataAgeMs,
+}: StageContext): Promise<Wrong | undefined> {
+  const endedMs = clock.nowMs();
+  for (const condition of plan.hypothesis)
+    while (!stop.signal.aborted) {
+      // One answer can get lost.
+      const ageMs = (await dataAgeMs(condition)) || (await dataAgeMs(condition));
+      const waitedMs = clock.nowMs() - endedMs;
+      if (ageMs <= waitedMs) break;
+      if (waitedMs > scrapesWithinMs)
+        return {
+          title: conditionTitle(condition),
+          state: 'no data',
+          value: `the newest sample is ${duration(ageMs)} old`,
+        };
+      await clock.sleep(lookEveryMs, stop.signal);
+    }
+  return undefined;
 }
 
 /** Waits until the hypothesis holds, or the day is stopped; returns what still does not hold after a minute. */

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { judgeQuery, judgeWrites, read } from '../../src/gameday/conditions.ts';
+import { dataAgeMs, judgeQuery, judgeWrites, read } from '../../src/gameday/conditions.ts';
 import type { Condition } from '../../src/gameday/plan.ts';
 import { numberOf } from '../../src/alerts/prometheus.ts';
 
@@ -19,16 +19,25 @@ const prometheus = createServer((request, response) => {
     response.end(JSON.stringify({ data: { result: [{ value: [0, value] }] } }));
     return;
   }
-  const values = query.includes('alertname="Down"')
-    ? ['1']
-    : /^[\d,]+$/.test(query)
-      ? query.split(',')
-      : [];
+  const age = /^time\(\) - max\(timestamp\(age_(\d+)(?:\{.*\})?\)\)$/.exec(query)?.[1];
+  const values =
+    query.includes('alertname="Down"') || age
+      ? [age ?? '1']
+      : /^[\d,]+$/.test(query)
+        ? query.split(',')
+        : [];
   const rules = [
     { type: 'alerting', name: 'Down', health: 'ok' },
     { type: 'alerting', name: 'Silent', health: 'ok' },
     { type: 'alerting', name: 'Partial', health: 'ok' },
-    { type: 'alerting', name: 'Broken', health: 'err', lastError: 'many-to-many' },
+    // Prometheus keeps the alerts of the last evaluation that worked.
+    {
+      type: 'alerting',
+      name: 'Broken',
+      health: 'err',
+      lastError: 'many-to-many',
+      alerts: [{ state: 'firing', labels: {}, value: '1' }],
+    },
     { type: 'alerting', name: 'Twice', health: 'ok' },
     { type: 'alerting', name: 'Twice', health: 'err', lastError: 'duplicate series' },
     { type: 'alerting', name: 'Seldom', alerts: [{ state: 'firing', labels: {}, value: '1' }] },
@@ -155,4 +164,12 @@ test('writes may pause for as long as the plan says, at any time', () => {
 test('a pause while this machine stalled says nothing, a longer one does', () => {
   expect(judgeWrites([pause(3000, 2500)], 2000).state).toBe('no data');
   expect(judgeWrites([pause(3000, 2500), pause(2100)], 2000).state).toBe('broken');
+});
+
+test.for([
+  ['max(rate(age_40{job="etcd"}[5m] offset 1m))', 40_000],
+  ['age_200 / age_7 or missing', 7000],
+  ['vector(1)', 0],
+] as const)('the newest sample behind %s is %d ms old', async ([query, ageMs]) => {
+  expect(await dataAgeMs({ prometheus: address, query })).toBe(ageMs);
 });

@@ -18,6 +18,7 @@ async function hold(
   end: StageEnd = { state: 'passed' },
   lastWriteMs = (t: number) => t,
   first: Stage = { fault: 'stop' },
+  scrapedMs = (t: number) => t,
 ): Promise<{ day: Day; t: number }> {
   const clock = virtualClock();
   const stop = new AbortController();
@@ -47,6 +48,7 @@ async function hold(
     stop,
     clock,
     read: async (condition: Condition, sinceMs: number) => read(condition, clock.nowMs(), sinceMs),
+    dataAgeMs: async () => clock.nowMs() - scrapedMs(clock.nowMs()),
     lastWriteMs: () => lastWriteMs(clock.nowMs()),
     async perform({ backup }: Stage): Promise<StageEnd> {
       if (backup !== undefined) return { state: 'passed' };
@@ -161,3 +163,24 @@ test.for<[Stage, Day['state']]>([
   const { day } = await hold(() => holds, undefined, undefined, { ...stage, expectAlert });
   expect(day.state).toBe(state);
 });
+
+test.for([
+  [15_000, holds, 'passed'],
+  [120_000, holds, 'passed'],
+  [60_000, broken, 'failed'],
+  [300_000, holds, 'inconclusive'],
+] as const)(
+  'if the first scrape after a fault is at %d ms and says %j, the day is %s',
+  async ([atMs, reading, state]) => {
+    const { day, t } = await hold(
+      (condition, now) => (condition === hypothesis && now >= atMs ? reading : holds),
+      undefined,
+      undefined,
+      undefined,
+      (now) => (now < atMs ? 0 : now),
+    );
+    expect(day.state).toBe(state);
+    if (state === 'passed') expect(t - atMs).toBeOneOf([0, 1000]);
+    if (state === 'inconclusive') expect(day.stages[0]?.result).toContain('the newest sample is');
+  },
+);
