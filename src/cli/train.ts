@@ -61,7 +61,7 @@ export default command({
           : runInteractively(container, ['bash', '-i'], { input, output: stdout, errors }, ends));
         return {
           isAgain: restarted.aborted,
-          debriefing: await training.debriefing(),
+          debriefing: await training.debriefing((line) => screen.write(`${line}\n`)),
           names: training.names,
         };
       });

@@ -47,7 +47,7 @@ export async function examine(
   const { cluster } = patient;
   const before = cluster.view();
   const untilMs = performance.now() + stableForMs;
-  while (performance.now() < untilMs) {
+  while (performance.now() < untilMs && !signal.aborted) {
     await sleep(lookEveryMs, signal);
     const changed = unsteady(before, cluster.view());
     if (changed) return [changed];
@@ -56,10 +56,6 @@ export async function examine(
   }
   return judge(await look(patient));
 }
-
-/** What is wrong at this moment. */
-export const problemsOf = async (patient: Patient): Promise<readonly string[]> =>
-  judge(await look(patient)).flatMap(({ ok, text }) => (ok ? [] : [text]));
 
 async function look(patient: Patient): Promise<Examination> {
   const { cluster, broken, engine, shell } = patient;

@@ -22,7 +22,7 @@ import { check, countLost, hint, solution } from './answers.ts';
 import { apiServerCommand, startApiServers } from './api-servers.ts';
 import { type Debriefing, foundAtEnd, wentOn } from './debriefing.ts';
 import { type Answers, openDesk } from './desk.ts';
-import { problemsOf } from './examine.ts';
+import { examine } from './examine.ts';
 import { type Exercise, filled, type Names } from './exercise.ts';
 import { memberCommand } from './member-command.ts';
 import type { TrainingRecord } from './record.ts';
@@ -59,8 +59,8 @@ export interface Training {
   readonly restarted: AbortSignal;
   /** What the trainee reads first. */
   readonly page: string;
-  /** Everything so far. */
-  debriefing(): Promise<Debriefing>;
+  /** Everything so far. Examines the cluster like `check`, unless nothing happened since that accepted it. */
+  debriefing(say: (line: string) => void): Promise<Debriefing>;
 }
 
 const members = 3;
@@ -232,9 +232,13 @@ async function open(
     page,
     fixed: fixed.signal,
     restarted: restarted.signal,
-    async debriefing() {
+    async debriefing(say) {
+      const lines =
+        wentOn(record) && !restarted.signal.aborted
+          ? await examine(patient, say, signal)
+          : undefined;
+      const problems = lines?.flatMap(({ ok, text }) => (ok ? [] : [text]));
       await countLost(about);
-      const problems = wentOn(record) ? await problemsOf(patient) : undefined;
       const endMs = nowMs();
       const { long, sinceLastMs } = traffic.gaps;
       const current = { fromMs: runMs() - sinceLastMs(), toMs: runMs() };

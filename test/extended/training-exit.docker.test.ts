@@ -1,0 +1,19 @@
+import { expect, test } from 'vitest';
+import { drill } from '../fixtures/drill.ts';
+import { temporaryFolder } from '../fixtures/snapshots.ts';
+
+const repair = `rm -r /members/*/data/exports
+for m in m1 m2 m3; do member start $m; done
+until etcdctl endpoint health; do sleep 1; done; sleep 3`;
+const breakLater = "setsid bash -c 'sleep 8; etcdctl del prices/ --prefix' >/dev/null 2>&1 &";
+
+test.for([
+  ['passes if the repair lasts', '', 0],
+  ['fails if the cluster breaks within 10 s', breakLater, 1],
+] as const)('leaving without `check` %s', async ([, last, code]) => {
+  using folder = temporaryFolder();
+  const { exitCode, stdout } = await drill(['train', 'members-exit', '--output', folder.path], {
+    input: `${repair}\n${last}\nexit\n`,
+  });
+  expect(exitCode, stdout).toBe(code);
+});
