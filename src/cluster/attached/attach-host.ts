@@ -20,7 +20,7 @@ import { findOwnDisk } from './own-disk.ts';
 import { peerAddressOf, peerUrlOf } from './peer-address.ts';
 import { openHostShell, runOnHost } from './ssh.ts';
 import type { SurveyedMember } from './survey.ts';
-import { exitOfUnit, isAboutExit, isFatal } from './unit-exit.ts';
+import { crashAfterStart, exitOfUnit, isAboutExit } from './unit-exit.ts';
 
 const lookEveryMs = 500;
 /** How far apart an exit and its lines in the journal may be. */
@@ -83,19 +83,26 @@ export async function attachHost(
   pid = await readPid();
 
   let exitRecorded = Promise.resolve();
+  let takenDownMs = Infinity;
+  /** systemd may replace a process that crashes at its start before drill has seen it. */
+  const crash = (): string | undefined => crashAfterStart(linesSince(takenDownMs));
   /** Ignores lines from before etcd was last seen: they are about earlier exits. */
   const recordExit = async (seenMs: number, endedMs: number): Promise<void> => {
     await pause(loggedWithinMs);
-    become('exited', exitOfUnit(linesSince(seenMs - loggedWithinMs)), endedMs);
+    become('exited', crash() ?? exitOfUnit(linesSince(seenMs - loggedWithinMs)), endedMs);
+    takenDownMs = Infinity;
   };
   /** Notices when etcd exits by itself, and when the host starts it again. */
   const watch = async (): Promise<void> => {
     for (let seenMs = nowMs(); !released.signal.aborted; await pause(lookEveryMs)) {
       const before = state;
-      const now = await readPid();
+      let now = await readPid();
       if (state !== before) continue;
       const t = nowMs();
-      if (state === 'running' && now !== pid) await (exitRecorded = recordExit(seenMs, t));
+      if (state === 'running' && (now !== pid || crash() !== undefined)) {
+        await (exitRecorded = recordExit(seenMs, t));
+        now = await readPid();
+      }
       if (state === 'exited' && now !== 0) become('running', 'started again');
       [pid, seenMs] = [now, t];
     }
@@ -112,6 +119,7 @@ export async function attachHost(
     await startAgain(); // the host may have done it once already
     await exitRecorded;
     become(next);
+    takenDownMs = nowMs();
     pid = await readPid();
     await session.must(scriptsOf(service)[verb], stopWithinMs);
     const wait = { subject: `${name} to stop`, withinMs: stopWithinMs, code: exitCode.couldNotRun };
@@ -125,7 +133,6 @@ export async function attachHost(
     if (service === undefined) return refuse();
     await exitRecorded;
     become('starting');
-    const startedMs = nowMs();
     await session.must(service.start);
     const wait = {
       subject: `${name} to start`,
@@ -134,11 +141,6 @@ export async function attachHost(
     };
     await eventually(wait, async () => (pid = await readPid()) !== 0 || undefined);
     become('running');
-    // systemd may have replaced a process that crashed before it was seen.
-    if (linesSince(startedMs).some(isFatal)) {
-      become('exited', exitOfUnit(linesSince(startedMs)));
-      become('running', 'started again');
-    }
     guard.release();
   };
   const stop = (): Promise<void> => takeDown('stopped', 'stop');

@@ -5,13 +5,14 @@ import { parseLogLine } from '../parse-log.ts';
 /** `systemctl show` forgets the exit code when it restarts a unit, so it is read from the journal. */
 const failed = /^\S+: [Mm]ain process exited, code=(exited|killed|dumped), status=(\d+)/;
 const stopped = /^\S+: (?:Deactivated successfully|Succeeded)\.$|^Stopped /;
+const started = /^Start(?:ing|ed) /;
 const starved = /^\S+: Failed with result 'oom-kill'/;
 /** etcd 3.4 writes to the journal without a level. */
 const full = /no space left/i;
 
-/** Whether a line in the journal of a unit is about an exit of etcd. */
+/** Whether a line in the journal of a unit is about a start or an exit of etcd. */
 export const isAboutExit = (line: string): boolean =>
-  isFatal(line) || [failed, stopped, starved, full].some((pattern) => pattern.test(line));
+  isFatal(line) || [started, failed, stopped, starved, full].some((pattern) => pattern.test(line));
 
 /** How etcd exited according to these lines, in the same form as for a container: `exit code 2: panic: …`. */
 export function exitOfUnit(lines: readonly string[]): string {
@@ -25,4 +26,11 @@ export function exitOfUnit(lines: readonly string[]): string {
   return `exit code ${code}: ${said}`;
 }
 
-export const isFatal = (line: string): boolean => parseLogLine(line).level === 'fatal';
+/** The same if etcd crashed after the first start in these lines. */
+export function crashAfterStart(lines: readonly string[]): string | undefined {
+  const start = lines.findIndex((line) => started.test(line));
+  const after = start < 0 ? [] : lines.slice(start);
+  return after.some(isFatal) ? exitOfUnit(after) : undefined;
+}
+
+const isFatal = (line: string): boolean => parseLogLine(line).level === 'fatal';

@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest';
-import { exitOfUnit, isAboutExit } from '../../../src/cluster/attached/unit-exit.ts';
+import {
+  crashAfterStart,
+  exitOfUnit,
+  isAboutExit,
+} from '../../../src/cluster/attached/unit-exit.ts';
 
 const exited = (how: string) => `etcd.service: Main process exited, ${how}`;
 const killed = exited('code=killed, status=9/KILL');
@@ -22,6 +26,15 @@ test.for([
   [[clean, killed], `exit code 137: ${killed}`],
 ] as const)('reads %j as %s', ([lines, detail]) => {
   expect(exitOfUnit([...lines, ...restarted].filter(isAboutExit))).toBe(detail);
+});
+
+test('tells a crash at the start from what the stop before it logged', () => {
+  const [stop, start] = [['panic: closed', killed], 'Starting etcd.service...'];
+  const crash = ['panic: x', exited('code=exited, status=2/INVALIDARGUMENT')];
+  const after = (...lines: string[]) => crashAfterStart(lines.filter(isAboutExit));
+  expect(after(...stop)).toBeUndefined();
+  expect(after(...stop, start)).toBeUndefined();
+  expect(after(...stop, start, ...crash, start)).toBe('exit code 2: panic: x');
 });
 
 test('has no exit code if systemd logged none', () => {
