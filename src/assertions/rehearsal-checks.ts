@@ -81,7 +81,7 @@ function restores(_rehearsal: Rehearsal, run: RecordedRun): Findings {
 function keyspace({ comparison }: Restored, { snapshot }: Rehearsal): Findings {
   if (comparison.kind === 'unknown') {
     const { reason } = comparison;
-    const remedy = isAboutUser(reason) ? '. Name a user who may read every key with `--user`' : '';
+    const remedy = isAboutUser(reason) ? '. Set `--user` to a user with the role root' : '';
     return { gaps: [`The keys could not be read: ${reason}${remedy}`] };
   }
   const { served, matched, lost, changed, extra, differences } = comparison.value;
@@ -130,7 +130,7 @@ function writes({ write }: Restored, { snapshot: { revision } }: Rehearsal): Fin
     if (write.reason.startsWith('Timed out')) return { gaps: [write.reason] };
     const refused = `The write was refused: ${write.reason}`;
     return isAboutUser(write.reason)
-      ? { gaps: [`${refused}. Name a user with \`--user\``] }
+      ? { gaps: [`${refused}. Set \`--user\` to a user with the role root`] }
       : { violations: [refused] };
   }
   const held = `First write at revision ${write.value}, the backup ends at ${revision}`;

@@ -77,7 +77,7 @@ describe('keyspace comparison', () => {
     const verdict = judged('keyspace', runWith({ comparison: { kind: 'unknown', reason } }));
     expect(verdict.status).toBe('inconclusive');
     expect(verdict.summary).toBe(
-      `The keys could not be read: ${reason}. Name a user who may read every key with \`--user\``,
+      `The keys could not be read: ${reason}. Set \`--user\` to a user with the role root`,
     );
   });
 });
@@ -177,7 +177,7 @@ describe('each check', () => {
       'writes',
       'inconclusive',
       runWith({ write: { kind: 'unknown', reason: 'permission denied' } }),
-      'The write was refused: permission denied. Name a user with `--user`',
+      'The write was refused: permission denied. Set `--user` to a user with the role root',
     ],
     [
       'writes',

@@ -5,6 +5,6 @@ import type { SnapshotSummary } from '../snapshot/open-snapshot.ts';
 export function refuseLocked({ path, authEnabled, users }: SnapshotSummary, user?: string): void {
   if (!authEnabled || user !== undefined) return;
   throw new DrillError(
-    `The snapshot ${path} has authentication on (${users} users), so a restored cluster answers only them. Name a user who may read every key with \`--user\`, and set the password in ETCDCTL_PASSWORD or \`--password-file\`.`,
+    `The snapshot ${path} has authentication on (${users} users), so a restored cluster answers only them. Set \`--user\` to a user with the role root, and set the password in ETCDCTL_PASSWORD or \`--password-file\`.`,
   );
 }

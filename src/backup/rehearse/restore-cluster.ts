@@ -77,7 +77,7 @@ async function leaderOf({ admin }: Startable): Promise<string | undefined> {
   } catch (error) {
     if (!(error instanceof EtcdError) || !isAboutUser(error.details)) throw error;
     throw new UserRefused(
-      `The restored cluster has the users of the backup, and refused the request: ${error.details}. Name a user who may read every key with \`--user\`, and the password.`,
+      `The restored cluster has the users of the backup, and refused the request: ${error.details}. Set \`--user\` to a user with the role root, and give its password.`,
     );
   }
 }
