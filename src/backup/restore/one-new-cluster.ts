@@ -17,13 +17,17 @@ const restoreAsOne = 'Stop them all, and restore them with the commands of one p
 
 /**
  * Checks that all endpoints belong to one restored cluster of one release, know a leader and answer linearizable reads.
- * Returns its members, and those among them that no endpoint leads to. Throws a `DrillError`: exit code 1 for another
+ * Returns its voters, those among them that no endpoint leads to, and its learners. Throws a `DrillError`: exit code 1 for another
  * cluster, 2 if an endpoint does not answer or runs another release.
  */
 export async function requireOneNewCluster(
   clients: readonly [EtcdClient, ...EtcdClient[]],
   { summary, manifest }: VerifiedBackup,
-): Promise<{ readonly members: number; readonly notAsked: readonly MemberInfo[] }> {
+): Promise<{
+  readonly members: number;
+  readonly notAsked: readonly MemberInfo[];
+  readonly learners: readonly MemberInfo[];
+}> {
   const asked: Asked[] = [];
   for (const client of clients)
     asked.push({
@@ -54,9 +58,14 @@ export async function requireOneNewCluster(
     );
   const [client] = clients;
   try {
-    const members = await openAdmin(client).memberList();
+    const all = await openAdmin(client).memberList();
+    const members = all.filter(({ isLearner }) => !isLearner);
     const notAsked = members.filter(({ id }) => !asked.some(({ memberId }) => memberId === id));
-    return { members: members.length, notAsked };
+    return {
+      members: members.length,
+      notAsked,
+      learners: all.filter(({ isLearner }) => isLearner),
+    };
   } catch (error) {
     throw notComparable(client, error);
   }

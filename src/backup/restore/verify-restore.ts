@@ -19,9 +19,9 @@ export interface VerifiedRestore {
   readonly keys: number;
   /** Of the cluster, when it was compared. */
   readonly newest: number;
-  /** HashKV of every endpoint at `revision`; at `newest` where etcd does not hash a compacted one. */
-  readonly hash: number;
-  /** Of the restored cluster. */
+  /** HashKV of every endpoint at `revision`; undefined where etcd does not hash a compacted one. */
+  readonly hash: number | undefined;
+  /** The voters of the restored cluster. */
   readonly members: number;
   /** Of the backed-up cluster. */
   readonly formerMembers: number;
@@ -31,6 +31,8 @@ export interface VerifiedRestore {
   readonly missingAccess: readonly string[];
   /** Members that no endpoint leads to, so it is unknown what they serve. */
   readonly notAsked: readonly MemberInfo[];
+  /** They answer no linearizable read, and a restore makes none: their data is from the leader. */
+  readonly learners: readonly MemberInfo[];
   /** Of the restored cluster: etcd refuses writes while one is active. */
   readonly alarms: readonly Alarm[];
 }
@@ -65,10 +67,10 @@ export async function verifyRestore(
   const latest = await sameHash(clients, newest);
   await requireSameState(clients);
   const admin = openAdmin(client);
-  const earlier =
+  const hash =
     newest > revision
-      ? await admin.hashKv(revision, hashedWithinMs).catch(() => undefined)
-      : undefined;
+      ? (await admin.hashKv(revision, hashedWithinMs).catch(() => undefined))?.hash
+      : latest;
   const [{ raftIndex }, alarms] = await answerOf(
     client,
     Promise.all([admin.status(answeredWithinMs), admin.alarms(answeredWithinMs)]),
@@ -79,7 +81,6 @@ export async function verifyRestore(
       `${client.target.member} was restored from a later backup than ${path}: it is at revision ${newest}, and the backup ends at ${revision}, but it has written at most ${amount(raftIndex, 'revision')} since its restore. Verify it with that backup, or restore this one.`,
       exitCode.violated,
     );
-  const hash = earlier?.hash ?? latest;
   const formerMembers = membersOf(backup).length;
   const { users } = summary;
   return {

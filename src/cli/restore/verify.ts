@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { type VerifiedRestore, verifyRestore } from '../../backup/restore/verify-restore.ts';
+import type { MemberInfo } from '../../etcd/admin-answers.ts';
 import { openClient } from '../../etcd/client.ts';
 import { exitCode } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';
@@ -13,7 +14,7 @@ import { restoreFlags, skipHashCheck } from './restore-flags.ts';
 export default command({
   flags: {
     file: { kind: 'argument', required: true, help: 'The backup' },
-    endpoints: flag.text('HOST:PORT,...', 'List every member of the restored cluster'),
+    endpoints: flag.text('HOST:PORT,...', 'List every voter of the restored cluster'),
     on,
     'bump-revision': {
       ...restoreFlags['bump-revision'],
@@ -48,6 +49,8 @@ export default command({
   },
 });
 
+const nameOf = ({ name, peerUrls }: MemberInfo): string => visible(name || peerUrls.join(','));
+
 export function verifiedLines(
   {
     keys,
@@ -59,6 +62,7 @@ export function verifiedLines(
     users,
     missingAccess,
     notAsked,
+    learners,
     alarms,
   }: VerifiedRestore,
   file: string,
@@ -68,8 +72,7 @@ export function verifiedLines(
     missingAccess.length === 0
       ? ['verified', `${file} completely`]
       : ['inconclusive', `the keys of ${file}`];
-  const serves = `${what}: ${amount(keys, 'key')} at revision ${revision}; hash ${hash} at`;
-  const missing = notAsked.map(({ name, peerUrls }) => visible(name || peerUrls.join(',')));
+  const serves = `${what}: ${amount(keys, 'key')} at revision ${revision}${hash === undefined ? ',' : `; hash ${hash}`} at`;
   const empty = `inconclusive: ${file} has no keys, so there was nothing to compare. Is it the right file?`;
   return [
     keys === 0
@@ -79,7 +82,8 @@ export function verifiedLines(
         : `inconclusive: ${asked} of ${members} members ${asked === 1 ? 'serves' : 'serve'} ${serves} ${asked === 1 ? 'it' : 'each'}`,
     ...(notAsked.length === 0
       ? []
-      : [`  not asked: ${listed(missing)}; verify again with every member`]),
+      : [`  not asked: ${listed(notAsked.map(nameOf))}; verify again with every member`]),
+    ...learners.map((learner) => `  not compared: the learner ${nameOf(learner)}`),
     ...(members === 1 && formerMembers > 1
       ? [
           `  WARNING: it has one member, and the backup lists ${formerMembers}: if other hosts were restored, too, they run separate clusters`,

@@ -44,6 +44,7 @@ async function member(
     latest = 50n,
     raftIndex = 100n,
     ids = [1n, 2n],
+    learners = [],
     clientURLs = [],
     extra = false,
     version = '3.5.35',
@@ -65,6 +66,7 @@ async function member(
     readonly raftIndex?: bigint;
     /** Of all members. */
     readonly ids?: readonly bigint[];
+    readonly learners?: readonly bigint[];
     readonly clientURLs?: string[];
     /** It serves a key that is not in the backup. */
     readonly extra?: boolean;
@@ -99,7 +101,12 @@ async function member(
     }
     if (method === 'MemberList')
       return answer(MemberListResponseSchema, {
-        members: ids.map((ID) => ({ ID, name: `m${ID}`, clientURLs })),
+        members: ids.map((ID) => ({
+          ID,
+          name: `m${ID}`,
+          clientURLs,
+          isLearner: learners.includes(ID),
+        })),
       });
     if (method === 'HashKV') {
       const { revision: at } = fromBinary(HashKVRequestSchema, body);
@@ -211,7 +218,8 @@ test('detects a cluster that was restored from a later backup', async () => {
 
 test.for([10n, 50n])('verifies a fully compacted backup on etcd 3.4, at %s', async (latest) => {
   const old = await member('m1', { version: '3.4.23', compactions: [10n], latest });
-  expect(await verifyRestore(snapshot, [old])).toMatchObject({ revision: 10, hash: 7 });
+  const hash = latest === 10n ? 7 : undefined;
+  expect(await verifyRestore(snapshot, [old])).toMatchObject({ revision: 10, hash });
 });
 
 test('cannot compare the members of different releases', async () => {
@@ -325,6 +333,19 @@ test('names the members that were not asked, also if one was asked twice', async
   expect(verifiedLines({ ...whole, keys: 0, users: 0, newest: 10 }, 'backup.db')).toEqual([
     'inconclusive: backup.db has no keys, so there was nothing to compare. Is it the right file?',
   ]);
+});
+
+test('names a learner, which answers no comparison, but does not need it', async () => {
+  const proof = await verifyRestore(snapshot, [await member('m1', { learners: [2n] })]);
+  const lines = verifiedLines({ ...proof, missingAccess: [] }, 'backup.db');
+  expect(lines[0]).toMatch(/^verified: /);
+  expect(lines).toContain('  not compared: the learner m2');
+});
+
+test('prints no hash of a later revision if etcd does not hash that of the backup', async () => {
+  const old = await member('m1', { ids: [1n], version: '3.4.23', compactions: [10n] });
+  const [line] = verifiedLines(await verifyRestore(snapshot, [old]), 'backup.db');
+  expect(line).toMatch(/ keys at revision 10, at its endpoint$/);
 });
 
 test('finds a raised revision by itself, and names the flag if keys were written since', async () => {
