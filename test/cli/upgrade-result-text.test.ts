@@ -72,6 +72,7 @@ test.each<[string, ClusterState]>([
   ['the variables and configuration files', facts('3.5.0')],
   ['whether a variable or file sets `force-new-cluster`', facts('3.5.0')],
   ['when the authority', on35({ certificates: [peer] })],
+  ['which etcd 3.3 does not tell', unhashed({ version: '3.3.27', differsFrom: undefined })],
   ['hashing more than 256 MiB', unhashed({ dbSizeBytes: 2 ** 29 })],
   ['a write after a compaction', unhashed({ notHashed: 'required revision has been compacted' })],
   [

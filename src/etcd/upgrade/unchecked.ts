@@ -4,7 +4,7 @@ import { nameList } from '../../lib/listed.ts';
 import { diagnose } from '../diagnosis/diagnose.ts';
 import { peerLinks } from '../diagnosis/peer-links.ts';
 import { hiddenAuthority } from '../diagnosis/rules/certificates.ts';
-import { whyUnhashable } from '../diagnosis/rules/different-data.ts';
+import { untoldProgress, whyUnhashable } from '../diagnosis/rules/different-data.ts';
 import type { ClusterState } from '../diagnosis/state.ts';
 import { isKnownRelease } from '../releases/releases.ts';
 import { general } from './preflight.ts';
@@ -23,11 +23,11 @@ export const uncheckedFacts = (state: ClusterState, to: string): Unchecked[] => 
   ...downgrade(state, to),
   ...diagnose(state, general).unseen.map(({ rule, what }): Unchecked => {
     if (rule === 'own-cluster') return force(state);
-    if (rule === 'different-data')
-      return { what, isUsual: haveRevisions(state) && whyUnhashable(state) !== undefined };
+    if (rule === 'different-data' && haveRevisions(state))
+      return { what, isUsual: whyUnhashable(state) !== undefined };
     if (rule === 'peer-address' && hidesHeartbeats(state))
       return { what: `${what}, while members run different minor versions`, isUsual: true };
-    return { what, isUsual: what === hiddenAuthority };
+    return { what, isUsual: [hiddenAuthority, untoldProgress].includes(what) };
   }),
 ];
 

@@ -12,7 +12,11 @@ export const differentData: Rule = (state) => {
   const differing = members.filter(({ differsFrom = [] }) => differsFrom.length > 0);
   if (differing.length === 0 && withoutAuth) return { problems: [differentAuth(withoutAuth)] };
   if (differing.length === 0 && members.some(({ differsFrom }) => differsFrom === undefined))
-    return { unseen: 'the revisions of all members' };
+    return {
+      unseen: members.some(({ version }) => version.startsWith('3.3.'))
+        ? untoldProgress
+        : 'the revisions of all members',
+    };
   return judged(
     differing.length > 0 ? [problemOf(state, differing)] : [],
     'the healthy voters have the same keys and values',
@@ -21,6 +25,9 @@ export const differentData: Rule = (state) => {
       `whether the members have the same values, ${whyUncompared(state)}`,
   );
 };
+
+export const untoldProgress =
+  'whether the members have the same data: that needs their applied index, which etcd 3.3 does not tell';
 
 const comparable = ({ members }: ClusterState): MemberState[] =>
   members.filter(
