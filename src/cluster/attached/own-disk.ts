@@ -5,8 +5,11 @@ import { type EtcdInvocation, settingOf } from './etcd-settings.ts';
 /** Whoever else would notice a full disk. In containers, Docker's own files are behind `/etc/hosts`. */
 const others = '/ /etc/hosts /var /var/lib /var/log /home /tmp /usr';
 
-/** File systems with space of their own. Subvolumes of btrfs and ZFS, and network shares, take it from a pool. */
-const bounded = 'ext[234] | xfs | f2fs | tmpfs';
+/**
+ * Sets `own` to the inodes of an empty file system. Subvolumes of btrfs and ZFS, and network shares, take their space
+ * from a pool.
+ */
+const ownInodes = `ext[234]:*) own=12 ;; xfs:* | f2fs:* | tmpfs:* | btrfs:/) own=3 ;;`;
 
 export const dataFolderOf = (invocation: EtcdInvocation): string =>
   settingOf(invocation, 'data-dir') ?? `${settingOf(invocation, 'name') ?? 'default'}.etcd`;
@@ -24,8 +27,11 @@ done
 mount=$(stat -c %m "$data")
 findmnt -n -r -o FSTYPE,FSROOT -T "$data" | tail -n 1 | {
   read -r type root
-  case $type in ${bounded}) ;; *) echo "\${type:-an unknown file system}, whose free space may be shared"; exit 3 ;; esac
-  [ "$root" = / ] || { echo "a file system of which only $root is mounted, so others may use it"; exit 3; }
+  case $type:$root in ${ownInodes} *) echo "\${type:-an unknown file system}, whose free space may be shared"; exit 3 ;; esac
+  # A bind mount hides the rest of its file system, but not how many files that has.
+  seen=$(($(find "$mount" -xdev | wc -l) + $(echo "$root" | tr -cd / | wc -c) + own))
+  [ "$root" = / ] || [ "$(df --output=iused "$mount" | tail -n 1)" -le $seen ] ||
+    { echo "a file system that has other files besides $root"; exit 3; }
 } || exit 3
 # A running etcd locks its database, even if its process is in another container.
 find "$mount" -xdev -maxdepth 6 -path '*/member/snap/db' ! -samefile "$data/member/snap/db" 2>/dev/null | while read -r db; do

@@ -91,15 +91,24 @@ for each in etcd other; do mkdir -p ${mount}/$each/member/snap; : >${mount}/$eac
   });
 
   test.for([
+    ['btrfs /', 0],
+    ['ext4 /etcd', 20],
+  ] as const)('unless it is mounted as `%s`, and holds nothing else', async ([mounted, inodes]) => {
+    using folder = temporaryFolder();
+    const mount = realpathSync(folder.path);
+    expect(await find(mount, `df() { echo ${inodes}; }`, mounted)).toEqual({ path: mount });
+  });
+
+  test.for([
     ['btrfs /etcd', 'btrfs, whose free space may be shared'],
     ['zfs /', 'zfs, whose free space may be shared'],
     ['nfs4 /', 'nfs4, whose free space may be shared'],
     ['', 'an unknown file system, whose free space may be shared'],
-    ['xfs /etcd1', 'a file system of which only /etcd1 is mounted, so others may use it'],
+    ['xfs /etcd1', 'a file system that has other files besides /etcd1'],
   ])('if it is mounted as `%s`', async ([mounted, what]) => {
     using folder = temporaryFolder();
     const mount = realpathSync(folder.path);
-    expect(await find(mount, 'true', mounted)).toEqual({
+    expect(await find(mount, 'df() { echo 20; }', mounted)).toEqual({
       unfit: `its data in ${mount}/etcd is on ${what}`,
     });
   });
