@@ -42,15 +42,18 @@ const withMachines = { flags: ['--name'], settings: {} };
 const peer = { whose: 'the peer certificate of m1', endsAt: '2036-01-01T00:00:00Z' };
 const on35 = (change: Partial<ClusterState>) => ({ ...facts('3.5.0'), ...change });
 const unhashed = (each: Partial<MemberState>) => facts('3.5.0', { hash: undefined, ...each });
+const onlyFromLeader = (others: Partial<MemberState>) =>
+  on35({ members: facts('3.5.0', others).members.with(0, member('m1', '3.5.0')) });
+/** As with `--listen-client-http-urls`. */
+const withoutHttp = { quotaBytes: undefined, reaches: undefined, commandLine: undefined };
 
 test.each<[string, ClusterState]>([
   ['a downgrade to 3.4 is still enabled', on35({ isDowngradeUnknown: true })],
   ['same values, because that needs the role root', { ...unhashed({}), lacksRoot: true }],
   ['same values, because no answer', unhashed({ notHashed: 'no answer' })],
   ['the revisions of all members', unhashed({ differsFrom: undefined, dbSizeBytes: 2 ** 29 })],
-  ['the quota', facts('3.5.0', { quotaBytes: undefined })],
-  ['the connections between members', facts('3.5.0', { reaches: undefined })],
-  ['the flags of m1, m2 and m3', facts('3.5.0', { commandLine: undefined })],
+  ['the quota of m2 and m3', onlyFromLeader({ quotaBytes: undefined })],
+  ['the connection between m2 and m3', onlyFromLeader({ reaches: undefined })],
   ['where their ports can be reached', on35({ certificates: [{ whose: peer.whose }] })],
   [
     'when the authority',
@@ -72,6 +75,13 @@ test.each<[string, ClusterState]>([
   ['the variables and configuration files', facts('3.5.0')],
   ['whether a variable or file sets `force-new-cluster`', facts('3.5.0')],
   ['when the authority', on35({ certificates: [peer] })],
+  ['the flags of m1, m2 and m3', facts('3.5.0', withoutHttp)],
+  ['no metrics: `--on` with hosts or containers reads it', facts('3.5.0', withoutHttp)],
+  ['no metrics: check `etcd_network_active_peers`', facts('3.5.0', withoutHttp)],
+  [
+    'the certificates in `--peer-client-cert-file`',
+    { ...facts('3.5.0', { commandLine: ['--peer-client-cert-file'] }), certificates: [peer] },
+  ],
   ['which etcd 3.3 does not tell', unhashed({ version: '3.3.27', differsFrom: undefined })],
   ['hashing more than 256 MiB', unhashed({ dbSizeBytes: 2 ** 29 })],
   ['a write after a compaction', unhashed({ notHashed: 'required revision has been compacted' })],

@@ -161,10 +161,13 @@ export const linksIn = ({ members }: ClusterState): Link[] =>
   );
 
 export const unwatched = {
-  unseen: 'what the members do, which needs their metrics, and a run without `--quick`',
+  unseen: 'what the members do, which needs metrics on their client ports and no `--quick`',
 } as const;
 
 export const withoutFlags =
   'the settings of the members, which need `--on` with hosts or containers';
 
-export const noMetrics = 'because the client ports serve no metrics';
+/** With `--listen-client-http-urls`, as in k3s and RKE2, they serve only gRPC. */
+const noMetrics = 'because the client ports serve no metrics';
+export const hiddenQuota = `the quota of the database, ${noMetrics}: \`--on\` with hosts or containers reads it`;
+export const hiddenLinks = `the connections between members, ${noMetrics}: check \`etcd_network_active_peers\` on the metrics port of each member`;

@@ -1,9 +1,10 @@
 import gt from 'semver/functions/gt.js';
 import minorOf from 'semver/functions/minor.js';
 import { nameList } from '../../lib/listed.ts';
+import { hiddenLinks, hiddenQuota } from '../diagnosis/compare-members.ts';
 import { diagnose } from '../diagnosis/diagnose.ts';
 import { peerLinks } from '../diagnosis/peer-links.ts';
-import { hiddenAuthority } from '../diagnosis/rules/certificates.ts';
+import { hiddenAuthority, hiddenClientFile } from '../diagnosis/rules/certificates.ts';
 import { untoldProgress, whyUnhashable } from '../diagnosis/rules/different-data.ts';
 import type { ClusterState } from '../diagnosis/state.ts';
 import { isKnownRelease } from '../releases/releases.ts';
@@ -17,6 +18,8 @@ export interface Unchecked {
   readonly isUsual: boolean;
 }
 
+const usual = [hiddenAuthority, hiddenClientFile, hiddenLinks, hiddenQuota, untoldProgress];
+
 export const uncheckedFacts = (state: ClusterState, to: string): Unchecked[] => [
   ...newerReleases(state, to),
   ...flags(state, to),
@@ -27,14 +30,14 @@ export const uncheckedFacts = (state: ClusterState, to: string): Unchecked[] => 
       return { what, isUsual: whyUnhashable(state) !== undefined };
     if (rule === 'peer-address' && hidesHeartbeats(state))
       return { what: `${what}, while members run different minor versions`, isUsual: true };
-    return { what, isUsual: [hiddenAuthority, untoldProgress].includes(what) };
+    return { what, isUsual: what.split('; ').every((part) => usual.includes(part)) };
   }),
 ];
 
 function force({ members }: ClusterState): Unchecked {
-  const isUsual = members.every((member) => member.flags ?? member.commandLine);
-  const what = `whether a ${isUsual ? '' : 'flag, '}variable or file sets \`force-new-cluster\`, with which a member forms a separate cluster when it restarts. \`--on\` checks this`;
-  return { what, isUsual };
+  const hasFlags = members.every((member) => member.flags ?? member.commandLine);
+  const what = `whether a ${hasFlags ? '' : 'flag, '}variable or file sets \`force-new-cluster\`, with which a member forms a separate cluster when it restarts. \`--on\` checks this`;
+  return { what, isUsual: true };
 }
 
 const haveRevisions = ({ members }: ClusterState): boolean =>
@@ -71,7 +74,7 @@ function flags({ members }: ClusterState, to: string): Unchecked[] {
   return [
     {
       what: `the ${what}, which etcd does not report. ${to} does not start with ${isUpgrade ? '' : 'later flags such as '}${named}, and ignores them as \`ETCD_…\` variables${except}. \`--on\` checks this`,
-      isUsual: silent.length === 0,
+      isUsual: true,
     },
   ];
 }

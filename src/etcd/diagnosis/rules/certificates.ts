@@ -84,9 +84,7 @@ function unseenOf(state: ClusterState): string[] {
         ? `whether ${peer.name} has ever started with its peer certificate, which ${doubt.flaw}: restart it alone to see that it joins again`
         : [];
     }),
-    ...(peers.some(({ has }) => has(clientFile))
-      ? ['the certificates in `--peer-client-cert-file`, which no port shows']
-      : []),
+    ...(peers.some(({ has }) => has(clientFile)) ? [hiddenClientFile] : []),
   ];
 }
 
@@ -95,6 +93,8 @@ const addAuthority =
 /** drill refuses `--cacert` for client ports without TLS. */
 export const hiddenAuthority =
   'when the authority of the peer certificates expires, which no port shows';
+export const hiddenClientFile =
+  'the certificates in `--peer-client-cert-file`, which no port shows';
 
 /** A single member has no use for its peer certificate. */
 const certificatesInUse = ({ certificates: all = [], members }: ClusterState) =>

@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import { listed as list } from '../../../lib/listed.ts';
 import { startAdded } from '../../start-added.ts';
 import { changeAddress, etcdctl, listedAs, mustJoinAgain } from '../commands.ts';
-import { noMetrics } from '../compare-members.ts';
+import { hiddenLinks } from '../compare-members.ts';
 import { bridges, type PeerLink, peerLinks } from '../peer-links.ts';
 import { peerCertificateOf } from '../read-certificates.ts';
 import { judged, type Problem, type Rule } from '../rule.ts';
@@ -14,7 +14,7 @@ export const peerAddress: Rule = (state) => {
   if (listed === undefined) return { unseen: 'the member list' };
   if (listed.length === 1) return { passed: 'no other member has to connect to this one' };
   const known = members.filter(({ reaches }) => reaches !== undefined);
-  if (known.length === 0) return { unseen: `the connections between members, ${noMetrics}` };
+  if (known.length === 0) return { unseen: hiddenLinks };
   const isAlone = ({ id, unhealthy }: MemberState): boolean => {
     const others = known.filter((each) => each.id !== id);
     if (id === undefined || unhealthy !== undefined || others.length === 0) return false;

@@ -1,7 +1,7 @@
 import { bytes, sentenceCase } from '../../../report/format.ts';
 import { nameList } from '../../../lib/listed.ts';
 import { defaultQuotaBytes } from '../../quota.ts';
-import { noMetrics } from '../compare-members.ts';
+import { hiddenQuota } from '../compare-members.ts';
 import { howToRaiseQuota } from '../distribution.ts';
 import { freeSpace } from '../free-space.ts';
 import { judged, type Rule } from '../rule.ts';
@@ -23,7 +23,7 @@ export const space: Rule = (state) => {
   const [fullest] = known
     .map((member) => ({ ...member, share: member.dbSizeBytes / member.quotaBytes }))
     .toSorted((a, b) => b.share - a.share);
-  if (fullest === undefined) return { unseen: `the quota of the database, ${noMetrics}` };
+  if (fullest === undefined) return { unseen: hiddenQuota };
   const { name, share, quotaBytes } = fullest;
   const untold = state.members.filter((each) => each.id !== undefined && !quotaOf(each));
   const current = currentBytes(state, quotaBytes);
