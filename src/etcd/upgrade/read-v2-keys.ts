@@ -13,17 +13,18 @@ export async function readV2Keys(
   members: readonly EtcdTarget[],
 ): Promise<NonNullable<ClusterState['v2Keys']>> {
   // All members have the keys, but only those with `--enable-v2` show them.
-  const shown = await Promise.all(members.map(showsKeys));
-  return shown.includes(true) ? 'some' : 'unknown';
+  const shown = await Promise.all(members.map(askForKeys));
+  if (shown.includes('keys')) return 'some';
+  return shown.includes('error') && !shown.includes('empty') ? 'unread' : 'unknown';
 }
 
-async function showsKeys(target: EtcdTarget): Promise<boolean> {
+async function askForKeys(target: EtcdTarget): Promise<'keys' | 'empty' | 'off' | 'error'> {
   try {
     const { status, body } = await getHttp(target, '/v2/keys/', 2000);
-    if (status !== 200) return false;
+    if (status !== 200) return status === 404 ? 'off' : 'error';
     const { nodes = [] } = answer.parse(JSON.parse(body)).node;
-    return nodes.length > 0;
+    return nodes.length > 0 ? 'keys' : 'empty';
   } catch {
-    return false; // the API is off, as it is by default, or the port serves only gRPC
+    return 'error';
   }
 }

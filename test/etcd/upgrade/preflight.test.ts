@@ -160,6 +160,13 @@ describe('rejects an upgrade', () => {
     ],
     [
       'v2-data',
+      { ...of34('3.3.27', '3.3.0'), v2Keys: 'unread' },
+      '3.4.45',
+      'the store of the v2 API could not be read. It may have keys, and 3.4.45 serves that API only with `--enable-v2`',
+      'Let programs that use them, such as Patroni with `etcd:`, use the API v3 (`etcd3:`), or start every member on 3.4.45 with this flag. Then confirm with `--v2store-checked`.',
+    ],
+    [
+      'v2-data',
       { ...of35('3.5.35'), v2Keys: 'unknown' },
       '3.6.16',
       'the store of the v2 API may have data, with which 3.6.16 does not start',

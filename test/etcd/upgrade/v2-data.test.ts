@@ -1,10 +1,26 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { expect, test } from 'vitest';
+import { readV2Keys } from '../../../src/etcd/upgrade/read-v2-keys.ts';
 import { confirmedV2Keys } from '../../../src/etcd/upgrade/rules/v2-data.ts';
 
 test.each([
   ['some', '3.6.16', 'some'],
   ['unknown', '3.6.16', 'none'],
   ['some', '3.4.45', 'none'],
+  ['unread', '3.4.45', 'none'],
 ] as const)('with `--v2store-checked`, %s keys before %s count as %s', (seen, to, counted) => {
   expect(confirmedV2Keys(seen, to)).toBe(counted);
+});
+
+test.each([
+  [200, 'unknown'],
+  [404, 'unknown'],
+  [401, 'unread'],
+])('a v2 API that answers %i without keys leaves them %s', async (status, keys) => {
+  await using server = createServer((_, response) => response.writeHead(status).end('{"node":{}}'));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { port } = server.address() as AddressInfo;
+  expect(await readV2Keys([{ member: 'm1', address: `127.0.0.1:${port}` }])).toBe(keys);
 });

@@ -19,9 +19,10 @@ export const v2Data: Rule = ({ clusterVersion, v2Keys = 'none' }, to) => {
   const refuse = (why: string, first: string) => [
     { rule: 'v2-data', why: `the store of the v2 API ${why}`, first },
   ];
-  if (now < optionalIn && next >= optionalIn && next < removedIn && v2Keys === 'some')
+  const turnsOff = now < optionalIn && next >= optionalIn && next < removedIn;
+  if (turnsOff && (v2Keys === 'some' || v2Keys === 'unread'))
     return refuse(
-      `has keys, and ${to} serves that API only with \`--enable-v2\``,
+      `${v2Keys === 'some' ? 'has' : 'could not be read. It may have'} keys, and ${to} serves that API only with \`--enable-v2\``,
       `${moveClients}, or start every member on ${to} with this flag. Then confirm with \`--v2store-checked\`.`,
     );
   if (v2Keys === 'none' || next < removedIn || now >= removedIn) return [];
