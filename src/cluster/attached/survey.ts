@@ -88,6 +88,8 @@ async function surveyContainer(id: string, peerUrl: string, announce: Announce):
     const hostConfig = {
       ...confined,
       VolumesFrom: [`${info.Id}:ro`],
+      // It counts the files of etcd, whoever owns them.
+      CapAdd: ['DAC_OVERRIDE'],
       ...(info.State.Running && { NetworkMode: `container:${info.Id}` }),
     };
     const { status, output } = await runOnce(engine, {
