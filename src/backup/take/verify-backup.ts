@@ -18,8 +18,11 @@ export async function verifyBackup(path: string, options?: OpenOptions): Promise
   if (manifest === undefined) return { summary };
   const [wrong] = disagreements(summary, manifest);
   if (wrong === undefined) return { summary, manifest };
+  const next = summary.isRaw
+    ? 'The file has no checksum, so it may be truncated or damaged. Copy it again, or use another backup.'
+    : 'The file itself is intact. Find its manifest, or remove this one to use the file alone.';
   throw new DrillError(
-    `${path} does not match its manifest ${manifestPath(path)}: ${wrong}. The file itself is intact. Find its manifest, or remove this one to use the file alone.`,
+    `${path} does not match its manifest ${manifestPath(path)}: ${wrong}. ${next}`,
     exitCode.violated,
   );
 }

@@ -267,6 +267,14 @@ describe('rejects a manifest', () => {
       else expect(said).toMatch(message);
     }
   });
+
+  test('of a file without a checksum, and does not call that file intact', async () => {
+    written(folder.path, whole.subarray(0, -32));
+    written(folder.path, JSON.stringify(right), 'backup.db.json');
+    expect(await refusal(verifyBackup(path, { skipHashCheck: true }))).toMatch(
+      /does not match its manifest .* The file has no checksum, so it may be truncated or damaged/,
+    );
+  });
 });
 
 describe('rejects a plan with', () => {
