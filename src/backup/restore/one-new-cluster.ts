@@ -5,6 +5,7 @@ import { openAdmin } from '../../etcd/admin.ts';
 import type { MemberInfo, MemberStatus } from '../../etcd/admin-answers.ts';
 import { byCluster } from '../../etcd/by-cluster.ts';
 import type { EtcdClient, EtcdTarget } from '../../etcd/client.ts';
+import { nameVoter } from '../../etcd/explain-silence.ts';
 import { findSplit } from '../../etcd/split-cluster.ts';
 import { notComparable } from './not-comparable.ts';
 import { restoredRevision } from './restored-revision.ts';
@@ -17,13 +18,14 @@ const restoreAsOne = 'Stop them all, and restore them with the commands of one p
 
 /**
  * Checks that all endpoints belong to one restored cluster of one release, know a leader and answer linearizable reads.
- * Returns its voters, those among them that no endpoint leads to, and its learners. Throws a `DrillError`: exit code 1 for another
- * cluster, 2 if an endpoint does not answer or runs another release.
+ * Returns the clients of voters, the number of voters, those that no endpoint leads to, and the learners.
+ * Throws a `DrillError`: exit code 1 for another cluster, 2 if an endpoint does not answer or runs another release.
  */
 export async function requireOneNewCluster(
   clients: readonly [EtcdClient, ...EtcdClient[]],
   { summary, manifest }: VerifiedBackup,
 ): Promise<{
+  readonly voters: readonly [EtcdClient, ...EtcdClient[]];
   readonly members: number;
   readonly notAsked: readonly MemberInfo[];
   readonly learners: readonly MemberInfo[];
@@ -56,12 +58,18 @@ export async function requireOneNewCluster(
       `The members run different releases of etcd (${listed([...releases])}), which hash the same data differently. Verify again once all run the same one.`,
       exitCode.inconclusive,
     );
-  const [client] = clients;
+  const [client, ...others] = clients.filter((_, index) => !asked[index]?.isLearner);
+  if (client === undefined)
+    throw new DrillError(
+      `Cannot compare ${clients[0].target.member} with the backup. ${nameVoter}`,
+      exitCode.inconclusive,
+    );
   try {
     const all = await openAdmin(client).memberList();
     const members = all.filter(({ isLearner }) => !isLearner);
     const notAsked = members.filter(({ id }) => !asked.some(({ memberId }) => memberId === id));
     return {
+      voters: [client, ...others],
       members: members.length,
       notAsked,
       learners: all.filter(({ isLearner }) => isLearner),
@@ -78,6 +86,8 @@ async function partOf(client: EtcdClient): Promise<MemberStatus> {
   } catch (error) {
     throw notComparable(client, error);
   }
+  // A learner answers no linearizable read.
+  if (status.isLearner) return status;
   if (status.leader === undefined) throw notComparable(client, 'it knows no leader');
   const read = await client.perform(
     { kind: 'range', key: '\0' },

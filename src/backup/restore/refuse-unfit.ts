@@ -1,4 +1,5 @@
 import { quorum } from '../../etcd/quorum.ts';
+import { hasFlaw } from '../../etcd/releases/releases.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';
 import type { SnapshotSummary } from '../snapshot/open-snapshot.ts';
@@ -31,8 +32,9 @@ export function refuseMixedUp(
 export function refuseLeftOut(
   former: Pick<SnapshotSummary, 'members' | 'kubernetes'>,
   plan: readonly PlannedMember[],
+  version = '',
 ): void {
-  const started = former.members.filter(({ name }) => name !== '');
+  const started = withoutLearners(former.members, version).filter(({ name }) => name !== '');
   const isPlanned = (old: FormerMember): boolean =>
     plan.some(
       ({ name, peerUrls }) =>
@@ -41,11 +43,14 @@ export function refuseLeftOut(
     );
   const leftOut = started.filter((old) => !isPlanned(old));
   if (leftOut.length === 0 || leftOut.length === started.length) return;
+  const learners = leftOut.some(({ isLearner }) => isLearner)
+    ? 'It cannot have learners, but this backup may list promoted members as learners, too. '
+    : '';
   // Only a quorum can replace members.
   const next =
     leftOut.length >= quorum(started.length)
       ? `If they are still running, do not restore, but replace the others: ${replacement(started.filter(isPlanned), leftOut, former.kubernetes)}. Otherwise name`
-      : 'It cannot have learners: add those after the start. Name';
+      : `${learners}Name`;
   throw new DrillError(
     `The plan lacks some members of the backed-up cluster: ${formerText(leftOut)}. A restore creates a new cluster. ${next} all members with \`--member\`, or confirm a different cluster with \`--new-addresses\`.`,
   );
@@ -79,6 +84,15 @@ export function refuseSecond(
     `The backed-up cluster is still running: ${formerText(running)} ${running.length === 1 ? 'accepts' : 'accept'} connections, but not ${formerText(lost)}. A restore would start a second cluster beside it. ${next} To restore a separate copy, confirm it with \`--new-addresses\`.`,
   );
 }
+
+/** Keeps all if the release also lists promoted members as learners, such as all but the first of kubeadm. */
+export const withoutLearners = (
+  members: readonly FormerMember[],
+  version: string,
+): readonly FormerMember[] =>
+  version === '' || hasFlaw(version, '19557')
+    ? members
+    : members.filter(({ isLearner }) => !isLearner);
 
 type FormerMember = SnapshotSummary['members'][number];
 

@@ -53,7 +53,7 @@ export async function settlePlan(request: RestoreRequest): Promise<SettledRestor
   const former = await withAddedMembers(backup, members);
   if (!request.newAddresses) {
     refuseMixedUp(former, members);
-    refuseLeftOut(former, members);
+    refuseLeftOut(former, members, manifest?.etcdVersion ?? summary.clusterVersion);
   }
   const token = request.token ?? `drill-${randomUUID()}`;
   const probed = await probeAll(placesOf(request, former), restoredIds(members, token));

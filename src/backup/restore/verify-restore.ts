@@ -9,6 +9,7 @@ import type { SnapshotSummary } from '../snapshot/open-snapshot.ts';
 import { membersOf, verifyBackup } from '../take/verify-backup.ts';
 import { notComparable } from './not-comparable.ts';
 import { requireOneNewCluster } from './one-new-cluster.ts';
+import { withoutLearners } from './refuse-unfit.ts';
 import { restoredRevision } from './restored-revision.ts';
 import { hashedWithinMs, newestOf, sameHash } from './same-hash.ts';
 import { missingAccess, requireSameState } from './same-state.ts';
@@ -44,11 +45,11 @@ export interface VerifiedRestore {
  */
 export async function verifyRestore(
   path: string,
-  clients: readonly [EtcdClient, ...EtcdClient[]],
+  endpoints: readonly [EtcdClient, ...EtcdClient[]],
   { bump = 0, ...options }: { readonly bump?: number; readonly skipHashCheck?: boolean } = {},
 ): Promise<VerifiedRestore> {
   const backup = await verifyBackup(path, options);
-  const cluster = await requireOneNewCluster(clients, backup);
+  const { voters: clients, ...cluster } = await requireOneNewCluster(endpoints, backup);
   const { summary } = backup;
   const [client] = clients;
   const expected = restoredRevision(summary, bump);
@@ -81,7 +82,8 @@ export async function verifyRestore(
       `${client.target.member} was restored from a later backup than ${path}: it is at revision ${newest}, and the backup ends at ${revision}, but it has written at most ${amount(raftIndex, 'revision')} since its restore. Verify it with that backup, or restore this one.`,
       exitCode.violated,
     );
-  const formerMembers = membersOf(backup).length;
+  const version = backup.manifest?.etcdVersion ?? summary.clusterVersion;
+  const formerMembers = withoutLearners(membersOf(backup), version).length;
   const { users } = summary;
   return {
     ...cluster,

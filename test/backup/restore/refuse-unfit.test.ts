@@ -73,6 +73,15 @@ test('a minority that was left out, such as a learner, cannot replace the others
   const members = [...summary.members, { ...former('m4', 'm4.example'), isLearner: true }];
   const voters = readMembers([1, 2, 3].map((n) => `m${n}=http://m${n}.example:2380=/data/${n}`));
   expect(() => refuseLeftOut({ members }, voters)).toThrow(
-    /: m4 \S+ A restore creates a new cluster\. It cannot have learners: add those after the start\. Name all .*`--new-addresses`/,
+    /: m4 \S+ A restore creates a new cluster\. It cannot have learners, .* Name all .*`--new-addresses`/,
   );
+});
+
+test('a learner may be left out, unless the release also lists promoted members as learners', () => {
+  const members = [former('m1', 'a'), { ...former('m2', 'b'), isLearner: true }];
+  const plan = readMembers(['m1=http://a:2380=/1']);
+  for (const version of ['3.5.26', '3.6.0'])
+    expect(() => refuseLeftOut({ members }, plan, version)).not.toThrow();
+  for (const version of ['', '3.4.23', '3.5.0', '3.5.16'])
+    expect(() => refuseLeftOut({ members }, plan, version)).toThrow('lacks some members');
 });

@@ -86,7 +86,13 @@ async function member(
   const lists = [...leases];
   const etcd = await startFakeEtcd((method, body) => {
     if (method === 'Status')
-      return answer(StatusResponseSchema, { header, version, raftIndex, leader: leads ? 1n : 0n });
+      return answer(StatusResponseSchema, {
+        header,
+        version,
+        raftIndex,
+        leader: leads ? 1n : 0n,
+        isLearner: learners.includes(memberId),
+      });
     if (method === 'Alarm')
       return answer(AlarmResponseSchema, { alarms: alarms.map((alarm) => ({ alarm })) });
     if (method === 'UserList') return answer(AuthUserListResponseSchema, { users });
@@ -340,6 +346,14 @@ test('names a learner, which answers no comparison, but does not need it', async
   const lines = verifiedLines({ ...proof, missingAccess: [] }, 'backup.db');
   expect(lines[0]).toMatch(/^verified: /);
   expect(lines).toContain('  not compared: the learner m2');
+});
+
+test('compares only the voters if a learner is among the endpoints', async () => {
+  const voter = await member('m1', { learners: [2n] });
+  const learner = await member('m2', { learners: [2n], memberId: 2n, reads: false });
+  const proof = await verifyRestore(snapshot, [learner, voter]);
+  expect(proof).toMatchObject({ members: 1, notAsked: [], learners: [{ name: 'm2' }] });
+  await expect(verifyRestore(snapshot, [learner])).rejects.toThrow('It is a learner');
 });
 
 test('prints no hash of a later revision if etcd does not hash that of the backup', async () => {
