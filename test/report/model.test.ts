@@ -16,6 +16,15 @@ describe('reportModel', () => {
     expect(model.steps.at(-1)).toMatchObject({ name: 'isolate m1', outcome: 'running' });
   });
 
+  test('a journal that lacks only its end does not claim that nothing was checked', () => {
+    const run = partitionRun();
+    const events = run.events.filter(({ type }) => type !== 'run.ended');
+    const { outcome, headline } = reportModel({ ...run, events });
+    expect(outcome.kind).toBe('died');
+    for (const text of [headline, outcome.reasons[0]])
+      expect(text).toContain('results of checks or of the cleanup may be missing');
+  });
+
   test('rejects a run without its first event', () => {
     const run = partitionRun();
     expect(() => reportModel({ ...run, events: run.events.slice(1) })).toThrow(

@@ -13,7 +13,7 @@ import type { Activity } from './activity.ts';
 import { type Checks, lostWrites, failuresOf } from './checks.ts';
 import { byName } from './leadership.ts';
 import { membershipOf } from './membership.ts';
-import type { RunOutcome } from './outcome.ts';
+import { lostByKill, type RunOutcome } from './outcome.ts';
 
 const mostPhases = 3;
 
@@ -230,7 +230,7 @@ export function resultOf({ outcome, checks: sorted, steps, durationMs }: Headlin
     case 'unhealed':
       return `cleanup failed: ${reason}`;
     case 'died':
-      return `drill was killed${where} after ${duration(durationMs)}, so nothing was checked`;
+      return `drill was killed${where} after ${duration(durationMs)}, so ${lostByKill([...sorted.open, ...sorted.own, ...sorted.general])}`;
   }
 }
 

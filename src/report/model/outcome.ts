@@ -23,8 +23,15 @@ export function outcomeOf(run: RecordedRun): RunOutcome {
     const { outcome: kind, exitCode, reasons, apartFromChecks } = corrected;
     return { kind, exitCode, reasons, ...(apartFromChecks && { apartFromChecks }) };
   }
-  return { kind: 'died', reasons: ['drill was killed during the run, so nothing was checked.'] };
+  const lost = lostByKill(eventsOf(run, 'verdict'));
+  return { kind: 'died', reasons: [`drill was killed during the run, so ${lost}.`] };
 }
+
+/** What a killed run lacks, given the results of checks in its journal. */
+export const lostByKill = (results: readonly unknown[]): string =>
+  results.length === 0
+    ? 'nothing was checked'
+    : 'results of checks or of the cleanup may be missing';
 
 /** Whether the run passed, or only checks say why not. Otherwise reports must show the outcome itself. */
 export const isExplained = ({
