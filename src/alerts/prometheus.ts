@@ -16,6 +16,8 @@ export interface AlertRule {
   readonly group: string;
   readonly index: number;
   readonly problem?: string | undefined;
+  readonly expr?: string | undefined;
+  readonly isUnevaluated?: true;
   readonly active: readonly ActiveAlert[];
 }
 
@@ -103,6 +105,7 @@ const rulesAnswer = z.object({
           z.object({
             name: z.string(),
             type: z.string().default('alerting'),
+            query: z.string().optional(),
             health: z.string().optional(),
             lastError: z.string().optional(),
             alerts: z.array(activeAlert).catch([]),
@@ -131,11 +134,13 @@ export async function alertRules(
   const alerts = groups.flatMap(({ name: group, rules }) =>
     rules
       .filter(({ type }) => type === 'alerting')
-      .map(({ name, health, lastError, alerts: active }, index) => ({
+      .map(({ name, query: expr, health, lastError, alerts: active }, index) => ({
         name,
         group,
         index,
         active,
+        expr,
+        ...(health === 'unknown' && { isUnevaluated: true as const }),
         ...(health === 'err' && { problem: lastError ?? 'no reason given' }),
       })),
   );

@@ -36,20 +36,40 @@ export async function read(
   }
 }
 
-/** How old the newest sample behind a query is, by the clock of Prometheus. 0 if there is no query, or no sample. */
+/**
+ * How old the newest sample behind a query or the rules of an alert is, by the clock of Prometheus. Infinite for an alert
+ * that cannot see anything; 0 if it is not known.
+ */
 export async function dataAgeMs({
   prometheus = '',
   query: promql = '',
+  alert,
 }: Condition): Promise<number> {
+  const all = alert === undefined ? undefined : await rulesFor(alert, prometheus);
+  const rules = all?.filter(({ name }) => name === alert) ?? [];
+  if (rules.some(({ isUnevaluated }) => isUnevaluated)) return Infinity;
+  const selectors = [promql, ...rules.flatMap(({ expr }) => expr ?? [])]
+    .flatMap((expr) => partsOf(expr))
+    .flatMap(({ kind, expr }) => (kind === 'selector' ? expr : []));
   const answers = await Promise.all(
-    partsOf(promql)
-      .filter(({ kind }) => kind === 'selector')
-      .map(({ expr }) =>
-        query(prometheus, `time() - max(timestamp(${expr}))`).catch(() => undefined),
-      ),
+    selectors.map((each) =>
+      query(prometheus, `time() - max(timestamp(${each}))`).catch(() => undefined),
+    ),
   );
   const seconds = answers.flatMap((answer) => answer?.values ?? []);
-  return seconds.length === 0 ? 0 : 1000 * Math.min(...seconds);
+  if (seconds.length > 0) return 1000 * Math.min(...seconds);
+  // A query without samples has no data, but an alert is silent.
+  if (alert === undefined || selectors.length === 0) return 0;
+  return scrapeAgeMs(prometheus, selectors).catch(() => 0);
+}
+
+/** A counter of failures may not exist on a healthy cluster, so ask the jobs that had these series lately, or else any job. */
+async function scrapeAgeMs(prometheus: string, selectors: readonly string[]): Promise<number> {
+  const lately = selectors.map((each) => `last_over_time(${each}[1h])`).join(' or ');
+  const own = `up and on (job) (${lately})`;
+  const targets = (await query(prometheus, own)).values.length > 0 ? own : 'up';
+  const { values } = await query(prometheus, `time() - max(timestamp(up) and (${targets}) == 1)`);
+  return 1000 * Math.min(...values);
 }
 
 /** No pause may be longer. While this machine stalls, no cluster seems to acknowledge anything. */

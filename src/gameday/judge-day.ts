@@ -38,15 +38,16 @@ export function stageState(
 /** A stage after which the hypothesis does not hold again has failed; without data nobody can tell. */
 export function withRecovery(
   end: StageEnd,
-  last: Reading & { readonly title: string },
+  last: Reading & { readonly title: string; readonly isStopCondition?: boolean },
   withinMs: number,
 ): StageEnd {
   const within = `within ${withinMs / 1000} s`;
   const { state, title, value } = last;
+  const what = last.isStopCondition ? 'a stop condition is met' : 'the hypothesis holds again';
   const [worst, why]: [Stage['state'], string] =
     state === 'broken'
       ? ['failed', `The hypothesis did not hold again ${within}`]
-      : ['inconclusive', `Whether the hypothesis holds again was not known ${within}`];
+      : ['inconclusive', `Whether ${what} was not known ${within}`];
   const isWorse = end.state === 'passed' || (end.state === 'inconclusive' && worst === 'failed');
   return {
     ...end,

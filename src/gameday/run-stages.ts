@@ -160,15 +160,15 @@ async function firstWrong(
   );
 }
 
-/** Waits for a new sample behind every query of the hypothesis, because Prometheus answers with old ones for 5 minutes. */
+/** Waits for a new sample behind every condition: Prometheus answers with old ones for 5 minutes, and without any, alerts are silent. */
 async function awaitScrape({
   plan,
   stop,
   clock,
   dataAgeMs,
-}: StageContext): Promise<Wrong | undefined> {
+}: StageContext): Promise<(Wrong & { readonly isStopCondition: boolean }) | undefined> {
   const endedMs = clock.nowMs();
-  for (const condition of plan.hypothesis)
+  for (const condition of [...plan.hypothesis, ...plan.stopConditions])
     while (!stop.signal.aborted) {
       // One answer can get lost.
       const ageMs = (await dataAgeMs(condition)) || (await dataAgeMs(condition));
@@ -178,7 +178,10 @@ async function awaitScrape({
         return {
           title: conditionTitle(condition),
           state: 'no data',
-          value: `the newest sample is ${duration(ageMs)} old`,
+          value: Number.isFinite(ageMs)
+            ? `the newest sample is ${duration(ageMs)} old`
+            : 'Prometheus has not evaluated its rule, or scrapes nothing for it',
+          isStopCondition: !plan.hypothesis.includes(condition),
         };
       await clock.sleep(lookEveryMs, stop.signal);
     }

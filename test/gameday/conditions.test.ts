@@ -173,3 +173,24 @@ test.for([
 ] as const)('the newest sample behind %s is %d ms old', async ([query, ageMs]) => {
   expect(await dataAgeMs({ prometheus: address, query })).toBe(ageMs);
 });
+
+test.for([
+  ['has an old sample', 'ok', { 'max(timestamp(errors))': 200 }, 200_000],
+  ['was never evaluated', 'unknown', { 'max(timestamp(errors))': 1 }, Infinity],
+  ['has no series, but a target is scraped', 'ok', { 'and (up) == 1': 2 }, 2000],
+  ['has no series, and nothing is scraped', 'ok', {}, Infinity],
+  ['lost its series with their job', 'ok', { 'and (up) == 1': 2, '[1h]))$': 0 }, Infinity],
+] as const)('the age of the data of an alert that %s', async ([, health, answers, ageMs]) => {
+  const server = createServer(({ url = '' }, response) => {
+    const asked = `${new URL(url, 'http://localhost').searchParams.get('query')}$`;
+    const result = Object.entries(answers).flatMap(([part, value]) =>
+      asked.includes(part) ? { value: [0, `${value}`] } : [],
+    );
+    const groups = [{ rules: [{ name: 'Errors', query: 'errors > 0', health }] }];
+    response.end(JSON.stringify({ data: url.includes('rules') ? { groups } : { result } }));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { port } = server.address() as AddressInfo;
+  expect(await dataAgeMs({ prometheus: `http://127.0.0.1:${port}`, alert: 'Errors' })).toBe(ageMs);
+  server.close();
+});

@@ -18,7 +18,7 @@ async function hold(
   end: StageEnd = { state: 'passed' },
   lastWriteMs = (t: number) => t,
   first: Stage = { fault: 'stop' },
-  scrapedMs = (t: number) => t,
+  scrapedMs: (t: number, condition: Condition) => number = (t) => t,
 ): Promise<{ day: Day; t: number }> {
   const clock = virtualClock();
   const stop = new AbortController();
@@ -48,7 +48,7 @@ async function hold(
     stop,
     clock,
     read: async (condition: Condition, sinceMs: number) => read(condition, clock.nowMs(), sinceMs),
-    dataAgeMs: async () => clock.nowMs() - scrapedMs(clock.nowMs()),
+    dataAgeMs: async (condition: Condition) => clock.nowMs() - scrapedMs(clock.nowMs(), condition),
     lastWriteMs: () => lastWriteMs(clock.nowMs()),
     async perform({ backup }: Stage): Promise<StageEnd> {
       if (backup !== undefined) return { state: 'passed' };
@@ -182,5 +182,24 @@ test.for([
     expect(day.state).toBe(state);
     if (state === 'passed') expect(t - atMs).toBeOneOf([0, 1000]);
     if (state === 'inconclusive') expect(day.stages[0]?.result).toContain('the newest sample is');
+  },
+);
+
+test.for([
+  [0, 'the newest sample is'],
+  [-Infinity, 'scrapes nothing for it'],
+] as const)(
+  'a day whose stop condition was last scraped at %d is inconclusive',
+  async ([atMs, why]) => {
+    const { day } = await hold(
+      () => holds,
+      undefined,
+      undefined,
+      undefined,
+      (now, condition) => (condition === stopCondition ? atMs : now),
+    );
+    expect(day.state).toBe('inconclusive');
+    expect(day.stages[0]?.result).toContain('Whether a stop condition is met was not known');
+    expect(day.stages[0]?.result).toContain(why);
   },
 );
