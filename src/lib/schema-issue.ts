@@ -34,4 +34,6 @@ const listOf = (fields: readonly string[]): string =>
 const shown = (value: unknown): string =>
   typeof value === 'function'
     ? `the function \`${value.name}\``
-    : (JSON.stringify(value) ?? String(value));
+    : typeof value === 'bigint'
+      ? `${value}n`
+      : (JSON.stringify(value) ?? String(value));

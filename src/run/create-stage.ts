@@ -11,6 +11,7 @@ import type { Clients } from './clients.ts';
 import { asJson } from '../record/journal/events.ts';
 import { seededRandom } from '../lib/random.ts';
 import { ownKeysClient, ownKeysWatch } from './own-keys.ts';
+import { checkingRequests } from './require-request.ts';
 import { unrecorded } from './record-direct-writes.ts';
 import { recordAdmin } from './record-admin.ts';
 import type { Stage, StageWatch } from './stage.ts';
@@ -43,7 +44,9 @@ export function createStage(
   const { nowMs, write, history: sink } = recorder;
   const hasOthers = cluster.isShared || kubernetes !== undefined;
   const client = (member: Member) =>
-    (hasOthers ? ownKeysClient : recordedClient)(unrecorded(member), { nowMs, sink });
+    checkingRequests(
+      (hasOthers ? ownKeysClient : recordedClient)(unrecorded(member), { nowMs, sink }),
+    );
   const observe: Stage['observe'] = (name, data, member) => {
     const about = member === undefined ? {} : { member: member.name };
     write({ type: 'observation', t: nowMs(), name, data: asJson(data), ...about });

@@ -4,6 +4,7 @@ import type { EtcdClient } from '../etcd/client.ts';
 import { type RecordedClientOptions, recordedClient } from '../load/recorded-client.ts';
 import type { Request } from '../record/history/operation.ts';
 import { writesOwnKeys } from './own-keys.ts';
+import { requireRequest } from './require-request.ts';
 
 const originals = new WeakMap<EtcdClient, EtcdClient>();
 
@@ -24,10 +25,12 @@ export function recordDirectWrites(
       if (originals.has(client)) continue;
       const original = { ...client };
       originals.set(client, original);
-      client.perform = (request, call) =>
-        isRecorded(request)
+      client.perform = async (request, call) => {
+        requireRequest(request);
+        return isRecorded(request)
           ? recordedClient(original, { ...options, ...call }).perform(request)
           : original.perform(request, call);
+      };
     }
   };
   follow();

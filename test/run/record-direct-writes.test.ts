@@ -52,3 +52,20 @@ test('records each write once, also on a new member, until the scenario ends', a
   await m1.client.perform(put, call);
   expect(recorded).toEqual(['m1', 'm2']);
 });
+
+test.each([
+  [{ ...put, lease: 5 }, 'request.lease is 5: '],
+  [{ ...put, lease: 5n }, 'request.lease is 5n: '],
+  [{ ...put, value: 1 }, 'request.value is 1: '],
+  [{ ...put, key: Buffer.from('a') }, 'expected string, received Buffer'],
+  [{ kind: 'txn', success: [put], failure: [] }, 'request.compare is missing'],
+  [
+    { kind: 'txn', compare: [], success: [{ ...put, value: 1 }], failure: [] },
+    'request.success.0.value is 1',
+  ],
+  [{ kind: 'get', key: 'a' }, 'request.kind is "get"'],
+])('does not send a request with a wrong type: $1', async (request, message) => {
+  const { m1, recorded } = start(false);
+  await expect(m1.client.perform(request as Request, call)).rejects.toThrow(message);
+  expect(recorded).toEqual([]);
+});

@@ -1,0 +1,49 @@
+import { z } from 'zod';
+import { DrillError } from '../lib/errors.ts';
+import { describeIssue } from '../lib/schema-issue.ts';
+import type { RecordedClient } from '../load/recorded-client.ts';
+import type { Request } from '../record/history/operation.ts';
+
+/** Scenarios run without a type check. A write that etcd executes but the history cannot store would be blamed on etcd. */
+export function requireRequest<R extends Request>(request: R): R {
+  const [issue] = anyRequest.safeParse(request).error?.issues ?? [];
+  if (issue === undefined) return request;
+  const wrong = describeIssue(issue, 'request', () => [], request);
+  throw new DrillError(`${wrong}. The request was not sent.`);
+}
+
+export const checkingRequests = (client: RecordedClient): RecordedClient => ({
+  member: client.member,
+  perform: async (request) => client.perform(requireRequest(request)),
+  must: async (request) => client.must(requireRequest(request)),
+});
+
+const lease = z.string();
+const keys = { key: z.string(), end: z.string().optional() };
+const is = z.enum(['=', '!=', '<', '>']);
+
+const compare = z.discriminatedUnion('target', [
+  z.object({ ...keys, is, target: z.enum(['value', 'lease']), value: z.string() }),
+  z.object({ ...keys, is, target: z.enum(['version', 'create', 'mod']), value: z.int() }),
+]);
+
+const branch: z.ZodType = z.lazy(() => z.array(z.discriminatedUnion('kind', operations)));
+
+const operations = [
+  z.object({ kind: z.literal('put'), key: z.string(), value: z.string(), lease: lease.optional() }),
+  z.object({
+    kind: z.literal('range'),
+    ...keys,
+    revision: z.int().optional(),
+    limit: z.int().optional(),
+  }),
+  z.object({ kind: z.literal('delete'), ...keys }),
+  z.object({ kind: z.literal('txn'), compare: z.array(compare), success: branch, failure: branch }),
+] as const;
+
+const anyRequest = z.discriminatedUnion('kind', [
+  ...operations,
+  z.object({ kind: z.literal('compact'), revision: z.int() }),
+  z.object({ kind: z.literal('lease-grant'), ttlSeconds: z.int(), lease: lease.optional() }),
+  z.object({ kind: z.enum(['lease-revoke', 'lease-keepalive', 'lease-timetolive']), lease }),
+]);
