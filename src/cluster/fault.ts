@@ -109,6 +109,8 @@ export interface FaultTarget {
   readonly clientAddress?: string;
   /** Whether that port expects TLS. */
   readonly hasTls?: boolean;
+  /** Where etcd listens for clients in its own network. Default: 2379. */
+  readonly clientPorts?: readonly number[];
   /** The container that `session` is a shell in, for commands by hand. */
   readonly container: string;
   /** The host instead, if it was reached through SSH. */

@@ -9,6 +9,7 @@ import { openMemberLog, outputOf } from '../member-log.ts';
 import { createMember } from '../pods/create-member.ts';
 import type { Pod } from '../pods/pod.ts';
 import type { Attachment, MemberAttachment } from './attach-cluster.ts';
+import { clientPortsOf } from './etcd-settings.ts';
 import { inspectMember, reach } from './find-containers.ts';
 import { guardStop } from './guard-faults.ts';
 import { invocationOf } from './read-invocation.ts';
@@ -17,6 +18,9 @@ import { joinMember, type JoinedSidecar, type SidecarContext } from './joined-si
 import { dataFolderOf, findOwnDisk } from './own-disk.ts';
 import { peerAddressOf, peerUrlOf } from './peer-address.ts';
 import type { SurveyedMember } from './survey.ts';
+
+/** If etcd has another name, the first process stands for it: it ends with the container, and is paused with all of it. */
+const findProcessName = 'pgrep -x etcd >/dev/null && echo etcd || cat /proc/1/comm';
 
 /** Attaches to a member in a container that drill did not start. */
 export async function attachContainer(
@@ -55,6 +59,10 @@ export async function attachContainer(
   const address = await peerAddressOf(sidecar.session, peerUrlOf(info), usual);
   const pod = podOf(found, inspected.Name.slice(1), {
     address,
+    foreign: {
+      clientPorts: clientPortsOf(found.invocation ?? invocationOf(inspected)),
+      processName: (await sidecar.session.must(findProcessName)).trim(),
+    },
     tools,
     disk,
     rejoin,
@@ -121,7 +129,7 @@ function podOf(
     disk,
     sidecar,
     ...rest
-  }: Pick<Pod, 'address' | 'tools' | 'rejoin'> & {
+  }: Pick<Pod, 'address' | 'foreign' | 'tools' | 'rejoin'> & {
     readonly disk: DiskTarget | undefined;
     /** The current one. */
     readonly sidecar: () => JoinedSidecar;

@@ -1,3 +1,5 @@
+import { endpointOf, isLoopback } from '../../etcd/endpoint.ts';
+
 /** How an etcd process was started. */
 export interface EtcdInvocation {
   readonly command: readonly string[];
@@ -42,6 +44,16 @@ export function namesIn(invocation: EtcdInvocation): string[] {
     ...environment.flatMap((each) => /^ETCD_\w+/.exec(each)?.[0] ?? []),
     ...Object.keys(file ?? {}),
   ];
+}
+
+/** The ports on which clients on other machines reach etcd, or else those on loopback. Empty if none is set. */
+export function clientPortsOf(invocation: EtcdInvocation): number[] {
+  const urls = settingOf(invocation, 'listen-client-urls')?.split(',') ?? [];
+  const all = urls
+    .filter((url) => /^https?:.*:\d+\/?$/.test(url))
+    .map((url) => endpointOf(url, 'http').address);
+  const open = all.filter((address) => !isLoopback(address));
+  return [...new Set((open.length > 0 ? open : all).map((each) => Number(each.split(':').at(-1))))];
 }
 
 /** Whether a command runs etcd: directly, or behind a shell or `tini`. An application with `--host etcd` does not. */

@@ -171,6 +171,7 @@ export async function createMember(
     etcdContainer: pod.etcdName,
     tools: pod.tools,
     clientAddress: pod.clientAddress,
+    ...pod.foreign,
     hasTls: client.target.tls !== undefined,
     peerUrl: pod.peerUrl,
     client,

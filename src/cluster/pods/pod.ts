@@ -10,6 +10,7 @@ import { type RunIdentity, nameOf } from './naming.ts';
 import { type Session, openSession } from '../session.ts';
 import { apiPort, reachSidecar, startSidecar } from './sidecar.ts';
 import type { ClusterSpec } from '../spec.ts';
+import type { FaultTarget } from '../fault.ts';
 import type { ToolsOpener } from '../member.ts';
 
 /** Everything of a member except etcd: the sidecar with its address and port, its lease, and the disks. */
@@ -19,6 +20,8 @@ export interface Pod extends AsyncDisposable {
   /** `https://address:2380` */
   readonly peerUrl: string;
   readonly clientAddress: string;
+  /** Only for an etcd that drill did not start. */
+  readonly foreign?: Required<Pick<FaultTarget, 'clientPorts' | 'processName'>>;
   readonly sidecar: Docker.Container;
   readonly sidecarName: string;
   readonly etcdName: string;

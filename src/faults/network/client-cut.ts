@@ -9,9 +9,9 @@ import {
 import { DrillError } from '../../lib/errors.ts';
 import { retryWithin } from '../../lib/wait.ts';
 import { shellPhases } from '../define-fault.ts';
-import { clientConnections } from './connections.ts';
+import { clientConnections, portsForClients } from './connections.ts';
 import { readCounters } from './iptables-counters.ts';
-import { addChain, clientRules, portOf, removeChain } from './iptables-rules.ts';
+import { addChain, clientRules, removeChain } from './iptables-rules.ts';
 import { readRulesBefore, requireReset, resetStale, verifyRulesRestored } from './revert-cut.ts';
 
 const silentAfterMs = 500;
@@ -32,13 +32,14 @@ export async function prepareClientCut(
   const answersBefore = await askAll(members, answersWithinMs);
   const answering = members.filter((member) => answersBefore.get(member) === 'answered');
   if (heal === 'fast')
-    await Promise.all(answering.map((member) => requireReset(member, portOf.client)));
+    await Promise.all(answering.map((member) => requireReset(member, portsForClients(member)[0])));
   const addresses = [...members, ...others].map(({ address }) => address);
-  const inject = addChain(id, clientRules(addresses));
+  const injectOn = (member: FaultTarget): string =>
+    addChain(id, clientRules(addresses, portsForClients(member)));
   const undo = removeChain(id);
 
   return {
-    ...shellPhases(...members.map((target) => ({ target, inject, undo }))),
+    ...shellPhases(...members.map((target) => ({ target, inject: injectOn(target), undo }))),
 
     async verify() {
       const mute = members.find((member) => !answering.includes(member));
@@ -63,7 +64,7 @@ export async function prepareClientCut(
       const evidence = await verifyRulesRestored(id, rulesBefore);
       if (heal === 'fast') {
         for (const member of members)
-          evidence.push(await resetStale(member, clientConnections, 'client'));
+          evidence.push(await resetStale(member, clientConnections(member), 'client'));
       }
       await retryWithin(verifiedWithinMs, () => verifyAnswers(answering));
       return [...evidence, ...answering.map(({ name }) => `${name} answers clients again`)];
@@ -94,8 +95,8 @@ async function verifyNoAnswers(members: readonly FaultTarget[]): Promise<void> {
 }
 
 async function countDropped(member: FaultTarget, id: string): Promise<number> {
-  const rule = (await readCounters(member, id)).find(({ verdict }) => verdict === 'DROP');
-  if (rule) return rule.packets;
+  const rules = (await readCounters(member, id)).filter(({ verdict }) => verdict === 'DROP');
+  if (rules.length > 0) return rules.reduce((sum, { packets }) => sum + packets, 0);
   throw new FaultNotVerified(`the firewall rule against clients is missing on ${member.name}`);
 }
 

@@ -51,7 +51,15 @@ export type ConnectionFilter = string;
 export const peerConnections = (addresses: readonly string[]): ConnectionFilter =>
   `( sport = 2380 or dport = 2380 ) and ( ${addresses.map((address) => `dst ${address}`).join(' or ')} )`;
 
-export const clientConnections: ConnectionFilter = '( sport = 2379 )';
+export function portsForClients({ clientPorts = [] }: FaultTarget): [number, ...number[]] {
+  const [first = 2379, ...others] = clientPorts;
+  return [first, ...others];
+}
+
+export const clientConnections = (member: FaultTarget): ConnectionFilter =>
+  `( ${portsForClients(member)
+    .map((port) => `sport = ${port}`)
+    .join(' or ')} )`;
 
 /** Connections as `local peer` addresses with ports. */
 export interface ResetConnections {

@@ -35,10 +35,10 @@ const matches = (scope: PortScope): string[] =>
 export const rulesPerSource = (scope: PortScope): number => matches(scope).length;
 
 /** Rules that drop client requests, except from `members` and from the member itself. */
-export const clientRules = (members: readonly string[]): string[] => [
+export const clientRules = (members: readonly string[], ports: readonly number[]): string[] => [
   '-i lo -j RETURN',
   ...members.map((member) => `-s ${member}/32 -j RETURN`),
-  `-p tcp --dport ${portOf.client} -j DROP`,
+  ...ports.map((port) => `-p tcp --dport ${port} -j DROP`),
 ];
 
 export const addChain = (fault: string, rules: readonly string[]): string =>

@@ -13,6 +13,7 @@ import {
   clientConnections,
   openConnections,
   peerConnections,
+  portsForClients,
   resetConnections,
 } from './connections.ts';
 import { portOf } from './iptables-rules.ts';
@@ -36,28 +37,34 @@ export const reset = defineFault({
       throw new DrillError(
         `A reset needs members and their peers, but got ${members.length} members and ${others.length} peers.`,
       );
-    const filter =
-      scope === 'peer' ? peerConnections(others.map(({ address }) => address)) : clientConnections;
+    const filterOf =
+      scope === 'peer'
+        ? () => peerConnections(others.map(({ address }) => address))
+        : clientConnections;
     const peers = scope === 'peer' ? nameList(others) : 'clients';
     return {
       title: `Reset the connections of ${nameList(members)} to ${peers}`,
       effect: `${scope} connections of ${nameList(members)} were reset`,
       momentary: true,
-      prepare: () => prepare(members, filter, scope),
+      prepare: () => prepare(members, filterOf, scope),
     };
   },
 });
 
 async function prepare(
   members: readonly FaultTarget[],
-  filter: string,
+  filterOf: (member: FaultTarget) => string,
   scope: 'peer' | 'client',
 ): Promise<PreparedFault> {
   for (const member of members)
-    await requireReset(member, portOf[scope], 'Cut the link with `partition` instead');
+    await requireReset(
+      member,
+      scope === 'peer' ? portOf.peer : portsForClients(member)[0],
+      'Cut the link with `partition` instead',
+    );
   const resets = new Map<FaultTarget, readonly string[]>();
   const verifyReconnected = async (member: FaultTarget): Promise<string> => {
-    const open = await openConnections(member, filter);
+    const open = await openConnections(member, filterOf(member));
     if (open.length > 0) return `${member.name}: ${open.length} connections are open again`;
     throw new StateNotRestored(
       `${member.name} has not reconnected ${reconnectsWithinMs / 1000} s after the reset`,
@@ -68,7 +75,7 @@ async function prepare(
     async inject() {
       await Promise.all(
         members.map(async (member) => {
-          resets.set(member, (await resetConnections(member, filter)).reset);
+          resets.set(member, (await resetConnections(member, filterOf(member))).reset);
         }),
       );
     },
@@ -78,7 +85,7 @@ async function prepare(
           const { name } = member;
           const closed = resets.get(member) ?? [];
           if (closed.length === 0) throw new FaultNotVerified(`no connection of ${name} was reset`);
-          const open = new Set(await openConnections(member, filter));
+          const open = new Set(await openConnections(member, filterOf(member)));
           const survivor = closed.find((connection) => open.has(connection));
           if (survivor !== undefined)
             throw new FaultNotVerified(`the connection ${survivor} of ${name} is still open`);
@@ -94,7 +101,7 @@ async function prepare(
           .map((member) => retryWithin(reconnectsWithinMs, () => verifyReconnected(member))),
       ),
     commands: {
-      inject: members.map((member) => byHand(member, `ss -K '${filter}'`)),
+      inject: members.map((member) => byHand(member, `ss -K '${filterOf(member)}'`)),
       heal: [],
     },
   };

@@ -1,4 +1,5 @@
 import type { FaultTarget } from '../../cluster/fault.ts';
+import { quoted } from '../../lib/advice.ts';
 
 export interface EtcdProcess {
   /** `stopped`: SIGSTOP has frozen every thread. */
@@ -11,7 +12,7 @@ export interface EtcdProcess {
 export async function readProcess(target: FaultTarget): Promise<EtcdProcess> {
   if ((await target.isUp?.()) === false) return { state: 'gone' };
   const printed = await target.session.must(
-    `ps -C ${target.processName ?? 'etcd'} -o pid=,stat= || [ $? -eq 1 ]`,
+    `ps -C ${quoted(target.processName ?? 'etcd')} -o pid=,stat= || [ $? -eq 1 ]`,
   );
   for (const line of printed.split('\n')) {
     const [pid = '', stat = 'Z'] = line.trim().split(/\s+/);

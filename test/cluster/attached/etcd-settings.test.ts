@@ -1,9 +1,11 @@
 import { expect, test } from 'vitest';
 import { specOf } from '../../../src/cli/shared-cluster.ts';
 import type { SurveyedMember } from '../../../src/cluster/attached/survey.ts';
+import type { FaultTarget } from '../../../src/cluster/fault.ts';
 import type { ClusterState } from '../../../src/etcd/diagnosis/state.ts';
 import { removedFlags } from '../../../src/etcd/upgrade/rules/removed-flags.ts';
 import {
+  clientPortsOf,
   type EtcdInvocation,
   namesIn,
   settingOf,
@@ -17,6 +19,7 @@ import {
 } from '../../../src/cluster/attached/host-etcd.ts';
 import { startsEtcd } from '../../../src/cluster/attached/find-containers.ts';
 import { settingsOf } from '../../../src/cluster/attached/machines.ts';
+import { clientConnections } from '../../../src/faults/network/connections.ts';
 import { faultKinds } from '../../../src/faults/registry.ts';
 import { diskFull, flapping, kill, partition } from '../../../src/index.ts';
 import {
@@ -290,4 +293,18 @@ test.each([
 test('keeps the mode of a retention, which tells hours from revisions', () => {
   const both = { 'auto-compaction-mode': 'periodic', 'auto-compaction-retention': '8' };
   expect(settingsOf({ command: [], environment: [], file: both })).toEqual(both);
+});
+
+test.for([
+  ['http://0.0.0.0:4001', '( sport = 4001 )'],
+  ['http://127.0.0.1:2379,https://10.0.0.1:4001/,unix://etcd:1', '( sport = 4001 )'],
+  ['http://[::]:2379,http://0.0.0.0:2379,http://0.0.0.0:4001', '( sport = 2379 or sport = 4001 )'],
+  ['http://localhost:4001', '( sport = 4001 )'],
+  ['http://0.0.0.0:$PORT', '( sport = 2379 )'],
+] as const)('the clients of an etcd that listens on %s are %s', ([urls, filter]) => {
+  const clientPorts = clientPortsOf({
+    command: ['etcd', '--listen-client-urls', urls],
+    environment: [],
+  });
+  expect(clientConnections({ clientPorts } as unknown as FaultTarget)).toBe(filter);
 });
