@@ -10,13 +10,14 @@ import {
   foreignIn,
   missingFor,
   mistakeOf,
+  unusedIn,
   watchesGrowth,
   whatItSaw,
   whyNotCleared,
   whySilent,
   windowMs,
 } from './reasons.ts';
-import { neighbour } from './setups.ts';
+import { neighbour, sharedLabel } from './setups.ts';
 import { type AlertTest, alertTests, metricsOf, mustBeSilent, testsThatMove } from './tests.ts';
 import { isWronglySilent } from './wrongly-silent.ts';
 
@@ -112,7 +113,8 @@ function mustFire(rule: Rule, one: RuleTest, all: readonly RuleTest[]): RuleResu
   if (!pods) {
     // The two servers scrape at different moments, which decides if a value is near its limit.
     const state = wasActive(one, 'pods', wrong) ? 'open' : 'wrong';
-    return [{ state, text: `silent ${setups.pods} while ${test.during}` }];
+    const text = `silent ${setups.pods} while ${test.during}`;
+    return [withSharedLabel(rule, text) ?? { state, text }];
   }
   const fired = `fired ${formatDuration(Math.max(0, usual.startMs - wrong.startMs))} after ${test.after}`;
   // The writes that fill a database show before the step in which it is full.
@@ -194,6 +196,12 @@ function judgeSilence(rule: Rule, one: RuleTest, wrong: During): RuleResult {
       state: 'open',
       text: `silent, but it needs \`${foreign}\`, which drill does not have`,
     };
+  const unused = unusedIn(rule, values);
+  if (unused !== undefined)
+    return {
+      state: 'open',
+      text: `${silent}, but etcd has \`${unused}\` only after an event that the test did not cause`,
+    };
   const lastedMs = wrong.endMs - wrong.startMs;
   if (lastedMs < rule.forMs + windowMs(rule) + soonMs)
     return {
@@ -205,6 +213,16 @@ function judgeSilence(rule: Rule, one: RuleTest, wrong: During): RuleResult {
   return isWronglySilent(rule.expr, test, wrong, values, wasPending)
     ? { state: 'wrong', text: `${silent}${why}` }
     : { state: 'open', text: `${silent}, but it may need another or a worse fault${why}` };
+}
+
+/** Only the team knows which labels differ between its clusters. */
+function withSharedLabel({ expr }: Rule, finding: string): RuleResult | undefined {
+  const label = sharedLabel(expr);
+  if (label === undefined) return undefined;
+  return {
+    state: 'open',
+    text: `${finding}, but both clusters have the same \`${label}\`; check that yours differ in it`,
+  };
 }
 
 /** The neighbour is healthy, so its alerts have nothing to do with the fault. */
@@ -235,6 +253,9 @@ function mustNotFire(rule: Rule, one: RuleTest): RuleResult[] {
     const excuse = withoutForeign(rule, one);
     if (excuse) return [excuse];
     const mistake = mistakeOf(rule, setup, values) ?? miscounted(rule, one, first.startMs);
+    const isOnlyBeside = !activity.some((each) => each.setup === 'hosts' && each.spans.some(isFiring));
+    const shared = isOnlyBeside && withSharedLabel(rule, `fired ${place}`);
+    if (mistake === undefined && shared) return [shared];
     const isSudden = wrong !== undefined && first.startMs - rule.forMs < wrong.startMs + soonMs;
     // A healthy cluster looks ill on a machine that stalls.
     if (mistake === undefined && !isSudden && stalled(one, first.startMs, rule))

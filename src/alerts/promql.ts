@@ -251,6 +251,15 @@ const children = (node: Node): Node[] => {
 
 const nodes = (node: Node): Node[] => [node, ...children(node).flatMap(nodes)];
 
+/** The lists after `by`, `on`, `without` and `ignoring`; the last two name what is left out. */
+export const groupingsOf = (expr: string) =>
+  nodes(parser.parse(expr).topNode)
+    .filter(({ name, prevSibling }) => name === 'GroupingLabels' && !/^Group/.test(prevSibling?.name ?? ''))
+    .map((node) => ({
+      without: ['Without', 'Ignoring'].includes(node.prevSibling?.name ?? ''),
+      labels: node.getChildren('LabelName').map(({ from, to }) => expr.slice(from, to)),
+    }));
+
 /** The labels of a `without (…)` that names `instance` but not `pod`: then each pod forms its own group. */
 export function keptLabels(expr: string): string | undefined {
   const labels = nodes(parser.parse(expr).topNode)

@@ -3,6 +3,7 @@ import { formatDuration } from '../lib/duration.ts';
 import {
   appliedFunctions,
   keptLabels,
+  type Matcher,
   matchersOf,
   type Part,
   partsOf,
@@ -32,9 +33,20 @@ const extensive = /^grpc_server_handling_seconds/;
 
 /** What drill serves. `etcd_request_…` and `etcd_db_total_…` are of Kubernetes, and a name with `:` of a recording rule. */
 const isServed = (selector: string): boolean =>
-  /^(?:up\b(?!:)|(?:etcd_(?!request|db_total)|grpc_|process_|go_|os_)[^:{]*(?:\{|$)|probe_ssl_earliest_cert_expiry)/.test(
+  /^(?:up\b(?!:)|(?:etcd_(?!request|db_total)|grpc_server_|process_|go_|os_)[^:{]*(?:\{|$)|probe_ssl_earliest_cert_expiry)/.test(
     selector,
-  ) && !matchersOf(selector).some((each) => isOfAnotherJob(each) || each.label === 'instance');
+  ) && !matchersOf(selector).some((each) => isOfAnotherJob(each) || isOfAnotherApi(each) || each.label === 'instance');
+
+const etcdApi =
+  /etcdserverpb|v3(?:lock|election)pb|Range|Put|Txn|Compact|Watch|Lease|Member|Auth|Alarm|Defragment|Snapshot/;
+
+/** Every gRPC server has the same metrics. */
+const isOfAnotherApi = ({ label, operator, value }: Matcher): boolean =>
+  /^grpc_(?:service|method)$/.test(label) && operator.startsWith('=') && !etcdApi.test(value);
+
+/** These have a series for each peer or reason, from its first event on. */
+const appearsLater =
+  /^etcd_(?:network_(?:snapshot_(?:send|receive)_|(?:peer_(?:sent|received)_failures|disconnected_peers|server_stream_failures)_total\b)|server_learner_promote_failures\b)/;
 
 const missingParts = ({ expr }: Rule, values: RunValues): Part[] =>
   partsOf(expr).filter(
@@ -48,9 +60,13 @@ const missingParts = ({ expr }: Rule, values: RunValues): Part[] =>
 export const foreignIn = (rule: Rule, values: RunValues): string | undefined =>
   missingParts(rule, values).find(({ expr }) => !isServed(expr))?.expr;
 
+/** What a rule needs of events that did not happen. */
+export const unusedIn = (rule: Rule, values: RunValues): string | undefined =>
+  missingParts(rule, values).find(({ expr }) => appearsLater.test(expr))?.expr;
+
 /** What a rule asks of etcd in vain; undefined if everything is there, or if nothing was recorded. */
 export function missingFor(rule: Rule, values: RunValues): string | undefined {
-  const missing = missingParts(rule, values).find(({ expr }) => isServed(expr));
+  const missing = missingParts(rule, values).find(({ expr }) => isServed(expr) && !appearsLater.test(expr));
   if (missing === undefined) return undefined;
   const { kind, expr } = missing;
   if (kind === 'selector') return `\`${expr}\` matches nothing`;

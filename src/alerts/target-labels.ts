@@ -19,7 +19,7 @@ export function targetLabels(matchers: readonly Matcher[], usual: Labels, others
       usual[label] ?? '',
     );
   };
-  const selected = matchers.map(({ label }) => label).filter((label) => !taken.test(label));
+  const selected = matchers.map(({ label }) => label).filter(isTargetLabel);
   return Object.fromEntries(
     [...new Set([...Object.keys({ ...usual, ...others }), ...selected])].map((label) => [
       label,
@@ -31,6 +31,8 @@ export function targetLabels(matchers: readonly Matcher[], usual: Labels, others
 /** The labels of etcd's own metrics, and of Prometheus. Any other one, such as `env`, is the team's. */
 const taken =
   /^(?:__|[A-Z]|grpc_|server_|(?:instance|le|action|call|name|op|reason|stage|status|success|type|(?:\w+_)?version)$)/;
+
+export const isTargetLabel = (label: string): boolean => !taken.test(label);
 
 const plain = /^[\w./:-]+$/;
 

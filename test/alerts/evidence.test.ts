@@ -61,3 +61,40 @@ test('a rule that is only pending with a `pod` label has the right labels', () =
   expect(stateWith({ ...fired, state: 'pending', labels: { cluster: 'neighbour' } })).toBe('wrong');
   expect(stateWith()).toBe('wrong');
 });
+
+test.for([
+  ['sum by (site) (up{job="etcd"})', 'open'],
+  ['sum(up{job="etcd"}) by (job)', 'open'],
+  ['sum(up{job="etcd", namespace="shop"})', 'open'],
+  ['sum(up{job="etcd-events"})', 'open'],
+  ['sum(up{job="etcd"})', 'wrong'],
+  ['sum by (cluster, site) (up{job="etcd"})', 'wrong'],
+  ['sum without (instance) (up{job="etcd", env="prod"})', 'wrong'],
+] as const)('%s, right only without a second cluster, is %s', ([value, state]) => {
+  const rule = { ...down, expr: `${value} < 2`, severity: 'critical' };
+  const fired = [firing(2 * minute, 12 * minute)];
+  const stateIn = (one: ReturnType<typeof tested>) =>
+    judgeRule(rule, [one]).find(({ run }) => run)?.state;
+  expect(stateIn(tested('quorum-lost', rule, fired, { pods: [] }))).toBe(state);
+  expect(stateIn(tested('quiet', rule, [], { pods: fired, wrong: undefined }))).toBe(state);
+  expect(stateIn(tested('quiet', rule, fired, { wrong: undefined }))).toBe('wrong');
+});
+
+test.for([
+  ['grpc_server_handled_total{grpc_service="shop.Orders"}', 'open'],
+  ['grpc_server_handled_total{grpc_method="PlaceOrder"}', 'open'],
+  ['grpc_server_handled_total{job="shop"}', 'open'],
+  ['grpc_client_handled_total', 'open'],
+  ['etcd_network_peer_received_failures_total', 'open'],
+  ['etcd_network_snapshot_receive_inflights_total', 'open'],
+  ['etcd_network_peer_recieved_failures_total', 'wrong'],
+  ['grpc_server_handled_total{grpc_service="etcdserverpb.Kv"}', 'wrong'],
+  ['grpc_server_handled_total{grpc_method="Txn", grpc_code="Failed"}', 'wrong'],
+  ['grpc_server_handled_total{grpc_method!="Ping", grpc_code="Failed"}', 'wrong'],
+] as const)('a rule that is silent without %s is %s', ([selector, state]) => {
+  const rule = { ...down, expr: `${selector} > 0 and on (instance) etcd_server_has_leader == 0` };
+  const values = new Map(
+    ['grpc_server_handled_total', 'etcd_server_has_leader'].map((name) => [name, { points: [] }]),
+  );
+  expect(worst(rule, tested('quorum-lost', rule, [], { values }))?.state).toBe(state);
+});
