@@ -37,10 +37,8 @@ export function ownKeysWatch(
   return { request, sink: isOwn(request) ? sink : nowhere };
 }
 
-export function writesOwnKeys(request: Request): boolean {
-  const ranges = rangesOf(request);
-  return isWrite(request) && ranges.length > 0 && ranges.every(isOwn);
-}
+export const writesOwnKeys = (request: Request): boolean =>
+  needsOf(request).some((need) => need.kind === 'write' && isOwn(need.range));
 
 export function requireOwnPrefix({ prefix }: Pick<LoadSpec, 'prefix'>): void {
   if (!isOwn({ key: `${prefix}k` })) throw new ScenarioError(`load.prefix is "${prefix}". ${rule}`);

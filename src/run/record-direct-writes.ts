@@ -3,7 +3,7 @@ import type { Member } from '../cluster/member.ts';
 import type { EtcdClient } from '../etcd/client.ts';
 import { type RecordedClientOptions, recordedClient } from '../load/recorded-client.ts';
 import type { Request } from '../record/history/operation.ts';
-import { writesOwnKeys } from './own-keys.ts';
+import { ownKeysClient, writesOwnKeys } from './own-keys.ts';
 import { requireRequest } from './require-request.ts';
 
 const originals = new WeakMap<EtcdClient, EtcdClient>();
@@ -20,6 +20,7 @@ export function recordDirectWrites(
   let isOver = false;
   const isRecorded = (request: Request): boolean =>
     !isOver && (hasOthers ? writesOwnKeys(request) : request.kind !== 'range');
+  const record = hasOthers ? ownKeysClient : recordedClient;
   const follow = (): void => {
     for (const { client } of cluster.members) {
       if (originals.has(client)) continue;
@@ -28,7 +29,7 @@ export function recordDirectWrites(
       client.perform = async (request, call) => {
         requireRequest(request);
         return isRecorded(request)
-          ? recordedClient(original, { ...options, ...call }).perform(request)
+          ? record(original, { ...options, ...call }).perform(request)
           : original.perform(request, call);
       };
     }

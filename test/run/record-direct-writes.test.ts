@@ -69,3 +69,17 @@ test.each([
   await expect(m1.client.perform(request as Request, call)).rejects.toThrow(message);
   expect(recorded).toEqual([]);
 });
+
+test('refuses a write to a key of drill that it cannot record', async () => {
+  const { m1 } = start(true);
+  const txn = (compared: string, key: string): Request => ({
+    kind: 'txn',
+    compare: [{ key: compared, target: 'version', is: '=', value: 0 }],
+    success: [{ kind: 'put', key, value: '1' }],
+    failure: [],
+  });
+  await expect(m1.client.perform(txn('app/a', 'drill/a'), call)).rejects.toThrow(
+    'A txn names the key "app/a".',
+  );
+  expect(await m1.client.perform(txn('drill/a', 'app/a'), call)).toEqual({ status: 'ok' });
+});
