@@ -25,7 +25,7 @@ export interface ExaminedMember {
   readonly hosts: readonly string[];
   readonly acceptsWrites: boolean;
   /** etcd's member list; the name is empty until a member has started. */
-  readonly list: readonly Pick<MemberInfo, 'name' | 'isLearner' | 'peerUrls'>[] | undefined;
+  readonly list: readonly Pick<MemberInfo, 'name' | 'isLearner' | 'peerUrls' | 'clientUrls'>[] | undefined;
   readonly alarms: readonly string[] | undefined;
   /** While nothing was written. */
   readonly data: MemberData | undefined;
@@ -96,17 +96,33 @@ function membersListed(members: readonly ExaminedMember[]): CheckLine {
 
 /** A member works through the connections that it opens itself, until it needs a snapshot. */
 function unreachable({ name, hosts, list, nextStart: start }: ExaminedMember): CheckLine[] {
-  const urls = list?.find((each) => each.name === name)?.peerUrls;
-  const listens = start && flagValues(start.now.flags).get('listen-peer-urls')?.split(',');
-  if (urls === undefined || listens === undefined) return [];
-  const isServed = (url: string): boolean => {
-    const to = URL.parse(url);
-    const isAt = (at: URL | null) => at?.protocol === to?.protocol && at?.port === to?.port;
-    return hosts.includes(to?.hostname ?? '') && listens.some((each) => isAt(URL.parse(each)));
-  };
-  return urls.some(isServed)
-    ? []
-    : [bad(`It will break again: no other member can connect to ${name} at ${listed(urls)}`)];
+  const own = list?.find((each) => each.name === name);
+  if (own === undefined || start === undefined) return [];
+  const isServed = (urls: readonly string[], flag: string): boolean =>
+    flagValues(start.now.flags)
+      .get(flag)
+      ?.split(',')
+      .some((at) => urls.some((url) => leadsTo(url, at, hosts))) ?? true;
+  const { peerUrls, clientUrls } = own;
+  return [
+    ...(isServed(peerUrls, 'listen-peer-urls')
+      ? []
+      : [bad(`It will break again: no other member can connect to ${name} at ${listed(peerUrls)}`)]),
+    ...(isServed(clientUrls, 'listen-client-urls')
+      ? []
+      : [bad(`Clients cannot reach ${name} at the address that it advertises: ${listed(clientUrls)}`)]),
+  ];
+}
+
+function leadsTo(url: string, listener: string, hosts: readonly string[]): boolean {
+  const [to, at] = [URL.parse(url), URL.parse(listener)];
+  if (to === null || at === null) return false;
+  return (
+    to.protocol === at.protocol &&
+    to.port === at.port &&
+    hosts.includes(to.hostname) &&
+    [...hosts, '0.0.0.0', '[::]'].includes(at.hostname)
+  );
 }
 
 function noAlarm(members: readonly ExaminedMember[]): CheckLine {

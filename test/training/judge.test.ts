@@ -11,6 +11,7 @@ const list = ['m1', 'm2', 'm3'].map((name) => ({
   name,
   isLearner: false,
   peerUrls: [`http://${name}:2380`],
+  clientUrls: [`http://${name}:2379`],
 }));
 const working = (name: string): ExaminedMember => ({
   name,
@@ -56,12 +57,36 @@ test.each([
 ])('other members reach m3 at %s: %s', (url, isReached) => {
   const now = { ...settings, flags: ['--listen-peer-urls=http://0.0.0.0:2380'] };
   const found = problemsWith({
-    list: list.with(2, { name: 'm3', isLearner: false, peerUrls: [url] }),
+    list: list.with(2, { name: 'm3', isLearner: false, peerUrls: [url], clientUrls: [] }),
     nextStart: { now, next: now, keepsData: true },
   });
   expect(found).toEqual(
     isReached ? [] : [`It will break again: no other member can connect to m3 at ${url}`],
   );
+});
+
+test.each([
+  ['--listen-peer-urls=http://10.0.0.3:2380', 'm3', []],
+  ['--listen-peer-urls=http://[::]:2380', 'm3', []],
+  [
+    '--listen-peer-urls=http://127.0.0.1:2380',
+    'm3',
+    ['It will break again: no other member can connect to m3 at http://m3:2380'],
+  ],
+  ['--listen-client-urls=http://0.0.0.0:2379', '10.0.0.3', []],
+  [
+    '--listen-client-urls=http://0.0.0.0:2379',
+    'm1',
+    ['Clients cannot reach m3 at the address that it advertises: http://m1:2379'],
+  ],
+])('m3 with %s, which advertises %s to clients', (flag, host, expected) => {
+  const now = { ...settings, flags: [flag] };
+  const urls = { peerUrls: ['http://m3:2380'], clientUrls: [`http://${host}:2379`] };
+  const found = problemsWith({
+    list: list.with(2, { name: 'm3', isLearner: false, ...urls }),
+    nextStart: { now, next: now, keepsData: true },
+  });
+  expect(found).toEqual(expected);
 });
 
 describe('finds', () => {
@@ -96,12 +121,12 @@ describe('finds', () => {
     ['refused writes', { acceptsWrites: false }, 'No writes through m3'],
     [
       'a member that was added, but never started',
-      { list: [...list.slice(0, 2), { name: '', isLearner: false, peerUrls: [] }] },
+      { list: [...list.slice(0, 2), { name: '', isLearner: false, peerUrls: [], clientUrls: [] }] },
       'The member list has 2 started voters among 3, instead of 3',
     ],
     [
       'a learner',
-      { list: list.with(2, { name: 'm3', isLearner: true, peerUrls: ['http://m3:2380'] }) },
+      { list: list.with(2, { name: 'm3', isLearner: true, peerUrls: ['http://m3:2380'], clientUrls: [] }) },
       'The member list has 2 started voters among 3, instead of 3',
     ],
     [
@@ -111,7 +136,7 @@ describe('finds', () => {
     ],
     [
       'a member that was left in the list',
-      { list: [...list, { name: 'm4', isLearner: false, peerUrls: [] }] },
+      { list: [...list, { name: 'm4', isLearner: false, peerUrls: [], clientUrls: [] }] },
       'The member list has 4 started voters among 4, instead of 3',
     ],
     ['a member without a list', { list: undefined }, 'No member list from m3'],
