@@ -30,6 +30,7 @@ import { runName } from '../run-name.ts';
 import { screen } from '../screen.ts';
 import type { SettledRun } from '../settle-run.ts';
 import { attempt, wordsOf } from './attempt.ts';
+import { type CellDigests, cellDigests, refuseChanged } from './cell-digests.ts';
 import { type PlannedRun, plannedRuns, readShard } from './planned-runs.ts';
 import { matrixProgress } from './progress.ts';
 
@@ -46,6 +47,8 @@ export async function runMatrix(
   const accepted = flags.accepted === undefined ? undefined : acceptedBugs(flags.accepted);
   const done =
     flags.resume === undefined ? [] : (await readRuns([flags.resume])).filter(isFinished);
+  const digests = await cellDigests(settled.cells);
+  if (before) refuseChanged(before, done, digests);
   const finished = new Set(done.map(({ cell, json }) => `${cell} ${json.seed}`));
   const own = planned.filter((run) => run.shard === shard);
   const queue = own.filter((run) => !finished.has(`${run.settled.id} ${run.seed}`));
@@ -60,7 +63,7 @@ export async function runMatrix(
   const folder =
     flags.resume === undefined ? join(settled.output, runName(prefix)) : resolve(flags.resume);
   // First, so that a shard that fails below is missed.
-  const whole = savePlan(folder, planOf(planned, seed), compared !== undefined);
+  const whole = savePlan(folder, planOf(planned, seed, digests), compared !== undefined);
   if (own.length === 0) {
     process.stdout.write(
       `Part ${shard} of ${shards} has no runs: there are only ${planned.length}.\n`,
@@ -154,22 +157,26 @@ const seedsOf = (runs: readonly PlannedRun[]): PlannedSeeds =>
     ]),
   );
 
-const planOf = (runs: readonly PlannedRun[], seed: number): Plan => ({
+const planOf = (runs: readonly PlannedRun[], seed: number, digests: CellDigests): Plan => ({
   schema: 1,
   seed,
   cells: [...Map.groupBy(runs, ({ settled }) => settled.id)].map(([id, { length }]) => ({
     id,
     runs: length,
+    digest: digests.get(id),
   })),
 });
 
 /** A resumed plan keeps the runs that this command does not name, unless they are compared. */
 function savePlan(folder: string, plan: Plan, isCompared: boolean): Plan {
-  const runs = new Map(readPlan(folder)?.cells.map((cell) => [cell.id, cell.runs]));
-  for (const cell of plan.cells)
-    runs.set(cell.id, isCompared ? cell.runs : Math.max(cell.runs, runs.get(cell.id) ?? 0));
+  const cells = new Map(readPlan(folder)?.cells.map((cell) => [cell.id, cell]));
+  for (const { id, runs, digest } of plan.cells) {
+    const before = cells.get(id);
+    const most = isCompared ? runs : Math.max(runs, before?.runs ?? 0);
+    cells.set(id, { id, runs: most, digest: digest ?? before?.digest });
+  }
   mkdirSync(folder, { recursive: true });
-  const whole = { ...plan, cells: [...runs].map(([id, count]) => ({ id, runs: count })) };
+  const whole = { ...plan, cells: [...cells.values()] };
   writeFileSync(join(folder, planFile), `${JSON.stringify(whole, null, 2)}\n`);
   return whole;
 }

@@ -14,9 +14,7 @@ export async function fromDirectory(context: ImageContext, path: string): Promis
   const folder = resolve(fromHome(path));
   const missing = ['etcd', 'etcdctl'].filter((name) => !existsSync(join(folder, name)));
   if (missing.length > 0) throw new DrillError(`${folder} has no ${missing.join(' and no ')}`);
-  const files = ['etcd', 'etcdctl', 'etcdutl']
-    .map((name) => join(folder, name))
-    .filter((file) => existsSync(file));
+  const files = binariesIn(path);
   const digest = await contentDigest(files);
   const recipe = {
     source: `dir:${folder}`,
@@ -31,7 +29,12 @@ export async function fromDirectory(context: ImageContext, path: string): Promis
   return { ...image, source: recipe.source };
 }
 
-async function contentDigest(files: readonly string[]): Promise<string> {
+export const binariesIn = (path: string): string[] =>
+  ['etcd', 'etcdctl', 'etcdutl']
+    .map((name) => resolve(fromHome(path), name))
+    .filter((file) => existsSync(file));
+
+export async function contentDigest(files: readonly string[]): Promise<string> {
   const hash = createHash('sha256');
   for (const file of files) hash.update(await readFile(file));
   return hash.digest('hex');

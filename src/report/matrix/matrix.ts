@@ -235,10 +235,19 @@ const alwaysCounted: readonly CellStatus[] = ['unhealed', 'violated', 'accepted'
  */
 const repeats = (later: RunResult, run: RunResult): boolean =>
   isFinished(later) &&
+  isSameCluster(later.json, run.json) &&
   // All rehearsals have one seed.
   later.json.backup?.snapshot.sha256 === run.json.backup?.snapshot.sha256 &&
   Date.parse(later.json.startedAt) >= Date.parse(run.json.startedAt) + run.json.durationMs &&
   (!isFinished(run) || dirname(later.folder) === dirname(run.folder));
+
+/** External clusters of the same size and version share a cell. A run that ended early names no members. */
+function isSameCluster(one: RunJson, other: RunJson): boolean {
+  const [file, otherFile] = [one, other].map(({ command }) => / --on ('[^']*'|\S+)/.exec(command)?.[1]);
+  if (!file || !otherFile || one.members.length === 0 || other.members.length === 0)
+    return file === otherFile;
+  return one.members.some(({ id }) => other.members.some((each) => each.id === id));
+}
 
 /** The outcome of one run, given the accepted bugs. They excuse failed checks, but nothing else that went wrong. */
 export function statusOf(run: RunJson, bugs: readonly AcceptedBug[]): CellStatus {

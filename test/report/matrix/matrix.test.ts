@@ -76,6 +76,23 @@ describe('a cell', () => {
     },
   );
 
+  test('does not take a run on another external cluster for a retry', () => {
+    const on = (file: string, ids: readonly string[], run: RunResult): RunResult => {
+      const members = ids.map((id) => ({ id, name: 'm1', version: '3.7.3', image: '' }));
+      return { ...run, json: { ...run.json, command: `drill run kill --on ${file}`, members } };
+    };
+    const statusAfter = (run: RunResult, file: string, id: string) =>
+      judged([run, on(file, [id], held())]).status;
+    const open = on('a.yaml', ['a'], inconclusive());
+    expect(statusAfter(open, 'b.yaml', 'b')).toBe('inconclusive');
+    expect(statusAfter(open, 'a.yaml', 'b')).toBe('inconclusive');
+    expect(statusAfter(open, './a.yaml', 'a')).toBe('held');
+    expect(judged([open, held()]).status).toBe('inconclusive');
+    const early = on("'my a.yaml'", [], killed());
+    expect(statusAfter(early, "'my b.yaml'", 'b')).toBe('died');
+    expect(statusAfter(early, "'my a.yaml'", 'a')).toBe('held');
+  });
+
   test('counts the runs of several jobs, whose seed may be the same', () => {
     const from = (job: string, { json }: RunResult, startedAt = json.startedAt): RunResult => ({
       folder: `/${job}/run`,

@@ -113,6 +113,31 @@ test('a resumed command that names fewer runs does not hide the others', async (
   expect(readPlans([folder.path])[0]?.cells[0]?.runs).toBe(3);
 });
 
+test.for(['etcd', 'own.mts'])('a command is not resumed after %s changed', async (name) => {
+  using folder = temporaryFolder();
+  const [scenario, results] = [join(folder.path, 'own.mts'), join(folder.path, 'results')];
+  const index = JSON.stringify(new URL('../../../src/index.ts', import.meta.url).href);
+  writeFileSync(
+    scenario,
+    `import { scenario, sound } from ${index};
+export default scenario({ summary: 'Own', assertions: sound() }, async () => {});`,
+  );
+  writeFileSync(join(folder.path, 'etcd'), 'first build');
+  const id = `own members=3 etcd=dir:${folder.path}`;
+  mkdirSync(join(results, 'own'), { recursive: true });
+  const plan = { schema: 1, seed: 7, cells: [{ id, runs: 1 }] };
+  writeFileSync(join(results, 'plan.json'), JSON.stringify(plan));
+  writeFileSync(join(results, 'own', 'run.json'), JSON.stringify(resultOf(id, { seed: 7 }).json));
+  const words = ['run', scenario, '--etcd', `dir:${folder.path}`, '--resume', results];
+  const resume = () => drillHere([...words, '--reporter', 'json']);
+  expect((await resume()).exitCode).toBe(0);
+  expect((await resume()).exitCode).toBe(0);
+  writeFileSync(join(folder.path, name), '// changed', { flag: 'a' });
+  const { exitCode, stderr } = await resume();
+  expect(exitCode).toBe(3);
+  expect(stderr).toContain('changed since');
+});
+
 test('a failed run counts, even if only `matrix.json` was copied', async () => {
   using folder = temporaryFolder();
   const [whole, copied] = [join(folder.path, 'whole'), join(folder.path, 'copied')];
