@@ -253,7 +253,9 @@ function mustNotFire(rule: Rule, one: RuleTest): RuleResult[] {
     const excuse = withoutForeign(rule, one);
     if (excuse) return [excuse];
     const mistake = mistakeOf(rule, setup, values) ?? miscounted(rule, one, first.startMs);
-    const isOnlyBeside = !activity.some((each) => each.setup === 'hosts' && each.spans.some(isFiring));
+    const isOnlyBeside = !activity.some(
+      (each) => each.setup === 'hosts' && each.spans.some(isFiring),
+    );
     const shared = isOnlyBeside && withSharedLabel(rule, `fired ${place}`);
     if (mistake === undefined && shared) return [shared];
     const isSudden = wrong !== undefined && first.startMs - rule.forMs < wrong.startMs + soonMs;

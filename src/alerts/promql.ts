@@ -254,7 +254,10 @@ const nodes = (node: Node): Node[] => [node, ...children(node).flatMap(nodes)];
 /** The lists after `by`, `on`, `without` and `ignoring`; the last two name what is left out. */
 export const groupingsOf = (expr: string) =>
   nodes(parser.parse(expr).topNode)
-    .filter(({ name, prevSibling }) => name === 'GroupingLabels' && !/^Group/.test(prevSibling?.name ?? ''))
+    .filter(
+      ({ name, prevSibling }) =>
+        name === 'GroupingLabels' && !/^Group/.test(prevSibling?.name ?? ''),
+    )
     .map((node) => ({
       without: ['Without', 'Ignoring'].includes(node.prevSibling?.name ?? ''),
       labels: node.getChildren('LabelName').map(({ from, to }) => expr.slice(from, to)),

@@ -35,7 +35,10 @@ const extensive = /^grpc_server_handling_seconds/;
 const isServed = (selector: string): boolean =>
   /^(?:up\b(?!:)|(?:etcd_(?!request|db_total)|grpc_server_|process_|go_|os_)[^:{]*(?:\{|$)|probe_ssl_earliest_cert_expiry)/.test(
     selector,
-  ) && !matchersOf(selector).some((each) => isOfAnotherJob(each) || isOfAnotherApi(each) || each.label === 'instance');
+  ) &&
+  !matchersOf(selector).some(
+    (each) => isOfAnotherJob(each) || isOfAnotherApi(each) || each.label === 'instance',
+  );
 
 const etcdApi =
   /etcdserverpb|v3(?:lock|election)pb|Range|Put|Txn|Compact|Watch|Lease|Member|Auth|Alarm|Defragment|Snapshot/;
@@ -66,7 +69,9 @@ export const unusedIn = (rule: Rule, values: RunValues): string | undefined =>
 
 /** What a rule asks of etcd in vain; undefined if everything is there, or if nothing was recorded. */
 export function missingFor(rule: Rule, values: RunValues): string | undefined {
-  const missing = missingParts(rule, values).find(({ expr }) => isServed(expr) && !appearsLater.test(expr));
+  const missing = missingParts(rule, values).find(
+    ({ expr }) => isServed(expr) && !appearsLater.test(expr),
+  );
   if (missing === undefined) return undefined;
   const { kind, expr } = missing;
   if (kind === 'selector') return `\`${expr}\` matches nothing`;

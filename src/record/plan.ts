@@ -12,9 +12,14 @@ const plan = z.object({
   schema: z.literal(1),
   /** Of the first run of each cell. Every further run has the next one. */
   seed: z.int(),
-  cells: z.array(z.object({ id: z.string(), runs: z.int().min(1),
-/** Of the scenario file and the binaries in `dir:…`, if the cell has any. */
-digest: z.string().optional() })),
+  cells: z.array(
+    z.object({
+      id: z.string(),
+      runs: z.int().min(1),
+      /** Of the scenario file and the binaries in `dir:…`, if the cell has any. */
+      digest: z.string().optional(),
+    }),
+  ),
 });
 export type Plan = z.infer<typeof plan>;
 

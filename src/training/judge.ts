@@ -25,7 +25,9 @@ export interface ExaminedMember {
   readonly hosts: readonly string[];
   readonly acceptsWrites: boolean;
   /** etcd's member list; the name is empty until a member has started. */
-  readonly list: readonly Pick<MemberInfo, 'name' | 'isLearner' | 'peerUrls' | 'clientUrls'>[] | undefined;
+  readonly list:
+    | readonly Pick<MemberInfo, 'name' | 'isLearner' | 'peerUrls' | 'clientUrls'>[]
+    | undefined;
   readonly alarms: readonly string[] | undefined;
   /** While nothing was written. */
   readonly data: MemberData | undefined;
@@ -107,10 +109,16 @@ function unreachable({ name, hosts, list, nextStart: start }: ExaminedMember): C
   return [
     ...(isServed(peerUrls, 'listen-peer-urls')
       ? []
-      : [bad(`It will break again: no other member can connect to ${name} at ${listed(peerUrls)}`)]),
+      : [
+          bad(`It will break again: no other member can connect to ${name} at ${listed(peerUrls)}`),
+        ]),
     ...(isServed(clientUrls, 'listen-client-urls')
       ? []
-      : [bad(`Clients cannot reach ${name} at the address that it advertises: ${listed(clientUrls)}`)]),
+      : [
+          bad(
+            `Clients cannot reach ${name} at the address that it advertises: ${listed(clientUrls)}`,
+          ),
+        ]),
   ];
 }
 

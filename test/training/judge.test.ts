@@ -126,7 +126,14 @@ describe('finds', () => {
     ],
     [
       'a learner',
-      { list: list.with(2, { name: 'm3', isLearner: true, peerUrls: ['http://m3:2380'], clientUrls: [] }) },
+      {
+        list: list.with(2, {
+          name: 'm3',
+          isLearner: true,
+          peerUrls: ['http://m3:2380'],
+          clientUrls: [],
+        }),
+      },
       'The member list has 2 started voters among 3, instead of 3',
     ],
     [

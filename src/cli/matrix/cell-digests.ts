@@ -26,7 +26,9 @@ export async function cellDigests(cells: readonly SettledCell[]): Promise<CellDi
 export function refuseChanged(before: Plan, done: readonly RunResult[], now: CellDigests): void {
   const changed = before.cells.find(
     ({ id, digest }) =>
-      digest !== undefined && (now.get(id) ?? digest) !== digest && done.some(({ cell }) => cell === id),
+      digest !== undefined &&
+      (now.get(id) ?? digest) !== digest &&
+      done.some(({ cell }) => cell === id),
   );
   if (changed)
     throw new DrillError(

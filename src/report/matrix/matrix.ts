@@ -243,7 +243,9 @@ const repeats = (later: RunResult, run: RunResult): boolean =>
 
 /** External clusters of the same size and version share a cell. A run that ended early names no members. */
 function isSameCluster(one: RunJson, other: RunJson): boolean {
-  const [file, otherFile] = [one, other].map(({ command }) => / --on ('[^']*'|\S+)/.exec(command)?.[1]);
+  const [file, otherFile] = [one, other].map(
+    ({ command }) => / --on ('[^']*'|\S+)/.exec(command)?.[1],
+  );
   if (!file || !otherFile || one.members.length === 0 || other.members.length === 0)
     return file === otherFile;
   return one.members.some(({ id }) => other.members.some((each) => each.id === id));
