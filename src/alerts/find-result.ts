@@ -1,6 +1,8 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { fromHome } from '../docker/home-folder.ts';
 import { parseEtcdRequest } from '../docker/images/etcd-request.ts';
+import { binariesIn } from '../docker/images/from-directory.ts';
 import type { JournalEventOf } from '../record/journal/events.ts';
 import { readRun } from '../record/journal/read.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
@@ -34,7 +36,7 @@ export async function findResult(
     if (!existsSync(join(run, 'run.json'))) continue;
     const result = { test, run, journal: await readRun(run) };
     const [started] = eventsOf(result.journal, 'run.started');
-    if (etcd !== '' && !(started && ranWith(started.versions, etcd))) continue;
+    if (etcd !== '' && !(started && ranWith(started, etcd))) continue;
     // With `--only`, a run evaluates all rules, but lasts only as long as the chosen ones need.
     if (test.lasts && Number(started?.parameters[test.lasts]) < holdMs(test, rules)) continue;
     if (own.every((rule) => recordedTest(result, rule).length > 0)) return result;
@@ -43,10 +45,14 @@ export async function findResult(
 }
 
 function ranWith(
-  { etcd, etcdSource }: JournalEventOf<'run.started'>['versions'],
+  { versions: { etcd, etcdSource }, startedAt }: JournalEventOf<'run.started'>,
   asked: string,
 ): boolean {
   const request = parseEtcdRequest(asked);
   if ('version' in request) return etcd === request.version;
-  return etcdSource === (request.kind === 'dir' ? `dir:${resolve(request.path)}` : asked);
+  if (request.kind !== 'dir') return etcdSource === asked;
+  return (
+    etcdSource === `dir:${resolve(fromHome(request.path))}` &&
+    binariesIn(request.path).every((file) => statSync(file).ctimeMs < Date.parse(startedAt))
+  );
 }

@@ -75,6 +75,20 @@ test('a test with the binaries of another folder is repeated', async () => {
   expect(await findResult(folder, quiet, [rule], 'dir:b')).toBeUndefined();
 });
 
+test('a test is repeated if the binaries were replaced since', async () => {
+  const run = save('5b', told, clear, end('done'), value);
+  const journal = join(run, 'journal.jsonl');
+  const text = readFileSync(journal, 'utf8').replace('go:3.7.3', `dir:${folder}`);
+  writeFileSync(join(folder, 'etcd'), 'a build');
+  const foundAfter = (ms: number) => {
+    const startedAt = `"startedAt":"${new Date(Date.now() + ms).toISOString()}"`;
+    writeFileSync(journal, text.replace(/"startedAt":".*?"/, startedAt));
+    return findResult(folder, quiet, [rule], `dir:${folder}`);
+  };
+  expect(await foundAfter(60_000)).toBeDefined();
+  expect(await foundAfter(-60_000)).toBeUndefined();
+});
+
 const toldOf = (data: object): JournalEvent => ({ ...told, data: { rule: 'etcd#0', ...data } });
 
 // With `--only`, a run evaluates all rules, but its fault lasts only as long as the chosen ones need.
