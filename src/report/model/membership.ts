@@ -6,6 +6,8 @@ import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts
  * left`. Undefined if there were none.
  */
 export function membershipOf(run: RecordedRun): string | undefined {
+  // An external cluster has these events only for voters that drill could not reach at the start.
+  if (eventsOf(run, 'run.started')[0]?.versions.etcdSource === 'running cluster') return undefined;
   const voters = new Set(eventsOf(run, 'cluster.started').flatMap(namesOf));
   const sizes = [voters.size];
   const joined = new Set<string>();

@@ -28,3 +28,13 @@ test('describes a rebuilt member, and does not count a learner as a voter', () =
   );
   expect(told(membership('m4', 'learner', 1000))).toBe('the cluster kept 3 voters: m4 joined');
 });
+
+test('a voter of an external cluster that was never reached has not joined', () => {
+  const run = runOf({ events: [membership('7d80', 'voter', 0)] });
+  const events = run.events.map((event) =>
+    event.type === 'run.started'
+      ? { ...event, versions: { ...event.versions, etcdSource: 'running cluster' } }
+      : event,
+  );
+  expect(membershipOf({ ...run, events })).toBeUndefined();
+});
