@@ -39,7 +39,9 @@ export const runJson = z
     headline: z.string(),
     ...invocation.shape,
     parameters: json,
-    spec: json.describe('The settings of the cluster'),
+    spec: json.describe(
+      "The settings of the cluster. If drill cannot read those of an external one, it assumes etcd's defaults",
+    ),
     versions: z.object({
       drill: z.string(),
       etcd: z.string(),
