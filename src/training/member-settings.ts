@@ -32,11 +32,11 @@ export async function readNextStart(
 ): Promise<NextStart> {
   const now = await settingsOf(engine, member);
   const next = await settingsFor(shell, member.name);
-  return {
-    now,
-    next,
-    keepsData: await isWritten(shell, await logFolder(shell, member.name, next)),
-  };
+  const database = `${flagValues(next.flags).get('data-dir')}/member/snap`;
+  const keepsData =
+    (await isWritten(shell, await logFolder(shell, member.name, next), '*.wal')) &&
+    (await isWritten(shell, await seenFromShell(shell, member.name, database), 'db'));
+  return { now, next, keepsData };
 }
 
 /** The write-ahead log as the trainee's container sees it; undefined if it is not on a disk of the member. */
@@ -47,6 +47,14 @@ export async function logFolder(
 ): Promise<string | undefined> {
   const values = flagValues(flags);
   const folder = values.get('wal-dir') ?? `${values.get('data-dir')}/member/wal`;
+  return seenFromShell(shell, name, folder);
+}
+
+async function seenFromShell(
+  shell: Session,
+  name: string,
+  folder: string,
+): Promise<string | undefined> {
   const onDisk = /^\/(?:data|wal)\//;
   if (!onDisk.test(folder)) return undefined;
   const root = `/members/${name}`;
@@ -58,10 +66,14 @@ export async function logFolder(
 const writesWithinMs = 3000;
 
 /** Whether the files in a folder change while orders are taken. */
-async function isWritten(shell: Session, folder: string | undefined): Promise<boolean> {
+async function isWritten(
+  shell: Session,
+  folder: string | undefined,
+  files: string,
+): Promise<boolean> {
   if (folder === undefined) return false;
   const newest = (): Promise<string> =>
-    shell.must(`find ${quoted(folder)} -name '*.wal' -printf '%T@\\n' | sort -n | tail -n 1`);
+    shell.must(`find ${quoted(folder)} -name '${files}' -printf '%T@\\n' | sort -n | tail -n 1`);
   const before = await newest();
   return retryWithin(writesWithinMs, async () => {
     if ((await newest()) === before) throw new Error('nothing was written');
