@@ -1,5 +1,8 @@
-import { resolve } from 'node:path';
-import { DrillError, exitCode } from '../lib/errors.ts';
+import { dirname, resolve } from 'node:path';
+import { daySchema } from '../gameday/day.ts';
+import { dayFile } from '../gameday/write-report.ts';
+import { DrillError, exitCode, explained } from '../lib/errors.ts';
+import { readText } from '../lib/read-text.ts';
 import { plannedSeeds } from '../record/plan.ts';
 import { createReporters, defaultReporters } from '../report/formats/create.ts';
 import { isComparison, isRegression } from '../report/matrix/comparison-text.ts';
@@ -9,10 +12,18 @@ import {
   mayBeRunning,
   notCopied,
   notEnded,
+  notRepeated,
   readMerged,
   refuseComparison,
 } from '../report/matrix/missing-runs.ts';
-import { emptyRuns, hasResults, isFolder, readPlans, readRuns } from '../report/matrix/results.ts';
+import {
+  emptyRuns,
+  filesIn,
+  hasResults,
+  isFolder,
+  readPlans,
+  readRuns,
+} from '../report/matrix/results.ts';
 import { writeMatrix } from '../report/matrix/write.ts';
 import { acceptedBugs } from './accepted-bugs.ts';
 import { command } from './command.ts';
@@ -37,8 +48,8 @@ export default command({
   ],
   exitCodes: {
     0: 'Every run passed, or failed only because of accepted bugs',
-    1: 'A run or a comparison failed, or an accepted bug expired or was not found',
-    2: 'A run or a comparison is inconclusive, or a folder has no results',
+    1: 'A run, comparison or game day failed, or an accepted bug expired or was not found',
+    2: 'A run, comparison or game day is inconclusive, or a folder has no results',
     3: 'A run is missing',
     4: 'A run could not remove a fault or container',
   },
@@ -64,6 +75,8 @@ export default command({
       throw new DrillError(
         `Found no results in ${folders.join(', ')}. Name the folders that \`drill run --output\` wrote.`,
       );
+    const days = daysNotPassed(folders);
+    const hasAlerts = runs.some(({ json }) => json.command.split(' ').includes('--alerts'));
     const kept = history === undefined ? undefined : keepFigures(history, runs);
     const matrix = matrixOf({
       planned: plannedSeeds([...plans, ...missingRuns.flatMap((each) => each.plans)]),
@@ -71,7 +84,10 @@ export default command({
       accepted: accepted === undefined ? undefined : acceptedBugs(accepted),
       isWhole: true,
       regressions: comparisons.flatMap(({ problems }) => problems.filter(isRegression)),
+      failedDays: days.filter(({ isFailed }) => isFailed).map(({ text }) => text),
       gaps: [
+        ...days.filter(({ isFailed }) => !isFailed).map(({ text }) => text),
+        ...notRepeated(plans, found),
         // Older results have no `gaps`.
         ...comparisons.flatMap(
           ({ gaps, headline, exitCode: code }) =>
@@ -86,9 +102,26 @@ export default command({
         ),
       ],
       releases: kept?.releases,
-      notices: kept?.notices ?? [],
+      notices: [
+        ...(kept?.notices ?? []),
+        ...(hasAlerts
+          ? ['Alert rules are not judged here: see the result of `drill alerts`.']
+          : []),
+      ],
     });
     await writeMatrix(matrix, writableFolder(resolve(output)), reporters, context);
     return matrix.exitCode;
   },
 });
+
+/** A game day may fail although all its drills passed. */
+const daysNotPassed = (folders: readonly string[]) =>
+  filesIn(folders, [dayFile]).flatMap((path) => {
+    const { state, reason } = explained(
+      () => daySchema.pick({ state: true, reason: true }).parse(JSON.parse(readText(path))),
+      (why) => `Could not read ${path}: ${why}`,
+    );
+    if (state === 'passed') return [];
+    const text = `The game day in ${dirname(path)} did not pass. ${reason ?? 'It has no end.'}`;
+    return { isFailed: state === 'failed' || state === 'stopped', text };
+  });

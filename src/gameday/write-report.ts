@@ -4,7 +4,7 @@ import { messageOf } from '../lib/errors.ts';
 import { checklist, type Day, daySchema } from './day.ts';
 import { renderDay } from './page.ts';
 
-const dayFile = 'gameday.json';
+export const dayFile = 'gameday.json';
 
 /** Writes what has happened so far, which is all that is left if drill is killed. */
 export function saveDay(day: Day, folder: string, nowMs: number, previous?: Day): void {

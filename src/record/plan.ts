@@ -20,6 +20,10 @@ const plan = z.object({
       digest: z.string().optional(),
     }),
   ),
+  /** What the last command in this folder, which may be one shard, had to run, and when it began. */
+  pending: z
+    .object({ since: z.iso.datetime(), runs: z.array(z.object({ id: z.string(), seed: z.int() })) })
+    .optional(),
 });
 export type Plan = z.infer<typeof plan>;
 

@@ -62,8 +62,16 @@ export async function runMatrix(
   const prefix = compared ? 'compare' : 'matrix';
   const folder =
     flags.resume === undefined ? join(settled.output, runName(prefix)) : resolve(flags.resume);
+  const pending = {
+    since: new Date().toISOString(),
+    runs: queue.map((run) => ({ id: run.settled.id, seed: run.seed })),
+  };
   // First, so that a shard that fails below is missed.
-  const whole = savePlan(folder, planOf(planned, seed, digests), compared !== undefined);
+  const whole = savePlan(
+    folder,
+    { ...planOf(planned, seed, digests), pending },
+    compared !== undefined,
+  );
   if (own.length === 0) {
     process.stdout.write(
       `Part ${shard} of ${shards} has no runs: there are only ${planned.length}.\n`,

@@ -57,6 +57,8 @@ interface Merged {
   readonly isWhole: boolean;
   /** What got worse in comparisons that these runs belong to. */
   readonly regressions?: readonly string[];
+  /** Why game days that these runs belong to failed. */
+  readonly failedDays?: readonly string[];
   /** Whether the command itself was interrupted. */
   readonly isInterrupted?: boolean;
   /** What could not be judged, beside the cells. */
@@ -71,7 +73,7 @@ interface Merged {
 
 /** Judges every cell by all its runs. A failure counts, however often the run was repeated. */
 export function matrixOf(merged: Merged): Matrix {
-  const { planned, runs, comparison, releases } = merged;
+  const { planned, runs, comparison, releases, failedDays = [] } = merged;
   const byCell = Map.groupBy(runs, ({ cell }) => cell);
   const { bugs, problems } = judgeAccepted(merged);
   const cells = [...new Set([...planned.keys(), ...byCell.keys()])]
@@ -82,7 +84,7 @@ export function matrixOf(merged: Merged): Matrix {
   const isComplete = cells.every(({ status }) => codeOf[status] !== exitCode.couldNotRun);
   const outdated = merged.isWhole && isComplete ? unusedBugs(bugs, runs) : [];
   const regressions = comparison ? regressionsIn(comparison) : (merged.regressions ?? []);
-  const failures = [...regressions, ...problems, ...outdated];
+  const failures = [...regressions, ...failedDays, ...problems, ...outdated];
   const gaps = [
     ...(merged.isInterrupted ? ['The command was interrupted.'] : []),
     ...(merged.gaps ?? []),
@@ -103,6 +105,7 @@ export function matrixOf(merged: Merged): Matrix {
       ...(comparison ? [comparisonHeadline(comparison)] : []),
       headlineOf(cells),
       ...(!comparison && regressions.length > 0 ? ['A comparison failed.'] : []),
+      ...(failedDays.length > 0 ? ['A game day failed.'] : []),
       ...(outdated.length + problems.length > 0
         ? ['The list of accepted bugs is out of date.']
         : []),

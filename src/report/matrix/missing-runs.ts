@@ -61,6 +61,22 @@ export const notCopied = (
     return [{ plans, reason }, ...unplanned];
   });
 
+/** Jobs that ended before runs for which an earlier job, with the same seeds, left results. */
+export function notRepeated(plans: readonly Plan[], runs: readonly RunResult[]): string[] {
+  // The runs are sorted, so the newest one stays.
+  const newest = new Map(runs.map(({ cell, json }) => [`${cell} ${json.seed}`, json.startedAt]));
+  return plans.flatMap(({ pending }) => {
+    if (pending === undefined) return [];
+    const { since } = pending;
+    const old = pending.runs.filter(
+      ({ id, seed }) => (newest.get(`${id} ${seed}`) ?? since) < since,
+    );
+    return old.length === 0
+      ? []
+      : `The job that began at ${since} has only older results for ${amount(old.length, 'run')}. Run it again.`;
+  });
+}
+
 /** A running drill writes to its journal every second, except while it checks the history. */
 export const silentMs = 120_000;
 

@@ -138,6 +138,45 @@ export default scenario({ summary: 'Own', assertions: sound() }, async () => {})
   expect(stderr).toContain('changed since');
 });
 
+/** Saves a run that passed in a folder of its own, and merges everything. */
+async function mergedWithRun(path: string, changed: Parameters<typeof resultOf>[1] = {}) {
+  const { json } = resultOf('kill members=3 etcd=3.7.3', { seed: 7, ...changed });
+  mkdirSync(join(path, json.run));
+  writeFileSync(join(path, json.run, 'run.json'), JSON.stringify(json));
+  const words = ['merge', path, '--output', join(path, 'merged'), '--reporter', 'terminal'];
+  const { exitCode, stdout } = await drillHere(words);
+  return { exitCode, text: stdout.replaceAll(/\s+/g, ' ') };
+}
+
+test('an older result does not stand in for a job that ended before its first run', async () => {
+  using folder = temporaryFolder();
+  const words = ['run', 'kill', '--etcd', '3.7.3', '--seed', '7', '--shard', '1/1'];
+  expect((await drillHere([...words, '--output', folder.path])).exitCode).toBe(3);
+  const older = await mergedWithRun(folder.path, { startedAt: '2020-01-01T00:00:00.000Z' });
+  expect(older.exitCode).toBe(2);
+  expect(older.text).toContain('has only older results');
+  const startedAt = new Date().toISOString();
+  expect((await mergedWithRun(folder.path, { startedAt })).exitCode).toBe(0);
+});
+
+test.for([
+  ['passed', 0],
+  ['failed', 1],
+  ['stopped', 1],
+  ['inconclusive', 2],
+  ['running', 2],
+] as const)('a game day that is %s, whose drills passed, merges to %d', async ([state, code]) => {
+  using folder = temporaryFolder();
+  writeFileSync(join(folder.path, 'gameday.json'), JSON.stringify({ state }));
+  expect((await mergedWithRun(folder.path)).exitCode).toBe(code);
+});
+
+test('a merged result says that it does not judge alert rules', async () => {
+  using folder = temporaryFolder();
+  const { text } = await mergedWithRun(folder.path, { command: 'drill run kill --alerts a.yaml' });
+  expect(text).toContain('Alert rules are not judged here');
+});
+
 test('a failed run counts, even if only `matrix.json` was copied', async () => {
   using folder = temporaryFolder();
   const [whole, copied] = [join(folder.path, 'whole'), join(folder.path, 'copied')];
