@@ -18,6 +18,8 @@ export interface AlertRule {
   readonly problem?: string | undefined;
   readonly expr?: string | undefined;
   readonly isUnevaluated?: true;
+  /** In seconds since 1970. */
+  readonly evaluatedAt?: number;
   readonly active: readonly ActiveAlert[];
 }
 
@@ -41,9 +43,10 @@ const queryAnswer = z.object({
   warnings: z.array(z.string()).default([]),
 });
 
-/** Throws an error that says why there is no answer. */
-export async function query(prometheus: string, promql: string): Promise<Answer> {
-  const path = `api/v1/query?query=${encodeURIComponent(promql)}`;
+/** Throws an error that says why there is no answer. `at` is in seconds since 1970. */
+export async function query(prometheus: string, promql: string, at?: number): Promise<Answer> {
+  const time = at === undefined ? '' : `&time=${at}`;
+  const path = `api/v1/query?query=${encodeURIComponent(promql)}${time}`;
   const parsed = queryAnswer.safeParse(await get(prometheus, path));
   if (!parsed.success) throw new Error('the query does not return numbers');
   const { data, warnings } = parsed.data;
@@ -108,6 +111,7 @@ const rulesAnswer = z.object({
             query: z.string().optional(),
             health: z.string().optional(),
             lastError: z.string().optional(),
+            lastEvaluation: z.string().default(''),
             alerts: z.array(activeAlert).catch([]),
           }),
         ),
@@ -134,12 +138,13 @@ export async function alertRules(
   const alerts = groups.flatMap(({ name: group, rules }) =>
     rules
       .filter(({ type }) => type === 'alerting')
-      .map(({ name, query: expr, health, lastError, alerts: active }, index) => ({
+      .map(({ name, query: expr, health, lastError, lastEvaluation, alerts: active }, index) => ({
         name,
         group,
         index,
         active,
         expr,
+        ...(Date.parse(lastEvaluation) > 0 && { evaluatedAt: Date.parse(lastEvaluation) / 1000 }),
         ...(health === 'unknown' && { isUnevaluated: true as const }),
         ...(health === 'err' && { problem: lastError ?? 'no reason given' }),
       })),
@@ -147,6 +152,17 @@ export async function alertRules(
   if (groups.some(({ rules }) => rules.length > 0)) return alerts;
   const info = await get(prometheus, 'api/v1/status/runtimeinfo').catch(() => undefined);
   return ownAnswer.safeParse(info).success ? [] : undefined;
+}
+
+export async function recordingRules(
+  prometheus: string,
+): Promise<{ record: string; expr: string }[]> {
+  const { data } = rulesAnswer.parse(await get(prometheus, 'api/v1/rules?type=record'));
+  return data.groups
+    .flatMap(({ rules }) => rules)
+    .flatMap(({ type, name, query: expr = '' }) =>
+      type === 'recording' ? { record: name, expr } : [],
+    );
 }
 
 async function get(prometheus: string, path: string, withinMs = answersWithinMs): Promise<unknown> {

@@ -3,7 +3,6 @@ import { messageOf } from '../lib/errors.ts';
 import { duration } from '../report/format.ts';
 import type { WritePause } from './heartbeat.ts';
 import { comparison, type Condition } from './plan.ts';
-import { partsOf } from '../alerts/promql.ts';
 import { type AlertRule, alertRules, type Answer, numberOf, query } from '../alerts/prometheus.ts';
 
 /** What a condition says. Without data it is neither kept nor broken. */
@@ -13,6 +12,8 @@ export interface Reading {
   readonly value: string;
   /** An alert does not fire because its rule fails, which says nothing about the cluster. */
   readonly isSilent?: true;
+  /** An alert does not fire yet, but will if nothing changes. */
+  readonly isPending?: true;
 }
 
 const noData = (value: string): Reading => ({ state: 'no data', value });
@@ -30,46 +31,11 @@ export async function read(
     const firing = await query(prometheus, `ALERTS{alertname=${name},alertstate="firing"}`);
     if (firing.values.length > 0) return { state: 'broken', value: 'firing' };
     const byRules = judgeRules(alert, await rulesFor(alert, prometheus));
-    return byRules ?? incomplete(firing.warnings) ?? { state: 'holds', value: 'silent' };
+    if (byRules && byRules.state !== 'holds') return byRules;
+    return incomplete(firing.warnings) ?? byRules ?? { state: 'holds', value: 'silent' };
   } catch (error) {
     return noData(messageOf(error));
   }
-}
-
-/**
- * How old the newest sample behind a query or the rules of an alert is, by the clock of Prometheus. Infinite for an alert
- * that cannot see anything; 0 if it is not known.
- */
-export async function dataAgeMs({
-  prometheus = '',
-  query: promql = '',
-  alert,
-}: Condition): Promise<number> {
-  const all = alert === undefined ? undefined : await rulesFor(alert, prometheus);
-  const rules = all?.filter(({ name }) => name === alert) ?? [];
-  if (rules.some(({ isUnevaluated }) => isUnevaluated)) return Infinity;
-  const selectors = [promql, ...rules.flatMap(({ expr }) => expr ?? [])]
-    .flatMap((expr) => partsOf(expr))
-    .flatMap(({ kind, expr }) => (kind === 'selector' ? expr : []));
-  const answers = await Promise.all(
-    selectors.map((each) =>
-      query(prometheus, `time() - max(timestamp(${each}))`).catch(() => undefined),
-    ),
-  );
-  const seconds = answers.flatMap((answer) => answer?.values ?? []);
-  if (seconds.length > 0) return 1000 * Math.min(...seconds);
-  // A query without samples has no data, but an alert is silent.
-  if (alert === undefined || selectors.length === 0) return 0;
-  return scrapeAgeMs(prometheus, selectors).catch(() => 0);
-}
-
-/** A counter of failures may not exist on a healthy cluster, so ask the jobs that had these series lately, or else any job. */
-async function scrapeAgeMs(prometheus: string, selectors: readonly string[]): Promise<number> {
-  const lately = selectors.map((each) => `last_over_time(${each}[1h])`).join(' or ');
-  const own = `up and on (job) (${lately})`;
-  const targets = (await query(prometheus, own)).values.length > 0 ? own : 'up';
-  const { values } = await query(prometheus, `time() - max(timestamp(up) and (${targets}) == 1)`);
-  return 1000 * Math.min(...values);
 }
 
 /** No pause may be longer. While this machine stalls, no cluster seems to acknowledge anything. */
@@ -108,7 +74,7 @@ const incomplete = ([warning]: readonly string[]): Reading | undefined =>
   warning === undefined ? undefined : noData(`the answer may be incomplete: ${warning}`);
 
 /** All rules may be megabytes. Servers without this part of the API can still say which alerts fire. */
-async function rulesFor(name: string, prometheus: string): Promise<AlertRule[] | undefined> {
+export async function rulesFor(name: string, prometheus: string): Promise<AlertRule[] | undefined> {
   const ask = (only?: string) => alertRules(prometheus, undefined, only).catch(() => undefined);
   return (await ask(name)) ?? ask();
 }
@@ -124,8 +90,10 @@ function judgeRules(alert: string, rules: readonly AlertRule[] | undefined): Rea
   if (own.some(({ active, problem }) => !problem && active.some(({ state }) => state === 'firing')))
     return { state: 'broken', value: 'firing' };
   const [problem] = own.flatMap((rule) => rule.problem ?? []);
-  if (problem === undefined) return undefined;
-  return { ...noData(`Prometheus cannot evaluate the rule: ${problem}`), isSilent: true };
+  if (problem !== undefined)
+    return { ...noData(`Prometheus cannot evaluate the rule: ${problem}`), isSilent: true };
+  const isPending = own.some(({ active }) => active.length > 0);
+  return isPending ? { state: 'holds', value: 'pending', isPending } : undefined;
 }
 
 function satisfies(value: number, is: string): boolean {

@@ -38,8 +38,8 @@ export interface StageContext {
 
 const lookEveryMs = 1000;
 const pauseMs = 600_000;
-/** Prometheus needs a scrape at least every 2 minutes. */
-const scrapesWithinMs = 150_000;
+/** A series that has ended stays in answers for 5 minutes, and rules usually run once a minute. */
+const scrapesWithinMs = 370_000;
 
 /** Runs every stage, unless the day is stopped. The day's state says how it ended. */
 export async function runStages(context: StageContext): Promise<void> {
@@ -64,10 +64,13 @@ export async function runStages(context: StageContext): Promise<void> {
         ? expectAlert(stage.expectAlert, context, perform, await faultMs(stage))
         : perform());
       Object.assign(shown, end, { endedMs: clock.nowMs() });
-      const breaks = (stage.drill ?? stage.fault) !== undefined;
+      const breaks = isBreaking(stage);
       if (end.state === 'cleanup-failed' && breaks)
         stop.abort(`${shown.title}: something could not be reverted`);
-      const stale = breaks ? await awaitScrape(context) : undefined;
+      const isLast = index === plan.stages.findLastIndex(isBreaking);
+      const stale = breaks
+        ? ((await awaitScrape(context)) ?? (isLast ? await awaitPending(context) : undefined))
+        : undefined;
       const unrecovered = stale ?? (await recover(context));
       const waitedMs = stale ? scrapesWithinMs : recoversWithinMs;
       if (unrecovered) Object.assign(shown, withRecovery(end, unrecovered, waitedMs));
@@ -80,6 +83,8 @@ export async function runStages(context: StageContext): Promise<void> {
   const { aborted, reason } = stop.signal;
   Object.assign(day, judgeDay(day, aborted ? String(reason) : undefined));
 }
+
+const isBreaking = ({ drill, fault }: Stage): boolean => (drill ?? fault) !== undefined;
 
 /** Records when the hypothesis does not hold, and stops the day by its stop conditions. */
 async function watch(context: StageContext, signal: AbortSignal): Promise<void> {
@@ -179,10 +184,22 @@ async function awaitScrape({
           title: conditionTitle(condition),
           state: 'no data',
           value: Number.isFinite(ageMs)
-            ? `the newest sample is ${duration(ageMs)} old`
+            ? `the newest sample of a series is ${duration(ageMs)} old`
             : 'Prometheus has not evaluated its rule, or scrapes nothing for it',
           isStopCondition: !plan.hypothesis.includes(condition),
         };
+      await clock.sleep(lookEveryMs, stop.signal);
+    }
+  return undefined;
+}
+
+/** Waits until no alert of the hypothesis is pending, because it would fire after the day. */
+async function awaitPending({ plan, stop, clock, read }: StageContext): Promise<Wrong | undefined> {
+  const untilMs = clock.nowMs() + scrapesWithinMs;
+  for (const condition of plan.hypothesis.filter(({ alert }) => alert !== undefined))
+    while (!stop.signal.aborted && (await read(condition, clock.nowMs())).isPending) {
+      if (clock.nowMs() > untilMs)
+        return { title: conditionTitle(condition), state: 'no data', value: 'still pending' };
       await clock.sleep(lookEveryMs, stop.signal);
     }
   return undefined;

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { dataAgeMs, judgeQuery, judgeWrites, read } from '../../src/gameday/conditions.ts';
+import { judgeQuery, judgeWrites, read } from '../../src/gameday/conditions.ts';
 import type { Condition } from '../../src/gameday/plan.ts';
 import { numberOf } from '../../src/alerts/prometheus.ts';
 
@@ -19,13 +19,11 @@ const prometheus = createServer((request, response) => {
     response.end(JSON.stringify({ data: { result: [{ value: [0, value] }] } }));
     return;
   }
-  const age = /^time\(\) - max\(timestamp\(age_(\d+)(?:\{.*\})?\)\)$/.exec(query)?.[1];
-  const values =
-    query.includes('alertname="Down"') || age
-      ? [age ?? '1']
-      : /^[\d,]+$/.test(query)
-        ? query.split(',')
-        : [];
+  const values = query.includes('alertname="Down"')
+    ? ['1']
+    : /^[\d,]+$/.test(query)
+      ? query.split(',')
+      : [];
   const rules = [
     { type: 'alerting', name: 'Down', health: 'ok' },
     { type: 'alerting', name: 'Silent', health: 'ok' },
@@ -166,31 +164,10 @@ test('a pause while this machine stalled says nothing, a longer one does', () =>
   expect(judgeWrites([pause(3000, 2500), pause(2100)], 2000).state).toBe('broken');
 });
 
-test.for([
-  ['max(rate(age_40{job="etcd"}[5m] offset 1m))', 40_000],
-  ['age_200 / age_7 or missing', 7000],
-  ['vector(1)', 0],
-] as const)('the newest sample behind %s is %d ms old', async ([query, ageMs]) => {
-  expect(await dataAgeMs({ prometheus: address, query })).toBe(ageMs);
-});
-
-test.for([
-  ['has an old sample', 'ok', { 'max(timestamp(errors))': 200 }, 200_000],
-  ['was never evaluated', 'unknown', { 'max(timestamp(errors))': 1 }, Infinity],
-  ['has no series, but a target is scraped', 'ok', { 'and (up) == 1': 2 }, 2000],
-  ['has no series, and nothing is scraped', 'ok', {}, Infinity],
-  ['lost its series with their job', 'ok', { 'and (up) == 1': 2, '[1h]))$': 0 }, Infinity],
-] as const)('the age of the data of an alert that %s', async ([, health, answers, ageMs]) => {
-  const server = createServer(({ url = '' }, response) => {
-    const asked = `${new URL(url, 'http://localhost').searchParams.get('query')}$`;
-    const result = Object.entries(answers).flatMap(([part, value]) =>
-      asked.includes(part) ? { value: [0, `${value}`] } : [],
-    );
-    const groups = [{ rules: [{ name: 'Errors', query: 'errors > 0', health }] }];
-    response.end(JSON.stringify({ data: url.includes('rules') ? { groups } : { result } }));
+test('a pending alert holds, and says that it is pending', async () => {
+  expect(await read({ prometheus: address, alert: 'Soon' }, () => [])).toEqual({
+    state: 'holds',
+    value: 'pending',
+    isPending: true,
   });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const { port } = server.address() as AddressInfo;
-  expect(await dataAgeMs({ prometheus: `http://127.0.0.1:${port}`, alert: 'Errors' })).toBe(ageMs);
-  server.close();
 });

@@ -19,6 +19,7 @@ async function hold(
   lastWriteMs = (t: number) => t,
   first: Stage = { fault: 'stop' },
   scrapedMs: (t: number, condition: Condition) => number = (t) => t,
+  conditions = [hypothesis],
 ): Promise<{ day: Day; t: number }> {
   const clock = virtualClock();
   const stop = new AbortController();
@@ -40,7 +41,7 @@ async function hold(
   };
   const context = {
     plan: {
-      hypothesis: [hypothesis],
+      hypothesis: conditions,
       stopConditions: [stopCondition],
       stages: [first, { backup: 'x' }],
     },
@@ -168,7 +169,7 @@ test.for([
   [15_000, holds, 'passed'],
   [120_000, holds, 'passed'],
   [60_000, broken, 'failed'],
-  [300_000, holds, 'inconclusive'],
+  [400_000, holds, 'inconclusive'],
 ] as const)(
   'if the first scrape after a fault is at %d ms and says %j, the day is %s',
   async ([atMs, reading, state]) => {
@@ -181,12 +182,13 @@ test.for([
     );
     expect(day.state).toBe(state);
     if (state === 'passed') expect(t - atMs).toBeOneOf([0, 1000]);
-    if (state === 'inconclusive') expect(day.stages[0]?.result).toContain('the newest sample is');
+    if (state === 'inconclusive')
+      expect(day.stages[0]?.result).toContain('the newest sample of a series is');
   },
 );
 
 test.for([
-  [0, 'the newest sample is'],
+  [0, 'the newest sample of a series is'],
   [-Infinity, 'scrapes nothing for it'],
 ] as const)(
   'a day whose stop condition was last scraped at %d is inconclusive',
@@ -201,5 +203,27 @@ test.for([
     expect(day.state).toBe('inconclusive');
     expect(day.stages[0]?.result).toContain('Whether a stop condition is met was not known');
     expect(day.stages[0]?.result).toContain(why);
+  },
+);
+
+test.for([
+  [100_000, holds, 'passed'],
+  [100_000, broken, 'failed'],
+  [900_000, holds, 'inconclusive'],
+] as const)(
+  'if an alert is pending until %d ms and then says %j, the day is %s',
+  async ([untilMs, reading, state]) => {
+    const alert = { alert: 'Slow' };
+    const pending: Reading = { ...holds, isPending: true };
+    const { day } = await hold(
+      (condition, now) =>
+        condition !== alert || now < 5000 ? holds : now < untilMs ? pending : reading,
+      undefined,
+      undefined,
+      undefined,
+      undefined,
+      [alert],
+    );
+    expect(day.state).toBe(state);
   },
 );

@@ -1,0 +1,66 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { expect, test } from 'vitest';
+import { dataAgeMs } from '../../src/gameday/data-age.ts';
+import type { Condition } from '../../src/gameday/plan.ts';
+
+const now = 1000;
+/** The times of the samples of each series of a metric, in seconds. */
+const samples: Readonly<Record<string, number[][]>> = {
+  fresh: [[930, 990]],
+  two: [[998], [950]],
+  'fresh:min': [[980]],
+  'fresh:min:max': [[995]],
+};
+const recorded = [
+  { type: 'recording', name: 'fresh:min', query: 'min(fresh) or fresh:min' },
+  { type: 'recording', name: 'fresh:min:max', query: 'max(fresh:min)' },
+];
+
+/** Asks a Prometheus with these samples. `others` are its answers to queries that contain a text. */
+async function ageOf(condition: Condition, rule = {}, others: Record<string, number> = {}) {
+  await using server = createServer(({ url = '' }, response) => {
+    const { searchParams } = new URL(url, 'http://localhost');
+    const asked = `${searchParams.get('query')}$`;
+    const at = Number(searchParams.get('time') ?? now);
+    const [, pick, metric = ''] = /^(min|max)\(timestamp\(([\w:]+)/.exec(asked) ?? [];
+    const times = (samples[metric] ?? []).flatMap((all) => all.findLast((t) => t <= at) ?? []);
+    const values = [
+      ...(times.length > 0 ? [Math[pick === 'min' ? 'min' : 'max'](...times)] : []),
+      ...(asked === 'time()$' ? [now] : []),
+      ...Object.entries(others).flatMap(([part, value]) => (asked.includes(part) ? value : [])),
+    ];
+    const result = values.map((value) => ({ value: [0, `${value}`] }));
+    const groups = [{ rules: [...recorded, { name: 'Errors', query: 'errors > 0', ...rule }] }];
+    response.end(JSON.stringify({ data: url.includes('rules') ? { groups } : { result } }));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { port } = server.address() as AddressInfo;
+  return await dataAgeMs({ prometheus: `http://127.0.0.1:${port}`, ...condition });
+}
+
+test.for([
+  ['max(rate(fresh{job="etcd"}[5m] offset 1m))', 10_000],
+  ['min(two)', 50_000],
+  ['fresh / two or missing', 50_000],
+  ['fresh:min{job="etcd"}', 70_000],
+  ['fresh:min:max', 70_000],
+  ['vector(1)', 0],
+] as const)('the data behind %s is %d ms old', async ([query, ageMs]) => {
+  expect(await ageOf({ query })).toBe(ageMs);
+});
+
+const evaluated = (seconds: number) => ({ lastEvaluation: new Date(1000 * seconds).toISOString() });
+
+test.for([
+  ['has seen the last scrape', { query: 'fresh == 0', ...evaluated(995) }, {}, 10_000],
+  ['has not seen the last scrape', { query: 'fresh == 0', ...evaluated(985) }, {}, 70_000],
+  ['was never evaluated', { query: 'fresh == 0', health: 'unknown' }, {}, Infinity],
+  ['has no series, but a target is scraped', {}, { 'and (up) == 1': 2 }, 2000],
+  ['has no series, and an old evaluation', evaluated(960), { 'and (up) == 1': 2 }, 40_000],
+  ['has no series, and nothing is scraped', {}, {}, Infinity],
+  ['lost its series with their job', {}, { 'and (up) == 1': 2, '[1h]))$': 0 }, Infinity],
+] as const)('the age of the data of an alert that %s', async ([, rule, others, ageMs]) => {
+  expect(await ageOf({ alert: 'Errors' }, rule, others)).toBe(ageMs);
+});
