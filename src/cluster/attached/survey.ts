@@ -1,3 +1,4 @@
+import type Docker from 'dockerode';
 import { connectEngine } from '../../docker/connect-engine.ts';
 import { docker } from '../../docker/docker-errors.ts';
 import type { Announce } from '../../docker/engine.ts';
@@ -84,9 +85,10 @@ async function surveyContainer(id: string, peerUrl: string, announce: Announce):
   const container = engine.docker.getContainer(id);
   const info = await docker(engine, `find the container ${id}`, () => container.inspect());
   const image = await ensureToolbox({ engine, announce });
-  const run = async (script: string) => {
+  const run = async (script: string, more: Docker.HostConfig = {}) => {
     const hostConfig = {
       ...confined,
+      ...more,
       VolumesFrom: [`${info.Id}:ro`],
       // It counts the files of etcd, whoever owns them.
       CapAdd: ['DAC_OVERRIDE'],
@@ -105,7 +107,12 @@ async function surveyContainer(id: string, peerUrl: string, announce: Announce):
     findOwnDisk({ run }, folder),
     whyMissPeers({ run }, peerUrl),
   ]);
-  const lost = whyNotStop(info, folder);
+  const { PidMode } = info.HostConfig;
+  const hasNamesake =
+    /^(?:host|container:)/.test(PidMode ?? '') &&
+    Number((await run('pgrep -c -x etcd', { PidMode })).stdout) > 1;
+  const namesake = 'its container shares its processes with another etcd';
+  const lost = whyNotStop(info, folder) ?? (hasNamesake ? namesake : undefined);
   return {
     runsAs: `container ${info.Name.slice(1)}`,
     invocation,
@@ -117,6 +124,7 @@ async function surveyContainer(id: string, peerUrl: string, announce: Announce):
       ...(info.HostConfig.NetworkMode === 'host' && {
         network: 'it uses the network of its host, where the fault could outlive it',
       }),
+      ...(hasNamesake && { name: namesake }),
       ...(address !== undefined && { address }),
       ...('unfit' in disk && { disk: disk.unfit }),
       ...(lost !== undefined && { stop: lost, start: lost }),

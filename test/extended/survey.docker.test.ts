@@ -27,3 +27,24 @@ test('finds the dedicated disk behind a bind mount, if etcd does not run as root
   const [surveyed] = await survey([member], announce);
   expect(surveyed?.lacks.disk).toBeUndefined();
 });
+
+test('does not pause or stop a container that shares its processes with another etcd', async () => {
+  const announce = <T>(_: string, task: () => Promise<T>) => task();
+  const image = await ensureToolbox({
+    engine: await connectEngine({ env: process.env }),
+    announce,
+  });
+  await using stack = new AsyncDisposableStack();
+  const start = async (...flags: string[]): Promise<string> => {
+    const etcd = ['--entrypoint=sh', image, '-c', 'cp /bin/sleep /tmp/etcd; exec /tmp/etcd 600'];
+    const id = await docker(['run', '--detach', '--network=none', ...flags, ...etcd]);
+    return stack.adopt(id, async () => void (await docker(['rm', '--force', id])));
+  };
+  const container = await start(`--pid=container:${await start()}`);
+
+  const info = { id: '1', isLearner: false, peerUrls: ['http://10.0.0.1:2380'] };
+  const member = { name: 'm1', container, info, listed: [] } as unknown as IdentifiedMember;
+  const [surveyed] = await survey([member], announce);
+  const why = 'its container shares its processes with another etcd';
+  expect(surveyed?.lacks).toMatchObject({ name: why, stop: why });
+});
