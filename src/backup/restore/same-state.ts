@@ -1,5 +1,6 @@
 import { openAdmin, patientMs } from '../../etcd/admin.ts';
 import type { EtcdClient } from '../../etcd/client.ts';
+import { findLacking, readUnhashed, userEntry } from '../../etcd/compare-unhashed.ts';
 import { askForAccess } from '../../etcd/diagnosis/read-access.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';
 import { readUserNames } from '../snapshot/cluster-state.ts';
@@ -13,18 +14,15 @@ import { notComparable } from './not-comparable.ts';
  */
 export async function requireSameState(clients: readonly EtcdClient[]): Promise<void> {
   if (clients.length === 1) return;
-  const read = () => Promise.all(clients.map(stateOf));
-  // Clients may change it meanwhile. What one member has before and after, every other one must have in between.
-  const [before, between, after] = [await read(), await read(), await read()];
-  for (const [index, { member, entries }] of before.entries())
-    for (const entry of entries) {
-      const other = between.find((each) => !each.entries.has(entry));
-      if (other && after[index]?.entries.has(entry))
-        throw new DrillError(
-          `${member} has ${entry}, but ${other.member} does not: they were not restored from the same backup. Stop them all and restore them from one.`,
-          exitCode.violated,
-        );
-    }
+  const lacking = await findLacking(clients, stateOf);
+  const lacks = lacking.findIndex((entries) => entries?.length);
+  const [entry] = lacking[lacks] ?? [];
+  if (entry === undefined) return;
+  const has = lacking.findIndex((entries) => !entries?.includes(entry));
+  throw new DrillError(
+    `${clients[has]?.target.member} has ${entry}, but ${clients[lacks]?.target.member} does not: they were not restored from the same backup. Stop them all and restore them from one.`,
+    exitCode.violated,
+  );
 }
 
 /** The authentication and the users of the backup that the cluster lacks. Leases may expire, and alarms are disarmed. */
@@ -35,32 +33,27 @@ export async function missingAccess(
   using file = openSnapshotFile(path);
   const expected = accessOf(authEnabled, readUserNames(file));
   if (expected.length === 0) return [];
-  const { entries } = await stateOf(client);
-  return expected.filter((entry) => !entries.has(entry));
+  const entries = await stateOf(client);
+  return expected.filter((entry) => !entries.includes(entry));
 }
 
 const accessOf = (hasAuth: boolean, users: readonly string[]): string[] => [
   ...(hasAuth ? ['authentication on'] : []),
-  ...users.map((name) => `the user ${JSON.stringify(name)}`),
+  ...users.map(userEntry),
 ];
 
 async function stateOf(client: EtcdClient) {
   const admin = openAdmin(client);
   try {
-    // This goes through the log, so the member has caught up when it lists its leases.
     const alarms = await admin.alarms(patientMs);
     const { hasAuth } = await askForAccess([client.target]);
     if (typeof hasAuth !== 'boolean')
       throw new Error('it did not say whether authentication is on');
-    const entries = new Set([
-      ...accessOf(hasAuth, await admin.users()),
+    return [
+      ...accessOf(hasAuth, []),
       ...alarms.map(({ alarm }) => `the alarm ${alarm}`),
-      // As etcdctl prints them.
-      ...(await admin.leases()).map(
-        (id) => `the lease ${BigInt(id).toString(16).padStart(16, '0')}`,
-      ),
-    ]);
-    return { member: client.target.member, entries };
+      ...(await readUnhashed(admin)),
+    ];
   } catch (error) {
     throw notComparable(client, error);
   }

@@ -1,6 +1,7 @@
 import { openAdmin } from '../../etcd/admin.ts';
 import { type EtcdClient, openClient } from '../../etcd/client.ts';
 import { inAnotherCluster } from '../../etcd/by-cluster.ts';
+import { compareUnhashed } from '../../etcd/compare-unhashed.ts';
 import type { Silence } from '../../etcd/explain-silence.ts';
 import type { FoundCluster, FoundMember } from '../../etcd/find-members.ts';
 import { hashInTurn, mostHashedBytes } from '../../etcd/hash-in-turn.ts';
@@ -40,8 +41,12 @@ export async function compareData(
   const isLarge = size > mostHashedBytes;
   const hashed = isLarge ? [] : await byHash(own, others, revision);
   const drifts = await driftsOf(own, others);
+  const [ownLacks, ...theyLack] = await lackedBy(own, others);
   const results = others.map(({ name }, index): Result & { name: string } => {
-    const drift = drifts[index];
+    const [drift, lacks] = [drifts[index], theyLack[index]];
+    const { data = 'same' } = hashed[index] ?? {};
+    if (data === 'same' && ownLacks !== undefined && lacks !== undefined && lacks !== ownLacks)
+      return { name, data: `lacks ${lacks}` };
     return drift === 'ahead' || drift === 'behind'
       ? { name, data: drift }
       : { name, ...hashed[index] };
@@ -52,17 +57,22 @@ export async function compareData(
   // Where only revisions differ, a member with the revision of the backup supports it, too.
   const supporters = differing.some(({ data }) => typeof data === 'number')
     ? same.length
-    : results.filter(({ data }, index) => data === 'same' || drifts[index] === 'none').length;
+    : results.filter(({ data }, index) => (data ? data === 'same' : drifts[index] === 'none'))
+        .length;
   if (different.length > supporters) {
     const groups = [...Map.groupBy(differing, ({ data }) => data).values()];
     const isOutvoted = groups.some(({ length }) => length > supporters + 1);
     throw differs(own.name, different, isOutvoted, revision);
   }
+  const unlisted = others
+    .filter((_, index) => ownLacks === undefined || theyLack[index] === undefined)
+    .flatMap(({ name }) => (same.includes(name) ? name : []));
   return {
     same,
     different,
     notCompared: [
       ...(isLarge ? [`writes wait while members hash ${bytes(size)}`] : []),
+      ...(unlisted.length > 0 ? [`the users and leases of ${listed(unlisted)}`] : []),
       ...results.flatMap(({ name, reason }) => (reason === undefined ? [] : `${name} (${reason})`)),
       ...missing.map(({ info, silence }) => `${info.name || info.id} (${whyMissing(silence)})`),
     ],
@@ -72,7 +82,7 @@ export async function compareData(
 /** A member next to the one that served the backup. */
 interface Result {
   /** A number is its hash, which differs. */
-  readonly data?: 'same' | 'ahead' | 'behind' | number;
+  readonly data?: 'same' | 'ahead' | 'behind' | `lacks ${string}` | number;
   /** Why it was not compared. */
   readonly reason?: string;
 }
@@ -95,6 +105,17 @@ async function byHash(
       ? { data: hash === ownHash.hash ? 'same' : hash }
       : { reason: 'it has compacted another revision' };
   });
+}
+
+/** The users and leases that each lacks, as one text. A member without a leader cannot list them. */
+async function lackedBy(own: FoundMember, others: readonly FoundMember[]) {
+  const asked = [own, ...others].filter(({ status }) => status.leader !== undefined);
+  if (asked.length < 2 || !asked.includes(own)) return [];
+  await using clients = new AsyncDisposableStack();
+  const lacking = await compareUnhashed(
+    asked.map(({ target }) => openAdmin(clients.use(openClient(target)))),
+  );
+  return [own, ...others].map((member) => lacking[asked.indexOf(member)]?.join());
 }
 
 /** A later linearizable read never has a lower revision, unless the data differs. Undefined without an answer. */

@@ -1,5 +1,6 @@
 import { type EtcdAdmin, patientMs } from '../admin.ts';
 import type { MemberStatus } from '../admin-answers.ts';
+import { compareUnhashed, type ListingAdmin } from '../compare-unhashed.ts';
 import type { MemberState } from './state.ts';
 
 type Difference = Pick<MemberState, 'revision' | 'differsFrom'>;
@@ -38,6 +39,26 @@ export async function findDifferences(
         }
       : {},
   );
+}
+
+/** Adds the differences in users and leases to healthy voters that agree in everything else. */
+export async function compareUsersAndLeases(
+  members: readonly MemberState[],
+  admins: readonly { readonly admin: ListingAdmin }[],
+): Promise<readonly MemberState[]> {
+  const voters = members.filter((each) => !each.isLearner && !each.unhealthy && each.differsFrom);
+  if (voters.length < 2 || members.some(({ differsFrom }) => differsFrom?.length)) return members;
+  const lacking = await compareUnhashed(
+    voters.flatMap((each) => admins[members.indexOf(each)]?.admin ?? []),
+  );
+  return members.map((member) => {
+    if (!voters.includes(member)) return member;
+    const own = lacking[voters.indexOf(member)];
+    if (own === undefined) return { ...member, hidesUsersOrLeases: true };
+    const others = voters.filter((_, at) => (lacking[at] ?? own).join() !== own.join());
+    const differsFrom = others.flatMap(({ id }) => id ?? []);
+    return { ...member, differsFrom, ...(own[0] !== undefined && { lacks: own[0] }) };
+  });
 }
 
 /** A member has revision 1 meanwhile. So has one without data, but that one has executed its whole log. */

@@ -15,7 +15,7 @@ import { hashInTurn } from '../hash-in-turn.ts';
 import { answersWithinMs } from '../locate-member.ts';
 import type { MemberInfo } from '../admin-answers.ts';
 import { compareHashes } from './compare-hashes.ts';
-import { findDifferences } from './find-differences.ts';
+import { compareUsersAndLeases, findDifferences } from './find-differences.ts';
 import { findNamedCluster } from './find-named-cluster.ts';
 import { forgottenLearners } from './forgotten-learners.ts';
 import { heardBy } from './heard-by.ts';
@@ -166,7 +166,10 @@ export async function readCluster(
         ...state,
         ...known,
         ...(compactTo !== undefined && { compactTo }),
-        members: comparesValues && !isCorrupt ? await compareHashes(judged, admins) : judged,
+        members:
+          comparesValues && !isCorrupt
+            ? await compareUsersAndLeases(await compareHashes(judged, admins), admins)
+            : judged,
         listed,
         certificates,
         ...access,

@@ -132,8 +132,12 @@ const memberState = z.object({
   doubts: texts.optional(),
   /** How many revisions it has. */
   revision: z.number().optional(),
-  /** Ids of the members that executed the same log, but have another revision or hash. */
+  /** Ids of the members that executed the same log, but have another revision or hash, or other users or leases. */
   differsFrom: texts.optional(),
+  /** One of the users or leases that only other members have. */
+  lacks: z.string().optional(),
+  /** Whether it was asked for its users and leases, and did not list them. */
+  hidesUsersOrLeases: z.boolean().optional(),
   /** Of its data, if it can be compared with that of the others. */
   hash: z.number().optional(),
   /** The error with which it refused to hash its data. */

@@ -4,7 +4,9 @@ import { openClient } from '../../../src/etcd/client.ts';
 import { inAnotherCluster } from '../../../src/etcd/by-cluster.ts';
 import { type FoundCluster, findMembers } from '../../../src/etcd/find-members.ts';
 import {
+  AuthUserListResponseSchema,
   HashKVResponseSchema,
+  LeaseLeasesResponseSchema,
   MemberListResponseSchema,
   RangeResponseSchema,
   StatusResponseSchema,
@@ -19,7 +21,11 @@ async function compared(
   hashes: readonly (number | undefined)[],
   versions: readonly string[] = [],
   missing: FoundCluster['missing'] = [],
-  { revisions = [], dbSize = 0n }: { revisions?: readonly bigint[]; dbSize?: bigint } = {},
+  {
+    revisions = [],
+    dbSize = 0n,
+    users = [],
+  }: { revisions?: readonly bigint[]; dbSize?: bigint; users?: readonly (string[] | null)[] } = {},
 ) {
   await using stack = new AsyncDisposableStack();
   const members = hashes.map((_, index) => ({
@@ -42,6 +48,10 @@ async function compared(
         dbSize,
       }),
       Range: answer(RangeResponseSchema, { header }),
+      ...(users[index] !== null && {
+        UserList: answer(AuthUserListResponseSchema, { users: users[index] ?? [] }),
+      }),
+      LeaseLeases: answer(LeaseLeasesResponseSchema, {}),
       MemberList: answer(MemberListResponseSchema, { header, members }),
       ...(hash !== undefined && { HashKV: answer(HashKVResponseSchema, { header, hash }) }),
     };
@@ -98,4 +108,16 @@ test.for([0n, 1n << 30n])('finds members at another revision, with %s bytes', as
   expect((await at(10n, 10n, 35n)).different).toEqual(['m3']);
   expect((await at(10n, 4n, 10n)).different).toEqual(['m2']);
   await expect(at(10n, 4n, 4n)).rejects.toThrow(/^The data of m1 differs .* replace m1\.$/);
+});
+
+test.for([0n, 1n << 30n])('finds members with other users, with %s bytes', async (dbSize) => {
+  const having = (...users: string[][]) => compared([7, 7, 7], [], [], { users, dbSize });
+  expect((await having(['app'], ['app'], ['app'])).different).toEqual([]);
+  expect((await having(['app'], ['app'], [])).different).toEqual(['m3']);
+  await expect(having([], ['app'], ['app'])).rejects.toThrow(/differs .* replace m1\.$/);
+});
+
+test('says whose users it could not read', async () => {
+  const { notCompared } = await compared([7, 7, 7], [], [], { users: [[], [], null] });
+  expect(notCompared).toEqual(['the users and leases of m3']);
 });

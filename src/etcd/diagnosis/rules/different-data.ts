@@ -1,4 +1,4 @@
-import { listed } from '../../../lib/listed.ts';
+import { listed, nameList } from '../../../lib/listed.ts';
 import { etcdctl, replacement } from '../commands.ts';
 import { whyNotToHash } from '../compare-hashes.ts';
 import { judged, type Problem, type Rule } from '../rule.ts';
@@ -10,19 +10,23 @@ export const differentData: Rule = (state) => {
   // The alarm says it already.
   if (alarms.some(({ alarm }) => alarm === 'CORRUPT')) return { problems: [] };
   const differing = members.filter(({ differsFrom = [] }) => differsFrom.length > 0);
-  if (differing.length === 0 && withoutAuth) return { problems: [differentAuth(withoutAuth)] };
+  const lacking = members.filter(({ lacks }) => lacks !== undefined);
+  if ((differing.length === 0 || lacking.length > 0) && withoutAuth)
+    return { problems: [differentAuth(withoutAuth)] };
   if (differing.length === 0 && members.some(({ differsFrom }) => differsFrom === undefined))
     return {
       unseen: members.some(({ version }) => version.startsWith('3.3.'))
         ? untoldProgress
         : 'the revisions of all members',
     };
+  const hiding = members.filter(({ hidesUsersOrLeases }) => hidesUsersOrLeases);
   return judged(
     differing.length > 0 ? [problemOf(state, differing)] : [],
     'the healthy voters have the same keys and values',
     differing.length === 0 &&
-      hasUncomparedValues(state) &&
-      `whether the members have the same values, ${whyUncompared(state)}`,
+      (hasUncomparedValues(state)
+        ? `whether the members have the same values, ${whyUncompared(state)}`
+        : hiding.length > 0 && `the users and leases of ${nameList(hiding)}`),
   );
 };
 
@@ -84,9 +88,13 @@ function problemOf(state: ClusterState, differing: readonly MemberState[]): Prob
   const evidence = differing.map(({ name, revision, hash }) =>
     hash === undefined ? `${name} is at revision ${revision}` : `${name} has the hash ${hash}`,
   );
+  const lacking = differing.flatMap(({ name, lacks }) => (lacks ? `${name} lacks ${lacks}` : []));
   const failure = {
     severity: 'failure',
-    why: `the members have different data, so clients read different values: after the same log, ${listed(evidence)}`,
+    why:
+      lacking.length > 0
+        ? `the members have different data: after the same log, ${listed(lacking)}`
+        : `the members have different data, so clients read different values: after the same log, ${listed(evidence)}`,
   } as const;
   if (most.length === 0)
     return {
