@@ -17,6 +17,7 @@ import { whyNotWrite } from '../cluster/attached/warnings.ts';
 import { connectEngine } from '../docker/connect-engine.ts';
 import type { EtcdTarget } from '../etcd/client.ts';
 import type { Login } from '../etcd/diagnosis/commands.ts';
+import { askForAccess } from '../etcd/diagnosis/read-access.ts';
 import { endpointText } from '../etcd/endpoint.ts';
 import { firstToAnswer } from '../etcd/find-members.ts';
 import { faultKinds } from '../faults/registry.ts';
@@ -62,21 +63,26 @@ export default command({
     const { members, tls } = await find(given);
     const drills = await drillsFor(members);
     const obstacle = await whyNotWrite(members, loginFor(given));
+    const { lacksRoot } = await askForAccess(members.map(({ target }) => target));
     print([
       ...describe(members),
       ...possible(members, drills),
+      ...(lacksRoot ? ['', withoutRoot] : []),
       ...(obstacle === undefined ? [] : ['', `No drill runs at the moment. ${obstacle}`]),
     ]);
     if (given.save === undefined) return;
     save(given.save, members, { tls, user: given.user });
     print([
       '',
-      `Saved to ${given.save}. Now take a backup, and run a drill:`,
+      `Saved to ${given.save}. ${lacksRoot ? 'As a user with the role root,' : 'Now'} take a backup, and run a drill:`,
       `  ${program()} backup --on ${quoted(given.save)} --to backups`,
       `  ${program()} run ${drills.includes('partition') ? 'partition' : 'steady-state'} --on ${quoted(given.save)}`,
     ]);
   },
 });
+
+const withoutRoot =
+  'This user lacks the role root, so it cannot take backups. Drills need write access to the prefix `drill/`, which was not checked.';
 
 function loginFor(given: Flags): Login {
   const isFile = given.cluster !== undefined && !given.cluster.startsWith('compose:');
