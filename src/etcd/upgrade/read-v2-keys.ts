@@ -15,12 +15,18 @@ export async function readV2Keys(
   // All members have the keys, but only those with `--enable-v2` show them.
   const shown = await Promise.all(members.map(askForKeys));
   if (shown.includes('keys')) return 'some';
-  return shown.includes('error') && !shown.includes('empty') ? 'unread' : 'unknown';
+  return (shown.includes('error') || shown.includes('locked')) && !shown.includes('empty')
+    ? 'unread'
+    : 'unknown';
 }
 
-async function askForKeys(target: EtcdTarget): Promise<'keys' | 'empty' | 'off' | 'error'> {
+/** `locked`: the v2 API has authentication on, so somebody has used it. */
+export async function askForKeys(
+  target: EtcdTarget,
+): Promise<'keys' | 'empty' | 'off' | 'locked' | 'error'> {
   try {
     const { status, body } = await getHttp(target, '/v2/keys/', 2000);
+    if (status === 401) return 'locked';
     if (status !== 200) return status === 404 ? 'off' : 'error';
     const { nodes = [] } = answer.parse(JSON.parse(body)).node;
     return nodes.length > 0 ? 'keys' : 'empty';

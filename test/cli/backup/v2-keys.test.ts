@@ -20,3 +20,10 @@ test('names the keys of the v2 API, which no snapshot contains', async () => {
   expect(await toldWith({ key: '/service', dir: true })).toContain('lacks the keys of the v2 API');
   expect(await toldWith()).toBeUndefined();
 });
+
+test('warns if the v2 API requires a login', async () => {
+  await using server = createServer((_, response) => response.writeHead(401).end());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  expect(await missingV2Keys([{ member: 'm1', address }])).toContain('users and any keys');
+});
