@@ -58,6 +58,10 @@ export function linksBetween(first: Reading, last: Reading, reaches: readonly st
   const followers = connected.filter((id) => from(id) === 0);
   const sent = followers.map((id) => grown(`etcd_network_peer_sent_bytes_total{To="${id}"}`));
   const isFollower = last.metrics['etcd_server_is_leader'] === 0 && from('0') > 0;
+  const hearsLeader =
+    last.metrics['etcd_server_is_leader'] === 0 && connected.some((id) => from(id) > 0);
+  // With a long `--raft-read-timeout`, heartbeats are too rare to count.
+  if (hearsLeader && from('0') === 0 && followers.length > 0) return { reaches: undefined };
   const missed = isFollower ? Math.round(connected.length - from('0') / Math.min(...sent)) : 0;
   if (missed === followers.length)
     return { reaches: reaches.filter((id) => !followers.includes(id)) };
@@ -79,7 +83,8 @@ export async function readLinks(
     const last = await readAfter(periodMs);
     if (!last) return { reaches: undefined };
     const links = linksBetween(first, last, reaches);
-    if (period === 3 || (!links.doubts && links.reaches?.length === reaches.length)) return links;
+    if (period === 3 || !links.reaches) return links;
+    if (!links.doubts && links.reaches.length === reaches.length) return links;
   }
 }
 

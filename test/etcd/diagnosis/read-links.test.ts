@@ -6,6 +6,7 @@ test.each([
   ['hears both', [12], ['a', 'b']],
   ['gets heartbeats late', [8, 24], ['a', 'b']],
   ['hears only the leader', [6, 12, 18], ['a']],
+  ['gets no heartbeats at all', [0], undefined],
   ['stops answering', [6], undefined],
 ])('a follower that %s', async (_, heartbeats, reaches) => {
   const readings = [0, ...heartbeats].map((heard, period) => ({
