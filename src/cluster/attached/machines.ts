@@ -13,6 +13,7 @@ import { openHostShell } from './ssh.ts';
 const read = [
   'auto-compaction-mode',
   'auto-compaction-retention',
+  'client-crl-file',
   'discovery',
   'discovery-fallback',
   'discovery-srv',
@@ -23,6 +24,9 @@ const read = [
   'initial-cluster',
   'initial-cluster-state',
   'listen-client-urls',
+  'log-level',
+  'peer-cert-allowed-cn',
+  'peer-crl-file',
   'quota-backend-bytes',
 ];
 

@@ -2,6 +2,7 @@ import { messageOf } from '../../lib/errors.ts';
 import { openAdmin, patientMs } from '../admin.ts';
 import { type EtcdTarget, openClient } from '../client.ts';
 import { tlsRefusal } from '../explain-silence.ts';
+import { getHttp } from '../get-http.ts';
 import { Auth } from '../proto/etcd_pb.js';
 import { rpc } from '../rpc.ts';
 import type { ClusterState } from './state.ts';
@@ -25,6 +26,19 @@ export async function askForAccess(
     ...(lacksRoot && { lacksRoot }),
     ...(withoutAuth.length > 0 && { withoutAuth }),
   };
+}
+
+/** The v2 API has users of its own. */
+export async function askV2Api(
+  targets: readonly EtcdTarget[],
+): Promise<Pick<ClusterState, 'withOpenV2'>> {
+  const answers = await Promise.all(
+    targets.map((target) => getHttp(target, '/v2/keys/', 2000).catch(() => undefined)),
+  );
+  const withOpenV2 = targets.flatMap(({ member }, at) =>
+    answers[at]?.status === 200 ? member : [],
+  );
+  return withOpenV2.length > 0 ? { withOpenV2 } : {};
 }
 
 /** Tries the same without a certificate, on every member: each has its own flags. */

@@ -86,12 +86,14 @@ export async function readCertificates(
     );
   // Nobody verifies the signature of a root.
   const hasSha1 = (whose: string): boolean =>
-    (answers.get(whose)?.chain ?? []).some(
-      (each) =>
-        /sha1/i.test(each.signatureAlgorithm ?? '') &&
-        !isTrusted(each) &&
-        !each.verify(each.publicKey),
-    );
+    [...shown, ...own]
+      .flatMap(([owner, chain]) => (owner === whose ? chain : []))
+      .some(
+        (each) =>
+          /sha1/i.test(each.signatureAlgorithm ?? '') &&
+          !isTrusted(each) &&
+          !each.verify(each.publicKey),
+      );
   const peers = ports.flatMap(({ whose, address }) => {
     const { chain = [] } = answers.get(whose) ?? {};
     const isPeer = whose.startsWith(peerCertificateOf(''));
@@ -103,7 +105,11 @@ export async function readCertificates(
     const peer = listed.find(({ id, name }) => whose === peerCertificateOf(name || id));
     if (certificate === undefined)
       return { whose, ...(answers.get(whose)?.isUnusable && { isUnusable: true }) };
-    const ending = { whose, endsAt: certificate.validToDate.toISOString() };
+    const ending = {
+      whose,
+      endsAt: certificate.validToDate.toISOString(),
+      ...(certificate.serialNumber.startsWith('-') && { hasNegativeSerial: true }),
+    };
     if (isAutomatic(certificate) && !isTrusted(certificate))
       return { ...ending, isAutomatic: true };
     return {
@@ -111,13 +117,13 @@ export async function readCertificates(
       ...(isTrusted(certificate) && { beginsAt: certificate.validFromDate.toISOString() }),
       ...(peer && trusted.length > 0 && { isSigned: isSigned(whose) }),
       ...(peer && {
-        commonName: /^CN=(.*)$/m.exec(certificate.subject)?.[1] ?? '',
+        commonName: commonNameOf(certificate),
         beginsAt: certificate.validFromDate.toISOString(),
         issuers: answers.get(whose)?.chain.map(issuerOf),
       }),
       ...(rotating.includes(whose) && { isInRotation: true }),
       ...(peer && namesOfOthers(certificate, peer)),
-      ...(peer && hasSha1(whose) && { hasSha1: true }),
+      ...((peer || whose === clientCertificate) && hasSha1(whose) && { hasSha1: true }),
       ...(peer && isForServersOnly(certificate) && { isForServersOnly: true }),
       ...(peer && isForClientsOnly(certificate) && { isForClientsOnly: true }),
     };
@@ -171,6 +177,10 @@ const leadsElsewhere = (announced: string, { address }: EtcdTarget): boolean =>
 
 const isAutomatic = (certificate: X509Certificate): boolean =>
   certificate.subject === 'O=etcd' && certificate.verify(certificate.publicKey);
+
+/** Go uses the last one. */
+const commonNameOf = (certificate: X509Certificate): string =>
+  [certificate.toLegacyObject().subject?.CN ?? []].flat().at(-1) ?? '';
 
 /** The authority key identifier, which Node does not decode, tells authorities with the same name apart. */
 function issuerOf({ issuer: name, raw }: X509Certificate): { name: string; keyId?: string } {

@@ -20,7 +20,7 @@ import { findNamedCluster } from './find-named-cluster.ts';
 import { forgottenLearners } from './forgotten-learners.ts';
 import { heardBy } from './heard-by.ts';
 import type { Machine } from './machine.ts';
-import { askAsStranger, askForAccess } from './read-access.ts';
+import { askAsStranger, askForAccess, askV2Api } from './read-access.ts';
 import { readCertificates, refusedAt } from './read-certificates.ts';
 import { readCommandLine } from './read-command-line.ts';
 import { readState, type Unreported } from './read-state.ts';
@@ -174,6 +174,7 @@ export async function readCluster(
         certificates,
         ...access,
         ...admitted,
+        ...(access.hasAuth === true && (await askV2Api(members.map(({ target }) => target)))),
         strangers: strangers.map(({ target }) => target.address),
         unlisted: [...behind].flatMap(([address, ids]) =>
           ids.flatMap((id) => (listed.some((info) => info.id === id) ? [] : { address, id })),

@@ -10,11 +10,15 @@ type Told = Pick<MemberState, 'initialCluster' | 'isForced' | 'commandLine'>;
 const valued = [
   'auto-compaction-mode',
   'auto-compaction-retention',
+  'client-crl-file',
   'discovery-fallback',
   'election-timeout',
   'feature-gates',
   'listen-client-urls',
+  'log-level',
   'logger',
+  'peer-cert-allowed-cn',
+  'peer-crl-file',
   'v2-deprecation',
 ];
 

@@ -46,7 +46,8 @@ export const settingOf = (
   { settings, commandLine }: MemberState,
   name: string,
 ): string | undefined =>
-  settings?.[name] ?? commandLine?.findLast((flag) => flag.startsWith(`--${name}=`))?.split('=')[1];
+  settings?.[name] ??
+  commandLine?.findLast((flag) => flag.startsWith(`--${name}=`))?.slice(`--${name}=`.length);
 
 /** Of a duration of Go, such as `1h30m`. */
 const unitSeconds: Readonly<Record<string, number>> = { h: hourSeconds, m: 60, s: 1 };

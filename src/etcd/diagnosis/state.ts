@@ -192,6 +192,8 @@ export const clusterState = z.object({
   hasAuth: z.union([z.boolean(), unknown]).optional(),
   /** The members on which authentication is off, if it is on for others. */
   withoutAuth: texts.optional(),
+  /** The members whose v2 API answers without a login, although authentication is on. */
+  withOpenV2: texts.optional(),
   /** Whether clients need a certificate. */
   needsCertificate: z.boolean().optional(),
   /** The members that need no certificate, if others do. */
@@ -224,8 +226,9 @@ export const clusterState = z.object({
         isSigned: z.boolean().optional(),
         /** Of a peer port: whether every member lists its authority, and that of another member, as trusted. */
         isInRotation: z.boolean().optional(),
-        /** Of a peer port: whether it, or an intermediate authority, is signed with SHA-1. */
+        /** Of a peer port, and of the client: whether it, or an intermediate authority, is signed with SHA-1. */
         hasSha1: z.boolean().optional(),
+        hasNegativeSerial: z.boolean().optional(),
         /** Whether etcd made it itself, with `--auto-tls` or `--peer-auto-tls`. Members verify no such certificate. */
         isAutomatic: z.boolean().optional(),
       }),

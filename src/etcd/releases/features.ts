@@ -14,6 +14,14 @@ export const features = {
   'check for v2 data in the log': ['3.5.32'],
   /** Earlier releases of 3.5 never update a member in the database, so it has no client URLs there, either. */
   'names of added members in snapshots': ['3.3.0', '3.4.0', '3.5.20'],
+  /** By Go 1.18. */
+  'refusal of SHA-1 signatures': ['3.4.25', '3.5.8'],
+  /** By Go 1.23. */
+  'refusal of negative serial numbers': ['3.4.36', '3.5.19'],
+  /** `--peer-cert-allowed-cn` is split at commas. */
+  'lists of allowed names': ['3.5.15'],
+  /** Earlier releases also read PEM, and version 1. */
+  'refusal of old revocation lists': ['3.6.0'],
   '--v2-deprecation=write-only-skip-check': ['3.5.32', '3.6.13'],
 } as const satisfies Readonly<Record<string, readonly string[]>>;
 export type Feature = keyof typeof features;

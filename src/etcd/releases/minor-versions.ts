@@ -108,6 +108,10 @@ export const minorVersions: Readonly<Record<number, MinorVersion>> = {
     inDrills: '3.7.3',
     upgradeFrom: '3.6.11',
     removedFlags: ['--discovery', '--discovery-proxy', '--experimental-*'],
-    addedFlags: ['--feature-gates=FastLeaseKeepAlive', '--feature-gates=PriorityRequest'],
+    addedFlags: [
+      '--feature-gates=FastLeaseKeepAlive',
+      '--feature-gates=PriorityRequest',
+      '--log-level=warning',
+    ],
   },
 };

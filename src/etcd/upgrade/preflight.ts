@@ -12,8 +12,8 @@ import { knownDataLoss } from './rules/known-data-loss.ts';
 import { minimumRelease } from './rules/minimum-release.ts';
 import { oldEntries } from './rules/old-entries.ts';
 import { promotedLearners } from './rules/promoted-learners.ts';
+import { refusedCertificates } from './rules/refused-certificates.ts';
 import { removedFlags } from './rules/removed-flags.ts';
-import { sha1Certificates } from './rules/sha1-certificates.ts';
 import { shadowedVariables } from './rules/shadowed-variables.ts';
 import { skippedMinor } from './rules/skipped-minor.ts';
 import { storageVersionPending } from './rules/storage-version.ts';
@@ -28,7 +28,7 @@ const rules: readonly Rule[] = [
   promotedLearners,
   v2Data,
   authEntries,
-  sha1Certificates,
+  refusedCertificates,
   removedFlags,
   shadowedVariables,
   skippedMinor,

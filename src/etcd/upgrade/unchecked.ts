@@ -4,11 +4,17 @@ import { nameList } from '../../lib/listed.ts';
 import { hiddenLinks, hiddenQuota } from '../diagnosis/compare-members.ts';
 import { diagnose } from '../diagnosis/diagnose.ts';
 import { peerLinks } from '../diagnosis/peer-links.ts';
-import { hiddenAuthority, hiddenClientFile } from '../diagnosis/rules/certificates.ts';
+import { settingOf } from '../diagnosis/retention.ts';
+import {
+  hiddenAuthority,
+  hiddenClientFile,
+  hiddenSource,
+} from '../diagnosis/rules/certificates.ts';
 import { untoldProgress, whyUnhashable } from '../diagnosis/rules/different-data.ts';
 import type { ClusterState } from '../diagnosis/state.ts';
 import { isKnownRelease } from '../releases/releases.ts';
 import { general } from './preflight.ts';
+import { gaining } from './rules/refused-certificates.ts';
 import { flagsUnknownTo } from './rules/removed-flags.ts';
 
 /** A fact that can block a version change, and that was not read. */
@@ -18,12 +24,20 @@ export interface Unchecked {
   readonly isUsual: boolean;
 }
 
-const usual = [hiddenAuthority, hiddenClientFile, hiddenLinks, hiddenQuota, untoldProgress];
+const usual = [
+  hiddenAuthority,
+  hiddenClientFile,
+  hiddenLinks,
+  hiddenQuota,
+  hiddenSource,
+  untoldProgress,
+];
 
 export const uncheckedFacts = (state: ClusterState, to: string): Unchecked[] => [
   ...newerReleases(state, to),
   ...flags(state, to),
   ...downgrade(state, to),
+  ...revocationLists(state, to),
   ...diagnose(state, general).unseen.map(({ rule, what }): Unchecked => {
     if (rule === 'own-cluster') return force(state);
     if (rule === 'different-data' && haveRevisions(state))
@@ -88,3 +102,11 @@ const downgrade = ({ isDowngradeUnknown, lacksRoot }: ClusterState, to: string):
         },
       ]
     : [];
+
+function revocationLists(state: ClusterState, to: string): Unchecked[] {
+  const reading = gaining(state, to, 'refusal of old revocation lists').filter((member) =>
+    ['client-crl-file', 'peer-crl-file'].some((name) => settingOf(member, name)),
+  );
+  const what = `the format of the files in \`--client-crl-file\` and \`--peer-crl-file\` of ${nameList(reading)}. ${to} refuses every connection unless they are DER, and of version 2: check that \`openssl crl -inform DER -in FILE -noout -text\` shows \`Version 2\`, and that the file does not begin with \`-----BEGIN\``;
+  return reading.length > 0 ? [{ what, isUsual: false }] : [];
+}

@@ -214,7 +214,7 @@ test('reads the announced port of a member that was named by a plain one', async
 test.each([
   ['SHA-1', true],
   ['SHA-256', undefined],
-])('tells whether a peer certificate with %s has a weak signature', async (hash, hasSha1) => {
+])('tells whether a certificate with %s has a weak signature', async (hash, hasSha1) => {
   const root = await createAuthority('root');
   const own = await certificateByIntermediate(root, new Date('2099-01-01'), hash);
   await using server = createServer({ ...own, ciphers: 'DEFAULT@SECLEVEL=0' });
@@ -223,6 +223,8 @@ test.each([
   const peer = { id: '1', name: 'm1', peerUrls, clientUrls: [], isLearner: false };
   const [found] = await readCertificates([], [peer]);
   expect(found?.hasSha1).toBe(hasSha1);
+  const [, client] = await readCertificates([{ member: 'm1', address: '127.0.0.1:1', tls: own }]);
+  expect([client?.whose, client?.hasSha1]).toEqual(['the client certificate', hasSha1]);
 });
 
 test.each([

@@ -21,6 +21,8 @@ function diagnosed(peers: readonly string[], commandLine: string[] = [], authori
     endsAt: '2099-01-01T00:00:00.000Z',
     ...(text.includes('signed') && { isSigned: true }),
     ...(text.includes('rotating') && { isInRotation: true }),
+    ...(text.includes('sha1') && { hasSha1: true }),
+    commonName: text.includes('stranger') ? 'stranger' : 'peer',
     issuers: Array.from(text.matchAll(/(\w+):(\w+)?/g), ([, name = '', keyId]) => ({
       name,
       keyId,
@@ -44,6 +46,8 @@ function diagnosed(peers: readonly string[], commandLine: string[] = [], authori
 
 test.each([
   ['the same authority', ['ca:1', 'new ca:1'], []],
+  ['a tool that signs with SHA-1', ['ca:1', 'new sha1 ca:1'], ['m2']],
+  ['SHA-1, with which a member started', ['sha1 ca:1', 'new sha1 ca:1'], []],
   ['another authority', ['ca:1', 'new other:2', 'new other:2'], ['m2', 'm3']],
   ['an authority with the same name', ['ca:1', 'new ca:2'], ['m2']],
   ['a tool that leaves out the key', ['ca:1', 'new ca:'], []],
@@ -65,7 +69,8 @@ test('says what no port shows', () => {
     ['new signed ca:1', 'new signed ca:1'],
     ['signed ca:1', 'new signed ca:1'],
   ];
-  expect(diagnosed(one).unseen).toBe('');
+  expect(diagnosed(one).unseen).toContain('the address from which their members connect');
+  expect(diagnosed(['signed ca:1', 'signed ca:1']).unseen).toBe('');
   expect(diagnosed(one, [], 3000).unseen).toContain('the authority that m1 and m2 trust expires');
   expect(diagnosed(all).unseen).toContain('accept the renewed peer certificates of m1 and m2');
   expect(diagnosed(one, ['--peer-cert-allowed-cn']).unseen).toContain('certificates of m2:');
@@ -77,4 +82,12 @@ test('does not pass a certificate of another authority that may be installed aft
   expect(refused).toEqual([]);
   expect(unseen).toContain('whether m3 has ever started with its peer certificate');
   expect(unseen).not.toContain('m1');
+});
+
+test('does not pass a common name that other members refuse', () => {
+  const allowing = (names: string, second: string) =>
+    diagnosed(['signed ca:1', second], [`--peer-cert-allowed-cn=${names}`]);
+  expect(allowing('peer', 'new stranger signed ca:1').refused).toEqual(['m2']);
+  expect(allowing('peer', 'stranger signed ca:1').unseen).toContain('whether m2 has ever started');
+  expect(allowing('peer,stranger', 'stranger signed ca:1')).toEqual({ refused: [], unseen: '' });
 });

@@ -2039,3 +2039,11 @@ test.each<[string, Partial<MemberState>, string]>([
   const state = { ...healthy, ...m2(changed), hasAuth: false, needsCertificate: true };
   expect(rules.authentication(state)).toHaveProperty(expected);
 });
+
+test('authentication does not protect the v2 API', () => {
+  const state = { ...healthy, hasAuth: true, needsCertificate: false, withOpenV2: ['m2'] };
+  expect(diagnose(state, ['authentication']).findings).toMatchObject([
+    { why: expect.stringContaining('the v2 API of m2 answers without a login') as string },
+  ]);
+  expect(diagnose({ ...state, needsCertificate: true }, ['authentication']).findings).toEqual([]);
+});

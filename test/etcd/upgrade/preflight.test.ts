@@ -2,6 +2,7 @@ import minorOf from 'semver/functions/minor.js';
 import { describe, expect, test } from 'vitest';
 import type { ClusterState, MemberState } from '../../../src/etcd/diagnosis/state.ts';
 import { preflight, preflightWarnings } from '../../../src/etcd/upgrade/preflight.ts';
+import { uncheckedFacts } from '../../../src/etcd/upgrade/unchecked.ts';
 
 const member = (name: string, changed: Partial<MemberState> = {}): MemberState => ({
   name,
@@ -508,6 +509,8 @@ test.each([
 });
 
 test.each([
+  [{ commandLine: ['--log-level=warning'] }, '3.6.17', 1],
+  [{ commandLine: ['--log-level=warn'] }, '3.6.17', 0],
   [{ commandLine: ['--feature-gates=LeaseCheckpoint=true, PriorityRequest=false'] }, '3.6.17', 1],
   [{ commandLine: ['--feature-gates=FastLeaseKeepAlive=false'] }, '3.6.17', 1],
   [{ commandLine: ['--feature-gates=FastLeaseKeepAlive=false'] }, '3.7.4', 0],
@@ -595,4 +598,35 @@ test('peer certificates with SHA-1 block a change, unless the member has no peer
   const state = { ...of34('3.3.27', '3.3.0'), certificates };
   expect(preflight(state, '3.4.45')).toMatchObject([{ rule: 'sha1-certificates' }]);
   expect(preflight(alone(state), '3.4.45')).toEqual([]);
+});
+
+test.each([
+  ['the client certificate', { hasSha1: true }, true, ['sha1-certificates']],
+  ['the client certificate', { hasSha1: true }, false, []],
+  ['the client certificate', { hasNegativeSerial: true }, true, ['negative-serials']],
+  ['the certificate of the authority', { hasNegativeSerial: true }, true, ['negative-serials']],
+  ['the certificate of the authority', { hasNegativeSerial: true }, false, []],
+  ['the certificate of m1', { hasNegativeSerial: true }, false, ['negative-serials']],
+])('%s with %j, if clients need one: %s', (whose, flaw, needsCertificate, rules) => {
+  const state = { ...alone(of35('3.5.16')), needsCertificate, certificates: [{ whose, ...flaw }] };
+  expect(preflight(state, '3.5.36').map(({ rule }) => rule)).toEqual(rules);
+});
+
+test.each([
+  ['3.5.14', ['allowed-names']],
+  ['3.5.15', []],
+])('an allowed name with a comma on %s', (version, rules) => {
+  const state = of35(version, { commandLine: ['--peer-cert-allowed-cn=Acme, Inc.'] });
+  const certificates = [{ whose: 'the peer certificate of m1', commonName: 'Acme, Inc.' }];
+  expect(preflight({ ...state, certificates }, '3.5.36').map(({ rule }) => rule)).toEqual(rules);
+});
+
+test.each([
+  ['--peer-crl-file=ca.crl', '3.6.17', 1],
+  ['--client-crl-file=ca.crl', '3.6.17', 1],
+  ['--peer-crl-file=', '3.6.17', 0],
+  ['--peer-crl-file=ca.crl', '3.5.36', 0],
+])('%s before a change to %s leaves %i doubts', (flag, to, count) => {
+  const facts = uncheckedFacts(of35('3.5.35', { commandLine: [flag] }), to);
+  expect(facts.filter(({ what, isUsual }) => !isUsual && what.includes('DER'))).toHaveLength(count);
 });

@@ -6,10 +6,22 @@ import { judged, type Rule } from '../rule.ts';
 
 /** Whether strangers are kept out, by users or by certificates. */
 export const authentication: Rule = (state) => {
-  const { hasAuth = 'unknown', needsCertificate, openMembers, members } = state;
+  const { hasAuth = 'unknown', needsCertificate, openMembers, withOpenV2, members } = state;
   // `different-data` reports it.
   if (state.withoutAuth) return { problems: [] };
-  if (hasAuth === true) return { passed: 'clients have to log in' };
+  if (withOpenV2 && !needsCertificate)
+    return {
+      problems: [
+        {
+          severity: 'warning',
+          why: `the v2 API of ${listed(withOpenV2)} answers without a login: authentication protects only the keys of the v3 API`,
+          remedy:
+            'Turn it off with `--enable-v2=false`. If clients need it, require certificates with `--client-cert-auth`',
+        },
+      ],
+    };
+  if (hasAuth === true)
+    return { passed: `clients ${withOpenV2 ? 'of the v3 API ' : ''}have to log in` };
   const announcing = (state.listed ?? [])
     .filter(({ clientUrls }) =>
       ['http:', 'https:'].every((scheme) => clientUrls.some((url) => url.startsWith(scheme))),

@@ -1,7 +1,9 @@
 import { listed, nameList } from '../../../lib/listed.ts';
 import { howToRenew } from '../../explain-silence.ts';
+import { supports } from '../../releases/features.ts';
 import { hasKubernetesKeys } from '../distribution.ts';
 import { ofAuthority, peerCertificateOf } from '../read-certificates.ts';
+import { settingOf } from '../retention.ts';
 import { judged, type Problem, type Rule } from '../rule.ts';
 import type { ClusterState } from '../state.ts';
 
@@ -76,7 +78,9 @@ function unseenOf(state: ClusterState): string[] {
       ? [
           `whether members accept the renewed peer certificates of ${nameList(untried)}: restart one member alone to see that it joins again`,
         ]
-      : []),
+      : peers.some(({ isRenewed }) => isRenewed)
+        ? [hiddenSource]
+        : []),
     // A certificate may be installed long after it became valid.
     ...peers.flatMap((peer) => {
       const doubt = !peer.isRenewed && doubtAbout(peer, peers);
@@ -93,6 +97,8 @@ const addAuthority =
 /** drill refuses `--cacert` for client ports without TLS. */
 export const hiddenAuthority =
   'when the authority of the peer certificates expires, which no port shows';
+export const hiddenSource =
+  'whether renewed peer certificates have the address from which their members connect, if it is not the announced one';
 export const hiddenClientFile =
   'the certificates in `--peer-client-cert-file`, which no port shows';
 
@@ -123,7 +129,8 @@ const unusable = ({ whose }: Certificate): Problem => ({
 
 /** Members with their peer certificates. A healthy one that started with its certificate shows that it works. */
 const peersIn = ({ members, certificates: all = [] }: ClusterState) =>
-  members.flatMap(({ name, unhealthy, startedAtMs = Infinity, flags = [], commandLine = [] }) => {
+  members.flatMap((member) => {
+    const { name, unhealthy, startedAtMs = Infinity, flags = [], commandLine = [] } = member;
     const own = all.find(({ whose }) => whose === peerCertificateOf(name));
     if (own === undefined || unhealthy !== undefined || members.length === 1) return [];
     // The start of a process is known to the second.
@@ -131,7 +138,7 @@ const peersIn = ({ members, certificates: all = [] }: ClusterState) =>
       Date.parse(beginsAt) > startedAtMs + 1000;
     const hasOldAuthority = own.isSigned && all.some((each) => isAuthority(each) && isNew(each));
     const has = (flag: RegExp): boolean => [...flags, ...commandLine].some((one) => flag.test(one));
-    return { name, own, isRenewed: isNew(own), hasOldAuthority, has };
+    return { ...member, own, isRenewed: isNew(own), hasOldAuthority, has };
   });
 
 type Peer = ReturnType<typeof peersIn>[number];
@@ -153,11 +160,22 @@ function doubtAbout({ name, own, isRenewed, has }: Peer, peers: readonly Peer[])
       flaw: 'is for servers only',
       remedy: `${forBoth}. If members need no client certificate, ${tryIt}`,
     };
+  const working = peers.filter((each) => !each.isRenewed && each.own !== own);
+  const refusesSha1 = ({ version }: Peer) => supports(version, 'refusal of SHA-1 signatures');
+  if (own.hasSha1 && peers.some(refusesSha1) && !working.some((each) => each.own.hasSha1))
+    return {
+      flaw: 'relies on a SHA-1 signature',
+      remedy: 'Issue one with SHA-256 before any member restarts',
+    };
+  if (!has(clientFile) && peers.some((each) => each.own !== own && refusesName(each, own)))
+    return {
+      flaw: `has the common name \`${own.commonName}\`, which is not in \`--peer-cert-allowed-cn\``,
+      remedy: 'Issue one with an allowed name before any member restarts',
+    };
   if (own.isInRotation) return undefined;
   // `--cacert` has both authorities during a rotation.
   const isOther = ({ own: theirs }: Peer): boolean =>
     theirs.isSigned && own.isSigned !== undefined ? !own.isSigned : leadsTo(own, theirs) === false;
-  const working = peers.filter((each) => !each.isRenewed && each.own !== own);
   const isAlone =
     working.length > 0 ? working.every(isOther) : isRenewed && !own.isSigned && peers.some(isOther);
   return isAlone
@@ -166,6 +184,12 @@ function doubtAbout({ name, own, isRenewed, has }: Peer, peers: readonly Peer[])
         remedy: `Issue one from their authority, with its whole chain, before any member restarts. If they have trusted both since their start, ${tryIt}`,
       }
     : undefined;
+}
+
+function refusesName(peer: Peer, { commonName }: Certificate): boolean {
+  const allowed = settingOf(peer, 'peer-cert-allowed-cn');
+  if (!allowed || commonName === undefined) return false;
+  return ![allowed, ...allowed.split(',')].includes(commonName);
 }
 
 /** Members keep their connections after a wrong renewal. `unhealthy-member` reports one that has lost them. */

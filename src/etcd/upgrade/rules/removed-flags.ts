@@ -35,7 +35,7 @@ function flagsOf(
   to: string,
 ): string[] {
   // A release ignores a variable that it does not know, but refuses a wrong value in one that it knows.
-  const set = ['auto-compaction-mode', 'discovery-fallback', 'feature-gates']
+  const set = ['auto-compaction-mode', 'discovery-fallback', 'feature-gates', 'log-level']
     .filter((name) => name in settings && !isUnknownTo(to)(`--${name}`))
     .map((name) => `--${name}=${settings[name]}`);
   const valued = [...commandLine.filter((flag) => flag.includes('=')), ...set];
@@ -49,6 +49,7 @@ const gates = '--feature-gates=';
 
 function remedyFor(flag: string, to: string): string {
   if (flag.startsWith(gates) && minorOf(to) >= 6) return 'Remove this feature gate.';
+  if (flag.startsWith('--log-level=')) return 'Use `--log-level=warn`.';
   if (addedAfter(to).some((one) => isSame(flag, one)))
     return minorOf(to) < 5
       ? 'Remove the flag.'

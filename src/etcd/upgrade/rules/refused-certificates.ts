@@ -1,0 +1,76 @@
+import minorOf from 'semver/functions/minor.js';
+import { listed, nameList } from '../../../lib/listed.ts';
+import { clientCertificate, ofAuthority } from '../../diagnosis/read-certificates.ts';
+import { settingOf } from '../../diagnosis/retention.ts';
+import type { ClusterState } from '../../diagnosis/state.ts';
+import { type Feature, supports } from '../../releases/features.ts';
+import type { Rule } from '../rule.ts';
+
+/** Certificates that work with the release of the members, and that `to` refuses. */
+export const refusedCertificates: Rule = (state, to) =>
+  [sha1, negativeSerials, commasInNames].flatMap((rule) => rule(state, to));
+
+/** The members that get this feature with the change. */
+export const gaining = ({ members }: ClusterState, to: string, feature: Feature) =>
+  members.filter(
+    ({ version }) => version !== '' && supports(to, feature) && !supports(version, feature),
+  );
+
+/** Distributions build older releases with a newer Go, too, such as Debian's 3.4.23. */
+const sha1: Rule = (state, to) => {
+  const weak = (state.certificates ?? [])
+    .filter(({ hasSha1 }) => hasSha1)
+    .map(({ whose }) => whose)
+    .filter((whose) =>
+      whose === clientCertificate ? verifiesClients(state) : state.members.length > 1,
+    );
+  if (weak.length === 0 || minorOf(to) < 4) return [];
+  return [
+    {
+      rule: 'sha1-certificates',
+      why: `${listed(weak)} ${weak.length === 1 ? 'relies' : 'rely'} on a SHA-1 signature, which etcd refuses if it is built with Go 1.18 or later, as all releases since 3.4.25 and 3.5.8 are`,
+      first:
+        'Issue the certificates of members, clients and intermediate authorities again with SHA-256.',
+    },
+  ];
+};
+
+const verifiesClients = ({ needsCertificate, openMembers }: ClusterState): boolean =>
+  needsCertificate !== false || openMembers !== undefined;
+
+const negativeSerials: Rule = (state, to) => {
+  const { certificates = [] } = state;
+  const isRead = (whose: string): boolean =>
+    whose.endsWith(` the ${ofAuthority}`)
+      ? verifiesClients(state) || certificates.some(({ isSigned }) => isSigned)
+      : whose !== clientCertificate || verifiesClients(state);
+  const refused = certificates
+    .filter(({ hasNegativeSerial, whose }) => hasNegativeSerial && isRead(whose))
+    .map(({ whose }) => whose);
+  if (refused.length === 0 || gaining(state, to, 'refusal of negative serial numbers').length === 0)
+    return [];
+  return [
+    {
+      rule: 'negative-serials',
+      why: `${listed(refused)} ${refused.length === 1 ? 'has' : 'have'} a negative serial number, which ${to} refuses`,
+      first: 'Issue new certificates with positive serial numbers.',
+    },
+  ];
+};
+
+const commasInNames: Rule = (state, to) => {
+  const names = (state.certificates ?? []).flatMap(({ commonName = '' }) =>
+    commonName.includes(',') ? commonName : [],
+  );
+  const splitting = gaining(state, to, 'lists of allowed names').filter((member) =>
+    names.includes(settingOf(member, 'peer-cert-allowed-cn') ?? ''),
+  );
+  if (splitting.length === 0 || state.members.length === 1) return [];
+  return [
+    {
+      rule: 'allowed-names',
+      why: `\`--peer-cert-allowed-cn\` of ${nameList(splitting)} contains a comma: ${to} reads it as a list, and refuses the other members`,
+      first: 'Remove the flag until all peer certificates have a common name without a comma.',
+    },
+  ];
+};
