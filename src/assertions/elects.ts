@@ -121,7 +121,8 @@ function summarize(cuts: readonly CutWindow[], findings: readonly ElectionFindin
   );
   if (slowest === undefined) return 'No election needed';
   if (findings.length === 1) return slowest.held;
-  const which = slowest.electionMs === undefined ? 'all' : 'slowest';
+  const isAlike = findings.every(({ held }) => held === slowest.held);
+  const which = slowest.electionMs !== undefined ? 'slowest' : isAlike ? 'all' : 'first';
   const what = cuts.some(({ continues }) => continues) ? 'phases' : 'faults';
   return `${slowest.held} (${which} of ${findings.length} ${what})`;
 }

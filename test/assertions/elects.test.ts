@@ -657,6 +657,18 @@ test('checks each of two faults separately', () => {
   });
 });
 
+test('the summary of one fault does not speak for another one with another leader', () => {
+  const first = faultEvents({ cut: isolate(['m3']), injectedMs: 10_000, healingMs: 20_000 });
+  const summaryWith = (leader: string, term: number, ...between: JournalEvent[]) => {
+    const cut = { ...isolate(['m3']), leader, term };
+    const second = faultEvents({ id: 'f2', cut, injectedMs: 60_000, healingMs: 70_000 });
+    return judge(runOf({ events: [...before, ...first, ...between, ...second] })).summary;
+  };
+  expect(summaryWith('m1', 2)).toContain('(all of 2 faults)');
+  const moved = [elected('m2', 3, 50_000), leaderSeen('m2', 3, 50_100)];
+  expect(summaryWith('m2', 3, ...moved)).toContain('(first of 2 faults)');
+});
+
 describe('two faults overlap', () => {
   const oneWay: Cut = {
     links: [
