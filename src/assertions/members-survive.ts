@@ -28,7 +28,7 @@ function judge(run: RecordedRun): Findings {
       !noticedDamage(run, change),
   );
   const ends = exits.filter((change) => !isElsewhere || isCrash(change));
-  if (isElsewhere && ends.length === 0) return withoutCrash(exits);
+  if (isElsewhere && ends.length === 0) return withoutCrash(exits, unexplainedRestarts(run));
   const [late = [], crashes = []] = [false, true].map((hadJoined) =>
     ends.filter((change) => hasJoined(run, change) === hadJoined),
   );
@@ -51,16 +51,35 @@ function judge(run: RecordedRun): Findings {
   };
 }
 
-function withoutCrash(exits: readonly StateChange[]): Findings {
+/** Of an endpoint, drill sees only that its counters begin again. */
+function unexplainedRestarts(run: RecordedRun): string[] {
+  const watched = new Set(eventsOf(run, 'member.state').map(({ member }) => member));
+  const commits = new Map<string, number>();
+  return eventsOf(run, 'metrics').flatMap(({ t, member, values }) => {
+    const now = values['etcd_disk_backend_commit_duration_seconds_count'];
+    if (now === undefined || watched.has(member)) return [];
+    const before = commits.get(member) ?? 0;
+    commits.set(member, now);
+    // Two answers may overtake each other, so a small decrease is no restart.
+    return now < before / 2
+      ? `${member} restarted ${atTime(t)}, and drill cannot tell whether it crashed`
+      : [];
+  });
+}
+
+function withoutCrash(exits: readonly StateChange[], restarts: readonly string[]): Findings {
   const exited = [...new Set(exits.map(({ member }) => member))];
   return {
-    gaps: exits.flatMap(({ member, t, detail = '' }) => {
-      // A regular stop ends with 0 or SIGTERM. Static pods report no code.
-      const [, code] = /^exit code (\d+)/.exec(detail) ?? [];
-      if (code === '0' || code === '143') return [];
-      const how = code === undefined ? '' : ` with code ${code}`;
-      return `${member} exited${how} ${atTime(t)}, and drill cannot tell whether it crashed`;
-    }),
+    gaps: [
+      ...restarts,
+      ...exits.flatMap(({ member, t, detail = '' }) => {
+        // A regular stop ends with 0 or SIGTERM. Static pods report no code.
+        const [, code] = /^exit code (\d+)/.exec(detail) ?? [];
+        if (code === '0' || code === '143') return [];
+        const how = code === undefined ? '' : ` with code ${code}`;
+        return `${member} exited${how} ${atTime(t)}, and drill cannot tell whether it crashed`;
+      }),
+    ],
     skipped:
       exited.length === 0
         ? 'drill did not start the members, and saw none crash'

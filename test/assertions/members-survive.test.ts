@@ -147,6 +147,25 @@ test('is skipped on a cluster that drill did not start', () => {
   expect(judge({ events, history: { ...history, began: start } }).status).toBe('not-exercised');
 });
 
+test('is inconclusive if only its metrics show that an external member restarted', () => {
+  const began = { kind: 'shared', startedMs: 0, restoredRevision: 1, state: () => [] } as const;
+  const judged = (commits: readonly number[], ...more: JournalEvent[]) => {
+    const samples = commits.map((value, index): JournalEvent => {
+      const values = { etcd_disk_backend_commit_duration_seconds_count: value };
+      return { type: 'metrics', t: 1000 * (1 + index), member: 'm2', values };
+    });
+    const { history, events } = runOf({ events: [...samples, ...more] });
+    return judge({ events, history: { ...history, began } });
+  };
+  expect(judged([2100, 2119, 10, 15])).toMatchObject({
+    status: 'inconclusive',
+    summary: expect.stringMatching(/^m2 restarted .* cannot tell whether it crashed/),
+  });
+  // Two answers may overtake each other.
+  expect(judged([2100, 2119, 2118]).status).toBe('not-exercised');
+  expect(judged([2100, 10], state(1500, 'exited', 'exit code 0: ')).status).toBe('not-exercised');
+});
+
 test('fails if a member of an external cluster crashes, although its host starts it again', () => {
   const began = { kind: 'shared', startedMs: 0, restoredRevision: 1, state: () => [] } as const;
   const after = (detail: string, ...before: JournalEvent[]) => {
