@@ -256,7 +256,7 @@ export const groupingsOf = (expr: string) =>
   nodes(parser.parse(expr).topNode)
     .filter(
       ({ name, prevSibling }) =>
-        name === 'GroupingLabels' && !/^Group/.test(prevSibling?.name ?? ''),
+        name === 'GroupingLabels' && !(prevSibling?.name ?? '').startsWith('Group'),
     )
     .map((node) => ({
       without: ['Without', 'Ignoring'].includes(node.prevSibling?.name ?? ''),
