@@ -1,6 +1,7 @@
 import type { AlertSpan, RuleActivity, Setup } from '../facts/alerts.ts';
 import { setups } from '../facts/alerts.ts';
 import { formatDuration } from '../lib/duration.ts';
+import { judgeSilence } from './judge-silence.ts';
 import { neededMetrics, partsOf, rangesOf } from './promql.ts';
 import type { FileRule } from './read-rules.ts';
 import {
@@ -8,18 +9,15 @@ import {
   type RunValues,
   clearsLater,
   foreignIn,
-  missingFor,
   mistakeOf,
-  unusedIn,
+  soonMs,
   watchesGrowth,
   whatItSaw,
   whyNotCleared,
-  whySilent,
   windowMs,
 } from './reasons.ts';
 import { neighbour, sharedLabel } from './setups.ts';
 import { type AlertTest, alertTests, metricsOf, mustBeSilent, testsThatMove } from './tests.ts';
-import { isWronglySilent } from './wrongly-silent.ts';
 
 /** What a rule did in one test. */
 export interface RuleTest {
@@ -109,7 +107,7 @@ function mustFire(rule: Rule, one: RuleTest, all: readonly RuleTest[]): RuleResu
   const during = (setup: Setup): AlertSpan | undefined =>
     firing.get(setup)?.find(({ endMs }) => endMs > wrong.startMs);
   const [usual, pods] = [during('hosts'), during('pods')];
-  if (!usual) return [judgeSilence(rule, one, wrong)];
+  if (!usual) return [judgeSilence(rule, one, wrong, wasActive(one, 'hosts', wrong))];
   if (!pods) {
     // The two servers scrape at different moments, which decides if a value is near its limit.
     const state = wasActive(one, 'pods', wrong) ? 'open' : 'wrong';
@@ -172,47 +170,6 @@ function mustFire(rule: Rule, one: RuleTest, all: readonly RuleTest[]): RuleResu
   return why === undefined
     ? [{ state: 'open', text: `${fired}, ${end}${lookback}` }]
     : [{ state: 'wrong', text: `${fired}, but ${end}: ${why}` }];
-}
-
-/** A rule that is silent during its fault is wrong only with evidence. */
-function judgeSilence(rule: Rule, one: RuleTest, wrong: During): RuleResult {
-  const { test, values } = one;
-  const silent = `silent while ${test.during}`;
-  const missing = missingFor(rule, values);
-  // Rules for several releases have the old name of a metric beside the new one.
-  const hasAlternative =
-    /\b(?:or|unless)\b/i.test(rule.expr) &&
-    partsOf(rule.expr).some(
-      ({ kind, expr }) =>
-        kind === 'selector' &&
-        values.has(expr) &&
-        neededMetrics(expr).some((name) => test.moves?.test(name)),
-    );
-  if (missing !== undefined && !hasAlternative)
-    return { state: 'wrong', text: `${silent}: ${missing}` };
-  const foreign = foreignIn(rule, values);
-  if (foreign !== undefined)
-    return {
-      state: 'open',
-      text: `silent, but it needs \`${foreign}\`, which drill does not have`,
-    };
-  const unused = unusedIn(rule, values);
-  if (unused !== undefined)
-    return {
-      state: 'open',
-      text: `${silent}, but etcd has \`${unused}\` only after an event that the test did not cause`,
-    };
-  const lastedMs = wrong.endMs - wrong.startMs;
-  if (lastedMs < rule.forMs + windowMs(rule) + soonMs)
-    return {
-      state: 'open',
-      text: `silent, but its fault was too short: ${formatDuration(lastedMs)}`,
-    };
-  const wasPending = wasActive(one, 'hosts', wrong);
-  const why = whySilent(rule, wrong, wasPending, values);
-  return isWronglySilent(rule.expr, test, wrong, values, wasPending)
-    ? { state: 'wrong', text: `${silent}${why}` }
-    : { state: 'open', text: `${silent}, but it may need another or a worse fault${why}` };
 }
 
 /** Only the team knows which labels differ between its clusters. */
@@ -306,9 +263,6 @@ function miscounted(rule: Rule, { electionsMs }: RuleTest, firedMs: number): str
     ? `the leader changed at most ${real} times, but the rule also counts restarts and gaps`
     : undefined;
 }
-
-/** An alert that is pending so soon after a fault is its effect. */
-const soonMs = 60_000;
 
 const isFiring = ({ state }: AlertSpan): boolean => state === 'firing';
 

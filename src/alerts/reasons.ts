@@ -28,6 +28,9 @@ export interface During {
   readonly endMs: number;
 }
 
+/** An alert that is pending so soon after a fault is its effect. */
+export const soonMs = 60_000;
+
 /** These exist only with `--metrics=extensive`. */
 const extensive = /^grpc_server_handling_seconds/;
 
