@@ -17,12 +17,13 @@ export async function findDifferences(
   const ask = () =>
     Promise.all(admins.map(async (admin) => admin?.status(patientMs).catch(() => undefined)));
   const [before, after] = [await ask(), await ask()];
+  const isUnused = after.every((status) => status?.revision === 1);
   const known = before.map((first, index) => {
     const last = after[index];
     return first?.appliedIndex !== undefined &&
       last !== undefined &&
       last.clusterId === clusterId &&
-      !mayLoadSnapshot(first, last)
+      (isUnused || !mayLoadSnapshot(first, last))
       ? { id: last.memberId, executed: first.appliedIndex, first, last }
       : undefined;
   });

@@ -119,3 +119,11 @@ test.each<[what: string, m1: readonly Answer[], m2: readonly Answer[], differ: b
     differ ? [['m2'], [], ['m1']] : [[], [], []],
   );
 });
+
+test('members of an empty cluster agree, also if one has not executed the last entry yet', async () => {
+  const members = [memberAt('m1', [1, 9], [1, 9]), memberAt('m2', [1, 9, 8], [1, 9])];
+  expect(await findDifferences(members, 'c')).toMatchObject([
+    { differsFrom: [] },
+    { differsFrom: [] },
+  ]);
+});
