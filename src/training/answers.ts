@@ -56,9 +56,11 @@ export const solution =
 
 /** Records how many acknowledged writes are lost, if that has changed. */
 export async function countLost({ patient, record, nowMs }: Case): Promise<void> {
-  const writes = (await readMissing(patient))?.lost.length;
+  const missing = await readMissing(patient);
+  const now = { t: nowMs(), writes: missing?.lost.length, allowed: missing?.allowed };
   const { lost } = record;
-  if (lost.length === 0 || lost.at(-1)?.writes !== writes) lost.push({ t: nowMs(), writes });
+  const last = lost.at(-1);
+  if (!last || last.writes !== now.writes || last.allowed !== now.allowed) lost.push(now);
 }
 
 async function situationOf(cluster: Cluster): Promise<Situation> {

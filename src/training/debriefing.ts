@@ -94,8 +94,10 @@ export function headline(debriefing: Debriefing): string {
       : lost === 0
         ? 'No acknowledged write was lost'
         : `${count(lost)} acknowledged writes were lost`;
+  const allowed = debriefing.lost.at(-1)?.allowed ?? 0;
+  const apart = allowed === 0 ? '' : `, apart from ${count(allowed)} that could not be saved`;
   const again = brokenAgain.length === 0 ? '' : `, but broken again: ${brokenAgain.join('. ')}`;
-  return `${fixedMs === undefined ? 'Not repaired' : `Repaired after ${duration(fixedMs)}${again}`}. ${data}.`;
+  return `${fixedMs === undefined ? 'Not repaired' : `Repaired after ${duration(fixedMs)}${again}`}. ${data}${apart}.`;
 }
 
 /** Names of the members that did not run, with the times. */

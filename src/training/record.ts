@@ -6,7 +6,12 @@ export interface TrainingRecord {
   readonly commands: TypedCommand[];
   readonly hints: { readonly t: number; readonly text: string }[];
   /** How many acknowledged writes were lost, whenever that changed; undefined while no member can be read. */
-  readonly lost: { readonly t: number; readonly writes: number | undefined }[];
+  readonly lost: {
+    readonly t: number;
+    readonly writes: number | undefined;
+    /** How many more could not be saved. */
+    readonly allowed?: number | undefined;
+  }[];
   readonly states: { readonly t: number; readonly member: string; readonly state: string }[];
   solutionMs?: number;
   fixedMs?: number;

@@ -111,6 +111,12 @@ test('figures count from the moment when the trainee was called', () => {
   expect(stopped(debriefing)).toEqual([{ member: 'm1', spans: [{ fromMs: 9000, toMs: 12_000 }] }]);
 });
 
+test('the headline names the writes that no backup had', () => {
+  expect(headline({ ...debriefing, lost: [{ t: 1, writes: 0, allowed: 56 }] })).toBe(
+    'Repaired after 45 s. No acknowledged write was lost, apart from 56 that could not be saved.',
+  );
+});
+
 test('the headline begins with the result', () => {
   expect(headline(debriefing)).toBe('Repaired after 45 s. No acknowledged write was lost.');
   const { fixedMs: _, ...open } = debriefing;
