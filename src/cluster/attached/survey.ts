@@ -85,7 +85,7 @@ async function surveyContainer(id: string, peerUrl: string, announce: Announce):
   const container = engine.docker.getContainer(id);
   const info = await docker(engine, `find the container ${id}`, () => container.inspect());
   const image = await ensureToolbox({ engine, announce });
-  const run = async (script: string, more: Docker.HostConfig = {}) => {
+  const runWith = async (more: Docker.HostConfig, script: string) => {
     const hostConfig = {
       ...confined,
       ...more,
@@ -101,6 +101,7 @@ async function surveyContainer(id: string, peerUrl: string, announce: Announce):
     });
     return { code: status, stdout: output, stderr: output };
   };
+  const run = (script: string) => runWith({}, script);
   const invocation = await readInvocation(engine, info);
   const folder = dataFolderOf(invocation);
   const [disk, address] = await allSettled([
@@ -110,7 +111,7 @@ async function surveyContainer(id: string, peerUrl: string, announce: Announce):
   const { PidMode } = info.HostConfig;
   const hasNamesake =
     /^(?:host|container:)/.test(PidMode ?? '') &&
-    Number((await run('pgrep -c -x etcd', { PidMode })).stdout) > 1;
+    Number((await runWith({ PidMode }, 'pgrep -c -x etcd')).stdout) > 1;
   const namesake = 'its container shares its processes with another etcd';
   const lost = whyNotStop(info, folder) ?? (hasNamesake ? namesake : undefined);
   return {
