@@ -53,11 +53,15 @@ export async function expectAlert(
       const isLast = ended.signal.aborted;
       const seenNow = await look();
       // One answer can get lost.
-      const { state, value } = isLast && seenNow.state === 'no data' ? await look() : seenNow;
+      const {
+        state,
+        value,
+        isPending = false,
+      } = isLast && seenNow.state === 'no data' ? await look() : seenNow;
       const nowMs = clock.nowMs();
       if (state === 'no data') blind.set(silentMs, { forMs: nowMs - silentMs, value });
       if (state === 'broken' || isLast) return { state, value, nowMs, silentMs, isFirst, blind };
-      if (state === 'holds') [silentMs, isFirst] = [nowMs, false];
+      if (state === 'holds') [silentMs, isFirst] = [nowMs, isFirst && isPending];
       await clock.sleep(everyMs, ended.signal);
     }
   })();
@@ -96,7 +100,7 @@ export function withAlert(
   { name, within }: ExpectedAlert,
   alert: Reading & {
     readonly afterMs: number;
-    /** It was never seen silent before. */
+    /** It was never seen inactive before. */
     readonly isFirst: boolean;
   },
 ): StageEnd {
@@ -118,7 +122,7 @@ export function withAlert(
   if (isFirst)
     return say(
       'inconclusive',
-      `The alert ${name} was firing at the first answer, perhaps before the stage.`,
+      `The alert ${name} was pending or firing at the first answer, perhaps before the stage.`,
     );
   if (afterMs < 0)
     return say('inconclusive', `The alert ${name} fired before the fault was injected.`);

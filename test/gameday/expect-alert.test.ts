@@ -46,7 +46,8 @@ test.each<[string, (t: number) => Reading, StageEnd]>([
     () => firing,
     {
       state: 'inconclusive',
-      result: 'Reverted. The alert Down was firing at the first answer, perhaps before the stage.',
+      result:
+        'Reverted. The alert Down was pending or firing at the first answer, perhaps before the stage.',
     },
   ],
   [
@@ -111,7 +112,8 @@ test('an alert that was never seen silent may be of an earlier stage', async () 
   const lost: Reading = { state: 'no data', value: 'lost' };
   expect(await stage((t) => (t < 3000 ? lost : firing))).toEqual({
     state: 'inconclusive',
-    result: 'Reverted. The alert Down was firing at the first answer, perhaps before the stage.',
+    result:
+      'Reverted. The alert Down was pending or firing at the first answer, perhaps before the stage.',
   });
 });
 
@@ -155,3 +157,15 @@ test('a fault lasts as long as its drill holds it by default', async () => {
   expect(await faultMs({ drill: 'kill', for: '3m' })).toBe(180_000);
   expect(await faultMs({ drill: 'kill', set: { times: 2 } })).toBe(Infinity);
 });
+
+test.for([
+  [0, 'inconclusive'],
+  [1000, 'passed'],
+] as const)(
+  'an alert that is pending from %d ms on makes the stage %s',
+  async ([fromMs, state]) => {
+    const pending: Reading = { ...silent, isPending: true };
+    const end = await stage((t) => (t < fromMs ? silent : t < 3000 ? pending : firing));
+    expect(end.state).toBe(state);
+  },
+);
