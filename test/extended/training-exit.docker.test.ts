@@ -17,3 +17,13 @@ test.for([
   });
   expect(exitCode, stdout).toBe(code);
 });
+
+test('a member whose database file was moved away is not repaired', async () => {
+  using folder = temporaryFolder();
+  const move = 'mv /members/m3/data/etcd/member/snap/db /members/m3/data/db.old';
+  const { exitCode, stdout } = await drill(['train', 'members-exit', '--output', folder.path], {
+    input: `${repair}\n${move}\ncheck\nexit\n`,
+  });
+  expect(stdout).toMatch(/m3 starts with other data/);
+  expect(exitCode).toBe(1);
+});
