@@ -122,6 +122,6 @@ const daysNotPassed = (folders: readonly string[]) =>
       (why) => `Could not read ${path}: ${why}`,
     );
     if (state === 'passed') return [];
-    const text = `The game day in ${dirname(path)} did not pass. ${reason ?? 'It has no end.'}`;
+    const text = `The game day in ${dirname(path)} did not pass. ${reason ?? 'It is still running, or drill was killed.'}`;
     return { isFailed: state === 'failed' || state === 'stopped', text };
   });

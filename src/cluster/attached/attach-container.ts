@@ -19,7 +19,7 @@ import { dataFolderOf, findOwnDisk } from './own-disk.ts';
 import { peerAddressOf, peerUrlOf } from './peer-address.ts';
 import type { SurveyedMember } from './survey.ts';
 
-/** If etcd has another name, the first process stands for it: it ends with the container, and is paused with all of it. */
+/** If the binary has another name, use PID 1: it exits with the container, and `pause` then freezes the whole container. */
 const findProcessName = 'pgrep -x etcd >/dev/null && echo etcd || cat /proc/1/comm';
 
 /** Attaches to a member in a container that drill did not start. */
