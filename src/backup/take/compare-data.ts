@@ -59,7 +59,9 @@ export async function compareData(
     ? same.length
     : results.filter(({ data }, index) => (data ? data === 'same' : drifts[index] === 'none'))
         .length;
-  if (different.length > supporters) {
+  // A backup with a user or lease too many has lost nothing, and is better than none.
+  const hasAll = ownLacks === '' && differing.every(({ data }) => `${data}`.startsWith('lacks'));
+  if (different.length > supporters && !hasAll) {
     const groups = [...Map.groupBy(differing, ({ data }) => data).values()];
     const isOutvoted = groups.some(({ length }) => length > supporters + 1);
     throw differs(own.name, different, isOutvoted, revision);

@@ -114,6 +114,7 @@ test.for([0n, 1n << 30n])('finds members with other users, with %s bytes', async
   const having = (...users: string[][]) => compared([7, 7, 7], [], [], { users, dbSize });
   expect((await having(['app'], ['app'], ['app'])).different).toEqual([]);
   expect((await having(['app'], ['app'], [])).different).toEqual(['m3']);
+  expect((await having(['app'], [], [])).different).toEqual(['m2', 'm3']);
   await expect(having([], ['app'], ['app'])).rejects.toThrow(/differs .* replace m1\.$/);
 });
 
