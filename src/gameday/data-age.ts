@@ -7,7 +7,7 @@ type Recorded = Pick<RecordingRule, 'record' | 'expr'>;
 
 /**
  * How old the oldest series behind a query, or behind the last evaluation of an alert, is by the clock of Prometheus.
- * Infinite for an alert that cannot see anything; 0 if it is not known.
+ * Infinite if nothing is scraped for it; 0 if it is not known.
  */
 export async function dataAgeMs({ prometheus, query: promql, alert }: Condition): Promise<number> {
   if (prometheus === undefined) return 0;
@@ -21,16 +21,12 @@ export async function dataAgeMs({ prometheus, query: promql, alert }: Condition)
       sampleTimes(prometheus, expr, recorded, evaluatedAt),
     ),
   ]);
+  const seconds = [...times.flat(), ...rules.flatMap(({ evaluatedAt }) => evaluatedAt ?? [])];
+  // A counter of failures may never have existed on a healthy cluster, so any scrape counts.
+  if (times.flat().length === 0 && rules.some(({ expr = '' }) => selectorsOf(expr).length > 0))
+    seconds.push(await scrapedAt(prometheus, ''));
   const [now] = await valuesOf(prometheus, 'time()');
-  const ageMs = (seconds: readonly number[]): number =>
-    now === undefined ? 0 : 1000 * (now - Math.min(now, ...seconds));
-  const selectors = rules.flatMap(({ expr = '' }) => selectorsOf(expr));
-  // A query without samples has no data, but an alert is silent.
-  if (times.flat().length > 0 || selectors.length === 0) return ageMs(times.flat());
-  return Math.max(
-    ageMs(rules.flatMap(({ evaluatedAt }) => evaluatedAt ?? [])),
-    await scrapeAgeMs(prometheus, selectors).catch(() => 0),
-  );
+  return now === undefined ? 0 : 1000 * (now - Math.min(now, ...seconds));
 }
 
 /** When the samples were taken that an expression saw at a time. A recorded series is as old as what its rule saw. */
@@ -47,10 +43,22 @@ async function sampleTimes(
     const sources = recorded
       .filter(({ record }) => record === metric)
       .map((rule) => sampleTimes(prometheus, rule.expr, others, own[0] ?? at));
-    return [...own, ...(await Promise.all(sources)).flat()];
+    const ended = own.length + sources.length === 0 ? await endedAt(prometheus, selector, at) : [];
+    return [...own, ...ended, ...(await Promise.all(sources)).flat()];
   });
   return (await Promise.all(times)).flat();
 }
+
+/** A range such as `[5m]` still has series that have ended. Only a scrape of their jobs shows that they are not just unreachable. */
+async function endedAt(prometheus: string, selector: string, at?: number): Promise<number[]> {
+  const ofJobs = ` and on (job) last_over_time(${selector}[1h])`;
+  const had = await valuesOf(prometheus, `count(last_over_time(up[1h])${ofJobs})`, at);
+  return had.length === 0 ? [] : [await scrapedAt(prometheus, ofJobs, at)];
+}
+
+/** The time of the last successful scrape. */
+const scrapedAt = async (prometheus: string, ofJobs: string, at?: number): Promise<number> =>
+  Math.max(...(await valuesOf(prometheus, `max(timestamp(up) and up == 1${ofJobs})`, at)));
 
 const selectorsOf = (expr: string): string[] =>
   partsOf(expr).flatMap((part) => (part.kind === 'selector' ? part.expr : []));
@@ -61,12 +69,3 @@ const valuesOf = (prometheus: string, promql: string, at?: number): Promise<read
     ({ values }) => values,
     () => [],
   );
-
-/** A counter of failures may not exist on a healthy cluster, so ask the jobs that had these series lately, or else any job. */
-async function scrapeAgeMs(prometheus: string, selectors: readonly string[]): Promise<number> {
-  const lately = selectors.map((each) => `last_over_time(${each}[1h])`).join(' or ');
-  const own = `up and on (job) (${lately})`;
-  const targets = (await query(prometheus, own)).values.length > 0 ? own : 'up';
-  const { values } = await query(prometheus, `time() - max(timestamp(up) and (${targets}) == 1)`);
-  return 1000 * Math.min(...values);
-}

@@ -185,7 +185,7 @@ async function awaitScrape({
           state: 'no data',
           value: Number.isFinite(ageMs)
             ? `the newest sample of a series is ${duration(ageMs)} old`
-            : 'Prometheus has not evaluated its rule, or scrapes nothing for it',
+            : 'Prometheus scrapes nothing for it, or has not evaluated its rule',
           isStopCondition: !plan.hypothesis.includes(condition),
         };
       await clock.sleep(lookEveryMs, stop.signal);
@@ -194,10 +194,13 @@ async function awaitScrape({
 }
 
 /** Waits until no alert of the hypothesis is pending, because it would fire after the day. */
-async function awaitPending({ plan, stop, clock, read }: StageContext): Promise<Wrong | undefined> {
+async function awaitPending(context: StageContext): Promise<Wrong | undefined> {
+  const { plan, stop, clock } = context;
+  const read = (condition: Condition) =>
+    readTwice(() => context.read(condition, clock.nowMs()), context, stop.signal);
   const untilMs = clock.nowMs() + scrapesWithinMs;
   for (const condition of plan.hypothesis.filter(({ alert }) => alert !== undefined))
-    while (!stop.signal.aborted && (await read(condition, clock.nowMs())).isPending) {
+    while (!stop.signal.aborted && (await read(condition)).isPending) {
       if (clock.nowMs() > untilMs)
         return { title: conditionTitle(condition), state: 'no data', value: 'still pending' };
       await clock.sleep(lookEveryMs, stop.signal);

@@ -51,16 +51,29 @@ test.for([
   expect(await ageOf({ query })).toBe(ageMs);
 });
 
+const [anyJob, hadJobs, theirJobs] = ['and up == 1)$', 'last_over_time(up', 'and up == 1 and'];
+
+test.for([
+  [{}, 10_000],
+  [{ [hadJobs]: 1, [theirJobs]: 970 }, 30_000],
+  [{ [hadJobs]: 1 }, Infinity],
+] as const)(
+  'series that have ended are as old as the scrapes of their job: %j',
+  async ([others, ageMs]) => {
+    expect(await ageOf({ query: 'rate(ended[5m]) / fresh' }, {}, others)).toBe(ageMs);
+  },
+);
+
 const evaluated = (seconds: number) => ({ lastEvaluation: new Date(1000 * seconds).toISOString() });
 
 test.for([
   ['has seen the last scrape', { query: 'fresh == 0', ...evaluated(995) }, {}, 10_000],
   ['has not seen the last scrape', { query: 'fresh == 0', ...evaluated(985) }, {}, 70_000],
   ['was never evaluated', { query: 'fresh == 0', health: 'unknown' }, {}, Infinity],
-  ['has no series, but a target is scraped', {}, { 'and (up) == 1': 2 }, 2000],
-  ['has no series, and an old evaluation', evaluated(960), { 'and (up) == 1': 2 }, 40_000],
+  ['has no series, but a target is scraped', {}, { [anyJob]: 998 }, 2000],
+  ['has no series, and an old evaluation', evaluated(960), { [anyJob]: 998 }, 40_000],
   ['has no series, and nothing is scraped', {}, {}, Infinity],
-  ['lost its series with their job', {}, { 'and (up) == 1': 2, '[1h]))$': 0 }, Infinity],
+  ['lost its series with their job', {}, { [anyJob]: 998, [hadJobs]: 1 }, Infinity],
 ] as const)('the age of the data of an alert that %s', async ([, rule, others, ageMs]) => {
   expect(await ageOf({ alert: 'Errors' }, rule, others)).toBe(ageMs);
 });

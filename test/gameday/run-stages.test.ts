@@ -211,13 +211,19 @@ test.for([
   [100_000, broken, 'failed'],
   [900_000, holds, 'inconclusive'],
 ] as const)(
-  'if an alert is pending until %d ms and then says %j, the day is %s',
+  'if an alert is pending until %d ms, with one lost answer, and then says %j, the day is %s',
   async ([untilMs, reading, state]) => {
     const alert = { alert: 'Slow' };
     const pending: Reading = { ...holds, isPending: true };
     const { day } = await hold(
       (condition, now) =>
-        condition !== alert || now < 5000 ? holds : now < untilMs ? pending : reading,
+        condition !== alert || now < 5000
+          ? holds
+          : now === 20_000
+            ? noData
+            : now < untilMs
+              ? pending
+              : reading,
       undefined,
       undefined,
       undefined,
