@@ -17,7 +17,14 @@ import {
   windowMs,
 } from './reasons.ts';
 import { neighbour, sharedLabel } from './setups.ts';
-import { type AlertTest, alertTests, metricsOf, mustBeSilent, testsThatMove } from './tests.ts';
+import {
+  type AlertTest,
+  alertTests,
+  metricsOf,
+  mustBeSilent,
+  quotaMiB,
+  testsThatMove,
+} from './tests.ts';
 
 /** What a rule did in one test. */
 export interface RuleTest {
@@ -117,8 +124,15 @@ function mustFire(rule: Rule, one: RuleTest, all: readonly RuleTest[]): RuleResu
   const fired = `fired ${formatDuration(Math.max(0, usual.startMs - wrong.startMs))} after ${test.after}`;
   // The writes that fill a database show before the step in which it is full.
   const slackMs = test.steps ? soonMs : recordedWithinMs;
-  if (usual.startMs < wrong.startMs - slackMs && !stalled(one, usual.startMs, rule))
-    return [withoutForeign(rule, one) ?? { state: 'wrong', text: `fired before ${test.after}` }];
+  if (usual.startMs < wrong.startMs - slackMs && !stalled(one, usual.startMs, rule)) {
+    const text = `fired before ${test.after}`;
+    // The quiet test, with the default quota, finds a rule that always fires.
+    if (test.id === 'space-full')
+      return [
+        { state: 'open', text: `${text}, but the quota of the test is only ${quotaMiB} MiB` },
+      ];
+    return [withoutForeign(rule, one) ?? { state: 'wrong', text }];
+  }
   // Unless it was pending during the fault, it may react to the recovery.
   const lateMs = wasActive(one, 'hosts', wrong, 0) ? soonMs : 0;
   if (test.lasts !== undefined && usual.startMs > wrong.endMs + lateMs)

@@ -23,6 +23,9 @@ export interface AlertTest {
 
 const minute = 60_000;
 
+/** The quota of the cluster that `space-full` fills. */
+export const quotaMiB = 120;
+
 const fault = (id: string, drill: string, more: Omit<AlertTest, 'id' | 'drill' | 'aroundMs'>) =>
   ({ id, drill, lasts: 'hold', aroundMs: 3 * minute, ...more }) satisfies AlertTest;
 
@@ -67,7 +70,7 @@ export const alertTests: readonly AlertTest[] = [
     moves: /leader_changes|is_leader/,
   },
   fault('space-full', 'nospace', {
-    set: ['quota=120'],
+    set: [`quota=${quotaMiB}`],
     steps: ['full'],
     after: 'the database was full',
     during: 'the database was full',

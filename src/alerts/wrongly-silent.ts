@@ -81,7 +81,8 @@ function isUnreachable(
     case 'leader-changes':
       return isAbove && most > 0 && limit >= harsher * most && !growsWithLoad.test(expr);
     case 'space-full':
-      return isAbove && /db_total_size.*\/.*quota_backend_bytes/s.test(expr);
+      // etcd allocates 16 MiB ahead, so the share in use stays lower with a small quota.
+      return isAbove && limit >= 2 * most && /db_total_size.*\/.*quota_backend_bytes/s.test(expr);
     case 'certificates':
       return !isAbove && limit > 0;
     case 'member-down':

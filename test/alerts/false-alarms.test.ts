@@ -40,6 +40,8 @@ test.for([
   [`${size} > 6 * 1024 ^ 3`, 'space-full', 1.2e8, 'open'],
   [`${size} / 1e9 > 1.5`, 'space-full', 0.12, 'open'],
   [`${size} / etcd_server_quota_backend_bytes > 80`, 'space-full', 1, 'wrong'],
+  [`${used} / etcd_server_quota_backend_bytes > 0.95`, 'space-full', 0.907, 'open'],
+  [`count(${size} / etcd_server_quota_backend_bytes) > 3`, 'space-full', 3, 'open'],
   [`${size} > 1e8`, 'space-full', 1.2e8, 'wrong'],
   [`${used} / ${size} < 0.3`, 'space-unused', 0.42, 'open'],
   [`(${size} - ${used}) / etcd_server_quota_backend_bytes > 0.3`, 'space-unused', -1, 'open'],
@@ -196,6 +198,19 @@ test('the share of the quota that is in use must fire when the database is full'
   const full = tested('space-full', rule, fired, { values });
   const unused = tested('space-unused', rule, [], { values });
   expect(worst(rule, full, unused, ...silentTests(rule))?.state).toBe('right');
+});
+
+test('a rule about free bytes may fire early, because the quota of the test is small', () => {
+  const rule = { ...down, expr: `etcd_server_quota_backend_bytes - ${size} < 256 * 1024 * 1024` };
+  const always = [firing(0, Infinity)];
+  const wrong = { startMs: 2 * minute, endMs: 11 * minute };
+  const full = tested('space-full', rule, always, { wrong });
+  expect(worst(rule, full, ...silentTests(rule))).toMatchObject({
+    state: 'open',
+    text: 'fired before the database was full, but the quota of the test is only 120 MiB',
+  });
+  const quiet = tested('quiet', rule, always, { wrong: undefined });
+  expect(worst(rule, full, quiet)?.state).toBe('wrong');
 });
 
 test('an average over more time than the cluster has run makes a restart look long', () => {
