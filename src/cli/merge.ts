@@ -71,11 +71,12 @@ export default command({
       ...found.filter(mayBeRunning).map(notEnded),
       ...notCopied(earlier, found, plannedSeeds(plans)),
     ];
-    if (plans.length + found.length + missingRuns.length === 0)
+    const dayFiles = filesIn(folders, [dayFile]);
+    if (plans.length + found.length + missingRuns.length + dayFiles.length === 0)
       throw new DrillError(
         `Found no results in ${folders.join(', ')}. Name the folders that \`drill run --output\` wrote.`,
       );
-    const days = daysNotPassed(folders);
+    const days = daysNotPassed(dayFiles);
     const hasAlerts = runs.some(({ json }) => json.command.split(' ').includes('--alerts'));
     const kept = history === undefined ? undefined : keepFigures(history, runs);
     const matrix = matrixOf({
@@ -84,6 +85,7 @@ export default command({
       accepted: accepted === undefined ? undefined : acceptedBugs(accepted),
       isWhole: true,
       regressions: comparisons.flatMap(({ problems }) => problems.filter(isRegression)),
+      days: dayFiles.length,
       failedDays: days.filter(({ isFailed }) => isFailed).map(({ text }) => text),
       gaps: [
         ...days.filter(({ isFailed }) => !isFailed).map(({ text }) => text),
@@ -95,7 +97,7 @@ export default command({
         ),
         ...missingRuns.map(({ reason }) => reason),
         ...folders
-          .filter((folder) => !hasResults(folder))
+          .filter((folder) => !hasResults(folder) && filesIn([folder], [dayFile]).length === 0)
           .map((folder) => `${folder} has no results. Did its job end too early?`),
         ...emptyRuns(folders).map(
           (folder) => `${folder} has no result. Repeat that run, and remove the folder.`,
@@ -115,8 +117,8 @@ export default command({
 });
 
 /** A game day may fail although all its drills passed. */
-const daysNotPassed = (folders: readonly string[]) =>
-  filesIn(folders, [dayFile]).flatMap((path) => {
+const daysNotPassed = (files: readonly string[]) =>
+  files.flatMap((path) => {
     const { state, reason } = explained(
       () => daySchema.pick({ state: true, reason: true }).parse(JSON.parse(readText(path))),
       (why) => `Could not read ${path}: ${why}`,

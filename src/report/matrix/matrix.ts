@@ -57,6 +57,8 @@ interface Merged {
   readonly isWhole: boolean;
   /** What got worse in comparisons that these runs belong to. */
   readonly regressions?: readonly string[];
+  /** The number of game days. One may have no runs. */
+  readonly days?: number;
   /** Why game days that these runs belong to failed. */
   readonly failedDays?: readonly string[];
   /** Whether the command itself was interrupted. */
@@ -73,7 +75,7 @@ interface Merged {
 
 /** Judges every cell by all its runs. A failure counts, however often the run was repeated. */
 export function matrixOf(merged: Merged): Matrix {
-  const { planned, runs, comparison, releases, failedDays = [] } = merged;
+  const { planned, runs, comparison, releases, days = 0, failedDays = [] } = merged;
   const byCell = Map.groupBy(runs, ({ cell }) => cell);
   const { bugs, problems } = judgeAccepted(merged);
   const cells = [...new Set([...planned.keys(), ...byCell.keys()])]
@@ -103,7 +105,9 @@ export function matrixOf(merged: Merged): Matrix {
     releases,
     headline: [
       ...(comparison ? [comparisonHeadline(comparison)] : []),
-      headlineOf(cells),
+      cells.length === 0 && days > 0
+        ? `${amount(days, 'game day')} without drills.`
+        : headlineOf(cells),
       ...(!comparison && regressions.length > 0 ? ['A comparison failed.'] : []),
       ...(failedDays.length > 0 ? ['A game day failed.'] : []),
       ...(outdated.length + problems.length > 0
@@ -114,7 +118,7 @@ export function matrixOf(merged: Merged): Matrix {
     exitCode:
       gravestCode([
         ...(merged.isInterrupted ? [exitCode.interrupted] : []),
-        ...(cells.length === 0 ? [exitCode.couldNotRun] : []),
+        ...(cells.length + days === 0 ? [exitCode.couldNotRun] : []),
         // A comparison only has fewer figures if a run is inconclusive.
         ...cells
           .filter((cell) => !failedAsControl(cell))

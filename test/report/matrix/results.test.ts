@@ -165,11 +165,16 @@ test.for([
   ['stopped', 1],
   ['inconclusive', 2],
   ['running', 2],
-] as const)('a game day that is %s, whose drills passed, merges to %d', async ([state, code]) => {
-  using folder = temporaryFolder();
-  writeFileSync(join(folder.path, 'gameday.json'), JSON.stringify({ state }));
-  expect((await mergedWithRun(folder.path)).exitCode).toBe(code);
-});
+] as const)(
+  'a game day that is %s, with or without drills, merges to %d',
+  async ([state, code]) => {
+    using folder = temporaryFolder();
+    writeFileSync(join(folder.path, 'gameday.json'), JSON.stringify({ state }));
+    const alone = await drillHere(['merge', folder.path, '--output', join(folder.path, 'alone')]);
+    expect(alone.exitCode).toBe(code);
+    expect((await mergedWithRun(folder.path)).exitCode).toBe(code);
+  },
+);
 
 test('a merged result says that it does not judge alert rules', async () => {
   using folder = temporaryFolder();
