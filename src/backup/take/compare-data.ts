@@ -1,13 +1,15 @@
 import { openAdmin } from '../../etcd/admin.ts';
 import { type EtcdClient, openClient } from '../../etcd/client.ts';
 import { inAnotherCluster } from '../../etcd/by-cluster.ts';
-import { compareUnhashed } from '../../etcd/compare-unhashed.ts';
+import { findLacking, readUnhashed, userEntry } from '../../etcd/compare-unhashed.ts';
+import { askForAccess } from '../../etcd/diagnosis/read-access.ts';
 import type { Silence } from '../../etcd/explain-silence.ts';
 import type { FoundCluster, FoundMember } from '../../etcd/find-members.ts';
 import { hashInTurn, mostHashedBytes } from '../../etcd/hash-in-turn.ts';
 import { DrillError, exitCode, messageOf } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';
 import { bytes } from '../../report/format.ts';
+import type { SnapshotSummary } from '../snapshot/open-snapshot.ts';
 import { readRevisions } from './acknowledged.ts';
 
 /** The other members at the revision of a backup, by name. */
@@ -26,7 +28,7 @@ export interface DataComparison {
  */
 export async function compareData(
   source: EtcdClient,
-  revision: number,
+  { revision, authEnabled }: Pick<SnapshotSummary, 'revision' | 'authEnabled'>,
   cluster: FoundCluster | string,
 ): Promise<DataComparison> {
   const cannot = (reason: string) => ({ same: [], different: [], notCompared: [reason] });
@@ -41,7 +43,7 @@ export async function compareData(
   const isLarge = size > mostHashedBytes;
   const hashed = isLarge ? [] : await byHash(own, others, revision);
   const drifts = await driftsOf(own, others);
-  const [ownLacks, ...theyLack] = await lackedBy(own, others);
+  const [ownLacks, ...theyLack] = await lackedBy(own, others, authEnabled);
   const results = others.map(({ name }, index): Result & { name: string } => {
     const [drift, lacks] = [drifts[index], theyLack[index]];
     const { data = 'same' } = hashed[index] ?? {};
@@ -110,12 +112,21 @@ async function byHash(
 }
 
 /** The users and leases that each lacks, as one text. A member without a leader cannot list them. */
-async function lackedBy(own: FoundMember, others: readonly FoundMember[]) {
+async function lackedBy(own: FoundMember, others: readonly FoundMember[], authEnabled: boolean) {
   const asked = [own, ...others].filter(({ status }) => status.leader !== undefined);
   if (asked.length < 2 || !asked.includes(own)) return [];
   await using clients = new AsyncDisposableStack();
-  const lacking = await compareUnhashed(
-    asked.map(({ target }) => openAdmin(clients.use(openClient(target)))),
+  const lacking = await findLacking(
+    asked.map(({ target }) => clients.use(openClient(target))),
+    async (client) => {
+      const entries = await readUnhashed(openAdmin(client)).catch(() => undefined);
+      // With authentication on, the question is logged as a failed login. It cannot be on without root.
+      if (authEnabled || !entries?.includes(userEntry('root'))) return entries;
+      const { hasAuth } = await askForAccess([client.target]);
+      return hasAuth === 'unknown'
+        ? undefined
+        : [...entries, ...(hasAuth ? ['authentication'] : [])];
+    },
   );
   return [own, ...others].map((member) => lacking[asked.indexOf(member)]?.join());
 }

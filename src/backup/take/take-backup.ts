@@ -57,8 +57,7 @@ export async function takeBackup(request: BackupRequest): Promise<Backup> {
     const summary = await readBack(source, part);
     if (summary.revision < known.revision) throw lags(source, summary.revision, known);
     if (summary.alarms.some(({ alarm }) => alarm === 'CORRUPT')) throw corrupt(source);
-    const comparison =
-      request.cluster && (await compareData(source, summary.revision, request.cluster));
+    const comparison = request.cluster && (await compareData(source, summary, request.cluster));
     const file = nameOf(takenAt, summary.revision);
     const manifest: Manifest = {
       ...manifestOf({ ...summary, members: await membersIn(summary, source) }, status, known),

@@ -25,7 +25,13 @@ async function compared(
     revisions = [],
     dbSize = 0n,
     users = [],
-  }: { revisions?: readonly bigint[]; dbSize?: bigint; users?: readonly (string[] | null)[] } = {},
+    auth = [],
+  }: {
+    revisions?: readonly bigint[];
+    dbSize?: bigint;
+    users?: readonly (string[] | null)[];
+    auth?: readonly boolean[];
+  } = {},
 ) {
   await using stack = new AsyncDisposableStack();
   const members = hashes.map((_, index) => ({
@@ -51,6 +57,10 @@ async function compared(
       ...(users[index] !== null && {
         UserList: answer(AuthUserListResponseSchema, { users: users[index] ?? [] }),
       }),
+      Authenticate: {
+        code: 3,
+        details: `etcdserver: authentication ${auth[index] ? 'failed' : 'is not enabled'}`,
+      },
       LeaseLeases: answer(LeaseLeasesResponseSchema, {}),
       MemberList: answer(MemberListResponseSchema, { header, members }),
       ...(hash !== undefined && { HashKV: answer(HashKVResponseSchema, { header, hash }) }),
@@ -61,7 +71,7 @@ async function compared(
   const [source] = clients;
   if (source === undefined) throw new Error('no member');
   const found = await findMembers(clients.map(({ target }) => target));
-  return await compareData(source, 10, { ...found, missing });
+  return await compareData(source, { revision: 10, authEnabled: false }, { ...found, missing });
 }
 
 test('names the members that have the data of a backup, and those that were not compared', async () => {
@@ -121,4 +131,11 @@ test.for([0n, 1n << 30n])('finds members with other users, with %s bytes', async
 test('says whose users it could not read', async () => {
   const { notCompared } = await compared([7, 7, 7], [], [], { users: [[], [], null] });
   expect(notCompared).toEqual(['the users and leases of m3']);
+});
+
+test('rejects a backup without the authentication that most members have', async () => {
+  const users = [['root'], ['root'], ['root']];
+  const having = (...auth: boolean[]) => compared([7, 7, 7], [], [], { users, auth });
+  expect(await having()).toEqual({ same: ['m2', 'm3'], different: [], notCompared: [] });
+  await expect(having(false, true, true)).rejects.toThrow(/differs .* replace m1\.$/);
 });
