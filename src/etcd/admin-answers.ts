@@ -1,3 +1,4 @@
+import { hasBrackets, withoutBrackets } from './endpoint.ts';
 import {
   type AlarmMember,
   AlarmType,
@@ -50,9 +51,10 @@ export function statusOf(answer: StatusResponse) {
 export const memberOf = ({ ID, name, peerURLs, clientURLs, isLearner }: Member) => ({
   id: toHex(ID),
   name,
-  peerUrls: peerURLs,
-  clientUrls: clientURLs,
+  peerUrls: peerURLs.map(withoutBrackets),
+  clientUrls: clientURLs.map(withoutBrackets),
   isLearner,
+  ...([...peerURLs, ...clientURLs].some(hasBrackets) && { hasBrackets: true }),
 });
 
 export function hashKvOf(answer: HashKVResponse) {

@@ -1,5 +1,8 @@
 import minorOf from 'semver/functions/minor.js';
+import { create } from '@bufbuild/protobuf';
 import { describe, expect, test } from 'vitest';
+import { memberOf } from '../../../src/etcd/admin-answers.ts';
+import { MemberSchema } from '../../../src/etcd/proto/etcd_pb.js';
 import type { ClusterState, MemberState } from '../../../src/etcd/diagnosis/state.ts';
 import { preflight, preflightWarnings } from '../../../src/etcd/upgrade/preflight.ts';
 import { uncheckedFacts } from '../../../src/etcd/upgrade/unchecked.ts';
@@ -629,4 +632,21 @@ test.each([
 ])('%s before a change to %s leaves %i doubts', (flag, to, count) => {
   const facts = uncheckedFacts(of35('3.5.35', { commandLine: [flag] }), to);
   expect(facts.filter(({ what, isUsual }) => !isUsual && what.includes('DER'))).toHaveLength(count);
+});
+
+test.each([
+  ['[127.0.0.1]', '3.5.24', ['bracketed-addresses']],
+  ['[127.0.0.1]', '3.5.23', []],
+  ['[::1]', '3.5.24', []],
+])('a member that listens on %s, before a change to %s', (host, to, rules) => {
+  const commandLine = [`--listen-client-urls=http://10.0.0.1:2379,http://${host}:2379`];
+  const refusals = preflight(alone(of35('3.5.21', { commandLine })), to);
+  expect(refusals.map(({ rule }) => rule)).toEqual(rules);
+});
+
+test('reads an announced IPv4 address in brackets, and blocks releases that refuse it', () => {
+  const info = memberOf(create(MemberSchema, { name: 'm1', peerURLs: ['http://[10.0.0.1]:2380'] }));
+  expect(info.peerUrls).toEqual(['http://10.0.0.1:2380']);
+  const refusals = preflight({ ...alone(of35('3.5.21', {})), listed: [info] }, '3.5.24');
+  expect(refusals.map(({ rule }) => rule)).toContain('bracketed-addresses');
 });

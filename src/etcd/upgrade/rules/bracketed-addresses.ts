@@ -1,0 +1,18 @@
+import { settingOf } from '../../diagnosis/retention.ts';
+import { hasBrackets } from '../../endpoint.ts';
+import type { Rule } from '../rule.ts';
+import { gaining } from './refused-certificates.ts';
+
+/** Templates for dual stack put every host in brackets. */
+export const bracketedAddresses: Rule = (state, to) =>
+  gaining(state, to, 'refusal of brackets without IPv6').flatMap((member) => {
+    const info = state.listed?.find(({ name }) => name === member.name);
+    if (!info?.hasBrackets && !hasBrackets(settingOf(member, 'listen-client-urls') ?? ''))
+      return [];
+    return {
+      rule: 'bracketed-addresses',
+      why: `${member.name} has a URL with an IPv4 address or a name in brackets, which ${to} refuses`,
+      first:
+        'Remove these brackets from all its URLs. For a peer URL, also run `etcdctl member update`.',
+    };
+  });
