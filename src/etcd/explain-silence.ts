@@ -57,13 +57,14 @@ export const unansweredLogin = /could not authenticate.*(no answer within|timed 
 
 export const nameVoter = 'It is a learner: name a voting member in `--endpoints`.';
 
+const anyUse = '2.5.29.37.0';
 const clientAuth = '1.3.6.1.5.5.7.3.2';
 
 /** Servers that demand a certificate refuse it. */
 export function isForServersOnly(certificate: X509Certificate): boolean {
   // Absent in certificates for any use, whatever its type says.
   const uses: readonly string[] | undefined = certificate.keyUsage;
-  return uses !== undefined && !uses.includes(clientAuth);
+  return uses !== undefined && !uses.includes(clientAuth) && !uses.includes(anyUse);
 }
 
 /** What to do about an error of the connection; undefined if the error does not tell. */

@@ -6,6 +6,7 @@ import type { EtcdTarget } from '../client.ts';
 import { certificatesIn, isForServersOnly } from '../explain-silence.ts';
 import { tlsTo } from '../connection.ts';
 import { endpointOf, isOwnAddress, isWildcard } from '../endpoint.ts';
+import { certificatePath } from './certificate-path.ts';
 import { readAuthorities } from './read-authorities.ts';
 import type { ClusterState } from './state.ts';
 
@@ -55,9 +56,16 @@ export async function readCertificates(
   const shown = [...answers].map(([whose, { chain }]) => [whose, chain] as const);
   const own = given('cert').map((chain) => [clientCertificate, chain] as const);
   const trusted = given('ca').flat();
-  const known = [...shown, ...own].flatMap(([, chain]) => chain);
+  const paths = [...shown, ...own].map(([whose, chain]) => ({
+    whose,
+    ...certificatePath(chain, trusted),
+  }));
+  const isTrusted = ({ fingerprint256 }: X509Certificate): boolean =>
+    trusted.some((each) => each.fingerprint256 === fingerprint256);
   // During a rotation, the file also contains a CA that signed no certificate in use.
-  const used = trusted.filter((each) => known.some((certificate) => certificate.checkIssued(each)));
+  const used = trusted.filter((each) =>
+    paths.some(({ path }) => path.some(({ raw }) => raw.equals(each.raw))),
+  );
   const isRenewed = ({ subject, publicKey, validToDate }: X509Certificate): boolean =>
     trusted.some(
       (each) =>
@@ -68,66 +76,56 @@ export async function readCertificates(
   const authorities = (used.length === 0 ? trusted : used)
     .filter((each) => !isRenewed(each))
     .map((each) => [`the certificate of the ${ofAuthority}`, each] as const);
-  const isTrusted = ({ fingerprint256 }: X509Certificate): boolean =>
-    trusted.some((each) => each.fingerprint256 === fingerprint256);
   // Members and clients send them along with their own.
   const intermediate = new Map(
-    [...shown, ...own]
-      .flatMap(([, [, ...signers]]) => signers.filter((each) => !isTrusted(each)))
+    paths
+      .flatMap(({ path }) => path.slice(1).filter((each) => !isTrusted(each)))
       .map((each) => [
         each.fingerprint256,
         [`the certificate of an intermediate ${ofAuthority}`, each] as const,
       ]),
   );
-  // Tools give all their authorities the same name.
-  const isSigned = (whose: string): boolean =>
-    (answers.get(whose)?.chain ?? []).some((each) =>
-      trusted.some(({ publicKey }) => each.verify(publicKey)),
-    );
   // Nobody verifies the signature of a root.
-  const hasSha1 = (whose: string): boolean =>
-    [...shown, ...own]
-      .flatMap(([owner, chain]) => (owner === whose ? chain : []))
-      .some(
-        (each) =>
-          /sha1/i.test(each.signatureAlgorithm ?? '') &&
-          !isTrusted(each) &&
-          !each.verify(each.publicKey),
-      );
+  const hasSha1 = (each: X509Certificate): boolean =>
+    /sha1/i.test(each.signatureAlgorithm ?? '') && !isTrusted(each) && !each.verify(each.publicKey);
   const peers = ports.flatMap(({ whose, address }) => {
     const { chain = [] } = answers.get(whose) ?? {};
     const isPeer = whose.startsWith(peerCertificateOf(''));
     return isPeer && address && chain.length > 0 ? { whose, address, chain } : [];
   });
   const rotating = await inRotation(peers);
-  const leaves = [...shown, ...own].map(([whose, [first]]) => [whose, first] as const);
-  return [...leaves, ...intermediate.values(), ...authorities].map(([whose, certificate]) => {
-    const peer = listed.find(({ id, name }) => whose === peerCertificateOf(name || id));
-    if (certificate === undefined)
-      return { whose, ...(answers.get(whose)?.isUnusable && { isUnusable: true }) };
-    const ending = {
-      whose,
-      endsAt: certificate.validToDate.toISOString(),
-      ...(certificate.serialNumber.startsWith('-') && { hasNegativeSerial: true }),
-    };
-    if (isAutomatic(certificate) && !isTrusted(certificate))
-      return { ...ending, isAutomatic: true };
-    return {
-      ...ending,
-      ...(isTrusted(certificate) && { beginsAt: certificate.validFromDate.toISOString() }),
-      ...(peer && trusted.length > 0 && { isSigned: isSigned(whose) }),
-      ...(peer && {
-        commonName: commonNameOf(certificate),
-        beginsAt: certificate.validFromDate.toISOString(),
-        issuers: answers.get(whose)?.chain.map(issuerOf),
-      }),
-      ...(rotating.includes(whose) && { isInRotation: true }),
-      ...(peer && namesOfOthers(certificate, peer)),
-      ...((peer || whose === clientCertificate) && hasSha1(whose) && { hasSha1: true }),
-      ...(peer && isForServersOnly(certificate) && { isForServersOnly: true }),
-      ...(peer && isForClientsOnly(certificate) && { isForClientsOnly: true }),
-    };
-  });
+  const leaves = paths.map(({ whose, path, ...found }) => [whose, path[0], found] as const);
+  return [...leaves, ...intermediate.values(), ...authorities].map(
+    ([whose, certificate, found]) => {
+      const { verified = [], isSigned, flaw } = found ?? {};
+      const peer = listed.find(({ id, name }) => whose === peerCertificateOf(name || id));
+      if (certificate === undefined)
+        return { whose, ...(answers.get(whose)?.isUnusable && { isUnusable: true }) };
+      const ending = {
+        whose,
+        endsAt: certificate.validToDate.toISOString(),
+        ...(certificate.serialNumber.startsWith('-') && { hasNegativeSerial: true }),
+      };
+      if (isAutomatic(certificate) && !isTrusted(certificate))
+        return { ...ending, isAutomatic: true };
+      return {
+        ...ending,
+        ...(isTrusted(certificate) && { beginsAt: certificate.validFromDate.toISOString() }),
+        ...(peer && trusted.length > 0 && { isSigned }),
+        ...(peer && flaw && { chainFlaw: flaw }),
+        ...(peer && {
+          commonName: commonNameOf(certificate),
+          beginsAt: certificate.validFromDate.toISOString(),
+          issuers: answers.get(whose)?.chain.map(issuerOf),
+        }),
+        ...(rotating.includes(whose) && { isInRotation: true }),
+        ...(peer && namesOfOthers(certificate, peer)),
+        ...((peer || whose === clientCertificate) && verified.some(hasSha1) && { hasSha1: true }),
+        ...(peer && verified.some(isForServersOnly) && { isForServersOnly: true }),
+        ...(peer && verified.some(isForClientsOnly) && { isForClientsOnly: true }),
+      };
+    },
+  );
 }
 
 /** The peer certificates whose authority every member trusts, if they come from several. */

@@ -226,6 +226,8 @@ export const clusterState = z.object({
         issuers: z.array(z.object({ name: z.string(), keyId: z.string().optional() })).optional(),
         /** Of a peer port: whether the authority in `--cacert` signed it. */
         isSigned: z.boolean().optional(),
+        /** Of a peer port: why Go refuses the authorities that signed it. */
+        chainFlaw: z.string().optional(),
         /** Of a peer port: whether every member lists its authority, and that of another member, as trusted. */
         isInRotation: z.boolean().optional(),
         /** Of a peer port, and of the client: whether it, or an intermediate authority, is signed with SHA-1. */

@@ -2,6 +2,13 @@ import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { type AddressInfo, createServer as createPlainServer } from 'node:net';
 import { connect, createServer } from 'node:tls';
+// oxlint-disable-next-line import/no-unassigned-import -- @peculiar/x509 needs it
+import 'reflect-metadata';
+import {
+  BasicConstraintsExtension,
+  ExtendedKeyUsage,
+  ExtendedKeyUsageExtension,
+} from '@peculiar/x509';
 import { expect, test, vi } from 'vitest';
 import { createAuthority } from '../../../src/cluster/pods/authority.ts';
 import { tlsTo } from '../../../src/etcd/connection.ts';
@@ -254,4 +261,55 @@ test.each([
   const [, renewed] = await readCertificates([], peers);
   expect(renewed).toMatchObject({ commonName: 'm2' });
   expect(renewed?.isInRotation).toBe(isInRotation);
+});
+
+/** Of a member that shows this certificate on both ports. */
+async function readWithChain(own: { cert: Buffer; key: Buffer }, sent: Buffer[], ca: Buffer[]) {
+  await using server = createServer({ key: own.key, cert: [own.cert, ...sent].join('\n') });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const peerUrls = [`https://${address}`];
+  const peer = { id: '1', name: 'm1', peerUrls, clientUrls: [], isLearner: false };
+  const tls = { ca: Buffer.concat(ca) };
+  return (await readCertificates([{ member: 'm1', address, tls }], [peer])).slice(1);
+}
+
+test.each([
+  ['a member sends the old copy of a renewed authority', true],
+  ['an unused authority has the same name', false],
+])('nothing has expired if %s', async (_, isSent) => {
+  const root = await createAuthority('root');
+  const own = await root.issue({ commonName: 'm1', hosts: ['127.0.0.1'] });
+  const old = await renewedUntil(isSent ? root : await createAuthority('root'), new Date(1000));
+  expect(
+    await readWithChain(own, isSent ? [old] : [], isSent ? [root.ca] : [old, root.ca]),
+  ).toMatchObject([
+    { isSigned: true },
+    { endsAt: new X509Certificate(root.ca).validToDate.toISOString() },
+  ]);
+});
+
+const mayIssue = new BasicConstraintsExtension(true, 0, true);
+const onlyFor = (use: string) => [mayIssue, new ExtendedKeyUsageExtension([use])];
+
+test.each([
+  ['a valid chain', 1, [mayIssue], false, /^$/],
+  ['a root that allows none', 0, [mayIssue], false, /pathlen/],
+  ['such a root, if it is trusted itself', 0, [mayIssue], true, /^$/],
+  ['no right to sign', 1, [new BasicConstraintsExtension(false)], false, /CA:TRUE/],
+  ['a limit to servers', 1, onlyFor(ExtendedKeyUsage.serverAuth), false, /^servers$/],
+  ['a limit to clients', 1, onlyFor(ExtendedKeyUsage.clientAuth), false, /^clients$/],
+  ['any use', 1, onlyFor('2.5.29.37.0'), false, /^$/],
+])('an intermediate authority with %s', async (_, pathLength, extensions, isTrusted, flaw) => {
+  const [root, end] = [await createAuthority('root'), new Date('2049-01-01')];
+  const own = await certificateByIntermediate(root, end, 'SHA-256', extensions);
+  const ca = [await renewedUntil(root, end, pathLength), ...(isTrusted ? [own.intermediate] : [])];
+  const [{ chainFlaw = '', isForServersOnly, isForClientsOnly } = {}] = await readWithChain(
+    own,
+    [own.intermediate],
+    ca,
+  );
+  expect(
+    chainFlaw + (isForServersOnly ? 'servers' : '') + (isForClientsOnly ? 'clients' : ''),
+  ).toMatch(flaw);
 });

@@ -22,6 +22,7 @@ function diagnosed(peers: readonly string[], commandLine: string[] = [], authori
     ...(text.includes('signed') && { isSigned: true }),
     ...(text.includes('rotating') && { isInRotation: true }),
     ...(text.includes('sha1') && { hasSha1: true }),
+    ...(text.includes('flawed') && { chainFlaw: 'is flawed' }),
     commonName: text.includes('stranger') ? 'stranger' : 'peer',
     issuers: Array.from(text.matchAll(/(\w+):(\w+)?/g), ([, name = '', keyId]) => ({
       name,
@@ -48,6 +49,8 @@ test.each([
   ['the same authority', ['ca:1', 'new ca:1'], []],
   ['a tool that signs with SHA-1', ['ca:1', 'new sha1 ca:1'], ['m2']],
   ['SHA-1, with which a member started', ['sha1 ca:1', 'new sha1 ca:1'], []],
+  ['a chain that Go refuses', ['ca:1', 'new flawed a:2 ca:1'], ['m2']],
+  ['such a chain, with which a member started', ['flawed ca:1', 'new flawed ca:1'], []],
   ['another authority', ['ca:1', 'new other:2', 'new other:2'], ['m2', 'm3']],
   ['an authority with the same name', ['ca:1', 'new ca:2'], ['m2']],
   ['a tool that leaves out the key', ['ca:1', 'new ca:'], []],

@@ -167,6 +167,12 @@ function doubtAbout({ name, own, isRenewed, has }: Peer, peers: readonly Peer[])
       flaw: 'relies on a SHA-1 signature',
       remedy: 'Issue one with SHA-256 before any member restarts',
     };
+  // Members may trust an intermediate authority that `--cacert` lacks.
+  if (own.chainFlaw && !working.some((each) => each.own.chainFlaw === own.chainFlaw))
+    return {
+      flaw: own.chainFlaw,
+      remedy: 'Issue one with a chain that `openssl verify` accepts before any member restarts',
+    };
   if (!has(clientFile) && peers.some((each) => each.own !== own && refusesName(each, own)))
     return {
       flaw: `has the common name \`${own.commonName}\`, which is not in \`--peer-cert-allowed-cn\``,
@@ -217,7 +223,8 @@ function wronglyRenewed(state: ClusterState): Problem[] {
 }
 
 const clocksDifferMs = 60_000;
-const forBoth = 'Issue one for `serverAuth` and `clientAuth` before any member restarts';
+const forBoth =
+  'Issue one for `serverAuth` and `clientAuth`, from an authority that allows both, before any member restarts';
 const clientFile = /peer.client.cert.file/i;
 const allowedNames = /peer.cert.allowed/i;
 

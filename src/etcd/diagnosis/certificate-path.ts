@@ -1,0 +1,62 @@
+import type { X509Certificate } from 'node:crypto';
+
+type Certificates = readonly X509Certificate[];
+
+export interface CertificatePath {
+  /** The certificate, then the authority that signed it, and so on, as far as they are known. */
+  readonly path: Certificates;
+  /** The part that Go verifies: up to the first trusted certificate. */
+  readonly verified: Certificates;
+  readonly isSigned: boolean;
+  /** Why Go refuses the path, apart from dates and uses. */
+  readonly flaw: string | undefined;
+}
+
+/** Go accepts a certificate if any path to a trusted one is valid, so only the best path counts. */
+export function certificatePath(sent: Certificates, trusted: Certificates): CertificatePath {
+  const isTrusted = ({ raw }: X509Certificate) => trusted.some((each) => each.raw.equals(raw));
+  const extend = (path: Certificates): Certificates[] => {
+    const last = path.at(-1);
+    if (last === undefined || signs(last, last)) return [path];
+    const signers = [...trusted, ...(isTrusted(last) ? [] : sent)].filter(
+      (each) => signs(each, last) && !path.some(({ raw }) => raw.equals(each.raw)),
+    );
+    return signers.length === 0 ? [path] : signers.flatMap((each) => extend([...path, each]));
+  };
+  return extend(sent.slice(0, 1))
+    .map((path) => {
+      const verified = path.slice(0, path.findIndex(isTrusted) + 1 || undefined);
+      return { path, verified, isSigned: path.some(isTrusted), flaw: flawOf(verified) };
+    })
+    .reduce((best, each) => (compare(each, best) > 0 ? each : best));
+}
+
+/** Tools give all their authorities the same name. */
+const signs = ({ subject, publicKey }: X509Certificate, signed: X509Certificate): boolean =>
+  subject === signed.issuer && signed.verify(publicKey);
+
+function flawOf([, ...signers]: Certificates): string | undefined {
+  if (signers.some((each) => !each.ca && !(each === signers.at(-1) && isVersion1(each))))
+    return 'is signed by a certificate without `CA:TRUE` or `keyCertSign`';
+  return signers.some((each, below) => below > pathLengthOf(each))
+    ? 'has more intermediate authorities than the `pathlen` of an authority allows'
+    : undefined;
+}
+
+/** Go accepts a root of version 1, which has no extensions, and the serial number as its first field. */
+const isVersion1 = (certificate: X509Certificate): boolean =>
+  /^(?:30(?:81..|82....|[0-7].)){2}02/.test(certificate.raw.toString('hex'));
+
+/** Node does not decode the basic constraints. */
+function pathLengthOf({ raw }: X509Certificate): number {
+  const [, length] = /0603551d13(?:0101..)?040830060101ff0201(..)/.exec(raw.toString('hex')) ?? [];
+  return length === undefined ? Infinity : Number.parseInt(length, 16);
+}
+
+const compare = (a: CertificatePath, b: CertificatePath): number =>
+  Number(a.isSigned) - Number(b.isSigned) ||
+  Number(!a.flaw) - Number(!b.flaw) ||
+  endOf(a) - endOf(b);
+
+const endOf = ({ path }: CertificatePath): number =>
+  Math.min(...path.slice(1).map(({ validToDate }) => validToDate.getTime()));
