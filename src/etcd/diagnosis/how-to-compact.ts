@@ -1,5 +1,5 @@
 import { distributionOf, inConfigFile } from './distribution.ts';
-import { quotaOf } from './rules/space.ts';
+import { estimatedBytes, quotaOf } from './rules/space.ts';
 import type { ClusterState } from './state.ts';
 import { usualGrowth } from './usual-growth.ts';
 
@@ -18,8 +18,8 @@ export const howToCompact = (state: ClusterState): string =>
  * huge number of revisions.
  */
 function compactingFlags(state: ClusterState): string {
-  const { members, prefixes = [] } = state;
-  const current = prefixes.reduce((sum, each) => sum + each.bytes, 0);
+  const { members } = state;
+  const current = estimatedBytes(state) ?? 0;
   const quotaBytes = Math.min(...members.map((member) => quotaOf(member) ?? Infinity));
   const { perSecond } = usualGrowth(state);
   const secondsToFill = perSecond > 0 ? (quotaBytes - current) / perSecond : Infinity;

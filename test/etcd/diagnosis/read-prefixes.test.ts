@@ -29,11 +29,21 @@ test('does not call a prefix the largest if it has not told all of them apart', 
     await using server = await startWith(sizes);
     return await readPrefixes({ member: 'm1', address: server.address });
   };
+  const members = [
+    {
+      name: 'm1',
+      version: '',
+      isLearner: false,
+      wasLearner: false,
+      dbSizeBytes: 170_000,
+      snapshotIndex: 0,
+    },
+  ];
   const prefixes = (await read()) ?? [];
   expect(prefixes.reduce((sum, { keys }) => sum + keys, 0)).toBe(sizes.size);
-  expect(mostBelow({ members: [], prefixes })).toBe('');
+  expect(mostBelow({ members, prefixes })).toBe('');
   for (const prefix of resources.slice(9)) sizes.delete(prefix);
-  expect(mostBelow({ members: [], prefixes: (await read()) ?? [] })).toBe(
-    ', most of it below /registry/secrets/',
+  expect(mostBelow({ members, prefixes: (await read()) ?? [] })).toBe(
+    ', probably most of it below /registry/secrets/',
   );
 });

@@ -495,6 +495,7 @@ test('no compaction is advised if the newest values alone fill the quota', () =>
 test.each([
   [9500, true],
   [40, false],
+  [25_000, false],
 ])('a prefix with %i bytes is most of a full database: %s', (bytes, isMost) => {
   const prefixes = [{ prefix: '/app/config/', keys: 9, bytes }];
   const full = { ...healthy, ...all({ dbSizeBytes: 9900, inUseBytes: 9800 }), prefixes };

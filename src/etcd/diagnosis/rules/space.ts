@@ -73,32 +73,36 @@ export function quotaOf({ quotaBytes, settings, id }: MemberState): number | und
   return told < 0 ? Infinity : told || defaultQuotaBytes;
 }
 
-/** `, most of it below /registry/events/`: an estimate. Nothing if a larger one may not have been told apart. */
-export function mostBelow({
-  members,
-  prefixes = [],
-}: Pick<ClusterState, 'members' | 'prefixes'>): string {
-  const current = prefixes.reduce((sum, each) => sum + each.bytes, 0);
+/** `, probably most of it below /registry/events/`. Nothing if a larger one may not have been told apart. */
+export function mostBelow(state: Pick<ClusterState, 'members' | 'prefixes'>): string {
+  const { members, prefixes = [] } = state;
+  if (estimatedBytes(state) === undefined) return '';
   // Old revisions and free pages take the rest, and they may be those of any prefix.
-  const all = Math.max(current, ...members.map(({ dbSizeBytes }) => dbSizeBytes));
+  const all = Math.max(...members.map(({ dbSizeBytes }) => dbSizeBytes));
   const [largest] = prefixes;
   const isWhole = prefixes.every(({ prefix }) => prefix !== '');
   return largest && isWhole && largest.bytes > all / 2
-    ? `, most of it below ${largest.prefix}`
+    ? `, probably most of it below ${largest.prefix}`
     : '';
 }
 
-/**
- * What the newest values of all keys take, if that alone fills most of the quota: no compaction removes them. An estimate,
- * which is ignored if it exceeds what the database has in use.
- */
+/** What the newest values of all keys take, if that alone fills most of the quota: no compaction removes them. */
 export function currentBytes(
-  { members, prefixes = [] }: Pick<ClusterState, 'members' | 'prefixes'>,
+  state: Pick<ClusterState, 'members' | 'prefixes'>,
   quotaBytes: number,
 ): number | undefined {
+  const all = estimatedBytes(state) ?? 0;
+  return all > warnFrom * quotaBytes ? all : undefined;
+}
+
+/** Of the newest values. Undefined if it exceeds what the database has in use: the sampled keys are not typical. */
+export function estimatedBytes({
+  members,
+  prefixes = [],
+}: Pick<ClusterState, 'members' | 'prefixes'>): number | undefined {
   const all = prefixes.reduce((sum, each) => sum + each.bytes, 0);
   const inUse = members.map(({ inUseBytes, dbSizeBytes }) => inUseBytes ?? dbSizeBytes);
-  return all > warnFrom * quotaBytes && all <= Math.max(...inUse) ? all : undefined;
+  return all <= Math.max(...inUse) ? all : undefined;
 }
 
 export const noneToFree = (current: number): string =>
