@@ -145,19 +145,16 @@ function mustFire(rule: Rule, one: RuleTest, all: readonly RuleTest[]): RuleResu
   if (wrong.endMs === Infinity)
     return [{ state: 'open', text: `${fired}; the fault could not be reverted` }];
   const clearedMs = Math.max(...(firing.get('hosts') ?? []).map(({ endMs }) => endMs));
+  const cleared = (): string =>
+    `cleared ${formatDuration(Math.abs(clearedMs - wrong.endMs))} ${clearedMs < wrong.endMs ? 'before' : 'after'} its end`;
   // Whoever was paged would think that the members are back.
-  if (test.moves?.test('up') && clearedMs < wrong.endMs - soonMs)
-    return [
-      {
-        state: 'part',
-        text: `${fired}, but cleared ${formatDuration(wrong.endMs - clearedMs)} before its end`,
-      },
-    ];
+  if (test.moves?.test('up') && clearedMs < wrong.endMs - recordedWithinMs)
+    return [{ state: 'part', text: `${fired}, but ${cleared()}` }];
   const [range] = rangesOf(rule.expr);
   const isCleared = clearedMs !== Infinity;
   const willClear = !isCleared && clearsLater(rule, values, wrong.endMs + 3 * soonMs);
   const end = isCleared
-    ? `cleared ${formatDuration(Math.max(0, clearedMs - wrong.endMs))} after its end`
+    ? cleared()
     : willClear
       ? `clears within ${range}, because its metrics hardly grow any more`
       : `not cleared ${formatDuration(one.endMs - wrong.endMs)} after its end`;

@@ -43,8 +43,9 @@ const isServed = (selector: string): boolean =>
     (each) => isOfAnotherJob(each) || isOfAnotherApi(each) || each.label === 'instance',
   );
 
+/** Without locks and elections: drill does not call them, so they have no series. */
 const etcdApi =
-  /etcdserverpb|v3(?:lock|election)pb|Range|Put|Txn|Compact|Watch|Lease|Member|Auth|Alarm|Defragment|Snapshot/;
+  /etcdserverpb|Range|Put|Txn|Compact|Watch|Lease|Member|Auth|Alarm|Defragment|Snapshot/;
 
 /** Every gRPC server has the same metrics. */
 const isOfAnotherApi = ({ label, operator, value }: Matcher): boolean =>

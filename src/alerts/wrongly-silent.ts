@@ -87,8 +87,6 @@ function isUnreachable(
       return !isAbove && limit > 0;
     case 'member-down':
     case 'quorum-lost':
-      // The limit of `rate()` is per second.
-      if (isAbove) return limit >= 1 && /\brate\(\s*etcd_server_proposals_failed_total/.test(expr);
       // `count(up)` includes members that are down.
       return operator === '<' && ofUp.test(expr) && (limit <= 0 || expr.startsWith('count'));
     default:

@@ -75,7 +75,7 @@ test.for([
   [`increase(${changes}[1h]) > 20`, 'leader-changes', 11, 'open'],
   [`rate(${changes}[15m]) > 3`, 'leader-changes', 0.012, 'wrong'],
   ['etcd_server_proposals_pending > 100', 'quorum-lost', 4, 'open'],
-  ['rate(etcd_server_proposals_failed_total[15m]) > 5', 'quorum-lost', 0.4, 'wrong'],
+  ['rate(etcd_server_proposals_failed_total[15m]) > 5', 'quorum-lost', 0.4, 'open'],
   ['sum(etcd_server_is_leader) == 0', 'leader-changes', 1, 'open'],
   ['changes(etcd_server_is_leader[15m]) > 500', 'leader-changes', 7, 'wrong'],
   ['rate(grpc_server_handled_total[5m]) > 5000', 'quorum-lost', 9, 'open'],

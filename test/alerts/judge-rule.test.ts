@@ -235,11 +235,29 @@ describe('a rule', () => {
     });
   });
 
+  test('about locks is not decided, because drill takes none', () => {
+    const rule = { ...down, expr: 'grpc_server_handled_total{grpc_service="v3lockpb.Lock"} > 0' };
+    const values = new Map([['grpc_server_handled_total', { points: [] }]]);
+    expect(worst(rule, tested('quorum-lost', rule, [], { values }))?.state).toBe('open');
+  });
+
   test('that clears while the member is still down is right only in part', () => {
     const one = tested('member-down', down, [firing(2 * minute, 6 * minute)]);
     expect(worst(down, one, ...silentTests(down))).toMatchObject({
       state: 'part',
       text: 'fired 1 min after one of three members stopped, but cleared 5 min before its end',
+    });
+    // The fault lasts only a minute longer than the range of a rule.
+    const late = tested('member-down', down, [firing(2 * minute, 10.5 * minute)]);
+    expect(worst(down, late, ...silentTests(down))?.state).toBe('part');
+  });
+
+  test('that clears during another fault is right, and the text says when', () => {
+    const rule = { ...down, expr: 'increase(etcd_server_leader_changes_seen_total[1m]) > 3' };
+    const one = tested('leader-changes', rule, [firing(2 * minute, 6 * minute)]);
+    expect(judgeRule(rule, [one]).at(-1)).toMatchObject({
+      state: 'right',
+      text: expect.stringContaining('cleared 5 min before its end') as string,
     });
   });
 
