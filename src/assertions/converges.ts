@@ -74,7 +74,11 @@ function judge(run: RecordedRun): Findings {
   const others = membersAt(run, Infinity)
     .filter((name) => !members.includes(name))
     .map((name) => `${name} (${absent.includes(name) ? 'never started' : 'learner'})`);
-  const apart = others.length === 0 ? '' : `. Not compared: ${listed(others)}`;
+  const omitted = [
+    ...others,
+    ...(finals.some(({ notListed }) => notListed) ? ['users', 'leases'] : []),
+  ];
+  const apart = omitted.length === 0 ? '' : `. Not compared: ${listed(omitted)}`;
   const findings = {
     violations: [
       ...down.filter((last) => !left.includes(last)).map(tell),
@@ -84,6 +88,9 @@ function judge(run: RecordedRun): Findings {
       // Hashes of different revisions differ by nature.
       ...(revisions.length === 0 ? comparable(run, hashed).flatMap(differentHashes) : []),
       ...listDisagreements(finals).map(apartAtOnce),
+      ...finals.flatMap(({ member, lacks }) =>
+        lacks === undefined ? [] : `Members disagree: ${member} lacks ${lacks}`,
+      ),
       ...finals
         .filter(({ healthy }) => !healthy)
         .map(({ member }) => apartAtOnce(`${member} was unhealthy at the end`)),
@@ -96,9 +103,9 @@ function judge(run: RecordedRun): Findings {
       incomparable !== undefined && `Hashes cannot be compared: ${incomparable}`,
     ],
     counts,
-    held: `All ${apart === '' ? 'members' : 'other members'} agree at revision ${first?.hashRevision ?? first?.revision}${apart}`,
+    held: `All ${others.length === 0 ? 'members' : 'other members'} agree at revision ${first?.hashRevision ?? first?.revision}${apart}`,
   };
-  const skipped = `The cluster has only one member${apart === '' ? '' : ' to compare'}`;
+  const skipped = `The cluster has only one member${others.length === 0 ? '' : ' to compare'}`;
   return members.length > 1 ? findings : { ...findings, skipped };
 }
 

@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Member } from '../cluster/member.ts';
 import type { MemberInfo } from '../etcd/admin-answers.ts';
+import { compareUnhashed } from '../etcd/compare-unhashed.ts';
 import { hashInTurn } from '../etcd/hash-in-turn.ts';
 import { agreeWithinMs } from '../facts/load-end.ts';
 import { messageOf } from '../lib/errors.ts';
@@ -30,8 +31,19 @@ export async function observeFinalState(
     states = await Promise.all(voters.map(read));
   }
   const hashes = cluster.isShared ? await hashInTurn(voters) : [];
+  // Members that disagree already, or do not answer, would only delay the result.
+  const lacking =
+    cluster.isShared && agree(states)
+      ? await compareUnhashed(voters.map(({ admin }) => admin))
+      : [];
+  const unhashed = lacking.map((own) => (own ? own[0] && { lacks: own[0] } : { notListed: true }));
   for (const [index, { name: member }] of voters.entries()) {
-    const data = { ...states[index]?.compared, ...states[index]?.other, ...hashes[index] };
+    const data = {
+      ...states[index]?.compared,
+      ...states[index]?.other,
+      ...hashes[index],
+      ...unhashed[index],
+    };
     write({ type: 'observation', t: nowMs(), name: 'final-state', member, data });
   }
 }

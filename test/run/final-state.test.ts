@@ -22,6 +22,7 @@ interface Told {
   /** The revision of a member each time it is asked for its status. */
   readonly revisionOf?: (member: string, asked: number) => number;
   readonly hashOf?: (member: string, request: HashKVRequest, asked: number) => FakeAnswer;
+  readonly usersOf?: (member: string) => FakeAnswer;
   readonly isShared?: boolean;
   readonly isHealthy?: (asked: number) => boolean;
 }
@@ -29,6 +30,7 @@ interface Told {
 async function observe({
   revisionOf = () => 11,
   hashOf,
+  usersOf,
   isShared = false,
   isHealthy = () => true,
 }: Told) {
@@ -39,6 +41,7 @@ async function observe({
       const etcd = await startFakeEtcd((method, request) => {
         if (method === 'HashKV' && hashOf)
           return hashOf(name, fromBinary(HashKVRequestSchema, request), ++asked.HashKV);
+        if (method === 'UserList' && usersOf) return usersOf(name);
         if (method !== 'Status') return others[method]!();
         const revision = BigInt(revisionOf(name, ++asked.Status));
         return answer(StatusResponseSchema, { header: { revision }, leader: 1n });
@@ -112,6 +115,23 @@ describe('a cluster that others write to', () => {
     expect(await observe({ isShared: true, revisionOf, hashOf })).toMatchObject({
       status: 'violated',
       summary: 'Members disagree: m1 and m2 with hash 37, m3 with hash 4',
+    });
+  });
+
+  test('fails if a member lacks a user, which is in no hash', async () => {
+    const usersOf = (member: string) =>
+      answer(AuthUserListResponseSchema, { users: member === 'm3' ? [] : ['app'] });
+    expect(await observe({ isShared: true, revisionOf, usersOf })).toMatchObject({
+      status: 'violated',
+      summary: 'Members disagree: m3 lacks the user "app"',
+    });
+  });
+
+  test('says so if its users cannot be listed', async () => {
+    const usersOf = () => ({ code: 7, details: 'etcdserver: permission denied' });
+    expect(await observe({ isShared: true, revisionOf, usersOf })).toMatchObject({
+      status: 'held',
+      summary: 'All members agree at revision 21. Not compared: users and leases',
     });
   });
 

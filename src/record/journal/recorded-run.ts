@@ -85,6 +85,9 @@ const finalState = z.object({
   alarms: list.optional(),
   leases: list.optional(),
   users: list.optional(),
+  /** On a shared cluster: a user or lease that only other members have, or that it did not list them. */
+  lacks: z.string().optional(),
+  notListed: z.boolean().optional(),
   /** Why the member could not be read. */
   error: z.string().optional(),
 });
