@@ -12,6 +12,7 @@ import {
   mistakeOf,
   soonMs,
   watchesGrowth,
+  watchesStandstill,
   whatItSaw,
   whyNotCleared,
   windowMs,
@@ -226,6 +227,8 @@ function mustNotFire(rule: Rule, one: RuleTest): RuleResult[] {
     );
     const shared = isOnlyBeside && withSharedLabel(rule, `fired ${place}`);
     if (mistake === undefined && shared) return [shared];
+    if (mistake === undefined && isOnlyBeside && watchesStandstill(rule))
+      return [{ state: 'open', text: `fired ${place}, but the counters of that one do not grow` }];
     const isSudden = wrong !== undefined && first.startMs - rule.forMs < wrong.startMs + soonMs;
     // A healthy cluster looks ill on a machine that stalls.
     if (mistake === undefined && !isSudden && stalled(one, first.startMs, rule))

@@ -113,6 +113,15 @@ export const windowMs = ({ expr }: Pick<Rule, 'expr'>): number =>
 export const watchesGrowth = ({ expr }: Rule): boolean =>
   expr.includes('db_total_size') && /\b(?:i?delta|deriv|predict_linear|offset)\b/i.test(expr);
 
+/** Whether a rule fires when a counter stops growing. */
+export const watchesStandstill = ({ expr }: Rule): boolean =>
+  partsOf(expr).some(
+    ({ kind, expr: value, operator = '' }) =>
+      kind === 'value' &&
+      /^[<=]/.test(operator) &&
+      appliedFunctions(value).some(({ name }) => growth.includes(name)),
+  );
+
 const sinceStart = 'because it looks at all time since the start';
 
 /** Why a rule still fires after its fault; undefined if it only looks back for a long time. */

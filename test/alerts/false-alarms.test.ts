@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type Rule, testsFor } from '../../src/alerts/judge-rule.ts';
+import { judgeRule, type Rule, testsFor } from '../../src/alerts/judge-rule.ts';
 import { partsOf } from '../../src/alerts/promql.ts';
 import { down, firing, minute, silentTests, tested, worst } from '../fixtures/alert-tests.ts';
 
@@ -211,6 +211,15 @@ test('a rule about free bytes may fire early, because the quota of the test is s
   });
   const quiet = tested('quiet', rule, always, { wrong: undefined });
   expect(worst(rule, full, quiet)?.state).toBe('wrong');
+});
+
+test.for([
+  ['rate(etcd_network_peer_received_bytes_total[1m]) == 0', 'open'],
+  ['rate(etcd_network_peer_received_bytes_total[1m]) > 9', 'wrong'],
+] as const)('%s, which fires only beside the idle neighbour, is %s', ([condition, state]) => {
+  const rule = { ...down, expr: `etcd_server_has_leader == 0 or ${condition}` };
+  const quiet = tested('quiet', rule, [], { pods: fired, wrong: undefined });
+  expect(judgeRule(rule, [quiet]).find(({ run }) => run === 'quiet')?.state).toBe(state);
 });
 
 test('an average over more time than the cluster has run makes a restart look long', () => {
