@@ -98,10 +98,13 @@ function membersListed(members: readonly ExaminedMember[]): CheckLine {
 
 /** A member works through the connections that it opens itself, until it needs a snapshot. */
 function unreachable({ name, hosts, list, nextStart: start }: ExaminedMember): CheckLine[] {
-  const own = list?.find((each) => each.name === name);
-  if (own === undefined || start === undefined) return [];
+  if (start === undefined) return [];
+  const flags = flagValues(start.now.flags);
+  // It may have been added again under a new name.
+  const own = list?.find((each) => each.name === (flags.get('name') ?? name));
+  if (own === undefined) return [];
   const isServed = (urls: readonly string[], flag: string): boolean =>
-    flagValues(start.now.flags)
+    flags
       .get(flag)
       ?.split(',')
       .some((at) => urls.some((url) => leadsTo(url, at, hosts))) ?? true;

@@ -65,6 +65,18 @@ test.each([
   );
 });
 
+test('a member with a new name must be reachable, too', () => {
+  const now = { ...settings, flags: ['--name=new', '--listen-peer-urls=http://0.0.0.0:2380'] };
+  const peerUrls = ['http://m3:2390'];
+  const found = problemsWith({
+    list: list.with(2, { name: 'new', isLearner: false, peerUrls, clientUrls: [] }),
+    nextStart: { now, next: now, keepsData: true },
+  });
+  expect(found).toEqual([
+    'It will break again: no other member can connect to m3 at http://m3:2390',
+  ]);
+});
+
 test.each([
   ['--listen-peer-urls=http://10.0.0.3:2380', 'm3', []],
   ['--listen-peer-urls=http://[::]:2380', 'm3', []],
