@@ -204,10 +204,12 @@ const isInAbsent = ({ parent }: Node): boolean =>
 const isDefault = (node: Node): boolean =>
   nodes(node).some(({ name }) => name === 'Absent' || name === 'Vector');
 
+const ranges: readonly string[] = ['MatrixSelector', 'SubqueryExpr'];
+
 /** Buckets count from the start of etcd, so a quantile without `rate()` hardly moves after a while. */
 function withRate(expr: string, side: Node): string | undefined {
   const quantile = nodes(side).find(({ name }) => name === 'HistogramQuantile')?.parent?.parent;
-  if (!quantile || nodes(quantile).some(({ name }) => name === 'MatrixSelector')) return undefined;
+  if (!quantile || nodes(quantile).some(({ name }) => ranges.includes(name))) return undefined;
   const buckets = nodes(quantile).find(({ name }) => name === 'VectorSelector');
   return (
     buckets &&

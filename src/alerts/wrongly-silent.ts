@@ -66,6 +66,9 @@ const handled = 'grpc_server_handled_total';
 /** A limit that is further away than this has the wrong unit, such as milliseconds for seconds. */
 const harsher = 20;
 
+/** A lower latency is that of members without the fault, as in a rule that waits until all are slow. */
+const healthySeconds = 0.2;
+
 /** Whether a worse fault would not reach a limit either; `most` is the largest value in this one. */
 function isUnreachable(
   { expr, operator = '', limit: text = '' }: Part,
@@ -78,8 +81,10 @@ function isUnreachable(
   switch (id) {
     case 'disk-slow':
     case 'network-slow':
-    case 'leader-changes':
-      return isAbove && most > 0 && limit >= harsher * most && !growsWithLoad.test(expr);
+    case 'leader-changes': {
+      const isMoved = most > (id === 'leader-changes' ? 0 : healthySeconds);
+      return isAbove && isMoved && limit >= harsher * most && !growsWithLoad.test(expr);
+    }
     case 'space-full':
       // etcd allocates 16 MiB ahead, so the share in use stays lower with a small quota.
       return isAbove && limit >= 2 * most && /db_total_size.*\/.*quota_backend_bytes/s.test(expr);

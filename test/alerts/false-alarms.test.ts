@@ -67,6 +67,13 @@ test.for([
   [`${far} > 1`, 'network-slow', 0.81, 'open'],
   [`${far} > 150`, 'network-slow', 0.81, 'wrong'],
   [`${slow} > 5`, 'disk-slow', 2, 'open'],
+  [`min(${slow}) > 0.5`, 'disk-slow', 0.012, 'open'],
+  [
+    'histogram_quantile(0.99, rate((sum by (le) (etcd_disk_x_bucket))[1m:])) > 4',
+    'disk-slow',
+    2,
+    'open',
+  ],
   ['etcd_server_quota_backend_bytes > 8e9', 'space-full', 1.2e8, 'open'],
   ['rate(etcd_server_heartbeat_send_failures_total[5m]) > 0', 'disk-slow', 0, 'open'],
   ['increase(etcd_server_proposals_failed_total[1h]) > 500', 'quorum-lost', 240, 'open'],
