@@ -59,11 +59,11 @@ export async function recordAlerts(
     setupNames.map(async (setup) => {
       const config = prometheusConfig(setup, expressions, address, names, secured);
       const place = join(folder, `prometheus-${setup}`);
-      const server = starting.use(
-        await runPrometheus(prometheus, place, config, rules.groups, signal),
-      );
+      const server = starting.use(await runPrometheus(prometheus, place, config, [], signal));
       servers.set(setup, server);
-      await scraped(server.url, names.length, signal);
+      // Members that were not scraped yet would look missing to a rule that counts them.
+      await scraped(server.url, names.length * (setup === 'pods' ? 2 : 1), secured.length, signal);
+      await server.load(rules.groups);
     }),
   );
   const note = noteTo(journal);
@@ -99,7 +99,12 @@ const noteTo =
   (name, data) =>
     write({ type: 'observation', t: nowMs(), name, data: asJson(data) });
 
-const scraped = (url: string, members: number, signal: AbortSignal): Promise<true> =>
+const scraped = (
+  url: string,
+  members: number,
+  probes: number,
+  signal: AbortSignal,
+): Promise<true> =>
   eventually(
     {
       subject: 'Prometheus to read the metrics of every member',
@@ -109,8 +114,8 @@ const scraped = (url: string, members: number, signal: AbortSignal): Promise<tru
       signal,
     },
     async () => {
-      const { values } = await query(url, 'count(etcd_server_has_leader)');
-      return (values[0] ?? 0) >= members ? true : undefined;
+      const { values } = await query(url, 'count(etcd_server_has_leader) + count(up)');
+      return (values[0] ?? 0) >= 2 * members + probes ? true : undefined;
     },
   );
 
@@ -129,7 +134,8 @@ function watchAlerts(setup: Setup, url: string, note: Note): Watch {
   let known = new Map<string, { rule: string; series: string; state: string }>();
   let problem: string | undefined;
   const always = new Set<string>();
-  let isFirst = true;
+  // Prometheus evaluates each group at its own moment, and the fault comes later.
+  const firstUntilMs = performance.now() + 2 * everySeconds * 1000;
   const look = async (): Promise<void> => {
     const current: typeof known = new Map();
     for (const { group, index, active } of (await alertRules(url, patientMs)) ?? []) {
@@ -138,7 +144,7 @@ function watchAlerts(setup: Setup, url: string, note: Note): Watch {
         const series = JSON.stringify(labels);
         const key = `${rule} ${series}`;
         current.set(key, { rule, series, state });
-        if (isFirst) always.add(key);
+        if (performance.now() < firstUntilMs) always.add(key);
         const unreadable = Object.keys(annotations).find((name) =>
           annotations[name]?.includes(templateError),
         );
@@ -152,7 +158,6 @@ function watchAlerts(setup: Setup, url: string, note: Note): Watch {
         note('alert', { rule, setup, series, state: 'inactive' });
       }
     known = current;
-    isFirst = false;
   };
   const loop = (async () => {
     while (!stopping.signal.aborted) {

@@ -8,6 +8,8 @@ import { eventually } from '../lib/wait.ts';
 
 export interface RunningPrometheus extends AsyncDisposable {
   readonly url: string;
+  /** Replaces its groups of rules. */
+  load(groups: readonly object[]): Promise<void>;
 }
 
 /**
@@ -54,7 +56,9 @@ async function startPrometheus(
 ): Promise<RunningPrometheus> {
   mkdirSync(folder, { mode: 0o700 });
   // JSON is YAML.
-  writeFileSync(join(folder, 'rules.yml'), JSON.stringify({ groups }));
+  const writeRules = (all: readonly object[]): void =>
+    writeFileSync(join(folder, 'rules.yml'), JSON.stringify({ groups: all }));
+  writeRules(groups);
   writeFileSync(
     join(folder, 'prometheus.yml'),
     JSON.stringify({ ...config, rule_files: [join(folder, 'rules.yml')] }),
@@ -64,6 +68,7 @@ async function startPrometheus(
     `--config.file=${join(folder, 'prometheus.yml')}`,
     `--storage.tsdb.path=${join(folder, 'data')}`,
     `--web.listen-address=${address}`,
+    '--web.enable-lifecycle',
     '--log.level=warn',
   ];
   // In its own process group, so that Ctrl-C does not reach it.
@@ -105,7 +110,12 @@ async function startPrometheus(
     await stop();
     throw error;
   }
-  return { url, [Symbol.asyncDispose]: stop };
+  const load = async (all: readonly object[]): Promise<void> => {
+    writeRules(all);
+    const answer = await fetch(`${url}/-/reload`, { method: 'POST', signal });
+    if (!answer.ok) throw new DrillError(`Prometheus refuses the rules: ${await answer.text()}`);
+  };
+  return { url, load, [Symbol.asyncDispose]: stop };
 }
 
 const mostSaid = 2000;

@@ -1,0 +1,51 @@
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { findPrometheus } from '../../src/alerts/find-prometheus.ts';
+import { readRules } from '../../src/alerts/read-rules.ts';
+import { recordAlerts } from '../../src/alerts/record-alerts.ts';
+import { connectEngine } from '../../src/docker/connect-engine.ts';
+import { sleep } from '../../src/lib/wait.ts';
+import type { JournalEvent } from '../../src/record/journal/events.ts';
+import { temporaryFolder } from '../fixtures/snapshots.ts';
+
+const rules = `groups:
+- name: etcd
+  rules:
+  - { alert: Missing, expr: absent(etcd_server_has_leader), keep_firing_for: 1m }
+  - { alert: Always, expr: etcd_server_has_leader == 1 }
+`;
+
+test('no rule is evaluated before Prometheus has scraped every member', async () => {
+  using folder = temporaryFolder();
+  const file = join(folder.path, 'rules.yaml');
+  writeFileSync(file, rules);
+  const engine = await connectEngine({ env: process.env });
+  const prometheus = await findPrometheus(engine, (_, task) => task());
+  // Longer than Prometheus waits for its first evaluation.
+  const readyMs = performance.now() + 20_000;
+  await using member = createServer((_, response) =>
+    response.writeHead(performance.now() < readyMs ? 503 : 200).end('etcd_server_has_leader 1\n'),
+  ).listen(0, '127.0.0.1');
+  await once(member, 'listening');
+  const address = `127.0.0.1:${(member.address() as AddressInfo).port}`;
+  const events: JournalEvent[] = [];
+  const { signal } = new AbortController();
+  await using recording = await recordAlerts(
+    { rules: readRules(file), prometheus, clearWithinMs: 0 },
+    new Map([['m1', { address }]]),
+    folder.path,
+    { nowMs: () => performance.now(), write: (event) => events.push(event) },
+    signal,
+  );
+  await sleep(22_000, signal);
+  const fired = events.flatMap((each) =>
+    each.type === 'observation' && each.name === 'alert' ? each.data['rule'] : [],
+  );
+  expect(new Set(fired)).toEqual(new Set(['etcd#1']));
+  // An alert that always fires is not waited for.
+  await recording.cleared(Infinity);
+});
