@@ -2,7 +2,7 @@ import { durationMs } from '../lib/duration.ts';
 import { duration } from '../report/format.ts';
 import type { Reading } from './conditions.ts';
 import type { Day } from './day.ts';
-import { expectAlert, faultMs } from './expect-alert.ts';
+import { expectAlert, faultMs, silence } from './expect-alert.ts';
 import {
   judgeDay,
   recoversWithinMs,
@@ -52,8 +52,12 @@ export async function runStages(context: StageContext): Promise<void> {
   }
   const watching = new AbortController();
   const watched = watch(context, watching.signal);
+  let brokenUntilMs: number | undefined;
   try {
     for (const [index, stage] of plan.stages.entries()) {
+      // An earlier fault that Prometheus has not seen yet would raise the alert during this stage.
+      if (stage.expectAlert && brokenUntilMs !== undefined)
+        await awaitScrape(context, [silence(stage.expectAlert)], brokenUntilMs);
       const shown = day.stages[index];
       if (!shown || stop.signal.aborted) break;
       Object.assign(shown, { state: 'running', startedMs: clock.nowMs() });
@@ -65,6 +69,7 @@ export async function runStages(context: StageContext): Promise<void> {
         : perform());
       Object.assign(shown, end, { endedMs: clock.nowMs() });
       const breaks = isBreaking(stage);
+      if (breaks) brokenUntilMs = clock.nowMs();
       if (end.state === 'cleanup-failed' && breaks)
         stop.abort(`${shown.title}: something could not be reverted`);
       const isLast = index === plan.stages.findLastIndex(isBreaking);
@@ -166,14 +171,12 @@ async function firstWrong(
 }
 
 /** Waits for a new sample behind every condition: Prometheus answers with old ones for 5 minutes, and without any, alerts are silent. */
-async function awaitScrape({
-  plan,
-  stop,
-  clock,
-  dataAgeMs,
-}: StageContext): Promise<(Wrong & { readonly isStopCondition: boolean }) | undefined> {
-  const endedMs = clock.nowMs();
-  for (const condition of [...plan.hypothesis, ...plan.stopConditions])
+async function awaitScrape(
+  { plan, stop, clock, dataAgeMs }: StageContext,
+  conditions = [...plan.hypothesis, ...plan.stopConditions],
+  endedMs = clock.nowMs(),
+): Promise<(Wrong & { readonly isStopCondition: boolean }) | undefined> {
+  for (const condition of conditions)
     while (!stop.signal.aborted) {
       // One answer can get lost.
       const ageMs = (await dataAgeMs(condition)) || (await dataAgeMs(condition));

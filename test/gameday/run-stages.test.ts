@@ -20,6 +20,7 @@ async function hold(
   first: Stage = { fault: 'stop' },
   scrapedMs: (t: number, condition: Condition) => number = (t) => t,
   conditions = [hypothesis],
+  next: Stage = { backup: 'x' },
 ): Promise<{ day: Day; t: number }> {
   const clock = virtualClock();
   const stop = new AbortController();
@@ -43,7 +44,7 @@ async function hold(
     plan: {
       hypothesis: conditions,
       stopConditions: [stopCondition],
-      stages: [first, { backup: 'x' }],
+      stages: [first, next],
     },
     day,
     stop,
@@ -163,6 +164,20 @@ test.for<[Stage, Day['state']]>([
   const expectAlert = { prometheus: 'http://p', name: 'Other', within: '8s' };
   const { day } = await hold(() => holds, undefined, undefined, { ...stage, expectAlert });
   expect(day.state).toBe(state);
+});
+
+test('a stage is not credited with an alert of the stage before, which was scraped late', async () => {
+  const expectAlert = { prometheus: 'http://p', name: 'Late', within: '8s' };
+  const { day } = await hold(
+    ({ alert }, now) => (alert === 'Late' && now >= 15_000 ? broken : holds),
+    undefined,
+    undefined,
+    undefined,
+    (now, { alert }) => (alert === 'Late' && now < 15_000 ? 0 : now),
+    undefined,
+    { fault: 'stop', expectAlert },
+  );
+  expect(day.stages.map(({ state }) => state)).toEqual(['passed', 'inconclusive']);
 });
 
 test.for([
