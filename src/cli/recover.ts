@@ -6,6 +6,7 @@ import { keysAt, keysIn } from '../backup/recover/earlier-keys.ts';
 import { type LostKey, lostKeys, noLosses } from '../backup/recover/lost-keys.ts';
 import { readChanges } from '../backup/recover/read-changes.ts';
 import { writeBack } from '../backup/recover/write-back.ts';
+import { hasOtherHistory } from '../backup/take/other-history.ts';
 import { backupsIn } from '../backup/take/rotate.ts';
 import { findSplit } from '../etcd/split-cluster.ts';
 import { verifyBackup } from '../backup/take/verify-backup.ts';
@@ -22,7 +23,7 @@ import { command } from './command.ts';
 import { commandLine } from './command-line.ts';
 import { loginOf } from './diagnose/login.ts';
 import type { FlagValues } from './flags.ts';
-import { changeLines } from './recover/change-lines.ts';
+import { changeLines, datingBackups } from './recover/change-lines.ts';
 import { explainError, requireLeader } from './recover/explain-error.ts';
 import { lossLines, writtenLines } from './recover/loss-lines.ts';
 import { skipHashCheck } from './restore/restore-flags.ts';
@@ -126,7 +127,8 @@ function connectionTo({ address, tls }: EtcdTarget, given: Flags): string[] {
 
 async function list(client: EtcdClient, given: Flags): Promise<void> {
   const changes = await readChanges(client, given.prefix, given.since);
-  const backups = await backupsIn(resolve(given.backups)).catch(() => []);
+  const all = await backupsIn(resolve(given.backups)).catch(() => []);
+  const backups = await datingBackups(changes, all, (one) => hasOtherHistory(one, [client.target]));
   const commandAt = (revision: number): string =>
     commandLine('recover', flags, { ...given, revision });
   print(changeLines(changes, given, { backups, commandAt }));

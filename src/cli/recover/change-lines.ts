@@ -5,10 +5,10 @@ import { amount, count, visible } from '../../report/format.ts';
 
 /** Lists the newest deletions and overwrites. `commandAt`: shows what can be written back from a revision. */
 export function changeLines(
-  { clusterId, from, to, isCompacted, log }: Changes,
+  { from, to, isCompacted, log }: Changes,
   given: { readonly prefix: string; readonly since?: number },
   {
-    backups: all,
+    backups,
     commandAt,
   }: {
     readonly backups: readonly KeptBackup[];
@@ -16,16 +16,12 @@ export function changeLines(
   },
 ): string[] {
   const where = given.prefix === '' ? 'In all keys' : `Below ${visible(given.prefix)}`;
-  const backups = sinceItBegan(
-    all.filter(({ manifest }) => manifest.clusterId === clusterId),
-    to,
-  );
   if (from > to && isCompacted)
     return [
       `All revisions up to ${from - 1} were compacted, so it is unknown what was deleted. ${compare}`,
     ];
   if (from > to) return [`The cluster is at revision ${to}, and has no changes after it.`];
-  const shown = [...log.newest('deleted'), ...log.newest('changed')];
+  const shown = shownOf(log);
   const older = log.changes() - shown.length;
   const olderText = isCompacted
     ? ' (older ones were compacted)'
@@ -54,6 +50,33 @@ export function changeLines(
   ];
 }
 
+const shownOf = (log: Changes['log']) => [...log.newest('deleted'), ...log.newest('changed')];
+
+/** The backups of this cluster that tell when the listed changes happened. `isOther` reads the file, so few are asked. */
+export async function datingBackups(
+  { clusterId, to, log }: Changes,
+  all: readonly KeptBackup[],
+  isOther: (backup: KeptBackup) => Promise<boolean>,
+): Promise<KeptBackup[]> {
+  const alike = sinceItBegan(
+    all.filter(({ manifest }) => manifest.clusterId === clusterId),
+    to,
+  );
+  const own: KeptBackup[] = [];
+  for (const backup of new Set(shownOf(log).flatMap(({ revision }) => around(revision, alike))))
+    if (backup && !(await isOther(backup))) own.push(backup);
+  return own;
+}
+
+/** The last backup before a revision, and the first that has it. */
+function around(revision: number, backups: readonly KeptBackup[]) {
+  const sorted = backups.toSorted((a, b) => a.manifest.revision - b.manifest.revision);
+  return [
+    sorted.findLast(({ manifest }) => manifest.revision < revision),
+    sorted.find(({ manifest }) => manifest.revision >= revision),
+  ];
+}
+
 /** A cluster that began anew with the same flags has the id of the old one, whose revisions were others. */
 function sinceItBegan(backups: readonly KeptBackup[], revision: number): readonly KeptBackup[] {
   const ofOld = backups.filter(({ manifest }) => manifest.revision > revision);
@@ -74,9 +97,7 @@ function changeText({ revision, kind, keys, first, last }: Change): string {
 
 /** etcd stores no times, but backups have both. */
 function timeText(revision: number, backups: readonly KeptBackup[]): string {
-  const times = backups.map(({ manifest }) => manifest).toSorted((a, b) => a.revision - b.revision);
-  const before = times.findLast((one) => one.revision < revision)?.takenAt;
-  const after = times.find((one) => one.revision >= revision)?.takenAt;
+  const [before, after] = around(revision, backups).map((each) => each?.manifest.takenAt);
   if (before === undefined && after === undefined) return '';
   return ` (${[before && `after ${before}`, after && `before ${after}`].filter(Boolean).join(', ')})`;
 }

@@ -2,25 +2,28 @@ import { expect, test } from 'vitest';
 import { changeLog } from '../../../src/backup/recover/change-log.ts';
 import type { KeptBackup } from '../../../src/backup/take/rotate.ts';
 import { noLosses } from '../../../src/backup/recover/lost-keys.ts';
-import { changeLines } from '../../../src/cli/recover/change-lines.ts';
+import { changeLines, datingBackups } from '../../../src/cli/recover/change-lines.ts';
 import { lossLines } from '../../../src/cli/recover/loss-lines.ts';
 
-const lines = (
-  from: number,
-  to: number,
-  isCompacted: boolean,
-  deletedAt?: number,
-  backups: readonly KeptBackup[] = [],
-): string[] => {
+const lines = (from: number, to: number, isCompacted: boolean, deletedAt?: number): string[] => {
   const log = changeLog();
   if (deletedAt !== undefined) log.add({ type: 'delete', key: '/a/1', modRevision: deletedAt });
   const commandAt = (revision: number) => `recover --revision ${revision}`;
   return changeLines(
     { clusterId: 'aa', from, to, isCompacted, log },
     { prefix: '/a/' },
-    { backups, commandAt },
+    { backups: [], commandAt },
   );
 };
+
+/** The line of a deletion at revision 7. `other`: the backup with another history. */
+async function dated(all: readonly KeptBackup[], other?: KeptBackup) {
+  const log = changeLog();
+  log.add({ type: 'delete', key: '/a/1', modRevision: 7 });
+  const changes = { clusterId: 'aa', from: 1, to: 9, isCompacted: false, log };
+  const backups = await datingBackups(changes, all, async (each) => each === other);
+  return changeLines(changes, { prefix: '/a/' }, { backups, commandAt: String })[1];
+}
 
 test('does not say that nothing was deleted where the revisions were compacted', () => {
   const compare = 'To find older deletions, compare with a backup: `--from FILE`.';
@@ -54,20 +57,20 @@ test('names the revision before a deletion', () => {
   expect(lines(1, 9, false, 7).at(-1)).toBe('  recover --revision 6');
 });
 
-test('tells the time of a deletion by the backups of the same cluster only', () => {
+test('tells the time of a deletion by the backups of the same cluster only', async () => {
   const backup = (clusterId: string, revision: number, takenAt: string) =>
     ({ manifest: { clusterId, revision, takenAt } }) as KeptBackup;
   const backups = [backup('aa', 3, '03:00'), backup('bb', 5, '17:00'), backup('bb', 8, '18:00')];
-  expect(lines(1, 9, false, 7, backups)[1]).toBe('  revision 7: 1 key deleted, /a/1 (after 03:00)');
+  expect(await dated(backups)).toBe('  revision 7: 1 key deleted, /a/1 (after 03:00)');
 });
 
-test('tells no time by backups from before the cluster began anew', () => {
+test('tells no time by backups from before the cluster began anew', async () => {
   const backup = (revision: number, takenAt: string) =>
     ({ manifest: { clusterId: 'aa', revision, takenAt } }) as KeptBackup;
   const backups = [backup(8, '2025-01-01'), backup(900, '2025-01-02'), backup(5, '2026-01-01')];
-  expect(lines(1, 9, false, 7, backups)[1]).toBe(
-    '  revision 7: 1 key deleted, /a/1 (after 2026-01-01)',
-  );
+  expect(await dated(backups)).toBe('  revision 7: 1 key deleted, /a/1 (after 2026-01-01)');
+  const passed = backup(8, '2025-01-01');
+  expect(await dated([passed], passed)).toBe('  revision 7: 1 key deleted, /a/1');
 });
 
 test('leaves out what Kubernetes would delete again', () => {
