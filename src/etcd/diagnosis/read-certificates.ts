@@ -112,6 +112,7 @@ export async function readCertificates(
         ...ending,
         ...(isTrusted(certificate) && { beginsAt: certificate.validFromDate.toISOString() }),
         ...(peer && trusted.length > 0 && { isSigned }),
+        ...(whose === clientCertificate && !isSigned && { isSigned: false }),
         ...(peer && flaw && { chainFlaw: flaw }),
         ...(peer && {
           commonName: commonNameOf(certificate),

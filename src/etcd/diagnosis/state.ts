@@ -224,7 +224,7 @@ export const clusterState = z.object({
         isForClientsOnly: z.boolean().optional(),
         /** Of a peer port: who signed it, and the intermediate authorities that come with it. */
         issuers: z.array(z.object({ name: z.string(), keyId: z.string().optional() })).optional(),
-        /** Of a peer port: whether the authority in `--cacert` signed it. */
+        /** Of a peer port, and if false of the client: whether the authority in `--cacert` signed it. */
         isSigned: z.boolean().optional(),
         /** Of a peer port: why Go refuses the authorities that signed it. */
         chainFlaw: z.string().optional(),

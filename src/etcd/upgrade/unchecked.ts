@@ -7,6 +7,7 @@ import { peerLinks } from '../diagnosis/peer-links.ts';
 import { settingOf } from '../diagnosis/retention.ts';
 import {
   hiddenAuthority,
+  hiddenClientAuthority,
   hiddenClientFile,
   hiddenSource,
 } from '../diagnosis/rules/certificates.ts';
@@ -26,6 +27,7 @@ export interface Unchecked {
 
 const usual = [
   hiddenAuthority,
+  hiddenClientAuthority,
   hiddenClientFile,
   hiddenLinks,
   hiddenQuota,

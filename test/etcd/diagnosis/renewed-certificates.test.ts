@@ -94,3 +94,26 @@ test('does not pass a common name that other members refuse', () => {
   expect(allowing('peer', 'stranger signed ca:1').unseen).toContain('whether m2 has ever started');
   expect(allowing('peer,stranger', 'stranger signed ca:1')).toEqual({ refused: [], unseen: '' });
 });
+
+test.each([
+  [
+    true,
+    ['when the authority of the client certificate expires: add it to the file in `--cacert`'],
+  ],
+  [false, []],
+])(
+  'an unknown authority of clients, if they need a certificate: %s',
+  (needsCertificate, unseen) => {
+    const state = {
+      clusterVersion: '3.6.0',
+      oldEntriesUpTo: 0,
+      alarms: [],
+      revision: 1,
+      takenAt: '2027-01-01T00:00:00.000Z',
+      members: [],
+      needsCertificate,
+      certificates: [{ whose: 'the client certificate', endsAt: '2099-01-01', isSigned: false }],
+    };
+    expect(diagnose(state, ['certificates']).unseen.map(({ what }) => what)).toEqual(unseen);
+  },
+);

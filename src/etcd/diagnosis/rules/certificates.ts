@@ -2,7 +2,7 @@ import { listed, nameList } from '../../../lib/listed.ts';
 import { howToRenew } from '../../explain-silence.ts';
 import { supports } from '../../releases/features.ts';
 import { hasKubernetesKeys } from '../distribution.ts';
-import { ofAuthority, peerCertificateOf } from '../read-certificates.ts';
+import { clientCertificate, ofAuthority, peerCertificateOf } from '../read-certificates.ts';
 import { settingOf } from '../retention.ts';
 import { judged, type Problem, type Rule } from '../rule.ts';
 import type { ClusterState } from '../state.ts';
@@ -65,10 +65,12 @@ function unseenOf(state: ClusterState): string[] {
   const takesCacert = certificatesInUse(state).some(
     ({ whose }) => !whose.startsWith(peerCertificateOf('')),
   );
+  const client = state.certificates?.find(({ whose }) => whose === clientCertificate);
   const outdated = peers.filter(({ hasOldAuthority }) => hasOldAuthority);
   return [
     ...(unread.length > 0 ? [`${listed(unread)}: run this where their ports can be reached`] : []),
     ...(lacksAuthority(state) ? [takesCacert ? addAuthority : hiddenAuthority] : []),
+    ...(client?.isSigned === false && verifiesClients(state) ? [hiddenClientAuthority] : []),
     ...(outdated.length > 0
       ? [
           `when the authority that ${nameList(outdated)} trust${outdated.length === 1 ? 's' : ''} expires: the one in \`--cacert\` is newer, and members read it only when they start`,
@@ -97,10 +99,15 @@ const addAuthority =
 /** drill refuses `--cacert` for client ports without TLS. */
 export const hiddenAuthority =
   'when the authority of the peer certificates expires, which no port shows';
+export const hiddenClientAuthority =
+  'when the authority of the client certificate expires: add it to the file in `--cacert`';
 export const hiddenSource =
   'whether renewed peer certificates have the address from which their members connect, if it is not the announced one';
 export const hiddenClientFile =
   'the certificates in `--peer-client-cert-file`, which no port shows';
+
+export const verifiesClients = ({ needsCertificate, openMembers }: ClusterState): boolean =>
+  needsCertificate !== false || openMembers !== undefined;
 
 /** A single member has no use for its peer certificate. */
 const certificatesInUse = ({ certificates: all = [], members }: ClusterState) =>

@@ -2,6 +2,7 @@ import minorOf from 'semver/functions/minor.js';
 import { listed, nameList } from '../../../lib/listed.ts';
 import { clientCertificate, ofAuthority } from '../../diagnosis/read-certificates.ts';
 import { settingOf } from '../../diagnosis/retention.ts';
+import { verifiesClients } from '../../diagnosis/rules/certificates.ts';
 import type { ClusterState } from '../../diagnosis/state.ts';
 import { type Feature, supports } from '../../releases/features.ts';
 import type { Rule } from '../rule.ts';
@@ -34,9 +35,6 @@ const sha1: Rule = (state, to) => {
     },
   ];
 };
-
-const verifiesClients = ({ needsCertificate, openMembers }: ClusterState): boolean =>
-  needsCertificate !== false || openMembers !== undefined;
 
 const negativeSerials: Rule = (state, to) => {
   const { certificates = [] } = state;
