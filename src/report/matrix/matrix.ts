@@ -1,4 +1,3 @@
-import { dirname } from 'node:path';
 import { exitCode, gravestCode } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';
 import type { PlannedSeeds } from '../../record/plan.ts';
@@ -10,7 +9,7 @@ import { type AcceptedBug, explain, judgeAccepted, unusedBugs } from './accepted
 import { comparisonHeadline, leftOut, openFigures, regressionsIn } from './comparison-text.ts';
 import type { Comparison } from './comparison.ts';
 import type { RecordedFigures } from './releases.ts';
-import { inconclusiveIn, isControl, isFinished, type RunResult } from './results.ts';
+import { inconclusiveIn, isControl, repeats, type RunResult } from './results.ts';
 
 /** `accepted`: it failed, but only because of known bugs; `missing`: planned, without a result. */
 export type CellStatus = keyof typeof cellLook;
@@ -235,28 +234,6 @@ function settle(runs: readonly RunResult[], bugs: readonly AcceptedBug[]): Settl
 }
 
 const alwaysCounted: readonly CellStatus[] = ['unhealed', 'violated', 'accepted', 'held'];
-
-/**
- * Two jobs of a pipeline may run the same drill with the same seed, even at the same time. A job that did not finish may
- * be started again, but what was inconclusive is repeated only by the command itself.
- */
-const repeats = (later: RunResult, run: RunResult): boolean =>
-  isFinished(later) &&
-  isSameCluster(later.json, run.json) &&
-  // All rehearsals have one seed.
-  later.json.backup?.snapshot.sha256 === run.json.backup?.snapshot.sha256 &&
-  Date.parse(later.json.startedAt) >= Date.parse(run.json.startedAt) + run.json.durationMs &&
-  (!isFinished(run) || dirname(later.folder) === dirname(run.folder));
-
-/** External clusters of the same size and version share a cell. A run that ended early names no members. */
-function isSameCluster(one: RunJson, other: RunJson): boolean {
-  const [file, otherFile] = [one, other].map(
-    ({ command }) => / --on ('[^']*'|\S+)/.exec(command)?.[1],
-  );
-  if (!file || !otherFile || one.members.length === 0 || other.members.length === 0)
-    return file === otherFile;
-  return one.members.some(({ id }) => other.members.some((each) => each.id === id));
-}
 
 /** The outcome of one run, given the accepted bugs. They excuse failed checks, but nothing else that went wrong. */
 export function statusOf(run: RunJson, bugs: readonly AcceptedBug[]): CellStatus {

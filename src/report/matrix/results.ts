@@ -22,6 +22,28 @@ export const isFinished = ({ json: { outcome } }: RunResult): boolean =>
   outcome === 'inconclusive' ||
   outcome === 'unhealed';
 
+/**
+ * Two jobs of a pipeline may run the same drill with the same seed, even at the same time. A job that did not finish may
+ * be started again, but what was inconclusive is repeated only by the command itself.
+ */
+export const repeats = (later: RunResult, run: RunResult): boolean =>
+  isFinished(later) &&
+  isSameCluster(later.json, run.json) &&
+  // All rehearsals have one seed.
+  later.json.backup?.snapshot.sha256 === run.json.backup?.snapshot.sha256 &&
+  Date.parse(later.json.startedAt) >= Date.parse(run.json.startedAt) + run.json.durationMs &&
+  (!isFinished(run) || dirname(later.folder) === dirname(run.folder));
+
+/** External clusters of the same size and version share a cell. A run that ended early names no members. */
+function isSameCluster(one: RunJson, other: RunJson): boolean {
+  const [file, otherFile] = [one, other].map(
+    ({ command }) => / --on ('[^']*'|\S+)/.exec(command)?.[1],
+  );
+  if (!file || !otherFile || one.members.length === 0 || other.members.length === 0)
+    return file === otherFile;
+  return one.members.some(({ id }) => other.members.some((each) => each.id === id));
+}
+
 export const inconclusiveIn = ({ verdicts }: RunJson): string[] =>
   verdicts.filter(({ status }) => status === 'inconclusive').map(({ assertion }) => assertion);
 
