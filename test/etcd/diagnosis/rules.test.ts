@@ -1966,6 +1966,20 @@ test.each<[string, Partial<MemberState>, minutes: number, ClusterState['prefixes
   expect(findings.map(({ severity }) => severity)).toEqual(severities);
 });
 
+test('a new database that is full in minutes fails, but a variable may turn on compaction', () => {
+  const young = all({
+    quotaBytes: 100 * 2 ** 20,
+    compactedAtMs: 0,
+    startedAtMs: Date.parse(takenAt) - 60_000,
+    settings: undefined,
+    commandLine: [],
+    ...doing({ grownBytes: 4.5 * 2 ** 20 }),
+  });
+  expect(diagnose({ ...healthy, ...young, revision: 900 }, ['growth']).findings).toMatchObject([
+    { severity: 'failure', why: expect.stringContaining('unless a variable') as string },
+  ]);
+});
+
 test.each([
   [240, 64, 'warning'],
   [32, 8, 'unseen'],

@@ -94,8 +94,14 @@ export const growth: Rule = (state) => {
   if (isSoon && leftSeconds > hourSeconds && 'unseen' in compactions) return compactions;
   // With the usual retention of an hour, etcd first compacts an hour after its start.
   const isYoung = (lastCompaction(state)?.quietMs ?? Infinity) < 1000 * hourSeconds;
-  const mayCompact = !hasCompacted && isYoung && retention === 0 && mayHideRetention(state);
-  const isUnsure = mayCompact && !distributionOf(state) && leftSeconds > 2 * hourSeconds;
+  const mayCompact =
+    !hasCompacted &&
+    isYoung &&
+    retention === 0 &&
+    mayHideRetention(state) &&
+    !distributionOf(state);
+  // In less time, only an unusually short retention helps.
+  const isUnsure = mayCompact && leftSeconds > 2 * hourSeconds;
   const { how, commands } = freeSpace(state);
   return judged(
     !isSoon
@@ -104,7 +110,7 @@ export const growth: Rule = (state) => {
           {
             severity: leftSeconds < daySeconds && isReal && !isUnsure ? 'failure' : 'warning',
             member: member.name,
-            why: `${isReal ? reaches : mayReach}, ${isUnsure ? 'unless a variable or a file turns on compaction, which has not run yet' : unless}`,
+            why: `${isReal ? reaches : mayReach}, ${mayCompact ? 'unless a variable or a file turns on compaction, which has not run yet' : unless}`,
             remedy: `${howToCompact(state)}, and ${how}`,
             commands,
           },
