@@ -76,6 +76,7 @@ export async function readCertificates(
   const authorities = (used.length === 0 ? trusted : used)
     .filter((each) => !isRenewed(each))
     .map((each) => [`the certificate of the ${ofAuthority}`, each] as const);
+  const unused = trusted.filter((each) => authorities.every(([, one]) => one !== each));
   // Members and clients send them along with their own.
   const intermediate = new Map(
     paths
@@ -104,7 +105,8 @@ export async function readCertificates(
       const ending = {
         whose,
         endsAt: certificate.validToDate.toISOString(),
-        ...(certificate.serialNumber.startsWith('-') && { hasNegativeSerial: true }),
+        ...(isNegative(certificate) && { hasNegativeSerial: true }),
+        ...(isTrusted(certificate) && unused.some(isNegative) && { hasNegativeSerialInFile: true }),
       };
       if (isAutomatic(certificate) && !isTrusted(certificate))
         return { ...ending, isAutomatic: true };
@@ -173,6 +175,8 @@ export async function refusedAt(
 /** Whether an announced address leads to this machine, although the member runs on another one. */
 const leadsElsewhere = (announced: string, { address }: EtcdTarget): boolean =>
   isOwnAddress(announced) && !isOwnAddress(address);
+
+const isNegative = ({ serialNumber }: X509Certificate): boolean => serialNumber.startsWith('-');
 
 const isAutomatic = (certificate: X509Certificate): boolean =>
   certificate.subject === 'O=etcd' && certificate.verify(certificate.publicKey);

@@ -233,6 +233,8 @@ export const clusterState = z.object({
         /** Of a peer port, and of the client: whether it, or an intermediate authority, is signed with SHA-1. */
         hasSha1: z.boolean().optional(),
         hasNegativeSerial: z.boolean().optional(),
+        /** Of an authority: whether an unused certificate in `--cacert` has one. */
+        hasNegativeSerialInFile: z.boolean().optional(),
         /** Whether etcd made it itself, with `--auto-tls` or `--peer-auto-tls`. Members verify no such certificate. */
         isAutomatic: z.boolean().optional(),
       }),

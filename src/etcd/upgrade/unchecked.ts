@@ -40,6 +40,7 @@ export const uncheckedFacts = (state: ClusterState, to: string): Unchecked[] => 
   ...flags(state, to),
   ...downgrade(state, to),
   ...revocationLists(state, to),
+  ...unusedAuthorities(state, to),
   ...diagnose(state, general).unseen.map(({ rule, what }): Unchecked => {
     if (rule === 'own-cluster') return force(state);
     if (rule === 'different-data' && haveRevisions(state))
@@ -111,4 +112,13 @@ function revocationLists(state: ClusterState, to: string): Unchecked[] {
   );
   const what = `the format of the files in \`--client-crl-file\` and \`--peer-crl-file\` of ${nameList(reading)}. ${to} refuses every connection unless they are DER, and of version 2: check that \`openssl crl -inform DER -in FILE -noout -text\` shows \`Version 2\`, and that the file does not begin with \`-----BEGIN\``;
   return reading.length > 0 ? [{ what, isUsual: false }] : [];
+}
+
+/** etcd parses its whole file, which may be another one than `--cacert`. */
+function unusedAuthorities(state: ClusterState, to: string): Unchecked[] {
+  const isRefused =
+    state.certificates?.some(({ hasNegativeSerialInFile }) => hasNegativeSerialInFile) &&
+    gaining(state, to, 'refusal of negative serial numbers').length > 0;
+  const what = `whether members have the unused certificate in \`--cacert\` that has a negative serial number. ${to} does not start with it: remove it from their files, and from \`--cacert\``;
+  return isRefused ? [{ what, isUsual: false }] : [];
 }

@@ -650,3 +650,15 @@ test('reads an announced IPv4 address in brackets, and blocks releases that refu
   const refusals = preflight({ ...alone(of35('3.5.21', {})), listed: [info] }, '3.5.24');
   expect(refusals.map(({ rule }) => rule)).toContain('bracketed-addresses');
 });
+
+test.each([
+  ['3.5.16', [false]],
+  ['3.5.21', []],
+])('a negative serial number in the bundle of authorities, from %s', (version, areUsual) => {
+  const whose = 'the certificate of the authority';
+  const certificates = [{ whose, endsAt: '2099-01-01', hasNegativeSerialInFile: true }];
+  const facts = uncheckedFacts({ ...of35(version, {}), certificates }, '3.5.35');
+  expect(
+    facts.filter(({ what }) => what.includes('negative serial')).map(({ isUsual }) => isUsual),
+  ).toEqual(areUsual);
+});
