@@ -41,6 +41,7 @@ test('no rule is evaluated before Prometheus has scraped every member', async ()
     { nowMs: () => performance.now(), write: (event) => events.push(event) },
     signal,
   );
+  // No event shows that a rule stayed silent, so watch it for a while.
   await sleep(22_000, signal);
   const fired = events.flatMap((each) =>
     each.type === 'observation' && each.name === 'alert' ? each.data['rule'] : [],

@@ -28,7 +28,7 @@ export async function askForAccess(
   };
 }
 
-/** The v2 API has users of its own. */
+/** Authentication of the v3 API does not protect the v2 API. */
 export async function askV2Api(
   targets: readonly EtcdTarget[],
 ): Promise<Pick<ClusterState, 'withOpenV2'>> {

@@ -138,7 +138,7 @@ export default scenario({ summary: 'Own', assertions: sound() }, async () => {})
   expect(stderr).toContain('changed since');
 });
 
-/** Saves a run that passed in a folder of its own, and merges everything. */
+/** Saves a passed run in a new subfolder, and merges everything. */
 async function mergedWithRun(path: string, changed: Parameters<typeof resultOf>[1] = {}) {
   const { json } = resultOf('kill members=3 etcd=3.7.3', { seed: 7, ...changed });
   mkdirSync(join(path, json.run));
