@@ -63,12 +63,12 @@ test('rehearses no backup from before the cluster lost its data, but one of the 
 test('a backup that was taken does not hide that the data of a member differs', () => {
   const output = `saved /backups/etcd-r9.db
   8 keys at revision 9
-  the same data as m2
+  the same keys as m2
   WARNING: the data of m3 differs: replace this member
   data not compared: m4 (no answer)
 `;
   expect(resultOf({ folder: undefined, output, code: 0 })).toBe(
-    'Saved /backups/etcd-r9.db; 8 keys at revision 9; the same data as m2; WARNING: the data of m3 differs: replace this member; data not compared: m4 (no answer).',
+    'Saved /backups/etcd-r9.db; 8 keys at revision 9; the same keys as m2; WARNING: the data of m3 differs: replace this member; data not compared: m4 (no answer).',
   );
   expect(resultOf({ folder: undefined, output: 'one\n\n two \n', code: 3 })).toBe('two');
 });

@@ -19,6 +19,8 @@ export interface DataComparison {
   readonly different: readonly string[];
   /** Each with the reason: `m3 (permission denied)`. */
   readonly notCompared: readonly string[];
+  /** What the backup has, but is compared with no member. */
+  readonly neverCompared?: string;
 }
 
 /**
@@ -28,9 +30,10 @@ export interface DataComparison {
  */
 export async function compareData(
   source: EtcdClient,
-  { revision, authEnabled }: Pick<SnapshotSummary, 'revision' | 'authEnabled'>,
+  backup: Pick<SnapshotSummary, 'revision' | 'authEnabled' | 'users' | 'roles'>,
   cluster: FoundCluster | string,
 ): Promise<DataComparison> {
+  const { revision, authEnabled, users, roles } = backup;
   const cannot = (reason: string) => ({ same: [], different: [], notCompared: [reason] });
   if (typeof cluster === 'string') return cannot(cluster);
   const { members, missing, behind } = cluster;
@@ -80,6 +83,12 @@ export async function compareData(
       ...results.flatMap(({ name, reason }) => (reason === undefined ? [] : `${name} (${reason})`)),
       ...missing.map(({ info, silence }) => `${info.name || info.id} (${whyMissing(silence)})`),
     ],
+    ...(others.length > 0 &&
+      users + roles > 0 && {
+        neverCompared: authEnabled
+          ? 'passwords, roles, and whether the other members have authentication on'
+          : 'passwords and roles',
+      }),
   };
 }
 

@@ -18,7 +18,7 @@ export function backupLine(manifest: Manifest): string {
 
 /** Whether the other members have the data of the backup; nothing if there are none. */
 export function comparisonLines(comparison: DataComparison | undefined): string[] {
-  const { same = [], different = [], notCompared = [] } = comparison ?? {};
+  const { same = [], different = [], notCompared = [], neverCompared = [] } = comparison ?? {};
   const alike = same.length + 1;
   // Without it, fewer than a majority may be left.
   const next =
@@ -26,9 +26,9 @@ export function comparisonLines(comparison: DataComparison | undefined): string[
       ? 'save its data with `etcdctl snapshot save`, and replace it'
       : 'compare it with the other members before you replace any';
   return [
-    ...(same.length > 0 ? [`  the same data as ${listed(same)}`] : []),
+    ...(same.length > 0 ? [`  the same keys as ${listed(same)}`] : []),
     ...different.map((name) => `  WARNING: the data of ${name} differs: ${next}`),
-    ...notCompared.map((each) => `  data not compared: ${each}`),
+    ...notCompared.concat(neverCompared).map((each) => `  data not compared: ${each}`),
   ];
 }
 

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { compareData } from '../../../src/backup/take/compare-data.ts';
+import { comparisonLines } from '../../../src/cli/backup/backup-lines.ts';
 import { openClient } from '../../../src/etcd/client.ts';
 import { inAnotherCluster } from '../../../src/etcd/by-cluster.ts';
 import { type FoundCluster, findMembers } from '../../../src/etcd/find-members.ts';
@@ -26,11 +27,13 @@ async function compared(
     dbSize = 0n,
     users = [],
     auth = [],
+    backup = { authEnabled: false, users: 0, roles: 0 },
   }: {
     revisions?: readonly bigint[];
     dbSize?: bigint;
     users?: readonly (string[] | null)[];
     auth?: readonly boolean[];
+    backup?: { authEnabled: boolean; users: number; roles: number };
   } = {},
 ) {
   await using stack = new AsyncDisposableStack();
@@ -71,7 +74,7 @@ async function compared(
   const [source] = clients;
   if (source === undefined) throw new Error('no member');
   const found = await findMembers(clients.map(({ target }) => target));
-  return await compareData(source, { revision: 10, authEnabled: false }, { ...found, missing });
+  return await compareData(source, { revision: 10, ...backup }, { ...found, missing });
 }
 
 test('names the members that have the data of a backup, and those that were not compared', async () => {
@@ -138,4 +141,17 @@ test('rejects a backup without the authentication that most members have', async
   const having = (...auth: boolean[]) => compared([7, 7, 7], [], [], { users, auth });
   expect(await having()).toEqual({ same: ['m2', 'm3'], different: [], notCompared: [] });
   await expect(having(false, true, true)).rejects.toThrow(/differs .* replace m1\.$/);
+});
+
+test.each([
+  [true, 'passwords, roles, and whether the other members have authentication on'],
+  [false, 'passwords and roles'],
+])('says what it does not compare if there are users (authentication: %s)', async (on, what) => {
+  const backup = { authEnabled: on, users: 1, roles: 1 };
+  expect(comparisonLines(await compared([7, 7, 8], [], [], { backup }))).toEqual([
+    '  the same keys as m2',
+    expect.stringMatching(/m3 differs: .* replace it$/),
+    `  data not compared: ${what}`,
+  ]);
+  expect(comparisonLines(await compared([7], [], [], { backup }))).toEqual([]);
 });

@@ -38,7 +38,7 @@ test.each([
   const print = (text: string) => told.push(text);
   await reportAndRotate({ ...backup, comparison }, false, () => Promise.resolve([]), print);
   expect(told[0]?.split('\n').slice(-3)).toEqual([
-    `  the same data as ${names}`,
+    `  the same keys as ${names}`,
     `  WARNING: the data of m3 differs: ${next}`,
     '  data not compared: m4 (no answer)',
   ]);
