@@ -25,16 +25,17 @@ export async function requireSameState(clients: readonly EtcdClient[]): Promise<
   );
 }
 
-/** The authentication and the users of the backup that the cluster lacks. Leases may expire, and alarms are disarmed. */
-export async function missingAccess(
-  client: EtcdClient,
-  { path, authEnabled }: SnapshotSummary,
-): Promise<string[]> {
+/** The authentication and the users that only the backup or only the cluster has. Leases may expire, and alarms are disarmed. */
+export async function compareAccess(client: EtcdClient, { path, authEnabled }: SnapshotSummary) {
   using file = openSnapshotFile(path);
   const expected = accessOf(authEnabled, readUserNames(file));
-  if (expected.length === 0) return [];
-  const entries = await stateOf(client);
-  return expected.filter((entry) => !entries.includes(entry));
+  const found = await answerOf(client, async () =>
+    accessOf(await hasAuthOn(client), await openAdmin(client).users()),
+  );
+  return {
+    missingAccess: expected.filter((entry) => !found.includes(entry)),
+    extraAccess: found.filter((entry) => !expected.includes(entry)),
+  };
 }
 
 const accessOf = (hasAuth: boolean, users: readonly string[]): string[] => [
@@ -42,19 +43,24 @@ const accessOf = (hasAuth: boolean, users: readonly string[]): string[] => [
   ...users.map(userEntry),
 ];
 
-async function stateOf(client: EtcdClient) {
-  const admin = openAdmin(client);
-  try {
+const stateOf = (client: EtcdClient): Promise<string[]> =>
+  answerOf(client, async () => {
+    const admin = openAdmin(client);
     const alarms = await admin.alarms(patientMs);
-    const { hasAuth } = await askForAccess([client.target]);
-    if (typeof hasAuth !== 'boolean')
-      throw new Error('it did not say whether authentication is on');
     return [
-      ...accessOf(hasAuth, []),
+      ...accessOf(await hasAuthOn(client), []),
       ...alarms.map(({ alarm }) => `the alarm ${alarm}`),
       ...(await readUnhashed(admin)),
     ];
-  } catch (error) {
-    throw notComparable(client, error);
-  }
+  });
+
+async function hasAuthOn({ target }: EtcdClient): Promise<boolean> {
+  const { hasAuth } = await askForAccess([target]);
+  if (typeof hasAuth !== 'boolean') throw new Error('it did not say whether authentication is on');
+  return hasAuth;
 }
+
+const answerOf = <T>(client: EtcdClient, ask: () => Promise<T>): Promise<T> =>
+  ask().catch((error: unknown) => {
+    throw notComparable(client, error);
+  });

@@ -12,7 +12,7 @@ import { requireOneNewCluster } from './one-new-cluster.ts';
 import { withoutLearners } from './refuse-unfit.ts';
 import { restoredRevision } from './restored-revision.ts';
 import { hashedWithinMs, newestOf, sameHash } from './same-hash.ts';
-import { missingAccess, requireSameState } from './same-state.ts';
+import { compareAccess, requireSameState } from './same-state.ts';
 
 export interface VerifiedRestore {
   /** At which cluster and backup were compared. */
@@ -30,6 +30,8 @@ export interface VerifiedRestore {
   readonly users: number;
   /** What only the backup has, such as `the user "app"`. It may have been removed since the restore. */
   readonly missingAccess: readonly string[];
+  /** What only the cluster has. It may have been added since the restore. */
+  readonly extraAccess: readonly string[];
   /** Members that no endpoint leads to, so it is unknown what they serve. */
   readonly notAsked: readonly MemberInfo[];
   /** They answer no linearizable read, and a restore makes none: their data is from the leader. */
@@ -94,7 +96,7 @@ export async function verifyRestore(
     keys: served,
     hash,
     alarms,
-    missingAccess: await missingAccess(client, summary),
+    ...(await compareAccess(client, summary)),
   };
 }
 

@@ -40,8 +40,8 @@ export default command({
         ...(bump !== undefined && { bump }),
       });
       say(...verifiedLines(proof, flags.file));
-      const { notAsked, missingAccess, keys } = proof;
-      const isWhole = notAsked.length + missingAccess.length === 0 && keys > 0;
+      const { notAsked, missingAccess, extraAccess, keys } = proof;
+      const isWhole = notAsked.length + missingAccess.length + extraAccess.length === 0 && keys > 0;
       return isWhole ? exitCode.held : exitCode.inconclusive;
     } finally {
       for (const client of [first, ...others]) await client?.[Symbol.asyncDispose]();
@@ -50,6 +50,13 @@ export default command({
 });
 
 const nameOf = ({ name, peerUrls }: MemberInfo): string => visible(name || peerUrls.join(','));
+
+const onlyIn = (one: string, entries: readonly string[], other: string): string[] =>
+  entries.length === 0
+    ? []
+    : [
+        `  the ${one} has ${visible(listed(entries))}, but the ${other} does not: unless that was changed since, it was restored from another backup`,
+      ];
 
 export function verifiedLines(
   {
@@ -61,6 +68,7 @@ export function verifiedLines(
     formerMembers,
     users,
     missingAccess,
+    extraAccess,
     notAsked,
     learners,
     alarms,
@@ -69,7 +77,7 @@ export function verifiedLines(
 ): string[] {
   const asked = members - notAsked.length;
   const [word, what] =
-    missingAccess.length === 0
+    missingAccess.length + extraAccess.length === 0
       ? ['verified', `${file} completely`]
       : ['inconclusive', `the keys of ${file}`];
   const serves = `${what}: ${amount(keys, 'key')} at revision ${revision}${hash === undefined ? ',' : `; hash ${hash}`} at`;
@@ -94,11 +102,8 @@ export function verifiedLines(
           `  it has ${amount(newest - revision, 'later revision')}: unless clients wrote or leases expired since, it was restored from a later backup`,
         ]
       : []),
-    ...(missingAccess.length > 0
-      ? [
-          `  the backup has ${visible(listed(missingAccess))}, but the cluster does not: unless that was changed since, it was restored from another backup`,
-        ]
-      : []),
+    ...onlyIn('backup', missingAccess, 'cluster'),
+    ...onlyIn('cluster', extraAccess, 'backup'),
     ...(users > 0 ? ['  not compared: passwords and roles'] : []),
     ...alarms.map(
       ({ alarm }) => `  WARNING: the alarm ${alarm} is active, so the cluster refuses writes`,

@@ -176,12 +176,20 @@ test.each([
 
 test.each([
   [{ hasAuth: true, users: ['root'] }, 'verified'],
-  [{ hasAuth: true, users: ['root', 'added'] }, 'verified'],
+  [{ hasAuth: true, users: ['root', 'added'] }, 'inconclusive'],
   [{ hasAuth: false, users: ['root'] }, 'inconclusive'],
   [{ hasAuth: true, users: ['other'] }, 'inconclusive'],
 ])('compares users and authentication with the backup: %j is %s', async (state, word) => {
   const proof = await verifyRestore(snapshot, [await member('m1', { ids: [1n], ...state })]);
   expect(verifiedLines(proof, 'backup.db')[0]).toMatch(new RegExp(`^${word}: the cluster serves`));
+});
+
+test('names the users that only the cluster has, as after a restore of another backup', async () => {
+  const state = { ids: [1n], hasAuth: true, users: ['root', 'removed'] };
+  const proof = await verifyRestore(snapshot, [await member('m1', state)]);
+  expect(verifiedLines(proof, 'backup.db')).toContainEqual(
+    expect.stringMatching(/^ {2}the cluster has the user "removed", but the backup does not/),
+  );
 });
 
 test('accepts leases that are granted and revoked meanwhile', async () => {
