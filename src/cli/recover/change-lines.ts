@@ -46,6 +46,7 @@ export function changeLines(
           'To see what can be written back, name the revision before the change:',
           `  ${commandAt(first - 1)}`,
           ...(log.isSplit() ? [split] : []),
+          ...(log.beginOfLast() === undefined && log.changes() > 1 ? [lastOnly] : []),
         ]),
   ];
 }
@@ -58,9 +59,10 @@ export async function datingBackups(
   all: readonly KeptBackup[],
   isOther: (backup: KeptBackup) => Promise<boolean>,
 ): Promise<KeptBackup[]> {
-  const alike = sinceItBegan(
-    all.filter(({ manifest }) => manifest.clusterId === clusterId),
-    to,
+  const withId = all.filter(({ manifest }) => manifest.clusterId === clusterId);
+  // Only the file tells whether a backup is of an earlier cluster, and a survivor may have lagged.
+  const alike = sinceItBegan(withId, to).filter(
+    ({ isComplete, manifest }) => isComplete && !manifest.survivor,
   );
   const own: KeptBackup[] = [];
   for (const backup of new Set(shownOf(log).flatMap(({ revision }) => around(revision, alike))))
@@ -87,6 +89,9 @@ function sinceItBegan(backups: readonly KeptBackup[], revision: number): readonl
 
 const split =
   'That is before the largest deletion. Keys were written between the deletions, so repeat it for each other one that was a mistake, the newest first.';
+
+const lastOnly =
+  'That is before the last overwrite. To undo earlier ones too, name the revision before the first that was a mistake.';
 
 const compare = 'To find older deletions, compare with a backup: `--from FILE`.';
 

@@ -59,18 +59,37 @@ test('names the revision before a deletion', () => {
 
 test('tells the time of a deletion by the backups of the same cluster only', async () => {
   const backup = (clusterId: string, revision: number, takenAt: string) =>
-    ({ manifest: { clusterId, revision, takenAt } }) as KeptBackup;
+    ({ isComplete: true, manifest: { clusterId, revision, takenAt } }) as KeptBackup;
   const backups = [backup('aa', 3, '03:00'), backup('bb', 5, '17:00'), backup('bb', 8, '18:00')];
   expect(await dated(backups)).toBe('  revision 7: 1 key deleted, /a/1 (after 03:00)');
 });
 
 test('tells no time by backups from before the cluster began anew', async () => {
   const backup = (revision: number, takenAt: string) =>
-    ({ manifest: { clusterId: 'aa', revision, takenAt } }) as KeptBackup;
+    ({ isComplete: true, manifest: { clusterId: 'aa', revision, takenAt } }) as KeptBackup;
   const backups = [backup(8, '2025-01-01'), backup(900, '2025-01-02'), backup(5, '2026-01-01')];
   expect(await dated(backups)).toBe('  revision 7: 1 key deleted, /a/1 (after 2026-01-01)');
   const passed = backup(8, '2025-01-01');
   expect(await dated([passed], passed)).toBe('  revision 7: 1 key deleted, /a/1');
+});
+
+test('tells no time by a manifest without its file, or by a survivor, which may have lagged', async () => {
+  const backup = (revision: number, takenAt: string, isComplete = true, survivor = false) =>
+    ({ isComplete, manifest: { clusterId: 'aa', revision, takenAt, survivor } }) as KeptBackup;
+  const backups = [backup(3, '03:00'), backup(5, '05:00', true, true), backup(8, '01:00', false)];
+  expect(await dated(backups)).toBe('  revision 7: 1 key deleted, /a/1 (after 03:00)');
+});
+
+test('says that the revision before the last overwrite does not undo earlier ones', () => {
+  const log = changeLog();
+  const linesAfter = (modRevision: number) => {
+    const kv = { key: `/a/${modRevision}`, value: '', version: 2, createRevision: 2, modRevision };
+    log.add({ type: 'put', kv });
+    const changes = { clusterId: 'aa', from: 1, to: 9, isCompacted: false, log };
+    return changeLines(changes, { prefix: '/a/' }, { backups: [], commandAt: String });
+  };
+  expect(linesAfter(7).at(-1)).toBe('  6');
+  expect(linesAfter(8).slice(-2)).toEqual(['  7', expect.stringContaining('the last overwrite')]);
 });
 
 test('leaves out what Kubernetes would delete again', () => {
