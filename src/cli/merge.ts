@@ -50,7 +50,7 @@ export default command({
     0: 'Every run passed, or failed only because of accepted bugs',
     1: 'A run, comparison or game day failed, or an accepted bug expired or was not found',
     2: 'A run, comparison or game day is inconclusive, or a folder has no results',
-    3: 'A run is missing',
+    3: 'A run is missing, could not run, or was interrupted or killed',
     4: 'A run could not remove a fault or container',
   },
   run: async ({ folders, accepted, history, output, reporter }) => {

@@ -16,7 +16,7 @@ export default command({
     }),
   },
   notes: [
-    'Ends with the exit code of the run: 2 if it is still running, 3 if a report cannot be written.',
+    'Ends with the exit code of the run: 2 if it is still running or was killed, 3 if a report cannot be written.',
   ],
   run: async ({ run: path, reporter: names }) => {
     const folder = runFolder(path);
