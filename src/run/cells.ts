@@ -60,14 +60,14 @@ export function cellId(
   return [drill, ...more, ...changedSettings(cell), ...size].join(' ');
 }
 
-/** The parameters that differ from their default, as for `--set`. */
-export const changedSettings = ({
-  scenario,
-  parameters,
-}: Pick<Cell, 'scenario' | 'parameters'>): string[] =>
+/** The parameters that differ from their default, and those in `always`, as for `--set`. */
+export const changedSettings = (
+  { scenario, parameters }: Pick<Cell, 'scenario' | 'parameters'>,
+  always: readonly string[] = [],
+): string[] =>
   Object.entries(scenario.definition.parameters ?? {}).flatMap(([name, each]) => {
     const value = parameters[name];
-    if (value === readValue('', each, String(each.default))) return [];
+    if (!always.includes(name) && value === readValue('', each, String(each.default))) return [];
     return [`${name}=${each.kind === 'duration' ? durationText(Number(value)) : value}`];
   });
 

@@ -51,7 +51,8 @@ export function wordsOf(
     ...others,
     drills: [cell.source],
     short: false,
-    set: changedSettings(cell),
+    // A control would replace a default that was chosen with `--set`.
+    set: changedSettings(cell, Object.keys(cell.control?.set ?? {})),
     members: [cell.members],
     cluster: [...fields],
     // A drill that chooses its own versions reports that this one was ignored.
