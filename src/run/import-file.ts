@@ -1,10 +1,12 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, realpathSync } from 'node:fs';
 import { registerHooks } from 'node:module';
 import { extname, resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 
 const indexUrl = new URL(`../index${extname(import.meta.url)}`, import.meta.url).href;
 let hooked = false;
+/** By the URL of a module: those of the user's files that it imports. */
+const imports = new Map<string | undefined, Set<string>>();
 
 /**
  * Imports a scenario or configuration of the user, wherever it is. It and the files that it imports can import
@@ -15,15 +17,28 @@ export async function importFile(path: string): Promise<{ readonly default?: unk
   if (readFileSync(path)[0] === 0xff) throw new Error('it is in UTF-16. Save it as UTF-8.');
   // Drill's own files need no hooks, which would make each slower.
   await import(indexUrl);
-  if (!hooked) registerHooks({ resolve: resolveOwnName, load: loadAsModule });
+  if (!hooked) registerHooks({ resolve: resolveAndRecord, load: loadAsModule });
   hooked = true;
   return (await import(pathToFileURL(resolve(path)).href)) as { default?: unknown };
 }
 
+/** A file that `importFile` has loaded, and all that it imports, except packages. */
+export function withImports(path: string): string[] {
+  const urls = new Set([pathToFileURL(realpathSync(path)).href]);
+  for (const url of urls) for (const each of imports.get(url) ?? []) urls.add(each);
+  return [...urls].map((url) => fileURLToPath(url));
+}
+
 type Hooks = Required<Parameters<typeof registerHooks>[0]>;
 
-const resolveOwnName: Hooks['resolve'] = (specifier, context, next) =>
-  specifier === 'etcd-drill' ? { url: indexUrl, shortCircuit: true } : next(specifier, context);
+const resolveAndRecord: Hooks['resolve'] = (specifier, context, next) => {
+  if (specifier === 'etcd-drill') return { url: indexUrl, shortCircuit: true };
+  const found = next(specifier, context);
+  const { url } = found;
+  if (url.startsWith('file:') && url !== indexUrl && !url.includes('/node_modules/'))
+    imports.set(context.parentURL, (imports.get(context.parentURL) ?? new Set<string>()).add(url));
+  return found;
+};
 
 const loadAsModule: Hooks['load'] = (url, context, next) => {
   const commonjs = context.format?.startsWith('commonjs') && !url.includes('/node_modules/');

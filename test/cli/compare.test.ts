@@ -1,11 +1,16 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { settleSides } from '../../src/cli/compare.ts';
 import { readFlags } from '../../src/cli/flags.ts';
 import { wordsOf } from '../../src/cli/matrix/attempt.ts';
 import { plannedRuns } from '../../src/cli/matrix/planned-runs.ts';
 import { runFlags } from '../../src/cli/run-flags.ts';
+import { settleRun } from '../../src/cli/settle-run.ts';
 import { comparisonOf, missingForVerdict } from '../../src/report/matrix/comparison.ts';
+import { drillHere } from '../fixtures/drill.ts';
 import { resultOf, verdictOf } from '../fixtures/results.ts';
+import { temporaryFolder } from '../fixtures/snapshots.ts';
 
 const matrix = (...drills: string[]) => readFlags('run', runFlags, drills);
 const side = (etcd: string, ...cluster: string[]) => ({ etcd: [etcd], cluster, set: [] });
@@ -26,6 +31,27 @@ test('compares a setting on one version, both sides in turn', async () => {
       ['kill', true],
     ],
   );
+});
+
+test('a run of a matrix keeps a `--set` that overrides its control with the default', async () => {
+  const flags = matrix('zones', '--control', '--set', 'far=80ms', '--repeat', '2');
+  const settled = await settleRun(flags, {});
+  const [words = []] = plannedRuns(settled, 1, 1).map((run) =>
+    wordsOf(run, flags, { folder: settled.output, settled }),
+  );
+  const { cells } = await settleRun(matrix(...words), {});
+  expect(cells.map(({ id }) => id)).toEqual(settled.cells.map(({ id }) => id));
+});
+
+test('does not resume a comparison with another candidate: the sides would not run in turn', async () => {
+  using folder = temporaryFolder();
+  const { settled } = await settleSides(matrix('kill'), [side('3.6.16'), side('3.7.2')]);
+  const cells = settled.cells.map(({ id }) => ({ id, runs: 8 }));
+  writeFileSync(join(folder.path, 'plan.json'), JSON.stringify({ schema: 1, seed: 7, cells }));
+  const words = ['compare', 'kill', '--baseline', '3.6.16', '--candidate', '3.7.3'];
+  const { exitCode, stderr } = await drillHere([...words, '--resume', folder.path]);
+  expect(exitCode).toBe(3);
+  expect(stderr).toContain('Cannot resume `kill times=3 hold=1s members=3 etcd=3.7.3`');
 });
 
 const writes = (value: number) =>

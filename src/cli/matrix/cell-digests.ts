@@ -2,16 +2,18 @@ import { binariesIn, contentDigest } from '../../docker/images/from-directory.ts
 import { DrillError } from '../../lib/errors.ts';
 import type { Plan } from '../../record/plan.ts';
 import type { RunResult } from '../../report/matrix/results.ts';
+import { withImports } from '../../run/import-file.ts';
+import type { Images } from '../prepare-engine.ts';
 import type { SettledCell } from '../settle-run.ts';
 
-/** By cell: what its id does not tell, namely the content of its scenario file and of local binaries. */
+/** By cell: what its id does not tell, namely the content of its scenario, with its imports, and of local binaries. */
 export type CellDigests = ReadonlyMap<string, string | undefined>;
 
 export async function cellDigests(cells: readonly SettledCell[]): Promise<CellDigests> {
   const digests = new Map<string, string | undefined>();
   for (const { id, cell, etcd, later } of cells) {
     const files = [
-      ...(cell.source === cell.drill ? [] : [cell.source]),
+      ...(cell.source === cell.drill ? [] : withImports(cell.source)),
       ...[...new Set([...etcd, ...later])].flatMap((each) =>
         each?.startsWith('dir:') ? binariesIn(each.slice('dir:'.length)) : [],
       ),
@@ -31,7 +33,37 @@ export function refuseChanged(before: Plan, done: readonly RunResult[], now: Cel
       done.some(({ cell }) => cell === id),
   );
   if (changed)
-    throw new DrillError(
-      `Cannot resume \`${changed.id}\`: its scenario file or etcd binaries changed since the earlier runs. Run the command without \`--resume\`.`,
-    );
+    throw cannotResume(changed.id, 'its scenario, an imported file or the etcd binaries');
 }
+
+/** With earlier runs of one side and new ones of the other, a machine that got slower would look like a regression. */
+export function refuseOtherSide(before: Plan, cells: readonly SettledCell[]): void {
+  const added = cells.find(({ id }) => before.cells.every((old) => old.id !== id));
+  const isReplaced = before.cells.some((old) => cells.every(({ id }) => id !== old.id));
+  if (added && isReplaced) throw cannotResume(added.id, 'what is compared');
+}
+
+/** A tag may have moved to another image. `imagesOf` needs Docker, so it is called only for cells with a tag. */
+export async function refuseRetagged(
+  cells: readonly SettledCell[],
+  done: readonly RunResult[],
+  imagesOf: (cell: SettledCell) => Promise<Images['images'] | undefined>,
+): Promise<void> {
+  for (const settled of cells) {
+    const { id, etcd, later } = settled;
+    const ran = done.filter(({ cell, json }) => cell === id && json.members.length > 0);
+    const hasTag = etcd.some((each) => each?.startsWith('registry:') && !each.includes('@'));
+    if (!hasTag || later.length > 0 || ran.length === 0) continue;
+    const moved = (await imagesOf(settled))?.find(
+      ({ source, reference }) =>
+        source.startsWith('registry:') &&
+        ran.some(({ json }) => json.members.every(({ image }) => image !== reference)),
+    );
+    if (moved) throw cannotResume(id, `the image ${moved.source}`);
+  }
+}
+
+const cannotResume = (id: string, what: string): DrillError =>
+  new DrillError(
+    `Cannot resume \`${id}\`: ${what} changed since the earlier runs. Run the command without \`--resume\`.`,
+  );

@@ -17,7 +17,7 @@ import { amount } from '../../report/format.ts';
 import { createReporters } from '../../report/formats/create.ts';
 import { judgeAccepted } from '../../report/matrix/accepted.ts';
 import { comparisonOf } from '../../report/matrix/comparison.ts';
-import { endedWell, matrixOf } from '../../report/matrix/matrix.ts';
+import { endedWell, isSettled, matrixOf } from '../../report/matrix/matrix.ts';
 import { isFinished, readRuns } from '../../report/matrix/results.ts';
 import { writeMatrix } from '../../report/matrix/write.ts';
 import { acceptedBugs } from '../accepted-bugs.ts';
@@ -30,7 +30,13 @@ import { runName } from '../run-name.ts';
 import { screen } from '../screen.ts';
 import type { SettledRun } from '../settle-run.ts';
 import { attempt, wordsOf } from './attempt.ts';
-import { type CellDigests, cellDigests, refuseChanged } from './cell-digests.ts';
+import {
+  type CellDigests,
+  cellDigests,
+  refuseChanged,
+  refuseOtherSide,
+  refuseRetagged,
+} from './cell-digests.ts';
 import { type PlannedRun, plannedRuns, readShard } from './planned-runs.ts';
 import { matrixProgress } from './progress.ts';
 
@@ -45,19 +51,26 @@ export async function runMatrix(
   const seed = before?.seed ?? settled.seed;
   const planned = plannedRuns({ ...settled, seed }, flags.repeat ?? 1, shards);
   const accepted = flags.accepted === undefined ? undefined : acceptedBugs(flags.accepted);
-  const done =
-    flags.resume === undefined ? [] : (await readRuns([flags.resume])).filter(isFinished);
+  const { bugs } = judgeAccepted({ accepted });
+  const earlier = flags.resume === undefined ? [] : await readRuns([flags.resume]);
+  const done = earlier.filter(isFinished);
   const digests = await cellDigests(settled.cells);
   if (before) refuseChanged(before, done, digests);
-  const finished = new Set(done.map(({ cell, json }) => `${cell} ${json.seed}`));
+  if (before && compared) refuseOtherSide(before, settled.cells);
+  const bySeed = Map.groupBy(earlier, ({ cell, json }) => `${cell} ${json.seed}`);
   const own = planned.filter((run) => run.shard === shard);
-  const queue = own.filter((run) => !finished.has(`${run.settled.id} ${run.seed}`));
+  const queue = own.filter(
+    (run) => !isSettled(bySeed.get(`${run.settled.id} ${run.seed}`) ?? [], bugs),
+  );
   if (flags.list)
     return listPlan(flags.shard === undefined && !before ? planned : queue, flags.json);
   checkFlags(flags);
   const context = { screen, environment: process.env, verbose: flags.verbose };
   createReporters(flags.reporter, context); // rejects unknown names before the start
-  const { bugs } = judgeAccepted({ accepted });
+  await refuseRetagged(settled.cells, done, async (cell) => {
+    const env = envOf(flags.engine[0]);
+    return (await prepareEngine(env, flags, printSteps(process.stderr), [cell])).images[0]?.images;
+  });
 
   const prefix = compared ? 'compare' : 'matrix';
   const folder =
@@ -225,7 +238,7 @@ async function prepareHosts(flags: RunFlags, runs: readonly PlannedRun[]): Promi
   };
   const places: { env: NodeJS.ProcessEnv; place: number }[] = [];
   for (const url of urls) {
-    const env = url === undefined ? process.env : { ...process.env, DOCKER_HOST: url };
+    const env = envOf(url);
     const { engine } = await prepareEngine(env, flags, announce, versions, onMissing);
     const workers = flags.subnet === undefined ? (flags.workers ?? clustersOn(engine)) : 1;
     for (let place = 0; place < workers; place++) places.push({ env, place });
@@ -233,6 +246,9 @@ async function prepareHosts(flags: RunFlags, runs: readonly PlannedRun[]): Promi
   const inTurn = places.toSorted((one, other) => one.place - other.place).map(({ env }) => env);
   return { places: inTurn.slice(0, runs.length - failures.size), failures };
 }
+
+const envOf = (url: string | undefined): NodeJS.ProcessEnv =>
+  url === undefined ? process.env : { ...process.env, DOCKER_HOST: url };
 
 /** A cluster and its clients keep about two cores busy, and need less than 2 GiB. */
 const clustersOn = ({ cpus, memoryBytes }: Engine): number =>

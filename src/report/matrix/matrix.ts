@@ -233,6 +233,10 @@ function settle(runs: readonly RunResult[], bugs: readonly AcceptedBug[]): Settl
   return gravest ?? { status: 'missing', decisive: undefined };
 }
 
+/** Whether the runs of one cell and seed leave nothing for `--resume` to repeat. */
+export const isSettled = (runs: readonly RunResult[], bugs: readonly AcceptedBug[]): boolean =>
+  codeOf[settle(runs, bugs).status] !== exitCode.couldNotRun;
+
 const alwaysCounted: readonly CellStatus[] = ['unhealed', 'violated', 'accepted', 'held'];
 
 /** The outcome of one run, given the accepted bugs. They excuse failed checks, but nothing else that went wrong. */

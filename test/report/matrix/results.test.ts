@@ -1,6 +1,8 @@
 import { chmodSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { refuseRetagged } from '../../../src/cli/matrix/cell-digests.ts';
+import type { SettledCell } from '../../../src/cli/settle-run.ts';
 import { runJsonOf } from '../../../src/report/formats/run-json.ts';
 import { eventsOf } from '../../../src/record/journal/recorded-run.ts';
 import { matrixOf } from '../../../src/report/matrix/matrix.ts';
@@ -113,29 +115,65 @@ test('a resumed command that names fewer runs does not hide the others', async (
   expect(readPlans([folder.path])[0]?.cells[0]?.runs).toBe(3);
 });
 
-test.for(['etcd', 'own.mts'])('a command is not resumed after %s changed', async (name) => {
-  using folder = temporaryFolder();
-  const [scenario, results] = [join(folder.path, 'own.mts'), join(folder.path, 'results')];
-  const index = JSON.stringify(new URL('../../../src/index.ts', import.meta.url).href);
-  writeFileSync(
-    scenario,
-    `import { scenario, sound } from ${index};
+test.for(['etcd', 'own.mts', 'limits.mts'])(
+  'a command is not resumed after %s changed',
+  async (name) => {
+    using folder = temporaryFolder();
+    const [scenario, results] = [join(folder.path, 'own.mts'), join(folder.path, 'results')];
+    const index = JSON.stringify(new URL('../../../src/index.ts', import.meta.url).href);
+    writeFileSync(
+      scenario,
+      `import { scenario, sound } from ${index};
+import './steps.mts';
 export default scenario({ summary: 'Own', assertions: sound() }, async () => {});`,
-  );
-  writeFileSync(join(folder.path, 'etcd'), 'first build');
-  const id = `own members=3 etcd=dir:${folder.path}`;
-  mkdirSync(join(results, 'own'), { recursive: true });
+    );
+    writeFileSync(join(folder.path, 'steps.mts'), "import 'node:fs'; import './limits.mts';");
+    writeFileSync(join(folder.path, 'limits.mts'), "import './steps.mts';");
+    writeFileSync(join(folder.path, 'etcd'), 'first build');
+    const id = `own members=3 etcd=dir:${folder.path}`;
+    mkdirSync(join(results, 'own'), { recursive: true });
+    const plan = { schema: 1, seed: 7, cells: [{ id, runs: 1 }] };
+    writeFileSync(join(results, 'plan.json'), JSON.stringify(plan));
+    writeFileSync(join(results, 'own', 'run.json'), JSON.stringify(resultOf(id, { seed: 7 }).json));
+    const words = ['run', scenario, '--etcd', `dir:${folder.path}`, '--resume', results];
+    const resume = () => drillHere([...words, '--reporter', 'json']);
+    expect((await resume()).exitCode).toBe(0);
+    expect((await resume()).exitCode).toBe(0);
+    writeFileSync(join(folder.path, name), '// changed', { flag: 'a' });
+    const { exitCode, stderr } = await resume();
+    expect(exitCode).toBe(3);
+    expect(stderr).toContain('changed since');
+  },
+);
+
+test('a resumed command repeats a run that still counts as interrupted', async () => {
+  using folder = temporaryFolder();
+  const id = 'kill members=3 etcd=3.7.3';
   const plan = { schema: 1, seed: 7, cells: [{ id, runs: 1 }] };
-  writeFileSync(join(results, 'plan.json'), JSON.stringify(plan));
-  writeFileSync(join(results, 'own', 'run.json'), JSON.stringify(resultOf(id, { seed: 7 }).json));
-  const words = ['run', scenario, '--etcd', `dir:${folder.path}`, '--resume', results];
-  const resume = () => drillHere([...words, '--reporter', 'json']);
-  expect((await resume()).exitCode).toBe(0);
-  expect((await resume()).exitCode).toBe(0);
-  writeFileSync(join(folder.path, name), '// changed', { flag: 'a' });
-  const { exitCode, stderr } = await resume();
-  expect(exitCode).toBe(3);
-  expect(stderr).toContain('changed since');
+  writeFileSync(join(folder.path, 'plan.json'), JSON.stringify(plan));
+  const leftAfter = async (changed: Parameters<typeof resultOf>[1]) => {
+    const { json } = resultOf(id, { seed: 7, durationMs: 1000, ...changed });
+    mkdirSync(join(folder.path, json.run));
+    writeFileSync(join(folder.path, json.run, 'run.json'), JSON.stringify(json));
+    const words = ['run', 'kill', '--etcd', '3.7.3', '--resume', folder.path, '--list'];
+    return (await drillHere(words)).stdout;
+  };
+  const startedAt = '2020-01-01T00:00:00.000Z';
+  expect(await leftAfter({ startedAt, outcome: 'interrupted' })).toBe(id);
+  // The run of a killed command was still removing its cluster.
+  expect(await leftAfter({ startedAt })).toBe(id);
+  expect(await leftAfter({})).toBe('');
+});
+
+test('a command is not resumed after its tag moved to another image', async () => {
+  const [id, source] = ['kill members=3 etcd=registry:etcd:rc', 'registry:etcd:rc'];
+  const cells = [{ id, etcd: [source], later: [] }] as unknown as SettledCell[];
+  const members = [{ name: 'm1', id: '1', version: '3.7.3', image: 'sha256:1' }];
+  const done = [resultOf(id, { members }), resultOf(id, { members: [] })];
+  const resume = (reference: string) =>
+    refuseRetagged(cells, done, async () => [{ source, reference, version: '3.7.3' }]);
+  await resume('sha256:1');
+  await expect(resume('sha256:2')).rejects.toThrow('the image registry:etcd:rc changed since');
 });
 
 /** Saves a passed run in a new subfolder, and merges everything. */
