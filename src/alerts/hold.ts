@@ -1,7 +1,6 @@
 import { type Rule, testsFor } from './judge-rule.ts';
 import { rangesOf } from './promql.ts';
 import { promDurationMs } from './read-rules.ts';
-import { windowMs } from './reasons.ts';
 import type { AlertTest } from './tests.ts';
 
 /**
@@ -19,6 +18,12 @@ export function holdMs(test: AlertTest, rules: readonly Rule[]): number {
   return Math.max(0, ...needs) + 60_000;
 }
 
-/** How long drill waits for the range of a rule. If it is longer, the metrics say whether its alert will clear. */
+const longestRangeMs = (expr: string): number => Math.max(0, ...rangesOf(expr).map(promDurationMs));
+
+/** How long a fault may have to last until it shows: `max_over_time(up[10m]) == 0` waits like `for: 10m`. */
+const windowMs = ({ expr }: Rule): number =>
+  /(?<!last)_over_time\s*\(/.test(expr) ? longestRangeMs(expr) : 0;
+
+/** How long drill waits for the range of a rule. */
 export const lookbackMs = ({ expr }: Pick<Rule, 'expr'>): number =>
-  Math.min(15 * 60_000, Math.max(0, ...rangesOf(expr).map(promDurationMs)));
+  Math.min(15 * 60_000, longestRangeMs(expr));

@@ -1,31 +1,24 @@
 import type { AlertSpan, RuleActivity, Setup } from '../facts/alerts.ts';
 import { setups } from '../facts/alerts.ts';
 import { formatDuration } from '../lib/duration.ts';
-import { judgeSilence } from './judge-silence.ts';
-import { neededMetrics, partsOf, rangesOf } from './promql.ts';
+import { keptLabels, partsOf, rangesOf } from './promql.ts';
 import type { FileRule } from './read-rules.ts';
 import {
-  type During,
+  dependenceOf,
+  flawOf,
+  miscountOf,
+  missingIn,
   type RunValues,
-  clearsLater,
-  foreignIn,
-  mistakeOf,
-  soonMs,
-  watchesGrowth,
-  watchesStandstill,
   whatItSaw,
-  whyNotCleared,
-  windowMs,
+  withoutQuota,
 } from './reasons.ts';
-import { neighbour, sharedLabel } from './setups.ts';
-import {
-  type AlertTest,
-  alertTests,
-  metricsOf,
-  mustBeSilent,
-  quotaMiB,
-  testsThatMove,
-} from './tests.ts';
+import { neighbour } from './setups.ts';
+import { type AlertTest, alertTests, metricsOf, mustBeSilent, testsThatMove } from './tests.ts';
+
+interface During {
+  readonly startMs: number;
+  readonly endMs: number;
+}
 
 /** What a rule did in one test. */
 export interface RuleTest {
@@ -33,7 +26,7 @@ export interface RuleTest {
   /** Folder of the run. */
   readonly run: string;
   /** When something was wrong; undefined if nothing was, or if the fault could not be injected. */
-  readonly wrong?: { readonly startMs: number; readonly endMs: number } | undefined;
+  readonly wrong?: During | undefined;
   readonly endMs: number;
   readonly activity: readonly RuleActivity[];
   readonly values: RunValues;
@@ -44,7 +37,7 @@ export interface RuleTest {
 }
 
 export interface RuleResult {
-  /** `part`: it works, but not all of it. `open`: not tested, or the machine was too slow to say. */
+  /** `part`: not all of it works, or not in every setup. `open`: not tested, or another cluster may differ. */
   readonly state: 'right' | 'wrong' | 'part' | 'open';
   readonly text: string;
   readonly run?: string;
@@ -53,7 +46,15 @@ export interface RuleResult {
 export type Rule = Pick<RuleActivity, 'name' | 'expr' | 'forMs' | 'severity' | 'annotations'> &
   Partial<Pick<FileRule, 'everyMs' | 'keepsMs' | 'unfit'>>;
 
-/** Judges a rule by all tests, the most serious finding first. */
+/** What a rule did, and the reason or what drill suspects. */
+interface Finding extends Omit<RuleResult, 'run'> {
+  readonly why?: string | undefined;
+}
+
+/**
+ * Judges a rule by all tests, the most serious finding first. It is right only if drill saw it fire, clear and stay silent.
+ * It is wrong only if it would fail on every cluster: it has a known flaw, or fired on nothing but the state of the members.
+ */
 export function judgeRule(rule: Rule, tests: readonly RuleTest[]): readonly RuleResult[] {
   if (rule.unfit !== undefined) return [{ state: 'open', text: rule.unfit }];
   const metrics = metricsOf(rule.expr);
@@ -69,12 +70,13 @@ export function judgeRule(rule: Rule, tests: readonly RuleTest[]): readonly Rule
       { state: 'open', text: `drill has no fault for ${metrics.join(', ') || 'this expression'}` },
     ];
   const findings = tests.flatMap((one): RuleResult[] => {
-    const found = moving.includes(one.test)
-      ? mustFire(rule, one, tests)
-      : mustBeSilent(one.test, metrics, rule.severity)
-        ? mustNotFire(rule, one)
-        : [];
-    return found.map((finding) => ({ ...finding, run: one.run }));
+    const isMoved = moving.includes(one.test);
+    if (!isMoved && !mustBeSilent(one.test, metrics, rule.severity)) return [];
+    const found = isMoved ? mustFire(rule, one, tests) : mustNotFire(rule, one);
+    const flaw = isMoved || found.state !== 'right' ? flawOf(rule, one) : undefined;
+    const why = flaw ?? found.why;
+    const text = why === undefined ? found.text : `${found.text}: ${why}`;
+    return [{ state: flaw === undefined ? found.state : 'wrong', text, run: one.run }];
   });
   const missing = testsFor(rule).filter(({ id }) => tests.every(({ test }) => test.id !== id));
   return [
@@ -86,7 +88,7 @@ export function judgeRule(rule: Rule, tests: readonly RuleTest[]): readonly Rule
   ].toSorted((a, b) => order.indexOf(a.state) - order.indexOf(b.state));
 }
 
-const order: readonly RuleResult['state'][] = ['wrong', 'open', 'part', 'right'];
+const order: readonly RuleResult['state'][] = ['wrong', 'part', 'open', 'right'];
 
 /** The tests that judge a rule: it must fire in some, and stay silent in others. None if drill has no fault for it. */
 export function testsFor(rule: Pick<Rule, 'expr' | 'severity' | 'unfit'>): AlertTest[] {
@@ -105,94 +107,82 @@ const worseFault = ({ expr }: Pick<Rule, 'expr'>, { id }: AlertTest): AlertTest 
     ? alertTests.find((test) => test.id === 'quorum-lost')
     : undefined;
 
-function mustFire(rule: Rule, one: RuleTest, all: readonly RuleTest[]): RuleResult[] {
-  const { test, wrong, activity, values } = one;
+/** An alert that is pending so soon after a fault is its effect. */
+const soonMs = 60_000;
+
+const joined = (...reasons: readonly (string | undefined)[]): string =>
+  reasons.filter((reason) => reason !== undefined).join('; ');
+
+function mustFire(rule: Rule, one: RuleTest, all: readonly RuleTest[]): Finding {
+  const { test, wrong, values } = one;
   if (wrong === undefined)
-    return [{ state: 'open', text: `the drill \`${test.drill}\` did not inject its fault` }];
-  const firing = new Map(
-    activity.map(({ setup, spans }) => [setup, spans.filter((s) => isFiring(s) && isOwn(s))]),
-  );
+    return { state: 'open', text: `the drill \`${test.drill}\` did not inject its fault` };
   const during = (setup: Setup): AlertSpan | undefined =>
-    firing.get(setup)?.find(({ endMs }) => endMs > wrong.startMs);
+    firingIn(one, setup).find(({ endMs }) => endMs > wrong.startMs);
   const [usual, pods] = [during('hosts'), during('pods')];
-  if (!usual) return [judgeSilence(rule, one, wrong, wasActive(one, 'hosts', wrong))];
-  if (!pods) {
-    // The two servers scrape at different moments, which decides if a value is near its limit.
-    const state = wasActive(one, 'pods', wrong) ? 'open' : 'wrong';
-    const text = `silent ${setups.pods} while ${test.during}`;
-    return [withSharedLabel(rule, text) ?? { state, text }];
+  const silent = `silent while ${test.during}`;
+  const wasPending = (setup: Setup): string | undefined =>
+    wasActive(one, setup, wrong)
+      ? `it was pending, but never for ${formatDuration(rule.forMs)} at a time`
+      : undefined;
+  if (!usual) {
+    const why =
+      missingIn(rule, [one]) ??
+      wasPending('hosts') ??
+      joined(whatItSaw(rule, values), 'it may need another or a worse fault');
+    return { state: 'open', text: silent, why };
   }
-  const fired = `fired ${formatDuration(Math.max(0, usual.startMs - wrong.startMs))} after ${test.after}`;
   // The writes that fill a database show before the step in which it is full.
-  const slackMs = test.steps ? soonMs : recordedWithinMs;
-  if (usual.startMs < wrong.startMs - slackMs && !stalled(one, usual.startMs, rule)) {
-    const text = `fired before ${test.after}`;
-    // The quiet test, with the default quota, finds a rule that always fires.
-    if (test.id === 'space-full')
-      return [
-        { state: 'open', text: `${text}, but the quota of the test is only ${quotaMiB} MiB` },
-      ];
-    return [withoutForeign(rule, one) ?? { state: 'wrong', text }];
-  }
+  if (usual.startMs < wrong.startMs - (test.steps ? soonMs : recordedWithinMs))
+    return falseAlarm(rule, one, usual, `fired before ${test.after}`);
+  // The two servers scrape at different moments, which decides if a value is near its limit.
+  if (!pods)
+    return { state: 'open', text: `${silent}, ${setups.pods}`, why: wasPending('pods') ?? mixesUp };
   // Unless it was pending during the fault, it may react to the recovery.
   const lateMs = wasActive(one, 'hosts', wrong, 0) ? soonMs : 0;
   if (test.lasts !== undefined && usual.startMs > wrong.endMs + lateMs)
-    return [
-      {
-        state: 'open',
-        text: `silent while ${test.during}, but fired ${formatDuration(usual.startMs - wrong.endMs)} after its end`,
-      },
-    ];
+    return {
+      state: 'open',
+      text: `${silent}, but fired ${formatDuration(usual.startMs - wrong.endMs)} after its end`,
+    };
+  const fired = `fired ${formatDuration(Math.max(0, usual.startMs - wrong.startMs))} after ${test.after}`;
   if (wrong.endMs === Infinity)
-    return [{ state: 'open', text: `${fired}; the fault could not be reverted` }];
-  const clearedMs = Math.max(...(firing.get('hosts') ?? []).map(({ endMs }) => endMs));
-  const cleared = (): string =>
-    `cleared ${formatDuration(Math.abs(clearedMs - wrong.endMs))} ${clearedMs < wrong.endMs ? 'before' : 'after'} its end`;
+    return { state: 'open', text: `${fired}; the fault could not be reverted` };
+  const clearedMs = Math.max(...firingIn(one, 'hosts').map(({ endMs }) => endMs));
+  if (clearedMs === Infinity) {
+    const [range] = rangesOf(rule.expr);
+    return {
+      state: 'open',
+      text: `${fired}, but not cleared ${formatDuration(one.endMs - wrong.endMs)} after its end`,
+      why: range && `it looks back for ${range}, so repeat it with \`--clear-within\``,
+    };
+  }
+  const cleared = `cleared ${formatDuration(Math.abs(clearedMs - wrong.endMs))} ${clearedMs < wrong.endMs ? 'before' : 'after'} its end`;
   // Whoever was paged would think that the members are back.
   if (test.moves?.test('up') && clearedMs < wrong.endMs - recordedWithinMs)
-    return [{ state: 'part', text: `${fired}, but ${cleared()}` }];
-  const [range] = rangesOf(rule.expr);
-  const isCleared = clearedMs !== Infinity;
-  const willClear = !isCleared && clearsLater(rule, values, wrong.endMs + 3 * soonMs);
-  const end = isCleared
-    ? cleared()
-    : willClear
-      ? `clears within ${range}, because its metrics hardly grow any more`
-      : `not cleared ${formatDuration(one.endMs - wrong.endMs)} after its end`;
-  const unmet = partsOf(rule.expr).filter(
-    ({ kind, expr }) => kind === 'condition' && !all.some((each) => each.values.has(expr)),
-  );
-  const conditions = partsOf(rule.expr).filter(({ kind }) => kind === 'condition').length;
-  if (unmet.length > 0 && unmet.length < conditions)
-    return [
-      {
-        state: 'part',
-        text: `${fired}, ${end}, but ${unmet.length} of its ${conditions} conditions was never true`,
-      },
-    ];
+    return { state: 'part', text: `${fired}, but ${cleared}` };
+  const text = `${fired}, ${cleared}`;
+  const conditions = partsOf(rule.expr).filter(({ kind }) => kind === 'condition');
+  const unmet = conditions.filter(({ expr }) => !all.some((each) => each.values.has(expr))).length;
+  if (unmet > 0 && unmet < conditions.length)
+    return {
+      state: 'part',
+      text: `${text}, but ${unmet} of its ${conditions.length} conditions was never true`,
+    };
   const unreadable = usual.unreadable ?? pods.unreadable;
   if (unreadable !== undefined)
-    return [
-      { state: 'part', text: `${fired}, ${end}, but the template of its \`${unreadable}\` fails` },
-    ];
-  if (isCleared || willClear) return [{ state: 'right', text: `${fired}, ${end}` }];
-  const why = whyNotCleared(rule, values);
-  const lookback =
-    range === undefined ? '' : `; it looks back for ${range}, so repeat it with \`--clear-within\``;
-  return why === undefined
-    ? [{ state: 'open', text: `${fired}, ${end}${lookback}` }]
-    : [{ state: 'wrong', text: `${fired}, but ${end}: ${why}` }];
+    return { state: 'part', text: `${text}, but the template of its \`${unreadable}\` fails` };
+  // A series that drill lacks may silence it elsewhere.
+  const why = missingIn(rule, all);
+  return { state: why === undefined ? 'right' : 'open', text, why };
 }
 
-/** Only the team knows which labels differ between its clusters. */
-function withSharedLabel({ expr }: Rule, finding: string): RuleResult | undefined {
-  const label = sharedLabel(expr);
-  if (label === undefined) return undefined;
-  return {
-    state: 'open',
-    text: `${finding}, but both clusters have the same \`${label}\`; check that yours differ in it`,
-  };
-}
+const mixesUp = 'it may mix up clusters that differ only in `cluster`';
+
+const firingIn = ({ activity }: RuleTest, setup: Setup): AlertSpan[] =>
+  activity
+    .flatMap((each) => (each.setup === setup ? each.spans.filter(isOwn) : []))
+    .filter(isFiring);
 
 /** The neighbour is healthy, so its alerts have nothing to do with the fault. */
 const isOwn = ({ labels }: AlertSpan): boolean => labels['cluster'] !== neighbour;
@@ -210,72 +200,54 @@ const wasActive = (
 /** Between the first sign of a fault and its record in the journal. */
 const recordedWithinMs = 10_000;
 
-function mustNotFire(rule: Rule, one: RuleTest): RuleResult[] {
-  const { test, activity, wrong, values } = one;
-  const findings = activity.flatMap(({ setup, spans }): RuleResult[] => {
-    const first = spans.find(isFiring);
-    const place = `while ${test.during}${setup === 'hosts' ? '' : `, ${setups[setup]}`}`;
-    if (!first)
-      return spans.some(({ endMs }) => endMs === Infinity)
-        ? [{ state: 'open', text: `pending ${place}, but the run ended before it could fire` }]
-        : [];
-    const excuse = withoutForeign(rule, one);
-    if (excuse) return [excuse];
-    const mistake = mistakeOf(rule, setup, values) ?? miscounted(rule, one, first.startMs);
-    const isOnlyBeside = !activity.some(
-      (each) => each.setup === 'hosts' && each.spans.some(isFiring),
-    );
-    const shared = isOnlyBeside && withSharedLabel(rule, `fired ${place}`);
-    if (mistake === undefined && shared) return [shared];
-    if (mistake === undefined && isOnlyBeside && watchesStandstill(rule))
-      return [{ state: 'open', text: `fired ${place}, but the counters of that one do not grow` }];
-    const isSudden = wrong !== undefined && first.startMs - rule.forMs < wrong.startMs + soonMs;
-    // A healthy cluster looks ill on a machine that stalls.
-    if (mistake === undefined && !isSudden && stalled(one, first.startMs, rule))
-      return [{ state: 'open', text: `fired ${place}, but the machine stalled, too` }];
-    const isYoung = /avg_over_time/.test(rule.expr) && first.startMs - rule.forMs < windowMs(rule);
-    if (mistake === undefined && isYoung && test.id !== 'quiet')
-      return [{ state: 'open', text: `fired ${place}, but the cluster is younger than its range` }];
-    if (mistake === undefined && test.drill === 'defrag-under-load' && watchesGrowth(rule))
-      return [{ state: 'open', text: `fired ${place}, but the test fills the database first` }];
+function mustNotFire(rule: Rule, one: RuleTest): Finding {
+  const { test, activity, wrong } = one;
+  const fires = ({ startMs }: AlertSpan, where = ''): string => {
     const after =
-      wrong && first.startMs > wrong.startMs
-        ? ` after ${formatDuration(first.startMs - wrong.startMs)}`
-        : '';
+      wrong && startMs > wrong.startMs ? ` after ${formatDuration(startMs - wrong.startMs)}` : '';
     const though = test.id === 'member-down' ? ', although the cluster works' : '';
-    const why = mistake === undefined ? whatItSaw(rule, values) : `: ${mistake}`;
-    return [{ state: 'wrong', text: `fires${after} ${place}${though}${why}` }];
-  });
-  const worst = findings.find(({ state }) => state === 'wrong') ?? findings[0];
-  return [worst ?? { state: 'right', text: `silent while ${test.during}` }];
+    return `fires${after} while ${test.during}${where}${though}`;
+  };
+  const [usual] = firingIn(one, 'hosts');
+  if (usual) return falseAlarm(rule, one, usual, fires(usual));
+  const spans = activity.flatMap((each) => each.spans);
+  const [own] = firingIn(one, 'pods');
+  const kept = keptLabels(rule.expr);
+  if (own && kept !== undefined)
+    return {
+      state: 'part',
+      text: fires(own, `, ${setups.pods}`),
+      why: `\`without (${kept})\` keeps the label \`pod\`, so each member counts as a cluster`,
+    };
+  const beside = spans.find(isFiring);
+  if (beside) {
+    const why = isOwn(beside) ? mixesUp : 'the counters of that cluster do not grow';
+    return { state: 'open', text: fires(beside, `, ${setups.pods}`), why };
+  }
+  return spans.some(({ endMs }) => endMs === Infinity)
+    ? {
+        state: 'open',
+        text: `pending while ${test.during}, but the run ended before it could fire`,
+      }
+    : { state: 'right', text: `silent while ${test.during}` };
 }
 
-/** A rule may fire because it misses the metrics of another program: it reports that, or they announce maintenance. */
-function withoutForeign(
-  rule: Rule,
-  { test, activity, wrong, values }: RuleTest,
-): RuleResult | undefined {
-  const foreign = foreignIn(rule, values);
-  const isEarly = activity.some(({ spans }) =>
-    spans.some(({ startMs }) => startMs < (wrong?.startMs ?? Infinity)),
-  );
-  const isPlanned = test.moves === undefined && test.id !== 'quiet';
-  const isExcused =
-    (isEarly && /\b(?:absent\w*|vector)\s*\(/.test(rule.expr)) ||
-    (isPlanned && /\bunless\b/i.test(rule.expr));
-  return foreign !== undefined && isExcused
-    ? { state: 'open', text: `fired, but it needs \`${foreign}\`, which drill does not have` }
-    : undefined;
-}
-
-/** Counters begin again after a restart or a gap, which some rules take for changes of the leader. */
-function miscounted(rule: Rule, { electionsMs }: RuleTest, firedMs: number): string | undefined {
-  const isCount = neededMetrics(rule.expr).includes('etcd_server_leader_changes_seen_total');
-  const limit = partsOf(rule.expr).find(({ kind }) => kind === 'limit')?.expr;
-  const real = electionsMs.filter((t) => t < firedMs).length;
-  return isCount && real < Number(limit)
-    ? `the leader changed at most ${real} times, but the rule also counts restarts and gaps`
-    : undefined;
+/** A rule that fired without its fault is wrong unless something that is special to the test may have caused it. */
+function falseAlarm(rule: Rule, one: RuleTest, { startMs }: AlertSpan, text: string): Finding {
+  const { wrong, values } = one;
+  const miscount = miscountOf(rule, one, startMs);
+  if (miscount !== undefined) return { state: 'wrong', text, why: miscount };
+  const unlimited = withoutQuota(rule, values);
+  if (unlimited !== undefined) return { state: 'part', text, why: unlimited };
+  const pendingMs = startMs - rule.forMs;
+  const sinceMs = pendingMs - (wrong?.startMs ?? Infinity);
+  const isSudden = sinceMs > -recordedWithinMs && sinceMs < soonMs;
+  const doubt =
+    missingIn(rule, [one]) ??
+    dependenceOf(rule, pendingMs) ??
+    (!isSudden && stalled(one, startMs, rule) ? 'the machine stalled, too' : undefined);
+  const why = joined(whatItSaw(rule, values), doubt) || undefined;
+  return { state: doubt === undefined ? 'wrong' : 'open', text, why };
 }
 
 const isFiring = ({ state }: AlertSpan): boolean => state === 'firing';

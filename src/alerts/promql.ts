@@ -67,6 +67,16 @@ export function partsOf(expr: string): Part[] {
   return [...new Map(parts.map((part) => [keyOf(part), part])).values()];
 }
 
+/** The sides of an expression that is one comparison with a number: `x > 100 * 1024`. */
+export function comparisonOf(expr: string) {
+  const first = partsOf(expr).find(({ kind }) => kind === 'value');
+  const { expr: value = '', operator = '', limit = '' } = first ?? {};
+  const squeezed = (text: string): string => text.replaceAll(/[\s()]/g, '');
+  const isWhole = squeezed(withoutComments(expr)) === squeezed(value + operator + limit);
+  const number = limit.split('*').reduce((product, each) => product * Number(each || NaN), 1);
+  return isWhole && !Number.isNaN(number) ? { value, operator, limit: number } : undefined;
+}
+
 /** The metrics without which an expression cannot fire: not those whose absence it reports. */
 export const neededMetrics = (expr: string): string[] =>
   metricsIn(expr, parser.parse(expr).topNode);
@@ -220,8 +230,6 @@ function withRate(expr: string, side: Node): string | undefined {
 export interface AppliedFunction {
   readonly name: string;
   readonly metric: string;
-  /** How much the metric grew within 2 minutes. */
-  readonly recent: string;
 }
 
 /** The functions around metrics: `increase` of `etcd_mvcc_db_total_size_in_bytes`. */
@@ -234,9 +242,8 @@ export const appliedFunctions = (expr: string): AppliedFunction[] =>
       const range = nodes(call).find(({ name: kind }) => kind === 'MatrixSelector');
       const selector = range?.getChild('VectorSelector');
       const metric = selector?.getChild('Identifier');
-      if (!name || !selector || !metric) return [];
-      const recent = `increase(${textOf(selector)}[2m])`;
-      return [{ name: textOf(name), metric: textOf(metric), recent }];
+      if (!name || !metric) return [];
+      return [{ name: textOf(name), metric: textOf(metric) }];
     });
 
 /** The longest range or subquery, as it is written: `1h`. */
@@ -252,18 +259,6 @@ const children = (node: Node): Node[] => {
 };
 
 const nodes = (node: Node): Node[] => [node, ...children(node).flatMap(nodes)];
-
-/** The lists after `by`, `on`, `without` and `ignoring`; the last two name what is left out. */
-export const groupingsOf = (expr: string) =>
-  nodes(parser.parse(expr).topNode)
-    .filter(
-      ({ name, prevSibling }) =>
-        name === 'GroupingLabels' && !(prevSibling?.name ?? '').startsWith('Group'),
-    )
-    .map((node) => ({
-      without: ['Without', 'Ignoring'].includes(node.prevSibling?.name ?? ''),
-      labels: node.getChildren('LabelName').map(({ from, to }) => expr.slice(from, to)),
-    }));
 
 /** The labels of a `without (…)` that names `instance` but not `pod`: then each pod forms its own group. */
 export function keptLabels(expr: string): string | undefined {

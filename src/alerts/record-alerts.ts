@@ -13,7 +13,7 @@ import {
   queryRange,
   type Series,
 } from './prometheus.ts';
-import { appliedFunctions, partsOf } from './promql.ts';
+import { partsOf } from './promql.ts';
 import type { RuleFile } from './read-rules.ts';
 import { type RunningPrometheus, runPrometheus } from './run-prometheus.ts';
 import { serveMetrics } from './serve-metrics.ts';
@@ -198,12 +198,7 @@ async function recordValues(
   const from = originSeconds + startedMs / 1000;
   const step = Math.max(everySeconds, Math.ceil((to - from) / mostPoints));
   const types = await metricTypes(url);
-  const parts = new Set(
-    alerts.flatMap(({ expr }) => [
-      ...partsOf(expr).map((part) => part.expr),
-      ...appliedFunctions(expr).map(({ recent }) => recent),
-    ]),
-  );
+  const parts = new Set(alerts.flatMap(({ expr }) => partsOf(expr).map((part) => part.expr)));
   for (const expr of parts) {
     if (signal.aborted) return;
     if (Number.isFinite(Number(expr))) continue;

@@ -4,7 +4,7 @@ import { stallsOf } from '../facts/stalled.ts';
 import { stepsOf } from '../facts/steps.ts';
 import { observed, eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Rule, RuleTest } from './judge-rule.ts';
-import { type UnmatchedLabels, unmatchedLabels } from './setups.ts';
+import { everySeconds, type UnmatchedLabels, unmatchedLabels } from './setups.ts';
 import type { AlertTest } from './tests.ts';
 
 /** Threads of etcd wait for less on every busy machine, which makes no alert fire. */
@@ -36,6 +36,8 @@ export function recordedTest(
   // Nobody knows what alerts did while Prometheus gave no answer, and without any value, it had died.
   const isKnown = observed(journal, 'alerts-unknown').length === 0 && told.length > 0;
   if (activity.length === 0 || !isComplete || !isKnown) return [];
+  // In its first evaluation, a rule may miss what another group records.
+  const settledMs = (observed(journal, 'alert-rule')[0]?.t ?? 0) + 2.5 * everySeconds * 1000;
   const values = told.filter(({ points }) => points.length > 0);
   return [
     {
@@ -43,7 +45,10 @@ export function recordedTest(
       run,
       wrong: wrongTime(test, journal),
       endMs: eventsOf(journal, 'load.ended').at(-1)?.t ?? journal.events.at(-1)?.t ?? 0,
-      activity,
+      activity: activity.map((each) => ({
+        ...each,
+        spans: each.spans.filter(({ endMs }) => endMs > settledMs),
+      })),
       values: new Map(values.map((each) => [each.expr, each])),
       electionsMs: eventsOf(journal, 'elected').map(({ t }) => t),
       stallsMs: stallsOf(journal).flatMap(({ fromMs, toMs }) =>

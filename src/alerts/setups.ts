@@ -1,6 +1,6 @@
 import { type Setup, setupNames } from '../facts/alerts.ts';
-import { accepts, groupingsOf, type Matcher, matchersOf } from './promql.ts';
-import { isTargetLabel, matchersFor, targetLabels } from './target-labels.ts';
+import { accepts, type Matcher } from './promql.ts';
+import { matchersFor, targetLabels } from './target-labels.ts';
 
 /** Between two scrapes, and between two evaluations of a rule. */
 export const everySeconds = 15;
@@ -83,21 +83,8 @@ export type UnmatchedLabels = ReturnType<typeof unmatchedLabels>;
 const drilled = 'drilled';
 
 /** Other jobs have these metrics, too. */
-export const isOfAnotherJob = ({ metric, label, value }: Matcher): boolean =>
+const isOfAnotherJob = ({ metric, label, value }: Matcher): boolean =>
   /^(?:up$|grpc_|process_|go_)/.test(metric) && label === 'job' && !value.includes('etcd');
 
 /** A second cluster, which is healthy. */
 export const neighbour = 'neighbour';
-
-/** A label that may tell the clusters of a team apart, but is the same for the neighbour. */
-export function sharedLabel(expr: string): string | undefined {
-  const groupings = groupingsOf(expr);
-  const selected = matchersOf(expr)
-    .filter(({ operator, value }) => operator === '=' && !/^(?:kube-)?etcd$/.test(value))
-    .map(({ label }) => label);
-  const isApart = (labels: readonly string[]): boolean =>
-    labels.some((label) => ['cluster', 'instance', 'pod'].includes(label));
-  const mixing = groupings.filter(({ without, labels }) => !without && !isApart(labels));
-  if (isApart(selected) || (groupings.length > 0 && mixing.length === 0)) return undefined;
-  return [...mixing.flatMap(({ labels }) => labels), ...selected].find(isTargetLabel);
-}

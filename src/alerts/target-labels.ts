@@ -32,7 +32,7 @@ export function targetLabels(matchers: readonly Matcher[], usual: Labels, others
 const taken =
   /^(?:__|[A-Z]|grpc_|server_|(?:instance|le|action|call|name|op|reason|stage|status|success|type|(?:\w+_)?version)$)/;
 
-export const isTargetLabel = (label: string): boolean => !taken.test(label);
+const isTargetLabel = (label: string): boolean => !taken.test(label);
 
 const plain = /^[\w./:-]+$/;
 

@@ -23,9 +23,6 @@ export interface AlertTest {
 
 const minute = 60_000;
 
-/** The quota of the cluster that `space-full` fills. */
-export const quotaMiB = 120;
-
 const fault = (id: string, drill: string, more: Omit<AlertTest, 'id' | 'drill' | 'aroundMs'>) =>
   ({ id, drill, lasts: 'hold', aroundMs: 3 * minute, ...more }) satisfies AlertTest;
 
@@ -70,7 +67,7 @@ export const alertTests: readonly AlertTest[] = [
     moves: /leader_changes|is_leader/,
   },
   fault('space-full', 'nospace', {
-    set: [`quota=${quotaMiB}`],
+    set: ['quota=120'],
     steps: ['full'],
     after: 'the database was full',
     during: 'the database was full',

@@ -40,7 +40,7 @@ export default command({
   exitCodes: {
     0: 'Every rule is right',
     1: 'A rule is wrong',
-    2: 'A rule is right in part, or was not tested completely',
+    2: 'A rule is right in part, or is not decided',
   },
   run: async (flags) => {
     const rules = chosen(readRules(flags.file).alerts, flags.only);
@@ -183,9 +183,11 @@ function show(
   const states = verdicts.map(({ rule, findings }) => {
     const [worst] = findings;
     const state = worst?.state ?? 'open';
-    const same = findings.filter((finding) => finding.state === state);
     // That a rule is silent when it must be is only worth a line if it never fires.
-    const told = state === 'right' ? same.filter(({ text }) => text.startsWith('fired')) : same;
+    const told = findings.filter((each) => {
+      if (state === 'right') return each.text.startsWith('fired');
+      return state === 'part' ? each.state !== 'right' : each.state === state;
+    });
     for (const [index, { text, run }] of told.entries()) {
       const begin =
         index === 0 ? `  ${marks[state]} ${label(rule).padEnd(width)}` : ' '.repeat(width + 4);

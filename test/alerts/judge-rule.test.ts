@@ -52,30 +52,6 @@ describe('a rule', () => {
     });
   });
 
-  test('with a long range is right if its counters stop growing after the fault', () => {
-    const counter = 'etcd_server_proposals_failed_total';
-    const rule = { ...down, expr: `increase(${counter}[1h]) > 5`, severity: 'warning' };
-    const spans = [firing(7 * minute, Infinity)];
-    const judged = (...growth: readonly number[]) => {
-      const points = growth.map((value, index) => [(15 + index) * minute, 0, value] as const);
-      const values = new Map([[`increase(${counter}[2m])`, { points }]]);
-      return judgeRule(rule, [tested('quorum-lost', rule, spans, { values })]).find(
-        ({ run }) => run === 'quorum-lost',
-      );
-    };
-    expect(judged(0, 0, 0)).toMatchObject({
-      state: 'right',
-      text: 'fired 6 min after the quorum was lost, clears within 1h, because its metrics hardly grow any more',
-    });
-    expect(judged(1, 0, 0, 0, 0, 0)?.state).toBe('right');
-    // 3 in an hour
-    expect(judged(0.1, 0.1, 0.1)?.state).toBe('right');
-    // One failure in 15 min
-    expect(judged(...Array.from({ length: 13 }, () => 0), 1, 1)?.state).toBe('right');
-    expect(judged(0, 0, 1)?.state).toBe('open');
-    expect(judged()?.state).toBe('open');
-  });
-
   test('whose template fails is right only in part', () => {
     const spans = [{ ...firing(2 * minute, 12 * minute), unreadable: 'summary' }];
     expect(worst(down, tested('member-down', down, spans), ...silentTests(down))).toMatchObject({
@@ -84,12 +60,12 @@ describe('a rule', () => {
     });
   });
 
-  test('that fires only for the healthy neighbour is wrong', () => {
+  test('that fires only for the healthy neighbour is not decided', () => {
     const spans = [firing(2 * minute, 12 * minute)];
     const pods = spans.map((span) => ({ ...span, labels: { cluster: 'neighbour' } }));
     expect(worst(down, tested('member-down', down, spans, { pods }))).toMatchObject({
-      state: 'wrong',
-      text: 'silent with a `pod` label and a second cluster while one of three members was down',
+      state: 'open',
+      text: expect.stringContaining('down, with a `pod` label and a second cluster') as string,
     });
   });
 
@@ -133,16 +109,7 @@ describe('a rule', () => {
     expect(worst(down, slow, ...silentTests(down))?.state).toBe('right');
   });
 
-  test('that could not fire because the fault was too short is not decided', () => {
-    const wrong = { startMs: minute, endMs: 1.5 * minute };
-    expect(worst(down, tested('member-down', down, [], { wrong }))?.state).toBe('open');
-  });
-
-  test('that stays silent is wrong, and so is one that fires without a fault', () => {
-    expect(worst(down, tested('member-down', down, []))).toMatchObject({
-      state: 'wrong',
-      text: 'silent while one of three members was down',
-    });
+  test('that fires without a fault is wrong, unless the machine stalled', () => {
     const spans = [firing(5 * minute, Infinity)];
     const quiet = tested('quiet', down, spans, { wrong: undefined });
     expect(worst(down, quiet)).toMatchObject({ state: 'wrong' });
@@ -158,7 +125,7 @@ describe('a rule', () => {
     });
   });
 
-  test('that compares the space with a quota of −1 is wrong', () => {
+  test('that compares the space with a quota of −1 is right only in part', () => {
     const quota = 'etcd_server_quota_backend_bytes';
     const space = {
       ...down,
@@ -167,7 +134,7 @@ describe('a rule', () => {
     const values = new Map([[quota, { points: [[minute, -1, -1]] as const }]]);
     const spans = [firing(11 * minute, Infinity)];
     expect(worst(space, tested('space-unused', space, spans, { values }))).toMatchObject({
-      state: 'wrong',
+      state: 'part',
       text: expect.stringContaining(
         `\`${quota}\` is -1, because the cluster has no quota`,
       ) as string,
@@ -196,7 +163,7 @@ describe('a rule', () => {
     }
   });
 
-  test('that takes each pod for a cluster is wrong with a `pod` label', () => {
+  test('that takes each pod for a cluster is told so', () => {
     const expr = 'sum without (instance) (up == bool 1) < 2';
     const critical = { ...down, expr, severity: 'critical' };
     const pods = [firing(4 * minute, 12 * minute)];
@@ -217,28 +184,6 @@ describe('a rule', () => {
     });
     const electionsMs = [1, 2, 3, 4].map((t) => t * minute);
     expect(worst(changes, { ...quiet, electionsMs })?.state).toBe('open');
-  });
-
-  test.for([
-    ['up{job="node"} == 0', 'member-down'],
-    ['up == 0 and on (instance) node_uname_info', 'member-down'],
-    ['up{instance=~"10.0.0.*"} == 0', 'member-down'],
-    ['consul_raft_has_leader == 0', 'quorum-lost'],
-    ['etcd_cluster:has_leader:min == 0', 'quorum-lost'],
-    ['rate(etcd_request_duration_seconds_sum[5m]) > 1', 'disk-slow'],
-    ['x509_cert_expires_in_seconds < 86400', 'certificates'],
-  ] as const)('that needs metrics of other programs is not decided: %s', ([expr, id]) => {
-    const rule = { ...down, expr };
-    expect(worst(rule, tested(id, rule, []), ...silentTests(rule))).toMatchObject({
-      state: 'open',
-      text: expect.stringContaining('which drill does not have') as string,
-    });
-  });
-
-  test('about locks is not decided, because drill takes none', () => {
-    const rule = { ...down, expr: 'grpc_server_handled_total{grpc_service="v3lockpb.Lock"} > 0' };
-    const values = new Map([['grpc_server_handled_total', { points: [] }]]);
-    expect(worst(rule, tested('quorum-lost', rule, [], { values }))?.state).toBe('open');
   });
 
   test('that clears while the member is still down is right only in part', () => {
@@ -291,7 +236,7 @@ describe('the reason of a silent rule', () => {
       [rated, seen(0.506)],
     ]);
     expect(silent(`${raw} > 0.5`, values)).toBe(
-      'silent while the disk of the leader was slow: without `rate()` it sees 31 ms, not 506 ms, because it looks at all time since the start',
+      'silent while the disk of the leader was slow: without `rate()` it sees 31 ms, not 506 ms, and looks at all time since the start',
     );
   });
 
@@ -300,13 +245,7 @@ describe('the reason of a silent rule', () => {
     expect(silent('grpc_server_handling_seconds_bucket > 1', values)).toContain(
       'only with `--metrics=extensive`',
     );
-    expect(silent('etcd_disk_old > 1', values)).toContain('has no metric `etcd_disk_old`');
-  });
-
-  test('is unknown without recorded values', () => {
-    expect(silent('etcd_disk_old > 1', new Map())).toBe(
-      'silent while the disk of the leader was slow, but it may need another or a worse fault',
-    );
+    expect(silent('etcd_disk_old > 1', values)).toContain('`etcd_disk_old` has no series here');
   });
 
   test('labels that match nothing', () => {
@@ -323,7 +262,7 @@ describe('the reason of a silent rule', () => {
       [rate, seen(0.4)],
     ]);
     expect(silent(`${rate} > 5`, values, 'quorum-lost')).toContain(
-      'it saw at most 0.4, and its limit is 5 per second, which is 4500 in 15 minutes',
+      'it saw 0.4, and its limit is 5 per second, which is 4500 in 15 minutes',
     );
   });
 });

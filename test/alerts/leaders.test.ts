@@ -15,7 +15,7 @@ test.for([
 });
 
 test.for([
-  ['critical', fired, 'wrong'],
+  ['critical', fired, 'open'],
   ['critical', [], 'right'],
   ['warning', fired, 'right'],
 ] as const)(

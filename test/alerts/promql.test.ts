@@ -39,9 +39,7 @@ describe('the parts of an expression', () => {
 
 test('the functions around metrics, and their ranges', () => {
   const expr = 'increase(x{a="b"}[1h]) > 3 and max_over_time(y[15m:1m]) > 1';
-  expect(appliedFunctions(expr)).toEqual([
-    { name: 'increase', metric: 'x', recent: 'increase(x{a="b"}[2m])' },
-  ]);
+  expect(appliedFunctions(expr)).toEqual([{ name: 'increase', metric: 'x' }]);
   expect(rangesOf(expr)).toEqual(['1h', '15m']);
 });
 

@@ -133,9 +133,7 @@ test.for([
   ],
   [['probe_x{env="prod"} < 1', 'probe_x{env="test"} < 1'], 'it selects `env="test"`'],
   [['up{pod=~"etcd-[0-9]+"} == 0'], 'drill finds no value for `pod`'],
-  [['sum(up{job="etcd"}) < 5'], 'it expects 5 members'],
   [['sum(up{job="etcd"}) < 3', 'sum(up{job="node"}) < 9'], undefined],
-  [['sum(sum_over_time(up[5m])) < 30'], undefined],
   [[String.raw`up{job=~"etcd\\d*", instance="a"} == 0`], undefined],
   [['up{job=~"(?s)etcd"} == 0'], undefined],
 ] as const)('the last of %j does not fit the cluster of the tests: %s', ([all, reason]) => {

@@ -28,6 +28,18 @@ test('a run that ended before the alerts could clear, or without Prometheus, is 
   expect(found(told, clear)).toEqual([]);
   expect(found(told, clear, cleared)).toEqual([]);
   expect(found(told, clear, cleared, value)).toHaveLength(1);
+  const alert = (t: number, state: string): JournalEvent => ({
+    type: 'observation',
+    t,
+    name: 'alert',
+    data: { rule: 'etcd#0', setup: 'hosts', series: '{}', state },
+  });
+  const spansUntil = (t: number) =>
+    found(told, alert(4000, 'firing'), clear, cleared, value, alert(t, 'inactive'))[0]?.activity[0]
+      ?.spans;
+  // Only the first evaluation lacks the series of recording rules.
+  expect(spansUntil(19_000)).toEqual([]);
+  expect(spansUntil(49_000)).toHaveLength(1);
   // Both record a stall of the machine that they share.
   const stalls = (['drill', 'Docker host'] as const).map((where): JournalEvent => ({
     type: 'stall',
