@@ -8,7 +8,7 @@ import type { FoundCluster, FoundMember } from '../../etcd/find-members.ts';
 import { hashInTurn, mostHashedBytes } from '../../etcd/hash-in-turn.ts';
 import { DrillError, exitCode, messageOf } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';
-import { bytes } from '../../report/format.ts';
+import { bytes, visible } from '../../report/format.ts';
 import type { SnapshotSummary } from '../snapshot/open-snapshot.ts';
 import { readRevisions } from './acknowledged.ts';
 
@@ -46,7 +46,8 @@ export async function compareData(
   const isLarge = size > mostHashedBytes;
   const hashed = isLarge ? [] : await byHash(own, others, revision);
   const drifts = await driftsOf(own, others);
-  const [ownLacks, ...theyLack] = await lackedBy(own, others, authEnabled);
+  const lacking = await lackedBy(own, others, authEnabled);
+  const [ownLacks, ...theyLack] = lacking.map((entries) => entries?.join());
   const results = others.map(({ name }, index): Result & { name: string } => {
     const [drift, lacks] = [drifts[index], theyLack[index]];
     const { data = 'same' } = hashed[index] ?? {};
@@ -69,7 +70,9 @@ export async function compareData(
   if (different.length > supporters && !hasAll) {
     const groups = [...Map.groupBy(differing, ({ data }) => data).values()];
     const isOutvoted = groups.some(({ length }) => length > supporters + 1);
-    throw differs(own.name, different, isOutvoted, revision);
+    const [example] = lacking[0] ?? [];
+    const where = `at revision ${revision}${example ? `: it lacks ${visible(example)}` : ''}`;
+    throw differs(own.name, different, isOutvoted, where);
   }
   const unlisted = others
     .filter((_, index) => ownLacks === undefined || theyLack[index] === undefined)
@@ -120,7 +123,7 @@ async function byHash(
   });
 }
 
-/** The users and leases that each lacks, as one text. A member without a leader cannot list them. */
+/** The users and leases that each lacks. A member without a leader cannot list them. */
 async function lackedBy(own: FoundMember, others: readonly FoundMember[], authEnabled: boolean) {
   const asked = [own, ...others].filter(({ status }) => status.leader !== undefined);
   if (asked.length < 2 || !asked.includes(own)) return [];
@@ -137,7 +140,7 @@ async function lackedBy(own: FoundMember, others: readonly FoundMember[], authEn
         : [...entries, ...(hasAuth ? ['authentication'] : [])];
     },
   );
-  return [own, ...others].map((member) => lacking[asked.indexOf(member)]?.join());
+  return [own, ...others].map((member) => lacking[asked.indexOf(member)]);
 }
 
 /** A later linearizable read never has a lower revision, unless the data differs. Undefined without an answer. */
@@ -178,13 +181,13 @@ function differs(
   name: string,
   different: readonly string[],
   isOutvoted: boolean,
-  revision: number,
+  where: string,
 ): DrillError {
   const remedy = isOutvoted
     ? `Take the backup from another member, and replace ${name}.`
     : 'Nothing tells which is right: save a snapshot of each with `etcdctl snapshot save`, keep the backups that you have, and start the members that are missing.';
   return new DrillError(
-    `The data of ${name} differs from that of ${listed(different)} at revision ${revision}. ${remedy}`,
+    `The data of ${name} differs from that of ${listed(different)} ${where}. ${remedy}`,
     exitCode.violated,
   );
 }

@@ -140,7 +140,9 @@ test('rejects a backup without the authentication that most members have', async
   const users = [['root'], ['root'], ['root']];
   const having = (...auth: boolean[]) => compared([7, 7, 7], [], [], { users, auth });
   expect(await having()).toEqual({ same: ['m2', 'm3'], different: [], notCompared: [] });
-  await expect(having(false, true, true)).rejects.toThrow(/differs .* replace m1\.$/);
+  await expect(having(false, true, true)).rejects.toThrow(
+    /differs .*: it lacks authentication\. .* replace m1\.$/,
+  );
 });
 
 test.each([
