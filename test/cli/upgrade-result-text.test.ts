@@ -44,6 +44,14 @@ const on35 = (change: Partial<ClusterState>) => ({ ...facts('3.5.0'), ...change 
 const unhashed = (each: Partial<MemberState>) => facts('3.5.0', { hash: undefined, ...each });
 const onlyFromLeader = (others: Partial<MemberState>) =>
   on35({ members: facts('3.5.0', others).members.with(0, member('m1', '3.5.0')) });
+const renewed = { ...peer, isSigned: true, beginsAt: '2026-06-01T00:00:00Z' };
+const startedIn = (month: string): ClusterState => ({
+  ...facts('3.5.0', { startedAtMs: Date.parse(month) }),
+  certificates: [
+    renewed,
+    { ...renewed, whose: 'the peer certificate of m2', beginsAt: '2020-01-01' },
+  ],
+});
 /** As with `--listen-client-http-urls`. */
 const withoutHttp = { quotaBytes: undefined, reaches: undefined, commandLine: undefined };
 
@@ -59,22 +67,47 @@ test.each<[string, ClusterState]>([
     'when the authority',
     on35({ certificates: [{ ...peer, whose: 'the certificate of m1' }, peer] }),
   ],
+  [
+    'trust a renewed root',
+    on35({
+      certificates: [
+        { whose: 'the certificate of a root authority', endsAt: '2026-01-01', isCopy: true },
+      ],
+    }),
+  ],
+  ['accept the renewed peer certificates of m1:', startedIn('2026-05')],
+  ['`--peer-crl-file` of m1', facts('3.5.0', { commandLine: ['--peer-crl-file=a'] })],
   ['what has changed in etcd 3.6.99', facts('3.6.0', { version: '3.6.99' })],
   [
     'whether m1 has ever started with its peer certificate',
     on35({ certificates: [{ ...peer, isSigned: true, isForServersOnly: true }] }),
   ],
-])('the verdict is unknown without a fact that can block: %s', (what, state) => {
+])('the verdict is unknown until a fact that can block is confirmed: %s', (what, state) => {
   const [verdict, ...rest] = resultText(state, '3.6.17', []).split('\n');
   expect(verdict).toMatch(/^Unknown whether it is safe to change to 3\.6\.17: /);
   expect(rest.filter((line) => line.startsWith('Not checked: ')).join()).toContain(what);
   expect(resultCode(state, '3.6.17', [])).toBe(2);
+  expect(resultCode(state, '3.6.17', [], ['another'])).toBe(2);
+
+  const names = Array.from(rest.join().matchAll(/`--checked (\S+)`/g), ([, name = '']) => name);
+  const confirmed = resultText(state, '3.6.17', [], names);
+  expect(confirmed).toMatch(/^Safe to change to 3\.6\.17, as far as checked and confirmed: /);
+  expect(confirmed).toContain(`Confirmed with \`--checked ${names[0]}\`, not checked by drill: `);
+  expect(resultCode(state, '3.6.17', [], names)).toBe(0);
+});
+
+test('a confirmation covers neither another doubt about certificates, nor a refusal', () => {
+  const state = startedIn('2026-05');
+  expect(resultCode(state, '3.6.17', [], ['certificate-ports', 'certificates'])).toBe(2);
+  const refusal = { rule: 'space', why: 'it is full', first: 'Free space.' };
+  expect(resultCode(state, '3.6.17', [refusal], ['space', 'renewed-certificates'])).toBe(1);
 });
 
 test.each<[string, ClusterState]>([
   ['the variables and configuration files', facts('3.5.0')],
   ['whether a variable or file sets `force-new-cluster`', facts('3.5.0')],
   ['when the authority', on35({ certificates: [peer] })],
+  ['of m1 and m2 were replaced since their start', startedIn('2026-07')],
   ['the flags of m1, m2 and m3', facts('3.5.0', withoutHttp)],
   ['no metrics: `--on` with hosts or containers reads it', facts('3.5.0', withoutHttp)],
   ['no metrics: check `etcd_network_active_peers`', facts('3.5.0', withoutHttp)],
@@ -177,9 +210,11 @@ test.each([
   ['3.7.0', '3.7.9', '3.7.4'],
   ['3.5.0', '3.5.99', '3.5.36'],
 ])('does not call the change from %s to the unknown %s safe', (cluster, to, newest) => {
-  expect(resultText(facts(cluster), to, [])).toContain(
-    `Unknown whether it is safe to change to ${to}: every member is healthy, and the cluster version is ${cluster}, but the newest release that this version of drill knows is ${newest}.`,
-  );
+  const text = resultText(facts(cluster), to, []);
+  expect(text).toMatch(/^Unknown whether it is safe/);
+  expect(text).toContain(`the newest release that this version of drill knows is ${newest}.`);
+  expect(resultCode(facts(cluster), to, [])).toBe(2);
+  expect(resultCode(facts(cluster), to, [], [`etcd-${to}`])).toBe(0);
 });
 
 test('names the flag that members of 3.4 need to join newer ones', () => {

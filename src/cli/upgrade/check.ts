@@ -35,6 +35,7 @@ const flags = {
     'Confirm that all members wrote a snapshot under etcd 3.6 or later',
   ),
   'v2store-checked': flag.switch('Confirm that you took care of data of the v2 API'),
+  checked: flag.list('NAME', 'Confirm that you checked what drill could not; it prints NAME'),
   ...accessFlags,
 } as const satisfies FlagTable;
 
@@ -51,7 +52,7 @@ export default command({
   exitCodes: {
     0: 'Safe, as far as checked',
     1: 'Blocked',
-    2: 'Unknown: drill does not know the release, or could not check something',
+    2: 'Unknown: drill could not check something, and `--checked` does not name it',
     3: 'The check could not run',
   },
   run: async (read) => {
@@ -71,8 +72,9 @@ export default command({
     for (const finding of preflightWarnings(state, given.to))
       warnings.write(`drill: Warning: ${visible(findingText(finding, state.members))}\n`);
     const refusals = preflight(state, given.to);
-    say(resultText(state, given.to, refusals));
-    return resultCode(state, given.to, refusals);
+    const checked = given.checked.flatMap((names) => names.split(','));
+    say(resultText(state, given.to, refusals, checked));
+    return resultCode(state, given.to, refusals, checked);
   },
 });
 

@@ -9,21 +9,33 @@ import { listed } from '../../lib/listed.ts';
 import type { Refusal } from '../../etcd/upgrade/rule.ts';
 import { asRoot } from '../diagnose/as-root.ts';
 import { ignoredVariables } from '../../etcd/upgrade/rules/removed-flags.ts';
-import { uncheckedFacts } from '../../etcd/upgrade/unchecked.ts';
+import { type Unchecked, uncheckedFacts } from '../../etcd/upgrade/unchecked.ts';
 
 /** What `drill upgrade check` prints: reasons against the change, what was not checked, and known flaws. */
-export const resultText = (facts: ClusterState, to: string, refusals: readonly Refusal[]): string =>
+export const resultText = (
+  facts: ClusterState,
+  to: string,
+  refusals: readonly Refusal[],
+  checked: readonly string[] = [],
+): string =>
   [
-    verdict(facts, to, refusals),
+    refusals.length > 0 ? refusalText(to, refusals) : verdict(facts, to, checked),
     ...(facts.lacksRoot && refusals.some(({ first }) => first.includes('`etcdctl '))
       ? [asRoot(facts)]
       : []),
     ...interruption(facts),
     ...requiredFlag(facts, to),
     ...lostSettings(facts, to),
-    ...uncheckedFacts(facts, to).map(({ what }) => `Not checked: ${what}.`),
+    ...uncheckedFacts(facts, to).map((each) => uncheckedText(each, checked)),
     ...flaws(facts, to),
   ].join('\n');
+
+function uncheckedText({ name, what, isUsual }: Unchecked, checked: readonly string[]): string {
+  if (isUsual) return `Not checked: ${what}.`;
+  return checked.includes(name)
+    ? `Confirmed with \`--checked ${name}\`, not checked by drill: ${what}.`
+    : `Not checked: ${what}. If you checked this yourself, confirm with \`--checked ${name}\`.`;
+}
 
 /** Every member restarts once, and only three or more can spare one. */
 function interruption({ members }: ClusterState): string[] {
@@ -71,21 +83,22 @@ export function resultCode(
   facts: ClusterState,
   to: string,
   refusals: readonly Refusal[],
+  checked: readonly string[] = [],
 ): ExitCode {
   if (refusals.length > 0) return exitCode.violated;
-  const isKnown = isKnownRelease(to) && uncheckedFacts(facts, to).every(({ isUsual }) => isUsual);
+  const isKnown = uncheckedFacts(facts, to).every(
+    ({ name, isUsual }) => isUsual || checked.includes(name),
+  );
   return isKnown ? exitCode.held : exitCode.inconclusive;
 }
 
-function verdict(facts: ClusterState, to: string, refusals: readonly Refusal[]): string {
-  if (refusals.length > 0) return refusalText(to, refusals);
+function verdict(facts: ClusterState, to: string, checked: readonly string[]): string {
   const healthy = `every member is healthy, and the cluster version is ${facts.clusterVersion}`;
-  if (resultCode(facts, to, refusals) === exitCode.held)
-    return `Safe to change to ${to}${uncheckedFacts(facts, to).length > 0 ? ', as far as checked' : ''}: ${healthy}.`;
-  if (isKnownRelease(to))
+  if (resultCode(facts, to, [], checked) !== exitCode.held)
     return `Unknown whether it is safe to change to ${to}: ${healthy}, but drill could not check everything that can block the change.`;
-  const newest = minorVersions[minorOf(to)]?.newest ?? Object.values(minorVersions).at(-1)?.newest;
-  return `Unknown whether it is safe to change to ${to}: ${healthy}, but the newest release that this version of drill knows is ${newest}. Update drill, or read etcd's changelog and upgrade guide.`;
+  const unchecked = uncheckedFacts(facts, to);
+  const confirmed = unchecked.every(({ isUsual }) => isUsual) ? '' : ' and confirmed';
+  return `Safe to change to ${to}${unchecked.length > 0 ? `, as far as checked${confirmed}` : ''}: ${healthy}.`;
 }
 
 export const refusalText = (to: string, refusals: readonly Refusal[]): string =>

@@ -83,12 +83,15 @@ export async function readCertificates(
       .flatMap(({ path }) => path.slice(1).filter((each) => !isTrusted(each)))
       .map((each) => [
         each.fingerprint256,
-        [`the certificate of an intermediate ${ofAuthority}`, each] as const,
+        [
+          `the certificate of ${isRoot(each) ? 'a root' : 'an intermediate'} ${ofAuthority}`,
+          each,
+        ] as const,
       ]),
   );
   // Nobody verifies the signature of a root.
   const hasSha1 = (each: X509Certificate): boolean =>
-    /sha1/i.test(each.signatureAlgorithm ?? '') && !isTrusted(each) && !each.verify(each.publicKey);
+    /sha1/i.test(each.signatureAlgorithm ?? '') && !isTrusted(each) && !isRoot(each);
   const peers = ports.flatMap(({ whose, address }) => {
     const { chain = [] } = answers.get(whose) ?? {};
     const isPeer = whose.startsWith(peerCertificateOf(''));
@@ -110,18 +113,21 @@ export async function readCertificates(
       };
       if (isAutomatic(certificate) && !isTrusted(certificate))
         return { ...ending, isAutomatic: true };
+      const sent = [certificate, ...verified.filter((each) => !isTrusted(each) && !isRoot(each))];
+      const beginsAtMs = Math.max(...sent.map(({ validFromDate }) => validFromDate.getTime()));
       return {
         ...ending,
+        ...(!found && isRoot(certificate) && !isTrusted(certificate) && { isCopy: true }),
         ...(isTrusted(certificate) && { beginsAt: certificate.validFromDate.toISOString() }),
         ...(peer && trusted.length > 0 && { isSigned }),
         ...(whose === clientCertificate && !isSigned && { isSigned: false }),
         ...(peer && flaw && { chainFlaw: flaw }),
         ...(peer && {
           commonName: commonNameOf(certificate),
-          beginsAt: certificate.validFromDate.toISOString(),
+          beginsAt: new Date(beginsAtMs).toISOString(),
           issuers: answers.get(whose)?.chain.map(issuerOf),
         }),
-        ...(rotating.includes(whose) && { isInRotation: true }),
+        ...(peer && rotating && { isInRotation: rotating.includes(whose) }),
         ...(peer && namesOfOthers(certificate, peer)),
         ...((peer || whose === clientCertificate) && verified.some(hasSha1) && { hasSha1: true }),
         ...(peer && verified.some(isForServersOnly) && { isForServersOnly: true }),
@@ -131,16 +137,17 @@ export async function readCertificates(
   );
 }
 
-/** The peer certificates whose authority every member trusts, if they come from several. */
+/** The peer certificates whose authority every member trusts, if they come from several, and every member lists its authorities. */
 async function inRotation(
   peers: readonly { whose: string; address: string; chain: readonly X509Certificate[] }[],
-): Promise<string[]> {
+): Promise<string[] | undefined> {
   const tops = peers.flatMap(({ chain }) => chain.slice(-1).map(issuerOf));
   const count = new Set(tops.map(({ name, keyId }) => `${name} ${keyId}`)).size;
-  if (count < 2) return [];
+  if (count < 2) return undefined;
   const lists = await Promise.all(
     peers.map(({ address }) => readAuthorities(address, answersWithinMs)),
   );
+  if (lists.some((names) => names.length === 0)) return undefined;
   const leadsTo = (name: Buffer) => (peer: (typeof peers)[number]) =>
     peer.chain.some(({ raw }) => raw.includes(name));
   // Tools give all their authorities the same name, so a member must list as many as are in use.
@@ -179,7 +186,9 @@ const leadsElsewhere = (announced: string, { address }: EtcdTarget): boolean =>
 const isNegative = ({ serialNumber }: X509Certificate): boolean => serialNumber.startsWith('-');
 
 const isAutomatic = (certificate: X509Certificate): boolean =>
-  certificate.subject === 'O=etcd' && certificate.verify(certificate.publicKey);
+  certificate.subject === 'O=etcd' && isRoot(certificate);
+
+const isRoot = (certificate: X509Certificate): boolean => certificate.verify(certificate.publicKey);
 
 /** Go uses the last one. */
 const commonNameOf = (certificate: X509Certificate): string =>

@@ -210,7 +210,7 @@ export const clusterState = z.object({
       z.object({
         whose: z.string(),
         endsAt: z.string().optional(),
-        /** Of a peer port, and of an authority. */
+        /** Of a peer port, with its intermediate authorities, and of an authority. */
         beginsAt: z.string().optional(),
         /** Whether its port answers that it cannot load it. */
         isUnusable: z.boolean().optional(),
@@ -228,8 +228,10 @@ export const clusterState = z.object({
         isSigned: z.boolean().optional(),
         /** Of a peer port: why Go refuses the authorities that signed it. */
         chainFlaw: z.string().optional(),
-        /** Of a peer port: whether every member lists its authority, and that of another member, as trusted. */
+        /** Of a peer port: whether every member lists its authority, and that of another member, as trusted. Absent if one lists none. */
         isInRotation: z.boolean().optional(),
+        /** Of a root that comes with a chain, and is not in `--cacert`: members use the one in their own file. */
+        isCopy: z.boolean().optional(),
         /** Of a peer port, and of the client: whether it, or an intermediate authority, is signed with SHA-1. */
         hasSha1: z.boolean().optional(),
         hasNegativeSerial: z.boolean().optional(),

@@ -1,4 +1,4 @@
-import gt from 'semver/functions/gt.js';
+import gte from 'semver/functions/gte.js';
 import minorOf from 'semver/functions/minor.js';
 import { nameList } from '../../lib/listed.ts';
 import { hiddenLinks, hiddenQuota } from '../diagnosis/compare-members.ts';
@@ -9,10 +9,12 @@ import {
   hiddenAuthority,
   hiddenClientAuthority,
   hiddenClientFile,
-  hiddenSource,
+  peersIn,
+  uncheckedCertificates,
 } from '../diagnosis/rules/certificates.ts';
 import { untoldProgress, whyUnhashable } from '../diagnosis/rules/different-data.ts';
 import type { ClusterState } from '../diagnosis/state.ts';
+import { minorVersions } from '../releases/minor-versions.ts';
 import { isKnownRelease } from '../releases/releases.ts';
 import { general } from './preflight.ts';
 import { gaining } from './rules/refused-certificates.ts';
@@ -20,8 +22,10 @@ import { flagsUnknownTo } from './rules/removed-flags.ts';
 
 /** A fact that can block a version change, and that was not read. */
 export interface Unchecked {
+  /** For `--checked`. Scripts contain it, so it never changes. */
+  readonly name: string;
   readonly what: string;
-  /** Whether it is out of reach in healthy clusters, too. Any other one leaves the verdict unknown. */
+  /** Whether it is out of reach in healthy clusters, too. Any other one leaves the verdict unknown until it is confirmed. */
   readonly isUsual: boolean;
 }
 
@@ -31,30 +35,42 @@ const usual = [
   hiddenClientFile,
   hiddenLinks,
   hiddenQuota,
-  hiddenSource,
   untoldProgress,
 ];
 
 export const uncheckedFacts = (state: ClusterState, to: string): Unchecked[] => [
-  ...newerReleases(state, to),
+  ...unknownReleases(state, to),
   ...flags(state, to),
   ...downgrade(state, to),
   ...revocationLists(state, to),
   ...unusedAuthorities(state, to),
-  ...diagnose(state, general).unseen.map(({ rule, what }): Unchecked => {
-    if (rule === 'own-cluster') return force(state);
-    if (rule === 'different-data' && haveRevisions(state))
-      return { what, isUsual: whyUnhashable(state) !== undefined };
-    if (rule === 'peer-address' && hidesHeartbeats(state))
-      return { what: `${what}, while members run different minor versions`, isUsual: true };
-    return { what, isUsual: what.split('; ').every((part) => usual.includes(part)) };
+  ...diagnose(state, general).unseen.flatMap(({ rule: name, what }): Unchecked | Unchecked[] => {
+    if (name === 'own-cluster') return force(state);
+    if (name === 'certificates' && state.certificates)
+      return uncheckedCertificates(state).map((each) => ({
+        ...each,
+        isUsual: usual.includes(each.what),
+      }));
+    if (name === 'different-data' && haveRevisions(state))
+      return { name, what, isUsual: whyUnhashable(state) !== undefined };
+    if (name === 'peer-address' && hidesHeartbeats(state))
+      return { name, what: `${what}, while members run different minor versions`, isUsual: true };
+    return { name, what, isUsual: usual.includes(what) };
   }),
+  ...replacedFiles(state),
 ];
+
+/** Tools backdate certificates, so their dates do not show every renewal. */
+function replacedFiles(state: ClusterState): Unchecked[] {
+  const old = peersIn(state).filter(({ own, isRenewed }) => own.beginsAt && !isRenewed);
+  const what = `whether the peer certificates or trusted authorities of ${nameList(old)} were replaced since their start: only a restart shows that new ones work`;
+  return old.length > 0 ? [{ name: 'certificate-files', what, isUsual: true }] : [];
+}
 
 function force({ members }: ClusterState): Unchecked {
   const hasFlags = members.every((member) => member.flags ?? member.commandLine);
   const what = `whether a ${hasFlags ? '' : 'flag, '}variable or file sets \`force-new-cluster\`, with which a member forms a separate cluster when it restarts. \`--on\` checks this`;
-  return { what, isUsual: true };
+  return { name: 'own-cluster', what, isUsual: true };
 }
 
 const haveRevisions = ({ members }: ClusterState): boolean =>
@@ -66,14 +82,19 @@ const hidesHeartbeats = ({ members }: ClusterState): boolean =>
     ({ state }) => state === 'connected',
   );
 
-/** A release that drill does not know may have flags and data that an older one refuses. */
-const newerReleases = ({ members }: ClusterState, to: string): Unchecked[] =>
-  [...new Set(members.map(({ version }) => version))]
-    .filter((version) => version !== '' && gt(version, to) && !isKnownRelease(version))
-    .map((version) => ({
-      what: `what has changed in etcd ${version}, which this version of drill does not know`,
-      isUsual: false,
-    }));
+/** `to`, and newer releases of members: these may have flags and data that `to` refuses. */
+const unknownReleases = ({ members }: ClusterState, to: string): Unchecked[] =>
+  [...new Set([to, ...members.map(({ version }) => version)])]
+    .filter((version) => version !== '' && gte(version, to) && !isKnownRelease(version))
+    .map((version) => {
+      const { newest } =
+        minorVersions[minorOf(version)] ?? Object.values(minorVersions).at(-1) ?? {};
+      return {
+        name: `etcd-${version}`,
+        what: `what has changed in etcd ${version}: the newest release that this version of drill knows is ${newest}. Update drill, or read etcd's changelog and upgrade guide`,
+        isUsual: false,
+      };
+    });
 
 /** etcd reports at most its command line. The rest can be checked only if the machines of the members are known. */
 function flags({ members }: ClusterState, to: string): Unchecked[] {
@@ -90,6 +111,7 @@ function flags({ members }: ClusterState, to: string): Unchecked[] {
   const except = named.includes('=') ? ', but not those with a value' : '';
   return [
     {
+      name: 'flags',
       what: `the ${what}, which etcd does not report. ${to} does not start with ${isUpgrade ? '' : 'later flags such as '}${named}, and ignores them as \`ETCD_…\` variables${except}. \`--on\` checks this`,
       isUsual: true,
     },
@@ -100,6 +122,7 @@ const downgrade = ({ isDowngradeUnknown, lacksRoot }: ClusterState, to: string):
   isDowngradeUnknown && minorOf(to) > 4
     ? [
         {
+          name: 'downgrade',
           what: `whether a downgrade to 3.4 is still enabled, with which no member of 3.5 starts again${lacksRoot ? '. That needs the role root' : ''}`,
           isUsual: false,
         },
@@ -111,7 +134,7 @@ function revocationLists(state: ClusterState, to: string): Unchecked[] {
     ['client-crl-file', 'peer-crl-file'].some((name) => settingOf(member, name)),
   );
   const what = `the format of the files in \`--client-crl-file\` and \`--peer-crl-file\` of ${nameList(reading)}. ${to} refuses every connection unless they are DER, and of version 2: check that \`openssl crl -inform DER -in FILE -noout -text\` shows \`Version 2\`, and that the file does not begin with \`-----BEGIN\``;
-  return reading.length > 0 ? [{ what, isUsual: false }] : [];
+  return reading.length > 0 ? [{ name: 'revocation-lists', what, isUsual: false }] : [];
 }
 
 /** etcd parses its whole file, which may be another one than `--cacert`. */
@@ -120,5 +143,5 @@ function unusedAuthorities(state: ClusterState, to: string): Unchecked[] {
     state.certificates?.some(({ hasNegativeSerialInFile }) => hasNegativeSerialInFile) &&
     gaining(state, to, 'refusal of negative serial numbers').length > 0;
   const what = `whether members have the unused certificate in \`--cacert\` that has a negative serial number. ${to} does not start with it: remove it from their files, and from \`--cacert\``;
-  return isRefused ? [{ what, isUsual: false }] : [];
+  return isRefused ? [{ name: 'negative-serials', what, isUsual: false }] : [];
 }

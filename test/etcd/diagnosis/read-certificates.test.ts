@@ -236,8 +236,9 @@ test.each([
 
 test.each([
   ['both authorities', ['old', 'new'], true],
-  ['only the old one', ['old'], undefined],
-  ['the old one and an unused one', ['old', 'unused'], undefined],
+  ['only the old one', ['old'], false],
+  ['the old one and an unused one', ['old', 'unused'], false],
+  ['none that it lists', [], undefined],
 ] as const)('a rotation in which m1 trusts %s', async (_, trusted, isInRotation) => {
   const authorities = {
     old: await createAuthority('old'),
@@ -312,4 +313,38 @@ test.each([
   expect(
     chainFlaw + (isForServersOnly ? 'servers' : '') + (isForClientsOnly ? 'clients' : ''),
   ).toMatch(flaw);
+});
+
+test('a root in a chain is only a copy of the one that members trust', async () => {
+  const root = await createAuthority('root');
+  const own = await root.issue({ commonName: 'm1', hosts: ['127.0.0.1'] });
+  const cert = Buffer.concat([
+    own.cert,
+    Buffer.from('\n'),
+    await renewedUntil(root, new Date(1000)),
+  ]);
+  await using server = createServer({ ...own, cert });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const peerUrls = [`https://127.0.0.1:${(server.address() as AddressInfo).port}`];
+  const peer = { id: '1', name: 'm1', peerUrls, clientUrls: [], isLearner: false };
+  const [, copy] = await readCertificates([], [peer]);
+  expect(copy).toMatchObject({ whose: 'the certificate of a root authority', isCopy: true });
+});
+
+test('a peer certificate is valid only once its intermediate authority is', async () => {
+  const beginsAt = new Date('2098-01-01');
+  const root = await createAuthority('root');
+  const own = await certificateByIntermediate(
+    root,
+    new Date('2099-01-01'),
+    undefined,
+    undefined,
+    beginsAt,
+  );
+  await using server = createServer({ ...own, cert: Buffer.concat([own.cert, own.intermediate]) });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const peerUrls = [`https://127.0.0.1:${(server.address() as AddressInfo).port}`];
+  const peer = { id: '1', name: 'm1', peerUrls, clientUrls: [], isLearner: false };
+  const [found] = await readCertificates([], [peer]);
+  expect(found?.beginsAt).toBe(beginsAt.toISOString());
 });

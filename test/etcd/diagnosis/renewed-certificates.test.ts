@@ -72,11 +72,10 @@ test('says what no port shows', () => {
     ['new signed ca:1', 'new signed ca:1'],
     ['signed ca:1', 'new signed ca:1'],
   ];
-  expect(diagnosed(one).unseen).toContain('the address from which their members connect');
+  expect(diagnosed(one).unseen).toContain('accept the renewed peer certificates of m2:');
   expect(diagnosed(['signed ca:1', 'signed ca:1']).unseen).toBe('');
   expect(diagnosed(one, [], 3000).unseen).toContain('the authority that m1 and m2 trust expires');
   expect(diagnosed(all).unseen).toContain('accept the renewed peer certificates of m1 and m2');
-  expect(diagnosed(one, ['--peer-cert-allowed-cn']).unseen).toContain('certificates of m2:');
   expect(diagnosed(one, ['--peer-client-cert-file']).unseen).toContain('which no port shows');
 });
 

@@ -1219,7 +1219,7 @@ test.each([
   ['etcd cannot load', { isUnusable: true, endsAt: undefined }, {}, 1],
   ['is for servers only', { isForServersOnly: true }, {}, 1],
   ['is for clients only', { isForClientsOnly: true }, {}, 1],
-  ['another authority signed', { isSigned: false }, {}, 1],
+  ['another authority signed', { isSigned: false, isInRotation: false }, {}, 1],
   ['is right', { isSigned: true }, {}, 0],
   [
     'its member started with',

@@ -17,10 +17,10 @@ export const certificates: Rule = (state) => {
   if (all.every(({ endsAt }) => !endsAt) && certificatesInUse(state).length === 0)
     return { passed: 'no certificate is used' };
   const left = all
-    .flatMap(({ whose, endsAt, isAutomatic }) =>
+    .flatMap(({ endsAt, ...each }) =>
       endsAt === undefined
         ? []
-        : { whose, endsAt, isAutomatic, leftMs: Date.parse(endsAt) - Date.parse(takenAt) },
+        : { ...each, endsAt, leftMs: Date.parse(endsAt) - Date.parse(takenAt) },
     )
     .toSorted((a, b) => a.leftMs - b.leftMs);
   const soon = left.filter(({ leftMs }) => leftMs <= soonMs);
@@ -31,7 +31,7 @@ export const certificates: Rule = (state) => {
   return judged(
     [
       ...wrong,
-      ...soon.map(({ whose, endsAt, isAutomatic, leftMs }): Problem => {
+      ...soon.map(({ whose, endsAt, isAutomatic, isCopy, leftMs }): Problem => {
         const days = Math.floor(leftMs / dayMs);
         const when =
           leftMs < 0
@@ -40,58 +40,64 @@ export const certificates: Rule = (state) => {
               ? 'expires within a day'
               : `expires in ${days} days`;
         return {
-          severity: days < 1 && !isAutomatic ? 'failure' : 'warning',
-          why: `${whose} ${when} (${endsAt.slice(0, 10)})`,
+          severity: days < 1 && !isAutomatic && !isCopy ? 'failure' : 'warning',
+          why: `${whose} ${when} (${endsAt.slice(0, 10)})${isCopy ? ', unless members trust a renewed one: drill saw only a copy in a chain' : ''}`,
           remedy: isAutomatic ? removeFixtures : remedyFor(whose, prefixes),
         };
       }),
     ],
     `the first certificate expires on ${left[0]?.endsAt.slice(0, 10)}`,
-    unseenOf(state).join('; '),
+    uncheckedCertificates(state)
+      .map(({ what }) => what)
+      .join('; '),
   );
 };
 
-/** What ports do not show. Peer ports are often closed to everybody else. */
-function unseenOf(state: ClusterState): string[] {
+/**
+ * What ports do not show, each with its name for `upgrade check --checked`. Open connections outlive a renewal, so a healthy
+ * member proves only the certificate with which it started.
+ */
+export function uncheckedCertificates(state: ClusterState): { name: string; what: string }[] {
+  // Peer ports are often closed to everybody else.
   const unread = certificatesInUse(state).flatMap(({ whose, endsAt, isUnusable }) =>
     endsAt === undefined && !isUnusable ? whose : [],
   );
   const peers = peersIn(state);
-  const untried = peers.filter(
-    ({ own, isRenewed, has }) =>
-      isRenewed &&
-      (has(allowedNames) || !peers.some((each) => !each.isRenewed && leadsTo(own, each.own))),
-  );
+  const renewed = peers.filter(({ isRenewed }) => isRenewed);
   const takesCacert = certificatesInUse(state).some(
     ({ whose }) => !whose.startsWith(peerCertificateOf('')),
   );
   const client = state.certificates?.find(({ whose }) => whose === clientCertificate);
   const outdated = peers.filter(({ hasOldAuthority }) => hasOldAuthority);
-  return [
-    ...(unread.length > 0 ? [`${listed(unread)}: run this where their ports can be reached`] : []),
-    ...(lacksAuthority(state) ? [takesCacert ? addAuthority : hiddenAuthority] : []),
-    ...(client?.isSigned === false && verifiesClients(state) ? [hiddenClientAuthority] : []),
-    ...(outdated.length > 0
-      ? [
-          `when the authority that ${nameList(outdated)} trust${outdated.length === 1 ? 's' : ''} expires: the one in \`--cacert\` is newer, and members read it only when they start`,
-        ]
-      : []),
-    ...(untried.length > 0
-      ? [
-          `whether members accept the renewed peer certificates of ${nameList(untried)}: restart one member alone to see that it joins again`,
-        ]
-      : peers.some(({ isRenewed }) => isRenewed)
-        ? [hiddenSource]
-        : []),
-    // A certificate may be installed long after it became valid.
-    ...peers.flatMap((peer) => {
-      const doubt = !peer.isRenewed && doubtAbout(peer, peers);
-      return doubt
-        ? `whether ${peer.name} has ever started with its peer certificate, which ${doubt.flaw}: restart it alone to see that it joins again`
-        : [];
-    }),
-    ...(peers.some(({ has }) => has(clientFile)) ? [hiddenClientFile] : []),
-  ];
+  // A certificate may be installed long after it became valid.
+  const doubts = peers.flatMap((peer) => {
+    const doubt = doubtAbout(peer, peers);
+    return doubt && !(peer.isRenewed && doubt.isSure)
+      ? `whether ${peer.name} has ever started with its peer certificate, which ${doubt.flaw}: restart it alone to see that it joins again`
+      : [];
+  });
+  const hasOldCopy = state.certificates?.some(
+    ({ isCopy, endsAt = '' }) =>
+      isCopy && Date.parse(endsAt) < Date.parse(state.takenAt ?? '') + dayMs,
+  );
+  return Object.entries({
+    'certificate-ports':
+      unread.length > 0 && `${listed(unread)}: run this where their ports can be reached`,
+    'peer-authority': lacksAuthority(state) && (takesCacert ? addAuthority : hiddenAuthority),
+    'expired-authority':
+      hasOldCopy &&
+      'whether members trust a renewed root authority: its copy in a chain has expired, or does within a day',
+    'client-authority':
+      client?.isSigned === false && verifiesClients(state) && hiddenClientAuthority,
+    'renewed-authority':
+      outdated.length > 0 &&
+      `when the authority that ${nameList(outdated)} trust${outdated.length === 1 ? 's' : ''} expires: the one in \`--cacert\` is newer, and members read it only when they start`,
+    'renewed-certificates':
+      renewed.length > 0 &&
+      `whether members accept the renewed peer certificates of ${nameList(renewed)}: only a restart shows that. Restart one at a time, and see that it joins again`,
+    'doubtful-certificates': doubts.join('; '),
+    'peer-client-certificates': peers.some(({ has }) => has(clientFile)) && hiddenClientFile,
+  }).flatMap(([name, what]) => (what ? { name, what } : []));
 }
 
 const addAuthority =
@@ -101,8 +107,6 @@ export const hiddenAuthority =
   'when the authority of the peer certificates expires, which no port shows';
 export const hiddenClientAuthority =
   'when the authority of the client certificate expires: add it to the file in `--cacert`';
-export const hiddenSource =
-  'whether renewed peer certificates have the address from which their members connect, if it is not the announced one';
 export const hiddenClientFile =
   'the certificates in `--peer-client-cert-file`, which no port shows';
 
@@ -135,7 +139,7 @@ const unusable = ({ whose }: Certificate): Problem => ({
 });
 
 /** Members with their peer certificates. A healthy one that started with its certificate shows that it works. */
-const peersIn = ({ members, certificates: all = [] }: ClusterState) =>
+export const peersIn = ({ members, certificates: all = [] }: ClusterState) =>
   members.flatMap((member) => {
     const { name, unhealthy, startedAtMs = Infinity, flags = [], commandLine = [] } = member;
     const own = all.find(({ whose }) => whose === peerCertificateOf(name));
@@ -159,12 +163,13 @@ function leadsTo({ issuers }: Certificate, other: Certificate): boolean | undefi
   );
 }
 
-/** What members refuse unless they were set up for it, which only a start with this certificate shows. */
-function doubtAbout({ name, own, isRenewed, has }: Peer, peers: readonly Peer[]) {
+/** What members refuse unless they were set up for it. `isSure` if drill has read that they were not. */
+function doubtAbout({ name, own, isRenewed, has, settings }: Peer, peers: readonly Peer[]) {
   const tryIt = `restart ${name} alone to see that it joins again`;
   if (own.isForServersOnly && !has(clientFile))
     return {
       flaw: 'is for servers only',
+      isSure: settings !== undefined,
       remedy: `${forBoth}. If members need no client certificate, ${tryIt}`,
     };
   const working = peers.filter((each) => !each.isRenewed && each.own !== own);
@@ -172,17 +177,20 @@ function doubtAbout({ name, own, isRenewed, has }: Peer, peers: readonly Peer[])
   if (own.hasSha1 && peers.some(refusesSha1) && !working.some((each) => each.own.hasSha1))
     return {
       flaw: 'relies on a SHA-1 signature',
+      isSure: true,
       remedy: 'Issue one with SHA-256 before any member restarts',
     };
   // Members may trust an intermediate authority that `--cacert` lacks.
   if (own.chainFlaw && !working.some((each) => each.own.chainFlaw === own.chainFlaw))
     return {
       flaw: own.chainFlaw,
+      isSure: true,
       remedy: 'Issue one with a chain that `openssl verify` accepts before any member restarts',
     };
   if (!has(clientFile) && peers.some((each) => each.own !== own && refusesName(each, own)))
     return {
       flaw: `has the common name \`${own.commonName}\`, which is not in \`--peer-cert-allowed-cn\``,
+      isSure: true,
       remedy: 'Issue one with an allowed name before any member restarts',
     };
   if (own.isInRotation) return undefined;
@@ -194,6 +202,7 @@ function doubtAbout({ name, own, isRenewed, has }: Peer, peers: readonly Peer[])
   return isAlone
     ? {
         flaw: 'has another authority than that of other members, or lacks an intermediate one',
+        isSure: own.isInRotation === false,
         remedy: `Issue one from their authority, with its whole chain, before any member restarts. If they have trusted both since their start, ${tryIt}`,
       }
     : undefined;
@@ -210,10 +219,10 @@ function wronglyRenewed(state: ClusterState): Problem[] {
   const peers = peersIn(state);
   return peers.flatMap((peer) => {
     const { name, own, isRenewed } = peer;
-    const refused = (flaw: string, remedy: string): Problem => ({
-      severity: 'failure',
+    const refused = (flaw: string, remedy: string, isSure = true): Problem => ({
+      severity: isSure ? 'failure' : 'warning',
       member: name,
-      why: `${own.whose} ${flaw}: other members refuse it when they connect again`,
+      why: `${own.whose} ${flaw}: other members ${isSure ? '' : 'may '}refuse it when they connect again`,
       remedy,
     });
     if (own.onlyFor !== undefined)
@@ -225,7 +234,9 @@ function wronglyRenewed(state: ClusterState): Problem[] {
     if (Date.parse(own.beginsAt ?? '') > Date.parse(state.takenAt ?? '') + clocksDifferMs)
       return refused(`is valid only from ${own.beginsAt}`, 'Restart no member before then');
     const doubt = isRenewed && doubtAbout(peer, peers);
-    return doubt ? refused(`was renewed while ${name} ran, and ${doubt.flaw}`, doubt.remedy) : [];
+    return doubt
+      ? refused(`was renewed while ${name} ran, and ${doubt.flaw}`, doubt.remedy, doubt.isSure)
+      : [];
   });
 }
 
@@ -233,7 +244,6 @@ const clocksDifferMs = 60_000;
 const forBoth =
   'Issue one for `serverAuth` and `clientAuth`, from an authority that allows both, before any member restarts';
 const clientFile = /peer.client.cert.file/i;
-const allowedNames = /peer.cert.allowed/i;
 
 const removeFixtures =
   'etcd made it itself, and members do not verify it. For a new one, remove `fixtures` from the data directory of that member, and restart it';

@@ -1,3 +1,4 @@
+import { listedAs } from '../../diagnosis/commands.ts';
 import { settingOf } from '../../diagnosis/retention.ts';
 import { hasBrackets } from '../../endpoint.ts';
 import type { Rule } from '../rule.ts';
@@ -6,7 +7,7 @@ import { gaining } from './refused-certificates.ts';
 /** Templates for dual stack put every host in brackets. */
 export const bracketedAddresses: Rule = (state, to) =>
   gaining(state, to, 'refusal of brackets without IPv6').flatMap((member) => {
-    const info = state.listed?.find(({ name }) => name === member.name);
+    const info = listedAs(state, member.name);
     if (!info?.hasBrackets && !hasBrackets(settingOf(member, 'listen-client-urls') ?? ''))
       return [];
     return {
