@@ -30,11 +30,14 @@ export function keptRevisions({ members }: ClusterState): number | undefined {
   return count > 0 ? count : undefined;
 }
 
-/** Whether the retention may be in a variable or a file, which etcd does not report. */
+/** Whether the retention may be in a variable or a file, which etcd does not report, or the mode that gives a number its unit. */
 export const mayHideRetention = (state: ClusterState): boolean =>
-  compactors(state).some(
-    (member) => !member.settings && settingOf(member, 'auto-compaction-retention') === undefined,
-  );
+  compactors(state).some((member) => {
+    const retention = settingOf(member, 'auto-compaction-retention');
+    const lacksUnit =
+      /^[1-9]\d*$/.test(retention ?? '') && !settingOf(member, 'auto-compaction-mode');
+    return !member.settings && (retention === undefined || lacksUnit);
+  });
 
 /** Only the leader compacts. If nothing is known about its flags, those of the other members stand in. */
 function compactors({ members }: ClusterState): readonly MemberState[] {

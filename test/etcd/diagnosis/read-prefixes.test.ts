@@ -44,6 +44,6 @@ test('does not call a prefix the largest if it has not told all of them apart', 
   expect(mostBelow({ members, prefixes })).toBe('');
   for (const prefix of resources.slice(9)) sizes.delete(prefix);
   expect(mostBelow({ members, prefixes: (await read()) ?? [] })).toBe(
-    ', probably most of it below /registry/secrets/',
+    ' (a sample of keys suggests that most of it is below /registry/secrets/)',
   );
 });

@@ -476,20 +476,19 @@ test('a member that never started is named by its address', () => {
   ]);
 });
 
-test('no compaction is advised if the newest values alone fill the quota', () => {
+test('an estimate of the newest values is called one, and does not withhold the compaction', () => {
   const full = {
     ...healthy,
     ...all({ dbSizeBytes: 9900, inUseBytes: 9800 }),
     prefixes: [{ prefix: 'app/', keys: 9, bytes: 9500 }],
   };
-  const why = expect.stringContaining('so a compaction frees little. Delete keys') as string;
-  const [space] = diagnose(full, ['space']).findings;
-  expect(space).toMatchObject({ remedy: why });
-  expect(space).not.toHaveProperty('commands');
+  const advice = {
+    remedy: expect.stringMatching(/^A sample of keys suggests .* If so, delete keys/) as string,
+    commands: expect.arrayContaining([expect.stringContaining('etcdctl compact')]) as string[],
+  };
+  expect(diagnose(full, ['space']).findings).toMatchObject([advice]);
   const alarms = [{ memberId: 'x', alarm: 'NOSPACE' }] as const;
-  expect(diagnose({ ...full, alarms }, ['active-alarm']).findings).toMatchObject([
-    { remedy: why, commands: ['etcdctl alarm disarm --endpoints 10.0.0.1:2379'] },
-  ]);
+  expect(diagnose({ ...full, alarms }, ['active-alarm']).findings).toMatchObject([advice]);
 });
 
 test.each([
@@ -500,7 +499,7 @@ test.each([
   const prefixes = [{ prefix: '/app/config/', keys: 9, bytes }];
   const full = { ...healthy, ...all({ dbSizeBytes: 9900, inUseBytes: 9800 }), prefixes };
   const [space] = diagnose(full, ['space']).findings;
-  expect(space?.why.includes('most of it below /app/config/')).toBe(isMost);
+  expect(space?.why.includes('most of it is below /app/config/')).toBe(isMost);
 });
 
 // github.com/etcd-io/etcd/issues/12219
@@ -699,12 +698,12 @@ const broken: readonly [string, Partial<ClusterState>, RegExp][] = [
   [
     'growth',
     { ...all({ ...growing, compactedAtMs: 0 }), revision: 9000 },
-    /m1 reaches its quota in about 23 hours.*-retention 1h/,
+    /m1 may reach its quota in about 23 hours.*-retention 1h/,
   ],
   [
     'growth',
     all({ quotaBytes: 2 ** 31, ...doing({ grownBytes: 80 * 2 ** 20 }), compactedAtMs: 0 }),
-    /m1 reaches its quota in about 17 minutes.*-mode periodic --auto-compaction-retention 6m/,
+    /m1 may reach its quota in about 17 minutes.*-mode periodic --auto-compaction-retention 6m/,
   ],
   [
     'compaction',
@@ -1124,7 +1123,7 @@ test('the largest prefix is not blamed for the growth', () => {
 });
 
 test.each([
-  [80, 1, 'failure'],
+  [80, 1, 'warning'],
   [80, 0.2, 'warning'],
   [2, 1, 'warning'],
   [80, 0, 'passed'],
@@ -1945,12 +1944,27 @@ test('two followers that each miss somebody miss each other', () => {
 
 test.each<[string, Partial<MemberState>, minutes: number, ClusterState['prefixes'], string[]]>([
   ['Kubernetes', {}, 3, [{ prefix: '/registry/pods/', keys: 1, bytes: 1 }], []],
-  ['Kubernetes', {}, 30, [{ prefix: '/registry/pods/', keys: 1, bytes: 1 }], ['failure']],
+  ['Kubernetes', {}, 30, [{ prefix: '/registry/pods/', keys: 1, bytes: 1 }], ['warning']],
   ['variables', { commandLine: [] }, 3, [], ['warning']],
-  ['variables', { commandLine: [] }, 90, [], ['failure']],
+  ['variables', { commandLine: [] }, 90, [], ['warning']],
   ['a file', { commandLine: ['--config-file'] }, 3, [], ['warning']],
   ['flags, and perhaps variables', { commandLine: ['--name'] }, 3, [], ['warning']],
-  ['flags, and perhaps variables', { commandLine: ['--name'] }, 90, [], ['failure']],
+  ['flags, and perhaps variables', { commandLine: ['--name'] }, 90, [], ['warning']],
+  [
+    'a number without its mode',
+    { commandLine: ['--auto-compaction-retention=1000'] },
+    3,
+    [],
+    ['warning'],
+  ],
+  ['settings without a retention', { settings: {} }, 3, [], ['failure']],
+  [
+    'compactions by a client',
+    { ...filling, settings: {}, compactedAtMs: Date.parse(startedAt), inUseBytes: 1.8 * 2 ** 30 },
+    3,
+    [],
+    ['warning'],
+  ],
   ['compaction off', { commandLine: ['--auto-compaction-retention=0'] }, 3, [], ['failure']],
 ])('a database is full in 5 hours, with %s %j after %i minutes', (...given) => {
   const [, changed, minutes, prefixes, severities] = given;
@@ -1966,7 +1980,7 @@ test.each<[string, Partial<MemberState>, minutes: number, ClusterState['prefixes
   expect(findings.map(({ severity }) => severity)).toEqual(severities);
 });
 
-test('a new database that is full in minutes fails, but a variable may turn on compaction', () => {
+test('a new database that is full in minutes is a risk, because a variable may turn on compaction', () => {
   const young = all({
     quotaBytes: 100 * 2 ** 20,
     compactedAtMs: 0,
@@ -1976,7 +1990,7 @@ test('a new database that is full in minutes fails, but a variable may turn on c
     ...doing({ grownBytes: 4.5 * 2 ** 20 }),
   });
   expect(diagnose({ ...healthy, ...young, revision: 900 }, ['growth']).findings).toMatchObject([
-    { severity: 'failure', why: expect.stringContaining('unless a variable') as string },
+    { severity: 'warning', why: expect.stringContaining('unless a variable') as string },
   ]);
 });
 
@@ -2061,4 +2075,61 @@ test('authentication does not protect the v2 API', () => {
     { why: expect.stringContaining('the v2 API of m2 answers without a login') as string },
   ]);
   expect(diagnose({ ...state, needsCertificate: true }, ['authentication']).findings).toEqual([]);
+});
+
+const unread = { settings: undefined, commandLine: [] };
+const renewal = (changed: object): Partial<ClusterState> => {
+  const valid = { beginsAt: takenAt, endsAt: '2099-01-01', isSigned: true };
+  return {
+    certificates: [
+      { whose: 'the peer certificate of m1', ...valid, beginsAt: startedAt },
+      { whose: 'the peer certificate of m2', ...valid, ...changed },
+    ],
+  };
+};
+const expiredRoot = { whose: 'the certificate of a root authority', endsAt: startedAt };
+test.each<[string, RuleName, Partial<ClusterState>, string]>([
+  [
+    'the authorities that members trust',
+    'certificates',
+    renewal({ isSigned: false }),
+    'may refuse',
+  ],
+  [
+    '`--peer-client-cert-file`',
+    'certificates',
+    { ...renewal({ isForServersOnly: true }), ...all(unread) },
+    'may refuse',
+  ],
+  [
+    'the root that members trust',
+    'certificates',
+    { certificates: [{ ...expiredRoot, isCopy: true }] },
+    'unless members trust',
+  ],
+  [
+    'the election timeout',
+    'slow-network',
+    { members: links({ m1: 2, m2: 2, m3: 150 }).members!.map((each) => ({ ...each, ...unread })) },
+    'm3 is slow',
+  ],
+  ['a periodic compaction', 'rewritten-keys', { compactTo: 'none', ...all(unread) }, 'would lose'],
+  [
+    'the retention',
+    'compaction',
+    all({ ...unread, compactedAtMs: 0, startedAtMs: longAgo }),
+    'unless a variable',
+  ],
+])('what depends on %s is only a risk if that was not read', (_, rule, change, why) => {
+  expect(diagnose({ ...healthy, ...change }, [rule]).findings).toMatchObject([
+    { severity: 'warning', why: expect.stringContaining(why) as string },
+  ]);
+});
+
+test('rewritten keys are a failure if etcd compacts periodically', () => {
+  const compacting = all({ settings: { 'auto-compaction-retention': '1h' } });
+  const { findings } = diagnose({ ...healthy, ...compacting, compactTo: 'none' }, [
+    'rewritten-keys',
+  ]);
+  expect(findings).toMatchObject([{ severity: 'failure' }]);
 });

@@ -1,7 +1,6 @@
 import { listed } from '../../../lib/listed.ts';
 import { sentenceCase } from '../../../report/format.ts';
 import { etcdctl, patiently, replacement } from '../commands.ts';
-import { howToRaiseQuota } from '../distribution.ts';
 import { freeSpace } from '../free-space.ts';
 import { howToCompact } from '../how-to-compact.ts';
 import { judged, type Problem, type Rule } from '../rule.ts';
@@ -9,8 +8,8 @@ import type { ClusterState } from '../state.ts';
 import {
   currentBytes,
   howToAlignQuotas,
+  littleToFree,
   mostBelow,
-  noneToFree,
   quotaOf,
   warnFrom,
 } from './space.ts';
@@ -76,19 +75,14 @@ function full(state: ClusterState): Problem {
       ({ compactedAtMs, compactedRevision = 0 }) => compactedAtMs === 0 && compactedRevision <= 0,
     );
   const { how, commands } = freeSpace(state, 'NOSPACE');
-  return current === undefined
-    ? {
-        ...problem,
-        remedy: isNeverCompacted
-          ? `Nothing was compacted. ${howToCompact(state)}, or it fills up again. First ${how}`
-          : sentenceCase(how),
-        commands,
-      }
-    : {
-        ...problem,
-        remedy: `${noneToFree(current)}. Or ${howToRaiseQuota(state)}. Then end the alarm`,
-        commands: [disarm],
-      };
+  const remedy = isNeverCompacted
+    ? `Nothing was compacted. ${howToCompact(state)}, or it fills up again. First ${how}`
+    : sentenceCase(how);
+  return {
+    ...problem,
+    remedy: current === undefined ? remedy : littleToFree(state, current, how),
+    commands,
+  };
 }
 
 /** The alarm itself names no member, or a follower, even if the leader has the wrong data. */

@@ -3,7 +3,7 @@ import { freeSpace } from '../free-space.ts';
 import { distributionOf } from '../distribution.ts';
 import { judged, type Rule } from '../rule.ts';
 import { howToCompact } from '../how-to-compact.ts';
-import { keptRevisions, retentionOf } from '../retention.ts';
+import { keptRevisions, mayHideRetention, retentionOf } from '../retention.ts';
 import type { ClusterState } from '../state.ts';
 
 const hourMs = 3_600_000;
@@ -36,7 +36,7 @@ export const compaction: Rule = (state) => {
       : [
           {
             severity: 'warning',
-            why: `nothing was compacted for ${hours} hours: etcd keeps every old revision of every key, and its database only grows`,
+            why: `nothing was compacted for ${hours} hours: ${since.compactedAtMs === 0 && mayHideRetention(state) ? 'unless a variable or a file sets a longer retention, ' : ''}etcd keeps every old revision of every key, and its database only grows`,
             remedy: `${howToCompact(state)}, and ${how}`,
             commands,
           },

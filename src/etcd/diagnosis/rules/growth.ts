@@ -5,9 +5,10 @@ import { freeSpace } from '../free-space.ts';
 import { judged, type Rule } from '../rule.ts';
 import { howToCompact } from '../how-to-compact.ts';
 import { firstRoom, nextCompaction } from '../next-compaction.ts';
-import { mayHideRetention, retentionOf } from '../retention.ts';
+import { keptRevisions, mayHideRetention, retentionOf } from '../retention.ts';
+import type { ClusterState } from '../state.ts';
 import { usualGrowth } from '../usual-growth.ts';
-import { compaction, lastCompaction } from './compaction.ts';
+import { compaction } from './compaction.ts';
 import { quotaOf } from './space.ts';
 
 const hourSeconds = 3600;
@@ -62,7 +63,6 @@ export const growth: Rule = (state) => {
       unseen: `whether etcd compacts within ${about(leftSeconds)}, before its database is full`,
     };
   const rate = `it grows by ${bytes(Math.max(0, Math.round(perSecond)))} per second`;
-  const reaches = `the database of ${member.name} reaches its quota in about ${about(leftSeconds)}: ${rate}`;
   const mayReach = `the database of ${member.name} may reach its quota in about ${about(leftSeconds)}: ${rate}`;
   // No compaction removes new keys. But clients may delete them later, and etcd does not report their share of the bytes.
   if (isCompacted && newKeys > 0 && leftSeconds < daySeconds) {
@@ -71,46 +71,30 @@ export const growth: Rule = (state) => {
       return {
         unseen: `whether clients go on adding keys, which may fill the database in about ${about(leftSeconds)}`,
       };
-    const isSure = isNear && isMost;
     return {
       problems: [
         {
-          severity: isSure ? 'failure' : 'warning',
+          severity: 'warning',
           member: member.name,
-          why: `${isSure ? reaches : mayReach}, and ${isMost ? 'most' : 'some'} writes add keys, which no compaction removes`,
+          why: `${mayReach}, and ${isMost ? 'most' : 'some'} writes add keys, which no compaction removes`,
           remedy: `Find the client that adds them, and delete keys you no longer need, or ${howToRaiseQuota(state)}`,
         },
       ],
     };
   }
-  // 3.4 does not tell when it compacted last.
-  const unless = isKept
-    ? `and compactions keep everything for ${about(retention)}`
-    : isRegular || (hasCompacted && 'unseen' in compactions)
-      ? 'unless it is compacted before'
-      : 'and nothing is compacted';
   const isSoon = leftSeconds <= soonSeconds && !isCompacted;
   if (isSoon && grownBytes < noiseBytes) return mayGoOn;
   if (isSoon && leftSeconds > hourSeconds && 'unseen' in compactions) return compactions;
-  // With the usual retention of an hour, etcd first compacts an hour after its start.
-  const isYoung = (lastCompaction(state)?.quietMs ?? Infinity) < 1000 * hourSeconds;
-  const mayCompact =
-    !hasCompacted &&
-    isYoung &&
-    retention === 0 &&
-    mayHideRetention(state) &&
-    !distributionOf(state);
-  // In less time, only an unusually short retention helps.
-  const isUnsure = mayCompact && leftSeconds > 2 * hourSeconds;
+  const { isRead, clause } = outlook(state, hasCompacted, isKept);
   const { how, commands } = freeSpace(state);
   return judged(
     !isSoon
       ? []
       : [
           {
-            severity: leftSeconds < daySeconds && isReal && !isUnsure ? 'failure' : 'warning',
+            severity: leftSeconds < daySeconds && isReal && isRead ? 'failure' : 'warning',
             member: member.name,
-            why: `${isReal ? reaches : mayReach}, ${mayCompact ? 'unless a variable or a file turns on compaction, which has not run yet' : unless}`,
+            why: `${mayReach}, ${clause}`,
             remedy: `${howToCompact(state)}, and ${how}`,
             commands,
           },
@@ -118,6 +102,26 @@ export const growth: Rule = (state) => {
     isCompacted ? `${rate} between compactions` : rate,
   );
 };
+
+/** What compactions will do about it, and whether drill has read all that decides this. */
+function outlook(state: ClusterState, hasCompacted: boolean, isKept: boolean) {
+  const unless = 'unless it is compacted before';
+  const isExpected = hasCompacted || distributionOf(state) !== undefined;
+  if (mayHideRetention(state))
+    return {
+      isRead: false,
+      clause: isExpected
+        ? unless
+        : 'unless a variable or a file turns on compaction, which has not run yet',
+    };
+  const retention = retentionOf(state);
+  if (isKept)
+    return { isRead: true, clause: `and compactions keep everything for ${about(retention)}` };
+  if (!isExpected || 'problems' in compaction(state))
+    return { isRead: true, clause: 'and nothing is compacted' };
+  // Otherwise clients compact, and etcd does not know their schedule.
+  return { isRead: retention > 0 || keptRevisions(state) !== undefined, clause: unless };
+}
 
 function about(seconds: number): string {
   const [unit, size]: [string, number] =

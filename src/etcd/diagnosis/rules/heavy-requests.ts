@@ -20,7 +20,7 @@ export const heavyRequests: Rule = (state) => {
       .map(({ name, readBytes, seconds, reads, slowRequests }) => ({
         severity: 'failure',
         member: name,
-        why: `clients read too much at once from ${name}: ${bytes(readBytes / seconds)} per second in ${reads} reads, and ${slowRequests} requests took over 100 ms`,
+        why: `clients read too much at once from ${name}: about ${bytes(readBytes / seconds)} per second in ${reads} reads, and ${slowRequests} requests took over 100 ms`,
         remedy: 'Read in pages (`limit`), and watch instead of reading again',
       })),
     'no member is slow because of large reads',

@@ -33,7 +33,7 @@ export const leaderChanges: Rule = (state) => {
           },
         ],
     ['the leader stayed', 'the leader changed once'][changes] ??
-      `the leader changed ${changes} times, as members restarted`,
+      `the leader changed ${changes} times, while members restarted`,
   );
 };
 

@@ -90,6 +90,8 @@ const breaksNothing = (state: ClusterState, { ends, ms }: Link): boolean =>
 /** A witness in another region is far away by design. No write waits for it unless it leads, and it misses no heartbeats. */
 function mayBeFar({ members }: ClusterState, name: string, ms: number): boolean {
   const member = members.find((each) => each.name === name);
-  const electionMs = Number((member && settingOf(member, 'election-timeout')) ?? 1000);
+  // A variable or a file may set a longer timeout.
+  const unset = member?.settings ? 1000 : Infinity;
+  const electionMs = Number((member && settingOf(member, 'election-timeout')) ?? unset);
   return member?.isLeader !== true && 10 * ms <= electionMs;
 }

@@ -40,8 +40,10 @@ export const space: Rule = (state) => {
             why: `the database of ${name} uses ${used}${mostBelow(state)}: nobody can write once it is full`,
             remedy:
               align ??
-              `${current === undefined ? sentenceCase(how) : noneToFree(current)}, or ${howToRaiseQuota(state)}`,
-            ...(align === undefined && current === undefined && { commands }),
+              (current === undefined
+                ? `${sentenceCase(how)}, or ${howToRaiseQuota(state)}`
+                : littleToFree(state, current, how)),
+            ...(align === undefined && { commands }),
           },
         ],
     quotaBytes === Infinity ? 'the databases have no quota' : `the fullest database uses ${used}`,
@@ -73,7 +75,7 @@ export function quotaOf({ quotaBytes, settings, id }: MemberState): number | und
   return told < 0 ? Infinity : told || defaultQuotaBytes;
 }
 
-/** `, probably most of it below /registry/events/`. Nothing if a larger one may not have been told apart. */
+/** The largest prefix, as an estimate. Nothing if a larger one may not have been told apart. */
 export function mostBelow(state: Pick<ClusterState, 'members' | 'prefixes'>): string {
   const { members, prefixes = [] } = state;
   if (estimatedBytes(state) === undefined) return '';
@@ -82,7 +84,7 @@ export function mostBelow(state: Pick<ClusterState, 'members' | 'prefixes'>): st
   const [largest] = prefixes;
   const isWhole = prefixes.every(({ prefix }) => prefix !== '');
   return largest && isWhole && largest.bytes > all / 2
-    ? `, probably most of it below ${largest.prefix}`
+    ? ` (a sample of keys suggests that most of it is below ${largest.prefix})`
     : '';
 }
 
@@ -105,5 +107,6 @@ export function estimatedBytes({
   return all <= Math.max(...inUse) ? all : undefined;
 }
 
-export const noneToFree = (current: number): string =>
-  `The newest values alone take about ${bytes(current)}, so a compaction frees little. Delete keys you no longer need, and run this again`;
+/** The estimate may be wrong, so nobody is told to delete keys before a compaction has shown that it is needed. */
+export const littleToFree = (state: ClusterState, current: number, how: string): string =>
+  `A sample of keys suggests that the newest values alone take about ${bytes(current)}, which no compaction frees. If so, delete keys you no longer need and run this again, or ${howToRaiseQuota(state)}. To find out, ${how}`;

@@ -68,7 +68,7 @@ export const alwaysStarved: Rule = (state) => {
     times: 3,
   }).map(({ name, value, usual }) =>
     slowMember(state, name, {
-      why: `${name} lacks CPU time: it answers after ${milliseconds(value)} (others: ${milliseconds(usual)}), without any use of its disk`,
+      why: `${name} probably lacks CPU time: it answers after ${milliseconds(value)} (others: ${milliseconds(usual)}), without any use of its disk`,
       remedy: `Raise its CPU limit, or move other programs away from its host`,
     }),
   );

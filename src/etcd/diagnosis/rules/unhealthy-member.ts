@@ -136,8 +136,8 @@ function problemOf(state: ClusterState, member: MemberState): Problem {
     };
   const cause =
     otherCluster === state.clusterId
-      ? 'with the same id: it was started with `--force-new-cluster`, which it must not use again'
-      : `${otherCluster}: it was started without its data, or restored alone`;
+      ? 'with the same id: it was probably started with `--force-new-cluster`, which it must not use again'
+      : `${otherCluster}: it was probably started without its data, or restored alone`;
   if (otherCluster !== undefined)
     return {
       ...failure,
