@@ -61,7 +61,7 @@ export default command({
     const context = { screen, environment: process.env };
     const reporters = reporter.length > 0 ? reporter : defaultReporters(process.env);
     createReporters(reporters, context); // rejects unknown names
-    refuseComparison(output);
+    refuseComparison(output, 'Choose another `--output`.');
     const plans = readPlans(folders);
     const found = await readRuns(folders);
     const runs = found.filter((run) => !mayBeRunning(run));

@@ -18,6 +18,7 @@ import { createReporters } from '../../report/formats/create.ts';
 import { judgeAccepted } from '../../report/matrix/accepted.ts';
 import { comparisonOf } from '../../report/matrix/comparison.ts';
 import { endedWell, isSettled, matrixOf } from '../../report/matrix/matrix.ts';
+import { refuseComparison } from '../../report/matrix/missing-runs.ts';
 import { isFinished, readRuns } from '../../report/matrix/results.ts';
 import { writeMatrix } from '../../report/matrix/write.ts';
 import { acceptedBugs } from '../accepted-bugs.ts';
@@ -48,6 +49,8 @@ export async function runMatrix(
 ): Promise<number> {
   const { shard, shards } = readShard(flags.shard);
   const before = flags.resume === undefined ? undefined : resumable(flags.resume);
+  if (flags.resume !== undefined && !compared)
+    refuseComparison(flags.resume, 'Resume it with `drill compare`.');
   const seed = before?.seed ?? settled.seed;
   const planned = plannedRuns({ ...settled, seed }, flags.repeat ?? 1, shards);
   const accepted = flags.accepted === undefined ? undefined : acceptedBugs(flags.accepted);

@@ -26,12 +26,12 @@ export const readMerged = (folders: readonly string[], output: string) =>
       ),
     );
 
-/** Only its `matrix.json` tells what a comparison found, so a merged result must not replace it. */
-export function refuseComparison(output: string): void {
+/** Only its `matrix.json` tells what a comparison found, so no other result may replace it. */
+export function refuseComparison(output: string, remedy: string): void {
   const path = join(output, 'matrix.json');
   const saved = matrixJson.safeParse(existsSync(path) && parseJson(readFileSync(path, 'utf8')));
   if (saved.success && isComparison(saved.data))
-    throw new DrillError(`${output} has the result of a comparison. Choose another \`--output\`.`);
+    throw new DrillError(`${output} has the result of a comparison. ${remedy}`);
 }
 
 /** Runs that a merged result names or misses, but whose folders or plans were not copied with it. */

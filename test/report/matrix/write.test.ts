@@ -152,6 +152,14 @@ test('a merged result does not replace the result of a comparison', async () => 
   expect(exitCode).toBe(3);
 });
 
+test('`drill run` does not resume a comparison, whose findings it would replace', async () => {
+  const place = await writeComparison('resumed', 10);
+  writeFileSync(join(place, 'plan.json'), JSON.stringify({ schema: 1, seed: 1, cells: [] }));
+  const { exitCode, stderr } = await drill(['run', 'kill', '--list', '--resume', place]);
+  expect(stderr).toContain('has the result of a comparison. Resume it with `drill compare`.');
+  expect(exitCode).toBe(3);
+});
+
 test('one page shows 200 runs in less than 5 MB', async () => {
   const verdicts = Array.from({ length: 30 }, () => verdictOf('durable', 'violated'));
   const runs = Array.from({ length: 200 }, (_, index) =>
