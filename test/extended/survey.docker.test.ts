@@ -28,23 +28,33 @@ test('finds the dedicated disk behind a bind mount, if etcd does not run as root
   expect(surveyed?.lacks.disk).toBeUndefined();
 });
 
-test('does not pause or stop a container that shares its processes with another etcd', async () => {
+const why = 'its container shares its processes with another etcd';
+
+test.for([
+  ['etcd', 'joins', 'etcd', why],
+  ['etcd-v3.5', 'joins', 'etcd', why],
+  ['etcd', 'is joined by', 'etcd', why],
+  ['etcd-v3.5', 'is joined by', 'etcd', why],
+  ['etcd', 'joins', 'app', undefined],
+  ['etcd', 'is joined by', 'app', undefined],
+] as const)('pause and stop of %s that %s %s', async ([own, how, other, refusal]) => {
   const announce = <T>(_: string, task: () => Promise<T>) => task();
   const image = await ensureToolbox({
     engine: await connectEngine({ env: process.env }),
     announce,
   });
   await using stack = new AsyncDisposableStack();
-  const start = async (...flags: string[]): Promise<string> => {
-    const etcd = ['--entrypoint=sh', image, '-c', 'cp /bin/sleep /tmp/etcd; exec /tmp/etcd 600'];
+  const start = async (name: string, ...flags: string[]): Promise<string> => {
+    const etcd = ['--entrypoint=sh', image, '-c', `cp /bin/sleep /tmp/${name}; /tmp/${name} 600`];
     const id = await docker(['run', '--detach', '--network=none', ...flags, ...etcd]);
     return stack.adopt(id, async () => void (await docker(['rm', '--force', id])));
   };
-  const container = await start(`--pid=container:${await start()}`);
+  const first = await start(how === 'joins' ? other : own);
+  const second = await start(how === 'joins' ? own : other, `--pid=container:${first}`);
+  const container = how === 'joins' ? second : first;
 
   const info = { id: '1', isLearner: false, peerUrls: ['http://10.0.0.1:2380'] };
   const member = { name: 'm1', container, info, listed: [] } as unknown as IdentifiedMember;
   const [surveyed] = await survey([member], announce);
-  const why = 'its container shares its processes with another etcd';
-  expect(surveyed?.lacks).toMatchObject({ name: why, stop: why });
+  expect([surveyed?.lacks.name, surveyed?.lacks.stop]).toEqual([refusal, refusal]);
 });

@@ -104,14 +104,15 @@ async function surveyContainer(id: string, peerUrl: string, announce: Announce):
   const run = (script: string) => runWith({}, script);
   const invocation = await readInvocation(engine, info);
   const folder = dataFolderOf(invocation);
-  const [disk, address] = await allSettled([
+  const [disk, address, hasNamesake] = await allSettled([
     findOwnDisk({ run }, folder),
     whyMissPeers({ run }, peerUrl),
+    info.State.Running
+      ? runWith({ PidMode: `container:${info.Id}` }, ownsEveryEtcd(info)).then(
+          ({ code }) => code !== 0,
+        )
+      : Promise.resolve(false),
   ]);
-  const { PidMode } = info.HostConfig;
-  const hasNamesake =
-    /^(?:host|container:)/.test(PidMode ?? '') &&
-    Number((await runWith({ PidMode }, 'pgrep -c -x etcd')).stdout) > 1;
   const namesake = 'its container shares its processes with another etcd';
   const lost = whyNotStop(info, folder) ?? (hasNamesake ? namesake : undefined);
   return {
@@ -134,4 +135,15 @@ async function surveyContainer(id: string, peerUrl: string, announce: Announce):
       notice: `drill runs in a container, too: if that is killed, a member that ${info.Name.slice(1)} runs may stay stopped.`,
     }),
   };
+}
+
+/** Fails if a process called etcd, which `pause` would signal, belongs to another container or to the host. */
+function ownsEveryEtcd({ Id, HostConfig }: Docker.ContainerInspectInfo): string {
+  const isGuest = /^(?:host|container:)/.test(HostConfig.PidMode ?? '');
+  // Some engines do not name cgroups by the id, but PID 1 of its own namespace is always the container's.
+  const likeFirst = isGuest ? 'false' : '[ "$group" = "$(cat /proc/1/cgroup)" ]';
+  return `for pid in $(pgrep -x etcd); do
+  group=$(cat /proc/$pid/cgroup) || continue
+  case $group in *${Id}*) ;; *) ${likeFirst} || exit 1 ;; esac
+done`;
 }
