@@ -1,5 +1,7 @@
 import { isBuiltIn } from '../assertions/registry.ts';
 import { sizeWarning } from '../cluster/spec.ts';
+import { formatDuration } from '../lib/duration.ts';
+import { nameList } from '../lib/listed.ts';
 import type { JournalEvent } from '../record/journal/events.ts';
 import { asJson, journalSchema } from '../record/journal/events.ts';
 import { checksOf } from './judge.ts';
@@ -10,11 +12,19 @@ export function startEvent(plan: DrillRun, t: number): JournalEvent {
   const { cell, spec, engine } = plan;
   const images = [...plan.images, ...plan.laterImages];
   const warning = sizeWarning(spec.members);
+  const unread = (plan.shared?.members ?? []).filter(
+    ({ info, invocation }) => !info.isLearner && (invocation === undefined || invocation.isGuess),
+  );
   const notices = [
     ...(cell.control
       ? [`This is the control run. It must fail, because ${cell.control.because}.`]
       : []),
     ...plan.notices,
+    ...(unread.length > 0
+      ? [
+          `drill cannot read the timeouts of ${nameList(unread)}, and assumes a heartbeat of ${formatDuration(spec.heartbeatMs)} and an election timeout of ${formatDuration(spec.electionMs)}.`,
+        ]
+      : []),
     ...new Set(images.flatMap((image) => image.notice ?? [])),
     ...(warning ? [warning] : []),
   ];
@@ -29,7 +39,7 @@ export function startEvent(plan: DrillRun, t: number): JournalEvent {
     pid: process.pid,
     ...plan.invocation,
     parameters: { ...cell.parameters },
-    spec: asJson(spec),
+    spec: asJson({ ...spec, ...(unread.length > 0 && { assumed: ['heartbeatMs', 'electionMs'] }) }),
     versions: {
       drill: plan.drillVersion,
       etcd: [...new Set(images.map((image) => image.version))].join(', '),

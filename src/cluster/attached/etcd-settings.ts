@@ -7,6 +7,8 @@ export interface EtcdInvocation {
   readonly environment: readonly string[];
   /** The content of its `--config-file`, which replaces both. */
   readonly file?: Readonly<Record<string, unknown>>;
+  /** A program in between may add settings, and the process cannot be read. */
+  readonly isGuess?: boolean;
 }
 
 /** An etcd setting by the name of its flag, such as `listen-client-urls`. */

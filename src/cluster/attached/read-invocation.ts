@@ -9,11 +9,11 @@ import { DrillError } from '../../lib/errors.ts';
 import { type EtcdInvocation, namesEtcd, settingOf } from './etcd-settings.ts';
 import { readProcess } from './read-process.ts';
 
-/** How a container starts etcd. It `isGuess` if a program in between may add settings, and the process cannot be read. */
+/** How a container starts etcd. */
 export async function readInvocation(
   engine: Engine,
   info: Docker.ContainerInspectInfo,
-): Promise<EtcdInvocation & { readonly isGuess?: boolean }> {
+): Promise<EtcdInvocation> {
   const running = /(^|\/)etcd$/.test(info.Path)
     ? undefined
     : await readProcess(engine.docker.getContainer(info.Id)).catch(() => undefined);
