@@ -109,8 +109,8 @@ export interface FaultTarget {
   readonly clientAddress?: string;
   /** Whether that port expects TLS. */
   readonly hasTls?: boolean;
-  /** Where etcd listens for clients in its own network. Default: 2379. */
-  readonly clientPorts?: readonly number[];
+  /** Where etcd listens for clients in its own network. Default: port 2379. */
+  readonly clientListeners?: readonly Listener[];
   /** The container that `session` is a shell in, for commands by hand. */
   readonly container: string;
   /** The host instead, if it was reached through SSH. */
@@ -131,4 +131,10 @@ export class FaultNotVerified extends Error {
 /** The fault is reverted, but something else is not as it was before. */
 export class StateNotRestored extends Error {
   override readonly name = 'StateNotRestored';
+}
+
+/** A port on one address, or on all. On another address, the same port may belong to another etcd. */
+export interface Listener {
+  readonly ip?: string;
+  readonly port: number;
 }

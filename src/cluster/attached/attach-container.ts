@@ -9,7 +9,7 @@ import { openMemberLog, outputOf } from '../member-log.ts';
 import { createMember } from '../pods/create-member.ts';
 import type { Pod } from '../pods/pod.ts';
 import type { Attachment, MemberAttachment } from './attach-cluster.ts';
-import { clientPortsOf } from './etcd-settings.ts';
+import { clientListenersOf } from './etcd-settings.ts';
 import { inspectMember, reach } from './find-containers.ts';
 import { guardStop } from './guard-faults.ts';
 import { invocationOf } from './read-invocation.ts';
@@ -60,7 +60,7 @@ export async function attachContainer(
   const pod = podOf(found, inspected.Name.slice(1), {
     address,
     foreign: {
-      clientPorts: clientPortsOf(found.invocation ?? invocationOf(inspected)),
+      clientListeners: clientListenersOf(found.invocation ?? invocationOf(inspected)),
       processName: (await sidecar.session.must(findProcessName)).trim(),
     },
     tools,

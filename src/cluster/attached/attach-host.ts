@@ -12,7 +12,7 @@ import type { DiskTarget } from '../member-disk.ts';
 import { type Output, openMemberLog } from '../member-log.ts';
 import type { Member, MemberState } from '../member.ts';
 import type { MemberAttachment } from './attach-cluster.ts';
-import { clientPortsOf } from './etcd-settings.ts';
+import { clientListenersOf } from './etcd-settings.ts';
 import { guardStop } from './guard-faults.ts';
 import { etcdOf, findHostEtcds, pidOf } from './host-etcd.ts';
 import { endHostLease, requireNoLease, startHostLease, standbyUndo } from './host-lease.ts';
@@ -166,7 +166,7 @@ export async function attachHost(
     },
     tools: refuse,
     clientAddress: target.address,
-    clientPorts: clientPortsOf(etcd.invocation),
+    clientListeners: clientListenersOf(etcd.invocation),
     hasTls: target.tls !== undefined,
     peerUrl,
     client,

@@ -1,4 +1,6 @@
-import { endpointOf, isLoopback } from '../../etcd/endpoint.ts';
+import { isIP } from 'node:net';
+import { endpointOf, isWildcard } from '../../etcd/endpoint.ts';
+import type { Listener } from '../fault.ts';
 
 /** How an etcd process was started. */
 export interface EtcdInvocation {
@@ -48,14 +50,15 @@ export function namesIn(invocation: EtcdInvocation): string[] {
   ];
 }
 
-/** The ports on which clients on other machines reach etcd, or else those on loopback. Empty if none is set. */
-export function clientPortsOf(invocation: EtcdInvocation): number[] {
+/** Where etcd listens for clients. Empty if that is not set. */
+export function clientListenersOf(invocation: EtcdInvocation): Listener[] {
   const urls = settingOf(invocation, 'listen-client-urls')?.split(',') ?? [];
-  const all = urls
-    .filter((url) => /^https?:.*:\d+\/?$/.test(url))
-    .map((url) => endpointOf(url, 'http').address);
-  const open = all.filter((address) => !isLoopback(address));
-  return [...new Set((open.length > 0 ? open : all).map((each) => Number(each.split(':').at(-1))))];
+  return urls.flatMap((url) => {
+    if (!/^https?:.*:\d+\/?$/.test(url)) return [];
+    const { address } = endpointOf(url.replace('//localhost:', '//127.0.0.1:'), 'http');
+    const [, ip = '', port] = /^\[?(.*?)\]?:(\d+)$/.exec(address) ?? [];
+    return { port: Number(port), ...(isIP(ip) !== 0 && !isWildcard(address) && { ip }) };
+  });
 }
 
 /** Whether a command runs etcd: directly, or behind a shell or `tini`. An application with `--host etcd` does not. */

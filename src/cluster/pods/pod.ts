@@ -21,7 +21,7 @@ export interface Pod extends AsyncDisposable {
   readonly peerUrl: string;
   readonly clientAddress: string;
   /** Only for an etcd that drill did not start. */
-  readonly foreign?: Required<Pick<FaultTarget, 'clientPorts' | 'processName'>>;
+  readonly foreign?: Required<Pick<FaultTarget, 'clientListeners' | 'processName'>>;
   readonly sidecar: Docker.Container;
   readonly sidecarName: string;
   readonly etcdName: string;

@@ -9,9 +9,9 @@ import {
 import { DrillError } from '../../lib/errors.ts';
 import { retryWithin } from '../../lib/wait.ts';
 import { shellPhases } from '../define-fault.ts';
-import { clientConnections, portsForClients } from './connections.ts';
+import { clientConnections, listenersOf } from './connections.ts';
 import { readCounters } from './iptables-counters.ts';
-import { addChain, clientRules, removeChain } from './iptables-rules.ts';
+import { addChain, clientRules, portOf, removeChain } from './iptables-rules.ts';
 import { readRulesBefore, requireReset, resetStale, verifyRulesRestored } from './revert-cut.ts';
 
 const silentAfterMs = 500;
@@ -32,10 +32,10 @@ export async function prepareClientCut(
   const answersBefore = await askAll(members, answersWithinMs);
   const answering = members.filter((member) => answersBefore.get(member) === 'answered');
   if (heal === 'fast')
-    await Promise.all(answering.map((member) => requireReset(member, portsForClients(member)[0])));
+    await Promise.all(answering.map((member) => requireReset(member, portOf.peer)));
   const addresses = [...members, ...others].map(({ address }) => address);
   const injectOn = (member: FaultTarget): string =>
-    addChain(id, clientRules(addresses, portsForClients(member)));
+    addChain(id, clientRules(addresses, listenersOf(member)));
   const undo = removeChain(id);
 
   return {
@@ -101,10 +101,14 @@ async function countDropped(member: FaultTarget, id: string): Promise<number> {
 }
 
 async function verifyDropping(member: FaultTarget, id: string): Promise<string> {
-  const { name, clientAddress } = member;
+  const { name, clientAddress, clientListeners } = member;
   const packets = await countDropped(member, id);
   if (packets === 0) throw new FaultNotVerified(`no client packet was dropped at ${name} in 5 s`);
-  return `clients → ${name}: ${packets} packets dropped at ${name}, no answer from ${clientAddress} (before: answered)`;
+  // On an external cluster these are real, such as an API server beside etcd.
+  const spared = clientListeners
+    ? '; not cut off: IPv6, and clients on the machines of members'
+    : '';
+  return `clients → ${name}: ${packets} packets dropped at ${name}, no answer from ${clientAddress} (before: answered)${spared}`;
 }
 
 /** A refused connection is enough: etcd may be down. */

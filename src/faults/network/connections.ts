@@ -1,4 +1,4 @@
-import type { FaultTarget } from '../../cluster/fault.ts';
+import type { FaultTarget, Listener } from '../../cluster/fault.ts';
 
 /** `refused`: packets pass both ways, but nothing listens. `silent`: no answer in time. */
 export type Attempt = 'open' | 'refused' | 'silent';
@@ -51,15 +51,15 @@ export type ConnectionFilter = string;
 export const peerConnections = (addresses: readonly string[]): ConnectionFilter =>
   `( sport = 2380 or dport = 2380 ) and ( ${addresses.map((address) => `dst ${address}`).join(' or ')} )`;
 
-export function portsForClients({ clientPorts = [] }: FaultTarget): [number, ...number[]] {
-  const [first = 2379, ...others] = clientPorts;
-  return [first, ...others];
-}
+export const listenersOf = ({ clientListeners = [] }: FaultTarget): readonly Listener[] =>
+  clientListeners.length > 0 ? clientListeners : [{ port: 2379 }];
 
-export const clientConnections = (member: FaultTarget): ConnectionFilter =>
-  `( ${portsForClients(member)
-    .map((port) => `sport = ${port}`)
-    .join(' or ')} )`;
+export function clientConnections(member: FaultTarget): ConnectionFilter {
+  const filters = listenersOf(member).map(({ ip, port }) =>
+    ip === undefined ? `sport = ${port}` : `src ${ip.includes(':') ? `[${ip}]` : ip}:${port}`,
+  );
+  return `( ${[...new Set(filters)].join(' or ')} )`;
+}
 
 /** Connections as `local peer` addresses with ports. */
 export interface ResetConnections {

@@ -1,3 +1,5 @@
+import type { Listener } from '../../cluster/fault.ts';
+
 /** The traffic of a rule: etcd's peer port, its client port, or every packet. */
 export type PortScope = 'peer' | 'client' | 'all';
 
@@ -34,11 +36,16 @@ const matches = (scope: PortScope): string[] =>
 
 export const rulesPerSource = (scope: PortScope): number => matches(scope).length;
 
-/** Rules that drop client requests, except from `members` and from the member itself. */
-export const clientRules = (members: readonly string[], ports: readonly number[]): string[] => [
+/** Rules that drop client requests over IPv4, except from `members` and from the member itself. */
+export const clientRules = (
+  members: readonly string[],
+  listeners: readonly Listener[],
+): string[] => [
   '-i lo -j RETURN',
   ...members.map((member) => `-s ${member}/32 -j RETURN`),
-  ...ports.map((port) => `-p tcp --dport ${port} -j DROP`),
+  ...listeners
+    .filter(({ ip }) => !ip?.includes(':'))
+    .map(({ ip, port }) => `${ip ? `-d ${ip}/32 ` : ''}-p tcp --dport ${port} -j DROP`),
 ];
 
 export const addChain = (fault: string, rules: readonly string[]): string =>

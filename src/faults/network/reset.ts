@@ -13,7 +13,6 @@ import {
   clientConnections,
   openConnections,
   peerConnections,
-  portsForClients,
   resetConnections,
 } from './connections.ts';
 import { portOf } from './iptables-rules.ts';
@@ -46,7 +45,7 @@ export const reset = defineFault({
       title: `Reset the connections of ${nameList(members)} to ${peers}`,
       effect: `${scope} connections of ${nameList(members)} were reset`,
       momentary: true,
-      prepare: () => prepare(members, filterOf, scope),
+      prepare: () => prepare(members, filterOf),
     };
   },
 });
@@ -54,14 +53,9 @@ export const reset = defineFault({
 async function prepare(
   members: readonly FaultTarget[],
   filterOf: (member: FaultTarget) => string,
-  scope: 'peer' | 'client',
 ): Promise<PreparedFault> {
   for (const member of members)
-    await requireReset(
-      member,
-      scope === 'peer' ? portOf.peer : portsForClients(member)[0],
-      'Cut the link with `partition` instead',
-    );
+    await requireReset(member, portOf.peer, 'Cut the link with `partition` instead');
   const resets = new Map<FaultTarget, readonly string[]>();
   const verifyReconnected = async (member: FaultTarget): Promise<string> => {
     const open = await openConnections(member, filterOf(member));

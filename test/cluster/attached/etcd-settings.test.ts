@@ -5,7 +5,7 @@ import type { FaultTarget } from '../../../src/cluster/fault.ts';
 import type { ClusterState } from '../../../src/etcd/diagnosis/state.ts';
 import { removedFlags } from '../../../src/etcd/upgrade/rules/removed-flags.ts';
 import {
-  clientPortsOf,
+  clientListenersOf,
   type EtcdInvocation,
   namesIn,
   settingOf,
@@ -19,6 +19,7 @@ import {
 } from '../../../src/cluster/attached/host-etcd.ts';
 import { startsEtcd } from '../../../src/cluster/attached/find-containers.ts';
 import { settingsOf } from '../../../src/cluster/attached/machines.ts';
+import { clientRules } from '../../../src/faults/network/iptables-rules.ts';
 import { clientConnections } from '../../../src/faults/network/connections.ts';
 import { faultKinds } from '../../../src/faults/registry.ts';
 import { diskFull, flapping, kill, partition } from '../../../src/index.ts';
@@ -297,14 +298,27 @@ test('keeps the mode of a retention, which tells hours from revisions', () => {
 
 test.for([
   ['http://0.0.0.0:4001', '( sport = 4001 )'],
-  ['http://127.0.0.1:2379,https://10.0.0.1:4001/,unix://etcd:1', '( sport = 4001 )'],
+  [
+    'http://127.0.0.1:2379,https://10.0.0.1:4001/,unix://etcd:1',
+    '( src 127.0.0.1:2379 or src 10.0.0.1:4001 )',
+  ],
   ['http://[::]:2379,http://0.0.0.0:2379,http://0.0.0.0:4001', '( sport = 2379 or sport = 4001 )'],
-  ['http://localhost:4001', '( sport = 4001 )'],
+  ['http://localhost:4001,http://[::1]:4002', '( src 127.0.0.1:4001 or src [::1]:4002 )'],
   ['http://0.0.0.0:$PORT', '( sport = 2379 )'],
 ] as const)('the clients of an etcd that listens on %s are %s', ([urls, filter]) => {
-  const clientPorts = clientPortsOf({
+  const clientListeners = clientListenersOf({
     command: ['etcd', '--listen-client-urls', urls],
     environment: [],
   });
-  expect(clientConnections({ clientPorts } as unknown as FaultTarget)).toBe(filter);
+  expect(clientConnections({ clientListeners } as unknown as FaultTarget)).toBe(filter);
+});
+
+test('a cut from clients spares another etcd with the same port on another address', () => {
+  const urls = 'http://10.0.0.1:2379,http://[fd00::1]:2379,http://0.0.0.0:4001';
+  const command = ['etcd', '--listen-client-urls', urls];
+  expect(clientRules([], clientListenersOf({ command, environment: [] }))).toEqual([
+    '-i lo -j RETURN',
+    '-d 10.0.0.1/32 -p tcp --dport 2379 -j DROP',
+    '-p tcp --dport 4001 -j DROP',
+  ]);
 });
