@@ -59,7 +59,19 @@ WantedBy=timers.target
 }
 
 /** As schedulers spell it; without a name, that of this machine. */
-const zoneNamed = (timeZone?: string): string =>
+function zoneNamed(timeZone?: string): string {
+  const name = resolved(timeZone);
+  return renamed.find((current) => resolved(current) === name) ?? name;
+}
+
+/** Node resolves these to their old names, which Debian and Ubuntu ship only in `tzdata-legacy`. */
+const renamed =
+  `Africa/Asmara America/Argentina/Buenos_Aires America/Argentina/Catamarca America/Argentina/Cordoba
+  America/Argentina/Jujuy America/Argentina/Mendoza America/Atikokan America/Indiana/Indianapolis
+  America/Kentucky/Louisville America/Nuuk Asia/Ho_Chi_Minh Asia/Kathmandu Asia/Kolkata Asia/Yangon Atlantic/Faroe
+  Europe/Kyiv Pacific/Chuuk Pacific/Kanton Pacific/Pohnpei`.split(/\s+/);
+
+const resolved = (timeZone?: string): string =>
   new Intl.DateTimeFormat('en', { timeZone }).resolvedOptions().timeZone;
 
 const specifier = (text: string): string => text.replaceAll('%', '%%');

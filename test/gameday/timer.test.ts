@@ -101,6 +101,17 @@ test('paths and names of every kind are safe in units and crontabs', () => {
   );
 });
 
+test.for([
+  ['Asia/Kolkata', 'Asia/Kolkata'],
+  ['europe/kyiv', 'Europe/Kyiv'],
+  ['America/Buenos_Aires', 'America/Argentina/Buenos_Aires'],
+  ['US/Eastern', 'America/New_York'],
+] as const)('a timer spells the zone %s as %s', ([timeZone, spelled]) => {
+  const zoned = { ...plan('A'), schedule: { cron: '0 10 * * 2', timeZone } };
+  expect(timerFiles(zoned, job, 'systemd')).toContain(`10:00:00 ${spelled}\n`);
+  expect(timerFiles(zoned, job, 'cron', 'UTC')).toContain(`TZ=${spelled} date`);
+});
+
 test('names that ASCII cannot tell apart have units of their own', () => {
   const units = ['يوم', 'اللعب', 'x'.repeat(300), `${'x'.repeat(300)}y`, 'Lose the leader'].map(
     (name) => /system\/(.*)\.service/.exec(timerFiles(plan(name), job, 'systemd'))?.[1] ?? '',
