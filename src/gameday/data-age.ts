@@ -3,7 +3,7 @@ import { partsOf, type RecordingRule } from '../alerts/promql.ts';
 import { rulesFor } from './conditions.ts';
 import type { Condition } from './plan.ts';
 
-type Recorded = Pick<RecordingRule, 'record' | 'expr'>;
+export type Recorded = Pick<RecordingRule, 'record' | 'expr'>;
 
 /**
  * How old the oldest series behind a query, or behind the last evaluation of an alert, is by the clock of Prometheus.
@@ -60,7 +60,7 @@ async function endedAt(prometheus: string, selector: string, at?: number): Promi
 const scrapedAt = async (prometheus: string, ofJobs: string, at?: number): Promise<number> =>
   Math.max(...(await valuesOf(prometheus, `max(timestamp(up) and up == 1${ofJobs})`, at)));
 
-const selectorsOf = (expr: string): string[] =>
+export const selectorsOf = (expr: string): string[] =>
   partsOf(expr).flatMap((part) => (part.kind === 'selector' ? part.expr : []));
 
 /** Reading the condition says why Prometheus does not answer. */

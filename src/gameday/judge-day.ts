@@ -2,6 +2,7 @@ import { exitCode } from '../lib/errors.ts';
 import { sentenceCase } from '../report/format.ts';
 import type { Reading } from './conditions.ts';
 import type { Day } from './day.ts';
+import type { ScrapeGap } from './scrape-gap.ts';
 
 type Stage = Day['stages'][number];
 export type StageEnd = Pick<Stage, 'state' | 'result' | 'report' | 'injectedMs'>;
@@ -53,6 +54,19 @@ export function withRecovery(
     ...end,
     state: isWorse ? worst : end.state,
     result: `${end.result ?? ''} ${why}: ${title} (${value}).`.trim(),
+  };
+}
+
+export type Gap = ScrapeGap & { readonly title: string; readonly isStopCondition: boolean };
+
+/** Names a gap in the scrapes. Faults take single members down on purpose, so not every gap makes a stage inconclusive. */
+export function withGap(end: StageEnd, { kind, text, title, isStopCondition }: Gap): StageEnd {
+  const isBlind = kind === 'ongoing' || (kind === 'job' && !isStopCondition);
+  return {
+    ...end,
+    state: isBlind && end.state === 'passed' ? 'inconclusive' : end.state,
+    result:
+      `${end.result ?? ''} ${isBlind ? 'Data is missing' : 'Data may be incomplete'} for ${title}: ${text}.`.trim(),
   };
 }
 

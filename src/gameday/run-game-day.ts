@@ -12,6 +12,7 @@ import { dataAgeMs } from './data-age.ts';
 import type { Day } from './day.ts';
 import { type Heartbeat, startHeartbeat } from './heartbeat.ts';
 import { notify } from './notify.ts';
+import { scrapeGap } from './scrape-gap.ts';
 import { openPage } from './open-page.ts';
 import { identityOf, performStage } from './perform-stage.ts';
 import { conditionTitle, type Plan, slugOf, stageTitle } from './plan.ts';
@@ -126,6 +127,7 @@ export async function runGameDay(
         return read(condition, () => writes.pausesSince(fromMs));
       },
       dataAgeMs,
+      scrapeGap,
       lastWriteMs: () => writes.lastWriteMs(),
       perform: (stage) => performStage(stage, place, stop.signal),
       continued() {

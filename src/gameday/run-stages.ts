@@ -4,14 +4,17 @@ import type { Reading } from './conditions.ts';
 import type { Day } from './day.ts';
 import { expectAlert, faultMs, silence } from './expect-alert.ts';
 import {
+  type Gap,
   judgeDay,
   recoversWithinMs,
   type StageEnd,
   stopReason,
+  withGap,
   withReading,
   withRecovery,
 } from './judge-day.ts';
 import { type Condition, conditionTitle, type Plan, type Stage } from './plan.ts';
+import type { ScrapeGap } from './scrape-gap.ts';
 
 export interface StageContext {
   readonly plan: Pick<Plan, 'hypothesis' | 'stopConditions' | 'stages'>;
@@ -27,6 +30,8 @@ export interface StageContext {
   readonly read: (condition: Condition, sinceMs: number) => Promise<Reading>;
   /** How old the data behind a condition is. */
   readonly dataAgeMs: (condition: Condition) => Promise<number>;
+  /** What Prometheus did not scrape for a condition in the last `lastedMs`. */
+  readonly scrapeGap: (condition: Condition, lastedMs: number) => Promise<ScrapeGap | undefined>;
   /** When the cluster last acknowledged a write. */
   readonly lastWriteMs: () => number;
   /** Runs a stage that is not a pause. */
@@ -37,6 +42,8 @@ export interface StageContext {
 }
 
 const lookEveryMs = 1000;
+/** These queries cover a whole stage, so they cost more. */
+const targetsEveryMs = 5000;
 const pauseMs = 600_000;
 /** A series that has ended stays in answers for 5 minutes, and rules usually run once a minute. */
 const scrapesWithinMs = 370_000;
@@ -60,7 +67,8 @@ export async function runStages(context: StageContext): Promise<void> {
         await awaitScrape(context, [silence(stage.expectAlert)], brokenUntilMs);
       const shown = day.stages[index];
       if (!shown || stop.signal.aborted) break;
-      Object.assign(shown, { state: 'running', startedMs: clock.nowMs() });
+      const startedMs = clock.nowMs();
+      Object.assign(shown, { state: 'running', startedMs });
       print(`${shown.title} …`);
       const perform = (): Promise<StageEnd> =>
         stage.pause === undefined ? context.perform(stage) : pause(stage, context);
@@ -73,12 +81,13 @@ export async function runStages(context: StageContext): Promise<void> {
       if (end.state === 'cleanup-failed' && breaks)
         stop.abort(`${shown.title}: something could not be reverted`);
       const isLast = index === plan.stages.findLastIndex(isBreaking);
-      const stale = breaks
-        ? ((await awaitScrape(context)) ?? (isLast ? await awaitPending(context) : undefined))
-        : undefined;
+      const unscraped = breaks ? await awaitScrape(context) : undefined;
+      const gaps = breaks && !unscraped ? await awaitTargets(context, startedMs) : [];
+      const stale = unscraped ?? (isLast ? await awaitPending(context) : undefined);
       const unrecovered = stale ?? (await recover(context));
       const waitedMs = stale ? scrapesWithinMs : recoversWithinMs;
-      if (unrecovered) Object.assign(shown, withRecovery(end, unrecovered, waitedMs));
+      const seen = gaps.reduce(withGap, end);
+      Object.assign(shown, unrecovered ? withRecovery(seen, unrecovered, waitedMs) : seen);
       print(`  ${shown.state}: ${shown.result ?? ''}`);
     }
   } finally {
@@ -194,6 +203,28 @@ async function awaitScrape(
       await clock.sleep(lookEveryMs, stop.signal);
     }
   return undefined;
+}
+
+/** Waits until the targets that went down in a stage are scraped again, and returns what was missed. */
+async function awaitTargets(context: StageContext, startedMs: number): Promise<Gap[]> {
+  const { plan, stop, clock, scrapeGap } = context;
+  const untilMs = clock.nowMs() + scrapesWithinMs;
+  const gaps: Gap[] = [];
+  for (const condition of [...plan.hypothesis, ...plan.stopConditions]) {
+    const ask = async () =>
+      stop.signal.aborted ? undefined : scrapeGap(condition, clock.nowMs() - startedMs);
+    let gap = await ask();
+    const wasDown = gap?.kind === 'ongoing';
+    while (gap?.kind === 'ongoing' && clock.nowMs() < untilMs) {
+      await clock.sleep(targetsEveryMs, stop.signal);
+      gap = await ask();
+    }
+    // Rules have yet to see the targets that are back.
+    if (wasDown) await awaitScrape(context, [condition]);
+    const isStopCondition = !plan.hypothesis.includes(condition);
+    if (gap) gaps.push({ ...gap, title: conditionTitle(condition), isStopCondition });
+  }
+  return gaps;
 }
 
 /** Waits until no alert of the hypothesis is pending, because it would fire after the day. */

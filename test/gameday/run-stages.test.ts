@@ -4,6 +4,7 @@ import type { Day } from '../../src/gameday/day.ts';
 import type { StageEnd } from '../../src/gameday/judge-day.ts';
 import type { Condition, Stage } from '../../src/gameday/plan.ts';
 import { runStages } from '../../src/gameday/run-stages.ts';
+import type { ScrapeGap } from '../../src/gameday/scrape-gap.ts';
 import { virtualClock } from '../fixtures/virtual-clock.ts';
 
 const holds: Reading = { state: 'holds', value: '' };
@@ -21,6 +22,7 @@ async function hold(
   scrapedMs: (t: number, condition: Condition) => number = (t) => t,
   conditions = [hypothesis],
   next: Stage = { backup: 'x' },
+  gapAt: (t: number, condition: Condition) => ScrapeGap['kind'] | undefined = () => undefined,
 ): Promise<{ day: Day; t: number }> {
   const clock = virtualClock();
   const stop = new AbortController();
@@ -51,6 +53,10 @@ async function hold(
     clock,
     read: async (condition: Condition, sinceMs: number) => read(condition, clock.nowMs(), sinceMs),
     dataAgeMs: async (condition: Condition) => clock.nowMs() - scrapedMs(clock.nowMs(), condition),
+    async scrapeGap(condition: Condition) {
+      const kind = gapAt(clock.nowMs(), condition);
+      return kind && { kind, text: 'a gap' };
+    },
     lastWriteMs: () => lastWriteMs(clock.nowMs()),
     async perform({ backup }: Stage): Promise<StageEnd> {
       if (backup !== undefined) return { state: 'passed' };
@@ -246,5 +252,26 @@ test.for([
       [alert],
     );
     expect(day.state).toBe(state);
+  },
+);
+
+test.for([
+  ['job', hypothesis, 0, 'inconclusive'],
+  ['job', stopCondition, 0, 'passed'],
+  ['some', hypothesis, 0, 'passed'],
+  ['unknown', hypothesis, 0, 'passed'],
+  ['some', hypothesis, 60_000, 'passed'],
+  ['some', stopCondition, Infinity, 'inconclusive'],
+] as const)(
+  'a gap in the scrapes of kind %s behind %j, with a target down until %d: %s',
+  async ([kind, behind, backMs, state]) => {
+    const usual = [undefined, undefined, undefined, undefined, undefined, undefined] as const;
+    const { day } = await hold(
+      () => holds,
+      ...usual,
+      (t, condition) => (condition === behind ? (t < backMs ? 'ongoing' : kind) : undefined),
+    );
+    expect(day.state).toBe(state);
+    expect(day.stages[0]?.result).toMatch(/^Data .*: a gap\.$/);
   },
 );

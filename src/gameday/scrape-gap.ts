@@ -1,0 +1,89 @@
+import { query, queryRange, recordingRules } from '../alerts/prometheus.ts';
+import { messageOf } from '../lib/errors.ts';
+import { amount, duration } from '../report/format.ts';
+import { rulesFor } from './conditions.ts';
+import { type Recorded, selectorsOf } from './data-age.ts';
+import type { Condition } from './plan.ts';
+
+/** How the targets behind a condition were scraped during a stage. */
+export interface ScrapeGap {
+  /** `job`: for a while, no target of a job was scraped. `ongoing`: a target is still down. */
+  readonly kind: 'job' | 'ongoing' | 'some' | 'unknown';
+  readonly text: string;
+}
+
+const byWeight = ['ongoing', 'job', 'unknown', 'some'] as const;
+
+/** The worst gap in the scrapes of the last `lastedMs`. Ranges, aggregations and alerts all hide missing series. */
+export async function scrapeGap(
+  { prometheus, query: promql = '', alert }: Condition,
+  lastedMs: number,
+): Promise<ScrapeGap | undefined> {
+  if (prometheus === undefined) return undefined;
+  const rules = alert === undefined ? [] : await rulesFor(alert, prometheus);
+  const exprs = [
+    promql,
+    ...(rules ?? []).flatMap(({ name, expr = '' }) => (name === alert ? expr : [])),
+  ];
+  const recorded = await recordingRules(prometheus).catch(() => []);
+  const selectors = new Set(exprs.flatMap((expr) => scrapedSelectors(expr, recorded)));
+  const gaps = await Promise.all(
+    [...selectors].map((selector) => {
+      const ask = () => gapOf(prometheus, selector, Math.ceil(lastedMs / 1000) || 1);
+      // One answer can get lost.
+      return ask()
+        .catch(ask)
+        .catch((error: unknown) => ({
+          kind: 'unknown' as const,
+          text: `the scrapes of ${selector} could not be checked: ${messageOf(error)}`,
+        }));
+    }),
+  );
+  return byWeight.flatMap((kind) => gaps.find((gap) => gap?.kind === kind) ?? [])[0];
+}
+
+/** The selectors of an expression, with those of their rules in place of recorded series. */
+const scrapedSelectors = (expr: string, recorded: readonly Recorded[]): string[] =>
+  selectorsOf(expr).flatMap((selector) => {
+    const own = recorded.filter(({ record }) => record === selector.split('{')[0]);
+    const others = recorded.filter((rule) => !own.includes(rule));
+    return own.length === 0 ? selector : own.flatMap((rule) => scrapedSelectors(rule.expr, others));
+  });
+
+async function gapOf(
+  prometheus: string,
+  selector: string,
+  seconds: number,
+): Promise<ScrapeGap | undefined> {
+  const [now = NaN] = (await query(prometheus, 'time()')).values;
+  const step = Math.ceil(seconds / 200);
+  const range = { from: now - seconds, to: now, step };
+  // A series may end for good reasons; only a failed scrape, or a target that is gone, is a gap.
+  const scraped = async (labels: string): Promise<number[]> => {
+    const had = `last_over_time(${selector}[${seconds + 300}s])`;
+    const targets = `up and on (job, instance) (${selector} or (up == 1 and on (${labels}) ${had}))`;
+    const [counts = []] = await queryRange(prometheus, `count(${targets}) or vector(0)`, range);
+    return counts.map(([, count]) => count);
+  };
+  const counts = await scraped('job, instance');
+  const [atStart = 0] = counts;
+  const lost = `up == 0 and on (job, instance) ${selector} offset ${seconds}s unless on (job, instance) ${selector}`;
+  const down = (await query(prometheus, lost)).values.length;
+  const ofTargets = (count: number) => `${count} of ${amount(atStart, 'target')} of ${selector}`;
+  if (down > 0)
+    return { kind: 'ongoing', text: `Prometheus still cannot scrape ${ofTargets(down)}` };
+  const least = Math.min(atStart, ...counts);
+  if (least === atStart) return undefined;
+  const blind = least > 0 ? [] : (await scraped('job')).filter((count) => count === 0);
+  const during = (steps: number) => `for about ${duration(1000 * step * steps)}`;
+  if (blind.length > 0)
+    return {
+      kind: 'job',
+      text: `Prometheus scraped no target of ${selector} ${during(blind.length)}`,
+    };
+  const steps = counts.filter((count) => count < atStart).length;
+  return {
+    kind: 'some',
+    text: `Prometheus did not scrape ${ofTargets(atStart - least)} ${during(steps)}`,
+  };
+}

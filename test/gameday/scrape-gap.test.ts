@@ -1,0 +1,40 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { expect, test } from 'vitest';
+import { scrapeGap } from '../../src/gameday/scrape-gap.ts';
+
+const rules = [
+  { type: 'recording', name: 'errors:rate', query: 'rate(errors[5m])' },
+  { name: 'Errors', query: 'errors:rate > 0' },
+];
+
+/** Asks a Prometheus that scraped so many `own` targets of `errors`, and so many of their `job`, in each second. */
+async function gapWith(own: readonly number[] | undefined, job: readonly number[], down: number) {
+  await using server = createServer(({ url = '' }, response) => {
+    const asked = new URL(url, 'http://localhost').searchParams.get('query') ?? '';
+    const counts = asked.includes('on (job) ') ? job : own;
+    const result = url.includes('query_range')
+      ? counts && [{ values: counts.map((count, t) => [t, `${count}`]) }]
+      : Array.from({ length: asked === 'time()' ? 1 : down }, () => ({ value: [0, '1000'] }));
+    response.end(
+      JSON.stringify({ data: url.includes('rules') ? { groups: [{ rules }] } : { result } }),
+    );
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { port } = server.address() as AddressInfo;
+  return await scrapeGap({ prometheus: `http://127.0.0.1:${port}`, alert: 'Errors' }, 3000);
+}
+
+test.for([
+  [[3, 3, 4], [], 0, undefined],
+  [[0, 0, 1], [], 0, undefined],
+  [[3, 2, 2, 3], [], 0, /^some: .* 1 of 3 targets of errors for about 2/],
+  [[1, 0, 1], [3, 2, 3], 0, /^some: .* 1 of 1 target of errors/],
+  [[1, 0, 1], [1, 0, 1], 0, /^job: Prometheus scraped no target of errors for about 1/],
+  [[3, 2, 2], [], 1, /^ongoing: Prometheus still cannot scrape 1 of 3 targets of errors$/],
+  [undefined, [], 0, /^unknown: the scrapes of errors could not be checked/],
+] as const)('scraped targets %j, in the job %j, %d still down', async ([own, job, down, said]) => {
+  const gap = await gapWith(own, job, down);
+  expect(gap && `${gap.kind}: ${gap.text}`).toEqual(said && expect.stringMatching(said));
+});
