@@ -57,6 +57,16 @@ export function withRecovery(
   };
 }
 
+/** An expected alert proves nothing if Prometheus had not yet seen the fault of an earlier stage. */
+export const withUnseenFault = (end: StageEnd, { value }: Reading): StageEnd =>
+  end.state === 'passed'
+    ? {
+        ...end,
+        state: 'inconclusive',
+        result: `${end.result ?? ''} It may belong to an earlier fault: ${value}.`.trim(),
+      }
+    : end;
+
 export type Gap = ScrapeGap & { readonly title: string; readonly isStopCondition: boolean };
 
 /** Names a gap in the scrapes. Faults take single members down on purpose, so not every gap makes a stage inconclusive. */

@@ -12,6 +12,7 @@ import {
   withGap,
   withReading,
   withRecovery,
+  withUnseenFault,
 } from './judge-day.ts';
 import { type Condition, conditionTitle, type Plan, type Stage } from './plan.ts';
 import type { ScrapeGap } from './scrape-gap.ts';
@@ -63,8 +64,10 @@ export async function runStages(context: StageContext): Promise<void> {
   try {
     for (const [index, stage] of plan.stages.entries()) {
       // An earlier fault that Prometheus has not seen yet would raise the alert during this stage.
-      if (stage.expectAlert && brokenUntilMs !== undefined)
-        await awaitScrape(context, [silence(stage.expectAlert)], brokenUntilMs);
+      const unseen =
+        stage.expectAlert && brokenUntilMs !== undefined
+          ? await awaitScrape(context, [silence(stage.expectAlert)], brokenUntilMs)
+          : undefined;
       const shown = day.stages[index];
       if (!shown || stop.signal.aborted) break;
       const startedMs = clock.nowMs();
@@ -86,7 +89,7 @@ export async function runStages(context: StageContext): Promise<void> {
       const stale = unscraped ?? (isLast ? await awaitPending(context) : undefined);
       const unrecovered = stale ?? (await recover(context));
       const waitedMs = stale ? scrapesWithinMs : recoversWithinMs;
-      const seen = gaps.reduce(withGap, end);
+      const seen = gaps.reduce(withGap, unseen ? withUnseenFault(end, unseen) : end);
       Object.assign(shown, unrecovered ? withRecovery(seen, unrecovered, waitedMs) : seen);
       print(`  ${shown.state}: ${shown.result ?? ''}`);
     }

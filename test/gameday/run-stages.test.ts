@@ -186,6 +186,23 @@ test('a stage is not credited with an alert of the stage before, which was scrap
   expect(day.stages.map(({ state }) => state)).toEqual(['passed', 'inconclusive']);
 });
 
+test('nor with an alert whose data was not scraped between the stages', async () => {
+  const expectAlert = { prometheus: 'http://p', name: 'Late', within: '8s' };
+  const { day } = await hold(
+    ({ alert }, now) => (alert === 'Late' && now >= 385_000 ? broken : holds),
+    undefined,
+    undefined,
+    undefined,
+    (now, { alert }) => (alert === 'Late' && now < 385_000 ? 0 : now),
+    undefined,
+    { fault: 'stop', expectAlert },
+  );
+  expect(day.stages[1]).toMatchObject({
+    state: 'inconclusive',
+    result: expect.stringContaining('It may belong to an earlier fault: the newest sample'),
+  });
+});
+
 test.for([
   [15_000, holds, 'passed'],
   [120_000, holds, 'passed'],
