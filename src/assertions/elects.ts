@@ -89,7 +89,7 @@ const isCutAgain = (
   );
 
 function noLeader({ fromMs, lastedMs }: LeaderlessSpan, boundMs: number): Violation {
-  const message = `No leader for ${formatDuration(lastedMs)} (limit ${formatDuration(boundMs)}) from ${formatDuration(fromMs)} on, without a fault that explains it`;
+  const message = `No leader for ${formatDuration(lastedMs)} (limit ${formatDuration(boundMs)}) from ${formatDuration(fromMs)} on, although drill had not cut off or stopped a majority`;
   return tooLate(message, { sinceMs: fromMs, tookMs: lastedMs, limitMs: boundMs });
 }
 

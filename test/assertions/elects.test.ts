@@ -456,7 +456,8 @@ describe('no side has a quorum', () => {
     const events = [...before, ...slow, ...moved, ...noLeaderReported(three, 24_000)];
     expect(judge(runOf({ events: [...events, stillRunning(60_000)] }))).toMatchObject({
       status: 'violated',
-      summary: 'No leader for 36 s (limit 4.2 s) from 24 s on, without a fault that explains it',
+      summary:
+        'No leader for 36 s (limit 4.2 s) from 24 s on, although drill had not cut off or stopped a majority',
     });
   });
 
@@ -524,7 +525,8 @@ describe('times without a leader around a cut without quorum', () => {
     expect(judged(...lost, ...led('m2', 3, 21_000)).status).toBe('held');
     expect(judged(...lost, elected('m2', 3, 21_000), ...led('m3', 5, 44_000))).toMatchObject({
       status: 'violated',
-      summary: 'No leader for 23 s (limit 4.2 s) from 21 s on, without a fault that explains it',
+      summary:
+        'No leader for 23 s (limit 4.2 s) from 21 s on, although drill had not cut off or stopped a majority',
     });
   });
 
@@ -532,7 +534,8 @@ describe('times without a leader around a cut without quorum', () => {
     const lost = noLeaderReported(three, 2000);
     expect(judged(...lost, ...led('m2', 3, 21_000))).toMatchObject({
       status: 'violated',
-      summary: 'No leader for 7.95 s (limit 4.2 s) from 2 s on, without a fault that explains it',
+      summary:
+        'No leader for 7.95 s (limit 4.2 s) from 2 s on, although drill had not cut off or stopped a majority',
     });
   });
 });
@@ -559,7 +562,8 @@ test('fails if the cluster has no leader while a learner is cut off', () => {
   ];
   expect(judge(runOf({ members: [...three, 'm4'], events }))).toMatchObject({
     status: 'violated',
-    summary: 'No leader for 13 s (limit 4.2 s) from 12 s on, without a fault that explains it',
+    summary:
+      'No leader for 13 s (limit 4.2 s) from 12 s on, although drill had not cut off or stopped a majority',
   });
 });
 
@@ -590,7 +594,8 @@ describe('members stay connected', () => {
     const events = [...before, ...noLeaderReported(['m2', 'm3'], 9000), stillRunning(20_000)];
     expect(judge(runOf({ events }))).toMatchObject({
       status: 'violated',
-      summary: 'No leader for 11 s (limit 4.2 s) from 9 s on, without a fault that explains it',
+      summary:
+        'No leader for 11 s (limit 4.2 s) from 9 s on, although drill had not cut off or stopped a majority',
     });
   });
 
@@ -625,7 +630,8 @@ describe('members stay connected', () => {
       const back = [...noLeaderReported(['m1', 'm3'], 12_000), stillRunning(20_000)];
       expect(judge(runOf({ events: [...before, ...silent, ...back] }))).toMatchObject({
         status: 'violated',
-        summary: 'No leader for 8 s (limit 4.2 s) from 12 s on, without a fault that explains it',
+        summary:
+          'No leader for 8 s (limit 4.2 s) from 12 s on, although drill had not cut off or stopped a majority',
       });
     });
 
@@ -893,7 +899,7 @@ describe('clients are cut off', () => {
     expect(judge(runOf({ events }))).toMatchObject({
       status: 'violated',
       summary:
-        'No leader for 39.9 s (limit 4.2 s) from 20.1 s on, without a fault that explains it',
+        'No leader for 39.9 s (limit 4.2 s) from 20.1 s on, although drill had not cut off or stopped a majority',
     });
   });
 
@@ -901,7 +907,8 @@ describe('clients are cut off', () => {
     const events = [...before, ...faultEvents({ cut: clients('m1'), title }), ...unseen];
     expect(judge(runOf({ events }))).toMatchObject({
       status: 'violated',
-      summary: 'No leader for 10 s (limit 4.2 s) from 10.5 s on, without a fault that explains it',
+      summary:
+        'No leader for 10 s (limit 4.2 s) from 10.5 s on, although drill had not cut off or stopped a majority',
     });
   });
 
