@@ -6,7 +6,7 @@ import { runMatrix } from './matrix/run-matrix.ts';
 import { reportFailure } from './report-failure.ts';
 import { etcdSources, type RunFlags, runFlags } from './run-flags.ts';
 import { type SettledCell, type SettledRun, settleRun } from './settle-run.ts';
-import { missingForVerdict, sideOf } from '../report/matrix/comparison.ts';
+import { missingForVerdict, mostRuns, sideOf } from '../report/matrix/comparison.ts';
 import { defaultEtcdVersion } from '../docker/images/etcd-versions.ts';
 import { warnings } from './screen.ts';
 import { flag } from './flag.ts';
@@ -28,7 +28,7 @@ export default command({
     'candidate-cluster': flag.list('FIELD=VALUE', 'Set a field of the cluster to compare it with'),
     'baseline-set': flag.list('KEY=VALUE', 'Set a parameter of the drill for the baseline only'),
     'candidate-set': flag.list('KEY=VALUE', 'Set a parameter of the drill for the candidate only'),
-    runs: flag.integer({ min: 1, max: 1000 }, 'Run every drill N times with each', {
+    runs: flag.integer({ min: 1, max: mostRuns }, 'Run every drill N times with each', {
       default: '15',
     }),
     members,

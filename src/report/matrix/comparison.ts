@@ -105,14 +105,7 @@ function compared(
   const difference = compareSamples(baseline, candidate, confidence);
   const verdict = verdictOf(difference, kind);
   const moreRuns =
-    verdict === 'open'
-      ? missingRuns(
-          difference,
-          relevantFor(kind),
-          Math.min(baseline.length, candidate.length),
-          confidence,
-        )
-      : 0;
+    verdict === 'open' ? missingRuns(baseline, candidate, relevantFor(kind), confidence) : 0;
   return { kind, baseline, candidate, difference, verdict, moreRuns };
 }
 
@@ -124,16 +117,31 @@ function verdictOf({ ratio, from, to }: Difference, kind: FigureKind): ComparedF
   return from > -relevant && to < relevant ? 'same' : 'open';
 }
 
-/** The interval shrinks with the square root of the runs; half the relevant difference always gives a verdict. */
+/** The limit of `--runs`. */
+export const mostRuns = 1000;
+
+/**
+ * With more runs like these, the interval leaves out a larger share of the pairs, outliers first. Half the relevant
+ * difference on each side always gives a verdict.
+ */
 function missingRuns(
-  { from, to }: Difference,
+  baseline: readonly number[],
+  candidate: readonly number[],
   relevant: number,
-  runs: number,
   confidence: number,
 ): number {
-  const width = (Math.log1p(to) - Math.log1p(from)) / Math.log1p(relevant);
-  if (Number.isFinite(width)) return Math.ceil(runs * width ** 2) - runs;
-  return Math.max(runs, fewestRuns(confidence)) - runs;
+  const runs = Math.min(baseline.length, candidate.length);
+  const fewest = fewestRuns(confidence);
+  if (runs < fewest) return fewest - runs;
+  const logs = sortedLogRatios(baseline, candidate);
+  const widthWith = (each: number): number => {
+    const share = (excludedPairs(each, each, confidence) - 1) / each ** 2;
+    const outside = Math.floor(share * logs.length);
+    return (logs.at(-1 - outside) ?? 0) - (logs[outside] ?? 0);
+  };
+  let enough = runs + 1;
+  while (enough < mostRuns && widthWith(enough) > Math.log1p(relevant)) enough += 1;
+  return enough - runs;
 }
 
 /** How many runs of each release a verdict takes, however large the difference is. */
@@ -171,9 +179,7 @@ export function compareSamples(
 ): Difference {
   const pairs = baseline.length * candidate.length;
   if (pairs === 0) return { ratio: 0, from: -1, to: Infinity };
-  const logs = candidate
-    .flatMap((after) => baseline.map((before) => logRatio(before, after)))
-    .toSorted((a, b) => a - b);
+  const logs = sortedLogRatios(baseline, candidate);
   const outside = excludedPairs(baseline.length, candidate.length, confidence);
   return {
     ratio: Math.exp(median(logs)) - 1,
@@ -181,6 +187,11 @@ export function compareSamples(
     to: Math.exp(logs[pairs - outside] ?? Infinity) - 1,
   };
 }
+
+const sortedLogRatios = (baseline: readonly number[], candidate: readonly number[]): number[] =>
+  candidate
+    .flatMap((after) => baseline.map((before) => logRatio(before, after)))
+    .toSorted((a, b) => a - b);
 
 /** A rate may be 0, which has no logarithm. */
 const least = 1e-3;

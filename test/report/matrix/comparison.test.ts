@@ -135,6 +135,13 @@ describe('comparisonOf', () => {
     expect(few?.moreRuns).toBeGreaterThan(0);
   });
 
+  test('one outlier among few runs needs few more runs', () => {
+    const usual = [100, 100, 100, 100, 100, 100];
+    const figure = verdictWith([...usual, 100], [...usual, 5]);
+    expect(figure?.verdict).toBe('open');
+    expect(figure?.moreRuns).toBeLessThan(10);
+  });
+
   test('leaves out runs on other machines, and says how many', () => {
     const here = runs('3.6.16', [1, 2]);
     const elsewhere = here.map((run) => ({ ...run, json: { ...run.json, machine: 'another' } }));
