@@ -135,6 +135,8 @@ function mustFire(rule: Rule, one: RuleTest, all: readonly RuleTest[]): Finding 
   // The writes that fill a database show before the step in which it is full.
   if (usual.startMs < wrong.startMs - (test.steps ? soonMs : recordedWithinMs))
     return falseAlarm(rule, one, usual, `fired before ${test.after}`);
+  if (!test.steps && usual.startMs - rule.forMs < wrong.startMs - recordedWithinMs)
+    return { state: 'open', text: `pending before ${test.after}`, why: missingIn(rule, [one]) };
   // The two servers scrape at different moments, which decides if a value is near its limit.
   if (!pods)
     return { state: 'open', text: `${silent}, ${setups.pods}`, why: wasPending('pods') ?? mixesUp };

@@ -49,7 +49,7 @@ export function miscountOf(rule: Rule, one: RuleTest, firedMs: number): string |
   const real = electionsMs.filter((t) => t < firedMs).length;
   const isCount = value.includes(changes) && !/\b(?:sum|count|i?rate)\b/i.test(value);
   return isCount && real < limit && ['restart', 'member-down'].includes(test.id)
-    ? `the leader changed at most ${real} times, but the rule also counts restarts and gaps`
+    ? `the leader changed at most ${real === 1 ? 'once' : `${real} times`}, but the rule also counts restarts and gaps`
     : undefined;
 }
 

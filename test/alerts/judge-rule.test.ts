@@ -90,6 +90,14 @@ describe('a rule', () => {
     });
   });
 
+  test('that was pending before its fault is not decided', () => {
+    const one = tested('member-down', down, [firing(1.5 * minute, 12 * minute)]);
+    expect(worst(down, one, ...silentTests(down))).toMatchObject({
+      state: 'open',
+      text: 'pending before one of three members stopped',
+    });
+  });
+
   test('that fires only after its fault is not decided', () => {
     const spans = [firing(12.5 * minute, 13 * minute)];
     expect(worst(down, tested('member-down', down, spans))).toMatchObject({
