@@ -16,7 +16,7 @@ const plan = z.object({
     z.object({
       id: z.string(),
       runs: z.int().min(1),
-      /** Of the scenario file, its imports and the binaries in `dir:…`, if the cell has any. */
+      /** Of the scenario file, its imports, the alert rules and the binaries in `dir:…`, if the cell has any. */
       digest: z.string().optional(),
     }),
   ),

@@ -1,19 +1,25 @@
 import { binariesIn, contentDigest } from '../../docker/images/from-directory.ts';
 import { DrillError } from '../../lib/errors.ts';
 import type { Plan } from '../../record/plan.ts';
-import type { RunResult } from '../../report/matrix/results.ts';
+import { flagIn, type RunResult } from '../../report/matrix/results.ts';
 import { withImports } from '../../run/import-file.ts';
+import { commandLine } from '../command-line.ts';
 import type { Images } from '../prepare-engine.ts';
+import { guestFlags, type RunFlags, runFlags } from '../run-flags.ts';
 import type { SettledCell } from '../settle-run.ts';
 
-/** By cell: what its id does not tell, namely the content of its scenario, with its imports, and of local binaries. */
+/** By cell: what its id does not tell, namely the content of its scenario, with its imports, of alert rules and of local binaries. */
 export type CellDigests = ReadonlyMap<string, string | undefined>;
 
-export async function cellDigests(cells: readonly SettledCell[]): Promise<CellDigests> {
+export async function cellDigests(
+  cells: readonly SettledCell[],
+  { alerts }: RunFlags,
+): Promise<CellDigests> {
   const digests = new Map<string, string | undefined>();
   for (const { id, cell, etcd, later } of cells) {
     const files = [
       ...(cell.source === cell.drill ? [] : withImports(cell.source)),
+      ...(alerts === undefined ? [] : [alerts]),
       ...[...new Set([...etcd, ...later])].flatMap((each) =>
         each?.startsWith('dir:') ? binariesIn(each.slice('dir:'.length)) : [],
       ),
@@ -33,7 +39,33 @@ export function refuseChanged(before: Plan, done: readonly RunResult[], now: Cel
       done.some(({ cell }) => cell === id),
   );
   if (changed)
-    throw cannotResume(changed.id, 'its scenario, an imported file or the etcd binaries');
+    throw cannotResume(
+      changed.id,
+      'its scenario, an imported file, the alert rules or the etcd binaries',
+    );
+}
+
+const mayDiffer = new Set([
+  // They choose the cell and the seed.
+  ...'set short control power-cuts members etcd cluster tls auth kubernetes seed'.split(' '),
+  // They do not change what is tested.
+  ...'publish subnet keep-data timeout prometheus'.split(' '),
+  ...Object.keys(guestFlags),
+]);
+
+/** Every other flag that reaches a run must be as in its recorded command. */
+export function refuseOtherFlags(
+  cells: readonly SettledCell[],
+  done: readonly RunResult[],
+  flags: RunFlags,
+): void {
+  const now = commandLine('run', runFlags, flags);
+  const fixed = Object.keys(runFlags).filter((name) => !mayDiffer.has(name));
+  for (const { cell, json } of done) {
+    const changed = fixed.find((name) => flagIn(json.command, name) !== flagIn(now, name));
+    if (changed && cells.some(({ id }) => id === cell))
+      throw cannotResume(cell, `\`--${changed}\``);
+  }
 }
 
 /** With earlier runs of one side and new ones of the other, a machine that got slower would look like a regression. */

@@ -35,6 +35,7 @@ import {
   type CellDigests,
   cellDigests,
   refuseChanged,
+  refuseOtherFlags,
   refuseOtherSide,
   refuseRetagged,
 } from './cell-digests.ts';
@@ -57,7 +58,8 @@ export async function runMatrix(
   const { bugs } = judgeAccepted({ accepted });
   const earlier = flags.resume === undefined ? [] : await readRuns([flags.resume]);
   const done = earlier.filter(isFinished);
-  const digests = await cellDigests(settled.cells);
+  refuseOtherFlags(settled.cells, done, flags);
+  const digests = await cellDigests(settled.cells, flags);
   if (before) refuseChanged(before, done, digests);
   if (before && compared) refuseOtherSide(before, settled.cells);
   const bySeed = Map.groupBy(earlier, ({ cell, json }) => `${cell} ${json.seed}`);

@@ -97,6 +97,7 @@ export function matrixOf(merged: Merged): Matrix {
     gaps,
     notices: [
       ...new Set(runs.flatMap(({ json }) => json.notices)),
+      ...cells.flatMap(mixedVersions),
       ...(comparison ? leftOut(comparison) : []),
       ...(merged.notices ?? []),
     ],
@@ -126,6 +127,16 @@ export function matrixOf(merged: Merged): Matrix {
         ...gaps.map(() => exitCode.inconclusive),
       ]) || (cells.some(failedAsControl) ? exitCode.violated : exitCode.held),
   };
+}
+
+/** A tag may name another image on each Docker host. A run without members never saw its version. */
+function mixedVersions({ id, runs }: MatrixCell): string[] {
+  const versions = new Set(
+    runs.flatMap(({ json }) => (json.members.length > 0 ? json.versions.etcd : [])),
+  );
+  return versions.size > 1
+    ? [`The runs of \`${id}\` used different versions of etcd: ${listed([...versions])}.`]
+    : [];
 }
 
 const failedAsControl = ({ status, decisive }: Settled): boolean =>

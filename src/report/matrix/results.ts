@@ -34,11 +34,13 @@ export const repeats = (later: RunResult, run: RunResult): boolean =>
   Date.parse(later.json.startedAt) >= Date.parse(run.json.startedAt) + run.json.durationMs &&
   (!isFinished(run) || dirname(later.folder) === dirname(run.folder));
 
+/** A flag with its value, as a command line has it. */
+export const flagIn = (command: string, name: string): string | undefined =>
+  new RegExp(` --${name}(?: (?!--)(?:'[^']*'|\\S)+)?(?= |$)`).exec(command)?.[0];
+
 /** External clusters of the same size and version share a cell. A run that ended early names no members. */
 function isSameCluster(one: RunJson, other: RunJson): boolean {
-  const [file, otherFile] = [one, other].map(
-    ({ command }) => / --on ('[^']*'|\S+)/.exec(command)?.[1],
-  );
+  const [file, otherFile] = [one, other].map(({ command }) => flagIn(command, 'on'));
   if (!file || !otherFile || one.members.length === 0 || other.members.length === 0)
     return file === otherFile;
   return one.members.some(({ id }) => other.members.some((each) => each.id === id));

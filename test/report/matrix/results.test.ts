@@ -115,7 +115,7 @@ test('a resumed command that names fewer runs does not hide the others', async (
   expect(readPlans([folder.path])[0]?.cells[0]?.runs).toBe(3);
 });
 
-test.for(['etcd', 'own.mts', 'limits.mts'])(
+test.for(['etcd', 'own.mts', 'limits.mts', 'rules.yaml'])(
   'a command is not resumed after %s changed',
   async (name) => {
     using folder = temporaryFolder();
@@ -130,13 +130,16 @@ export default scenario({ summary: 'Own', assertions: sound() }, async () => {})
     writeFileSync(join(folder.path, 'steps.mts'), "import 'node:fs'; import './limits.mts';");
     writeFileSync(join(folder.path, 'limits.mts'), "import './steps.mts';");
     writeFileSync(join(folder.path, 'etcd'), 'first build');
+    const rules = join(folder.path, 'rules.yaml');
+    writeFileSync(rules, 'groups: []');
     const id = `own members=3 etcd=dir:${folder.path}`;
     mkdirSync(join(results, 'own'), { recursive: true });
     const plan = { schema: 1, seed: 7, cells: [{ id, runs: 1 }] };
     writeFileSync(join(results, 'plan.json'), JSON.stringify(plan));
-    writeFileSync(join(results, 'own', 'run.json'), JSON.stringify(resultOf(id, { seed: 7 }).json));
+    const { json } = resultOf(id, { seed: 7, command: `drill run own --alerts ${rules}` });
+    writeFileSync(join(results, 'own', 'run.json'), JSON.stringify(json));
     const words = ['run', scenario, '--etcd', `dir:${folder.path}`, '--resume', results];
-    const resume = () => drillHere([...words, '--reporter', 'json']);
+    const resume = () => drillHere([...words, '--alerts', rules, '--reporter', 'json']);
     expect((await resume()).exitCode).toBe(0);
     expect((await resume()).exitCode).toBe(0);
     writeFileSync(join(folder.path, name), '// changed', { flag: 'a' });
@@ -145,6 +148,26 @@ export default scenario({ summary: 'Own', assertions: sound() }, async () => {})
     expect(stderr).toContain('changed since');
   },
 );
+
+test.for([
+  ['', '--operations 5000', '`--operations`'],
+  ['--operations 50', '--operations 5000', '`--operations`'],
+  ["--alerts 'our rules.yaml'", '', '`--alerts`'],
+  ['--operations 50 --timeout 1m', '--operations 50 --timeout 20m --keep-data', undefined],
+] as const)('runs with `%s` are reused with `%s` unless %s changed', async ([old, now, flag]) => {
+  using folder = temporaryFolder();
+  const id = 'kill members=3 etcd=3.7.3';
+  const plan = { schema: 1, seed: 7, cells: [{ id, runs: 1 }] };
+  writeFileSync(join(folder.path, 'plan.json'), JSON.stringify(plan));
+  const command = `./drill run kill --set hold=2s --members 3 --etcd 3.7.3 --seed 7 ${old}`;
+  const { json } = resultOf(id, { seed: 7, command });
+  mkdirSync(join(folder.path, 'kill'));
+  writeFileSync(join(folder.path, 'kill', 'run.json'), JSON.stringify(json));
+  const words = `run kill --etcd 3.7.3 --list ${now}`.trim().split(' ');
+  const { exitCode, stderr } = await drillHere([...words, '--resume', folder.path]);
+  expect(exitCode).toBe(flag ? 3 : 0);
+  expect(stderr).toContain(flag ? `${flag} changed since` : '');
+});
 
 test('a resumed command repeats a run that still counts as interrupted', async () => {
   using folder = temporaryFolder();
@@ -213,6 +236,20 @@ test.for([
     expect((await mergedWithRun(folder.path)).exitCode).toBe(code);
   },
 );
+
+test('a merged result says that the runs of a cell had different versions', async () => {
+  using folder = temporaryFolder();
+  const withVersion = async (version: string | undefined, seed: number) => {
+    const members = version ? [{ name: 'm1', id: '1', version, image: 'sha256:1' }] : [];
+    const versions = { ...resultOf('kill').json.versions, etcd: version ?? 'unknown' };
+    return (await mergedWithRun(folder.path, { members, versions, seed })).text;
+  };
+  await withVersion('3.7.3', 7);
+  expect(await withVersion(undefined, 8)).not.toContain('different versions');
+  expect(await withVersion('3.7.4', 9)).toContain(
+    'The runs of `kill members=3 etcd=3.7.3` used different versions of etcd: 3.7.3 and 3.7.4.',
+  );
+});
 
 test('a merged result says that it does not judge alert rules', async () => {
   using folder = temporaryFolder();
