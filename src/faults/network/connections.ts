@@ -91,11 +91,13 @@ export async function openConnections(
 
 /** Whether the kernel can reset connections, tested on one that `member` opens to its own `port`. */
 export async function canReset({ address, session }: FaultTarget, port: number): Promise<boolean> {
-  const own = `'dst ${address} and dport = ${port} and src ${address}'`;
-  const printed = await session.must(
-    `bash -c "exec 3<>/dev/tcp/${address}/${port}; ss -KHtn ${own}"`,
-  );
-  return endsOf(printed).length > 0;
+  // A single member listens for peers on loopback by default.
+  for (const ip of [address, '127.0.0.1']) {
+    const own = `'dst ${ip} and dport = ${port} and src ${ip}'`;
+    const printed = await session.must(`bash -c "exec 3<>/dev/tcp/${ip}/${port}; ss -KHtn ${own}"`);
+    if (endsOf(printed).length > 0) return true;
+  }
+  return false;
 }
 
 /** The last two columns are the addresses; the state may or may not be a column before them. */
