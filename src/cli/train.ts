@@ -5,7 +5,7 @@ import { runInteractively } from '../docker/terminal.ts';
 import { exitCode } from '../lib/errors.ts';
 import { drillVersion } from '../lib/version.ts';
 import { aborted, sleep } from '../lib/wait.ts';
-import { headline, isRepaired } from '../training/debriefing.ts';
+import { headline, repairOf } from '../training/debriefing.ts';
 import { exercises } from '../training/exercises.ts';
 import { renderDebriefing } from '../training/page.ts';
 import { withTraining } from '../training/training.ts';
@@ -32,7 +32,12 @@ export default command({
     train: 'List the exercises',
     'train lost-quorum': 'Repair a cluster that has lost two of three members',
   },
-  exitCodes: { 0: 'The cluster was repaired', 1: 'It was not', 3: 'The exercise could not start' },
+  exitCodes: {
+    0: 'The cluster was repaired',
+    1: 'It was not',
+    2: 'Unknown, because the machine stalled during the last check',
+    3: 'The exercise could not start',
+  },
   run: async ({ exercise, seed, output, for: limitMs, 'without-shell': isJoined }) => {
     if (exercise === undefined) {
       screen.write(`${listed()}\n`);
@@ -71,15 +76,21 @@ export default command({
       }
       const page = join(plan.folder, 'report.html');
       writeFileSync(page, renderDebriefing(end.debriefing, plan.exercise, end.names, drillVersion));
-      const isFixed = isRepaired(end.debriefing);
-      const summary = `${isFixed ? 'PASSED' : 'FAILED'}  ${headline(end.debriefing)}`;
+      const [word, code] = results[repairOf(end.debriefing)];
+      const summary = `${word}  ${headline(end.debriefing)}`;
       screen.write(`\n${summary}\n\nDebriefing  ${page}\n`);
       // A game day links to it.
       process.send?.(plan.folder);
-      return isFixed ? exitCode.held : exitCode.violated;
+      return code;
     }
   },
 });
+
+const results = {
+  Repaired: ['PASSED', exitCode.held],
+  'Not repaired': ['FAILED', exitCode.violated],
+  'Perhaps repaired': ['INCONCLUSIVE', exitCode.inconclusive],
+} as const;
 
 function listed(): string {
   const topics = Map.groupBy(Object.entries(exercises), ([, { topic }]) => topic);

@@ -1,4 +1,5 @@
 import { duration, count } from '../report/format.ts';
+import type { CheckLine } from './judge.ts';
 import {
   changes,
   type Detour,
@@ -12,8 +13,8 @@ export interface Debriefing extends TrainingRecord {
   readonly endMs: number;
   /** When no write was acknowledged, after the trainee was called. */
   readonly outages: readonly Span[];
-  /** What is wrong at the end, if somebody went on working after the repair. */
-  readonly brokenAgain?: readonly string[];
+  /** What is wrong at the end, if the cluster was examined then. */
+  readonly problems?: readonly CheckLine[];
 }
 
 /** Writes that were missing but came back are not lost. Undefined if no member could be read. */
@@ -66,27 +67,30 @@ export const wentOn = ({
 }: Pick<TrainingRecord, 'fixedMs' | 'commands' | 'states'>): boolean =>
   [...commands.filter(({ text }) => !harmless.test(text)), ...states].some(({ t }) => t > fixedMs);
 
-/** What the `problems` at the end say about the repair. Nobody has to ask `check`; without problems, it is done by then. */
-export const foundAtEnd = (
+/** What an examination at the end says about the repair. The trainee need not ask `check`: without problems, it is done by then. */
+export function foundAtEnd(
   { fixedMs }: Pick<TrainingRecord, 'fixedMs'>,
   endMs: number,
-  problems: readonly string[] | undefined,
-): Pick<Debriefing, 'fixedMs' | 'brokenAgain'> => {
-  if (problems === undefined) return {};
-  if (fixedMs !== undefined) return { brokenAgain: problems };
-  return problems.length === 0 ? { fixedMs: endMs } : {};
-};
+  lines: readonly CheckLine[] | undefined,
+): Pick<Debriefing, 'fixedMs' | 'problems'> {
+  if (lines === undefined) return {};
+  const problems = lines.filter(({ ok }) => !ok);
+  return problems.length === 0 ? { fixedMs: fixedMs ?? endMs } : { problems };
+}
+
+export type Repair = 'Repaired' | 'Not repaired' | 'Perhaps repaired';
 
 /** What `check` accepted may have been broken since. */
-export const isRepaired = (
-  debriefing: Pick<Debriefing, 'fixedMs' | 'lost' | 'brokenAgain'>,
-): boolean =>
-  debriefing.fixedMs !== undefined &&
-  lostAtEnd(debriefing) === 0 &&
-  (debriefing.brokenAgain ?? []).length === 0;
+export function repairOf(debriefing: Pick<Debriefing, 'fixedMs' | 'lost' | 'problems'>): Repair {
+  const { fixedMs, problems = [] } = debriefing;
+  const lost = lostAtEnd(debriefing);
+  if (problems.length > 0 && problems.every(({ isDoubtful }) => isDoubtful) && !lost)
+    return 'Perhaps repaired';
+  return fixedMs !== undefined && lost === 0 && problems.length === 0 ? 'Repaired' : 'Not repaired';
+}
 
 export function headline(debriefing: Debriefing): string {
-  const { fixedMs, brokenAgain = [] } = debriefing;
+  const { fixedMs, problems = [] } = debriefing;
   const lost = lostAtEnd(debriefing);
   const data =
     lost === undefined
@@ -96,8 +100,13 @@ export function headline(debriefing: Debriefing): string {
         : `${count(lost)} acknowledged writes were lost`;
   const allowed = debriefing.lost.at(-1)?.allowed ?? 0;
   const apart = allowed === 0 ? '' : `, apart from ${count(allowed)} that could not be saved`;
-  const again = brokenAgain.length === 0 ? '' : `, but broken again: ${brokenAgain.join('. ')}`;
-  return `${fixedMs === undefined ? 'Not repaired' : `Repaired after ${duration(fixedMs)}${again}`}. ${data}${apart}.`;
+  const why = problems.length === 0 ? '' : `: ${problems.map(({ text }) => text).join('. ')}`;
+  const repair = repairOf(debriefing);
+  const result =
+    fixedMs === undefined || repair === 'Perhaps repaired'
+      ? repair
+      : `Repaired after ${duration(fixedMs)}${why && ', but broken again'}`;
+  return `${result}${why}. ${data}${apart}.`;
 }
 
 /** Names of the members that did not run, with the times. */

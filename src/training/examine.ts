@@ -1,6 +1,7 @@
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Member } from '../cluster/member.ts';
 import type { Session } from '../cluster/session.ts';
+import { watchOwnStalls } from '../cluster/stalls.ts';
 import type { Engine } from '../docker/engine.ts';
 import { retryWithin, sleep } from '../lib/wait.ts';
 import { readKeyspace } from '../run/read-keyspace.ts';
@@ -13,6 +14,7 @@ import {
   judge,
   type MemberData,
   unsteady,
+  withStall,
   writesAccepted,
 } from './judge.ts';
 import { readNextStart } from './member-settings.ts';
@@ -44,6 +46,16 @@ export async function examine(
   const first = judge(await look(patient));
   if (first.some(({ ok }) => !ok)) return first;
   say(`No problem so far. Watching the cluster for ${stableForMs / 1000} s …`);
+  let stalledMs = 0;
+  using _ = watchOwnStalls(
+    () => performance.now(),
+    (_t, lastedMs) => (stalledMs += lastedMs),
+  );
+  const lines = await watch(patient, signal);
+  return withStall(lines, stalledMs);
+}
+
+async function watch(patient: Patient, signal: AbortSignal): Promise<readonly CheckLine[]> {
   const { cluster } = patient;
   const before = cluster.view();
   const untilMs = performance.now() + stableForMs;

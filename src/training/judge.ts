@@ -1,6 +1,6 @@
 import type { MemberInfo } from '../etcd/admin-answers.ts';
 import { listed, nameList } from '../lib/listed.ts';
-import { count } from '../report/format.ts';
+import { count, duration } from '../report/format.ts';
 import type { MissingWrites } from './missing-writes.ts';
 import { changesAtNextStart, flagValues, type NextStart } from './next-start.ts';
 
@@ -8,6 +8,10 @@ import { changesAtNextStart, flagValues, type NextStart } from './next-start.ts'
 export interface CheckLine {
   readonly ok: boolean;
   readonly text: string;
+  /** A machine that stalls can cause it. */
+  readonly isTiming?: true;
+  /** The machine did stall. */
+  readonly isDoubtful?: true;
 }
 
 /** What was seen of a cluster under repair. Undefined is what could not be read. */
@@ -42,18 +46,36 @@ export interface MemberData {
 
 const good = (text: string): CheckLine => ({ ok: true, text });
 const bad = (text: string): CheckLine => ({ ok: false, text });
+const late = (text: string): CheckLine => ({ ok: false, text, isTiming: true });
 
 /** Judges an examination. What could not be read is never good. */
 export const judge = ({ leader, members, writes, cause }: Examination): CheckLine[] => [
-  leader === null ? bad('There is no leader') : good(`${leader} leads`),
+  leader === null ? late('There is no leader') : good(`${leader} leads`),
   writesAccepted(members),
   membersListed(members),
   ...members.flatMap(unreachable),
   noAlarm(members),
-  ...(leader === null ? [bad('The data cannot be read')] : [sameData(members), writesKept(writes)]),
+  ...(leader === null
+    ? [late('The data cannot be read')]
+    : [sameData(members), writesKept(writes)]),
   ...(cause === undefined ? [] : [causeGone(cause)]),
   ...nextStart(members),
 ];
+
+/** etcd's default election timeout. */
+const stallMattersMs = 1000;
+
+/** Timeouts and elections say nothing about a repair if the machine stalled meanwhile. */
+export const withStall = (lines: readonly CheckLine[], stalledMs: number): CheckLine[] =>
+  lines.map((line) =>
+    line.isTiming && stalledMs >= stallMattersMs
+      ? {
+          ...line,
+          text: `${line.text}, but the machine was stalled for ${duration(stalledMs)}`,
+          isDoubtful: true,
+        }
+      : line,
+  );
 
 /** A leader at one moment. */
 interface Leadership {
@@ -64,7 +86,7 @@ interface Leadership {
 /** What changed while the cluster was watched. */
 export function unsteady(before: Leadership, now: Leadership): CheckLine | undefined {
   if (now.leader === before.leader && now.term === before.term) return undefined;
-  return bad(`The leader changed: ${before.leader ?? 'none'}, then ${now.leader ?? 'none'}`);
+  return late(`The leader changed: ${before.leader ?? 'none'}, then ${now.leader ?? 'none'}`);
 }
 
 export function writesAccepted(
@@ -73,12 +95,12 @@ export function writesAccepted(
   const refusing = members.filter(({ acceptsWrites }) => !acceptsWrites);
   return refusing.length === 0
     ? good('Every member accepts writes')
-    : bad(`No writes through ${nameList(refusing)}`);
+    : late(`No writes through ${nameList(refusing)}`);
 }
 
 function membersListed(members: readonly ExaminedMember[]): CheckLine {
   const lists = members.flatMap(({ list }) => (list ? [list] : []));
-  if (lists.length === 0) return bad('No member answers');
+  if (lists.length === 0) return late('No member answers');
   const votersIn = (list: (typeof lists)[number]): number =>
     list.filter(({ isLearner, name }) => !isLearner && name !== '').length;
   const wrong = lists.find(
@@ -93,7 +115,7 @@ function membersListed(members: readonly ExaminedMember[]): CheckLine {
   const silent = members.filter(({ list }) => list === undefined);
   return silent.length === 0
     ? good(`The member list is complete: ${members.length} voters`)
-    : bad(`No member list from ${nameList(silent)}`);
+    : late(`No member list from ${nameList(silent)}`);
 }
 
 /** A member works through the connections that it opens itself, until it needs a snapshot. */
@@ -141,12 +163,12 @@ function noAlarm(members: readonly ExaminedMember[]): CheckLine {
   if (names.size > 0) return bad(`Alarm: ${listed([...names])}`);
   return members.some(({ alarms }) => alarms)
     ? good('No alarm')
-    : bad('No member tells whether there is an alarm');
+    : late('No member tells whether there is an alarm');
 }
 
 function sameData(members: readonly ExaminedMember[]): CheckLine {
   const unread = members.filter(({ data }) => data === undefined);
-  if (unread.length > 0) return bad(`The data of ${nameList(unread)} cannot be compared`);
+  if (unread.length > 0) return late(`The data of ${nameList(unread)} cannot be compared`);
   const found = members.flatMap(({ data }) => data ?? []);
   return areEqual(found)
     ? good(`All members have the same data, at revision ${count(found[0]?.revision ?? 0)}`)
@@ -158,7 +180,7 @@ export const areEqual = (found: readonly MemberData[]): boolean =>
   1;
 
 function writesKept(writes: MissingWrites | undefined): CheckLine {
-  if (writes === undefined) return bad('The data cannot be read');
+  if (writes === undefined) return late('The data cannot be read');
   const { lost, allowed, unread, checked } = writes;
   const total = count(checked);
   const [example] = lost;
@@ -166,7 +188,7 @@ function writesKept(writes: MissingWrites | undefined): CheckLine {
     return bad(
       `${count(lost.length)} of ${total} acknowledged writes are lost, such as ${example}`,
     );
-  if (unread.length > 0) return bad(`The data of ${listed(unread)} cannot be read`);
+  if (unread.length > 0) return late(`The data of ${listed(unread)} cannot be read`);
   return good(
     allowed === 0
       ? `Every acknowledged write is there: ${total} checked`

@@ -17,7 +17,7 @@ import {
   diagnosedMs,
   downtimeMs,
   headline,
-  isRepaired,
+  repairOf,
   lostAtEnd,
   stopped,
 } from './debriefing.ts';
@@ -64,19 +64,23 @@ export function renderDebriefing(
   });
 }
 
+const looks = {
+  Repaired: ['good', '✓'],
+  'Not repaired': ['bad', '✗'],
+  'Perhaps repaired': ['open', '?'],
+} as const;
+
 function hero(debriefing: Debriefing, { title, topic, level }: Exercise): Safe {
   const { exercise, startedAt, fixedMs, hints, solutionMs } = debriefing;
-  const isGood = isRepaired(debriefing);
+  const repair = repairOf(debriefing);
+  const [tone, mark] = looks[repair];
   const diagnosed = diagnosedMs(debriefing);
-  return html`<header class="hero ${isGood ? 'good' : 'bad'}">
+  return html`<header class="hero ${tone}">
     <p class="eyebrow">
       <strong>${exercise}</strong><span>${title}</span><span>${topic}, level ${level}</span
       ><span>${instant(startedAt)}</span>
     </p>
-    <h1>
-      <span class="mark" aria-hidden="true">${isGood ? '✓' : '✗'}</span
-      >${isGood ? 'Repaired' : 'Not repaired'}
-    </h1>
+    <h1><span class="mark" aria-hidden="true">${mark}</span>${repair}</h1>
     <p class="headline">${headline(debriefing)}</p>
     ${figureList({
       'Acknowledged writes lost': String(lostAtEnd(debriefing) ?? 'unknown'),

@@ -237,7 +237,6 @@ async function open(
         wentOn(record) && !restarted.signal.aborted
           ? await examine(patient, say, signal)
           : undefined;
-      const problems = lines?.flatMap(({ ok, text }) => (ok ? [] : [text]));
       await countLost(about);
       const endMs = nowMs();
       const { long, sinceLastMs } = traffic.gaps;
@@ -248,7 +247,7 @@ async function open(
           fromMs: Math.max(0, fromMs - calledMs),
           toMs: toMs - calledMs,
         }));
-      return { ...record, endMs, outages, ...foundAtEnd(record, endMs, problems) };
+      return { ...record, endMs, outages, ...foundAtEnd(record, endMs, lines) };
     },
   };
 }

@@ -23,7 +23,7 @@ test('a trainee gets a page, hints and a check, and nothing that names drill or 
   expect(shell).toContain('שלום 🚀');
   expect(shell).toMatch(/✗ No writes through m\d$/m);
   expect(shell).toMatch(
-    /FAILED {2}Not repaired. No acknowledged write was lost.\n\nDebriefing {2}/,
+    /FAILED {2}Not repaired: .*No writes through m\d.* No acknowledged write was lost.\n\nDebriefing {2}/,
   );
   const seen = shell.slice(shell.indexOf('Not fixed yet.'), shell.indexOf('FAILED'));
   expect(seen).toContain('ETCDCTL_ENDPOINTS=');

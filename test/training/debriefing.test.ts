@@ -6,11 +6,12 @@ import {
   downtimeMs,
   foundAtEnd,
   headline,
-  isRepaired,
+  repairOf,
   stopped,
   wentOn,
 } from '../../src/training/debriefing.ts';
 import { exerciseOf, exercises } from '../../src/training/exercises.ts';
+import { withStall, writesAccepted } from '../../src/training/judge.ts';
 import { renderDebriefing } from '../../src/training/page.ts';
 import { changes } from '../../src/training/record.ts';
 
@@ -117,6 +118,29 @@ test('the headline names the writes that no backup had', () => {
   );
 });
 
+const refused = writesAccepted([{ name: 'm3', acceptsWrites: false }]);
+
+test('a failure says what was wrong at the end', () => {
+  const { fixedMs: _, ...open } = debriefing;
+  expect(headline({ ...open, problems: [refused] })).toBe(
+    'Not repaired: No writes through m3. No acknowledged write was lost.',
+  );
+});
+
+test('a stall of the machine explains timeouts, but neither lost writes nor other problems', () => {
+  const problems = withStall([refused], 4000);
+  expect(headline({ ...debriefing, problems })).toBe(
+    'Perhaps repaired: No writes through m3, but the machine was stalled for 4 s. No acknowledged write was lost.',
+  );
+  const alarm = { ok: false, text: 'Alarm: NOSPACE' };
+  for (const other of [
+    { problems: withStall([refused], 999) },
+    { problems: withStall([refused, alarm], 4000) },
+    { problems, lost: [{ t: 46_000, writes: 1 }] },
+  ])
+    expect(repairOf({ ...debriefing, ...other })).toBe('Not repaired');
+});
+
 test('the headline begins with the result', () => {
   expect(headline(debriefing)).toBe('Repaired after 45 s. No acknowledged write was lost.');
   const { fixedMs: _, ...open } = debriefing;
@@ -129,16 +153,18 @@ test('the headline begins with the result', () => {
 });
 
 test('a cluster that lost writes, or cannot be read any more, is not repaired', () => {
-  expect(isRepaired(debriefing)).toBe(true);
-  expect(isRepaired({ ...debriefing, lost: [{ t: 46_000, writes: 40 }] })).toBe(false);
-  expect(isRepaired({ ...debriefing, lost: [{ t: 46_000, writes: undefined }] })).toBe(false);
-  expect(isRepaired({ lost: [] })).toBe(false);
+  expect(repairOf(debriefing)).toBe('Repaired');
+  expect(repairOf({ ...debriefing, lost: [{ t: 46_000, writes: 40 }] })).toBe('Not repaired');
+  expect(repairOf({ ...debriefing, lost: [{ t: 46_000, writes: undefined }] })).toBe(
+    'Not repaired',
+  );
+  expect(repairOf({ lost: [] })).toBe('Not repaired');
 });
 
 test('a cluster that was broken again after the repair is not repaired', () => {
-  const brokenAgain = ['No writes through m3'];
-  expect(isRepaired({ ...debriefing, brokenAgain })).toBe(false);
-  expect(headline({ ...debriefing, brokenAgain })).toBe(
+  const problems = [refused];
+  expect(repairOf({ ...debriefing, problems })).toBe('Not repaired');
+  expect(headline({ ...debriefing, problems })).toBe(
     'Repaired after 45 s, but broken again: No writes through m3. No acknowledged write was lost.',
   );
   expect(wentOn(debriefing)).toBe(false);
@@ -153,9 +179,9 @@ test('a repair counts even if nobody asked `check`', () => {
   expect(wentOn({ ...unasked, commands: [command(9000, 'member')], states: [] })).toBe(false);
   expect(wentOn({ ...unasked, commands: [command(9000, 'member start m3')] })).toBe(true);
   expect(foundAtEnd({}, 60_000, [])).toEqual({ fixedMs: 60_000 });
-  expect(foundAtEnd({}, 60_000, ['No writes through m3'])).toEqual({});
+  expect(foundAtEnd({}, 60_000, [refused])).toEqual({ problems: [refused] });
   expect(foundAtEnd({}, 60_000, undefined)).toEqual({});
-  expect(foundAtEnd(debriefing, 60_000, ['x'])).toEqual({ brokenAgain: ['x'] });
+  expect(foundAtEnd(debriefing, 60_000, [])).toEqual({ fixedMs: 45_000 });
 });
 
 test('the page of a success begins with it', () => {
