@@ -85,9 +85,6 @@ function settingIn(file: Readonly<Record<string, unknown>>, name: string): strin
   const [, ofPeers, inSection = ''] = /^(peer-)?(.*)$/.exec(name) ?? [];
   const section = file[`${ofPeers === undefined ? 'client' : 'peer'}-transport-security`];
   const value = file[name] ?? (section as Record<string, unknown> | undefined)?.[inSection];
-  return typeof value === 'string'
-    ? value
-    : value === undefined
-      ? undefined
-      : JSON.stringify(value);
+  if (value === undefined || value === null) return undefined;
+  return typeof value === 'string' ? value : JSON.stringify(value);
 }

@@ -322,3 +322,9 @@ test('a cut from clients spares another etcd with the same port on another addre
     '-p tcp --dport 4001 -j DROP',
   ]);
 });
+
+test('a key without a value in a section of the file sets nothing', () => {
+  const empty = { 'client-transport-security': { 'trusted-ca-file': null } };
+  const invocation = { command: ['etcd'], environment: [], file: empty };
+  expect(settingOf(invocation, 'trusted-ca-file')).toBeUndefined();
+});
