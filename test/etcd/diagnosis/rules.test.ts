@@ -2063,6 +2063,12 @@ test.each<[string, Partial<MemberState>, string]>([
     { settings: { 'listen-client-urls': 'http://m2:2378,https://m2:2379' } },
     'problems',
   ],
+  ['a port for HTTP', { settings: { 'listen-client-http-urls': 'http://m2:2382' } }, 'problems'],
+  [
+    'a port for HTTP that serves no keys',
+    { settings: { 'listen-client-http-urls': 'http://m2:2382', 'enable-grpc-gateway': 'false' } },
+    'passed',
+  ],
   ['nothing', { settings: { 'listen-client-urls': 'https://m2:2379' } }, 'passed'],
 ])('a plain port that is not announced, opened by %s', (_, changed, expected) => {
   const state = { ...healthy, ...m2(changed), hasAuth: false, needsCertificate: true };

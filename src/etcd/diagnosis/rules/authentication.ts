@@ -1,8 +1,10 @@
 import { listed } from '../../../lib/listed.ts';
+import { isSwitchedOn } from '../../is-switched-on.ts';
 import { withoutFlags } from '../compare-members.ts';
 import { distributionOf } from '../distribution.ts';
 import { settingOf } from '../retention.ts';
 import { judged, type Rule } from '../rule.ts';
+import type { MemberState } from '../state.ts';
 
 /** Whether strangers are kept out, by users or by certificates. */
 export const authentication: Rule = (state) => {
@@ -27,8 +29,7 @@ export const authentication: Rule = (state) => {
       ['http:', 'https:'].every((scheme) => clientUrls.some((url) => url.startsWith(scheme))),
     )
     .map(({ name }) => name);
-  const urls = members.map((member) => settingOf(member, 'listen-client-urls'));
-  const listening = members.flatMap(({ name }, at) => (urls[at]?.includes('http://') ? name : []));
+  const listening = members.filter(servesPlainly).map(({ name }) => name);
   const plain = [...new Set([...announcing, ...listening])];
   if (needsCertificate && plain.length === 0)
     return judged(
@@ -45,8 +46,7 @@ export const authentication: Rule = (state) => {
         {
           severity: 'warning',
           why: `whoever reaches the plain client port of ${listed(plain)} may read and delete everything`,
-          remedy:
-            'Remove the `http://` addresses from `--listen-client-urls` and `--advertise-client-urls`',
+          remedy: `Remove the \`http://\` addresses from \`--listen-client-urls\`${members.some(hasPlainGateway) ? ', `--listen-client-http-urls`' : ''} and \`--advertise-client-urls\``,
         },
       ],
     };
@@ -62,3 +62,10 @@ export const authentication: Rule = (state) => {
     '',
   );
 };
+
+const servesPlainly = (member: MemberState): boolean =>
+  (settingOf(member, 'listen-client-urls') ?? '').includes('http://') || hasPlainGateway(member);
+
+const hasPlainGateway = (member: MemberState): boolean =>
+  (settingOf(member, 'listen-client-http-urls') ?? '').includes('http://') &&
+  isSwitchedOn(settingOf(member, 'enable-grpc-gateway') ?? 'true');
