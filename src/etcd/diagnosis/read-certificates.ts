@@ -109,7 +109,9 @@ export async function readCertificates(
         whose,
         endsAt: certificate.validToDate.toISOString(),
         ...(isNegative(certificate) && { hasNegativeSerial: true }),
-        ...(isTrusted(certificate) && unused.some(isNegative) && { hasNegativeSerialInFile: true }),
+        ...(hasCriticalHint(certificate) && { hasCriticalHint: true }),
+        ...(isTrusted(certificate) &&
+          unused.some(isMalformed) && { hasNegativeSerialInFile: true }),
       };
       if (isAutomatic(certificate) && !isTrusted(certificate))
         return { ...ending, isAutomatic: true };
@@ -184,6 +186,12 @@ const leadsElsewhere = (announced: string, { address }: EtcdTarget): boolean =>
   isOwnAddress(announced) && !isOwnAddress(address);
 
 const isNegative = ({ serialNumber }: X509Certificate): boolean => serialNumber.startsWith('-');
+
+/** Node does not decode extensions: these are the identifiers of the three, followed by `critical`. */
+const hasCriticalHint = ({ raw }: X509Certificate): boolean =>
+  /(?:0603551d0e|0603551d23|06082b06010505070101)0101ff/.test(raw.toString('hex'));
+
+const isMalformed = (each: X509Certificate): boolean => isNegative(each) || hasCriticalHint(each);
 
 const isAutomatic = (certificate: X509Certificate): boolean =>
   certificate.subject === 'O=etcd' && isRoot(certificate);

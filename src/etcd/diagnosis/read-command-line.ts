@@ -16,6 +16,7 @@ const valued = [
   'feature-gates',
   'listen-client-urls',
   'log-level',
+  'log-outputs',
   'logger',
   'peer-cert-allowed-cn',
   'peer-crl-file',

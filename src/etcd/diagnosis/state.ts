@@ -235,7 +235,9 @@ export const clusterState = z.object({
         /** Of a peer port, and of the client: whether it, or an intermediate authority, is signed with SHA-1. */
         hasSha1: z.boolean().optional(),
         hasNegativeSerial: z.boolean().optional(),
-        /** Of an authority: whether an unused certificate in `--cacert` has one. */
+        /** Whether a key identifier, or the address of its issuer, is marked critical. */
+        hasCriticalHint: z.boolean().optional(),
+        /** Of an authority: whether an unused certificate in `--cacert` has one of these two flaws. */
         hasNegativeSerialInFile: z.boolean().optional(),
         /** Whether etcd made it itself, with `--auto-tls` or `--peer-auto-tls`. Members verify no such certificate. */
         isAutomatic: z.boolean().optional(),

@@ -15,8 +15,9 @@ import {
 import { untoldProgress, whyUnhashable } from '../diagnosis/rules/different-data.ts';
 import type { ClusterState } from '../diagnosis/state.ts';
 import { minorVersions } from '../releases/minor-versions.ts';
-import { isKnownRelease } from '../releases/releases.ts';
+import { fixesOf, isKnownRelease } from '../releases/releases.ts';
 import { general } from './preflight.ts';
+import { promotedLearners } from './rules/promoted-learners.ts';
 import { gaining } from './rules/refused-certificates.ts';
 import { flagsUnknownTo } from './rules/removed-flags.ts';
 
@@ -42,6 +43,7 @@ export const uncheckedFacts = (state: ClusterState, to: string): Unchecked[] => 
   ...unknownReleases(state, to),
   ...flags(state, to),
   ...downgrade(state, to),
+  ...oldPromotions(state, to),
   ...revocationLists(state, to),
   ...unusedAuthorities(state, to),
   ...diagnose(state, general).unseen.flatMap(({ rule: name, what }): Unchecked | Unchecked[] => {
@@ -129,6 +131,19 @@ const downgrade = ({ isDowngradeUnknown, lacksRoot }: ClusterState, to: string):
       ]
     : [];
 
+/** A promoted member repairs its record when it starts, but only on members that have the fix by then. */
+function oldPromotions(state: ClusterState, to: string): Unchecked[] {
+  const { members } = state;
+  const isOpen =
+    minorOf(to) >= 6 &&
+    members.length > 1 &&
+    members.some(({ version }) => version.startsWith('3.5.')) &&
+    members.some(({ wasLearner }) => wasLearner !== false) &&
+    promotedLearners(state, to).length === 0;
+  const what = `whether members still store promoted members as learners, with which ${to} may not start (\`too many learner members\`). If members joined as learners before ${fixesOf('19557')[0]}, as with kubeadm, restart each one again while all run that release or a later one`;
+  return isOpen ? [{ name: 'promoted-learners', what, isUsual: true }] : [];
+}
+
 function revocationLists(state: ClusterState, to: string): Unchecked[] {
   const reading = gaining(state, to, 'refusal of old revocation lists').filter((member) =>
     ['client-crl-file', 'peer-crl-file'].some((name) => settingOf(member, name)),
@@ -142,6 +157,6 @@ function unusedAuthorities(state: ClusterState, to: string): Unchecked[] {
   const isRefused =
     state.certificates?.some(({ hasNegativeSerialInFile }) => hasNegativeSerialInFile) &&
     gaining(state, to, 'refusal of negative serial numbers').length > 0;
-  const what = `whether members have the unused certificate in \`--cacert\` that has a negative serial number. ${to} does not start with it: remove it from their files, and from \`--cacert\``;
+  const what = `whether members have the unused certificate in \`--cacert\` that has a negative serial number, or a critical key identifier or issuer address. ${to} does not start with it: remove it from their files, and from \`--cacert\``;
   return isRefused ? [{ name: 'negative-serials', what, isUsual: false }] : [];
 }

@@ -536,6 +536,13 @@ test.each([
     1,
   ],
   [{ flags: ['ETCD_DISCOVERY_FALLBACK'], settings: { 'discovery-fallback': 'exit' } }, '3.6.17', 0],
+  [{ flags: ['discovery-fallback'], settings: { 'discovery-fallback': 'proxy' } }, '3.6.17', 0],
+  [{ commandLine: ['--log-outputs=/var/log/etcd.log'] }, '3.4.45', 1],
+  [{ commandLine: ['--log-outputs=/var/log/etcd.log'] }, '3.5.36', 0],
+  [{ commandLine: ['--log-outputs=/var/log/etcd.log', '--logger=zap'] }, '3.4.45', 0],
+  [{ commandLine: ['--log-outputs=stdout'] }, '3.4.45', 0],
+  [{ flags: ['log-outputs'], settings: { 'log-outputs': '["stderr"]' } }, '3.4.45', 0],
+  [{ flags: ['log-outputs'], settings: { 'log-outputs': '["stderr","stdout"]' } }, '3.4.45', 1],
   [{ commandLine: ['--v2-deprecation=write-only-skip-check'] }, '3.6.12', 1],
   [{ commandLine: ['--v2-deprecation=write-only-skip-check'] }, '3.6.13', 0],
   [{ commandLine: ['--v2-deprecation=write-only-skip-check'] }, '3.5.31', 1],
@@ -610,6 +617,7 @@ test.each([
   ['the certificate of the authority', { hasNegativeSerial: true }, true, ['negative-serials']],
   ['the certificate of the authority', { hasNegativeSerial: true }, false, []],
   ['the certificate of m1', { hasNegativeSerial: true }, false, ['negative-serials']],
+  ['the certificate of m1', { hasCriticalHint: true }, false, ['critical-extensions']],
 ])('%s with %j, if clients need one: %s', (whose, flaw, needsCertificate, rules) => {
   const state = { ...alone(of35('3.5.16')), needsCertificate, certificates: [{ whose, ...flaw }] };
   expect(preflight(state, '3.5.36').map(({ rule }) => rule)).toEqual(rules);
@@ -661,4 +669,24 @@ test.each([
   expect(
     facts.filter(({ what }) => what.includes('negative serial')).map(({ isUsual }) => isUsual),
   ).toEqual(areUsual);
+});
+
+test.each([
+  ['three members', of35('3.5.35'), '3.6.16', 1],
+  ['a patch release', of35('3.5.35'), '3.5.36', 0],
+  ['a single member', alone(of35('3.5.35')), '3.6.16', 0],
+  ['members that never were learners', of35('3.5.35', { wasLearner: false }), '3.6.16', 0],
+  ['a release that is blocked for it', of35('3.5.16'), '3.6.16', 0],
+  ['members on 3.6', cluster(), '3.6.17', 0],
+])('says that it cannot see old promotions: %s', (_, state, to, count) => {
+  const facts = uncheckedFacts(state, to).filter(({ name }) => name === 'promoted-learners');
+  expect(facts).toHaveLength(count);
+});
+
+test('an expired peer certificate blocks a change, unless the member has no peers', () => {
+  const certificates = [{ whose: 'the peer certificate of m1', endsAt: '2026-01-01' }];
+  const state = cluster({ certificates, takenAt: '2027-01-01' });
+  expect(preflight(state, '3.6.17')).toMatchObject([{ rule: 'certificates' }]);
+  expect(preflight(alone(state), '3.6.17')).toEqual([]);
+  expect(preflightWarnings(alone(state), '3.6.17')).toHaveLength(1);
 });

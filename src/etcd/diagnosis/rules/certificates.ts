@@ -39,8 +39,9 @@ export const certificates: Rule = (state) => {
             : days === 0
               ? 'expires within a day'
               : `expires in ${days} days`;
+        const isUsed = certificatesInUse(state).some((each) => each.whose === whose);
         return {
-          severity: days < 1 && !isAutomatic && !isCopy ? 'failure' : 'warning',
+          severity: days < 1 && isUsed && !isAutomatic && !isCopy ? 'failure' : 'warning',
           why: `${whose} ${when} (${endsAt.slice(0, 10)})${isCopy ? ', unless members trust a renewed one: drill saw only a copy in a chain' : ''}`,
           remedy: isAutomatic ? removeFixtures : remedyFor(whose, prefixes),
         };

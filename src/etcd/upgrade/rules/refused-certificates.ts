@@ -9,7 +9,7 @@ import type { Rule } from '../rule.ts';
 
 /** Certificates that work with the release of the members, and that `to` refuses. */
 export const refusedCertificates: Rule = (state, to) =>
-  [sha1, negativeSerials, commasInNames].flatMap((rule) => rule(state, to));
+  [sha1, malformed, commasInNames].flatMap((rule) => rule(state, to));
 
 /** The members that get this feature with the change. */
 export const gaining = ({ members }: ClusterState, to: string, feature: Feature) =>
@@ -36,25 +36,37 @@ const sha1: Rule = (state, to) => {
   ];
 };
 
-const negativeSerials: Rule = (state, to) => {
+const malformed: Rule = (state, to) => {
   const { certificates = [] } = state;
   const isRead = (whose: string): boolean =>
     whose.endsWith(` the ${ofAuthority}`)
       ? verifiesClients(state) || certificates.some(({ isSigned }) => isSigned)
       : whose !== clientCertificate || verifiesClients(state);
-  const refused = certificates
-    .filter(({ hasNegativeSerial, whose }) => hasNegativeSerial && isRead(whose))
-    .map(({ whose }) => whose);
-  if (refused.length === 0 || gaining(state, to, 'refusal of negative serial numbers').length === 0)
-    return [];
-  return [
-    {
-      rule: 'negative-serials',
-      why: `${listed(refused)} ${refused.length === 1 ? 'has' : 'have'} a negative serial number, which ${to} refuses`,
-      first: 'Issue new certificates with positive serial numbers.',
-    },
-  ];
+  if (gaining(state, to, 'refusal of negative serial numbers').length === 0) return [];
+  return malformations.flatMap(({ rule, field, flaw, first }) => {
+    const refused = certificates.flatMap((each) =>
+      each[field] && isRead(each.whose) ? each.whose : [],
+    );
+    const why = `${listed(refused)} ${refused.length === 1 ? 'has' : 'have'} ${flaw}, which ${to} refuses`;
+    return refused.length > 0 ? { rule, why, first } : [];
+  });
 };
+
+/** Go 1.23 began to refuse both. */
+const malformations = [
+  {
+    rule: 'negative-serials',
+    field: 'hasNegativeSerial',
+    flaw: 'a negative serial number',
+    first: 'Issue new certificates with positive serial numbers.',
+  },
+  {
+    rule: 'critical-extensions',
+    field: 'hasCriticalHint',
+    flaw: 'a key identifier or `authorityInfoAccess` that is marked critical',
+    first: 'Issue new certificates in which these extensions are not critical.',
+  },
+] as const;
 
 const commasInNames: Rule = (state, to) => {
   const names = (state.certificates ?? []).flatMap(({ commonName = '' }) =>

@@ -1,6 +1,7 @@
 import minorOf from 'semver/functions/minor.js';
 import { flagsLackedBy } from '../../releases/features.ts';
 import { minorVersions } from '../../releases/minor-versions.ts';
+import { settingOf } from '../../diagnosis/retention.ts';
 import type { ClusterState, MemberState } from '../../diagnosis/state.ts';
 import type { Rule } from '../rule.ts';
 
@@ -16,6 +17,9 @@ export const removedFlags: Rule = ({ members }, to) =>
       ...flagsOf(member, to)
         .filter(isUnknownTo(to))
         .map((flag) => refuse(`\`${flag}\`, which ${to} does not support`, remedyFor(flag, to))),
+      ...(lacksZap(member, to)
+        ? [refuse(`\`--log-outputs\` that ${to} supports only with zap`, 'Add `--logger=zap`.')]
+        : []),
       ...ignoredVariables({ members: [member] }, to)
         .filter((name) => asFlag(name).endsWith('peer-skip-client-san-verification'))
         // A member that ignores it already does not depend on it.
@@ -37,6 +41,8 @@ function flagsOf(
   // A release ignores a variable that it does not know, but refuses a wrong value in one that it knows.
   const set = ['auto-compaction-mode', 'discovery-fallback', 'feature-gates', 'log-level']
     .filter((name) => name in settings && !isUnknownTo(to)(`--${name}`))
+    // In a file, etcd ignores this one.
+    .filter((name) => name !== 'discovery-fallback' || !flags.includes(name))
     .map((name) => `--${name}=${settings[name]}`);
   const valued = [...commandLine.filter((flag) => flag.includes('=')), ...set];
   const others = flags.filter((flag) => !valued.some((each) => each.startsWith(`${flag}=`)));
@@ -46,6 +52,13 @@ function flagsOf(
 }
 
 const gates = '--feature-gates=';
+
+/** The default logger of 3.4 writes to one standard stream. */
+const lacksZap = (member: MemberState, to: string): boolean =>
+  minorOf(to) === 4 &&
+  /^3\.[5-9]\./.test(member.version) &&
+  !flagsOf(member, to).includes('--logger=zap') &&
+  !/^(?:\["?)?(?:default|stderr|stdout)?(?:"?\])?$/.test(settingOf(member, 'log-outputs') ?? '');
 
 function remedyFor(flag: string, to: string): string {
   if (flag.startsWith(gates) && minorOf(to) >= 6) return 'Remove this feature gate.';
