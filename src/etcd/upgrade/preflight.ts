@@ -6,6 +6,7 @@ import type { ClusterState } from '../diagnosis/state.ts';
 import { provisionalVersion } from '../releases/releases.ts';
 import type { Refusal, Rule } from './rule.ts';
 import { authEntries } from './rules/auth-entries.ts';
+import { bothNames } from './rules/both-names.ts';
 import { bracketedAddresses } from './rules/bracketed-addresses.ts';
 import { downgradeLeftEnabled } from './rules/downgrade-left-enabled.ts';
 import { downgradeNotEnabled } from './rules/downgrade-not-enabled.ts';
@@ -31,6 +32,7 @@ const rules: readonly Rule[] = [
   authEntries,
   refusedCertificates,
   removedFlags,
+  bothNames,
   bracketedAddresses,
   shadowedVariables,
   skippedMinor,

@@ -690,3 +690,17 @@ test('an expired peer certificate blocks a change, unless the member has no peer
   expect(preflight(alone(state), '3.6.17')).toEqual([]);
   expect(preflightWarnings(alone(state), '3.6.17')).toHaveLength(1);
 });
+
+test.each([
+  [['ETCD_EXPERIMENTAL_MEMORY_MLOCK', 'ETCD_MEMORY_MLOCK'], '3.6.16', 1],
+  [['--experimental-memory-mlock', 'ETCD_MEMORY_MLOCK'], '3.6.16', 1],
+  [['--config-file', 'experimental-memory-mlock', 'memory-mlock'], '3.6.16', 1],
+  [['--config-file', 'experimental-memory-mlock', 'ETCD_MEMORY_MLOCK'], '3.6.16', 0],
+  [['--experimental-enable-lease-checkpoint', 'ETCD_FEATURE_GATES'], '3.6.16', 1],
+  [['--experimental-initial-corrupt-check', 'ETCD_FEATURE_GATES'], '3.6.16', 0],
+  [['--experimental-memory-mlock', 'ETCD_MEMORY_MLOCK'], '3.5.36', 0],
+])('%j on 3.5, and a change to %s: %i settings with two names', (flags, to, count) => {
+  const settings = { 'feature-gates': 'LeaseCheckpoint=true' };
+  const refusals = preflight(alone(of35('3.5.35', { flags, settings })), to);
+  expect(refusals.filter(({ rule }) => rule === 'both-names')).toHaveLength(count);
+});
