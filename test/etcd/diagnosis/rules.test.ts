@@ -2139,3 +2139,12 @@ test('rewritten keys are a failure if etcd compacts periodically', () => {
   ]);
   expect(findings).toMatchObject([{ severity: 'failure' }]);
 });
+
+test.each<[Partial<MemberState>, string]>([
+  [{ flags: ['--discovery-endpoints'] }, 'passed'],
+  [{ settings: { 'discovery-srv': 'example.com' } }, 'passed'],
+  [{ settings: { discovery: '', 'discovery-srv': '' } }, 'problems'],
+])('whether members with %j find each other without `--initial-cluster`', (started, expected) => {
+  const members = healthy.members.map((each) => ({ ...each, settings: {}, ...started }));
+  expect(rules['own-cluster']({ ...healthy, members })).toHaveProperty(expected);
+});

@@ -23,9 +23,11 @@ export const ownCluster: Rule = (state) => {
       })),
     };
   if (members.some(({ settings }) => settings === undefined)) return { unseen: withoutFlags };
-  const alone = members.filter(({ settings = {} }) => {
+  const alone = members.filter(({ settings = {}, flags = [] }) => {
     const { 'initial-cluster': initial = '', 'initial-cluster-state': began } = settings;
-    const isManaged = 'discovery' in settings || 'discovery-srv' in settings;
+    const isManaged =
+      Boolean(settings['discovery'] || settings['discovery-srv']) ||
+      flags.some((name) => /discovery.(?:endpoints|config)$/i.test(name));
     // A member with two addresses is there twice.
     const names = new Set(initial.split(',').map((entry) => entry.split('=')[0]?.trim()));
     return !isManaged && began !== 'existing' && names.size === 1;
