@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { messageOf } from '../lib/errors.ts';
+import { type RecordingRule, rulesBehind, selectorsOf } from './promql.ts';
 
 /** The answer to an instant query. */
 export interface Answer {
@@ -9,18 +10,26 @@ export interface Answer {
   readonly warnings: readonly string[];
 }
 
-/** A rule for an alert; `problem` says why it cannot be evaluated. */
-export interface AlertRule {
+/** The last evaluation of a rule; `problem` says why it failed. */
+interface Evaluation {
+  readonly problem?: string | undefined;
+  readonly isUnevaluated?: true;
+  /** In seconds since 1970. */
+  readonly evaluatedAt?: number;
+}
+
+export interface AlertRule extends Evaluation {
   readonly name: string;
   /** Its group, and its place among the alerts there. */
   readonly group: string;
   readonly index: number;
-  readonly problem?: string | undefined;
   readonly expr?: string | undefined;
-  readonly isUnevaluated?: true;
-  /** In seconds since 1970. */
-  readonly evaluatedAt?: number;
   readonly active: readonly ActiveAlert[];
+}
+
+export interface Recorded extends RecordingRule, Evaluation {
+  /** Seconds between two evaluations; 0 if not known. */
+  readonly interval: number;
 }
 
 export interface ActiveAlert {
@@ -104,11 +113,13 @@ const rulesAnswer = z.object({
     groups: z.array(
       z.object({
         name: z.string().default(''),
+        interval: z.number().catch(0),
         rules: z.array(
           z.object({
             name: z.string(),
             type: z.string().default('alerting'),
             query: z.string().optional(),
+            labels: z.record(z.string(), z.string()).catch({}),
             health: z.string().optional(),
             lastError: z.string().optional(),
             lastEvaluation: z.string().default(''),
@@ -138,15 +149,13 @@ export async function alertRules(
   const alerts = groups.flatMap(({ name: group, rules }) =>
     rules
       .filter(({ type }) => type === 'alerting')
-      .map(({ name, query: expr, health, lastError, lastEvaluation, alerts: active }, index) => ({
-        name,
+      .map((rule, index) => ({
+        name: rule.name,
         group,
         index,
-        active,
-        expr,
-        ...(Date.parse(lastEvaluation) > 0 && { evaluatedAt: Date.parse(lastEvaluation) / 1000 }),
-        ...(health === 'unknown' && { isUnevaluated: true as const }),
-        ...(health === 'err' && { problem: lastError ?? 'no reason given' }),
+        active: rule.alerts,
+        expr: rule.query,
+        ...evaluationOf(rule),
       })),
   );
   if (groups.some(({ rules }) => rules.length > 0)) return alerts;
@@ -154,16 +163,58 @@ export async function alertRules(
   return ownAnswer.safeParse(info).success ? [] : undefined;
 }
 
+/** The recording rules that expressions read, directly or through others. All rules may be megabytes. */
 export async function recordingRules(
   prometheus: string,
-): Promise<{ record: string; expr: string }[]> {
-  const { data } = rulesAnswer.parse(await get(prometheus, 'api/v1/rules?type=record'));
-  return data.groups
-    .flatMap(({ rules }) => rules)
-    .flatMap(({ type, name, query: expr = '' }) =>
-      type === 'recording' ? { record: name, expr } : [],
-    );
+  exprs: readonly string[],
+): Promise<Recorded[]> {
+  const known: Recorded[] = [];
+  const asked = new Set<string>();
+  const found = new Set<Recorded>();
+  for (let selectors = exprs.flatMap(selectorsOf); selectors.length > 0;) {
+    const metrics = new Set(selectors.map((selector) => selector.split(/[\s{]/)[0] ?? ''));
+    const names = [...metrics].filter((name) => !asked.has(name));
+    const rules = names.length > 0 ? await recordingRulesNamed(prometheus, names) : [];
+    // Old servers ignore the names.
+    known.push(...rules.filter(({ record }) => !asked.has(record)));
+    for (const name of [...names, ...rules.map(({ record }) => record)]) asked.add(name);
+    const next = selectors
+      .flatMap((selector) => rulesBehind(selector, known))
+      .filter((rule) => !found.has(rule));
+    for (const rule of next) found.add(rule);
+    selectors = next.flatMap(({ expr }) => selectorsOf(expr));
+  }
+  return [...found];
 }
+
+async function recordingRulesNamed(
+  prometheus: string,
+  names: readonly string[],
+): Promise<Recorded[]> {
+  const filter = names.map((name) => `&rule_name[]=${encodeURIComponent(name)}`).join('');
+  const { data } = rulesAnswer.parse(await get(prometheus, `api/v1/rules?type=record${filter}`));
+  return data.groups.flatMap(({ interval, rules }) =>
+    rules
+      .filter(({ type }) => type === 'recording')
+      .map((rule) => ({
+        record: rule.name,
+        expr: rule.query ?? '',
+        labels: rule.labels,
+        interval,
+        ...evaluationOf(rule),
+      })),
+  );
+}
+
+const evaluationOf = ({
+  health,
+  lastError,
+  lastEvaluation,
+}: z.infer<typeof rulesAnswer>['data']['groups'][0]['rules'][0]): Evaluation => ({
+  ...(Date.parse(lastEvaluation) > 0 && { evaluatedAt: Date.parse(lastEvaluation) / 1000 }),
+  ...(health === 'unknown' && { isUnevaluated: true as const }),
+  ...(health === 'err' && { problem: lastError ?? 'no reason given' }),
+});
 
 async function get(prometheus: string, path: string, withinMs = answersWithinMs): Promise<unknown> {
   const url = new URL(path, prometheus.replace(/\/?$/, '/'));

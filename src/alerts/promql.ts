@@ -121,6 +121,43 @@ export interface RecordingRule {
   readonly labels: Readonly<Record<string, string>>;
 }
 
+export const selectorsOf = (expr: string): string[] => [
+  ...new Set(delaysOf(expr).map(({ selector }) => selector)),
+];
+
+/** Each selector with the offsets and subquery steps around it, outermost first. A default step is empty. */
+export const delaysOf = (expr: string): { selector: string; delays: Delay[] }[] =>
+  selectorsIn(parser.parse(expr).topNode).map((node) => {
+    const textOf = (part?: Node | null): string => (part ? expr.slice(part.from, part.to) : '');
+    const delays: Delay[] = [];
+    // The parser reads `a - b offset 1m` as if the offset were around both.
+    let isLast = true;
+    for (let outer = node.parent; outer; outer = outer.parent) {
+      if (outer.name === 'BinaryExpr') isLast &&= (outer.lastChild?.from ?? 0) <= node.from;
+      if (outer.name === 'SubqueryExpr') isLast = true;
+      if (outer.name === 'OffsetExpr' && isLast)
+        delays.unshift({ offset: textOf(outer.getChild('OffsetDurationExpr')) });
+      if (outer.name === 'SubqueryExpr')
+        delays.unshift({ step: textOf(outer.getChildren('DurationExpr')[1]) });
+    }
+    return { selector: textOf(node), delays };
+  });
+
+export type Delay = { readonly offset: string } | { readonly step: string };
+
+/** The rules that record the series of a selector. Rules of one name differ by their labels. */
+export const rulesBehind = <Rule extends RecordingRule>(
+  selector: string,
+  recorded: readonly Rule[],
+): Rule[] =>
+  recorded.filter(
+    ({ record, labels }) =>
+      record === selector.split(/[\s{]/)[0] &&
+      matchersOf(selector).every(
+        (each) => !(each.label in labels) || accepts(each, labels[each.label] ?? ''),
+      ),
+  );
+
 /** An expression with the definitions of recording rules in place of their names, for the series that it selects. */
 export function expanded(expr: string, recorded: readonly RecordingRule[]): string {
   let text = expr;
@@ -128,14 +165,9 @@ export function expanded(expr: string, recorded: readonly RecordingRule[]): stri
     const metric = selector.getChild('Identifier');
     const name = metric ? expr.slice(metric.from, metric.to) : '';
     const matchers = matchersOf(expr.slice(selector.from, selector.to));
-    // Rules of one name differ by their labels.
-    const named = recorded.filter(({ record }) => record === name);
     const rule =
-      named.findLast(({ labels }) =>
-        matchers.every(
-          (each) => !(each.label in labels) || accepts(each, labels[each.label] ?? ''),
-        ),
-      ) ?? named.at(-1);
+      rulesBehind(expr.slice(selector.from, selector.to), recorded).at(-1) ??
+      recorded.findLast(({ record }) => record === name);
     if (rule === undefined) continue;
     const passed = matchers.filter(({ label }) => !(label in rule.labels));
     const definition = narrowed(withoutComments(rule.expr), passed);

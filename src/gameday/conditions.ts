@@ -3,14 +3,21 @@ import { messageOf } from '../lib/errors.ts';
 import { duration } from '../report/format.ts';
 import type { WritePause } from './heartbeat.ts';
 import { comparison, type Condition } from './plan.ts';
-import { type AlertRule, alertRules, type Answer, numberOf, query } from '../alerts/prometheus.ts';
+import {
+  type AlertRule,
+  alertRules,
+  type Answer,
+  numberOf,
+  query,
+  recordingRules,
+} from '../alerts/prometheus.ts';
 
 /** What a condition says. Without data it is neither kept nor broken. */
 export interface Reading {
   readonly state: 'holds' | 'broken' | 'no data';
   /** The value, or why there is none. */
   readonly value: string;
-  /** An alert does not fire because its rule fails, which says nothing about the cluster. */
+  /** An alert does not fire because a rule fails, which says nothing about the cluster. */
   readonly isSilent?: true;
   /** An alert does not fire yet, but will if nothing changes. */
   readonly isPending?: true;
@@ -23,19 +30,39 @@ export async function read(
   condition: Condition,
   pauses: () => readonly WritePause[],
 ): Promise<Reading> {
-  const { check, maxGap = '2s', prometheus = '', query: promql, is = '', alert } = condition;
+  const { check, maxGap = '2s', prometheus = '', query: promql = '', is = '', alert } = condition;
   if (check !== undefined) return judgeWrites(pauses(), durationMs(maxGap));
   try {
-    if (alert === undefined) return judgeQuery(await query(prometheus, promql ?? ''), is);
+    if (alert === undefined) {
+      const reading = judgeQuery(await query(prometheus, promql), is);
+      if (reading.state === 'broken') return reading;
+      // The series of a rule that fails keep their last values for 5 minutes.
+      return (await failingRecord(prometheus, [promql])) ?? reading;
+    }
     const name = JSON.stringify(alert);
     const firing = await query(prometheus, `ALERTS{alertname=${name},alertstate="firing"}`);
     if (firing.values.length > 0) return { state: 'broken', value: 'firing' };
-    const byRules = judgeRules(alert, await rulesFor(alert, prometheus));
+    const rules = await rulesFor(alert, prometheus);
+    const byRules = judgeRules(alert, rules);
     if (byRules && byRules.state !== 'holds') return byRules;
+    const exprs = (rules ?? []).flatMap((rule) => (rule.name === alert && rule.expr) || []);
+    const failing = await failingRecord(prometheus, exprs);
+    if (failing) return { ...byRules, ...failing, isSilent: true };
     return incomplete(firing.warnings) ?? byRules ?? { state: 'holds', value: 'silent' };
   } catch (error) {
     return noData(messageOf(error));
   }
+}
+
+async function failingRecord(
+  prometheus: string,
+  exprs: readonly string[],
+): Promise<Reading | undefined> {
+  const rules = await recordingRules(prometheus, exprs).catch(() => []);
+  const rule = rules.find(({ problem }) => problem !== undefined);
+  return (
+    rule && noData(`Prometheus cannot evaluate the recording rule ${rule.record}: ${rule.problem}`)
+  );
 }
 
 /** No pause may be longer. While this machine stalls, no cluster seems to acknowledge anything. */

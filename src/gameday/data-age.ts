@@ -1,30 +1,35 @@
-import { query, recordingRules } from '../alerts/prometheus.ts';
-import { partsOf, type RecordingRule } from '../alerts/promql.ts';
+import { query, type Recorded, recordingRules } from '../alerts/prometheus.ts';
+import { type Delay, delaysOf, rulesBehind } from '../alerts/promql.ts';
+import { promDurationMs } from '../alerts/read-rules.ts';
 import { rulesFor } from './conditions.ts';
 import type { Condition } from './plan.ts';
 
-export type Recorded = Pick<RecordingRule, 'record' | 'expr'>;
+/** A selector that looks this much further back than another is a baseline, as in `x > y offset 1d`. */
+const baselineSeconds = 300;
 
 /**
  * How old the oldest series behind a query, or behind the last evaluation of an alert, is by the clock of Prometheus.
  * Infinite if nothing is scraped for it; 0 if it is not known.
  */
-export async function dataAgeMs({ prometheus, query: promql, alert }: Condition): Promise<number> {
+export async function dataAgeMs({
+  prometheus,
+  query: promql = '',
+  alert,
+}: Condition): Promise<number> {
   if (prometheus === undefined) return 0;
   const all = alert === undefined ? undefined : await rulesFor(alert, prometheus);
   const rules = all?.filter(({ name }) => name === alert) ?? [];
   if (rules.some(({ isUnevaluated }) => isUnevaluated)) return Infinity;
-  const recorded = await recordingRules(prometheus).catch(() => []);
-  const times = await Promise.all([
-    sampleTimes(prometheus, promql ?? '', recorded),
-    ...rules.map(({ expr = '', evaluatedAt }) =>
-      sampleTimes(prometheus, expr, recorded, evaluatedAt),
+  const exprs = [promql, ...rules.map(({ expr = '' }) => expr)];
+  const recorded = await recordingRules(prometheus, exprs).catch(() => []);
+  const [askedAt] = await valuesOf(prometheus, 'time()');
+  if (askedAt === undefined) return 0;
+  const times = await Promise.all(
+    exprs.map((expr, index) =>
+      sampleTimes(prometheus, expr, recorded, rules[index - 1]?.evaluatedAt ?? askedAt),
     ),
-  ]);
+  );
   const seconds = [...times.flat(), ...rules.flatMap(({ evaluatedAt }) => evaluatedAt ?? [])];
-  // A counter of failures may never have existed on a healthy cluster, so any scrape counts.
-  if (times.flat().length === 0 && rules.some(({ expr = '' }) => selectorsOf(expr).length > 0))
-    seconds.push(await scrapedAt(prometheus, ''));
   const [now] = await valuesOf(prometheus, 'time()');
   return now === undefined ? 0 : 1000 * (now - Math.min(now, ...seconds));
 }
@@ -34,34 +39,65 @@ async function sampleTimes(
   prometheus: string,
   expr: string,
   recorded: readonly Recorded[],
-  at?: number,
+  evaluatedAt: number,
 ): Promise<number[]> {
-  const times = selectorsOf(expr).map(async (selector) => {
+  const reads = readsOf(expr, evaluatedAt);
+  const ofSelectors = reads.map(async ({ selector, at }) => {
     const own = await valuesOf(prometheus, `min(timestamp(${selector}))`, at);
-    const [metric] = selector.split('{');
-    const others = recorded.filter(({ record }) => record !== metric);
-    const sources = recorded
-      .filter(({ record }) => record === metric)
-      .map((rule) => sampleTimes(prometheus, rule.expr, others, own[0] ?? at));
+    const rules = rulesBehind(selector, recorded);
+    if (rules.some(({ isUnevaluated }) => isUnevaluated)) return [-Infinity];
+    const others = recorded.filter((rule) => !rules.includes(rule));
+    const sources = rules.map((rule) =>
+      sampleTimes(prometheus, rule.expr, others, Math.min(...own, lastRun(rule, at))),
+    );
     const ended = own.length + sources.length === 0 ? await endedAt(prometheus, selector, at) : [];
     return [...own, ...ended, ...(await Promise.all(sources)).flat()];
   });
-  return (await Promise.all(times)).flat();
+  const times = (await Promise.all(ofSelectors)).flat();
+  if (times.length > 0 || reads.length === 0) return times;
+  // A counter of failures may never have existed on a healthy cluster, so any scrape counts.
+  return [await scrapedAt(prometheus, '', Math.min(...reads.map(({ at }) => at)))];
 }
 
+/** The newest time at which an expression reads each selector, without baselines. */
+function readsOf(expr: string, evaluatedAt: number): { selector: string; at: number }[] {
+  const all = delaysOf(expr).map(({ selector, delays }) => ({
+    selector,
+    at: delays.reduce(delayed, evaluatedAt),
+  }));
+  const newest = Math.max(...all.map(({ at }) => at));
+  const bySelector = new Map(
+    all.toSorted((a, b) => a.at - b.at).map((read) => [read.selector, read]),
+  );
+  return [...bySelector.values()].filter(({ at }) => newest - at < baselineSeconds);
+}
+
+/** A subquery runs at multiples of its step, by default once a minute. */
+function delayed(at: number, delay: Delay): number {
+  const text = 'offset' in delay ? delay.offset : delay.step || '1m';
+  const seconds = /^(?:\d+(?:ms|[smhdwy]))+$/.test(text)
+    ? promDurationMs(text) / 1000
+    : Number(text);
+  if (!(seconds > 0)) return at;
+  return at - ('offset' in delay ? seconds : at % seconds);
+}
+
+/** The last evaluation up to a time. A rule may record nothing, so its series cannot tell. */
+const lastRun = ({ evaluatedAt, interval }: Recorded, at: number): number =>
+  evaluatedAt === undefined || interval === 0
+    ? Math.min(at, evaluatedAt ?? at)
+    : evaluatedAt - interval * Math.max(0, Math.ceil((evaluatedAt - at) / interval));
+
 /** A range such as `[5m]` still has series that have ended. Only a scrape of their jobs shows that they are not just unreachable. */
-async function endedAt(prometheus: string, selector: string, at?: number): Promise<number[]> {
+async function endedAt(prometheus: string, selector: string, at: number): Promise<number[]> {
   const ofJobs = ` and on (job) last_over_time(${selector}[1h])`;
   const had = await valuesOf(prometheus, `count(last_over_time(up[1h])${ofJobs})`, at);
   return had.length === 0 ? [] : [await scrapedAt(prometheus, ofJobs, at)];
 }
 
 /** The time of the last successful scrape. */
-const scrapedAt = async (prometheus: string, ofJobs: string, at?: number): Promise<number> =>
+const scrapedAt = async (prometheus: string, ofJobs: string, at: number): Promise<number> =>
   Math.max(...(await valuesOf(prometheus, `max(timestamp(up) and up == 1${ofJobs})`, at)));
-
-export const selectorsOf = (expr: string): string[] =>
-  partsOf(expr).flatMap((part) => (part.kind === 'selector' ? part.expr : []));
 
 /** Reading the condition says why Prometheus does not answer. */
 const valuesOf = (prometheus: string, promql: string, at?: number): Promise<readonly number[]> =>

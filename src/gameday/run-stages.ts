@@ -199,7 +199,7 @@ async function awaitScrape(
           title: conditionTitle(condition),
           state: 'no data',
           value: Number.isFinite(ageMs)
-            ? `the newest sample of a series is ${duration(ageMs)} old`
+            ? `the newest sample of a series is ${duration(ageMs)} old, as the condition reads it`
             : 'Prometheus scrapes nothing for it, or has not evaluated its rule',
           isStopCondition: !plan.hypothesis.includes(condition),
         };

@@ -1,8 +1,8 @@
-import { query, queryRange, recordingRules } from '../alerts/prometheus.ts';
+import { query, queryRange, type Recorded, recordingRules } from '../alerts/prometheus.ts';
+import { rulesBehind, selectorsOf } from '../alerts/promql.ts';
 import { messageOf } from '../lib/errors.ts';
 import { amount, duration } from '../report/format.ts';
 import { rulesFor } from './conditions.ts';
-import { type Recorded, selectorsOf } from './data-age.ts';
 import type { Condition } from './plan.ts';
 
 /** How the targets behind a condition were scraped during a stage. */
@@ -25,7 +25,7 @@ export async function scrapeGap(
     promql,
     ...(rules ?? []).flatMap(({ name, expr = '' }) => (name === alert ? expr : [])),
   ];
-  const recorded = await recordingRules(prometheus).catch(() => []);
+  const recorded = await recordingRules(prometheus, exprs).catch(() => []);
   const selectors = new Set(exprs.flatMap((expr) => scrapedSelectors(expr, recorded)));
   const gaps = await Promise.all(
     [...selectors].map((selector) => {
@@ -45,7 +45,7 @@ export async function scrapeGap(
 /** The selectors of an expression, with those of their rules in place of recorded series. */
 const scrapedSelectors = (expr: string, recorded: readonly Recorded[]): string[] =>
   selectorsOf(expr).flatMap((selector) => {
-    const own = recorded.filter(({ record }) => record === selector.split('{')[0]);
+    const own = rulesBehind(selector, recorded);
     const others = recorded.filter((rule) => !own.includes(rule));
     return own.length === 0 ? selector : own.flatMap((rule) => scrapedSelectors(rule.expr, others));
   });

@@ -23,7 +23,10 @@ const prometheus = createServer((request, response) => {
     ? ['1']
     : /^[\d,]+$/.test(query)
       ? query.split(',')
-      : [];
+      : query.endsWith('vector(0)')
+        ? ['0']
+        : [];
+  const only = url.searchParams.getAll('rule_name[]');
   const rules = [
     { type: 'alerting', name: 'Down', health: 'ok' },
     { type: 'alerting', name: 'Silent', health: 'ok' },
@@ -41,7 +44,12 @@ const prometheus = createServer((request, response) => {
     { type: 'alerting', name: 'Seldom', alerts: [{ state: 'firing', labels: {}, value: '1' }] },
     { type: 'alerting', name: 'Soon', alerts: [{ state: 'pending', labels: {}, value: '1' }] },
     { type: 'recording', name: 'Recorded' },
-  ];
+    { type: 'alerting', name: 'Blind', query: 'job:sum > 0' },
+    { type: 'alerting', name: 'Sighted', query: 'job:join{of="b"} > 0' },
+    { type: 'recording', name: 'job:sum', query: 'sum(job:join) or job:sum' },
+    { type: 'recording', name: 'job:join', labels: { of: 'a' }, health: 'err', lastError: 'twice' },
+    { type: 'recording', name: 'job:join', labels: { of: 'b' } },
+  ].filter(({ name }) => only.length === 0 || only.includes(name));
   const data = url.pathname.endsWith('rules')
     ? { groups: [{ name: 'Group', rules }] }
     : query === 'scalar(1)'
@@ -137,12 +145,18 @@ test('an alert without a rule, or with one that fails, can never fire', async ()
     Group: 'no rule for the alert Group',
     Recorded: 'no rule for the alert Recorded',
     Broken: 'cannot evaluate the rule: many-to-many',
+    Blind: 'cannot evaluate the recording rule job:join: twice',
     Twice: 'cannot evaluate the rule: duplicate series',
   })) {
     const { state, value, isSilent = false } = await first(alert);
     expect([state, isSilent]).toEqual(['no data', why.includes('cannot evaluate')]);
     expect(value).toContain(why);
   }
+});
+
+test('only a failing recording rule that a condition reads takes its data away', async () => {
+  expect((await ask({ alert: 'Sighted' })).state).toBe('holds');
+  expect((await ask({ query: 'job:sum or vector(0)', is: '== 0' })).state).toBe('no data');
 });
 
 const pause = (lengthMs: number, stalledMs = 0) => ({ lengthMs, stalledMs });

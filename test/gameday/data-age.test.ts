@@ -9,11 +9,17 @@ const now = 1000;
 /** The times of the samples of each series of a metric, in seconds. */
 const samples: Readonly<Record<string, number[][]>> = {
   fresh: [[930, 990]],
+  often: [Array.from({ length: 1001 }, (_, second) => second)],
   two: [[998], [950]],
   'fresh:min': [[980]],
   'fresh:min:max': [[995]],
 };
+const evaluated = (seconds: number) => ({ lastEvaluation: new Date(1000 * seconds).toISOString() });
 const recorded = [
+  { type: 'recording', name: 'often:high', query: 'often > 9', ...evaluated(970) },
+  { type: 'recording', name: 'often:new', query: 'often > 9', health: 'unknown' },
+  { type: 'recording', name: 'often:by', query: 'often', labels: { by: 'a' }, ...evaluated(995) },
+  { type: 'recording', name: 'often:by', query: 'often', labels: { by: 'b' }, ...evaluated(950) },
   { type: 'recording', name: 'fresh:min', query: 'min(fresh) or fresh:min' },
   { type: 'recording', name: 'fresh:min:max', query: 'max(fresh:min)' },
 ];
@@ -32,7 +38,9 @@ async function ageOf(condition: Condition, rule = {}, others: Record<string, num
       ...Object.entries(others).flatMap(([part, value]) => (asked.includes(part) ? value : [])),
     ];
     const result = values.map((value) => ({ value: [0, `${value}`] }));
-    const groups = [{ rules: [...recorded, { name: 'Errors', query: 'errors > 0', ...rule }] }];
+    const groups = [
+      { interval: 60, rules: [...recorded, { name: 'Errors', query: 'errors > 0', ...rule }] },
+    ];
     response.end(JSON.stringify({ data: url.includes('rules') ? { groups } : { result } }));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -41,7 +49,17 @@ async function ageOf(condition: Condition, rule = {}, others: Record<string, num
 }
 
 test.for([
-  ['max(rate(fresh{job="etcd"}[5m] offset 1m))', 10_000],
+  ['max(rate(fresh{job="etcd"}[5m] offset 1m))', 70_000],
+  ['often offset 40', 40_000],
+  ['max_over_time((often offset 10s)[5m:1m] offset 20s)', 50_000],
+  ['often - often offset 1m', 0],
+  ['often offset 1m and fresh', 60_000],
+  ['fresh > often offset 10m', 10_000],
+  ['often offset 10m', 600_000],
+  ['often:high or vector(0)', 30_000],
+  ['often:new', Infinity],
+  ['often:by{by="a"}', 5000],
+  ['often:by', 50_000],
   ['min(two)', 50_000],
   ['fresh / two or missing', 50_000],
   ['fresh:min{job="etcd"}', 70_000],
@@ -64,11 +82,11 @@ test.for([
   },
 );
 
-const evaluated = (seconds: number) => ({ lastEvaluation: new Date(1000 * seconds).toISOString() });
-
 test.for([
   ['has seen the last scrape', { query: 'fresh == 0', ...evaluated(995) }, {}, 10_000],
   ['has not seen the last scrape', { query: 'fresh == 0', ...evaluated(985) }, {}, 70_000],
+  ['has seen a recording rule', { query: 'often:high', ...evaluated(995) }, {}, 30_000],
+  ['ran before its recording rule', { query: 'often:high', ...evaluated(965) }, {}, 90_000],
   ['was never evaluated', { query: 'fresh == 0', health: 'unknown' }, {}, Infinity],
   ['has no series, but a target is scraped', {}, { [anyJob]: 998 }, 2000],
   ['has no series, and an old evaluation', evaluated(960), { [anyJob]: 998 }, 40_000],
