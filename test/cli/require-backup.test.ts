@@ -103,6 +103,17 @@ const having =
     return answer(RangeResponseSchema, { header: { revision: BigInt(at) }, kvs });
   };
 
+/** A member at revision 1, which reaches `current` for a linearizable read. */
+const behind =
+  (current: number): Member =>
+  (_, request) => {
+    const { revision, serializable } = fromBinary(RangeRequestSchema, request);
+    const at = BigInt(serializable ? 1 : current);
+    return revision > at
+      ? { code: 11, details: 'etcdserver: mvcc: required revision is a future revision' }
+      : answer(RangeResponseSchema, { header: { revision: at } });
+  };
+
 const other = Buffer.from('other');
 const [same, otherKeys] = [having(() => ({})), having(() => ({ key: other }))];
 
@@ -112,6 +123,7 @@ test.for<[string, Member[]]>([
   ['other values', [having(() => ({ value: other }))]],
   ['other values, and is compacted', [having(() => ({ value: other }), true)]],
   ['no keys', [having(() => undefined)]],
+  ['not even arrived', [behind(1)]],
 ])('refuses a backup if at its revision the cluster had %s', async ([, members]) => {
   await expect(required({}, hourMs, 1e6, members)).rejects.toThrow('other data than the cluster');
 });
@@ -125,6 +137,7 @@ test.for<[string, Member[]]>([
     'has replaced all keys',
     [having(() => ({ key: other, createRevision: 900, modRevision: 900 }), true)],
   ],
+  ['has a member that catches up', [behind(1e6)]],
   ['has one member with wrong data', [otherKeys, same]],
   ['has a member that lags', [having(() => ({ value: other }), true, 1)]],
 ])('accepts a backup of a cluster that %s', ([, members]) => required({}, hourMs, 1e6, members));

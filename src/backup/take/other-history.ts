@@ -33,10 +33,19 @@ export async function hasOtherHistory(
       isOther ||= differs === true;
     } catch (error) {
       if (!(error instanceof EtcdError || error instanceof DrillError)) throw error;
+      if (error.message.includes('future revision'))
+        isOther ||= await endsBefore(manifest.revision, client);
     }
   }
   return isOther;
 }
+
+/** The read is linearizable, so a member that only lags catches up first. */
+const endsBefore = (revision: number, client: EtcdClient): Promise<boolean> =>
+  rpc(client, KV.method.range, { key: zero, keysOnly: true }, deadlineMs).then(
+    ({ header }) => Number(header?.revision ?? revision) < revision,
+    () => false,
+  );
 
 /** Undefined if the member has not reached the revision. */
 async function differsFrom(
