@@ -1,10 +1,10 @@
-import { supports } from '../../etcd/releases/features.ts';
+import { mayHaveOldMembers } from '../../etcd/releases/releases.ts';
 import type { SnapshotSummary } from '../snapshot/open-snapshot.ts';
 import { membersOf, type VerifiedBackup } from '../take/verify-backup.ts';
 import type { PlannedMember } from './planned-member.ts';
 import { addressesOf, probeAll } from './running-members.ts';
 
-/** Names the unnamed members of a backup that are in the plan or accept connections, so that they count as started. */
+/** Names the unnamed members of a backup that are in the plan or accept connections, so that they count as voters. */
 export async function withAddedMembers(
   backup: VerifiedBackup,
   plan: readonly PlannedMember[],
@@ -15,10 +15,10 @@ export async function withAddedMembers(
     const { id, name, peerUrls } = member;
     if (name !== '') return member;
     const planned = plan.find((each) => each.peerUrls.some((url) => peerUrls.includes(url)));
-    if (planned) return { ...member, name: planned.name };
+    if (planned) return { ...member, name: planned.name, isLearner: false };
     const probed = await probeAll(addressesOf(peerUrls), []);
     const runs = probed.some(({ answer }) => answer === 'running' || answer === 'accepted');
-    return runs ? { ...member, name: id } : member;
+    return runs ? { ...member, name: id, isLearner: false } : member;
   });
   return { ...summary, members: await Promise.all(members) };
 }
@@ -26,5 +26,5 @@ export async function withAddedMembers(
 /** Otherwise, a member without a name has never started. */
 export function mayLackNames({ summary, manifest }: VerifiedBackup): boolean {
   const version = manifest?.etcdVersion ?? summary.clusterVersion;
-  return version !== '' && !supports(version, 'names of added members in snapshots');
+  return mayHaveOldMembers(version);
 }

@@ -1,5 +1,5 @@
 import { quorum } from '../../etcd/quorum.ts';
-import { hasFlaw } from '../../etcd/releases/releases.ts';
+import { hasFlaw, mayHaveOldMembers } from '../../etcd/releases/releases.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';
 import type { SnapshotSummary } from '../snapshot/open-snapshot.ts';
@@ -92,7 +92,9 @@ export const withoutLearners = (
 ): readonly FormerMember[] =>
   version === '' || hasFlaw(version, '19557')
     ? members
-    : members.filter(({ isLearner }) => !isLearner);
+    : members.filter(
+        ({ isLearner, name }) => !isLearner || (name === '' && mayHaveOldMembers(version)),
+      );
 
 type FormerMember = SnapshotSummary['members'][number];
 

@@ -12,8 +12,6 @@ export const features = {
   'raised revisions': ['3.4.27', '3.5.10'],
   /** `etcdutl check v2store` reads the log, and not only the snapshot. */
   'check for v2 data in the log': ['3.5.32'],
-  /** Earlier releases of 3.5 never update a member in the database, so it has no client URLs there, either. */
-  'names of added members in snapshots': ['3.3.0', '3.4.0', '3.5.20'],
   /** By Go 1.18. */
   'refusal of SHA-1 signatures': ['3.4.25', '3.5.8'],
   /** By Go 1.23. */

@@ -88,3 +88,9 @@ const releases: readonly string[] = Object.values(minorVersions).flatMap(({ newe
 
 /** The version of a new cluster until its leader has heard the versions of all members. It asks every few seconds. */
 export const provisionalVersion = '3.0.0';
+
+/**
+ * Before 3.5.20, the database keeps a member as it was added: without a name, and perhaps as a learner. One rolling upgrade
+ * to a later 3.5 does not repair that on every member.
+ */
+export const mayHaveOldMembers = (version: string): boolean => version.startsWith('3.5.');

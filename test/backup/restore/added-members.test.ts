@@ -3,12 +3,14 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, test } from 'vitest';
 import { withAddedMembers } from '../../../src/backup/restore/added-members.ts';
+import { withoutLearners } from '../../../src/backup/restore/refuse-unfit.ts';
 import { manifest, summary } from '../../fixtures/rehearsal.ts';
 
 test.each([
   ['3.4.23', ['', '', '']],
   ['3.5.16', ['id0', 'm2', '']],
-  ['3.5.20', ['', '', '']],
+  ['3.5.35', ['id0', 'm2', '']],
+  ['3.6.0', ['', '', '']],
 ])(
   'members without a name that run, are planned or are gone, in a backup of %s',
   async (etcdVersion, names) => {
@@ -31,6 +33,16 @@ test.each([
     expect(former.members.map(({ name }) => name)).toEqual(names);
   },
 );
+
+test('a member without a name may be a voter that a later 3.5 still stores as a learner', async () => {
+  const members = [member('1', 'a'), { ...member('2', 'b'), name: '', isLearner: true }];
+  const former = await withAddedMembers(
+    { summary: { ...summary, members }, manifest: { ...manifest, etcdVersion: '3.5.35', members } },
+    [member('2', 'b')],
+  );
+  expect(withoutLearners(former.members, '3.5.35')).toHaveLength(2);
+  expect(withoutLearners(members, '3.5.35')).toHaveLength(2);
+});
 
 const member = (id: string, name: string) => ({
   id,
