@@ -24,6 +24,7 @@ export interface AlertRule extends Evaluation {
   readonly group: string;
   readonly index: number;
   readonly expr?: string | undefined;
+  readonly labels?: Readonly<Record<string, string>>;
   readonly active: readonly ActiveAlert[];
 }
 
@@ -155,6 +156,7 @@ export async function alertRules(
         index,
         active: rule.alerts,
         expr: rule.query,
+        labels: rule.labels,
         ...evaluationOf(rule),
       })),
   );

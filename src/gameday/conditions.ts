@@ -1,3 +1,4 @@
+import { selectorsOf } from '../alerts/promql.ts';
 import { durationMs } from '../lib/duration.ts';
 import { messageOf } from '../lib/errors.ts';
 import { duration } from '../report/format.ts';
@@ -37,7 +38,13 @@ export async function read(
       const reading = judgeQuery(await query(prometheus, promql), is);
       if (reading.state === 'broken') return reading;
       // The series of a rule that fails keep their last values for 5 minutes.
-      return (await failingRecord(prometheus, [promql])) ?? reading;
+      const failing = await failingRecord(prometheus, [promql]);
+      return (
+        failing ?? {
+          ...reading,
+          ...((await hasPending(prometheus, promql)) && { isPending: true }),
+        }
+      );
     }
     const name = JSON.stringify(alert);
     const firing = await query(prometheus, `ALERTS{alertname=${name},alertstate="firing"}`);
@@ -63,6 +70,15 @@ async function failingRecord(
   return (
     rule && noData(`Prometheus cannot evaluate the recording rule ${rule.record}: ${rule.problem}`)
   );
+}
+
+/** Whether an alert is pending that the query would count once it fires. */
+async function hasPending(prometheus: string, promql: string): Promise<boolean> {
+  const firing = /(alertstate\s*=~?\s*["'])firing/;
+  const pending = selectorsOf(promql)
+    .filter((selector) => firing.test(selector))
+    .map((selector) => selector.replace(firing, '$1pending'));
+  return pending.length > 0 && (await query(prometheus, pending.join(' or '))).values.length > 0;
 }
 
 /** No pause may be longer. While this machine stalls, no cluster seems to acknowledge anything. */

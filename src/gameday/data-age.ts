@@ -1,4 +1,4 @@
-import { query, type Recorded, recordingRules } from '../alerts/prometheus.ts';
+import { alertRules, query, type Recorded, recordingRules } from '../alerts/prometheus.ts';
 import { type Delay, delaysOf, rulesBehind } from '../alerts/promql.ts';
 import { promDurationMs } from '../alerts/read-rules.ts';
 import { rulesFor } from './conditions.ts';
@@ -43,6 +43,7 @@ async function sampleTimes(
 ): Promise<number[]> {
   const reads = readsOf(expr, evaluatedAt);
   const ofSelectors = reads.map(async ({ selector, at }) => {
+    if (/^ALERTS\b/.test(selector)) return alertTimes(prometheus, selector, at);
     const own = await valuesOf(prometheus, `min(timestamp(${selector}))`, at);
     const rules = rulesBehind(selector, recorded);
     if (rules.some(({ isUnevaluated }) => isUnevaluated)) return [-Infinity];
@@ -55,7 +56,7 @@ async function sampleTimes(
   });
   const times = (await Promise.all(ofSelectors)).flat();
   if (times.length > 0 || reads.length === 0) return times;
-  // A counter of failures may never have existed on a healthy cluster, so any scrape counts.
+  // A counter of failures may never have existed on a healthy cluster, so every target counts.
   return [await scrapedAt(prometheus, '', Math.min(...reads.map(({ at }) => at)))];
 }
 
@@ -88,6 +89,25 @@ const lastRun = ({ evaluatedAt, interval }: Recorded, at: number): number =>
     ? Math.min(at, evaluatedAt ?? at)
     : evaluatedAt - interval * Math.max(0, Math.ceil((evaluatedAt - at) / interval));
 
+/** `ALERTS` may stand for hundreds of rules, so the scrapes before the oldest evaluation count, not the series of each. */
+async function alertTimes(prometheus: string, selector: string, at: number): Promise<number[]> {
+  const rules = (await alertRules(prometheus).catch(() => undefined)) ?? [];
+  const recorded = rules.map(({ name, labels = {}, evaluatedAt = at }) => {
+    const fixed = Object.entries(labels).filter(([, value]) => !value.includes('{{'));
+    return {
+      record: 'ALERTS',
+      expr: '',
+      labels: { ...Object.fromEntries(fixed), alertname: name },
+      evaluatedAt,
+    };
+  });
+  const oldest = Math.min(
+    at,
+    ...rulesBehind(selector, recorded).map(({ evaluatedAt }) => evaluatedAt),
+  );
+  return [oldest, await scrapedAt(prometheus, '', oldest)];
+}
+
 /** A range such as `[5m]` still has series that have ended. Only a scrape of their jobs shows that they are not just unreachable. */
 async function endedAt(prometheus: string, selector: string, at: number): Promise<number[]> {
   const ofJobs = ` and on (job) last_over_time(${selector}[1h])`;
@@ -95,9 +115,9 @@ async function endedAt(prometheus: string, selector: string, at: number): Promis
   return had.length === 0 ? [] : [await scrapedAt(prometheus, ofJobs, at)];
 }
 
-/** The time of the last successful scrape. */
+/** Since when every target that is up has been scraped. */
 const scrapedAt = async (prometheus: string, ofJobs: string, at: number): Promise<number> =>
-  Math.max(...(await valuesOf(prometheus, `max(timestamp(up) and up == 1${ofJobs})`, at)));
+  Math.max(...(await valuesOf(prometheus, `min(timestamp(up) and up == 1${ofJobs})`, at)));
 
 /** Reading the condition says why Prometheus does not answer. */
 const valuesOf = (prometheus: string, promql: string, at?: number): Promise<readonly number[]> =>

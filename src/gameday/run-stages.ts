@@ -236,7 +236,7 @@ async function awaitPending(context: StageContext): Promise<Wrong | undefined> {
   const read = (condition: Condition) =>
     readTwice(() => context.read(condition, clock.nowMs()), context, stop.signal);
   const untilMs = clock.nowMs() + scrapesWithinMs;
-  for (const condition of plan.hypothesis.filter(({ alert }) => alert !== undefined))
+  for (const condition of plan.hypothesis.filter(({ check }) => check === undefined))
     while (!stop.signal.aborted && (await read(condition)).isPending) {
       if (clock.nowMs() > untilMs)
         return { title: conditionTitle(condition), state: 'no data', value: 'still pending' };

@@ -19,7 +19,7 @@ const prometheus = createServer((request, response) => {
     response.end(JSON.stringify({ data: { result: [{ value: [0, value] }] } }));
     return;
   }
-  const values = query.includes('alertname="Down"')
+  const values = /alertname="Down"|"Soon", ?alertstate="pending"/.test(query)
     ? ['1']
     : /^[\d,]+$/.test(query)
       ? query.split(',')
@@ -184,4 +184,12 @@ test('a pending alert holds, and says that it is pending', async () => {
     value: 'pending',
     isPending: true,
   });
+});
+
+test.for([
+  ['Soon', true],
+  ['Silent', undefined],
+] as const)('a query for firing alerts says whether %s is pending', async ([name, isPending]) => {
+  const query = `count(ALERTS{alertname="${name}", alertstate="firing"}) or vector(0)`;
+  expect(await ask({ query, is: '== 0' })).toEqual({ state: 'holds', value: '0', isPending });
 });

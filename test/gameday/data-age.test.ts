@@ -69,7 +69,11 @@ test.for([
   expect(await ageOf({ query })).toBe(ageMs);
 });
 
-const [anyJob, hadJobs, theirJobs] = ['and up == 1)$', 'last_over_time(up', 'and up == 1 and'];
+const [anyJob, hadJobs, theirJobs] = [
+  'min(timestamp(up) and up == 1)$',
+  'last_over_time(up',
+  'and up == 1 and',
+];
 
 test.for([
   [{}, 10_000],
@@ -95,3 +99,17 @@ test.for([
 ] as const)('the age of the data of an alert that %s', async ([, rule, others, ageMs]) => {
   expect(await ageOf({ alert: 'Errors' }, rule, others)).toBe(ageMs);
 });
+
+test.for([
+  ['ALERTS{severity="critical"}', { severity: 'critical' }, 40_000],
+  ['ALERTS{severity="critical"}', { severity: '{{ $labels.level }}' }, 40_000],
+  ['ALERTS{severity="critical"}', { severity: 'warning' }, 2000],
+  ['ALERTS{alertname="Other"}', {}, 2000],
+  ['errors', {}, 2000],
+] as const)(
+  '%s without series waits for scrapes, and for rules with %j',
+  async ([selector, labels, ageMs]) => {
+    const query = `count(${selector}) or vector(0)`;
+    expect(await ageOf({ query }, { labels, ...evaluated(960) }, { [anyJob]: 998 })).toBe(ageMs);
+  },
+);
