@@ -54,7 +54,8 @@ export function activityBetween(
       eventBytes * grown('etcd_debugging_mvcc_events_total') +
       chunkBytes * grown('grpc_server_msg_sent_total', '="Snapshot"'),
     slowRequests: grown('etcd_server_slow_apply_total'),
-    reads: handled('Range'),
+    // The store counts reads in transactions, too, but also their comparisons.
+    reads: handled('Range') + handled('RangeStream') || grown('etcd_mvcc_range_total'),
     writes: handled('Put') + handled('Txn') + handled('DeleteRange'),
     grownBytes: grown('etcd_mvcc_db_total_size_in_use_in_bytes'),
     newKeys: grown('etcd_debugging_mvcc_keys_total') / puts,

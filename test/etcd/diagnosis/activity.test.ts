@@ -65,3 +65,11 @@ test('tells the longest commit', () => {
   const activity = activityBetween({ atMs: 0, metrics: {} }, { atMs: 1000, metrics }, []);
   expect(activity?.longestCommitMs).toBe(4096);
 });
+
+test.each(['etcd_mvcc_range_total', 'grpc_server_handled_total{grpc_method="RangeStream"}'])(
+  'counts reads in transactions and streams by %s',
+  (name) => {
+    const last = { atMs: 1000, metrics: { [name]: 40 } };
+    expect(activityBetween({ atMs: 0, metrics: {} }, last, [])?.reads).toBe(40);
+  },
+);
