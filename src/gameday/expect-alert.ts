@@ -47,6 +47,7 @@ export async function expectAlert(
   const seen = (async () => {
     let silentMs = startedMs;
     let isFirst = true;
+    let pendingMs = Infinity;
     /** Times without data, by the last answer before them. */
     const blind = new Map<number, { forMs: number; value: string }>();
     for (;;) {
@@ -60,15 +61,19 @@ export async function expectAlert(
       } = isLast && seenNow.state === 'no data' ? await look() : seenNow;
       const nowMs = clock.nowMs();
       if (state === 'no data') blind.set(silentMs, { forMs: nowMs - silentMs, value });
-      if (state === 'broken' || isLast) return { state, value, nowMs, silentMs, isFirst, blind };
-      if (state === 'holds') [silentMs, isFirst] = [nowMs, isFirst && isPending];
+      if (state === 'broken' || isLast)
+        return { state, value, nowMs, silentMs, pendingMs, isFirst, blind };
+      if (state === 'holds') {
+        [silentMs, isFirst] = [nowMs, isFirst && isPending];
+        pendingMs = isPending ? Math.min(pendingMs, nowMs) : Infinity;
+      }
       await clock.sleep(everyMs, ended.signal);
     }
   })();
   try {
     const end = await perform();
     ended.abort();
-    const { nowMs, silentMs, blind, ...last } = await seen;
+    const { nowMs, silentMs, pendingMs, blind, ...last } = await seen;
     const fromMs = end.injectedMs ?? startedMs;
     const afterMs = nowMs - fromMs;
     const isInTime = last.state === 'broken' && afterMs <= withinMs;
@@ -87,7 +92,12 @@ export async function expectAlert(
           }
         : last;
     const hadMs = reading.state === 'holds' ? Math.min(afterMs, lastsMs) : afterMs;
-    const judged = withAlert(end, expected, { ...last, ...reading, afterMs: hadMs });
+    const judged = withAlert(end, expected, {
+      ...last,
+      ...reading,
+      afterMs: hadMs,
+      wasPending: pendingMs < fromMs,
+    });
     return ruleProblem ? { ...judged, result: `${judged.result} ${ruleProblem}.` } : judged;
   } finally {
     ended.abort();
@@ -102,9 +112,11 @@ export function withAlert(
     readonly afterMs: number;
     /** It was never seen inactive before. */
     readonly isFirst: boolean;
+    /** It has been pending since before the injection. */
+    readonly wasPending?: boolean;
   },
 ): StageEnd {
-  const { state, afterMs, isFirst, value } = alert;
+  const { state, afterMs, isFirst, wasPending, value } = alert;
   const withinMs = durationMs(within);
   const say = (worst: StageEnd['state'], text: string): StageEnd => ({
     ...end,
@@ -124,8 +136,11 @@ export function withAlert(
       'inconclusive',
       `The alert ${name} was pending or firing at the first answer, perhaps before the stage.`,
     );
-  if (afterMs < 0)
-    return say('inconclusive', `The alert ${name} fired before the fault was injected.`);
+  if (afterMs < 0 || wasPending)
+    return say(
+      'inconclusive',
+      `The alert ${name} ${afterMs < 0 ? 'fired' : 'was pending'} before the fault was injected.`,
+    );
   const fired = `The alert ${name} fired after ${duration(afterMs)}`;
   return afterMs <= withinMs
     ? say('passed', `${fired}.`)
