@@ -1,4 +1,4 @@
-import { dirname, resolve } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 import { daySchema } from '../gameday/day.ts';
 import { dayFile } from '../gameday/write-report.ts';
 import { DrillError, exitCode, explained } from '../lib/errors.ts';
@@ -76,7 +76,7 @@ export default command({
       throw new DrillError(
         `Found no results in ${folders.join(', ')}. Name the folders that \`drill run --output\` wrote.`,
       );
-    const days = daysNotPassed(dayFiles);
+    const days = [...daysNotPassed(dayFiles), ...daysNotCopied(earlier, dayFiles)];
     const hasAlerts = runs.some(({ json }) => json.command.split(' ').includes('--alerts'));
     const kept = history === undefined ? undefined : keepFigures(history, runs);
     const matrix = matrixOf({
@@ -127,3 +127,14 @@ const daysNotPassed = (files: readonly string[]) =>
     const text = `The game day in ${dirname(path)} did not pass. ${reason ?? 'It is still running, or drill was killed.'}`;
     return { isFailed: state === 'failed' || state === 'stopped', text };
   });
+
+/** What merged results say about game days whose folders were not copied with them. */
+function daysNotCopied(merged: ReturnType<typeof readMerged>, files: readonly string[]) {
+  const present = new Set(files.map((path) => basename(dirname(path))));
+  const texts = new Set(merged.flatMap(({ problems, gaps = [] }) => [...problems, ...gaps]));
+  return [...texts].flatMap((text) => {
+    const [, folder] = /^The game day in (.+?) did not pass\./.exec(text) ?? [];
+    if (folder === undefined || present.has(basename(folder))) return [];
+    return { isFailed: merged.some(({ problems }) => problems.includes(text)), text };
+  });
+}

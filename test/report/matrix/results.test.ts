@@ -202,7 +202,7 @@ test('a command is not resumed after its tag moved to another image', async () =
 /** Saves a passed run in a new subfolder, and merges everything. */
 async function mergedWithRun(path: string, changed: Parameters<typeof resultOf>[1] = {}) {
   const { json } = resultOf('kill members=3 etcd=3.7.3', { seed: 7, ...changed });
-  mkdirSync(join(path, json.run));
+  mkdirSync(join(path, json.run), { recursive: true });
   writeFileSync(join(path, json.run, 'run.json'), JSON.stringify(json));
   const words = ['merge', path, '--output', join(path, 'merged'), '--reporter', 'terminal'];
   const { exitCode, stdout } = await drillHere(words);
@@ -234,6 +234,12 @@ test.for([
     const alone = await drillHere(['merge', folder.path, '--output', join(folder.path, 'alone')]);
     expect(alone.exitCode).toBe(code);
     expect((await mergedWithRun(folder.path)).exitCode).toBe(code);
+    // Only the merged result is copied.
+    rmSync(join(folder.path, 'gameday.json'));
+    expect((await mergedWithRun(folder.path)).exitCode).toBe(code);
+    // The day itself is newer than what was merged.
+    writeFileSync(join(folder.path, 'gameday.json'), JSON.stringify({ state: 'passed' }));
+    expect((await mergedWithRun(folder.path)).exitCode).toBe(0);
   },
 );
 
