@@ -61,7 +61,7 @@ export default command({
   },
   notes: [
     'etcd keeps old revisions until they are compacted, so keys that were deleted by mistake often need no restore: everything else goes on, and stays as it is. Kubernetes compacts every five minutes; then take the keys from a backup.',
-    'Keys that somebody has written since stay as they are. Keys that had a lease, such as locks, are skipped, because without it they would never expire.',
+    'Keys that have another value now stay as they are, unless you add `--changed`. Keys that had a lease, such as locks, are skipped, because without it they would never expire.',
   ],
   exitCodes: {
     0: 'The changes were shown, or the keys written back',
