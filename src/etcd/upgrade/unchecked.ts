@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import gte from 'semver/functions/gte.js';
 import minorOf from 'semver/functions/minor.js';
 import { nameList } from '../../lib/listed.ts';
@@ -139,9 +140,17 @@ function oldPromotions(state: ClusterState, to: string): Unchecked[] {
     members.length > 1 &&
     members.some(({ version }) => version.startsWith('3.5.')) &&
     members.some(({ wasLearner }) => wasLearner !== false) &&
+    !hasFirstMembers(state) &&
     promotedLearners(state, to).length === 0;
   const what = `whether members still store promoted members as learners, with which ${to} may not start (\`too many learner members\`). If members joined as learners before ${fixesOf('19557')[0]}, as with kubeadm, restart each one again while all run that release or a later one`;
-  return isOpen ? [{ name: 'promoted-learners', what, isUsual: true }] : [];
+  return isOpen ? [{ name: 'promoted-learners', what, isUsual: false }] : [];
+}
+
+/** etcd derives the id of a cluster from the ids of its first members, which never were learners. */
+function hasFirstMembers({ members, clusterId }: ClusterState): boolean {
+  const ids = members.map(({ id = '' }) => id.padStart(16, '0')).toSorted();
+  const hash = createHash('sha1').update(ids.join(''), 'hex').digest();
+  return hash.readBigUInt64BE(0).toString(16) === clusterId;
 }
 
 function revocationLists(state: ClusterState, to: string): Unchecked[] {

@@ -671,8 +671,18 @@ test.each([
   ).toEqual(areUsual);
 });
 
+/** The ids are those of a real cluster of 3.5.35 that never changed its members. */
+function withIds(first: string) {
+  const state = of35('3.5.35');
+  const ids = [first, '7ff3e5512bd3764', 'b9f36fc78b5244d'];
+  const members = state.members.map((member, index) => ({ ...member, id: ids[index] }));
+  return { ...state, members, clusterId: '384a4c613ef9fb5d' };
+}
+
 test.each([
   ['three members', of35('3.5.35'), '3.6.16', 1],
+  ['the first members of the cluster', withIds('b84976dd000307df'), '3.6.16', 0],
+  ['a member that joined later', withIds('d387c6e1874d0c6a'), '3.6.16', 1],
   ['a patch release', of35('3.5.35'), '3.5.36', 0],
   ['a single member', alone(of35('3.5.35')), '3.6.16', 0],
   ['members that never were learners', of35('3.5.35', { wasLearner: false }), '3.6.16', 0],
@@ -680,7 +690,7 @@ test.each([
   ['members on 3.6', cluster(), '3.6.17', 0],
 ])('says that it cannot see old promotions: %s', (_, state, to, count) => {
   const facts = uncheckedFacts(state, to).filter(({ name }) => name === 'promoted-learners');
-  expect(facts).toHaveLength(count);
+  expect(facts).toMatchObject(Array.from({ length: count }, () => ({ isUsual: false })));
 });
 
 test('an expired peer certificate blocks a change, unless the member has no peers', () => {
