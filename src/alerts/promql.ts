@@ -1,4 +1,5 @@
 import { parser } from '@prometheus-io/lezer-promql';
+import { accepts, type Matcher, matcherText } from './matcher.ts';
 
 type Node = ReturnType<typeof parser.parse>['topNode'];
 
@@ -196,14 +197,6 @@ function withoutComments(expr: string): string {
   return node ? expr.slice(node.from, node.to) : expr;
 }
 
-export interface Matcher {
-  readonly metric: string;
-  readonly label: string;
-  /** `=`, `!=`, `=~` or `!~` */
-  readonly operator: string;
-  readonly value: string;
-}
-
 /** The conditions on labels in an expression. */
 export function matchersOf(expr: string): Matcher[] {
   const textOf = (node: Node | null): string => (node ? expr.slice(node.from, node.to) : '');
@@ -219,23 +212,6 @@ export function matchersOf(expr: string): Matcher[] {
 
 const unquoted = (literal: string): string =>
   literal.startsWith('`') ? literal.slice(1, -1) : literal.slice(1, -1).replaceAll(/\\(.)/g, '$1');
-
-export const matcherText = ({ label, operator, value }: Matcher): string =>
-  `${label}${operator}${JSON.stringify(value)}`;
-
-export function accepts({ operator, value }: Matcher, text: string): boolean {
-  // JavaScript does not know `(?i)`.
-  const source = `^(?:${value.replace('(?i)', '')})$`;
-  try {
-    const isEqual = operator.endsWith('~')
-      ? new RegExp(source, value.includes('(?i)') ? 'i' : '').test(text)
-      : value === text;
-    return isEqual !== operator.startsWith('!');
-  } catch {
-    // Prometheus knows the pattern, or refuses the file.
-    return true;
-  }
-}
 
 const isInAbsent = ({ parent }: Node): boolean =>
   parent !== null &&

@@ -1,5 +1,5 @@
 import { type Setup, setupNames } from '../facts/alerts.ts';
-import { accepts, type Matcher } from './promql.ts';
+import { accepts, type Matcher } from './matcher.ts';
 import { matchersFor, targetLabels } from './target-labels.ts';
 
 /** Between two scrapes, and between two evaluations of a rule. */

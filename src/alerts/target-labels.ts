@@ -1,4 +1,5 @@
-import { accepts, type Matcher, matchersOf } from './promql.ts';
+import { accepts, type Matcher } from './matcher.ts';
+import { matchersOf } from './promql.ts';
 
 type Labels = Readonly<Record<string, string>>;
 

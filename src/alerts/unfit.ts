@@ -1,4 +1,4 @@
-import { matcherText } from './promql.ts';
+import { matcherText } from './matcher.ts';
 import { type UnmatchedLabels, unmatchedLabels } from './setups.ts';
 
 /** Why a rule selects other labels than members have in the tests of its file; undefined if it fits. */

@@ -1,0 +1,25 @@
+/** A condition on a label in a selector. */
+export interface Matcher {
+  readonly metric: string;
+  readonly label: string;
+  /** `=`, `!=`, `=~` or `!~` */
+  readonly operator: string;
+  readonly value: string;
+}
+
+export const matcherText = ({ label, operator, value }: Matcher): string =>
+  `${label}${operator}${JSON.stringify(value)}`;
+
+export function accepts({ operator, value }: Matcher, text: string): boolean {
+  // JavaScript does not know `(?i)`.
+  const source = `^(?:${value.replace('(?i)', '')})$`;
+  try {
+    const isEqual = operator.endsWith('~')
+      ? new RegExp(source, value.includes('(?i)') ? 'i' : '').test(text)
+      : value === text;
+    return isEqual !== operator.startsWith('!');
+  } catch {
+    // Prometheus knows the pattern, or refuses the file.
+    return true;
+  }
+}
