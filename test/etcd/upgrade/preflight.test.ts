@@ -675,7 +675,7 @@ test.each([
 function withIds(first: string) {
   const state = of35('3.5.35');
   const ids = [first, '7ff3e5512bd3764', 'b9f36fc78b5244d'];
-  const members = state.members.map((member, index) => ({ ...member, id: ids[index] }));
+  const members = state.members.map((each, index) => ({ ...each, id: ids[index] }));
   return { ...state, members, clusterId: '384a4c613ef9fb5d' };
 }
 
