@@ -41,7 +41,7 @@ async function sampleTimes(
   recorded: readonly Recorded[],
   evaluatedAt: number,
 ): Promise<number[]> {
-  const reads = readsOf(expr, evaluatedAt);
+  const reads = withoutBaselines(readsOf(expr, evaluatedAt), recorded);
   const ofSelectors = reads.map(async ({ selector, at }) => {
     if (/^ALERTS\b/.test(selector)) return alertTimes(prometheus, selector, at);
     const own = await valuesOf(prometheus, `min(timestamp(${selector}))`, at);
@@ -60,17 +60,34 @@ async function sampleTimes(
   return [await scrapedAt(prometheus, '', Math.min(...reads.map(({ at }) => at)))];
 }
 
-/** The newest time at which an expression reads each selector, without baselines. */
-function readsOf(expr: string, evaluatedAt: number): { selector: string; at: number }[] {
+interface Read {
+  readonly selector: string;
+  readonly at: number;
+}
+
+/** The newest time at which an expression reads each selector. */
+function readsOf(expr: string, evaluatedAt: number): Read[] {
   const all = delaysOf(expr).map(({ selector, delays }) => ({
     selector,
     at: delays.reduce(delayed, evaluatedAt),
   }));
-  const newest = Math.max(...all.map(({ at }) => at));
   const bySelector = new Map(
     all.toSorted((a, b) => a.at - b.at).map((read) => [read.selector, read]),
   );
-  return [...bySelector.values()].filter(({ at }) => newest - at < baselineSeconds);
+  return [...bySelector.values()];
+}
+
+function withoutBaselines(reads: readonly Read[], recorded: readonly Recorded[]): Read[] {
+  const newest = Math.max(...reads.map((read) => reachOf(read, recorded)));
+  return reads.filter((read) => newest - reachOf(read, recorded) < baselineSeconds);
+}
+
+/** The newest time that a read can reflect: the offset of a baseline is often in its recording rule. */
+function reachOf({ selector, at }: Read, recorded: readonly Recorded[]): number {
+  const rules = rulesBehind(selector, recorded);
+  const others = recorded.filter((rule) => !rules.includes(rule));
+  const reads = rules.flatMap(({ expr }) => readsOf(expr, at));
+  return reads.length === 0 ? at : Math.max(...reads.map((read) => reachOf(read, others)));
 }
 
 /** A subquery runs at multiples of its step, by default once a minute. */

@@ -20,6 +20,8 @@ const recorded = [
   { type: 'recording', name: 'often:new', query: 'often > 9', health: 'unknown' },
   { type: 'recording', name: 'often:by', query: 'often', labels: { by: 'a' }, ...evaluated(995) },
   { type: 'recording', name: 'often:by', query: 'often', labels: { by: 'b' }, ...evaluated(950) },
+  { type: 'recording', name: 'often:before', query: 'often offset 10m', ...evaluated(995) },
+  { type: 'recording', name: 'often:usual', query: 'avg(often:before)', ...evaluated(996) },
   { type: 'recording', name: 'fresh:min', query: 'min(fresh) or fresh:min' },
   { type: 'recording', name: 'fresh:min:max', query: 'max(fresh:min)' },
 ];
@@ -56,6 +58,9 @@ test.for([
   ['often offset 1m and fresh', 60_000],
   ['fresh > often offset 10m', 10_000],
   ['often offset 10m', 600_000],
+  ['fresh > 2 * often:before', 10_000],
+  ['fresh > 2 * often:usual', 10_000],
+  ['often:before', 605_000],
   ['often:high or vector(0)', 30_000],
   ['often:new', Infinity],
   ['often:by{by="a"}', 5000],
