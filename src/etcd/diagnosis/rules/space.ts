@@ -107,6 +107,6 @@ export function estimatedBytes({
   return all <= Math.max(...inUse) ? all : undefined;
 }
 
-/** The estimate may be wrong, so nobody is told to delete keys before a compaction has shown that it is needed. */
+/** The estimate may be wrong, so the advice begins with a compaction, and only then deletes keys. */
 export const littleToFree = (state: ClusterState, current: number, how: string): string =>
   `A sample of keys suggests that the newest values alone take about ${bytes(current)}, which no compaction frees. If so, delete keys you no longer need and run this again, or ${howToRaiseQuota(state)}. To find out, ${how}`;
