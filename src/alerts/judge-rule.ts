@@ -245,9 +245,9 @@ function falseAlarm(rule: Rule, one: RuleTest, { startMs }: AlertSpan, text: str
   const sinceMs = pendingMs - (wrong?.startMs ?? Infinity);
   const isSudden = sinceMs > -recordedWithinMs && sinceMs < soonMs;
   const doubt =
-    missingIn(rule, [one]) ??
-    dependenceOf(rule, pendingMs) ??
-    (!isSudden && stalled(one, startMs, rule) ? 'the machine stalled, too' : undefined);
+    !isSudden && stalled(one, startMs, rule)
+      ? 'the machine stalled, too'
+      : (missingIn(rule, [one]) ?? dependenceOf(rule, pendingMs));
   const why = joined(whatItSaw(rule, values), doubt) || undefined;
   return { state: doubt === undefined ? 'wrong' : 'open', text, why };
 }

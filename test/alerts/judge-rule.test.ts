@@ -123,6 +123,9 @@ describe('a rule', () => {
     expect(worst(down, quiet)).toMatchObject({ state: 'wrong' });
     const stallsMs = [4, 4.2, 4.4].map((t) => t * minute);
     expect(worst(down, { ...quiet, stallsMs })).toMatchObject({ state: 'open' });
+    const counts = { ...down, expr: 'sum(up) <= count(up) / 2' };
+    const other = tested('quiet', counts, spans, { wrong: undefined, stallsMs });
+    expect(worst(counts, other)?.text).toMatch(/the machine stalled, too$/);
   });
 
   test('that is still pending at the end of a quiet run is not decided', () => {
