@@ -60,6 +60,8 @@ export async function killOnce(planned: PlannedKill, observer: Observer): Promis
   try {
     // After the steady state: before, the processes are still starting.
     await awaitEvent(run, 'step.ended');
+    // The observer lists only processes that have run for two seconds, and etcd may be younger.
+    await pause(2000);
     const look = (): Promise<string[]> => observer.observe(run.name);
     const before = run.running() ? await look() : [];
     await writeFile(env.DRILL_SOAK_BEGIN, '');
