@@ -9,7 +9,7 @@ const rules = [
   { name: 'Errors', query: 'errors:rate > 0' },
 ];
 
-/** Asks a Prometheus that scraped so many `own` targets of `errors`, and so many of their `job`, in each second. */
+/** Asks a fake Prometheus. For each second, `own` counts the scraped targets that export `errors`, and `job` those of their job. */
 async function gapWith(own: readonly number[] | undefined, job: readonly number[], down: number) {
   await using server = createServer(({ url = '' }, response) => {
     const asked = new URL(url, 'http://localhost').searchParams.get('query') ?? '';

@@ -140,7 +140,7 @@ async function surveyContainer(id: string, peerUrl: string, announce: Announce):
 /** Fails if a process called etcd, which `pause` would signal, belongs to another container or to the host. */
 function ownsEveryEtcd({ Id, HostConfig }: Docker.ContainerInspectInfo): string {
   const isGuest = /^(?:host|container:)/.test(HostConfig.PidMode ?? '');
-  // Some engines do not name cgroups by the id, but PID 1 of its own namespace is always the container's.
+  // Some engines leave the container id out of cgroup names. In a private PID namespace, PID 1 shows the right cgroup.
   const likeFirst = isGuest ? 'false' : '[ "$group" = "$(cat /proc/1/cgroup)" ]';
   return `for pid in $(pgrep -x etcd); do
   group=$(cat /proc/$pid/cgroup) || continue
