@@ -4,7 +4,7 @@ import { membersOf, type VerifiedBackup } from '../take/verify-backup.ts';
 import type { PlannedMember } from './planned-member.ts';
 import { addressesOf, probeAll } from './running-members.ts';
 
-/** Names the unnamed members of a backup that are in the plan or accept connections, so that they count as voters. */
+/** Names the unnamed members of a backup that have probably started, so that they count as voters. */
 export async function withAddedMembers(
   backup: VerifiedBackup,
   plan: readonly PlannedMember[],
@@ -20,7 +20,10 @@ export async function withAddedMembers(
     const runs = probed.some(({ answer }) => answer === 'running' || answer === 'accepted');
     return runs ? { ...member, name: id, isLearner: false } : member;
   });
-  return { ...summary, members: await Promise.all(members) };
+  const found = await Promise.all(members);
+  // etcd adds a member only while all others are connected, so at most one has never started.
+  if (found.filter(({ name }) => name === '').length < 2) return { ...summary, members: found };
+  return { ...summary, members: found.map((each) => ({ ...each, name: each.name || each.id })) };
 }
 
 /** Otherwise, a member without a name has never started. */

@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, test } from 'vitest';
 import { withAddedMembers } from '../../../src/backup/restore/added-members.ts';
-import { withoutLearners } from '../../../src/backup/restore/refuse-unfit.ts';
+import { refuseLeftOut, withoutLearners } from '../../../src/backup/restore/refuse-unfit.ts';
 import { manifest, summary } from '../../fixtures/rehearsal.ts';
 
 test.each([
@@ -42,6 +42,26 @@ test('a member without a name may be a voter that a later 3.5 still stores as a 
   );
   expect(withoutLearners(former.members, '3.5.35')).toHaveLength(2);
   expect(withoutLearners(members, '3.5.35')).toHaveLength(2);
+});
+
+test('a plan may leave out one stopped member without a name, but not two', async () => {
+  const unnamed = (port: number) => ({
+    ...member(`${port}`, ''),
+    peerUrls: [`http://127.0.0.1:${port}`],
+  });
+  const plan = [member('a', 'a')];
+  const settle = async (...others: ReturnType<typeof unnamed>[]): Promise<void> => {
+    const members = [...plan, ...others];
+    const backup = {
+      summary: { ...summary, members },
+      manifest: { ...manifest, etcdVersion: '3.5.16', members },
+    };
+    refuseLeftOut(await withAddedMembers(backup, plan), plan, '3.5.16');
+  };
+  await expect(settle(unnamed(1))).resolves.toBeUndefined();
+  await expect(settle(unnamed(1), unnamed(2))).rejects.toThrow(
+    'The plan lacks some members of the backed-up cluster: 1 (http://127.0.0.1:1) and 2 (http://127.0.0.1:2).',
+  );
 });
 
 const member = (id: string, name: string) => ({
