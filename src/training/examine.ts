@@ -43,15 +43,22 @@ export async function examine(
   say: (line: string) => void,
   signal: AbortSignal,
 ): Promise<readonly CheckLine[]> {
-  const first = judge(await look(patient));
+  const first = await amidStalls(async () => judge(await look(patient)));
   if (first.some(({ ok }) => !ok)) return first;
   say(`No problem so far. Watching the cluster for ${stableForMs / 1000} s …`);
+  return amidStalls(() => watch(patient, signal));
+}
+
+/** Marks the lines that a stall during `check` may explain. */
+async function amidStalls(
+  check: () => Promise<readonly CheckLine[]>,
+): Promise<readonly CheckLine[]> {
   let stalledMs = 0;
   using _ = watchOwnStalls(
     () => performance.now(),
     (_t, lastedMs) => (stalledMs += lastedMs),
   );
-  const lines = await watch(patient, signal);
+  const lines = await check();
   return withStall(lines, stalledMs);
 }
 
