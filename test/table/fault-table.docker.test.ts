@@ -22,7 +22,8 @@ const engine = await connectEngine({ env: process.env });
 const timeout = timeouts[hostOf(engine)];
 /** `DRILL_TEST_FAULTS=delay,loss` selects faults. */
 const asked = process.env['DRILL_TEST_FAULTS']?.split(',');
-const tried = asked?.map(faultNamed) ?? faultKinds;
+/** `pool-full` ends every etcd, so nothing is as before; test/extended/pool-full-killed tests its revert. */
+const tried = asked?.map(faultNamed) ?? faultKinds.filter(({ name }) => name !== 'pool-full');
 
 const table = new Map(tried.map((kind) => [kind, new Map<Way, Cell>()]));
 let observer: Observer;

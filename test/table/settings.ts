@@ -10,5 +10,6 @@ export const settings: Readonly<
   'disk-throttle': { set: ['iops=5'] },
   // On a fast machine, an idle member may never need the default of 5 ms in a period of 100 ms.
   'cpu-quota': { set: ['percent=2'] },
+  'pool-full': { target: 'all' },
   zones: { target: 'all' },
 };
