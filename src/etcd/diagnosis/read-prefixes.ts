@@ -7,7 +7,7 @@ import type { ClusterState } from './state.ts';
 
 /** Kubernetes has one for each kind of object. */
 const mostPrefixes = 200;
-const sampled = 10;
+export const sampled = 10;
 const answersWithinMs = 5000;
 
 /** `/registry/events/`, `app/`, or the part of a name before its first digit. */
@@ -37,7 +37,8 @@ export async function readPrefixes(target: EtcdTarget): Promise<ClusterState['pr
       const isRest = found.length === mostPrefixes;
       const known = isRest ? '' : (prefixPattern.exec(name)?.[0] ?? name);
       const prefix = Buffer.from(known, 'latin1');
-      const { kvs, count } = await range(isRest ? from : prefix, endOf(prefix), {
+      // Earlier keys are counted already: `app/x` also begins with `app`.
+      const { kvs, count } = await range(next.key, endOf(prefix), {
         limit: BigInt(sampled),
       });
       const bytes = kvs.reduce((sum, { key, value }) => sum + key.length + value.length, 0);

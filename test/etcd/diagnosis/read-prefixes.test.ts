@@ -44,6 +44,23 @@ test('does not call a prefix the largest if it has not told all of them apart', 
   expect(mostBelow({ members, prefixes })).toBe('');
   for (const prefix of resources.slice(9)) sizes.delete(prefix);
   expect(mostBelow({ members, prefixes: (await read()) ?? [] })).toBe(
-    ' (a sample of keys suggests that most of it is below /registry/secrets/)',
+    ' (most of it is below /registry/secrets/)',
   );
+  const sampled = [{ prefix: 'config/', keys: 250, bytes: 100_000 }];
+  expect(mostBelow({ members, prefixes: sampled })).toBe(
+    ' (most of it is below config/ if all 250 keys there are as large as the first 10)',
+  );
+});
+
+test('counts a key once if one prefix begins with another', async () => {
+  await using server = await startWith(
+    new Map([
+      ['app/', 1000],
+      ['app1', 10],
+    ]),
+  );
+  expect(await readPrefixes({ member: 'm1', address: server.address })).toEqual([
+    { prefix: 'app/', keys: 1, bytes: 1007 },
+    { prefix: 'app', keys: 1, bytes: 17 },
+  ]);
 });

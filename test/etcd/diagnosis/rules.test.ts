@@ -472,8 +472,23 @@ test('a member that never started is named by its address', () => {
   };
   const state = { ...healthy, listed: [...listed.slice(0, 2), added] };
   expect(diagnose(state, ['shared-host']).findings).toMatchObject([
-    { why: 'm1 and https://m1:2380 run on the same host, m1, and fail with it' },
+    {
+      why: 'm1 and https://m1:2380 have peer addresses on m1, so they probably share a host and fail with it',
+    },
   ]);
+});
+
+test.each([
+  [
+    ['127.0.0.1', '127.0.0.2', '[::1]'],
+    undefined,
+    'have peer addresses on localhost, so they probably',
+  ],
+  [['a', 'b', 'c'], 'node1', 'm1, m2 and m3 run on the same host, node1,'],
+])('members at %j with the host %s share it', (addresses, host, why) => {
+  const own = listed.map((each, i) => ({ ...each, peerUrls: [`https://${addresses[i]}:2380`] }));
+  const state = { ...healthy, ...all({ host }), listed: own };
+  expect(diagnose(state, ['shared-host']).findings[0]?.why).toContain(why);
 });
 
 test('an estimate of the newest values is called one, and does not withhold the compaction', () => {
@@ -499,7 +514,7 @@ test.each([
   const prefixes = [{ prefix: '/app/config/', keys: 9, bytes }];
   const full = { ...healthy, ...all({ dbSizeBytes: 9900, inUseBytes: 9800 }), prefixes };
   const [space] = diagnose(full, ['space']).findings;
-  expect(space?.why.includes('most of it is below /app/config/')).toBe(isMost);
+  expect(space?.why.includes('below /app/config/')).toBe(isMost);
 });
 
 // github.com/etcd-io/etcd/issues/12219
@@ -773,7 +788,7 @@ const broken: readonly [string, Partial<ClusterState>, RegExp][] = [
   [
     'shared-host',
     { listed: listed.map((each) => ({ ...each, peerUrls: ['https://m1:2380'] })) },
-    /m1, m2 and m3 run on the same host, m1/,
+    /m1, m2 and m3 have peer addresses on m1, so they probably share a host/,
   ],
   [
     'timeouts',

@@ -1,18 +1,28 @@
 import { listed as list } from '../../../lib/listed.ts';
+import { isLoopback } from '../../endpoint.ts';
 import { judged, type Rule } from '../rule.ts';
 
-/** Members that fail together. Their addresses show it, or the hosts in the cluster file. */
+/** Members that fail together. The hosts in the cluster file show it; an address may also be that of a proxy. */
 export const sharedHost: Rule = ({ members, listed }) => {
   if (listed === undefined) return { unseen: 'the member list' };
   const places = listed.map(({ id, name, peerUrls: [url = 'http://unknown'] }) => {
     const found = members.find((member) => member.id === id);
-    return { name: found?.name ?? (name || url), host: found?.host ?? new URL(url).hostname };
+    const { hostname } = new URL(url);
+    return {
+      name: found?.name ?? (name || url),
+      host: found?.host ?? (isLoopback(`${hostname}:0`) ? 'localhost' : hostname),
+      isKnown: found?.host !== undefined,
+    };
   });
   const groups = [...Map.groupBy(places, ({ host }) => host)].filter(([, all]) => all.length > 1);
   return judged(
     groups.map(([host, all]) => ({
       severity: 'warning',
-      why: `${list(all.map(({ name }) => name))} run on the same host, ${host}, and fail with it`,
+      why: `${list(all.map(({ name }) => name))} ${
+        all.every(({ isKnown }) => isKnown)
+          ? `run on the same host, ${host}, and fail with it`
+          : `have peer addresses on ${host}, so they probably share a host and fail with it`
+      }`,
       remedy: 'Run each member on a separate host, with its own disk',
     })),
     places.length === 1

@@ -4,6 +4,7 @@ import { defaultQuotaBytes } from '../../quota.ts';
 import { hiddenQuota } from '../compare-members.ts';
 import { howToRaiseQuota } from '../distribution.ts';
 import { freeSpace } from '../free-space.ts';
+import { sampled } from '../read-prefixes.ts';
 import { judged, type Rule } from '../rule.ts';
 import type { ClusterState, MemberState } from '../state.ts';
 
@@ -83,9 +84,13 @@ export function mostBelow(state: Pick<ClusterState, 'members' | 'prefixes'>): st
   const all = Math.max(...members.map(({ dbSizeBytes }) => dbSizeBytes));
   const [largest] = prefixes;
   const isWhole = prefixes.every(({ prefix }) => prefix !== '');
-  return largest && isWhole && largest.bytes > all / 2
-    ? ` (a sample of keys suggests that most of it is below ${largest.prefix})`
-    : '';
+  if (!largest || !isWhole || largest.bytes <= all / 2) return '';
+  const { prefix, keys } = largest;
+  const assumed =
+    keys > sampled
+      ? ` if all ${keys.toLocaleString('en')} keys there are as large as the first ${sampled}`
+      : '';
+  return ` (most of it is below ${prefix}${assumed})`;
 }
 
 /** What the newest values of all keys take, if that alone fills most of the quota: no compaction removes them. */
