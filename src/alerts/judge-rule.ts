@@ -9,6 +9,8 @@ import {
   miscountOf,
   missingIn,
   type RunValues,
+  unplannedElection,
+  unratedIn,
   whatItSaw,
   withoutQuota,
 } from './reasons.ts';
@@ -32,7 +34,7 @@ export interface RuleTest {
   readonly values: RunValues;
   /** When a leader was elected. */
   readonly electionsMs: readonly number[];
-  /** Moments at which this machine or the Docker host stalled: then a healthy cluster looks slow. */
+  /** Each second in which this machine or the Docker host stalled: then a healthy cluster looks slow. */
   readonly stallsMs: readonly number[];
 }
 
@@ -72,7 +74,16 @@ export function judgeRule(rule: Rule, tests: readonly RuleTest[]): readonly Rule
   const findings = tests.flatMap((one): RuleResult[] => {
     const isMoved = moving.includes(one.test);
     if (!isMoved && !mustBeSilent(one.test, metrics, rule.severity)) return [];
-    const found = isMoved ? mustFire(rule, one, tests) : mustNotFire(rule, one);
+    if (one.test.moves && one.wrong === undefined)
+      return [
+        {
+          state: 'open',
+          text: `the drill \`${one.test.drill}\` did not inject its fault`,
+          run: one.run,
+        },
+      ];
+    const found =
+      isMoved && one.wrong ? mustFire(rule, one, one.wrong, tests) : mustNotFire(rule, one);
     const flaw = isMoved || found.state !== 'right' ? flawOf(rule, one) : undefined;
     const why = flaw ?? found.why;
     const text = why === undefined ? found.text : `${found.text}: ${why}`;
@@ -113,10 +124,8 @@ const soonMs = 60_000;
 const joined = (...reasons: readonly (string | undefined)[]): string =>
   reasons.filter((reason) => reason !== undefined).join('; ');
 
-function mustFire(rule: Rule, one: RuleTest, all: readonly RuleTest[]): Finding {
-  const { test, wrong, values } = one;
-  if (wrong === undefined)
-    return { state: 'open', text: `the drill \`${test.drill}\` did not inject its fault` };
+function mustFire(rule: Rule, one: RuleTest, wrong: During, all: readonly RuleTest[]): Finding {
+  const { test, values } = one;
   const during = (setup: Setup): AlertSpan | undefined =>
     firingIn(one, setup).find(({ endMs }) => endMs > wrong.startMs);
   const [usual, pods] = [during('hosts'), during('pods')];
@@ -159,11 +168,14 @@ function mustFire(rule: Rule, one: RuleTest, all: readonly RuleTest[]): Finding 
       why: range && `it looks back for ${range}, so repeat it with \`--clear-within\``,
     };
   }
-  const cleared = `cleared ${formatDuration(Math.abs(clearedMs - wrong.endMs))} ${clearedMs < wrong.endMs ? 'before' : 'after'} its end`;
-  // Whoever was paged would think that the members are back.
-  if (test.moves?.test('up') && clearedMs < wrong.endMs - recordedWithinMs)
-    return { state: 'part', text: `${fired}, but ${cleared}` };
-  const text = `${fired}, ${cleared}`;
+  const cleared = (atMs: number): string =>
+    `cleared ${formatDuration(Math.abs(atMs - wrong.endMs))} ${atMs < wrong.endMs ? 'before' : 'after'} its end`;
+  // Whoever was paged would think that the members are back, even if their return fires it again.
+  const inFault = firingIn(one, 'hosts').filter(({ startMs }) => startMs < wrong.endMs);
+  const lastMs = Math.max(usual.endMs, ...inFault.map(({ endMs }) => endMs));
+  if (test.moves?.test('up') && lastMs < wrong.endMs - recordedWithinMs)
+    return { state: 'part', text: `${fired}, but ${cleared(lastMs)}` };
+  const text = `${fired}, ${cleared(clearedMs)}`;
   const conditions = partsOf(rule.expr).filter(({ kind }) => kind === 'condition');
   const unmet = conditions.filter(({ expr }) => !all.some((each) => each.values.has(expr))).length;
   if (unmet > 0 && unmet < conditions.length)
@@ -175,7 +187,7 @@ function mustFire(rule: Rule, one: RuleTest, all: readonly RuleTest[]): Finding 
   if (unreadable !== undefined)
     return { state: 'part', text: `${text}, but the template of its \`${unreadable}\` fails` };
   // A series that drill lacks may silence it elsewhere.
-  const why = missingIn(rule, all);
+  const why = missingIn(rule, all) ?? unratedIn(rule);
   return { state: why === undefined ? 'right' : 'open', text, why };
 }
 
@@ -247,7 +259,9 @@ function falseAlarm(rule: Rule, one: RuleTest, { startMs }: AlertSpan, text: str
   const doubt =
     !isSudden && stalled(one, startMs, rule)
       ? 'the machine stalled, too'
-      : (missingIn(rule, [one]) ?? dependenceOf(rule, pendingMs));
+      : (missingIn(rule, [one]) ??
+        dependenceOf(rule, pendingMs) ??
+        unplannedElection(rule, one, startMs));
   const why = joined(whatItSaw(rule, values), doubt) || undefined;
   return { state: doubt === undefined ? 'wrong' : 'open', text, why };
 }
@@ -256,6 +270,6 @@ const isFiring = ({ state }: AlertSpan): boolean => state === 'firing';
 
 const recentMs = 5 * 60_000;
 
-/** Whether the machine stalled several times while the alert was pending, or shortly before. */
+/** Whether the machine stalled often or long while the alert was pending, or shortly before. */
 const stalled = ({ stallsMs }: RuleTest, firedMs: number, { forMs }: Rule): boolean =>
   stallsMs.filter((t) => t < firedMs && t > firedMs - forMs - recentMs).length >= 3;

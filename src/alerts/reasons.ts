@@ -1,6 +1,7 @@
 import { formatDuration } from '../lib/duration.ts';
 import type { Rule, RuleTest } from './judge-rule.ts';
-import { appliedFunctions, comparisonOf, partsOf, rangesOf } from './promql.ts';
+import { accepts } from './matcher.ts';
+import { appliedFunctions, comparisonOf, matchersOf, partsOf, rangesOf } from './promql.ts';
 import { promDurationMs } from './read-rules.ts';
 
 /** What expressions returned during a run. Those without any result are missing. */
@@ -39,17 +40,37 @@ export function flawOf(rule: Rule, { values }: RuleTest): string | undefined {
 export function miscountOf(rule: Rule, one: RuleTest, firedMs: number): string | undefined {
   const { value = '', operator = '', limit = 0 } = comparisonOf(rule.expr) ?? {};
   if (!operator.startsWith('>')) return undefined;
-  const { test, values, electionsMs } = one;
+  const { test, electionsMs } = one;
+  // Other gauges, such as `etcd_server_proposals_applied_total`, only grow.
   const gauge = appliedFunctions(value).find(
-    ({ name, metric }) =>
-      /^(?:increase|i?rate)$/.test(name) && values.get(metric)?.type === 'gauge',
+    ({ name, metric }) => /^(?:increase|i?rate)$/.test(name) && metric.includes('db_total_size'),
   );
   if (gauge && test.drill === 'defrag-under-load')
     return `\`${gauge.name}()\` takes each decrease of the gauge \`${gauge.metric}\` for a restart; use \`delta()\``;
   const real = electionsMs.filter((t) => t < firedMs).length;
-  const isCount = value.includes(changes) && !/\b(?:sum|count|i?rate)\b/i.test(value);
+  // After arithmetic, the limit is not a number of changes. `0 * absent(…)` only fills gaps.
+  const bare = value.replaceAll(/\{[^}]*\}|\b0\s*\*\s*absent\b/g, '');
+  const isCount = value.includes(changes) && !/\b(?:sum|count|i?rate)\b|[+*/^]/i.test(bare);
   return isCount && real < limit && ['restart', 'member-down'].includes(test.id)
     ? `the leader changed at most ${real === 1 ? 'once' : `${real} times`}, but the rule also counts restarts and gaps`
+    : undefined;
+}
+
+/** A young cluster has so few fast requests that a quantile without `rate()` seems to work. */
+export const unratedIn = ({ expr }: Rule): string | undefined =>
+  partsOf(expr).some(({ kind, expr: part }) => kind === 'rated' && !/\boffset\b/i.test(part))
+    ? 'without `rate()` its quantile looks at all time since the start, so it may be silent on an older cluster'
+    : undefined;
+
+/** A rule about the leader may be right to fire if the test had more elections than it causes. */
+export function unplannedElection(
+  { expr }: Rule,
+  { test, electionsMs }: RuleTest,
+  firedMs: number,
+): string | undefined {
+  const afterFirst = electionsMs.filter((t) => t < firedMs).length - 1;
+  return expr.includes('_leader') && afterFirst > (test.elections ?? 0)
+    ? 'the cluster had an election that drill did not cause'
     : undefined;
 }
 
@@ -70,7 +91,12 @@ const ofState =
 export function dependenceOf({ expr }: Rule, ageMs: number): string | undefined {
   if (partsOf(expr).some((part) => part.kind === 'selector' && !ofState.test(part.expr)))
     return 'its values depend on the load, data and hardware of the test';
+  const other = partsOf(expr).find((part) => part.kind === 'selector' && mayBeOtherJob(part.expr));
+  if (other)
+    return `drill gave the members the labels of \`${other.expr}\`, which may select another program`;
   const bare = expr.replaceAll(/\{[^}]*\}|\[[^\]]*\]/g, '');
+  if (/\b(?:(?:sum|count)_over_time|timestamp|irate)\b/.test(bare))
+    return 'its numbers may be for another scrape interval';
   const hasNumber = bare.match(/\b\d[\d.]*/g)?.some((text) => ![0, 1].includes(Number(text)));
   if (hasNumber && /\b(?:sum|count|avg)\b/i.test(bare))
     return 'its numbers may be for more than three members';
@@ -78,6 +104,16 @@ export function dependenceOf({ expr }: Rule, ageMs: number): string | undefined 
   return /\boffset\b/i.test(bare) || (isYoung && bare.includes('_over_time'))
     ? 'it may look back to before the start of the cluster'
     : undefined;
+}
+
+/** Every target has `up`. Only a usual job of etcd, or a selector that requires no label, certainly includes members. */
+function mayBeOtherJob(selector: string): boolean {
+  if (!selector.startsWith('up')) return false;
+  const matchers = matchersOf(selector);
+  const jobs = matchers.filter(({ label }) => label === 'job');
+  return jobs.length === 0
+    ? !matchers.every((each) => accepts(each, ''))
+    : !['etcd', 'kube-etcd'].some((job) => jobs.every((each) => accepts(each, job)));
 }
 
 /** What a rule selects, but none of these tests had. */

@@ -17,7 +17,7 @@ import { partsOf } from './promql.ts';
 import type { RuleFile } from './read-rules.ts';
 import { type RunningPrometheus, runPrometheus } from './run-prometheus.ts';
 import { serveMetrics } from './serve-metrics.ts';
-import { everySeconds, prometheusConfig } from './setups.ts';
+import { everySeconds, noticedWithinMs, prometheusConfig } from './setups.ts';
 
 export interface AlertsPlan {
   readonly rules: RuleFile;
@@ -28,7 +28,7 @@ export interface AlertsPlan {
 }
 
 export interface AlertRecording extends AsyncDisposable {
-  /** Waits until no alert is active that was not active at first, or until `withinMs` are over. */
+  /** Waits until the rules have seen the end of the drill, and for up to `withinMs` until its alerts have cleared. */
   cleared(withinMs: number): Promise<void>;
   /** Ends the recording of alerts, and records the values that explain what the rules did. */
   explain(): Promise<void>;
@@ -77,7 +77,10 @@ export async function recordAlerts(
   return {
     async cleared(withinMs) {
       const untilMs = journal.nowMs() + withinMs;
-      while (watches.some((watch) => watch.active() > 0) && journal.nowMs() < untilMs) {
+      const slowestMs = Math.max(...rules.alerts.map((rule) => rule.everyMs));
+      const seenMs = journal.nowMs() + noticedWithinMs + Math.min(withinMs, slowestMs);
+      const isActive = (): boolean => watches.some((watch) => watch.active() > 0);
+      while (journal.nowMs() < (isActive() ? Math.max(seenMs, untilMs) : seenMs)) {
         await sleep(everyMs, signal);
         signal.throwIfAborted();
       }

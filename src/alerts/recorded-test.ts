@@ -4,7 +4,7 @@ import { stallsOf } from '../facts/stalled.ts';
 import { stepsOf } from '../facts/steps.ts';
 import { observed, eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Rule, RuleTest } from './judge-rule.ts';
-import { everySeconds, type UnmatchedLabels, unmatchedLabels } from './setups.ts';
+import { everySeconds, noticedWithinMs, type UnmatchedLabels, unmatchedLabels } from './setups.ts';
 import type { AlertTest } from './tests.ts';
 
 /** Threads of etcd wait for less on every busy machine, which makes no alert fire. */
@@ -29,8 +29,11 @@ export function recordedTest(
       each.severity === rule.severity &&
       (each.annotations ?? rule.annotations) === rule.annotations,
   );
+  // These drills take seconds, so they can end between two scrapes.
+  const leastMs = ['transfer', 'defragmentation'].includes(test.id) ? noticedWithinMs : 0;
   const isComplete = stepsOf(journal).some(
-    ({ id, outcome }) => id === 'clear' && outcome === 'done',
+    ({ id, outcome, startMs, endMs }) =>
+      id === 'clear' && outcome === 'done' && endMs - startMs >= leastMs,
   );
   const told = observed(journal, 'alert-values');
   // Nobody knows what alerts did while Prometheus gave no answer, and without any value, it had died.
@@ -52,7 +55,9 @@ export function recordedTest(
       values: new Map(values.map((each) => [each.expr, each])),
       electionsMs: eventsOf(journal, 'elected').map(({ t }) => t),
       stallsMs: stallsOf(journal).flatMap(({ fromMs, toMs }) =>
-        toMs - fromMs >= leastStallMs ? toMs : [],
+        toMs - fromMs >= leastStallMs
+          ? Array.from({ length: Math.ceil((toMs - fromMs) / 1000) }, (_, s) => toMs - s * 1000)
+          : [],
       ),
     },
   ];

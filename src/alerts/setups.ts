@@ -5,6 +5,9 @@ import { matchersFor, targetLabels } from './target-labels.ts';
 /** Between two scrapes, and between two evaluations of a rule. */
 export const everySeconds = 15;
 
+/** Until an alert shows an event: a scrape, a recording rule, and its own evaluation. */
+export const noticedWithinMs = 3 * everySeconds * 1000;
+
 /**
  * The configuration of Prometheus for rules with these expressions; `address` serves the metrics, and `secured` members
  * have certificates.

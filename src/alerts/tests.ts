@@ -17,6 +17,8 @@ export interface AlertTest {
   readonly during: string;
   /** Metrics of rules that must fire. Without them, every rule must stay silent. */
   readonly moves?: RegExp;
+  /** How often the leader may change on purpose in a test in which rules must stay silent. */
+  readonly elections?: number;
   /** How long it takes without the fault. */
   readonly aroundMs: number;
 }
@@ -90,8 +92,15 @@ export const alertTests: readonly AlertTest[] = [
     moves: /cert.*expir/,
   }),
   calm('quiet', 'steady-state', 'nothing is wrong', 13 * minute, ['hold=10m']),
-  calm('restart', 'rolling-restart', 'members restart one after another', 7 * minute, ['rest=1m']),
-  calm('transfer', 'leader-transfer', 'the leader is changed twice on purpose', 3 * minute),
+  {
+    ...calm('restart', 'rolling-restart', 'members restart one after another', 7 * minute),
+    set: ['rest=1m'],
+    elections: 3,
+  },
+  {
+    ...calm('transfer', 'leader-transfer', 'the leader is changed twice on purpose', 3 * minute),
+    elections: 2,
+  },
   calm('defragmentation', 'defrag-under-load', 'members are defragmented', 3 * minute),
 ];
 

@@ -51,6 +51,8 @@ test('a run that ended before the alerts could clear, or without Prometheus, is 
   expect(found(told, clear, cleared, value, ...stalls, short)).toMatchObject([
     { stallsMs: [5000] },
   ]);
+  const long: JournalEvent = { type: 'stall', t: 8000, where: 'Docker host', lastedMs: 3000 };
+  expect(found(told, clear, cleared, value, long)[0]?.stallsMs).toHaveLength(3);
   const unknown: JournalEvent = {
     type: 'observation',
     t: 5000,
@@ -59,3 +61,21 @@ test('a run that ended before the alerts could clear, or without Prometheus, is 
   };
   expect(found(told, unknown, clear, cleared, value)).toEqual([]);
 });
+
+test.for(['transfer', 'defragmentation'])(
+  'a %s that Prometheus had no time to see is no result',
+  (id) => {
+    const found = (endMs: number) => {
+      const events: JournalEvent[] = [
+        { type: 'observation', t: 1000, name: 'alert-rule', data: { rule: 'etcd#0', ...rule } },
+        { type: 'step.started', t: 81_000, id: 'clear', step: 'Wait' },
+        { type: 'step.ended', t: endMs, step: 'Wait', outcome: 'done' },
+        { type: 'observation', t: endMs, name: 'alert-values', data: { expr: 'up', points: [] } },
+      ];
+      const own = alertTests.find((each) => each.id === id)!;
+      return recordedTest({ test: own, run: id, journal: runOf({ events }) }, rule);
+    };
+    expect(found(83_000)).toEqual([]);
+    expect(found(130_000)).toHaveLength(1);
+  },
+);
