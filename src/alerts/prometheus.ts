@@ -29,6 +29,7 @@ export interface AlertRule extends Evaluation {
 }
 
 export interface Recorded extends RecordingRule, Evaluation {
+  readonly group: string;
   /** Seconds between two evaluations; 0 if not known. */
   readonly interval: number;
 }
@@ -193,19 +194,34 @@ async function recordingRulesNamed(
   prometheus: string,
   names: readonly string[],
 ): Promise<Recorded[]> {
-  const filter = names.map((name) => `&rule_name[]=${encodeURIComponent(name)}`).join('');
-  const { data } = rulesAnswer.parse(await get(prometheus, `api/v1/rules?type=record${filter}`));
-  return data.groups.flatMap(({ interval, rules }) =>
+  const groups = await ruleGroups(prometheus, 'rule_name', names, 'type=record');
+  return groups.flatMap(({ name: group, interval, rules }) =>
     rules
       .filter(({ type }) => type === 'recording')
       .map((rule) => ({
         record: rule.name,
         expr: rule.query ?? '',
         labels: rule.labels,
+        group,
         interval,
         ...evaluationOf(rule),
       })),
   );
+}
+
+/** Proxies refuse long addresses. */
+const namesPerAddress = 50;
+
+/** At least the rules or groups with these names. */
+export async function ruleGroups(
+  prometheus: string,
+  by: 'rule_name' | 'rule_group',
+  names: readonly string[],
+  ...more: string[]
+) {
+  const only = names.length > namesPerAddress ? [] : names;
+  const filters = [...more, ...only.map((name) => `${by}[]=${encodeURIComponent(name)}`)];
+  return rulesAnswer.parse(await get(prometheus, `api/v1/rules?${filters.join('&')}`)).data.groups;
 }
 
 const evaluationOf = ({
@@ -218,7 +234,12 @@ const evaluationOf = ({
   ...(health === 'err' && { problem: lastError ?? 'no reason given' }),
 });
 
-async function get(prometheus: string, path: string, withinMs = answersWithinMs): Promise<unknown> {
+/** Throws an error that says why there is no answer. */
+export async function get(
+  prometheus: string,
+  path: string,
+  withinMs = answersWithinMs,
+): Promise<unknown> {
   const url = new URL(path, prometheus.replace(/\/?$/, '/'));
   const [user, password] = [url.username, url.password].map(decodeURIComponent);
   // `fetch` refuses an address with a password, and quotes it in its error.

@@ -1,11 +1,32 @@
-import { alertRules, query, type Recorded, recordingRules } from '../alerts/prometheus.ts';
-import { type Delay, delaysOf, rulesBehind } from '../alerts/promql.ts';
+import { matcherText } from '../alerts/matcher.ts';
+import {
+  type AlertRule,
+  alertRules,
+  query,
+  type Recorded,
+  recordingRules,
+} from '../alerts/prometheus.ts';
+import { type Delay, delaysOf, matchersOf, rulesBehind, selectorsOf } from '../alerts/promql.ts';
 import { promDurationMs } from '../alerts/read-rules.ts';
 import { rulesFor } from './conditions.ts';
 import type { Condition } from './plan.ts';
+import { queryOffsets } from './query-offsets.ts';
 
 /** A selector that looks this much further back than another is a baseline, as in `x > y offset 1d`. */
 const baselineSeconds = 300;
+
+/** `offset` is the `query_offset` of its group, in seconds. */
+type Rule = Recorded & { readonly offset: number };
+
+/** An evaluation: when it ran, and the time that it asked about. */
+interface Moment {
+  readonly ranAt: number;
+  readonly at: number;
+}
+
+interface Read extends Moment {
+  readonly selector: string;
+}
 
 /**
  * How old the oldest series behind a query, or behind the last evaluation of an alert, is by the clock of Prometheus.
@@ -17,59 +38,110 @@ export async function dataAgeMs({
   alert,
 }: Condition): Promise<number> {
   if (prometheus === undefined) return 0;
-  const all = alert === undefined ? undefined : await rulesFor(alert, prometheus);
-  const rules = all?.filter(({ name }) => name === alert) ?? [];
-  if (rules.some(({ isUnevaluated }) => isUnevaluated)) return Infinity;
-  const exprs = [promql, ...rules.map(({ expr = '' }) => expr)];
-  const recorded = await recordingRules(prometheus, exprs).catch(() => []);
+  const asked = alert === undefined ? promql : `ALERTS{alertname=${JSON.stringify(alert)}}`;
+  const rules = await rulesOf(prometheus, [asked], alert);
   const [askedAt] = await valuesOf(prometheus, 'time()');
   if (askedAt === undefined) return 0;
-  const times = await Promise.all(
-    exprs.map((expr, index) =>
-      sampleTimes(prometheus, expr, recorded, rules[index - 1]?.evaluatedAt ?? askedAt),
-    ),
-  );
-  const seconds = [...times.flat(), ...rules.flatMap(({ evaluatedAt }) => evaluatedAt ?? [])];
+  const moment = { ranAt: askedAt, at: askedAt };
+  const own = alert === undefined ? [] : rulesBehind(asked, rules);
+  const times = await Promise.all([
+    sampleTimes(prometheus, promql, rules, moment),
+    ...own.map(async (rule) => {
+      if (rule.isUnevaluated) return [-Infinity];
+      const run = lastRun(rule, moment);
+      return [run.at, ...(await sampleTimes(prometheus, rule.expr, rules, run))];
+    }),
+  ]);
   const [now] = await valuesOf(prometheus, 'time()');
-  return now === undefined ? 0 : 1000 * (now - Math.min(now, ...seconds));
+  return now === undefined ? 0 : 1000 * (now - Math.min(now, ...times.flat()));
 }
 
-/** When the samples were taken that an expression saw at a time. A recorded series is as old as what its rule saw. */
+/** The rules behind expressions. An alert rule counts as one that records `ALERTS`. */
+async function rulesOf(prometheus: string, asked: string[], alert?: string): Promise<Rule[]> {
+  const selectors = asked.flatMap(selectorsOf).filter(isAlerts);
+  const all = await (alert === undefined
+    ? selectors[0] && alertRules(prometheus).catch(() => undefined)
+    : rulesFor(alert, prometheus));
+  const known = (all || []).map(asRecorded);
+  const alerts = [...new Set(selectors.flatMap((selector) => rulesBehind(selector, known)))];
+  const exprs = [...asked, ...alerts.map(({ expr }) => expr)];
+  const rules = [...alerts, ...(await recordingRules(prometheus, exprs).catch(() => []))];
+  // A rule may read other alerts.
+  const more = rules
+    .flatMap(({ expr }) => selectorsOf(expr))
+    .filter((selector) => isAlerts(selector) && !asked.includes(selector));
+  if (more.length > 0) return rulesOf(prometheus, [...asked, ...more]);
+  const offsetOf = await queryOffsets(
+    prometheus,
+    rules.map(({ group }) => group),
+  );
+  return rules.map((rule) => ({ ...rule, offset: offsetOf(rule.group) }));
+}
+
+const isAlerts = (selector: string): boolean => /^ALERTS\b/.test(selector);
+
+function asRecorded({ name, expr = '', labels = {}, ...rule }: AlertRule): Recorded {
+  const fixed = Object.entries(labels).filter(([, value]) => !value.includes('{{'));
+  const own = { ...Object.fromEntries(fixed), alertname: name };
+  return { ...rule, record: 'ALERTS', expr, labels: own, interval: 0 };
+}
+
+/** When the samples were taken that an expression saw. A recorded series is as old as what its rule saw. */
 async function sampleTimes(
   prometheus: string,
   expr: string,
-  recorded: readonly Recorded[],
-  evaluatedAt: number,
+  recorded: readonly Rule[],
+  moment: Moment,
 ): Promise<number[]> {
-  const reads = withoutBaselines(readsOf(expr, evaluatedAt), recorded);
-  const ofSelectors = reads.map(async ({ selector, at }) => {
-    if (/^ALERTS\b/.test(selector)) return alertTimes(prometheus, selector, at);
+  const reads = withoutBaselines(readsOf(expr, moment), recorded);
+  const ofSelectors = reads.map(async (read) => {
+    const { selector, at } = read;
+    if (isAlerts(selector)) {
+      // It may stand for hundreds of rules, so the scrapes of their jobs count, not the series of each.
+      const scraped = scrapedReads(read, recorded);
+      const oldest = oldestOf(scraped);
+      return oldest === -Infinity ? [oldest] : [oldest, await jobsScrapedAt(prometheus, scraped)];
+    }
     const own = await valuesOf(prometheus, `min(timestamp(${selector}))`, at);
     const rules = rulesBehind(selector, recorded);
     if (rules.some(({ isUnevaluated }) => isUnevaluated)) return [-Infinity];
     const others = recorded.filter((rule) => !rules.includes(rule));
-    const sources = rules.map((rule) =>
-      sampleTimes(prometheus, rule.expr, others, Math.min(...own, lastRun(rule, at))),
-    );
+    const sources = rules.map((rule) => {
+      const run = lastRun(rule, read);
+      return sampleTimes(prometheus, rule.expr, others, { ...run, at: Math.min(...own, run.at) });
+    });
     const ended = own.length + sources.length === 0 ? await endedAt(prometheus, selector, at) : [];
     return [...own, ...ended, ...(await Promise.all(sources)).flat()];
   });
   const times = (await Promise.all(ofSelectors)).flat();
   if (times.length > 0 || reads.length === 0) return times;
-  // A counter of failures may never have existed on a healthy cluster, so every target counts.
-  return [await scrapedAt(prometheus, '', Math.min(...reads.map(({ at }) => at)))];
+  // A counter of failures may never have existed on a healthy cluster.
+  return [await jobsScrapedAt(prometheus, reads)];
 }
 
-interface Read {
-  readonly selector: string;
-  readonly at: number;
+/** A read, with those of its rules in place of one of a recorded series. */
+function scrapedReads(read: Read, recorded: readonly Rule[]): Read[] {
+  const rules = rulesBehind(read.selector, recorded);
+  if (rules.length === 0) return [read];
+  const others = recorded.filter((rule) => !rules.includes(rule));
+  return rules.flatMap((rule) => {
+    if (rule.isUnevaluated) return { ...read, at: -Infinity };
+    const run = lastRun(rule, read);
+    const reads = withoutBaselines(readsOf(rule.expr, run), others);
+    return reads.length === 0
+      ? { ...read, ...run }
+      : reads.flatMap((each) => scrapedReads(each, others));
+  });
 }
+
+const oldestOf = (reads: readonly Read[]): number => Math.min(...reads.map(({ at }) => at));
 
 /** The newest time at which an expression reads each selector. */
-function readsOf(expr: string, evaluatedAt: number): Read[] {
+function readsOf(expr: string, { ranAt, at }: Moment): Read[] {
   const all = delaysOf(expr).map(({ selector, delays }) => ({
     selector,
-    at: delays.reduce(delayed, evaluatedAt),
+    ranAt,
+    at: delays.reduce(delayed, at),
   }));
   const bySelector = new Map(
     all.toSorted((a, b) => a.at - b.at).map((read) => [read.selector, read]),
@@ -83,11 +155,11 @@ function withoutBaselines(reads: readonly Read[], recorded: readonly Recorded[])
 }
 
 /** The newest time that a read can reflect: the offset of a baseline is often in its recording rule. */
-function reachOf({ selector, at }: Read, recorded: readonly Recorded[]): number {
-  const rules = rulesBehind(selector, recorded);
+function reachOf(read: Read, recorded: readonly Recorded[]): number {
+  const rules = rulesBehind(read.selector, recorded);
   const others = recorded.filter((rule) => !rules.includes(rule));
-  const reads = rules.flatMap(({ expr }) => readsOf(expr, at));
-  return reads.length === 0 ? at : Math.max(...reads.map((read) => reachOf(read, others)));
+  const reads = rules.flatMap(({ expr }) => readsOf(expr, read));
+  return reads.length === 0 ? read.at : Math.max(...reads.map((each) => reachOf(each, others)));
 }
 
 /** A subquery runs at multiples of its step, by default once a minute. */
@@ -100,29 +172,27 @@ function delayed(at: number, delay: Delay): number {
   return at - ('offset' in delay ? seconds : at % seconds);
 }
 
-/** The last evaluation up to a time. A rule may record nothing, so its series cannot tell. */
-const lastRun = ({ evaluatedAt, interval }: Recorded, at: number): number =>
-  evaluatedAt === undefined || interval === 0
-    ? Math.min(at, evaluatedAt ?? at)
-    : evaluatedAt - interval * Math.max(0, Math.ceil((evaluatedAt - at) / interval));
+/** The last evaluation whose result a reader saw. A rule may record nothing, so its series cannot tell. */
+function lastRun({ evaluatedAt, interval, offset }: Rule, reader: Moment): Moment {
+  const latest = Math.min(reader.ranAt, reader.at + offset);
+  const ranAt =
+    evaluatedAt === undefined || interval === 0
+      ? Math.min(latest, evaluatedAt ?? latest)
+      : evaluatedAt - interval * Math.max(0, Math.ceil((evaluatedAt - latest) / interval));
+  return { ranAt, at: ranAt - offset };
+}
 
-/** `ALERTS` may stand for hundreds of rules, so the scrapes before the oldest evaluation count, not the series of each. */
-async function alertTimes(prometheus: string, selector: string, at: number): Promise<number[]> {
-  const rules = (await alertRules(prometheus).catch(() => undefined)) ?? [];
-  const recorded = rules.map(({ name, labels = {}, evaluatedAt = at }) => {
-    const fixed = Object.entries(labels).filter(([, value]) => !value.includes('{{'));
-    return {
-      record: 'ALERTS',
-      expr: '',
-      labels: { ...Object.fromEntries(fixed), alertname: name },
-      evaluatedAt,
-    };
-  });
-  const oldest = Math.min(
-    at,
-    ...rulesBehind(selector, recorded).map(({ evaluatedAt }) => evaluatedAt),
+/** Any target may have the series of a selector that names no job, or a job that is federated or pushed. */
+function jobsScrapedAt(prometheus: string, reads: readonly Read[]): Promise<number> {
+  const jobs = reads.map(({ selector }) =>
+    matchersOf(selector)
+      .filter(({ label }) => label === 'job')
+      .map(matcherText)
+      .join(','),
   );
-  return [oldest, await scrapedAt(prometheus, '', oldest)];
+  const targets = [...new Set(jobs)].map((job) => `up{${job}} or (up unless on () up{${job}})`);
+  const ofJobs = jobs.includes('') ? '' : ` and (${targets.join(' or ')})`;
+  return scrapedAt(prometheus, ofJobs, oldestOf(reads));
 }
 
 /** A range such as `[5m]` still has series that have ended. Only a scrape of their jobs shows that they are not just unreachable. */

@@ -190,9 +190,10 @@ async function awaitScrape(
 ): Promise<(Wrong & { readonly isStopCondition: boolean }) | undefined> {
   for (const condition of conditions)
     while (!stop.signal.aborted) {
-      // One answer can get lost.
-      const ageMs = (await dataAgeMs(condition)) || (await dataAgeMs(condition));
-      const waitedMs = clock.nowMs() - endedMs;
+      const look = async () => [await dataAgeMs(condition), clock.nowMs() - endedMs] as const;
+      let [ageMs, waitedMs] = await look();
+      // A lost answer hides a rule or a series, so the rest may look new.
+      if (ageMs <= waitedMs) [ageMs, waitedMs] = await look();
       if (ageMs <= waitedMs) break;
       if (waitedMs > scrapesWithinMs)
         return {

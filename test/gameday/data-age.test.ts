@@ -27,7 +27,12 @@ const recorded = [
 ];
 
 /** Asks a Prometheus with these samples. `others` are its answers to queries that contain a text. */
-async function ageOf(condition: Condition, rule = {}, others: Record<string, number> = {}) {
+async function ageOf(
+  condition: Condition,
+  rule = {},
+  others: Record<string, number> = {},
+  { yaml = '', more = [] as object[] } = {},
+) {
   await using server = createServer(({ url = '' }, response) => {
     const { searchParams } = new URL(url, 'http://localhost');
     const asked = `${searchParams.get('query')}$`;
@@ -42,8 +47,9 @@ async function ageOf(condition: Condition, rule = {}, others: Record<string, num
     const result = values.map((value) => ({ value: [0, `${value}`] }));
     const groups = [
       { interval: 60, rules: [...recorded, { name: 'Errors', query: 'errors > 0', ...rule }] },
+      { name: 'more', interval: 60, rules: more },
     ];
-    response.end(JSON.stringify({ data: url.includes('rules') ? { groups } : { result } }));
+    response.end(JSON.stringify({ data: url.includes('rules') ? { groups } : { result, yaml } }));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const { port } = server.address() as AddressInfo;
@@ -118,3 +124,52 @@ test.for([
     expect(await ageOf({ query }, { labels, ...evaluated(960) }, { [anyJob]: 998 })).toBe(ageMs);
   },
 );
+
+const onAlerts = { query: 'count(ALERTS{alertname="Errors"}) or vector(0)' };
+
+test.for([
+  ['often offset 1m > 9', 65_000],
+  ['often > often:before', 5000],
+  ['often:high', 30_000],
+  ['often:new', Infinity],
+] as const)('a query on `ALERTS` follows the rule %s', async ([query, ageMs]) => {
+  expect(await ageOf(onAlerts, { query, ...evaluated(995) }, { [anyJob]: 998 })).toBe(ageMs);
+});
+
+test('an alert on another alert waits for that one', async () => {
+  const rule = { query: 'ALERTS{alertname="Other"}', ...evaluated(995) };
+  const more = [{ name: 'Other', query: 'often offset 1m', ...evaluated(990) }];
+  expect(await ageOf({ alert: 'Errors' }, rule, { [anyJob]: 998 }, { more })).toBe(70_000);
+});
+
+test.for([
+  [{ alert: 'Errors' }, 'often > 9', 65_000],
+  [onAlerts, 'often > 9', 65_000],
+  [{ query: 'often:high or vector(0)' }, '', 90_000],
+  // Both rules ask about the same past, so their offsets do not add up.
+  [{ alert: 'Errors' }, 'often:high', 90_000],
+] as const)('%j waits for `rule_query_offset`: %s', async ([condition, query, ageMs]) => {
+  const yaml = 'global:\n  rule_query_offset: 1m\n';
+  const rule = { query, ...evaluated(995) };
+  expect(await ageOf(condition, rule, { [anyJob]: 998 }, { yaml })).toBe(ageMs);
+});
+
+test.for([
+  [{ type: 'recording', name: 'beside', health: 'ok' }, 50_000],
+  [{ name: 'beside', health: 'ok', alerts: [{ state: 'firing', labels: {}, value: '1' }] }, 50_000],
+  // The series of a rule that fails stay as they were.
+  [{ type: 'recording', name: 'beside', health: 'err' }, 5000],
+] as const)('the `query_offset` of a group shows in the series of %j', async ([beside, ageMs]) => {
+  const more = [{ name: 'Late', query: 'often > 9', ...evaluated(995) }, beside];
+  expect(await ageOf({ alert: 'Late' }, {}, { '"beside"': 950 }, { more })).toBe(ageMs);
+});
+
+test.for([
+  [{ alert: 'Errors' }, 'errors{job="etcd"} > 0', 5000],
+  [onAlerts, 'errors{job="etcd"} > 0', 5000],
+  [{ alert: 'Errors' }, 'errors{job="etcd"} or errors', 290_000],
+  [{ alert: 'Errors' }, 'errors{job="dead"} > 0', Infinity],
+] as const)('%j without series waits for the jobs of %s', async ([condition, query, ageMs]) => {
+  const scrapes = { [anyJob]: 710, 'up == 1 and (up{job="etcd"}': 995 };
+  expect(await ageOf(condition, { query, ...evaluated(999) }, scrapes)).toBe(ageMs);
+});

@@ -111,6 +111,14 @@ test('one lost answer neither stops nor fails a day', async () => {
   expect(day.state).toBe('passed');
 });
 
+test('one lost answer does not end the wait for a scrape', async () => {
+  let asked = 0;
+  // Without its oldest series, the data looks half a second old.
+  const scrapedMs = (t: number) => (++asked === 3 ? t - 500 : t < 60_000 ? 0 : t);
+  const { t } = await hold(() => holds, undefined, undefined, undefined, scrapedMs, []);
+  expect(t).toBeGreaterThanOrEqual(60_000);
+});
+
 test('every moment is looked at, until the last one', async () => {
   const seen: [number, number][] = [];
   const { day, t: end } = await hold((condition, t, sinceMs) => {
