@@ -1,29 +1,12 @@
-import { basename, dirname, resolve } from 'node:path';
-import { daySchema } from '../gameday/day.ts';
-import { dayFile } from '../gameday/write-report.ts';
-import { DrillError, exitCode, explained } from '../lib/errors.ts';
-import { readText } from '../lib/read-text.ts';
-import { plannedSeeds } from '../record/plan.ts';
+import { relative, resolve } from 'node:path';
+import { DrillError } from '../lib/errors.ts';
 import { createReporters, defaultReporters } from '../report/formats/create.ts';
-import { isComparison, isRegression } from '../report/matrix/comparison-text.ts';
+import { refuseComparison } from '../report/matrix/earlier-results.ts';
 import { matrixOf } from '../report/matrix/matrix.ts';
+import { type Finding, withPaths } from '../report/matrix/merge-inputs.ts';
+import { readFolders } from './matrix/read-folders.ts';
 import { keepFigures } from '../report/matrix/releases.ts';
-import {
-  mayBeRunning,
-  notCopied,
-  notEnded,
-  notRepeated,
-  readMerged,
-  refuseComparison,
-} from '../report/matrix/missing-runs.ts';
-import {
-  emptyRuns,
-  filesIn,
-  hasResults,
-  isFolder,
-  readPlans,
-  readRuns,
-} from '../report/matrix/results.ts';
+import { isFolder } from '../report/matrix/results.ts';
 import { writeMatrix } from '../report/matrix/write.ts';
 import { acceptedBugs } from './accepted-bugs.ts';
 import { command } from './command.ts';
@@ -62,79 +45,38 @@ export default command({
     const reporters = reporter.length > 0 ? reporter : defaultReporters(process.env);
     createReporters(reporters, context); // rejects unknown names
     refuseComparison(output, 'Choose another `--output`.');
-    const plans = readPlans(folders);
-    const found = await readRuns(folders);
-    const runs = found.filter((run) => !mayBeRunning(run));
-    const earlier = readMerged(folders, resolve(output));
-    const comparisons = earlier.filter(isComparison);
-    const missingRuns = [
-      ...found.filter(mayBeRunning).map(notEnded),
-      ...notCopied(earlier, found, plannedSeeds(plans)),
-    ];
-    const dayFiles = filesIn(folders, [dayFile]);
-    if (plans.length + found.length + missingRuns.length + dayFiles.length === 0)
+    const { inputs, isEmpty, planned, runs, gaps, notices } = await readFolders(
+      folders,
+      resolve(output),
+    );
+    if (isEmpty)
       throw new DrillError(
         `Found no results in ${folders.join(', ')}. Name the folders that \`drill run --output\` wrote.`,
       );
-    const days = [...daysNotPassed(dayFiles), ...daysNotCopied(earlier, dayFiles)];
+    const found = (kind: Finding['kind']) => inputs.findings.filter((each) => each.kind === kind);
     const hasAlerts = runs.some(({ json }) => json.command.split(' ').includes('--alerts'));
     const kept = history === undefined ? undefined : keepFigures(history, runs);
     const matrix = matrixOf({
-      planned: plannedSeeds([...plans, ...missingRuns.flatMap((each) => each.plans)]),
+      planned,
       runs,
       accepted: accepted === undefined ? undefined : acceptedBugs(accepted),
       isWhole: true,
-      regressions: comparisons.flatMap(({ problems }) => problems.filter(isRegression)),
-      days: dayFiles.length,
-      failedDays: days.filter(({ isFailed }) => isFailed).map(({ text }) => text),
-      gaps: [
-        ...days.filter(({ isFailed }) => !isFailed).map(({ text }) => text),
-        ...notRepeated(plans, found),
-        // Older results have no `gaps`.
-        ...comparisons.flatMap(
-          ({ gaps, headline, exitCode: code }) =>
-            gaps ?? (code === exitCode.inconclusive ? headline : []),
-        ),
-        ...missingRuns.map(({ reason }) => reason),
-        ...folders
-          .filter((folder) => !hasResults(folder) && filesIn([folder], [dayFile]).length === 0)
-          .map((folder) => `${folder} has no results. Did its job end too early?`),
-        ...emptyRuns(folders).map(
-          (folder) => `${folder} has no result. Repeat that run, and remove the folder.`,
-        ),
-      ],
+      regressions: found('comparison').flatMap(({ problems }) => problems),
+      days: found('game-day').length,
+      failedDays: found('game-day').flatMap(({ problems }) => problems),
+      gaps,
       releases: kept?.releases,
       notices: [
+        ...notices,
         ...(kept?.notices ?? []),
         ...(hasAlerts
           ? ['Alert rules are not judged here: see the result of `drill alerts`.']
           : []),
       ],
     });
-    await writeMatrix(matrix, writableFolder(resolve(output)), reporters, context);
+    const folder = writableFolder(resolve(output));
+    const saved = { ...matrix, inputs: withPaths(inputs, (path) => relative(folder, path)) };
+    await writeMatrix(saved, folder, reporters, context);
     return matrix.exitCode;
   },
 });
-
-/** A game day may fail although all its drills passed. */
-const daysNotPassed = (files: readonly string[]) =>
-  files.flatMap((path) => {
-    const { state, reason } = explained(
-      () => daySchema.pick({ state: true, reason: true }).parse(JSON.parse(readText(path))),
-      (why) => `Could not read ${path}: ${why}`,
-    );
-    if (state === 'passed') return [];
-    const text = `The game day in ${dirname(path)} did not pass. ${reason ?? 'It is still running, or drill was killed.'}`;
-    return { isFailed: state === 'failed' || state === 'stopped', text };
-  });
-
-/** What merged results say about game days whose folders were not copied with them. */
-function daysNotCopied(merged: ReturnType<typeof readMerged>, files: readonly string[]) {
-  const present = new Set(files.map((path) => basename(dirname(path))));
-  const texts = new Set(merged.flatMap(({ problems, gaps = [] }) => [...problems, ...gaps]));
-  return [...texts].flatMap((text) => {
-    const [, folder] = /^The game day in (.+?) did not pass\./.exec(text) ?? [];
-    if (folder === undefined || present.has(basename(folder))) return [];
-    return { isFailed: merged.some(({ problems }) => problems.includes(text)), text };
-  });
-}

@@ -8,7 +8,7 @@ import { readText } from '../lib/read-text.ts';
  * `plan.json`: what a command with several runs intends to do, written before the first one starts. Every shard
  * lists the cells of all shards, so that `drill merge` notices a result that is missing.
  */
-const plan = z.object({
+export const planSchema = z.object({
   schema: z.literal(1),
   /** Of the first run of each cell. Every further run has the next one. */
   seed: z.int(),
@@ -25,7 +25,7 @@ const plan = z.object({
     .object({ since: z.iso.datetime(), runs: z.array(z.object({ id: z.string(), seed: z.int() })) })
     .optional(),
 });
-export type Plan = z.infer<typeof plan>;
+export type Plan = z.infer<typeof planSchema>;
 
 export const planFile = 'plan.json';
 
@@ -34,7 +34,7 @@ export function readPlan(folder: string): Plan | undefined {
   const path = join(folder, planFile);
   if (!existsSync(path)) return undefined;
   return explained(
-    () => plan.parse(JSON.parse(readText(path))),
+    () => planSchema.parse(JSON.parse(readText(path))),
     (reason) => `Could not read the plan ${path}: ${reason}`,
   );
 }

@@ -2,7 +2,7 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { processExists } from '../lib/process-exists.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
-import { silentMs } from '../report/matrix/missing-runs.ts';
+import { silentMs } from '../report/matrix/results.ts';
 
 /** Whether a drill on this machine is still recording the run. Process ids are reused, so its journal must be fresh, too. */
 export function isStillRunning(run: RecordedRun, folder: string): boolean {

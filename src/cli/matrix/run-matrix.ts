@@ -18,7 +18,7 @@ import { createReporters } from '../../report/formats/create.ts';
 import { judgeAccepted } from '../../report/matrix/accepted.ts';
 import { comparisonOf } from '../../report/matrix/comparison.ts';
 import { endedWell, isSettled, matrixOf } from '../../report/matrix/matrix.ts';
-import { refuseComparison } from '../../report/matrix/missing-runs.ts';
+import { refuseComparison } from '../../report/matrix/earlier-results.ts';
 import { isFinished, readRuns } from '../../report/matrix/results.ts';
 import { writeMatrix } from '../../report/matrix/write.ts';
 import { acceptedBugs } from '../accepted-bugs.ts';

@@ -14,8 +14,7 @@ import { lookOfOutcome } from '../../report/looks.ts';
 import type { ListedRun } from '../../report/live/list-page.ts';
 import { findingOf, lookOf } from '../../report/matrix/matrix.ts';
 import { matrixJson } from '../../report/matrix/matrix-json.ts';
-import { silentMs } from '../../report/matrix/missing-runs.ts';
-import { readResult } from '../../report/matrix/results.ts';
+import { readResult, silentMs } from '../../report/matrix/results.ts';
 
 /** Whether a drill is writing to this folder. */
 export function isRunning(folder: string): boolean {

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { type CellStatus, type Matrix, cellLook } from './matrix.ts';
+import { mergeInputs, type MergeInputs } from './merge-inputs.ts';
 import type { RunResult } from './results.ts';
 
 export const matrixJson = z
@@ -32,10 +33,15 @@ export const matrixJson = z
         ),
       }),
     ),
+    inputs: mergeInputs
+      .optional()
+      .describe('Of `drill merge`: what a later merge needs beside the cells'),
   })
   .describe('The merged result of many runs of drill (`matrix.json`)');
 
-export function matrixJsonText(matrix: Matrix, folderOf: (run: RunResult) => string): string {
+export type SavedMatrix = Matrix & { readonly inputs?: MergeInputs };
+
+export function matrixJsonText(matrix: SavedMatrix, folderOf: (run: RunResult) => string): string {
   const cells = matrix.cells.map((cell) => ({
     ...cell,
     runs: cell.runs.map((run) => ({ ...run.json, folder: folderOf(run) })),

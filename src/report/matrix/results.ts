@@ -34,6 +34,9 @@ export const repeats = (later: RunResult, run: RunResult): boolean =>
   Date.parse(later.json.startedAt) >= Date.parse(run.json.startedAt) + run.json.durationMs &&
   (!isFinished(run) || dirname(later.folder) === dirname(run.folder));
 
+/** A running drill writes to its journal every second, except while it checks the history. */
+export const silentMs = 120_000;
+
 /** A flag with its value, as a command line has it. */
 export const flagIn = (command: string, name: string): string | undefined =>
   new RegExp(` --${name}(?: (?!--)(?:'[^']*'|\\S)+)?(?= |$)`).exec(command)?.[0];

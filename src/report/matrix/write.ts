@@ -6,14 +6,13 @@ import { drillVersion } from '../../lib/version.ts';
 import { writeWhole, type ReporterContext } from '../formats/reporter.ts';
 import { layoutOf } from '../formats/terminal/layout.ts';
 import { matrixAnnotations, matrixSummary, matrixJunit, matrixLines } from './formats.ts';
-import { matrixJsonText } from './matrix-json.ts';
-import type { Matrix } from './matrix.ts';
+import { matrixJsonText, type SavedMatrix } from './matrix-json.ts';
 import { renderMatrix } from './page.ts';
 import type { RunResult } from './results.ts';
 
 /** Writes the merged result to `folder`, the screen and GitHub, as far as `reporters` name them. */
 export async function writeMatrix(
-  matrix: Matrix,
+  matrix: SavedMatrix,
   folder: string,
   reporters: readonly string[],
   { screen, environment, verbose }: ReporterContext,

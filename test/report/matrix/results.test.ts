@@ -303,6 +303,10 @@ test('a missing run stays missing if its plan was not copied', async () => {
   writeFileSync(join(first, 'plan.json'), JSON.stringify({ schema: 1, seed: 7, cells }));
   expect(await merge(first)).toBe(3);
   rmSync(join(first, 'plan.json'));
+  expect(await merge(output)).toBe(3);
+  // As `drill run` and older versions write it.
+  const saved = JSON.parse(readFileSync(join(first, 'matrix.json'), 'utf8'));
+  writeFileSync(join(first, 'matrix.json'), JSON.stringify({ ...saved, inputs: undefined }));
   expect(await merge(output)).toBe(2);
   expect(JSON.parse(readFileSync(join(output, 'matrix.json'), 'utf8')).gaps).toEqual([
     `${join(first, 'matrix.json')} says that a run of ${ids[1]} is missing. Repeat it.`,

@@ -1,0 +1,169 @@
+import { dirname, join, resolve, sep } from 'node:path';
+import { daySchema } from '../../gameday/day.ts';
+import { dayFile } from '../../gameday/write-report.ts';
+import { explained } from '../../lib/errors.ts';
+import { readText } from '../../lib/read-text.ts';
+import { type Plan, planFile, plannedSeeds } from '../../record/plan.ts';
+import { amount } from '../../report/format.ts';
+import { type EarlierResult, readEarlier } from '../../report/matrix/earlier-results.ts';
+import type { Finding, MergeInputs, NamedRun } from '../../report/matrix/merge-inputs.ts';
+import {
+  emptyRuns,
+  filesIn,
+  hasResults,
+  readPlans,
+  readResult,
+  readRuns,
+  type RunResult,
+  silentMs,
+} from '../../report/matrix/results.ts';
+
+/** All that `drill merge` judges. An earlier result in the folders counts as what it was made from. */
+export async function readFolders(folders: readonly string[], output: string) {
+  const earlier = readEarlier(folders, output);
+  const { found, lost } = await withNamedRuns(await readRuns(folders), earlier);
+  const running = found.filter(mayBeRunning);
+  const plans = unique(
+    [...readPlans(folders), ...earlier.flatMap((each) => each.plans)],
+    JSON.stringify,
+  );
+  const days = filesIn(folders, [dayFile]);
+  const isReplaced = replacedBy(plans, found, [...days, ...filesIn(folders, [planFile])]);
+  const all = [
+    ...days.map(dayFinding),
+    ...folderFindings(folders),
+    ...earlier.flatMap((each) => each.findings).filter((each) => !isReplaced(each)),
+  ];
+  const findings = unique(
+    all.toSorted((a, b) => b.progress - a.progress),
+    ({ kind, id }) => `${kind} ${id}`,
+  );
+  const unread = [...running.map(namedRun), ...lost];
+  const carriers = earlier.filter(
+    (each) =>
+      !each.isComparison &&
+      each.findings.some(
+        (one) => findings.includes(one) && one.problems.length + one.gaps.length > 0,
+      ),
+  );
+  return {
+    inputs: { plans, unread, findings } satisfies MergeInputs,
+    isEmpty:
+      plans.length + found.length + lost.length === 0 &&
+      findings.every(({ kind }) => kind === 'folder'),
+    planned: plannedSeeds([...plans, ...unread.map(planOf)]),
+    runs: found.filter((run) => !running.includes(run)),
+    gaps: [
+      ...new Set([...findings.flatMap(({ gaps }) => gaps), ...notRepeated(plans, found)]),
+      ...running.map(({ folder }) => `${folder} has no end yet. Merge again when it has.`),
+      ...[...Map.groupBy(lost, ({ path }) => path)].map(([path, { length }]) => {
+        const [whose, them] = length === 1 ? ['folder is', 'it'] : ['folders are', 'them'];
+        return `${path} names ${amount(length, 'run')} whose ${whose} missing. Copy ${them}, too.`;
+      }),
+    ],
+    notices: carriers.map(
+      ({ path }) => `Some findings come from ${path}. Remove it if it is out of date.`,
+    ),
+  };
+}
+
+/** Keeps the first of each key. */
+const unique = <T>(all: readonly T[], keyOf: (each: T) => string): T[] =>
+  [...Map.groupBy(all, (each) => keyOf(each)).values()].flatMap((same) => same.slice(0, 1));
+
+/** Adds the runs that earlier results name, from where they were. */
+async function withNamedRuns(runs: readonly RunResult[], earlier: readonly EarlierResult[]) {
+  const byId = new Map(runs.map((run) => [run.json.run, run]));
+  const named = earlier.flatMap(({ path, runs: own }) => own.map((run) => ({ ...run, path })));
+  for (const { run, folder } of named) {
+    const result = byId.has(run) ? undefined : await readResult(folder);
+    if (result?.json.run === run) byId.set(run, result);
+  }
+  return {
+    found: [...byId.values()].toSorted((a, b) => a.json.startedAt.localeCompare(b.json.startedAt)),
+    lost: unique(named, ({ run }) => run).filter(({ run }) => !byId.has(run)),
+  };
+}
+
+/** Whether the results that an earlier merge missed have arrived. */
+function replacedBy(plans: readonly Plan[], runs: readonly RunResult[], files: readonly string[]) {
+  const planned = plannedSeeds(plans);
+  const paths = [...files, ...runs.map(({ folder }) => join(folder, sep))];
+  return ({ kind, id, progress }: Finding): boolean =>
+    kind === 'cell'
+      ? planned.has(id) || runs.filter(({ cell }) => cell === id).length > progress
+      : kind === 'folder' && paths.some((path) => path.startsWith(join(id, sep)));
+}
+
+const savedDay = daySchema
+  .pick({ plan: true, startedAt: true, state: true, reason: true })
+  .partial({ plan: true, startedAt: true });
+
+/** A game day may fail although all its drills passed. */
+function dayFinding(path: string): Finding {
+  const { plan, startedAt, state, reason } = explained(
+    () => savedDay.parse(JSON.parse(readText(path))),
+    (why) => `Could not read ${path}: ${why}`,
+  );
+  const text = `The game day in ${dirname(path)} did not pass. ${reason ?? 'It is still running, or drill was killed.'}`;
+  const isFailed = state === 'failed' || state === 'stopped';
+  return {
+    kind: 'game-day',
+    // People may rename the folder.
+    id: startedAt === undefined ? path : `${plan} ${startedAt}`,
+    progress: state === 'running' ? 0 : 1,
+    problems: isFailed ? [text] : [],
+    gaps: isFailed || state === 'passed' ? [] : [text],
+  };
+}
+
+function folderFindings(folders: readonly string[]): Finding[] {
+  const gap = (folder: string, text: string): Finding => ({
+    kind: 'folder',
+    id: resolve(folder),
+    progress: 0,
+    problems: [],
+    gaps: [`${folder} ${text}`],
+  });
+  return [
+    ...folders
+      .filter((folder) => !hasResults(folder) && filesIn([folder], [dayFile]).length === 0)
+      .map((folder) => gap(folder, 'has no results. Did its job end too early?')),
+    ...emptyRuns(folders).map((folder) =>
+      gap(folder, 'has no result. Repeat that run, and remove the folder.'),
+    ),
+  ];
+}
+
+/** Jobs that ended before runs for which an earlier job, with the same seeds, left results. */
+function notRepeated(plans: readonly Plan[], runs: readonly RunResult[]): string[] {
+  // The runs are sorted, so the newest one stays.
+  const newest = new Map(runs.map(({ cell, json }) => [`${cell} ${json.seed}`, json.startedAt]));
+  return plans.flatMap(({ pending }) => {
+    if (pending === undefined) return [];
+    const { since } = pending;
+    const old = pending.runs.filter(
+      ({ id, seed }) => (newest.get(`${id} ${seed}`) ?? since) < since,
+    );
+    return old.length === 0
+      ? []
+      : `The job that began at ${since} has only older results for ${amount(old.length, 'run')}. Run it again.`;
+  });
+}
+
+/** A run that was killed a moment ago looks the same. */
+const mayBeRunning = ({ json }: RunResult): boolean =>
+  json.outcome === 'died' && Date.now() - Date.parse(json.startedAt) - json.durationMs < silentMs;
+
+const namedRun = ({ folder, cell, json: { run, seed } }: RunResult): NamedRun => ({
+  run,
+  cell,
+  seed,
+  folder,
+});
+
+const planOf = ({ cell: id, seed }: NamedRun): Plan => ({
+  schema: 1,
+  seed,
+  cells: [{ id, runs: 1 }],
+});

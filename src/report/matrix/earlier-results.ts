@@ -1,0 +1,69 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import type { z } from 'zod';
+import { DrillError, exitCode, explained } from '../../lib/errors.ts';
+import { parseJson } from '../../lib/parse-json.ts';
+import { isComparison, isRegression } from './comparison-text.ts';
+import { matrixJson } from './matrix-json.ts';
+import { type Finding, withPaths } from './merge-inputs.ts';
+import { filesIn } from './results.ts';
+
+type Saved = z.infer<typeof matrixJson>;
+export type EarlierResult = ReturnType<typeof readEarlier>[number];
+
+/** The results of earlier commands in these folders, except the one that is about to be replaced. */
+export const readEarlier = (folders: readonly string[], output: string) =>
+  filesIn(folders, ['matrix.json'])
+    .filter((path) => dirname(path) !== output)
+    .map((path) => {
+      const saved = explained(
+        () => matrixJson.parse(JSON.parse(readFileSync(path, 'utf8'))),
+        (reason) => `Could not read ${path}: ${reason}`,
+      );
+      const inputs = saved.inputs ?? { plans: [], unread: [], findings: findingsOf(saved, path) };
+      const judged = saved.cells.flatMap(({ id: cell, runs }) =>
+        runs.map(({ run, seed, folder }) => ({ run, cell, seed, folder })),
+      );
+      const {
+        plans,
+        unread: runs,
+        findings,
+      } = withPaths({ ...inputs, unread: [...judged, ...inputs.unread] }, (place) =>
+        resolve(dirname(path), place),
+      );
+      return { path, isComparison: isComparison(saved), plans, runs, findings };
+    });
+
+/** Of a result without `inputs`: one of `drill run`, `drill compare` or an older drill. */
+function findingsOf(saved: Saved, path: string): Finding[] {
+  const { cells, headline, problems, gaps } = saved;
+  const missing = cells
+    .filter(({ status }) => status === 'missing')
+    .map(({ id, runs }): Finding => ({
+      kind: 'cell',
+      id,
+      progress: runs.length,
+      problems: [],
+      gaps: [`${path} says that a run of ${id} is missing. Repeat it.`],
+    }));
+  if (!isComparison(saved)) return missing;
+  const runs = cells.flatMap((cell) => cell.runs);
+  const comparison: Finding = {
+    kind: 'comparison',
+    // A resumed comparison keeps its first run.
+    id: runs.toSorted((a, b) => a.startedAt.localeCompare(b.startedAt))[0]?.run ?? path,
+    progress: runs.length,
+    problems: problems.filter(isRegression),
+    // Older results have no `gaps`.
+    gaps: gaps ?? (saved.exitCode === exitCode.inconclusive ? [headline] : []),
+  };
+  return [comparison, ...missing];
+}
+
+/** Only its `matrix.json` tells what a comparison found, so no other result may replace it. */
+export function refuseComparison(output: string, remedy: string): void {
+  const path = join(output, 'matrix.json');
+  const saved = matrixJson.safeParse(existsSync(path) && parseJson(readFileSync(path, 'utf8')));
+  if (saved.success && isComparison(saved.data))
+    throw new DrillError(`${output} has the result of a comparison. ${remedy}`);
+}

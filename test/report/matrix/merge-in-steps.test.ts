@@ -1,0 +1,108 @@
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { expect, test } from 'vitest';
+import { eventsOf } from '../../../src/record/journal/recorded-run.ts';
+import { drillHere } from '../../fixtures/drill.ts';
+import { resultOf } from '../../fixtures/results.ts';
+import { runOf } from '../../fixtures/run-builder.ts';
+import { temporaryFolder } from '../../fixtures/snapshots.ts';
+
+const cell = 'kill members=3 etcd=3.7.3';
+const startedAt = '2026-06-01T00:00:00.000Z';
+
+function write(path: string, content: object | string): void {
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, typeof content === 'string' ? content : `${JSON.stringify(content)}\n`);
+}
+
+const run = (place: string, changed: Parameters<typeof resultOf>[1] = {}): void =>
+  write(join(place, 'run', 'run.json'), resultOf(cell, { seed: 7, ...changed }).json);
+
+const plan = (place: string, more: object): void =>
+  write(join(place, 'plan.json'), { schema: 1, seed: 7, cells: [{ id: cell, runs: 1 }], ...more });
+
+const day = (place: string, state: string, name = 'Monthly'): void =>
+  write(join(place, 'day', 'gameday.json'), { plan: name, startedAt, state });
+
+function comparison(place: string, found: object, runs: readonly object[] = []): void {
+  const cells = [{ id: cell, status: 'held', finding: '', notes: [], runs }];
+  const headline = 'etcd 3.7.3 compared with 3.6.16';
+  const saved = { schema: 1, headline, exitCode: 0, problems: [], gaps: [], cells };
+  write(join(place, 'matrix.json'), { ...saved, ...found });
+}
+
+async function merge(folders: readonly string[], output: string) {
+  await drillHere(['merge', ...folders, '--output', output, '--reporter', 'json']);
+  const { exitCode, headline, problems, gaps } = JSON.parse(
+    readFileSync(join(output, 'matrix.json'), 'utf8'),
+  );
+  return { exitCode, headline, problems, gaps: gaps.toSorted() };
+}
+
+const jobs: Readonly<Record<string, readonly [code: number, make: (place: string) => void]>> = {
+  'a passed run': [0, run],
+  'a failed run': [1, (place) => run(place, { outcome: 'violated' })],
+  'no results': [2, (place) => mkdirSync(place)],
+  'an empty journal': [2, (place) => write(join(place, 'run', 'journal.jsonl'), '')],
+  'a missing run': [3, (place) => plan(place, { seed: 8 })],
+  'only older results': [
+    2,
+    (place) => plan(place, { pending: { since: startedAt, runs: [{ id: cell, seed: 7 }] } }),
+  ],
+  'a run that is still going': [
+    3,
+    (place) => {
+      const [started] = eventsOf(runOf({}), 'run.started');
+      write(join(place, 'journal.jsonl'), { ...started, startedAt: new Date().toISOString() });
+    },
+  ],
+  'a failed game day': [1, (place) => day(place, 'failed')],
+  'an inconclusive game day': [2, (place) => day(place, 'inconclusive')],
+  'a regression': [1, (place) => comparison(place, { problems: ['X got worse in kill'] })],
+  'an open comparison': [2, (place) => comparison(place, { gaps: ['X: not enough runs.'] })],
+};
+
+test.for(Object.entries(jobs))('merging in steps keeps %s', async ([, [code, make]]) => {
+  using folder = temporaryFolder();
+  const at = (name: string): string => join(folder.path, name);
+  make(at('a'));
+  run(at('b'));
+  run(at('c'));
+  // Its folder has the name of the other day's.
+  day(at('c'), 'passed', 'Weekly');
+  const atOnce = await merge([at('a'), at('b'), at('c')], at('abc'));
+  expect(atOnce.exitCode).toBe(code);
+  await merge([at('a'), at('b')], at('ab'));
+  await merge([at('ab')], at('deeper/ab'));
+  for (const folders of [['ab'], ['deeper'], ['ab', 'a', 'b'], ['ab', 'deeper', 'b']])
+    expect(await merge([...folders, 'c'].map(at), at('out'))).toEqual(atOnce);
+});
+
+test('a failed run whose folder is gone stays missing in every later merge', async () => {
+  using folder = temporaryFolder();
+  const at = (name: string): string => join(folder.path, name);
+  run(at('a'), { outcome: 'violated' });
+  run(at('b'));
+  await merge([at('a')], at('first'));
+  rmSync(at('a'), { recursive: true });
+  await merge([at('first'), at('b')], at('second'));
+  expect((await merge([at('second'), at('b')], at('third'))).exitCode).toBe(2);
+});
+
+test('what an earlier merge missed counts only until it arrives', async () => {
+  using folder = temporaryFolder();
+  const at = (name: string): string => join(folder.path, name);
+  const all = ['empty', 'day', 'compared'].map(at);
+  const runs = [7, 8].map((seed) => ({ ...resultOf(cell, { seed }).json, folder: `${seed}` }));
+  for (const json of runs) write(at(`compared/${json.folder}/run.json`), json);
+  mkdirSync(at('empty'));
+  day(at('day'), 'running');
+  comparison(at('compared'), { gaps: ['X: not enough runs.'] }, runs.slice(0, 1));
+  expect((await merge(all, at('early'))).gaps).toHaveLength(3);
+  cpSync(at('day'), at('copy'), { recursive: true });
+  run(at('empty'));
+  day(at('day'), 'passed');
+  comparison(at('compared'), {}, runs);
+  expect(await merge([at('early'), at('copy'), ...all], at('late'))).toMatchObject({ exitCode: 0 });
+  expect(await merge([at('early'), at('late')], at('both'))).toMatchObject({ exitCode: 0 });
+});
