@@ -1,4 +1,4 @@
-import { selectorsOf } from '../alerts/promql.ts';
+import { matchersOf, selectorsOf } from '../alerts/promql.ts';
 import { durationMs } from '../lib/duration.ts';
 import { messageOf } from '../lib/errors.ts';
 import { duration } from '../report/format.ts';
@@ -38,7 +38,10 @@ export async function read(
       const reading = judgeQuery(await query(prometheus, promql), is);
       if (reading.state === 'broken') return reading;
       // The series of a rule that fails keep their last values for 5 minutes.
-      const failing = await failingRecord(prometheus, [promql]);
+      const named = await rulesNamedIn(condition);
+      const failing =
+        failingAlert(named) ??
+        (await failingRecord(prometheus, [promql, ...named.map(({ expr = '' }) => expr)]));
       return (
         failing ?? {
           ...reading,
@@ -59,6 +62,30 @@ export async function read(
   } catch (error) {
     return noData(messageOf(error));
   }
+}
+
+/** The rules of an `alert`, or of the alerts that a query names. A wider query also selects rules that have nothing to do with etcd. */
+export async function rulesNamedIn({
+  prometheus = '',
+  query: promql = '',
+  alert,
+}: Condition): Promise<AlertRule[]> {
+  const inQuery = matchersOf(promql)
+    .filter(
+      ({ metric, label, operator }) => `${metric} ${label}${operator}` === 'ALERTS alertname=',
+    )
+    .map(({ value }) => value);
+  const rules = [...new Set(alert === undefined ? inQuery : [alert])].map(
+    async (only) => (await rulesFor(only, prometheus))?.filter(({ name }) => name === only) ?? [],
+  );
+  return (await Promise.all(rules)).flat();
+}
+
+function failingAlert(rules: readonly AlertRule[]): Reading | undefined {
+  const [problem] = rules.flatMap((rule) => rule.problem ?? []);
+  return problem === undefined
+    ? undefined
+    : noData(`Prometheus cannot evaluate the rule: ${problem}`);
 }
 
 async function failingRecord(
@@ -132,9 +159,8 @@ function judgeRules(alert: string, rules: readonly AlertRule[] | undefined): Rea
   // A rule that fails keeps its last alerts.
   if (own.some(({ active, problem }) => !problem && active.some(({ state }) => state === 'firing')))
     return { state: 'broken', value: 'firing' };
-  const [problem] = own.flatMap((rule) => rule.problem ?? []);
-  if (problem !== undefined)
-    return { ...noData(`Prometheus cannot evaluate the rule: ${problem}`), isSilent: true };
+  const failing = failingAlert(own);
+  if (failing) return { ...failing, isSilent: true };
   const isPending = own.some(({ active }) => active.length > 0);
   return isPending ? { state: 'holds', value: 'pending', isPending } : undefined;
 }

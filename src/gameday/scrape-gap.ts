@@ -2,7 +2,7 @@ import { query, queryRange, type Recorded, recordingRules } from '../alerts/prom
 import { rulesBehind, selectorsOf } from '../alerts/promql.ts';
 import { messageOf } from '../lib/errors.ts';
 import { amount, duration } from '../report/format.ts';
-import { rulesFor } from './conditions.ts';
+import { rulesNamedIn } from './conditions.ts';
 import type { Condition } from './plan.ts';
 
 /** How the targets behind a condition were scraped during a stage. */
@@ -16,15 +16,12 @@ const byWeight = ['ongoing', 'job', 'unknown', 'some'] as const;
 
 /** The worst gap in the scrapes of the last `lastedMs`. Ranges, aggregations and alerts all hide missing series. */
 export async function scrapeGap(
-  { prometheus, query: promql = '', alert }: Condition,
+  condition: Condition,
   lastedMs: number,
 ): Promise<ScrapeGap | undefined> {
+  const { prometheus, query: promql = '' } = condition;
   if (prometheus === undefined) return undefined;
-  const rules = alert === undefined ? [] : await rulesFor(alert, prometheus);
-  const exprs = [
-    promql,
-    ...(rules ?? []).flatMap(({ name, expr = '' }) => (name === alert ? expr : [])),
-  ];
+  const exprs = [promql, ...(await rulesNamedIn(condition)).map(({ expr = '' }) => expr)];
   const recorded = await recordingRules(prometheus, exprs).catch(() => []);
   const selectors = new Set(exprs.flatMap((expr) => scrapedSelectors(expr, recorded)));
   const gaps = await Promise.all(

@@ -193,3 +193,15 @@ test.for([
   const query = `count(ALERTS{alertname="${name}", alertstate="firing"}) or vector(0)`;
   expect(await ask({ query, is: '== 0' })).toEqual({ state: 'holds', value: '0', isPending });
 });
+
+test.for([
+  ['alertname="Broken"', 'no data'],
+  ['alertname="Blind"', 'no data'],
+  ['alertname="Sighted"', 'holds'],
+  ['alertname!="Broken"', 'holds'],
+  // Another server may evaluate it.
+  ['alertname="Federated"', 'holds'],
+] as const)('a query on the alerts with %s says: %s', async ([matcher, state]) => {
+  const query = `count(ALERTS{${matcher}}) or vector(0)`;
+  expect((await ask({ query, is: '== 0' })).state).toBe(state);
+});

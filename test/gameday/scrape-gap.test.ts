@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, test } from 'vitest';
+import type { Condition } from '../../src/gameday/plan.ts';
 import { scrapeGap } from '../../src/gameday/scrape-gap.ts';
 
 const rules = [
@@ -10,10 +11,15 @@ const rules = [
 ];
 
 /** Asks a fake Prometheus. For each second, `own` counts the scraped targets that export `errors`, and `job` those of their job. */
-async function gapWith(own: readonly number[] | undefined, job: readonly number[], down: number) {
+async function gapWith(
+  own: readonly number[] | undefined,
+  job: readonly number[],
+  down: number,
+  condition: Condition = { alert: 'Errors' },
+) {
   await using server = createServer(({ url = '' }, response) => {
     const asked = new URL(url, 'http://localhost').searchParams.get('query') ?? '';
-    const counts = asked.includes('on (job) ') ? job : own;
+    const counts = asked.includes('ALERTS') ? [0] : asked.includes('on (job) ') ? job : own;
     const result = url.includes('query_range')
       ? counts && [{ values: counts.map((count, t) => [t, `${count}`]) }]
       : Array.from({ length: asked === 'time()' ? 1 : down }, () => ({ value: [0, '1000'] }));
@@ -23,7 +29,7 @@ async function gapWith(own: readonly number[] | undefined, job: readonly number[
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const { port } = server.address() as AddressInfo;
-  return await scrapeGap({ prometheus: `http://127.0.0.1:${port}`, alert: 'Errors' }, 3000);
+  return await scrapeGap({ prometheus: `http://127.0.0.1:${port}`, ...condition }, 3000);
 }
 
 test.for([
@@ -37,4 +43,9 @@ test.for([
 ] as const)('scraped targets %j, in the job %j, %d still down', async ([own, job, down, said]) => {
   const gap = await gapWith(own, job, down);
   expect(gap && `${gap.kind}: ${gap.text}`).toEqual(said && expect.stringMatching(said));
+});
+
+test('a query that names an alert has the gaps of its rule', async () => {
+  const query = 'count(ALERTS{alertname="Errors"}) or vector(0)';
+  expect((await gapWith([1, 0, 1], [1, 0, 1], 0, { query }))?.kind).toBe('job');
 });
