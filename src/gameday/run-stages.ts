@@ -224,7 +224,8 @@ async function awaitTargets(context: StageContext, startedMs: number): Promise<G
       gap = await ask();
     }
     // Rules have yet to see the targets that are back.
-    if (wasDown) await awaitScrape(context, [condition]);
+    const unscraped = wasDown ? await awaitScrape(context, [condition]) : undefined;
+    if (unscraped && gap?.kind !== 'ongoing') gap = { kind: 'ongoing', text: unscraped.value };
     const isStopCondition = !plan.hypothesis.includes(condition);
     if (gap) gaps.push({ ...gap, title: conditionTitle(condition), isStopCondition });
   }

@@ -300,3 +300,20 @@ test.for([
     expect(day.stages[0]?.result).toMatch(/^Data .*: a gap\.$/);
   },
 );
+
+test('a stage is inconclusive if no new sample follows the return of a target', async () => {
+  const { day } = await hold(
+    () => holds,
+    undefined,
+    undefined,
+    undefined,
+    (t) => Math.min(t, 20_000),
+    undefined,
+    undefined,
+    (t) => (t < 60_000 ? 'ongoing' : undefined),
+  );
+  expect(day.stages[0]).toMatchObject({
+    state: 'inconclusive',
+    result: expect.stringMatching(/^Data is missing for .*: the newest sample of a series is /),
+  });
+});
