@@ -6,15 +6,15 @@ import { parseJson } from '../../lib/parse-json.ts';
 import { isComparison, isRegression } from './comparison-text.ts';
 import { matrixJson } from './matrix-json.ts';
 import { type Finding, withPaths } from './merge-inputs.ts';
-import { filesIn } from './results.ts';
+import { filesIn, ofRun } from './results.ts';
 
 type Saved = z.infer<typeof matrixJson>;
 export type EarlierResult = ReturnType<typeof readEarlier>[number];
 
-/** The results of earlier commands in these folders, except the one that is about to be replaced. */
+/** The results of earlier commands in these folders. */
 export const readEarlier = (folders: readonly string[], output: string) =>
   filesIn(folders, ['matrix.json'])
-    .filter((path) => dirname(path) !== output)
+    .filter((path) => dirname(path) !== output || isAddedTo(folders, output))
     .map((path) => {
       const saved = explained(
         () => matrixJson.parse(JSON.parse(readFileSync(path, 'utf8'))),
@@ -33,6 +33,10 @@ export const readEarlier = (folders: readonly string[], output: string) =>
       );
       return { path, isComparison: isComparison(saved), plans, runs, findings };
     });
+
+/** The result in `output` is replaced, unless that folder is named and has nothing else to read, as in `merge all new --output all`. */
+const isAddedTo = (folders: readonly string[], output: string): boolean =>
+  folders.some((folder) => resolve(folder) === output) && filesIn([output], ofRun).length === 0;
 
 /** Of a result without `inputs`: one of `drill run`, `drill compare` or an older drill. */
 function findingsOf(saved: Saved, path: string): Finding[] {

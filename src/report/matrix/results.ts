@@ -128,7 +128,7 @@ export const isControl = ({ command }: RunJson): boolean =>
 const cellOf = ({ drill, spec, versions }: RunJson): string =>
   `${drill} members=${Number(spec['members'])} etcd=${versions.etcd.replaceAll(' ', '')}`;
 
-const ofRun = ['journal.jsonl', 'run.json'];
+export const ofRun = ['journal.jsonl', 'run.json'];
 
 /**
  * The files of these names in the folders and their subfolders, also in hidden and linked ones. Throws a `DrillError` if

@@ -106,3 +106,13 @@ test('what an earlier merge missed counts only until it arrives', async () => {
   expect(await merge([at('early'), at('copy'), ...all], at('late'))).toMatchObject({ exitCode: 0 });
   expect(await merge([at('early'), at('late')], at('both'))).toMatchObject({ exitCode: 0 });
 });
+
+test('a result that is named and replaced keeps its failures', async () => {
+  using folder = temporaryFolder();
+  const at = (name: string): string => join(folder.path, name);
+  run(at('a'), { outcome: 'violated' });
+  run(at('b'), { run: 'another', seed: 8 });
+  await merge([at('a')], at('all'));
+  expect((await merge([at('all'), at('b')], at('all'))).exitCode).toBe(1);
+  expect((await merge([at('b')], at('all'))).exitCode).toBe(0);
+});
