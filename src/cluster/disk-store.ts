@@ -21,7 +21,7 @@ export const isCloneable = async ({ session }: Pick<DiskTarget, 'session'>): Pro
 export async function requireCloneable(disk: Pick<DiskTarget, 'session'>): Promise<void> {
   if (await isCloneable(disk)) return;
   throw new DrillError(
-    'The disks of this cluster cannot be cloned, which a power cut needs. Run `drill doctor` to see whether the Docker host has XFS. In a scenario file, `disks` also needs `cloneable: true`.',
+    'The disks of this cluster cannot be cloned, which power cuts and `pool-full` need. Run `drill doctor` to see whether the Docker host has XFS. In a scenario file, `disks` also needs `cloneable: true`.',
   );
 }
 
