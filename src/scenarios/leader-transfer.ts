@@ -68,9 +68,7 @@ async function transfer(
   const title = `Transfer leadership from ${leader.name} to ${next.name}`;
   await step({ id: 'transfer', title, effect: 'leadership was transferred' }, async () => {
     const askedMs = nowMs();
-    // The user of an external cluster may lack the permission.
-    const code = cluster.isShared ? exitCode.inconclusive : exitCode.violated;
-    const { asked } = await transferLeadership(cluster, next, { code });
+    const { asked } = await transferLeadership(cluster, next, { code: exitCode.violated });
     const tookMs = Math.round(nowMs() - askedMs);
     trigger(asked > 0, `${next.name} leads ${tookMs} ms after MoveLeader was called`);
   });

@@ -10,7 +10,7 @@ const leadsWithinMs = 10_000;
 export interface LeadershipTransfer {
   /** Any other leader than this one will do. */
   readonly from?: Member;
-  /** Exit code if the transfer fails; inconclusive by default. */
+  /** Exit code if the transfer fails. Inconclusive by default, and on an external cluster: its user may lack the permission. */
   readonly code?: ExitCode;
 }
 
@@ -19,11 +19,12 @@ export interface LeadershipTransfer {
  * leader. Resolves with the number of MoveLeader requests: 0 if an election came first.
  */
 export async function transferLeadership(
-  cluster: Pick<Stage['cluster'], 'view' | 'member'>,
+  cluster: Pick<Stage['cluster'], 'view' | 'member'> & { readonly isShared?: boolean },
   heir: Member,
-  { from, code = exitCode.inconclusive }: LeadershipTransfer = {},
+  { from, code: ownCode = exitCode.inconclusive }: LeadershipTransfer = {},
 ): Promise<{ readonly asked: number }> {
   let asked = 0;
+  const code = cluster.isShared ? exitCode.inconclusive : ownCode;
   const wait = { subject: `${heir.name} to become leader`, withinMs: leadsWithinMs, code };
   return eventually(wait, async () => {
     const { leader } = cluster.view();

@@ -56,18 +56,24 @@ test('accepts any other leader with `from`', async () => {
   expect(asks).toEqual(['m1 to m2']);
 });
 
-test('fails with the given exit code after a timeout', async () => {
-  vi.useFakeTimers();
-  const { m2, cluster: three } = cluster();
-  const refused = expect(
-    transferLeadership(three, m2, { code: exitCode.violated }),
-  ).rejects.toMatchObject({
-    message: 'Timed out after 10 s waiting for m2 to become leader: deadline exceeded',
-    code: exitCode.violated,
-  });
-  await vi.advanceTimersByTimeAsync(10_000);
-  await refused;
-});
+test.for([
+  [false, exitCode.violated],
+  [true, exitCode.inconclusive],
+] as const)(
+  'after a timeout, with a shared cluster (%s), exits with %d',
+  async ([isShared, code]) => {
+    vi.useFakeTimers();
+    const { m2, cluster: three } = cluster();
+    const refused = expect(
+      transferLeadership({ ...three, isShared }, m2, { code: exitCode.violated }),
+    ).rejects.toMatchObject({
+      message: 'Timed out after 10 s waiting for m2 to become leader: deadline exceeded',
+      code,
+    });
+    await vi.advanceTimersByTimeAsync(10_000);
+    await refused;
+  },
+);
 
 test('waits without a request while there is no leader', async () => {
   vi.useFakeTimers();
