@@ -1,6 +1,8 @@
+import { isIPv4 } from 'node:net';
 import { posix } from 'node:path';
 import type Docker from 'dockerode';
 import type { MemberInfo } from '../../etcd/admin-answers.ts';
+import { isOwnAddress } from '../../etcd/endpoint.ts';
 import { isSwitchedOn } from '../../etcd/is-switched-on.ts';
 import { listed, nameList } from '../../lib/listed.ts';
 import { type EtcdInvocation, settingOf } from './etcd-settings.ts';
@@ -53,10 +55,23 @@ export function lacksOfAddress(info: MemberInfo, members: readonly MemberInfo[])
   const { hostname, port, host } = new URL(peerUrlOf(info));
   if (hostname.startsWith('[') || port !== '2380')
     return { address: `its peer address is ${host}, and network faults need IPv4 and port 2380` };
+  const hosts = hostsOf(info);
+  if (hosts.length > 1)
+    return {
+      address: `its peers can reach it at ${listed(hosts)}, and network faults cut only one address`,
+    };
   const neighbour = members.find(
     (other) => other.id !== info.id && new URL(peerUrlOf(other)).hostname === hostname,
   );
   return neighbour ? { address: `it shares the address ${hostname} with another member` } : {};
+}
+
+/** The hosts between which the peers of a member fail over. A name beside one IP address usually stands for it. */
+function hostsOf({ peerUrls }: MemberInfo): string[] {
+  const urls = peerUrls.map((url) => new URL(url)).filter(({ host }) => !isOwnAddress(host));
+  const hosts = [...new Set(urls.map(({ hostname }) => hostname))];
+  const addresses = hosts.filter((host) => isIPv4(host) || host.startsWith('['));
+  return hosts.length === 2 && addresses.length === 1 ? addresses : hosts;
 }
 
 /** What the settings of a member rule out in a cluster of this size. */

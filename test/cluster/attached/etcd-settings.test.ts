@@ -208,6 +208,19 @@ test('names what the address of a member rules out', () => {
   );
 });
 
+test.each([
+  [['10.0.0.1', '10.0.1.1'], true],
+  [['a.front', 'a.back'], true],
+  [['10.0.0.1', 'a.front'], false],
+  [['10.0.0.1', '10.0.0.1', '127.0.0.1'], false],
+])('peer URLs at %j rule out network faults: %s', (hosts, isRuledOut) => {
+  const peerUrls = hosts.map((host) => `http://${host}:2380`);
+  const info = { id: '1', name: 'a', peerUrls, clientUrls: [], isLearner: false };
+  expect(lacksOfAddress(info, [info])).toEqual(
+    isRuledOut ? { address: expect.stringContaining(hosts.join(' and ')) } : {},
+  );
+});
+
 test('names the faults that a host cannot have, once per reason', () => {
   const plain = { name: 'a', lacks: lacksOfHost(k3s) };
   const { unit: _, ...pod } = k3s;
