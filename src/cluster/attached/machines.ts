@@ -11,6 +11,7 @@ import { openHostShell } from './ssh.ts';
 
 /** Settings that rules read. No others are kept: they may contain secrets. */
 const read = [
+  'auth-token',
   'auto-compaction-mode',
   'auto-compaction-retention',
   'client-crl-file',
@@ -31,6 +32,7 @@ const read = [
   'peer-cert-allowed-cn',
   'peer-crl-file',
   'quota-backend-bytes',
+  'unsafe-no-fsync',
 ];
 
 export const settingsOf = (invocation: EtcdInvocation): Record<string, string> =>

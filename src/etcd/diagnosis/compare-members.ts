@@ -1,5 +1,7 @@
 import { relieve } from './commands.ts';
 import { nameList } from '../../lib/listed.ts';
+import { isSwitchedOn } from '../is-switched-on.ts';
+import { settingOf } from './retention.ts';
 import { judged, type Judgement, type Problem } from './rule.ts';
 import type { Activity, ClusterState, MemberState } from './state.ts';
 
@@ -109,9 +111,11 @@ const syncingMs = ({ syncs }: Activity): number => syncs.count * syncs.p50Ms;
 /** Set if a member ended hardly any sync while the others wrote: one that hangs is in no statistics yet. */
 export function standstillOf(
   { members }: Pick<ClusterState, 'members'>,
-  { name, activity }: MemberState,
+  member: MemberState,
 ): string | undefined {
-  if (activity === undefined) return undefined;
+  const { name, activity } = member;
+  if (activity === undefined || isSwitchedOn(settingOf(member, 'unsafe-no-fsync')))
+    return undefined;
   const { seconds, syncs } = activity;
   const others = members.flatMap((other) =>
     other.activity && other.name !== name ? other.activity : [],

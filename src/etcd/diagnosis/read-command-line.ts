@@ -8,6 +8,7 @@ type Told = Pick<MemberState, 'initialCluster' | 'isForced' | 'commandLine'>;
 
 /** Flags whose values rules read. Those of others may be secret. */
 const valued = [
+  'auth-token',
   'auto-compaction-mode',
   'auto-compaction-retention',
   'client-crl-file',
@@ -20,8 +21,11 @@ const valued = [
   'logger',
   'peer-cert-allowed-cn',
   'peer-crl-file',
+  'unsafe-no-fsync',
   'v2-deprecation',
 ];
+
+const switches = ['force-new-cluster', 'unsafe-no-fsync'];
 
 const variables = z.object({ cmdline: z.array(z.string()) });
 
@@ -36,10 +40,10 @@ export async function readCommandLine(target: Pick<EtcdTarget, 'address' | 'tls'
 }
 
 function toldBy([program = '', ...words]: readonly string[]): Told {
-  const valueOf = (name: string, isSwitch = false): string | undefined => {
+  const valueOf = (name: string): string | undefined => {
     const at = words.findLastIndex((word) => /^--?([^=]*)/.exec(word)?.[1] === name);
     if (at === -1) return undefined;
-    return /=(.*)/.exec(words[at] ?? '')?.[1] ?? (isSwitch ? 'true' : words[at + 1]);
+    return /=(.*)/.exec(words[at] ?? '')?.[1] ?? (switches.includes(name) ? 'true' : words[at + 1]);
   };
   // With such a file, etcd ignores all other flags, but still refuses those that it does not know.
   const hasFile = Boolean(valueOf('config-file'));
@@ -53,6 +57,6 @@ function toldBy([program = '', ...words]: readonly string[]): Told {
   return {
     ...own,
     ...(initialCluster !== undefined && { initialCluster }),
-    ...(isSwitchedOn(valueOf('force-new-cluster', true)) && { isForced: true }),
+    ...(isSwitchedOn(valueOf('force-new-cluster')) && { isForced: true }),
   };
 }

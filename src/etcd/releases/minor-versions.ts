@@ -101,6 +101,7 @@ export const minorVersions: Readonly<Record<number, MinorVersion>> = {
       '--warning-apply-duration',
       '--warning-unary-request-duration',
       '--watch-progress-notify-interval',
+      '--auth-token=sign-method=EdDSA',
     ],
   },
   7: {

@@ -22,6 +22,7 @@ test.each([
   ['etcd --logger capnslog --config-file etcd.yaml', ['--logger', '--config-file']],
   ['etcd --discovery-fallback proxy', ['--discovery-fallback=proxy']],
   ['etcd --listen-client-urls http://a:1', ['--listen-client-urls=http://a:1']],
+  ['etcd --unsafe-no-fsync --name m1', ['--unsafe-no-fsync=true', '--name']],
   ['k3s server --debug', undefined],
 ])('the flags of %s', async (line, flags) => {
   expect((await toldBy(line)).commandLine).toEqual(flags);

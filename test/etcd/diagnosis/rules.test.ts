@@ -858,6 +858,18 @@ test.each([
   expect(passed).toEqual([]);
 });
 
+test('a member that is told not to sync does not stand still', () => {
+  const syncs = { count: 0, p50Ms: 0, p99Ms: 0 };
+  const found = (commandLine: string[]) => {
+    const members = healthy.members.map((each) =>
+      each.name === 'm2' ? { ...each, ...doing({ syncs }), commandLine } : each,
+    );
+    return diagnose({ ...healthy, members }, ['unhealthy-member']).findings;
+  };
+  expect(found(['--unsafe-no-fsync=true'])).toEqual([]);
+  expect(found(['--unsafe-no-fsync=false'])).toHaveLength(1);
+});
+
 const stalls = { count: 4000, p50Ms: 3, p99Ms: 4000 };
 test.each([
   [

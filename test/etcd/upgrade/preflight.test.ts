@@ -513,6 +513,10 @@ test.each([
 
 test.each([
   [{ commandLine: ['--log-level=warning'] }, '3.6.17', 1],
+  [{ commandLine: ['--auth-token=jwt,priv-key=k,sign-method=EdDSA,ttl=5m'] }, '3.5.36', 1],
+  [{ commandLine: ['--auth-token=jwt,priv-key=k,sign-method=EdDSA'] }, '3.6.17', 0],
+  [{ commandLine: ['--auth-token=jwt,priv-key=k,sign-method=RS256'] }, '3.5.36', 0],
+  [{ flags: ['auth-token'], settings: { 'auth-token': 'jwt,sign-method=EdDSA' } }, '3.5.36', 1],
   [{ commandLine: ['--log-level=warn'] }, '3.6.17', 0],
   [{ commandLine: ['--feature-gates=LeaseCheckpoint=true, PriorityRequest=false'] }, '3.6.17', 1],
   [{ commandLine: ['--feature-gates=FastLeaseKeepAlive=false'] }, '3.6.17', 1],

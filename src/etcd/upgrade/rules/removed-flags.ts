@@ -33,25 +33,33 @@ export const removedFlags: Rule = ({ members }, to) =>
     ];
   });
 
-/** The flags with their values where known, and one entry per feature gate. */
+/** The flags with their values where known, and one entry per feature gate or option of tokens. */
 function flagsOf(
   { commandLine = [], flags = commandLine, settings = {} }: MemberState,
   to: string,
 ): string[] {
   // A release ignores a variable that it does not know, but refuses a wrong value in one that it knows.
-  const set = ['auto-compaction-mode', 'discovery-fallback', 'feature-gates', 'log-level']
+  const set = [
+    'auth-token',
+    'auto-compaction-mode',
+    'discovery-fallback',
+    'feature-gates',
+    'log-level',
+  ]
     .filter((name) => name in settings && !isUnknownTo(to)(`--${name}`))
     // In a file, etcd ignores this one.
     .filter((name) => name !== 'discovery-fallback' || !flags.includes(name))
     .map((name) => `--${name}=${settings[name]}`);
   const valued = [...commandLine.filter((flag) => flag.includes('=')), ...set];
   const others = flags.filter((flag) => !valued.some((each) => each.startsWith(`${flag}=`)));
-  return [...new Set([...others, ...valued])].flatMap((flag) =>
-    flag.startsWith(gates) ? flag.replaceAll(/\s*,\s*/g, `,${gates}`).split(',') : flag,
-  );
+  return [...new Set([...others, ...valued])].flatMap((flag) => {
+    const list = [gates, tokens].find((each) => flag.startsWith(each));
+    return list ? flag.replaceAll(/\s*,\s*/g, `,${list}`).split(',') : flag;
+  });
 }
 
 const gates = '--feature-gates=';
+const tokens = '--auth-token=';
 
 /** The default logger of 3.4 writes to one standard stream. */
 const lacksZap = (member: MemberState, to: string): boolean =>
@@ -62,6 +70,7 @@ const lacksZap = (member: MemberState, to: string): boolean =>
 
 function remedyFor(flag: string, to: string): string {
   if (flag.startsWith(gates) && minorOf(to) >= 6) return 'Remove this feature gate.';
+  if (flag.startsWith(tokens)) return 'Sign tokens with another method and key, such as ES256.';
   if (flag.startsWith('--log-level=')) return 'Use `--log-level=warn`.';
   if (addedAfter(to).some((one) => isSame(flag, one)))
     return minorOf(to) < 5
