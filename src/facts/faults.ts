@@ -88,7 +88,7 @@ function faultOf(
     leader: cut?.leader ?? leader,
     ...(cut !== undefined && { cut }),
     loadsHost: injecting.loadsHost === true,
-    naturalRevert: injecting.parameters['heal'] === 'natural',
+    naturalRevert: injecting.parameters['heal'] === 'natural' || injecting.name === 'loss',
     injectingMs: injecting.t,
     injectedMs,
     endsMs,

@@ -23,13 +23,12 @@ export const loss = defineFault({
     const shortest = asked === 1 || percent === 100 ? 1 : Math.ceil(percent / (100 - percent));
     const burst = Math.max(asked, shortest);
     const links = linksTowards(targets, towards);
+    const cut = { links: links.map(({ from, to }): [string, string] => [from.name, to.name]) };
     const inBursts = burst === 1 ? '' : `, ${burst} in a row`;
     return {
       title: `Drop ${percent}% of the packets ${along(links)}${inBursts}`,
       effect: `${percent}% of the packets ${along(links)} were lost`,
-      ...(percent >= severingPercent(burst) && {
-        atTimes: { links: links.map(({ from, to }): [string, string] => [from.name, to.name]) },
-      }),
+      ...(percent === 100 ? cut : percent >= severingPercent(burst) && { atTimes: cut }),
       ...shapeTraffic(
         links,
         () => ({
