@@ -148,9 +148,9 @@ function watchAlerts(setup: Setup, url: string, note: Note): Watch {
         const key = `${rule} ${series}`;
         current.set(key, { rule, series, state });
         if (performance.now() < firstUntilMs) always.add(key);
-        const unreadable = Object.keys(annotations).find((name) =>
-          annotations[name]?.includes(templateError),
-        );
+        const unreadable = [...Object.entries(labels), ...Object.entries(annotations)].find(
+          ([, text]) => text.includes(templateError),
+        )?.[0];
         if (known.get(key)?.state !== state)
           note('alert', { rule, setup, series, state, value, unreadable });
       }

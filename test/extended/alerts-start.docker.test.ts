@@ -16,7 +16,7 @@ const rules = `groups:
 - name: etcd
   rules:
   - { alert: Missing, expr: absent(etcd_server_has_leader), keep_firing_for: 1m }
-  - { alert: Always, expr: etcd_server_has_leader == 1 }
+  - { alert: Always, expr: etcd_server_has_leader == 1, labels: { team: '{{ "x" | humanize }}' } }
 `;
 
 test('no rule is evaluated before Prometheus has scraped every member', async () => {
@@ -47,6 +47,9 @@ test('no rule is evaluated before Prometheus has scraped every member', async ()
     each.type === 'observation' && each.name === 'alert' ? each.data['rule'] : [],
   );
   expect(new Set(fired)).toEqual(new Set(['etcd#1']));
+  expect(events).toContainEqual(
+    expect.objectContaining({ data: expect.objectContaining({ unreadable: 'team' }) }),
+  );
   // An alert that always fires is not waited for.
   await recording.cleared(Infinity);
 });
