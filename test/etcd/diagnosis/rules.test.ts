@@ -1722,6 +1722,15 @@ test.each([
   },
 );
 
+test.each([
+  [['--auto-compaction-retention=24h'], 0],
+  [['--name'], 1],
+])('members that report %j and last compacted 12 hours ago: %i findings', (commandLine, count) => {
+  const compactedAtMs = Date.parse(takenAt) - 12 * 3_600_000;
+  const idle = all({ settings: undefined, commandLine, compactedAtMs, compactedRevision: 5 });
+  expect(diagnose({ ...healthy, ...idle }, ['compaction']).findings).toHaveLength(count);
+});
+
 const byRevision = (kept: string, changed: Partial<MemberState>) =>
   all({
     commandLine: ['--auto-compaction-mode=revision', `--auto-compaction-retention=${kept}`],

@@ -23,6 +23,8 @@ export const compaction: Rule = (state) => {
   if (compacted > 0 && kept < tooMany) return { passed: keeps };
   const since = lastCompaction(state);
   if (since === undefined) return { unseen: 'when etcd last compacted' };
+  // Periodic compaction pauses while all new revisions are within the retention.
+  if (since.compactedAtMs > 0 && retentionOf(state) > 0) return { passed: keeps };
   const { how, commands } = freeSpace(state);
   const hours = Math.floor(since.quietMs / hourMs);
   if (since.compactedAtMs === 0 && hours < 1 && revision >= tooMany)
