@@ -29,7 +29,7 @@ test('tells a user without the role root that it cannot take backups', async () 
   expect(await attach('root')).not.toContain('role root');
 });
 
-test('pauses a member in a container whose binary is not called etcd', async () => {
+test('containers whose binary is not called etcd, and whose ports change at every start', async () => {
   const engine = await connectEngine({ env: process.env });
   const { reference } = await resolveEtcdImage({ engine, announce: (_, task) => task() });
   await using stack = new AsyncDisposableStack();
@@ -69,4 +69,11 @@ test('pauses a member in a container whose binary is not called etcd', async () 
   const { exitCode, stdout, stderr } = await drill([...words, '--on', file]);
   expect(stdout, stderr).toContain('m1 answers no request');
   expect(exitCode, stderr).toBe(0);
+
+  const kill = 'run kill --set hold=5s --yes --without-backup'.split(' ');
+  const killed = await drill([...kill, '--on', file, '--output', folder.path]);
+  expect(killed.stdout, killed.stderr).toMatch(
+    /Docker started m\d again at 127\.0\.0\.1:\d+ instead of/,
+  );
+  expect(killed.exitCode).toBe(2);
 });

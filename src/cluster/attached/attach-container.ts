@@ -1,7 +1,8 @@
 import type Docker from 'dockerode';
 import { beginDisposable } from '../../lib/begin.ts';
 import { memberAt } from '../../etcd/find-members.ts';
-import { DrillError } from '../../lib/errors.ts';
+import type { Engine } from '../../docker/engine.ts';
+import { DrillError, exitCode } from '../../lib/errors.ts';
 import { warnLost } from '../leases/lease.ts';
 import type { DiskTarget } from '../member-disk.ts';
 import type { Member } from '../member.ts';
@@ -52,6 +53,8 @@ export async function attachContainer(
   const rejoin = async (): Promise<void> => {
     await sidecar[Symbol.asyncDispose]();
     sidecar = await joinMember(name, etcd, 'net', context);
+    const moved = whyMoved(found, inspected, await inspectMember(engine, id), engine);
+    if (moved) attachment.fail(new DrillError(moved, exitCode.inconclusive));
   };
   const [usual = ''] = Object.values(inspected.NetworkSettings.Networks).map(
     ({ IPAddress }) => IPAddress,
@@ -106,6 +109,26 @@ async function joinDisk(
   );
   const disk = await findOwnDisk(session, dataFolderOf(invocation ?? invocationOf(inspected)));
   return 'path' in disk ? { container: name, session, image: '', path: disk.path } : undefined;
+}
+
+/** Docker may choose another address or port at every start. Then drill would take a healthy member for a dead one. */
+function whyMoved(
+  { name, target: { address: from }, invocation }: SurveyedMember,
+  before: Docker.ContainerInspectInfo,
+  now: Docker.ContainerInspectInfo,
+  engine: Engine,
+): string | undefined {
+  if (!now.State.Running) return undefined;
+  const waysTo = (info: Docker.ContainerInspectInfo): string[] => [
+    reach(info, engine, invocation).address,
+    ...Object.values(info.NetworkSettings.Ports).map((bound) =>
+      from.replace(/\d+$/, bound?.[0]?.HostPort ?? ''),
+    ),
+  ];
+  const to = waysTo(now)[waysTo(before).indexOf(from)];
+  return to !== undefined && to !== from
+    ? `Docker started ${name} again at ${to} instead of ${from}, so drill cannot observe it. Publish its client port on a fixed port, or give it a fixed address. Then run \`drill attach --save\` again.`
+    : undefined;
 }
 
 /** Otherwise a fault would hit another member than the one that the checks expect. */
