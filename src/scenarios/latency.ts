@@ -45,8 +45,11 @@ export default scenario(
     const { members } = stage.cluster;
     await holdFaults(stage, [delay(members, members, { delay: rtt / 2, jitter })], {
       hold,
+      // Learners call no elections, so they may be far away.
       first: async () =>
-        stage.observe('round-trips', { longestMs: await measureRoundTrips(members) }),
+        stage.observe('round-trips', {
+          longestMs: await measureRoundTrips(stage.cluster.voters()),
+        }),
     });
   },
 );
