@@ -6,6 +6,7 @@ import { currentPhases } from '../released/phases.ts';
 import {
   type Damage,
   FaultNotVerified,
+  type FaultReach,
   type GivenFault,
   type HealableFault,
   type PreparedDamage,
@@ -155,10 +156,11 @@ function writeInjecting(id: string, fault: GivenFault, context: FaultContext): v
     undo,
     parameters: { ...parameters },
     ...(fault.links || fault.down ? { cut: cutOf(fault, context) } : {}),
+    ...(name === 'flapping' && fault.atTimes && { flaps: cutOf(fault.atTimes, context) }),
   });
 }
 
-function cutOf(fault: GivenFault, context: FaultContext): Cut {
+function cutOf(fault: FaultReach, context: FaultContext): Cut {
   const { links = [], scope = 'peer', down } = fault;
   return { links, scope, ...(down ? { down: [...down] } : {}), ...context.leader() };
 }

@@ -14,6 +14,8 @@ export interface Fault {
   /** The leader that a majority reported at its injection. */
   readonly leader: string | null;
   readonly cut?: Cut;
+  /** What it cuts in each cycle, at moments that the journal does not have. */
+  readonly flaps?: Cut;
   /** It may slow down the whole Docker host. */
   readonly loadsHost: boolean;
   /** Reverted without resetting connections, so TCP's backoff delays the recovery of the links. */
@@ -87,6 +89,7 @@ function faultOf(
     isLasting: undo !== 'irreversible' && momentary !== true,
     leader: cut?.leader ?? leader,
     ...(cut !== undefined && { cut }),
+    ...(injecting.flaps && { flaps: injecting.flaps }),
     loadsHost: injecting.loadsHost === true,
     naturalRevert: injecting.parameters['heal'] === 'natural' || injecting.name === 'loss',
     injectingMs: injecting.t,

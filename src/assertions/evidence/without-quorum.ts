@@ -19,10 +19,12 @@ export function quorumCut(run: RecordedRun): TimeSpan[] {
 
 /**
  * The joint effect of all faults between any two changes. While one of them comes or goes it is not known for sure, but
- * the others may suffice.
+ * the others may suffice. A flapping fault counts for all of its time.
  */
 function momentsOf(run: RecordedRun) {
-  const faults = faultsOf(run).filter(({ cut }) => cut !== undefined && cut.scope !== 'client');
+  const faults = faultsOf(run)
+    .map((fault) => ({ ...fault, cut: fault.cut ?? fault.flaps }))
+    .filter(({ cut }) => cut !== undefined && cut.scope !== 'client');
   const changes = [...eventsOf(run, 'member.state'), ...eventsOf(run, 'membership')];
   const times = new Set([
     ...faults.flatMap(({ injectingMs, endsMs }) => [injectingMs, endsMs]),

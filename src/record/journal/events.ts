@@ -182,6 +182,8 @@ export const journalEvent = z.discriminatedUnion('type', [
     undo: z.enum(['leased', 'repaired', 'irreversible']),
     parameters: json,
     cut: cut.optional(),
+    /** What a flapping fault cuts in each cycle. */
+    flaps: cut.optional(),
   }),
   z.object({ type: z.literal('fault.injected'), ...fault }),
   z.object({ type: z.literal('fault.proved'), ...fault, evidence: z.array(z.string()) }),
