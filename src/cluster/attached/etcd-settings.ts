@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
 import { endpointOf, isWildcard } from '../../etcd/endpoint.ts';
+import { valueOfRepeated } from '../../etcd/repeated-flag.ts';
 import type { Listener } from '../fault.ts';
 
 /** How an etcd process was started. */
@@ -20,13 +21,17 @@ export function settingOf(
 ): string | undefined {
   if (file) return settingIn(file, name);
   const words = wordsOf({ command, environment });
-  // If a flag is repeated, etcd uses the last value.
-  const at = words.findLastIndex((word) => /^--?([^=]*)/.exec(word)?.[1] === name);
-  if (at < 0) return variableIn(environment, `ETCD_${name.toUpperCase().replaceAll('-', '_')}`);
-  if (words[at]?.includes('=')) return words[at].replace(/^[^=]*=/, '');
-  const next = words[at + 1];
-  // `--pre-vote` alone is a switch; a negative number is a value.
-  return next === undefined || /^--?[a-z]/.test(next) ? 'true' : next;
+  const values = words.flatMap((word, at) => {
+    if (/^--?([^=]*)/.exec(word)?.[1] !== name) return [];
+    if (word.includes('=')) return word.replace(/^[^=]*=/, '');
+    const next = words[at + 1];
+    // `--pre-vote` alone is a switch; a negative number is a value.
+    return next === undefined || /^--?[a-z]/.test(next) ? 'true' : next;
+  });
+  return (
+    valueOfRepeated(name, values) ??
+    variableIn(environment, `ETCD_${name.toUpperCase().replaceAll('-', '_')}`)
+  );
 }
 
 /**

@@ -20,6 +20,7 @@ const read = [
   'discovery-srv',
   'election-timeout',
   'enable-grpc-gateway',
+  'experimental-corrupt-check-time',
   'feature-gates',
   'force-new-cluster',
   'heartbeat-interval',

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import type { EtcdTarget } from '../client.ts';
 import { getHttp } from '../get-http.ts';
 import { isSwitchedOn } from '../is-switched-on.ts';
+import { valueOfRepeated } from '../repeated-flag.ts';
 import type { MemberState } from './state.ts';
 
 type Told = Pick<MemberState, 'initialCluster' | 'isForced' | 'commandLine'>;
@@ -14,6 +15,7 @@ const valued = [
   'client-crl-file',
   'discovery-fallback',
   'election-timeout',
+  'experimental-corrupt-check-time',
   'feature-gates',
   'listen-client-urls',
   'log-level',
@@ -41,9 +43,12 @@ export async function readCommandLine(target: Pick<EtcdTarget, 'address' | 'tls'
 
 function toldBy([program = '', ...words]: readonly string[]): Told {
   const valueOf = (name: string): string | undefined => {
-    const at = words.findLastIndex((word) => /^--?([^=]*)/.exec(word)?.[1] === name);
-    if (at === -1) return undefined;
-    return /=(.*)/.exec(words[at] ?? '')?.[1] ?? (switches.includes(name) ? 'true' : words[at + 1]);
+    const values = words.flatMap((word, at) =>
+      /^--?([^=]*)/.exec(word)?.[1] === name
+        ? (/=(.*)/.exec(word)?.[1] ?? (switches.includes(name) ? 'true' : words[at + 1]) ?? [])
+        : [],
+    );
+    return valueOfRepeated(name, values);
   };
   // With such a file, etcd ignores all other flags, but still refuses those that it does not know.
   const hasFile = Boolean(valueOf('config-file'));

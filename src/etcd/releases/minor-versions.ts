@@ -66,6 +66,7 @@ export const minorVersions: Readonly<Record<number, MinorVersion>> = {
       '--auto-compaction-mode=',
       '--discovery-fallback=proxy',
       '--enable-v2',
+      '--experimental-corrupt-check-time=-*',
       '--experimental-enable-v2v3',
       '--proxy',
       '--proxy-*',

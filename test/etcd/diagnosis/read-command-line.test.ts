@@ -23,6 +23,10 @@ test.each([
   ['etcd --discovery-fallback proxy', ['--discovery-fallback=proxy']],
   ['etcd --listen-client-urls http://a:1', ['--listen-client-urls=http://a:1']],
   ['etcd --unsafe-no-fsync --name m1', ['--unsafe-no-fsync=true', '--name']],
+  [
+    'etcd --feature-gates=A=true --feature-gates B=true',
+    Array(2).fill('--feature-gates=A=true,B=true'),
+  ],
   ['k3s server --debug', undefined],
 ])('the flags of %s', async (line, flags) => {
   expect((await toldBy(line)).commandLine).toEqual(flags);

@@ -1727,8 +1727,8 @@ test.each([
   [['--name'], 1],
 ])('members that report %j and last compacted 12 hours ago: %i findings', (commandLine, count) => {
   const compactedAtMs = Date.parse(takenAt) - 12 * 3_600_000;
-  const idle = all({ settings: undefined, commandLine, compactedAtMs, compactedRevision: 5 });
-  expect(diagnose({ ...healthy, ...idle }, ['compaction']).findings).toHaveLength(count);
+  const quiet = all({ settings: undefined, commandLine, compactedAtMs, compactedRevision: 5 });
+  expect(diagnose({ ...healthy, ...quiet }, ['compaction']).findings).toHaveLength(count);
 });
 
 const byRevision = (kept: string, changed: Partial<MemberState>) =>

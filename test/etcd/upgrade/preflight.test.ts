@@ -517,6 +517,8 @@ test.each([
   [{ commandLine: ['--auth-token=jwt,priv-key=k,sign-method=EdDSA'] }, '3.6.17', 0],
   [{ commandLine: ['--auth-token=jwt,priv-key=k,sign-method=RS256'] }, '3.5.36', 0],
   [{ flags: ['auth-token'], settings: { 'auth-token': 'jwt,sign-method=EdDSA' } }, '3.5.36', 1],
+  [{ commandLine: ['--experimental-corrupt-check-time=-1s'] }, '3.6.17', 1],
+  [{ commandLine: ['--experimental-corrupt-check-time=1h'] }, '3.6.17', 0],
   [{ commandLine: ['--log-level=warn'] }, '3.6.17', 0],
   [{ commandLine: ['--feature-gates=LeaseCheckpoint=true, PriorityRequest=false'] }, '3.6.17', 1],
   [{ commandLine: ['--feature-gates=FastLeaseKeepAlive=false'] }, '3.6.17', 1],

@@ -43,6 +43,7 @@ function flagsOf(
     'auth-token',
     'auto-compaction-mode',
     'discovery-fallback',
+    'experimental-corrupt-check-time',
     'feature-gates',
     'log-level',
   ]
@@ -71,6 +72,7 @@ const lacksZap = (member: MemberState, to: string): boolean =>
 function remedyFor(flag: string, to: string): string {
   if (flag.startsWith(gates) && minorOf(to) >= 6) return 'Remove this feature gate.';
   if (flag.startsWith(tokens)) return 'Sign tokens with another method and key, such as ES256.';
+  if (flag.startsWith('--experimental-corrupt-check-time=-')) return 'Remove the flag.';
   if (flag.startsWith('--log-level=')) return 'Use `--log-level=warn`.';
   if (addedAfter(to).some((one) => isSame(flag, one)))
     return minorOf(to) < 5
