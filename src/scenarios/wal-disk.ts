@@ -26,7 +26,8 @@ export default scenario(
       writers: integer({ min: 1, max: 16 }, 4, 'neighbours that write and sync continuously'),
       hold: duration('10s', 'how long the neighbours write to each disk'),
     },
-    short: { hold: '4s' },
+    // On a busy disk one sync takes up to 4 s, and etcd reports it only at its end.
+    short: { hold: '8s' },
     control: {
       set: { wal: 'shared' },
       violates: ['fsync-spared'],
