@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { endpointOf, isWildcard } from '../../etcd/endpoint.ts';
-import { valueOfRepeated } from '../../etcd/repeated-flag.ts';
+import { flagValue } from '../../etcd/flag-value.ts';
 import type { Listener } from '../fault.ts';
 
 /** How an etcd process was started. */
@@ -21,15 +21,8 @@ export function settingOf(
 ): string | undefined {
   if (file) return settingIn(file, name);
   const words = wordsOf({ command, environment });
-  const values = words.flatMap((word, at) => {
-    if (/^--?([^=]*)/.exec(word)?.[1] !== name) return [];
-    if (word.includes('=')) return word.replace(/^[^=]*=/, '');
-    const next = words[at + 1];
-    // `--pre-vote` alone is a switch; a negative number is a value.
-    return next === undefined || /^--?[a-z]/.test(next) ? 'true' : next;
-  });
   return (
-    valueOfRepeated(name, values) ??
+    flagValue(words, name) ??
     variableIn(environment, `ETCD_${name.toUpperCase().replaceAll('-', '_')}`)
   );
 }

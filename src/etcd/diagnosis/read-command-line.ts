@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import type { EtcdTarget } from '../client.ts';
+import { flagValue } from '../flag-value.ts';
 import { getHttp } from '../get-http.ts';
 import { isSwitchedOn } from '../is-switched-on.ts';
-import { valueOfRepeated } from '../repeated-flag.ts';
 import type { MemberState } from './state.ts';
 
 type Told = Pick<MemberState, 'initialCluster' | 'isForced' | 'commandLine'>;
@@ -27,8 +27,6 @@ const valued = [
   'v2-deprecation',
 ];
 
-const switches = ['force-new-cluster', 'unsafe-no-fsync'];
-
 const variables = z.object({ cmdline: z.array(z.string()) });
 
 /** What the flags of a member tell. What is absent can still be set in a file or a variable. */
@@ -42,14 +40,7 @@ export async function readCommandLine(target: Pick<EtcdTarget, 'address' | 'tls'
 }
 
 function toldBy([program = '', ...words]: readonly string[]): Told {
-  const valueOf = (name: string): string | undefined => {
-    const values = words.flatMap((word, at) =>
-      /^--?([^=]*)/.exec(word)?.[1] === name
-        ? (/=(.*)/.exec(word)?.[1] ?? (switches.includes(name) ? 'true' : words[at + 1]) ?? [])
-        : [],
-    );
-    return valueOfRepeated(name, values);
-  };
+  const valueOf = (name: string): string | undefined => flagValue(words, name);
   // With such a file, etcd ignores all other flags, but still refuses those that it does not know.
   const hasFile = Boolean(valueOf('config-file'));
   const commandLine = words

@@ -858,7 +858,7 @@ test.each([
   expect(passed).toEqual([]);
 });
 
-test('a member that is told not to sync does not stand still', () => {
+test('a member with `--unsafe-no-fsync` is not reported as stalled', () => {
   const syncs = { count: 0, p50Ms: 0, p99Ms: 0 };
   const found = (commandLine: string[]) => {
     const members = healthy.members.map((each) =>

@@ -1,0 +1,11 @@
+/** The value of a flag on a command line of etcd. If it is repeated, etcd uses the last one, but merges feature gates. */
+export function flagValue(words: readonly string[], name: string): string | undefined {
+  const values = words.flatMap((word, at) => {
+    if (/^--?([^=]*)/.exec(word)?.[1] !== name) return [];
+    if (word.includes('=')) return word.replace(/^[^=]*=/, '');
+    const next = words[at + 1];
+    // `--pre-vote` alone is a switch; a negative number is a value.
+    return next === undefined || /^--?[a-z]/.test(next) ? 'true' : next;
+  });
+  return name === 'feature-gates' && values.length > 0 ? values.join(',') : values.at(-1);
+}
