@@ -1,5 +1,5 @@
 import { type Setup, setupNames } from '../facts/alerts.ts';
-import { accepts, type Matcher } from './matcher.ts';
+import { accepts, type Matcher, matcherText } from './matcher.ts';
 import { matchersFor, targetLabels } from './target-labels.ts';
 
 /** Between two scrapes, and between two evaluations of a rule. */
@@ -79,6 +79,17 @@ export function unmatchedLabels(expressions: readonly string[]) {
         return actual === undefined || accepts(matcher, actual) ? [] : { matcher, actual };
       }),
     )[0];
+}
+
+/** Members get the labels that rules select, even misspelt ones. These queries show whether a team's members have them. */
+export function labelQueries(expressions: readonly string[]): string[] {
+  const queries = expressions.flatMap((expr) => {
+    const given = memberLabels('hosts', [expr], 'm1', drilled);
+    const selected = ofMembers([expr]).filter(({ label }) => label in given);
+    const texts = [...new Set(selected.map(matcherText))].toSorted();
+    return texts.length === 0 ? [] : [`etcd_server_id{${texts.join(', ')}}`];
+  });
+  return [...new Set(queries)];
 }
 
 export type UnmatchedLabels = ReturnType<typeof unmatchedLabels>;

@@ -4,6 +4,7 @@ import { findResult } from '../alerts/find-result.ts';
 import { holdMs, lookbackMs } from '../alerts/hold.ts';
 import { type RuleResult, judgeRule, type Rule, testsFor } from '../alerts/judge-rule.ts';
 import { type FileRule, readRules } from '../alerts/read-rules.ts';
+import { labelQueries } from '../alerts/setups.ts';
 import { type AlertTest, alertTests } from '../alerts/tests.ts';
 import { recordedTest } from '../alerts/recorded-test.ts';
 import { allSettled } from '../lib/all-settled.ts';
@@ -209,6 +210,11 @@ function show(
   ];
   const rules = states.length === 1 ? 'rule' : 'rules';
   screen.write(`${states.length} ${rules}: ${summary.join(', ')}\n`);
+  const right = verdicts.filter((_, index) => states[index] === 'right');
+  for (const query of labelQueries(right.map(({ rule }) => rule.expr)))
+    screen.write(
+      `Not checked: that your members have the labels that the rules select. \`${query}\` must list them.\n`,
+    );
   if (states.includes('wrong')) return exitCode.violated;
   return states.every((state) => state === 'right') ? exitCode.held : exitCode.inconclusive;
 }

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { prometheusConfig } from '../../src/alerts/setups.ts';
+import { labelQueries, prometheusConfig } from '../../src/alerts/setups.ts';
 import type { Setup } from '../../src/facts/alerts.ts';
 
 /** The labels of the first member, without empty ones. */
@@ -55,4 +55,17 @@ describe('the labels of members', () => {
       job: 'etcd',
     });
   });
+});
+
+test('a query names each set of labels that drill took from the rules', () => {
+  const rules = [
+    'up{job="etcd-bakup", env="prod"} == 0',
+    'grpc_x{env="prod", job="etcd-bakup", grpc_code="OK"} > 1',
+    'etcd_x{job="etdc"} > 1',
+    'etcd_x{To="1"} > 1',
+  ];
+  expect(labelQueries(rules)).toEqual([
+    'etcd_server_id{env="prod", job="etcd-bakup"}',
+    'etcd_server_id{job="etdc"}',
+  ]);
 });
