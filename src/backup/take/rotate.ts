@@ -3,6 +3,7 @@ import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { DrillError, explained } from '../../lib/errors.ts';
 import { amount } from '../../report/format.ts';
+import { openSnapshot } from '../snapshot/open-snapshot.ts';
 import { manifestPath, readManifest, type Manifest } from './manifest.ts';
 import { hasSameOrigin } from './same-origin.ts';
 
@@ -31,11 +32,32 @@ export type Taken = Pick<KeptBackup, 'path' | 'manifest'>;
 export function expired(
   backups: readonly KeptBackup[],
   taken: Taken,
-  { withinMs, last }: Retention,
+  retention: Retention,
   nowMs: number,
 ): KeptBackup[] {
+  const { withinMs, last } = retention;
   if (withinMs === undefined && last === undefined) return [];
-  const own = backups
+  const kept = [taken, ...counted(backups, taken, retention, nowMs)].map(({ path }) => path);
+  return earlier(backups, taken, nowMs).filter(
+    (backup) =>
+      !kept.includes(backup.path) && (withinMs === undefined || nowMs - takenMs(backup) > withinMs),
+  );
+}
+
+/** The backups that stay whatever their age, newest first. */
+const counted = (
+  backups: readonly KeptBackup[],
+  taken: Taken,
+  { last = 0 }: Retention,
+  nowMs: number,
+): KeptBackup[] =>
+  earlier(backups, taken, nowMs)
+    .filter(({ isComplete, manifest }) => isComplete && !manifest.survivor)
+    .slice(0, Math.max(last, taken.manifest.survivor ? 1 : 0));
+
+/** The backups of the cluster up to `taken`, newest first. */
+const earlier = (backups: readonly KeptBackup[], taken: Taken, nowMs: number): KeptBackup[] =>
+  backups
     .filter(({ manifest }) => manifest.clusterId === taken.manifest.clusterId)
     // A cluster that lost its data and began anew may have the same id: then older backups are all that is left.
     .filter(
@@ -45,14 +67,6 @@ export function expired(
     )
     .filter((backup) => takenMs(backup) <= nowMs)
     .toSorted((a, b) => takenMs(b) - takenMs(a));
-  const whole = own.filter(({ isComplete, manifest }) => isComplete && !manifest.survivor);
-  const least = Math.max(last ?? 0, taken.manifest.survivor ? 1 : 0);
-  const kept = new Set([taken.path, ...whole.slice(0, least).map(({ path }) => path)]);
-  return own.filter(
-    (backup) =>
-      !kept.has(backup.path) && (withinMs === undefined || nowMs - takenMs(backup) > withinMs),
-  );
-}
 
 /**
  * Removes expired backups and their manifests. Leaves files without a manifest of drill alone, and backups that may be
@@ -80,7 +94,8 @@ export async function rotate(
         `Warning: kept ${amount(others.length, 'backup')} with this cluster's id but other data or addresses, such as ${others[0].path}. Give each cluster its own folder. If this cluster has lost its data or changed its addresses, remove its old backups by hand.`,
       );
     const own = backups.filter((backup) => !others.includes(backup));
-    const paths = expired(own, taken, retention, nowMs).map(({ path }) => path);
+    const old = await replaced(own, taken, retention, nowMs, warn);
+    const paths = old.map(({ path }) => path);
     for (const path of paths) {
       await rm(path, { force: true });
       await rm(manifestPath(path));
@@ -92,6 +107,28 @@ export async function rotate(
     (reason) =>
       `The new backup ${taken.path} is complete, but older ones could not be removed: ${reason}. Remove them by hand, and let this user write to ${folder}, or the disk will fill up.`,
   );
+}
+
+/** The expired backups, once the oldest one that is counted in their place is intact. Reading all would load the disk. */
+async function replaced(
+  backups: readonly KeptBackup[],
+  taken: Taken,
+  retention: Retention,
+  nowMs: number,
+  warn: (message: string) => void,
+): Promise<KeptBackup[]> {
+  const old = expired(backups, taken, retention, nowMs);
+  const oldest = counted(backups, taken, retention, nowMs).at(-1);
+  if (old.length === 0 || oldest === undefined || oldest.path === taken.path) return old;
+  try {
+    await openSnapshot(oldest.path);
+    return old;
+  } catch (error) {
+    if (!(error instanceof DrillError)) throw error;
+    warn(`Warning: an older backup does not count as kept. ${error.message}`);
+    const others = backups.filter((backup) => backup !== oldest);
+    return await replaced(others, taken, retention, nowMs, warn);
+  }
 }
 
 export async function backupsIn(folder: string): Promise<KeptBackup[]> {

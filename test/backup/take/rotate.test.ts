@@ -171,6 +171,24 @@ test('keeps the backups of another node with the same ids, and does not count th
   expect(warnings).toEqual([expect.stringContaining(ofOther.path)]);
 });
 
+test('a damaged backup does not take the place of the last good one', async () => {
+  using folder = temporaryFolder();
+  const save = (days: number, bytes: Buffer) => {
+    const about = manifest(days, { sizeBytes: bytes.length });
+    written(folder.path, JSON.stringify(about), `${about.file}.json`);
+    return { path: written(folder.path, bytes, about.file), manifest: about };
+  };
+  const good = goldenSnapshot();
+  const bad = Buffer.from(good).fill(0, good.length - 1);
+  const [taken, damaged, , oldest] = [save(1, good), save(2, bad), save(3, good), save(4, good)];
+  const warnings: string[] = [];
+  const removed = await rotate(folder.path, taken, { last: 2 }, nowMs, (text) =>
+    warnings.push(text),
+  );
+  expect(removed).toEqual([oldest.path]);
+  expect(warnings).toEqual([expect.stringContaining(`${damaged.path} is damaged`)]);
+});
+
 test('reports old backups that cannot be removed, and the new backup', async () => {
   using folder = temporaryFolder();
   // A folder in place of the backup file.
