@@ -130,7 +130,7 @@ async function list(client: EtcdClient, given: Flags): Promise<void> {
   const all = await backupsIn(resolve(given.backups)).catch(() => []);
   const backups = await datingBackups(changes, all, (one) => hasOtherHistory(one, [client.target]));
   const commandAt = (revision: number): string =>
-    commandLine('recover', flags, { ...given, revision });
+    commandLine('recover', flags, { ...given, revision, yes: false });
   print(changeLines(changes, given, { backups, commandAt }));
 }
 

@@ -7,6 +7,7 @@ export interface LostKey {
 }
 
 export interface Losses {
+  kept: number;
   deleted: number;
   changed: number;
   /** Keys that did not exist before. */
@@ -17,7 +18,7 @@ export interface Losses {
 
 const mostExamples = 10;
 
-export const noLosses = (): Losses => ({ deleted: 0, changed: 0, added: 0, examples: [] });
+export const noLosses = (): Losses => ({ kept: 0, deleted: 0, changed: 0, added: 0, examples: [] });
 
 /** Compares earlier keys with the current ones, and counts the differences in `losses`. */
 export async function* lostKeys(
@@ -29,8 +30,8 @@ export async function* lostKeys(
   for await (const stored of earlier) {
     const fate = current.fateOf(stored);
     if (fate !== 'deleted') losses.added -= 1;
-    if (fate === 'kept') continue;
     losses[fate] += 1;
+    if (fate === 'kept') continue;
     if (losses[fate] <= mostExamples)
       losses.examples.push({ fate, key: Buffer.from(stored.key), hasLease: stored.lease !== 0n });
     yield { stored, fate };

@@ -61,7 +61,15 @@ function exampleLines({ examples, ...totals }: Losses, fate: 'deleted' | 'change
   ];
 }
 
-const leftOutLines = ({ changed }: Losses, { leased, doomed, given }: Plan): string[] => [
+const leftOutLines = (
+  { kept, deleted, changed }: Losses,
+  { revision, leased, doomed, given }: Plan,
+): string[] => [
+  ...(kept + deleted + changed === 0
+    ? [
+        `There were no keys${given.prefix && ` below ${visible(given.prefix)}`} at revision ${revision}. Check the prefix, or name another revision or backup.`,
+      ]
+    : []),
   ...(doomed > 0
     ? [
         `Left out: ${amount(doomed, 'object')} that Kubernetes was deleting, and would delete again (name an earlier revision or a backup)`,

@@ -90,6 +90,28 @@ test('an answer with very many events needs little memory', async () => {
   expect(stdout).toContain('300,000 keys deleted');
 });
 
+test('the command that shows what can be written back writes nothing, even after `--yes`', async () => {
+  const header = { revision: newest };
+  const deleted = create(WatchResponseSchema, { header, events: [deletion('/a', newest)] });
+  await using etcd = await startFakeEtcd(
+    (method) =>
+      method === 'Status'
+        ? answer(StatusResponseSchema, { header, version: '3.5.7' })
+        : answer(RangeResponseSchema, { header }),
+    () => [toBinary(WatchResponseSchema, deleted)],
+  );
+  const { stdout } = await drill([
+    'recover',
+    '--prefix',
+    '/',
+    '--yes',
+    '--endpoints',
+    etcd.address,
+  ]);
+  expect(stdout).toContain(`--revision ${newest - 1n}`);
+  expect(stdout).not.toContain('--yes');
+});
+
 // github.com/etcd-io/etcd/issues/9927
 test('refuses a proxy before it watches, because old ones panic at a request for progress', async () => {
   let watches = 0;

@@ -3,7 +3,7 @@ import { changeLog } from '../../../src/backup/recover/change-log.ts';
 import type { KeptBackup } from '../../../src/backup/take/rotate.ts';
 import { noLosses } from '../../../src/backup/recover/lost-keys.ts';
 import { changeLines, datingBackups } from '../../../src/cli/recover/change-lines.ts';
-import { lossLines } from '../../../src/cli/recover/loss-lines.ts';
+import { lossLines, writtenLines } from '../../../src/cli/recover/loss-lines.ts';
 
 const lines = (from: number, to: number, isCompacted: boolean, deletedAt?: number): string[] => {
   const log = changeLog();
@@ -98,4 +98,15 @@ test('leaves out what Kubernetes would delete again', () => {
   expect(lossLines({ ...noLosses(), deleted: 1 }, plan, '').at(-1)).toBe(
     'Left out: 1 object that Kubernetes was deleting, and would delete again (name an earlier revision or a backup)',
   );
+});
+
+test('says so if there were no keys to compare with', () => {
+  const given = { prefix: '/ap/', changed: false };
+  const plan = { revision: 33, given, wanted: 0, leased: 0, doomed: 0 };
+  const hint = expect.stringContaining('There were no keys below /ap/ at revision 33');
+  expect(lossLines(noLosses(), plan, '')).toContainEqual(hint);
+  expect(writtenLines({ written: 0, skipped: 0, examples: [] }, noLosses(), plan)).toContainEqual(
+    hint,
+  );
+  expect(lossLines({ ...noLosses(), kept: 1 }, plan, '')).not.toContainEqual(hint);
 });
