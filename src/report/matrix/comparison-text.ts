@@ -55,13 +55,6 @@ export const regressionsIn = (comparison: Comparison): string[] =>
     ({ name, figure }) => `${figure.kind.label} got worse in ${name}: ${differenceText(figure)}.`,
   );
 
-/** Whether a saved result is that of a comparison. A merged result only repeats its findings, and may be out of date. */
-export const isComparison = ({ headline }: { readonly headline: string }): boolean =>
-  headline.includes(' compared with ');
-
-/** Whether a problem of a saved result is from `regressionsIn`. */
-export const isRegression = (problem: string): boolean => problem.includes(' got worse in ');
-
 /** What needs more runs, a sentence each. */
 export function openFigures(comparison: Comparison): string[] {
   const { drills, unmeasured, mostlyOpen } = comparison;

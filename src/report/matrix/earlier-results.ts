@@ -3,7 +3,6 @@ import { dirname, join, resolve } from 'node:path';
 import type { z } from 'zod';
 import { DrillError, exitCode, explained } from '../../lib/errors.ts';
 import { parseJson } from '../../lib/parse-json.ts';
-import { isComparison, isRegression } from './comparison-text.ts';
 import { matrixJson } from './matrix-json.ts';
 import { type Finding, withPaths } from './merge-inputs.ts';
 import { filesIn, ofRun } from './results.ts';
@@ -40,7 +39,7 @@ const isAddedTo = (folders: readonly string[], output: string): boolean =>
 
 /** Of a result without `inputs`: one of `drill run`, `drill compare` or an older drill. */
 function findingsOf(saved: Saved, path: string): Finding[] {
-  const { cells, headline, problems, gaps } = saved;
+  const { cells, headline, gaps } = saved;
   const missing = cells
     .filter(({ status }) => status === 'missing')
     .map(({ id, runs }): Finding => ({
@@ -50,19 +49,29 @@ function findingsOf(saved: Saved, path: string): Finding[] {
       problems: [],
       gaps: [`${path} says that a run of ${id} is missing. Repeat it.`],
     }));
-  if (!isComparison(saved)) return missing;
+  const problems = regressionsOf(saved);
+  if (problems === undefined) return missing;
   const runs = cells.flatMap((cell) => cell.runs);
   const comparison: Finding = {
     kind: 'comparison',
     // A resumed comparison keeps its first run.
     id: runs.toSorted((a, b) => a.startedAt.localeCompare(b.startedAt))[0]?.run ?? path,
     progress: runs.length,
-    problems: problems.filter(isRegression),
+    problems,
     // Older results have no `gaps`.
     gaps: gaps ?? (saved.exitCode === exitCode.inconclusive ? [headline] : []),
   };
   return [comparison, ...missing];
 }
+
+/** Undefined unless the result is that of a comparison. Results of 0.2 tell only by their wording. */
+const regressionsOf = ({ regressions, headline, problems }: Saved): string[] | undefined =>
+  regressions ??
+  (headline.includes(' compared with ')
+    ? problems.filter((problem) => problem.includes(' got worse in '))
+    : undefined);
+
+const isComparison = (saved: Saved): boolean => regressionsOf(saved) !== undefined;
 
 /** Only its `matrix.json` tells what a comparison found, so no other result may replace it. */
 export function refuseComparison(output: string, remedy: string): void {

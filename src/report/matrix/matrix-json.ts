@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { regressionsIn } from './comparison-text.ts';
 import { type CellStatus, type Matrix, cellLook } from './matrix.ts';
 import { mergeInputs, type MergeInputs } from './merge-inputs.ts';
 import type { RunResult } from './results.ts';
@@ -10,6 +11,10 @@ export const matrixJson = z
     exitCode: z.int(),
     problems: z.array(z.string()).describe('What failed the result beside the cells'),
     gaps: z.array(z.string()).optional().describe('What could not be judged beside the cells'),
+    regressions: z
+      .array(z.string())
+      .optional()
+      .describe('Only of `drill compare`: those of the problems that say what got worse'),
     cells: z.array(
       z.object({
         id: z.string().describe('Drill, changed parameters, size and etcd version'),
@@ -46,5 +51,6 @@ export function matrixJsonText(matrix: SavedMatrix, folderOf: (run: RunResult) =
     ...cell,
     runs: cell.runs.map((run) => ({ ...run.json, folder: folderOf(run) })),
   }));
-  return `${JSON.stringify(matrixJson.parse({ ...matrix, schema: 1, cells }), null, 2)}\n`;
+  const regressions = matrix.comparison && regressionsIn(matrix.comparison);
+  return `${JSON.stringify(matrixJson.parse({ ...matrix, schema: 1, regressions, cells }), null, 2)}\n`;
 }

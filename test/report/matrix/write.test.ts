@@ -138,6 +138,15 @@ test.each(['json', 'junit'])(
   },
 );
 
+test('a comparison counts in the merged result, whatever its wording', async () => {
+  const place = await writeComparison('reworded', 10);
+  const path = join(place, 'matrix.json');
+  const text = readFileSync(path, 'utf8');
+  writeFileSync(path, text.replace('compared with', 'against').replaceAll('got worse', 'rose'));
+  const { exitCode } = await drill(['merge', place, '--output', join(folder, 'rose')]);
+  expect(exitCode).toBe(1);
+});
+
 test('a comparison without enough runs makes the merged result inconclusive', async () => {
   const place = await writeComparison('few', 2);
   const { exitCode, stdout } = await drill(['merge', place, '--output', join(folder, 'open')]);
