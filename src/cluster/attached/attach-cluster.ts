@@ -19,6 +19,7 @@ import { toolsOf } from '../pods/tools-container.ts';
 import { attachContainer } from './attach-container.ts';
 import { attachEndpoint } from './attach-endpoint.ts';
 import { attachHost } from './attach-host.ts';
+import { awaitStart } from './await-start.ts';
 import { rememberState } from './compare-state.ts';
 import { guarded } from './guard-faults.ts';
 import { isOutOfReach } from './limits.ts';
@@ -37,6 +38,8 @@ export interface MemberAttachment extends Attachment {
   readonly tools: ToolsOpener;
   readonly guardian: Guardian;
   readonly quorum: QuorumGuard;
+  /** Resolves when a member that drill has started again is ready. */
+  readonly started: (member: Member) => Promise<void>;
 }
 
 /** Attaches to a running cluster that drill did not start. Its members stay as they are. */
@@ -57,7 +60,8 @@ export async function attachCluster(attachment: Attachment): Promise<Cluster> {
     absent,
     spec.electionMs,
   );
-  const shared = { ...attachment, tools, guardian, quorum };
+  const started = (member: Member): Promise<void> => awaitStart(member, voting, attachment);
+  const shared = { ...attachment, tools, guardian, quorum, started };
   const attach = (found: SurveyedMember): Promise<Member> => {
     const { host, container, lacks } = found;
     if (isOutOfReach(lacks)) return attachEndpoint(found, attachment);
@@ -67,8 +71,8 @@ export async function attachCluster(attachment: Attachment): Promise<Cluster> {
   };
   const members = await allSettled(attachment.members.map(attach));
   const warn = (message: string): void => write({ type: 'warning', t: nowMs(), message });
-  const locking = members.filter(({ name }) => voters.includes(name));
-  await lockCluster(locking, identity.run, undo, warn);
+  const voting = members.filter(({ name }) => voters.includes(name));
+  await lockCluster(voting, identity.run, undo, warn);
   const changes = await rememberState(members);
   undo.defer('compare the members with before', async () => {
     for (const message of await changes()) warn(message);

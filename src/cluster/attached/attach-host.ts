@@ -34,7 +34,7 @@ const stopWithinMs = 100_000;
 export async function attachHost(
   found: SurveyedMember,
   host: string,
-  { undo, logFolder, log, nowMs, write, quorum }: MemberAttachment,
+  { undo, logFolder, log, nowMs, write, quorum, started }: MemberAttachment,
 ): Promise<Member> {
   const { name, info, status, target } = found;
   const session = await beginDisposable(undo, `close the shell on ${host}`, () =>
@@ -143,6 +143,7 @@ export async function attachHost(
     await eventually(wait, async () => (pid = await readPid()) !== 0 || undefined);
     become('running');
     guard.release();
+    await started(member);
   };
   const stop = (): Promise<void> => takeDown('stopped', 'stop');
   const image: EtcdImage = { reference: host, version: status.version, source: 'running cluster' };
@@ -152,7 +153,7 @@ export async function attachHost(
   });
   void watch().catch(() => undefined); // the lease tells that the host cannot be reached
 
-  return {
+  const member: Member = {
     name,
     address,
     container: host,
@@ -204,6 +205,7 @@ export async function attachHost(
       await client[Symbol.asyncDispose]();
     },
   };
+  return member;
 }
 
 async function diskOf(

@@ -28,6 +28,8 @@ export interface MemberContext {
   readonly log: MemberLog;
   /** Only for members that go on when drill ends. */
   readonly guardian?: Guardian;
+  /** Waits until a member of an external cluster is ready after its start. */
+  readonly started?: (member: Member) => Promise<void>;
   readonly security: Pick<Security, 'root' | 'application'>;
   /** New files for the member's `accessFolder`. */
   readonly newAccess: () => Promise<AccessFiles>;
@@ -126,6 +128,7 @@ export async function createMember(
     become('running');
     context.guardian?.release(container.id);
     void watchExit(container);
+    await context.started?.(member);
   };
   const stop = async (): Promise<void> => {
     await exitRecorded;
@@ -155,7 +158,7 @@ export async function createMember(
     await log[Symbol.asyncDispose]();
   };
 
-  return {
+  const member: Member = {
     name: pod.name,
     address: pod.address,
     get container() {
@@ -251,4 +254,5 @@ export async function createMember(
     /** Stops recording what happens to the member. */
     [Symbol.asyncDispose]: release,
   };
+  return member;
 }
