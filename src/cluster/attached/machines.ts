@@ -44,6 +44,16 @@ export const settingsOf = (invocation: EtcdInvocation): Record<string, string> =
     }),
   );
 
+/** What rules may know about how etcd was started. */
+export function factsOf(invocation: EtcdInvocation) {
+  const { file } = invocation;
+  return {
+    settings: settingsOf(invocation),
+    flags: namesIn(invocation),
+    ...(file && { emptyKeys: Object.keys(file).filter((key) => file[key] === null) }),
+  };
+}
+
 /** Finds the machines of the members in a cluster file by their addresses. Without a file, none is known. */
 export async function machinesIn(
   file: string | undefined,
@@ -69,8 +79,7 @@ export async function machineOf(
   if (invocation === undefined || invocation.isGuess) return undefined;
   return {
     hasOwnNetwork: inspected.HostConfig.NetworkMode !== 'host',
-    settings: settingsOf(invocation),
-    flags: namesIn(invocation),
+    ...factsOf(invocation),
     async readCpu() {
       const stats = await engine.docker
         .getContainer(container)
@@ -90,9 +99,9 @@ async function onHost(host: string, info: MemberInfo): Promise<Machine> {
     const etcd = etcdOf(info, await findHostEtcds(session, host), host);
     return {
       host,
-      settings: settingsOf(etcd.invocation),
+      ...factsOf(etcd.invocation),
       // Those of k3s are not for its etcd.
-      flags: etcd.processName === 'etcd' ? namesIn(etcd.invocation) : [],
+      ...(etcd.processName !== 'etcd' && { flags: [] }),
       readCpu: async () => periodsIn((await session.run(cpuStatOf(pidOf(etcd)))).stdout),
       [Symbol.asyncDispose]: () => session[Symbol.asyncDispose](),
     };

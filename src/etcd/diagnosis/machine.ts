@@ -7,6 +7,8 @@ export interface Machine extends AsyncDisposable {
   readonly settings: Readonly<Record<string, string>>;
   /** Names of the flags and `ETCD_…` variables with which etcd was started. */
   readonly flags: readonly string[];
+  /** Keys without a value in its configuration file. */
+  readonly emptyKeys?: string[];
   /** Since the start of its container or service; undefined if it has no CPU limit. */
   readCpu(): Promise<CpuPeriods | undefined>;
 }

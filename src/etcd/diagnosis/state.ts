@@ -111,6 +111,8 @@ const memberState = z.object({
   compactedRevision: z.number().optional(),
   /** The flags, `ETCD_…` variables and settings in the file of etcd, if known; some without their values. */
   flags: texts.optional(),
+  /** Keys without a value in its configuration file. */
+  emptyKeys: texts.optional(),
   /** Settings by the names of their flags, if it is known how etcd was started. */
   settings: z.record(z.string(), z.string()).optional(),
   /** The flags that it reports; most without their values. */

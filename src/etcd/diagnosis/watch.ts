@@ -19,6 +19,7 @@ export async function watchMember(
   const told = machine && {
     settings: machine.settings,
     flags: machine.flags,
+    ...(machine.emptyKeys && { emptyKeys: machine.emptyKeys }),
     ...(machine.host && { host: machine.host }),
     ...(machine.hasOwnNetwork && { hasOwnNetwork: true }),
   };

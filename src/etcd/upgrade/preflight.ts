@@ -10,6 +10,7 @@ import { bothNames } from './rules/both-names.ts';
 import { bracketedAddresses } from './rules/bracketed-addresses.ts';
 import { downgradeLeftEnabled } from './rules/downgrade-left-enabled.ts';
 import { downgradeNotEnabled } from './rules/downgrade-not-enabled.ts';
+import { emptySettings } from './rules/empty-settings.ts';
 import { knownDataLoss } from './rules/known-data-loss.ts';
 import { minimumRelease } from './rules/minimum-release.ts';
 import { oldEntries } from './rules/old-entries.ts';
@@ -33,6 +34,7 @@ const rules: readonly Rule[] = [
   refusedCertificates,
   removedFlags,
   bothNames,
+  emptySettings,
   bracketedAddresses,
   shadowedVariables,
   skippedMinor,

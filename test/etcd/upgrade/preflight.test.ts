@@ -1,6 +1,7 @@
 import minorOf from 'semver/functions/minor.js';
 import { create } from '@bufbuild/protobuf';
 import { describe, expect, test } from 'vitest';
+import { factsOf } from '../../../src/cluster/attached/machines.ts';
 import { memberOf } from '../../../src/etcd/admin-answers.ts';
 import { MemberSchema } from '../../../src/etcd/proto/etcd_pb.js';
 import type { ClusterState, MemberState } from '../../../src/etcd/diagnosis/state.ts';
@@ -719,4 +720,15 @@ test.each([
   const settings = { 'feature-gates': 'LeaseCheckpoint=true' };
   const refusals = preflight(alone(of35('3.5.35', { flags, settings })), to);
   expect(refusals.filter(({ rule }) => rule === 'both-names')).toHaveLength(count);
+});
+
+test.each([
+  [{ 'peer-transport-security': null }, '3.6.16', 1],
+  [{ 'experimental-initial-corrupt-check': null }, '3.6.16', 1],
+  [{ 'peer-transport-security': {}, 'client-transport-security': null }, '3.6.16', 0],
+  [{ 'peer-transport-security': null }, '3.5.36', 0],
+])('the file %j on 3.5, and a change to %s: %i keys without a value', (file, to, count) => {
+  const facts = factsOf({ command: ['etcd'], environment: [], file });
+  const refusals = preflight(alone(of35('3.5.35', facts)), to);
+  expect(refusals.filter(({ rule }) => rule === 'empty-settings')).toHaveLength(count);
 });
