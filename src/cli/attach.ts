@@ -200,9 +200,8 @@ function describe(members: readonly SurveyedMember[]): string[] {
   ];
 }
 
-/** Drills expect that the cluster can spare a member. */
-const canSpare = (members: readonly SurveyedMember[]): boolean =>
-  members.filter(({ info }) => !info.isLearner).length >= 3;
+const countVoters = (members: readonly SurveyedMember[]): number =>
+  members.filter(({ info }) => !info.isLearner).length;
 
 /** The drills that work there. */
 export const drillsFor = async (members: readonly SurveyedMember[]): Promise<string[]> =>
@@ -210,7 +209,8 @@ export const drillsFor = async (members: readonly SurveyedMember[]): Promise<str
     const { external, harmless = false, parameters: table = {} } = scenario.definition;
     const parameters = readParameters(name, table, []);
     const faults = external && settled(external, { parameters }).map(({ kind }) => kind);
-    const isFit = harmless || canSpare(members);
+    // Drills with faults expect that the cluster can spare a member.
+    const isFit = harmless || countVoters(members) >= (faults?.length === 0 ? 2 : 3);
     return faults && isFit && limitsOf(members, faults).length === 0 ? [name] : [];
   });
 
@@ -221,7 +221,7 @@ function possible(members: readonly SurveyedMember[], drills: readonly string[])
   return [
     '',
     `Drills  ${drills.join(', ')}`,
-    ...(canSpare(members) ? [] : ['        All others need at least 3 voting members.']),
+    ...(countVoters(members) >= 3 ? [] : ['        All others need more voting members.']),
     `Faults  ${faults.map(({ name }) => name).join(', ') || 'none'}`,
     '        All others need a cluster that drill starts.',
     ...limitsOf(members, external).map((limit) => `        ${limit}.`),

@@ -6,5 +6,6 @@ const member = { name: 'm1', lacks: {}, info: { isLearner: false } } as unknown 
 
 test('offers no drill that breaks a member which the cluster cannot spare', async () => {
   expect(await drillsFor([member])).toEqual(['steady-state']);
+  expect(await drillsFor([member, member])).toEqual(['leader-transfer', 'steady-state']);
   expect(await drillsFor([member, member, member])).toContain('partition');
 });
