@@ -21,7 +21,8 @@ export async function peerAddressOf(
 
 /**
  * Why a network fault would miss the peer traffic of a member, although probes verify it: a name may resolve to IPv6, and
- * an etcd that listens on a second address still dials from the first.
+ * an etcd that listens on a second address still dials from the first. A second cluster on the same port looks alike,
+ * and the fault would hit it, too.
  */
 export async function whyMissPeers(
   session: Pick<Session, 'run'>,
@@ -29,7 +30,7 @@ export async function whyMissPeers(
 ): Promise<string | undefined> {
   const addresses = await addressesInUse(session, peerUrl);
   if (addresses.length <= 1 && addresses.every(isIPv4)) return undefined;
-  return `it talks to its peers from ${listed(addresses)}, and network faults need a single IPv4 address`;
+  return `its machine talks to etcd peers from ${listed(addresses)}, and network faults need a single IPv4 address`;
 }
 
 async function addressesInUse({ run }: Pick<Session, 'run'>, peerUrl: string): Promise<string[]> {
