@@ -52,7 +52,7 @@ export type ClusterFile = z.infer<typeof clusterFile>;
 /** Reads a cluster file: where the members are, and how to log in. */
 export async function readClusterFile(path: string, env: NodeJS.ProcessEnv): Promise<Place[]> {
   const { members, tls, user } = parseClusterFile(path);
-  const access = tls && (await readTls(tls, path));
+  const access = tls && (await readTlsOfAny(tls, members, path));
   const password = env['DRILL_PASSWORD'];
   if (user !== undefined && !password)
     throw new DrillError(`${path} names the user ${user}: set DRILL_PASSWORD to the password.`);
@@ -68,6 +68,17 @@ export async function readClusterFile(path: string, env: NodeJS.ProcessEnv): Pro
     return { target, ...where };
   });
 }
+
+/** If the host with the certificates is down, as in an outage, others usually have theirs at the same paths. */
+const readTlsOfAny = (tls: Files, members: ClusterFile['members'], from: string): Promise<Tls> =>
+  readTls(tls, from).catch(async (error: unknown) => {
+    const others = members.flatMap(({ host }) => (tls.host && host !== tls.host && host) || []);
+    for (const host of others) {
+      const found = await readTls({ ...tls, host }).catch(() => undefined);
+      if (found) return found;
+    }
+    throw error;
+  });
 
 const howToWrite = '`drill attach --save` writes such files; see `drill attach --help`.';
 
@@ -98,7 +109,7 @@ export function parseClusterFile(path: string): ClusterFile {
 
 type Files = NonNullable<ClusterFile['tls']>;
 
-/** Reads the files here, or on the host that holds them, so that private keys stay there. */
+/** Reads the files here, or on the host that holds them, so that no private key is saved here. */
 export async function readTls({ host: holder, ...files }: Files, from = '.'): Promise<Tls> {
   await using shell = holder === undefined ? undefined : await openHostShell(holder);
   const contents = await Promise.all(

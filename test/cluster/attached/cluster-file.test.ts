@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { readClusterFile } from '../../../src/cluster/attached/cluster-file.ts';
 import { temporaryFolder } from '../../fixtures/snapshots.ts';
 
@@ -70,4 +70,19 @@ test.for([
   ],
 ] as const)('refuses %s', async ([text, message]) => {
   await expect(read(text)).rejects.toThrow(message);
+});
+
+test('reads certificates from another host if the one that the file names is down', async () => {
+  const ssh = `#!/bin/sh\ncase "$*" in *' -- down'*) exit 255 ;; esac\nexec sh\n`;
+  writeFileSync(join(folder.path, 'ssh'), ssh, { mode: 0o755 });
+  const ca = join(folder.path, 'ca.pem');
+  writeFileSync(ca, authority);
+  const on = (...hosts: string[]) => {
+    const members = hosts.map((host) => ({ endpoint: `${host}:2379`, host }));
+    return read(JSON.stringify({ members, tls: { host: 'down', ca } }));
+  };
+  vi.stubEnv('PATH', `${folder.path}:${process.env['PATH']}`);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect((await on('down', 'up'))[0]?.target.tls).toEqual({ ca: Buffer.from(authority) });
+  await expect(on('down', 'down-too')).rejects.toThrow('The SSH connection to down has ended');
 });
