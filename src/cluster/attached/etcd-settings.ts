@@ -1,4 +1,5 @@
 import { isIP } from 'node:net';
+import { parse } from 'yaml';
 import { endpointOf, isWildcard } from '../../etcd/endpoint.ts';
 import { flagValue } from '../../etcd/flag-value.ts';
 import type { Listener } from '../fault.ts';
@@ -13,6 +14,11 @@ export interface EtcdInvocation {
   /** A program in between may add settings, and the process cannot be read. */
   readonly isGuess?: boolean;
 }
+
+/** The settings in a configuration file. Like etcd, it takes the last value of a repeated key, and resolves `<<`. */
+export const parseSettings = (text: string): Record<string, unknown> => ({
+  ...(parse(text, { uniqueKeys: false, merge: true }) as object),
+});
 
 /** An etcd setting by the name of its flag, such as `listen-client-urls`. */
 export function settingOf(

@@ -1,11 +1,10 @@
-import { parse } from 'yaml';
 import type { MemberInfo } from '../../etcd/admin-answers.ts';
 import { endpointOf, isLoopback, isOwnAddress, isWildcard } from '../../etcd/endpoint.ts';
 import { quoted } from '../../lib/advice.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { hostIn } from '../../lib/own-address.ts';
 import type { Session } from '../session.ts';
-import { type EtcdInvocation, settingOf } from './etcd-settings.ts';
+import { type EtcdInvocation, parseSettings, settingOf } from './etcd-settings.ts';
 import { podFolders, startsCommand } from './host-service.ts';
 import { hostPrograms } from './limits.ts';
 
@@ -96,9 +95,7 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
       // Resolved as the process would: from its working directory, and inside its container.
       const seen = `/proc/${process('pid')[0]}/${path?.startsWith('/') ? 'root' : 'cwd/'}${path}`;
       const file =
-        path === undefined
-          ? undefined
-          : (parse(await session.must(`cat ${quoted(seen)}`)) as Record<string, unknown>);
+        path === undefined ? undefined : parseSettings(await session.must(`cat ${quoted(seen)}`));
       return {
         processName,
         folder,

@@ -2,11 +2,10 @@ import { resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type Docker from 'dockerode';
 import { extract } from 'tar-stream';
-import { parse } from 'yaml';
 import { docker } from '../../docker/docker-errors.ts';
 import type { Engine } from '../../docker/engine.ts';
 import { DrillError } from '../../lib/errors.ts';
-import { type EtcdInvocation, namesEtcd, settingOf } from './etcd-settings.ts';
+import { type EtcdInvocation, namesEtcd, parseSettings, settingOf } from './etcd-settings.ts';
 import { readProcess } from './read-process.ts';
 
 /** How a container starts etcd. */
@@ -39,9 +38,8 @@ async function readDeclared(
   const entries = extract();
   archive.once('error', (error) => entries.destroy(error)).pipe(entries);
   for await (const entry of entries) {
-    const content: unknown = parse(await text(entry));
-    if (typeof content === 'object' && content !== null)
-      return { ...invocation, file: content as Record<string, unknown> };
+    const file = parseSettings(await text(entry));
+    if (Object.keys(file).length > 0) return { ...invocation, file };
   }
   throw new DrillError(`${path} of ${name} has no settings, or is a link.`);
 }

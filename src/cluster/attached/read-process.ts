@@ -2,9 +2,8 @@ import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { finished } from 'node:stream/promises';
 import type Docker from 'dockerode';
-import { parse } from 'yaml';
 import { quoted } from '../../lib/advice.ts';
-import { type EtcdInvocation, settingOf } from './etcd-settings.ts';
+import { type EtcdInvocation, parseSettings, settingOf } from './etcd-settings.ts';
 
 /** Prints the id and the owner of each etcd process. */
 const findEtcds = `for each in /proc/[0-9]*; do
@@ -31,8 +30,8 @@ export async function readProcess(container: Docker.Container): Promise<EtcdInvo
   };
   const path = settingOf(started, 'config-file');
   if (path === undefined) return started;
-  const file: unknown = parse(await read(path.startsWith('/') ? path : `cwd/${path}`));
-  return { ...started, file: { ...(file as object) } };
+  const file = parseSettings(await read(path.startsWith('/') ? path : `cwd/${path}`));
+  return { ...started, file };
 }
 
 async function outputOf(container: Docker.Container, script: string, user = ''): Promise<string> {
