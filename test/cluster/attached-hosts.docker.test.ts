@@ -65,7 +65,7 @@ test('drills members on hosts through ssh, and leaves nothing there', async () =
   const flags = ['--short', '--on', file, '--yes', '--without-backup'];
   const refused = await drill(['run', 'kill', ...flags], { env });
   expect(refused.exitCode).toBe(3);
-  expect(refused.stderr).toContain('no systemd unit and no static pod has its command');
+  expect(refused.stderr).toContain('no permanent systemd unit and no static pod has its command');
 
   await using run = await startRun(['partition', ...flags], { env });
   const ended = await run.ended;

@@ -16,6 +16,8 @@ export interface HostEtcd {
   readonly folder: string;
   /** The systemd unit that runs it. */
   readonly unit?: string;
+  /** Running units that systemd stops whenever this one stops (`BindsTo=`). */
+  readonly boundUnits?: readonly string[];
   /** The manifests of static pods with its command; usually one or none. */
   readonly manifests: readonly string[];
   readonly invocation: EtcdInvocation;
@@ -33,9 +35,11 @@ const hasHostNetwork = '[ "$(readlink /proc/$pid/ns/net)" = "$(readlink /proc/se
 
 /**
  * Shell function that checks whether a systemd unit controls a process: `controls etcd.service 123`. It may run in a shell
- * that runs nothing else. A unit such as cron.service starts processes that it does not control.
+ * that runs nothing else. A unit such as cron.service starts processes that it does not control. One that is masked,
+ * deleted or made by `systemd-run` cannot start them again.
  */
 export const controls = `controls() {
+  ! systemctl show -p Transient -p CanStart "$1" 2>/dev/null | grep -qxE 'Transient=yes|CanStart=no' || return 1
   main=$(systemctl show -p MainPID "$1" 2>/dev/null)
   main=\${main#MainPID=}
   [ "$main" = "$2" ] || { grep -qxE '(ba|da)?sh' "/proc/$main/comm" 2>/dev/null && [ "$(pgrep -P "$main")" = "$2" ]; }
@@ -52,7 +56,12 @@ for pid in $(pgrep -x 'etcd|k3s-server'); do
   [ -z "$data" ] || echo "folder $data"
   ${hasHostNetwork} || echo 'network other'
   unit=$(sed -n 's,.*/\\([^/]*\\.service\\)$,\\1,p' /proc/$pid/cgroup | head -n 1)
-  controls "$unit" $pid && echo "unit $unit"
+  if controls "$unit" $pid; then
+    echo "unit $unit"
+    for bound in $(systemctl show -p BoundBy "$unit" | sed 's/^BoundBy=//'); do
+      ! systemctl -q is-active "$bound" || echo "bound $bound"
+    done
+  fi
   tr '\\0' '\\n' </proc/$pid/cmdline | sed 's/^/word /'
   tr '\\0' '\\n' </proc/$pid/environ | sed -n 's/^ETCD_/variable ETCD_/p'
 done
@@ -99,7 +108,7 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
       return {
         processName,
         folder,
-        ...(unit !== undefined && { unit }),
+        ...(unit !== undefined && { unit, boundUnits: process('bound') }),
         manifests: manifests.flatMap(({ name, text }) =>
           startsCommand(text, started.command) ? [name] : [],
         ),

@@ -15,20 +15,22 @@ export interface HostService {
   readonly revive: string;
 }
 
-export function serviceOf({ unit, manifests }: HostEtcd): HostService | undefined {
+export function serviceOf({ unit, boundUnits = [], manifests }: HostEtcd): HostService | undefined {
   const [manifest, another] = manifests;
-  if (unit !== undefined) return systemdUnit(unit);
+  if (unit !== undefined) return systemdUnit(unit, boundUnits);
   return manifest === undefined || another !== undefined ? undefined : staticPod(manifest);
 }
 
-function systemdUnit(name: string): HostService {
+function systemdUnit(name: string, bound: readonly string[]): HostService {
   const unit = quoted(name);
+  // systemd stops bound units with etcd, but does not start them with it.
+  const all = [name, ...bound].map(quoted).join(' ');
   // systemd refuses units that started often.
-  const start = `systemctl reset-failed ${unit} 2>/dev/null; systemctl start --no-block ${unit}`;
+  const start = `systemctl reset-failed ${all} 2>/dev/null; systemctl start --no-block ${all}`;
   return {
     name,
     start,
-    // Other units that need this one stay as they are.
+    // Other units that only require this one stay as they are.
     stop: `systemctl stop --job-mode=ignore-requirements ${unit}`,
     revive: `isUp() { systemctl show -p ActiveState ${unit} | grep -qE '=(active|activating)$'; }
 isUp || { ${start}; sleep 2; isUp; }`,

@@ -110,7 +110,7 @@ export function lacksOfHost(etcd: HostEtcd, diskIsShared?: string): Lacks {
   const unknown =
     manifests.length > 1
       ? `${listed(manifests)} describe the same static pod`
-      : 'no systemd unit and no static pod has its command, so drill could not start it again';
+      : 'no permanent systemd unit and no static pod has its command, so drill could not start it again';
   return {
     ...Object.fromEntries(missing.map((tool) => [tool, `the host has no \`${tool}\``])),
     cgroup: 'drill can use the cgroup freezer only in containers. Use `means=signal`',

@@ -232,7 +232,7 @@ test('names the faults that a host cannot have, once per reason', () => {
   const faults = [partition.kind, flapping.kind, kill.kind, diskFull.kind];
   expect(limitsOf([plain, bare], faults)).toEqual([
     'partition and flapping are not possible on b: the host has no `iptables`',
-    'kill is not possible on b: no systemd unit and no static pod has its command, so drill could not start it again',
+    'kill is not possible on b: no permanent systemd unit and no static pod has its command, so drill could not start it again',
     'disk-full is not possible on b: it is on /',
   ]);
 });

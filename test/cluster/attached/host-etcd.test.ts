@@ -8,6 +8,7 @@ import {
   type HostEtcd,
   pidOf,
 } from '../../../src/cluster/attached/host-etcd.ts';
+import { serviceOf } from '../../../src/cluster/attached/host-service.ts';
 import { findOwnDisk } from '../../../src/cluster/attached/own-disk.ts';
 import type { Session } from '../../../src/cluster/session.ts';
 import { temporaryFolder } from '../../fixtures/snapshots.ts';
@@ -29,6 +30,17 @@ controls etcd.service "\${etcd:-$started}" && echo yes || echo no
 kill $started $(pgrep -P $started)`;
   const { stdout } = spawnSync('sh', ['-c', script], { encoding: 'utf8' });
   expect(stdout).toBe(isControlled ? 'yes\n' : 'no\n');
+});
+
+test.each([
+  ['Transient=no CanStart=yes', 0],
+  ['Transient=yes CanStart=yes', 1],
+  ['Transient=no CanStart=no', 1],
+])('a unit with %s can start etcd again: exit code %i', (properties, status) => {
+  const script = `${controls}
+systemctl() { if [ "$3" = MainPID ]; then echo MainPID=7; else printf '%s\\n' ${properties}; fi; }
+controls etcd.service 7`;
+  expect(spawnSync('sh', ['-c', script])).toMatchObject({ status });
 });
 
 /** A host that describes its processes with these lines, and has these files. */
@@ -54,6 +66,19 @@ test('reads a configuration file from the working directory of etcd', async () =
   const lines = ['process etcd', 'pid 7', 'folder /data', 'word --config-file=etcd.yml'];
   const host = hostWith(lines, { '/proc/7/cwd/etcd.yml': 'name: m1' });
   expect(await findHostEtcds(host, 'h')).toMatchObject([{ invocation: { file: { name: 'm1' } } }]);
+});
+
+test('takes the last value of a repeated key in a file, as etcd does', async () => {
+  const lines = ['process etcd', 'pid 7', 'folder /data', 'word --config-file=/etcd.yml'];
+  const host = hostWith(lines, { '/proc/7/root/etcd.yml': 'name: default\nname: m1' });
+  expect(await findHostEtcds(host, 'h')).toMatchObject([{ invocation: { file: { name: 'm1' } } }]);
+});
+
+test('starts the units that systemd stops with etcd', async () => {
+  const lines = ['process etcd', 'folder /data', 'unit etcd.service', 'bound patroni.service'];
+  const [service] = (await findHostEtcds(hostWith(lines), 'h')).map(serviceOf);
+  for (const script of [service?.start, service?.revive])
+    expect(script).toContain('start --no-block etcd.service patroni.service');
 });
 
 const run = async (script: string) => {
