@@ -21,6 +21,8 @@ export interface HostEtcd {
   /** The manifests of static pods with its command; usually one or none. */
   readonly manifests: readonly string[];
   readonly invocation: EtcdInvocation;
+  /** The path of its program, if another one has been installed there since its start. */
+  readonly replaced?: string;
   /** Whether the host runs another process of this name, such as `etcd gateway`. */
   readonly hasNamesake: boolean;
   /** Programs that faults need and the host lacks. */
@@ -45,6 +47,12 @@ export const controls = `controls() {
   [ "$main" = "$2" ] || { grep -qxE '(ba|da)?sh' "/proc/$main/comm" 2>/dev/null && [ "$(pgrep -P "$main")" = "$2" ]; }
 }`;
 
+/** Prints the path by which the process `$pid` was started, if that leads to another program by now. */
+export const replacedProgram = `path=$(tr '\\0' '\\n' </proc/$pid/cmdline | head -n 1)
+case $path in /*)
+  [ "/proc/$pid/root$path" -ef /proc/$pid/exe ] || cmp -s "/proc/$pid/root$path" /proc/$pid/exe || echo "replaced $path"
+esac`;
+
 const describe = `
 ${podFolders}
 ${controls}
@@ -62,6 +70,7 @@ for pid in $(pgrep -x 'etcd|k3s-server'); do
       ! systemctl -q is-active "$bound" || echo "bound $bound"
     done
   fi
+  [ "$name" != etcd ] || { ${replacedProgram}; }
   tr '\\0' '\\n' </proc/$pid/cmdline | sed 's/^/word /'
   tr '\\0' '\\n' </proc/$pid/environ | sed -n 's/^ETCD_/variable ETCD_/p'
 done
@@ -98,6 +107,7 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
         process('folder'),
         process('unit'),
       ];
+      const [replaced] = process('replaced');
       const started = { command: process('word'), environment: process('variable') };
       // k3s writes the settings of its etcd to this file.
       const path = processName === 'etcd' ? settingOf(started, 'config-file') : `${folder}/config`;
@@ -113,6 +123,7 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
           startsCommand(text, started.command) ? [name] : [],
         ),
         invocation: { ...started, ...(file && { file }) },
+        ...(replaced !== undefined && { replaced }),
         hasNamesake: processes.filter((each) => each('process')[0] === processName).length > 1,
         missing,
       };

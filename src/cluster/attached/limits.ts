@@ -105,7 +105,8 @@ export function whyNotStop(
 
 /** What a host's missing programs, or the way in which it runs etcd, rule out. */
 export function lacksOfHost(etcd: HostEtcd, diskIsShared?: string): Lacks {
-  const { unit, manifests, missing, processName, hasNamesake } = etcd;
+  const { unit, manifests, missing, processName, hasNamesake, replaced } = etcd;
+  const changed = `${replaced} was replaced after etcd started, so a restart may change its version. Restart it yourself first`;
   const namesake = `the host runs another process called ${processName}`;
   const unknown =
     manifests.length > 1
@@ -115,6 +116,7 @@ export function lacksOfHost(etcd: HostEtcd, diskIsShared?: string): Lacks {
     ...Object.fromEntries(missing.map((tool) => [tool, `the host has no \`${tool}\``])),
     cgroup: 'drill can use the cgroup freezer only in containers. Use `means=signal`',
     ...(unit === undefined && { start: 'its kubelet waits longer after each crash' }),
+    ...(replaced !== undefined && { stop: changed, start: changed }),
     ...(serviceOf(etcd) === undefined && { stop: unknown, start: unknown }),
     // The disk may be that of another cluster.
     ...(hasNamesake && { name: namesake, ...(processName === 'etcd' && { disk: namesake }) }),

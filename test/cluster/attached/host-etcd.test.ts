@@ -7,8 +7,10 @@ import {
   findHostEtcds,
   type HostEtcd,
   pidOf,
+  replacedProgram,
 } from '../../../src/cluster/attached/host-etcd.ts';
 import { serviceOf } from '../../../src/cluster/attached/host-service.ts';
+import { lacksOfHost } from '../../../src/cluster/attached/limits.ts';
 import { findOwnDisk } from '../../../src/cluster/attached/own-disk.ts';
 import type { Session } from '../../../src/cluster/session.ts';
 import { temporaryFolder } from '../../fixtures/snapshots.ts';
@@ -79,6 +81,21 @@ test('starts the units that systemd stops with etcd', async () => {
   const [service] = (await findHostEtcds(hostWith(lines), 'h')).map(serviceOf);
   for (const script of [service?.start, service?.revive])
     expect(script).toContain('start --no-block etcd.service patroni.service');
+});
+
+test.runIf(process.platform === 'linux').each([
+  ['stays', 'true', false],
+  ['is installed again', 'rm sleep; cp /bin/sleep sleep', false],
+  ['is replaced', 'rm sleep; cp /bin/sh sleep', true],
+])('a restart is refused if the program of etcd %s (%s): %s', async (_, change, isRefused) => {
+  using folder = temporaryFolder();
+  const script = `cp /bin/sleep sleep; "$PWD/sleep" 60 >/dev/null 2>&1 & pid=$!
+until grep -qx sleep /proc/$pid/comm; do sleep 0.05; done
+${change}; ${replacedProgram}; kill $pid`;
+  const { stdout } = spawnSync('sh', ['-c', script], { cwd: folder.path, encoding: 'utf8' });
+  const lines = ['process etcd', 'folder /data', 'unit etcd.service', stdout];
+  const [lacks] = (await findHostEtcds(hostWith(lines), 'h')).map((etcd) => lacksOfHost(etcd));
+  expect(lacks?.stop?.includes('/sleep was replaced') ?? false).toBe(isRefused);
 });
 
 const run = async (script: string) => {
