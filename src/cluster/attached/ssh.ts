@@ -41,7 +41,8 @@ export async function openHostShell(host: string, log?: Logger): Promise<Session
   if (!stdin || !stdout || !stderr) throw new Error('ssh has no pipes');
   let said = '';
   stderr.on('data', (chunk: Buffer) => {
-    said = `${said}${chunk.toString()}`.slice(-2000);
+    // What comes before the end marker of a command is not about the connection.
+    said = `${said}${chunk.toString()}`.replace(/^.*\p{Cc}\d+ 0\n/su, '').slice(-2000);
   });
   stdin.on('error', () => undefined); // told by the end of ssh
   const ended = new Promise<Error>((resolve) => {
