@@ -209,8 +209,8 @@ export const backupToRehearse = async (
 const lengthOf = ({ for: length }: Stage, otherwise: string): string =>
   durationText(durationMs(length ?? otherwise));
 
-/** The headline of the run, all that a backup says, or the last words of the command. Exported for its test. */
-export function resultOf({ folder, output }: CellEnd): string {
+/** The headline of the run, all that a backup says, or why the command failed. Exported for its test. */
+export function resultOf({ folder, output, code }: CellEnd): string {
   const found =
     /^(?:PASSED|FAILED|INCONCLUSIVE|INTERRUPTED|COULD NOT RUN|CLEANUP FAILED) +([\s\S]*?)\n\n/m.exec(
       output,
@@ -220,5 +220,13 @@ export function resultOf({ folder, output }: CellEnd): string {
   const lines = output.split('\n').flatMap((line) => line.trim() || []);
   const saved = lines.findIndex((line) => line.startsWith('saved '));
   if (saved >= 0) return `${sentenceCase(lines.slice(saved).join('; '))}.`;
-  return lines.at(-1) ?? 'It printed nothing.';
+  if (code === exitCode.interrupted) return 'It ended early.';
+  // A fault has no report, and prints the evidence of its revert last.
+  const [ofFault] =
+    /^ {2}could not be reverted: [\s\S]*/m.exec(output) ??
+    /^ {2}(?:no effect|already reverted|not recovered): .*/m.exec(output) ??
+    [];
+  if (ofFault !== undefined) return sentenceCase(ofFault.trim());
+  const [, ...errors] = output.split(/^drill: /m);
+  return errors.at(-1)?.trim() ?? lines.at(-1) ?? 'It printed nothing.';
 }

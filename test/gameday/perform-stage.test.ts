@@ -73,6 +73,32 @@ test('a backup that was taken does not hide that the data of a member differs', 
   expect(resultOf({ folder: undefined, output: 'one\n\n two \n', code: 3 })).toBe('two');
 });
 
+test.for<[code: number, output: string, result: string]>([
+  [
+    2,
+    'f1: Kill m1\n  no effect: m1 runs again\n  reverting\n  reverted:\n    m1 runs (PID 2702)\n',
+    'No effect: m1 runs again',
+  ],
+  [
+    2,
+    'f1: Kill m1\n  already reverted: its lease had expired\n  reverted:\n    m1 runs\n',
+    'Already reverted: its lease had expired',
+  ],
+  [
+    1,
+    'drill: m1: it lags\ndrill: No member served a good snapshot:\n  m1: it lags\nNo backup was written.\n',
+    'No member served a good snapshot:\n  m1: it lags\nNo backup was written.',
+  ],
+  [
+    4,
+    '  could not be reverted: no answer\n  revert it by hand:\n    iptables -F own\ndrill: could not revert\n',
+    'Could not be reverted: no answer\n  revert it by hand:\n    iptables -F own\ndrill: could not revert',
+  ],
+  [130, '  reverted:\n    m1 runs\ndrill: SIGTERM: reverting the fault\n', 'It ended early.'],
+])('a stage that ends with exit code %i says why', ([code, output, result]) =>
+  expect(resultOf({ folder: undefined, output, code })).toBe(result),
+);
+
 /** Of a cluster with five members. */
 function placeIn(folder: string): Place {
   const cluster = join(folder, 'staging.yaml');
