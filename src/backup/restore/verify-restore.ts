@@ -123,8 +123,12 @@ async function compared(
     if (!(error instanceof EtcdError)) throw error;
     if (error.code !== outOfRange) throw notComparable(client, error);
     if (error.details.includes('compacted')) return undefined;
+    const why =
+      revision > summary.revision
+        ? 'at which this backup restores: it was restored from another backup, or without this `--bump-revision`'
+        : 'at which the backup ends: it was not restored from this backup';
     throw new DrillError(
-      `${client.target.member} has not reached revision ${revision}, at which the backup ends: it was not restored from this backup.`,
+      `${client.target.member} has not reached revision ${revision}, ${why}.`,
       exitCode.violated,
       error,
     );

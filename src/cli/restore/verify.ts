@@ -105,8 +105,8 @@ export function verifiedLines(
     ...onlyIn('backup', missingAccess, 'cluster'),
     ...onlyIn('cluster', extraAccess, 'backup'),
     ...(users > 0 ? ['  not compared: passwords and roles'] : []),
-    ...alarms.map(
-      ({ alarm }) => `  WARNING: the alarm ${alarm} is active, so the cluster refuses writes`,
+    ...[...new Set(alarms.map(({ alarm }) => alarm))].map(
+      (alarm) => `  WARNING: the alarm ${alarm} is active, so the cluster refuses writes`,
     ),
   ];
 }

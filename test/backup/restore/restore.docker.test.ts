@@ -62,7 +62,7 @@ test.each([undefined, 1000])(
     await expect(verifyRestore(snapshot, [client], { bump: 5000 })).rejects.toMatchObject({
       code: exitCode.violated,
       message:
-        'm1 has not reached revision 5010, at which the backup ends: it was not restored from this backup.',
+        'm1 has not reached revision 5010, at which this backup restores: it was restored from another backup, or without this `--bump-revision`.',
     });
     await client.perform({ kind: 'compact', revision: 11 + (bump ?? 0) }, { deadlineMs: 5000 });
     await expect(verifyRestore(snapshot, [client], how)).rejects.toMatchObject({

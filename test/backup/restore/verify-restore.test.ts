@@ -192,6 +192,18 @@ test('names the users that only the cluster has, as after a restore of another b
   );
 });
 
+test('does not blame the backup for a `--bump-revision` that is too high', () =>
+  expect(
+    member('m1', { ids: [1n] }).then((m1) => verifyRestore(snapshot, [m1], { bump: 5000 })),
+  ).rejects.toThrow('or without this `--bump-revision`'));
+
+test('names an alarm once, although every member has raised it', async () => {
+  const proof = await verifyRestore(snapshot, [await member('m1', { ids: [1n] })]);
+  const alarms = ['1', '2'].map((memberId) => ({ memberId, alarm: 'NOSPACE' as const }));
+  const lines = verifiedLines({ ...proof, alarms }, 'backup.db');
+  expect(lines.filter((line) => line.includes('NOSPACE'))).toHaveLength(1);
+});
+
 test('accepts leases that are granted and revoked meanwhile', async () => {
   const clients = [
     await member('m1', {
