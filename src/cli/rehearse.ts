@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { findNextMinor } from '../backup/rehearse/next-minor.ts';
 import { refuseLocked } from '../backup/rehearse/refuse-locked.ts';
 import { rehearsalDrill, rehearsalSpec } from '../backup/rehearse/rehearsal-drill.ts';
+import { releaseOf } from '../backup/restore/release-of.ts';
 import { openSnapshot } from '../backup/snapshot/open-snapshot.ts';
 import { refuseNewer } from '../backup/snapshot/refuse-newer.ts';
 import { readManifest } from '../backup/take/manifest.ts';
@@ -80,7 +81,7 @@ async function run(flags: RehearseFlags): Promise<number> {
     engine,
     announce,
     request: flags.etcd,
-    preferred: manifest?.etcdVersion,
+    preferred: releaseOf({ summary: snapshot, ...(manifest && { manifest }) }, snapshot.members),
   });
   refuseNewer(snapshot, image.version);
 

@@ -21,7 +21,11 @@ export const rehearseFlags = {
   on: { ...on, help: 'Compare with the live cluster in this file of `drill attach --save`' },
   ...inGroup('Cluster', {
     members: clusterFlags.members,
-    etcd: { ...clusterFlags.etcd, help: 'Choose the etcd version' },
+    etcd: {
+      ...clusterFlags.etcd,
+      help: 'Choose the etcd version',
+      otherwise: 'that of the backup',
+    },
     quota: {
       kind: 'size',
       help: 'Set the space quota; use that of your cluster',

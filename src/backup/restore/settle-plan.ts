@@ -1,6 +1,4 @@
 import { randomUUID } from 'node:crypto';
-import minorOf from 'semver/functions/minor.js';
-import { releaseToChoose } from '../../etcd/releases/releases.ts';
 import { type VerifiedBackup, verifyBackup } from '../take/verify-backup.ts';
 import { refuseNewer } from '../snapshot/refuse-newer.ts';
 import { withAddedMembers } from './added-members.ts';
@@ -16,6 +14,7 @@ import {
 import { refuseOccupied } from './member-folders.ts';
 import { localMembers, type PlannedMember } from './planned-member.ts';
 import { refuseLeftOut, refuseMixedUp, refuseSecond } from './refuse-unfit.ts';
+import { releaseOf } from './release-of.ts';
 import type { RestorePlan } from './restore-files.ts';
 
 export interface RestoreRequest {
@@ -70,16 +69,6 @@ export async function settlePlan(request: RestoreRequest): Promise<SettledRestor
     ...(summary.isRaw && { isRaw: true as const }),
   };
   return { plan, summary, probed, ...(manifest && { manifest }) };
-}
-
-/** The file has the minor version of the cluster. During an upgrade, the member in the manifest may be one ahead. */
-function releaseOf(
-  { summary: { clusterVersion, authEnabled }, manifest }: VerifiedBackup,
-  members: readonly PlannedMember[],
-): string | undefined {
-  const own = manifest?.etcdVersion;
-  if (clusterVersion === '' || (own && minorOf(own) !== minorOf(clusterVersion) + 1)) return own;
-  return releaseToChoose(minorOf(clusterVersion), { members, hasAuth: authEnabled });
 }
 
 /** Includes the members named in the backup: they may run although the plan omits them. */
