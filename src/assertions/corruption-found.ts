@@ -118,7 +118,7 @@ function firstNotice(
   const text =
     notice.type === 'member.state'
       ? `${member} exited${lastWords(notice.detail ?? '')}`
-      : `alarm CORRUPT on ${member}`;
+      : `alarm CORRUPT${notice.data['namesNoMember'] === true ? ', which names no member' : ` on ${member}`}`;
   return { text, tookMs: notice.t - (started?.t ?? sinceMs) };
 }
 

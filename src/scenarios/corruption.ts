@@ -92,9 +92,10 @@ export default scenario(
       await follower.start();
       return notice(cluster, { member: follower, id }, within);
     });
-    if (noticed === 'alarm') observe('alarm', { alarm: 'CORRUPT' }, follower);
+    const namesNoMember = noticed === 'unnamed alarm';
+    if (noticed !== 'end') observe('alarm', { alarm: 'CORRUPT', namesNoMember }, follower);
     await rebuildMember({ cluster, step, observe }, follower);
-    if (noticed === 'alarm') await step('Disarm the alarm', () => disarm(leader));
+    if (noticed !== 'end') await step('Disarm the alarm', () => disarm(leader));
     await recover(stage, '20s');
   },
 );
@@ -129,19 +130,20 @@ async function databaseWritten({ name, client }: Member): Promise<void> {
   await eventually(wait, async () => ((await commits()) ?? 0) >= before + 2 || undefined);
 }
 
-/** Waits until the corrupt member exits, or an alarm names it. */
+/** Waits until the corrupt member exits, or an alarm names it. Old releases raise the alarm for the id 0. */
 async function notice(
   cluster: Cluster,
   { member, id }: { readonly member: Member; readonly id: string },
   withinMs: number,
-): Promise<'end' | 'alarm'> {
+): Promise<'end' | 'alarm' | 'unnamed alarm'> {
   const subject = `etcd to detect the corruption of ${member.name}`;
   return eventually({ subject, withinMs, everyMs: 100, code: exitCode.violated }, async () => {
     if (member.state === 'exited') return 'end';
     const [asked] = cluster.except(member);
     const alarms = (await asked?.admin.alarms()) ?? [];
-    const named = alarms.some(({ alarm, memberId }) => alarm === 'CORRUPT' && memberId === id);
-    return named ? 'alarm' : undefined;
+    const named = alarms.flatMap(({ alarm, memberId }) => (alarm === 'CORRUPT' ? memberId : []));
+    if (named.includes(id)) return 'alarm';
+    return named.includes('0') ? 'unnamed alarm' : undefined;
   });
 }
 

@@ -185,3 +185,12 @@ test('is inconclusive if etcd raised an alarm that the scenario did not record',
   });
   expect(refusedAt(500).status).toBe('violated');
 });
+
+test('passes if the alarm names no member, and says so', () => {
+  const data = { alarm: 'CORRUPT', namesNoMember: true };
+  const unnamed: JournalEvent = { type: 'observation', t: 3000, name: 'alarm', member: 'm2', data };
+  expect(judge(runOf({ events: [...damage(), unnamed] }))).toMatchObject({
+    status: 'held',
+    summary: 'Detected after 1 s: alarm CORRUPT, which names no member',
+  });
+});
