@@ -178,7 +178,7 @@ function findingsFor(
     const why = isTolerated ? 'a known race in etcd' : 'which etcd allows';
     return { held: `Seen ${amount(all.length, 'time')}, ${why}: ${first.message}`, counts };
   }
-  const { unknown, known } = sortedViolations(run, findings, rest);
+  const { unknown, known } = sortedViolations(run, properties, findings, rest);
   const consequence = `${broken}, ${amount(all.length, 'time')}${unknown.length === 0 ? ' (a known bug of etcd)' : ''}`;
   return { violations: [...unknown, ...known], consequence, counts };
 }
@@ -186,10 +186,16 @@ function findingsFor(
 /** A known bug must not hide another one. `rest` has too many findings to list each. */
 function sortedViolations(
   run: RecordedRun,
+  properties: readonly PropertyResult[],
   findings: readonly Finding[],
   rest: readonly BareFinding[],
 ): { readonly unknown: readonly Violation[]; readonly known: readonly Violation[] } {
-  const bugOf = knownBugsIn(run, [...findings, ...rest]);
+  const bugOf = knownBugsIn(
+    run,
+    properties.flatMap((each) =>
+      each.state === 'illegal' ? [...each.findings, ...each.rest] : [],
+    ),
+  );
   const violationsWith = (isKnown: boolean): Violation[] => {
     const own = <T extends BareFinding>(some: readonly T[]): T[] =>
       some.filter((finding) => (bugOf(finding) !== undefined) === isKnown);

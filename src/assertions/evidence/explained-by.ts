@@ -29,7 +29,9 @@ const seenWithinMs: Readonly<Record<string, number>> = { pause: 1000, 'disk-stal
 /** It revokes 16 leases at a time, and the next ones once it has caught up. Its requests time out after 7 s. */
 const revokes = { nextWithinMs: 3000, allWithinMs: 7000 };
 
-/** Names the known bug of etcd whose pattern one of `findings` matches; docs/track-record.md has the proofs. */
+const wrongEvents = ['event-missing', 'event-not-in-log'];
+
+/** Names the known bug of etcd whose pattern one of `findings`, those of all properties, matches; docs/track-record.md has the proofs. */
 export function knownBugsIn(
   run: RecordedRun,
   findings: readonly BareFinding[],
@@ -49,6 +51,8 @@ export function knownBugsIn(
     known.set(t, versions);
     return versions;
   };
+  // Events that a member lacks or skips are missing at its progress notifications, too.
+  const lacksEvents = findings.some(({ kind }) => wrongEvents.includes(kind));
   const starts = run.history.epochStarts ?? [];
   return ({ kind, atMs }) => {
     if (kind === 'previous-missing-at-start') return 'known race in etcd';
@@ -57,7 +61,7 @@ export function knownBugsIn(
     const isForced = starts[epochAt(starts, atMs) - 2]?.kind === 'force-new-cluster';
     if (isForced && kind !== 'early-expiry' && kind !== 'endless' && someHave('20055'))
       return knownBug(20055, knownFlaws.data[20055]);
-    if (kind === 'bookmark-ahead' || kind === 'after-bookmark')
+    if ((kind === 'bookmark-ahead' && !lacksEvents) || kind === 'after-bookmark')
       return someHave('15220') ? knownBug(15220, knownFlaws.reads[15220]) : undefined;
     if (kind === 'endless')
       return someHave('17704') ? knownBug(17704, knownFlaws.reads[17704]) : undefined;

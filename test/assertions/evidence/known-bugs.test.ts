@@ -12,6 +12,8 @@ import {
   memberState,
   membersDown,
   ok,
+  put as acknowledged,
+  putEvent,
   runOf,
   stream,
 } from '../../fixtures/run-builder.ts';
@@ -84,6 +86,24 @@ test('names the etcd bug if a member with it notifies a watch of progress too ea
       /^Known etcd bug 15220, which can notify a watch of progress before it sends the events: /,
     );
     expect(judged(property, '3.7.3')).toMatch(/^Bookmark ahead: /);
+  }
+});
+
+test('does not blame progress notifications if the member has other events than the rest', () => {
+  const data = { to: '3.4.23' };
+  const changed = { type: 'observation', t: 1, name: 'version', member: 'm2', data } as const;
+  const run = runOf({
+    operations: [acknowledged('a', 2, { at: 2 }), acknowledged('b', 3, { at: 10 })],
+    watch: [
+      ...stream('m1', [putEvent('a', 2), putEvent('b', 3)], { at: 50 }),
+      ...stream('m2', [putEvent('b', 2)], { at: 50, progress: 3 }),
+    ],
+    events: [changed],
+  });
+  for (const property of ['watch.bookmarkable', 'watch.reliable'] as const) {
+    const verdict = historyAssertion(property).judge(run);
+    expect(verdict.status).toBe('violated');
+    expect(JSON.stringify(verdict)).not.toContain('15220');
   }
 });
 

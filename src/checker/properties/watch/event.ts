@@ -234,6 +234,8 @@ function tellMissing(
       pass.overdue > reached
         ? `clients had received revision ${pass.overdue + baseRevision} from this member`
         : `it reached revision ${reached + baseRevision}`;
-    return `${streamName(pass)} never received ${what}, though ${though}`;
+    // It may still arrive after the notification.
+    const missed = property === 'watch.bookmarkable' ? 'had not received' : 'never received';
+    return `${streamName(pass)} ${missed} ${what}, though ${though}`;
   });
 }
