@@ -1,10 +1,14 @@
 import { mean } from 'simple-statistics';
 import { z } from 'zod';
 import { electionsOf } from '../facts/elections.ts';
+import { type Fault, faultsOf } from '../facts/faults.ts';
 import { formatDuration } from '../lib/duration.ts';
+import { listed } from '../lib/listed.ts';
+import type { Cut } from '../record/journal/events.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Measurement, Violation } from '../record/verdict.ts';
 import { defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
+import { effectAt } from './evidence/cluster.ts';
 import { type CutWindow, cutWindows } from './evidence/cut-windows.ts';
 import { electionBound } from './evidence/election-bound.ts';
 import { judgeElections, type ElectionFinding } from './evidence/elections.ts';
@@ -26,7 +30,7 @@ const options = z.strictObject({ within: durationOption.optional() });
  *
  * The limit is `within`, by default 4 × election timeout + 2 × heartbeat (see `electionBound`). Elections
  * are those in the members' logs, confirmed by what most members report. Members that a fault takes down
- * count as isolated.
+ * count as isolated. Under a flapping cut or a stalled disk, only the first election is checked.
  */
 export const elects = defineCheck(
   'elects',
@@ -47,10 +51,16 @@ function judge(run: RecordedRun, { within }: z.output<typeof options>): Findings
     .map((cut) => (isCutAgain(run, cut, found, boundMs) ? { ...cut, continues: true } : cut))
     .filter((cut) => !hasFaults || !cut.isStep || canBeJudged(run, cut, boundMs));
   const { proven: leaderless, unknown } = leaderlessSpans(run, cuts, boundMs);
-  if (cuts.length === 0 && leaderless.length === 0 && unknown.length === 0)
-    return { skipped: 'No fault isolated or stopped a member', counts };
+  const untimed = faultsOf(run).filter(({ name, flaps }) => name === 'disk-stall' || isCut(flaps));
+  const replaced = untimed.map((fault) => judgeReplacement(run, fault, boundMs));
+  const unchecked = listed(
+    untimed.flatMap(({ title }, index) => (replaced[index] ? [] : `"${title}"`)),
+  );
   const proven = cuts.filter(({ doubts }) => doubts.length === 0);
-  const findings = proven.map((cut) => judgeElections(run, cut, boundMs));
+  const findings = [
+    ...proven.map((cut) => judgeElections(run, cut, boundMs)),
+    ...replaced.filter((finding) => finding !== undefined),
+  ];
   const broken = findings.flatMap((finding) => finding.broken);
   return {
     // A missing election explains the time without a leader: report only the first.
@@ -62,8 +72,40 @@ function judge(run: RecordedRun, { within }: z.output<typeof options>): Findings
     ],
     counts,
     measurements: measure(findings),
-    held: summarize(proven, findings),
+    skipped:
+      findings.length === 0 &&
+      (unchecked
+        ? `Elections cannot be checked during ${unchecked}`
+        : 'No fault isolated or stopped a member'),
+    held: `${summarize(proven, findings)}${unchecked && `. Not checked: ${unchecked}`}`,
   };
+}
+
+const isCut = (cut: Cut | undefined): boolean =>
+  cut !== undefined && cut.links.length > 0 && cut.scope !== 'client';
+
+/** For a fault that hinders the leader at unknown moments. Undefined if no election was due. */
+function judgeReplacement(
+  run: RecordedRun,
+  { title, leader, targets, flaps, injectingMs, endsMs }: Fault,
+  limitMs: number,
+): ElectionFinding | undefined {
+  const isHit = flaps
+    ? effectAt(run, injectingMs, flaps).leadership.kind === 'moves'
+    : targets.includes(leader ?? '');
+  const elected = electionsOf(run).find(({ t }) => t >= injectingMs && t < endsMs);
+  // A leader whose log is on another disk goes on.
+  if (!isHit || (elected === undefined && !flaps)) return undefined;
+  if (elected === undefined) {
+    const gap = `No election during "${title}", but its cuts may have been too short. Inject the partition in a loop instead`;
+    return { broken: [], gaps: [gap], held: '' };
+  }
+  const electionMs = elected.t - injectingMs;
+  const [took, limit] = [formatDuration(electionMs), `(limit ${formatDuration(limitMs)})`];
+  const held = `New leader in ${took} ${limit}: ${elected.member}, term ${elected.term}`;
+  if (electionMs <= limitMs) return { broken: [], gaps: [], held, electionMs, limitMs };
+  const gap = `New leader ${took} after "${title}" began ${limit}, but it is unknown from when ${leader} could not lead`;
+  return { broken: [], gaps: [gap], held: '' };
 }
 
 function canBeJudged(run: RecordedRun, cut: CutWindow, boundMs: number): boolean {

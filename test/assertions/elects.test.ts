@@ -1236,3 +1236,58 @@ test('a transfer is recorded when it has ended, and explains elections since it 
   expect(statusOf(14_980)).toBe('held');
   expect(statusOf(15_300)).toBe('violated');
 });
+
+describe('a fault that drill cannot time takes the leader away', () => {
+  const replacedAt = (t: number) => [elected('m2', 3, t), leaderSeen('m2', 3, t + 100)];
+  const flapping = (flapper: string): JournalEvent[] =>
+    faultEvents({ name: 'flapping', title: 'flap' }).map((event) =>
+      event.type === 'fault.injecting'
+        ? { ...event, targets: [flapper], flaps: isolate([flapper]) }
+        : event,
+    );
+  const stall = faultEvents({ name: 'disk-stall', title: 'stall' });
+
+  test.each([
+    ['flap', flapping('m1')],
+    ['stall', stall],
+  ])('%s: passes only if the election is certainly in time', (name, fault) => {
+    const judged = (t: number) => judge(runOf({ events: [...before, ...fault, ...replacedAt(t)] }));
+    expect(judged(11_150)).toMatchObject({
+      status: 'held',
+      summary: 'New leader in 1.2 s (limit 4.2 s): m2, term 3',
+    });
+    expect(judged(15_950)).toMatchObject({
+      status: 'inconclusive',
+      summary: `New leader 6 s after "${name}" began (limit 4.2 s), but it is unknown from when m1 could not lead`,
+    });
+  });
+
+  test('is inconclusive if a flapping leader stays', () => {
+    expect(judge(runOf({ events: [...before, ...flapping('m1')] })).status).toBe('inconclusive');
+  });
+
+  test('says what it did not check', () => {
+    expect(judge(runOf({ events: [...before, ...flapping('m3')] }))).toMatchObject({
+      status: 'not-exercised',
+      summary: 'Elections cannot be checked during "flap"',
+    });
+    const later = { cut: isolate(['m3']), id: 'f2', injectedMs: 30_000, healingMs: 40_000 };
+    const events = [...before, ...flapping('m3'), ...faultEvents(later)];
+    expect(judge(runOf({ events })).summary).toMatch(/^Leader unchanged.*\. Not checked: "flap"$/);
+  });
+
+  test.each([
+    [13_200, 'held', 'New leader in 1.2 s (limit 4.2 s): m2, term 3'],
+    [17_000, 'violated', 'New leader in 5 s (limit 4.2 s): m2, term 3'],
+  ])('counts from its exit if the fault ends etcd: %s', (electedMs, status, summary) => {
+    const events = [
+      ...before,
+      ...faultEvents({ name: 'disk-full' }),
+      memberState('m1', 'exited', 12_000),
+      ...replacedAt(electedMs),
+      memberState('m1', 'starting', 25_000),
+      memberState('m1', 'running', 25_200),
+    ];
+    expect(judge(runOf({ events }))).toMatchObject({ status, summary });
+  });
+});

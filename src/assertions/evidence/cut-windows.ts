@@ -5,6 +5,7 @@ import { epochTitle } from '../../record/history/epoch.ts';
 import type { Cut } from '../../record/journal/events.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import { sentenceCase } from '../../report/format.ts';
+import { wasCaused } from './caused-exits.ts';
 import { effectAt } from './cluster.ts';
 import { timesWithoutLeader } from './leader-view.ts';
 import { upAt } from './quorum-spans.ts';
@@ -33,16 +34,15 @@ export interface CutWindow extends Pick<
 /**
  * The cuts of a run, between members or between them and their clients. Cuts that overlap, with each other, with a time in
  * which a member was down for another reason or with a change of the voters, are returned as phases (see `cutPhases`).
- * `withStops`: members that the scenario itself killed or paused count as one.
+ * `withStops`: members that the scenario itself killed or paused, or that a fault made exit, count as one.
  */
 export function cutWindows(run: RecordedRun, { withStops = false } = {}): CutWindow[] {
   const cuts = faultsOf(run).flatMap(({ cut, ...fault }) =>
     cut === undefined ? [] : { ...fault, cut: { ...cut, ...newLeader(run, fault, cut) } },
   );
   const stops = cuts.length === 0 && !withStops ? [] : otherStops(run, cuts);
-  // A leader that is stopped hands over to another member first.
   const isJudged = (fault: CutFault): boolean =>
-    !stops.includes(fault) || (withStops && /^(killed|paused) /.test(fault.id));
+    !stops.includes(fault) || (withStops && fault.isSudden === true);
   const groups: CutFault[][] = [];
   for (const fault of [...cuts, ...stops].toSorted(
     (one, other) => one.injectingMs - other.injectingMs,
@@ -95,7 +95,7 @@ const replacements = ({ history }: RecordedRun, { title, injectingMs, revertedMs
   );
 
 /** A fault that cuts links or takes members down, or another time in which a member was down. */
-type CutFault = Omit<CutWindow, 'effect' | 'continues'>;
+type CutFault = Omit<CutWindow, 'effect' | 'continues'> & { readonly isSudden?: boolean };
 
 /** After this time Docker kills a process that is asked to end. */
 const stopsWithinMs = 10_000;
@@ -111,7 +111,8 @@ const isDown = (state: string): boolean => !['starting', 'running', 'removed'].i
 function otherStops(run: RecordedRun, cuts: readonly CutFault[]): CutFault[] {
   const loadEndMs = eventsOf(run, 'load.ended').at(-1)?.t ?? Infinity;
   const states = eventsOf(run, 'member.state').filter(({ t }) => t < loadEndMs);
-  return states.flatMap(({ t, member, state }, index) => {
+  return states.flatMap((change, index) => {
+    const { t, member, state } = change;
     const isByFault = cuts.some(
       (fault) => fault.cut.down?.includes(member) && fault.injectingMs <= t && t <= goneMs(fault),
     );
@@ -124,6 +125,8 @@ function otherStops(run: RecordedRun, cuts: readonly CutFault[]): CutFault[] {
     return {
       id: `${state} ${member} ${t}`,
       title: `${member} ${state}`,
+      // A leader that is stopped hands over to another member first.
+      isSudden: state === 'exited' ? wasCaused(run, change) : state !== 'stopped',
       injectingMs: t,
       injectedMs: state === 'stopped' ? Math.max(t, Math.min(t + stopsWithinMs, endsMs - 1)) : t,
       endsMs,
