@@ -1,7 +1,7 @@
 import {
   type ExpectedObject,
   expectedObjects,
-  longestObjectGap,
+  objectGaps,
   objectWritesOf,
 } from '../facts/objects.ts';
 import { lengthOf } from '../facts/write-gaps.ts';
@@ -21,13 +21,22 @@ export const objectsKept = defineCheck(
   judge,
 );
 
+/** Each client sends five writes in this time. */
+const outageMs = 1000;
+
 function judge(run: RecordedRun): Findings {
   const writes = objectWritesOf(run);
   const stored = observed(run, 'stored-objects').at(-1)?.objects;
   if (stored === undefined) return { gaps: ['The objects in etcd were not read'] };
   const acknowledged = writes.filter(({ outcome }) => outcome === 'acknowledged');
   const expected = expectedObjects(run);
-  const gap = longestObjectGap(writes);
+  const pauses = objectGaps(writes).map(lengthOf);
+  const longestMs = pauses.reduce((one, other) => Math.max(one, other), 0);
+  const without = `${formatDuration(longestMs)} without a write`;
+  const pause =
+    (pauses.at(-1) ?? 0) > outageMs
+      ? `at least ${without}; clients stopped before writes resumed`
+      : `at most ${without}`;
   return {
     violations: expected.flatMap((each) => whyWrong(each, stored) ?? []),
     gaps: [expected.length === 0 && 'No API server acknowledged a write that can be checked'],
@@ -37,14 +46,14 @@ function judge(run: RecordedRun): Findings {
       objects: expected.length,
     },
     measurements: [
-      gap &&
+      pauses.length > 0 &&
         measurement(
           'kubernetes.write-gap',
           'Longest time without a write to Kubernetes',
-          lengthOf(gap),
+          longestMs,
         ),
     ],
-    held: `No acknowledged object lost: ${expected.length} checked, at most ${formatDuration(gap ? lengthOf(gap) : 0)} without a write`,
+    held: `No acknowledged object lost: ${expected.length} checked, ${pause}`,
   };
 }
 

@@ -1,7 +1,7 @@
 import { epochAt, type EpochStart, originOf } from '../record/history/epoch.ts';
 import { observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { ObjectWrite } from '../record/objects.ts';
-import { lengthOf, type TimeSpan } from './write-gaps.ts';
+import type { TimeSpan } from './write-gaps.ts';
 
 /** A write with the API server that answered it. */
 export interface SentWrite extends ObjectWrite {
@@ -64,8 +64,8 @@ function keptRevisions(starts: readonly EpochStart[]): ReadonlyMap<number, numbe
   return kept.set(epoch, through);
 }
 
-/** The longest time in which no API server accepted a write, from the first one until clients stopped. */
-export function longestObjectGap(writes: readonly SentWrite[]): TimeSpan | undefined {
+/** The times in which no API server accepted a write, from the first one until clients stopped. */
+export function objectGaps(writes: readonly SentWrite[]): TimeSpan[] {
   const accepted = writes.filter(({ outcome }) => outcome === 'acknowledged');
   const endMs = writes.reduce((latest, { invokedMs }) => Math.max(latest, invokedMs), 0);
   const gaps = accepted.map(({ returnedMs }, index) => ({
@@ -73,5 +73,5 @@ export function longestObjectGap(writes: readonly SentWrite[]): TimeSpan | undef
     // Later, only answers come that were pending.
     endMs: Math.min(accepted[index + 1]?.returnedMs ?? endMs, endMs),
   }));
-  return gaps.toSorted((one, other) => lengthOf(other) - lengthOf(one))[0];
+  return gaps.filter(({ startMs }) => startMs <= endMs);
 }

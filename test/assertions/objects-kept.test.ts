@@ -38,6 +38,13 @@ test('counts an outage that lasts until clients stop', () => {
   expect(judge({ a: 9, c: 10 }, [...written, late]).measurements).toMatchObject([{ value: 2800 }]);
 });
 
+test('gives only a lower bound if clients stopped during an outage', () => {
+  const late = objectWrite('create', 'c', 9210, { returnedMs: 12_000, revision: 10 });
+  expect(judge({ a: 9, c: 10 }, [...written, late]).summary).toBe(
+    'No acknowledged object lost: 3 checked, at least 5 s without a write; clients stopped before writes resumed',
+  );
+});
+
 test('judges the writes of many hours', () => {
   const many = Array.from({ length: 150_000 }, (_, index) =>
     objectWrite('update', 'a', 1000 + 100 * index, { revision: index }),
