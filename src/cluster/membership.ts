@@ -58,6 +58,7 @@ export interface MembershipParts {
 /** etcd allows changes only after all members have been connected for 5 s. */
 const changesWithinMs = 15_000;
 const catchesUpWithinMs = 60_000;
+const joinsWithinMs = 10_000;
 const listWithinMs = 2000;
 
 export function openMembership({
@@ -85,15 +86,32 @@ export function openMembership({
     signal,
   });
 
-  const join = (member: Member, learner: boolean): Promise<void> =>
-    askInTurn(changing(`the addition of ${member.name}`), having('voter'), async (asked) => {
+  const newcomers = new Set<Member>();
+  /** A new etcd exits if the members change before it has joined. It has a name in the list from then on. */
+  const letJoin = async (): Promise<void> => {
+    for (const member of [...newcomers].filter(({ state }) => state === 'running')) {
+      newcomers.delete(member);
+      const wait = changing(`${member.name} to join`, joinsWithinMs);
+      const others = having('voter').filter((other) => other !== member);
+      await askInTurn(wait, others, async (asked) => {
+        if ((await listedBy(asked, member))?.name === '') throw new Error('it has no name');
+      }).catch(() => undefined); // a fault may keep it from joining
+    }
+  };
+  const join = async (member: Member, learner: boolean): Promise<void> => {
+    await letJoin();
+    await askInTurn(changing(`the addition of ${member.name}`), having('voter'), async (asked) => {
       if (await listedBy(asked, member)) return; // added by an earlier attempt
       await asked.admin.memberAdd({ peerUrls: [member.peerUrl], learner });
     });
+    newcomers.add(member);
+  };
   const expel = async (member: Member): Promise<void> => {
     if (!members.includes(member))
       throw new DrillError(`${member.name} is not a member of this cluster.`);
     if (having('out').includes(member)) return;
+    newcomers.delete(member);
+    await letJoin();
     const others = having('voter').filter((other) => other !== member);
     await askInTurn(changing(`the removal of ${member.name}`), others, async (asked) => {
       const listed = await listedBy(asked, member);
@@ -125,6 +143,7 @@ export function openMembership({
           throw new DrillError(`Cannot promote ${name}: it is not in etcd's member list.`);
         if (listed.isLearner) await asked.admin.memberPromote(listed.id);
       });
+      newcomers.delete(learner);
       become(learner, 'voter');
       return { caughtUpMs: nowMs() - startedMs };
     },
