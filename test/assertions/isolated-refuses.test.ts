@@ -121,6 +121,9 @@ test.each([
     event.type === 'fault.injecting' ? { ...event, parameters: { fault } } : event,
   );
   expect(judge(runOf({ events: flaps })).status).toBe(status);
+  const later = flaps.map((event) => ({ ...event, fault: 'f2', t: event.t + 20_000 }));
+  const beside = judge(runOf({ events: [...events, ...later], operations: refused }));
+  expect(beside.status).toBe(status === 'inconclusive' ? status : 'held');
 });
 
 test('ignores killed members, but the remaining minority must refuse requests', () => {

@@ -27,7 +27,7 @@ export function whileIsolated(
   const doubts = cuts.flatMap((cut) => cut.doubts);
   return {
     ...found,
-    ...(doubts.length > 0 && { gaps: doubts }),
+    gaps: [...(doubts.length > 0 ? doubts : (found.gaps ?? [])), ...flapping(run)],
     counts: { ...counts, isolated: isolated.length, ...found.counts },
   };
 }
