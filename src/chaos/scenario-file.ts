@@ -1,4 +1,3 @@
-import { listed } from '../lib/listed.ts';
 import type { Action, Sequence } from '../record/sequence.ts';
 
 export interface Found {
@@ -11,7 +10,7 @@ export interface Found {
   readonly cluster: Readonly<Record<string, unknown>>;
   /** Flags of `drill run` for what a scenario file does not say. */
   readonly flags: readonly string[];
-  /** The checks that fail. */
+  /** One of these checks fails. */
   readonly checks: readonly string[];
   readonly runs: number;
   readonly failures: number;
@@ -20,11 +19,10 @@ export interface Found {
 /** A scenario that performs a sequence, for `drill run` and for people. */
 export function scenarioFile(found: Found): string {
   const { sequence, times, members, etcd, cluster, checks, runs, failures } = found;
-  const fail = checks.length === 1 ? 'fails' : 'fail';
-  const share = runs === 0 ? 'may fail' : `${fail} in ${failures} of ${runs} runs`;
+  const share = runs === 0 ? 'may fail' : `fails in ${failures} of ${runs} runs`;
   return `import { membersSurvive, performSequence, scenario, sound, triggered } from 'etcd-drill';
 
-/** With ${members} members of etcd ${etcd}, ${listed(checks)} ${share}. */
+/** With ${members} members of etcd ${etcd}, ${checks.join(' or ')} ${share}. */
 export default scenario(
   {
     summary:

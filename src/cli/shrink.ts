@@ -82,7 +82,9 @@ export default command({
         break;
       }
     }
-    keep(withLast(best, await replay(best.sequence, lastRuns, lastRuns)));
+    const { checks } = keep(withLast(best, await replay(best.sequence, lastRuns, lastRuns)));
+    for (const name of failed.checks.filter((each) => !checks.includes(each)))
+      print(`\`${name}\` did not fail with this sequence. Run again with \`--check ${name}\`.`);
     print(
       `\nRun it again:  drill run ${quoted(fromHere(file))} ${best.flags.map(quoted).join(' ')}`,
     );
@@ -130,15 +132,23 @@ async function replayUntilFailed(wanted: Found, replays: Replays): Promise<Found
   const file = join(folder, `${runName('try')}.mts`);
   writeFileSync(file, scenarioFile({ ...wanted, runs: 0, failures: 0 }));
   const words = ['run', file, ...wanted.flags, '--output', folder, '--reporter', 'json'];
+  const seen = new Set<string>();
   const once = async (): Promise<boolean | undefined> => {
     const { folder: place, output: printed } = await runCell(words, process.env, interrupt);
     const result = place === undefined ? undefined : await readResult(place);
     if (result === undefined && !interrupt.aborted)
       throw new DrillError(`A replay did not start:\n${printed}`);
+    for (const name of failedAmong(result?.json.verdicts ?? [], wanted.checks)) seen.add(name);
     return result && hasFailed(result.json, wanted.checks);
   };
-  return { ...wanted, ...(await countFailures(once, replays)) };
+  const counts = await countFailures(once, replays);
+  return { ...wanted, ...counts, checks: wanted.checks.filter((name) => seen.has(name)) };
 }
+
+export const failedAmong = (verdicts: RunJson['verdicts'], checks: readonly string[]): string[] =>
+  checks.filter((name) =>
+    verdicts.some(({ assertion, status }) => assertion === name && status === 'violated'),
+  );
 
 /** Gives up on a sequence whose replays are mostly inconclusive: its actions may depend on those that were left out. */
 export async function countFailures(
@@ -169,7 +179,7 @@ export function hasFailed(
   checks: readonly string[],
 ): boolean | undefined {
   const wanted = verdicts.filter(({ assertion }) => checks.includes(assertion));
-  const failed = wanted.some(({ status }) => status === 'violated');
+  const failed = failedAmong(verdicts, checks).length > 0;
   // Another check may have failed.
   if (!failed && wanted.some(({ status }) => status === 'inconclusive')) return undefined;
   // Actions that are not possible in this sequence break nothing.

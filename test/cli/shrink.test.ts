@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { countFailures, hasFailed, withLast } from '../../src/cli/shrink.ts';
+import { countFailures, failedAmong, hasFailed, withLast } from '../../src/cli/shrink.ts';
 import type { Found } from '../../src/chaos/scenario-file.ts';
 import type { Verdict } from '../../src/record/verdict.ts';
 import type { RunJson } from '../../src/report/formats/run-json.ts';
@@ -59,4 +59,14 @@ test('a sequence that is always inconclusive does not end the search', async () 
   expect(await countFailures(async () => undefined, replays)).toEqual({ runs: 0, failures: 0 });
   expect(await countFailures(async () => false, replays)).toEqual({ runs: 4, failures: 0 });
   expect(await countFailures(async () => true, replays)).toEqual({ runs: 2, failures: 2 });
+});
+
+test('names only the checks that failed in a replay', () => {
+  const verdicts = [
+    verdict('converges', 'held'),
+    { ...verdict('watch.bookmarkable', 'held'), status: 'violated' as const, violations: [] },
+  ];
+  expect(failedAmong(verdicts, ['converges', 'watch.bookmarkable'])).toEqual([
+    'watch.bookmarkable',
+  ]);
 });
