@@ -7,7 +7,7 @@ import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Violation } from '../record/verdict.ts';
 import { amount } from '../report/format.ts';
 import { describeOperation, defineCheck, type Findings } from './assertion.ts';
-import { exitReason } from './evidence/exit-reason.ts';
+import { exitReason, isAboutSystem } from './evidence/exit-reason.ts';
 
 const options = z.strictObject({ expected: z.boolean().default(false) });
 
@@ -31,7 +31,7 @@ export function unjudgedPowerCuts(run: RecordedRun): Findings {
 }
 
 function judge(run: RecordedRun, { expected }: z.output<typeof options>): Findings {
-  const cuts = powerCutsOf(run);
+  const cuts = powerCutsOf(run).map(unlessPrevented);
   if (cuts.length === 0)
     return expected
       ? { gaps: ['The power was never cut at a moment that can be checked'] }
@@ -49,6 +49,12 @@ function judge(run: RecordedRun, { expected }: z.output<typeof options>): Findin
     counts: { cuts: cuts.length, unchecked: unchecked.length },
     held: `${amount(cuts.length, 'power cut')} checked, no acknowledged write lost`,
   };
+}
+
+/** A port that is in use, for example, says nothing about the disks. */
+function unlessPrevented(cut: PowerCut): PowerCut {
+  const { failure, ...others } = cut;
+  return isAboutSystem(failure) ? { ...others, unknown: exitReason(failure) } : cut;
 }
 
 interface Write {

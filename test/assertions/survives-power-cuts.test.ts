@@ -126,3 +126,11 @@ test('`durable` judges the power cuts of a scenario that lacks this check', () =
   expect(statusOf(equal, [])).toBe('held');
   expect(statusOf(lost, ['survives-power-cuts'])).toBe('held');
 });
+
+test('cannot tell if the machine kept the cluster from starting', () => {
+  const failure = 'm1 exited: listen tcp 127.0.0.1:2381: bind: address already in use';
+  expect(judge(runOf({ events: [cut({ failure })] }))).toMatchObject({
+    status: 'inconclusive',
+    summary: `1 power cut could not be checked: ${failure}`,
+  });
+});

@@ -210,6 +210,8 @@ const flagsOf = (
   [Config.Entrypoint ?? []]
     .flat()
     .slice(1)
+    // All members share one network here, and nothing needs these ports.
+    .filter((flag) => !/^--?listen-(metrics|client-http)-urls=/.test(flag))
     .map((flag) =>
       flag
         .replace(/^(--listen-peer-urls=.*):\/\/.*/, `$1://${address}:2380`)
