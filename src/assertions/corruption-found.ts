@@ -11,11 +11,14 @@ import { exitReason, isAboutDamage, isAboutSystem } from './evidence/exit-reason
 import { upAt } from './evidence/quorum-spans.ts';
 import { tooLate } from './evidence/stalls.ts';
 
+/** etcd goes on with an older snapshot file. */
+const rejectsSnapshot = /^failed to read a snap file|corrupted snapshot file/;
+
 const damages = ['bit-flip', 'truncate'];
 
 /**
- * After each verified damage to a member's files, etcd must exit because of it, or raise the alarm CORRUPT for that
- * member (`alarm` observations). The time counts from the member's next start or, if it kept running,
+ * After each verified damage to a member's files, etcd must exit because of it, reject the file, or raise the alarm
+ * CORRUPT (`alarm` observations of that member). The time counts from the member's next start or, if it kept running,
  * from the damage.
  */
 export const corruptionFound = defineCheck(
@@ -105,7 +108,7 @@ function firstNotice(
   untilMs = Infinity,
 ): { text: string; tookMs: number } | undefined {
   const notice = run.events.find(
-    (event) => event.t >= sinceMs && event.t < untilMs && tells(event, member),
+    (event): event is Notice => event.t >= sinceMs && event.t < untilMs && tells(event, member),
   );
   if (notice === undefined) return undefined;
   const started = eventsOf(run, 'member.state').findLast(
@@ -115,11 +118,17 @@ function firstNotice(
       event.t >= sinceMs &&
       event.t <= notice.t,
   );
-  const text =
-    notice.type === 'member.state'
-      ? `${member} exited${lastWords(notice.detail ?? '')}`
-      : `alarm CORRUPT${notice.data['namesNoMember'] === true ? ', which names no member' : ` on ${member}`}`;
-  return { text, tookMs: notice.t - (started?.t ?? sinceMs) };
+  return { text: told(notice, member), tookMs: notice.t - (started?.t ?? sinceMs) };
+}
+
+type Notice = JournalEventOf<'member.state' | 'log' | 'observation'>;
+
+function told(notice: Notice, member: string): string {
+  if (notice.type === 'member.state') return `${member} exited${lastWords(notice.detail ?? '')}`;
+  if (notice.type === 'log') return `${member} logged "${notice.message}"`;
+  return notice.data['namesNoMember'] === true
+    ? 'alarm CORRUPT, which names no member'
+    : `alarm CORRUPT on ${member}`;
 }
 
 /** The state's detail ends with the last line of the log, as etcd wrote it. */
@@ -148,10 +157,8 @@ function unclearExit(
 const hasExited = (event: JournalEventOf<'member.state'>, member: string): boolean =>
   event.member === member && event.state === 'exited';
 
-function tells(
-  event: RecordedRun['events'][number],
-  member: string,
-): event is JournalEventOf<'member.state'> | JournalEventOf<'observation'> {
+function tells(event: RecordedRun['events'][number], member: string): event is Notice {
+  if (event.type === 'log') return event.member === member && rejectsSnapshot.test(event.message);
   if (event.type === 'member.state') return hasExited(event, member) && isAboutDamage(event.detail);
   if (event.type !== 'observation' || event.name !== 'alarm') return false;
   return event.member === member && event.data['alarm'] === 'CORRUPT';

@@ -130,7 +130,7 @@ async function databaseWritten({ name, client }: Member): Promise<void> {
   await eventually(wait, async () => ((await commits()) ?? 0) >= before + 2 || undefined);
 }
 
-/** Waits until the corrupt member exits, or an alarm names it. Old releases raise the alarm for the id 0. */
+/** Waits until the corrupt member exits, or an alarm names it. Some releases raise the alarm for the id 0. */
 async function notice(
   cluster: Cluster,
   { member, id }: { readonly member: Member; readonly id: string },

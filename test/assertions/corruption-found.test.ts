@@ -194,3 +194,14 @@ test('passes if the alarm names no member, and says so', () => {
     summary: 'Detected after 1 s: alarm CORRUPT, which names no member',
   });
 });
+
+test('passes if etcd rejects a damaged snapshot file and goes on', () => {
+  const logged = (member: string, message: string) =>
+    judge(
+      runOf({ events: [...damage(), { type: 'log', t: 2300, member, level: 'warn', message }] }),
+    );
+  const message = 'failed to read a snap file: snap: crc mismatch';
+  expect(logged('m2', message).summary).toBe(`Detected after 300 ms: m2 logged "${message}"`);
+  expect(logged('m1', message).status).toBe('violated');
+  expect(logged('m2', 'cluster ID mismatch').status).toBe('violated');
+});
