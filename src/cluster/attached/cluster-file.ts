@@ -72,9 +72,9 @@ export async function readClusterFile(path: string, env: NodeJS.ProcessEnv): Pro
 /** If the host with the certificates is down, as in an outage, others usually have theirs at the same paths. */
 const readTlsOfAny = (tls: Files, members: ClusterFile['members'], from: string): Promise<Tls> =>
   readTls(tls, from).catch(async (error: unknown) => {
-    const others = members.flatMap(({ host }) => (tls.host && host !== tls.host && host) || []);
-    for (const host of others) {
-      const found = await readTls({ ...tls, host }).catch(() => undefined);
+    for (const { host: other } of tls.host === undefined ? [] : members) {
+      if (other === undefined || other === tls.host) continue;
+      const found = await readTls({ ...tls, host: other }).catch(() => undefined);
       if (found) return found;
     }
     throw error;
