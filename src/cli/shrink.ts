@@ -7,6 +7,7 @@ import { type Found, scenarioFile } from '../chaos/scenario-file.ts';
 import { quoted } from '../lib/advice.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import { fromHere } from '../lib/from-here.ts';
+import { listed } from '../lib/listed.ts';
 import { readRun } from '../record/journal/read.ts';
 import type { Sequence } from '../record/sequence.ts';
 import { amount } from '../report/format.ts';
@@ -179,6 +180,10 @@ export function hasFailed(
   checks: readonly string[],
 ): boolean | undefined {
   const wanted = verdicts.filter(({ assertion }) => checks.includes(assertion));
+  if (outcome === 'held' && wanted.length === 0)
+    throw new DrillError(
+      `Replays have only the checks and the load of \`chaos\`, so they cannot fail ${listed(checks)}. Shorten the sequence in your scenario by hand.`,
+    );
   const failed = failedAmong(verdicts, checks).length > 0;
   // Another check may have failed.
   if (!failed && wanted.some(({ status }) => status === 'inconclusive')) return undefined;

@@ -70,3 +70,8 @@ test('names only the checks that failed in a replay', () => {
     'watch.bookmarkable',
   ]);
 });
+
+test('a check that replays do not have is refused, and does not count as passed', () => {
+  const passed = { outcome: 'held' as const, reasons: [], verdicts: [verdict('durable', 'held')] };
+  expect(() => hasFailed(passed, ['recovers-within'])).toThrow('cannot fail recovers-within');
+});
