@@ -64,7 +64,8 @@ function judge(run: RecordedRun, { within }: z.output<typeof options>): Findings
   const broken = findings.flatMap((finding) => finding.broken);
   return {
     // A missing election explains the time without a leader: report only the first.
-    violations: broken.length > 0 ? broken : leaderless.map((span) => noLeader(span, boundMs)),
+    violations:
+      broken.length > 0 ? broken : leaderless.map((span) => noLeader(span, boundMs, untimed)),
     gaps: [
       ...cuts.flatMap(({ doubts }) => doubts),
       ...findings.flatMap(({ gaps }) => gaps),
@@ -130,8 +131,19 @@ const isCutAgain = (
       !electionsOf(run).some(({ t }) => t >= endsMs && t < injectingMs),
   );
 
-function noLeader({ fromMs, lastedMs }: LeaderlessSpan, boundMs: number): Violation {
-  const message = `No leader for ${formatDuration(lastedMs)} (limit ${formatDuration(boundMs)}) from ${formatDuration(fromMs)} on, although drill had not cut off or stopped a majority`;
+function noLeader(
+  { fromMs, lastedMs }: LeaderlessSpan,
+  boundMs: number,
+  untimed: readonly Fault[],
+): Violation {
+  const during = untimed
+    .filter(({ injectingMs, endsMs }) => injectingMs <= fromMs && fromMs < endsMs)
+    .map(({ title }) => `"${title}"`);
+  const when =
+    during.length > 0
+      ? `during ${listed(during)}`
+      : 'although drill had not cut off or stopped a majority';
+  const message = `No leader for ${formatDuration(lastedMs)} (limit ${formatDuration(boundMs)}) from ${formatDuration(fromMs)} on, ${when}`;
   return tooLate(message, { sinceMs: fromMs, tookMs: lastedMs, limitMs: boundMs });
 }
 

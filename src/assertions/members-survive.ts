@@ -47,8 +47,19 @@ function judge(run: RecordedRun): Findings {
       ...late.map(({ member, detail }) => `${member} never joined: ${exitReason(detail)}`),
     ],
     counts: { starts, ends: ends.length },
-    held: `No crash in ${amount(starts, 'member start')}`,
+    held: `No crash in ${amount(starts, 'member start')}${panicWhileStopping(run)}`,
   };
+}
+
+/** It harms no client, so it does not fail the run. */
+function panicWhileStopping(run: RecordedRun): string {
+  const states = eventsOf(run, 'member.state');
+  const panic = eventsOf(run, 'log').find(
+    ({ level, member, t }) =>
+      level === 'fatal' &&
+      states.findLast((change) => change.member === member && change.t <= t)?.state === 'stopped',
+  );
+  return panic ? `, except while stopping: ${panic.member} logged "${panic.message}"` : '';
 }
 
 /** Of an endpoint, drill sees only that its counters begin again. */

@@ -1291,3 +1291,17 @@ describe('a fault that drill cannot time takes the leader away', () => {
     expect(judge(runOf({ events }))).toMatchObject({ status, summary });
   });
 });
+
+test('names the fault during which there was no leader', () => {
+  const events = [
+    ...before,
+    ...faultEvents({ name: 'disk-stall', title: 'Stall m1 and m2' }),
+    leaderSeen(null, 2, 12_000),
+    ...noLeaderReported(three, 12_000),
+    elected('m2', 3, 20_500),
+    leaderSeen('m2', 3, 20_600),
+  ];
+  expect(judge(runOf({ events })).summary).toMatch(
+    /^No leader for .* on, during "Stall m1 and m2"$/,
+  );
+});

@@ -192,3 +192,16 @@ test('a member is isolated until a new voter reaches it, and once its only neigh
   });
   expect(judge(left).status).toBe('violated');
 });
+
+test('says that it leaves out a quorum that exits have ended', () => {
+  const exits = [
+    ...faultEvents({ name: 'disk-full' }).map((event) =>
+      event.type === 'fault.injecting' ? { ...event, targets: ['m1', 'm2'] } : event,
+    ),
+    ...['m1', 'm2'].map((member) => memberState(member, 'exited', 12_000)),
+  ];
+  expect(judge(runOf({ events: exits }))).toMatchObject({
+    status: 'not-exercised',
+    summary: 'Not checked: m3 lost the quorum because other members were down, not by a cut',
+  });
+});

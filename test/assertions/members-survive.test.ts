@@ -289,3 +289,19 @@ test('a member may exit because of files that a fault damaged, but only because 
   expect(exitWith('found data inconsistency with peers', 'kill')).toBe('violated');
   expect(exitWith('address already in use')).toBe('violated');
 });
+
+test('names a panic while a member is stopped', () => {
+  const panic = (t: number): JournalEvent => ({
+    type: 'log',
+    t,
+    member: 'm2',
+    level: 'fatal',
+    message: 'panic: close of closed channel',
+  });
+  expect(judge(runOf({ events: [...restart, panic(1050)] })).summary).toBe(
+    'No crash in 1 member start, except while stopping: m2 logged "panic: close of closed channel"',
+  );
+  expect(judge(runOf({ events: [...restart, panic(1150)] })).summary).toBe(
+    'No crash in 1 member start',
+  );
+});

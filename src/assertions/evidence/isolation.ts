@@ -1,4 +1,5 @@
 import { faultsOf } from '../../facts/faults.ts';
+import { listed } from '../../lib/listed.ts';
 import type { Operation } from '../../record/history/operation.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Findings } from '../assertion.ts';
@@ -21,8 +22,7 @@ export function whileIsolated(
   const cuts = cutWindows(run);
   const isolated = isolatedMembers(cuts);
   const counts = { cuts: cuts.length };
-  if (isolated.length === 0)
-    return { skipped: 'No fault isolated a member from the quorum', gaps: flapping(run), counts };
+  if (isolated.length === 0) return { skipped: whySkipped(run), gaps: flapping(run), counts };
   const found = judge(isolated, isolatedOperations(run, cuts));
   const doubts = cuts.flatMap((cut) => cut.doubts);
   return {
@@ -30,6 +30,13 @@ export function whileIsolated(
     gaps: [...(doubts.length > 0 ? doubts : (found.gaps ?? [])), ...flapping(run)],
     counts: { ...counts, isolated: isolated.length, ...found.counts },
   };
+}
+
+function whySkipped(run: RecordedRun): string {
+  const left = isolatedMembers(cutWindows(run, { withStops: true }));
+  return left.length === 0
+    ? 'No fault isolated a member from the quorum'
+    : `Not checked: ${listed(left)} lost the quorum because other members were down, not by a cut`;
 }
 
 /** The journal does not say when a flapping partition was active. */
