@@ -25,7 +25,7 @@ export function startEvent(plan: DrillRun, t: number): JournalEvent {
           `drill cannot read the timeouts of ${nameList(unread)}, and assumes a heartbeat of ${formatDuration(spec.heartbeatMs)} and an election timeout of ${formatDuration(spec.electionMs)}.`,
         ]
       : []),
-    ...new Set(images.flatMap((image) => image.notice ?? [])),
+    ...new Set(images.flatMap(({ notice }) => notice?.replaceAll(/:?\n\s*/g, '; ') ?? [])),
     ...(warning ? [warning] : []),
   ];
   return {
