@@ -216,7 +216,7 @@ async function revertFault(
     const commands = [...prepared.commands.heal];
     write({ type: 'fault.heal-failed', t: nowMs(), fault: id, reason, commands });
     throw new DrillError(
-      `Could not verify that "${title}" was reverted: ${reason}. Run the commands in the report, or \`drill clean\`.`,
+      `Could not verify that "${title}" was reverted: ${reason}. Run the commands in the report, or \`drill clean\` (for an external cluster: \`drill fault heal --all --on FILE\`).`,
       exitCode.notRemoved,
       error,
     );

@@ -132,7 +132,7 @@ describe('a fault', () => {
     const fault = await injectFault(fileFault({ heal }), context);
     const failure = {
       message:
-        'Could not verify that "a file in the way" was reverted: the disk hangs. Run the commands in the report, or `drill clean`.',
+        'Could not verify that "a file in the way" was reverted: the disk hangs. Run the commands in the report, or `drill clean` (for an external cluster: `drill fault heal --all --on FILE`).',
       code: 4,
     };
     await expect(fault.heal()).rejects.toMatchObject(failure);
