@@ -60,7 +60,10 @@ export async function attachCluster(attachment: Attachment): Promise<Cluster> {
     absent,
     spec.electionMs,
   );
-  const started = (member: Member): Promise<void> => awaitStart(member, voting, attachment);
+  const started = async (member: Member): Promise<void> => {
+    // It may not answer before the cut is reverted, and waiting would prolong the cut.
+    if (!quorum.isCut(member.name)) await awaitStart(member, voting, attachment);
+  };
   const shared = { ...attachment, tools, guardian, quorum, started };
   const attach = (found: SurveyedMember): Promise<Member> => {
     const { host, container, lacks } = found;

@@ -8,6 +8,8 @@ export interface QuorumGuard {
   /** Throws if `reach` takes the quorum away together with what is already broken; `what` names it for people. */
   breaks(what: string, reach: FaultReach): void;
   heals(reach: FaultReach): void;
+  /** Whether an active fault cuts a link of the member. */
+  isCut(member: string): boolean;
 }
 
 /** `absent` are those of the voting `members` that have never started. */
@@ -33,6 +35,7 @@ export function quorumGuard(
       broken.add(reach);
     },
     heals: (reach) => void broken.delete(reach),
+    isCut: (member) => [...broken].some(({ links = [] }) => links.flat().includes(member)),
   };
 }
 
