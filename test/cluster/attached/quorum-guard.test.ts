@@ -47,7 +47,7 @@ test('adds up the delays of both directions and of several faults', () => {
 test('knows which members are cut, until the fault is reverted', () => {
   const guard = quorumGuard(['m1', 'm2', 'm3'], false);
   const cutMembers = () => ['m1', 'm2', 'm3'].filter((name) => guard.isCut(name));
-  const cut = { links: [['m1', 'm2'] as const] };
+  const cut = { links: [['m1', 'm2'] as [string, string]] };
   guard.breaks('Cut', cut);
   expect(cutMembers()).toEqual(['m1', 'm2']);
   guard.heals(cut);
