@@ -3,9 +3,13 @@ import { accepts, type Matcher, matcherText } from './matcher.ts';
 
 type Node = ReturnType<typeof parser.parse>['topNode'];
 
+/** The grammar lacks `holt_winters` of Prometheus 2. Another function of the same length keeps all positions. */
+const parse = (expr: string): Node =>
+  parser.parse(expr.replaceAll(/\bholt_winters\b/g, 'day_of_month')).topNode;
+
 /** What is wrong with an expression; undefined if it can be parsed. */
 export function syntaxError(expr: string): string | undefined {
-  const wrong = nodes(parser.parse(expr).topNode).find(({ type }) => type.isError);
+  const wrong = nodes(parse(expr)).find(({ type }) => type.isError);
   return (
     wrong &&
     `the expression is not valid PromQL near \`${expr.slice(Math.max(0, wrong.from - 20), wrong.to + 20).trim()}\`.`
@@ -35,7 +39,7 @@ const sets: readonly string[] = ['And', 'Or', 'Unless'];
 /** The parts of an expression, each once. */
 export function partsOf(expr: string): Part[] {
   const textOf = ({ from, to }: { from: number; to: number }): string => expr.slice(from, to);
-  const all = nodes(parser.parse(expr).topNode);
+  const all = nodes(parse(expr));
   const parts = all.flatMap((node): Part[] => {
     if (node.name === 'VectorSelector') {
       const metric = node.getChild('Identifier');
@@ -79,8 +83,7 @@ export function comparisonOf(expr: string) {
 }
 
 /** The metrics without which an expression cannot fire: not those whose absence it reports. */
-export const neededMetrics = (expr: string): string[] =>
-  metricsIn(expr, parser.parse(expr).topNode);
+export const neededMetrics = (expr: string): string[] => metricsIn(expr, parse(expr));
 
 /**
  * The same without those that only say when or where a rule applies: after `unless`, and the state of a member in
@@ -91,7 +94,7 @@ export function watchedMetrics(expr: string): string[] {
     metricsIn(expr, side).every((name) => /^(?:up|etcd_server_(?:has|is)_leader)$/.test(name));
   const isUsual = (side: Node): boolean =>
     isState(side) && /==\s*1[\s)]*$/.test(expr.slice(side.from, side.to));
-  const top = parser.parse(expr).topNode;
+  const top = parse(expr);
   const guards = nodes(top).flatMap((node) => {
     const { firstChild: left, lastChild: right } = node;
     if (node.name !== 'BinaryExpr' || left === null || right === null) return [];
@@ -128,7 +131,7 @@ export const selectorsOf = (expr: string): string[] => [
 
 /** Each selector with the offsets and subquery steps around it, outermost first. A default step is empty. */
 export const delaysOf = (expr: string): { selector: string; delays: Delay[] }[] =>
-  selectorsIn(parser.parse(expr).topNode).map((node) => {
+  selectorsIn(parse(expr)).map((node) => {
     const textOf = (part?: Node | null): string => (part ? expr.slice(part.from, part.to) : '');
     const delays: Delay[] = [];
     // The parser reads `a - b offset 1m` as if the offset were around both.
@@ -162,7 +165,7 @@ export const rulesBehind = <Rule extends RecordingRule>(
 /** An expression with the definitions of recording rules in place of their names, for the series that it selects. */
 export function expanded(expr: string, recorded: readonly RecordingRule[]): string {
   let text = expr;
-  for (const selector of selectorsIn(parser.parse(expr).topNode).toReversed()) {
+  for (const selector of selectorsIn(parse(expr)).toReversed()) {
     const metric = selector.getChild('Identifier');
     const name = metric ? expr.slice(metric.from, metric.to) : '';
     const matchers = matchersOf(expr.slice(selector.from, selector.to));
@@ -184,7 +187,7 @@ export function expanded(expr: string, recorded: readonly RecordingRule[]): stri
 function narrowed(expr: string, matchers: readonly Matcher[]): string {
   if (matchers.length === 0) return expr;
   const added = matchers.map(matcherText).join(', ');
-  return selectorsIn(parser.parse(expr).topNode).reduceRight((text, selector) => {
+  return selectorsIn(parse(expr)).reduceRight((text, selector) => {
     const own = selector.getChild('LabelMatchers');
     const [at, more] = own ? [own.from + 1, `${added}, `] : [selector.to, `{${added}}`];
     return `${text.slice(0, at)}${more}${text.slice(at)}`;
@@ -193,14 +196,14 @@ function narrowed(expr: string, matchers: readonly Matcher[]): string {
 
 /** Without those around the expression: one at its end would hide what follows. */
 function withoutComments(expr: string): string {
-  const node = children(parser.parse(expr).topNode).find(({ name }) => name !== 'LineComment');
+  const node = children(parse(expr)).find(({ name }) => name !== 'LineComment');
   return node ? expr.slice(node.from, node.to) : expr;
 }
 
 /** The conditions on labels in an expression. */
 export function matchersOf(expr: string): Matcher[] {
   const textOf = (node: Node | null): string => (node ? expr.slice(node.from, node.to) : '');
-  return nodes(parser.parse(expr).topNode)
+  return nodes(parse(expr))
     .filter(({ name }) => name === 'UnquotedLabelMatcher')
     .map((node) => ({
       metric: textOf(node.parent?.parent?.getChild('Identifier') ?? null),
@@ -242,7 +245,7 @@ export interface AppliedFunction {
 
 /** The functions around metrics: `increase` of `etcd_mvcc_db_total_size_in_bytes`. */
 export const appliedFunctions = (expr: string): AppliedFunction[] =>
-  nodes(parser.parse(expr).topNode)
+  nodes(parse(expr))
     .filter(({ name }) => name === 'FunctionCall')
     .flatMap((call) => {
       const textOf = ({ from, to }: Node): string => expr.slice(from, to);
@@ -256,7 +259,7 @@ export const appliedFunctions = (expr: string): AppliedFunction[] =>
 
 /** The longest range or subquery, as it is written: `1h`. */
 export const rangesOf = (expr: string): string[] =>
-  nodes(parser.parse(expr).topNode)
+  nodes(parse(expr))
     .filter(({ name, prevSibling }) => name === 'DurationExpr' && prevSibling?.name !== name)
     .map(({ from, to }) => expr.slice(from, to));
 
@@ -270,7 +273,7 @@ const nodes = (node: Node): Node[] => [node, ...children(node).flatMap(nodes)];
 
 /** The labels of a `without (…)` that names `instance` but not `pod`: then each pod forms its own group. */
 export function keptLabels(expr: string): string | undefined {
-  const labels = nodes(parser.parse(expr).topNode)
+  const labels = nodes(parse(expr))
     .filter(({ name, parent }) => name === 'GroupingLabels' && parent?.getChild('Without'))
     .map(({ from, to }) => expr.slice(from, to).replace(/^\(|\)$/g, ''));
   return labels.find((text) => /\binstance\b/.test(text) && !/\bpod\b/.test(text));

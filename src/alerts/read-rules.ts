@@ -34,22 +34,22 @@ export interface RuleFile {
   readonly alerts: readonly FileRule[];
 }
 
-const labels = z.preprocess((given) => given ?? {}, z.record(z.string(), z.coerce.string()));
+const labels = z.record(z.string(), z.coerce.string());
 const rule = z.looseObject({
   alert: z.string().optional(),
   record: z.string().optional(),
   expr: z.coerce.string(),
   for: z.coerce.string().default('0s'),
-  keep_firing_for: z.string().optional(),
+  keep_firing_for: z.coerce.string().optional(),
   labels: labels.default({}),
 });
 // Prometheus 2 refuses labels of a group, even empty ones.
 const groups = z.array(
   z.looseObject({
-    name: z.string(),
-    interval: z.string().optional(),
+    name: z.coerce.string(),
+    interval: z.coerce.string().optional(),
     labels: labels.optional(),
-    rules: z.array(rule),
+    rules: z.array(rule).default([]),
   }),
 );
 /** A rule file, or a `PrometheusRule` of Kubernetes. */
@@ -62,13 +62,15 @@ const file = z.union([
 const isTemplate = (source: string): boolean =>
   /^\s*(\{\{-?\s*(if|with|range|end|define)\b|\{%)/m.test(source);
 
+const emptyLastDocument = /\n---(?:\s|#.*\n)*$/;
+
 /** Reads a file with alert rules; mistakes name the rule. */
 export function readRules(path: string): RuleFile {
   const source = explained(
     () => readText(path),
     (reason) => `Cannot read ${path}: ${reason}.`,
   );
-  const document = parseDocument(source, { merge: true });
+  const document = parseDocument(source.replace(emptyLastDocument, ''), { merge: true });
   const [syntax] = document.errors;
   if (syntax) {
     const [said = ''] = syntax.message.split(/:?\n/, 1);
@@ -76,7 +78,8 @@ export function readRules(path: string): RuleFile {
       `${path}: ${said}. ${isTemplate(source) ? 'It is a template: render it first, for example with `helm template` or Ansible' : 'Correct the YAML'}.`,
     );
   }
-  const input = document.toJS() as unknown;
+  // For Prometheus, a key without a value is not there.
+  const input = document.toJS({ reviver: (_, value) => value ?? undefined }) as unknown;
   const parsed = file.safeParse(input);
   if (!parsed.success)
     throw new DrillError(

@@ -143,3 +143,18 @@ test.for([
     reason,
   ]);
 });
+
+test.each([
+  ['a group without rules', `${groups}- name: b\n  rules:\n`],
+  ['a number as a name', groups.replace('name: a', 'name: 2024')],
+  ['an empty interval', groups.replace('name: a', 'name: a\n  interval:')],
+  ['an empty duration', groups.replace('for: 1m', 'for: , keep_firing_for: 0')],
+  ['an empty last document', `---\n${groups}---\n# end\n`],
+  ['a function of Prometheus 2', groups.replace('up == 0', "'holt_winters(up[5m], .5, .5) < 1'")],
+])('like Prometheus, accepts %s', (_, text) => {
+  expect(read(text).alerts).toMatchObject([{ name: 'Down' }]);
+});
+
+test('refuses a second document, which Prometheus would ignore', () => {
+  expect(() => read(`${groups}---\n${groups}`)).toThrow('multiple documents');
+});
