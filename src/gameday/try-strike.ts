@@ -86,7 +86,7 @@ function strikeOf(
   { external = [], values = {} }: SettledDrill,
   members: Voters['members'],
 ): Strike {
-  const { mode, order, scope, percent, burst, rtt, jitter, target = 'leader' } = values;
+  const { mode, order, scope, direction, percent, burst, rtt, jitter, target = 'leader' } = values;
   const names = external.map(({ kind }) => kind.name);
   // Only drill's own ones are known here.
   const faults = names.filter((name) => faultKinds.some((kind) => kind.name === name));
@@ -111,6 +111,7 @@ function strikeOf(
       ...shaping,
       ...(isCut && (mode === 'ring' || mode === 'bridge') ? [`shape=${mode}`] : []),
       ...(isCut && scope !== undefined ? [`scope=${scope}`] : []),
+      ...(drill === 'partition' && scope === 'client' ? [`direction=${direction}`] : []),
     ],
     isEach: true,
   };

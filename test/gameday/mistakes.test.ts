@@ -176,6 +176,8 @@ test.for([
   [{ fault: 'partition', target: 'm1,m2' }, 4, lost],
   [{ fault: 'partition', target: 'm1,m2', set: { scope: 'client' } }, 4, undefined],
   [{ fault: 'partition', target: 'all', set: { shape: 'ring' } }, 2, 'A ring needs at least 4'],
+  [{ drill: 'partition', set: { scope: 'client', direction: 'inbound' } }, 3, 'no direction'],
+  [{ drill: 'partition', set: { scope: 'client' } }, 3, undefined],
   [{ drill: 'kill', set: { mode: 'all' } }, 3, lost],
   [{ drill: 'pause', target: 'majority' }, 3, lost],
   [{ drill: 'disk-full', target: 'majority' }, 3, lost],
