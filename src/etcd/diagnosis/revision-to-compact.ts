@@ -47,14 +47,17 @@ async function readEvents(
   return await pTimeout(promise, { milliseconds: answersWithinMs, fallback: () => undefined });
 }
 
-function lastWithoutLoss(events: readonly WatchEvent[], newest: number): number | 'none' {
+function lastWithoutLoss(events: readonly WatchEvent[], newest: number): ClusterState['compactTo'] {
   const changedLater = new Set<string>();
   const byRevision = Map.groupBy(events, revisionOf);
   for (let revision = newest; byRevision.has(revision); revision--) {
     const byKey = Map.groupBy(byRevision.get(revision) ?? [], keyOf);
-    const isLost = ([key, changes]: readonly [string, readonly WatchEvent[]]): boolean =>
-      changes.length > 1 && !changedLater.has(key);
-    if (![...byKey].some(isLost)) return revision;
+    const lost = [...byKey].flatMap(([key, changes]) =>
+      new Set(changes.map(({ type }) => type)).size > 1 && !changedLater.has(key) ? key : [],
+    );
+    if (lost.length === 0) return revision;
+    // Keys that are no text look alike here.
+    if (lost.some((key) => key.includes('\uFFFD'))) return undefined;
     for (const key of byKey.keys()) changedLater.add(key);
   }
   return 'none';

@@ -6,7 +6,7 @@ import { startFakeEtcd } from '../../fixtures/fake-etcd.ts';
 
 const change = (type: Event_EventType, revision: number) => (name: string) => ({
   type,
-  kv: { key: Buffer.from(name), modRevision: BigInt(revision) },
+  kv: { key: Buffer.from(name, 'latin1'), modRevision: BigInt(revision) },
 });
 const put = (revision: number, ...names: string[]) =>
   names.map(change(Event_EventType.PUT, revision));
@@ -21,6 +21,8 @@ test.each([
   ['never to one that wrote deleted keys again', [...put(7, 'x'), ...rewrite(8, 'a', 'b')], 7],
   ['unless they were written again later', [...rewrite(7, 'a'), ...rewrite(8, 'a')], 7],
   ['to none if all lose keys', [...rewrite(7, 'a'), ...rewrite(8, 'b')], 'none'],
+  ['to the newest if binary keys only look equal', put(8, '\xC8', '\xC9'), 8],
+  ['to an unknown one if binary keys may be equal', rewrite(8, '\xC8'), undefined],
 ])('compacts %s', async (_, events, revision) => {
   await using etcd = await startFakeEtcd(
     () => ({ code: 12, details: 'not implemented' }),
