@@ -18,4 +18,8 @@ export function isBeingDeleted(value: string): boolean {
 /** The time of the deletion (field 9) follows that of the creation (8). */
 // oxlint-disable-next-line no-control-regex -- tags of protobuf
 const markedProtobuf = /B\x08\x08[^]{2,5}\x10\0J\x08/;
-const markedJson = z.object({ metadata: z.object({ deletionTimestamp: z.string() }) });
+const markedJson = z.object({
+  apiVersion: z.string(),
+  // Go writes the year 1 for a time that is not set.
+  metadata: z.object({ deletionTimestamp: z.string().startsWith('2') }),
+});

@@ -1,3 +1,4 @@
+import { isKubernetesKey } from '../../etcd/diagnosis/distribution.ts';
 import type { StoredKeyValue } from './key-value.ts';
 
 /** What a snapshot says about the Kubernetes cluster that it serves. */
@@ -33,6 +34,7 @@ export function kubernetesReader(): {
   const counters = new Map<string, { objects: number; bytes: number }>();
   const encryptedWith = new Set<string>();
   let hasBootstrap = false;
+  let hasObject = false;
   let distribution: Distribution | undefined;
   let otherOwner: Kubernetes['otherOwner'];
   return {
@@ -41,6 +43,7 @@ export function kubernetesReader(): {
       const root = roots.find((each) => key.subarray(0, each.length).equals(each));
       if (root === undefined) return;
       if (root !== registry) otherOwner = 'OpenShift';
+      hasObject ||= isKubernetesKey(key.toString()) || isObject(value);
       const path = key.toString('utf8', root.length);
       if (path === 'clusterroles/system:talos-nodes') otherOwner = 'Talos';
       const owner = ownObjects[path];
@@ -55,7 +58,7 @@ export function kubernetesReader(): {
         encryptedWith.add(encryptionOf(value));
     },
     read() {
-      if (counters.size === 0) return undefined;
+      if (!hasObject && !distribution && !otherOwner) return undefined;
       const resources = Array.from(counters, ([resource, sums]) => ({ resource, ...sums }));
       resources.sort((a, b) => b.bytes - a.bytes);
       return {
@@ -77,6 +80,10 @@ const encrypted = Buffer.from('k8s:enc:');
 /** k3s and RKE2 keep the keys that they generate with their certificates, below `/bootstrap/`. */
 const ofRancher = /^(aescbc|secretbox)key\b/;
 const longestHead = 300;
+
+/** As protobuf, encrypted, as JSON or as CBOR. */
+const isObject = (value: Buffer): boolean =>
+  /^k8s[\0:]/.test(value.toString('latin1', 0, 4)) || value.includes('apiVersion');
 
 /** An object that each distribution creates in every cluster. */
 const ownObjects: Readonly<Record<string, Distribution>> = {

@@ -63,10 +63,11 @@ export const replacementOf = (owner: string | undefined): Replacement | undefine
   owner === 'service' ? undefined : (replacements[owner ?? ''] ?? other);
 
 /** Other programs use `/registry/`, too. Large clusters keep events, leases or pods in a separate etcd. */
+export const isKubernetesKey = (key: string): boolean =>
+  /^\/registry\/([^/]+\.k8s\.io|masterleases|events|leases|pods)\//.test(key);
+
 export const hasKubernetesKeys = (prefixes: ClusterState['prefixes'] = []): boolean =>
-  prefixes.some(({ prefix }) =>
-    /^\/registry\/([^/]+\.k8s\.io|masterleases|events|leases|pods)\//.test(prefix),
-  );
+  prefixes.some(({ prefix }) => isKubernetesKey(prefix));
 
 /** Undefined if no Kubernetes is known to use the cluster. */
 export function distributionOf({

@@ -3,7 +3,7 @@ import { isBeingDeleted } from '../../../src/backup/recover/being-deleted.ts';
 import { changeLog } from '../../../src/backup/recover/change-log.ts';
 import type { KeyValue } from '../../../src/record/history/operation.ts';
 
-const markedJson = '{"metadata":{"deletionTimestamp":"2026-12-21T00:00:00Z"}}';
+const markedJson = '{"apiVersion":"v1","metadata":{"deletionTimestamp":"2026-12-21T00:00:00Z"}}';
 
 const deletion = (key: string, modRevision: number) =>
   ({ type: 'delete', key, modRevision }) as const;
@@ -40,6 +40,8 @@ test('a deletion begins where Kubernetes marks the object, in JSON or protobuf',
 });
 
 test.for([
+  '{"metadata":{"deletionTimestamp":"2027-01-01T00:00:00Z"}}',
+  '{"apiVersion":"v1","metadata":{"deletionTimestamp":"0001-01-01T00:00:00Z"}}',
   '{"user":"ann","deletionTimestamp":"2027-01-01"}',
   `{"metadata":{"name":"a"},"status":{"object":${markedJson}}}`,
   `k8s\0a ConfigMap with ${markedJson}`,

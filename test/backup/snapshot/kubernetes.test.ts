@@ -86,3 +86,9 @@ test('says where the keys of k3s and of a KMS are', () => {
     expect.stringMatching(/the key vault \(kms\).*; it is in your key management service$/),
   ]);
 });
+
+test('other programs use /registry/, too', () => {
+  expect(read({ '/registry/orders/10.0.0.7:8080': '{"weight":1}' })).toBeUndefined();
+  expect(read({ '/registry/a.io/orders/x': '{"apiVersion":"a.io/v1"}' })).toBeDefined();
+  expect(read({ '/registry/configmaps/a/b': 'k8s\0' })).toBeDefined();
+});
