@@ -64,6 +64,12 @@ describe('rejects a file before the start if', () => {
     refuseNewer({ ...summary, version: '' }, '3.4.23');
   });
 
+  test('a downgrade to 3.4 is enabled in it, and etcd is 3.5', () => {
+    const enabled = { ...summary, version: '', downgradeTo: '3.4.0' };
+    expect(() => refuseNewer(enabled, '3.5.35')).toThrow('Choose etcd 3.4 or 3.6');
+    for (const etcd of ['3.4.23', '3.6.16']) refuseNewer(enabled, etcd);
+  });
+
   test('it has authentication on and no user is given', () => {
     const locked = { ...summary, authEnabled: true, users: 2 };
     expect(() => refuseLocked(locked)).toThrow('has authentication on (2 users)');

@@ -23,6 +23,8 @@ export function readClusterState({ database }: SnapshotFile) {
   const meta = new Map(entries('meta'));
   const cluster = new Map(entries('cluster'));
   const clusterVersion = cluster.get('clusterVersion')?.toString() ?? '';
+  const downgrade = cluster.get('downgrade')?.toString() ?? '';
+  const [, downgradeTo] = /"target-version":"([\d.]+)","enabled":true/.exec(downgrade) ?? [];
   const auth = new Map(entries('auth'));
   // A restored cluster finishes a scheduled compaction.
   const compactions = ['finishedCompactRev', 'scheduledCompactRev'].map((name) =>
@@ -31,6 +33,7 @@ export function readClusterState({ database }: SnapshotFile) {
   return {
     version: meta.get('storageVersion')?.toString() ?? '',
     clusterVersion: clusterVersion === provisionalVersion ? '' : clusterVersion,
+    ...(downgradeTo !== undefined && { downgradeTo }),
     consistentIndex: integer(meta, 'consistent_index'),
     term: integer(meta, 'term'),
     compactRevision: Math.max(...compactions),

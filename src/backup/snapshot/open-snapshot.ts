@@ -13,6 +13,8 @@ import { openSnapshotFile, type SnapshotFile, hashBytes } from './snapshot-file.
 export type SnapshotSummary = Rehearsal['snapshot'] & {
   readonly prefixes: PrefixCounts;
   readonly kubernetes?: Kubernetes;
+  /** The version to which a downgrade is enabled. */
+  readonly downgradeTo?: string;
 };
 
 /** Slashes in a prefix: `/registry/pods/` has three. */
