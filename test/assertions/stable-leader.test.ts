@@ -160,3 +160,14 @@ describe('stable-leader', () => {
     expect(during('hold').status).toBe('inconclusive');
   });
 });
+
+test('members that were paused do not vouch for a leader that has stepped down', () => {
+  const paused = [noAnswer('m2', 10_100), noAnswer('m3', 10_100), leaderSeen(null, 2, 10_100)];
+  const thawed = [
+    view('m2', 'm1', 2, 20_100),
+    view('m3', 'm1', 2, 20_100),
+    leaderSeen('m1', 2, 20_100),
+  ];
+  expect(judged([...paused, ...thawed]).status).toBe('held');
+  expect(judged([...paused, view('m1', null, 2, 11_500), ...thawed]).status).toBe('inconclusive');
+});

@@ -51,13 +51,27 @@ function spanOf(
 ): TimeWithoutLeader {
   const last = run.events[to];
   const stayed =
-    last?.type === 'leader' && last.leader === before?.leader && last.term === before?.term;
+    last?.type === 'leader' &&
+    last.leader === before?.leader &&
+    last.term === before?.term &&
+    !hadResigned(run, to, before);
   return {
     fromMs: run.events[from]?.t ?? 0,
     toMs: last?.t ?? 0,
     atStart: before === undefined,
     stretches: stretchesOf(run, from, to).filter(({ proven }) => proven || !stayed),
   };
+}
+
+/** Members that were paused report their old leader for a while, even if it has stepped down. */
+function hadResigned(run: RecordedRun, to: number, led: JournalEventOf<'leader'>): boolean {
+  const own = run.events
+    .slice(0, to)
+    .findLast(
+      (event): event is JournalEventOf<'view'> =>
+        event.type === 'view' && event.member === led.leader && event.reachable,
+    );
+  return own !== undefined && own.t > led.t && own.leader !== led.leader;
 }
 
 function stretchesOf(run: RecordedRun, from: number, to: number): LeaderlessStretch[] {
