@@ -18,6 +18,8 @@ export const ofAuthority = 'authority';
 /** The certificate that drill connects with. */
 export const clientCertificate = 'the client certificate';
 
+export const serverCertificateOf = (name: string): string => `the certificate of ${name}`;
+
 export const peerCertificateOf = (name: string): string => `the peer certificate of ${name}`;
 
 /** The certificates of members and clients, and when they end. */
@@ -29,7 +31,7 @@ export async function readCertificates(
     [...new Set(targets.flatMap(({ tls }) => tls?.[file]?.toString() ?? []))].map(certificatesIn);
   const ports = [
     ...targets.flatMap((target) => {
-      const whose = `the certificate of ${target.member}`;
+      const whose = serverCertificateOf(target.member);
       if (target.tls !== undefined) return { ...target, whose };
       // Operators often use a plain port, and applications the announced one.
       const { clientUrls = [] } = listed.find(({ name }) => name === target.member) ?? {};
@@ -98,6 +100,10 @@ export async function readCertificates(
     return isPeer && address && chain.length > 0 ? { whose, address, chain } : [];
   });
   const rotating = await inRotation(peers);
+  // With TLS, the connection of drill has verified the chain.
+  const hidesRoot = (whose: string): boolean =>
+    targets.some(({ member, tls }) => !tls && whose === serverCertificateOf(member)) &&
+    !answers.get(whose)?.chain.some(isRoot);
   const leaves = paths.map(({ whose, path, ...found }) => [whose, path[0], found] as const);
   return [...leaves, ...intermediate.values(), ...authorities].map(
     ([whose, certificate, found]) => {
@@ -122,7 +128,7 @@ export async function readCertificates(
         ...(!found && isRoot(certificate) && !isTrusted(certificate) && { isCopy: true }),
         ...(isTrusted(certificate) && { beginsAt: certificate.validFromDate.toISOString() }),
         ...(peer && trusted.length > 0 && { isSigned }),
-        ...(whose === clientCertificate && !isSigned && { isSigned: false }),
+        ...((whose === clientCertificate || hidesRoot(whose)) && !isSigned && { isSigned: false }),
         ...(peer && flaw && { chainFlaw: flaw }),
         ...(peer && {
           commonName: commonNameOf(certificate),
@@ -171,10 +177,10 @@ export async function refusedAt(
   const { address } = endpointOf(url ?? '', 'http');
   const isElsewhere = isWildcard(address) || leadsElsewhere(address, target);
   const { tls } = target;
-  const isVerified = tls && tls.serverName === undefined && tls.rejectUnauthorized !== false;
+  const isVerified = tls?.serverName === undefined && tls?.rejectUnauthorized !== false;
   const isSecured = clientUrls.every((each) => each.startsWith('https:'));
   if (url === undefined || !isVerified || !isSecured || isElsewhere) return {};
-  const [own] = (await shownBy(target)).chain;
+  const [own] = (await shownBy(tls ? target : { address })).chain;
   if (!own || isAutomatic(own) || clientUrls.some((each) => isFor(own, each))) return {};
   // A proxy in between shows its own certificate.
   const [announced] = (await shownBy({ ...target, address })).chain;

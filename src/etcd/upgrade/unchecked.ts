@@ -10,6 +10,7 @@ import {
   hiddenAuthority,
   hiddenClientAuthority,
   hiddenClientFile,
+  hiddenServerAuthority,
   peersIn,
   uncheckedCertificates,
 } from '../diagnosis/rules/certificates.ts';
@@ -35,6 +36,7 @@ const usual = [
   hiddenAuthority,
   hiddenClientAuthority,
   hiddenClientFile,
+  hiddenServerAuthority,
   hiddenLinks,
   hiddenQuota,
   untoldProgress,

@@ -17,6 +17,7 @@ import {
   readCertificates,
   refusedAt,
 } from '../../../src/etcd/diagnosis/read-certificates.ts';
+import { uncheckedCertificates } from '../../../src/etcd/diagnosis/rules/certificates.ts';
 import {
   automaticCertificate,
   certificateByIntermediate,
@@ -173,6 +174,9 @@ test('finds a server certificate that is not for the address that its member ann
   expect(await announcing(wrong, `https://localhost:${port}`)).toEqual({});
   const info = { id: '1', name: 'm1', peerUrls: [], clientUrls: [wrong], isLearner: false };
   expect(await refusedAt({ ...target, tls: { rejectUnauthorized: false } }, info)).toEqual({});
+  expect(await refusedAt({ member: 'm1', address: '127.0.0.1:1' }, info)).toEqual({
+    refusedAt: wrong,
+  });
   // The certificate may be that of a proxy.
   expect(await announcing('https://127.0.0.1:1')).toEqual({});
 });
@@ -213,7 +217,9 @@ test('reads the announced port of a member that was named by a plain one', async
   const readAt = (address: string) => readCertificates([{ member: 'm1', address }], [info]);
   const whose = 'the certificate of m1';
   const endsAt = new X509Certificate(own.cert).validToDate.toISOString();
-  expect(await readAt('127.0.0.1:1')).toEqual([{ whose, endsAt }]);
+  expect(await readAt('127.0.0.1:1')).toEqual([{ whose, endsAt, isSigned: false }]);
+  const state = { members: [], certificates: await readAt('127.0.0.1:1') } as never;
+  expect(uncheckedCertificates(state)).toMatchObject([{ name: 'server-authority' }]);
   // The announced address is that of another machine's loopback.
   expect(await readAt('m1.invalid:1')).toEqual([{ whose }]);
 });

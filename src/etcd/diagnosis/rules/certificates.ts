@@ -2,7 +2,12 @@ import { listed, nameList } from '../../../lib/listed.ts';
 import { howToRenew } from '../../explain-silence.ts';
 import { supports } from '../../releases/features.ts';
 import { hasKubernetesKeys } from '../distribution.ts';
-import { clientCertificate, ofAuthority, peerCertificateOf } from '../read-certificates.ts';
+import {
+  clientCertificate,
+  ofAuthority,
+  peerCertificateOf,
+  serverCertificateOf,
+} from '../read-certificates.ts';
 import { settingOf } from '../retention.ts';
 import { judged, type Problem, type Rule } from '../rule.ts';
 import type { ClusterState } from '../state.ts';
@@ -85,6 +90,10 @@ export function uncheckedCertificates(state: ClusterState): { name: string; what
     'certificate-ports':
       unread.length > 0 && `${listed(unread)}: run this where their ports can be reached`,
     'peer-authority': lacksAuthority(state) && (takesCacert ? addAuthority : hiddenAuthority),
+    'server-authority':
+      state.certificates?.some(
+        ({ whose, isSigned }) => whose.startsWith(serverCertificateOf('')) && isSigned === false,
+      ) && hiddenServerAuthority,
     'expired-authority':
       hasOldCopy &&
       'whether members trust a renewed root authority: its copy in a chain has expired, or does within a day',
@@ -106,6 +115,8 @@ const addAuthority =
 /** drill refuses `--cacert` for client ports without TLS. */
 export const hiddenAuthority =
   'when the authority of the peer certificates expires, which no port shows';
+export const hiddenServerAuthority =
+  'when the authority of the server certificates expires: name the ports with TLS, and add `--cacert`';
 export const hiddenClientAuthority =
   'when the authority of the client certificate expires: add it to the file in `--cacert`';
 export const hiddenClientFile =
