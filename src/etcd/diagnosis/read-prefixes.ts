@@ -10,8 +10,12 @@ const mostPrefixes = 200;
 export const sampled = 10;
 const answersWithinMs = 5000;
 
-/** `/registry/events/`, `app/`, or the part of a name before its first digit. */
-const prefixPattern = /^(\/[^/]+\/[^/]+\/|[^/]+\/|[^\d/]+)/;
+/** `/registry/events/`, `/users/`, `app/`, or the part of a name before its first digit. `/registry/` would hide its kinds. */
+const prefixPattern = /^(\/[^/]+\/[^/]+\/|(?!\/registry\/)\/?[^/]+\/|[^\d/]+)/;
+
+/** States are sent to others, so a key without a prefix shows only its first letters. */
+const beginningOf = (key: Buffer): Buffer =>
+  key.subarray(0, Math.min(4, Math.ceil(key.length / 2)));
 
 /**
  * Estimates how much the keys below each prefix take, from their number and the size of the first few. Reads no old
@@ -44,7 +48,7 @@ export async function readPrefixes(target: EtcdTarget): Promise<ClusterState['pr
       const bytes = kvs.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
       const keys = Number(count);
       found.push({
-        prefix: prefix.toString(),
+        prefix: (known === name && !name.endsWith('/') ? beginningOf(prefix) : prefix).toString(),
         keys,
         bytes: (keys * bytes) / Math.max(1, kvs.length),
       });

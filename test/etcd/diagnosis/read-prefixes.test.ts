@@ -64,3 +64,16 @@ test('counts a key once if one prefix begins with another', async () => {
     { prefix: 'app', keys: 1, bytes: 17 },
   ]);
 });
+
+test('no prefix is a whole key', async () => {
+  const names = ['/registry/a', '/registry/pods/', '/users/ann@', '/users/bob@', '4111-', 'secret'];
+  await using server = await startWith(new Map(names.map((name) => [name, 0])));
+  const prefixes = await readPrefixes({ member: 'm1', address: server.address });
+  expect(prefixes?.map(({ prefix }) => prefix).toSorted()).toEqual([
+    '/reg',
+    '/registry/pods/',
+    '/users/',
+    '4111',
+    'secr',
+  ]);
+});
