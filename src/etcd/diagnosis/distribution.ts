@@ -79,7 +79,7 @@ export function distributionOf({
   const isKubernetes = hasKubernetesKeys(prefixes);
   // k3s and RKE2 name members after their hosts, with a suffix. Elsewhere, it may be a date.
   const names = (listed ?? members).map(({ name }) => name);
-  const hasSuffix = names.some((name) => /-[0-9a-f]{8}$/.test(name));
+  const hasSuffix = names.some((name) => /-(?!20\d{6})[0-9a-f]{8}$/.test(name));
   if (hasSuffix && (isKubernetes || prefixes === undefined)) return rancher;
   return isKubernetes ? other : undefined;
 }

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { distributionOf } from '../../../src/etcd/diagnosis/distribution.ts';
 import {
   diagnose,
   findingText,
@@ -2183,4 +2184,10 @@ test.each<[Partial<MemberState>, string]>([
 ])('whether members with %j find each other without `--initial-cluster`', (started, expected) => {
   const members = healthy.members.map((each) => ({ ...each, settings: {}, ...started }));
   expect(rules['own-cluster']({ ...healthy, members })).toHaveProperty(expected);
+});
+
+test('a date in the name of a member does not make it one of k3s', () => {
+  const named = (name: string) => distributionOf({ members: [{ ...healthy.members[0]!, name }] });
+  expect(named('etcd-20260301')).toBeUndefined();
+  expect(named('etcd-2026a301')?.bundle).toBe('k3s or RKE2');
 });
