@@ -27,7 +27,7 @@ import { identityOf, requireNewest } from './perform-stage.ts';
 import { conditionTitle, type Plan, type Stage, stageTitle } from './plan.ts';
 import type { Fields } from './read-plan.ts';
 import { problemWith, settleDrill, waitsOf } from './settle-stage.ts';
-import { problemOfStrike, type Voters } from './try-strike.ts';
+import { isOwnDrill, problemOfStrike, type Voters } from './try-strike.ts';
 
 /** One thing that has to be right before the day; `problem` says what is wrong and what to do. */
 export interface Precondition {
@@ -107,7 +107,7 @@ const checkStages = (
 ): Promise<Precondition[]> =>
   Promise.all(
     stages.map(async (stage, index): Promise<Precondition> => ({
-      what: stageTitle(stage),
+      what: `${stageTitle(stage)}${isOwnDrill(stage) ? ' (its targets and the quorum are checked when it runs)' : ''}`,
       at: ['stages', index, 'target'],
       problem:
         (await problemOf(stage)) ??

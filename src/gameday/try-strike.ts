@@ -1,3 +1,4 @@
+import { matchesGlob } from 'node:path';
 import type { Cluster } from '../cluster/cluster.ts';
 import { requirePossible } from '../cluster/attached/guard-faults.ts';
 import type { Lacks } from '../cluster/attached/limits.ts';
@@ -5,10 +6,11 @@ import { keepsQuorum } from '../cluster/attached/quorum-guard.ts';
 import type { Fault } from '../cluster/fault.ts';
 import type { Member } from '../cluster/member.ts';
 import { resolveTargets, roles } from '../cluster/targets.ts';
-import { faultKinds, faultNamed } from '../faults/registry.ts';
+import { faultNamed } from '../faults/registry.ts';
 import { messageOf } from '../lib/errors.ts';
 import { type ParameterTable, type ParameterValues, readParameters } from '../lib/parameters.ts';
 import type { Random } from '../lib/random.ts';
+import { builtInNames } from '../run/load-scenarios.ts';
 import type { Stage } from './plan.ts';
 import { type SettledDrill, settleDrill } from './settle-stage.ts';
 
@@ -33,7 +35,7 @@ export async function problemOfStrike(
   { members, absent, electionMs }: Voters,
 ): Promise<string | undefined> {
   const { drill, fault } = stage;
-  if ((drill ?? fault) === undefined) return undefined;
+  if ((drill ?? fault) === undefined || isOwnDrill(stage)) return undefined;
   const strike =
     fault === undefined ? strikeOf(drill, await settleDrill(stage), members) : byHand(stage);
   const voters = members.filter(({ isLearner }) => !isLearner).map(({ name }) => name);
@@ -59,6 +61,10 @@ export async function problemOfStrike(
     return messageOf(error);
   }
 }
+
+/** Only running it shows which members a scenario of the team strikes. */
+export const isOwnDrill = ({ drill }: Stage): boolean =>
+  drill !== undefined && !builtInNames().some((name) => matchesGlob(name, drill));
 
 const first: Random = { integer: () => 0, sample: (items, count) => items.slice(0, count) };
 const last: Random = { ...first, sample: (items, count) => items.toReversed().slice(0, count) };
@@ -87,9 +93,7 @@ function strikeOf(
   members: Voters['members'],
 ): Strike {
   const { mode, order, scope, direction, percent, burst, rtt, jitter, target = 'leader' } = values;
-  const names = external.map(({ kind }) => kind.name);
-  // Only drill's own ones are known here.
-  const faults = names.filter((name) => faultKinds.some((kind) => kind.name === name));
+  const faults = external.map(({ kind }) => kind.name);
   const known = [...roles, ...members.map(({ name }) => name)];
   const isKnown = String(target)
     .split(',')
@@ -97,9 +101,7 @@ function strikeOf(
   // `packet-loss` and `latency` act on all links.
   const shaping = [
     ...(drill === 'packet-loss' ? [`percent=${percent}`, `burst=${burst}`] : []),
-    ...(drill === 'latency'
-      ? [`delay=${Math.max(1, Math.floor(Number(rtt) / 2))}ms`, `jitter=${jitter}ms`]
-      : []),
+    ...(drill === 'latency' ? [`delay=${Number(rtt) / 2}ms`, `jitter=${jitter}ms`] : []),
   ];
   const isAll = shaping.length > 0 || mode === 'all' || mode === 'ring' || order === 'at-once';
   const isCut = faults.includes('partition');

@@ -189,6 +189,9 @@ test.for([
   [{ drill: 'partition', set: { mode: 'pair' } }, 2, lost],
   [{ drill: 'flapping' }, 3, undefined],
   [{ drill: 'latency' }, 3, undefined],
+  [{ drill: 'latency', set: { rtt: '1ms' } }, 3, 'expected 1 ms'],
+  // Of an own scenario, nobody knows what its parameters mean.
+  [{ drill: 'src/scenarios/kill.ts', set: { mode: 'all' } }, 3, undefined],
   [{ drill: 'latency', set: { rtt: '900ms' } }, 3, undefined],
   [{ drill: 'latency', set: { rtt: '1s' } }, 3, lost],
   [{ drill: 'packet-loss' }, 3, undefined],
