@@ -80,7 +80,7 @@ function underLoad(run: RecordedRun): Fault[] {
   const loadEndMs = ended === undefined ? Infinity : sendingEndMs(ended);
   return faultsOf(run).map((window) => ({
     ...window,
-    endsMs: Math.min(window.endsMs, loadEndMs),
+    endsMs: Math.min(window.endsMs, window.endMs, loadEndMs),
   }));
 }
 

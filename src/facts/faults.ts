@@ -98,10 +98,22 @@ function faultOf(
     revertedMs: at('fault.healed'),
     overMs: Math.min(at('fault.healed'), at('fault.left')),
     startMs: injectedMs === Infinity ? injecting.t : injectedMs,
-    endMs: story.state === 'heal-failed' || story.state === 'injected' ? Infinity : endsMs,
+    endMs:
+      story.state === 'heal-failed' || story.state === 'injected'
+        ? Infinity
+        : Math.min(endsMs, injectedMs + cyclesMs(injecting)),
     ...story,
     doubts: doubtsOf(title, life),
   };
+}
+
+/** A flapping fault does nothing after its last cycle. */
+function cyclesMs({
+  name,
+  parameters: { on, off, cycles },
+}: JournalEventOf<'fault.injecting'>): number {
+  const isCounted = name === 'flapping' && typeof cycles === 'number';
+  return isCounted ? cycles * (Number(on) + Number(off)) : Infinity;
 }
 
 type Story = Pick<Fault, 'state' | 'proof' | 'evidence'>;

@@ -229,3 +229,15 @@ test('passes if the fault was shorter only by what people do not see', () => {
   const almost = faultEvents({ cut, healingMs: 19_999 });
   expect(judge(runOf({ events: almost, operations: writes(900) })).status).toBe('held');
 });
+
+test.each([
+  [1, { status: 'inconclusive', summary: expect.stringContaining('lasted only 2 s') as string }],
+  [5, { status: 'held' }],
+])('a flapping fault ends with the last of %i cycles', (cycles, verdict) => {
+  const flapping = faultEvents({ name: 'flapping' }).map((event) =>
+    event.type === 'fault.injecting'
+      ? { ...event, parameters: { on: 1000, off: 1000, cycles } }
+      : event,
+  );
+  expect(judge(runOf({ events: flapping, operations: writes(500) }))).toMatchObject(verdict);
+});
