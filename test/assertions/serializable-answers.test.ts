@@ -97,3 +97,14 @@ test('expects no answer while the member is cut off from its clients, too', () =
   expect(lostAt(12_500)).toBe('violated');
   expect(lostAt(18_000)).toBe('violated');
 });
+
+test.each([
+  ['client', 'held'],
+  ['peer', 'violated'],
+])('a read that fails while drill resets %s connections: %s', (scope, status) => {
+  const reset = faultEvents({ name: 'reset', id: 'f2', injectedMs: 13_000, healingMs: 13_100 }).map(
+    (event) => (event.type === 'fault.injecting' ? { ...event, parameters: { scope } } : event),
+  );
+  const operations = [...answered, notOk('unknown', request, { at: 12_990, tookMs: 20 })];
+  expect(judge(runOf({ events: [...events, ...reset], operations })).status).toBe(status);
+});

@@ -49,7 +49,7 @@ const flapping = (run: RecordedRun): string[] =>
  * Operations sent to isolated members during a verified cut. After `fault.injected` every link is cut, so
  * these operations cannot reach a majority. Earlier operations are left out, and those answered after the
  * heal started are `pending`, because a majority may have confirmed them. Operations that were never sent are
- * left out, too, and those that failed while the member was cut off from its clients.
+ * left out, too, and those that failed while a fault hit the connections of the member's clients.
  */
 function* isolatedOperations(
   run: RecordedRun,
@@ -59,7 +59,10 @@ function* isolatedOperations(
     ({ effect, doubts }) => effect.isolated.length > 0 && doubts.length === 0,
   );
   if (isolating.length === 0) return;
-  const clientCuts = faultsOf(run).filter(({ cut }) => cut?.scope === 'client');
+  const ofClients = eventsOf(run, 'fault.injecting').flatMap(({ fault, cut, parameters }) =>
+    (cut ?? parameters).scope === 'client' ? fault : [],
+  );
+  const clientCuts = faultsOf(run).filter(({ id }) => ofClients.includes(id));
   const isUnheard = ({ member, invokedMs, returnedMs, outcome }: Operation): boolean =>
     outcome.status !== 'ok' &&
     clientCuts.some(
