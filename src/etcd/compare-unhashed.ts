@@ -14,6 +14,9 @@ export const userEntry = (name: string): string => `the user ${JSON.stringify(na
 /** As etcdctl prints it. */
 const leaseEntry = (id: string): string => `the lease ${BigInt(id).toString(16).padStart(16, '0')}`;
 
+/** Clients may grant and revoke a lease with the same id meanwhile, so only a difference in every read counts. */
+const mostReads = 10;
+
 /** For each member, the entries of other members that it lacks. Undefined for one whose `read` returns nothing. */
 export async function findLacking<Member>(
   members: readonly Member[],
@@ -26,19 +29,25 @@ export async function findLacking<Member>(
         return entries && new Set(entries);
       }),
     );
-  const lacking = (sets: readonly (Set<string> | undefined)[], entries: readonly string[]) =>
-    sets.map((own) => own && entries.filter((entry) => !own.has(entry)));
-  const before = await readAll();
-  const all = [...new Set(before.flatMap((own) => [...(own ?? [])]))];
-  const suspects = [...new Set(lacking(before, all).flatMap((entries) => entries ?? []))];
-  if (suspects.length === 0) return lacking(before, []);
-  // Clients may change them meanwhile. What one member has before and after, every other one must have in between.
-  const between = await readAll(before);
-  const after = await readAll(between);
-  const lasting = suspects.filter((entry) =>
-    before.some((own, at) => own?.has(entry) && after[at]?.has(entry)),
+  let sets = await readAll();
+  /** Each entry on which members disagree, with those that have had it, and lacked it, in every read. */
+  let disputes = [...new Set(sets.flatMap((own) => [...(own ?? [])]))]
+    .filter((entry) => sets.some((own) => own?.has(entry) === false))
+    .map((entry) => ({ entry, answers: sets.map((own) => own?.has(entry)) }));
+  for (let done = 1; done < mostReads && disputes.length > 0; done++) {
+    const again = await readAll(sets);
+    disputes = disputes
+      .map(({ entry, answers }) => ({
+        entry,
+        answers: answers.map((had, at) => (again[at]?.has(entry) === had ? had : undefined)),
+      }))
+      .filter(({ answers }) => answers.includes(true) && answers.includes(false));
+    sets = again;
+  }
+  return sets.map(
+    (own, at) =>
+      own && disputes.flatMap(({ entry, answers }) => (answers[at] === false ? entry : [])),
   );
-  return lacking(between, lasting).map((entries, at) => after[at] && entries);
 }
 
 /** The same for users and leases. */
