@@ -1,3 +1,4 @@
+import { isSwitchedOn } from '../etcd/is-switched-on.ts';
 import { listed } from '../lib/listed.ts';
 
 /** How etcd is started. */
@@ -36,7 +37,7 @@ export function changesAtNextStart({ now, next, keepsData }: NextStart): string[
   const changed = names.filter(
     (name) => !isHarmless(name, gets?.get(name)) && has?.get(name) !== gets?.get(name),
   );
-  const isForced = (gets?.get('force-new-cluster') ?? 'false') !== 'false';
+  const isForced = isSwitchedOn(gets?.get('force-new-cluster'));
   return [
     ...(isForced ? ['leaves the cluster, because its flags have `--force-new-cluster`'] : []),
     ...(now.version === next.version

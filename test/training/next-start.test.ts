@@ -16,6 +16,7 @@ test.each<[string, string[]]>([
   ['two addresses', [...now.flags, '--initial-advertise-peer-urls=http://a:1,https://[::1]:2380']],
   ['no way to join', now.flags.slice(0, 3)],
   ['a flag that is off', [...now.flags, '--force-new-cluster=false']],
+  ['another spelling of off', [...now.flags, '--force-new-cluster=0']],
 ])('nothing changes with %s', (_, flags) => {
   expect(changes(flags)).toEqual([]);
 });

@@ -95,8 +95,12 @@ async function staysValid(shell: Session): Promise<boolean> {
   const certificates = await filesOf(shell, 'cert-file', 'peer-cert-file');
   const ofPeers = await filesOf(shell, 'peer-cert-file');
   const found = await shell.must(`( for by in ${authorities}; do
-  openssl verify -attime $(($(date +%s) + ${soonSeconds})) -CAfile "$by" ${certificates} || exit 1
-  openssl verify -purpose sslclient -CAfile "$by" ${ofPeers} || exit 1
+  for own in ${certificates}; do
+    openssl verify -attime $(($(date +%s) + ${soonSeconds})) -CAfile "$by" -untrusted "$own" "$own" || exit 1
+  done
+  for own in ${ofPeers}; do
+    openssl verify -purpose sslclient -CAfile "$by" -untrusted "$own" "$own" || exit 1
+  done
 done ) >/dev/null 2>&1 && echo valid || echo invalid`);
   return found.trim() === 'valid';
 }
