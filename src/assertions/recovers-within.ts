@@ -169,6 +169,20 @@ function judgeFault(
     const why = `No write was acknowledged after "${window.title}" before the load ended`;
     return { ...unresolved, broken: late, gaps: [why] };
   }
+  const { flaps, flapsForMs = 0 } = window;
+  if (flaps && effectAt(planned, window.injectingMs, flaps).leadership.kind === 'impossible') {
+    // When the quorum returned is not recorded, only for how long it was gone at least.
+    const mostMs = Math.max(lengthOf(gap.avoidable), gap.longestMs - flapsForMs);
+    const held = `Writes resumed at most ${formatDuration(mostMs)} after each cycle (limit ${formatDuration(boundMs)})`;
+    const unknown = `${held} of "${window.title}". For the exact time, inject the fault in a loop instead`;
+    return {
+      broken: late,
+      gaps: mostMs > boundMs ? [unknown] : [],
+      held,
+      tookMs: mostMs,
+      measurements: [...clusterTimes(gap.longestMs, undefined, undefined), ...measurements],
+    };
+  }
   const tookMs = lengthOf(gap.avoidable);
   // The longest gap may have come later.
   const recoveredMs =

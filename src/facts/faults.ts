@@ -16,6 +16,8 @@ export interface Fault {
   readonly cut?: Cut;
   /** What it cuts in each cycle, at moments that the journal does not have. */
   readonly flaps?: Cut;
+  /** How long it does so in each cycle, at least. */
+  readonly flapsForMs?: number;
   /** It may slow down the whole Docker host. */
   readonly loadsHost: boolean;
   /** Reverted without resetting connections, so TCP's backoff delays the recovery of the links. */
@@ -89,7 +91,10 @@ function faultOf(
     isLasting: undo !== 'irreversible' && momentary !== true,
     leader: cut?.leader ?? leader,
     ...(cut !== undefined && { cut }),
-    ...(injecting.flaps && { flaps: injecting.flaps }),
+    ...(injecting.flaps && {
+      flaps: injecting.flaps,
+      flapsForMs: Number(injecting.parameters['on']),
+    }),
     loadsHost: injecting.loadsHost === true,
     naturalRevert: injecting.parameters['heal'] === 'natural' || injecting.name === 'loss',
     injectingMs: injecting.t,

@@ -205,3 +205,10 @@ test('says that it leaves out a quorum that exits have ended', () => {
     summary: 'Not checked: m3 lost the quorum because other members were down, not by a cut',
   });
 });
+
+test('a flapping loss of all packets is not checked either', () => {
+  const loss = faultEvents({ name: 'flapping' }).map((event) =>
+    event.type === 'fault.injecting' ? { ...event, flaps: isolate(['m1']) } : event,
+  );
+  expect(judge(runOf({ events: loss })).status).toBe('inconclusive');
+});

@@ -886,3 +886,19 @@ describe('a small load', () => {
     expect(judged(10, 3, 15_000).status).toBe('violated');
   });
 });
+
+test.each([
+  [
+    16_000,
+    { status: 'held', summary: 'Writes resumed at most 2.1 s after each cycle (limit 5 s)' },
+  ],
+  [19_500, { status: 'inconclusive' }],
+])('under a majority that flaps for 4 s, writes resume at %i', (resumedMs, verdict) => {
+  const events = faultEvents({ name: 'flapping' }).map((event) =>
+    event.type === 'fault.injecting'
+      ? { ...event, flaps: membersDown(['m2', 'm3']), parameters: { on: 4000, off: 6000 } }
+      : event,
+  );
+  const operations = [...steady('m1', 5000, 10_000), ...steady('m1', resumedMs, 25_000)];
+  expect(judge(runOf({ events, operations }))).toMatchObject(verdict);
+});

@@ -3,6 +3,7 @@ import { listed } from '../../lib/listed.ts';
 import type { Operation } from '../../record/history/operation.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Findings } from '../assertion.ts';
+import { effectAt } from './cluster.ts';
 import { type CutWindow, cutWindows } from './cut-windows.ts';
 
 /** An operation sent to a member that was isolated from every possible leader. */
@@ -39,11 +40,15 @@ function whySkipped(run: RecordedRun): string {
     : `Not checked: ${listed(left)} lost the quorum because other members were down, not by a cut`;
 }
 
-/** The journal does not say when a flapping partition was active. */
+/** The journal does not say when a flapping fault was active. */
 const flapping = (run: RecordedRun): string[] =>
   eventsOf(run, 'fault.injecting')
-    .filter(({ parameters: { fault, scope } }) => fault === 'partition' && scope !== 'client')
-    .map(({ title }) => `"${title}" cannot be checked. Inject the partition in a loop instead`);
+    .filter(({ t, flaps, parameters: { fault, scope } }) =>
+      fault === 'partition'
+        ? scope !== 'client'
+        : flaps && effectAt(run, t, flaps).isolated.length > 0,
+    )
+    .map(({ title }) => `"${title}" cannot be checked. Inject the fault in a loop instead`);
 
 /**
  * Operations sent to isolated members during a verified cut. After `fault.injected` every link is cut, so
