@@ -36,7 +36,7 @@ function partial(state: ClusterState, alarm: string, names: readonly string[]): 
   return {
     severity: 'failure',
     member: names[0],
-    why: `the alarm ${alarm} is active only on ${listed(names)}, so writes that other members acknowledge are lost there`,
+    why: `the alarm ${alarm} is active only on ${listed(names)}: unless it began or ended just now, writes that other members acknowledge are lost there`,
     remedy:
       'Perhaps each member was restored from a different backup. End the alarm, then run `drill diagnose` again to compare their data',
     commands: [etcdctl(state, ['alarm', 'disarm'], having.slice(0, 1))],
