@@ -8,6 +8,8 @@ import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Violation } from '../record/verdict.ts';
 import { amount } from '../report/format.ts';
 import { atTime, defineCheck, type Findings } from './assertion.ts';
+import { effectAt } from './evidence/cluster.ts';
+import { rejoinsWithinMs } from './evidence/cut-windows.ts';
 import { needless } from './evidence/election-bound.ts';
 import { timesWithoutLeader, type LeaderlessStretch } from './evidence/leader-view.ts';
 import { unwatched } from './evidence/unwatched.ts';
@@ -28,7 +30,7 @@ export const stableLeader = defineCheck(
 );
 
 /** A fault, or a step. */
-type Span = Pick<Fault, 'title' | 'injectingMs' | 'endsMs' | 'doubts'>;
+type Span = Pick<Fault, 'title' | 'injectingMs' | 'endsMs' | 'doubts' | 'cut'>;
 
 const asSpan = ({ name, startMs, endMs }: Step): Span => ({
   title: name,
@@ -67,14 +69,16 @@ function sinceFirstStop(run: RecordedRun): Span | undefined {
 }
 
 function lossesDuring(run: RecordedRun, window: Span): Violation[] {
-  const during = ({ t }: { readonly t: number }): boolean =>
-    t >= window.injectingMs && t < window.endsMs;
+  const { cut, injectingMs, endsMs } = window;
+  // A short fault that takes the leader away is over before the election that it causes.
+  const isLost = cut !== undefined && effectAt(run, injectingMs, cut).leadership.kind !== 'kept';
+  const untilMs = isLost ? endsMs + rejoinsWithinMs : endsMs;
   const elections = electionsOf(run)
-    .filter(during)
+    .filter(({ t }) => t >= injectingMs && t < untilMs)
     .map(({ t, member, term }) => ({
       ...needless(
         run,
-        `Leader changed ${atTime(t)} during "${window.title}": ${member}, term ${term}`,
+        `Leader changed ${atTime(t)} ${t < endsMs ? 'during' : 'after'} "${window.title}": ${member}, term ${term}`,
         t,
       ),
       moments: [{ t, member, text: `elected at term ${term}` }],

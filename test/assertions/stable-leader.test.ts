@@ -6,6 +6,7 @@ import {
   faultEvents,
   leaderSeen,
   load,
+  membersDown,
   memberState,
   noAnswer,
   noLeaderReported,
@@ -170,4 +171,12 @@ test('members that were paused do not vouch for a leader that has stepped down',
   ];
   expect(judged([...paused, ...thawed]).status).toBe('held');
   expect(judged([...paused, view('m1', null, 2, 11_500), ...thawed]).status).toBe('inconclusive');
+});
+
+test.each([
+  ['m1', 'violated'],
+  ['m3', 'held'],
+])('an election just after a short kill of %s: %s', (killed, status) => {
+  const fault = faultEvents({ name: 'kill', cut: membersDown([killed]), healingMs: 10_600 });
+  expect(judged([elected('m2', 3, 11_500)], { fault }).status).toBe(status);
 });
