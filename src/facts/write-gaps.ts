@@ -193,7 +193,10 @@ function writesOf(run: RecordedRun): Write[] {
     const { invokedMs, returnedMs, outcome } = operation;
     if (isFull && outcome.status === 'ok') isFull = !hasPut(outcome.result);
     else isFull ||= isOutOfSpace(operation);
-    writes.push({ invokedMs, returnedMs, acknowledged: !isFull && acknowledgedWrite(operation) });
+    // A delete needs a majority even if it finds no key.
+    const isDone =
+      acknowledgedWrite(operation) || (outcome.status === 'ok' && outcome.result.kind === 'delete');
+    writes.push({ invokedMs, returnedMs, acknowledged: !isFull && isDone });
   }
   return writes;
 }

@@ -8,6 +8,7 @@ import {
   isolate,
   learnerFromStart,
   notOk,
+  ok,
   onlyLinks,
   powerLossEvents,
   put,
@@ -901,4 +902,14 @@ test.each([
   );
   const operations = [...steady('m1', 5000, 10_000), ...steady('m1', resumedMs, 25_000)];
   expect(judge(runOf({ events, operations }))).toMatchObject(verdict);
+});
+
+test('deletes that find no key are no outage', () => {
+  const deletes = Array.from({ length: 150 }, (_, step) =>
+    ok({ kind: 'delete', key: 'k' }, { kind: 'delete', revision: 2, deleted: 0 } as never, {
+      at: 10_000 + 100 * step,
+    }),
+  );
+  const operations = [...steady('m2', 5000, 10_000), ...deletes];
+  expect(judge(runOf({ events: faultEvents(), operations })).status).toBe('inconclusive');
 });
