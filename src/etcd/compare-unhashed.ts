@@ -30,7 +30,7 @@ export async function findLacking<Member>(
       }),
     );
   let sets = await readAll();
-  /** Each entry on which members disagree, with those that have had it, and lacked it, in every read. */
+  // Entries on which members disagree. An answer becomes undefined once it changes between reads.
   let disputes = [...new Set(sets.flatMap((own) => [...(own ?? [])]))]
     .filter((entry) => sets.some((own) => own?.has(entry) === false))
     .map((entry) => ({ entry, answers: sets.map((own) => own?.has(entry)) }));

@@ -62,7 +62,7 @@ export async function problemOfStrike(
   }
 }
 
-/** Only running it shows which members a scenario of the team strikes. */
+/** drill cannot tell which members a user's scenario targets until it runs. */
 export const isOwnDrill = ({ drill }: Stage): boolean =>
   drill !== undefined && !builtInNames().some((name) => matchesGlob(name, drill));
 

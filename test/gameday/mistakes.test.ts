@@ -190,7 +190,7 @@ test.for([
   [{ drill: 'flapping' }, 3, undefined],
   [{ drill: 'latency' }, 3, undefined],
   [{ drill: 'latency', set: { rtt: '1ms' } }, 3, 'expected 1 ms'],
-  // Of an own scenario, nobody knows what its parameters mean.
+  // drill cannot know what the parameters of a user's scenario mean.
   [{ drill: 'src/scenarios/kill.ts', set: { mode: 'all' } }, 3, undefined],
   [{ drill: 'latency', set: { rtt: '900ms' } }, 3, undefined],
   [{ drill: 'latency', set: { rtt: '1s' } }, 3, lost],
