@@ -50,8 +50,20 @@ export function factsOf(invocation: EtcdInvocation) {
   return {
     settings: settingsOf(invocation),
     flags: namesIn(invocation),
-    ...(file && { emptyKeys: Object.keys(file).filter((key) => file[key] === null) }),
+    ...(file && {
+      emptyKeys: Object.keys(file).filter((key) => file[key] === null),
+      keyTypes: Object.fromEntries(
+        Object.entries(file).map(([key, value]) => [key, typeOf(value)]),
+      ),
+    }),
   };
+}
+
+/** etcd reads YAML 1.1, in which `yes` and `5_000` are no strings. */
+function typeOf(value: unknown): string {
+  if (typeof value !== 'string') return typeof value;
+  if (/^(?:y|yes|on|n|no|off)$/i.test(value)) return 'boolean';
+  return /^\d+(?:_\d+)+$/.test(value) ? 'number' : 'string';
 }
 
 /** Finds the machines of the members in a cluster file by their addresses. Without a file, none is known. */

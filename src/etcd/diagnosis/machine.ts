@@ -9,6 +9,7 @@ export interface Machine extends AsyncDisposable {
   readonly flags: readonly string[];
   /** Keys without a value in its configuration file. */
   readonly emptyKeys?: string[];
+  readonly keyTypes?: Record<string, string>;
   /** Since the start of its container or service; undefined if it has no CPU limit. */
   readCpu(): Promise<CpuPeriods | undefined>;
 }

@@ -22,6 +22,8 @@ const activity = z.object({
   throttled: z.number().optional(),
   /** Syncs of the log. */
   syncs: timing,
+  /** Log entries that it executed. */
+  applied: z.number().optional(),
   /** What its slowest sync took at least. */
   longestSyncMs: z.number().optional(),
   /** Commits of the database, which may be on another disk than the log. */
@@ -113,6 +115,8 @@ const memberState = z.object({
   flags: texts.optional(),
   /** Keys without a value in its configuration file. */
   emptyKeys: texts.optional(),
+  /** The types of the values in that file, as `typeof` names them. */
+  keyTypes: z.record(z.string(), z.string()).optional(),
   /** Settings by the names of their flags, if it is known how etcd was started. */
   settings: z.record(z.string(), z.string()).optional(),
   /** The flags that it reports; most without their values. */

@@ -19,7 +19,7 @@ export async function watchMember(
   const told = machine && {
     settings: machine.settings,
     flags: machine.flags,
-    ...(machine.emptyKeys && { emptyKeys: machine.emptyKeys }),
+    ...(machine.emptyKeys && { emptyKeys: machine.emptyKeys, keyTypes: machine.keyTypes }),
     ...(machine.host && { host: machine.host }),
     ...(machine.hasOwnNetwork && { hasOwnNetwork: true }),
   };

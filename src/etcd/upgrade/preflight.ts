@@ -21,6 +21,7 @@ import { shadowedVariables } from './rules/shadowed-variables.ts';
 import { skippedMinor } from './rules/skipped-minor.ts';
 import { storageVersionPending } from './rules/storage-version.ts';
 import { v2Data } from './rules/v2-data.ts';
+import { wrongTypes } from './rules/wrong-types.ts';
 
 /** In the order in which people must act. */
 const rules: readonly Rule[] = [
@@ -35,6 +36,7 @@ const rules: readonly Rule[] = [
   removedFlags,
   bothNames,
   emptySettings,
+  wrongTypes,
   bracketedAddresses,
   shadowedVariables,
   skippedMinor,

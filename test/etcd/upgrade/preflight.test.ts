@@ -732,3 +732,15 @@ test.each([
   const refusals = preflight(alone(of35('3.5.35', facts)), to);
   expect(refusals.filter(({ rule }) => rule === 'empty-settings')).toHaveLength(count);
 });
+
+test.each([
+  [{ 'corrupt-check-time': '5m', 'max-learners': '2' }, '3.6.16', 2],
+  [{ 'feature-gates': { A: true }, 'memory-mlock': 'true' }, '3.6.16', 2],
+  [{ 'corrupt-check-time': 3e11, 'log-format': 'json', 'max-learners': null }, '3.6.16', 0],
+  [{ 'memory-mlock': 'yes', 'snapshot-catchup-entries': '5_000' }, '3.6.16', 0],
+  [{ 'corrupt-check-time': '5m' }, '3.5.36', 0],
+])('the file %j on 3.5, and a change to %s: %i keys with a wrong type', (file, to, count) => {
+  const facts = factsOf({ command: ['etcd'], environment: [], file });
+  const refusals = preflight(alone(of35('3.5.35', facts)), to);
+  expect(refusals.filter(({ rule }) => rule === 'wrong-types')).toHaveLength(count);
+});
