@@ -29,6 +29,7 @@ export function changeLines(
       ? ' (`--since` lists older ones)'
       : '';
   const first = log.beginOfLast() ?? log.newest('changed')[0]?.revision;
+  const hasOlder = log.newest('deleted').some(({ revision }) => revision < (first ?? 0));
   return [
     `${where}, between revision ${from} and ${to}${olderText}:`,
     ...shown.map((change) => `  ${changeText(change)}${timeText(change.revision, backups)}`),
@@ -45,7 +46,7 @@ export function changeLines(
           '',
           'To see what can be written back, name the revision before the change:',
           `  ${commandAt(first - 1)}`,
-          ...(log.isSplit() ? [split] : []),
+          ...(log.isSplit() ? [split] : hasOlder ? [newestOnly(first)] : []),
           ...(log.beginOfLast() === undefined && log.changes() > 1 ? [lastOnly] : []),
         ]),
   ];
@@ -88,7 +89,10 @@ function sinceItBegan(backups: readonly KeptBackup[], revision: number): readonl
 }
 
 const split =
-  'That is before the largest deletion. Keys were written between the deletions, so repeat it for each other one that was a mistake, the newest first.';
+  'That is before the largest of the newest deletions. Keys were written between them, so repeat it for each other one that was a mistake, the newest first.';
+
+const newestOnly = (first: number): string =>
+  `That leaves out the deletions before revision ${first}. To undo one of them, name the revision before it.`;
 
 const lastOnly =
   'That is before the last overwrite. To undo earlier ones too, name the revision before the first that was a mistake.';

@@ -110,3 +110,14 @@ test('says so if there were no keys to compare with', () => {
   );
   expect(lossLines({ ...noLosses(), kept: 1 }, plan, '')).not.toContainEqual(hint);
 });
+
+test('says that the command leaves out older deletions', () => {
+  const lastLine = (...revisions: number[]) => {
+    const log = changeLog();
+    for (const modRevision of revisions) log.add({ type: 'delete', key: '/a/1', modRevision });
+    const changes = { clusterId: 'aa', from: 1, to: 2000, isCompacted: false, log };
+    return changeLines(changes, { prefix: '/a/' }, { backups: [], commandAt: String }).at(-1);
+  };
+  expect(lastLine(1990, 2000)).toBe('  1989');
+  expect(lastLine(7, 2000)).toMatch(/^That leaves out the deletions before revision 2000/);
+});
