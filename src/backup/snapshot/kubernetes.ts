@@ -83,7 +83,8 @@ const longestHead = 300;
 
 /** As protobuf, encrypted, as JSON or as CBOR. */
 const isObject = (value: Buffer): boolean =>
-  /^k8s[\0:]/.test(value.toString('latin1', 0, 4)) || value.includes('apiVersion');
+  /^k8s[\0:]/.test(value.toString('latin1', 0, 4)) ||
+  ['apiVersion', 'kind', 'metadata'].every((field) => value.includes(field));
 
 /** An object that each distribution creates in every cluster. */
 const ownObjects: Readonly<Record<string, Distribution>> = {

@@ -89,6 +89,8 @@ test('says where the keys of k3s and of a KMS are', () => {
 
 test('other programs use /registry/, too', () => {
   expect(read({ '/registry/orders/10.0.0.7:8080': '{"weight":1}' })).toBeUndefined();
-  expect(read({ '/registry/a.io/orders/x': '{"apiVersion":"a.io/v1"}' })).toBeDefined();
+  expect(read({ '/registry/orders/10.0.0.7:8080': '{"apiVersion":"v2"}' })).toBeUndefined();
+  const object = '{"apiVersion":"a.io/v1","kind":"Order","metadata":{}}';
+  expect(read({ '/registry/a.io/orders/x': object })).toBeDefined();
   expect(read({ '/registry/configmaps/a/b': 'k8s\0' })).toBeDefined();
 });
