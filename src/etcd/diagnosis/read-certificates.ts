@@ -100,9 +100,10 @@ export async function readCertificates(
     return isPeer && address && chain.length > 0 ? { whose, address, chain } : [];
   });
   const rotating = await inRotation(peers);
-  // With TLS, the connection of drill has verified the chain.
+  // Other connections of drill have verified the chain.
+  const unverified = targets.filter(({ tls }) => !tls || tls.rejectUnauthorized === false);
   const hidesRoot = (whose: string): boolean =>
-    targets.some(({ member, tls }) => !tls && whose === serverCertificateOf(member)) &&
+    unverified.some(({ member }) => whose === serverCertificateOf(member)) &&
     !answers.get(whose)?.chain.some(isRoot);
   const leaves = paths.map(({ whose, path, ...found }) => [whose, path[0], found] as const);
   return [...leaves, ...intermediate.values(), ...authorities].map(
