@@ -9,6 +9,7 @@ import { type Diagnosis, diagnose, diagnoseBroken } from '../etcd/diagnosis/diag
 import { readCluster } from '../etcd/diagnosis/read-cluster.ts';
 import { readPrefixes } from '../etcd/diagnosis/read-prefixes.ts';
 import { type ClusterState, clusterState } from '../etcd/diagnosis/state.ts';
+import { readDowngrade } from '../etcd/upgrade/read-downgrade.ts';
 import { DrillError, type ExitCode, exitCode, explained } from '../lib/errors.ts';
 import { readText } from '../lib/read-text.ts';
 import { describeIssue } from '../lib/schema-issue.ts';
@@ -98,6 +99,7 @@ async function read(given: Flags): Promise<ClusterState> {
   return {
     ...state,
     ...loginOf(given, process.env),
+    ...(await readDowngrade(state, voter)),
     ...(prefixes && { prefixes }),
     backupAt,
     ...(given.backup && { backupFolder: given.backup }),

@@ -38,6 +38,7 @@ export function activityBetween(
     seconds,
     cores: grown('process_cpu_seconds_total') / seconds,
     syncs: timingOf(syncs),
+    applied: grown('etcd_server_proposals_applied_total'),
     longestSyncMs: longestOf(syncs),
     commits: timingOf(commits),
     longestCommitMs: longestOf(commits),

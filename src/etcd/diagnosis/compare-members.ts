@@ -116,10 +116,13 @@ export function standstillOf(
   const { name, activity } = member;
   if (activity === undefined || isSwitchedOn(settingOf(member, 'unsafe-no-fsync')))
     return undefined;
-  const { seconds, syncs } = activity;
+  const { seconds, syncs, applied = 0 } = activity;
   const others = members.flatMap((other) =>
     other.activity && other.name !== name ? other.activity : [],
   );
+  // `unsafe-no-fsync` may be in a variable or a file. A member that hangs executes nothing.
+  if (syncs.count === 0 && applied > median(others.map((each) => each.applied ?? 0)) / 2)
+    return undefined;
   const usual = Math.round(
     median(others.map((each) => (each.syncs.count * seconds) / each.seconds)),
   );

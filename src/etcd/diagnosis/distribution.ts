@@ -74,13 +74,18 @@ export function distributionOf({
   members,
   listed,
   prefixes,
-}: Pick<ClusterState, 'members' | 'listed' | 'prefixes'>): Distribution | undefined {
+  hasAuth,
+}: Pick<ClusterState, 'members' | 'listed' | 'prefixes' | 'hasAuth'>): Distribution | undefined {
   if (prefixes?.some(({ prefix }) => prefix.startsWith('/kubernetes.io/'))) return openShift;
   const isKubernetes = hasKubernetesKeys(prefixes);
   // k3s and RKE2 name members after their hosts, with a suffix. Elsewhere, it may be a date.
   const names = (listed ?? members).map(({ name }) => name);
   const hasSuffix = names.some((name) => /-(?!20\d{6})[0-9a-f]{8}$/.test(name));
-  if (hasSuffix && (isKubernetes || prefixes === undefined)) return rancher;
+  // They keep their certificates below `/bootstrap/`, and have no users.
+  const fitsRancher = prefixes
+    ? isKubernetes && prefixes.some(({ prefix }) => prefix.startsWith('/bootstrap/'))
+    : hasAuth !== true;
+  if (hasSuffix && fitsRancher) return rancher;
   return isKubernetes ? other : undefined;
 }
 

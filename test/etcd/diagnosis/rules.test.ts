@@ -108,7 +108,12 @@ test('tools that add members themselves get no `member add`', () => {
   const down = { ...healthy, ...m2({ id: undefined, unhealthy: 'down' }) };
   const rename = <T extends { readonly name: string }>(each: T): T =>
     each.name === 'm2' ? { ...each, name: 'host-2-1a2b3c4d' } : each;
-  const k3s = { ...down, members: down.members.map(rename), listed: listed.map(rename) };
+  const k3s = {
+    ...down,
+    hasAuth: false,
+    members: down.members.map(rename),
+    listed: listed.map(rename),
+  };
   const kubeadm = { ...down, prefixes: [{ prefix: '/registry/pods/', keys: 1, bytes: 1 }] };
   const openShift = { ...down, prefixes: [{ prefix: '/kubernetes.io/pods/', keys: 1, bytes: 1 }] };
   const commands = ['etcdctl member remove m2-id --endpoints 10.0.0.1:2379'];
@@ -124,7 +129,7 @@ test('tools that add members themselves get no `member add`', () => {
 
 const rancher: Partial<ClusterState> = {
   listed: listed.map((each) => ({ ...each, name: `${each.name}-1a2b3c4d` })),
-  prefixes: [{ prefix: '/registry/pods/', keys: 1, bytes: 1 }],
+  prefixes: ['/registry/pods/', '/bootstrap/'].map((prefix) => ({ prefix, keys: 1, bytes: 1 })),
 };
 const openShift = { prefixes: [{ prefix: '/kubernetes.io/pods/', keys: 1, bytes: 1 }] };
 const joining = { id: 'new', name: '', peerUrls: ['https://m4:2380'], clientUrls: [] };
@@ -133,6 +138,7 @@ const fullOfValues: Partial<ClusterState> = {
   prefixes: [
     { prefix: '/registry/reports/', keys: 9, bytes: 9500 },
     { prefix: '/registry/pods/', keys: 1, bytes: 1 },
+    { prefix: '/bootstrap/', keys: 1, bytes: 1 },
   ],
 };
 
@@ -869,6 +875,18 @@ test('a member with `--unsafe-no-fsync` is not reported as stalled', () => {
   };
   expect(found(['--unsafe-no-fsync=true'])).toEqual([]);
   expect(found(['--unsafe-no-fsync=false'])).toHaveLength(1);
+});
+
+test.each([
+  [1000, 0],
+  [30, 1],
+])('a member without syncs that applied %i of 1000 entries has %i findings', (applied, count) => {
+  const syncs = { count: 0, p50Ms: 0, p99Ms: 0 };
+  const members = healthy.members.map((each) => ({
+    ...each,
+    ...doing(each.name === 'm2' ? { syncs, applied } : { applied: 1000 }),
+  }));
+  expect(diagnose({ ...healthy, members }, ['unhealthy-member']).findings).toHaveLength(count);
 });
 
 const stalls = { count: 4000, p50Ms: 3, p99Ms: 4000 };
@@ -2190,4 +2208,26 @@ test('a date in the name of a member does not make it one of k3s', () => {
   const named = (name: string) => distributionOf({ members: [{ ...healthy.members[0]!, name }] });
   expect(named('etcd-20260301')).toBeUndefined();
   expect(named('etcd-2026a301')?.bundle).toBe('k3s or RKE2');
+});
+
+test('a name like those of k3s is not enough if logins or keys speak against it', () => {
+  const state = { ...healthy, ...rancher };
+  expect(distributionOf(state)?.bundle).toBe('k3s or RKE2');
+  expect(distributionOf({ ...state, prefixes: undefined })).toBeUndefined();
+  const prefixes = [{ prefix: '/registry/pods/', keys: 1, bytes: 1 }];
+  expect(distributionOf({ ...state, prefixes })?.join).toContain('kubeadm');
+});
+
+test.each([
+  ['3.5.36', '3.4.0', 1],
+  ['3.6.17', '3.5.0', 0],
+  // The last member of 3.6 may be down for its downgrade, and 3.5 does not tell the target.
+  ['', '3.4.0', 0],
+])('with m2 on %j, a downgrade to %s is %i failures', (version, downgradesTo, count) => {
+  const members = healthy.members.map((each) => ({
+    ...each,
+    version: each.name === 'm2' ? version : '3.5.36',
+  }));
+  const { findings } = diagnose({ ...healthy, members, downgradesTo }, ['known-flaws']);
+  expect(findings.filter(({ severity }) => severity === 'failure')).toHaveLength(count);
 });

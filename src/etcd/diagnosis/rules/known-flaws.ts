@@ -1,9 +1,10 @@
 import minorOf from 'semver/functions/minor.js';
 import { listed as list } from '../../../lib/listed.ts';
 import { bestRelease, flawsOf, isKnownRelease } from '../../releases/releases.ts';
-import { drillCommand } from '../commands.ts';
+import { drillCommand, etcdctl } from '../commands.ts';
 import { distributionOf } from '../distribution.ts';
 import { judged, type Problem, type Rule } from '../rule.ts';
+import type { ClusterState } from '../state.ts';
 
 /** Flaws of the running releases that another release of the same minor version does not have. */
 export const knownFlaws: Rule = (state) => {
@@ -32,8 +33,23 @@ export const knownFlaws: Rule = (state) => {
       };
     });
   return judged(
-    problems,
+    [...enabledDowngrade(state), ...problems],
     `no patch release has fewer known flaws that concern members on ${list(versions)}`,
     unknown.length > 0 && `the flaws of etcd ${list(unknown)}: update drill`,
   );
 };
+
+function enabledDowngrade(state: ClusterState): Problem[] {
+  const { downgradesTo, members } = state;
+  if (downgradesTo !== '3.4.0') return [];
+  // 3.5 does not tell the target, so a member that is down may be the last one of a downgrade from 3.6.
+  const isSure = members.every(({ version }) => version.startsWith('3.5.'));
+  return [
+    {
+      severity: isSure ? 'failure' : 'warning',
+      why: `a downgrade is enabled: ${isSure ? '' : 'unless it is one from 3.6, '}a member that stops does not start again with 3.5`,
+      remedy: `${isSure ? 'Cancel it' : 'If it is one to 3.4, cancel it'} before any member restarts. The command may time out although it worked, so run \`drill diagnose\` again`,
+      commands: [etcdctl(state, ['downgrade', 'cancel'])],
+    },
+  ];
+}
