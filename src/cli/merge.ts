@@ -33,8 +33,8 @@ export default command({
     0: 'Every run passed, or failed only because of accepted bugs',
     1: 'A run, comparison or game day failed, or an accepted bug expired or was not found',
     2: 'A run, comparison or game day is inconclusive, or a folder has no results',
-    3: 'A run is missing, could not run, or was interrupted or killed',
-    4: 'A run could not remove a fault or container',
+    3: 'A run or game day could not run, or a run is missing or did not end',
+    4: 'A run or game day could not remove a fault or container',
   },
   run: async ({ folders, accepted, history, output, reporter }) => {
     if (folders.length === 0)
@@ -62,8 +62,7 @@ export default command({
       accepted: accepted === undefined ? undefined : acceptedBugs(accepted),
       isWhole: true,
       regressions: found('comparison').flatMap(({ problems }) => problems),
-      days: found('game-day').length,
-      failedDays: found('game-day').flatMap(({ problems }) => problems),
+      days: found('game-day'),
       gaps,
       releases: kept?.releases,
       notices: [

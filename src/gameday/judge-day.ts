@@ -49,22 +49,33 @@ export function withRecovery(
     state === 'broken'
       ? ['failed', `The hypothesis did not hold again ${within}`]
       : ['inconclusive', `Whether ${what} was not known ${within}`];
+  return worsened(end, worst, `${why}: ${title} (${value}).`);
+}
+
+/** The hypothesis must also hold during a stage. */
+export function withLapse(
+  end: StageEnd,
+  { state, title, value }: Reading & { readonly title: string },
+): StageEnd {
+  const [worst, what]: [Stage['state'], string] =
+    state === 'broken' ? ['failed', 'did not hold'] : ['inconclusive', 'had no data'];
+  const isTold = end.result?.includes(`: ${title} (`) && end.state === worst;
+  return isTold ? end : worsened(end, worst, `The hypothesis ${what}: ${title} (${value}).`);
+}
+
+function worsened(end: StageEnd, worst: Stage['state'], text: string): StageEnd {
   const isWorse = end.state === 'passed' || (end.state === 'inconclusive' && worst === 'failed');
   return {
     ...end,
     state: isWorse ? worst : end.state,
-    result: `${end.result ?? ''} ${why}: ${title} (${value}).`.trim(),
+    result: `${end.result ?? ''} ${text}`.trim(),
   };
 }
 
 /** An expected alert proves nothing if Prometheus had not yet seen the fault of an earlier stage. */
 export const withUnseenFault = (end: StageEnd, { value }: Reading): StageEnd =>
   end.state === 'passed'
-    ? {
-        ...end,
-        state: 'inconclusive',
-        result: `${end.result ?? ''} It may belong to an earlier fault: ${value}.`.trim(),
-      }
+    ? worsened(end, 'inconclusive', `It may belong to an earlier fault: ${value}.`)
     : end;
 
 export type Gap = ScrapeGap & { readonly title: string; readonly isStopCondition: boolean };
@@ -107,16 +118,20 @@ export function withReading(
 export const stopReason = (title: string, { state, value }: Reading): string | undefined =>
   state === 'holds' ? undefined : `Stop condition: ${title} (${value})`;
 
+export const leftBy = ({ title }: Stage): string =>
+  `${title}: something could not be reverted or removed`;
+
 /** How the day ended. What nobody knows is never a pass. */
 export function judgeDay(
   { stages, hypothesis }: Pick<Day, 'stages' | 'hypothesis'>,
   stoppedBy: string | undefined,
 ): Pick<Day, 'state' | 'reason'> {
-  if (stoppedBy !== undefined) return { state: 'stopped', reason: stoppedBy };
+  const left = stages.filter(({ state }) => state === 'cleanup-failed').map(leftBy);
+  if (stoppedBy !== undefined)
+    return { state: 'stopped', reason: [...new Set([stoppedBy, ...left])].join('; ') };
   const failures = [
-    ...stages.flatMap(({ title, state }) =>
-      state === 'failed' || state === 'cleanup-failed' ? [`${title} failed`] : [],
-    ),
+    ...left,
+    ...stages.flatMap(({ title, state }) => (state === 'failed' ? [`${title} failed`] : [])),
     ...hypothesis.flatMap(({ title, broken }) =>
       broken.length === 0 ? [] : [`the hypothesis did not hold: ${title}`],
     ),
@@ -136,4 +151,12 @@ export function judgeDay(
     state: failures.length > 0 ? 'failed' : 'inconclusive',
     reason: sentenceCase(reasons.join('; ')),
   };
+}
+
+/** The exit code of a day, for `gameday run` and for `merge`. */
+export function codeOfDay({ state, stages }: Pick<Day, 'state' | 'stages'>): number {
+  if (stages.some((stage) => stage.state === 'cleanup-failed')) return exitCode.notRemoved;
+  if (state === 'passed') return exitCode.held;
+  if (state === 'inconclusive' || state === 'running') return exitCode.inconclusive;
+  return state === 'not-started' ? exitCode.couldNotRun : exitCode.violated;
 }

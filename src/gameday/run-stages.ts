@@ -6,10 +6,12 @@ import { expectAlert, faultMs, silence } from './expect-alert.ts';
 import {
   type Gap,
   judgeDay,
+  leftBy,
   recoversWithinMs,
   type StageEnd,
   stopReason,
   withGap,
+  withLapse,
   withReading,
   withRecovery,
   withUnseenFault,
@@ -59,38 +61,19 @@ export async function runStages(context: StageContext): Promise<void> {
     return;
   }
   const watching = new AbortController();
-  const watched = watch(context, watching.signal);
-  let brokenUntilMs: number | undefined;
+  const watched = watchStopConditions(context, watching.signal);
+  let sinceMs = clock.nowMs();
   try {
     for (const [index, stage] of plan.stages.entries()) {
-      // An earlier fault that Prometheus has not seen yet would raise the alert during this stage.
-      const unseen =
-        stage.expectAlert && brokenUntilMs !== undefined
-          ? await awaitScrape(context, [silence(stage.expectAlert)], brokenUntilMs)
-          : undefined;
       const shown = day.stages[index];
       if (!shown || stop.signal.aborted) break;
-      const startedMs = clock.nowMs();
-      Object.assign(shown, { state: 'running', startedMs });
-      print(`${shown.title} …`);
-      const perform = (): Promise<StageEnd> =>
-        stage.pause === undefined ? context.perform(stage) : pause(stage, context);
-      const end = await (stage.expectAlert
-        ? expectAlert(stage.expectAlert, context, perform, await faultMs(stage))
-        : perform());
-      Object.assign(shown, end, { endedMs: clock.nowMs() });
-      const breaks = isBreaking(stage);
-      if (breaks) brokenUntilMs = clock.nowMs();
-      if (end.state === 'cleanup-failed' && breaks)
-        stop.abort(`${shown.title}: something could not be reverted`);
-      const isLast = index === plan.stages.findLastIndex(isBreaking);
-      const unscraped = breaks ? await awaitScrape(context) : undefined;
-      const gaps = breaks && !unscraped ? await awaitTargets(context, startedMs) : [];
-      const stale = unscraped ?? (isLast ? await awaitPending(context) : undefined);
-      const unrecovered = stale ?? (await recover(context));
-      const waitedMs = stale ? scrapesWithinMs : recoversWithinMs;
-      const seen = gaps.reduce(withGap, unseen ? withUnseenFault(end, unseen) : end);
-      Object.assign(shown, unrecovered ? withRecovery(seen, unrecovered, waitedMs) : seen);
+      const during = new AbortController();
+      const lapses = watchHypothesis(context, during.signal, sinceMs);
+      const end = await runStage(context, stage, shown).finally(() => during.abort());
+      sinceMs = clock.nowMs();
+      const seen = await lapses;
+      if (!end) break;
+      Object.assign(shown, seen.reduce(withLapse, end));
       print(`  ${shown.state}: ${shown.result ?? ''}`);
     }
   } finally {
@@ -101,50 +84,103 @@ export async function runStages(context: StageContext): Promise<void> {
   Object.assign(day, judgeDay(day, aborted ? String(reason) : undefined));
 }
 
+/** Runs a stage, and waits for its effects. Undefined if the day is stopped before it begins. */
+async function runStage(
+  context: StageContext,
+  stage: Stage,
+  shown: Day['stages'][number],
+): Promise<StageEnd | undefined> {
+  const { plan, day, stop, clock, print } = context;
+  const index = day.stages.indexOf(shown);
+  const earlier = day.stages[plan.stages.slice(0, index).findLastIndex(isBreaking)];
+  // An earlier fault that Prometheus has not seen yet would raise the alert during this stage.
+  const unseen =
+    stage.expectAlert &&
+    earlier &&
+    (await awaitScrape(context, [silence(stage.expectAlert)], earlier.endedMs));
+  if (stop.signal.aborted) return undefined;
+  const startedMs = clock.nowMs();
+  Object.assign(shown, { state: 'running', startedMs });
+  print(`${shown.title} …`);
+  const perform = (): Promise<StageEnd> =>
+    stage.pause === undefined ? context.perform(stage) : pause(stage, context);
+  const end = await (stage.expectAlert
+    ? expectAlert(stage.expectAlert, context, perform, await faultMs(stage))
+    : perform());
+  // It has not passed until its effects are known.
+  const state = end.state === 'passed' ? 'running' : end.state;
+  Object.assign(shown, end, { state, endedMs: clock.nowMs() });
+  const breaks = isBreaking(stage);
+  if (end.state === 'cleanup-failed' && breaks) stop.abort(leftBy(shown));
+  const isLast = index === plan.stages.findLastIndex(isBreaking);
+  const unscraped = breaks ? await awaitScrape(context) : undefined;
+  const gaps = breaks && !unscraped ? await awaitTargets(context, startedMs) : [];
+  const stale = unscraped ?? (isLast ? await awaitPending(context) : undefined);
+  const unrecovered = stale ?? (await recover(context));
+  const seen = gaps.reduce(withGap, unseen ? withUnseenFault(end, unseen) : end);
+  if (unrecovered)
+    return withRecovery(seen, unrecovered, stale ? scrapesWithinMs : recoversWithinMs);
+  return stop.signal.aborted && seen.state === 'passed' ? { ...seen, state: 'stopped' } : seen;
+}
+
 const isBreaking = ({ drill, fault }: Stage): boolean => (drill ?? fault) !== undefined;
 
-/** Records when the hypothesis does not hold, and stops the day by its stop conditions. */
-async function watch(context: StageContext, signal: AbortSignal): Promise<void> {
-  const { plan, day, stop, clock } = context;
-  await Promise.all([
-    ...plan.hypothesis.map((condition, index) =>
-      follow(condition, context, signal, 'all', (reading) => {
-        const shown = day.hypothesis[index];
-        if (shown) day.hypothesis[index] = withReading(shown, reading, clock.nowMs());
-      }),
-    ),
-    ...plan.stopConditions.map((condition) =>
-      follow(condition, context, signal, 'now', (reading) => {
-        const reason = stopReason(conditionTitle(condition), reading);
-        if (reason !== undefined) stop.abort(reason);
-      }),
-    ),
-  ]);
+/** Records when the hypothesis does not hold, and returns the worst reading of each part that did not. */
+async function watchHypothesis(
+  context: StageContext,
+  signal: AbortSignal,
+  sinceMs: number,
+): Promise<Wrong[]> {
+  const { plan, day, clock } = context;
+  const lapses = plan.hypothesis.map(async (condition, index) => {
+    let worst: Reading | undefined;
+    const record = (reading: Reading): void => {
+      const shown = day.hypothesis[index];
+      if (shown) day.hypothesis[index] = withReading(shown, reading, clock.nowMs());
+      if (reading.state === 'broken' || (reading.state === 'no data' && !worst)) worst = reading;
+    };
+    await follow(condition, context, signal, sinceMs, record);
+    // The last look also covers a pause of writes that has just ended.
+    if (worst && condition.check) record(await context.read(condition, clock.nowMs()));
+    return worst ? [{ ...worst, title: conditionTitle(condition) }] : [];
+  });
+  return (await Promise.all(lapses)).flat();
+}
+
+async function watchStopConditions(context: StageContext, signal: AbortSignal): Promise<void> {
+  const { plan, stop, clock } = context;
+  const watched = plan.stopConditions.map((condition) =>
+    follow(condition, context, signal, clock.nowMs(), (reading) => {
+      const reason = stopReason(conditionTitle(condition), reading);
+      if (reason !== undefined) stop.abort(reason);
+    }),
+  );
+  await Promise.all(watched);
 }
 
 /**
  * Reads a condition every second, by itself, so that none waits for a slow one. The last look covers the rest. Where
- * there was no data, a second look covers `all` of the time again, or only what matters `now`.
+ * there was no data, a second look covers all of the time again; for a stop condition, only the present matters.
  */
 async function follow(
   condition: Condition,
   context: StageContext,
   signal: AbortSignal,
-  again: 'all' | 'now',
+  firstMs: number,
   onReading: (reading: Reading) => void,
 ): Promise<void> {
-  const { clock } = context;
-  let sinceMs = clock.nowMs();
+  const { plan, clock } = context;
+  let sinceMs = firstMs;
   for (let isLast = false; !isLast;) {
     isLast = signal.aborted;
     const t = clock.nowMs();
     let fromMs = sinceMs;
     const ask = async (): Promise<Reading> => {
       const reading = await context.read(condition, fromMs);
-      if (again === 'now') fromMs = clock.nowMs();
+      if (!plan.hypothesis.includes(condition)) fromMs = clock.nowMs();
       return reading;
     };
-    onReading(await readTwice(ask, context, signal));
+    onReading(await readTwice(ask, context));
     sinceMs = t;
     if (!isLast) await clock.sleep(lookEveryMs, signal);
   }
@@ -153,12 +189,11 @@ async function follow(
 /** Asks again before it says that there is no data, because one answer can get lost. */
 async function readTwice(
   ask: () => Promise<Reading>,
-  { clock }: Pick<StageContext, 'clock'>,
-  signal: AbortSignal,
+  { clock, stop }: StageContext,
 ): Promise<Reading> {
   const reading = await ask();
   if (reading.state !== 'no data') return reading;
-  await clock.sleep(lookEveryMs, signal);
+  await clock.sleep(lookEveryMs, stop.signal);
   return ask();
 }
 
@@ -173,7 +208,7 @@ async function firstWrong(
   const readings = await Promise.all(
     conditions.map(async (condition) => ({
       title: conditionTitle(condition),
-      ...(await readTwice(() => ask(condition), context, context.stop.signal)),
+      ...(await readTwice(() => ask(condition), context)),
     })),
   );
   return (
@@ -236,7 +271,7 @@ async function awaitTargets(context: StageContext, startedMs: number): Promise<G
 async function awaitPending(context: StageContext): Promise<Wrong | undefined> {
   const { plan, stop, clock } = context;
   const read = (condition: Condition) =>
-    readTwice(() => context.read(condition, clock.nowMs()), context, stop.signal);
+    readTwice(() => context.read(condition, clock.nowMs()), context);
   const untilMs = clock.nowMs() + scrapesWithinMs;
   for (const condition of plan.hypothesis.filter(({ check }) => check === undefined))
     while (!stop.signal.aborted && (await read(condition)).isPending) {

@@ -100,3 +100,9 @@ test.for([
   expect(judgeDay(day as Day, undefined)).toEqual(end);
   expect(judgeDay(day as Day, 'Ctrl-C')).toEqual({ state: 'stopped', reason: 'Ctrl-C' });
 });
+
+test('a day that somebody stopped says that a fault is left', () => {
+  expect(judgeDay({ stages: [stage('cleanup-failed')], hypothesis: [] }, 'Ctrl-C').reason).toBe(
+    'Ctrl-C; Drill kill: something could not be reverted or removed',
+  );
+});

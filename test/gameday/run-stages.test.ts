@@ -137,18 +137,58 @@ test('a stage fails if the hypothesis does not hold again', async () => {
   );
   expect(day).toMatchObject({ state: 'failed', stages: [{ state: 'failed' }, {}] });
   expect(day.stages[0]?.result).toMatch(/did not hold again within 60 s/);
-  const { day: back } = await hold((condition, t) =>
-    condition === hypothesis && t >= 5000 && t < 40_000 ? broken : holds,
+});
+
+test.for([
+  [broken, 'failed', 'The hypothesis did not hold: writes pause for at most 2s (bad).'],
+  [noData, 'inconclusive', 'The hypothesis had no data: writes pause for at most 2s (lost).'],
+] as const)(
+  'a stage during which the hypothesis says %j for a while is %s, and the next one is not',
+  async ([reading, state, result]) => {
+    const { day } = await hold((condition, t) =>
+      condition === hypothesis && t >= 3000 && t < 7000 ? reading : holds,
+    );
+    expect(day).toMatchObject({ state, stages: [{ state, result }, { state: 'passed' }] });
+  },
+);
+
+test.for<[Stage, Stage, string[]]>([
+  [{ fault: 'stop' }, { backup: 'x' }, ['failed', 'passed']],
+  [{ backup: 'x' }, { fault: 'stop' }, ['passed', 'failed']],
+])(
+  'a pause of writes that ends with the fault has ended: %j, %j',
+  async ([first, next, states]) => {
+    const { day } = await hold(
+      (condition, t, sinceMs) =>
+        condition === hypothesis && t >= 9500 && sinceMs < 9900 ? broken : holds,
+      undefined,
+      undefined,
+      first,
+      undefined,
+      undefined,
+      next,
+    );
+    expect(day.stages.map(({ state }) => state)).toEqual(states);
+    expect(day.hypothesis).toMatchObject([{ state: 'holds', broken: [{ toMs: 10_000 }] }]);
+  },
+);
+
+test('a stage has not passed if the first scrape after its fault stops the day', async () => {
+  const { day } = await hold(
+    (condition, t) => (condition === stopCondition && t >= 20_000 ? broken : holds),
+    undefined,
+    undefined,
+    undefined,
+    (t) => (t < 25_000 ? 0 : t),
   );
-  expect(back.stages[0]?.state).toBe('passed');
-  expect(back.hypothesis[0]?.broken).toHaveLength(1);
+  expect(day.stages.map(({ state }) => state)).toEqual(['stopped', 'planned']);
 });
 
 test('a fault that could not be reverted ends the day', async () => {
   const { day } = await hold(() => holds, { state: 'cleanup-failed' });
   expect(day).toMatchObject({
     state: 'stopped',
-    reason: 'Fault stop: something could not be reverted',
+    reason: 'Fault stop: something could not be reverted or removed',
     stages: [{ state: 'cleanup-failed' }, { state: 'planned' }],
   });
 });

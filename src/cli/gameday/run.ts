@@ -1,8 +1,7 @@
-import type { Day } from '../../gameday/day.ts';
 import { noticesOf } from '../../gameday/find-mistakes.ts';
+import { codeOfDay } from '../../gameday/judge-day.ts';
 import { readPlan } from '../../gameday/read-plan.ts';
 import { runGameDay } from '../../gameday/run-game-day.ts';
-import { exitCode } from '../../lib/errors.ts';
 import { command } from '../command.ts';
 import { interruptSignal } from '../interrupt.ts';
 import { writableFolder } from '../writable-folder.ts';
@@ -43,13 +42,6 @@ export default command({
       }),
       print,
     });
-    return codeOf(day);
+    return codeOfDay(day);
   },
 });
-
-function codeOf({ state, stages }: Day): number {
-  if (stages.some((stage) => stage.state === 'cleanup-failed')) return exitCode.notRemoved;
-  if (state === 'passed') return exitCode.held;
-  if (state === 'inconclusive') return exitCode.inconclusive;
-  return state === 'not-started' ? exitCode.couldNotRun : exitCode.violated;
-}

@@ -1,5 +1,6 @@
 import { dirname, join, resolve, sep } from 'node:path';
 import { daySchema } from '../../gameday/day.ts';
+import { codeOfDay, judgeDay } from '../../gameday/judge-day.ts';
 import { dayFile } from '../../gameday/write-report.ts';
 import { explained } from '../../lib/errors.ts';
 import { readText } from '../../lib/read-text.ts';
@@ -95,25 +96,29 @@ function replacedBy(plans: readonly Plan[], runs: readonly RunResult[], files: r
       : kind === 'folder' && paths.some((path) => path.startsWith(join(id, sep)));
 }
 
-const savedDay = daySchema
-  .pick({ plan: true, startedAt: true, state: true, reason: true })
-  .partial({ plan: true, startedAt: true });
+const savedDay = daySchema.partial().required({ state: true });
 
 /** A game day may fail although all its drills passed. */
 function dayFinding(path: string): Finding {
-  const { plan, startedAt, state, reason } = explained(
+  const saved = explained(
     () => savedDay.parse(JSON.parse(readText(path))),
     (why) => `Could not read ${path}: ${why}`,
   );
+  const { plan, startedAt, stages = [], hypothesis = [] } = saved;
+  const isRunning = saved.state === 'running';
+  // What has failed counts, even if the day has no end.
+  const soFar = judgeDay({ stages, hypothesis }, undefined);
+  const { state, reason } = isRunning && soFar.state === 'failed' ? soFar : saved;
   const text = `The game day in ${dirname(path)} did not pass. ${reason ?? 'It is still running, or drill was killed.'}`;
   const isFailed = state === 'failed' || state === 'stopped';
   return {
     kind: 'game-day',
     // People may rename the folder.
     id: startedAt === undefined ? path : `${plan} ${startedAt}`,
-    progress: state === 'running' ? 0 : 1,
+    progress: isRunning ? 0 : 1,
     problems: isFailed ? [text] : [],
     gaps: isFailed || state === 'passed' ? [] : [text],
+    exitCode: codeOfDay({ state, stages }),
   };
 }
 

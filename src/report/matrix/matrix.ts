@@ -8,6 +8,7 @@ import { failuresOf } from '../model/checks.ts';
 import { type AcceptedBug, explain, judgeAccepted, unusedBugs } from './accepted.ts';
 import { comparisonHeadline, leftOut, openFigures, regressionsIn } from './comparison-text.ts';
 import type { Comparison } from './comparison.ts';
+import type { Finding } from './merge-inputs.ts';
 import type { RecordedFigures } from './releases.ts';
 import { inconclusiveIn, isControl, repeats, type RunResult } from './results.ts';
 
@@ -56,10 +57,8 @@ interface Merged {
   readonly isWhole: boolean;
   /** What got worse in comparisons that these runs belong to. */
   readonly regressions?: readonly string[];
-  /** The number of game days. One may have no runs. */
-  readonly days?: number;
-  /** Why game days that these runs belong to failed. */
-  readonly failedDays?: readonly string[];
+  /** The game days that these runs belong to. One may have no runs. */
+  readonly days?: readonly Finding[];
   /** Whether the command itself was interrupted. */
   readonly isInterrupted?: boolean;
   /** What could not be judged, beside the cells. */
@@ -74,7 +73,8 @@ interface Merged {
 
 /** Judges every cell by all its runs. A failure counts, however often the run was repeated. */
 export function matrixOf(merged: Merged): Matrix {
-  const { planned, runs, comparison, releases, days = 0, failedDays = [] } = merged;
+  const { planned, runs, comparison, releases, days = [] } = merged;
+  const failedDays = days.flatMap((day) => day.problems);
   const byCell = Map.groupBy(runs, ({ cell }) => cell);
   const { bugs, problems } = judgeAccepted(merged);
   const cells = [...new Set([...planned.keys(), ...byCell.keys()])]
@@ -105,8 +105,8 @@ export function matrixOf(merged: Merged): Matrix {
     releases,
     headline: [
       ...(comparison ? [comparisonHeadline(comparison)] : []),
-      cells.length === 0 && days > 0
-        ? `${amount(days, 'game day')} without drills.`
+      cells.length === 0 && days.length > 0
+        ? `${amount(days.length, 'game day')} without drills.`
         : headlineOf(cells),
       ...(!comparison && regressions.length > 0 ? ['A comparison failed.'] : []),
       ...(failedDays.length > 0 ? ['A game day failed.'] : []),
@@ -118,11 +118,12 @@ export function matrixOf(merged: Merged): Matrix {
     exitCode:
       gravestCode([
         ...(merged.isInterrupted ? [exitCode.interrupted] : []),
-        ...(cells.length + days === 0 ? [exitCode.couldNotRun] : []),
+        ...(cells.length + days.length === 0 ? [exitCode.couldNotRun] : []),
         // A comparison only has fewer figures if a run is inconclusive.
         ...cells
           .filter((cell) => !failedAsControl(cell))
           .map(({ status }) => (comparison && status === 'inconclusive' ? 0 : codeOf[status])),
+        ...days.flatMap((day) => day.exitCode ?? []),
         ...failures.map(() => exitCode.violated),
         ...gaps.map(() => exitCode.inconclusive),
       ]) || (cells.some(failedAsControl) ? exitCode.violated : exitCode.held),

@@ -7,6 +7,7 @@ const finding = z.object({
   progress: z.int().describe('Of findings with one kind and id, the furthest counts'),
   problems: z.array(z.string()),
   gaps: z.array(z.string()),
+  exitCode: z.int().optional().describe('Of a game day'),
 });
 /** What a result says beside its runs. */
 export type Finding = z.infer<typeof finding>;

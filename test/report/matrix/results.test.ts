@@ -221,16 +221,21 @@ test('an older result does not stand in for a job that ended before its first ru
 });
 
 test.for([
-  ['passed', 0],
-  ['failed', 1],
-  ['stopped', 1],
-  ['inconclusive', 2],
-  ['running', 2],
+  ['passed', 'passed', 0],
+  ['failed', 'failed', 1],
+  ['stopped', 'stopped', 1],
+  ['stopped', 'cleanup-failed', 4],
+  ['inconclusive', 'inconclusive', 2],
+  ['not-started', 'planned', 3],
+  ['running', 'running', 2],
+  ['running', 'failed', 1],
+  ['running', 'cleanup-failed', 4],
 ] as const)(
-  'a game day that is %s, with or without drills, merges to %d',
-  async ([state, code]) => {
+  'a game day that is %s, with a stage that is %s, with or without drills, merges to %d',
+  async ([state, ofStage, code]) => {
     using folder = temporaryFolder();
-    writeFileSync(join(folder.path, 'gameday.json'), JSON.stringify({ state }));
+    const stages = [{ title: 'Fault stop', state: ofStage }];
+    writeFileSync(join(folder.path, 'gameday.json'), JSON.stringify({ state, stages }));
     const alone = await drillHere(['merge', folder.path, '--output', join(folder.path, 'alone')]);
     expect(alone.exitCode).toBe(code);
     expect((await mergedWithRun(folder.path)).exitCode).toBe(code);
