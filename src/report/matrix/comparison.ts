@@ -52,8 +52,9 @@ const relevantFor = ({ negligible }: FigureKind): number => 5 * negligible;
 /** `baseline` and `candidate` are what `sideOf` returns. Inconclusive runs are left out: their figures are unreliable. */
 export function comparisonOf(runs: readonly RunResult[], baseline: string, candidate: string) {
   const apart = namesIn(`${baseline} ${candidate}`);
-  const machine = runs.at(-1)?.json.machine;
-  const here = runs.filter(({ json }) => json.machine === machine);
+  // A run that could not start names no machine.
+  const machine = runs.findLast(({ json }) => json.machine !== undefined)?.json.machine;
+  const here = runs.filter(({ json }) => json.machine === machine || json.outcome === 'error');
   const judged = here.filter(({ json }) => isConclusive(json));
   const withFigures = judged.map(({ cell, json }) => ({ cell, figures: figuresOf(json) }));
   const all = [...Map.groupBy(withFigures, ({ cell }) => seriesOf(cell, apart))].map(

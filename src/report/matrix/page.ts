@@ -121,7 +121,7 @@ function result(cell: MatrixCell, link: Link): Safe {
   const several = cell.runs.length > 1 ? [`${cell.runs.length} runs`] : [];
   const text = [
     cutText(cell.finding, mostCharacters),
-    ...(cell.status === 'held' && run ? lostText(run) : []),
+    ...(cell.status === 'held' ? lostText(cell.runs) : []),
     ...several,
     ...cell.notes,
   ].join(' · ');
@@ -130,12 +130,16 @@ function result(cell: MatrixCell, link: Link): Safe {
 }
 
 /** A restore may lose writes and still pass. */
-function lostText({ json: { verdicts } }: RunResult): string[] {
-  const lost = verdicts
-    .flatMap(({ measurements }) => measurements)
-    .find(({ name }) => name === 'rpo.writes')?.value;
-  if (lost === undefined) return [];
-  return [lost === 0 ? 'no write lost' : `${amount(lost, 'write')} lost`];
+function lostText(runs: readonly RunResult[]): string[] {
+  const all = runs.flatMap(({ json }) =>
+    json.verdicts
+      .flatMap(({ measurements }) => measurements)
+      .flatMap(({ name, value }) => (name === 'rpo.writes' ? value : [])),
+  );
+  if (all.length === 0) return [];
+  const lost = Math.max(...all);
+  const upTo = all.length > 1 ? 'up to ' : '';
+  return [lost === 0 ? 'no write lost' : `${upTo}${amount(lost, 'write')} lost`];
 }
 
 function changes(cells: readonly MatrixCell[]): Safe | null {

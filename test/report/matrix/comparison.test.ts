@@ -150,6 +150,19 @@ describe('comparisonOf', () => {
     expect(drills[0]?.figures[0]?.baseline).toEqual([1, 2]);
   });
 
+  test('a last run that could not start names no machine, and hides no figure', () => {
+    const all = runs('3.6.16', [1, 2, 3]).map((run, index) => {
+      const end =
+        index < 2 ? { machine: 'this' } : { machine: undefined, outcome: 'error' as const };
+      return { ...run, json: { ...run.json, ...end } };
+    });
+    expect(comparisonOf(all, '3.6.16', '3.7.3')).toMatchObject({
+      drills: [{ figures: [{ baseline: [1, 2] }] }],
+      elsewhere: 0,
+      unjudged: 1,
+    });
+  });
+
   test('leaves out failed runs that were also stopped, or that lack evidence', () => {
     const failed = verdictOf('durable', 'violated');
     const [whole, late, open] = runs('3.7.3', [1, 2, 3]).map((run, index) => {

@@ -423,6 +423,11 @@ describe('an accepted bug', () => {
     expect(judged([passed()], [1], [{ ...bug, intermittent: true }]).exitCode).toBe(0);
   });
 
+  test('may be hidden in a run that is inconclusive', () => {
+    const { exitCode, matrix } = judged([passed(), inconclusive(2)], [1, 2], [bug]);
+    expect([exitCode, matrix.problems]).toEqual([2, []]);
+  });
+
   test('may still be found by a run that is missing', () => {
     const other = resultOf('pause members=3 etcd=3.7.3');
     expect(judged([passed(), other], [1, 2], [bug]).matrix.problems).toEqual([]);

@@ -64,3 +64,13 @@ test('arrow keys move between the results', async () => {
   await opened.page.keyboard.press('ArrowDown');
   expect(await focused()).toBe('Passed: pause members=5 etcd=3.6.16');
 });
+
+test('a cell shows the most writes that any of its runs lost', () => {
+  const restores = [0, 7, 0].map((value, seed) => {
+    const lost = { name: 'rpo.writes', label: 'Lost', value, unit: 'count' } as const;
+    const verdicts = [verdictOf('durable', 'held', [lost])];
+    return resultOf('snapshot-restore members=3 etcd=3.7.3', { seed, verdicts });
+  });
+  const merged = matrixOf({ planned: new Map(), runs: restores, isWhole: true });
+  expect(renderMatrix(merged, '0.1.0', () => undefined)).toContain('up to 7 writes lost');
+});
