@@ -126,14 +126,15 @@ const checkConditions = (
       ...hypothesis,
       ...stopConditions,
       ...stages.flatMap((stage) => (stage.expectAlert ? [silence(stage.expectAlert)] : [])),
-    ].map(async (condition): Promise<Precondition> => {
+    ].map(async (condition, index): Promise<Precondition> => {
+      const isExpected = index >= hypothesis.length + stopConditions.length;
       const { state, value } = await ask(condition);
       return {
         what: `Now: ${conditionTitle(condition)}`,
         problem: {
           holds: undefined,
           'no data': `There is no data: ${value}. Correct the address, the query or the name.`,
-          broken: `It is not met (${value}), so the game day would not start.`,
+          broken: `It is not met (${value}), so ${isExpected ? 'its stage would be inconclusive' : 'the game day would not start'}.`,
         }[state],
       };
     }),

@@ -78,6 +78,11 @@ export const withUnseenFault = (end: StageEnd, { value }: Reading): StageEnd =>
     ? worsened(end, 'inconclusive', `It may belong to an earlier fault: ${value}.`)
     : end;
 
+export const withStop = (end: StageEnd): StageEnd =>
+  end.state === 'passed'
+    ? worsened(end, 'stopped', 'The day was stopped before its effects were known.')
+    : end;
+
 export type Gap = ScrapeGap & { readonly title: string; readonly isStopCondition: boolean };
 
 /** Names a gap in the scrapes. Faults take single members down on purpose, so not every gap makes a stage inconclusive. */

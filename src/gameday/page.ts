@@ -25,8 +25,13 @@ export function renderDay(day: Day, now: Now): string {
     styles: ['charts', 'marks', 'gameday'],
     scripts: isLive ? ['live.js', 'actions.js'] : ['browser.js'],
     ...(isLive && { isLive }),
-    main: html`${hero(day, now)} ${stages(day, now)} ${hypothesis(day)} ${timeline(day, now)}
-    ${notes(day)} ${isLive ? null : tasks(day)} ${comparison(day, now.previous)}`,
+    main: html`${hero(day, now)} ${stages(day, now)}
+    ${
+      day.state === 'not-started'
+        ? html`${notes(day)} ${tasks(day)}`
+        : html`${hypothesis(day)} ${timeline(day, now)} ${notes(day)} ${isLive ? null : tasks(day)}
+          ${comparison(day, now.previous)}`
+    }`,
     footer: isLive ? noteForm() : html`Game day of ${instant(day.startedAt)}`,
   });
 }
@@ -50,7 +55,7 @@ function hero(day: Day, { nowMs, live }: Now): Safe {
   const current = day.stages.find(({ state }) => state === 'running');
   const figures = {
     [live ? 'Elapsed' : 'Duration']: duration(day.endedMs ?? nowMs),
-    'Longest pause of writes': duration(day.longestGapMs),
+    ...(day.state !== 'not-started' && { 'Longest pause of writes': duration(day.longestGapMs) }),
     ...(live && {
       Leader: live.leader ?? 'unknown',
       'Writes per second': String(live.writesPerSecond),

@@ -14,6 +14,7 @@ import {
   withLapse,
   withReading,
   withRecovery,
+  withStop,
   withUnseenFault,
 } from './judge-day.ts';
 import { type Condition, conditionTitle, type Plan, type Stage } from './plan.ts';
@@ -57,7 +58,8 @@ export async function runStages(context: StageContext): Promise<void> {
   const wrong = await firstWrong([...plan.hypothesis, ...plan.stopConditions], context);
   if (wrong) {
     day.state = 'not-started';
-    day.reason = `Before anything was broken, this did not hold: ${wrong.title} (${wrong.value})`;
+    const what = wrong.state === 'broken' ? 'did not hold' : 'had no data';
+    day.reason = `Before anything was broken, this ${what}: ${wrong.title} (${wrong.value})`;
     return;
   }
   const watching = new AbortController();
@@ -120,7 +122,7 @@ async function runStage(
   const seen = gaps.reduce(withGap, unseen ? withUnseenFault(end, unseen) : end);
   if (unrecovered)
     return withRecovery(seen, unrecovered, stale ? scrapesWithinMs : recoversWithinMs);
-  return stop.signal.aborted && seen.state === 'passed' ? { ...seen, state: 'stopped' } : seen;
+  return stop.signal.aborted ? withStop(seen) : seen;
 }
 
 const isBreaking = ({ drill, fault }: Stage): boolean => (drill ?? fault) !== undefined;

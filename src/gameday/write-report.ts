@@ -52,6 +52,7 @@ function previousDay(
     }
   });
   return days
-    .filter((each) => each.plan === plan && each.startedAt < startedAt && each.state !== 'running')
+    .filter((each) => each.plan === plan && each.startedAt < startedAt)
+    .filter(({ state }) => state !== 'running' && state !== 'not-started')
     .toSorted((a, b) => (a.startedAt < b.startedAt ? 1 : -1))[0];
 }

@@ -1,3 +1,6 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -112,4 +115,14 @@ test.concurrent.for<[Stage, Lacks, string]>([
   context
     .expect(await problemsOn([{}, {}, {}], [stage], lacks))
     .toEqual(problem === '' ? [] : [expect.stringContaining(problem)]);
+});
+
+test('an expected alert that already fires makes only its stage inconclusive', async () => {
+  const firing = '{"data":{"result":[{"value":[0,"1"]}]}}';
+  await using server = createServer((_, response) => response.end(firing));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const prometheus = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const expectAlert = { prometheus, name: 'Down', within: '1m' };
+  const [, alert] = await checkOwnCluster(planOf({ pause: 'Wait', expectAlert }), 3);
+  expect(alert?.problem).toBe('It is not met (firing), so its stage would be inconclusive.');
 });

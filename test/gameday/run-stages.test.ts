@@ -82,7 +82,10 @@ test('does not start while something does not hold, but asks a second time for m
   const { day } = await hold(() => broken);
   expect(day).toMatchObject({ state: 'not-started', stages: [{ state: 'planned' }, {}] });
   expect((await hold((_, t) => (t === 0 ? noData : holds))).day.state).toBe('passed');
-  expect((await hold(() => noData)).day.state).toBe('not-started');
+  expect((await hold(() => noData)).day).toMatchObject({
+    state: 'not-started',
+    reason: expect.stringContaining('this had no data'),
+  });
 });
 
 test.for([
@@ -182,6 +185,7 @@ test('a stage has not passed if the first scrape after its fault stops the day',
     (t) => (t < 25_000 ? 0 : t),
   );
   expect(day.stages.map(({ state }) => state)).toEqual(['stopped', 'planned']);
+  expect(day.stages[0]?.result).toBe('The day was stopped before its effects were known.');
 });
 
 test('a fault that could not be reverted ends the day', async () => {

@@ -51,3 +51,21 @@ test('a damaged file of an earlier day is skipped and named; the new day is comp
     'Compared with 2026-12-13 10:00:00 UTC',
   );
 });
+
+test('a day that did not start shows no measurements, and is not compared with', () => {
+  using output = temporaryFolder();
+  const reportOf = (each: Day): string => {
+    const own = join(output.path, `gameday-${each.state}`);
+    mkdirSync(own);
+    writeReport(each, own, output.path, () => undefined);
+    return readFileSync(join(own, 'report.html'), 'utf8');
+  };
+  reportOf({ ...day, state: 'failed', startedAt: '2026-12-06T10:00:00.000Z' });
+  const unstarted = reportOf({
+    ...day,
+    state: 'not-started',
+    startedAt: '2026-12-13T10:00:00.000Z',
+  });
+  expect(unstarted).not.toMatch(/Longest pause of writes|Did not hold/);
+  expect(reportOf(day)).toContain('Compared with 2026-12-06');
+});
