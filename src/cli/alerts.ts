@@ -9,7 +9,7 @@ import { type AlertTest, alertTests } from '../alerts/tests.ts';
 import { recordedTest } from '../alerts/recorded-test.ts';
 import { allSettled } from '../lib/all-settled.ts';
 import { durationText, formatDuration } from '../lib/duration.ts';
-import { DrillError, exitCode } from '../lib/errors.ts';
+import { DrillError, exitCode, gravestCode } from '../lib/errors.ts';
 import { nearest } from '../lib/parameters.ts';
 import { runCell } from '../run/run-cell.ts';
 import { command } from './command.ts';
@@ -42,6 +42,7 @@ export default command({
     0: 'Every rule is right',
     1: 'A rule is wrong',
     2: 'A rule is right in part, or is not decided',
+    4: 'A run could not remove a fault or container',
   },
   run: async (flags) => {
     const rules = chosen(readRules(flags.file).alerts, flags.only);
@@ -56,8 +57,8 @@ export default command({
       Promise.all(tests.map((test) => findResult(folder, test, rules, flags.etcd)));
     const earlier = await findAll();
     const missing = tests.filter((_, index) => earlier[index] === undefined);
-    if (missing.length > 0 && !(await runAll(missing, rules, flags, folder)))
-      return exitCode.interrupted;
+    const codes = missing.length > 0 ? await runAll(missing, rules, flags, folder) : [];
+    if (codes.includes(exitCode.interrupted)) return gravestCode(codes);
     const results = (await findAll()).flatMap((result) => result ?? []);
     const verdicts = rules.map((rule) => ({
       rule,
@@ -66,7 +67,7 @@ export default command({
         results.flatMap((result) => recordedTest(result, rule)),
       ),
     }));
-    return show(verdicts);
+    return gravestCode([...codes, show(verdicts)]);
   },
 });
 
@@ -78,13 +79,13 @@ type TestFlags = Pick<
 /** Runs mostly wait. With more of them than processors, healthy clusters would look slow. */
 const usualWorkers = Math.min(6, Math.max(2, availableParallelism()));
 
-/** Returns false after an interruption. */
+/** Returns the exit codes that do not depend on the rules: of an interruption, and of what was left behind. */
 async function runAll(
   tests: readonly AlertTest[],
   rules: readonly FileRule[],
   flags: TestFlags,
   folder: string,
-): Promise<boolean> {
+): Promise<number[]> {
   const { workers: atOnce = usualWorkers } = flags;
   // The longest first: one that starts last would run alone.
   const queue = tests
@@ -101,6 +102,7 @@ async function runAll(
   const interrupt = interruptSignal();
   const failed = new AbortController();
   const stop = AbortSignal.any([interrupt, failed.signal]);
+  const codes: number[] = [];
   const worker = async (): Promise<void> => {
     for (let next = queue.shift(); next && !stop.aborted; next = queue.shift()) {
       const { test } = next;
@@ -113,6 +115,10 @@ async function runAll(
         tries++
       ) {
         const run = await runCell(words, process.env, stop);
+        if (run.code === exitCode.notRemoved) {
+          codes.push(run.code);
+          warnings.write(run.output);
+        }
         if (run.folder !== undefined || stop.aborted) continue;
         // It could not even start, and neither can the others.
         failed.abort();
@@ -121,7 +127,7 @@ async function runAll(
     }
   };
   await allSettled(Array.from({ length: atOnce }, worker));
-  return !interrupt.aborted;
+  return interrupt.aborted ? [...codes, exitCode.interrupted] : codes;
 }
 
 function chosen(all: readonly FileRule[], names: readonly string[]): readonly FileRule[] {

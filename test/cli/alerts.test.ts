@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { readRules } from '../../src/alerts/read-rules.ts';
 import { alertTests } from '../../src/alerts/tests.ts';
 import { holdMs } from '../../src/alerts/hold.ts';
@@ -40,4 +40,20 @@ test('faults last until rules that are evaluated seldom can fire', () => {
 test('faults last until they fill the range of `max_over_time`', () => {
   const rule = { name: 'Down', expr: 'max_over_time(up[10m]) == 0', forMs: 0 };
   expect(holdMs(alertTests[0]!, [rule]) / 60_000).toBe(11);
+});
+
+test('says what a run has left behind', async () => {
+  const program = join(folder, 'run.cjs');
+  writeFileSync(
+    program,
+    "console.log('Could not remove m1'); process.send('folder', () => process.exit(4));",
+  );
+  const { argv } = process;
+  process.argv = argv.with(1, program);
+  onTestFinished(() => void (process.argv = argv));
+  writeFileSync(file, 'groups: [{ name: a, rules: [{ alert: Down, expr: up == 0 }] }]');
+  expect(await drillHere(['alerts', file, '--output', folder])).toMatchObject({
+    exitCode: 4,
+    stderr: expect.stringContaining('Could not remove m1'),
+  });
 });
