@@ -1,9 +1,13 @@
+import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
+import { createAuthority } from '../../src/cluster/pods/authority.ts';
 import { tlsFlags } from '../../src/cluster/tls-flags.ts';
 import { objectsRange } from '../../src/load/kubernetes/api.ts';
 import type { Scene } from '../../src/training/exercise.ts';
 import { exerciseOf } from '../../src/training/exercises.ts';
 import { missingWrites } from '../../src/training/missing-writes.ts';
+import { certificateByIntermediate } from '../fixtures/intermediate-authority.ts';
+import { temporaryFolder, written } from '../fixtures/snapshots.ts';
 
 const nothing = (): string => '';
 
@@ -73,6 +77,25 @@ test.for<[number, boolean]>([
 ])('with certificates for %j days, the cause remains: %j', async ([days, remains]) => {
   const scene = sceneWith(tlsFlags, (command) =>
     Number(/-attime .* \+ (\d+)/.exec(command)?.[1]) < days * 86_400 ? 'valid' : 'invalid',
+  );
+  const { causeRemains } = await exerciseOf('failed-handshakes').break(scene);
+  expect(await causeRemains?.()).toBe(remains);
+});
+
+test.for<[number, boolean]>([
+  [365, false],
+  [7, true],
+])('with an intermediate authority for %j days, the cause remains: %j', async ([days, remains]) => {
+  const root = await createAuthority('root');
+  const endsAt = new Date(Date.now() + days * 86_400_000);
+  const { cert, intermediate } = await certificateByIntermediate(root, endsAt);
+  using folder = temporaryFolder();
+  written(folder.path, root.ca, 'ca.pem');
+  written(folder.path, Buffer.concat([cert, intermediate]), 'member.pem');
+  const verify = (script: string) =>
+    execFileSync('sh', ['-c', script.replaceAll(/\/members\/m\d\/tls/g, folder.path)]).toString();
+  const scene = sceneWith(tlsFlags, (command) =>
+    command.includes('openssl verify') ? verify(command) : '',
   );
   const { causeRemains } = await exerciseOf('failed-handshakes').break(scene);
   expect(await causeRemains?.()).toBe(remains);
