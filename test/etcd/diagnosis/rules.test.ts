@@ -2231,3 +2231,17 @@ test.each([
   const { findings } = diagnose({ ...healthy, members, downgradesTo }, ['known-flaws']);
   expect(findings.filter(({ severity }) => severity === 'failure')).toHaveLength(count);
 });
+
+test.each([
+  ['a wildcard', (n: number) => (n === 2 ? '0.0.0.0' : `10.0.0.${n}`)],
+  ['a separate network', (n: number) => `192.168.0.${n}`],
+])('%s for clients does not mean that the address of a member has changed', (_, hostOf) => {
+  const addressed = listed.map((each, index) => ({
+    ...each,
+    peerUrls: [`https://10.0.0.${index + 1}:2380`],
+    clientUrls: [`https://${hostOf(index + 1)}:2379`],
+  }));
+  const state = { ...healthy, ...all({ reaches: ['m1-id', 'm3-id'] }), listed: addressed };
+  const [finding] = diagnose(state, ['peer-address']).findings;
+  expect(finding?.remedy).toContain('no firewall blocks the port');
+});

@@ -1,5 +1,7 @@
 import { isIP } from 'node:net';
 import { listed as list } from '../../../lib/listed.ts';
+import type { MemberInfo } from '../../admin-answers.ts';
+import { isLoopback, isWildcard } from '../../endpoint.ts';
 import { startAdded } from '../../start-added.ts';
 import { changeAddress, etcdctl, listedAs, mustJoinAgain } from '../commands.ts';
 import { hiddenLinks } from '../compare-members.ts';
@@ -70,14 +72,16 @@ function cutOff(state: ClusterState, { ends }: PeerLink): Problem {
 
 function problemOf(state: ClusterState, { name, id = '' }: MemberState): Problem {
   const info = listedAs(state, name);
-  const { peerUrls = [], clientUrls = [] } = info ?? {};
+  const { peerUrls = [] } = info ?? {};
   const joinsAgain = info !== undefined && mustJoinAgain(state, info);
   const problem = {
     severity: 'warning',
     member: name,
     why: `no other member can connect to ${name} at ${peerUrls.join(', ')}: it only works while it reaches them, and cannot catch up once it is far behind`,
   } as const;
-  const moved = atClientAddress(peerUrls, clientUrls);
+  // Where clients have a separate network, the addresses of other members differ, too.
+  const [only, ...more] = (state.listed ?? []).filter((each) => atClientAddress(each));
+  const moved = only && only === info && more.length === 0 ? atClientAddress(only) : undefined;
   return info === undefined || moved === undefined
     ? {
         ...problem,
@@ -91,15 +95,18 @@ function problemOf(state: ClusterState, { name, id = '' }: MemberState): Problem
 }
 
 /** etcd updates the addresses for clients when a member starts, but never those for members. */
-function atClientAddress(
-  [peerUrl, ...more]: readonly string[],
-  clientUrls: readonly string[],
-): string | undefined {
+function atClientAddress({
+  peerUrls: [peerUrl, ...more],
+  clientUrls,
+}: Pick<MemberInfo, 'peerUrls' | 'clientUrls'>): string | undefined {
   if (peerUrl === undefined || more.length > 0) return undefined;
   const { protocol, hostname, port } = new URL(peerUrl);
   const [host, ...others] = new Set(clientUrls.map((url) => new URL(url).hostname));
   const areAddresses = [hostname, host ?? ''].every((each) => isIP(each.replace(/[[\]]/g, '')) > 0);
-  return areAddresses && others.length === 0 && host !== hostname
+  // Other machines do not reach it at such an address.
+  const isOwn =
+    isWildcard(`${host}:0`) || (isLoopback(`${host}:0`) && !isLoopback(`${hostname}:0`));
+  return areAddresses && !isOwn && others.length === 0 && host !== hostname
     ? `${protocol}//${host}:${port}`
     : undefined;
 }
