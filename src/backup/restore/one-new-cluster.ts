@@ -29,6 +29,7 @@ export async function requireOneNewCluster(
   readonly members: number;
   readonly notAsked: readonly MemberInfo[];
   readonly learners: readonly MemberInfo[];
+  readonly hasOldIds?: true;
 }> {
   const asked: Asked[] = [];
   for (const client of clients)
@@ -50,8 +51,13 @@ export async function requireOneNewCluster(
     );
   const split = await findSplit(asked);
   if (split) throw new DrillError(`${split} ${restoreAsOne}`, exitCode.violated);
-  if (old[0])
-    throw new DrillError(explainOldIds(old[0], restoredRevision(summary, 0)), exitCode.violated);
+  const ofBackup = restoredRevision(summary, 0);
+  // Only a restore gives a member the revisions of the backup with a shorter log.
+  const unrestored = old.find(
+    ({ revision, raftIndex }) =>
+      clusters > 1 || revision < ofBackup || raftIndex >= summary.consistentIndex,
+  );
+  if (unrestored) throw new DrillError(explainOldIds(unrestored, ofBackup), exitCode.violated);
   const releases = new Set(asked.map(({ version }) => version));
   if (releases.size > 1)
     throw new DrillError(
@@ -72,6 +78,7 @@ export async function requireOneNewCluster(
       voters: [client, ...others],
       members: members.length,
       notAsked,
+      ...(old.length > 0 && { hasOldIds: true }),
       learners: all.filter(({ isLearner }) => isLearner),
     };
   } catch (error) {

@@ -36,6 +36,8 @@ export interface VerifiedRestore {
   readonly notAsked: readonly MemberInfo[];
   /** They answer no linearizable read, and a restore makes none: their data is from the leader. */
   readonly learners: readonly MemberInfo[];
+  /** Whether it was restored with the token and the peer addresses of the old cluster. */
+  readonly hasOldIds?: true;
   /** Of the restored cluster: etcd refuses writes while one is active. */
   readonly alarms: readonly Alarm[];
 }

@@ -88,7 +88,7 @@ function placeOf({ dataDir, walDir }: PlannedMember): string {
 const oldTokenLines = (plan: RestorePlan, { members }: SettledRestore['summary']): string[] =>
   restoredIds(plan.members, plan.token).some(({ id }) => members.some((old) => old.id === id))
     ? [
-        '  WARNING: the old cluster had this token: a member with old data could join, and `restore verify` fails. Make a new plan without `--token`',
+        '  WARNING: the old cluster had this token: a member with old data could join. Make a new plan without `--token`',
       ]
     : [];
 

@@ -72,6 +72,7 @@ export function verifiedLines(
     notAsked,
     learners,
     alarms,
+    hasOldIds,
   }: VerifiedRestore,
   file: string,
 ): string[] {
@@ -95,6 +96,11 @@ export function verifiedLines(
     ...(members === 1 && formerMembers > 1
       ? [
           `  WARNING: it has one member, and the backup lists ${formerMembers}: if other hosts were restored, too, they run separate clusters`,
+        ]
+      : []),
+    ...(hasOldIds
+      ? [
+          '  WARNING: it was restored with the old token, so a member with old data could join: move every old data directory away',
         ]
       : []),
     ...(newest > revision

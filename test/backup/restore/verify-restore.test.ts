@@ -19,6 +19,7 @@ import {
 import { verifiedLines } from '../../../src/cli/restore/verify.ts';
 import { sameHash } from '../../../src/backup/restore/same-hash.ts';
 import { verifyRestore } from '../../../src/backup/restore/verify-restore.ts';
+import { openSnapshot } from '../../../src/backup/snapshot/open-snapshot.ts';
 import { liveKeys } from '../../../src/backup/snapshot/revisions.ts';
 import { openSnapshotFile } from '../../../src/backup/snapshot/snapshot-file.ts';
 import { answer, startFakeEtcd } from '../../fixtures/fake-etcd.ts';
@@ -285,6 +286,14 @@ test('rejects the old cluster', async () => {
   });
   const restored = await member('m2', { clusterId: 0xbbn });
   await expect(verifyRestore(snapshot, [restored, old])).rejects.toThrow(/^m1 .* the old cluster/);
+});
+
+test('accepts a restore with the old token by its short log, and warns', async () => {
+  const [old] = (await openSnapshot(snapshot)).members;
+  const memberId = BigInt(`0x${old?.id}`);
+  const restored = await member('m1', { memberId, ids: [memberId], latest: 10n, raftIndex: 3n });
+  const lines = verifiedLines(await verifyRestore(snapshot, [restored]), 'a.db').join('\n');
+  expect(lines).toMatch(/191 keys.*WARNING: it was restored with the old token/s);
 });
 
 test('tells an empty cluster with the old flags from the old cluster', async () => {
