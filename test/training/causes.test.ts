@@ -7,7 +7,7 @@ import type { Scene } from '../../src/training/exercise.ts';
 import { exerciseOf } from '../../src/training/exercises.ts';
 import { missingWrites } from '../../src/training/missing-writes.ts';
 import { certificateByIntermediate } from '../fixtures/intermediate-authority.ts';
-import { temporaryFolder, written } from '../fixtures/snapshots.ts';
+import { temporaryFolder, written as saved } from '../fixtures/snapshots.ts';
 
 const nothing = (): string => '';
 
@@ -90,8 +90,8 @@ test.for<[number, boolean]>([
   const endsAt = new Date(Date.now() + days * 86_400_000);
   const { cert, intermediate } = await certificateByIntermediate(root, endsAt);
   using folder = temporaryFolder();
-  written(folder.path, root.ca, 'ca.pem');
-  written(folder.path, Buffer.concat([cert, intermediate]), 'member.pem');
+  saved(folder.path, root.ca, 'ca.pem');
+  saved(folder.path, Buffer.concat([cert, intermediate]), 'member.pem');
   const verify = (script: string) =>
     execFileSync('sh', ['-c', script.replaceAll(/\/members\/m\d\/tls/g, folder.path)]).toString();
   const scene = sceneWith(tlsFlags, (command) =>

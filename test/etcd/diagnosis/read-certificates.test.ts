@@ -221,7 +221,7 @@ test('reads the announced port of a member that was named by a plain one', async
   const state = { members: [], certificates: await readAt('127.0.0.1:1') } as never;
   expect(uncheckedCertificates(state)).toMatchObject([{ name: 'server-authority' }]);
   const address = new URL(clientUrls[0]!).host;
-  const unverified = { member: 'm1', address, tls: { rejectUnauthorized: false } };
+  const unverified = { member: 'm1', address, tls: { rejectUnauthorized: false } } as const;
   expect(await readCertificates([unverified], [info])).toEqual(await readAt('127.0.0.1:1'));
   // The announced address is that of another machine's loopback.
   expect(await readAt('m1.invalid:1')).toEqual([{ whose }]);

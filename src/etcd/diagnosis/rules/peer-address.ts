@@ -1,6 +1,5 @@
 import { isIP } from 'node:net';
 import { listed as list } from '../../../lib/listed.ts';
-import type { MemberInfo } from '../../admin-answers.ts';
 import { isLoopback, isWildcard } from '../../endpoint.ts';
 import { startAdded } from '../../start-added.ts';
 import { changeAddress, etcdctl, listedAs, mustJoinAgain } from '../commands.ts';
@@ -98,7 +97,7 @@ function problemOf(state: ClusterState, { name, id = '' }: MemberState): Problem
 function atClientAddress({
   peerUrls: [peerUrl, ...more],
   clientUrls,
-}: Pick<MemberInfo, 'peerUrls' | 'clientUrls'>): string | undefined {
+}: NonNullable<ClusterState['listed']>[number]): string | undefined {
   if (peerUrl === undefined || more.length > 0) return undefined;
   const { protocol, hostname, port } = new URL(peerUrl);
   const [host, ...others] = new Set(clientUrls.map((url) => new URL(url).hostname));
