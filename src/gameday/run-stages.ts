@@ -9,16 +9,22 @@ import {
   leftBy,
   recoversWithinMs,
   type StageEnd,
-  stopReason,
   withGap,
   withLapse,
-  withReading,
   withRecovery,
   withStop,
   withUnseenFault,
 } from './judge-day.ts';
 import { type Condition, conditionTitle, type Plan, type Stage } from './plan.ts';
 import type { ScrapeGap } from './scrape-gap.ts';
+import {
+  firstWrong,
+  lookEveryMs,
+  readTwice,
+  watchHypothesis,
+  watchStopConditions,
+  type Wrong,
+} from './watch-conditions.ts';
 
 export interface StageContext {
   readonly plan: Pick<Plan, 'hypothesis' | 'stopConditions' | 'stages'>;
@@ -45,7 +51,6 @@ export interface StageContext {
   readonly print: (line: string) => void;
 }
 
-const lookEveryMs = 1000;
 /** These queries cover a whole stage, so they cost more. */
 const targetsEveryMs = 5000;
 const pauseMs = 600_000;
@@ -126,98 +131,6 @@ async function runStage(
 }
 
 const isBreaking = ({ drill, fault }: Stage): boolean => (drill ?? fault) !== undefined;
-
-/** Records when the hypothesis does not hold, and returns the worst reading of each part that did not. */
-async function watchHypothesis(
-  context: StageContext,
-  signal: AbortSignal,
-  sinceMs: number,
-): Promise<Wrong[]> {
-  const { plan, day, clock } = context;
-  const lapses = plan.hypothesis.map(async (condition, index) => {
-    let worst: Reading | undefined;
-    const record = (reading: Reading): void => {
-      const shown = day.hypothesis[index];
-      if (shown) day.hypothesis[index] = withReading(shown, reading, clock.nowMs());
-      if (reading.state === 'broken' || (reading.state === 'no data' && !worst)) worst = reading;
-    };
-    await follow(condition, context, signal, sinceMs, record);
-    // The last look also covers a pause of writes that has just ended.
-    if (worst && condition.check) record(await context.read(condition, clock.nowMs()));
-    return worst ? [{ ...worst, title: conditionTitle(condition) }] : [];
-  });
-  return (await Promise.all(lapses)).flat();
-}
-
-async function watchStopConditions(context: StageContext, signal: AbortSignal): Promise<void> {
-  const { plan, stop, clock } = context;
-  const watched = plan.stopConditions.map((condition) =>
-    follow(condition, context, signal, clock.nowMs(), (reading) => {
-      const reason = stopReason(conditionTitle(condition), reading);
-      if (reason !== undefined) stop.abort(reason);
-    }),
-  );
-  await Promise.all(watched);
-}
-
-/**
- * Reads a condition every second, by itself, so that none waits for a slow one. The last look covers the rest. Where
- * there was no data, a second look covers all of the time again; for a stop condition, only the present matters.
- */
-async function follow(
-  condition: Condition,
-  context: StageContext,
-  signal: AbortSignal,
-  firstMs: number,
-  onReading: (reading: Reading) => void,
-): Promise<void> {
-  const { plan, clock } = context;
-  let sinceMs = firstMs;
-  for (let isLast = false; !isLast;) {
-    isLast = signal.aborted;
-    const t = clock.nowMs();
-    let fromMs = sinceMs;
-    const ask = async (): Promise<Reading> => {
-      const reading = await context.read(condition, fromMs);
-      if (!plan.hypothesis.includes(condition)) fromMs = clock.nowMs();
-      return reading;
-    };
-    onReading(await readTwice(ask, context));
-    sinceMs = t;
-    if (!isLast) await clock.sleep(lookEveryMs, signal);
-  }
-}
-
-/** Asks again before it says that there is no data, because one answer can get lost. */
-async function readTwice(
-  ask: () => Promise<Reading>,
-  { clock, stop }: StageContext,
-): Promise<Reading> {
-  const reading = await ask();
-  if (reading.state !== 'no data') return reading;
-  await clock.sleep(lookEveryMs, stop.signal);
-  return ask();
-}
-
-type Wrong = Reading & { readonly title: string };
-
-/** The first condition that is broken, or else has no data. */
-async function firstWrong(
-  conditions: readonly Condition[],
-  context: StageContext,
-): Promise<Wrong | undefined> {
-  const ask = (condition: Condition) => context.read(condition, context.clock.nowMs());
-  const readings = await Promise.all(
-    conditions.map(async (condition) => ({
-      title: conditionTitle(condition),
-      ...(await readTwice(() => ask(condition), context)),
-    })),
-  );
-  return (
-    readings.find(({ state }) => state === 'broken') ??
-    readings.find(({ state }) => state === 'no data')
-  );
-}
 
 /** Waits for a new sample behind every condition: Prometheus answers with old ones for 5 minutes, and without any, alerts are silent. */
 async function awaitScrape(

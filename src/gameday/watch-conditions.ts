@@ -1,0 +1,101 @@
+import type { Reading } from './conditions.ts';
+import { stopReason, withReading } from './judge-day.ts';
+import { type Condition, conditionTitle } from './plan.ts';
+import type { StageContext } from './run-stages.ts';
+
+export const lookEveryMs = 1000;
+
+/** Records when the hypothesis does not hold, and returns the worst reading of each such condition. */
+export async function watchHypothesis(
+  context: StageContext,
+  signal: AbortSignal,
+  sinceMs: number,
+): Promise<Wrong[]> {
+  const { plan, day, clock } = context;
+  const lapses = plan.hypothesis.map(async (condition, index) => {
+    let worst: Reading | undefined;
+    const record = (reading: Reading): void => {
+      const shown = day.hypothesis[index];
+      if (shown) day.hypothesis[index] = withReading(shown, reading, clock.nowMs());
+      if (reading.state === 'broken' || (reading.state === 'no data' && !worst)) worst = reading;
+    };
+    await follow(condition, context, signal, sinceMs, record);
+    // The last look also covers a pause of writes that has just ended.
+    if (worst && condition.check) record(await context.read(condition, clock.nowMs()));
+    return worst ? [{ ...worst, title: conditionTitle(condition) }] : [];
+  });
+  return (await Promise.all(lapses)).flat();
+}
+
+export async function watchStopConditions(
+  context: StageContext,
+  signal: AbortSignal,
+): Promise<void> {
+  const { plan, stop, clock } = context;
+  const watched = plan.stopConditions.map((condition) =>
+    follow(condition, context, signal, clock.nowMs(), (reading) => {
+      const reason = stopReason(conditionTitle(condition), reading);
+      if (reason !== undefined) stop.abort(reason);
+    }),
+  );
+  await Promise.all(watched);
+}
+
+/**
+ * Reads a condition every second, by itself, so that none waits for a slow one. The last look covers the rest. Where
+ * there was no data, a second look covers all of the time again; for a stop condition, only the present matters.
+ */
+async function follow(
+  condition: Condition,
+  context: StageContext,
+  signal: AbortSignal,
+  firstMs: number,
+  onReading: (reading: Reading) => void,
+): Promise<void> {
+  const { plan, clock } = context;
+  let sinceMs = firstMs;
+  for (let isLast = false; !isLast;) {
+    isLast = signal.aborted;
+    const t = clock.nowMs();
+    let fromMs = sinceMs;
+    const ask = async (): Promise<Reading> => {
+      const reading = await context.read(condition, fromMs);
+      if (!plan.hypothesis.includes(condition)) fromMs = clock.nowMs();
+      return reading;
+    };
+    onReading(await readTwice(ask, context));
+    sinceMs = t;
+    if (!isLast) await clock.sleep(lookEveryMs, signal);
+  }
+}
+
+/** Asks again before it says that there is no data, because one answer can get lost. */
+export async function readTwice(
+  ask: () => Promise<Reading>,
+  { clock, stop }: StageContext,
+): Promise<Reading> {
+  const reading = await ask();
+  if (reading.state !== 'no data') return reading;
+  await clock.sleep(lookEveryMs, stop.signal);
+  return ask();
+}
+
+export type Wrong = Reading & { readonly title: string };
+
+/** The first condition that is broken, or else has no data. */
+export async function firstWrong(
+  conditions: readonly Condition[],
+  context: StageContext,
+): Promise<Wrong | undefined> {
+  const ask = (condition: Condition) => context.read(condition, context.clock.nowMs());
+  const readings = await Promise.all(
+    conditions.map(async (condition) => ({
+      title: conditionTitle(condition),
+      ...(await readTwice(() => ask(condition), context)),
+    })),
+  );
+  return (
+    readings.find(({ state }) => state === 'broken') ??
+    readings.find(({ state }) => state === 'no data')
+  );
+}
