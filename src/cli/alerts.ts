@@ -11,6 +11,7 @@ import { allSettled } from '../lib/all-settled.ts';
 import { durationText, formatDuration } from '../lib/duration.ts';
 import { DrillError, exitCode, gravestCode } from '../lib/errors.ts';
 import { nearest } from '../lib/parameters.ts';
+import { defaultReporterFlags } from '../report/formats/create.ts';
 import { runCell } from '../run/run-cell.ts';
 import { command } from './command.ts';
 import { flag } from './flag.ts';
@@ -166,6 +167,10 @@ function wordsFor(
     ...(flags.etcd === undefined ? [] : ['--etcd', flags.etcd]),
     ...(flags.prometheus === undefined ? [] : ['--prometheus', flags.prometheus]),
     ...(clear === undefined ? [] : ['--clear-within', `${clear}ms`]),
+    // The tests are for three members, whatever `drill.config.ts` says.
+    '--members',
+    '3',
+    ...defaultReporterFlags(process.env),
     '--alerts',
     flags.file,
     '--timeout',

@@ -14,6 +14,7 @@ import { durationMs, durationText, formatDuration } from '../lib/duration.ts';
 import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
 import { retryWithin } from '../lib/wait.ts';
 import { sentenceCase } from '../report/format.ts';
+import { defaultReporterFlags } from '../report/formats/create.ts';
 import { type CellEnd, runCell } from '../run/run-cell.ts';
 import { recoversWithinMs, type StageEnd, stageState } from './judge-day.ts';
 import type { Plan, Stage } from './plan.ts';
@@ -123,7 +124,8 @@ export async function wordsOf(stage: Stage, place: Place): Promise<string[]> {
     const settled = await settleDrill(stage);
     const timeoutMs = Math.max(waitsOf(settled, cluster) + aroundMs, settled.timeoutMs ?? 0);
     const timeout = ['--timeout', durationText(timeoutMs)];
-    return ['run', drill, ...guest, ...sets(settled.settings), ...timeout, ...output];
+    const results = [...defaultReporterFlags(process.env), ...output];
+    return ['run', drill, ...guest, ...sets(settled.settings), ...timeout, ...results];
   }
   if (fault !== undefined) {
     const settings = Object.entries(set).map(([name, value]) => `${name}=${value}`);

@@ -42,18 +42,27 @@ test('faults last until they fill the range of `max_over_time`', () => {
   expect(holdMs(alertTests[0]!, [rule]) / 60_000).toBe(11);
 });
 
-test('says what a run has left behind', async () => {
+/** Tests a rule with this script in place of each run. */
+function alertsWith(script: string) {
   const program = join(folder, 'run.cjs');
-  writeFileSync(
-    program,
-    "console.log('Could not remove m1'); process.send('folder', () => process.exit(4));",
-  );
+  writeFileSync(program, script);
   const { argv } = process;
   process.argv = argv.with(1, program);
   onTestFinished(() => void (process.argv = argv));
   writeFileSync(file, 'groups: [{ name: a, rules: [{ alert: Down, expr: up == 0 }] }]');
-  expect(await drillHere(['alerts', file, '--output', folder])).toMatchObject({
+  return drillHere(['alerts', file, '--output', folder, '--workers', '1']);
+}
+
+test('says what a run has left behind', async () => {
+  const script = "console.log('Could not remove m1'); process.send('x', () => process.exit(4));";
+  expect(await alertsWith(script)).toMatchObject({
     exitCode: 4,
     stderr: expect.stringContaining('Could not remove m1'),
   });
+});
+
+test('`drill.config.ts` changes neither the size of a test nor its result file', async () => {
+  const { stderr } = await alertsWith("console.log(process.argv.join(' '));");
+  expect(stderr).toContain('--members 3');
+  expect(stderr).toContain('--reporter json');
 });

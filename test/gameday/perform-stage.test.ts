@@ -147,6 +147,12 @@ test.for([
   );
 });
 
+test('a drill has a headline and a report, whatever `drill.config.ts` says', async () => {
+  using folder = temporaryFolder();
+  const words = (await wordsOf({ drill: 'kill' }, placeIn(folder.path))).join(' ');
+  expect(words).toContain('--reporter terminal --reporter html');
+});
+
 test('a backup that finds a member with other data fails its stage', () => {
   const findsWith = (different: string[]): boolean => {
     const lines = comparisonLines({ same: ['m2'], different, notCompared: ['m4 is down'] });

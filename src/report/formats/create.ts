@@ -26,6 +26,10 @@ export const defaultReporters = (environment: ReporterContext['environment']): s
   ...(environment['GITHUB_ACTIONS'] === 'true' ? ['github'] : []),
 ];
 
+/** For a run whose output and files drill reads itself: `drill.config.ts` may name fewer reporters. */
+export const defaultReporterFlags = (environment: ReporterContext['environment']): string[] =>
+  defaultReporters(environment).flatMap((name) => ['--reporter', name]);
+
 /**
  * Combines reporters into one. An error of a reporter is printed as a warning and reaches neither the
  * run nor other reporters; that reporter is skipped until the next run. An unknown name is a DrillError.
