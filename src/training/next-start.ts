@@ -21,7 +21,7 @@ const harmlessValues = new Map([
   ['initial-cluster-state', /^(?:new|existing)$/],
   ['initial-cluster-token', /^/],
   ['initial-advertise-peer-urls', /^(?:https?:\/\/[^"',/]+:\d+(?:,(?!$)|$))+$/],
-  ['force-new-cluster', /^/],
+  ['force-new-cluster', /^(?:[01tTfF]|true|True|TRUE|false|False|FALSE)$/],
   ['snapshot-count', /^\d+$/],
   ['log-level', /^(?:debug|info|warn|error|panic|fatal)$/],
 ]);

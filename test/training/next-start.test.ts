@@ -21,6 +21,12 @@ test.each<[string, string[]]>([
   expect(changes(flags)).toEqual([]);
 });
 
+test.for(['no', 'off', ''])('etcd does not start with `--force-new-cluster=%s`', (value) => {
+  expect(changes([...now.flags, `--force-new-cluster=${value}`])).toEqual([
+    'gets other flags than it runs with (`--force-new-cluster`)',
+  ]);
+});
+
 test('a member whose flags force a new cluster leaves the others', () => {
   const forced = [...now.flags, '--force-new-cluster'];
   const expected = ['leaves the cluster, because its flags have `--force-new-cluster`'];
