@@ -113,22 +113,29 @@ test.for<[string, boolean | 'unknown']>([
   expect(await causeRemains?.().catch(() => 'unknown')).toBe(remains);
 });
 
-test('the objects that deleted-objects has in its backup must stay', async () => {
+test('deleted-objects keeps the objects of its backup, and does not judge a silent API server', async () => {
   const key = `${objectsRange.key}tea`;
   const result = { kind: 'range', revision: 9, count: 1, kvs: [{ key, value: '{}' }] };
   const client = { perform: async () => ({ status: 'ok', result }) };
   const scene = sceneWith([]);
   let t = 0;
-  const { written = new Map(), lossAllowedSinceMs = 0 } = await exerciseOf('deleted-objects').break(
-    {
-      ...scene,
-      cluster: { ...scene.cluster, leader: () => ({ client }), elects: nothing },
-      apiServers: [{ api: { send: nothing } }],
-      nowMs: () => ++t,
-    } as unknown as Scene,
-  );
+  const {
+    written = new Map(),
+    lossAllowedSinceMs = 0,
+    causeRemains,
+  } = await exerciseOf('deleted-objects').break({
+    ...scene,
+    cluster: {
+      members: scene.cluster.members.map((each) => ({ ...each, client })),
+      leader: () => ({ client }),
+      elects: nothing,
+    },
+    apiServers: [{ api: { send: nothing } }],
+    nowMs: () => ++t,
+  } as unknown as Scene);
   const empty = [{ name: 'm1', values: new Map() }];
   expect(missingWrites(written, empty, [lossAllowedSinceMs, ++t])?.lost).toEqual([key]);
+  await expect(causeRemains?.()).rejects.toThrow('does not answer');
 });
 
 test.for<[string[], boolean]>([

@@ -51,7 +51,13 @@ export const deletedObjects: Exercise = {
     return {
       written: new Map(stored.kvs.map(({ key, value }) => [key, { value, atMs }])),
       lossAllowedSinceMs,
-      causeRemains: async () => !isCurrent(await listEverywhere(members, apis)),
+      causeRemains: async () => {
+        const read = await listEverywhere(members, apis);
+        const answered = read.lists.filter(({ error }) => error === undefined);
+        if (read.stored && !isCurrent({ ...read, lists: answered })) return true;
+        if (!isCurrent(read)) throw new Error('etcd or an API server does not answer');
+        return false;
+      },
     };
   },
   hints: [
