@@ -76,7 +76,7 @@ function changedFields(spec: Readonly<Record<string, unknown>>): Found['cluster'
 }
 
 /** Their moments say when a write was acknowledged. Any later action may have lost it. */
-const aboutLostWrites = new Set(['durable', 'objects-kept']);
+const aboutLostWrites = new Set(['durable', 'objects-kept', 'survives-power-cuts']);
 
 function begunBeforeFailure(run: RecordedRun, checks: readonly string[]): number {
   const noticed = eventsOf(run, 'verdict')

@@ -97,7 +97,10 @@ test('refuses runs that passed or have no sequence', () => {
   expect(() => failedRun(runOf({ events: [violated('durable')] }))).toThrow('has no sequence');
 });
 
-test('keeps the actions after a write was acknowledged, because one of them lost it', () => {
-  const events = [sequence, ...steps, violated('durable', 3000)];
-  expect(failedRun(runOf({ spec, events })).begun).toEqual(actions);
-});
+test.for(['durable', 'survives-power-cuts'])(
+  'keeps the actions after a write that %s misses, because one of them lost it',
+  (check) => {
+    const events = [sequence, ...steps, violated(check, 3000)];
+    expect(failedRun(runOf({ spec, events })).begun).toEqual(actions);
+  },
+);
