@@ -1,9 +1,6 @@
 import { z } from 'zod';
 
-/**
- * How long API servers and informers may take at the end until they agree with etcd. An API server connects to etcd again
- * with growing delays: after 45 s without it, up to 30 s later.
- */
+/** How long API servers and informers may take at the end until they agree with etcd, unless an outage was longer. */
 export const agreesWithinMs = 45_000;
 
 const ms = z.number();

@@ -7,8 +7,9 @@ import { messageOf } from '../lib/errors.ts';
 import type { UndoStack } from '../lib/undo-stack.ts';
 import { sleep } from '../lib/wait.ts';
 import { asJson } from '../record/journal/events.ts';
-import { agreesWithinMs, knownObjects, sameObjects } from '../record/objects.ts';
+import { knownObjects, sameObjects } from '../record/objects.ts';
 import { stopClients, type UsedMember, useMember } from './api-server-clients.ts';
+import { catchUpMs } from './catch-up.ts';
 import { isCurrent, listEverywhere, type Lists, type ObjectLists } from './object-lists.ts';
 import type { Recorder } from './recorder.ts';
 
@@ -24,7 +25,7 @@ export interface KubernetesContext extends Omit<ApiServerContext, 'credentials'>
 export interface Kubernetes {
   /**
    * Stops writing, and records what every API server and informer has: as soon as all agree with etcd, or else what they
-   * have after 45 s.
+   * have after `catchUpMs`.
    */
   recordFinalState(): Promise<void>;
 }
@@ -83,7 +84,7 @@ export async function startKubernetes(
         write({ type: 'observation', t: nowMs(), name: 'api-server', member: member.name, data });
       });
       await Promise.all(all.map(({ clients }) => clients.writer.stop()));
-      const untilMs = nowMs() + agreesWithinMs;
+      const untilMs = nowMs() + catchUpMs(all.map(({ clients }) => clients.writer.writes));
       let read: ObjectLists = { stored: undefined, lists: [] };
       const agree = (): boolean =>
         isCurrent(read) &&
