@@ -25,6 +25,8 @@ export interface CertificateAuthority {
   /** The next authority issues all certificates. */
   useNext(): void;
   retireOld(): void;
+  /** From their next connection on, drill's administrators accept certificates without the address that they dial. */
+  acceptAnyName(): void;
   /** The private key of the authority that issues certificates, in PEM. */
   signingKey(): Buffer;
   /** Certificates issued from now on expire at this time; absent: in ten years. */

@@ -9,6 +9,8 @@ export interface Tls {
   readonly key?: Buffer;
   /** A name in the certificates of all members; default: each has its address. */
   readonly serverName?: string;
+  /** Accepts any name in a certificate that is valid otherwise. */
+  readonly checkServerIdentity?: () => undefined;
   /** Accepts any certificate. */
   readonly rejectUnauthorized?: false;
 }

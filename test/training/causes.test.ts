@@ -29,7 +29,10 @@ function sceneWith(
     const stderr = command.startsWith('etcdctl') ? etcdctlError : '';
     return { code: stderr === '' ? 0 : 1, stdout: '', stderr };
   };
-  const cluster = { members, authority: { signingKey: nothing, expireAt: nothing } };
+  const cluster = {
+    members,
+    authority: { signingKey: nothing, expireAt: nothing, acceptAnyName: nothing },
+  };
   return { cluster, shell: { must, run }, meanwhile: nothing } as unknown as Scene;
 }
 

@@ -88,6 +88,9 @@ export async function createSecurity(
       retireOld() {
         trusted = [authority.ca];
       },
+      acceptAnyName() {
+        Object.assign(root, { checkServerIdentity: () => undefined });
+      },
       signingKey: () => authority.key,
       expireAt(notAfter) {
         validity = notAfter && { notBefore: new Date(Date.now() - hourMs), notAfter };

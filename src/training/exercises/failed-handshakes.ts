@@ -32,6 +32,8 @@ export const failedHandshakes: Exercise = {
     await shell.must(
       `mkdir /root/ca && cp /members/m1/tls/ca.pem /root/ca/ && umask 077 && printf %s ${quoted(authority.signingKey().toString())} >/root/ca/ca-key.pem`,
     );
+    // drill dials published ports, which trainees cannot know. `acceptsNewClients` checks the names.
+    authority.acceptAnyName();
     authority.expireAt(new Date(Date.now() - hourMs / 2));
     for (const member of cluster.members) await member.renewCertificates();
     for (const member of cluster.members) {
@@ -59,7 +61,7 @@ export const failedHandshakes: Exercise = {
     {
       title: 'Issue one certificate for all members',
       commands: `
-names=DNS:localhost,IP:127.0.0.1,$(grep -h '^--advertise' /members/*/flags | sed 's|.*//\\(.*\\):.*|IP:\\1|' | paste -sd,),DNS:m1,DNS:m2,DNS:m3
+names=$(grep -h '^--advertise' /members/*/flags | sed 's|.*//\\(.*\\):.*|IP:\\1|' | paste -sd,),DNS:m1,DNS:m2,DNS:m3
 openssl req -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout /tmp/key.pem -subj /CN=etcd -addext subjectAltName=$names -out /tmp/etcd.csr
 openssl x509 -req -in /tmp/etcd.csr -copy_extensions copyall -CA /root/ca/ca.pem -CAkey /root/ca/ca-key.pem -days 365 -out /tmp/cert.pem
 for m in m1 m2 m3; do cp /tmp/cert.pem /members/$m/tls/member.pem; cp /tmp/key.pem /members/$m/tls/member-key.pem; done

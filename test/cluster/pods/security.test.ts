@@ -44,3 +44,17 @@ test('a member accepts only clients with a certificate of its authority, at its 
   await expect(ask({ tls: { ...stranger.tls, ...(ca && { ca }) } })).rejects.toThrow();
   server.close();
 });
+
+test('accepts a certificate without the dialled address only on request', async () => {
+  const { root, authority } = await createSecurity(parseClusterSpec({ tls: true }));
+  const server = createServer({ ...(await authority?.clientWith(['m1'])) }, (socket) =>
+    socket.end('HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok'),
+  );
+  await new Promise<void>((listening) => server.listen(0, '127.0.0.1', listening));
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const ask = () => getHttp({ address, ...root }, '/', 5000);
+  await expect(ask()).rejects.toThrow(/altnames/);
+  authority?.acceptAnyName();
+  expect(await ask()).toMatchObject({ status: 200 });
+  server.close();
+});
