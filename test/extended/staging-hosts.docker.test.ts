@@ -74,6 +74,22 @@ describe('a member that systemd restarts', () => {
     expect(stdout).toMatch(/staging3 .*crashed: panic: once/);
     expect(exitCode).toBe(1);
   });
+
+  test('may take long to answer after its disk was full', async () => {
+    const dropIn = '/run/systemd/system/etcd.service.d';
+    // A process called etcd that has the database open looks like an etcd that is loading it.
+    const slow =
+      'exec 9</var/lib/etcd/default/member/snap/db; sleep 40 9<&-; exec /usr/bin/etcd 9<&-';
+    const unit = '[Service]\nRestart=always\nExecStart=\nExecStart=/opt/etcd /opt/slow';
+    const onAll = (script: string) =>
+      Promise.all(hosts.names.map((host) => docker(['exec', host, 'sh', '-c', script])));
+    await onAll(`cp /bin/bash /opt/etcd; echo '${slow}' >/opt/slow; mkdir -p ${dropIn}
+echo '${unit}' >${dropIn}/slow.conf; systemctl daemon-reload`);
+    const { exitCode, stdout } = await onHosts('run', 'disk-full', '--short', ...on);
+    await onAll(`rm -r ${dropIn}; systemctl daemon-reload`);
+    expect(exitCode, endingWithReasons(stdout)).toBe(0);
+    expect(stdout).toMatch(/staging\d answered clients .* after its start/);
+  });
 });
 
 describe('refuses, with a remedy,', () => {

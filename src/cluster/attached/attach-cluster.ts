@@ -19,7 +19,7 @@ import { toolsOf } from '../pods/tools-container.ts';
 import { attachContainer } from './attach-container.ts';
 import { attachEndpoint } from './attach-endpoint.ts';
 import { attachHost } from './attach-host.ts';
-import { awaitStart } from './await-start.ts';
+import { type Starts, trackStarts } from './await-start.ts';
 import { rememberState } from './compare-state.ts';
 import { guarded } from './guard-faults.ts';
 import { isOutOfReach } from './limits.ts';
@@ -38,8 +38,7 @@ export interface MemberAttachment extends Attachment {
   readonly tools: ToolsOpener;
   readonly guardian: Guardian;
   readonly quorum: QuorumGuard;
-  /** Resolves when a member that drill has started again is ready. */
-  readonly started: (member: Member) => Promise<void>;
+  readonly starts: Starts;
 }
 
 /** Attaches to a running cluster that drill did not start. Its members stay as they are. */
@@ -60,11 +59,8 @@ export async function attachCluster(attachment: Attachment): Promise<Cluster> {
     absent,
     spec.electionMs,
   );
-  const started = async (member: Member): Promise<void> => {
-    // It may not answer before the cut is reverted, and waiting would prolong the cut.
-    if (!quorum.isCut(member.name)) await awaitStart(member, voting, attachment);
-  };
-  const shared = { ...attachment, tools, guardian, quorum, started };
+  const starts = trackStarts((): Member[] => voting, quorum, attachment);
+  const shared = { ...attachment, tools, guardian, quorum, starts };
   const attach = (found: SurveyedMember): Promise<Member> => {
     const { host, container, lacks } = found;
     if (isOutOfReach(lacks)) return attachEndpoint(found, attachment);
@@ -103,7 +99,12 @@ export async function attachCluster(attachment: Attachment): Promise<Cluster> {
     },
     signal,
   });
-  return guarded(cluster, attachment.members, quorum, 15_000 + extraElectionMs(spec));
+  const converges: Cluster['converges'] = async (options) => {
+    await starts.answered();
+    await cluster.converges(options);
+  };
+  const recoversWithinMs = 15_000 + extraElectionMs(spec);
+  return guarded({ ...cluster, converges }, attachment.members, quorum, recoversWithinMs);
 }
 
 const stoppedAnswering = ({ name, clientAddress }: Member): DrillError =>

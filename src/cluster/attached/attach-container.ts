@@ -29,7 +29,7 @@ export async function attachContainer(
   id: string,
   attachment: MemberAttachment,
 ): Promise<Member> {
-  const { engine, undo, logFolder, nowMs, write, tools, guardian, quorum, started } = attachment;
+  const { engine, undo, logFolder, nowMs, write, tools, guardian, quorum, starts } = attachment;
   const { name, info, status, target } = found;
   const inspected = await inspectMember(engine, id);
   const etcd = engine.docker.getContainer(inspected.Id);
@@ -85,7 +85,7 @@ export async function attachContainer(
         write,
         log: memberLog,
         guardian: guardStop(found, quorum),
-        started,
+        starts,
         plan: refuse,
         security: { root: target, application: target },
         newAccess: refuse,

@@ -34,7 +34,7 @@ const stopWithinMs = 100_000;
 export async function attachHost(
   found: SurveyedMember,
   host: string,
-  { undo, logFolder, log, nowMs, write, quorum, started }: MemberAttachment,
+  { undo, logFolder, log, nowMs, write, quorum, starts }: MemberAttachment,
 ): Promise<Member> {
   const { name, info, status, target } = found;
   const session = await beginDisposable(undo, `close the shell on ${host}`, () =>
@@ -93,18 +93,19 @@ export async function attachHost(
     become('exited', crash() ?? exitOfUnit(linesSince(seenMs - loggedWithinMs)), endedMs);
     takenDownMs = Infinity;
   };
-  /** Notices when etcd exits by itself, and when the host starts it again. */
+  /** Notices when etcd exits by itself, and when the host starts it again: one look later, so that drills see the exit. */
   const watch = async (): Promise<void> => {
     for (let seenMs = nowMs(); !released.signal.aborted; await pause(lookEveryMs)) {
       const before = state;
-      let now = await readPid();
+      const now = await readPid();
       if (state !== before) continue;
       const t = nowMs();
       if (state === 'running' && (now !== pid || crash() !== undefined)) {
         await (exitRecorded = recordExit(seenMs, t));
-        now = await readPid();
+      } else if (state === 'exited' && now !== 0) {
+        become('running', 'started again');
+        starts.add(member);
       }
-      if (state === 'exited' && now !== 0) become('running', 'started again');
       [pid, seenMs] = [now, t];
     }
   };
@@ -134,16 +135,19 @@ export async function attachHost(
     if (service === undefined) return refuse();
     await exitRecorded;
     become('starting');
+    takenDownMs = Math.min(takenDownMs, nowMs());
     await session.must(service.start);
     const wait = {
       subject: `${name} to start`,
       withinMs: startsWithinMs,
       code: exitCode.notRemoved,
     };
-    await eventually(wait, async () => (pid = await readPid()) !== 0 || undefined);
+    // `watch` records a crash.
+    await eventually(wait, async () => (pid = await readPid()) || crash());
     become('running');
     guard.release();
-    await started(member);
+    starts.add(member);
+    await starts.answered();
   };
   const stop = (): Promise<void> => takeDown('stopped', 'stop');
   const image: EtcdImage = { reference: host, version: status.version, source: 'running cluster' };

@@ -8,7 +8,7 @@ export interface QuorumGuard {
   /** Throws if `reach` takes the quorum away together with what is already broken; `what` names it for people. */
   breaks(what: string, reach: FaultReach): void;
   heals(reach: FaultReach): void;
-  /** Whether an active fault cuts a link of the member. */
+  /** Whether active faults cut the member off from clients, or from a member that could lead. */
   isCut(member: string): boolean;
 }
 
@@ -35,16 +35,33 @@ export function quorumGuard(
       broken.add(reach);
     },
     heals: (reach) => void broken.delete(reach),
-    isCut: (member) => [...broken].some(({ links = [] }) => links.flat().includes(member)),
+    isCut(member) {
+      const cuts = [...broken].map((reach) => ({ ...reach, down: [] }));
+      const needed = electableUnder(members, cuts, electionMs);
+      const cutFrom = cuts.flatMap(({ links = [] }) =>
+        links.filter((ends) => ends.includes(member)),
+      );
+      return (
+        needed.length === 0 ||
+        cutFrom.flat().some((end) => end !== member && ['clients', ...needed].includes(end))
+      );
+    },
   };
 }
 
-/** Whether one of the voting `members` can still lead. Clients that are cut off do not affect Raft. */
-export function keepsQuorum(
+/** Whether one of the voting `members` can still lead. */
+export const keepsQuorum = (
+  members: readonly string[],
+  reaches: readonly FaultReach[],
+  electionMs?: number,
+): boolean => electableUnder(members, reaches, electionMs).length > 0;
+
+/** Clients that are cut off do not affect Raft. */
+function electableUnder(
   members: readonly string[],
   reaches: readonly FaultReach[],
   electionMs = parseClusterSpec({}).electionMs,
-): boolean {
+): readonly string[] {
   const all = reaches.filter(({ scope }) => scope !== 'client');
   const { electable } = effectOf(members, {
     links: [...all.flatMap(({ links = [] }) => links), ...tooSlow(all, electionMs)],
@@ -53,7 +70,7 @@ export function keepsQuorum(
     leader: null,
     term: 0,
   });
-  return electable.length > 0;
+  return electable;
 }
 
 /** Links on which a vote may come back only after the election has timed out. */

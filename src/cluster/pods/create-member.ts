@@ -28,8 +28,8 @@ export interface MemberContext {
   readonly log: MemberLog;
   /** Only for members that go on when drill ends. */
   readonly guardian?: Guardian;
-  /** Waits until a member of an external cluster is ready after its start. */
-  readonly started?: (member: Member) => Promise<void>;
+  /** Only for members of an external cluster, which may start slowly. */
+  readonly starts?: { add(member: Member): void; answered(): Promise<void> };
   readonly security: Pick<Security, 'root' | 'application'>;
   /** New files for the member's `accessFolder`. */
   readonly newAccess: () => Promise<AccessFiles>;
@@ -45,6 +45,7 @@ export interface MemberContext {
 
 const stopGraceS = 10;
 const lookEveryMs = 500;
+const exitNoticedMs = 1000;
 const renewed = 'renewed';
 
 /** An etcd container that exists already. */
@@ -81,10 +82,8 @@ export async function createMember(
     });
   };
   /** Records when etcd exits by itself; `kill` and `stop` record their own state first. */
-  const watchExit = async (watched: Docker.Container): Promise<void> => {
-    const exit = (await watched.wait().catch(() => undefined)) as
-      | { StatusCode: number }
-      | undefined;
+  const watchExit = async (watched: Docker.Container, ended = exitOf(watched)): Promise<void> => {
+    const exit = await ended;
     const byItself = watched === container && state === 'running' && !released;
     if (exit && byItself) exitRecorded = recordExit(exit.StatusCode, nowMs());
   };
@@ -102,10 +101,12 @@ export async function createMember(
     const isAwaited = () => state === 'exited' && !released;
     while (isAwaited()) {
       await pause(lookEveryMs);
-      if (!(await isUp())) continue;
+      // drill may have started it meanwhile.
+      if (!(await isUp()) || !isAwaited()) continue;
       await log.follow(outputOf(container));
       await rejoin();
       become('running', 'started again, without the faults in its network');
+      context.starts?.add(member);
       void watchExit(container);
     }
   };
@@ -124,11 +125,16 @@ export async function createMember(
         await unlessDone(container.start());
       });
     });
-    await pod.rejoin?.();
+    // etcd may crash before the sidecar has joined, and a restart policy would hide that.
+    const ended = exitOf(container);
+    await pod.rejoin?.().catch(async (error: unknown) => {
+      if (!(await Promise.race([ended, pause(exitNoticedMs)]))) throw error;
+    });
     become('running');
     context.guardian?.release(container.id);
-    void watchExit(container);
-    await context.started?.(member);
+    void watchExit(container, ended);
+    context.starts?.add(member);
+    await context.starts?.answered();
   };
   const stop = async (): Promise<void> => {
     await exitRecorded;
@@ -256,3 +262,7 @@ export async function createMember(
   };
   return member;
 }
+
+/** Resolves when the process of a container ends; undefined if Docker does not tell. */
+const exitOf = (container: Docker.Container): Promise<{ StatusCode: number } | undefined> =>
+  container.wait().catch(() => undefined);

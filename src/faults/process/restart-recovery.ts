@@ -33,6 +33,8 @@ const hasCrashed = ({ state, isUp, scripts }: Member): boolean =>
 async function verifyListening(member: Member): Promise<string> {
   const { name, session } = member;
   if (hasCrashed(member)) throw new DrillError(`etcd of ${name} has crashed`);
+  // Its host may start it again. Until drill has seen that, it has no shell in a container.
+  if (member.state === 'exited') throw new Error(`etcd of ${name} has exited`);
   const { state, pid } = await readProcess(member);
   if (state !== 'running') throw new Error(`the etcd process of ${name} is ${state}`);
   // Only members that drill started have a known port, and `ss` beside them.

@@ -53,3 +53,11 @@ test('knows which members are cut, until the fault is reverted', () => {
   guard.heals(cut);
   expect(cutMembers()).toEqual([]);
 });
+
+test('members of the majority are not cut by the isolation of another one', () => {
+  const all = [...names, 'd', 'e'];
+  const guard = quorumGuard(all, false);
+  guard.breaks('Isolate e', { links: all.slice(0, -1).map((name) => ['e', name]) });
+  guard.breaks('Cut off the clients of a', { links: [['clients', 'a']], scope: 'client' });
+  expect(all.filter((name) => guard.isCut(name))).toEqual(['a', 'e']);
+});
