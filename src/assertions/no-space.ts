@@ -80,12 +80,17 @@ function judgeOutage(run: RecordedRun, outage: Outage, boundMs: number) {
   const late = lateAgain(outage, tookMs, boundMs);
   const isCut = tookMs === undefined && wasCutShort(run);
   const brokenOff = outage.disarmedMs === Infinity ? brokenOffIn(run) : undefined;
-  const isOpen = isCut || (brokenOff && brokenOff.exitCode !== exitCode.violated);
+  const dueMs = outage.disarmedMs + boundMs;
+  const isUntried =
+    late.length > 0 && dueMs < Infinity && !isCut && !wasRefusedAt(run, dueMs, first);
+  const isOpen = isCut || isUntried || (brokenOff && brokenOff.exitCode !== exitCode.violated);
   return {
     violations: [...violations, ...(isOpen ? [] : late)],
     gaps: [
       ...untried,
       isCut && 'The run was stopped before puts were accepted again',
+      isUntried &&
+        `Too few puts were tried to tell whether they were accepted within ${formatDuration(boundMs)} after the alarm was cleared`,
       isOpen && brokenOff && `The alarm was not cleared, because "${brokenOff.name}" failed`,
     ],
     counts,
@@ -167,6 +172,15 @@ function firstPutAfter(run: RecordedRun, fromMs: number): number | undefined {
     if (request.kind === 'put' && outcome.status === 'ok' && invokedMs >= fromMs) return returnedMs;
   return undefined;
 }
+
+/** Whether a put still waited at `t`, or failed between then and the first one that was accepted. */
+const wasRefusedAt = (run: RecordedRun, t: number, acceptedMs = Infinity): boolean =>
+  Iterator.from(run.history.operations()).some(
+    ({ request, outcome, invokedMs, returnedMs }) =>
+      request.kind === 'put' &&
+      returnedMs > t &&
+      invokedMs <= (outcome.status === 'ok' ? t : acceptedMs),
+  );
 
 function lateAgain(
   { disarmedMs }: Outage,

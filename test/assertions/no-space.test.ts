@@ -27,6 +27,7 @@ const asked = three.flatMap((member) => [
   ok(aDelete, gone, { at: 2200, member }),
 ]);
 const again = put('k', 10, { at: 5500 });
+const stillFull = (at: number) => notOk('unknown', aPut, { at }, full);
 
 describe('no-space', () => {
   test('passes if only puts are refused, and puts are accepted again later', () => {
@@ -80,11 +81,11 @@ describe('no-space', () => {
   });
 
   test('rejects puts that are accepted again too late or never', () => {
-    expect(judge([...asked, put('k', 10, { at: 8000 })])).toMatchObject({
+    expect(judge([...asked, stillFull(7500), put('k', 10, { at: 8000 })])).toMatchObject({
       status: 'violated',
       summary: 'Puts accepted only 3 s after the alarm was cleared (limit 2 s)',
     });
-    expect(judge(asked)).toMatchObject({
+    expect(judge([...asked, stillFull(7500)])).toMatchObject({
       status: 'violated',
       summary: 'No put was acknowledged after the alarm was cleared at 5 s',
     });
@@ -94,13 +95,23 @@ describe('no-space', () => {
     });
   });
 
+  test('does not blame etcd for a time in which no client sent a put', () => {
+    for (const later of [[], [stillFull(5100)], [put('k', 10, { at: 8000 })]])
+      expect(judge([...asked, ...later])).toMatchObject({
+        status: 'inconclusive',
+        summary:
+          'Too few puts were tried to tell whether they were accepted within 2 s after the alarm was cleared',
+      });
+  });
+
   test('is inconclusive if the run was stopped before puts could be accepted again', () => {
     for (const seen of [[raised], events])
       expect(judge(asked, [...load(), ...seen])).toMatchObject({
         status: 'inconclusive',
         summary: 'The run was stopped before puts were accepted again',
       });
-    expect(judge(asked, [...load({ endMs: 9000 }), ...events]).status).toBe('violated');
+    const ended = [...load({ endMs: 9000 }), ...events];
+    expect(judge([...asked, stillFull(7500)], ended).status).toBe('violated');
   });
 
   test('is inconclusive if the drill broke off before it cleared the alarm', () => {
@@ -133,11 +144,13 @@ describe('no-space', () => {
       summary: expect.stringMatching(/505 ms .* 605 ms/),
       counts: { puts: 6 },
     });
-    expect(judge([...operations, put('k', 12, { at: 18_000 })], twice)).toMatchObject({
-      status: 'violated',
-      summary: 'Puts accepted only 3 s after the alarm was cleared (limit 2 s)',
-    });
-    expect(judge([...asked, again], twice).status).toBe('violated');
+    expect(judge([...operations, put('k', 12, { at: 16_000, tookMs: 2000 })], twice)).toMatchObject(
+      {
+        status: 'violated',
+        summary: 'Puts accepted only 3 s after the alarm was cleared (limit 2 s)',
+      },
+    );
+    expect(judge([...asked, again, stillFull(17_500)], twice).status).toBe('violated');
   });
 
   test('is skipped without the alarm', () => {
