@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { stepsWithId } from '../facts/steps.ts';
-import { writeGaps } from '../facts/write-gaps.ts';
+import { type TimeSpan, writeGaps } from '../facts/write-gaps.ts';
 import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { defineCheck, type Findings, measurement } from './assertion.ts';
 import { mostOfOthers } from './evidence/stalls.ts';
@@ -16,7 +16,7 @@ const options = z.strictObject({
 
 /**
  * The cluster acknowledges enough writes per second in every step with the id `during`. Too few are inconclusive if other
- * programs kept the processors busy, or if the load does not send enough.
+ * programs kept the processors busy, or if the load does not send enough or was idle.
  */
 export const throughput = defineCheck(
   'throughput',
@@ -51,9 +51,12 @@ function judge(
   const busy = observed(run, 'idle-load').at(-1)?.busy ?? 0;
   // Other programs slow a cluster down, but do not stop it.
   const crowded = slow.filter(({ value }) => value > 0 && busy >= mostOfOthers);
+  const rested = slow.filter(
+    (pace) => pace.acknowledged >= atLeast * (pace.seconds - idleMs(run, pace) / 1000),
+  );
   return {
     violations: slow
-      .filter((pace) => !crowded.includes(pace))
+      .filter((pace) => !crowded.includes(pace) && !rested.includes(pace))
       .map(({ value, seconds, acknowledged, startMs, endMs }) => ({
         message: `Only ${told(value)}`,
         unlessStalled: {
@@ -63,6 +66,7 @@ function judge(
         },
       })),
     gaps: [
+      ...rested.map(({ value, name }) => `Only ${told(value)}, but the load was idle in "${name}"`),
       ...crowded.map(
         ({ value }) =>
           `Only ${told(value)}, but other programs kept the processors ${Math.round(100 * busy)}% busy`,
@@ -77,3 +81,9 @@ function judge(
     held: told(slowest.value),
   };
 }
+
+const idleMs = (run: RecordedRun, { startMs, endMs }: TimeSpan): number =>
+  observed(run, 'idle').reduce(
+    (sum, { beganMs, t }) => sum + Math.max(0, Math.min(t, endMs) - Math.max(beganMs, startMs)),
+    0,
+  );

@@ -43,6 +43,18 @@ test.each([
   expect(judged(11, runOf({ events: [load, ...events], operations })).status).toBe(status);
 });
 
+test('does not blame etcd for the time in which the scenario stopped its clients', () => {
+  const idle = (beganMs: number, t: number) =>
+    runOf({
+      events: [...events, { type: 'observation', t, name: 'idle', data: { beganMs } }],
+      operations: operations.filter(({ invokedMs }) => invokedMs < beganMs || invokedMs >= t),
+    });
+  expect(judged(10, idle(2000, 4000)).summary).toBe(
+    'Only 5 writes per second (required: 10), but the load was idle in "Write at full speed"',
+  );
+  expect(judged(11, idle(2000, 4000)).status).toBe('violated');
+});
+
 test('counts every key of a write, and rejects too few', () => {
   const withKeys = (atLeast: number) =>
     throughput({ atLeast, during: 'full-speed', puts: 100 }).judge(runOf({ events, operations }));
