@@ -103,8 +103,9 @@ export function defineFault<
   const fault = (...given: [...Places[O], options?: OptionsOf<P>]): FaultWith<U> => {
     const places = on === 'links' ? 2 : 1;
     const options = given[places] as OptionsOf<P> | undefined;
-    // A single member is a list of one, also in JavaScript, where no type says that it must be a list.
-    const place = given.slice(0, places).map((each) => (on === 'member' ? each : [each].flat()));
+    // A member and a list of one are the same, because Node.js runs scenarios without checking their types.
+    const lists = given.slice(0, places).map((each) => [each].flat() as Member[]);
+    const place = on === 'member' ? lists.map((list) => onlyTarget(name, list)) : lists;
     return make(place as unknown as Places[O], readOptions(name, parameters, options));
   };
   const kind: Omit<FaultKind<P>, 'family'> = {
@@ -129,7 +130,7 @@ export function onlyTarget<M extends { readonly name: string }>(
   const [target, ...more] = targets;
   if (target && more.length === 0) return target;
   throw new DrillError(
-    `${fault} takes one target, but got ${targets.length === 0 ? 'none' : nameList(targets)}: name one member with \`--target\`.`,
+    `${fault} takes one target, but got ${targets.length === 0 ? 'none' : nameList(targets)}: name one member.`,
   );
 }
 

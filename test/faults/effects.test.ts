@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Member } from '../../src/cluster/member.ts';
 import type { DiskTarget } from '../../src/cluster/member-disk.ts';
+import { crashLoop } from '../../src/faults/process/crash-loop.ts';
 import { faultKinds } from '../../src/faults/registry.ts';
 import {
   type ParameterTable,
@@ -75,4 +76,9 @@ test.each([
   ['pause', [], 2, 'm1 and m2 were paused'],
 ])('%s %j on %i members', (name, set, targets, effect) => {
   expect(effectOf(name, set, targets)).toBe(effect);
+});
+
+test('a fault for one member takes a list of one, and refuses a longer one', () => {
+  expect(crashLoop(members.slice(0, 1) as never).effect).toBe('m1 was killed every 2 s');
+  expect(() => crashLoop(members as never)).toThrow('takes one target, but got m1, m2 and m3');
 });

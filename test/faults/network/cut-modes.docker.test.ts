@@ -234,7 +234,7 @@ describe('the parameters of `drill fault inject partition`', () => {
 
   test('reject a bridge with two targets, and a ring in one direction', () => {
     expect(() => build([m1, m2], { shape: 'bridge' })).toThrow(
-      'A bridge takes one target, but got m1 and m2: name one member with `--target`.',
+      'A bridge takes one target, but got m1 and m2: name one member.',
     );
     expect(() => build(members, { shape: 'ring', direction: 'inbound' })).toThrow(
       '`shape=ring` does not support `scope=peer` with `direction=inbound`: use `shape=sides`.',
