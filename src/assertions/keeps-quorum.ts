@@ -19,7 +19,7 @@ function judge(run: RecordedRun): Findings {
   );
   const started = withoutStates({ ...run, events }, ['starting']);
   const spans = quorumSpans(started);
-  if (spans.length < 2) return { skipped: 'No member joined, left or went down' };
+  if (spans.length < 2) return { skipped: 'No voter joined, left or went down' };
   const lowest = spans.reduce((one, other) => (other.spare < one.spare ? other : one));
   return {
     violations: spans.filter(({ spare }) => spare < 0).map(lost),

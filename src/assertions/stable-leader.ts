@@ -78,7 +78,7 @@ function lossesDuring(run: RecordedRun, window: Span): Violation[] {
     .map(({ t, member, term }) => ({
       ...needless(
         run,
-        `Leader changed ${atTime(t)} ${t < endsMs ? 'during' : 'after'} "${window.title}": ${member}, term ${term}`,
+        `Leader ${member === leaderBefore(run, t)?.leader ? 'elected again' : 'changed'} ${atTime(t)} ${t < endsMs ? 'during' : 'after'} "${window.title}": ${member}, term ${term}`,
         t,
       ),
       moments: [{ t, member, text: `elected at term ${term}` }],
@@ -110,10 +110,11 @@ function leaderlessDuring(run: RecordedRun, { injectingMs, endsMs }: Span): Lead
     }));
 }
 
+const leaderBefore = (run: RecordedRun, untilMs: number) =>
+  eventsOf(run, 'leader').findLast(({ t, leader }) => t < untilMs && leader !== null);
+
 function unseenBefore(run: RecordedRun, { title, injectingMs }: Span): string[] {
-  const named = eventsOf(run, 'leader').findLast(
-    ({ t, leader }) => t < injectingMs && leader !== null,
-  );
+  const named = leaderBefore(run, injectingMs);
   if (!named?.leader)
     return [`No leader was seen before "${title}", so a change may have been missed`];
   return unwatched(run, named.leader, named.term);

@@ -93,7 +93,7 @@ describe('a member that has just started', () => {
 test('is skipped if no member changed', () => {
   expect(judged()).toMatchObject({
     status: 'not-exercised',
-    summary: 'No member joined, left or went down',
+    summary: 'No voter joined, left or went down',
   });
 });
 

@@ -40,6 +40,13 @@ describe('stable-leader', () => {
     });
   });
 
+  test('does not speak of a change if the same member was elected again', () => {
+    expect(judged([elected('m1', 3, 15_000)])).toMatchObject({
+      status: 'violated',
+      summary: `Leader elected again at 15 s during "${title}": m1, term 3`,
+    });
+  });
+
   test('without a fault, judges the time after the scenario took a member down', () => {
     const fault = [...load({ endMs: 30_000 }), memberState('m3', 'paused', 10_000)];
     expect(judged([elected('m2', 3, 15_000)], { fault })).toMatchObject({

@@ -50,7 +50,7 @@ interface DutyCycle {
 /** Injects and heals any fault repeatedly, and verifies both in each cycle. Its undo is that of the fault. */
 export function repeatedly(fault: GivenFault<HealableFault>, duty: DutyCycle): HealableFault {
   const { onMs, offMs, cycles } = duty;
-  const times = cycles === undefined ? '' : `, ${cycles} times`;
+  const times = cycles === undefined ? '' : `, ${cycles === 1 ? 'once' : `${cycles} times`}`;
   const rhythm = `${formatDuration(onMs)} on, ${formatDuration(offMs)} off`;
   return {
     name: 'flapping',
