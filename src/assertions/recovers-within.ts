@@ -76,13 +76,18 @@ function judgeStops(run: RecordedRun, boundMs: number): Findings {
   if (first === undefined) return { skipped: 'No fault was injected' };
   const event = first.text;
   const since = { startMs: first.t, endMs: Infinity, mayBeIdle: true };
-  const [gap] = writeGaps(run, [since], quorumStopped(run));
+  const lost = quorumStopped(run);
+  const [gap] = writeGaps(run, [since], lost);
   if (gap === undefined || gap.attempted === 0)
     return { gaps: [`No write was tried after ${event}`] };
   const { outage, avoidable, interrupted, longestMs } = gap;
   const never = outage && neverResumed(event, outage, boundMs);
-  const told = (span: TimeSpan): string =>
-    `Writes resumed after ${formatDuration(lengthOf(span))} (limit ${formatDuration(boundMs)})`;
+  const told = (span: TimeSpan): string => {
+    const took = formatDuration(lengthOf(span));
+    const isBack = lost.some(({ endMs }) => endMs === span.startMs);
+    const when = isBack ? `${took} after a majority ran again` : `after ${took}`;
+    return `Writes resumed ${when} (limit ${formatDuration(boundMs)})`;
+  };
   return unlessRare(run, [gap], boundMs, {
     violations: [
       ...(never?.violations ?? []),

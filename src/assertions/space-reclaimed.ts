@@ -40,7 +40,10 @@ function judge(run: RecordedRun, { percent }: z.output<typeof options>): Finding
     })),
     gaps: [
       ...new Set(failed),
-      ...unsized.map(({ member }) => `The size of the database of ${member} is unknown`),
+      ...unsized.map(
+        ({ member }) =>
+          `The size of the database of ${member} is unknown. If the load defragmented it, set \`load: { defrag: false }\``,
+      ),
     ],
     counts: { defragmented: sized.length },
     measurements: sized.map(({ member, freed }) =>

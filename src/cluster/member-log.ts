@@ -111,7 +111,7 @@ export function openMemberLog(
       for (const stream of streams) (stream as unknown as Writable).destroy();
       const more = journaled - journaledPerMember;
       if (more > 0) {
-        const message = `${member} logged ${more} more warnings: see logs/${fileName}`;
+        const message = `${member} logged ${more} more ${more === 1 ? 'warning' : 'warnings'}: see logs/${fileName}`;
         write({ type: 'warning', t: nowMs(), message });
       }
       if (!file) return;

@@ -52,7 +52,8 @@ describe('space-reclaimed', () => {
     };
     expect(judge(runOf({ events: [...events, unsized] }))).toMatchObject({
       status: 'inconclusive',
-      summary: 'The size of the database of m3 is unknown',
+      summary:
+        'The size of the database of m3 is unknown. If the load defragmented it, set `load: { defrag: false }`',
     });
   });
 });

@@ -109,7 +109,7 @@ test('is skipped for a bridge, which isolates no member', () => {
   ]);
   expect(judge(runOf({ events: faultEvents({ cut: bridge }) }))).toMatchObject({
     status: 'not-exercised',
-    summary: 'No fault isolated a member from the quorum',
+    summary: 'No fault isolated a voter from the quorum',
   });
 });
 

@@ -303,7 +303,10 @@ describe('without a fault, but with a leader that the scenario killed', () => {
 
   test('excuses the time without a majority', () => {
     const back = [memberState('m3', 'killed', 10_000), memberState('m3', 'running', 17_000)];
-    expect(judged(18_000, back).status).toBe('held');
+    expect(judged(18_000, back)).toMatchObject({
+      status: 'held',
+      summary: 'Writes resumed 1 s after a majority ran again (limit 5 s)',
+    });
     expect(judged(23_000, back).status).toBe('violated');
   });
 

@@ -80,7 +80,7 @@ describe('`drill run partition`', () => {
     expect(eventsOf(recorded, 'elected').length).toBeGreaterThanOrEqual(2);
     const warnings = eventsOf(recorded, 'warning').map(({ message }) => message);
     // Normal on a slow machine: a longer wait for the steady state, and warnings from etcd.
-    const usual = /is not steady yet|logged \d+ more warnings/;
+    const usual = /is not steady yet|logged \d+ more warning/;
     expect(warnings.filter((each) => !usual.test(each))).toEqual([]);
     for (const { name } of run.json().members)
       expect(eventsOf(recorded, 'metrics').filter(({ member }) => member === name).length).toBeGreaterThan(10); // oxfmt-ignore

@@ -36,7 +36,7 @@ export function whileIsolated(
 function whySkipped(run: RecordedRun): string {
   const left = isolatedMembers(cutWindows(run, { withStops: true }));
   return left.length === 0
-    ? 'No fault isolated a member from the quorum'
+    ? 'No fault isolated a voter from the quorum'
     : `Not checked: ${listed(left)} lost the quorum because other members were down, not by a cut`;
 }
 
