@@ -1,3 +1,4 @@
+import { nameList } from '../../lib/listed.ts';
 import { hasFlaw } from '../releases/releases.ts';
 import { answering, etcdctl, patiently, type Shell } from './commands.ts';
 import type { ClusterState, MemberState } from './state.ts';
@@ -27,11 +28,16 @@ export function freeSpace(
   // A member does not answer meanwhile, so the leader comes last.
   const order = members.toSorted((a, b) => Number(a.isLeader ?? 0) - Number(b.isLeader ?? 0));
   const defragment = ['defrag', ...patiently];
+  const notes = [
+    ...(isNeeded && compactTo === undefined
+      ? [
+          'replace KEY with an existing key that you can delete, and REVISION with the revision that this prints: compacting to another one may lose keys',
+        ]
+      : []),
+    ...leftOut(state.members),
+  ];
   return {
-    how:
-      isNeeded && compactTo === undefined
-        ? 'free space in this order (replace KEY with an existing key that you can delete, and REVISION with the revision that this prints: compacting to another one may lose keys)'
-        : 'free space in this order',
+    how: `free space in this order${notes.length > 0 ? ` (${notes.join('; ')})` : ''}`,
     commands: [
       ...(isNeeded ? compactSafely : []),
       etcdctl(state, order.length === 0 ? [...defragment, '--cluster'] : defragment, order),
@@ -39,6 +45,25 @@ export function freeSpace(
       ...(alarm ? [etcdctl(state, ['alarm', 'disarm'])] : []),
     ],
   };
+}
+
+/** A member that keeps its full file raises the alarm for the whole cluster with the next write. */
+function leftOut(members: readonly MemberState[]): string[] {
+  const learners = members.filter(({ id, isLearner }) => id !== undefined && isLearner);
+  const silent = members.filter(({ id, unhealthy }) => id === undefined && unhealthy);
+  const tool = learners.some(({ version }) => version.startsWith('3.4.')) ? 'etcdctl' : 'etcdutl';
+  return [
+    ...(learners.length > 0
+      ? [
+          `a learner refuses \`defrag\`, and stops all writes if its file is full: at that step, also stop ${nameList(learners)}, run \`${tool} defrag --data-dir DIR\` there, and start it again`,
+        ]
+      : []),
+    ...(silent.length > 0
+      ? [
+          `run \`drill diagnose\` again once ${nameList(silent)} can answer: one full file stops all writes`,
+        ]
+      : []),
+  ];
 }
 
 /** To which a compaction keeps every key. Undefined if there is none, or if it is unknown. */
