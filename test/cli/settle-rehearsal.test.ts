@@ -68,6 +68,9 @@ describe('rejects a file before the start if', () => {
     const enabled = { ...summary, version: '', downgradeTo: '3.4.0' };
     expect(() => refuseNewer(enabled, '3.5.35')).toThrow('Choose etcd 3.4 or 3.6');
     for (const etcd of ['3.4.23', '3.6.16']) refuseNewer(enabled, etcd);
+    const to36 = { ...summary, downgradeTo: '3.6.0' };
+    expect(() => refuseNewer(to36, '3.5.35')).toThrow('Choose etcd 3.6 with');
+    refuseNewer({ ...enabled, downgradeTo: '3.5.0' }, '3.5.35');
   });
 
   test('it has authentication on and no user is given', () => {

@@ -20,6 +20,8 @@ export interface Backup {
   readonly manifest: Manifest;
   /** Absent if the members were not to be compared. */
   readonly comparison?: DataComparison;
+  /** The version to which a downgrade is enabled. */
+  readonly downgradeTo?: string;
 }
 
 export interface BackupRequest {
@@ -79,7 +81,13 @@ export async function takeBackup(request: BackupRequest): Promise<Backup> {
       [manifestPath(named), manifestPath(path)],
       [named, path],
     ]);
-    return { path, manifest, ...(comparison && { comparison }) };
+    const { downgradeTo } = summary;
+    return {
+      path,
+      manifest,
+      ...(comparison && { comparison }),
+      ...(downgradeTo && { downgradeTo }),
+    };
   } catch (error) {
     for (const path of made) await rm(path, { force: true });
     throw error;

@@ -1,4 +1,5 @@
 import type { Alarm } from '../../etcd/admin-answers.ts';
+import { cancelDowngrade } from '../../backup/snapshot/refuse-newer.ts';
 import type { DataComparison } from '../../backup/take/compare-data.ts';
 import type { Manifest } from '../../backup/take/manifest.ts';
 import { listed } from '../../lib/listed.ts';
@@ -31,6 +32,14 @@ export function comparisonLines(comparison: DataComparison | undefined): string[
     ...notCompared.concat(neverCompared).map((each) => `  data not compared: ${each}`),
   ];
 }
+
+/** A downgrade is restored with the keys. */
+export const downgradeLines = (downgradeTo: string | undefined): string[] =>
+  downgradeTo?.startsWith('3.4.')
+    ? [
+        `  WARNING: a downgrade to 3.4 is enabled in this backup, so etcd 3.5 does not start from it. ${cancelDowngrade}`,
+      ]
+    : [];
 
 /** Alarms are restored with the keys. */
 export function alarmText(alarms: readonly Alarm[]): string {

@@ -4,7 +4,7 @@ import { command, json } from '../command.ts';
 import { amount } from '../../report/format.ts';
 import { print, say } from '../screen.ts';
 import { skipHashCheck } from '../restore/restore-flags.ts';
-import { ageText, alarmText, backupLine, sizeText } from './backup-lines.ts';
+import { ageText, alarmText, backupLine, downgradeLines, sizeText } from './backup-lines.ts';
 import { kubernetesLines } from './kubernetes-lines.ts';
 
 export default command({
@@ -42,6 +42,7 @@ export function verifiedLines({ summary, manifest }: VerifiedBackup): string[] {
     ...(summary.isRaw ? rawRisks.map((risk) => `  ${risk}`) : []),
     `  sha256 ${sha256}`,
     `  storage format: ${format}`,
+    ...downgradeLines(summary.downgradeTo),
     ...kubernetesLines(summary.kubernetes),
   ];
   if (manifest === undefined)

@@ -15,6 +15,7 @@ import {
   uncheckedCertificates,
 } from '../diagnosis/rules/certificates.ts';
 import { untoldProgress, whyUnhashable } from '../diagnosis/rules/different-data.ts';
+import { hiddenDowngrade } from '../diagnosis/rules/known-flaws.ts';
 import type { ClusterState } from '../diagnosis/state.ts';
 import { minorVersions } from '../releases/minor-versions.ts';
 import { fixesOf, isKnownRelease } from '../releases/releases.ts';
@@ -123,15 +124,9 @@ function flags({ members }: ClusterState, to: string): Unchecked[] {
   ];
 }
 
-const downgrade = ({ isDowngradeUnknown, lacksRoot }: ClusterState, to: string): Unchecked[] =>
-  isDowngradeUnknown && minorOf(to) > 4
-    ? [
-        {
-          name: 'downgrade',
-          what: `whether a downgrade to 3.4 is still enabled, with which no member of 3.5 starts again${lacksRoot ? '. That needs the role root' : ''}`,
-          isUsual: false,
-        },
-      ]
+const downgrade = (state: ClusterState, to: string): Unchecked[] =>
+  state.isDowngradeUnknown && minorOf(to) > 4
+    ? [{ name: 'downgrade', what: hiddenDowngrade(state), isUsual: false }]
     : [];
 
 /** A promoted member repairs its record when it starts, but only on members that have the fix by then. */

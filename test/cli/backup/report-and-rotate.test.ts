@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { reportAndRotate } from '../../../src/cli/backup/report-and-rotate.ts';
-import { manifest } from '../../fixtures/rehearsal.ts';
+import { verifiedLines } from '../../../src/cli/backup/verify.ts';
+import { manifest, summary } from '../../fixtures/rehearsal.ts';
 
 const backup = { path: '/backups/new.db', manifest };
 
@@ -42,4 +43,16 @@ test.each([
     `  WARNING: the data of m3 differs: ${next}`,
     '  data not compared: m4 (no answer)',
   ]);
+});
+
+test.each([
+  ['3.4.0', true],
+  ['3.5.0', false],
+])('warns of a backup with a downgrade to %s: %s', async (downgradeTo, isWarned) => {
+  const told: string[] = [];
+  const print = (text: string) => told.push(text);
+  await reportAndRotate({ ...backup, downgradeTo }, false, () => Promise.resolve([]), print);
+  const verified = verifiedLines({ summary: { ...summary, downgradeTo }, manifest });
+  for (const lines of [told, verified])
+    expect(lines.join().includes('etcd 3.5 does not start from it')).toBe(isWarned);
 });

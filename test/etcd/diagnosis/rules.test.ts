@@ -2245,3 +2245,26 @@ test.each([
   const [finding] = diagnose(state, ['peer-address']).findings;
   expect(finding?.remedy).toContain('no firewall blocks the port');
 });
+
+test('a downgrade of which etcd does not tell is not passed', () => {
+  const state = { ...healthy, isDowngradeUnknown: true, lacksRoot: true };
+  const { passed, unseen } = diagnose(state, ['known-flaws']);
+  expect(passed).toEqual([]);
+  expect(unseen[0]?.what).toMatch(/downgrade to 3\.4 is still enabled.*role root/);
+});
+
+test.each([
+  [{ isLearner: true }, 'also stop m2, run `etcdutl defrag --data-dir DIR` there'],
+  [{ isLearner: true, version: '3.4.23' }, 'run `etcdctl defrag --data-dir DIR` there'],
+  [{ id: undefined, unhealthy: 'no answer' }, 'run `drill diagnose` again once m2 can answer'],
+])('the advice for a full database covers a member that `defrag` leaves out: %j', (own, text) => {
+  const members = healthy.members.map((each) => ({
+    ...each,
+    dbSizeBytes: 2 ** 31,
+    quotaBytes: 2 ** 31,
+    ...(each.name === 'm2' && own),
+  }));
+  const alarms = [{ memberId: 'm1-id', alarm: 'NOSPACE' as const }];
+  const [finding] = diagnose({ ...healthy, members, alarms }, ['active-alarm']).findings;
+  expect(finding?.remedy).toContain(text);
+});

@@ -146,7 +146,7 @@ describe('rejects an upgrade', () => {
       cluster({ downgradesTo: '3.5.0' }),
       '3.6.17',
       'a downgrade to 3.5.0 is still enabled',
-      'Run `etcdctl downgrade cancel`.',
+      'Run `etcdctl downgrade cancel`, with `etcdctl` 3.6 or later.',
     ],
     [
       'v2-data',

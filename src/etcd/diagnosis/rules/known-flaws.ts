@@ -35,9 +35,15 @@ export const knownFlaws: Rule = (state) => {
   return judged(
     [...enabledDowngrade(state), ...problems],
     `no patch release has fewer known flaws that concern members on ${list(versions)}`,
-    unknown.length > 0 && `the flaws of etcd ${list(unknown)}: update drill`,
+    [
+      ...(unknown.length > 0 ? [`the flaws of etcd ${list(unknown)}: update drill`] : []),
+      ...(state.isDowngradeUnknown ? [hiddenDowngrade(state)] : []),
+    ].join('; ') || false,
   );
 };
+
+export const hiddenDowngrade = ({ lacksRoot }: ClusterState): string =>
+  `whether a downgrade to 3.4 is still enabled, with which no member of 3.5 starts again${lacksRoot ? '. That needs the role root' : ''}`;
 
 function enabledDowngrade(state: ClusterState): Problem[] {
   const { downgradesTo, members } = state;
@@ -48,7 +54,7 @@ function enabledDowngrade(state: ClusterState): Problem[] {
     {
       severity: isSure ? 'failure' : 'warning',
       why: `a downgrade is enabled: ${isSure ? '' : 'unless it is one from 3.6, '}a member that stops does not start again with 3.5`,
-      remedy: `${isSure ? 'Cancel it' : 'If it is one to 3.4, cancel it'} before any member restarts. The command may time out although it worked, so run \`drill diagnose\` again`,
+      remedy: `${isSure ? 'Cancel it' : 'If it is one to 3.4, cancel it'} before any member restarts, with \`etcdctl\` 3.6 or later. The command may time out although it worked, so run \`drill diagnose\` again`,
       commands: [etcdctl(state, ['downgrade', 'cancel'])],
     },
   ];
