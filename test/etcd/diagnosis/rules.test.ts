@@ -1500,6 +1500,12 @@ test('the alarm CORRUPT outlasts the member that differed', () => {
     why: expect.stringContaining('refuses writes, although all members have the same data'),
     commands: ['etcdctl alarm disarm --endpoints 10.0.0.1:2379'],
   });
+  for (const own of [{ isLearner: true }, { id: undefined, unhealthy: 'down' }]) {
+    const unhashed = members.with(2, { ...members[2]!, ...own, hash: undefined });
+    expect(findingOf({ members: unhashed })?.why).toContain(
+      'm3 could not be compared, and no other member differs',
+    );
+  }
   const alone = { members: members.slice(0, 1), listed: listed.slice(0, 1) };
   expect(findingOf(alone)?.why).toContain('no other member is left');
   for (const unsure of [{ members: members.slice(1) }, all({ hash: 7, differsFrom: ['m1-id'] })])

@@ -1,4 +1,4 @@
-import { listed } from '../../../lib/listed.ts';
+import { listed, nameList } from '../../../lib/listed.ts';
 import { sentenceCase } from '../../../report/format.ts';
 import { etcdctl, patiently, replacement } from '../commands.ts';
 import { freeSpace } from '../free-space.ts';
@@ -99,7 +99,18 @@ function corrupt(state: ClusterState): Problem {
   const steps = names.map((name) => replacement(state, name, most));
   const disarm = etcdctl(state, ['alarm', 'disarm'], most.slice(0, 1));
   // Hashes are of the oldest revision among the members, so they miss what only some have.
-  if (most.length === everybody.length && most.every((each) => each.differsFrom?.length === 0))
+  const areAlike =
+    most.length > 0 && wrong.length === 0 && most.every((each) => each.differsFrom?.length === 0);
+  const unhashed = members.filter((each) => !most.includes(each));
+  const cannotHash = unhashed.every(({ id, isLearner }) => id === undefined || isLearner);
+  if (areAlike && unhashed.length > 0 && cannotHash)
+    return {
+      severity: 'failure',
+      why: `the alarm CORRUPT is active, and etcd refuses writes: ${nameList(unhashed)} could not be compared, and no other member differs`,
+      remedy: `Unless you have already replaced the member that differed, replace ${nameList(unhashed)}. Then end the alarm`,
+      commands: [disarm],
+    };
+  if (areAlike && most.length === everybody.length)
     return {
       severity: 'failure',
       why: `the alarm CORRUPT is still active, and etcd refuses writes, although ${most.length === 1 ? 'no other member is left to differ' : 'all members have the same data'}`,
