@@ -12,6 +12,7 @@ import { findSplit } from '../etcd/split-cluster.ts';
 import { verifyBackup } from '../backup/take/verify-backup.ts';
 import { byCluster } from '../etcd/by-cluster.ts';
 import { type EtcdClient, type EtcdTarget, openClient } from '../etcd/client.ts';
+import type { Login } from '../etcd/diagnosis/commands.ts';
 import { endpointText } from '../etcd/endpoint.ts';
 import { EtcdError } from '../etcd/error.ts';
 import type { Silence } from '../etcd/explain-silence.ts';
@@ -65,7 +66,7 @@ export default command({
   ],
   exitCodes: {
     0: 'The changes were shown, or the keys written back',
-    1: 'Some keys were not written, because they had changed',
+    1: 'Some keys were not written: they had changed, or etcd refused them',
     3: 'The cluster or the backup could not be read',
   },
   run: async (given) => {
@@ -118,11 +119,14 @@ async function severalClusters(
   return clusters > 1 ? `the endpoints belong to ${clusters} clusters: ${text}.` : findSplit(led);
 }
 
-/** For `etcdctl`, which refuses endpoints by flag if the shell has them in a variable. */
-function connectionTo({ address, tls }: EtcdTarget, given: Flags): string[] {
-  const { hasVariable, login = [] } = loginOf(given, process.env);
+/** For `etcdctl`. The endpoints in its variable may be those of another cluster. */
+function connectionTo({ address, tls }: EtcdTarget, given: Flags): Login {
+  const { hasVariable, login = [], overridden = [] } = loginOf(given, process.env);
   const endpoint = endpointText({ scheme: tls ? 'https' : 'http', address });
-  return [...(hasVariable ? [] : ['--endpoints', endpoint]), ...login];
+  return {
+    login: ['--endpoints', endpoint, ...login],
+    overridden: [...(hasVariable ? ['ETCDCTL_ENDPOINTS'] : []), ...overridden],
+  };
 }
 
 async function list(client: EtcdClient, given: Flags): Promise<void> {

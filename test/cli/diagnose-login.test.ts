@@ -91,3 +91,11 @@ test('commands of drill read the password from the same file', () => {
   expect(etcdctl(shell, ['defrag'])).toMatch(/--user ops$/);
   expect(drillCommand({ ...shell, lacksRoot: true }, ['backup'])).toMatch(/--user root$/);
 });
+
+test('a command unsets the variables that `etcdctl` refuses beside its flags', () => {
+  const env = { ETCDCTL_CACERT: 'old.pem', ETCDCTL_KEY: 'key.pem' };
+  const shell = { members, ...loginOf({ cacert: 'ca.pem' }, env) };
+  expect(etcdctl(shell, ['alarm', 'list'])).toBe(
+    'env -u ETCDCTL_CACERT etcdctl alarm list --endpoints https://10.0.0.1:2379 --cacert ca.pem',
+  );
+});

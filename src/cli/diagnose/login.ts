@@ -13,11 +13,22 @@ export function loginOf(
 ): Login {
   const { on } = given;
   const access = on === undefined ? given : accessIn(on);
+  const login = [
+    ...names.flatMap((name) => (access[name] === undefined ? [] : [`--${name}`, access[name]])),
+    ...(given['insecure-skip-tls-verify'] ? ['--insecure-skip-tls-verify'] : []),
+  ];
+  const overridden = Object.keys(env).filter(
+    (name) =>
+      login.includes(
+        name
+          .replace(/^ETCDCTL_/, '--')
+          .replaceAll('_', '-')
+          .toLowerCase(),
+      ) && name.startsWith('ETCDCTL_'),
+  );
   return {
-    login: [
-      ...names.flatMap((name) => (access[name] === undefined ? [] : [`--${name}`, access[name]])),
-      ...(given['insecure-skip-tls-verify'] ? ['--insecure-skip-tls-verify'] : []),
-    ],
+    login,
+    ...(overridden.length > 0 && { overridden }),
     hasVariable: env['ETCDCTL_ENDPOINTS'] !== undefined,
     ...(on !== undefined && { clusterFile: on }),
   };

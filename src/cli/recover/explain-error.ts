@@ -2,6 +2,7 @@ import type { EtcdTarget } from '../../etcd/client.ts';
 import { endpointText } from '../../etcd/endpoint.ts';
 import type { EtcdError } from '../../etcd/error.ts';
 import { refusesLogins, remedyFor, restartForLogins } from '../../etcd/explain-silence.ts';
+import type { Login } from '../../etcd/diagnosis/commands.ts';
 import { freeSpace } from '../../etcd/diagnosis/free-space.ts';
 import { findMembers } from '../../etcd/find-members.ts';
 import { askStatus, isAnswer } from '../../etcd/locate-member.ts';
@@ -14,7 +15,7 @@ import { DrillError, messageOf } from '../../lib/errors.ts';
 export function explainError(
   error: EtcdError,
   revision: number | undefined,
-  login: readonly string[],
+  login: Login,
   target: EtcdTarget,
 ): DrillError {
   const advice = /compacted/.test(error.details)
@@ -59,11 +60,11 @@ const afterQuorum =
   'Then run the command again. Deleted keys survive a restore, except one of Kubernetes or with `--mark-compacted`: then take them from an older backup with `--from FILE`.';
 
 /** Whoever compacts to the newest revision loses the keys that were to be recovered. */
-const fullText = (revision: number | undefined, login: readonly string[]): string =>
+const fullText = (revision: number | undefined, login: Login): string =>
   revision === undefined
     ? 'The database is full. Compact and defragment it, disarm the alarm, and run the command again.'
     : `The database is full. In this order: ${freeSpace(
-        { members: [], revision, login: [...login] },
+        { members: [], revision, ...login },
         'NOSPACE',
       )
         .commands.map((each) => `\`${each}\``)

@@ -7,7 +7,10 @@ import { isShared, startWithAll } from './initial-cluster.ts';
 import type { ClusterState, MemberState } from './state.ts';
 
 /** What recommended commands need besides an endpoint. */
-export type Login = Pick<ClusterState, 'login' | 'lacksRoot' | 'hasVariable' | 'clusterFile'>;
+export type Login = Pick<
+  ClusterState,
+  'login' | 'lacksRoot' | 'hasVariable' | 'overridden' | 'clusterFile'
+>;
 type Listed = NonNullable<ClusterState['listed']>[number];
 export type Shell = Login & Pick<ClusterState, 'members'>;
 
@@ -36,15 +39,16 @@ export function etcdctl(
   words: readonly string[],
   at: readonly MemberState[] = answering(shell).slice(0, 1),
 ): string {
-  const { hasVariable, members } = shell;
+  const { hasVariable, overridden = [], members } = shell;
   const login = withoutPassword(loginOf(shell));
   const endpoints = at.flatMap(({ endpoint }) => endpoint ?? []).join(',');
   // Its own `etcdctl` uses the v2 API otherwise.
   const api = members.some(({ version }) => version.startsWith('3.3.')) ? 'ETCDCTL_API=3 ' : '';
-  if (endpoints === '') return api + ['etcdctl', ...words, ...login].map(quoted).join(' ');
-  const flags = hasVariable ? login : ['--endpoints', endpoints, ...login];
-  const variable = hasVariable ? `ETCDCTL_ENDPOINTS=${quoted(endpoints)} ` : '';
-  return api + variable + ['etcdctl', ...words, ...flags].map(quoted).join(' ');
+  const program = [...overridden.flatMap((name) => ['-u', name]), 'etcdctl', ...words];
+  const named = endpoints === '' || hasVariable ? [] : ['--endpoints', endpoints];
+  const variable = endpoints !== '' && hasVariable ? `ETCDCTL_ENDPOINTS=${quoted(endpoints)} ` : '';
+  const env = overridden.length > 0 ? 'env ' : '';
+  return api + variable + env + [...program, ...named, ...login].map(quoted).join(' ');
 }
 
 /** The same for a command of drill, `backup --to backups`. */

@@ -268,6 +268,8 @@ export const clusterState = z.object({
   clusterFile: z.string().optional(),
   /** Whether the shell names the endpoints by variable. etcdctl refuses to get them by a flag, too. */
   hasVariable: z.boolean().optional(),
+  /** Variables that are set for flags in `login`: `etcdctl` refuses to run with both. */
+  overridden: texts.optional(),
 });
 
 export type ClusterState = z.infer<typeof clusterState>;

@@ -10,15 +10,19 @@ const target = { member: 'm1', address: 'm1:2379' };
 const full = new EtcdError('Txn', 'm1', { kind: 'status', code: 8, message });
 
 test('frees space in a full database without the revision that has the deleted keys', () => {
-  expect(explainError(full, 292, ['--endpoints', 'm1:2379'], target).message).toBe(
+  expect(explainError(full, 292, { login: ['--endpoints', 'm1:2379'] }, target).message).toBe(
     `Txn on m1 failed: ${message} (gRPC code 8). The database is full. In this order: \`etcdctl compact 292 --physical --command-timeout 10m --endpoints m1:2379\`, \`etcdctl defrag --command-timeout 10m --cluster --endpoints m1:2379\`, \`etcdctl alarm disarm --endpoints m1:2379\`. Compact to no later revision, because that removes the deleted keys for good. Then run the command again.`,
   );
-  expect(explainError(full, undefined, [], target).message).toContain('Compact and defragment it');
+  expect(explainError(full, undefined, {}, target).message).toContain('Compact and defragment it');
+  const beside = { login: ['--endpoints', 'm1:2379'], overridden: ['ETCDCTL_ENDPOINTS'] };
+  expect(explainError(full, 292, beside, target).message).toContain(
+    '`env -u ETCDCTL_ENDPOINTS etcdctl alarm disarm --endpoints m1:2379`',
+  );
 });
 
 test('sends nobody who is logged in to look for another user', () => {
   const refused = { kind: 'status', code: 16, message: 'etcdserver: invalid auth token' } as const;
-  expect(explainError(new EtcdError('Range', 'm1', refused), 292, [], target).message).toMatch(
+  expect(explainError(new EtcdError('Range', 'm1', refused), 292, {}, target).message).toMatch(
     /Name another member with `--endpoints`, and restart this one: /,
   );
 });
@@ -28,7 +32,7 @@ test('does not blame the user if a learner refuses the login', () => {
     kind: 'never-sent',
     message: 'could not authenticate as root: etcdserver: rpc not supported for learner',
   });
-  expect(explainError(refused, 292, [], target).message).toContain('name a voting member');
+  expect(explainError(refused, 292, {}, target).message).toContain('name a voting member');
 });
 
 test.each([
@@ -36,7 +40,7 @@ test.each([
   ['etcdserver: authentication failed, invalid user ID or password', 'Check the user and its'],
 ])('explains "%s" as other commands do', (said, remedy) => {
   const error = new EtcdError('Status', 'm1', { kind: 'never-sent', message: said });
-  expect(explainError(error, 292, [], target).message).toContain(remedy);
+  expect(explainError(error, 292, {}, target).message).toContain(remedy);
 });
 
 const timedOut = { code: 14, details: 'etcdserver: request timed out' };
@@ -72,7 +76,7 @@ test('without a leader, names the member that is down, or one that has a leader'
 
 test('suspects the quorum if a login times out', () => {
   const error = new EtcdError('Status', 'm1', { kind: 'never-sent', message: timedOut.details });
-  expect(explainError(error, 292, [], target).message).toContain('lost its quorum');
+  expect(explainError(error, 292, {}, target).message).toContain('lost its quorum');
 });
 
 test('asks the next member if the first one is down', async () => {
