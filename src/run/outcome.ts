@@ -88,7 +88,7 @@ function errorsIn(error: unknown): unknown[] {
 
 function failure(error: unknown): Outcome {
   if (error instanceof FaultNotVerified) {
-    const reason = `The fault had no effect: ${error.message}`;
+    const reason = `The fault could not be verified: ${error.message}`;
     return end('inconclusive', [reason]);
   }
   const reasons = [messageOf(error)];

@@ -44,7 +44,7 @@ describe('outcomeOf', () => {
     expect(outcomeOf(failed(new FaultNotVerified(reason)), [held], [])).toEqual({
       outcome: 'inconclusive',
       exitCode: 2,
-      reasons: [`The fault had no effect: ${reason}`],
+      reasons: [`The fault could not be verified: ${reason}`],
     });
   });
 

@@ -79,8 +79,10 @@ export async function verifyShaped(
     const unaffected = [...measured].find(([link]) => !effects.has(link));
     if (!unaffected) return effects;
     const [{ from, to }, { answered, sent }] = unaffected;
+    const found =
+      answered === 0 ? 'cannot measure it: the link may be overloaded' : 'show no effect';
     throw new FaultNotVerified(
-      `pings from ${from.name} to ${to.name} show no effect (${answered} of ${sent} answered)`,
+      `pings from ${from.name} to ${to.name} ${found} (${answered} of ${sent} answered)`,
     );
   });
 }

@@ -68,7 +68,7 @@ function detailOf(event: JournalEvent): string | undefined {
     case 'fault.proved':
       return `Fault verified: ${evidenceText(event.evidence)}`;
     case 'fault.unproved':
-      return `Fault had no effect: ${visible(event.reason)}`;
+      return `Fault could not be verified: ${visible(event.reason)}`;
     case 'fault.healed':
       return `Fault reverted: ${evidenceText(event.evidence)}`;
     case 'fault.lease-expired':
