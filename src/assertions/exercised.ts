@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { reducedLoad } from '../facts/external.ts';
 import { faultsOf, type Fault } from '../facts/faults.ts';
+import { idleMs } from '../facts/idle.ts';
 import { sendingEndMs } from '../facts/load-end.ts';
 import { stalledMs } from '../facts/stalled.ts';
 import { type Duration, durationMs, formatDuration } from '../lib/duration.ts';
@@ -126,6 +127,13 @@ function shortcomings(
   // A timer may fire a little early.
   if (lasted(window) < needs.lastedMs && took !== required)
     gaps.push(`"${window.title}" lasted only ${took} (${required} required)`);
+  // Enough acknowledged writes show a load, too: the scenario may send its own.
+  const loadedMs =
+    lasted(window) - idleMs(run, { startMs: window.injectedMs, endMs: window.endsMs });
+  if (loadedMs < Math.min(lasted(window), needs.lastedMs) && writes < Math.max(1, needs.writes))
+    gaps.push(
+      `"${window.title}" lasted only ${formatDuration(loadedMs)} under load (${required} required)`,
+    );
   const stalled = stalledMs(run, window.injectedMs, window.endsMs);
   if (quorumRemained && writes < needs.writes)
     gaps.push(

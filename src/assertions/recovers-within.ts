@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { CutEffect } from '../etcd/quorum.ts';
 import { faultsOf, type Fault } from '../facts/faults.ts';
+import { wasIdle } from '../facts/idle.ts';
 import { firstStopOf } from '../facts/stops.ts';
 import {
   gapsOver,
@@ -22,6 +23,7 @@ import {
 } from './evidence/recovery.ts';
 import { unlessRare } from './evidence/rare-writes.ts';
 import { tooLate } from './evidence/stalls.ts';
+import { unseenStops, whileIdle } from './evidence/while-idle.ts';
 import { quorumStopped, withoutStates } from './evidence/without-quorum.ts';
 
 /**
@@ -33,7 +35,7 @@ import { quorumStopped, withoutStates } from './evidence/without-quorum.ts';
  *
  * The limit applies to the cluster: to its longest gap or, if the quorum was lost, to its time after the
  * revert. Endpoints are only measured. Neither `load.whileIdle` nor the end of the load counts as an outage.
- * Inconclusive if the load writes too rarely to show one.
+ * Inconclusive if the load writes too rarely to show one, or was idle when it would have begun.
  */
 export const recoversWithin = defineCheck(
   'recovers-within',
@@ -81,6 +83,7 @@ function judgeStops(run: RecordedRun, boundMs: number): Findings {
   if (gap === undefined || gap.attempted === 0)
     return { gaps: [`No write was tried after ${event}`] };
   const { outage, avoidable, interrupted, longestMs } = gap;
+  const unseen = unseenStops(run, since);
   const never = outage && neverResumed(event, outage, boundMs);
   const told = (span: TimeSpan): string => {
     const took = formatDuration(lengthOf(span));
@@ -96,8 +99,8 @@ function judgeStops(run: RecordedRun, boundMs: number): Findings {
         .map((span) => tooLong(`${told(span)}: ${event}`, span, boundMs)),
       lengthOf(interrupted) > boundMs && noWrite(interrupted, withMajority, boundMs),
     ],
-    gaps: never?.gaps ?? [],
-    measurements: clusterTimes(longestMs, undefined, undefined),
+    gaps: [...(never?.gaps ?? []), ...unseen],
+    measurements: unseen.length > 0 ? [] : clusterTimes(longestMs, undefined, undefined),
     held: told(avoidable),
   });
 }
@@ -173,6 +176,10 @@ function judgeFault(
   if (cluster.firstAfterMs === undefined) {
     const why = `No write was acknowledged after "${window.title}" before the load ended`;
     return { ...unresolved, broken: late, gaps: [why] };
+  }
+  if (wasIdle(run, afterRevert ? window.endsMs : window.injectedMs)) {
+    const event = `"${window.title}" was ${afterRevert ? 'reverted' : 'injected'}`;
+    return { ...unresolved, broken: late, gaps: [whileIdle(event)] };
   }
   const { flaps, flapsForMs = 0 } = window;
   if (flaps && effectAt(planned, window.injectingMs, flaps).leadership.kind === 'impossible') {

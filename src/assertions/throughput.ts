@@ -1,9 +1,14 @@
 import { z } from 'zod';
+import { idleMs } from '../facts/idle.ts';
 import { stepsWithId } from '../facts/steps.ts';
-import { type TimeSpan, writeGaps } from '../facts/write-gaps.ts';
+import { writeGaps } from '../facts/write-gaps.ts';
+import { formatDuration } from '../lib/duration.ts';
 import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { defineCheck, type Findings, measurement } from './assertion.ts';
 import { mostOfOthers } from './evidence/stalls.ts';
+
+/** In a shorter step, one slow write changes the rate too much. */
+const leastSeconds = 0.5;
 
 const options = z.strictObject({
   /** Acknowledged writes per second. */
@@ -49,14 +54,18 @@ function judge(
     return { gaps: [`Only ${told(slowest.value)}, but ${why}`] };
   }
   const busy = observed(run, 'idle-load').at(-1)?.busy ?? 0;
-  // Other programs slow a cluster down, but do not stop it.
-  const crowded = slow.filter(({ value }) => value > 0 && busy >= mostOfOthers);
-  const rested = slow.filter(
-    (pace) => pace.acknowledged >= atLeast * (pace.seconds - idleMs(run, pace) / 1000),
-  );
+  const excuseOf = (pace: (typeof paces)[number]): string | undefined => {
+    const { name, value, seconds, acknowledged } = pace;
+    if (seconds < leastSeconds) return `"${name}" lasted only ${formatDuration(1000 * seconds)}`;
+    if (acknowledged >= atLeast * (seconds - idleMs(run, pace) / 1000))
+      return `the load was idle in "${name}"`;
+    // Other programs slow a cluster down, but do not stop it.
+    if (value === 0 || busy < mostOfOthers) return undefined;
+    return `other programs kept the processors ${Math.round(100 * busy)}% busy`;
+  };
   return {
     violations: slow
-      .filter((pace) => !crowded.includes(pace) && !rested.includes(pace))
+      .filter((pace) => !excuseOf(pace))
       .map(({ value, seconds, acknowledged, startMs, endMs }) => ({
         message: `Only ${told(value)}`,
         unlessStalled: {
@@ -66,11 +75,7 @@ function judge(
         },
       })),
     gaps: [
-      ...rested.map(({ value, name }) => `Only ${told(value)}, but the load was idle in "${name}"`),
-      ...crowded.map(
-        ({ value }) =>
-          `Only ${told(value)}, but other programs kept the processors ${Math.round(100 * busy)}% busy`,
-      ),
+      ...slow.filter(excuseOf).map((pace) => `Only ${told(pace.value)}, but ${excuseOf(pace)}`),
       ...paces.flatMap(({ name, attempted, outcome }) => [
         ...(attempted > 0 ? [] : ['No write was tried']),
         outcome !== 'done' && `The run ended during "${name}"`,
@@ -81,9 +86,3 @@ function judge(
     held: told(slowest.value),
   };
 }
-
-const idleMs = (run: RecordedRun, { startMs, endMs }: TimeSpan): number =>
-  observed(run, 'idle').reduce(
-    (sum, { beganMs, t }) => sum + Math.max(0, Math.min(t, endMs) - Math.max(beganMs, startMs)),
-    0,
-  );

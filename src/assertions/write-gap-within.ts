@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { idleMs } from '../facts/idle.ts';
 import { stepsWithId, type Step } from '../facts/steps.ts';
 import { gapsOver, lengthOf, type WriteGap, writeGaps } from '../facts/write-gaps.ts';
 import { formatDuration, type Duration } from '../lib/duration.ts';
@@ -13,6 +14,7 @@ import {
 } from './assertion.ts';
 import { unlessRare } from './evidence/rare-writes.ts';
 import { neverResumed } from './evidence/recovery.ts';
+import { unseenStops } from './evidence/while-idle.ts';
 
 const options = z.strictObject({ within: durationOption, during: z.string() });
 
@@ -50,6 +52,8 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
   );
   const longestMs = Math.max(0, ...gaps.map((gap) => gap.longestMs));
   const acknowledged = gaps.reduce((sum, gap) => sum + gap.acknowledged, 0);
+  const idle = steps.reduce((sum, step) => sum + idleMs(run, step), 0);
+  const apart = idle > 0 ? `. Not checked: ${formatDuration(idle)} in which the load was idle` : '';
   return unlessRare(run, gaps, boundMs, {
     violations: [
       ...stopped.flatMap(({ violations }) => violations),
@@ -68,6 +72,7 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
         ? [`The run has no step with the id "${during}"`]
         : [
             ...stopped.flatMap(({ gaps: unknown }) => unknown),
+            ...steps.flatMap((step) => unseenStops(run, step)),
             ...looked.flatMap(({ step, gap }) => unseen(step, gap, boundMs)),
           ],
     counts: { steps: steps.length, writes: acknowledged },
@@ -80,7 +85,7 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
         boundMs,
       ),
     ),
-    held: `Writes paused for at most ${formatDuration(longestMs)} (limit ${formatDuration(boundMs)}) in ${amount(steps.length, 'step')}`,
+    held: `Writes paused for at most ${formatDuration(longestMs)} (limit ${formatDuration(boundMs)}) in ${amount(steps.length, 'step')}${apart}`,
   });
 }
 

@@ -106,9 +106,11 @@ export function writeGaps(
   const close = (lastMs: number, nextMs: number, askedMs: number): void => {
     // A gap begins after the scenario has stopped its clients, unless writes had stopped before.
     const rest = idle.findLast(
-      ({ beganMs, t }) => beganMs - lastMs < steadyMs && lastMs < t && t <= nextMs,
+      ({ beganMs, t }) => beganMs - lastMs < steadyMs && lastMs < t && beganMs < nextMs,
     );
-    const fromMs = rest?.t ?? lastMs;
+    // Meanwhile the scenario may send writes of its own.
+    const fromMs =
+      rest === undefined ? lastMs : rest.t <= nextMs ? rest.t : Math.max(lastMs, askedMs);
     const toMs = loadEndMs - fromMs < steadyMs ? Math.min(nextMs, loadEndMs) : nextMs;
     for (const [index, gap] of found.entries()) {
       const span = spans[index];

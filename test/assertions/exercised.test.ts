@@ -241,3 +241,12 @@ test.each([
   );
   expect(judge(runOf({ events: flapping, operations: writes(500) }))).toMatchObject(verdict);
 });
+
+test('does not count the time without load, even if no writes are required', () => {
+  const idle = { type: 'observation', t: 30_000, name: 'idle', data: { beganMs: 12_000 } } as const;
+  const lost = [...faultEvents({ cut: onlyLinks([]) }), idle];
+  expect(judge(runOf({ events: lost, operations: [put('k', 2, { at: 1 })] }))).toMatchObject({
+    status: 'inconclusive',
+    summary: expect.stringContaining('lasted only 2 s under load (10 s required)') as string,
+  });
+});

@@ -916,3 +916,40 @@ test('deletes that find no key are no outage', () => {
   const operations = [...steady('m2', 5000, 10_000), ...deletes];
   expect(judge(runOf({ events: faultEvents(), operations })).status).toBe('inconclusive');
 });
+
+describe('what happened while the scenario had stopped its clients', () => {
+  const idle = (beganMs: number, t: number) =>
+    ({ type: 'observation', t, name: 'idle', data: { beganMs } }) as const;
+  const judged = (events: readonly JournalEvent[], idleMs: [number, number], resumedMs: number) =>
+    judge(
+      runOf({
+        events: [...load({ endMs: 40_000 }), ...events, idle(...idleMs)],
+        operations: [...steady('m2', 8000, idleMs[0]), ...steady('m2', resumedMs, 40_000)],
+      }),
+    );
+  const cut = faultEvents({ cut: isolate(['m1']) });
+
+  test.each([
+    ['an injection', cut],
+    ['a revert that returns the quorum', faultEvents({ cut: onlyLinks([]) })],
+    ['a killed member', [memberState('m1', 'killed', 10_000)]],
+  ])('%s is not judged', (_, events) => {
+    expect(judged(events, [9000, 30_000], 30_000)).toMatchObject({
+      status: 'inconclusive',
+      summary: expect.stringContaining('while the load was idle') as string,
+      measurements: expect.not.arrayContaining([expect.objectContaining({ name: 'rto.cluster' })]),
+    });
+  });
+
+  test('a write of the scenario in that time ends no outage', () => {
+    const own = put('own', 15_000, { at: 19_000, member: 'm2' });
+    const operations = [...steady('m2', 8000, 12_000), own, ...steady('m2', 30_000, 40_000)];
+    const events = [...load({ endMs: 40_000 }), ...cut, idle(12_000, 30_000)];
+    expect(judge(runOf({ events, operations })).status).toBe('held');
+  });
+
+  test('an outage that outlasts it fails, and a later rest does not matter', () => {
+    expect(judged(cut, [9000, 11_000], 18_000).status).toBe('violated');
+    expect(judged(cut, [12_000, 30_000], 30_000).status).toBe('held');
+  });
+});

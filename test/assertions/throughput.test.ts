@@ -55,6 +55,14 @@ test('does not blame etcd for the time in which the scenario stopped its clients
   expect(judged(11, idle(2000, 4000)).status).toBe('violated');
 });
 
+test('does not fail a step that is too short to measure', () => {
+  const short = events.map((event) => ({ ...event, t: event.t === 1000 ? 1001 : 1004 }));
+  expect(judged(10, runOf({ events: short, operations }))).toMatchObject({
+    status: 'inconclusive',
+    summary: 'Only 0 writes per second (required: 10), but "Write at full speed" lasted only 3 ms',
+  });
+});
+
 test('counts every key of a write, and rejects too few', () => {
   const withKeys = (atLeast: number) =>
     throughput({ atLeast, during: 'full-speed', puts: 100 }).judge(runOf({ events, operations }));

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 import { writeGapWithin } from '../../src/assertions/write-gap-within.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
-import { notOk, put, runOf, load } from '../fixtures/run-builder.ts';
+import { notOk, put, runOf, load, memberState } from '../fixtures/run-builder.ts';
 
 const assertion = writeGapWithin('500ms', { during: 'defragment' });
 const aPut = { kind: 'put', key: 'k', value: 'v' } as const;
@@ -173,6 +173,18 @@ test.each([
   const operations = [...steady(500, 1500), ...steady(4000, 5000)];
   const run = runOf({ events: [...step('m1', 1000, 4500), idle], operations });
   expect(assertion.judge(run).status).toBe(status);
+});
+
+test('says how long the load was idle, and does not pass a member that was stopped meanwhile', () => {
+  const idle = { type: 'observation', t: 4000, name: 'idle', data: { beganMs: 1500 } } as const;
+  const operations = [...steady(500, 1500), ...steady(4000, 5000)];
+  const judged = (...more: JournalEvent[]) =>
+    assertion.judge(runOf({ events: [...step('m1', 1000, 4500), idle, ...more], operations }));
+  expect(judged().summary).toContain('. Not checked: 2.5 s in which the load was idle');
+  expect(judged(memberState('m1', 'stopped', 2000))).toMatchObject({
+    status: 'inconclusive',
+    summary: 'm1 was stopped while the load was idle, so no client saw whether writes paused',
+  });
 });
 
 test('is inconclusive if the load only reads', () => {
