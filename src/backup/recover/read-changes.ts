@@ -1,5 +1,6 @@
 import { openAdmin } from '../../etcd/admin.ts';
 import type { EtcdClient } from '../../etcd/client.ts';
+import { isProxy } from '../../etcd/is-proxy.ts';
 import { countKeys, endOf } from '../../etcd/read-keys.ts';
 import { supports } from '../../etcd/releases/features.ts';
 import { hasFlaw } from '../../etcd/releases/releases.ts';
@@ -55,13 +56,10 @@ export async function readChanges(
   return { clusterId, from, to, isCompacted, log: changeLog() };
 }
 
-/** It lists itself, without an id, and passes on no requests for progress: before 3.4.19, it panics. */
+/** It passes on no requests for progress: before 3.4.19, it panics. */
 async function refuseProxy(client: EtcdClient): Promise<void> {
   // Not every user may list members. Then the silence of a proxy tells.
-  const listed = await openAdmin(client)
-    .memberList({ linearizable: false })
-    .catch(() => []);
-  if (listed.some(({ id }) => id === '0'))
+  if (await isProxy(client))
     throw new DrillError(
       `${client.target.address} is an \`etcd grpc-proxy\`, which does not tell when it has sent all changes. ${nameMember}`,
     );

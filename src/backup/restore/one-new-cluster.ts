@@ -6,6 +6,7 @@ import type { MemberInfo, MemberStatus } from '../../etcd/admin-answers.ts';
 import { byCluster } from '../../etcd/by-cluster.ts';
 import type { EtcdClient, EtcdTarget } from '../../etcd/client.ts';
 import { nameVoter } from '../../etcd/explain-silence.ts';
+import { isProxy } from '../../etcd/is-proxy.ts';
 import { findSplit } from '../../etcd/split-cluster.ts';
 import { notComparable } from './not-comparable.ts';
 import { restoredRevision } from './restored-revision.ts';
@@ -95,6 +96,11 @@ async function partOf(client: EtcdClient): Promise<MemberStatus> {
   }
   // A learner answers no linearizable read.
   if (status.isLearner) return status;
+  if (await isProxy(client))
+    throw new DrillError(
+      `${client.target.member} is an \`etcd grpc-proxy\`, which does not tell which member answers. Name every voter in \`--endpoints\` instead.`,
+      exitCode.inconclusive,
+    );
   if (status.leader === undefined) throw notComparable(client, 'it knows no leader');
   const read = await client.perform(
     { kind: 'range', key: '\0' },

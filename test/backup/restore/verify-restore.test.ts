@@ -452,3 +452,10 @@ test('says what a secured member needs', async () => {
   );
   expect(notComparable(client, 'etcdserver: user name is empty').message).toContain('`--user`');
 });
+
+test('takes a grpc-proxy for no cluster of one member', async () => {
+  await expect(verifyRestore(snapshot, [await member('p', { ids: [0n] })])).rejects.toMatchObject({
+    code: exitCode.inconclusive,
+    message: expect.stringContaining('p is an `etcd grpc-proxy`'),
+  });
+});
