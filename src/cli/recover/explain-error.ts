@@ -70,4 +70,4 @@ const fullText = (revision: number | undefined, login: Login): string =>
         .commands.map((each) => `\`${each}\``)
         .join(
           ', ',
-        )}. Compact to no later revision, because that removes the deleted keys for good. Then run the command again.`;
+        )}. Compact to no later revision, because that removes the deleted keys for good: if this frees too little, raise \`--quota-backend-bytes\` on all members. Then run the command again.`;

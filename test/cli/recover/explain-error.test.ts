@@ -11,7 +11,7 @@ const full = new EtcdError('Txn', 'm1', { kind: 'status', code: 8, message });
 
 test('frees space in a full database without the revision that has the deleted keys', () => {
   expect(explainError(full, 292, { login: ['--endpoints', 'm1:2379'] }, target).message).toBe(
-    `Txn on m1 failed: ${message} (gRPC code 8). The database is full. In this order: \`etcdctl compact 292 --physical --command-timeout 10m --endpoints m1:2379\`, \`etcdctl defrag --command-timeout 10m --cluster --endpoints m1:2379\`, \`etcdctl alarm disarm --endpoints m1:2379\`. Compact to no later revision, because that removes the deleted keys for good. Then run the command again.`,
+    `Txn on m1 failed: ${message} (gRPC code 8). The database is full. In this order: \`etcdctl compact 292 --physical --command-timeout 10m --endpoints m1:2379\`, \`etcdctl defrag --command-timeout 10m --cluster --endpoints m1:2379\`, \`etcdctl alarm disarm --endpoints m1:2379\`. Compact to no later revision, because that removes the deleted keys for good: if this frees too little, raise \`--quota-backend-bytes\` on all members. Then run the command again.`,
   );
   expect(explainError(full, undefined, {}, target).message).toContain('Compact and defragment it');
   const beside = { login: ['--endpoints', 'm1:2379'], overridden: ['ETCDCTL_ENDPOINTS'] };
