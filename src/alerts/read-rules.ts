@@ -87,6 +87,13 @@ export function readRules(path: string): RuleFile {
       undefined,
       parsed.error,
     );
+  const keys = Object.keys(document.toJS() as object);
+  // `mimirtool` reads the same format with a `namespace`.
+  const unknown = keys.find((key) => key !== 'groups' && key !== 'namespace');
+  if (keys.includes('groups') && unknown !== undefined)
+    throw new DrillError(
+      `${path}: Prometheus refuses the key \`${unknown}\` beside \`groups\`. Indent or remove it.`,
+    );
   const recorded = parsed.data.groups.flatMap(({ labels: ofGroup, rules }) =>
     rules.flatMap(({ record, expr, labels: own }) =>
       record === undefined ? [] : { record, expr, labels: { ...ofGroup, ...own } },

@@ -36,6 +36,12 @@ test('reads the alerts of a rule file', () => {
   ]);
 });
 
+test('refuses keys beside `groups` as Prometheus does, but not the namespace of Mimir', () => {
+  expect(() => read(`rules: []\n${groups}`)).toThrow('Prometheus refuses the key `rules`');
+  expect(() => read(`${groups}interval:\n`)).toThrow('Prometheus refuses the key `interval`');
+  expect(read(`namespace: etcd\n${groups}`).alerts).toHaveLength(1);
+});
+
 test('alerts inherit the severity of their group', () => {
   const labelled = groups.replace('- name: a', '- name: a\n  labels: { severity: page }');
   const severities = (text: string) => read(text).alerts.map(({ severity }) => severity);
