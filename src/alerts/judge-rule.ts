@@ -31,6 +31,8 @@ export interface RuleTest {
   readonly wrong?: During | undefined;
   readonly endMs: number;
   readonly activity: readonly RuleActivity[];
+  /** Why Prometheus could not evaluate the rule. */
+  readonly errors?: readonly { readonly setup: Setup; readonly reason: string }[];
   readonly values: RunValues;
   /** When a leader was elected. */
   readonly electionsMs: readonly number[];
@@ -82,8 +84,10 @@ export function judgeRule(rule: Rule, tests: readonly RuleTest[]): readonly Rule
           run: one.run,
         },
       ];
-    const found =
-      isMoved && one.wrong ? mustFire(rule, one, one.wrong, tests) : mustNotFire(rule, one);
+    const found = withError(
+      isMoved && one.wrong ? mustFire(rule, one, one.wrong, tests) : mustNotFire(rule, one),
+      one,
+    );
     const flaw = isMoved || found.state !== 'right' ? flawOf(rule, one) : undefined;
     const why = flaw ?? found.why;
     const text = why === undefined ? found.text : `${found.text}: ${why}`;
@@ -97,6 +101,14 @@ export function judgeRule(rule: Rule, tests: readonly RuleTest[]): readonly Rule
       text: `the test \`${id}\` has no result`,
     })),
   ].toSorted((a, b) => order.indexOf(a.state) - order.indexOf(b.state));
+}
+
+/** A rule that cannot be evaluated neither fires nor clears. The cause may be a label that drill gave the members. */
+function withError(found: Finding, { errors = [] }: RuleTest): Finding {
+  const error = errors.find(({ setup }) => setup === 'hosts') ?? errors[0];
+  if (error === undefined || found.state === 'wrong') return found;
+  const why = `Prometheus could not evaluate it, ${setups[error.setup]}: ${error.reason}`;
+  return { ...found, state: found.state === 'part' ? 'part' : 'open', why };
 }
 
 const order: readonly RuleResult['state'][] = ['wrong', 'part', 'open', 'right'];

@@ -6,11 +6,13 @@ import { exitCode, messageOf } from '../lib/errors.ts';
 import { eventually, sleep } from '../lib/wait.ts';
 import { asJson, type JournalEvent } from '../record/journal/events.ts';
 import {
+  type AlertRule,
   alertRules,
   metricTypes,
   patientMs,
   query,
   queryRange,
+  recordingRules,
   type Series,
 } from './prometheus.ts';
 import { partsOf } from './promql.ts';
@@ -137,11 +139,13 @@ function watchAlerts(setup: Setup, url: string, note: Note): Watch {
   let known = new Map<string, { rule: string; series: string; state: string }>();
   let problem: string | undefined;
   const always = new Set<string>();
+  const failed = new Set<string>();
   // Prometheus evaluates each group at its own moment, and the fault comes later.
   const firstUntilMs = performance.now() + 2 * everySeconds * 1000;
   const look = async (): Promise<void> => {
     const current: typeof known = new Map();
-    for (const { group, index, active } of (await alertRules(url, patientMs)) ?? []) {
+    const rules = (await alertRules(url, patientMs)) ?? [];
+    for (const { group, index, active } of rules) {
       const rule = `${group}#${index}`;
       for (const { state, labels, annotations, value } of active) {
         const series = JSON.stringify(labels);
@@ -161,6 +165,11 @@ function watchAlerts(setup: Setup, url: string, note: Note): Watch {
         note('alert', { rule, setup, series, state: 'inactive' });
       }
     known = current;
+    const unfailed = rules.filter(({ group, index }) => !failed.has(`${group}#${index}`));
+    for (const error of await errorsOf(url, unfailed)) {
+      failed.add(error.rule);
+      note('alert-error', { ...error, setup });
+    }
   };
   const loop = (async () => {
     while (!stopping.signal.aborted) {
@@ -182,6 +191,29 @@ function watchAlerts(setup: Setup, url: string, note: Note): Watch {
       await loop;
     },
   };
+}
+
+/** Why alerts, or the recording rules behind them, cannot be evaluated. Exported for its test. */
+export async function errorsOf(
+  url: string,
+  rules: readonly AlertRule[],
+): Promise<{ rule: string; reason: string }[]> {
+  const failingBehind = async (some: readonly AlertRule[]): Promise<string | undefined> => {
+    // After a lost answer, the next look asks again.
+    const recorded = await recordingRules(
+      url,
+      some.flatMap(({ expr }) => expr ?? []),
+    ).catch(() => []);
+    const failing = recorded.find(({ problem }) => problem !== undefined);
+    return failing && `\`${failing.record}\`: ${failing.problem}`;
+  };
+  const isAnyFailing = (await failingBehind(rules)) !== undefined;
+  const errors = [];
+  for (const rule of rules) {
+    const reason = rule.problem ?? (isAnyFailing ? await failingBehind([rule]) : undefined);
+    if (reason !== undefined) errors.push({ rule: `${rule.group}#${rule.index}`, reason });
+  }
+  return errors;
 }
 
 const mostPoints = 120;

@@ -52,6 +52,9 @@ export function recordedTest(
         ...each,
         spans: each.spans.filter(({ endMs }) => endMs > settledMs),
       })),
+      errors: observed(journal, 'alert-error').filter((error) =>
+        activity.some((each) => each.rule === error.rule),
+      ),
       values: new Map(values.map((each) => [each.expr, each])),
       electionsMs: eventsOf(journal, 'elected').map(({ t }) => t),
       stallsMs: stallsOf(journal).flatMap(({ fromMs, toMs }) =>

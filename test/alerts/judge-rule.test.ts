@@ -52,6 +52,17 @@ describe('a rule', () => {
     });
   });
 
+  test('that Prometheus could not evaluate says so, and its silence is not right', () => {
+    const errors = [{ setup: 'hosts', reason: 'many-to-many matching not allowed' }] as const;
+    const why =
+      'Prometheus could not evaluate it, with the labels `job` and `instance`: many-to-many';
+    const open = { state: 'open', text: expect.stringContaining(why) as string };
+    expect(worst(down, { ...tested('member-down', down, []), errors })).toMatchObject(open);
+    const fired = tested('member-down', down, [firing(2 * minute, 12 * minute)]);
+    const silent = silentTests(down).map((each) => ({ ...each, errors }));
+    expect(worst(down, fired, ...silent)).toMatchObject(open);
+  });
+
   test('whose template fails is right only in part', () => {
     const spans = [{ ...firing(2 * minute, 12 * minute), unreadable: 'summary' }];
     expect(worst(down, tested('member-down', down, spans), ...silentTests(down))).toMatchObject({

@@ -53,6 +53,15 @@ test('a run that ended before the alerts could clear, or without Prometheus, is 
   ]);
   const long: JournalEvent = { type: 'stall', t: 8000, where: 'Docker host', lastedMs: 3000 };
   expect(found(told, clear, cleared, value, long)[0]?.stallsMs).toHaveLength(3);
+  const error = (id: string): JournalEvent => ({
+    type: 'observation',
+    t: 5000,
+    name: 'alert-error',
+    data: { rule: id, setup: 'pods', reason: `of ${id}` },
+  });
+  expect(found(told, error('etcd#1'), error('etcd#0'), clear, cleared, value)).toMatchObject([
+    { errors: [{ setup: 'pods', reason: 'of etcd#0' }] },
+  ]);
   const unknown: JournalEvent = {
     type: 'observation',
     t: 5000,

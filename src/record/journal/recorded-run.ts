@@ -154,6 +154,12 @@ const schemas = {
     /** An annotation whose template failed. */
     unreadable: z.string().optional(),
   }),
+  /** The first evaluation of a rule that failed. */
+  'alert-error': z.object({
+    rule: z.string(),
+    setup: z.enum(['hosts', 'pods']),
+    reason: z.string(),
+  }),
   'alert-rule': z.object({
     rule: z.string(),
     name: z.string(),

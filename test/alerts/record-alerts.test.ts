@@ -1,0 +1,24 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { expect, test } from 'vitest';
+import { errorsOf } from '../../src/alerts/record-alerts.ts';
+
+test('an alert has the error of a recording rule behind it', async () => {
+  const rules = [{ name: 'x:up', type: 'recording', query: 'up', health: 'err', lastError: 'b' }];
+  await using server = createServer((_, response) =>
+    response.end(JSON.stringify({ data: { groups: [{ name: 'etcd', rules }] } })),
+  );
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const alert = { name: 'Down', group: 'etcd', active: [] };
+  expect(
+    await errorsOf(`http://127.0.0.1:${(server.address() as AddressInfo).port}`, [
+      { ...alert, index: 0, expr: 'up == 0', problem: 'a' },
+      { ...alert, index: 1, expr: 'x:up == 0' },
+      { ...alert, index: 2, expr: 'up == 0' },
+    ]),
+  ).toEqual([
+    { rule: 'etcd#0', reason: 'a' },
+    { rule: 'etcd#1', reason: '`x:up`: b' },
+  ]);
+});
