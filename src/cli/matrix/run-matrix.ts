@@ -16,6 +16,7 @@ import {
 import { amount } from '../../report/format.ts';
 import { createReporters } from '../../report/formats/create.ts';
 import { judgeAccepted } from '../../report/matrix/accepted.ts';
+import { needsMoreRuns } from '../../report/matrix/comparison-text.ts';
 import { comparisonOf } from '../../report/matrix/comparison.ts';
 import { endedWell, isSettled, matrixOf } from '../../report/matrix/matrix.ts';
 import { refuseComparison } from '../../report/matrix/earlier-results.ts';
@@ -148,7 +149,7 @@ export async function runMatrix(
   // The merged result of all shards has the annotations.
   const reporters = flags.reporter.filter((name) => shards === 1 || name !== 'github');
   await writeMatrix(matrix, folder, reporters, context);
-  if (matrix.gaps.length > 0)
+  if (interrupt.aborted || (matrix.comparison && needsMoreRuns(matrix.comparison)))
     process.stdout.write(
       `\nTo continue, run the same command with \`--resume ${quoted(fromHere(folder))}\`${interrupt.aborted ? '' : ' and more `--runs`'}.\n`,
     );

@@ -9,6 +9,7 @@ export const comparisonLook: Record<ComparedFigure['verdict'], Look> = {
   better: { word: 'better', mark: '✓', tone: 'good' },
   same: { word: 'same', mark: '=', tone: 'idle' },
   open: { word: 'not enough runs', mark: '?', tone: 'open' },
+  'one-sided': { word: 'measured on one side only', mark: '?', tone: 'open' },
 };
 
 /** `not enough runs (12 more)` */
@@ -44,6 +45,7 @@ export function comparisonHeadline({ baseline, candidate, drills }: Comparison):
     ...found('better', 'is better', 'are better'),
     ...found('same', 'is the same', 'are the same'),
     ...found('open', 'needs more runs', 'need more runs'),
+    ...found('one-sided', 'was measured on one side only', 'were measured on one side only'),
   ];
   const by = amount(figures.length, 'figure');
   return `etcd ${candidate} compared with ${baseline}, by ${by}: ${listed(parts) || 'no result'}.`;
@@ -55,23 +57,34 @@ export const regressionsIn = (comparison: Comparison): string[] =>
     ({ name, figure }) => `${figure.kind.label} got worse in ${name}: ${differenceText(figure)}.`,
   );
 
-/** What needs more runs, a sentence each. */
+/** What has no verdict, a sentence each. */
 export function openFigures(comparison: Comparison): string[] {
   const { drills, unmeasured, mostlyOpen } = comparison;
   if (drills.length + unmeasured.length === 0) return ['No run has figures to compare.'];
   return [
     ...unmeasured.map((name) => `No run of ${name} has figures to compare.`),
     ...mostlyOpen.map((cell) => `Most runs of ${cell} have no verdict.`),
-    ...figuresWith(comparison, 'open').map(
+    ...[...figuresWith(comparison, 'open'), ...figuresWith(comparison, 'one-sided')].map(
       ({ name, figure }) => `${figure.kind.label} in ${name}: ${verdictText(figure)}.`,
     ),
   ];
 }
 
+/** Whether more runs may give a verdict that is missing. A drill without any figure needs them only if runs were left out. */
+export const needsMoreRuns = (comparison: Comparison): boolean =>
+  figuresWith(comparison, 'open').length + comparison.mostlyOpen.length > 0 ||
+  (comparison.unmeasured.length > 0 && comparison.unjudged + comparison.elsewhere > 0);
+
 /** Runs that do not count, a sentence for each reason. */
-export const leftOut = ({ elsewhere, unjudged }: Comparison): string[] => [
+export const leftOut = (
+  { elsewhere, unjudged }: Comparison,
+  cells: readonly { readonly status: string }[],
+): string[] => [
   ...(elsewhere > 0 ? [`Not compared: ${amount(elsewhere, 'run')} on other machines.`] : []),
   ...(unjudged > 0 ? [`Not compared: ${amount(unjudged, 'run')} without a verdict.`] : []),
+  ...(cells.some(({ status }) => status === 'inconclusive')
+    ? ['Inconclusive runs do not decide a comparison, but `drill merge` counts them.']
+    : []),
 ];
 
 const figuresWith = ({ drills }: Comparison, verdict: ComparedFigure['verdict']) =>

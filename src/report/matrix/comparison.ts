@@ -8,9 +8,9 @@ export interface ComparedFigure {
   readonly baseline: readonly number[];
   readonly candidate: readonly number[];
   readonly difference: Difference;
-  /** `open`: not enough runs. */
-  readonly verdict: 'better' | 'worse' | 'same' | 'open';
-  /** About how many more runs of each release would give a verdict; 0 if there is one. */
+  /** `open`: not enough runs. `one-sided`: both sides ran, but only one has this figure. */
+  readonly verdict: 'better' | 'worse' | 'same' | 'open' | 'one-sided';
+  /** About how many more runs of each release would give a verdict; 0 if there is one, or if more do not help. */
   readonly moreRuns: number;
 }
 
@@ -60,6 +60,9 @@ export function comparisonOf(runs: readonly RunResult[], baseline: string, candi
   const all = [...Map.groupBy(withFigures, ({ cell }) => seriesOf(cell, apart))].map(
     ([name, own]) => ({
       name,
+      ranBoth: [baseline, candidate].every((side) =>
+        own.some(({ cell }) => sideOf(cell, apart) === side),
+      ),
       figures: figureKinds.flatMap((kind) => {
         const valuesOf = (side: string): number[] =>
           own
@@ -74,9 +77,11 @@ export function comparisonOf(runs: readonly RunResult[], baseline: string, candi
   const measured = new Set(samples.map(({ name }) => name));
   const comparisons = samples.flatMap(({ figures }) => figures).length;
   const confidence = 1 - falseAlarms / Math.max(1, comparisons);
-  const drills = samples.map(({ name, figures }): ComparedDrill => ({
+  const drills = samples.map(({ name, ranBoth, figures }): ComparedDrill => ({
     name,
-    figures: figures.map(({ kind, before, after }) => compared(kind, before, after, confidence)),
+    figures: figures.map(({ kind, before, after }) =>
+      compared(kind, before, after, confidence, ranBoth),
+    ),
   }));
   return {
     baseline,
@@ -102,9 +107,11 @@ function compared(
   baseline: readonly number[],
   candidate: readonly number[],
   confidence: number,
+  ranBoth: boolean,
 ): ComparedFigure {
   const difference = compareSamples(baseline, candidate, confidence);
-  const verdict = verdictOf(difference, kind);
+  const isOneSided = ranBoth && baseline.length * candidate.length === 0;
+  const verdict = isOneSided ? 'one-sided' : verdictOf(difference, kind);
   const moreRuns =
     verdict === 'open' ? missingRuns(baseline, candidate, relevantFor(kind), confidence) : 0;
   return { kind, baseline, candidate, difference, verdict, moreRuns };

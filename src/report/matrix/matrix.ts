@@ -100,7 +100,7 @@ export function matrixOf(merged: Merged): Matrix {
     notices: [
       ...new Set(runs.flatMap(({ json }) => json.notices)),
       ...cells.flatMap(mixedVersions),
-      ...(comparison ? leftOut(comparison) : []),
+      ...(comparison ? leftOut(comparison, cells) : []),
       ...(merged.notices ?? []),
     ],
     comparison,

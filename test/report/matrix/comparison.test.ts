@@ -1,6 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { seededRandom } from '../../../src/lib/random.ts';
 import { comparisonOf, compareSamples } from '../../../src/report/matrix/comparison.ts';
+import { openFigures } from '../../../src/report/matrix/comparison-text.ts';
+import { matrixOf } from '../../../src/report/matrix/matrix.ts';
 import { figuresOf } from '../../../src/report/matrix/figures.ts';
 import { resultOf, verdictOf } from '../../fixtures/results.ts';
 
@@ -176,6 +178,29 @@ describe('comparisonOf', () => {
     const { drills, unjudged } = comparisonOf([whole, stopped, open], '3.6.16', '3.7.3');
     expect(drills[0]?.figures[0]?.candidate).toEqual([1]);
     expect(unjudged).toBe(2);
+  });
+
+  test('does not ask for more runs of a figure that one side never has', () => {
+    const gaps = (others: ReturnType<typeof runs>) =>
+      openFigures(comparisonOf([...runs('3.6.16', times(20)), ...others], '3.6.16', '3.7.3'));
+    const without = times(20).map(() => resultOf('kill members=3 etcd=3.7.3', { verdicts: [] }));
+    expect(gaps(without)).toEqual([
+      'Time to elect a leader in kill members=3: measured on one side only.',
+    ]);
+    expect(gaps(runs('3.7.3', times(2), 'inconclusive')).join('')).toContain('not enough runs');
+  });
+
+  test('says that a merge counts an inconclusive run that the comparison leaves out', () => {
+    const same = Array.from({ length: 12 }, (_, index) => 1000 + index);
+    const all = [
+      ...runs('3.6.16', same),
+      ...runs('3.7.3', same),
+      ...runs('3.7.3', [1], 'inconclusive'),
+    ].map((run, seed) => ({ ...run, json: { ...run.json, seed } }));
+    const merged = { planned: new Map(), runs: all, isWhole: true };
+    const compared = matrixOf({ ...merged, comparison: comparisonOf(all, '3.6.16', '3.7.3') });
+    expect([compared.exitCode, matrixOf(merged).exitCode]).toEqual([0, 2]);
+    expect(compared.notices.join('')).toContain('`drill merge`');
   });
 
   test('leaves out inconclusive runs, whose figures are unreliable', () => {
