@@ -15,6 +15,8 @@ export const daySchema = z.object({
   state: z.enum(['running', 'passed', 'failed', 'inconclusive', 'stopped', 'not-started']),
   /** Why it did not pass. */
   reason: z.string().optional(),
+  /** What to do about the cluster of the day, if it could not be removed. */
+  left: z.string().optional(),
   endedMs: ms.optional(),
   roles: z.record(z.string(), z.string()),
   /** What was wrong without keeping the day from running: mistakes in the plan, receivers that were not told. */
@@ -90,7 +92,7 @@ export function reactions({ stages, notes, hypothesis }: Day): Record<string, nu
 }
 
 /** What is left to do, one sentence each. */
-export function followUps({ stages, notes, hypothesis, notices, state }: Day): string[] {
+export function followUps({ stages, notes, hypothesis, notices, state, left }: Day): string[] {
   const times = ({ length }: readonly unknown[]): string =>
     length === 1 ? 'once' : `${length} times`;
   const isOver = state !== 'running' && state !== 'not-started';
@@ -101,6 +103,7 @@ export function followUps({ stages, notes, hypothesis, notices, state }: Day): s
     return notes.every(({ t }) => t < fromMs || t > toMs);
   };
   return [
+    ...(left === undefined ? [] : [left]),
     ...notices,
     ...stages.flatMap((stage, index) => {
       const { title, state: end, result, expected, startedMs } = stage;

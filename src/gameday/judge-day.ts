@@ -158,9 +158,22 @@ export function judgeDay(
   };
 }
 
+/** A day that leaves its own cluster behind has failed, like one whose stage leaves something. */
+export function withLeftCluster(
+  { state, reason }: Pick<Day, 'state' | 'reason'>,
+  left: string,
+): Pick<Day, 'state' | 'reason' | 'left'> {
+  return {
+    state: state === 'stopped' || state === 'not-started' ? state : 'failed',
+    reason: reason === undefined ? left : `${reason.replace(/\.$/, '')}. ${left}`,
+    left,
+  };
+}
+
 /** The exit code of a day, for `gameday run` and for `merge`. */
-export function codeOfDay({ state, stages }: Pick<Day, 'state' | 'stages'>): number {
-  if (stages.some((stage) => stage.state === 'cleanup-failed')) return exitCode.notRemoved;
+export function codeOfDay({ state, stages, left }: Pick<Day, 'state' | 'stages' | 'left'>): number {
+  if (left !== undefined || stages.some((stage) => stage.state === 'cleanup-failed'))
+    return exitCode.notRemoved;
   if (state === 'passed') return exitCode.held;
   if (state === 'inconclusive' || state === 'running') return exitCode.inconclusive;
   return state === 'not-started' ? exitCode.couldNotRun : exitCode.violated;

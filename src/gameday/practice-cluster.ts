@@ -1,49 +1,39 @@
 import { join } from 'node:path';
 import { labels } from '../docker/engine.ts';
 import { advice } from '../lib/advice.ts';
-import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
+import { DrillError, exitCode } from '../lib/errors.ts';
 import { runCell } from '../run/run-cell.ts';
 import type { Plan } from './plan.ts';
 
 type Practice = Exclude<Plan['cluster'], string>;
 
-/** A cluster that exists only for a game day. */
-export interface PracticeCluster extends AsyncDisposable {
-  /** Its cluster file. */
-  readonly path: string;
-}
-
-/** Starts a cluster with a disk for each member. */
+/** Starts a cluster for one game day, and returns its cluster file. Once it has told the name, the caller removes it. */
 export async function startPractice(
   { members, etcd }: Practice,
   folder: string,
   signal: AbortSignal,
-  print: (line: string) => void,
-): Promise<PracticeCluster> {
+  onStarted: (name: string) => void,
+): Promise<string> {
   const perform = async (...words: string[]): Promise<string> => {
     const { code, output } = await runCell(words, process.env, signal);
     if (code === 0) return output;
-    throw new DrillError(`Cannot start a cluster for the game day: ${output.trim()}`);
+    throw new DrillError(
+      `Cannot start a cluster for the game day: ${output.trim()}`,
+      code === exitCode.notRemoved ? code : undefined,
+    );
   };
   const version = etcd === undefined ? [] : ['--etcd', etcd];
   const printed = await perform('up', '--disks', '--members', String(members), ...version);
   const name = /down (\S+)/.exec(printed)?.[1] ?? '';
+  onStarted(name);
   const path = join(folder, 'cluster.yaml');
-  try {
-    await perform('attach', '--label', `${labels.run}=${name}`, '--save', path);
-  } catch (error) {
-    await removePractice(name).catch((left: unknown) => print(messageOf(left)));
-    throw error;
-  }
-  return { path, [Symbol.asyncDispose]: () => removePractice(name) };
+  await perform('attach', '--label', `${labels.run}=${name}`, '--save', path);
+  return path;
 }
 
-/** Exported for its test. */
-export async function removePractice(name: string): Promise<void> {
+/** Returns what to do if the cluster is left. */
+export async function removePractice(name: string): Promise<string | undefined> {
   const { code, output } = await runCell(['down', name], process.env, new AbortController().signal);
-  if (code === 0) return;
-  throw new DrillError(
-    `The cluster ${name} is left: remove it with ${advice`down ${name}`}. ${output.trim()}`,
-    exitCode.notRemoved,
-  );
+  if (code === 0) return undefined;
+  return `The cluster ${name} is left: remove it with ${advice`down ${name}`}. ${output.trim()}`;
 }

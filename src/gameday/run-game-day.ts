@@ -4,19 +4,20 @@ import { setImmediate } from 'node:timers/promises';
 import { readClusterFile } from '../cluster/attached/cluster-file.ts';
 import { identifyMembers } from '../cluster/attached/identify-members.ts';
 import { readQuota } from '../cluster/metrics.ts';
-import { DrillError, messageOf } from '../lib/errors.ts';
+import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
 import { drillVersion } from '../lib/version.ts';
 import { sleep } from '../lib/wait.ts';
 import { read } from './conditions.ts';
 import { dataAgeMs } from './data-age.ts';
 import type { Day } from './day.ts';
 import { type Heartbeat, startHeartbeat } from './heartbeat.ts';
+import { withLeftCluster } from './judge-day.ts';
 import { notify } from './notify.ts';
 import { scrapeGap } from './scrape-gap.ts';
 import { openPage } from './open-page.ts';
 import { identityOf, performStage } from './perform-stage.ts';
 import { conditionTitle, type Plan, slugOf, stageTitle } from './plan.ts';
-import { startPractice } from './practice-cluster.ts';
+import { removePractice, startPractice } from './practice-cluster.ts';
 import { runStages } from './run-stages.ts';
 import type { Action } from './serve-day.ts';
 import { saveDay, writeReport } from './write-report.ts';
@@ -89,14 +90,18 @@ export async function runGameDay(
     print(`${String(stop.signal.reason)}: reverting faults …`);
     tell('stop', `stops: ${String(stop.signal.reason)}`);
   });
-  // The report is written before the cluster is removed.
   await using started = new AsyncDisposableStack();
+  const removeAtEnd = (name: string): void =>
+    started.defer(async () => {
+      const left = await removePractice(name);
+      if (left === undefined) return;
+      Object.assign(day, withLeftCluster(day, left));
+      report(left);
+    });
   try {
     const { cluster } = plan;
     const isOwn = typeof cluster !== 'string';
-    const path = isOwn
-      ? started.use(await startPractice(cluster, folder, stop.signal, note)).path
-      : cluster;
+    const path = isOwn ? await startPractice(cluster, folder, stop.signal, removeAtEnd) : cluster;
     const members = await identifyMembers(await readClusterFile(path, process.env));
     const targets = members.map(({ target }) => target);
     await using writes = await startHeartbeat(targets, nowMs);
@@ -139,12 +144,16 @@ export async function runGameDay(
   } catch (error) {
     if (!(error instanceof DrillError)) throw error;
     Object.assign(day, { state: 'not-started', reason: error.message });
+    if (error.code === exitCode.notRemoved) day.left = error.message;
   }
   const endedMs = nowMs();
+  // Removing the cluster may hang, so the result is saved first.
+  saveDay({ ...day, endedMs }, folder, endedMs);
+  await started.disposeAsync();
   writeReport({ ...day, endedMs }, folder, output, print);
   day.endedMs = endedMs;
   const why = day.reason === undefined ? '' : `: ${day.reason}`;
-  tell('end', `${day.state}${why}.`);
+  tell('end', `${day.state}${why.replace(/\.$/, '')}.`);
   await Promise.all([...told, page.finish()]);
   const summary = [`${day.state.toUpperCase()}${why}`, `Report     ${join(folder, 'report.html')}`];
   for (const line of summary) {

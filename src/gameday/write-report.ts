@@ -20,16 +20,14 @@ function write(folder: string, name: string, text: string): void {
   renameSync(part, join(folder, name));
 }
 
-/** Writes what happened, and then the report, which compares it with the last day of the same plan in `output`. */
+/** Writes the report, which compares it with the last day of the same plan in `output`. */
 export function writeReport(
   day: Day,
   folder: string,
   output: string,
   print: (line: string) => void,
 ): void {
-  const endedMs = day.endedMs ?? 0;
-  saveDay(day, folder, endedMs);
-  saveDay(day, folder, endedMs, previousDay(day, output, print));
+  saveDay(day, folder, day.endedMs ?? 0, previousDay(day, output, print));
 }
 
 /** The last finished day of the same plan. Damaged files are reported and skipped. */

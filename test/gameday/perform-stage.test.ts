@@ -233,13 +233,10 @@ function withoutDocker(folder: string): void {
   });
 }
 
-test('a cluster of the day that cannot be removed is exit code 4', async () => {
+test('says how to remove a cluster of the day that is left', async () => {
   using folder = temporaryFolder();
   withoutDocker(folder.path);
-  await expect(removePractice('up-1')).rejects.toMatchObject({
-    code: 4,
-    message: expect.stringContaining('The cluster up-1 is left') as string,
-  });
+  expect(await removePractice('up-1')).toContain('The cluster up-1 is left');
 });
 
 test(

@@ -104,7 +104,7 @@ function dayFinding(path: string): Finding {
     () => savedDay.parse(JSON.parse(readText(path))),
     (why) => `Could not read ${path}: ${why}`,
   );
-  const { plan, startedAt, stages = [], hypothesis = [] } = saved;
+  const { plan, startedAt, stages = [], hypothesis = [], left } = saved;
   const isRunning = saved.state === 'running';
   // What has failed counts, even if the day has no end.
   const soFar = judgeDay({ stages, hypothesis }, undefined);
@@ -118,7 +118,7 @@ function dayFinding(path: string): Finding {
     progress: isRunning ? 0 : 1,
     problems: isFailed ? [text] : [],
     gaps: isFailed || state === 'passed' ? [] : [text],
-    exitCode: codeOfDay({ state, stages }),
+    exitCode: codeOfDay({ state, stages, left }),
   };
 }
 
