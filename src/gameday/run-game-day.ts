@@ -40,25 +40,25 @@ export async function runGameDay(
   plan: Plan,
   { output, port, listen, notices, interrupt, print }: GameDayOptions,
 ): Promise<Day> {
-  const startedAt = new Date().toISOString();
   const sinceMs = performance.now();
   const nowMs = (): number => Math.round(performance.now() - sinceMs);
-  const time = startedAt.replaceAll(/[-:]|\.\d+Z/g, '');
-  const folder = join(output, `gameday-${slugOf(plan.name)}-${time}`);
-  mkdirSync(join(folder, 'stages'), { recursive: true });
+  const { folder, startedAt } = newFolder(plan, output);
   const day = newDay(plan, startedAt);
   const note = (notice: string): void => {
     day.notices.push(notice);
     print(notice);
   };
-  const report = (line: string): void => {
-    print(line);
+  const save = (shown = day): void => {
     try {
-      saveDay(day, folder, nowMs());
+      saveDay(shown, folder, nowMs());
     } catch (error) {
       // A full disk must not end the day in the middle of a fault.
       print(`Cannot save the report: ${messageOf(error)}`);
     }
+  };
+  const report = (line: string): void => {
+    print(line);
+    save();
   };
   notices.forEach(note);
 
@@ -87,6 +87,8 @@ export async function runGameDay(
     );
   };
   stop.signal.addEventListener('abort', () => {
+    // While its cluster is removed, the day already has its result.
+    if (day.state !== 'running') return;
     print(`${String(stop.signal.reason)}: reverting faults …`);
     tell('stop', `stops: ${String(stop.signal.reason)}`);
   });
@@ -148,19 +150,35 @@ export async function runGameDay(
   }
   const endedMs = nowMs();
   // Removing the cluster may hang, so the result is saved first.
-  saveDay({ ...day, endedMs }, folder, endedMs);
+  save({ ...day, endedMs });
   await started.disposeAsync();
-  writeReport({ ...day, endedMs }, folder, output, print);
-  day.endedMs = endedMs;
   const why = day.reason === undefined ? '' : `: ${day.reason}`;
   tell('end', `${day.state}${why.replace(/\.$/, '')}.`);
-  await Promise.all([...told, page.finish()]);
+  // The report names the receivers that were not told.
+  await Promise.all(told);
+  writeReport({ ...day, endedMs }, folder, output, print);
+  day.endedMs = endedMs;
+  await page.finish();
   const summary = [`${day.state.toUpperCase()}${why}`, `Report     ${join(folder, 'report.html')}`];
   for (const line of summary) {
     print('');
     print(line);
   }
   return day;
+}
+
+/** Plans for different clusters may have one name and one schedule. */
+function newFolder({ name }: Plan, output: string): { folder: string; startedAt: string } {
+  for (let nth = 1; ; nth += 1) {
+    // `merge` tells days apart by their name and start.
+    const startedAt = new Date(Date.now() + nth - 1).toISOString();
+    const time = startedAt.replaceAll(/[-:]|\.\d+Z/g, '');
+    const folder = join(output, `gameday-${slugOf(name)}-${time}${nth > 1 ? `_${nth}` : ''}`);
+    // Only one of two processes creates the folder.
+    if (mkdirSync(folder, { recursive: true }) === undefined) continue;
+    mkdirSync(join(folder, 'stages'));
+    return { folder, startedAt };
+  }
 }
 
 const newDay = ({ name, roles, stages, hypothesis }: Plan, startedAt: string): Day => ({

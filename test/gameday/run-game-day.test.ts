@@ -1,11 +1,28 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { readFolders } from '../../src/cli/matrix/read-folders.ts';
 import { codeOfDay } from '../../src/gameday/judge-day.ts';
 import { planSchema } from '../../src/gameday/plan.ts';
 import { runGameDay } from '../../src/gameday/run-game-day.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
+
+const run = (fields: object, output: string) =>
+  runGameDay(
+    planSchema.parse({
+      name: 'own',
+      hypothesis: [{ check: 'writes' }],
+      stages: [{ pause: 'Look' }],
+      ...fields,
+    }),
+    {
+      output,
+      port: 0,
+      notices: [],
+      interrupt: new AbortController().signal,
+      print: () => undefined,
+    },
+  );
 
 /** These stand in for drill with an engine that stops. */
 const afterUp = `
@@ -22,19 +39,7 @@ test.for([afterUp, duringUp])(
     onTestFinished(() => void (process.argv[1] = own));
     process.argv[1] = join(folder.path, 'drill.cjs');
     writeFileSync(process.argv[1], program);
-    const plan = planSchema.parse({
-      name: 'own',
-      cluster: {},
-      hypothesis: [{ check: 'writes' }],
-      stages: [{ pause: 'Look' }],
-    });
-    const day = await runGameDay(plan, {
-      output: folder.path,
-      port: 0,
-      notices: [],
-      interrupt: new AbortController().signal,
-      print: () => undefined,
-    });
+    const day = await run({ cluster: {} }, folder.path);
     expect(codeOfDay(day)).toBe(4);
     const saved = join(
       folder.path,
@@ -45,3 +50,21 @@ test.for([afterUp, duringUp])(
     expect(inputs.findings).toMatchObject([{ exitCode: 4 }]);
   },
 );
+
+test('days of one name that begin together have a report each, with who was not told of the end', async () => {
+  using folder = temporaryFolder();
+  vi.useFakeTimers({ toFake: ['Date'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const clusters = ['a.yaml', 'b.yaml'];
+  const days = clusters.map((name) => {
+    const notify = [{ webhook: '${DRILL_TEST_NOT_SET}', on: ['end'] }];
+    return run({ cluster: join(folder.path, name), notify }, folder.path);
+  });
+  await Promise.all(days);
+  const { inputs } = await readFolders([folder.path], join(folder.path, 'merged'));
+  expect(inputs.findings).toHaveLength(2);
+  for (const name of readdirSync(folder.path))
+    expect(readFileSync(join(folder.path, name, 'report.html'), 'utf8')).toContain(
+      'Nobody was told',
+    );
+});
