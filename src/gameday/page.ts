@@ -53,6 +53,7 @@ function hero(day: Day, { nowMs, live }: Now): Safe {
   const { tone, mark } = looks[day.state];
   const word = wordOf(day, live !== undefined);
   const current = day.stages.find(({ state }) => state === 'running');
+  const isPreparing = live && day.stages.every(({ state }) => state === 'planned');
   const figures = {
     [live ? 'Elapsed' : 'Duration']: duration(day.endedMs ?? nowMs),
     ...(day.state !== 'not-started' && { 'Longest pause of writes': duration(day.longestGapMs) }),
@@ -72,7 +73,7 @@ function hero(day: Day, { nowMs, live }: Now): Safe {
     </p>
     <h1><span class="mark" aria-hidden="true">${mark}</span>${word}</h1>
     <p class="headline" role="status">
-      ${current ? `${current.title}${current.expected ? `. Expected: ${current.expected}` : ''}` : (day.reason ?? (live ? 'Preparing the cluster' : ''))}
+      ${current ? `${current.title}${current.expected ? `. Expected: ${current.expected}` : ''}` : (day.reason ?? (isPreparing ? 'Preparing the cluster' : ''))}
     </p>
     ${
       live

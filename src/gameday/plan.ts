@@ -155,7 +155,7 @@ export function stageTitle({
   if (fault !== undefined) return `Fault ${fault} on ${target ?? 'leader'}`;
   if (backup !== undefined) return 'Take a backup';
   if (rehearse !== undefined) return 'Rehearse the newest backup';
-  if (exercise !== undefined) return `Exercise ${exercise}: join with drill train join`;
+  if (exercise !== undefined) return `Exercise ${exercise} (join with drill train join)`;
   return `Pause: ${pause}`;
 }
 

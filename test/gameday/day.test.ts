@@ -139,3 +139,13 @@ test('the live page links to reports with the token that opens them', () => {
   expect(renderDay({ ...day, stages }, { nowMs: 1, live })).toContain(`${link}?token=t"`);
   expect(renderDay({ ...day, stages }, { nowMs: 1 })).toContain(`${link}"`);
 });
+
+test('the live page does not prepare the cluster between two stages', () => {
+  const headline = (state: 'planned' | 'passed') =>
+    renderDay(
+      { ...day, state: 'running', reason: undefined, stages: [{ title: 'x', state }] },
+      { nowMs: 1, live: { token: 't', leader: 'm1', writesPerSecond: 9 } },
+    );
+  expect(headline('planned')).toContain('Preparing the cluster');
+  expect(headline('passed')).not.toContain('Preparing the cluster');
+});
