@@ -8,7 +8,8 @@ import { defineCheck, type Findings, withinOption, measurement } from './asserti
 import { tooLate } from './evidence/stalls.ts';
 
 /**
- * Recovery time (RTO) of each `stage.recovery`: from the start of the loss to the end of the last phase.
+ * Recovery time (RTO) of each `stage.recovery`: from the start of the loss to the end of the last phase, or
+ * to the first acknowledged write if clients still waited for one.
  * The limit applies to the total; phases are only measured. A recovery that failed for a reason other than
  * etcd, that never started, or that is late only because drill was still injecting the fault, makes the run
  * inconclusive.

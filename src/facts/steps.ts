@@ -1,5 +1,6 @@
 import { exitCode } from '../lib/errors.ts';
 import type { JournalEventOf } from '../record/journal/events.ts';
+import { isWrite } from '../record/history/operation.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { stalledMs } from './stalled.ts';
 
@@ -104,8 +105,28 @@ export function recoveriesOf(run: RecordedRun): Recovery[] {
     const { name: title, role, error = 'unknown error' } = whole;
     const violated = whole.exitCode === exitCode.violated;
     const failure = whole.outcome === 'failed' && { failure: { violated, error } };
-    return [{ title, sinceMs: role.sinceMs, ...partOf(whole), ...failure, phases }];
+    return untilServed(run, { title, sinceMs: role.sinceMs, ...partOf(whole), ...failure, phases });
   });
+}
+
+/** A scenario may end a recovery as soon as it has started the members. It lasts while clients still wait for a write. */
+function untilServed(run: RecordedRun, recovery: Recovery): Recovery {
+  const { startMs, endMs, outcome: ending, phases } = recovery;
+  if (ending !== 'done') return recovery;
+  const started = eventsOf(run, 'member.state').findLast(
+    ({ t, state }) => state === 'starting' && t <= endMs,
+  );
+  const fromMs = Math.max(startMs, started?.t ?? 0);
+  let hasWaited = false;
+  for (const { request, outcome, invokedMs, returnedMs } of run.history.operations()) {
+    if (returnedMs < fromMs || !isWrite(request)) continue;
+    hasWaited ||= returnedMs > endMs && (invokedMs <= endMs || outcome.status !== 'ok');
+    if (outcome.status !== 'ok') continue;
+    if (!hasWaited) break;
+    const last = { name: 'first write', startMs: endMs, endMs: returnedMs, outcome: ending };
+    return { ...recovery, endMs: returnedMs, phases: [...phases, last] };
+  }
+  return recovery;
 }
 
 const partOf = ({ startMs, endMs, outcome }: Step): Part => ({ startMs, endMs, outcome });

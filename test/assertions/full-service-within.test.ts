@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { fullServiceWithin } from '../../src/assertions/full-service-within.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
 import { recoveryEvents } from '../fixtures/recovery-events.ts';
-import { faultEvents, runOf } from '../fixtures/run-builder.ts';
+import { faultEvents, memberState, notOk, put, runOf } from '../fixtures/run-builder.ts';
 
 const judge = (events: readonly JournalEvent[]) => fullServiceWithin('3s').judge(runOf({ events }));
 const restored = recoveryEvents('restore', 10_000, [
@@ -102,5 +102,31 @@ describe('full service', () => {
       status: 'inconclusive',
       summary: 'The run ended during "restore"',
     });
+  });
+});
+
+describe('a recovery that ends without waiting for a write', () => {
+  const events = [
+    ...recoveryEvents('start', 10_000, started),
+    memberState('m1', 'starting', 10_550),
+  ];
+  const refused = notOk('never-sent', { kind: 'put', key: 'k', value: 'v' }, { at: 10_700 });
+  const judged = (...operations: ReturnType<typeof put>[]) =>
+    fullServiceWithin('3s').judge(runOf({ events, operations }));
+
+  test('lasts until clients get one acknowledged', () => {
+    expect(judged(put('k', 2, { at: 10_510 }), refused, put('k', 3, { at: 14_000 }))).toMatchObject(
+      {
+        status: 'violated',
+        summary:
+          'Full service after 4 s (limit 3 s): reaction 500 ms, start 100 ms, first write 3.4 s',
+      },
+    );
+  });
+
+  test('does not if one was acknowledged already, or if no client waited', () => {
+    const later = put('k', 3, { at: 14_000 });
+    expect(judged(put('k', 2, { at: 10_560 }), refused, later).status).toBe('held');
+    expect(judged(later).status).toBe('held');
   });
 });
