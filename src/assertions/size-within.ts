@@ -44,7 +44,11 @@ function judge(run: RecordedRun, { bytes: bound }: z.output<typeof options>): Fi
     gaps: [
       silent.length > 0 &&
         `${listed(silent)} did not report the size of the database after the last write`,
-      written <= bound && `Only ${bytes(written)} written, less than the limit of ${bytes(bound)}`,
+      writes.length === 0 &&
+        "The scenario did not record how much it wrote. Call `observe('written', { bytes })`",
+      writes.length > 0 &&
+        written <= bound &&
+        `Only ${bytes(written)} written, less than the limit of ${bytes(bound)}`,
     ],
     counts: { members: judgedMembers.size, looks: sizes.length },
     measurements: [

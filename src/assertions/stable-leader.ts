@@ -70,8 +70,16 @@ function sinceFirstStop(run: RecordedRun): Span | undefined {
 
 function lossesDuring(run: RecordedRun, window: Span): Violation[] {
   const { cut, injectingMs, endsMs } = window;
-  // A short fault that takes the leader away is over before the election that it causes.
-  const isLost = cut !== undefined && effectAt(run, injectingMs, cut).leadership.kind !== 'kept';
+  // A short fault or step that takes the leader away is over before the election that it causes.
+  const isLost =
+    (cut !== undefined && effectAt(run, injectingMs, cut).leadership.kind !== 'kept') ||
+    eventsOf(run, 'member.state').some(
+      ({ t, member, state }) =>
+        t >= injectingMs &&
+        t < endsMs &&
+        state !== 'running' &&
+        member === leaderBefore(run, t)?.leader,
+    );
   const untilMs = isLost ? endsMs + rejoinsWithinMs : endsMs;
   const elections = electionsOf(run)
     .filter(({ t }) => t >= injectingMs && t < untilMs)

@@ -43,6 +43,9 @@ test('is inconclusive if too little was written or a member reported no size', (
     status: 'inconclusive',
     summary: 'Only 20 MiB written, less than the limit of 20 MiB',
   });
+  expect(judge(runOf({ events: told })).summary).toBe(
+    "The scenario did not record how much it wrote. Call `observe('written', { bytes })`",
+  );
   expect(judge(runOf({ events: [written(40)] }))).toMatchObject({
     status: 'inconclusive',
     summary: 'm1, m2 and m3 did not report the size of the database after the last write',

@@ -165,6 +165,10 @@ describe('stable-leader', () => {
       status: 'violated',
       summary: 'Leader changed at 15 s during "Use the cluster": m2, term 3',
     });
+    const killed = (member: string) =>
+      during('use', memberState(member, 'killed', 19_900), elected('m2', 3, 21_000));
+    expect(killed('m1').summary).toBe('Leader changed at 21 s after "Use the cluster": m2, term 3');
+    expect(killed('m3').status).toBe('held');
     expect(during('hold').status).toBe('inconclusive');
   });
 });
