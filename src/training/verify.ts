@@ -18,7 +18,7 @@ export interface Trial {
 const idlesForMs = 10_000;
 const untilFixed = "timeout 90 bash -c 'until check; do sleep 1; done'";
 const untilHealthy =
-  "timeout 60 bash -c 'until etcdctl endpoint health; do sleep 1; done' && echo all healthy";
+  "timeout 60 bash -c 'until etcdctl endpoint health; do sleep 1; done'; echo health=$?";
 
 /** A solution must repair the cluster. If `waits`, the cluster must not heal by itself before. */
 export const trySolution = (
@@ -51,7 +51,8 @@ export const tryWrongFix = (
     if (fixed.aborted) return { ...trial, passed: false, detail: '`check` accepted it', output };
     if (!losesData) return { ...trial, passed: true, detail: 'rejected', output };
     const lost = record.lost.at(-1)?.writes ?? 0;
-    const isHealthy = /^all healthy$/m.test(output);
+    // The prompt is on another stream, so it may share the line.
+    const isHealthy = output.includes('health=0');
     return {
       ...trial,
       passed: isHealthy && lost > 0,
