@@ -117,7 +117,8 @@ interface Asked {
 
 async function ask(target: StateTarget, unreported: Unreported): Promise<Asked> {
   const { name, admin, address, tls } = target;
-  const endpoint = tls ? endpointText({ scheme: 'https', address }) : address;
+  // Without a scheme, a certificate in a variable of `etcdctl` would turn on TLS.
+  const endpoint = endpointText({ scheme: tls ? 'https' : 'http', address });
   const known = { name, endpoint, wasLearner: unreported.wasLearner(name) };
   const snapshotIndex = unreported.snapshotIndex(name);
   const silent = { version: '', isLearner: false, dbSizeBytes: 0, snapshotIndex };

@@ -127,9 +127,9 @@ test('finds a member that started a new cluster, and backs it up before it is em
       member: 'm3',
       why: expect.stringContaining('m3 runs in a separate cluster, b') as string,
       commands: [
-        `drill backup --to backups --endpoints ${alone}`,
-        `etcdctl member remove 3 --endpoints ${address}`,
-        `etcdctl member add m3 --peer-urls=http://10.0.0.3:2380 --endpoints ${address}`,
+        `drill backup --to backups --endpoints http://${alone}`,
+        `etcdctl member remove 3 --endpoints http://${address}`,
+        `etcdctl member add m3 --peer-urls=http://10.0.0.3:2380 --endpoints http://${address}`,
       ],
     },
   ]);
