@@ -744,3 +744,12 @@ test.each([
   const refusals = preflight(alone(of35('3.5.35', facts)), to);
   expect(refusals.filter(({ rule }) => rule === 'wrong-types')).toHaveLength(count);
 });
+
+test('does not cancel a downgrade from 3.6 whose last member is down', () => {
+  const state = of35('3.5.35');
+  const rulesWith = (members: ClusterState['members']) =>
+    preflight({ ...state, members, downgradesTo: '3.4.0' }, '3.5.35').map(({ rule }) => rule);
+  expect(rulesWith(state.members)).toEqual(['downgrade-left-enabled']);
+  const down = { ...state.members[0]!, version: '', unhealthy: 'down' };
+  expect(rulesWith(state.members.with(0, down))).toEqual(['unhealthy-member']);
+});

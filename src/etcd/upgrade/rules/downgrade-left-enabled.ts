@@ -6,6 +6,8 @@ import type { Rule } from '../rule.ts';
 export const downgradeLeftEnabled: Rule = (state, to) => {
   const { downgradesTo } = state;
   if (downgradesTo === undefined || minorOf(to) <= minorOf(downgradesTo)) return [];
+  // 3.5 does not tell the target. A member that is down blocks anyway, and may be the last one of a downgrade from 3.6.
+  if (downgradesTo === '3.4.0' && state.members.some(({ version }) => version === '')) return [];
   return [
     {
       rule: 'downgrade-left-enabled',
