@@ -77,7 +77,8 @@ export async function runGameDay(
   };
   let heartbeat: Heartbeat | undefined;
   const shown = { day, folder, port, listen, nowMs, heartbeat: () => heartbeat, act, print };
-  await using page = await openPage(shown);
+  await using pages = new AsyncDisposableStack();
+  let page: Awaited<ReturnType<typeof openPage>> | undefined;
 
   const told: Promise<void>[] = [];
   const tell = (on: 'start' | 'stop' | 'end', text: string): void => {
@@ -87,7 +88,7 @@ export async function runGameDay(
     );
   };
   stop.signal.addEventListener('abort', () => {
-    // While its cluster is removed, the day already has its result.
+    // Under `serve`, a signal also reaches the days that have ended.
     if (day.state !== 'running') return;
     print(`${String(stop.signal.reason)}: reverting faults …`);
     tell('stop', `stops: ${String(stop.signal.reason)}`);
@@ -101,6 +102,7 @@ export async function runGameDay(
       report(left);
     });
   try {
+    page = pages.use(await openPage(shown));
     const { cluster } = plan;
     const isOwn = typeof cluster !== 'string';
     const path = isOwn ? await startPractice(cluster, folder, stop.signal, removeAtEnd) : cluster;
@@ -158,7 +160,7 @@ export async function runGameDay(
   await Promise.all(told);
   writeReport({ ...day, endedMs }, folder, output, print);
   day.endedMs = endedMs;
-  await page.finish();
+  await page?.finish();
   const summary = [`${day.state.toUpperCase()}${why}`, `Report     ${join(folder, 'report.html')}`];
   for (const line of summary) {
     print('');

@@ -1,4 +1,5 @@
 import { durationMs } from '../lib/duration.ts';
+import { messageOf } from '../lib/errors.ts';
 import { duration } from '../report/format.ts';
 import type { Reading } from './conditions.ts';
 import type { Day } from './day.ts';
@@ -76,7 +77,13 @@ export async function runStages(context: StageContext): Promise<void> {
       if (!shown || stop.signal.aborted) break;
       const during = new AbortController();
       const lapses = watchHypothesis(context, during.signal, sinceMs);
-      const end = await runStage(context, stage, shown).finally(() => during.abort());
+      const end = await runStage(context, stage, shown).catch((error: unknown): StageEnd => {
+        // People who were told of the start wait for an end and a report.
+        const result = `drill failed: ${messageOf(error)}`;
+        stop.abort(`${shown.title}: ${result}`);
+        return { state: 'stopped', result };
+      });
+      during.abort();
       sinceMs = clock.nowMs();
       const seen = await lapses;
       if (!end) break;

@@ -1,13 +1,15 @@
+import { once } from 'node:events';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { readFolders } from '../../src/cli/matrix/read-folders.ts';
 import { codeOfDay } from '../../src/gameday/judge-day.ts';
 import { planSchema } from '../../src/gameday/plan.ts';
-import { runGameDay } from '../../src/gameday/run-game-day.ts';
+import { type GameDayOptions, runGameDay } from '../../src/gameday/run-game-day.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
 
-const run = (fields: object, output: string) =>
+const run = (fields: object, output: string, options: Partial<GameDayOptions> = {}) =>
   runGameDay(
     planSchema.parse({
       name: 'own',
@@ -21,6 +23,7 @@ const run = (fields: object, output: string) =>
       notices: [],
       interrupt: new AbortController().signal,
       print: () => undefined,
+      ...options,
     },
   );
 
@@ -67,4 +70,21 @@ test('days of one name that begin together have a report each, with who was not 
     expect(readFileSync(join(folder.path, name, 'report.html'), 'utf8')).toContain(
       'Nobody was told',
     );
+});
+
+test('a day whose port is taken has a result, and a later signal does not stop it again', async () => {
+  using folder = temporaryFolder();
+  await using server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  const serving = new AbortController();
+  const lines: string[] = [];
+  const options = { port, interrupt: serving.signal, print: (line: string) => lines.push(line) };
+  const day = await run({ cluster: join(folder.path, 'a.yaml') }, folder.path, options);
+  expect(day).toMatchObject({
+    state: 'not-started',
+    reason: expect.stringContaining('Cannot listen'),
+  });
+  serving.abort();
+  expect(lines.join('')).not.toContain('reverting faults');
 });

@@ -103,6 +103,28 @@ test.for([
   expect(t).toBeLessThanOrEqual(5000);
 });
 
+test('a stage that drill cannot start stops the day, which keeps its result', async () => {
+  const next = {
+    get backup(): string {
+      throw new Error('spawn ENOMEM');
+    },
+  };
+  const { day } = await hold(
+    () => holds,
+    undefined,
+    undefined,
+    undefined,
+    undefined,
+    undefined,
+    next,
+  );
+  expect(day).toMatchObject({
+    state: 'stopped',
+    reason: 'Next: drill failed: spawn ENOMEM',
+    stages: [{ state: 'passed' }, { state: 'stopped' }],
+  });
+});
+
 test('one lost answer neither stops nor fails a day', async () => {
   const lost = new Set<Condition>();
   const { day } = await hold((condition, t) => {
