@@ -7,6 +7,7 @@ import { readQuota } from '../cluster/metrics.ts';
 import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
 import { drillVersion } from '../lib/version.ts';
 import { sleep } from '../lib/wait.ts';
+import { sentenceCase } from '../report/format.ts';
 import { read } from './conditions.ts';
 import { dataAgeMs } from './data-age.ts';
 import type { Day } from './day.ts';
@@ -63,8 +64,10 @@ export async function runGameDay(
   notices.forEach(note);
 
   const stop = new AbortController();
-  interrupt.addEventListener('abort', () => stop.abort('Ctrl-C'));
-  if (interrupt.aborted) stop.abort('Ctrl-C');
+  const onInterrupt = (): void =>
+    stop.abort(sentenceCase(messageOf(interrupt.reason)).replace(/.* SIGINT$/, 'Ctrl-C'));
+  interrupt.addEventListener('abort', onInterrupt);
+  if (interrupt.aborted) onInterrupt();
   let next = Promise.withResolvers<void>();
   const act = (action: Action): void => {
     if (action.do === 'stop') stop.abort(`Stopped by ${action.by}`);

@@ -88,3 +88,17 @@ test('a day whose port is taken has a result, and a later signal does not stop i
   serving.abort();
   expect(lines.join('')).not.toContain('reverting faults');
 });
+
+test.for([
+  ['SIGINT', 'Ctrl-C'],
+  ['SIGTERM', 'Interrupted by SIGTERM'],
+])('a day that gets %s says: %s', async ([signal, reason]) => {
+  using folder = temporaryFolder();
+  const interrupt = new AbortController();
+  const lines: string[] = [];
+  const options = { interrupt: interrupt.signal, print: (line: string) => lines.push(line) };
+  const day = run({ cluster: join(folder.path, 'a.yaml') }, folder.path, options);
+  interrupt.abort(new Error(`interrupted by ${signal}`));
+  await day;
+  expect(lines).toContain(`${reason}: reverting faults …`);
+});
