@@ -2,6 +2,8 @@ import { expect, test } from 'vitest';
 import type { Day } from '../../src/gameday/day.ts';
 import {
   judgeDay,
+  codeOfDay,
+  withLeftCluster,
   stageState,
   stopReason,
   withReading,
@@ -105,4 +107,15 @@ test('a day that somebody stopped says that a fault is left', () => {
   expect(judgeDay({ stages: [stage('cleanup-failed')], hypothesis: [] }, 'Ctrl-C').reason).toBe(
     'Ctrl-C; Drill kill: something could not be reverted or removed',
   );
+});
+
+test.for([
+  [{ state: 'passed' }, 'failed', 'Left.'],
+  [{ state: 'inconclusive', reason: 'No data' }, 'failed', 'No data. Left.'],
+  [{ state: 'stopped', reason: 'Ctrl-C' }, 'stopped', 'Ctrl-C. Left.'],
+  [{ state: 'not-started', reason: 'It is down.' }, 'not-started', 'It is down. Left.'],
+] as const)('a day that is %j and leaves its cluster is %s', ([end, state, reason]) => {
+  const day = withLeftCluster(end, 'Left.');
+  expect(day).toMatchObject({ state, reason });
+  expect(codeOfDay({ ...day, stages: [] })).toBe(4);
 });
