@@ -1,4 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { allSettled } from '../lib/all-settled.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import type { RecordedClient } from '../load/recorded-client.ts';
@@ -69,7 +70,7 @@ export async function writeVersions(client: RecordedClient, versions: Versions):
       await pause(againAfterMs);
     }
   };
-  await Promise.all(Array.from({ length: atATime }, writer));
+  await allSettled(Array.from({ length: atATime }, writer));
   const written = { puts, bytes: puts * valueBytes };
   return refusedWith === undefined ? written : { ...written, refusedWith };
 }

@@ -1,3 +1,4 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import { afterEach, expect, test, vi } from 'vitest';
 import { writeVersions } from '../../src/steps/write-versions.ts';
 import { DrillError, exitCode } from '../../src/lib/errors.ts';
@@ -52,7 +53,7 @@ test('stops and reports the first put that fails because the database is full', 
 
 test('is inconclusive if no put is acknowledged for 30 s', async () => {
   vi.useFakeTimers({ toFake: ['performance'] });
-  const { client } = answering((nth) => {
+  const { asked, client } = answering((nth) => {
     if (nth < 3) return acknowledged;
     vi.advanceTimersByTime(10_001);
     return timedOut;
@@ -63,6 +64,10 @@ test('is inconclusive if no put is acknowledged for 30 s', async () => {
       exitCode.inconclusive,
     ),
   );
+  // No writer is left.
+  const { length } = asked;
+  await pause(300);
+  expect(asked).toHaveLength(length);
 });
 
 test('keeps its pace after a stall', async () => {
