@@ -44,6 +44,7 @@ export default scenario(
     const { cluster, load, step, parameters } = stage;
     const { rounds } = parameters;
     const voters = cluster.voters();
+    if (voters.length === 1) stage.trigger(false, 'The cluster has no other voter to take over');
     const first = await cluster.leader();
     const turns = Array.from({ length: rounds }, (_, round) =>
       round === 0 ? voters.filter((member) => member !== first) : voters,
