@@ -67,5 +67,6 @@ export function interruptSignal({
   for (const signal of signals) process.on(signal, onSignal);
   // The drill that started this run was killed.
   process.on('disconnect', () => onSignal('SIGHUP'));
+  if (process.send && !process.connected) onSignal('SIGHUP');
   return controller.signal;
 }
