@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { messageOf } from '../lib/errors.ts';
+import { fetchWithLogin } from '../lib/fetch-with-login.ts';
 import { type RecordingRule, rulesBehind, selectorsOf } from './promql.ts';
 
 /** The answer to an instant query. */
@@ -241,12 +242,7 @@ export async function get(
   withinMs = answersWithinMs,
 ): Promise<unknown> {
   const url = new URL(path, prometheus.replace(/\/?$/, '/'));
-  const [user, password] = [url.username, url.password].map(decodeURIComponent);
-  // `fetch` refuses an address with a password, and quotes it in its error.
-  url.username = url.password = '';
-  const login = Buffer.from(`${user}:${password}`).toString('base64');
-  const response = await fetch(url, {
-    ...(user && { headers: { authorization: `Basic ${login}` } }),
+  const response = await fetchWithLogin(url, {
     signal: AbortSignal.timeout(withinMs),
   }).catch((error: unknown) => {
     const { name, cause } = error as Error;

@@ -1,3 +1,4 @@
+import { fetchWithLogin } from '../lib/fetch-with-login.ts';
 import { visible } from '../report/format.ts';
 import type { Plan } from './plan.ts';
 
@@ -35,17 +36,24 @@ async function send(
 ): Promise<string | undefined> {
   const missing = variablesIn(webhook).find((name) => !env[name]);
   if (missing !== undefined) return `the environment variable ${missing} is not set`;
-  try {
-    const response = await fetch(
+  const post = (redirect: 'manual' | 'follow'): Promise<Response> =>
+    fetchWithLogin(
       webhook.replaceAll(variable, (_, name: string) => env[name] ?? ''),
       {
         method: 'POST',
         headers: { 'content-type': 'application/json' },
         body: JSON.stringify({ text: plainText(text) }),
         signal: AbortSignal.timeout(withinMs),
+        redirect,
       },
     );
-    return response.ok ? undefined : `${receiverName(webhook)} answers ${response.status}`;
+  try {
+    const first = await post('manual');
+    // Only these two redirects repeat a POST, and 303 says that it was accepted.
+    const { ok, status } = [307, 308].includes(first.status) ? await post('follow') : first;
+    if (ok || status === 303) return undefined;
+    const advice = status < 400 ? ', a redirect that drops the message: use the final address' : '';
+    return `${receiverName(webhook)} answers ${status}${advice}`;
   } catch {
     // The error may contain the address, which is a secret.
     return `${receiverName(webhook)} cannot be reached`;

@@ -7,8 +7,12 @@ import { type Plan, planSchema } from '../../src/gameday/plan.ts';
 
 const received: unknown[] = [];
 const receive = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
-  received.push(JSON.parse(await text(request)));
-  response.writeHead(request.url === '/gone' ? 404 : 200).end();
+  const { url = '', method, headers } = request;
+  const [, redirect] = /^\/(30\d)$/.exec(url) ?? [];
+  if (redirect) return void response.writeHead(Number(redirect), { location: '/ok' }).end();
+  if (method === 'POST') received.push(JSON.parse(await text(request)));
+  const isRefused = url === '/login' && headers.authorization !== `Basic ${btoa('ann:p@ss')}`;
+  response.writeHead(url === '/gone' ? 404 : isRefused ? 401 : 200).end();
 };
 const server = createServer((request, response) => void receive(request, response));
 let host = '';
@@ -41,4 +45,18 @@ test('says who was not told, without the secret part of the address', async () =
     `${host} answers 404`,
     'the environment variable HOOK is not set',
   ]);
+});
+
+test('a redirect counts only if the message follows it', async () => {
+  received.length = 0;
+  const untold = await notify(plan(`http://${host}/302`, `http://${host}/308`), 'stop', 'x', {});
+  expect(untold.map(({ problem }) => problem)).toEqual([
+    `${host} answers 302, a redirect that drops the message: use the final address`,
+  ]);
+  expect(received).toEqual([{ text: 'x' }]);
+});
+
+test('logs in with the user and password of the address', async () => {
+  const both = plan(`http://ann:p%40ss@${host}/login`, `http://ann:wrong@${host}/login`);
+  expect(await notify(both, 'stop', 'x', {})).toMatchObject([{ problem: `${host} answers 401` }]);
 });
