@@ -30,6 +30,7 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
   const late = ended.filter((recovery) => recoveryTimeMs(recovery) > boundMs);
   const excusedUntilMs = (recovery: Recovery): number => boundMs + injectionMs(run, recovery);
   const delayed = late.filter((recovery) => recoveryTimeMs(recovery) <= excusedUntilMs(recovery));
+  const unseen = ended.filter(({ isUnseen }) => isUnseen);
   const bound = formatDuration(boundMs);
   return {
     violations: [
@@ -59,6 +60,10 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
               (recovery) =>
                 `Full service after ${told(recovery, bound)}, but drill took ${formatDuration(injectionMs(run, recovery))} of that time to inject the fault`,
             ),
+            ...unseen.map(
+              ({ title }) =>
+                `"${title}" ended without a write while the load was idle. End it with \`firstWrite\``,
+            ),
             ...recoveries
               .filter(({ outcome }) => outcome === 'running')
               .map(({ title }) => `The run ended during "${title}"`),
@@ -69,7 +74,9 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
               ),
           ],
     counts: { recoveries: recoveries.length, late: late.length },
-    measurements: slowest(ended).flatMap((recovery) => measured(recovery, boundMs)),
+    measurements: slowest(unseen.length > 0 ? [] : ended).flatMap((recovery) =>
+      measured(recovery, boundMs),
+    ),
     held: ended.map((recovery) => `Full service after ${told(recovery, bound)}`).join('. '),
   };
 }

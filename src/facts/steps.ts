@@ -2,6 +2,7 @@ import { exitCode } from '../lib/errors.ts';
 import type { JournalEventOf } from '../record/journal/events.ts';
 import { isWrite } from '../record/history/operation.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
+import { wasIdle } from './idle.ts';
 import { stalledMs } from './stalled.ts';
 
 /** One step of the drill. `running`: drill was killed during it, so it lasts until the end of the run. */
@@ -88,6 +89,8 @@ export interface Recovery extends Part {
   readonly sinceMs: number;
   /** Of one that failed: whether etcd did not recover. Otherwise something else failed, such as the machine. */
   readonly failure?: { readonly violated: boolean; readonly error: string };
+  /** It ended while the load was idle, and no write shows that the cluster served again. */
+  readonly isUnseen?: true;
   /** In order of their start. */
   readonly phases: readonly (Part & { readonly name: string })[];
 }
@@ -113,20 +116,23 @@ export function recoveriesOf(run: RecordedRun): Recovery[] {
 function untilServed(run: RecordedRun, recovery: Recovery): Recovery {
   const { startMs, endMs, outcome: ending, phases } = recovery;
   if (ending !== 'done') return recovery;
-  const started = eventsOf(run, 'member.state').findLast(
-    ({ t, state }) => state === 'starting' && t <= endMs,
-  );
-  const fromMs = Math.max(startMs, started?.t ?? 0);
+  const changes = [...eventsOf(run, 'member.state'), ...eventsOf(run, 'fault.injected')];
+  const fromMs = Math.max(startMs, ...changes.map(({ t }) => t).filter((t) => t <= endMs));
   let hasWaited = false;
   for (const { request, outcome, invokedMs, returnedMs } of run.history.operations()) {
     if (returnedMs < fromMs || !isWrite(request)) continue;
-    hasWaited ||= returnedMs > endMs && (invokedMs <= endMs || outcome.status !== 'ok');
-    if (outcome.status !== 'ok') continue;
+    const isDone = outcome.status === 'ok';
+    if (returnedMs <= endMs) {
+      if (isDone && invokedMs >= fromMs) return recovery;
+      continue;
+    }
+    hasWaited ||= invokedMs <= endMs || !isDone;
+    if (!isDone) continue;
     if (!hasWaited) break;
     const last = { name: 'first write', startMs: endMs, endMs: returnedMs, outcome: ending };
     return { ...recovery, endMs: returnedMs, phases: [...phases, last] };
   }
-  return recovery;
+  return wasIdle(run, endMs) ? { ...recovery, isUnseen: true } : recovery;
 }
 
 const partOf = ({ startMs, endMs, outcome }: Step): Part => ({ startMs, endMs, outcome });

@@ -124,6 +124,32 @@ describe('a recovery that ends without waiting for a write', () => {
     );
   });
 
+  test.each([
+    ['a paused member', [memberState('m1', 'paused', 10_550)]],
+    ['a fault', [{ type: 'fault.injected', t: 10_550, fault: 'f1' }] as const],
+  ])('is not over with a write that was sent before %s', (_, change) => {
+    const operations = [put('k', 2, { at: 10_548 }), refused, put('k', 3, { at: 14_000 })];
+    const run = runOf({
+      events: [...recoveryEvents('start', 10_000, started), ...change],
+      operations,
+    });
+    expect(fullServiceWithin('3s').judge(run).status).toBe('violated');
+  });
+
+  test('is inconclusive while the load is idle, unless the scenario wrote itself', () => {
+    const idle = { type: 'observation', t: 20_000, name: 'idle', data: { beganMs: 9000 } } as const;
+    const withWrite = (at: number) =>
+      fullServiceWithin('3s').judge(
+        runOf({ events: [...events, idle], operations: [put('k', 2, { at })] }),
+      );
+    expect(withWrite(20_000)).toMatchObject({
+      status: 'inconclusive',
+      summary: '"start" ended without a write while the load was idle. End it with `firstWrite`',
+      measurements: [],
+    });
+    expect(withWrite(10_560).status).toBe('held');
+  });
+
   test('does not if one was acknowledged already, or if no client waited', () => {
     const later = put('k', 3, { at: 14_000 });
     expect(judged(put('k', 2, { at: 10_560 }), refused, later).status).toBe('held');

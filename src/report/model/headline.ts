@@ -94,7 +94,9 @@ function leaderlessMs(run: RecordedRun, { injectingMs, startMs, leader }: Fault)
 
 /** Includes the longest phases, which show where the time went. */
 function fullService(run: RecordedRun): string[] {
-  const recoveries = recoveriesOf(run).filter(({ outcome }) => outcome === 'done');
+  const recoveries = recoveriesOf(run).filter(
+    ({ outcome, isUnseen }) => outcome === 'done' && !isUnseen,
+  );
   return recoveries.map((each) => {
     const longest = each.phases
       .map(({ name, startMs, endMs }) => ({ name, tookMs: endMs - startMs }))
