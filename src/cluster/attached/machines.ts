@@ -1,6 +1,7 @@
 import { connectEngine } from '../../docker/connect-engine.ts';
 import type { CpuPeriods, Machine } from '../../etcd/diagnosis/machine.ts';
 import type { MemberInfo } from '../../etcd/admin-answers.ts';
+import { checkedValues } from '../../etcd/upgrade/rules/wrong-types.ts';
 import { readClusterFile } from './cluster-file.ts';
 import { type EtcdInvocation, namesIn, settingOf } from './etcd-settings.ts';
 import { inspectMember } from './find-containers.ts';
@@ -34,6 +35,7 @@ const read = [
   'peer-crl-file',
   'quota-backend-bytes',
   'unsafe-no-fsync',
+  ...checkedValues,
 ];
 
 export const settingsOf = (invocation: EtcdInvocation): Record<string, string> =>

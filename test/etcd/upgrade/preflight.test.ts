@@ -753,3 +753,18 @@ test('does not cancel a downgrade from 3.6 whose last member is down', () => {
   const down = { ...state.members[0]!, version: '', unhealthy: 'down' };
   expect(rulesWith(state.members.with(0, down))).toEqual(['unhealthy-member']);
 });
+
+test.each([
+  [{ environment: ['ETCD_LOG_FORMAT=text', 'ETCD_CORRUPT_CHECK_TIME=600'] }, 2],
+  [{ environment: ['ETCD_MAX_LEARNERS=two', 'ETCD_MEMORY_MLOCK=yes'] }, 2],
+  [
+    { environment: ['ETCD_LOG_FORMAT=', 'ETCD_CORRUPT_CHECK_TIME=1h30m', 'ETCD_MAX_LEARNERS=2'] },
+    0,
+  ],
+  [{ environment: ['ETCD_MAX_LEARNERS=two'], file: { 'log-format': 'console' } }, 0],
+  [{ environment: [], file: { 'log-format': 'text' } }, 1],
+])('%j on 3.5 has %i values that 3.6 refuses', (given, count) => {
+  const facts = factsOf({ command: ['etcd'], ...given });
+  const refusals = preflight(alone(of35('3.5.35', facts)), '3.6.16');
+  expect(refusals.filter(({ rule }) => rule === 'wrong-types')).toHaveLength(count);
+});

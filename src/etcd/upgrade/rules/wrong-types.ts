@@ -1,12 +1,35 @@
 import minorOf from 'semver/functions/minor.js';
 import type { Rule } from '../rule.ts';
 
-const duration = { type: 'number', remedy: 'Write it as a number of nanoseconds.' };
-const number = { type: 'number', remedy: 'Write a number without quotes.' };
-const boolean = { type: 'boolean', remedy: 'Write `true` or `false` without quotes.' };
-const string = { type: 'string', remedy: 'Write it as one string, like the value of the flag.' };
+interface Kind {
+  /** In a configuration file. */
+  readonly type: string;
+  readonly remedy: string;
+  /** What a variable may hold, and an example. Absent if it is any text. */
+  readonly text?: readonly [RegExp, string];
+}
 
-const addedIn36: Readonly<Record<string, typeof duration>> = {
+const duration: Kind = {
+  type: 'number',
+  remedy: 'Write it as a number of nanoseconds.',
+  text: [/^[+-]?(?:0|(?:[\d.]+(?:[nuµm]?s|m|h))+)$/, '`10m`'],
+};
+const number: Kind = {
+  type: 'number',
+  remedy: 'Write a number without quotes.',
+  text: [/^[+-]?(?:[\d_]+|0x[\da-f_]+)$/i, '`2`'],
+};
+const boolean: Kind = {
+  type: 'boolean',
+  remedy: 'Write `true` or `false` without quotes.',
+  text: [/^(?:[01tTfF]|[tT]rue|TRUE|[fF]alse|FALSE)$/, '`true`'],
+};
+const string: Kind = {
+  type: 'string',
+  remedy: 'Write it as one string, like the value of the flag.',
+};
+
+const addedIn36: Readonly<Record<string, Kind>> = {
   'bootstrap-defrag-threshold-megabytes': number,
   'compact-hash-check-time': duration,
   'compaction-batch-limit': number,
@@ -20,7 +43,7 @@ const addedIn36: Readonly<Record<string, typeof duration>> = {
   'enable-distributed-tracing': boolean,
   'experimental-warning-unary-request-duration': duration,
   'feature-gates': string,
-  'log-format': string,
+  'log-format': { ...string, text: [/^(?:json|console)$/, '`json` or `console`'] },
   'max-learners': number,
   'memory-mlock': boolean,
   'snapshot-catchup-entries': number,
@@ -29,14 +52,27 @@ const addedIn36: Readonly<Record<string, typeof duration>> = {
   'watch-progress-notify-interval': duration,
 };
 
-/** 3.5 ignores these keys of a configuration file, so `corrupt-check-time: 5m` goes unnoticed until the upgrade. */
+/** Those whose values are checked. None is a secret. */
+export const checkedValues = Object.keys(addedIn36).filter((key) => addedIn36[key]?.text);
+
+/** 3.5 ignores these keys and variables, so `corrupt-check-time: 5m` in a file goes unnoticed until the upgrade. */
 export const wrongTypes: Rule = ({ members }, to) =>
-  members.flatMap(({ name, keyTypes = {}, emptyKeys = [] }) =>
-    Object.entries(minorOf(to) === 6 ? addedIn36 : {})
-      .filter(([key, { type }]) => (keyTypes[key] ?? type) !== type && !emptyKeys.includes(key))
-      .map(([key, { type, remedy }]) => ({
+  members.flatMap(({ name, keyTypes, emptyKeys = [], settings = {} }) =>
+    Object.entries(minorOf(to) === 6 ? addedIn36 : {}).flatMap(([key, { type, remedy, text }]) => {
+      const refuse = (what: string, first: string) => ({
         rule: 'wrong-types',
-        why: `\`${key}\` in the configuration file of ${name} is not a ${type}, so ${to} does not start`,
-        first: remedy,
-      })),
+        why: `${what}, so ${to} does not start`,
+        first,
+      });
+      if (emptyKeys.includes(key)) return [];
+      if ((keyTypes?.[key] ?? type) !== type)
+        return refuse(`\`${key}\` in the configuration file of ${name} is not a ${type}`, remedy);
+      const value = settings[key];
+      // In a file, only strings are parsed like variables.
+      if (!value || !text || text[0].test(value) || (keyTypes && type !== 'string')) return [];
+      return refuse(
+        `${name} has \`${value}\` for \`${key}\``,
+        `Remove it, or use a value such as ${text[1]}.`,
+      );
+    }),
   );
