@@ -8,7 +8,12 @@ import {
   resolveTargets,
   scenario,
   stableLeader,
+  triggered,
 } from '../index.ts';
+import { formatDuration } from '../lib/duration.ts';
+
+/** With etcd's default timeouts. Whoever asks for a shorter cut wants to test one without a campaign. */
+const usuallyCampaignsMs = 2000;
 
 export default scenario(
   {
@@ -37,6 +42,7 @@ export default scenario(
     },
     cluster: ({ preVote }) => ({ preVote: preVote === 'on' }),
     assertions: ({ target, on, off }) => [
+      triggered(),
       ...(target === 'follower' ? [stableLeader()] : []),
       ...ridesOut({ within: '10s', writes: 100, hold: on + off }),
     ],
@@ -44,6 +50,11 @@ export default scenario(
   async (stage) => {
     const { cluster, random, parameters } = stage;
     const { target, on, off, cycles } = parameters;
+    const campaignsMs = 2 * stage.electionMs;
+    const cuts = `Cuts last ${formatDuration(on)}, and a member campaigns within ${formatDuration(campaignsMs)}`;
+    if (on > campaignsMs) stage.trigger(true, cuts);
+    else if (on <= usuallyCampaignsMs) stage.trigger(true, `${cuts}: pre-vote is not tested`);
+    else stage.trigger(false, `${cuts}: use \`--set on=${Math.ceil(campaignsMs / 1000) + 1}s\``);
     const flapper = await resolveTargets(cluster, target, random);
     const peers = cluster.except(...flapper);
     await holdFaults(stage, [flapping(flapper, peers, { on, off, cycles })], {
@@ -52,7 +63,7 @@ export default scenario(
     });
     const [leader] = flapper;
     // Another member took over at the first cut and must still lead. A shorter cut may end before anybody campaigns.
-    if (leader && target === 'leader' && on > 2 * stage.electionMs)
+    if (leader && target === 'leader' && on > campaignsMs)
       await cluster.elects({ other: leader, within: '5s' });
   },
 );

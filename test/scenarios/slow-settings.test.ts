@@ -6,12 +6,13 @@ import deletedKeys from '../../src/scenarios/deleted-keys.ts';
 import flapping from '../../src/scenarios/flapping.ts';
 
 test.each([
-  ['3s', 1000, 1],
-  ['1s', 1000, 0],
-  ['3s', 5000, 0],
+  ['3s', 1000, 1, true],
+  ['1s', 1000, 0, true],
+  ['3s', 5000, 0, false],
 ])(
   'a leader that flaps for %s, with an election timeout of %d ms, must be replaced %d times',
-  async (on, electionMs, times) => {
+  async (on, electionMs, times, isTested) => {
+    const trigger = vi.fn<Stage['trigger']>();
     const members = ['m1', 'm2', 'm3'].map((name) => ({ name }));
     const elects = vi.fn<() => Promise<void>>();
     const cluster = {
@@ -23,9 +24,10 @@ test.each([
     };
     const given = ['target=leader', `on=${on}`];
     const parameters = readParameters('flapping', flapping.definition.parameters ?? {}, given);
-    const stage = { cluster, electionMs, step: async () => undefined } as unknown as Stage;
+    const stage = { cluster, electionMs, trigger, step: async () => undefined } as unknown as Stage;
     await flapping.timeline({ ...stage, parameters } as Parameters<typeof flapping.timeline>[0]);
     expect(elects).toHaveBeenCalledTimes(times);
+    expect(trigger).toHaveBeenCalledWith(isTested, expect.any(String));
   },
 );
 
