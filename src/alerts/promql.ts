@@ -3,9 +3,13 @@ import { accepts, type Matcher, matcherText } from './matcher.ts';
 
 type Node = ReturnType<typeof parser.parse>['topNode'];
 
-/** The grammar lacks `holt_winters` of Prometheus 2. Another function of the same length keeps all positions. */
+/** The grammar lacks `holt_winters` of Prometheus 2, and numbers such as `5.`. Texts of the same length keep all positions. */
 const parse = (expr: string): Node =>
-  parser.parse(expr.replaceAll(/\bholt_winters\b/g, 'day_of_month')).topNode;
+  parser.parse(
+    expr
+      .replaceAll(/\bholt_winters\b/g, 'day_of_month')
+      .replaceAll(/(?<![\w.])(\d+)\.(?![\w.])/g, '$1 '),
+  ).topNode;
 
 /** What is wrong with an expression; undefined if it can be parsed. */
 export function syntaxError(expr: string): string | undefined {

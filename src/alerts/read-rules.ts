@@ -62,6 +62,9 @@ const file = z.union([
 const isTemplate = (source: string): boolean =>
   /^\s*(\{\{-?\s*(if|with|range|end|define)\b|\{%)/m.test(source);
 
+/** Generated rule files use one anchor in hundreds of rules. */
+const maxAliasCount = 10_000;
+
 const emptyLastDocument = /\n---(?:\s|#.*\n)*$/;
 
 /** Reads a file with alert rules; mistakes name the rule. */
@@ -79,7 +82,10 @@ export function readRules(path: string): RuleFile {
     );
   }
   // For Prometheus, a key without a value is not there.
-  const input = document.toJS({ reviver: (_, value) => value ?? undefined }) as unknown;
+  const input: unknown = explained(
+    () => document.toJS({ maxAliasCount, reviver: (_, value) => value ?? undefined }),
+    (reason) => `${path} repeats its anchors too often, or lacks one: ${reason}.`,
+  );
   const parsed = file.safeParse(input);
   if (!parsed.success)
     throw new DrillError(
@@ -87,7 +93,7 @@ export function readRules(path: string): RuleFile {
       undefined,
       parsed.error,
     );
-  const keys = Object.keys(document.toJS() as object);
+  const keys = Object.keys(document.toJS({ maxAliasCount }) as object);
   // `mimirtool` reads the same format with a `namespace`.
   const unknown = keys.find((key) => key !== 'groups' && key !== 'namespace');
   if (keys.includes('groups') && unknown !== undefined)

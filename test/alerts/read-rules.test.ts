@@ -156,9 +156,20 @@ test.each([
   ['an empty interval', groups.replace('name: a', 'name: a\n  interval:')],
   ['an empty duration', groups.replace('for: 1m', 'for: , keep_firing_for: 0')],
   ['an empty last document', `---\n${groups}---\n# end\n`],
+  ['a number that ends with its point', groups.replace('up == 0', 'up < 1.')],
   ['a function of Prometheus 2', groups.replace('up == 0', "'holt_winters(up[5m], .5, .5) < 1'")],
 ])('like Prometheus, accepts %s', (_, text) => {
   expect(read(text).alerts).toMatchObject([{ name: 'Down' }]);
+});
+
+test('reads an anchor that many rules use, but no bomb of anchors', () => {
+  const rule = (labels: string) => `      - { alert: Down, expr: up == 0, labels: ${labels} }\n`;
+  const start = `groups:\n  - name: a\n    rules:\n${rule('&a0 { severity: page }')}`;
+  expect(read(start + rule('*a0').repeat(200)).alerts).toHaveLength(201);
+  const levels = Array.from({ length: 9 }, (_, nth) =>
+    rule(`&a${nth + 1} [${`*a${nth},`.repeat(9)}]`),
+  );
+  expect(() => read(start + levels.join(''))).toThrow('repeats its anchors too often');
 });
 
 test('refuses a second document, which Prometheus would ignore', () => {
