@@ -203,7 +203,7 @@ const ignored: readonly (readonly [FlawId, (need: Need, isFull: boolean) => bool
     'GHSA-q8m4-xhhv-38mg',
     ({ kind, where }) => where === undefined && kind !== 'read' && kind !== 'write',
   ],
-  ['22386', ({ kind }, isFull) => isFull && ['read', 'write', 'lease'].includes(kind)],
+  ['22386', ({ kind }, isFull) => isFull && ['read', 'write', 'lease', 'root'].includes(kind)],
 ];
 
 /** The known flaw of this etcd version that explains why a permission was not checked. */
