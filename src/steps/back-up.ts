@@ -4,6 +4,7 @@ import { acknowledged } from '../backup/take/acknowledged.ts';
 import { MemberLags, takeBackup } from '../backup/take/take-backup.ts';
 import { writeStream } from '../backup/take/write-stream.ts';
 import type { Member } from '../cluster/member.ts';
+import { extraElectionMs } from '../etcd/timeouts.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import type { Stage } from '../run/stage.ts';
 import { openSnapshot } from '../backup/snapshot/open-snapshot.ts';
@@ -25,7 +26,13 @@ export type BackedUp =
  * Without `verify` it accepts any snapshot, as `etcdctl snapshot save` does.
  */
 export async function backUp(
-  { cluster, folder, nowMs, observe }: Pick<Stage, 'cluster' | 'folder' | 'nowMs' | 'observe'>,
+  {
+    cluster,
+    folder,
+    nowMs,
+    observe,
+    electionMs = 0,
+  }: Pick<Stage, 'cluster' | 'folder' | 'nowMs' | 'observe'> & Partial<Pick<Stage, 'electionMs'>>,
   member: Member,
   { verify }: { readonly verify: boolean },
 ): Promise<BackedUp> {
@@ -35,7 +42,7 @@ export async function backUp(
   try {
     const unverified = join(to, `unverified-${member.name}-${Math.round(beganMs)}.db`);
     if (!verify) await writeStream(member.client, unverified);
-    const path = verify ? await takeVerified(cluster.members, member, to) : unverified;
+    const path = verify ? await takeVerified(cluster.members, member, to, electionMs) : unverified;
     const { revision } = await openSnapshot(path);
     observe('backup', { beganMs, revision, contents: contentsOf(path) }, member);
     return { kind: 'taken', revision };
@@ -64,9 +71,15 @@ async function takeVerified(
   members: readonly Member[],
   { client: source }: Member,
   folder: string,
+  electionMs: number,
 ): Promise<string> {
-  const known = await acknowledged(members.map(({ client }) => client));
-  return (await takeBackup({ source, known, folder, now: () => new Date() })).path;
+  const extraMs = extraElectionMs({ electionMs, heartbeatMs: electionMs / 10 });
+  const known = await acknowledged(
+    members.map(({ client }) => client),
+    undefined,
+    extraMs,
+  );
+  return (await takeBackup({ source, known, folder, extraMs, now: () => new Date() })).path;
 }
 
 /** Key, value and revision of every live key. */

@@ -29,8 +29,9 @@ const answeredWithinMs = 10_000;
 export async function acknowledged(
   clients: readonly EtcdClient[],
   signal?: AbortSignal,
+  extraMs = 0,
 ): Promise<Required<Acknowledged>> {
-  const found = await answersOf(clients, signal);
+  const found = await answersOf(clients, signal, answeredWithinMs + extraMs);
   const [first] = found;
   const { clusters, text } = byCluster(found);
   if (clusters > 1)
@@ -45,10 +46,11 @@ export async function acknowledged(
 async function answersOf(
   clients: readonly EtcdClient[],
   signal: AbortSignal | undefined,
+  withinMs: number,
 ): Promise<readonly [Found, ...Found[]]> {
   let silent: readonly Silence[] = [];
   try {
-    const wait = { subject: 'an answer', withinMs: answeredWithinMs, code: exitCode.couldNotRun };
+    const wait = { subject: 'an answer', withinMs, code: exitCode.couldNotRun };
     return await eventually({ ...wait, everyMs: 200, ...(signal && { signal }) }, async () => {
       const answers = await Promise.all(clients.map(ask));
       silent = answers.filter((answer) => 'error' in answer);

@@ -32,6 +32,8 @@ export interface BackupRequest {
   readonly cluster?: FoundCluster | string;
   readonly folder: string;
   readonly now: () => Date;
+  /** How much longer than usual an election of this cluster may take. */
+  readonly extraMs?: number;
   readonly signal?: AbortSignal;
 }
 
@@ -50,7 +52,7 @@ const caughtUpWithinMs = 5000;
 export async function takeBackup(request: BackupRequest): Promise<Backup> {
   const { source, folder, now, signal } = request;
   const known = request.known ?? (await stateOf(source));
-  const status = await caughtUp(source, known, signal);
+  const status = await caughtUp(request, known);
   const takenAt = now().toISOString();
   const part = partPath(folder, nameOf(takenAt, status.revision));
   const made = [part];
@@ -133,9 +135,8 @@ const nameOf = (takenAt: string, revision: number): string =>
 
 /** Waits until the member has what the cluster acknowledged; an isolated one never does. */
 async function caughtUp(
-  source: EtcdClient,
+  { source, signal, extraMs = 0 }: BackupRequest,
   known: Acknowledged,
-  signal: AbortSignal | undefined,
 ): Promise<MemberStatus> {
   const admin = openAdmin(source);
   let seen: MemberStatus | undefined;
@@ -143,7 +144,7 @@ async function caughtUp(
     return await eventually(
       {
         subject: `an answer from ${source.target.member}`,
-        withinMs: caughtUpWithinMs,
+        withinMs: caughtUpWithinMs + extraMs,
         code: exitCode.couldNotRun,
         ...(signal && { signal }),
       },
