@@ -5,8 +5,8 @@ import { DrillError } from '../../lib/errors.ts';
 import { hostIn } from '../../lib/own-address.ts';
 import type { Session } from '../session.ts';
 import { type EtcdInvocation, parseSettings, settingOf } from './etcd-settings.ts';
-import { podFolders, startsCommand } from './host-service.ts';
-import { hostPrograms } from './limits.ts';
+import { mountsOfPod, mountsOfUnit, podFolders, startsCommand } from './host-service.ts';
+import { hostPrograms, whyDataIsLost } from './limits.ts';
 
 /** An etcd process on a host, and what the host offers. */
 export interface HostEtcd {
@@ -23,6 +23,8 @@ export interface HostEtcd {
   readonly invocation: EtcdInvocation;
   /** The path of its program, if another one has been installed there since its start. */
   readonly replaced?: string;
+  /** Why its data would not survive a restart. */
+  readonly lost?: string;
   /** Whether the host runs another process of this name, such as `etcd gateway`. */
   readonly hasNamesake: boolean;
   /** Programs that faults need and the host lacks. */
@@ -62,10 +64,12 @@ for pid in $(pgrep -x 'etcd|k3s-server'); do
   echo "pid $pid"
   data=$(${folderOf})
   [ -z "$data" ] || echo "folder $data"
+  readlink /proc/$pid/fd/* 2>/dev/null | sed -n 's,\\(.*\\)/[^/]*\\.wal$,wal \\1,p' | head -n 1
   ${hasHostNetwork} || echo 'network other'
   unit=$(sed -n 's,.*/\\([^/]*\\.service\\)$,\\1,p' /proc/$pid/cgroup | head -n 1)
   if controls "$unit" $pid; then
     echo "unit $unit"
+    systemctl show -p PrivateTmp -p RuntimeDirectory -p RuntimeDirectoryPreserve "$unit" | sed 's/^/property /'
     for bound in $(systemctl show -p BoundBy "$unit" | sed 's/^BoundBy=//'); do
       ! systemctl -q is-active "$bound" || echo "bound $bound"
     done
@@ -115,13 +119,19 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
       const seen = `/proc/${process('pid')[0]}/${path?.startsWith('/') ? 'root' : 'cwd/'}${path}`;
       const file =
         path === undefined ? undefined : parseSettings(await session.must(`cat ${quoted(seen)}`));
+      const pods = manifests.filter(({ text }) => startsCommand(text, started.command));
+      const lost = whyDataIsLost(
+        [folder, ...process('wal')],
+        unit === undefined
+          ? pods.flatMap(({ text }) => mountsOfPod(text))
+          : mountsOfUnit(process('property')),
+      );
       return {
         processName,
         folder,
         ...(unit !== undefined && { unit, boundUnits: process('bound') }),
-        manifests: manifests.flatMap(({ name, text }) =>
-          startsCommand(text, started.command) ? [name] : [],
-        ),
+        manifests: pods.map(({ name }) => name),
+        ...(lost !== undefined && { lost }),
         invocation: { ...started, ...(file && { file }) },
         ...(replaced !== undefined && { replaced }),
         hasNamesake: processes.filter((each) => each('process')[0] === processName).length > 1,

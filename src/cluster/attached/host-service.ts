@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { parseDocument } from 'yaml';
 import { quoted } from '../../lib/advice.ts';
 import type { HostEtcd } from './host-etcd.ts';
+import type { Mount } from './limits.ts';
 
 /** What runs an etcd on a host. */
 export interface HostService {
@@ -59,7 +60,12 @@ done`;
 
 interface Pod {
   readonly spec?: {
-    readonly containers?: readonly { readonly command?: unknown[]; readonly args?: unknown[] }[];
+    readonly containers?: readonly {
+      readonly command?: unknown[];
+      readonly args?: unknown[];
+      readonly volumeMounts?: readonly { readonly name: string; readonly mountPath: string }[];
+    }[];
+    readonly volumes?: readonly { readonly name: string; readonly hostPath?: object }[];
   };
 }
 
@@ -69,6 +75,30 @@ export function startsCommand(manifest: string, [, ...words]: readonly string[])
   return (pod?.spec?.containers ?? []).some(({ command = ['etcd'], args = [] }) =>
     isDeepStrictEqual([...command, ...args].slice(1).map(String), words),
   );
+}
+
+/** The kubelet deletes the files of a pod that it stops, except those of the host. */
+export function mountsOfPod(manifest: string): Mount[] {
+  const { containers = [], volumes } = (parseDocument(manifest).toJS() as Pod).spec ?? {};
+  const lost = 'not in a `hostPath` volume, so a restart would delete it';
+  const mounts = containers
+    .flatMap(({ volumeMounts }) => volumeMounts ?? [])
+    .map(({ name, mountPath: path }) =>
+      volumes?.some((each) => each.name === name && each.hostPath) ? { path } : { path, lost },
+    );
+  return [{ path: '/', lost }, ...mounts];
+}
+
+/** The folders that systemd deletes when it stops a unit with these properties, `Name=value` each. */
+export function mountsOfUnit(properties: readonly string[]): Mount[] {
+  const valuesOf = (name: string): string[] =>
+    properties.find((each) => each.startsWith(`${name}=`))?.match(/(?<=[= ])\S+/g) ?? [];
+  const isPrivate = valuesOf('PrivateTmp').some((value) => value !== 'no');
+  const isKept = valuesOf('RuntimeDirectoryPreserve').includes('yes');
+  return [
+    ...(isPrivate ? ['/tmp', '/var/tmp'] : []),
+    ...(isKept ? [] : valuesOf('RuntimeDirectory').map((name) => `/run/${name}`)),
+  ].map((path) => ({ path, lost: `in ${path}, which systemd empties when it stops the unit` }));
 }
 
 /** Shell function that prints where the kubelets of a host look for static pods. */

@@ -82,30 +82,63 @@ export function lacksOfSettings(invocation: EtcdInvocation, size: number): Lacks
   return { stop: why, start: why };
 }
 
-/** Why the member in a container, with its data in `folder`, would not come back after it has exited. */
+/**
+ * Why the member in a container, with its data in `folders`, would not come back after it has exited. `unheld` are the
+ * volumes in memory that no other container keeps mounted.
+ */
 export function whyNotStop(
   { Config: { Labels, WorkingDir }, HostConfig, Mounts }: Docker.ContainerInspectInfo,
-  folder: string,
+  folders: readonly string[],
+  unheld: readonly string[] = [],
 ): string | undefined {
   if (Labels['com.docker.swarm.task.id']) return 'Swarm would replace its container';
   if (Labels['io.kubernetes.pod.name']) return 'Kubernetes would replace its container';
   if (HostConfig.AutoRemove)
     return 'Docker would remove its container, because it was started with `docker run --rm`';
-  const data = `${posix.resolve('/', WorkingDir, folder)}/`;
-  // Docker does not list its own: `/dev`, with `/dev/shm` unless that is the host's.
-  const builtIn = HostConfig.IpcMode === 'host' && data.startsWith('/dev/shm/') ? [] : ['/dev'];
-  const tmpfs = [...Object.keys(HostConfig.Tmpfs ?? {}), ...builtIn];
-  const [innermost] = [...Mounts, ...tmpfs.map((Destination) => ({ Destination, Type: 'tmpfs' }))]
-    .filter(({ Destination }) => data.startsWith(posix.join(Destination, '/')))
-    .toSorted((a, b) => b.Destination.length - a.Destination.length);
-  return innermost?.Type === 'tmpfs'
-    ? `its data in ${folder} is on a tmpfs, which a restart would empty`
-    : undefined;
+  const tmpfs = 'on a tmpfs, which a restart would empty';
+  const volume =
+    'in a tmpfs volume, which a restart would empty. Keep it mounted in a container that is not a member';
+  const mounts = [
+    // Docker does not list its own: `/dev`, with `/dev/shm` unless that is the host's.
+    ...['/dev', ...Object.keys(HostConfig.Tmpfs ?? {})].map((path) => ({ path, lost: tmpfs })),
+    ...(HostConfig.IpcMode === 'host' ? [{ path: '/dev/shm' }] : []),
+    ...Mounts.map(({ Destination: path, Type, Name = '' }) => ({
+      path,
+      ...(Type === 'tmpfs' && { lost: tmpfs }),
+      ...(unheld.includes(Name) && { lost: volume }),
+    })),
+  ];
+  return whyDataIsLost(
+    folders.map((folder) => posix.resolve('/', WorkingDir, folder)),
+    mounts,
+  );
 }
+
+/** A folder as etcd sees it. */
+export interface Mount {
+  readonly path: string;
+  /** Where its files are, if they do not survive a restart: `on a tmpfs, which…` */
+  readonly lost?: string;
+}
+
+/** The innermost mount of a folder decides, and the last one of those with the same path. */
+export const whyDataIsLost = (
+  folders: readonly string[],
+  mounts: readonly Mount[],
+): string | undefined =>
+  folders
+    .map((folder) => {
+      const lost = mounts
+        .map((mount) => ({ ...mount, path: posix.join(mount.path, '/') }))
+        .toSorted((a, b) => a.path.length - b.path.length)
+        .findLast(({ path }) => `${folder}/`.startsWith(path))?.lost;
+      return lost && `its data in ${folder} is ${lost}`;
+    })
+    .find(Boolean);
 
 /** What a host's missing programs, or the way in which it runs etcd, rule out. */
 export function lacksOfHost(etcd: HostEtcd, diskIsShared?: string): Lacks {
-  const { unit, manifests, missing, processName, hasNamesake, replaced } = etcd;
+  const { unit, manifests, missing, processName, hasNamesake, replaced, lost } = etcd;
   const changed = `${replaced} was replaced after etcd started, so a restart may change its version. Restart it yourself first`;
   const namesake = `the host runs another process called ${processName}`;
   const unknown =
@@ -117,6 +150,7 @@ export function lacksOfHost(etcd: HostEtcd, diskIsShared?: string): Lacks {
     cgroup: 'drill can use the cgroup freezer only in containers. Use `means=signal`',
     ...(unit === undefined && { start: 'its kubelet waits longer after each crash' }),
     ...(replaced !== undefined && { stop: changed, start: changed }),
+    ...(lost !== undefined && { stop: lost, start: lost }),
     ...(serviceOf(etcd) === undefined && { stop: unknown, start: unknown }),
     // The disk may be that of another cluster.
     ...(hasNamesake && { name: namesake, ...(processName === 'etcd' && { disk: namesake }) }),

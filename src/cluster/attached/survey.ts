@@ -1,18 +1,18 @@
 import type Docker from 'dockerode';
 import { connectEngine } from '../../docker/connect-engine.ts';
 import { docker } from '../../docker/docker-errors.ts';
-import type { Announce } from '../../docker/engine.ts';
+import { type Announce, type Engine, labels } from '../../docker/engine.ts';
 import { ensureToolbox } from '../../docker/images/ensure-toolbox.ts';
 import { runOnce } from '../../docker/run-once.ts';
 import { allSettled } from '../../lib/all-settled.ts';
 import { confined } from '../pods/confined.ts';
-import type { EtcdInvocation } from './etcd-settings.ts';
+import { type EtcdInvocation, settingOf } from './etcd-settings.ts';
 import { etcdOf, findHostEtcds } from './host-etcd.ts';
 import { serviceOf } from './host-service.ts';
 import type { IdentifiedMember } from './identify-members.ts';
 import { type Lacks, lacksOfAddress, lacksOfHost, lacksOfSettings, whyNotStop } from './limits.ts';
 import { dataFolderOf, findOwnDisk } from './own-disk.ts';
-import { peerUrlOf, whyMissPeers } from './peer-address.ts';
+import { type PeerTraffic, peerTrafficOf, peerUrlOf, whyMissPeers } from './peer-address.ts';
 import { readInvocation } from './read-invocation.ts';
 import { openHostShell } from './ssh.ts';
 
@@ -22,6 +22,7 @@ export interface SurveyedMember extends IdentifiedMember {
   readonly runsAs: string;
   readonly lacks: Lacks;
   readonly invocation?: EtcdInvocation;
+  readonly traffic?: PeerTraffic;
   /** What people must know before they break it. */
   readonly notice?: string;
   /** What drill could not find out. */
@@ -29,34 +30,46 @@ export interface SurveyedMember extends IdentifiedMember {
 }
 
 /** Finds out what drill can do to each member. Changes nothing. */
-export const survey = (
+export async function survey(
   members: readonly IdentifiedMember[],
   announce: Announce,
-): Promise<SurveyedMember[]> =>
-  Promise.all(
-    members.map(async (member) => {
-      const { host, container, info, listed } = member;
-      const isShared = members.filter((other) => other.host === host).length > 1;
-      if (host !== undefined && isShared) {
-        const lacks = { access: `${host} runs more than one member` };
-        return { ...member, runsAs: host, lacks };
-      }
-      if (host === undefined && container === undefined) {
-        const lacks = { access: 'drill knows only its client port' };
-        return { ...member, runsAs: 'client port only', lacks };
-      }
-      const surveyed =
-        host === undefined
-          ? await surveyContainer(container ?? '', peerUrlOf(info), announce)
-          : await surveyHost(member, host);
-      const lacks = {
-        ...surveyed.lacks,
-        ...lacksOfAddress(info, listed),
-        ...(surveyed.invocation && lacksOfSettings(surveyed.invocation, listed.length)),
-      };
-      return { ...member, ...surveyed, lacks };
-    }),
-  );
+): Promise<SurveyedMember[]> {
+  const surveyed = await Promise.all(members.map((each) => surveyMember(each, members, announce)));
+  return surveyed.map((member) => {
+    const others = member.listed
+      .filter(({ id }) => id !== member.info.id)
+      .map(({ id }) => surveyed.find(({ info }) => info.id === id)?.traffic);
+    const address = member.traffic && whyMissPeers(member.traffic, others);
+    return address === undefined ? member : { ...member, lacks: { address, ...member.lacks } };
+  });
+}
+
+async function surveyMember(
+  member: IdentifiedMember,
+  members: readonly IdentifiedMember[],
+  announce: Announce,
+): Promise<SurveyedMember> {
+  const { host, container, info, listed } = member;
+  const isShared = members.filter((other) => other.host === host).length > 1;
+  if (host !== undefined && isShared) {
+    const lacks = { access: `${host} runs more than one member` };
+    return { ...member, runsAs: host, lacks };
+  }
+  if (host === undefined && container === undefined) {
+    const lacks = { access: 'drill knows only its client port' };
+    return { ...member, runsAs: 'client port only', lacks };
+  }
+  const surveyed =
+    host === undefined
+      ? await surveyContainer(container ?? '', peerUrlOf(info), members, announce)
+      : await surveyHost(member, host);
+  const lacks = {
+    ...surveyed.lacks,
+    ...lacksOfAddress(info, listed),
+    ...(surveyed.invocation && lacksOfSettings(surveyed.invocation, listed.length)),
+  };
+  return { ...member, ...surveyed, lacks };
+}
 
 type Survey = Omit<SurveyedMember, keyof IdentifiedMember>;
 
@@ -64,23 +77,26 @@ async function surveyHost({ name, info }: IdentifiedMember, host: string): Promi
   await using session = await openHostShell(host);
   const etcd = etcdOf(info, await findHostEtcds(session, host), host);
   const disk = await findOwnDisk(session, etcd.folder);
-  const address = await whyMissPeers(session, peerUrlOf(info));
+  const traffic = await peerTrafficOf(session, peerUrlOf(info));
   const { processName } = etcd;
   const isK3s = processName !== 'etcd';
   return {
     runsAs: `${serviceOf(etcd)?.name ?? processName} on ${host}`,
     invocation: etcd.invocation,
-    lacks: {
-      ...lacksOfHost(etcd, 'path' in disk ? undefined : disk.unfit),
-      ...(address !== undefined && { address }),
-    },
+    traffic,
+    lacks: lacksOfHost(etcd, 'path' in disk ? undefined : disk.unfit),
     ...(isK3s && {
       notice: `${name} runs inside k3s: whatever stops or pauses it also stops the API server there.`,
     }),
   };
 }
 
-async function surveyContainer(id: string, peerUrl: string, announce: Announce): Promise<Survey> {
+async function surveyContainer(
+  id: string,
+  peerUrl: string,
+  members: readonly IdentifiedMember[],
+  announce: Announce,
+): Promise<Survey> {
   const engine = await connectEngine({ env: process.env });
   const container = engine.docker.getContainer(id);
   const info = await docker(engine, `find the container ${id}`, () => container.inspect());
@@ -104,9 +120,10 @@ async function surveyContainer(id: string, peerUrl: string, announce: Announce):
   const run = (script: string) => runWith({}, script);
   const invocation = await readInvocation(engine, info);
   const folder = dataFolderOf(invocation);
-  const [disk, address, hasNamesake] = await allSettled([
+  const [disk, traffic, unheld, hasNamesake] = await allSettled([
     findOwnDisk({ run }, folder),
-    whyMissPeers({ run }, peerUrl),
+    peerTrafficOf({ run }, peerUrl),
+    docker(engine, `inspect the volumes of ${id}`, () => unheldVolumes(engine, info, members)),
     info.State.Running
       ? runWith({ PidMode: `container:${info.Id}` }, ownsEveryEtcd(info)).then(
           ({ code }) => code !== 0,
@@ -114,10 +131,12 @@ async function surveyContainer(id: string, peerUrl: string, announce: Announce):
       : Promise.resolve(false),
   ]);
   const namesake = 'its container shares its processes with another etcd';
-  const lost = whyNotStop(info, folder) ?? (hasNamesake ? namesake : undefined);
+  const folders = [folder, settingOf(invocation, 'wal-dir') || folder];
+  const lost = whyNotStop(info, folders, unheld) ?? (hasNamesake ? namesake : undefined);
   return {
     runsAs: `container ${info.Name.slice(1)}`,
     invocation,
+    traffic,
     ...(invocation.isGuess && {
       warning: `drill cannot read the settings of etcd in ${info.Name.slice(1)}, which ${info.Path} starts. It assumes etcd's defaults, unless the container has flags or variables. Check that \`--force-new-cluster\` is not set.`,
     }),
@@ -127,7 +146,6 @@ async function surveyContainer(id: string, peerUrl: string, announce: Announce):
         network: 'it uses the network of its host, where the fault could outlive it',
       }),
       ...(hasNamesake && { name: namesake }),
-      ...(address !== undefined && { address }),
       ...('unfit' in disk && { disk: disk.unfit }),
       ...(lost !== undefined && { stop: lost, start: lost }),
     },
@@ -135,6 +153,29 @@ async function surveyContainer(id: string, peerUrl: string, announce: Announce):
       notice: `drill runs in a container, too: if that is killed, a member that ${info.Name.slice(1)} runs may stay stopped.`,
     }),
   };
+}
+
+/** The volumes in memory that only members and drill keep mounted. Docker empties one when its last container stops. */
+async function unheldVolumes(
+  engine: Engine,
+  { Mounts }: Docker.ContainerInspectInfo,
+  members: readonly IdentifiedMember[],
+): Promise<string[]> {
+  const isHolder = ({ Id, Names, Labels }: Docker.ContainerInfo): boolean =>
+    !['guest', 'probe'].includes(Labels[labels.kind] ?? '') &&
+    !members.some(
+      ({ container }) => container && (Names.includes(`/${container}`) || Id.startsWith(container)),
+    );
+  const unheld = await Promise.all(
+    Mounts.map(async ({ Type, Name = '' }) => {
+      if (Type !== 'volume') return [];
+      const { Options } = await engine.docker.getVolume(Name).inspect();
+      if (!['tmpfs', 'ramfs'].includes(Options?.['type'] ?? '')) return [];
+      const users = await engine.docker.listContainers({ filters: { volume: [Name] } });
+      return users.some(isHolder) ? [] : [Name];
+    }),
+  );
+  return unheld.flat();
 }
 
 /** Fails if a process called etcd, which `pause` would signal, belongs to another container or to the host. */

@@ -199,3 +199,30 @@ readlink() {
 ${pidOf({ processName: 'etcd', folder: '/var/lib/etcd' } as HostEtcd)}`;
   expect(spawnSync('sh', ['-c', script], { encoding: 'utf8' }).stdout).toBe('11\n');
 });
+
+test.each([
+  ['/var/lib/etcd/wal', ['PrivateTmp=yes', 'RuntimeDirectory=etcd'], false],
+  ['/tmp/wal', ['PrivateTmp=no', 'RuntimeDirectory='], false],
+  ['/tmp/wal', ['PrivateTmp=yes'], true],
+  ['/run/etcd/wal', ['RuntimeDirectory=other etcd', 'RuntimeDirectoryPreserve=restart'], true],
+  ['/run/etcd/wal', ['RuntimeDirectory=etcd', 'RuntimeDirectoryPreserve=yes'], false],
+])('a unit with its log in %s and %j must not stop: %s', async (wal, properties, isRefused) => {
+  const lines = ['process etcd', 'folder /var/lib/etcd', `wal ${wal}`, 'unit etcd.service'];
+  const host = hostWith([...lines, ...properties.map((each) => `property ${each}`)]);
+  const [lacks] = (await findHostEtcds(host, 'h')).map((etcd) => lacksOfHost(etcd));
+  expect(lacks?.stop).toEqual(isRefused ? expect.stringContaining(wal) : undefined);
+});
+
+test.each([
+  ['/data/wal', 'hostPath: { path: /mnt/etcd }', false],
+  ['/data/wal', 'emptyDir: {}', true],
+  ['/wal', 'hostPath: { path: /mnt/etcd }', true],
+])('a static pod with its log in %s and %s must not stop: %s', async (wal, volume, isRefused) => {
+  const manifest = `spec:
+  containers: [{ command: [etcd], volumeMounts: [{ name: data, mountPath: /data }] }]
+  volumes: [{ name: data, ${volume} }]`;
+  const lines = ['process etcd', 'folder /data', `wal ${wal}`, 'word etcd', 'manifest /etcd.yaml'];
+  const host = hostWith(lines, { '/etcd.yaml': manifest });
+  const [lacks] = (await findHostEtcds(host, 'h')).map((etcd) => lacksOfHost(etcd));
+  expect(lacks?.stop).toEqual(isRefused ? expect.stringContaining('hostPath') : undefined);
+});

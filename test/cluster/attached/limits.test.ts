@@ -17,5 +17,20 @@ test.for([
 ] as const)('a container with %j, %j and data in %s cannot be stopped: %s', (row) => {
   const [HostConfig, Mounts, folder, reason] = row;
   const info = { Config: { Labels: {}, WorkingDir: '/srv' }, HostConfig, Mounts };
-  expect(whyNotStop(info as never, folder)).toEqual(reason && expect.stringContaining(reason));
+  expect(whyNotStop(info as never, [folder])).toEqual(reason && expect.stringContaining(reason));
+});
+
+const container = {
+  Config: { Labels: {}, WorkingDir: '' },
+  HostConfig: { Tmpfs: { '/wal': '' } },
+  Mounts: [{ ...volume, Name: 'data' }],
+} as never;
+
+test('a write-ahead log on a tmpfs does not survive a restart', () => {
+  expect(whyNotStop(container, ['/srv/etcd', '/wal/m1'])).toContain('/wal/m1 is on a tmpfs');
+});
+
+test('a tmpfs volume that nothing else holds counts only if it has the data', () => {
+  expect(whyNotStop(container, ['/srv/etcd'], ['data'])).toContain('in a tmpfs volume');
+  expect(whyNotStop(container, ['/var/lib/etcd'], ['data'])).toBeUndefined();
 });
