@@ -61,7 +61,13 @@ WantedBy=timers.target
 /** As schedulers spell it; without a name, that of this machine. */
 function zoneNamed(timeZone?: string): string {
   const name = resolved(timeZone);
-  return renamed.find((current) => resolved(current) === name) ?? name;
+  if (!/^[+-]/.test(name)) return renamed.find((current) => resolved(current) === name) ?? name;
+  const hours = Number(name.replace(/:00$/, ''));
+  // These names have the opposite sign.
+  if (hours >= -12 && hours <= 14) return `Etc/GMT${hours > 0 ? '-' : '+'}${Math.abs(hours)}`;
+  throw new DrillError(
+    `cron and systemd know no time zone \`${name}\`. Name one such as \`Asia/Kolkata\`.`,
+  );
 }
 
 /** Node resolves these to their old names, which Debian and Ubuntu ship only in `tzdata-legacy`. */

@@ -106,10 +106,17 @@ test.for([
   ['europe/kyiv', 'Europe/Kyiv'],
   ['America/Buenos_Aires', 'America/Argentina/Buenos_Aires'],
   ['US/Eastern', 'America/New_York'],
+  ['+02:00', 'Etc/GMT-2'],
+  ['-0800', 'Etc/GMT+8'],
 ] as const)('a timer spells the zone %s as %s', ([timeZone, spelled]) => {
   const zoned = { ...plan('A'), schedule: { cron: '0 10 * * 2', timeZone } };
   expect(timerFiles(zoned, job, 'systemd')).toContain(`10:00:00 ${spelled}\n`);
   expect(timerFiles(zoned, job, 'cron', 'UTC')).toContain(`TZ=${spelled} date`);
+});
+
+test('a timer refuses an offset that has no name', () => {
+  const zoned = { ...plan('A'), schedule: { cron: '0 10 * * 2', timeZone: '+05:30' } };
+  expect(() => timerFiles(zoned, job, 'cron', 'UTC')).toThrow('know no time zone `+05:30`');
 });
 
 test('names that ASCII cannot tell apart have units of their own', () => {
