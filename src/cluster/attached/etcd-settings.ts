@@ -90,5 +90,7 @@ function settingIn(file: Readonly<Record<string, unknown>>, name: string): strin
   const section = file[`${ofPeers === undefined ? 'client' : 'peer'}-transport-security`];
   const value = file[name] ?? (section as Record<string, unknown> | undefined)?.[inSection];
   if (value === undefined || value === null) return undefined;
-  return typeof value === 'string' ? value : JSON.stringify(value);
+  if (typeof value !== 'string') return JSON.stringify(value);
+  // etcd reads YAML 1.1, in which `5_000` is a number.
+  return /^\d+(?:_\d+)+$/.test(value) ? value.replaceAll('_', '') : value;
 }

@@ -49,6 +49,12 @@ test.for([
   expect(settingOf({ command, environment }, name)).toBe(value);
 });
 
+test('reads numbers of a file as etcd does', () => {
+  const file = { 'election-timeout': '5_000', name: 'etcd_1' };
+  expect(settingOf({ command: ['etcd'], environment, file }, 'election-timeout')).toBe('5000');
+  expect(settingOf({ command: ['etcd'], environment, file }, 'name')).toBe('etcd_1');
+});
+
 test('names flags and variables without their values, which may be secret', () => {
   const command = ['sh', '-c', 'exec etcd --auth-token=jwt,sign=x -name m1 --logger=zap -1'];
   expect(namesIn({ command, environment: [...environment, 'PASSWORD=x'] })).toEqual([
