@@ -53,6 +53,8 @@ export interface MembershipParts {
   readonly nowMs: () => number;
   readonly write: (event: JournalEventOf<'membership'>) => void;
   readonly signal: AbortSignal;
+  /** How much longer than usual an election may take. A change needs a leader. */
+  readonly extraMs?: number;
 }
 
 /** etcd allows changes only after all members have been connected for 5 s. */
@@ -67,6 +69,7 @@ export function openMembership({
   nowMs,
   write,
   signal,
+  extraMs = 0,
 }: MembershipParts): Membership {
   const standings = new Map(members.map((member): [Member, Standing] => [member, 'voter']));
   const listeners: (() => void)[] = [];
@@ -78,7 +81,7 @@ export function openMembership({
     write({ type: 'membership', t: nowMs(), member: name, standing, version: image.version });
     for (const listener of listeners) listener();
   };
-  const changing = (subject: string, withinMs = changesWithinMs): Wait => ({
+  const changing = (subject: string, withinMs = changesWithinMs + extraMs): Wait => ({
     subject,
     withinMs,
     everyMs: 100,

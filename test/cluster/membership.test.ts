@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Member } from '../../src/cluster/member.ts';
 import { openMembership } from '../../src/cluster/membership.ts';
 
@@ -32,4 +32,32 @@ test('changes the members only after a new one has joined, which would exit othe
   await membership.add();
   await membership.add({ start: false });
   expect(namesAtChange).toEqual([['m1'], ['m1', 'm2']]);
+});
+
+test.each([
+  [0, 'rejected'],
+  [30_000, 'fulfilled'],
+])('with %d ms more for elections, a change that takes 19 s is %s', async (extraMs, status) => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const electedMs = Date.now() + 19_000;
+  const admin = {
+    memberList: async () => [],
+    async memberAdd() {
+      if (Date.now() < electedMs) throw new Error('no leader');
+    },
+  };
+  const member = (name: string) =>
+    ({ name, peerUrl: name, state: 'running', image: {}, admin }) as unknown as Member;
+  const membership = openMembership({
+    members: [member('m1')],
+    make: async () => member('m2'),
+    nowMs: () => 0,
+    write: () => undefined,
+    signal: new AbortController().signal,
+    extraMs,
+  });
+  const ended = Promise.allSettled([membership.add({ start: false })]);
+  await vi.advanceTimersByTimeAsync(20_000);
+  expect(await ended).toMatchObject([{ status }]);
 });

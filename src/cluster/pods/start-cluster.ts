@@ -1,4 +1,5 @@
 import type { EtcdImage } from '../../docker/engine.ts';
+import { extraElectionMs } from '../../etcd/timeouts.ts';
 import type { JournalEvent } from '../../record/journal/events.ts';
 import { beginDisposable } from '../../lib/begin.ts';
 import type { Phase } from '../../lib/phase.ts';
@@ -97,7 +98,8 @@ async function startMembers(
   ];
   await beginDisposable(undo, 'record stalls', () => watchStalls({ recorders, nowMs, write }));
   const make = memberFactory(start, resources, security);
-  const membership = openMembership({ members, make, nowMs, write, signal });
+  const extraMs = extraElectionMs(start.spec);
+  const membership = openMembership({ members, make, nowMs, write, signal, extraMs });
   const observer = await beginDisposable(undo, 'stop observing', () =>
     startObserver(
       () => members,
