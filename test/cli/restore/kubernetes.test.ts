@@ -9,12 +9,8 @@ import {
   kubernetesProcedure,
   procedureLines,
 } from '../../../src/cli/restore/kubernetes/procedure.ts';
-import { readRancher } from '../../../src/cli/restore/kubernetes/rancher.ts';
-import {
-  findServers,
-  serversIn,
-  settingsIn,
-} from '../../../src/cli/restore/kubernetes/read-servers.ts';
+import { readRancher } from '../../../src/cli/restore/kubernetes/read-folders.ts';
+import { findServers, serversIn } from '../../../src/cli/restore/kubernetes/read-servers.ts';
 import type { RestoreFlags } from '../../../src/cli/restore/restore-flags.ts';
 import { DrillError } from '../../../src/lib/errors.ts';
 import { manifest, summary } from '../../fixtures/rehearsal.ts';
@@ -86,7 +82,7 @@ function paste(block: string, root: string, programs: Readonly<Record<string, st
     // The real one finds nothing for longer patterns.
     pgrep: '[ ${#2} -le 15 ] || echo "pattern too long" >&2; exit 1',
     pkill: note,
-    systemctl: note,
+    systemctl: `[ "$1" = cat ] || ${note}`,
     drill: note,
     k3s: `${note}; cat >/dev/null`,
     kubectl: 'echo node/worker-1; echo node/worker-2',
@@ -103,10 +99,24 @@ function paste(block: string, root: string, programs: Readonly<Record<string, st
   return { status, stderr, calls };
 }
 
-function kubeadmHost(root: string, dataDir: string) {
+function kubeadmHost(root: string, dataDir: string, hostPath = dataDir) {
   mkdirSync(join(root, 'etc/kubernetes/manifests'), { recursive: true });
   const manifests = {
-    etcd: `  - command:\n    - etcd\n    - --data-dir=${dataDir}\n    - --name=cp-1\n`,
+    etcd: `spec:
+  containers:
+  - command:
+    - etcd
+    - --data-dir=${dataDir}
+    - --name=cp-1
+    volumeMounts:
+    - mountPath: ${dataDir}
+      name: etcd-data
+  volumes:
+  - hostPath:
+      path: ${hostPath}
+      type: DirectoryOrCreate
+    name: etcd-data
+`,
     'kube-apiserver': 'api',
     'kube-scheduler': 'scheduler',
     other: 'not of the control plane',
@@ -229,24 +239,115 @@ test('a server that replaces a lost one needs the token of the old cluster', () 
   );
 });
 
-test('reads folder and name of k3s, and whether it joins another server', () => {
+/** Asks a host whose files are below `root`, through the real `ssh` session. */
+async function asked(root: string, distribution: Distribution) {
+  mkdirSync(join(root, 'asked'), { recursive: true });
+  const programs = {
+    ssh: `sed -u 's,/etc/\\(kubernetes\\|rancher\\),${root}&,g' | sh`,
+    systemctl: `cat ${root}/unit`,
+  };
+  for (const [name, script] of Object.entries(programs))
+    writeFileSync(join(root, 'asked', name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+  vi.stubEnv('PATH', `${root}/asked:${process.env['PATH']}`);
+  const file = written(root, 'members: [{endpoint: 10.0.0.1:2379, host: cp-1}]', 'on.yaml');
+  return await findServers(file, members.slice(0, 1), distribution);
+}
+
+test('the commands for kubeadm restore into the hostPath, or stop', async () => {
   using temporary = temporaryFolder();
   const root = temporary.path;
-  mkdirSync(join(root, 'data/server/db/etcd'), { recursive: true });
-  mkdirSync(join(root, 'etc/rancher/k3s'), { recursive: true });
-  written(join(root, 'data/server/db/etcd'), 'node-1-0a1b2c3d', 'name');
-  const script = readRancher('k3s').replaceAll('/etc/rancher', `${root}/etc/rancher`);
-  const read = (config: string) => {
-    written(join(root, 'etc/rancher/k3s'), config, 'config.yaml');
-    return settingsIn(spawnSync('sh', ['-c', script], { encoding: 'utf8' }).stdout);
-  };
-  const found = { name: 'node-1-0a1b2c3d', folder: `${root}/data` };
-  expect(read(`data-dir: ${root}/data # disk\n`)).toEqual({ ...found, joins: false });
-  expect(read(`"data-dir": "${root}/data"\n"server": "https://a:6443"\n`)).toEqual({
-    ...found,
-    joins: true,
+  const [inPod, onHost] = [join(root, 'etcd'), join(root, 'etcd-from-backup')];
+  kubeadmHost(root, inPod, onHost);
+  mkdirSync(onHost);
+  mkdirSync(join(root, 'restored-1a2b/cp-1/member'), { recursive: true });
+  const { servers } = await asked(root, 'kubeadm');
+  const steps = (each: typeof servers) =>
+    blocksOf(procedure('kubeadm', { servers: [...each], folder: root }));
+  const [stop = '', , start = ''] = steps(servers);
+  const assumed = serversIn(members, 'kubeadm').map((each) => ({ ...each, folder: inPod }));
+  paste(stop, root);
+  expect(paste(steps(assumed)[2] ?? '', root).stderr).toContain('may keep the data elsewhere');
+  expect(paste(start, root)).toMatchObject({ status: 0, stderr: '' });
+  expect(readdirSync(onHost)).toEqual(['member']);
+  expect(readdirSync(inPod)).toEqual(['member']);
+
+  kubeadmHost(root, inPod);
+  paste(stop, root);
+  expect(paste(start, root).stderr).toContain('The paths in etcd.yaml have changed');
+});
+
+test.each([
+  ['--data-dir=/d/etcd', '{name: a, mountPath: /d, subPath: s}', '/a/s/etcd'],
+  [`--data-dir, '/d/e'`, '{name: a, mountPath: /d}, {name: b, mountPath: /d/e/}', '/b'],
+  ['--data-dir=/data', '{name: a, mountPath: /d}', undefined],
+  ['--data-dir=/d', '{name: empty, mountPath: /d}', undefined],
+  ['--data-dir=/d', '{name: a, mountPath: /d}, {name: b, mountPath: /d/member/wal}', undefined],
+  ['--data-dir=/d, --config-file=/c', '{name: a, mountPath: /d}', undefined],
+])('finds the folder of a pod with %s and %s, or warns', async (args, mounts, folder) => {
+  using temporary = temporaryFolder();
+  const manifests = join(temporary.path, 'etc/kubernetes/manifests');
+  mkdirSync(manifests, { recursive: true });
+  const pod = `spec:
+  containers: [{command: [etcd], args: [${args}], volumeMounts: [${mounts}]}]
+  volumes: [{name: a, hostPath: {path: /a}}, {name: b, hostPath: {path: /b}}, {name: empty}]`;
+  written(manifests, pod, 'etcd.yaml');
+  expect(await asked(temporary.path, 'kubeadm')).toMatchObject({
+    servers: [{ folder: folder ?? '/var/lib/etcd' }],
+    warnings: folder ? [] : [expect.stringContaining('is unknown')],
   });
-  expect(read('token: x\n')).toEqual({ joins: false });
+});
+
+const usual = '/var/lib/rancher/k3s';
+test.each<[string, Record<string, string>, string | undefined]>([
+  [`\\\n\t'--data-dir' \\\n\t'/opt/my k3s' \\\n`, {}, '/opt/my k3s'],
+  ['-d /flag', { 'config.yaml': 'data-dir: /file' }, '/flag'],
+  ['-d /old\nExecStart=\nExecStart=k3s server -d /new', {}, '/new'],
+  ['\\\n\n# -d /old\nExecStop=sh -c x', { 'config.yaml': '# data-dir: /old' }, usual],
+  ['', { 'config.yaml': `data-dir: ${usual}` }, usual],
+  ['', { 'config.yaml.d/50-rancher.yaml': `{\n  "data-dir": "${usual}",\n  "a": 1\n}` }, usual],
+  ['', { 'config.yaml': 'data-dir: /a # disk' }, '/a'],
+  ['', { 'config.yaml': 'data-dir: /a', 'config.yaml.d/b.yml': '"data-dir": "/b c"' }, '/b c'],
+  ['', { 'k3s.env': `K3S_DATA_DIR='/env'` }, '/env'],
+  ['$MORE', { 'k3s.env': 'MORE="--data-dir /env"' }, '/env'],
+  ['\nEnvironment="K3S_DATA_DIR=/unit"', {}, '/unit'],
+  ['--config ROOT/other.yaml', { 'other.yaml': 'data-dir: /other' }, '/other'],
+  ['-d /flag', { 'k3s.env': 'K3S_DATA_DIR=/env' }, undefined],
+  ['-d relative', {}, undefined],
+  ['', { 'config.yaml': '{"data-dir":"/json"}' }, undefined],
+  ['--etcd-arg=wal-dir=/wal', {}, undefined],
+])('finds the folder of `k3s server %j` with %j, or warns', async (rest, files, folder) => {
+  using temporary = temporaryFolder();
+  const root = temporary.path;
+  const etc = join(root, 'etc/rancher/k3s');
+  mkdirSync(join(etc, 'config.yaml.d'), { recursive: true });
+  for (const [name, text] of Object.entries(files))
+    written(name.startsWith('config') ? etc : root, text, name);
+  const unit = `[Service]\nEnvironmentFile=-ROOT/%N.env\nExecStart=k3s \\\n server ${rest}\n`;
+  written(root, unit.replaceAll('ROOT', root), 'unit');
+  expect(await asked(root, 'k3s')).toMatchObject({
+    servers: [{ folder: folder ?? usual }],
+    warnings: folder ? [] : [expect.stringContaining('is unknown')],
+  });
+  // Without an answer of the host, the step resets only a server with the usual folder.
+  const servers = serversIn(members, 'k3s').map((each) => ({ ...each, folder: root }));
+  const [, restore = ''] = blocksOf(procedure('k3s', { servers, path: join(root, 'unit') }));
+  const { calls } = paste(restore, root, { systemctl: `cat ${root}/unit` });
+  expect(calls.some((call) => call.includes('--cluster-reset'))).toBe(folder === usual);
+});
+
+test('reads the name of a server of k3s, and whether it joins another', async () => {
+  using temporary = temporaryFolder();
+  const root = temporary.path;
+  mkdirSync(join(root, 'server/db/etcd'), { recursive: true });
+  written(join(root, 'server/db/etcd'), 'node-1-0a1b2c3d', 'name');
+  const read = (rest: string) =>
+    readRancher('k3s', async (script) => {
+      const systemctl = `systemctl() { printf 'ExecStart=k3s server -d ${root} ${rest}\\n'; }`;
+      return spawnSync('sh', ['-c', `${systemctl}; ${script}`], { encoding: 'utf8' }).stdout;
+    });
+  const found = { name: 'node-1-0a1b2c3d', folder: root };
+  expect(await read('--server https://a:6443')).toEqual({ ...found, joins: true });
+  expect(await read('\\n# --server https://a:6443')).toEqual({ ...found, joins: false });
 });
 
 test('only a backup of Kubernetes, without members, has these steps', async () => {
@@ -372,7 +473,7 @@ test('a cluster file fills in hosts and folders, also of a host that is lost', a
   );
   const ask = async (host: string) => {
     if (host !== 'a') throw new DrillError('No route to host.');
-    return 'name cp-1\ndata-dir /data/my etcd\n';
+    return { name: 'cp-1', folder: '/data/my etcd' };
   };
   const found = await findServers(file, members, 'kubeadm', ask);
   expect(found.servers).toMatchObject([
@@ -385,7 +486,7 @@ test('a cluster file fills in hosts and folders, also of a host that is lost', a
   await expect(findServers(file, members.slice(0, 1), 'kubeadm', ask)).rejects.toThrow(
     'root@b in ',
   );
-  const apart = async () => 'name cp-1\nwal-dir /wal\n';
+  const apart = async () => ({ name: 'cp-1', wal: '/wal' });
   await expect(findServers(file, members, 'kubeadm', apart)).rejects.toThrow(
     'keeps its log apart, in /wal',
   );
@@ -414,8 +515,10 @@ test('a cluster file tells which members without a name have joined', async () =
   using temporary = temporaryFolder();
   const file = written(temporary.path, 'members: [{endpoint: 10.0.0.2:2379, host: b}]', 'a.yaml');
   const unnamed = members.map((each) => ({ ...each, name: '', clientUrls: [] }));
-  expect(await findServers(file, unnamed, 'kubeadm', async () => 'name cp-2\n')).toMatchObject({
-    servers: [{ name: '10.0.0.2', host: 'b' }],
-    warnings: [expect.stringContaining('leave out the member at https://10.0.0.1:2380')],
-  });
+  expect(await findServers(file, unnamed, 'kubeadm', async () => ({ name: 'cp-2' }))).toMatchObject(
+    {
+      servers: [{ name: '10.0.0.2', host: 'b' }],
+      warnings: [expect.stringContaining('leave out the member at https://10.0.0.1:2380')],
+    },
+  );
 });

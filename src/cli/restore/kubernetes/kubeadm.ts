@@ -1,11 +1,12 @@
 import { quoted } from '../../../lib/advice.ts';
 import { asRoot, awaitEnd, onEach, onWorkers, type Server, type Step } from './steps.ts';
 
-const manifests = '/etc/kubernetes/manifests';
-const stopped = '/etc/kubernetes/stopped-for-restore';
+export const manifests = '/etc/kubernetes/manifests';
+export const stopped = '/etc/kubernetes/stopped-for-restore';
 
-/** Prints `name cp-1`, `data-dir /var/lib/etcd` and so on from the manifest of etcd. */
-export const readManifest = `sed -n 's/^ *- "\\{0,1\\}--\\([a-z-]*\\)=\\([^"]*\\)"\\{0,1\\}$/\\1 \\2/p' ${stopped}/etcd.yaml ${manifests}/etcd.yaml 2>/dev/null || true`;
+/** Ignores other settings, such as the quota, which a restore may have to change. */
+export const checksumOf = (manifest: string): string =>
+  `grep -iE 'path|[-_]dir|config.file' ${manifest} | cksum`;
 
 interface Commands {
   readonly id: string;
@@ -59,9 +60,24 @@ export const kubeadmSteps = (
   },
 ];
 
+/** A shell cannot parse YAML, so this accepts only the volume that kubeadm writes. */
+function checkUsualFolder(folder: string): string[] {
+  const path = folder.replaceAll(' ', '');
+  const has = (text: string): string => `echo "$pod" | grep -qF -- ${quoted(text)}`;
+  return [
+    `pod=$(sed 's/#.*//' ${stopped}/etcd.yaml | tr -d ' "' | tr '\\n' ,)`,
+    `${has(`--data-dir=${path},`)} || fail 'etcd.yaml names another --data-dir: print the steps with --on'`,
+    `! echo "$pod" | grep -qi wal.dir || fail 'etcd keeps its log apart: restore with --member and --wal-dir'`,
+    `${has(`mountPath:${path},name:etcd-data,`)} &&`,
+    `  ${has(`path:${path},type:DirectoryOrCreate,name:etcd-data,`)} &&`,
+    `  ! echo "$pod" | grep -qiE 'subPath|config.file|mountPath:[^,]*/member' ||`,
+    `  fail 'etcd.yaml may keep the data elsewhere: print the steps with --on, or restore with --member'`,
+  ];
+}
+
 /** The data folder may be a disk of its own, so only its content moves. */
 function start(
-  { name, host, folder }: Server,
+  { name, host, folder, checksum }: Server,
   { id, restored }: Pick<Commands, 'id' | 'restored'>,
 ): string[] {
   const incoming = `restored-${id}`;
@@ -75,8 +91,11 @@ function start(
       `trap 'rm -rf ${incoming}' EXIT`,
       `fail() { echo "$1" >&2; exit 1; }`,
       `! pgrep -x etcd >/dev/null || fail 'etcd is still running: repeat the first step'`,
-      `sed -n 's/.*--data-dir=//p' ${stopped}/etcd.yaml | tr -d '"' | grep -qxF ${quoted(folder)} || fail 'etcd.yaml names another --data-dir'`,
-      `! grep -- --wal-dir ${stopped}/etcd.yaml || fail 'etcd keeps its log apart: restore with --member and --wal-dir'`,
+      ...(checksum === undefined
+        ? checkUsualFolder(folder)
+        : [
+            `[ "$(${checksumOf(`${stopped}/etcd.yaml`)})" = ${quoted(checksum)} ] || fail 'The paths in etcd.yaml have changed: print the steps again'`,
+          ]),
       `chown -R --reference=. ${incoming}`,
       `[ ! -e member ] || mv member member.before-${id}`,
       `mv ${incoming}/member member`,

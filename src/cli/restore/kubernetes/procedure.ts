@@ -20,8 +20,8 @@ import { restoreCommand } from '../restore-command.ts';
 import { type RestoreFlags, restoreFlags } from '../restore-flags.ts';
 import { kubeadmSteps } from './kubeadm.ts';
 import { rancherSteps } from './rancher.ts';
-import { type FoundServers, findServers, serversIn, usualFolder } from './read-servers.ts';
-import type { Server, Step } from './steps.ts';
+import { type FoundServers, findServers, serversIn } from './read-servers.ts';
+import { type Server, type Step, usualFolder } from './steps.ts';
 
 /**
  * Every command that restores a Kubernetes cluster, for a machine that reaches its hosts by SSH. Undefined if the

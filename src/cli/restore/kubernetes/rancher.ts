@@ -1,29 +1,42 @@
 import { quoted } from '../../../lib/advice.ts';
-import { asRoot, awaitEnd, onEach, onWorkers, type Server, type Step } from './steps.ts';
+import {
+  asRoot,
+  awaitEnd,
+  onEach,
+  onWorkers,
+  type Server,
+  type Step,
+  usualFolder,
+} from './steps.ts';
 
 export type Rancher = 'k3s' | 'rke2';
 
-const services = {
+export const services = {
   k3s: { server: 'k3s', agent: 'k3s-agent' },
   rke2: { server: 'rke2-server', agent: 'rke2-agent' },
 };
 
-/** Prints everything that configures a server. */
+/** Prints everything that configures a server, without comments. */
 const settings = (program: Rancher): string => {
   const { server } = services[program];
-  return `{ cat /etc/rancher/${program}/config.yaml /etc/rancher/${program}/config.yaml.d/*.yaml /etc/systemd/system/${server}.service.env /usr/local/lib/systemd/system/${server}.env; systemctl cat ${server}; } 2>/dev/null`;
+  const config = `/etc/rancher/${program}/config.yaml`;
+  return `systemctl cat ${server} | grep -hsv '^ *#' - ${config} ${config}.d/*.y*ml $(systemctl cat ${server} | sed -n 's/%N/${server}/; s/^EnvironmentFile=-*//p')`;
 };
 
 /** Succeeds on a server that joins another one when it starts without data. */
-const joins = (program: Rancher): string =>
+export const joins = (program: Rancher): string =>
   `${settings(program)} | grep -Eq '^ *"?server"?:|--server|^(K3S|RKE2)_URL=.'`;
 
-/** Prints the name of the member, the data folder if it is not the usual one, and whether the server joins another. */
-export const readRancher = (program: Rancher): string => `
-folder=$(${settings(program)} | sed -n 's,.*data-dir["'"'"' :=]*\\(/[^"'"'"' ]*\\).*,\\1,p' | tail -n 1)
-[ -z "$folder" ] || echo "data-dir $folder"
-echo "name $(cat "\${folder:-/var/lib/rancher/${program}}/server/db/etcd/name" 2>/dev/null)"
-${joins(program)} && echo 'joins yes' || true`;
+/** Ends a step on a server that was not asked for its folder, if a setting may move it. */
+const checkUsualFolder = (program: Rancher, { isRead }: Server): string[] =>
+  isRead
+    ? []
+    : [
+        `! ${settings(program)} |`,
+        `  tr -d ",\\"'" | sed -E '/^Exec(StartP|Stop)/d; s,(data-dir|DATA_DIR)[=: ]+${usualFolder[program]}/?( |$),,' |`,
+        `  grep -qE '(data|wal)-dir|DATA_DIR|CONFIG_FILE|(^|\\s)(-d|-c|--config)([= ]|$)' ||`,
+        `  { echo 'This server may keep its data elsewhere: print the steps with --on, or restore as the ${program} manual says' >&2; exit 1; }`,
+      ];
 
 /**
  * How to restore a cluster of k3s or RKE2, which do it themselves: one server restores the backup and forgets the
@@ -38,7 +51,6 @@ export function rancherSteps(
   const { server, agent } = services[program];
   const ssh = quoted(first.host);
   const copy = `${first.folder}/drill-${id}.db`;
-  const usual = first.folder === `/var/lib/rancher/${program}`;
   return [
     {
       title: 'Stop all servers. Pods keep running, but the API is down until they start again:',
@@ -68,16 +80,18 @@ export function rancherSteps(
           'PATH=$PATH:/usr/local/bin',
           `copy=${quoted(copy)}`,
           `trap 'rm "$copy"' EXIT`,
-          `${program} server --cluster-reset --etcd-s3=false --cluster-reset-restore-path="$copy"${usual ? '' : ` --data-dir=${quoted(first.folder)}`} </dev/null`,
+          ...checkUsualFolder(program, first),
+          `${program} server --cluster-reset --etcd-s3=false --cluster-reset-restore-path="$copy" --data-dir=${quoted(first.folder)} </dev/null`,
           `systemctl start ${server}`,
         ]),
       ],
     },
-    ...others.map(({ host, folder }) => ({
-      title: `Let ${host} join again:`,
-      lines: asRoot(quoted(host), [
+    ...others.map((other) => ({
+      title: `Let ${other.host} join again:`,
+      lines: asRoot(quoted(other.host), [
+        ...checkUsualFolder(program, other),
         `${joins(program)} || { echo 'This server joins no other: restore the backup here instead' >&2; exit 1; }`,
-        `mv ${quoted(`${folder}/server/db`)} ${quoted(`${folder}/server/db.before-${id}`)}`,
+        `mv ${quoted(`${other.folder}/server/db`)} ${quoted(`${other.folder}/server/db.before-${id}`)}`,
         `systemctl start ${server}`,
       ]),
     })),

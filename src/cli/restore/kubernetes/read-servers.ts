@@ -4,30 +4,15 @@ import { parseClusterFile } from '../../../cluster/attached/cluster-file.ts';
 import { openHostShell } from '../../../cluster/attached/ssh.ts';
 import { endpointOf } from '../../../etcd/endpoint.ts';
 import { DrillError } from '../../../lib/errors.ts';
-import { readManifest } from './kubeadm.ts';
-import { readRancher } from './rancher.ts';
-import type { Server } from './steps.ts';
+import { readKubeadm, readRancher, type Settings } from './read-folders.ts';
+import { type Server, usualFolder } from './steps.ts';
 
 type Member = SnapshotSummary['members'][number];
-
-/** What a host says about its server. */
-export interface Settings {
-  readonly name?: string;
-  readonly folder?: string;
-  /** It joins another server of k3s or RKE2 if it has no data. */
-  readonly joins: boolean;
-}
 
 export interface FoundServers {
   readonly servers: readonly Server[];
   readonly warnings: readonly string[];
 }
-
-export const usualFolder: Readonly<Record<Distribution, string>> = {
-  kubeadm: '/var/lib/etcd',
-  k3s: '/var/lib/rancher/k3s',
-  rke2: '/var/lib/rancher/rke2',
-};
 
 /** The servers in a backup, with the usual folders. Their hosts are called like the nodes. */
 export const serversIn = (members: readonly Member[], distribution: Distribution): Server[] =>
@@ -48,13 +33,22 @@ export async function findServers(
   const warnings: string[] = [];
   const found = await Promise.all(
     parseClusterFile(file).members.map(async ({ endpoint, host }) => {
-      const said =
-        host &&
-        (await ask(host, distribution).catch((error: unknown) => {
-          if (!(error instanceof DrillError)) throw error;
-          warnings.push(`${host} was not asked for its folder: ${error.message}`);
-        }));
-      const settings: Settings = said === undefined ? { joins: true } : settingsIn(said);
+      const settings: Settings = host
+        ? await ask(host, distribution).catch((error: unknown) => {
+            if (!(error instanceof DrillError)) throw error;
+            warnings.push(`${host} was not asked for its folder: ${error.message}`);
+            return { joins: true };
+          })
+        : { joins: true, doubt: `${file} names no host for it` };
+      const { folder, checksum, doubt, wal } = settings;
+      if (wal !== undefined)
+        throw new DrillError(
+          `${settings.name ?? host} keeps its log apart, in ${wal}. Restore with \`--member\` and \`--wal-dir\` on each host.`,
+        );
+      if (doubt !== undefined)
+        warnings.push(
+          `the data folder of ${host ?? endpoint} is unknown: ${doubt}. Its step stops unless it finds the usual settings`,
+        );
       const { address } = endpointOf(endpoint, 'https');
       const member =
         members.find(
@@ -74,9 +68,11 @@ export async function findServers(
         name: nameOf(member),
         peerUrls: member.peerUrls,
         host: host ?? usual?.host ?? member.name,
-        folder: settings.folder ?? usualFolder[distribution],
+        folder: folder ?? usualFolder[distribution],
+        isRead: folder !== undefined,
+        ...(checksum && { checksum }),
       };
-      return { member, server, joins: settings.joins };
+      return { member, server, joins: settings.joins ?? false };
     }),
   );
   const absent = members.filter(
@@ -98,24 +94,10 @@ export async function findServers(
   return { servers, warnings };
 }
 
-async function askHost(host: string, distribution: Distribution): Promise<string> {
+async function askHost(host: string, distribution: Distribution): Promise<Settings> {
   await using shell = await openHostShell(host);
-  return await shell.must(distribution === 'kubeadm' ? readManifest : readRancher(distribution));
-}
-
-/** Reads lines such as `data-dir /var/lib/etcd`. */
-export function settingsIn(text: string): Settings {
-  const read = (setting: string): string | undefined =>
-    text
-      .split('\n')
-      .find((line) => line.startsWith(`${setting} `))
-      ?.slice(setting.length + 1);
-  const [name, folder, wal] = [read('name'), read('data-dir'), read('wal-dir')];
-  if (wal !== undefined)
-    throw new DrillError(
-      `${name} keeps its log apart, in ${wal}. Restore with \`--member\` and \`--wal-dir\` on each host.`,
-    );
-  return { ...(name && { name }), ...(folder && { folder }), joins: read('joins') !== undefined };
+  const run = (script: string): Promise<string> => shell.must(script);
+  return await (distribution === 'kubeadm' ? readKubeadm(run) : readRancher(distribution, run));
 }
 
 /** k3s and RKE2 add a random part to the name of the node. A name that `ssh` could take for an option is none. */

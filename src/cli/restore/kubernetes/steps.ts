@@ -1,3 +1,4 @@
+import type { Distribution } from '../../../backup/snapshot/kubernetes.ts';
 import { quoted } from '../../../lib/advice.ts';
 
 /** A host that runs a member of etcd and an API server. */
@@ -9,7 +10,17 @@ export interface Server {
   readonly host: string;
   /** The data folder of etcd, or of k3s and RKE2. */
   readonly folder: string;
+  /** The folder comes from the host. Otherwise it is the usual one, and the steps check that. */
+  readonly isRead?: boolean;
+  /** Of the paths in the manifest of etcd when it was read. */
+  readonly checksum?: string;
 }
+
+export const usualFolder: Readonly<Record<Distribution, string>> = {
+  kubeadm: '/var/lib/etcd',
+  k3s: '/var/lib/rancher/k3s',
+  rke2: '/var/lib/rancher/rke2',
+};
 
 /** One step of a restore by hand; its lines run when they are pasted into a shell. */
 export interface Step {
