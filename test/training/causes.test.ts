@@ -42,6 +42,8 @@ test.for<[string[], boolean]>([
   [[], false],
   [['--wal-dir=/data/wal'], false],
   [['--wal-dir=/wal/etcd', '--election-timeout=10000'], false],
+  [['--wal-dir=/wal/etcd', '--election-timeout=4000'], false],
+  [['--wal-dir=/wal/etcd', '--election-timeout=2500'], true],
 ])('with %j, the cause of leader-changes remains: %j', async ([flags, remains]) => {
   const scene = sceneWith(
     ['--data-dir=/data/etcd', '--election-timeout=1000', ...flags],

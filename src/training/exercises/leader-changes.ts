@@ -7,6 +7,8 @@ import { flagValues } from '../next-start.ts';
 
 /** Longer than an election takes. */
 const stalledMs = 2500;
+/** Injecting and reverting a stall prolong it. */
+const marginMs = 1000;
 const betweenMs = 1500;
 
 export const leaderChanges: Exercise = {
@@ -37,7 +39,7 @@ export const leaderChanges: Exercise = {
             `/members/${name}/wal/`,
           );
           const electionMs = Number(flagValues(settings.flags).get('election-timeout') ?? 0);
-          if (isSlow && electionMs < 2 * stalledMs) return true;
+          if (isSlow && electionMs < stalledMs + marginMs) return true;
         }
         return false;
       },
