@@ -10,6 +10,7 @@ import {
   procedureLines,
 } from '../../../src/cli/restore/kubernetes/procedure.ts';
 import { readRancher } from '../../../src/cli/restore/kubernetes/read-folders.ts';
+import { readKubeadm } from '../../../src/cli/restore/kubernetes/read-folders.ts';
 import { findServers, serversIn } from '../../../src/cli/restore/kubernetes/read-servers.ts';
 import type { RestoreFlags } from '../../../src/cli/restore/restore-flags.ts';
 import { DrillError } from '../../../src/lib/errors.ts';
@@ -521,4 +522,20 @@ test('a cluster file tells which members without a name have joined', async () =
       warnings: [expect.stringContaining('leave out the member at https://10.0.0.1:2380')],
     },
   );
+});
+
+test('a host that was rebuilt at another address is restored there, once that is confirmed', async () => {
+  using temporary = temporaryFolder();
+  const file = written(temporary.path, 'members: [{endpoint: 10.9.0.1:2379, host: a}]', 'a.yaml');
+  const found = (url: string, newAddresses: boolean) => {
+    const command = ['etcd', '--name=cp-1', `--initial-advertise-peer-urls=${url}`];
+    const said = `1\n${JSON.stringify({ spec: { containers: [{ command }] } })}`;
+    const ask = () => readKubeadm(async () => said);
+    return findServers(file, members.slice(0, 1), 'kubeadm', ask, newAddresses);
+  };
+  const [before, now] = ['https://10.0.0.1:2380', 'https://10.9.0.1:2380'];
+  await expect(found(now, false)).rejects.toThrow(`is at ${now}, but was at ${before}`);
+  expect((await found(now, true)).servers).toMatchObject([{ peerUrls: [now] }]);
+  for (const same of [before, 'https://$(POD_IP):2380'])
+    expect((await found(same, false)).servers).toMatchObject([{ peerUrls: [before] }]);
 });

@@ -59,7 +59,7 @@ export async function kubernetesProcedure(flags: RestoreFlags): Promise<string[]
   const found =
     flags.on === undefined
       ? { servers: serversIn(started, distribution), warnings: unnamed.map(assumedStarted) }
-      : await findServers(flags.on, started, distribution);
+      : await findServers(flags.on, started, distribution, undefined, flags['new-addresses']);
   const id = randomUUID().slice(0, 8);
   return procedureLines({ path, backup, distribution, ...found, id, folder: process.cwd() }, flags);
 }

@@ -8,7 +8,9 @@ import { quoted } from '../../../lib/advice.ts';
 import { type Server, usualFolder } from './steps.ts';
 
 /** What a host says about its server. */
-export interface Settings extends Partial<Pick<Server, 'name' | 'folder' | 'checksum'>> {
+export interface Settings extends Partial<
+  Pick<Server, 'name' | 'folder' | 'checksum' | 'peerUrls'>
+> {
   /** Why there is no folder. */
   readonly doubt?: string;
   readonly wal?: string;
@@ -60,9 +62,14 @@ export async function readKubeadm(run: Run): Promise<Settings> {
   if (!spec || !etcd) return { doubt: `${manifests}/etcd.yaml is missing, or is not a pod` };
   const valueOf = (flag: string): string | undefined =>
     flagValue([...etcd.command, ...etcd.args], flag) ??
-    etcd.env.find(({ name }) => name === `ETCD_${flag.toUpperCase().replace('-', '_')}`)?.value;
+    etcd.env.find(({ name }) => name === `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`)?.value;
   const [name, data = '', wal] = ['name', 'data-dir', 'wal-dir'].map(valueOf);
-  const known = { ...(name && { name }), ...(wal && { wal }) };
+  const urls = valueOf('initial-advertise-peer-urls');
+  const known = {
+    ...(name && { name }),
+    ...(wal && { wal }),
+    ...(urls && !urls.includes('$') && { peerUrls: urls.split(',') }),
+  };
   if (valueOf('config-file') || !/^\/[^$]*$/.test(data))
     return { ...known, doubt: 'etcd.yaml has --config-file, or no absolute --data-dir' };
   const mount = etcd.volumeMounts

@@ -29,6 +29,7 @@ export async function findServers(
   members: readonly Member[],
   distribution: Distribution,
   ask = askHost,
+  newAddresses = false,
 ): Promise<FoundServers> {
   const warnings: string[] = [];
   const found = await Promise.all(
@@ -63,10 +64,16 @@ export async function findServers(
         throw new DrillError(
           `${host ?? endpoint} in ${file} is not a member of the backed-up cluster, which has ${members.map(nameOf).join(', ')}. Correct the file, or leave out \`--on\`.`,
         );
+      const { peerUrls: now = member.peerUrls } = settings;
+      const isMoved = !now.some((url) => member.peerUrls.includes(url));
+      if (isMoved && !newAddresses)
+        throw new DrillError(
+          `By its manifest, ${nameOf(member)} is at ${now.join(',')}, but was at ${member.peerUrls.join(',')} in the backup. If the host has moved, confirm that with \`--new-addresses\`. Otherwise correct \`--initial-advertise-peer-urls\` in its etcd.yaml.`,
+        );
       const [usual] = serversIn([member], distribution);
       const server = {
         name: nameOf(member),
-        peerUrls: member.peerUrls,
+        peerUrls: isMoved ? now : member.peerUrls,
         host: host ?? usual?.host ?? member.name,
         folder: folder ?? usualFolder[distribution],
         isRead: folder !== undefined,
