@@ -225,9 +225,9 @@ test('names the flaw of an active alarm only if the database was full', () => {
 test('puts a call that needs root down to the same flaw', () => {
   const seen = (name: string, data: Record<string, string>) =>
     ({ type: 'observation', t: 100, name, member: 'm1', data }) as const;
-  const call = seen('call', { user: 'reader', call: 'user list', needs: 'root' });
+  const listed = seen('call', { user: 'reader', call: 'user list', needs: 'root' });
   const full = { code: 8, message: 'etcdserver: mvcc: database space exceeded' };
-  const events = [...users, seen('version', { to: '3.5.35' }), call];
+  const events = [...users, seen('version', { to: '3.5.35' }), listed];
   const operations = [notOk('unknown', put('k'), { at: 100 }, full)];
   expect(access().judge(runOf({ events, operations })).summary).toContain('#22386');
   expect(access().judge(runOf({ events })).summary).toMatch(/requires the role root$/);
