@@ -108,7 +108,7 @@ export function writeGaps(
     const rest = idle.findLast(
       ({ beganMs, t }) => beganMs - lastMs < steadyMs && lastMs < t && beganMs < nextMs,
     );
-    // Meanwhile the scenario may send writes of its own.
+    // The scenario itself may write while its clients are stopped.
     const fromMs =
       rest === undefined ? lastMs : rest.t <= nextMs ? rest.t : Math.max(lastMs, askedMs);
     const toMs = loadEndMs - fromMs < steadyMs ? Math.min(nextMs, loadEndMs) : nextMs;
