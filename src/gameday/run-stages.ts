@@ -79,7 +79,7 @@ export async function runStages(context: StageContext): Promise<void> {
       const lapses = watchHypothesis(context, during.signal, sinceMs);
       const end = await runStage(context, stage, shown).catch((error: unknown): StageEnd => {
         // People who were told of the start wait for an end and a report.
-        const result = `drill failed: ${messageOf(error)}`;
+        const result = ['drill failed', messageOf(error)].join(': ');
         stop.abort(`${shown.title}: ${result}`);
         return { state: 'stopped', result };
       });
