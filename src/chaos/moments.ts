@@ -1,3 +1,4 @@
+import { withElection } from '../cluster/cluster.ts';
 import type { Member } from '../cluster/member.ts';
 import { readCounter } from '../cluster/metrics.ts';
 import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
@@ -14,7 +15,7 @@ export interface Begun {
   readonly over: Promise<readonly PromiseSettledResult<void>[]>;
 }
 
-const convergesWithin = '60s';
+const convergesWithinMs = 60_000;
 const pollMs = 10;
 /** How long the cluster may take to react after an action is over. */
 const reactsWithinMs = 2000;
@@ -59,10 +60,12 @@ export async function recovered(
   const failed = ends.flat().find((end) => end.status === 'rejected');
   if (failed) throw failed.reason;
   await step({ id: 'recover', title: 'Recover' }, () =>
-    cluster.converges({ within: convergesWithin }).catch((error: unknown) => {
-      // Whether it never recovers is judged by the state at the end.
-      throw new DrillError(messageOf(error), exitCode.inconclusive, error);
-    }),
+    cluster
+      .converges({ within: withElection(cluster, convergesWithinMs) })
+      .catch((error: unknown) => {
+        // Whether it never recovers is judged by the state at the end.
+        throw new DrillError(messageOf(error), exitCode.inconclusive, error);
+      }),
   );
 }
 

@@ -1,3 +1,4 @@
+import { extraElectionMs, type Timeouts } from '../etcd/timeouts.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import { type Duration, durationMs } from '../lib/duration.ts';
 import type { CertificateAuthority } from './certificate-authority.ts';
@@ -21,12 +22,14 @@ export interface Cluster extends Membership {
   readonly isShared: boolean;
   /** Only if others use it: whether every member has what this fault needs. */
   readonly supports?: (fault: Pick<GivenFault, 'name' | 'external'>) => boolean;
+  /** How much longer an election may take than with etcd's default timeouts. */
+  readonly extraElectionMs?: number;
   /** Only if its disks are `cloneable`. */
   readonly revival?: PrepareRevival;
   /** The leader and term that a majority of the members reports. */
   readonly view: () => MajorityView;
   member(name: string): Member;
-  /** The leader that a majority reports; waits up to 5 s for one. */
+  /** The leader that a majority reports; waits up to 5 s for one, or longer if elections take longer. */
   leader(): Promise<Member>;
   except(...members: readonly Member[]): Member[];
   /**
@@ -45,6 +48,7 @@ export interface ClusterParts {
   readonly authority?: CertificateAuthority | undefined;
   readonly hasUsers: boolean;
   readonly isShared?: boolean;
+  readonly timeouts?: Timeouts;
   readonly revival?: PrepareRevival | undefined;
   readonly membership: Membership;
   readonly observer: Observer;
@@ -52,20 +56,27 @@ export interface ClusterParts {
   readonly signal: AbortSignal;
 }
 
-/** How long `leader` waits with etcd's default timeouts. */
-export const leaderWithinMs = 5000;
+const leaderWithinMs = 5000;
+
+/** The limit of a wait that may include an election. `usualMs` suits etcd's default timeouts. */
+export const withElection = (
+  cluster: Pick<Cluster, 'extraElectionMs'> | undefined,
+  usualMs: number,
+): number => usualMs + (cluster?.extraElectionMs ?? 0);
 
 export function clusterOf({
   members,
   authority,
   hasUsers,
   isShared = false,
+  timeouts,
   revival,
   membership,
   observer,
   faults,
   signal,
 }: ClusterParts): Cluster {
+  const extraMs = timeouts ? extraElectionMs(timeouts) : 0;
   const find = (name: string): Member => {
     const found = members.find((member) => member.name === name);
     if (found) return found;
@@ -83,6 +94,7 @@ export function clusterOf({
     ...(authority && { authority }),
     hasUsers,
     isShared,
+    extraElectionMs: extraMs,
     ...(revival && { revival }),
     view: () => observer.majority(),
     member: find,
@@ -92,7 +104,7 @@ export function clusterOf({
       return injectFault(fault, faults);
     },
     leader: () =>
-      eventually(waitFor('a leader', leaderWithinMs), () => leaderOf(observer, members)),
+      eventually(waitFor('a leader', leaderWithinMs + extraMs), () => leaderOf(observer, members)),
     elects: ({ within, other }) =>
       eventually(waitFor(other ? `a leader other than ${other.name}` : 'a leader', within), () => {
         const leader = leaderOf(observer, members);

@@ -1,17 +1,19 @@
+import { extraElectionMs, type Timeouts } from '../etcd/timeouts.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import { eventually } from '../lib/wait.ts';
 import type { Member } from './member.ts';
 import type { Observer } from './observer.ts';
 
-const withinMs = 30_000;
+const usualMs = 30_000;
 
 /** Waits until all members report the same leader. If a member exits or never answers, throws what `explain` says: by default, its log. */
 export async function awaitFirstLeader(
   members: readonly Member[],
   observer: Observer,
-  signal: AbortSignal,
+  { signal, timeouts }: { readonly signal: AbortSignal; readonly timeouts: Timeouts },
   explain = didNotStart,
 ): Promise<void> {
+  const withinMs = usualMs + extraElectionMs(timeouts);
   const wait = { subject: 'the first leader', withinMs, code: exitCode.couldNotRun, signal };
   try {
     await eventually(wait, () => {

@@ -1,4 +1,4 @@
-import type { Cluster } from '../cluster/cluster.ts';
+import { type Cluster, withElection } from '../cluster/cluster.ts';
 import type { Member } from '../cluster/member.ts';
 import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
 import { epochTitle, type EpochStart } from '../record/history/epoch.ts';
@@ -104,7 +104,7 @@ async function readStart(
   const { member, revision, kvs } = await eventually(
     {
       subject: 'the new cluster to return all keys',
-      withinMs: answersWithinMs,
+      withinMs: withElection(cluster, answersWithinMs),
       code: exitCode.inconclusive,
       signal,
     },

@@ -1,6 +1,6 @@
 import type { Assertion } from '../assertions/assertion.ts';
 import { assertionNames, assertionsFrom } from '../assertions/registry.ts';
-import { type Cluster, leaderWithinMs } from '../cluster/cluster.ts';
+import type { Cluster } from '../cluster/cluster.ts';
 import { extraElectionMs, type Timeouts } from '../etcd/timeouts.ts';
 import { durationMs } from '../lib/duration.ts';
 import { type Cell, settled } from './cells.ts';
@@ -8,20 +8,19 @@ import type { Scenario } from './scenario.ts';
 
 /**
  * The limits of drills that cost elections suit etcd's default timeouts. With longer ones, every limit in the checks and
- * in the timeline grows by what an election may take longer. Other scenarios only wait longer for a leader.
+ * in the timeline grows by what an election may take longer.
  */
 export function withLongerElections(cell: Cell, timeouts: Timeouts): Cell {
   const { scenario } = cell;
   const extraMs = extraElectionMs(timeouts);
-  if (scenario.kind === 'bare-scenario' || extraMs === 0) return cell;
+  if (scenario.kind === 'bare-scenario' || !scenario.definition.elects || extraMs === 0)
+    return cell;
   const { definition, timeline } = scenario;
-  const checks = (): Assertion[] =>
-    settled(definition.assertions, cell).map((assertion) => extended(assertion, extraMs));
-  const clusterFor = definition.elects ? patient : awaitingLeader;
+  const assertions = settled(definition.assertions, cell).map((each) => extended(each, extraMs));
   const patientScenario: Scenario = {
     ...scenario,
-    definition: { ...definition, ...(definition.elects && { assertions: checks() }) },
-    timeline: (stage) => timeline({ ...stage, cluster: clusterFor(stage.cluster, extraMs) }),
+    definition: { ...definition, assertions },
+    timeline: (stage) => timeline({ ...stage, cluster: patient(stage.cluster, extraMs) }),
   };
   return { ...cell, scenario: patientScenario };
 }
@@ -34,13 +33,8 @@ function extended(assertion: Assertion, extraMs: number): Assertion {
   return assertionsFrom([longer])[0] ?? assertion;
 }
 
-const awaitingLeader = (cluster: Cluster, extraMs: number): Cluster => ({
-  ...cluster,
-  leader: () => cluster.elects({ within: leaderWithinMs + extraMs }),
-});
-
 const patient = (cluster: Cluster, extraMs: number): Cluster => ({
-  ...awaitingLeader(cluster, extraMs),
+  ...cluster,
   elects: ({ within, ...others }) =>
     cluster.elects({ within: durationMs(within) + extraMs, ...others }),
   converges: ({ within }) => cluster.converges({ within: durationMs(within) + extraMs }),

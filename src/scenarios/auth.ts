@@ -1,3 +1,4 @@
+import { withElection } from '../cluster/cluster.ts';
 import { changePassword } from '../etcd/add-user.ts';
 import { Auth } from '../etcd/proto/etcd_pb.js';
 import { rpc } from '../etcd/rpc.ts';
@@ -76,7 +77,7 @@ export default scenario(
     await step(`Restart ${other.name}`, async () => {
       await other.kill();
       await other.start();
-      await cluster.converges({ within: '15s' });
+      await cluster.converges({ within: withElection(cluster, 15_000) });
       await tryLogin(stage, user, 'a restart');
     });
     // A graceful stop takes 7 s while watches are open.

@@ -1,3 +1,4 @@
+import { withElection } from '../cluster/cluster.ts';
 import { setTimeout as pause } from 'node:timers/promises';
 import { reconnect, requireAuthority, rotateCertificates } from '../steps/rotate-certificates.ts';
 import { exitCode } from '../lib/errors.ts';
@@ -89,7 +90,9 @@ export default scenario(
         await phase('members', () =>
           Promise.all(cluster.members.map((member) => member.renewCertificates())),
         );
-      const leader = await phase('elect', () => cluster.elects({ within: '30s' }));
+      const leader = await phase('elect', () =>
+        cluster.elects({ within: withElection(cluster, 30_000) }),
+      );
       await phase('first write', () => firstWrite(stage, leader));
       await phase('full health', () => fullHealth(stage));
     });

@@ -1,3 +1,4 @@
+import { withElection } from '../cluster/cluster.ts';
 import type { Member } from '../cluster/member.ts';
 import {
   choice,
@@ -79,7 +80,7 @@ async function die({ cluster, step, trigger }: Stage, leader: Member): Promise<v
   const title = `Transfer leadership by killing ${leader.name}`;
   await step({ id: 'transfer', title, effect: 'the leader was killed' }, async () => {
     await leader.kill();
-    const elected = await cluster.elects({ other: leader, within: '10s' });
+    const elected = await cluster.elects({ other: leader, within: withElection(cluster, 10_000) });
     trigger(true, `${elected.name} was elected after ${leader.name} was killed`);
     await leader.start();
   });

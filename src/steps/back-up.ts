@@ -4,7 +4,6 @@ import { acknowledged } from '../backup/take/acknowledged.ts';
 import { MemberLags, takeBackup } from '../backup/take/take-backup.ts';
 import { writeStream } from '../backup/take/write-stream.ts';
 import type { Member } from '../cluster/member.ts';
-import { extraElectionMs } from '../etcd/timeouts.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import type { Stage } from '../run/stage.ts';
 import { openSnapshot } from '../backup/snapshot/open-snapshot.ts';
@@ -26,13 +25,7 @@ export type BackedUp =
  * Without `verify` it accepts any snapshot, as `etcdctl snapshot save` does.
  */
 export async function backUp(
-  {
-    cluster,
-    folder,
-    nowMs,
-    observe,
-    electionMs = 0,
-  }: Pick<Stage, 'cluster' | 'folder' | 'nowMs' | 'observe'> & Partial<Pick<Stage, 'electionMs'>>,
+  { cluster, folder, nowMs, observe }: Pick<Stage, 'cluster' | 'folder' | 'nowMs' | 'observe'>,
   member: Member,
   { verify }: { readonly verify: boolean },
 ): Promise<BackedUp> {
@@ -42,7 +35,7 @@ export async function backUp(
   try {
     const unverified = join(to, `unverified-${member.name}-${Math.round(beganMs)}.db`);
     if (!verify) await writeStream(member.client, unverified);
-    const path = verify ? await takeVerified(cluster.members, member, to, electionMs) : unverified;
+    const path = verify ? await takeVerified(cluster, member, to) : unverified;
     const { revision } = await openSnapshot(path);
     observe('backup', { beganMs, revision, contents: contentsOf(path) }, member);
     return { kind: 'taken', revision };
@@ -68,12 +61,10 @@ export async function backUpHealthy(
 }
 
 async function takeVerified(
-  members: readonly Member[],
+  { members, extraElectionMs: extraMs = 0 }: Stage['cluster'],
   { client: source }: Member,
   folder: string,
-  electionMs: number,
 ): Promise<string> {
-  const extraMs = extraElectionMs({ electionMs, heartbeatMs: electionMs / 10 });
   const known = await acknowledged(
     members.map(({ client }) => client),
     undefined,

@@ -1,10 +1,11 @@
+import { withElection } from '../cluster/cluster.ts';
 import { allSettled } from '../lib/all-settled.ts';
 import type { Member } from '../cluster/member.ts';
 import type { EpochStart } from '../record/history/epoch.ts';
 import type { Phase } from '../lib/phase.ts';
 import type { Stage } from '../run/stage.ts';
 
-const electsWithin = '30s';
+const electsWithinMs = 30_000;
 
 /**
  * Starts a new cluster from the data of one surviving member (`--force-new-cluster`) and the next epoch
@@ -25,7 +26,7 @@ export async function forceNewCluster(
       for (const other of others) await cluster.expel(other);
     });
     await phase('restart', () => survivor.restart());
-    await phase('elect', () => cluster.elects({ within: electsWithin }));
+    await phase('elect', () => cluster.elects({ within: withElection(cluster, electsWithinMs) }));
     raised.resolve();
   });
   await Promise.race([raised.promise, began]);

@@ -1,15 +1,20 @@
+import { withElection } from '../cluster/cluster.ts';
 import type { Member } from '../cluster/member.ts';
 import { exitCode } from '../lib/errors.ts';
 import type { Stage } from '../run/stage.ts';
 import { eventually } from '../lib/wait.ts';
 
-const withinMs = 30_000;
+const usualMs = 30_000;
 const everyMs = 20;
 /** Makes every value unique. */
 let written = 0;
 
-/** Waits until a member acknowledges a write. None within 30 s is a violation. */
-export async function firstWrite({ client }: Pick<Stage, 'client'>, member: Member): Promise<void> {
+/** Waits until a member acknowledges a write. None within 30 s, or longer if elections take longer, is a violation. */
+export async function firstWrite(
+  { client, cluster }: Pick<Stage, 'client'> & Partial<Pick<Stage, 'cluster'>>,
+  member: Member,
+): Promise<void> {
+  const withinMs = withElection(cluster, usualMs);
   const through = client(member);
   const wait = { subject: `a write through ${member.name}`, withinMs, everyMs };
   await eventually({ ...wait, code: exitCode.violated }, async () => {
@@ -20,8 +25,9 @@ export async function firstWrite({ client }: Pick<Stage, 'client'>, member: Memb
   });
 }
 
-/** Waits until every member is healthy and has caught up. Not within 30 s is a violation. */
+/** Waits until every member is healthy and has caught up. Not within the same time is a violation. */
 export async function fullHealth({ cluster }: Pick<Stage, 'cluster'>): Promise<void> {
+  const withinMs = withElection(cluster, usualMs);
   const subject = 'every member to become healthy';
   await eventually({ subject, withinMs, code: exitCode.violated }, async () => {
     const members = cluster.present();

@@ -1,3 +1,4 @@
+import { withElection } from '../cluster/cluster.ts';
 import type { Member } from '../cluster/member.ts';
 import { type ExitCode, exitCode } from '../lib/errors.ts';
 import { eventually } from '../lib/wait.ts';
@@ -15,17 +16,23 @@ export interface LeadershipTransfer {
 }
 
 /**
- * Transfers leadership to `heir` with MoveLeader and waits up to 10 s until a majority reports the new
+ * Transfers leadership to `heir` with MoveLeader and waits until a majority reports the new
  * leader. Resolves with the number of MoveLeader requests: 0 if an election came first.
  */
 export async function transferLeadership(
-  cluster: Pick<Stage['cluster'], 'view' | 'member'> & { readonly isShared?: boolean },
+  cluster: Pick<Stage['cluster'], 'view' | 'member' | 'extraElectionMs'> & {
+    readonly isShared?: boolean;
+  },
   heir: Member,
   { from, code: ownCode = exitCode.inconclusive }: LeadershipTransfer = {},
 ): Promise<{ readonly asked: number }> {
   let asked = 0;
   const code = cluster.isShared ? exitCode.inconclusive : ownCode;
-  const wait = { subject: `${heir.name} to become leader`, withinMs: leadsWithinMs, code };
+  const wait = {
+    subject: `${heir.name} to become leader`,
+    withinMs: withElection(cluster, leadsWithinMs),
+    code,
+  };
   return eventually(wait, async () => {
     const { leader } = cluster.view();
     if (leader === null) return undefined;

@@ -1,3 +1,4 @@
+import { withElection } from '../cluster/cluster.ts';
 import minorOf from 'semver/functions/minor.js';
 import type { Member } from '../cluster/member.ts';
 import type { Duration } from '../lib/duration.ts';
@@ -41,7 +42,7 @@ export async function upgradeCluster(
     await change(member, to, `Change ${name} to ${to} again`);
   }
   await awaitVersion(stage, to);
-  await cluster.converges({ within: '15s' });
+  await cluster.converges({ within: withElection(cluster, 15_000) });
 }
 
 /** All members with the leader last, so that leadership moves only once. */

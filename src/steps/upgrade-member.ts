@@ -1,5 +1,5 @@
 import { parseLogLine } from '../cluster/parse-log.ts';
-import type { Cluster } from '../cluster/cluster.ts';
+import { type Cluster, withElection } from '../cluster/cluster.ts';
 import type { Member } from '../cluster/member.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import type { Stage } from '../run/stage.ts';
@@ -23,7 +23,7 @@ export interface MemberUpgrade {
 
 /**
  * Restarts one member with etcd `to` on the same data, then waits until it is healthy and has caught up.
- * A leader transfers leadership first. A member that exits or is not healthy within 30 s is a violation.
+ * A leader transfers leadership first. A member that exits or is not healthy in time is a violation.
  */
 export async function upgradeMember(
   { cluster, image, step }: UpgradeStage,
@@ -36,7 +36,7 @@ export async function upgradeMember(
     if (ending === 'kill') await member.kill();
     await member.restart({ image: next, flags });
     const revision = await revisionOf(cluster.except(member));
-    await healthy(member, to, revision);
+    await healthy(member, to, revision, withElection(cluster, healthyWithinMs));
   });
 }
 
@@ -58,9 +58,14 @@ async function revisionOf(members: readonly Member[]): Promise<number> {
   return Math.max(0, ...told);
 }
 
-async function healthy(member: Member, version: string, revision: number): Promise<void> {
+async function healthy(
+  member: Member,
+  version: string,
+  revision: number,
+  withinMs: number,
+): Promise<void> {
   const subject = `${member.name} to become healthy with etcd ${version} and reach revision ${revision}`;
-  const wait = { subject, withinMs: healthyWithinMs, code: exitCode.violated };
+  const wait = { subject, withinMs, code: exitCode.violated };
   await eventually(wait, async () => {
     if (member.state === 'exited') throw exited(member);
     const status = await member.admin.status();

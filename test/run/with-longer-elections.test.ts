@@ -37,13 +37,12 @@ test('a drill that needs no election keeps its limits', async () => {
 test.each<[Pick<Definition<ParameterTable>, 'elects'>, number]>([
   [{ elects: true }, 21_000],
   [{}, 5000],
-])('a scenario with %j waits for %i ms, and for any leader longer', async (fields, expectedMs) => {
+])('a scenario with %j waits for %i ms', async (fields, expectedMs) => {
   const waited: unknown[] = [];
   const wait = ({ within }: { readonly within: unknown }): void => void waited.push(within);
   const own = scenario(
     { summary: 's', assertions: ridesOut({ within: 5000 }), ...fields },
     async ({ cluster }) => {
-      await cluster.leader();
       await cluster.elects({ within: 5000 });
       await cluster.converges({ within: 5000 });
     },
@@ -51,6 +50,6 @@ test.each<[Pick<Definition<ParameterTable>, 'elects'>, number]>([
   const cell = { drill: 'own', source: 'own.ts', members: 3, parameters: {}, scenario: own };
   const longest = withLongerElections(cell, longer);
   await longest.scenario.timeline({ cluster: { elects: wait, converges: wait } } as never);
-  expect(waited).toEqual([21_000, expectedMs, expectedMs]);
+  expect(waited).toEqual([expectedMs, expectedMs]);
   expect(limitOf(longest, 'recovers-within')).toBe(expectedMs);
 });

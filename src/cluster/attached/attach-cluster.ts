@@ -1,9 +1,8 @@
 import { neverStarted } from '../../etcd/find-members.ts';
-import { extraElectionMs } from '../../etcd/timeouts.ts';
 import { allSettled } from '../../lib/all-settled.ts';
 import { beginDisposable } from '../../lib/begin.ts';
 import { DrillError } from '../../lib/errors.ts';
-import { type Cluster, clusterOf } from '../cluster.ts';
+import { type Cluster, clusterOf, withElection } from '../cluster.ts';
 import { awaitFirstLeader } from '../first-leader.ts';
 import { type Guardian, openGuardian } from '../guardian.ts';
 import { warnLost } from '../leases/lease.ts';
@@ -80,13 +79,14 @@ export async function attachCluster(attachment: Attachment): Promise<Cluster> {
   const observer = await beginDisposable(undo, 'stop observing', () =>
     startObserver(() => members, nowMs, write),
   );
-  await awaitFirstLeader(members, observer, signal, stoppedAnswering);
+  await awaitFirstLeader(members, observer, { signal, timeouts: spec }, stoppedAnswering);
   write(startedEvent(nowMs(), members, observer.ids()));
   for (const member of absent) write({ type: 'membership', t: nowMs(), member, standing: 'voter' });
   let injected = 0;
   const cluster = clusterOf({
     isShared: true,
     hasUsers: false,
+    timeouts: spec,
     members,
     membership: readOnlyMembership(members, ({ name }) => voters.includes(name)),
     observer,
@@ -103,7 +103,7 @@ export async function attachCluster(attachment: Attachment): Promise<Cluster> {
     await starts.answered();
     await cluster.converges(options);
   };
-  const recoversWithinMs = 15_000 + extraElectionMs(spec);
+  const recoversWithinMs = withElection(cluster, 15_000);
   return guarded({ ...cluster, converges }, attachment.members, quorum, recoversWithinMs);
 }
 

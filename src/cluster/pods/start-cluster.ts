@@ -98,7 +98,8 @@ async function startMembers(
   ];
   await beginDisposable(undo, 'record stalls', () => watchStalls({ recorders, nowMs, write }));
   const make = memberFactory(start, resources, security);
-  const extraMs = extraElectionMs(start.spec);
+  const timeouts = start.spec;
+  const extraMs = extraElectionMs(timeouts);
   const membership = openMembership({ members, make, nowMs, write, signal, extraMs });
   const observer = await beginDisposable(undo, 'stop observing', () =>
     startObserver(
@@ -108,7 +109,7 @@ async function startMembers(
       (member) => membership.voters().includes(member),
     ),
   );
-  await phase('elect', () => awaitFirstLeader(members, observer, signal));
+  await phase('elect', () => awaitFirstLeader(members, observer, { signal, timeouts }));
   const [first, ...others] = members;
   if (security.passwords && first) {
     await enableAuth(first.client, security.passwords, keysOfDrill);
@@ -121,6 +122,7 @@ async function startMembers(
   const faults = { nowMs, write, undo, nextId, leader: () => observer.majority() };
   const cluster = clusterOf({
     members,
+    timeouts,
     authority: security.authority,
     hasUsers: security.passwords !== undefined,
     revival: start.spec.disks.cloneable ? revivalOf(start, security, membership) : undefined,
