@@ -77,7 +77,7 @@ function judge(run: RecordedRun, { within }: z.output<typeof options>): Findings
       findings.length === 0 &&
       (unchecked
         ? `Elections cannot be checked during ${unchecked}`
-        : 'No fault cut off or stopped a member, and no step killed or paused one'),
+        : 'No fault cut off a member or kept it down, and no step killed or paused one'),
     held: `${summarize(proven, findings)}${unchecked && `. Not checked: ${unchecked}`}`,
   };
 }

@@ -586,7 +586,7 @@ describe('members stay connected', () => {
   test('is skipped if nothing happened', () => {
     expect(judge(runOf({ events: before }))).toMatchObject({
       status: 'not-exercised',
-      summary: 'No fault cut off or stopped a member, and no step killed or paused one',
+      summary: 'No fault cut off a member or kept it down, and no step killed or paused one',
     });
   });
 
