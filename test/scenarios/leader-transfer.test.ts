@@ -29,3 +29,15 @@ test.each([
   await vi.advanceTimersByTimeAsync(10_000);
   await ended;
 });
+
+test('says that a single voter has nobody to hand over to', async () => {
+  const only = { name: 'm1' };
+  const triggers: unknown[] = [];
+  await leaderTransfer.timeline({
+    cluster: { voters: () => [only], leader: async () => only },
+    step: async () => undefined,
+    trigger: (...told: unknown[]) => triggers.push(told),
+    parameters: { how: 'move', rounds: 2 },
+  } as never);
+  expect(triggers).toEqual([[false, 'The cluster has no other voter to take over']]);
+});
