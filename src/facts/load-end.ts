@@ -5,7 +5,7 @@ import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 export const wasCutShort = (run: RecordedRun): boolean =>
   eventsOf(run, 'load.started').length > 0 && eventsOf(run, 'load.ended').length === 0;
 
-/** At the end of a run, clients go on until a write is acknowledged, at most for this long: more than an election takes. */
+/** At the end of a run, clients go on until a write is acknowledged, at most for this long: more than an election takes by default. */
 export const lastWriteWithinMs = 5000;
 
 /** Then the state of all members is read until they agree, at most for this long. */

@@ -1,4 +1,4 @@
-import type { Cluster } from '../cluster/cluster.ts';
+import { type Cluster, withElection } from '../cluster/cluster.ts';
 import type { Member } from '../cluster/member.ts';
 import { lastWriteWithinMs } from '../facts/load-end.ts';
 import { begin } from '../lib/begin.ts';
@@ -167,7 +167,7 @@ export async function startClients(
     },
     async recordFinalState(now) {
       // Otherwise nobody knows whether the cluster still accepts writes, or how long an outage lasts.
-      await load.nextWrite(lastWriteWithinMs);
+      await load.nextWrite(withElection(now, lastWriteWithinMs));
       const sentUntilMs = nowMs();
       const [counts] = await Promise.all([load.stop(), companions.stop()]);
       write({ type: 'load.ended', t: nowMs(), sentUntilMs, counts: { ...counts } });
