@@ -1,4 +1,4 @@
-import { parseDocument } from 'yaml';
+import { parseAllDocuments } from 'yaml';
 import { z } from 'zod';
 import { durationMs } from '../lib/duration.ts';
 import { DrillError, explained, messageOf } from '../lib/errors.ts';
@@ -34,29 +34,38 @@ export interface RuleFile {
   readonly alerts: readonly FileRule[];
 }
 
-const labels = z.record(z.string(), z.coerce.string());
+/** Prometheus takes numbers as text, but refuses lists and maps, such as `{{ $value }}` without quotes. */
+const scalar = z
+  .union([z.string(), z.number(), z.boolean()], {
+    error: ({ input }) =>
+      input === undefined ? 'it is missing' : 'expected text: put it in quotes',
+  })
+  .transform(String);
+const labels = z.record(z.string(), scalar);
 const rule = z.looseObject({
   alert: z.string().optional(),
   record: z.string().optional(),
-  expr: z.coerce.string(),
-  for: z.coerce.string().default('0s'),
-  keep_firing_for: z.coerce.string().optional(),
+  expr: scalar,
+  for: scalar.default('0s'),
+  keep_firing_for: scalar.optional(),
   labels: labels.default({}),
 });
 // Prometheus 2 refuses labels of a group, even empty ones.
 const groups = z.array(
   z.looseObject({
-    name: z.coerce.string(),
-    interval: z.coerce.string().optional(),
+    name: scalar,
+    interval: scalar.optional(),
     labels: labels.optional(),
     rules: z.array(rule).default([]),
   }),
 );
-/** A rule file, or a `PrometheusRule` of Kubernetes. */
-const file = z.union([
-  z.object({ groups }),
-  z.object({ spec: z.object({ groups }) }).transform(({ spec }) => spec),
-]);
+/** What a document of YAML may have. */
+interface Content {
+  readonly kind?: unknown;
+  readonly items?: unknown;
+  readonly spec?: object | undefined;
+  readonly groups?: unknown;
+}
 
 /** Charts and playbooks have statements on lines of their own. Texts of alerts have `{{ $value }}`, too. */
 const isTemplate = (source: string): boolean =>
@@ -65,47 +74,15 @@ const isTemplate = (source: string): boolean =>
 /** Generated rule files use one anchor in hundreds of rules. */
 const maxAliasCount = 10_000;
 
-const emptyLastDocument = /\n---(?:\s|#.*\n)*$/;
-
 /** Reads a file with alert rules; mistakes name the rule. */
 export function readRules(path: string): RuleFile {
-  const source = explained(
-    () => readText(path),
-    (reason) => `Cannot read ${path}: ${reason}.`,
-  );
-  const document = parseDocument(source.replace(emptyLastDocument, ''), { merge: true });
-  const [syntax] = document.errors;
-  if (syntax) {
-    const [said = ''] = syntax.message.split(/:?\n/, 1);
-    throw new DrillError(
-      `${path}: ${said}. ${isTemplate(source) ? 'It is a template: render it first, for example with `helm template` or Ansible' : 'Correct the YAML'}.`,
-    );
-  }
-  // For Prometheus, a key without a value is not there.
-  const input: unknown = explained(
-    () => document.toJS({ maxAliasCount, reviver: (_, value) => value ?? undefined }),
-    (reason) => `${path} repeats its anchors too often, or lacks one: ${reason}.`,
-  );
-  const parsed = file.safeParse(input);
-  if (!parsed.success)
-    throw new DrillError(
-      `${path} has no alert rules as Prometheus reads them: expected \`groups\`, each with a \`name\` and \`rules\`.`,
-      undefined,
-      parsed.error,
-    );
-  const keys = Object.keys(document.toJS({ maxAliasCount }) as object);
-  // `mimirtool` reads the same format with a `namespace`.
-  const unknown = keys.find((key) => key !== 'groups' && key !== 'namespace');
-  if (keys.includes('groups') && unknown !== undefined)
-    throw new DrillError(
-      `${path}: Prometheus refuses the key \`${unknown}\` beside \`groups\`. Indent or remove it.`,
-    );
-  const recorded = parsed.data.groups.flatMap(({ labels: ofGroup, rules }) =>
+  const all = withOwnNames(readDocuments(path).map((each) => groupsIn(each, path)));
+  const recorded = all.flatMap(({ labels: ofGroup, rules }) =>
     rules.flatMap(({ record, expr, labels: own }) =>
       record === undefined ? [] : { record, expr, labels: { ...ofGroup, ...own } },
     ),
   );
-  const alerts = parsed.data.groups.flatMap(({ name: group, labels: ofGroup, interval, rules }) =>
+  const alerts = all.flatMap(({ name: group, labels: ofGroup, interval, rules }) =>
     rules
       .filter(({ alert }) => alert !== undefined)
       .map((one, index): FileRule => {
@@ -132,10 +109,92 @@ export function readRules(path: string): RuleFile {
   const inFile = unmatchedLabels(alerts.map(({ expr }) => expr));
   return {
     path,
-    groups: parsed.data.groups,
+    groups: all,
     alerts: alerts.map((alert) => ({ ...alert, unfit: whyUnfit(alert.expr, inFile) })),
   };
 }
+
+/** The documents with rules: a rule file, or each `PrometheusRule` among the objects of Kubernetes. */
+function readDocuments(path: string): Content[] {
+  const source = explained(
+    () => readText(path),
+    (reason) => `Cannot read ${path}: ${reason}.`,
+  );
+  const documents = parseAllDocuments(source, { merge: true, logLevel: 'error' });
+  const contents = documents.flatMap((document): Content[] => {
+    const kind = document.get('kind');
+    if (documents.length > 1 && isOtherKind(kind) && !isList(kind)) return [];
+    const [syntax] = document.errors;
+    if (syntax) {
+      const [said = ''] = syntax.message.split(/:?\n/, 1);
+      throw new DrillError(
+        `${path}: ${said}. ${isTemplate(source) ? 'It is a template: render it first, for example with `helm template` or Ansible' : 'Correct the YAML'}.`,
+      );
+    }
+    const content = explained(
+      () => document.toJS({ maxAliasCount }) as Content | null,
+      (reason) => `${path} repeats its anchors too often, or lacks one: ${reason}.`,
+    );
+    if (content === null) return [];
+    return isList(kind) && Array.isArray(content.items)
+      ? (content.items as (Content | null)[]).flatMap((item) =>
+          item && !isOtherKind(item.kind) ? item : [],
+        )
+      : [content];
+  });
+  if (contents.length === 0) throw noRules(path);
+  // `mimirtool` reads every document with a `namespace`.
+  if (contents.slice(1).some((each) => each.groups !== undefined && !('namespace' in each)))
+    throw new DrillError(
+      `${path} has several YAML documents, and Prometheus reads only the first. Put all groups into one.`,
+    );
+  return contents;
+}
+
+const isOtherKind = (kind: unknown): boolean =>
+  typeof kind === 'string' && !/^(?:Prometheus|VM)Rule$/.test(kind);
+
+const isList = (kind: unknown): boolean => typeof kind === 'string' && kind.endsWith('List');
+
+const noRules = (path: string): DrillError =>
+  new DrillError(
+    `${path} has no alert rules as Prometheus reads them: expected \`groups\`, each with a \`name\` and \`rules\`.`,
+  );
+
+type Groups = z.infer<typeof groups>;
+
+function groupsIn(content: Content, path: string): Groups {
+  const holder: Content = content.groups === undefined ? (content.spec ?? content) : content;
+  if (holder.groups === undefined) throw noRules(path);
+  const unknown = Object.keys(content).find((key) => key !== 'groups' && key !== 'namespace');
+  if (holder === content && unknown !== undefined)
+    throw new DrillError(
+      `${path}: Prometheus refuses the key \`${unknown}\` beside \`groups\`. Indent or remove it.`,
+    );
+  const parsed = groups.safeParse(withoutEmpty(holder.groups ?? []));
+  if (parsed.success) return parsed.data;
+  const [issue] = parsed.error.issues;
+  throw new DrillError(
+    `${path}: Prometheus refuses ${['groups', ...(issue?.path ?? [])].join('.')}: ${issue?.message}.`,
+    undefined,
+    parsed.error,
+  );
+}
+
+/** For Prometheus, a key without a value is not there. */
+const withoutEmpty = (value: unknown): unknown =>
+  JSON.parse(JSON.stringify(value), (_, each: unknown) => each ?? undefined);
+
+/** Documents become separate files, whose groups may share a name. drill loads them as one. */
+const withOwnNames = (documents: readonly Groups[]): Groups =>
+  documents.flatMap((own, index) =>
+    own.map((group) => {
+      const { length } = documents
+        .slice(0, index)
+        .filter((earlier) => earlier.some(({ name }) => name === group.name));
+      return length === 0 ? group : { ...group, name: `${group.name} (${length + 1})` };
+    }),
+  );
 
 function waitOf(text: string, place: string): number {
   try {

@@ -173,5 +173,42 @@ test('reads an anchor that many rules use, but no bomb of anchors', () => {
 });
 
 test('refuses a second document, which Prometheus would ignore', () => {
-  expect(() => read(`${groups}---\n${groups}`)).toThrow('multiple documents');
+  expect(() => read(`${groups}---\n${groups}`)).toThrow('Prometheus reads only the first');
 });
+
+const manifest = (name: string, rules = groups): string =>
+  `---\n# Source: ${name}.yaml\nkind: PrometheusRule\nmetadata: { name: ${name} }\nspec:\n  ${rules.replaceAll('\n', '\n  ')}\n`;
+
+test('reads every PrometheusRule in the output of `helm template`', () => {
+  const others = `---\nkind: Service\nmetadata: { name: a, name: b }\n---\n# Source: empty.yaml\n---\nkind: SecurityContextConstraints\ngroups: [admins]\n`;
+  const { alerts, groups: passed } = read(
+    others + manifest('one') + manifest('empty', 'groups:') + manifest('two') + others,
+  );
+  // Each becomes a file of its own, so groups may share a name.
+  expect(alerts.map(({ group }) => group)).toEqual(['a', 'a (2)']);
+  expect(passed).toMatchObject([{ name: 'a' }, { name: 'a (2)' }]);
+  expect(() => read(others)).toThrow('has no alert rules');
+});
+
+test('reads the namespaces of Mimir, and the list that `kubectl get` prints', () => {
+  expect(read(`namespace: a\n${groups}---\nnamespace: b\n${groups}`).alerts).toHaveLength(2);
+  const item = `{ kind: PrometheusRule, spec: ${fileOf({ alert: 'Down', expr: 'up == 0' })} }`;
+  expect(read(`kind: List\nitems: [${item}, ${item}]`).alerts).toHaveLength(2);
+});
+
+test.each([
+  ['groups: [', 'Correct the YAML'],
+  ['groups: [{ rules: [] }]', 'groups.0.name'],
+  ['gruops: []', 'has no alert rules'],
+])('does not skip a PrometheusRule with `%s`', (rules, message) => {
+  expect(() => read(manifest('one') + manifest('two', rules))).toThrow(message);
+});
+
+test.each(['{{ $labels.team }}', '[storage, platform]'])(
+  'like Prometheus, refuses the label %s without quotes',
+  (value) => {
+    expect(() => read(groups.replace('critical', value))).toThrow(
+      'groups.0.rules.1.labels.severity: expected text',
+    );
+  },
+);
