@@ -1,6 +1,6 @@
 import { median, probit } from 'simple-statistics';
 import { type FigureKind, figureKinds, figuresOf } from './figures.ts';
-import { isConclusive, type RunResult } from './results.ts';
+import { isConclusive, isFinished, type RunResult } from './results.ts';
 
 /** One figure of a drill with two releases. */
 export interface ComparedFigure {
@@ -91,11 +91,13 @@ export function comparisonOf(runs: readonly RunResult[], baseline: string, candi
     unmeasured: [...new Set(runs.map(({ cell }) => seriesOf(cell, apart)))].filter(
       (name) => !measured.has(name),
     ),
-    /** Names of cells of which most runs have no verdict: the others may be the lucky ones. */
-    mostlyOpen: [...Map.groupBy(here, ({ cell }) => cell)].flatMap(([cell, own]) => {
-      const { length } = own.filter((run) => judged.includes(run));
-      return length > 0 && length < own.length / 2 ? [cell] : [];
-    }),
+    /** Names of cells of which most runs have no verdict: the others may be the lucky ones. A run without an end is repeated. */
+    mostlyOpen: [...Map.groupBy(here.filter(isFinished), ({ cell }) => cell)].flatMap(
+      ([cell, own]) => {
+        const { length } = own.filter((run) => judged.includes(run));
+        return length > 0 && length < own.length / 2 ? [cell] : [];
+      },
+    ),
     /** Runs on other machines, and runs without a verdict on this one: both were left out. */
     elsewhere: runs.length - here.length,
     unjudged: here.length - judged.length,

@@ -503,3 +503,28 @@ test('an interrupted command has the same result in its reports as in its exit c
     expect(matrixJunit(matrix)).toContain('<error message="The command was interrupted.');
   }
 });
+
+test('runs that could not start do not count against a comparison that was resumed', () => {
+  const timed = (etcd: string, seed: number) =>
+    resultOf(`kill members=3 etcd=${etcd}`, {
+      seed,
+      verdicts: [
+        verdictOf('elects', 'held', [
+          { name: 'election.time', label: 'e', value: 1000 + seed, unit: 'ms' },
+        ]),
+      ],
+    });
+  const seeds = Array.from({ length: 15 }, (_, seed) => seed);
+  const unstarted = [...seeds, ...seeds].map((seed) =>
+    resultOf('kill members=3 etcd=3.7.3', { seed, outcome: 'error', durationMs: 0 }),
+  );
+  const runs = [
+    ...unstarted,
+    ...seeds.flatMap((seed) => [timed('3.6.16', seed), timed('3.7.3', seed)]),
+  ];
+  const comparison = comparisonOf(runs, '3.6.16', '3.7.3');
+  expect(matrixOf({ planned: new Map(), runs, isWhole: true, comparison })).toMatchObject({
+    gaps: [],
+    exitCode: 0,
+  });
+});
