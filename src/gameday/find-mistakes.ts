@@ -82,7 +82,7 @@ const within = (around: Fields, mistakes: readonly Mistake[]): Mistake[] =>
   mistakes.map(({ at, problem }) => ({ at: [...around, ...at], problem }));
 
 async function mistakesIn(stage: Stage): Promise<Mistake[]> {
-  const { drill, fault, exercise, set = {} } = stage;
+  const { drill, fault, exercise, rehearse, etcd, set = {} } = stage;
   const found = [
     ...uselessFields(stage),
     ...tooShort('for', stage.for, leastStageMs),
@@ -92,6 +92,9 @@ async function mistakesIn(stage: Stage): Promise<Mistake[]> {
     const problem = problemWith(act);
     if (problem !== undefined) found.push({ at, problem });
   };
+  if (etcd !== undefined && rehearse === undefined)
+    found.push({ at: ['etcd'], problem: '`etcd` has no effect without `rehearse`. Remove it.' });
+  else if (etcd !== undefined) check(['etcd'], () => parseEtcdRequest(etcd));
   if (exercise !== undefined) check(['exercise'], () => exerciseOf(exercise));
   if (fault !== undefined) {
     check(['fault'], () => requirePossible(faultNamed(fault), []));

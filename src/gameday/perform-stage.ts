@@ -27,6 +27,8 @@ export interface Place extends Identity {
   readonly user?: string | undefined;
   /** drill started the cluster for this day. */
   readonly isOwn: boolean;
+  /** The etcd that it started with, if the plan names one. */
+  readonly etcd?: string | undefined;
   /** The quota of an external cluster, if known. `Infinity` if it is switched off. */
   readonly quotaBytes?: number | undefined;
   readonly backup: Plan['backup'];
@@ -148,7 +150,11 @@ export async function wordsOf(stage: Stage, place: Place): Promise<string[]> {
   const room =
     quotaBytes === Infinity ? 2 * Math.max(2 ** 30, found.manifest.sizeBytes) : quotaBytes;
   const quota = room === undefined ? [] : [`--quota=${room}`];
-  return ['rehearse', found.path, ...login, ...quota, ...output];
+  // The version in a backup does not tell where a build came from.
+  const etcd =
+    stage.etcd ?? (found.manifest.clusterId === place.clusterId ? place.etcd : undefined);
+  const version = etcd === undefined ? [] : [`--etcd=${etcd}`];
+  return ['rehearse', found.path, ...login, ...quota, ...version, ...output];
 }
 
 /** The newest backup of the cluster in a folder. Throws if it is unusable, because an older one says nothing about it. */

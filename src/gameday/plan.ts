@@ -58,6 +58,9 @@ export const stage = z
     rehearse: text
       .optional()
       .describe('Restore the newest backup of this folder in a private cluster'),
+    etcd: text
+      .optional()
+      .describe('rehearse: the etcd to restore with, as for `--etcd`; default: that of the backup'),
     exercise: text
       .optional()
       .describe('The team repairs a broken practice cluster; see `drill train`'),

@@ -4,6 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import { readClusterFile } from '../cluster/attached/cluster-file.ts';
 import { identifyMembers } from '../cluster/attached/identify-members.ts';
 import { readQuota } from '../cluster/metrics.ts';
+import { advice } from '../lib/advice.ts';
 import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
 import { drillVersion } from '../lib/version.ts';
 import { sleep } from '../lib/wait.ts';
@@ -49,9 +50,11 @@ export async function runGameDay(
     day.notices.push(notice);
     print(notice);
   };
+  /** Only for the reports before the last, one of which stays if drill is killed. */
+  let ifKilled: string[] = [];
   const save = (shown = day): void => {
     try {
-      saveDay(shown, folder, nowMs());
+      saveDay({ ...shown, notices: [...shown.notices, ...ifKilled] }, folder, nowMs());
     } catch (error) {
       // A full disk must not end the day in the middle of a fault.
       print(`Cannot save the report: ${messageOf(error)}`);
@@ -97,13 +100,17 @@ export async function runGameDay(
     tell('stop', `stops: ${String(stop.signal.reason)}`);
   });
   await using started = new AsyncDisposableStack();
-  const removeAtEnd = (name: string): void =>
+  const removeAtEnd = (name: string): void => {
+    ifKilled = [`If drill was killed, remove the cluster of the day with ${advice`down ${name}`}.`];
+    save();
     started.defer(async () => {
       const left = await removePractice(name);
+      ifKilled = [];
       if (left === undefined) return;
       Object.assign(day, withLeftCluster(day, left));
       report(left);
     });
+  };
   try {
     page = pages.use(await openPage(shown));
     const { cluster } = plan;
@@ -119,6 +126,7 @@ export async function runGameDay(
       ...identityOf(members),
       user: targets[0]?.credentials?.user,
       isOwn,
+      etcd: isOwn ? cluster.etcd : undefined,
       quotaBytes: isOwn ? undefined : targets[0] && (await readQuota(targets[0])),
       // A cluster that has just started has no backup.
       backup: !isOwn && plan.backup,

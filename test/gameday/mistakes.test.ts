@@ -51,6 +51,8 @@ test.for([
   [{ fault: 'bit-flip' }, ['fault'], 'is not supported'],
   [{ fault: 'delay', set: { dely: '1ms' } }, ['set', 'dely'], 'Did you mean `delay`'],
   [{ backup: 'b', for: '1m' }, ['for'], 'has no effect beside `backup`'],
+  [{ rehearse: 'b', etcd: 'deb:' }, ['etcd'], 'deb:'],
+  [{ drill: 'kill', etcd: '3.5.35' }, ['etcd'], 'has no effect'],
   [{ pause: 'x', target: 'leader' }, ['target'], 'has no effect beside `pause`'],
   [{ fault: 'kill', for: 30 }, ['for'], '`for` is 30 ms, and at least 1 s make sense'],
   [

@@ -222,6 +222,20 @@ test('older damage and other clusters do not matter, but the age of the backup d
   expect(notices).toEqual([expect.stringMatching(/20260103.* is \d.* old/)]);
 });
 
+test('a rehearsal uses the etcd of its stage, or that of the cluster that made the backup', async () => {
+  using folder = temporaryFolder();
+  const place = { ...placeIn(folder.path), isOwn: true, etcd: 'dir:bin' };
+  const flagsOf = async (stage: Stage) =>
+    (await wordsOf({ rehearse: folder.path, ...stage }, place)).filter((word) =>
+      word.startsWith('--etcd'),
+    );
+  keep(folder.path, 1, 0, 'other');
+  expect(await flagsOf({})).toEqual([]);
+  keep(folder.path, 2);
+  expect(await flagsOf({})).toEqual(['--etcd=dir:bin']);
+  expect(await flagsOf({ etcd: 'go:3.5.35' })).toEqual(['--etcd=go:3.5.35']);
+});
+
 function withoutDocker(folder: string): void {
   const { argv } = process;
   process.argv = argv.with(1, resolve('src/cli/main.ts'));

@@ -54,6 +54,22 @@ test.for([afterUp, duringUp])(
   },
 );
 
+test('a day that is killed before its cluster is removed says how to remove it', async () => {
+  using folder = temporaryFolder();
+  const [, own = ''] = process.argv;
+  onTestFinished(() => void (process.argv[1] = own));
+  process.argv[1] = join(folder.path, 'drill.cjs');
+  const copy = `cp ${folder.path}/gameday-*/follow-ups.md ${folder.path}/meanwhile.md`;
+  writeFileSync(
+    process.argv[1],
+    `if (process.argv[2] === 'down') require('node:child_process').execSync('${copy}'); else {${afterUp}}`,
+  );
+  await run({ cluster: {} }, folder.path);
+  expect(readFileSync(join(folder.path, 'meanwhile.md'), 'utf8')).toContain('down up-1');
+  const saved = readdirSync(folder.path).find((name) => name.startsWith('gameday-'))!;
+  expect(readFileSync(join(folder.path, saved, 'follow-ups.md'), 'utf8')).not.toContain('up-1');
+});
+
 test('days of one name that begin together have a report each, with who was not told of the end', async () => {
   using folder = temporaryFolder();
   vi.useFakeTimers({ toFake: ['Date'] });
