@@ -24,7 +24,7 @@ export default command({
   flags: {
     exercise: flag.argument('EXERCISE', 'Name of an exercise'),
     seed: flag.integer({ min: 0, max: 2 ** 31 - 1 }, 'Repeat an exercise exactly'),
-    for: { kind: 'duration', help: 'End the exercise after this time', otherwise: 'no limit' },
+    for: { kind: 'duration', help: 'Limit the time for the repair', otherwise: 'no limit' },
     'without-shell': flag.switch('Open no shell here; trainees use `drill train join`'),
     output: flag.text('DIR', 'Write the debriefing to a new folder in DIR', { default: 'reports' }),
   },
@@ -46,14 +46,20 @@ export default command({
     const folder = writableFolder(output);
     const prepared = await prepareTraining(exercise, printSteps(process.stderr));
     const interrupt = interruptSignal({ doing: 'removing the cluster' });
-    const late = new AbortController();
-    if (limitMs !== undefined) setTimeout(() => late.abort(), limitMs).unref();
+    // Preparing the cluster does not count, also after `restart`.
+    let leftMs = limitMs;
     for (;;) {
       const plan = { ...prepared({ seed, output: folder }), interrupt };
       const end = await withTraining(plan, async (training, signal) => {
         const page = isJoined ? training.page : '';
         screen.write(`${page}Others join with ${advice`train join ${plan.run}`}.\n`);
         const { container, restarted, fixed } = training;
+        const calledMs = performance.now();
+        const late = new AbortController();
+        if (leftMs !== undefined) setTimeout(() => late.abort(), leftMs).unref();
+        restarted.addEventListener('abort', () => {
+          if (leftMs !== undefined) leftMs = Math.max(0, leftMs - (performance.now() - calledMs));
+        });
         const ends = AbortSignal.any([
           signal,
           restarted,

@@ -27,3 +27,12 @@ test('a member whose database file was moved away is not repaired', async () => 
   expect(stdout).toMatch(/m3 starts with other data/);
   expect(exitCode).toBe(1);
 });
+
+test('`--for` does not count the time that it takes to prepare the cluster', async () => {
+  using folder = temporaryFolder();
+  const { stdout } = await drill(
+    ['train', 'members-exit', '--for', '5s', '--output', folder.path],
+    { input: 'sleep 2; echo typed-$((1 + 1))\nexit\n' },
+  );
+  expect(stdout).toContain('typed-2');
+});
