@@ -25,7 +25,7 @@ import { commandLine } from './command-line.ts';
 import { loginOf } from './diagnose/login.ts';
 import type { FlagValues } from './flags.ts';
 import { changeLines, datingBackups } from './recover/change-lines.ts';
-import { explainError, requireLeader } from './recover/explain-error.ts';
+import { explainError, requireLeader, requireSpace } from './recover/explain-error.ts';
 import { lossLines, writtenLines } from './recover/loss-lines.ts';
 import { skipHashCheck } from './restore/restore-flags.ts';
 import { flag } from './flag.ts';
@@ -67,7 +67,7 @@ export default command({
   exitCodes: {
     0: 'The changes were shown, or the keys written back',
     1: 'Some keys were not written: they had changed, or etcd refused them',
-    3: 'The cluster or the backup could not be read',
+    3: 'The cluster or the backup could not be read, or writing ended early',
   },
   run: async (given) => {
     if (given.revision !== undefined && given.from !== undefined)
@@ -80,6 +80,7 @@ export default command({
     } catch (error) {
       if (!(error instanceof EtcdError)) throw error;
       await requireLeader(target, error);
+      await requireSpace(target, error, given.revision, loginOf(given, process.env));
       throw explainError(error, given.revision, connectionTo(target, given), target);
     }
     return exitCode.held;

@@ -4,9 +4,12 @@ import type { EtcdError } from '../../etcd/error.ts';
 import { refusesLogins, remedyFor, restartForLogins } from '../../etcd/explain-silence.ts';
 import type { Login } from '../../etcd/diagnosis/commands.ts';
 import { freeSpace } from '../../etcd/diagnosis/free-space.ts';
+import { readCluster } from '../../etcd/diagnosis/read-cluster.ts';
+import { revisionToCompact } from '../../etcd/diagnosis/revision-to-compact.ts';
 import { findMembers } from '../../etcd/find-members.ts';
 import { askStatus, isAnswer } from '../../etcd/locate-member.ts';
 import { DrillError, messageOf } from '../../lib/errors.ts';
+import { sentenceCase } from '../../report/format.ts';
 
 /**
  * What to do about an error of etcd while keys are taken from `revision`, or else from a backup. `login` is how `etcdctl`
@@ -22,7 +25,7 @@ export function explainError(
     ? 'etcd has removed that revision: take the keys from a backup with `--from FILE`.'
     : /future revision/.test(error.details)
       ? 'The cluster has not reached that revision: name an older one.'
-      : /space exceeded/.test(error.details)
+      : isFull(error)
         ? fullText(revision, login)
         : refusesLogins.test(error.details)
           ? `Name another member with \`--endpoints\`, and restart this one: ${restartForLogins}.`
@@ -59,15 +62,43 @@ export async function requireLeader(target: EtcdTarget, error: EtcdError): Promi
 const afterQuorum =
   'Then run the command again. Deleted keys survive a restore, except one of Kubernetes or with `--mark-compacted`: then take them from an older backup with `--from FILE`.';
 
-/** Whoever compacts to the newest revision loses the keys that were to be recovered. */
+/** Throws with the commands for the members of this cluster if its database is full, and they can be read. */
+export async function requireSpace(
+  target: EtcdTarget,
+  error: EtcdError,
+  revision: number | undefined,
+  login: Login,
+): Promise<void> {
+  if (!isFull(error)) return;
+  const { state, voter } = (await readCluster([target]).catch(() => undefined)) ?? {};
+  if (state === undefined || voter === undefined) return;
+  const { members } = state;
+  const compacted = Math.max(...members.map(({ compactedRevision = 0 }) => compactedRevision));
+  const safe = revision && (await revisionToCompact(voter, { newest: revision, compacted }));
+  // Without a number, `freeSpace` says to compact to the newest revision.
+  const limit = revision && { revision, compactTo: typeof safe === 'number' ? safe : revision };
+  const { how, commands } = freeSpace({ ...state, ...login, ...limit }, 'NOSPACE');
+  const steps = `${sentenceCase(how)}: ${inCode(commands)}.`;
+  throw new DrillError(
+    `${error.message}. The database is full. ${steps} ${revision === undefined ? again : noLater}`,
+    undefined,
+    error,
+  );
+}
+
+const isFull = ({ details }: EtcdError): boolean => details.includes('space exceeded');
+
+/** For a cluster whose members are unknown. */
 const fullText = (revision: number | undefined, login: Login): string =>
   revision === undefined
-    ? 'The database is full. Compact and defragment it, disarm the alarm, and run the command again.'
-    : `The database is full. In this order: ${freeSpace(
-        { members: [], revision, ...login },
-        'NOSPACE',
-      )
-        .commands.map((each) => `\`${each}\``)
-        .join(
-          ', ',
-        )}. Compact to no later revision, because that removes the deleted keys for good: if this frees too little, raise \`--quota-backend-bytes\` on all members. Then run the command again.`;
+    ? `The database is full. Compact and defragment it, and disarm the alarm. ${ofLearners} ${again}`
+    : `The database is full. In this order: ${inCode(freeSpace({ members: [], revision, ...login }, 'NOSPACE').commands)}. ${ofLearners} ${noLater}`;
+
+const inCode = (commands: readonly string[]): string =>
+  commands.map((each) => `\`${each}\``).join(', ');
+
+const again = 'Then run the command again.';
+const ofLearners =
+  'A learner refuses `defrag`: stop it, run `etcdutl defrag --data-dir DIR` there, and start it again.';
+/** Whoever compacts to the newest revision loses the keys that were to be recovered. */
+const noLater = `Compact to no later revision, because that removes the deleted keys for good: if this frees too little, raise \`--quota-backend-bytes\` on all members. ${again}`;

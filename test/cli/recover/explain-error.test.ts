@@ -1,9 +1,10 @@
 import { expect, test } from 'vitest';
-import { explainError } from '../../../src/cli/recover/explain-error.ts';
+import { explainError, requireSpace } from '../../../src/cli/recover/explain-error.ts';
 import { EtcdError } from '../../../src/etcd/error.ts';
 import { MemberListResponseSchema, StatusResponseSchema } from '../../../src/etcd/proto/etcd_pb.js';
 import { drillHere } from '../../fixtures/drill.ts';
 import { answer, startFakeEtcd } from '../../fixtures/fake-etcd.ts';
+import { startFakeMembers } from '../../fixtures/fake-members.ts';
 
 const message = 'etcdserver: mvcc: database space exceeded';
 const target = { member: 'm1', address: 'm1:2379' };
@@ -11,7 +12,7 @@ const full = new EtcdError('Txn', 'm1', { kind: 'status', code: 8, message });
 
 test('frees space in a full database without the revision that has the deleted keys', () => {
   expect(explainError(full, 292, { login: ['--endpoints', 'm1:2379'] }, target).message).toBe(
-    `Txn on m1 failed: ${message} (gRPC code 8). The database is full. In this order: \`etcdctl compact 292 --physical --command-timeout 10m --endpoints m1:2379\`, \`etcdctl defrag --command-timeout 10m --cluster --endpoints m1:2379\`, \`etcdctl alarm disarm --endpoints m1:2379\`. Compact to no later revision, because that removes the deleted keys for good: if this frees too little, raise \`--quota-backend-bytes\` on all members. Then run the command again.`,
+    `Txn on m1 failed: ${message} (gRPC code 8). The database is full. In this order: \`etcdctl compact 292 --physical --command-timeout 10m --endpoints m1:2379\`, \`etcdctl defrag --command-timeout 10m --cluster --endpoints m1:2379\`, \`etcdctl alarm disarm --endpoints m1:2379\`. A learner refuses \`defrag\`: stop it, run \`etcdutl defrag --data-dir DIR\` there, and start it again. Compact to no later revision, because that removes the deleted keys for good: if this frees too little, raise \`--quota-backend-bytes\` on all members. Then run the command again.`,
   );
   expect(explainError(full, undefined, {}, target).message).toContain('Compact and defragment it');
   const beside = { login: ['--endpoints', 'm1:2379'], overridden: ['ETCDCTL_ENDPOINTS'] };
@@ -19,6 +20,18 @@ test('frees space in a full database without the revision that has the deleted k
     '`env -u ETCDCTL_ENDPOINTS etcdctl alarm disarm --endpoints m1:2379`',
   );
 });
+
+test.for([292, undefined])('a full database with a learner, from revision %s', async (revision) => {
+  await using cluster = await startFakeMembers([{}, {}, { isLearner: true }]);
+  const [first, second, learner] = cluster.at(1, 2, 3);
+  const refusal = requireSpace(first!, full, revision, {});
+  await expect(refusal).rejects.toThrow('a learner refuses `defrag`');
+  await expect(refusal).rejects.toThrow(`--endpoints ${endpointOf(second!)},${endpointOf(first!)}`);
+  await expect(refusal).rejects.not.toThrow(learner!.address);
+  if (revision) await expect(refusal).rejects.toThrow('`etcdctl compact 292 ');
+});
+
+const endpointOf = ({ address }: typeof target): string => `http://${address}`;
 
 test('sends nobody who is logged in to look for another user', () => {
   const refused = { kind: 'status', code: 16, message: 'etcdserver: invalid auth token' } as const;
