@@ -114,6 +114,26 @@ export function whyNotStop(
   );
 }
 
+/** A container and its network mode, such as `bridge` or `container:m1`. */
+export interface ContainerNetwork {
+  readonly id: string;
+  readonly name: string;
+  readonly mode: string;
+}
+
+/** Docker removes the network of a container when it exits. Those that share it stay cut off until they restart. */
+export function whyOthersLoseNetwork(
+  { id, name }: ContainerNetwork,
+  members: readonly { readonly name: string; readonly network?: ContainerNetwork }[],
+): string | undefined {
+  const guests = members.filter(({ network }) => {
+    const [, owner] = /^container:(.+)$/.exec(network?.mode ?? '') ?? [];
+    return owner !== undefined && (owner === name || id.startsWith(owner));
+  });
+  if (guests.length === 0) return undefined;
+  return `a restart of its container would leave ${nameList(guests)} without a network`;
+}
+
 /** A folder as etcd sees it. */
 export interface Mount {
   readonly path: string;

@@ -10,7 +10,15 @@ import { type EtcdInvocation, settingOf } from './etcd-settings.ts';
 import { etcdOf, findHostEtcds } from './host-etcd.ts';
 import { serviceOf } from './host-service.ts';
 import type { IdentifiedMember } from './identify-members.ts';
-import { type Lacks, lacksOfAddress, lacksOfHost, lacksOfSettings, whyNotStop } from './limits.ts';
+import {
+  type ContainerNetwork,
+  type Lacks,
+  lacksOfAddress,
+  lacksOfHost,
+  lacksOfSettings,
+  whyNotStop,
+  whyOthersLoseNetwork,
+} from './limits.ts';
 import { dataFolderOf, findOwnDisk } from './own-disk.ts';
 import { type PeerTraffic, peerTrafficOf, peerUrlOf, whyMissPeers } from './peer-address.ts';
 import { readInvocation } from './read-invocation.ts';
@@ -23,6 +31,7 @@ export interface SurveyedMember extends IdentifiedMember {
   readonly lacks: Lacks;
   readonly invocation?: EtcdInvocation;
   readonly traffic?: PeerTraffic;
+  readonly network?: ContainerNetwork;
   /** What people must know before they break it. */
   readonly notice?: string;
   /** What drill could not find out. */
@@ -34,13 +43,25 @@ export async function survey(
   members: readonly IdentifiedMember[],
   announce: Announce,
 ): Promise<SurveyedMember[]> {
-  const surveyed = await Promise.all(members.map((each) => surveyMember(each, members, announce)));
+  return withLacksOfPeers(
+    await Promise.all(members.map((each) => surveyMember(each, members, announce))),
+  );
+}
+
+/** Adds what shows only when the members are compared. */
+export function withLacksOfPeers(surveyed: readonly SurveyedMember[]): SurveyedMember[] {
   return surveyed.map((member) => {
     const others = member.listed
       .filter(({ id }) => id !== member.info.id)
       .map(({ id }) => surveyed.find(({ info }) => info.id === id)?.traffic);
     const address = member.traffic && whyMissPeers(member.traffic, others);
-    return address === undefined ? member : { ...member, lacks: { address, ...member.lacks } };
+    const stop = member.network && whyOthersLoseNetwork(member.network, surveyed);
+    const lacks = {
+      ...(address && { address }),
+      ...(stop && { stop, start: stop }),
+      ...member.lacks,
+    };
+    return { ...member, lacks };
   });
 }
 
@@ -137,6 +158,7 @@ async function surveyContainer(
     runsAs: `container ${info.Name.slice(1)}`,
     invocation,
     traffic,
+    network: { id: info.Id, name: info.Name.slice(1), mode: info.HostConfig.NetworkMode ?? '' },
     ...(invocation.isGuess && {
       warning: `drill cannot read the settings of etcd in ${info.Name.slice(1)}, which ${info.Path} starts. It assumes etcd's defaults, unless the container has flags or variables. Check that \`--force-new-cluster\` is not set.`,
     }),
