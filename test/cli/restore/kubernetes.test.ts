@@ -316,6 +316,11 @@ test.each<[string, Record<string, string>, string | undefined]>([
   ['-d relative', {}, undefined],
   ['', { 'config.yaml': '{"data-dir":"/json"}' }, undefined],
   ['--etcd-arg=wal-dir=/wal', {}, undefined],
+  ['--etcd-arg=--wal-dir=/wal', {}, undefined],
+  ['--etcd-arg data-dir=/etcd', {}, undefined],
+  ['', { 'config.yaml': 'etcd-arg:\n  - --data-dir=/etcd' }, undefined],
+  ['--config https://config.example/k3s.yaml', {}, undefined],
+  ['-c /none\nEnvironment=K3S_CONFIG_FILE=ROOT/env.yaml', { 'env.yaml': 'data-dir: /e' }, '/e'],
 ])('finds the folder of `k3s server %j` with %j, or warns', async (rest, files, folder) => {
   using temporary = temporaryFolder();
   const root = temporary.path;
@@ -334,6 +339,21 @@ test.each<[string, Record<string, string>, string | undefined]>([
   const [, restore = ''] = blocksOf(procedure('k3s', { servers, path: join(root, 'unit') }));
   const { calls } = paste(restore, root, { systemctl: `cat ${root}/unit` });
   expect(calls.some((call) => call.includes('--cluster-reset'))).toBe(folder === usual);
+});
+
+test('the commands for k3s use the configuration file that its unit names', async () => {
+  using temporary = temporaryFolder();
+  const root = temporary.path;
+  mkdirSync(join(root, 'server/db'), { recursive: true });
+  const config = written(root, `data-dir: ${root}\nserver: https://cp-1:6443\n`, 'my k3s.yaml');
+  const path = written(root, `ExecStart=k3s server --config '${config}'\n`, 'unit');
+  const { servers } = await asked(root, 'k3s');
+  const [, restore = '', rejoin = ''] = blocksOf(
+    procedure('k3s', { servers: [...servers, ...servers], path }),
+  );
+  const systemctl = `[ "$1" != cat ] || cat ${path}`;
+  expect(paste(rejoin, root, { systemctl })).toMatchObject({ status: 0, stderr: '' });
+  expect(paste(restore, root, { systemctl }).calls.at(-1)).toContain(` --config=${config}`);
 });
 
 test('reads the name of a server of k3s, and whether it joins another', async () => {

@@ -16,16 +16,18 @@ export const services = {
   rke2: { server: 'rke2-server', agent: 'rke2-agent' },
 };
 
+export const usualConfig = (program: Rancher): string => `/etc/rancher/${program}/config.yaml`;
+
 /** Prints everything that configures a server, without comments. */
-const settings = (program: Rancher): string => {
+const settings = (program: Rancher, file = usualConfig(program)): string => {
   const { server } = services[program];
-  const config = `/etc/rancher/${program}/config.yaml`;
+  const config = quoted(file);
   return `systemctl cat ${server} | grep -hsv '^ *#' - ${config} ${config}.d/*.y*ml $(systemctl cat ${server} | sed -n 's/%N/${server}/; s/^EnvironmentFile=-*//p')`;
 };
 
 /** Succeeds on a server that joins another one when it starts without data. */
-export const joins = (program: Rancher): string =>
-  `${settings(program)} | grep -Eq '^ *"?server"?:|--server|^(K3S|RKE2)_URL=.'`;
+export const joins = (program: Rancher, config?: string): string =>
+  `${settings(program, config)} | grep -Eq '^ *"?server"?:|--server|^(K3S|RKE2)_URL=.'`;
 
 /** Ends a step on a server that was not asked for its folder, if a setting may move it. */
 const checkUsualFolder = (program: Rancher, { isRead }: Server): string[] =>
@@ -51,6 +53,8 @@ export function rancherSteps(
   const { server, agent } = services[program];
   const ssh = quoted(first.host);
   const copy = `${first.folder}/drill-${id}.db`;
+  const config = first.config === undefined ? '' : ` --config=${quoted(first.config)}`;
+  const file = first.config ?? 'config.yaml';
   return [
     {
       title: 'Stop all servers. Pods keep running, but the API is down until they start again:',
@@ -68,11 +72,11 @@ export function rancherSteps(
     {
       title: `Restore the backup on ${first.host}:`,
       notes: [
-        `${program} refuses this on a server that joins another one (\`server:\` in its config.yaml).`,
+        `${program} refuses this on a server that joins another one (\`server:\` in its ${file}).`,
         'If all servers do, comment that line out here until the restore is done.',
         // A new installation generates another token, which cannot decrypt the backup.
         'If this host was replaced, first write the token of the old cluster (not the path of its file)',
-        'into config.yaml: `token: …`.',
+        `into ${file}: \`token: …\`.`,
       ],
       lines: [
         `ssh ${ssh} sudo install -m 600 /dev/stdin ${quoted(quoted(copy))} <${quoted(backup)} &&`,
@@ -81,7 +85,7 @@ export function rancherSteps(
           `copy=${quoted(copy)}`,
           `trap 'rm "$copy"' EXIT`,
           ...checkUsualFolder(program, first),
-          `${program} server --cluster-reset --etcd-s3=false --cluster-reset-restore-path="$copy" --data-dir=${quoted(first.folder)} </dev/null`,
+          `${program} server --cluster-reset --etcd-s3=false --cluster-reset-restore-path="$copy" --data-dir=${quoted(first.folder)}${config} </dev/null`,
           `systemctl start ${server}`,
         ]),
       ],
@@ -90,7 +94,7 @@ export function rancherSteps(
       title: `Let ${other.host} join again:`,
       lines: asRoot(quoted(other.host), [
         ...checkUsualFolder(program, other),
-        `${joins(program)} || { echo 'This server joins no other: restore the backup here instead' >&2; exit 1; }`,
+        `${joins(program, other.config)} || { echo 'This server joins no other: restore the backup here instead' >&2; exit 1; }`,
         `mv ${quoted(`${other.folder}/server/db`)} ${quoted(`${other.folder}/server/db.before-${id}`)}`,
         `systemctl start ${server}`,
       ]),

@@ -3,13 +3,13 @@ import { parseDocument } from 'yaml';
 import { z } from 'zod';
 import { flagValue } from '../../../etcd/flag-value.ts';
 import { checksumOf, manifests, stopped } from './kubeadm.ts';
-import { joins, type Rancher, services } from './rancher.ts';
+import { joins, type Rancher, services, usualConfig } from './rancher.ts';
 import { quoted } from '../../../lib/advice.ts';
 import { type Server, usualFolder } from './steps.ts';
 
 /** What a host says about its server. */
 export interface Settings extends Partial<
-  Pick<Server, 'name' | 'folder' | 'checksum' | 'peerUrls'>
+  Pick<Server, 'name' | 'folder' | 'config' | 'checksum' | 'peerUrls'>
 > {
   /** Why there is no folder. */
   readonly doubt?: string;
@@ -123,13 +123,13 @@ export async function readRancher(program: Rancher, run: Run): Promise<Settings>
   );
   const words = wordsOf(start);
   const variable = (name: string) => variables.get(`${program.toUpperCase()}_${name}`) || undefined;
-  const config = quoted(
+  // Unlike other variables, this one overrides its flag.
+  const config =
+    variable('CONFIG_FILE') ??
     flagValue(words, 'config') ??
-      flagValue(words, 'c') ??
-      variable('CONFIG_FILE') ??
-      `/etc/rancher/${program}/config.yaml`,
-  );
-  const configs = await each(`${config} ${config}.d/*.y*ml`);
+    flagValue(words, 'c') ??
+    usualConfig(program);
+  const configs = await each(`${quoted(config)} ${quoted(config)}.d/*.y*ml`);
   const inFile = [
     ...configs.matchAll(/^ *["']?data-dir["']?: +(?:"(.*?)"|'(.*?)'|(.*?)),?\s*(?: #.*)?$/gm),
   ]
@@ -141,16 +141,19 @@ export async function readRancher(program: Rancher, run: Run): Promise<Settings>
   const active = configs.replaceAll(/(^|\s)#.*/gm, '');
   const doubts = {
     [`systemd does not start \`${program} server\` in a unit ${server}`]: !words.includes('server'),
+    [`drill cannot read ${config}`]: !config.startsWith('/'),
     'its settings name two folders': folder !== (variable('DATA_DIR') ?? folder),
     'drill cannot read its data-dir':
       !folder.startsWith('/') || (!given && /data-dir/.test(active)),
-    'etcd-arg moves a folder of etcd': /(?<!-)(data|wal)-dir=/.test(`${start}\n${active}`),
+    'etcd-arg moves a folder of etcd':
+      /wal-dir=|etcd-arg\W+data-dir=/.test(start) || /(data|wal)-dir=/.test(active),
   };
   const doubt = Object.keys(doubts).find((reason) => doubts[reason]);
   const [name, joining] = (
     await run(
-      `echo "$(cat ${quoted(folder)}/server/db/etcd/name 2>/dev/null)"; ${joins(program)} && echo yes || true`,
+      `echo "$(cat ${quoted(folder)}/server/db/etcd/name 2>/dev/null)"; ${joins(program, config)} && echo yes || true`,
     )
   ).split('\n');
-  return { ...(name && { name }), ...(doubt ? { doubt } : { folder }), joins: joining === 'yes' };
+  const found = { folder, ...(config !== usualConfig(program) && { config }) };
+  return { ...(name && { name }), ...(doubt ? { doubt } : found), joins: joining === 'yes' };
 }

@@ -41,7 +41,7 @@ export async function findServers(
             return { joins: true };
           })
         : { joins: true, doubt: `${file} names no host for it` };
-      const { folder, checksum, doubt, wal } = settings;
+      const { folder, config, checksum, doubt, wal } = settings;
       if (wal !== undefined)
         throw new DrillError(
           `${settings.name ?? host} keeps its log apart, in ${wal}. Restore with \`--member\` and \`--wal-dir\` on each host.`,
@@ -77,6 +77,7 @@ export async function findServers(
         host: host ?? usual?.host ?? member.name,
         folder: folder ?? usualFolder[distribution],
         isRead: folder !== undefined,
+        ...(config && { config }),
         ...(checksum && { checksum }),
       };
       return { member, server, joins: settings.joins ?? false };

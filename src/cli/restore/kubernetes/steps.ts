@@ -12,6 +12,8 @@ export interface Server {
   readonly folder: string;
   /** The folder comes from the host. Otherwise it is the usual one, and the steps check that. */
   readonly isRead?: boolean;
+  /** The configuration file of k3s or RKE2, if it is not the usual one. */
+  readonly config?: string;
   /** Of the paths in the manifest of etcd when it was read. */
   readonly checksum?: string;
 }
