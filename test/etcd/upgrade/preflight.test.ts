@@ -768,3 +768,18 @@ test.each([
   const refusals = preflight(alone(of35('3.5.35', facts)), '3.6.16');
   expect(refusals.filter(({ rule }) => rule === 'wrong-types')).toHaveLength(count);
 });
+
+test.each([
+  [{ environment: [], file: { 'experimental-compact-hash-check-time': '1m' } }, 1],
+  [{ environment: [], file: { 'log-rotation-config-json': {}, 'tls-min-version': 1.2 } }, 2],
+  [{ environment: ['ETCD_RAFT_READ_TIMEOUT=5', 'ETCD_V2_DEPRECATION=yes'] }, 2],
+  [{ environment: ['ETCD_RAFT_READ_TIMEOUT=5s', 'ETCD_TLS_MIN_VERSION=TLS1.3'] }, 0],
+  // 3.5 ignores the first three in a file, and the variable.
+  [{ environment: [], file: { 'raft-read-timeout': 5, 'socket-reuse-port': 'enabled' } }, 0],
+  [{ environment: [], file: { 'v2-deprecation': 'x', 'self-signed-cert-validity': 2 } }, 0],
+  [{ environment: ['ETCD_EXPERIMENTAL_SNAPSHOT_CATCH_UP_ENTRIES=5k'] }, 0],
+])('%j on 3.4 has %i values that 3.5 refuses', (given, count) => {
+  const facts = factsOf({ command: ['etcd'], ...given });
+  const refusals = preflight(alone(of35('3.4.23', facts)), '3.5.35');
+  expect(refusals.filter(({ rule }) => rule === 'wrong-types')).toHaveLength(count);
+});

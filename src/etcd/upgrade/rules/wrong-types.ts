@@ -2,11 +2,11 @@ import minorOf from 'semver/functions/minor.js';
 import type { Rule } from '../rule.ts';
 
 interface Kind {
-  /** In a configuration file. */
-  readonly type: string;
-  readonly remedy: string;
+  /** In a configuration file. Absent if etcd does not read the setting from there. */
+  readonly type?: string;
+  readonly remedy?: string;
   /** What a variable may hold, and an example. Absent if it is any text. */
-  readonly text?: readonly [RegExp, string];
+  readonly text?: readonly [RegExp, string] | undefined;
 }
 
 const duration: Kind = {
@@ -27,6 +27,36 @@ const boolean: Kind = {
 const string: Kind = {
   type: 'string',
   remedy: 'Write it as one string, like the value of the flag.',
+};
+
+const onlyVariable = ({ text }: Kind): Kind => ({ text });
+const onlyKey = (kind: Kind): Kind => ({ ...kind, text: undefined });
+const tlsVersion: Kind = { ...string, text: [/^TLS1\.[23]$/, '`TLS1.3`'] };
+
+const addedIn35: Readonly<Record<string, Kind>> = {
+  'enable-log-rotation': boolean,
+  'experimental-bootstrap-defrag-threshold-megabytes': number,
+  'experimental-compact-hash-check-enabled': boolean,
+  'experimental-compact-hash-check-time': duration,
+  'experimental-compaction-sleep-interval': duration,
+  'experimental-distributed-tracing-sampling-rate': number,
+  'experimental-downgrade-check-time': duration,
+  'experimental-enable-distributed-tracing': boolean,
+  'experimental-memory-mlock': boolean,
+  'experimental-snapshot-catch-up-entries': onlyKey(number),
+  'experimental-snapshot-catchup-entries': onlyVariable(number),
+  'experimental-stop-grpc-service-on-defrag': boolean,
+  'experimental-txn-mode-write-with-shared-buffer': boolean,
+  'listen-client-http-urls': string,
+  'log-rotation-config-json': string,
+  'raft-read-timeout': onlyVariable(duration),
+  'raft-write-timeout': onlyVariable(duration),
+  'self-signed-cert-validity': number,
+  'socket-reuse-address': onlyVariable(boolean),
+  'socket-reuse-port': onlyVariable(boolean),
+  'tls-max-version': tlsVersion,
+  'tls-min-version': tlsVersion,
+  'v2-deprecation': { text: [/^(?:not-yet|write-only(?:-[a-z-]+)?|gone)$/, '`not-yet`'] },
 };
 
 const addedIn36: Readonly<Record<string, Kind>> = {
@@ -52,20 +82,24 @@ const addedIn36: Readonly<Record<string, Kind>> = {
   'watch-progress-notify-interval': duration,
 };
 
-/** Those whose values are checked. None is a secret. */
-export const checkedValues = Object.keys(addedIn36).filter((key) => addedIn36[key]?.text);
+const added: Readonly<Record<number, typeof addedIn36>> = { 5: addedIn35, 6: addedIn36 };
 
-/** 3.5 ignores these keys and variables, so `corrupt-check-time: 5m` in a file goes unnoticed until the upgrade. */
+/** Those whose values are checked. None is a secret. */
+export const checkedValues = Object.values(added).flatMap((kinds) =>
+  Object.keys(kinds).filter((key) => kinds[key]?.text),
+);
+
+/** The minor version before ignores these keys and variables, so `corrupt-check-time: 5m` in a file goes unnoticed. */
 export const wrongTypes: Rule = ({ members }, to) =>
   members.flatMap(({ name, keyTypes, emptyKeys = [], settings = {} }) =>
-    Object.entries(minorOf(to) === 6 ? addedIn36 : {}).flatMap(([key, { type, remedy, text }]) => {
+    Object.entries(added[minorOf(to)] ?? {}).flatMap(([key, { type, remedy = '', text }]) => {
       const refuse = (what: string, first: string) => ({
         rule: 'wrong-types',
         why: `${what}, so ${to} does not start`,
         first,
       });
       if (emptyKeys.includes(key)) return [];
-      if ((keyTypes?.[key] ?? type) !== type)
+      if (type && (keyTypes?.[key] ?? type) !== type)
         return refuse(`\`${key}\` in the configuration file of ${name} is not a ${type}`, remedy);
       const value = settings[key];
       // In a file, only strings are parsed like variables.
