@@ -36,28 +36,36 @@ async function send(
 ): Promise<string | undefined> {
   const missing = variablesIn(webhook).find((name) => !env[name]);
   if (missing !== undefined) return `the environment variable ${missing} is not set`;
-  const post = (redirect: 'manual' | 'follow'): Promise<Response> =>
-    fetchWithLogin(
-      webhook.replaceAll(variable, (_, name: string) => env[name] ?? ''),
-      {
-        method: 'POST',
-        headers: { 'content-type': 'application/json' },
-        body: JSON.stringify({ text: plainText(text) }),
-        signal: AbortSignal.timeout(withinMs),
-        redirect,
-      },
-    );
   try {
-    const first = await post('manual');
-    // Only these two redirects repeat a POST, and 303 says that it was accepted.
-    const { ok, status } = [307, 308].includes(first.status) ? await post('follow') : first;
-    if (ok || status === 303) return undefined;
-    const advice = status < 400 ? ', a redirect that drops the message: use the final address' : '';
+    const url = new URL(webhook.replaceAll(variable, (_, name: string) => env[name] ?? ''));
+    const body = JSON.stringify({ text: plainText(text) });
+    const { ok, status } = await post(url, body, AbortSignal.timeout(withinMs));
+    if (ok) return undefined;
+    const advice =
+      status < 400 ? ', a redirect that may drop the message: use the final address' : '';
     return `${receiverName(webhook)} answers ${status}${advice}`;
   } catch {
     // The error may contain the address, which is a secret.
     return `${receiverName(webhook)} cannot be reached`;
   }
+}
+
+/** Follows only the redirects that repeat a POST. `fetch` follows the others with a GET, for example to a login page. */
+async function post(url: URL, body: string, signal: AbortSignal, redirects = 5): Promise<Response> {
+  const headers = { 'content-type': 'application/json' };
+  const response = await fetchWithLogin(url, {
+    method: 'POST',
+    headers,
+    body,
+    signal,
+    redirect: 'manual',
+  });
+  const location = response.headers.get('location');
+  if (![307, 308].includes(response.status) || location === null || redirects === 0)
+    return response;
+  const next = new URL(location, url);
+  if (next.origin === url.origin) [next.username, next.password] = [url.username, url.password];
+  return post(next, body, signal, redirects - 1);
 }
 
 /** Slack and its likes would read `<!channel>` as a call to everybody. */

@@ -1,11 +1,17 @@
+import { unescape } from 'node:querystring';
+
 /** Sends the user and password of an address as a header. `fetch` refuses such an address, and quotes it in its error. */
 export async function fetchWithLogin(
   address: string | URL,
   { headers, ...request }: Omit<RequestInit, 'headers'> & { headers?: Record<string, string> },
 ): Promise<Response> {
   const url = new URL(address);
-  const [user, password] = [url.username, url.password].map(decodeURIComponent);
+  // Unlike `decodeURIComponent`, this accepts a bare `%`.
+  const [user, password] = [url.username, url.password].map((part) => unescape(part));
   url.username = url.password = '';
   const authorization = `Basic ${Buffer.from(`${user}:${password}`).toString('base64')}`;
-  return fetch(url, { ...request, headers: { ...headers, ...(user && { authorization }) } });
+  return fetch(url, {
+    ...request,
+    headers: { ...headers, ...((user || password) && { authorization }) },
+  });
 }

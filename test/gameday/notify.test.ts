@@ -6,12 +6,14 @@ import { notify } from '../../src/gameday/notify.ts';
 import { type Plan, planSchema } from '../../src/gameday/plan.ts';
 
 const received: unknown[] = [];
+const logins = ['ann:p@ss', 'bob:100%', ':token'].map((login) => `Basic ${btoa(login)}`);
 const receive = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
   const { url = '', method, headers } = request;
-  const [, redirect] = /^\/(30\d)$/.exec(url) ?? [];
-  if (redirect) return void response.writeHead(Number(redirect), { location: '/ok' }).end();
+  const [, redirect, next = '/ok'] = /^\/(30\d)(\/.*)?$/.exec(url) ?? [];
+  if (redirect)
+    return void response.writeHead(Number(redirect), { location: `http://${host}${next}` }).end();
   if (method === 'POST') received.push(JSON.parse(await text(request)));
-  const isRefused = url === '/login' && headers.authorization !== `Basic ${btoa('ann:p@ss')}`;
+  const isRefused = url === '/login' && !logins.includes(headers.authorization ?? '');
   response.writeHead(url === '/gone' ? 404 : isRefused ? 401 : 200).end();
 };
 const server = createServer((request, response) => void receive(request, response));
@@ -51,7 +53,7 @@ test('a redirect counts only if the message follows it', async () => {
   received.length = 0;
   const untold = await notify(plan(`http://${host}/302`, `http://${host}/308`), 'stop', 'x', {});
   expect(untold.map(({ problem }) => problem)).toEqual([
-    `${host} answers 302, a redirect that drops the message: use the final address`,
+    `${host} answers 302, a redirect that may drop the message: use the final address`,
   ]);
   expect(received).toEqual([{ text: 'x' }]);
 });
@@ -59,4 +61,21 @@ test('a redirect counts only if the message follows it', async () => {
 test('logs in with the user and password of the address', async () => {
   const both = plan(`http://ann:p%40ss@${host}/login`, `http://ann:wrong@${host}/login`);
   expect(await notify(both, 'stop', 'x', {})).toMatchObject([{ problem: `${host} answers 401` }]);
+});
+
+test.each([
+  ['303', 303],
+  ['308/302', 302],
+])('a redirect to a login page does not count: %s', async (path, status) => {
+  expect(await notify(plan(`http://${host}/${path}`), 'stop', 'x', {})).toMatchObject([
+    { problem: expect.stringContaining(`answers ${status}, a redirect`) },
+  ]);
+});
+
+test.each([
+  ['bob:100%', 'login'],
+  [':token', 'login'],
+  ['ann:p%40ss', '307/login'],
+])('logs in as %s at /%s', async (login, path) => {
+  expect(await notify(plan(`http://${login}@${host}/${path}`), 'stop', 'x', {})).toEqual([]);
 });
