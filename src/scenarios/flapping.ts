@@ -52,8 +52,8 @@ export default scenario(
     const { target, on, off, cycles } = parameters;
     const campaignsMs = 2 * stage.electionMs;
     const cuts = `Cuts last ${formatDuration(on)}, and a member campaigns within ${formatDuration(campaignsMs)}`;
-    if (on > campaignsMs) stage.trigger(true, cuts);
-    else if (on <= usuallyCampaignsMs) stage.trigger(true, `${cuts}: pre-vote is not tested`);
+    if (on >= campaignsMs) stage.trigger(true, cuts);
+    else if (on <= usuallyCampaignsMs) stage.trigger(true, `${cuts}: pre-vote may not be tested`);
     else stage.trigger(false, `${cuts}: use \`--set on=${Math.ceil(campaignsMs / 1000) + 1}s\``);
     const flapper = await resolveTargets(cluster, target, random);
     const peers = cluster.except(...flapper);

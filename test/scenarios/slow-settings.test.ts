@@ -8,6 +8,7 @@ import flapping from '../../src/scenarios/flapping.ts';
 test.each([
   ['3s', 1000, 1, true],
   ['1s', 1000, 0, true],
+  ['3s', 1500, 0, true],
   ['3s', 5000, 0, false],
 ])(
   'a leader that flaps for %s, with an election timeout of %d ms, must be replaced %d times',
