@@ -58,7 +58,7 @@ test('every fault describes its effect in the past tense', () => {
       "power-loss": "m1 lost power",
       "reorder": "25% of the packets from m1 to m2 and m3 were reordered",
       "reset": "peer connections of m1 were reset",
-      "slow-start": "m1 was stopped and, apart from a restart that was 5 s late, stayed down",
+      "slow-start": "m1 was stopped, and its restart was delayed by 5 s after it had been down",
       "stop": "m1 was stopped and stayed down",
       "truncate": "the db file of m1 was truncated to 50%",
       "wrong-flag": "m1 was restarted with an invalid flag and stayed down",

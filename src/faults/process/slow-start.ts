@@ -26,7 +26,7 @@ export const slowStart = defineFault({
     };
     return {
       title: `Stop ${member.name} and delay its restart by ${formatDuration(delayMs)}`,
-      effect: `${member.name} was stopped and, apart from a restart that was ${formatDuration(delayMs)} late, stayed down`,
+      effect: `${member.name} was stopped, and its restart was delayed by ${formatDuration(delayMs)} after it had been down`,
       ...membersDown(
         [member],
         { run: () => member.stop(), byHand: byHandWith('stop') },
