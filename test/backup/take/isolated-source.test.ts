@@ -9,6 +9,7 @@ import {
   SnapshotResponseSchema,
   StatusResponseSchema,
 } from '../../../src/etcd/proto/etcd_pb.js';
+import { backUp } from '../../../src/steps/back-up.ts';
 import { answer, startFakeEtcd } from '../../fixtures/fake-etcd.ts';
 import { goldenSnapshot, temporaryFolder } from '../../fixtures/snapshots.ts';
 
@@ -60,3 +61,20 @@ test.concurrent.for<[string, object, number, boolean]>([
   if (isTaken) await expect(taking).resolves.toMatchObject({ manifest: { member: { id: '3' } } });
   else await expect(taking).rejects.toBeInstanceOf(MemberLags);
 });
+
+test.concurrent('a drill waits longer for a member if elections take longer', async () => {
+  using folder = temporaryFolder();
+  await using open = new AsyncDisposableStack();
+  const source = { name: 'm3', client: await member(open, 3n, {}, Infinity) };
+  const members = [source, { name: 'm1', client: await member(open, 1n) }];
+  const stage = {
+    cluster: { members },
+    folder: folder.path,
+    nowMs: () => 0,
+    observe: () => undefined,
+    electionMs: 1400,
+  };
+  const beganMs = performance.now();
+  await backUp(stage as never, source as never, { verify: true });
+  expect(performance.now() - beganMs).toBeGreaterThan(6500);
+}, 20_000);
