@@ -82,6 +82,9 @@ async function changeLeader(
     const losing = change === 'move' ? transferLeadership(cluster, next) : leader.kill();
     await Promise.all([losing, backUpHealthy(stage, next, { verify })]);
     await cluster.elects({ other: leader, within: '10s' });
-    if (change === 'kill') await leader.start();
+    if (change === 'move') return;
+    await leader.start();
+    // A member that is cut off before it has rejoined serves no clients, and so no stale snapshot.
+    await cluster.converges({ within: '15s' });
   });
 }
