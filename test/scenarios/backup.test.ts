@@ -65,6 +65,7 @@ async function performed(
   served: readonly Served[],
   whileCut: Partial<Served> = {},
   target: 'follower' | 'leader' = 'follower',
+  change: 'move' | 'kill' = 'move',
 ) {
   using folder = temporaryFolder();
   await using closed = new AsyncDisposableStack();
@@ -72,6 +73,12 @@ async function performed(
   let leading = 0;
   for (const [index, each] of served.entries())
     members.push(closed.use(await fakeMember(`m${index + 1}`, each, () => (leading = 1))));
+  let isRejoining = false;
+  for (const member of members)
+    Object.assign(member, {
+      kill: async () => (leading = 1),
+      start: async () => (isRejoining = true),
+    });
   const follower = members[2];
   const triggers: [boolean, string][] = [];
   const restored = served.map((each) => ({ ...each }));
@@ -86,8 +93,9 @@ async function performed(
       member: () => members[leading],
       except: (not: Member) => members.filter((each) => each !== not),
       elects: () => Promise.resolve(),
-      converges: () => Promise.resolve(),
+      converges: async () => (isRejoining = false),
       inject: async ({ targets: [cut] }: Fault) => {
+        if (isRejoining) throw new Error('the restarted member does not serve clients yet');
         for (const [index, each] of served.entries()) {
           if (cut?.name === `m${index + 1}`) Object.assign(each, { revision, ...whileCut });
           else each.revision += 1;
@@ -102,7 +110,7 @@ async function performed(
     observe: () => undefined,
     nowMs: () => 0,
     folder: folder.path,
-    parameters: { change: 'move', verify: true, target, cut: 0 },
+    parameters: { change, verify: true, target, cut: 0 },
   } as unknown as Parameters<typeof backup.timeline>[0] & Stage;
   await backup.timeline(stage);
   return triggers;
@@ -132,6 +140,11 @@ describe('the backup drill', { timeout: 20_000 }, () => {
     expect(await performed(served(), { blob: damaged })).toEqual([
       [false, expect.stringContaining('The snapshot of m3 is invalid') as string],
     ]);
+  });
+
+  test('isolates a member only after the killed leader has rejoined', async () => {
+    const served = [current(), current(), current()];
+    expect(await performed(served, { blob: damaged }, 'follower', 'kill')).toHaveLength(1);
   });
 
   test('isolates the leader with `target=leader`', async () => {
