@@ -5,7 +5,7 @@ import { failedRun } from '../chaos/failed-run.ts';
 import { endsOf, smaller } from '../chaos/reduce.ts';
 import { type Found, scenarioFile } from '../chaos/scenario-file.ts';
 import { quoted } from '../lib/advice.ts';
-import { DrillError, exitCode } from '../lib/errors.ts';
+import { DrillError, exitCode, gravestCode } from '../lib/errors.ts';
 import { fromHere } from '../lib/from-here.ts';
 import { listed } from '../lib/listed.ts';
 import { readRun } from '../record/journal/read.ts';
@@ -18,7 +18,7 @@ import { command } from './command.ts';
 import { flag } from './flag.ts';
 import { interruptSignal } from './interrupt.ts';
 import { runName } from './run-name.ts';
-import { print } from './screen.ts';
+import { print, warnings } from './screen.ts';
 import { writableFolder } from './writable-folder.ts';
 
 export default command({
@@ -38,6 +38,7 @@ export default command({
     0: 'The smallest sequence was written',
     2: 'The run could not be reproduced',
     3: 'The run has no sequence, or did not fail',
+    4: 'A replay could not remove a fault or container',
     130: 'Interrupted; the smallest sequence so far was written',
   },
   run: async ({ run: path, check, workers, output }) => {
@@ -45,9 +46,27 @@ export default command({
     const folder = join(writableFolder(resolve(output)), runName('shrink'));
     mkdirSync(folder);
     const interrupt = interruptSignal();
+    const told = new Set<string>();
+    const codes: number[] = [];
+    // Replays print nothing themselves.
+    const onEnd = ({ outcome, reasons }: RunJson): void => {
+      if (outcome === 'unhealed') codes.push(exitCode.notRemoved);
+      else if (outcome !== 'error') return;
+      for (const reason of reasons.filter((each) => !told.has(each))) {
+        told.add(reason);
+        warnings.write(`drill: Warning: ${reason}\n`);
+      }
+    };
     const replay = async (sequence: Sequence, runs: number, enough = 1): Promise<Found> => {
       const wanted = { ...failed, sequence, times: timesWithin(replayMs, sequence) };
-      const result = await replayUntilFailed(wanted, { runs, enough, workers, folder, interrupt });
+      const result = await replayUntilFailed(wanted, {
+        runs,
+        enough,
+        workers,
+        folder,
+        interrupt,
+        onEnd,
+      });
       report(result);
       return result;
     };
@@ -67,8 +86,13 @@ export default command({
       if (best || interrupt.aborted) break;
     }
     if (best === undefined) {
-      print(`Not reproduced in ${runs} runs. The sequence is in ${fromHere(folder)}.`);
-      return interrupt.aborted ? exitCode.interrupted : exitCode.inconclusive;
+      const found =
+        runs === 0 ? 'No replay had a verdict' : `Not reproduced in ${amount(runs, 'run')}`;
+      print(`${found}. The sequence is in ${fromHere(folder)}.`);
+      return gravestCode([
+        ...codes,
+        interrupt.aborted ? exitCode.interrupted : exitCode.inconclusive,
+      ]);
     }
     const tried = new Set([JSON.stringify(best.sequence)]);
     for (let found: Found | undefined = best; found && !interrupt.aborted;) {
@@ -89,7 +113,7 @@ export default command({
     print(
       `\nRun it again:  drill run ${quoted(fromHere(file))} ${best.flags.map(quoted).join(' ')}`,
     );
-    return interrupt.aborted ? exitCode.interrupted : exitCode.held;
+    return gravestCode([...codes, interrupt.aborted ? exitCode.interrupted : exitCode.held]);
   },
 });
 
@@ -125,6 +149,7 @@ interface Replays {
   readonly workers: number;
   readonly folder: string;
   readonly interrupt: AbortSignal;
+  readonly onEnd: (replay: RunJson) => void;
 }
 
 /** Repeats a sequence until one of the same checks has failed `enough` times, at most `runs` times. */
@@ -139,6 +164,7 @@ async function replayUntilFailed(wanted: Found, replays: Replays): Promise<Found
     const result = place === undefined ? undefined : await readResult(place);
     if (result === undefined && !interrupt.aborted)
       throw new DrillError(`A replay did not start:\n${printed}`);
+    if (result) replays.onEnd(result.json);
     for (const name of failedAmong(result?.json.verdicts ?? [], wanted.checks)) seen.add(name);
     return result && hasFailed(result.json, wanted.checks);
   };
@@ -154,7 +180,7 @@ export const failedAmong = (verdicts: RunJson['verdicts'], checks: readonly stri
 /** Gives up on a sequence whose replays are mostly inconclusive: its actions may depend on those that were left out. */
 export async function countFailures(
   once: () => Promise<boolean | undefined>,
-  { runs, enough, workers, interrupt }: Omit<Replays, 'folder'>,
+  { runs, enough, workers, interrupt }: Omit<Replays, 'folder' | 'onEnd'>,
 ): Promise<Pick<Found, 'runs' | 'failures'>> {
   const ends: boolean[] = [];
   let unclear = 0;

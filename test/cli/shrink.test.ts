@@ -1,8 +1,12 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { countFailures, failedAmong, hasFailed, withLast } from '../../src/cli/shrink.ts';
 import type { Found } from '../../src/chaos/scenario-file.ts';
 import type { Verdict } from '../../src/record/verdict.ts';
 import type { RunJson } from '../../src/report/formats/run-json.ts';
+import { drillHere } from '../fixtures/drill.ts';
+import { resultOf, verdictOf } from '../fixtures/results.ts';
+import { runOf } from '../fixtures/run-builder.ts';
+import { temporaryFolder, written } from '../fixtures/snapshots.ts';
 
 const verdict = (assertion: string, status: 'held' | 'inconclusive'): Verdict => ({
   assertion,
@@ -74,4 +78,45 @@ test('names only the checks that failed in a replay', () => {
 test('a check that replays do not have is refused, and does not count as passed', () => {
   const passed = { outcome: 'held' as const, reasons: [], verdicts: [verdict('durable', 'held')] };
   expect(() => hasFailed(passed, ['recovers-within'])).toThrow('cannot fail recovers-within');
+});
+
+/** Shrinks a run of one action, with replays that all end like this. */
+async function shrinkWith(end: Partial<RunJson>) {
+  using run = temporaryFolder();
+  using replay = temporaryFolder();
+  const actions = [{ at: 'recovery', do: 'defragment', on: 'leader' }];
+  const { events } = runOf({
+    events: [
+      { type: 'observation', t: 1000, name: 'sequence', data: { actions } },
+      { type: 'verdict', t: 9000, verdict: verdictOf('durable', 'violated') as Verdict },
+    ],
+  });
+  written(run.path, events.map((event) => `${JSON.stringify(event)}\n`).join(''), 'journal.jsonl');
+  written(replay.path, JSON.stringify(resultOf('chaos', end).json), 'run.json');
+  const { argv } = process;
+  onTestFinished(() => void (process.argv = argv));
+  const program = `process.send(${JSON.stringify(replay.path)}, () => process.disconnect())`;
+  process.argv = argv.with(1, written(replay.path, program, 'drill.cjs'));
+  return await drillHere(['shrink', run.path, '--output', replay.path, '--workers', '1']);
+}
+
+test('says what a replay could not remove, with exit code 4', async () => {
+  const { exitCode, stderr } = await shrinkWith({
+    outcome: 'unhealed',
+    reasons: ['The containers are left'],
+    verdicts: [verdictOf('durable', 'violated')],
+  });
+  expect(stderr).toContain('The containers are left');
+  expect(exitCode).toBe(4);
+});
+
+test('says why replays could not run, instead of calling the failure not reproduced', async () => {
+  const { exitCode, stdout, stderr } = await shrinkWith({
+    outcome: 'error',
+    reasons: ['No space left on device'],
+    verdicts: [],
+  });
+  expect(stderr.match(/No space left on device/g)).toHaveLength(1);
+  expect(stdout).toContain('No replay had a verdict');
+  expect(exitCode).toBe(2);
 });
