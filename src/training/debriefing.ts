@@ -65,7 +65,11 @@ export const wentOn = ({
   commands,
   states,
 }: Pick<TrainingRecord, 'fixedMs' | 'commands' | 'states'>): boolean =>
-  [...commands.filter(({ text }) => !harmless.test(text)), ...states].some(({ t }) => t > fixedMs);
+  [...commands.filter(({ text }) => !harmless.test(text)), ...states].some(
+    ({ t }) => t > fixedMs,
+  ) ||
+  // An editor in another terminal may save its file after `check`.
+  commands.some(({ text, endedMs = Infinity }) => changes(text) && endedMs > fixedMs);
 
 /** What an examination at the end says about the repair. The trainee need not ask `check`: without problems, it is done by then. */
 export function foundAtEnd(
