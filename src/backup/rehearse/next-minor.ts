@@ -26,9 +26,12 @@ export async function findNextMinor(engine: Engine, version: string): Promise<Ne
   const described = await Promise.all(images.map(({ Id }) => describeImage(engine, Id)));
   const [image] = described
     .filter((one) => one.version.startsWith(`${minor}.`))
-    .toSorted((a, b) => rcompare(a.version, b.version));
+    .toSorted((a, b) => Number(isBuild(a)) - Number(isBuild(b)) || rcompare(a.version, b.version));
   return { minor, ...(image && { image }) };
 }
+
+/** Binaries from a folder may be modified, whatever version they print. */
+const isBuild = ({ source }: EtcdImage): boolean => source.startsWith('dir:');
 
 export function whyNoImage(minor: string): string {
   const newest = minorVersions[minorOf(`${minor}.0`)]?.newest;
