@@ -15,6 +15,7 @@ import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
 import { retryWithin } from '../lib/wait.ts';
 import { sentenceCase } from '../report/format.ts';
 import { defaultReporterFlags } from '../report/formats/create.ts';
+import { readResult } from '../report/matrix/results.ts';
 import { type CellEnd, runCell } from '../run/run-cell.ts';
 import { recoversWithinMs, type StageEnd, stageState } from './judge-day.ts';
 import type { Plan, Stage } from './plan.ts';
@@ -61,6 +62,8 @@ export async function performStage(
   const injected = injectedMs === undefined ? {} : { injectedMs };
   if (stage.fault !== undefined && end.code === exitCode.held)
     return { ...(await afterFault(stage, place.targets, stop)), ...injected };
+  if (stage.rehearse !== undefined && end.folder !== undefined)
+    await noteOtherEtcd(end.folder, place);
   const report = end.folder && relative(place.folder, join(end.folder, 'report.html'));
   const isAboutBackup =
     stage.rehearse === undefined
@@ -72,6 +75,14 @@ export async function performStage(
     ...(report && { report }),
     ...injected,
   };
+}
+
+/** `rehearse` goes on with another version if that of the backup is not available. */
+async function noteOtherEtcd(folder: string, { note }: Place): Promise<void> {
+  const result = await readResult(folder).catch(() => undefined);
+  const notice = result?.json.notices.find((each) => each.startsWith('Using etcd '));
+  if (notice !== undefined)
+    note(`The rehearsal did not use the etcd of the backup: set \`etcd\` in its stage. ${notice}`);
 }
 
 /** A drill checks that every member recovers; a fault alone does not, and a majority meets the hypothesis. Exported for its test. */

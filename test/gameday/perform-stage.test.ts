@@ -18,6 +18,7 @@ import { removePractice } from '../../src/gameday/practice-cluster.ts';
 import { durationMs } from '../../src/lib/duration.ts';
 import { startFakeMembers } from '../fixtures/fake-members.ts';
 import { manifest } from '../fixtures/rehearsal.ts';
+import { resultOf as savedResult } from '../fixtures/results.ts';
 import { goldenSnapshot, temporaryFolder, written } from '../fixtures/snapshots.ts';
 
 const backup = (clusterId: string, day: number, isComplete = true): KeptBackup => ({
@@ -234,6 +235,22 @@ test('a rehearsal uses the etcd of its stage, or that of the cluster that made t
   keep(folder.path, 2);
   expect(await flagsOf({})).toEqual(['--etcd=dir:bin']);
   expect(await flagsOf({ etcd: 'go:3.5.35' })).toEqual(['--etcd=go:3.5.35']);
+});
+
+test('a rehearsal with another etcd than that of the backup becomes a follow-up', async () => {
+  using folder = temporaryFolder();
+  keep(folder.path, 2);
+  const used = 'Using etcd 3.7.3: etcd 3.5.21 is not available';
+  const { json } = savedResult('rehearse', { notices: [used, 'Kubernetes: 3 pods'] });
+  written(folder.path, JSON.stringify(json), 'run.json');
+  const { argv } = process;
+  onTestFinished(() => void (process.argv = argv));
+  const program = `process.send(${JSON.stringify(folder.path)}, () => process.disconnect())`;
+  process.argv = argv.with(1, written(folder.path, program, 'drill.cjs'));
+  const notices: string[] = [];
+  const place = { ...placeIn(folder.path), note: (text: string) => void notices.push(text) };
+  await performStage({ rehearse: folder.path }, place, new AbortController().signal);
+  expect(notices.slice(1)).toEqual([expect.stringContaining(used)]);
 });
 
 function withoutDocker(folder: string): void {
