@@ -151,8 +151,9 @@ function readDocuments(path: string): Content[] {
   return contents;
 }
 
+/** VictoriaMetrics and Google have kinds of their own, with the same `spec`. */
 const isOtherKind = (kind: unknown): boolean =>
-  typeof kind === 'string' && !/^(?:Prometheus|VM)Rule$/.test(kind);
+  typeof kind === 'string' && !/^(?:(?:Prometheus|VM)Rule|(?:Cluster|Global)?Rules)$/.test(kind);
 
 const isList = (kind: unknown): boolean => typeof kind === 'string' && kind.endsWith('List');
 

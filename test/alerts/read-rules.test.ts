@@ -187,6 +187,7 @@ test('reads every PrometheusRule in the output of `helm template`', () => {
   // Each becomes a file of its own, so groups may share a name.
   expect(alerts.map(({ group }) => group)).toEqual(['a', 'a (2)']);
   expect(passed).toMatchObject([{ name: 'a' }, { name: 'a (2)' }]);
+  expect(read(others + manifest('gke').replace('PrometheusRule', 'Rules')).alerts).toHaveLength(1);
   expect(() => read(others)).toThrow('has no alert rules');
 });
 
