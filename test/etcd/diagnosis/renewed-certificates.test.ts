@@ -116,3 +116,22 @@ test.each([
     expect(diagnose(state, ['certificates']).unseen.map(({ what }) => what)).toEqual(unseen);
   },
 );
+
+test.each([
+  [{ needsCertificate: true }, 'failure'],
+  [{ needsCertificate: false, openMembers: ['m2'] }, 'failure'],
+  [{}, 'failure'],
+  [{ needsCertificate: false }, 'warning'],
+])('an expired client certificate with %j is a %s', (access, severity) => {
+  const state = {
+    clusterVersion: '3.6.0',
+    oldEntriesUpTo: 0,
+    alarms: [],
+    revision: 1,
+    takenAt: '2027-01-01T00:00:00.000Z',
+    members: [],
+    ...access,
+    certificates: [{ whose: 'the client certificate', endsAt: '2026-01-01' }],
+  };
+  expect(diagnose(state, ['certificates']).findings).toMatchObject([{ severity }]);
+});

@@ -754,6 +754,11 @@ const broken: readonly [string, Partial<ClusterState>, RegExp][] = [
     { certificates: [{ whose: 'the certificate of m3', endsAt: '2026-01-12T12:00:00.000Z' }] },
     /m3 expires in 2 days \(2026-01-12\)/,
   ],
+  [
+    'certificates',
+    { certificates: [{ whose: 'the certificate of m3', endsAt: '2026-01-11T18:00:00.000Z' }] },
+    /m3 expires in 1 day \(/,
+  ],
   ['known-flaws', m2({ version: '3.7.0' }), /etcd 3\.7\.0, which .*upgrade check --to 3\.7\.4/],
   // github.com/patroni/patroni/issues/2625
   [

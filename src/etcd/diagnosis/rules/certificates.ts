@@ -43,8 +43,11 @@ export const certificates: Rule = (state) => {
             ? 'has expired'
             : days === 0
               ? 'expires within a day'
-              : `expires in ${days} days`;
-        const isUsed = certificatesInUse(state).some((each) => each.whose === whose);
+              : `expires in ${days} ${days === 1 ? 'day' : 'days'}`;
+        const isUsed =
+          whose === clientCertificate
+            ? verifiesClients(state)
+            : certificatesInUse(state).some((each) => each.whose === whose);
         return {
           severity: days < 1 && isUsed && !isAutomatic && !isCopy ? 'failure' : 'warning',
           why: `${whose} ${when} (${endsAt.slice(0, 10)})${isCopy ? ', unless members trust a renewed one: drill saw only a copy in a chain' : ''}`,
