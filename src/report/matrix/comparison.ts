@@ -54,7 +54,7 @@ export function comparisonOf(runs: readonly RunResult[], baseline: string, candi
   const apart = namesIn(`${baseline} ${candidate}`);
   // A run that could not start names no machine.
   const machine = runs.findLast(({ json }) => json.machine !== undefined)?.json.machine;
-  const here = runs.filter(({ json }) => json.machine === machine || json.outcome === 'error');
+  const here = runs.filter((run) => run.json.machine === machine || !isFinished(run));
   const judged = here.filter(({ json }) => isConclusive(json));
   const withFigures = judged.map(({ cell, json }) => ({ cell, figures: figuresOf(json) }));
   const all = [...Map.groupBy(withFigures, ({ cell }) => seriesOf(cell, apart))].map(

@@ -528,3 +528,15 @@ test('runs that could not start do not count against a comparison that was resum
     exitCode: 0,
   });
 });
+
+test('a run that was interrupted before its start did not run on another machine', () => {
+  const { machine: _, ...json } = resultOf('kill members=3 etcd=3.7.3').json;
+  const runs = [
+    {
+      ...resultOf('kill members=3 etcd=3.7.3'),
+      json: { ...json, outcome: 'interrupted' as const },
+    },
+    resultOf('kill members=3 etcd=3.6.16', { machine: 'here' }),
+  ];
+  expect(comparisonOf(runs, '3.6.16', '3.7.3')).toMatchObject({ elsewhere: 0, unjudged: 1 });
+});
