@@ -88,7 +88,7 @@ async function shrinkWith(end: Partial<RunJson>) {
   const { events } = runOf({
     events: [
       { type: 'observation', t: 1000, name: 'sequence', data: { actions } },
-      { type: 'verdict', t: 9000, verdict: verdictOf('durable', 'violated') as Verdict },
+      { type: 'verdict', t: 9000, verdict: verdictOf('durable', 'violated') },
     ],
   });
   written(run.path, events.map((event) => `${JSON.stringify(event)}\n`).join(''), 'journal.jsonl');
