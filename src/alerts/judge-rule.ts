@@ -48,7 +48,7 @@ export interface RuleResult {
 }
 
 export type Rule = Pick<RuleActivity, 'name' | 'expr' | 'forMs' | 'severity' | 'annotations'> &
-  Partial<Pick<FileRule, 'everyMs' | 'keepsMs' | 'unfit'>>;
+  Partial<Pick<FileRule, 'everyMs' | 'keepsMs' | 'labels' | 'unfit'>>;
 
 /** What a rule did, and the reason or what drill suspects. */
 interface Finding extends Omit<RuleResult, 'run'> {

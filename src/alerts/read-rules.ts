@@ -23,6 +23,8 @@ export interface FileRule {
   readonly severity?: string;
   /** As JSON. */
   readonly annotations: string;
+  /** As JSON. They tell alerts apart, so one with `$value` starts `for` anew all the time. */
+  readonly labels?: string;
   /** Why drill cannot test it with the other rules of its file. */
   readonly unfit?: string | undefined;
 }
@@ -102,6 +104,7 @@ export function readRules(path: string): RuleFile {
           ...(keepsMs && { keepsMs }),
           ...(severity !== undefined && { severity }),
           annotations: JSON.stringify(one['annotations'] ?? {}),
+          labels: JSON.stringify({ ...ofGroup, ...one.labels }),
         };
       }),
   );

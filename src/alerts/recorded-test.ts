@@ -22,7 +22,7 @@ export function recordedTest(
   if (!hadLabels(journal, rule)) return [];
   const activity = alertsOf(journal).filter(
     (each) =>
-      hasTiming(journal, each.rule, rule) &&
+      hadSettings(journal, each.rule, rule) &&
       each.name === rule.name &&
       each.expr === rule.expr &&
       each.forMs === rule.forMs &&
@@ -77,13 +77,19 @@ function hadLabels(run: RecordedRun, rule: Rule): boolean {
   return unmatched(rule.expr) === undefined;
 }
 
-/** Whether a rule was evaluated as often, and kept firing as long. Older journals do not tell. */
-function hasTiming(run: RecordedRun, id: string, { everyMs = 0, keepsMs = 0 }: Rule): boolean {
+/** Whether a rule was evaluated as often, with the same labels, and kept firing as long. Older journals do not tell. */
+function hadSettings(
+  run: RecordedRun,
+  id: string,
+  { everyMs = 0, keepsMs = 0, labels }: Rule,
+): boolean {
   const { data = {} } =
     eventsOf(run, 'observation').find(
       (each) => each.name === 'alert-rule' && each.data['rule'] === id,
     ) ?? {};
-  return (data['everyMs'] ?? everyMs) === everyMs && (data['keepsMs'] ?? keepsMs) === keepsMs;
+  return Object.entries({ everyMs, keepsMs, labels }).every(
+    ([name, value]) => (data[name] ?? value) === value,
+  );
 }
 
 function wrongTime({ steps }: AlertTest, run: RecordedRun): RuleTest['wrong'] {

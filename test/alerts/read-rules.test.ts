@@ -32,6 +32,7 @@ test('reads the alerts of a rule file', () => {
       everyMs: 0,
       severity: 'critical',
       annotations: '{}',
+      labels: '{"severity":"critical"}',
     },
   ]);
 });
