@@ -182,16 +182,21 @@ export async function requireNewest(
       exitCode.violated,
     );
   const { clusterId, takenAt } = found.manifest;
-  const damaged = backups.find(
-    ({ isComplete, manifest }) =>
-      !isComplete &&
-      manifest.clusterId === clusterId &&
-      Date.parse(manifest.takenAt) > Date.parse(takenAt),
+  const newer = backups.filter(
+    ({ manifest }) =>
+      manifest.clusterId === clusterId && Date.parse(manifest.takenAt) > Date.parse(takenAt),
   );
+  const damaged = newer.find(({ isComplete }) => !isComplete);
   if (damaged)
     throw new DrillError(
       `The backup ${damaged.path} is incomplete or missing, and no newer one is complete. Take a new one.`,
       exitCode.violated,
+    );
+  const [unfit] = newer;
+  if (unfit)
+    throw new DrillError(
+      `The newest backup, ${unfit.path}, ${unfit.manifest.survivor ? 'is of a survivor and may lack writes. Take a new one' : `has a time that lies in the future (${unfit.manifest.takenAt}). Correct the clock, or move this file away`}.`,
+      exitCode.inconclusive,
     );
   // Names begin with the time.
   const unknown = (await withoutManifest(folder, backups)).find((path) => path > found.path);

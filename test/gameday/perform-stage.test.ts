@@ -187,10 +187,16 @@ test.for([{ clusterId: 8 }, {}])(
 );
 
 /** An empty backup of the `day` in January 2026. */
-function keep(folder: string, day: number, sizeBytes = 0, clusterId = 'own'): string {
+function keep(folder: string, day: number, sizeBytes = 0, others = {}): string {
   const file = `etcd-2026010${day}T000000000Z-r1.db`;
-  const own = { file, clusterId, revision: 1, sizeBytes, takenAt: `2026-01-0${day}T00:00:00Z` };
-  writeFileSync(join(folder, `${file}.json`), JSON.stringify({ ...manifest, ...own }));
+  const own = {
+    file,
+    clusterId: 'own',
+    revision: 1,
+    sizeBytes,
+    takenAt: `2026-01-0${day}T00:00:00Z`,
+  };
+  writeFileSync(join(folder, `${file}.json`), JSON.stringify({ ...manifest, ...own, ...others }));
   return written(folder, '', file);
 }
 
@@ -199,6 +205,12 @@ test.for<[string, string, (folder: string) => unknown]>([
   ['failed', 'is incomplete', (folder) => rmSync(keep(folder, 3))],
   ['inconclusive', 'has no valid manifest', (folder) => rmSync(`${keep(folder, 3)}.json`)],
   ['inconclusive', 'has no valid manifest', (folder) => truncateSync(`${keep(folder, 3)}.json`)],
+  ['inconclusive', 'is of a survivor', (folder) => keep(folder, 3, 0, { survivor: true })],
+  [
+    'inconclusive',
+    'lies in the future',
+    (folder) => keep(folder, 3, 0, { takenAt: '2999-01-01T00:00:00Z' }),
+  ],
 ])('a rehearsal is %s if the newest backup %s', async ([state, why, damage]) => {
   using folder = temporaryFolder();
   withoutDocker(folder.path);
@@ -216,7 +228,7 @@ test('older damage and other clusters do not matter, but the age of the backup d
   keep(folder.path, 1, 4096);
   rmSync(`${keep(folder.path, 2)}.json`);
   const path = keep(folder.path, 3);
-  keep(folder.path, 4, 4096, 'other');
+  keep(folder.path, 4, 4096, { clusterId: 'other' });
   const notices: string[] = [];
   const place = { ...placeIn(folder.path), note: (text: string) => void notices.push(text) };
   expect(await wordsOf({ rehearse: folder.path }, place)).toContain(path);
@@ -230,7 +242,7 @@ test('a rehearsal uses the etcd of its stage, or that of the cluster that made t
     (await wordsOf({ rehearse: folder.path, ...stage }, place)).filter((word) =>
       word.startsWith('--etcd'),
     );
-  keep(folder.path, 1, 0, 'other');
+  keep(folder.path, 1, 0, { clusterId: 'other' });
   expect(await flagsOf({})).toEqual([]);
   keep(folder.path, 2);
   expect(await flagsOf({})).toEqual(['--etcd=dir:bin']);
