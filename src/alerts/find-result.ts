@@ -3,11 +3,12 @@ import { join, resolve } from 'node:path';
 import { fromHome } from '../docker/home-folder.ts';
 import { parseEtcdRequest } from '../docker/images/etcd-request.ts';
 import { binariesIn } from '../docker/images/from-directory.ts';
+import { durationMs } from '../lib/duration.ts';
 import type { JournalEventOf } from '../record/journal/events.ts';
 import { readRun } from '../record/journal/read.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { holdMs } from './hold.ts';
-import { type Rule, testsFor } from './judge-rule.ts';
+import { type Rule, stillFires, testsFor } from './judge-rule.ts';
 import { recordedTest } from './recorded-test.ts';
 import type { AlertTest } from './tests.ts';
 
@@ -21,12 +22,14 @@ export interface TestResult {
 /**
  * The newest run of a test, in a folder of its name, that evaluated all rules of this test to the end, as they are now.
  * Undefined if there is none. `etcd` is the value of the flag: results of another version do not count.
+ * Nor do those with an alert that had less than `clearWithinMs` to clear, and did not.
  */
 export async function findResult(
   folder: string,
   test: AlertTest,
   rules: readonly Rule[],
   etcd = '',
+  clearWithinMs = 0,
 ): Promise<TestResult | undefined> {
   const place = join(folder, test.id);
   const own = rules.filter((rule) => testsFor(rule).includes(test));
@@ -39,7 +42,10 @@ export async function findResult(
     if (etcd !== '' && !(started && ranWith(started, etcd))) continue;
     // With `--only`, a run evaluates all rules, but lasts only as long as the chosen ones need.
     if (test.lasts && Number(started?.parameters[test.lasts]) < holdMs(test, rules)) continue;
-    if (own.every((rule) => recordedTest(result, rule).length > 0)) return result;
+    const recorded = own.map((rule) => recordedTest(result, rule));
+    const [, waited = '0s'] = /--clear-within[ =](\S+)/.exec(started?.command ?? '') ?? [];
+    if (durationMs(waited) < clearWithinMs && recorded.flat().some(stillFires)) continue;
+    if (recorded.every(({ length }) => length > 0)) return result;
   }
   return undefined;
 }

@@ -210,6 +210,10 @@ const firingIn = ({ activity }: RuleTest, setup: Setup): AlertSpan[] =>
     .flatMap((each) => (each.setup === setup ? each.spans.filter(isOwn) : []))
     .filter(isFiring);
 
+/** Whether the alert had not cleared when the run ended. */
+export const stillFires = (one: RuleTest): boolean =>
+  firingIn(one, 'hosts').some(({ endMs }) => endMs === Infinity);
+
 /** The neighbour is healthy, so its alerts have nothing to do with the fault. */
 const isOwn = ({ labels }: AlertSpan): boolean => labels['cluster'] !== neighbour;
 

@@ -55,7 +55,9 @@ export default command({
           )
         : resolve(flags.resume);
     const findAll = () =>
-      Promise.all(tests.map((test) => findResult(folder, test, rules, flags.etcd)));
+      Promise.all(
+        tests.map((test) => findResult(folder, test, rules, flags.etcd, flags['clear-within'])),
+      );
     const earlier = await findAll();
     const missing = tests.filter((_, index) => earlier[index] === undefined);
     const codes = missing.length > 0 ? await runAll(missing, rules, flags, folder) : [];
@@ -112,7 +114,7 @@ async function runAll(
       // A cluster that does not become steady on a busy machine gets a second chance.
       for (
         let tries = 0;
-        tries < 2 && !(await findResult(folder, test, rules, flags.etcd));
+        tries < 2 && !(await findResult(folder, test, rules, flags.etcd, flags['clear-within']));
         tries++
       ) {
         const run = await runCell(words, process.env, stop);

@@ -6,6 +6,7 @@ import { findResult } from '../../src/alerts/find-result.ts';
 import { alertTests } from '../../src/alerts/tests.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
 import { runOf } from '../fixtures/run-builder.ts';
+import { temporaryFolder } from '../fixtures/snapshots.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'drill-results-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -118,4 +119,21 @@ test('a test is repeated if `keep_firing_for`, the interval or a label has chang
   expect(await findResult(folder, quiet, [own])).toBeDefined();
   for (const changed of [{ keepsMs: 0 }, { everyMs: 600_000 }, { labels: '{"v":"{{ $value }}"}' }])
     expect(await findResult(folder, quiet, [{ ...own, ...changed }])).toBeUndefined();
+});
+
+test('a test whose alert had not cleared is repeated if it may take longer now', async () => {
+  const data = { rule: 'etcd#0', setup: 'hosts', series: '{}', state: 'firing' };
+  const fired: JournalEvent = { type: 'observation', t: 5000, name: 'alert', data };
+  const foundAfter = async (command: string, ...events: JournalEvent[]) => {
+    using own = temporaryFolder();
+    const run = saveIn(join(own.path, 'quiet', '1'), [told, ...events, clear, end('done'), value]);
+    const journal = join(run, 'journal.jsonl');
+    const text = readFileSync(journal, 'utf8');
+    writeFileSync(journal, text.replace(/"command":".*?"/, `"command":"${command}"`));
+    return await findResult(own.path, quiet, [rule], '', 1_200_000);
+  };
+  expect(await foundAfter('drill run')).toBeDefined();
+  expect(await foundAfter('drill run', fired)).toBeUndefined();
+  expect(await foundAfter('drill run --clear-within 10m', fired)).toBeUndefined();
+  expect(await foundAfter('drill run --clear-within 20m', fired)).toBeDefined();
 });
