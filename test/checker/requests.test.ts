@@ -184,3 +184,29 @@ test('a watch of the empty key gets the events of the lowest key', () => {
   const results = judgeHistory({ operations, watchRecords }, ampleBudget());
   expect(results.filter(({ state }) => state === 'illegal')).toEqual([]);
 });
+
+test('nor is one whose nested transactions do, but only if both can be executed', () => {
+  const write = { kind: 'put', key: 'b', value: 'value-3' } as const;
+  const remove = { kind: 'delete', key: 'b', end: 'c' } as const;
+  const txn = (
+    success: TxnRequest['success'],
+    failure: TxnRequest['failure'] = [],
+  ): TxnRequest => ({
+    kind: 'txn',
+    compare: [],
+    success,
+    failure,
+  });
+  const judgeWith = (request: TxnRequest) => {
+    const outcome = {
+      status: 'unknown',
+      error: { code: 4, message: 'deadline exceeded' },
+    } as const;
+    const operations = [put('b', 2, { at: 10 }), { ...put('b', 3, { at: 20 }), request, outcome }];
+    const events = [putEvent('b', 2), putEvent('b', 3), deleteEvent('b', 3)];
+    const watchRecords = stream('m1', events, { at: 30 });
+    return judgeHistory({ operations, watchRecords }, ampleBudget()).map(({ state }) => state);
+  };
+  expect(judgeWith(txn([txn([write]), txn([remove])]))).not.toContain('illegal');
+  expect(judgeWith(txn([txn([write], [remove])]))).toContain('illegal');
+});

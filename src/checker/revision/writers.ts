@@ -1,11 +1,11 @@
 import {
+  branchOf,
   kept,
   kvWords,
-  noUpperBound,
+  nodeWords,
   opKind,
   opStatus,
   type Columns,
-  forEachExecuted,
   forEachNode,
 } from '../columns/columns.ts';
 
@@ -68,20 +68,31 @@ export function mayWrite(columns: Columns, op: number): boolean {
   return writes;
 }
 
-/** etcd refuses a transaction that puts and deletes one key, unless the range of the delete has no end. */
-export function mayChangeKeyTwice(columns: Columns, op: number): boolean {
-  const { words, kind, status, offset } = columns;
+/**
+ * etcd refuses a transaction that puts and deletes one key, unless the range of the delete has no end, or a later nested
+ * transaction deletes it.
+ */
+export function mayChangeKeyTwice({ words, kind, status, offset }: Columns, op: number): boolean {
   if (kind[op] !== opKind.txn || status[op] === opStatus.failed) return false;
-  let deletedFrom = Infinity;
-  let highestPut = -1;
-  const visit = (node: number): void => {
-    if (words[node] === opKind.put) highestPut = Math.max(highestPut, words[node + 1]!);
-    if (words[node] === opKind.delete && words[node + 2] === noUpperBound)
-      deletedFrom = Math.min(deletedFrom, words[node + 1]!);
-  };
-  if (status[op] === opStatus.ok) forEachExecuted(words, offset[op]!, visit);
-  else forEachNode(columns, op, visit);
-  return highestPut >= deletedFrom;
+  const removes = (node: number, put: number): boolean =>
+    words[node] === opKind.delete &&
+    words[put] === opKind.put &&
+    words[node + 1]! <= words[put + 1]! &&
+    words[put + 1]! < words[node + 2]!;
+  let found = false;
+  const nodesOf = (txn: number): number[] =>
+    (status[op] === opStatus.ok ? [words[txn] === 1] : [true, false]).flatMap((succeeded) => {
+      const [first, end] = branchOf(words, txn, succeeded);
+      const earlier: number[] = [];
+      for (let node = first; node < end; node += nodeWords) {
+        const own = words[node] === opKind.txn ? nodesOf(words[node + 3]!) : [node];
+        found ||= own.some((a) => earlier.some((b) => removes(a, b) || removes(b, a)));
+        earlier.push(...own);
+      }
+      return earlier;
+    });
+  nodesOf(offset[op]!);
+  return found;
 }
 
 /** A failed request does not write, so the other one did. */
