@@ -20,6 +20,10 @@ export const checkingRequests = (client: RecordedClient): RecordedClient => ({
 
 const lease = z.string();
 const keys = { key: z.string(), end: z.string().optional() };
+const sort = z.object({
+  by: z.enum(['key', 'version', 'create', 'mod', 'value']),
+  order: z.enum(['ascend', 'descend']),
+});
 const is = z.enum(['=', '!=', '<', '>']);
 
 const compare = z.discriminatedUnion('target', [
@@ -36,6 +40,7 @@ const operations = [
     ...keys,
     revision: z.int().optional(),
     limit: z.int().optional(),
+    sort: sort.nullish(),
   }),
   z.object({ kind: z.literal('delete'), ...keys }),
   z.object({ kind: z.literal('txn'), compare: z.array(compare), success: branch, failure: branch }),

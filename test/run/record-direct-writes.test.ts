@@ -63,6 +63,8 @@ test.each([
     { kind: 'txn', compare: [], success: [{ ...put, value: 1 }], failure: [] },
     'request.success.0.value is 1',
   ],
+  [{ kind: 'range', key: 'a', sort: { by: 'mod' } }, 'request.sort.order is undefined'],
+  [{ kind: 'range', key: 'a', sort: { by: 'mod', order: 'desc' } }, 'request.sort.order is "desc"'],
   [{ kind: 'get', key: 'a' }, 'request.kind is "get"'],
 ])('does not send a request with a wrong type: $1', async (request, message) => {
   const { m1, recorded } = start(false);
