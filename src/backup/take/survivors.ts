@@ -6,8 +6,8 @@ import { type Answer, askStatus, isAnswer, locate } from '../../etcd/locate-memb
 import { DrillError, messageOf } from '../../lib/errors.ts';
 
 /**
- * The named members of a cluster without a leader, and others that still answer. The one with the highest revision comes
- * first, because it has lost the least. Clients of members that were not named are added to `opened`.
+ * The named members of a cluster without a leader, and others that still answer. The one that has lost the least comes
+ * first: users, roles and leases change only the applied index. Clients of members that were not named are added to `opened`.
  */
 export async function survivors(
   named: readonly EtcdClient[],
@@ -32,16 +32,14 @@ export async function survivors(
   });
   refuseLeader(others);
   return [
+    // Why one is silent is told when the backup is taken.
     ...asked.map(({ client, answer }) => ({
       client,
-      revision: isAnswer(answer) ? answer.status.revision : 0, // told when the backup is taken
+      ...(isAnswer(answer) ? answer.status : { revision: 0, appliedIndex: 0 }),
     })),
-    ...others.map(({ target, status }) => ({
-      client: opened.use(openClient(target)),
-      revision: status.revision,
-    })),
+    ...others.map(({ target, status }) => ({ client: opened.use(openClient(target)), ...status })),
   ]
-    .toSorted((a, b) => b.revision - a.revision)
+    .toSorted((a, b) => b.revision - a.revision || (b.appliedIndex ?? 0) - (a.appliedIndex ?? 0))
     .map(({ client }) => client);
 }
 

@@ -7,6 +7,7 @@ import { answer, type FakeAnswer, startFakeEtcd } from '../../fixtures/fake-etcd
 
 interface Survivor {
   readonly revision: bigint;
+  readonly raftAppliedIndex?: bigint;
   readonly leader?: bigint;
   readonly isLearner?: boolean;
   readonly clusterId?: bigint;
@@ -18,7 +19,13 @@ async function order(members: readonly Survivor[], list?: FakeAnswer, user?: Cre
   await using servers = new AsyncDisposableStack();
   const addresses: string[] = [];
   for (const [index, member] of members.entries()) {
-    const { revision, leader = 0n, isLearner = false, clusterId = 7n } = member;
+    const {
+      revision,
+      leader = 0n,
+      isLearner = false,
+      clusterId = 7n,
+      raftAppliedIndex = 1n,
+    } = member;
     const header = { clusterId, memberId: BigInt(index + 1), revision };
     const listed = () =>
       addresses.map((address, at) => ({
@@ -28,7 +35,13 @@ async function order(members: readonly Survivor[], list?: FakeAnswer, user?: Cre
       }));
     const server = await startFakeEtcd((method) =>
       method === 'Status'
-        ? answer(StatusResponseSchema, { header, version: '3.5.36', leader, isLearner })
+        ? answer(StatusResponseSchema, {
+            header,
+            version: '3.5.36',
+            leader,
+            isLearner,
+            raftAppliedIndex,
+          })
         : (list ?? answer(MemberListResponseSchema, { header, members: listed() })),
     );
     addresses.push(servers.use(server).address);
@@ -51,6 +64,11 @@ async function order(members: readonly Survivor[], list?: FakeAnswer, user?: Cre
 test('prefers a survivor with newer data, although only the other one was named', async () => {
   expect((await order([{ revision: 9n }, { revision: 62n }])).found).toEqual(['m2', 'named']);
   expect((await order([{ revision: 62n }, { revision: 9n }])).found).toEqual(['named', 'm2']);
+});
+
+test('users, roles and leases are newer data, too, although they have no revision', async () => {
+  const members = [19n, 27n].map((raftAppliedIndex) => ({ revision: 9n, raftAppliedIndex }));
+  expect((await order(members)).found).toEqual(['m2', 'named']);
 });
 
 test('sends to the member that has a leader, if the named one is only cut off', async () => {
