@@ -32,7 +32,12 @@ export const repeats = (later: RunResult, run: RunResult): boolean =>
   // All rehearsals have one seed.
   later.json.backup?.snapshot.sha256 === run.json.backup?.snapshot.sha256 &&
   Date.parse(later.json.startedAt) >= Date.parse(run.json.startedAt) + run.json.durationMs &&
-  (!isFinished(run) || dirname(later.folder) === dirname(run.folder));
+  (!isFinished(run) ||
+    (dirname(later.folder) === dirname(run.folder) && sourceOf(later) === sourceOf(run)));
+
+/** Scenario files in different folders may have one name, and so one cell. */
+const sourceOf = ({ json }: RunResult): string | undefined =>
+  / run ((?:'[^']*'|\S)+)/.exec(json.command)?.[1];
 
 /** A running drill writes to its journal every second, except while it checks the history. */
 export const silentMs = 120_000;

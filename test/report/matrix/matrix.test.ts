@@ -44,6 +44,16 @@ describe('a cell', () => {
     ['passes if every planned run passed', [held(1), held(2)], [1, 2], 'held', 0],
     ['fails with one failure, however often it passed', [violated(), held()], [1], 'violated', 1],
     ['passes if an inconclusive run was repeated', [inconclusive(), held()], [1], 'held', 0],
+    [
+      'stays inconclusive if another file of that name passed',
+      [
+        resultOf(cell, { ...inconclusive().json, command: "drill run 'a b/x.ts' --seed 1" }),
+        resultOf(cell, { seed: 1, command: "drill run 'a c/x.ts' --seed 1" }),
+      ],
+      [1],
+      'inconclusive',
+      2,
+    ],
     ['is inconclusive if it was not', [inconclusive(2), held()], [1, 2], 'inconclusive', 2],
     ['is missing without a run', [], [1], 'missing', 3],
     ['is missing with too few runs', [held()], [1, 2], 'missing', 3],
