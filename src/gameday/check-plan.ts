@@ -26,6 +26,7 @@ import { startHeartbeat } from './heartbeat.ts';
 import { identityOf, requireNewest } from './perform-stage.ts';
 import { conditionTitle, type Plan, type Stage, stageTitle } from './plan.ts';
 import type { Fields } from './read-plan.ts';
+import { requireEtcd } from './require-etcd.ts';
 import { problemWith, settleDrill, waitsOf } from './settle-stage.ts';
 import { isOwnDrill, problemOfStrike, type Voters } from './try-strike.ts';
 
@@ -152,16 +153,25 @@ function folderProblem({ backup }: Stage): string | undefined {
 
 /** A rehearsal needs a backup, which an earlier stage may take. If none is `running` yet, it may be of any cluster. */
 async function backupProblem(
-  { rehearse }: Stage,
+  { rehearse, etcd }: Stage,
   earlier: readonly Stage[],
   running: readonly SurveyedMember[],
   access: Access,
 ): Promise<string | undefined> {
   if (rehearse === undefined) return undefined;
-  if (earlier.some(({ backup }) => backup === rehearse)) return lockedOut(access, running);
-  return requireNewest(rehearse, identityOf(running), running.length === 0)
-    .then(({ path }) => openSnapshot(path))
-    .then(({ authEnabled }) => lockedOut({ ...access, hasAuth: authEnabled }, running), messageOf);
+  try {
+    if (earlier.some(({ backup }) => backup === rehearse)) {
+      const version = running[0]?.status.storageVersion ?? '';
+      await requireEtcd(etcd, { path: 'The backup of the day', version });
+      return lockedOut(access, running);
+    }
+    const { path } = await requireNewest(rehearse, identityOf(running), running.length === 0);
+    const snapshot = await openSnapshot(path);
+    await requireEtcd(etcd, snapshot);
+    return lockedOut({ ...access, hasAuth: snapshot.authEnabled }, running);
+  } catch (error) {
+    return messageOf(error);
+  }
 }
 
 /**

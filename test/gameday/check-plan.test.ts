@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -17,6 +18,7 @@ import {
 } from '../../src/gameday/check-plan.ts';
 import { planSchema, type Stage } from '../../src/gameday/plan.ts';
 import { type FakeMember, startFakeMembers } from '../fixtures/fake-members.ts';
+import { temporaryFolder } from '../fixtures/snapshots.ts';
 
 const planOf = (...stages: Stage[]) =>
   planSchema.parse({ name: 'Day', cluster: {}, hypothesis: [{ check: 'writes' }], stages });
@@ -125,4 +127,21 @@ test('an expected alert that already fires makes only its stage inconclusive', a
   const expectAlert = { prometheus, name: 'Down', within: '1m' };
   const [, alert] = await checkOwnCluster(planOf({ pause: 'Wait', expectAlert }), 3);
   expect(alert?.problem).toBe('It is not met (firing), so its stage would be inconclusive.');
+});
+
+test('the etcd of a rehearsal must exist, and start from the backup', async () => {
+  using folder = temporaryFolder();
+  const problemsWith = (etcd: string) =>
+    problemsOn([{}, {}, {}], [{ backup }, { rehearse: backup, etcd }]);
+  const tooOld = [expect.stringContaining('written by etcd 3.7, and etcd 3.6.16 does not start')];
+  expect(await problemsWith('go:3.7.3')).toEqual([]);
+  expect(await problemsWith('3.6.16')).toEqual(tooOld);
+  expect(await problemsWith(`dir:${folder.path}`)).toEqual([
+    expect.stringContaining('has no etcd'),
+  ]);
+  for (const name of ['etcd', 'etcdctl'])
+    writeFileSync(join(folder.path, name), '#!/bin/sh\necho "etcd Version: 3.6.16"', {
+      mode: 0o755,
+    });
+  expect(await problemsWith(`dir:${folder.path}`)).toEqual(tooOld);
 });

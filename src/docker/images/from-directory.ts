@@ -11,9 +11,7 @@ import { importImage } from './import-image.ts';
 
 /** Local binaries: `etcd`, `etcdctl` and, if present, `etcdutl`. */
 export async function fromDirectory(context: ImageContext, path: string): Promise<EtcdImage> {
-  const folder = resolve(fromHome(path));
-  const missing = ['etcd', 'etcdctl'].filter((name) => !existsSync(join(folder, name)));
-  if (missing.length > 0) throw new DrillError(`${folder} has no ${missing.join(' and no ')}`);
+  const folder = requireBinaries(path);
   const files = binariesIn(path);
   const digest = await contentDigest(files);
   const recipe = {
@@ -27,6 +25,14 @@ export async function fromDirectory(context: ImageContext, path: string): Promis
   );
   // The image may come from another folder with the same binaries.
   return { ...image, source: recipe.source };
+}
+
+/** Returns the absolute path. */
+export function requireBinaries(path: string): string {
+  const folder = resolve(fromHome(path));
+  const missing = ['etcd', 'etcdctl'].filter((name) => !existsSync(join(folder, name)));
+  if (missing.length > 0) throw new DrillError(`${folder} has no ${missing.join(' and no ')}`);
+  return folder;
 }
 
 export const binariesIn = (path: string): string[] =>
