@@ -73,12 +73,18 @@ export const namesEtcd = (command: readonly string[]): boolean =>
 function wordsOf({ command, environment }: EtcdInvocation): string[] {
   const expand = (whole: string, plain?: string, braced?: string, otherwise?: string): string =>
     variableIn(environment, plain ?? braced ?? '') ?? otherwise ?? whole;
-  return command
-    .join(' ')
-    .replaceAll(/\$(?:(\w+)|\{(\w+)(?::?-([^}]*))?\})/g, expand)
-    .replaceAll(/["']/g, '')
-    .split(/\s+/);
+  return command.flatMap((word) =>
+    splitScript(word.replaceAll(/\$(?:(\w+)|\{(\w+)(?::?-([^}]*))?\})/g, expand)),
+  );
 }
+
+/** A word with flags in it is a script. Any other may be a value with spaces, such as a common name. */
+const splitScript = (word: string): string[] =>
+  /\s["']?--?[a-z]/.test(word)
+    ? (word.match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? []).flatMap((each) =>
+        splitScript(each.replaceAll(/["']/g, '')),
+      )
+    : [word];
 
 /** etcd ignores empty variables. */
 const variableIn = (environment: readonly string[], name: string): string | undefined =>

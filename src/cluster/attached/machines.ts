@@ -1,7 +1,7 @@
 import { connectEngine } from '../../docker/connect-engine.ts';
 import type { CpuPeriods, Machine } from '../../etcd/diagnosis/machine.ts';
 import type { MemberInfo } from '../../etcd/admin-answers.ts';
-import { checkedValues } from '../../etcd/upgrade/rules/wrong-types.ts';
+import { checkedValues, discoverySettings } from '../../etcd/upgrade/rules/wrong-types.ts';
 import { readClusterFile } from './cluster-file.ts';
 import { type EtcdInvocation, namesIn, settingOf } from './etcd-settings.ts';
 import { inspectMember } from './find-containers.ts';
@@ -40,9 +40,11 @@ const read = [
 
 export const settingsOf = (invocation: EtcdInvocation): Record<string, string> =>
   Object.fromEntries(
-    read.flatMap((name) => {
+    [...read, ...discoverySettings].flatMap((name) => {
       const value = settingOf(invocation, name);
-      return value === undefined ? [] : [[name, value]];
+      return value === undefined
+        ? []
+        : [[name, discoverySettings.includes(name) ? value && 'set' : value]];
     }),
   );
 

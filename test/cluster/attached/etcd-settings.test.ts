@@ -4,6 +4,7 @@ import type { SurveyedMember } from '../../../src/cluster/attached/survey.ts';
 import type { FaultTarget } from '../../../src/cluster/fault.ts';
 import type { ClusterState } from '../../../src/etcd/diagnosis/state.ts';
 import { removedFlags } from '../../../src/etcd/upgrade/rules/removed-flags.ts';
+import { wrongTypes } from '../../../src/etcd/upgrade/rules/wrong-types.ts';
 import {
   clientListenersOf,
   type EtcdInvocation,
@@ -36,6 +37,10 @@ test.for([
   [['etcd', '--name', 'm1'], 'm1'],
   [['etcd', '-name=m1'], 'm1'],
   [['sh', '-c', 'exec etcd --name="m1" --data-dir /x'], 'm1'],
+  [['etcd', '--name=etcd one', '--data-dir', '/x'], 'etcd one'],
+  [['etcd', '--name', 'etcd one'], 'etcd one'],
+  [['sh', '-c', 'exec etcd --name "etcd one" --data-dir /x'], 'etcd one'],
+  [['sh', '-c', "# don't\nsu -c 'etcd --name m1 --data-dir /x'"], 'm1'],
   [['etcd', '--names', 'm1'], 'from-environment'],
 ] as const)('reads the name from %j', ([command, name]) => {
   expect(settingOf({ command, environment }, 'name')).toBe(name);
@@ -346,4 +351,25 @@ test('a key without a value in a section of the file sets nothing', () => {
   const empty = { 'client-transport-security': { 'trusted-ca-file': null } };
   const invocation = { command: ['etcd'], environment: [], file: empty };
   expect(settingOf(invocation, 'trusted-ca-file')).toBeUndefined();
+});
+
+// As 3.6.16 does.
+test.for([
+  [['ETCD_DISCOVERY_TOKEN=secret'], 'only one of `discovery-token` and `discovery-endpoints`'],
+  [['ETCD_DISCOVERY_ENDPOINTS=a:1'], 'only one of'],
+  [['ETCD_DISCOVERY_TOKEN=secret', 'ETCD_DISCOVERY_ENDPOINTS=a:1'], undefined],
+  [['ETCD_DISCOVERY_TOKEN='], undefined],
+  [['ETCD_DISCOVERY_DIAL_TIMEOUT=5'], '`5` for `discovery-dial-timeout`'],
+  [['ETCD_PEER_SKIP_CLIENT_SAN_VERIFICATION=yes'], '`yes` for'],
+  [['ETCD_FEATURE_GATES=Foo=true'], '`Foo=true` for `feature-gates`'],
+  [['ETCD_FEATURE_GATES=InitialCorruptCheck'], 'for `feature-gates`'],
+  [['ETCD_FEATURE_GATES=AllBeta=yes'], 'for `feature-gates`'],
+  [['ETCD_FEATURE_GATES= InitialCorruptCheck = true ,AllBeta=0,'], undefined],
+] as const)('3.5 ignores %j, and 3.6 objects to: %s', ([variables, why]) => {
+  const settings = settingsOf({ command: ['etcd'], environment: variables });
+  const state = { members: [{ name: 'm1', settings }] } as unknown as ClusterState;
+  expect(wrongTypes(state, '3.6.16')).toMatchObject(
+    why ? [{ why: expect.stringContaining(why) as string }] : [],
+  );
+  expect(JSON.stringify(settings)).not.toContain('secret');
 });

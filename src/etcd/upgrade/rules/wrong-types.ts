@@ -1,4 +1,5 @@
 import minorOf from 'semver/functions/minor.js';
+import type { ClusterState } from '../../diagnosis/state.ts';
 import type { Rule } from '../rule.ts';
 
 interface Kind {
@@ -19,10 +20,11 @@ const number: Kind = {
   remedy: 'Write a number without quotes.',
   text: [/^[+-]?(?:[\d_]+|0x[\da-f_]+)$/i, '`2`'],
 };
+const truth = '(?:[01tTfF]|[tT]rue|TRUE|[fF]alse|FALSE)';
 const boolean: Kind = {
   type: 'boolean',
   remedy: 'Write `true` or `false` without quotes.',
-  text: [/^(?:[01tTfF]|[tT]rue|TRUE|[fF]alse|FALSE)$/, '`true`'],
+  text: [new RegExp(`^${truth}$`), '`true`'],
 };
 const string: Kind = {
   type: 'string',
@@ -32,6 +34,26 @@ const string: Kind = {
 const onlyVariable = ({ text }: Kind): Kind => ({ text });
 const onlyKey = (kind: Kind): Kind => ({ ...kind, text: undefined });
 const tlsVersion: Kind = { ...string, text: [/^TLS1\.[23]$/, '`TLS1.3`'] };
+
+/** With those of 3.7, which another rule refuses. */
+const gateNames = [
+  'AllAlpha',
+  'AllBeta',
+  'CompactHashCheck',
+  'FastLeaseKeepAlive',
+  'InitialCorruptCheck',
+  'LeaseCheckpoint',
+  'LeaseCheckpointPersist',
+  'PriorityRequest',
+  'SetMemberLocalAddr',
+  'StopGRPCServiceOnDefrag',
+  'TxnModeWriteWithSharedBuffer',
+];
+const gate = `\\s*(?:${gateNames.join('|')})\\s*=\\s*${truth}\\s*`;
+const gates: Kind = {
+  ...string,
+  text: [new RegExp(`^(?:${gate})?(?:,(?:${gate})?)*$`), '`InitialCorruptCheck=true`'],
+};
 
 const addedIn35: Readonly<Record<string, Kind>> = {
   'enable-log-rotation': boolean,
@@ -65,6 +87,12 @@ const addedIn36: Readonly<Record<string, Kind>> = {
   'compaction-batch-limit': number,
   'compaction-sleep-interval': duration,
   'corrupt-check-time': duration,
+  'discovery-dial-timeout': onlyVariable(duration),
+  'discovery-insecure-skip-tls-verify': onlyVariable(boolean),
+  'discovery-insecure-transport': onlyVariable(boolean),
+  'discovery-keepalive-time': onlyVariable(duration),
+  'discovery-keepalive-timeout': onlyVariable(duration),
+  'discovery-request-timeout': onlyVariable(duration),
   'distributed-tracing-address': string,
   'distributed-tracing-instance-id': string,
   'distributed-tracing-sampling-rate': number,
@@ -72,10 +100,11 @@ const addedIn36: Readonly<Record<string, Kind>> = {
   'downgrade-check-time': duration,
   'enable-distributed-tracing': boolean,
   'experimental-warning-unary-request-duration': duration,
-  'feature-gates': string,
+  'feature-gates': gates,
   'log-format': { ...string, text: [/^(?:json|console)$/, '`json` or `console`'] },
   'max-learners': number,
   'memory-mlock': boolean,
+  'peer-skip-client-san-verification': onlyVariable(boolean),
   'snapshot-catchup-entries': number,
   'warning-apply-duration': duration,
   'warning-unary-request-duration': duration,
@@ -90,7 +119,26 @@ export const checkedValues = Object.values(added).flatMap((kinds) =>
 );
 
 /** The minor version before ignores these keys and variables, so `corrupt-check-time: 5m` in a file goes unnoticed. */
-export const wrongTypes: Rule = ({ members }, to) =>
+export const wrongTypes: Rule = (state, to) => [
+  ...wrongValues(state, to),
+  ...halfDiscovery(state, to),
+];
+
+/** 3.6 wants both or neither. Only whether they are set is read, because a token is a secret. */
+export const discoverySettings = ['discovery-token', 'discovery-endpoints'];
+
+const halfDiscovery = ({ members }: ClusterState, to: string) =>
+  members
+    // In a file, etcd ignores them.
+    .filter(({ keyTypes }) => minorOf(to) === 6 && keyTypes === undefined)
+    .filter(({ settings = {} }) => discoverySettings.filter((key) => settings[key]).length === 1)
+    .map(({ name }) => ({
+      rule: 'wrong-types',
+      why: `${name} has only one of \`discovery-token\` and \`discovery-endpoints\`, so ${to} does not start`,
+      first: 'Remove the variable, or rename it if a script uses it.',
+    }));
+
+const wrongValues = ({ members }: ClusterState, to: string) =>
   members.flatMap(({ name, keyTypes, emptyKeys = [], settings = {} }) =>
     Object.entries(added[minorOf(to)] ?? {}).flatMap(([key, { type, remedy = '', text }]) => {
       const refuse = (what: string, first: string) => ({
