@@ -716,6 +716,7 @@ test.each([
   [['--experimental-enable-lease-checkpoint', 'ETCD_FEATURE_GATES'], '3.6.16', 1],
   [['--experimental-initial-corrupt-check', 'ETCD_FEATURE_GATES'], '3.6.16', 0],
   [['--experimental-memory-mlock', 'ETCD_MEMORY_MLOCK'], '3.5.36', 0],
+  [['ETCD_EXPERIMENTAL_BACKEND_BBOLT_FREELIST_TYPE', '--backend-bbolt-freelist-type'], '3.6.16', 0],
 ])('%j on 3.5, and a change to %s: %i settings with two names', (flags, to, count) => {
   const settings = { 'feature-gates': 'LeaseCheckpoint=true' };
   const refusals = preflight(alone(of35('3.5.35', { flags, settings })), to);
