@@ -53,8 +53,9 @@ async function comparable(
   const [client, ...others] = clients;
   let untilMs: number | undefined;
   for (;;) {
-    const first = await hashOf(client, revision);
-    const rest = await Promise.all(others.map((each) => hashOf(each, revision)));
+    const isRepeated = untilMs !== undefined;
+    const first = await hashOf(client, revision, isRepeated);
+    const rest = await Promise.all(others.map((each) => hashOf(each, revision, isRepeated)));
     if (rest.every(({ compactRevision }) => compactRevision === first.compactRevision))
       return [first, ...rest];
     // From the first answers on: hashing a large database takes longer than that.
@@ -72,7 +73,7 @@ function compactedApart(seen: readonly Hashed[]): DrillError {
   );
 }
 
-async function hashOf(client: EtcdClient, revision: number): Promise<Hashed> {
+async function hashOf(client: EtcdClient, revision: number, readsAnew: boolean): Promise<Hashed> {
   try {
     const admin = openAdmin(client);
     const hashed = await admin.hashKv(revision, hashedWithinMs).catch(async (error: unknown) => {
@@ -82,7 +83,10 @@ async function hashOf(client: EtcdClient, revision: number): Promise<Hashed> {
       if (newest.revision !== revision) throw error;
       return newest;
     });
-    return { member: client.target.member, ...hashed };
+    // For the revision of a compaction, etcd repeats the hash of that time until it restarts. For 0 it reads its data.
+    const newest =
+      readsAnew && hashed.revision === revision ? await admin.hashKv(0, hashedWithinMs) : hashed;
+    return { member: client.target.member, ...(newest.revision === revision ? newest : hashed) };
   } catch (error) {
     if (error instanceof EtcdError && error.details.includes('future revision'))
       throw new DrillError(

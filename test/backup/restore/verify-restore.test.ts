@@ -42,6 +42,7 @@ async function member(
     compactions = [4n],
     hash = 7,
     hashesInMs = 0,
+    remembers = false,
     latest = 50n,
     raftIndex = 100n,
     ids = [1n, 2n],
@@ -58,6 +59,8 @@ async function member(
     readonly clusterId?: bigint;
     readonly memberId?: bigint;
     readonly leads?: boolean;
+    /** It answers a named revision with the hash from before it compacted that revision. */
+    readonly remembers?: boolean;
     readonly reads?: boolean;
     /** One value per answer; the last one repeats. */
     readonly compactions?: readonly bigint[];
@@ -121,6 +124,8 @@ async function member(
         return { code: 11, details: 'etcdserver: mvcc: required revision has been compacted' };
       if (at > applied)
         return { code: 11, details: 'etcdserver: mvcc: required revision is a future revision' };
+      if (remembers && at > 0n)
+        return answer(HashKVResponseSchema, { header, hash: 99, compactRevision: -1n });
       const compactRevision = (left.length > 1 ? left.shift() : left[0]) ?? 0n;
       return setTimeout(
         hashesInMs,
@@ -410,6 +415,10 @@ test('finds a raised revision by itself, and names the flag if keys were written
 test('waits for the hash of a large database', async () => {
   expect(await sameHash([await member('m1', { hashesInMs: 5500 })], 10)).toBe(7);
 }, 20_000);
+
+test('compares a restarted member with those that remember the hash of their compaction', async () => {
+  expect(await sameHash([await member('m1', { remembers: true }), await member('m2')], 50)).toBe(7);
+});
 
 test('compares hashes only at the same compaction revision', async () => {
   const late = await member('m2', { compactions: [9n, 4n] });
