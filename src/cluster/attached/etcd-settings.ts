@@ -2,6 +2,7 @@ import { isIP } from 'node:net';
 import { parse } from 'yaml';
 import { endpointOf, isWildcard } from '../../etcd/endpoint.ts';
 import { flagValue } from '../../etcd/flag-value.ts';
+import { quoted } from '../../lib/advice.ts';
 import type { Listener } from '../fault.ts';
 
 /** How an etcd process was started. */
@@ -11,6 +12,8 @@ export interface EtcdInvocation {
   readonly environment: readonly string[];
   /** The content of its `--config-file`, which replaces both. */
   readonly file?: Readonly<Record<string, unknown>>;
+  /** By the clock of its host. etcd reads the file only when it starts. */
+  readonly fileChangedAtMs?: number;
   /** A program in between may add settings, and the process cannot be read. */
   readonly isGuess?: boolean;
 }
@@ -19,6 +22,15 @@ export interface EtcdInvocation {
 export const parseSettings = (text: string): Record<string, unknown> => ({
   ...(parse(text, { uniqueKeys: false, merge: true }) as object),
 });
+
+/** Prints a configuration file for `parseFile`. Not every container has `stat`. */
+export const printFile = (path: string): string =>
+  `echo "$(stat -Lc %Y ${quoted(path)} 2>/dev/null)" && cat ${quoted(path)}`;
+
+export function parseFile(printed: string): Pick<EtcdInvocation, 'file' | 'fileChangedAtMs'> {
+  const [, seconds, text = ''] = /^(\d*)\n(.*)$/s.exec(printed) ?? [];
+  return { file: parseSettings(text), ...(seconds && { fileChangedAtMs: 1000 * Number(seconds) }) };
+}
 
 /** An etcd setting by the name of its flag, such as `listen-client-urls`. */
 export function settingOf(
@@ -49,7 +61,7 @@ export function namesIn(invocation: EtcdInvocation): string[] {
       const value = settingOf(invocation, name);
       return value === undefined ? [] : `--${name}=${value}`;
     }),
-    ...environment.flatMap((each) => /^ETCD_\w+/.exec(each)?.[0] ?? []),
+    ...environment.flatMap((each) => /^ETCD_\w+(?==.)/s.exec(each)?.[0] ?? []),
     ...Object.keys(file ?? {}),
   ];
 }

@@ -4,7 +4,7 @@ import { quoted } from '../../lib/advice.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { hostIn } from '../../lib/own-address.ts';
 import type { Session } from '../session.ts';
-import { type EtcdInvocation, parseSettings, settingOf } from './etcd-settings.ts';
+import { type EtcdInvocation, parseFile, printFile, settingOf } from './etcd-settings.ts';
 import { mountsOfPod, mountsOfUnit, podFolders, startsCommand } from './host-service.ts';
 import { hostPrograms, whyDataIsLost } from './limits.ts';
 
@@ -117,8 +117,7 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
       const path = processName === 'etcd' ? settingOf(started, 'config-file') : `${folder}/config`;
       // Resolved as the process would: from its working directory, and inside its container.
       const seen = `/proc/${process('pid')[0]}/${path?.startsWith('/') ? 'root' : 'cwd/'}${path}`;
-      const file =
-        path === undefined ? undefined : parseSettings(await session.must(`cat ${quoted(seen)}`));
+      const file = path === undefined ? {} : parseFile(await session.must(printFile(seen)));
       const pods = manifests.filter(({ text }) => startsCommand(text, started.command));
       const lost = whyDataIsLost(
         [folder, ...process('wal')],
@@ -132,7 +131,7 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
         ...(unit !== undefined && { unit, boundUnits: process('bound') }),
         manifests: pods.map(({ name }) => name),
         ...(lost !== undefined && { lost }),
-        invocation: { ...started, ...(file && { file }) },
+        invocation: { ...started, ...file },
         ...(replaced !== undefined && { replaced }),
         hasNamesake: processes.filter((each) => each('process')[0] === processName).length > 1,
         missing,

@@ -50,10 +50,11 @@ export const settingsOf = (invocation: EtcdInvocation): Record<string, string> =
 
 /** What rules may know about how etcd was started. */
 export function factsOf(invocation: EtcdInvocation) {
-  const { file } = invocation;
+  const { file, fileChangedAtMs } = invocation;
   return {
     settings: settingsOf(invocation),
     flags: namesIn(invocation),
+    ...(fileChangedAtMs && { fileChangedAtMs }),
     ...(file && {
       emptyKeys: Object.keys(file).filter((key) => file[key] === null),
       keyTypes: Object.fromEntries(
@@ -116,8 +117,8 @@ async function onHost(host: string, info: MemberInfo): Promise<Machine> {
     return {
       host,
       ...factsOf(etcd.invocation),
-      // Those of k3s are not for its etcd.
-      ...(etcd.processName !== 'etcd' && { flags: [] }),
+      // The flags of k3s are not for its etcd, whose file it writes after its own start.
+      ...(etcd.processName !== 'etcd' && { flags: [], fileChangedAtMs: 0 }),
       readCpu: async () => periodsIn((await session.run(cpuStatOf(pidOf(etcd)))).stdout),
       [Symbol.asyncDispose]: () => session[Symbol.asyncDispose](),
     };

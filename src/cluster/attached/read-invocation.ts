@@ -39,7 +39,8 @@ async function readDeclared(
   archive.once('error', (error) => entries.destroy(error)).pipe(entries);
   for await (const entry of entries) {
     const file = parseSettings(await text(entry));
-    if (Object.keys(file).length > 0) return { ...invocation, file };
+    const fileChangedAtMs = entry.header.mtime?.getTime() ?? 0;
+    if (Object.keys(file).length > 0) return { ...invocation, file, fileChangedAtMs };
   }
   throw new DrillError(`${path} of ${name} has no settings, or is a link.`);
 }

@@ -2,8 +2,7 @@ import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { finished } from 'node:stream/promises';
 import type Docker from 'dockerode';
-import { quoted } from '../../lib/advice.ts';
-import { type EtcdInvocation, parseSettings, settingOf } from './etcd-settings.ts';
+import { type EtcdInvocation, parseFile, printFile, settingOf } from './etcd-settings.ts';
 
 /** Prints the id and the owner of each etcd process. */
 const findEtcds = `for each in /proc/[0-9]*; do
@@ -22,16 +21,18 @@ export async function readProcess(container: Docker.Container): Promise<EtcdInvo
   const [, folder, owner] = /^(\S+) (\S+)\n$/.exec(await outputOf(container, findEtcds)) ?? [];
   if (folder === undefined) throw new Error('the container does not run exactly one etcd');
   // In a container, not even root may read the variables of another user.
-  const read = (path: string) => outputOf(container, `cd ${folder} && cat ${quoted(path)}`, owner);
-  const [words, variables] = await Promise.all([read('cmdline'), read('environ')]);
+  const run = (script: string) => outputOf(container, `cd ${folder} && ${script}`, owner);
+  const [words, variables] = await Promise.all([run('cat cmdline'), run('cat environ')]);
   const started = {
     command: words.split('\0').slice(0, -1),
     environment: variables.split('\0').filter((each) => each.startsWith('ETCD_')),
   };
   const path = settingOf(started, 'config-file');
   if (path === undefined) return started;
-  const file = parseSettings(await read(path.startsWith('/') ? path : `cwd/${path}`));
-  return { ...started, file };
+  return {
+    ...started,
+    ...parseFile(await run(printFile(path.startsWith('/') ? path : `cwd/${path}`))),
+  };
 }
 
 async function outputOf(container: Docker.Container, script: string, user = ''): Promise<string> {

@@ -1,6 +1,7 @@
+import { nameList } from '../../lib/listed.ts';
 import { sentenceCase } from '../../report/format.ts';
 import type { BrokenCluster } from '../broken-cluster.ts';
-import { type Problem, remedyText, type Rule } from './rule.ts';
+import { judged, type Judgement, type Problem, remedyText, type Rule } from './rule.ts';
 import { activeAlarm } from './rules/active-alarm.ts';
 import { announcedAddress } from './rules/announced-address.ts';
 import { authentication } from './rules/authentication.ts';
@@ -90,7 +91,7 @@ export function diagnose(
   state: ClusterState,
   names: readonly RuleName[] = Object.keys(rules) as RuleName[],
 ): Diagnosis {
-  const judgements = names.map((rule) => ({ rule, result: rules[rule](state) }));
+  const judgements = names.map((rule) => ({ rule, result: judge(rule, state) }));
   const findings = judgements.flatMap(({ rule, result }) =>
     'problems' in result ? result.problems.map((problem) => ({ ...problem, rule })) : [],
   );
@@ -103,6 +104,23 @@ export function diagnose(
       'unseen' in result && result.unseen ? { rule, what: result.unseen } : [],
     ),
   };
+}
+
+/** Those that judge the settings with which etcd runs now, and not those of its next start. */
+const bySettings: readonly RuleName[] = ['authentication', 'compaction', 'timeouts', 'tls'];
+
+/** The start of a process is known only to the second, and scripts write the file just before it. */
+const startsWithinMs = 5000;
+
+function judge(rule: RuleName, state: ClusterState): Judgement {
+  const result = rules[rule](state);
+  const edited = state.members.filter(
+    ({ fileChangedAtMs = 0, startedAtMs = Infinity }) =>
+      fileChangedAtMs > startedAtMs + startsWithinMs,
+  );
+  if (edited.length === 0 || !bySettings.includes(rule) || 'unseen' in result) return result;
+  const unseen = `the settings with which ${nameList(edited)} started, because the configuration file has changed since`;
+  return judged('problems' in result ? result.problems : [], '', unseen);
 }
 
 /** No rule has a state to judge. */

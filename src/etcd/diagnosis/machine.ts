@@ -10,6 +10,7 @@ export interface Machine extends AsyncDisposable {
   /** Keys without a value in its configuration file. */
   readonly emptyKeys?: string[];
   readonly keyTypes?: Record<string, string>;
+  readonly fileChangedAtMs?: number;
   /** Since the start of its container or service; undefined if it has no CPU limit. */
   readCpu(): Promise<CpuPeriods | undefined>;
 }

@@ -117,6 +117,8 @@ const memberState = z.object({
   emptyKeys: texts.optional(),
   /** The types of the values in that file, as `typeof` names them. */
   keyTypes: z.record(z.string(), z.string()).optional(),
+  /** When that file was last written, by the clock of the member. */
+  fileChangedAtMs: z.number().optional(),
   /** Settings by the names of their flags, if it is known how etcd was started. */
   settings: z.record(z.string(), z.string()).optional(),
   /** The flags that it reports; most without their values. */

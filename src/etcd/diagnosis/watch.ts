@@ -20,6 +20,7 @@ export async function watchMember(
     settings: machine.settings,
     flags: machine.flags,
     ...(machine.emptyKeys && { emptyKeys: machine.emptyKeys, keyTypes: machine.keyTypes }),
+    ...(machine.fileChangedAtMs && { fileChangedAtMs: machine.fileChangedAtMs }),
     ...(machine.host && { host: machine.host }),
     ...(machine.hasOwnNetwork && { hasOwnNetwork: true }),
   };

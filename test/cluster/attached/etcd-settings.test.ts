@@ -1,3 +1,5 @@
+import { execFileSync } from 'node:child_process';
+import { utimesSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { specOf } from '../../../src/cli/shared-cluster.ts';
 import type { SurveyedMember } from '../../../src/cluster/attached/survey.ts';
@@ -9,6 +11,8 @@ import {
   clientListenersOf,
   type EtcdInvocation,
   namesIn,
+  parseFile,
+  printFile,
   settingOf,
 } from '../../../src/cluster/attached/etcd-settings.ts';
 import {
@@ -30,6 +34,7 @@ import {
   lacksOfSettings,
   limitsOf,
 } from '../../../src/cluster/attached/limits.ts';
+import { temporaryFolder, written } from '../../fixtures/snapshots.ts';
 
 const environment = ['ETCD_NAME=from-environment', 'ETCD_DATA_DIR=/data'];
 
@@ -62,7 +67,7 @@ test('reads numbers of a file as etcd does', () => {
 
 test('names flags and variables without their values, which may be secret', () => {
   const command = ['sh', '-c', 'exec etcd --auth-token=jwt,sign=x -name m1 --logger=zap -1'];
-  expect(namesIn({ command, environment: [...environment, 'PASSWORD=x'] })).toEqual([
+  expect(namesIn({ command, environment: [...environment, 'PASSWORD=x', 'ETCD_EMPTY='] })).toEqual([
     '-c',
     '--auth-token',
     '-name',
@@ -372,4 +377,14 @@ test.for([
     why ? [{ why: expect.stringContaining(why) as string }] : [],
   );
   expect(JSON.stringify(settings)).not.toContain('secret');
+});
+
+test('reads a configuration file with its time, or without if there is no `stat`', () => {
+  using folder = temporaryFolder();
+  const path = written(folder.path, 'name: m1\n', 'my etcd.yml');
+  utimesSync(path, 60, 60);
+  const read = (before: string) =>
+    parseFile(execFileSync('sh', ['-c', before + printFile(path)], { encoding: 'utf8' }));
+  expect(read('')).toEqual({ file: { name: 'm1' }, fileChangedAtMs: 60_000 });
+  expect(read('stat() { return 127; }; ')).toEqual({ file: { name: 'm1' } });
 });

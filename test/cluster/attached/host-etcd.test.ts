@@ -47,7 +47,12 @@ controls etcd.service 7`;
 
 /** A host that describes its processes with these lines, and has these files. */
 const hostWith = (lines: readonly string[], files: Record<string, string> = {}) =>
-  ({ must: async (script: string) => files[script.slice(4)] ?? lines.join('\n') }) as Session;
+  ({
+    must: async (script: string) => {
+      const [, time, path = ''] = /^(echo .*)?cat (\S+)$/.exec(script) ?? [];
+      return path in files ? `${time ? '60\n' : ''}${files[path]}` : lines.join('\n');
+    },
+  }) as Session;
 
 test('a gateway beside etcd is no member', async () => {
   const lines = ['process etcd', 'word gateway', 'process etcd', 'folder /var/lib/etcd'];

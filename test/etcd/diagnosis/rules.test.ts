@@ -2279,3 +2279,24 @@ test.each([
   const [finding] = diagnose({ ...healthy, members, alarms }, ['active-alarm']).findings;
   expect(finding?.remedy).toContain(text);
 });
+
+test('a configuration file that changed after the start does not tell how a member runs', () => {
+  const withFileOf = (fileChangedAtMs: number) =>
+    diagnose(
+      {
+        ...healthy,
+        members: [{ ...member('m1'), settings: {}, startedAtMs: 60_000, fileChangedAtMs }],
+      },
+      ['timeouts', 'voters'],
+    );
+  expect(withFileOf(61_000).passed).toContainEqual(expect.objectContaining({ rule: 'timeouts' }));
+  expect(withFileOf(90_000).passed).not.toContainEqual(
+    expect.objectContaining({ rule: 'timeouts' }),
+  );
+  expect(withFileOf(90_000).unseen).toEqual([
+    {
+      rule: 'timeouts',
+      what: 'the settings with which m1 started, because the configuration file has changed since',
+    },
+  ]);
+});
