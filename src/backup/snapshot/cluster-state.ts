@@ -1,4 +1,5 @@
 import { fromBinary } from '@bufbuild/protobuf';
+import { BinaryReader, WireType } from '@bufbuild/protobuf/wire';
 import { z } from 'zod';
 import { messageOf } from '../../lib/errors.ts';
 import { type Alarm, alarmOf } from '../../etcd/admin-answers.ts';
@@ -30,6 +31,8 @@ export function readClusterState({ database }: SnapshotFile) {
   const compactions = ['finishedCompactRev', 'scheduledCompactRev'].map((name) =>
     integer(meta, name),
   );
+  const count = (bucket: string, what: string, fields: Fields): number =>
+    countReadable(items(bucket), fields, `one of its ${what}`, database.path);
   return {
     version: meta.get('storageVersion')?.toString() ?? '',
     clusterVersion: clusterVersion === provisionalVersion ? '' : clusterVersion,
@@ -39,10 +42,10 @@ export function readClusterState({ database }: SnapshotFile) {
     compactRevision: Math.max(...compactions),
     members: entries('members').map(([id, value]) => memberOf(database.path, id, value)),
     alarms: Array.from(items('alarm'), ({ key }) => alarmIn(database.path, key)),
-    leases: lengthOf(items('lease')),
+    leases: count('lease', 'leases', [Varint, Varint, Varint]),
     authEnabled: auth.get('authEnabled')?.[0] === 1,
-    users: lengthOf(items('authUsers')),
-    roles: lengthOf(items('authRoles')),
+    users: count('authUsers', 'users', [bytes, bytes, bytes, [Varint]]),
+    roles: count('authRoles', 'roles', [bytes, [Varint, bytes, bytes]]),
   };
 }
 
@@ -53,17 +56,45 @@ export function readUserNames({ database }: SnapshotFile): string[] {
   return Array.from(walk(database, root, 'ascending'), ({ key }) => key.toString());
 }
 
-/** Counts without an array, because there can be a million leases. */
-function lengthOf(items: Iterable<unknown>): number {
+const { Varint, LengthDelimited: bytes } = WireType;
+
+/** The fields of a protobuf message, from number 1 on. */
+type Fields = readonly (WireType | Fields)[];
+
+/** Counts without an array, because there can be a million leases. etcd panics on a record that it cannot read. */
+function countReadable(
+  items: Iterable<BoltItem>,
+  fields: Fields,
+  what: string,
+  path: string,
+): number {
   let length = 0;
-  for (const _ of items) length += 1;
+  for (const { value } of items) {
+    try {
+      readFields(value, fields);
+    } catch (error) {
+      throw damaged(path, `${what} is unreadable (${messageOf(error)})`);
+    }
+    length += 1;
+  }
   return length;
+}
+
+function readFields(message: Uint8Array, fields: Fields): void {
+  for (const reader = new BinaryReader(message); reader.pos < reader.len;) {
+    const [number, type] = reader.tag();
+    const field = fields[number - 1] ?? type;
+    if (type !== (typeof field === 'number' ? field : bytes))
+      throw new Error(`field ${number} has the wire type ${type}`);
+    if (typeof field === 'number') reader.skip(type);
+    else readFields(reader.bytes(), field);
+  }
 }
 
 /** Eight bytes, big-endian; of a revision that is its main part. */
 function integer(bucket: ReadonlyMap<string, Buffer>, name: string): number {
-  const bytes = bucket.get(name);
-  return bytes === undefined || bytes.length < 8 ? 0 : Number(bytes.readBigUInt64BE(0));
+  const value = bucket.get(name);
+  return value === undefined || value.length < 8 ? 0 : Number(value.readBigUInt64BE(0));
 }
 
 /** etcd omits empty lists. */

@@ -53,6 +53,18 @@ describe.each(snapshotVersions)('a snapshot of etcd %s', (version) => {
     expect(live.toSorted(byKey)).toEqual(served.toSorted(byKey));
   });
 
+  // etcd panics when it reads it.
+  test.for([0x08, 0x0f])('refuses a user whose record begins with %d', async (tag) => {
+    const start = '\x0a\x04root\x12';
+    using folder = temporaryFolder();
+    const damaged = changed((database) => {
+      for (let at = 0; (at = database.indexOf(start, at, 'latin1')) >= 0;) database[at] = tag;
+    }, goldenSnapshot(version));
+    await expect(openSnapshot(written(folder.path, damaged))).rejects.toThrow(
+      'one of its users is unreadable',
+    );
+  });
+
   test('reports compaction, leases, users, alarms, members and prefixes', async () => {
     using folder = temporaryFolder();
     expect(await openSnapshot(written(folder.path, goldenSnapshot(version)))).toMatchObject({
