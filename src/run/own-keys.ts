@@ -19,7 +19,10 @@ export function ownKeysClient(client: EtcdClient, options: RecordedClientOptions
     const other = rangesOf(request).find((range) => !isOwn(range));
     if (other !== undefined && isWrite(request))
       throw new DrillError(`A ${request.kind} names the key ${JSON.stringify(other.key)}. ${rule}`);
-    return recordedClient(client, other === undefined ? options : { ...options, sink: nowhere });
+    return recordedClient(client, {
+      ...options,
+      sink: other === undefined ? sinkFor(request, options.sink) : nowhere,
+    });
   };
   return {
     member: client.target.member,
@@ -27,6 +30,21 @@ export function ownKeysClient(client: EtcdClient, options: RecordedClientOptions
     must: async (request) => clientFor(request).must(request),
   };
 }
+
+/** Others may attach keys to a lease of drill. */
+const sinkFor = ({ kind }: Request, sink: HistorySink): HistorySink =>
+  kind === 'lease-timetolive' ? withOwnKeys(sink) : sink;
+
+const withOwnKeys = (sink: HistorySink): HistorySink => ({
+  watch: (record) => sink.watch(record),
+  operation(done) {
+    const { outcome } = done;
+    if (outcome.status !== 'ok' || outcome.result.kind !== 'lease-timetolive')
+      return sink.operation(done);
+    const result = { ...outcome.result, keys: outcome.result.keys.filter((key) => isOwn({ key })) };
+    return sink.operation({ ...done, outcome: { status: 'ok', result } });
+  },
+});
 
 /** The same for a watch. One of all keys gets those of drill. */
 export function ownKeysWatch(

@@ -19,7 +19,10 @@ export function recordDirectWrites(
 ): Disposable {
   let isOver = false;
   const isRecorded = (request: Request): boolean =>
-    !isOver && (hasOthers ? writesOwnKeys(request) : request.kind !== 'range');
+    !isOver &&
+    (hasOthers
+      ? writesOwnKeys(request) || request.kind.startsWith('lease-')
+      : request.kind !== 'range');
   const record = hasOthers ? ownKeysClient : recordedClient;
   const follow = (): void => {
     for (const { client } of cluster.members) {

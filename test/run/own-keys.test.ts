@@ -50,3 +50,22 @@ test('refuses a load with the keys of others', () => {
   expect(() => requireOwnPrefix({ prefix: 'app/' })).toThrow('load.prefix is "app/". With `--on`');
   expect(() => requireOwnPrefix({ prefix: 'drill/' })).not.toThrow();
 });
+
+test('of the keys of a lease, the history has only those of drill', async () => {
+  const sink = newSink();
+  const outcome = {
+    status: 'ok',
+    result: { kind: 'lease-timetolive', keys: ['app/a', 'drill/a'] },
+  };
+  const client = {
+    target: { member: 'm1' },
+    perform: async () => outcome,
+  } as unknown as EtcdClient;
+  const own = ownKeysClient(client, { nowMs: () => 0, sink });
+  expect(await own.perform({ kind: 'lease-timetolive', lease: '1' })).toMatchObject({
+    result: { keys: ['app/a', 'drill/a'] },
+  });
+  expect(sink.operation.mock.calls).toMatchObject([
+    [{ outcome: { result: { keys: ['drill/a'] } } }],
+  ]);
+});

@@ -36,7 +36,8 @@ test.each<[Request, boolean, number]>([
   [{ kind: 'range', key: 'drill/a' }, false, 0],
   [put, true, 1],
   [{ ...put, key: 'app/a' }, true, 0],
-  [{ kind: 'lease-keepalive', lease: '1' }, true, 0],
+  [{ kind: 'lease-keepalive', lease: '1' }, true, 1],
+  [{ kind: 'lease-revoke', lease: '1' }, true, 1],
 ])('%j with other writers: %s, is recorded %d times', async (request, hasOthers, times) => {
   const { m1, recorded } = start(hasOthers);
   expect(await m1.client.perform(request, call)).toEqual({ status: 'ok' });
