@@ -68,11 +68,10 @@ test.concurrent('a drill waits longer for a member if elections take longer', as
   const source = { name: 'm3', client: await member(open, 3n, {}, Infinity) };
   const members = [source, { name: 'm1', client: await member(open, 1n) }];
   const stage = {
-    cluster: { members },
+    cluster: { members, extraElectionMs: 1680 },
     folder: folder.path,
     nowMs: () => 0,
     observe: () => undefined,
-    electionMs: 1400,
   };
   const beganMs = performance.now();
   await backUp(stage as never, source as never, { verify: true });

@@ -141,7 +141,7 @@ export async function readRancher(program: Rancher, run: Run): Promise<Settings>
   const active = configs.replaceAll(/(^|\s)#.*/gm, '');
   const doubts = {
     [`systemd does not start \`${program} server\` in a unit ${server}`]: !words.includes('server'),
-    [`drill cannot read ${config}`]: !config.startsWith('/'),
+    [`its settings are at ${config}, which drill cannot read`]: !config.startsWith('/'),
     'its settings name two folders': folder !== (variable('DATA_DIR') ?? folder),
     'drill cannot read its data-dir':
       !folder.startsWith('/') || (!given && /data-dir/.test(active)),
