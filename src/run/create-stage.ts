@@ -10,7 +10,8 @@ import type { ParameterTable, ParameterValues } from '../lib/parameters.ts';
 import type { Clients } from './clients.ts';
 import { asJson } from '../record/journal/events.ts';
 import { seededRandom } from '../lib/random.ts';
-import { ownKeysClient, ownKeysWatch } from './own-keys.ts';
+import type { WatchRequest } from '../record/history/operation.ts';
+import { ownKeysClient, ownKeysWatch, ownWatches } from './own-keys.ts';
 import { checkingRequests } from './require-request.ts';
 import { unrecorded } from './record-direct-writes.ts';
 import { recordAdmin } from './record-admin.ts';
@@ -69,12 +70,13 @@ export function createStage(
     watch(member, request): StageWatch {
       let stream: WatchStream | undefined;
       undo.defer(`close a watch at ${member.name}`, async () => stream?.[Symbol.dispose]());
-      const own = hasOthers ? ownKeysWatch(request, sink) : { request, sink };
-      const options = { nowMs, sink: own.sink, label: 'timeline' };
-      const opened = openWatchStream(member.client, own.request, options);
+      const own = (asked: WatchRequest) => (hasOthers ? ownKeysWatch(asked) : asked);
+      const options = { nowMs, sink: hasOthers ? ownWatches(sink) : sink, label: 'timeline' };
+      const opened = openWatchStream(member.client, own(request), options);
       stream = opened;
       return {
         ...opened,
+        add: (added) => opened.add(own(added)),
         created: (within = answerWithin) => opened.created(waiting(within)),
         reaches: (revision, within) => opened.reaches(revision, waiting(within)),
       };

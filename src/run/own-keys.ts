@@ -46,13 +46,23 @@ const withOwnKeys = (sink: HistorySink): HistorySink => ({
   },
 });
 
-/** The same for a watch. One of all keys gets those of drill. */
-export function ownKeysWatch(
-  request: WatchRequest,
-  sink: HistorySink,
-): { readonly request: WatchRequest; readonly sink: HistorySink } {
-  if (isWhole(request)) return { request: { ...request, ...ownKeys }, sink };
-  return { request, sink: isOwn(request) ? sink : nowhere };
+/** A watch of all keys gets those of drill. */
+export const ownKeysWatch = (request: WatchRequest): WatchRequest =>
+  isWhole(request) ? { ...request, ...ownKeys } : request;
+
+/** The sink of one stream, which leaves out watches of other keys. */
+export function ownWatches(sink: HistorySink): HistorySink {
+  const others = new Set<string>();
+  let hasOwn = false;
+  return {
+    operation: (done) => sink.operation(done),
+    watch(record) {
+      const { request, watchId } = record;
+      if (request && !isOwn(request)) others.add(watchId);
+      else if (request) hasOwn = true;
+      if (!others.has(watchId) && (hasOwn || others.size === 0)) sink.watch(record);
+    },
+  };
 }
 
 export const writesOwnKeys = (request: Request): boolean =>

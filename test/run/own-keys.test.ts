@@ -1,9 +1,14 @@
 import { expect, test, vi } from 'vitest';
 import type { EtcdClient } from '../../src/etcd/client.ts';
 import type { HistorySink } from '../../src/record/history/history.ts';
-import type { Request } from '../../src/record/history/operation.ts';
+import type { Request, WatchRecord } from '../../src/record/history/operation.ts';
 import { ownKeys } from '../../src/record/history/whole-range.ts';
-import { ownKeysClient, ownKeysWatch, requireOwnPrefix } from '../../src/run/own-keys.ts';
+import {
+  ownKeysClient,
+  ownKeysWatch,
+  ownWatches,
+  requireOwnPrefix,
+} from '../../src/run/own-keys.ts';
 
 const newSink = () => ({ operation: vi.fn<HistorySink['operation']>(), watch: () => undefined });
 
@@ -38,12 +43,22 @@ test.each<Request>([
   await expect(fateOf(request)).rejects.toThrow('use keys that begin with `drill/` and a letter.');
 });
 
-test('no watch records the events of others', () => {
-  const sink = newSink();
+test('no watch records the events of others, even on a stream with a watch of drill', () => {
   const all = { key: '\0', end: '\0', startRevision: 7 };
-  expect(ownKeysWatch(all, sink)).toEqual({ request: { ...ownKeys, startRevision: 7 }, sink });
-  expect(ownKeysWatch({ key: 'drill/a' }, sink).sink).toBe(sink);
-  expect(ownKeysWatch({ key: 'app/config' }, sink).sink).not.toBe(sink);
+  expect(ownKeysWatch(all)).toEqual({ ...ownKeys, startRevision: 7 });
+  const recorded: string[] = [];
+  const sink = ownWatches({
+    ...newSink(),
+    watch: ({ kind, watchId }) => void recorded.push(`${kind} ${watchId}`),
+  });
+  const send = (kind: string, watchId: string, key?: string) =>
+    sink.watch({ kind, watchId, ...(key && { request: { key } }) } as WatchRecord);
+  send('created', '0', 'app/config');
+  send('progress', '-1');
+  send('created', '1', 'drill/a');
+  for (const id of ['0', '1']) send('events', id);
+  send('progress', '-1');
+  expect(recorded).toEqual(['created 1', 'events 1', 'progress -1']);
 });
 
 test('refuses a load with the keys of others', () => {
