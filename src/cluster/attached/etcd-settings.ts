@@ -63,6 +63,9 @@ export function namesIn(invocation: EtcdInvocation): string[] {
     }),
     ...environment.flatMap((each) => /^ETCD_\w+(?==.)/s.exec(each)?.[0] ?? []),
     ...Object.keys(file ?? {}),
+    ...Object.entries(sectionOf(file, 'peer')).flatMap(([key, value]) =>
+      value ? `peer-${key}` : [],
+    ),
   ];
 }
 
@@ -104,11 +107,18 @@ const variableIn = (environment: readonly string[], name: string): string | unde
 
 /** In files, settings of TLS have shorter names in sections of their own. */
 function settingIn(file: Readonly<Record<string, unknown>>, name: string): string | undefined {
-  const [, ofPeers, inSection = ''] = /^(peer-)?(.*)$/.exec(name) ?? [];
-  const section = file[`${ofPeers === undefined ? 'client' : 'peer'}-transport-security`];
-  const value = file[name] ?? (section as Record<string, unknown> | undefined)?.[inSection];
+  const [, ofPeers, inSection = ''] = /^(peer-)?(?:cert-(?=allowed))?(.*)$/.exec(name) ?? [];
+  const value = file[name] ?? sectionOf(file, ofPeers ? 'peer' : 'client')[inSection];
+  if (inSection.startsWith('allowed') && Array.isArray(value)) return value.join(',');
   if (value === undefined || value === null) return undefined;
   if (typeof value !== 'string') return JSON.stringify(value);
   // etcd reads YAML 1.1, in which `5_000` is a number.
   return /^\d+(?:_\d+)+$/.test(value) ? value.replaceAll('_', '') : value;
 }
+
+const sectionOf = (
+  file: EtcdInvocation['file'],
+  side: 'client' | 'peer',
+): Record<string, unknown> => ({
+  ...(file?.[`${side}-transport-security`] as object | undefined),
+});

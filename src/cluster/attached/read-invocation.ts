@@ -13,9 +13,8 @@ export async function readInvocation(
   engine: Engine,
   info: Docker.ContainerInspectInfo,
 ): Promise<EtcdInvocation> {
-  const running = /(^|\/)etcd$/.test(info.Path)
-    ? undefined
-    : await readProcess(engine.docker.getContainer(info.Id)).catch(() => undefined);
+  // Even a program called `etcd` may be a script that adds flags.
+  const running = await readProcess(engine.docker.getContainer(info.Id)).catch(() => undefined);
   if (running) return running;
   const declared = await readDeclared(engine, info);
   return { ...declared, isGuess: !namesEtcd(declared.command) };

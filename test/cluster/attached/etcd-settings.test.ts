@@ -388,3 +388,18 @@ test('reads a configuration file with its time, or without if there is no `stat`
   expect(read('')).toEqual({ file: { name: 'm1' }, fileChangedAtMs: 60_000 });
   expect(read('stat() { return 127; }; ')).toEqual({ file: { name: 'm1' } });
 });
+
+test('reads the settings of TLS in their sections of a file', () => {
+  const file = {
+    'peer-transport-security': {
+      'client-cert-file': 'a.pem',
+      'client-key-file': '',
+      'allowed-cn': ['a', 'b'],
+    },
+    'client-transport-security': null,
+  };
+  const invocation = { command: ['etcd'], environment: [], file };
+  expect(namesIn(invocation)).toContain('peer-client-cert-file');
+  expect(namesIn(invocation)).not.toContain('peer-client-key-file');
+  expect(settingOf(invocation, 'peer-cert-allowed-cn')).toBe('a,b');
+});
