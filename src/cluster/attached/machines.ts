@@ -2,6 +2,8 @@ import { connectEngine } from '../../docker/connect-engine.ts';
 import type { CpuPeriods, Machine } from '../../etcd/diagnosis/machine.ts';
 import type { MemberInfo } from '../../etcd/admin-answers.ts';
 import { checkedValues, discoverySettings } from '../../etcd/upgrade/rules/wrong-types.ts';
+import { DrillError } from '../../lib/errors.ts';
+import { listed } from '../../lib/listed.ts';
 import { readClusterFile } from './cluster-file.ts';
 import { type EtcdInvocation, namesIn, settingOf } from './etcd-settings.ts';
 import { inspectMember } from './find-containers.ts';
@@ -94,6 +96,13 @@ export async function machineOf(
   const inspected = await inspectMember(engine, container);
   const invocation = await readInvocation(engine, inspected).catch(() => undefined);
   if (invocation === undefined || invocation.isGuess) return undefined;
+  const differences = differencesFrom(info, invocation);
+  if (differences.length > 1)
+    throw new DrillError(
+      `The container ${container} does not run ${info.name}: it has ${listed(differences)}. Correct the cluster file, or write it again with \`drill attach --save\`.`,
+    );
+  // A member without a leader cannot publish a new address.
+  if (differences.length > 0) return undefined;
   return {
     hasOwnNetwork: inspected.HostConfig.NetworkMode !== 'host',
     ...factsOf(invocation),
@@ -108,6 +117,23 @@ export async function machineOf(
     },
     [Symbol.asyncDispose]: async () => undefined,
   };
+}
+
+/** The name and addresses that a member would have published if it ran with these settings, but has not. */
+export function differencesFrom(
+  { name, clientUrls }: Pick<MemberInfo, 'name' | 'clientUrls'>,
+  invocation: EtcdInvocation,
+): string[] {
+  if (!name) return [];
+  return Object.entries({ name: [name], 'advertise-client-urls': clientUrls }).flatMap(
+    ([key, published]) => {
+      const value = settingOf(invocation, key);
+      // Only a shell knows some variables, and etcd replaces its default address.
+      if (!value || /[$`]|^http:..localhost:2379$/.test(value)) return [];
+      const own = key === 'name' ? [value] : value.split(',').map((url) => url.trim());
+      return own.some((each) => published.includes(each)) ? [] : `\`--${key} ${value}\``;
+    },
+  );
 }
 
 async function onHost(host: string, info: MemberInfo): Promise<Machine> {

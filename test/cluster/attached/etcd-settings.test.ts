@@ -23,7 +23,7 @@ import {
   type HostEtcd,
 } from '../../../src/cluster/attached/host-etcd.ts';
 import { startsEtcd } from '../../../src/cluster/attached/find-containers.ts';
-import { settingsOf } from '../../../src/cluster/attached/machines.ts';
+import { differencesFrom, settingsOf } from '../../../src/cluster/attached/machines.ts';
 import { clientRules } from '../../../src/faults/network/iptables-rules.ts';
 import { clientConnections } from '../../../src/faults/network/connections.ts';
 import { faultKinds } from '../../../src/faults/registry.ts';
@@ -402,4 +402,18 @@ test('reads the settings of TLS in their sections of a file', () => {
   expect(namesIn(invocation)).toContain('peer-client-cert-file');
   expect(namesIn(invocation)).not.toContain('peer-client-key-file');
   expect(settingOf(invocation, 'peer-cert-allowed-cn')).toBe('a,b');
+});
+
+test.for([
+  ['--name m1 --advertise-client-urls http://b:2379,http://a:2379', 0],
+  ['--name $NAME --advertise-client-urls http://$HOST:2379', 0],
+  ['--advertise-client-urls http://localhost:2379', 0],
+  ['--name m1 --advertise-client-urls http://staging:2379', 1],
+  ['--name s1 --advertise-client-urls http://staging:2379', 2],
+] as const)('a container with %s differs from the member in %d ways', ([flags, count]) => {
+  const invocation = { command: ['sh', '-c', `etcd ${flags}`], environment: [] };
+  expect(differencesFrom({ name: 'm1', clientUrls: ['http://a:2379'] }, invocation)).toHaveLength(
+    count,
+  );
+  expect(differencesFrom({ name: '', clientUrls: [] }, invocation)).toEqual([]);
 });
