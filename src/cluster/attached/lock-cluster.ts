@@ -18,7 +18,8 @@ export async function lockCluster(
   undo: UndoStack,
   warn: (message: string) => void,
 ): Promise<void> {
-  const clients = members.map(({ client }) => client);
+  // Copies, because a run records the requests of `member.client` as those of its scenario.
+  const clients = members.map(({ client }) => ({ ...client }));
   const granted = await askAny(clients, { kind: 'lease-grant', ttlSeconds });
   if (granted.kind !== 'lease-grant') throw new Error(`unexpected answer: ${granted.kind}`);
   const { lease } = granted;

@@ -8,6 +8,7 @@ import {
   TxnResponseSchema,
 } from '../../../src/etcd/proto/etcd_pb.js';
 import { UndoStack } from '../../../src/lib/undo-stack.ts';
+import { recordDirectWrites } from '../../../src/run/record-direct-writes.ts';
 import { answer, type FakeAnswer, startFakeEtcd } from '../../fixtures/fake-etcd.ts';
 
 /** Locks a cluster that answers the release of the lock, and attempts to take it, in this way. */
@@ -25,8 +26,19 @@ async function released(revoked: FakeAnswer, ...locked: readonly FakeAnswer[]) {
   const warnings: string[] = [];
   const member = { client } as unknown as Member;
   await lockCluster([member, member], 'a-run', undo, (text) => warnings.push(text));
-  return { failures: await undo.unwind(5000), warnings };
+  const recorded: unknown[] = [];
+  const record = (each: unknown) => void recorded.push(each);
+  using _ = recordDirectWrites(
+    { members: [member], onMembership: () => undefined },
+    { nowMs: () => 0, sink: { operation: record, watch: record } },
+    true,
+  );
+  return { failures: await undo.unwind(5000), warnings, recorded };
 }
+
+test('the lease of the lock is not in the history of the run', async () => {
+  expect((await released(answer(LeaseRevokeResponseSchema, {}))).recorded).toEqual([]);
+});
 
 test('a lock that expired is a warning, because nothing is left to remove', async () => {
   const { failures, warnings } = await released({
