@@ -15,24 +15,35 @@ export async function readInvocation(
 ): Promise<EtcdInvocation> {
   // Even a program called `etcd` may be a script that adds flags.
   const running = await readProcess(engine.docker.getContainer(info.Id)).catch(() => undefined);
-  if (running) return running;
-  const declared = await readDeclared(engine, info);
-  return { ...declared, isGuess: !namesEtcd(declared.command) };
+  if (running === undefined) {
+    const declared = await withFile(engine, info, invocationOf(info));
+    return { ...declared, isGuess: !namesEtcd(declared.command) };
+  }
+  // If the host replaces a file that is mounted on its own, the container sees the old one until it restarts.
+  const path = fileOf(info, running);
+  if (!info.Mounts.some(({ Destination }) => Destination === path)) return running;
+  return withFile(engine, info, running).catch(() => running);
 }
 
-/** What Docker knows, with the content of the `--config-file`, which replaces all flags. */
-async function readDeclared(
+function fileOf(
+  { Config }: Docker.ContainerInspectInfo,
+  { command, environment }: EtcdInvocation,
+): string | undefined {
+  const path = settingOf({ command, environment }, 'config-file');
+  return path && resolve('/', Config.WorkingDir, path);
+}
+
+/** Adds the `--config-file`, which replaces all flags, as the next start of the container sees it. */
+async function withFile(
   engine: Engine,
   info: Docker.ContainerInspectInfo,
+  invocation: EtcdInvocation,
 ): Promise<EtcdInvocation> {
-  const invocation = invocationOf(info);
-  const path = settingOf(invocation, 'config-file');
-  if (path === undefined) return invocation;
+  const path = fileOf(info, invocation);
+  if (!path) return invocation;
   const name = info.Name.slice(1);
   const archive = await docker(engine, `read ${path} of ${name}`, () =>
-    engine.docker
-      .getContainer(info.Id)
-      .getArchive({ path: resolve('/', info.Config.WorkingDir, path) }),
+    engine.docker.getContainer(info.Id).getArchive({ path }),
   );
   const entries = extract();
   archive.once('error', (error) => entries.destroy(error)).pipe(entries);
