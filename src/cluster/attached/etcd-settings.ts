@@ -33,7 +33,13 @@ export function parseFile(printed: string): Pick<EtcdInvocation, 'file' | 'fileC
 }
 
 /** An etcd setting by the name of its flag, such as `listen-client-urls`. */
-export function settingOf(
+export function settingOf(invocation: EtcdInvocation, name: string): string | undefined {
+  const value = rawSettingOf(invocation, name);
+  // etcd trims each URL, and a block of YAML ends with a line break.
+  return name.endsWith('-urls') ? value?.replaceAll(/\s/g, '') : value;
+}
+
+function rawSettingOf(
   { command, environment, file }: EtcdInvocation,
   name: string,
 ): string | undefined {

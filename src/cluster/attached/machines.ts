@@ -130,7 +130,7 @@ export function differencesFrom(
       const value = settingOf(invocation, key);
       // Only a shell knows some variables, and etcd replaces its default address.
       if (!value || /[$`]|^http:..localhost:2379$/.test(value)) return [];
-      const own = key === 'name' ? [value] : value.split(',').map((url) => url.trim());
+      const own = key === 'name' ? [value] : value.split(',');
       return own.some((each) => published.includes(each)) ? [] : `\`--${key} ${value}\``;
     },
   );

@@ -417,3 +417,11 @@ test.for([
   );
   expect(differencesFrom({ name: '', clientUrls: [] }, invocation)).toEqual([]);
 });
+
+test.for(['http://a:1,http://b:2\n', ' http://a:1, http://b:2 '])(
+  'ignores white space around the URLs in %j, as etcd does',
+  (urls) => {
+    const invocation = { command: ['etcd', `--listen-client-urls=${urls}`], environment: [] };
+    expect(clientListenersOf(invocation)).toEqual([{ port: 1 }, { port: 2 }]);
+  },
+);
