@@ -390,7 +390,7 @@ test('reads a configuration file with its time, or without if there is no `stat`
 });
 
 test('reads the settings of TLS in their sections of a file', () => {
-  const file = {
+  const sections = {
     'peer-transport-security': {
       'client-cert-file': 'a.pem',
       'client-key-file': '',
@@ -398,7 +398,7 @@ test('reads the settings of TLS in their sections of a file', () => {
     },
     'client-transport-security': null,
   };
-  const invocation = { command: ['etcd'], environment: [], file };
+  const invocation = { command: ['etcd'], environment: [], file: sections };
   expect(namesIn(invocation)).toContain('peer-client-cert-file');
   expect(namesIn(invocation)).not.toContain('peer-client-key-file');
   expect(settingOf(invocation, 'peer-cert-allowed-cn')).toBe('a,b');
