@@ -53,7 +53,11 @@ function lastWithoutLoss(events: readonly WatchEvent[], newest: number): Cluster
   for (let revision = newest; byRevision.has(revision); revision--) {
     const byKey = Map.groupBy(byRevision.get(revision) ?? [], keyOf);
     const lost = [...byKey].flatMap(([key, changes]) =>
-      new Set(changes.map(({ type }) => type)).size > 1 && !changedLater.has(key) ? key : [],
+      changes.some(({ type }) => type === 'delete') &&
+      changes.at(-1)?.type === 'put' &&
+      !changedLater.has(key)
+        ? key
+        : [],
     );
     if (lost.length === 0) return revision;
     // Keys that are no text look alike here.

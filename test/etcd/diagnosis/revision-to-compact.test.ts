@@ -19,6 +19,7 @@ const rewrite = (revision: number, ...names: string[]) => [
 test.each([
   ['usually to the newest', [...put(7, 'a'), ...put(8, 'a', 'b')], 8],
   ['never to one that wrote deleted keys again', [...put(7, 'x'), ...rewrite(8, 'a', 'b')], 7],
+  ['to one that wrote a key and then deleted it', rewrite(8, 'a').toReversed(), 8],
   ['unless they were written again later', [...rewrite(7, 'a'), ...rewrite(8, 'a')], 7],
   ['to none if all lose keys', [...rewrite(7, 'a'), ...rewrite(8, 'b')], 'none'],
   ['to the newest if binary keys only look equal', put(8, '\xC8', '\xC9'), 8],
