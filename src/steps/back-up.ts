@@ -5,6 +5,7 @@ import { MemberLags, takeBackup } from '../backup/take/take-backup.ts';
 import { writeStream } from '../backup/take/write-stream.ts';
 import type { Member } from '../cluster/member.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
+import { ownPrefix } from '../record/history/whole-range.ts';
 import type { Stage } from '../run/stage.ts';
 import { openSnapshot } from '../backup/snapshot/open-snapshot.ts';
 import { liveKeys } from '../backup/snapshot/revisions.ts';
@@ -37,7 +38,11 @@ export async function backUp(
     if (!verify) await writeStream(member.client, unverified);
     const path = verify ? await takeVerified(cluster, member, to) : unverified;
     const { revision } = await openSnapshot(path);
-    observe('backup', { beganMs, revision, contents: contentsOf(path) }, member);
+    // The keys and values of others may be secret.
+    const contents = contentsOf(path).filter(
+      ([key]) => !cluster.isShared || key.startsWith(ownPrefix),
+    );
+    observe('backup', { beganMs, revision, contents }, member);
     return { kind: 'taken', revision };
   } catch (error) {
     if (!(error instanceof DrillError) || error.code !== exitCode.violated) throw error;

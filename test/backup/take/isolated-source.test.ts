@@ -77,3 +77,23 @@ test.concurrent('a drill waits longer for a member if elections take longer', as
   await backUp(stage as never, source as never, { verify: true });
   expect(performance.now() - beganMs).toBeGreaterThan(6500);
 }, 20_000);
+
+test.for([true, false])(
+  'the journal has no data of others (shared cluster: %s)',
+  async (isShared) => {
+    using folder = temporaryFolder();
+    await using open = new AsyncDisposableStack();
+    const source = { name: 'm1', client: await member(open, 1n) };
+    const keys: number[] = [];
+    const observe = (_: string, { contents }: { contents: unknown[] }) =>
+      keys.push(contents.length);
+    const stage = {
+      cluster: { members: [source], isShared },
+      folder: folder.path,
+      nowMs: () => 0,
+      observe,
+    };
+    await backUp(stage as never, source as never, { verify: false });
+    expect(keys.map((count) => count === 0)).toEqual([isShared]);
+  },
+);
