@@ -17,7 +17,10 @@ export interface Step
 }
 
 /** Steps in order of their start. They may be nested: an end closes the latest open step of this name. */
-export function stepsOf(run: RecordedRun, durationMs = run.events.at(-1)?.t ?? 0): Step[] {
+export function stepsOf(
+  run: Pick<RecordedRun, 'events'>,
+  durationMs = run.events.at(-1)?.t ?? 0,
+): Step[] {
   const steps: Step[] = [];
   for (const event of run.events) {
     if (event.type === 'step.started') {

@@ -1,4 +1,5 @@
-import { DrillError, messageOf } from '../lib/errors.ts';
+import { stepsOf as recordedSteps } from '../facts/steps.ts';
+import { DrillError, exitCode as codes, messageOf } from '../lib/errors.ts';
 import type { JournalEventOf } from '../record/journal/events.ts';
 import { outcomeOf } from './outcome.ts';
 import type { Recorder } from './recorder.ts';
@@ -44,6 +45,16 @@ export function recordFailure(
   if (events.some((event) => event.type === 'step.ended' && event.error === message)) return;
   const { exitCode } = outcomeOf({ kind: 'failed', error }, [], []);
   write({ type: 'observation', t: nowMs(), name: 'broken-off', data: { exitCode } });
+}
+
+/** Throws if a step still runs although its scenario has returned: nobody would see it fail. */
+export function requireEnded({ events }: Pick<Recorder, 'events'>): void {
+  const open = recordedSteps({ events }).find(({ outcome }) => outcome === 'running');
+  if (open)
+    throw new DrillError(
+      `The step “${open.name}” was still running when the scenario ended. Wait for it with \`await\`.`,
+      codes.inconclusive,
+    );
 }
 
 /** The part of a stage that names what happens. `onStep` is told each title. */

@@ -22,7 +22,7 @@ import type { LoadCounts } from '../load/load.ts';
 import { missingAwait, textOf, thrownAt } from './scenario-place.ts';
 import { requireOwnPrefix } from './own-keys.ts';
 import { recordDirectWrites } from './record-direct-writes.ts';
-import { recordFailure } from './step.ts';
+import { recordFailure, requireEnded } from './step.ts';
 
 export interface TimelineContext {
   readonly cell: Cell & { readonly scenario: Scenario };
@@ -87,6 +87,7 @@ export async function performTimeline(context: TimelineContext): Promise<Timelin
     await cell.scenario.timeline(stage);
     const mistake = forgotten();
     if (mistake !== undefined) throw new ScenarioError(mistake);
+    requireEnded(recorder);
     if (cuts && cuts.made() < (cell.powerCuts ?? 0))
       await stage.step(
         `Keep the load running until ${cell.powerCuts} power cuts`,

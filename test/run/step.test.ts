@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { DrillError, exitCode } from '../../src/lib/errors.ts';
 import { FaultNotVerified } from '../../src/cluster/fault.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
-import { performStep, stepsOf } from '../../src/run/step.ts';
+import { performStep, requireEnded, stepsOf } from '../../src/run/step.ts';
 
 /** A journal whose clock advances by 10 ms per event. */
 function journal() {
@@ -60,3 +60,11 @@ test.each([Date.now(), NaN])(
     expect(await recovery('Restore', 0, async () => 7)).toBe(7);
   },
 );
+
+test('a scenario that ends before one of its steps is inconclusive', async () => {
+  const to = journal();
+  const verified = performStep({ title: 'Verify' }, to, async () => undefined);
+  expect(() => requireEnded(to)).toThrow(expect.objectContaining({ code: exitCode.inconclusive }));
+  await verified;
+  expect(() => requireEnded(to)).not.toThrow();
+});
