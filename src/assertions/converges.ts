@@ -79,6 +79,8 @@ function judge(run: RecordedRun): Findings {
     ...(finals.some(({ notListed }) => notListed) ? ['users', 'leases'] : []),
   ];
   const apart = omitted.length === 0 ? '' : `. Not compared: ${listed(omitted)}`;
+  const listedVoters = first?.members?.filter((each) => !each.endsWith(' learner')).length ?? 0;
+  const known = members.length + absent.length;
   const findings = {
     violations: [
       ...down.filter((last) => !left.includes(last)).map(tell),
@@ -100,6 +102,8 @@ function judge(run: RecordedRun): Findings {
       ...unasked.map((member) => whyUnknown(run, member)),
       first === undefined && missing.length === 0 && 'No final state was recorded',
       ...notCompared(finals),
+      listedVoters > known &&
+        `etcd lists ${listedVoters} voters at the end, but drill knows only ${known}: members were added during the run`,
       incomparable !== undefined && `Hashes cannot be compared: ${incomparable}`,
     ],
     counts,

@@ -55,6 +55,8 @@ export interface MembershipParts {
   readonly signal: AbortSignal;
   /** How much longer than usual an election may take. A change needs a leader. */
   readonly extraMs?: number;
+  /** For changes. In a run, `member.admin` records them, too, or leads back here. */
+  readonly adminOf?: (member: Member) => Member['admin'];
 }
 
 /** etcd allows changes only after all members have been connected for 5 s. */
@@ -70,6 +72,7 @@ export function openMembership({
   write,
   signal,
   extraMs = 0,
+  adminOf = ({ client }) => openAdmin(client),
 }: MembershipParts): Membership {
   const standings = new Map(members.map((member): [Member, Standing] => [member, 'voter']));
   const listeners: (() => void)[] = [];
@@ -105,7 +108,7 @@ export function openMembership({
     await letJoin();
     await askInTurn(changing(`the addition of ${member.name}`), having('voter'), async (asked) => {
       if (await listedBy(asked, member)) return; // added by an earlier attempt
-      await asked.admin.memberAdd({ peerUrls: [member.peerUrl], learner });
+      await adminOf(asked).memberAdd({ peerUrls: [member.peerUrl], learner });
     });
     newcomers.add(member);
   };
@@ -118,8 +121,7 @@ export function openMembership({
     const others = having('voter').filter((other) => other !== member);
     await askInTurn(changing(`the removal of ${member.name}`), others, async (asked) => {
       const listed = await listedBy(asked, member);
-      // In a run, `asked.admin` leads back here.
-      if (listed) await openAdmin(asked.client).memberRemove(listed.id);
+      if (listed) await adminOf(asked).memberRemove(listed.id);
     });
     become(member, 'out');
   };

@@ -54,7 +54,7 @@ export function createStage(
   };
   const waiting = (within: Duration) => ({ withinMs: durationMs(within), signal });
   let grants = 0;
-  recordAdmin(cluster, nowMs, observe);
+  recordAdmin(cluster, recorder, observe);
   return {
     cluster,
     load: {
@@ -94,7 +94,9 @@ export function createStage(
       return kept;
     },
     beginEpoch: (plan, start) => clients.beginEpoch(cluster, plan, start, signal),
-    trigger: (proved, evidence) => observe('trigger', { proved, evidence }),
+    // Without a type check, `proved` may be a count, and the journal would drop it.
+    trigger: (proved: unknown, evidence: unknown) =>
+      observe('trigger', { proved: Boolean(proved), evidence: String(evidence) }),
     observe,
     electionMs,
     folder,

@@ -2,22 +2,26 @@ import type { Cluster } from '../cluster/cluster.ts';
 import type { Member } from '../cluster/member.ts';
 import { patientMs } from '../etcd/admin.ts';
 import { EtcdError } from '../etcd/error.ts';
+import type { Recorder } from './recorder.ts';
 import type { Stage } from './stage.ts';
 
 /**
  * Records what a scenario does with `member.admin`. The election of a member that was asked to lead is not needless,
- * a member that was removed does not crash, and one that is defragmented does not answer.
+ * one that was added counts for the quorum, one that was removed does not crash,
+ * and one that is defragmented does not answer.
  */
 export function recordAdmin(
   cluster: Pick<Cluster, 'members' | 'onMembership' | 'expel'>,
-  nowMs: () => number,
+  { nowMs, write }: Pick<Recorder, 'nowMs' | 'write'>,
   observe: Stage['observe'],
 ): void {
   const followed = new Set<Member>();
+  const knownAt = (peerUrls: readonly string[] = []): Member | undefined =>
+    cluster.members.find(({ peerUrl }) => peerUrls.includes(peerUrl));
   const follow = (): void => {
     for (const member of cluster.members.filter((each) => !followed.has(each))) {
       followed.add(member);
-      const { moveLeader, memberRemove, memberList, defragment } = { ...member.admin };
+      const { moveLeader, memberAdd, memberRemove, memberList, defragment } = { ...member.admin };
       member.admin.moveLeader = async (to, deadlineMs) => {
         // A member that does not answer is not elected either.
         let heir = await memberWith(to, cluster.members).catch(() => undefined);
@@ -39,10 +43,23 @@ export function recordAdmin(
         const after = await sizeOf(member, 'afterBytes');
         observe('defragmented', { ...times, ...before, ...after }, member);
       };
+      member.admin.memberAdd = async (request) => {
+        const added = await memberAdd(request);
+        const name = knownAt(request.peerUrls)?.name ?? added.id;
+        write({
+          type: 'membership',
+          t: nowMs(),
+          member: name,
+          standing: added.isLearner ? 'learner' : 'voter',
+        });
+        return added;
+      };
       member.admin.memberRemove = async (id) => {
         const listed = (await memberList({ linearizable: false })).find((each) => each.id === id);
-        const known = cluster.members.find(({ peerUrl }) => listed?.peerUrls.includes(peerUrl));
-        await (known ? cluster.expel(known) : memberRemove(id));
+        const known = knownAt(listed?.peerUrls);
+        if (known) return await cluster.expel(known);
+        await memberRemove(id);
+        write({ type: 'membership', t: nowMs(), member: id, standing: 'out' });
       };
     }
   };

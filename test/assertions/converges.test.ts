@@ -384,3 +384,12 @@ test('fails if the containers of a member are gone, but it is still in the clust
     summary: 'm3 was down at the end (removed)',
   });
 });
+
+test.each([
+  ['m4 4f http://m4:2380', 'inconclusive'],
+  ['m4 4f http://m4:2380 learner', 'held'],
+])('if etcd also lists `%s`, which drill does not know, the check is %s', (added, status) => {
+  const members = ['m1 1f', 'm2 2f', 'm3 3f', added];
+  const events = three.map((member) => finalState(member, { ...same, members }));
+  expect(judge(runOf({ events })).status).toBe(status);
+});

@@ -76,7 +76,8 @@ test('records the clients of a timeline, and closes them with the run', async ()
   await watch.reaches(revision, '5s');
   const kept = await stage.leases([m1], { count: 2, ttl: '60s' });
   const others = await stage.leases([m1], { count: 1, ttl: '60s' });
-  stage.trigger(true, 'it was seen');
+  // Scenarios run without a type check.
+  stage.trigger(1 as never, 'it was seen');
   await expect(watch.reaches(revision + 1000, '50ms')).rejects.toMatchObject({ code: 2 });
 
   expect(await undo.unwind(5000)).toEqual([]);

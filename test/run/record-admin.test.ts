@@ -21,10 +21,8 @@ test('records the heir once after each transfer, also of a member that joins', a
     onMembership: (listener: () => void) => void (joined = listener),
     expel: async () => undefined,
   };
-  recordAdmin(
-    cluster,
-    () => 0,
-    (_name, _data, heir) => happened.push(heir?.name ?? ''),
+  recordAdmin(cluster, { nowMs: () => 0, write: () => undefined }, (_name, _data, heir) =>
+    happened.push(heir?.name ?? ''),
   );
   members.push(m2);
   joined?.();
@@ -52,10 +50,8 @@ test.each([
     const m1 = { name: 'm1', admin } as unknown as Member;
     const cluster = { members: [m1], onMembership: () => undefined, expel: async () => undefined };
     const recorded: unknown[] = [];
-    recordAdmin(
-      cluster,
-      () => nowMs,
-      (_, { beganMs }) => recorded.push(beganMs),
+    recordAdmin(cluster, { nowMs: () => nowMs, write: () => undefined }, (_, { beganMs }) =>
+      recorded.push(beganMs),
     );
     await expect(m1.admin.moveLeader('1')).rejects.toThrow(message);
     expect(recorded).toEqual(began);
@@ -72,7 +68,7 @@ test('expels a member that a scenario removes, and leaves strangers to etcd', as
   const expel = async ({ name }: Member) => void happened.push(`expelled ${name}`);
   recordAdmin(
     { members: [m1], onMembership: () => undefined, expel },
-    () => 0,
+    { nowMs: () => 0, write: () => undefined },
     () => undefined,
   );
   for (const id of ['1', '9']) await m1.admin.memberRemove(id);
@@ -92,9 +88,29 @@ test.each([
   const recorded: unknown[] = [];
   recordAdmin(
     { members: [m1], onMembership: () => undefined, expel: async () => undefined },
-    () => nowMs,
+    { nowMs: () => nowMs, write: () => undefined },
     (...observation) => recorded.push(observation),
   );
   await m1.admin.defragment();
   expect(recorded).toEqual([['defragmented', { startedMs: 100, durationMs: 50, ...sizes }, m1]]);
+});
+
+test('records a voter that a scenario adds and removes through etcd', async () => {
+  const added = { id: '4f', peerUrls: ['http://m4'], isLearner: false };
+  const admin = {
+    memberAdd: async () => added,
+    memberList: async () => [added],
+    memberRemove: async () => undefined,
+  };
+  const m1 = { name: 'm1', peerUrl: 'http://m1', admin } as unknown as Member;
+  const events: unknown[] = [];
+  recordAdmin(
+    { members: [m1], onMembership: () => undefined, expel: async () => undefined },
+    { nowMs: () => 0, write: (event) => void events.push(event) },
+    () => undefined,
+  );
+  await m1.admin.memberRemove((await m1.admin.memberAdd(added)).id);
+  expect(events).toEqual(
+    ['voter', 'out'].map((standing) => ({ type: 'membership', t: 0, member: '4f', standing })),
+  );
 });
