@@ -23,7 +23,7 @@ test('changes the members only after a new one has joined, which would exit othe
   };
   const members = [member('m1')];
   const membership = openMembership({
-    adminOf: ({ admin }) => admin,
+    adminOf: (each) => each.admin,
     members,
     make: async () => member(`m${members.length + 1}`),
     nowMs: () => 0,
@@ -51,7 +51,7 @@ test.each([
   const member = (name: string) =>
     ({ name, peerUrl: name, state: 'running', image: {}, admin }) as unknown as Member;
   const membership = openMembership({
-    adminOf: ({ admin }) => admin,
+    adminOf: (each) => each.admin,
     members: [member('m1')],
     make: async () => member('m2'),
     nowMs: () => 0,
