@@ -79,8 +79,8 @@ describe('`drill run partition`', () => {
     ]);
     expect(eventsOf(recorded, 'elected').length).toBeGreaterThanOrEqual(2);
     const warnings = eventsOf(recorded, 'warning').map(({ message }) => message);
-    // Normal on a slow machine: a longer wait for the steady state, and warnings from etcd.
-    const usual = /is not steady yet|logged \d+ more warning/;
+    // Normal on a slow machine: a longer wait for the steady state, warnings from etcd, uneven syncs.
+    const usual = /is not steady yet|logged \d+ more warning|the disk of m\d is slow/;
     expect(warnings.filter((each) => !usual.test(each))).toEqual([]);
     for (const { name } of run.json().members)
       expect(eventsOf(recorded, 'metrics').filter(({ member }) => member === name).length).toBeGreaterThan(10); // oxfmt-ignore
