@@ -126,9 +126,12 @@ async function runStage(
   Object.assign(shown, end, { state, endedMs: clock.nowMs() });
   const breaks = isBreaking(stage);
   if (end.state === 'cleanup-failed' && breaks) stop.abort(leftBy(shown));
-  const isLast = index === plan.stages.findLastIndex(isBreaking);
-  const unscraped = breaks ? await awaitScrape(context) : undefined;
-  const gaps = breaks && !unscraped ? await awaitTargets(context, startedMs) : [];
+  // People break things by hand in pauses, and nobody looks after the final stage.
+  const isFinal = index === plan.stages.length - 1;
+  const isLast = isFinal || index === plan.stages.findLastIndex(isBreaking);
+  const needsScrape = breaks || isFinal;
+  const unscraped = needsScrape ? await awaitScrape(context) : undefined;
+  const gaps = needsScrape && !unscraped ? await awaitTargets(context, startedMs) : [];
   const stale = unscraped ?? (isLast ? await awaitPending(context) : undefined);
   const unrecovered = stale ?? (await recover(context));
   const seen = gaps.reduce(withGap, unseen ? withUnseenFault(end, unseen) : end);

@@ -210,6 +210,23 @@ test('a stage has not passed if the first scrape after its fault stops the day',
   expect(day.stages[0]?.result).toBe('The day was stopped before its effects were known.');
 });
 
+test.for<[Stage, Reading, Day['state']]>([
+  [{ pause: 'Pull the plug', for: '6s' }, broken, 'failed'],
+  [{ pause: 'Pull the plug', for: '6s' }, holds, 'passed'],
+  [{ backup: 'x' }, broken, 'failed'],
+])('a day that ends with %j waits for a scrape, which says %j: %s', async ([last, says, state]) => {
+  const { day } = await hold(
+    (condition, t) => (condition === hypothesis && t >= 15_000 ? says : holds),
+    undefined,
+    undefined,
+    { pause: 'Get ready', for: '1s' },
+    (t) => (t < 15_000 ? 0 : t),
+    undefined,
+    last,
+  );
+  expect(day.stages.map((stage) => stage.state)).toEqual(['passed', state]);
+});
+
 test('a fault that could not be reverted ends the day', async () => {
   const { day } = await hold(() => holds, { state: 'cleanup-failed' });
   expect(day).toMatchObject({
