@@ -69,11 +69,13 @@ function judgeCall(
     const other = `\`findCapacity\` searched with another limit than ${duration(p99Ms)}. Give it the same \`p99Ms\` as this check`;
     return { value, gaps: [other] };
   }
-  // The next one that was too fast shows what was busy.
-  const tooFast = paces
-    .filter(({ isSustained, perSecond }) => !isSustained && perSecond > value)
-    .toSorted((one, other) => one.perSecond - other.perSecond)[0];
-  const isLate = tooFast !== undefined && tooFast.lateMs > p99Ms / 2;
+  const missedAbove = (rate: number): Observed<'pace'> | undefined =>
+    paces
+      .filter(({ isSustained, perSecond }) => !isSustained && perSecond > rate)
+      .toSorted((one, other) => one.perSecond - other.perSecond)[0];
+  const wasLate = ({ lateMs }: Observed<'pace'>): boolean => lateMs > p99Ms / 2;
+  const tooFast = missedAbove(value);
+  const isLate = tooFast !== undefined && wasLate(tooFast);
   const isShared = tooFast !== undefined && tooFast.busyBefore >= mostOfOthers;
   const hasEnded = !wasCutShort(run) && stepsOf(run).every(({ outcome }) => outcome !== 'failed');
   const differ = most > value * (1 + mostNoise) || (value < atLeast && atLeast <= most);
@@ -81,7 +83,9 @@ function judgeCall(
   const isOpen =
     tooFast === undefined ||
     (!hasEnded && (differ || (most < atLeast && atLeast < tooFast.perSecond)));
-  const limit = tooFast === undefined ? '' : `. ${limitOf(run, tooFast, isLate)}`;
+  // A pace that the other search exceeded shows noise, not what was busy.
+  const atLimit = missedAbove(most) ?? tooFast;
+  const limit = atLimit === undefined ? '' : `. ${limitOf(run, atLimit, wasLate(atLimit))}`;
   const told = `${count(value)} requests per second within ${duration(p99Ms)} (required: ${count(atLeast)})${limit}`;
   return {
     value,

@@ -237,3 +237,14 @@ test('does not call a machine noisy because the second search broke off', () => 
     summary: 'The run ended before the limit was found',
   });
 });
+
+test('does not explain the limit by a pace that the other search sustained', () => {
+  const fast = { perSecond: 835, isSustained: false, busy: 0.97 };
+  const noisy = [
+    ...paces(1, { perSecond: 800, isSustained: true }, fast),
+    ...paces(2, { perSecond: 76, isSustained: true }, { perSecond: 79, isSustained: false }),
+  ];
+  expect(judged([...noisy, ...metrics({})]).summary).toContain(
+    'The limit is the processors of this machine',
+  );
+});
