@@ -279,6 +279,15 @@ describe('watches', () => {
     expect(judge('kv.linearizable', judged)).toBe('legal');
   });
 
+  test.for([
+    [deleteEvent('a', 2), 'legal'],
+    [putEvent('a', 2), ['delivered-twice']],
+  ] as const)('replay a put from before the run, then %j: %j', ([second, expected]) => {
+    const watchRecords = stream('m1', [putEvent('a', 2), second]);
+    const initial = { revision: 5, kvs: [] };
+    expect(judge('watch.unique', { initial, watchRecords })).toEqual(expected);
+  });
+
   test('must not deliver an event at the revision of an earlier progress notification', () => {
     const later = (receivedMs: number, event: WatchEvent): WatchRecord => ({
       ...whole[1]!,

@@ -18,12 +18,15 @@ export function judgeEvent(pass: StreamPass, event: number, record: number): voi
       tell(pass, event, record, 'watch.resumable', 'before-start');
   }
   const entry = entryOf(pass, revision, key);
-  judgeOrder(pass, event, record, deliveredBefore(pass, entry, revision, key));
   if (entry !== -1) {
+    judgeOrder(pass, event, record, pass.deliveredOn[entry] === pass.index + 1);
     pass.deliveredOn[entry] = pass.index + 1;
     judgeContents(pass, event, record, entryAt(pass.known.byRevision.replay, entry, revision));
   } else {
-    pass.strangers.add(`${revision}/${key}`);
+    // A transaction from before the run may have both written and deleted the key.
+    const change = `${revision}/${key}/${columns.events.value[event] === -1}`;
+    judgeOrder(pass, event, record, pass.strangers.has(change));
+    pass.strangers.add(change);
     if (revision <= pass.known.byRevision.knownTo && revision > columns.startRevision)
       tell(pass, event, record, 'watch.reliable', 'event-not-in-log');
   }
@@ -117,11 +120,6 @@ function entryOf({ known }: StreamPass, revision: number, key: number): number {
   const { byRevision, judgement } = known;
   const inLog = revision > judgement.columns.startRevision && revision <= byRevision.knownTo;
   return inLog ? findEntry(byRevision.replay, revision, key) : -1;
-}
-
-function deliveredBefore(pass: StreamPass, entry: number, revision: number, key: number): boolean {
-  if (entry === -1) return pass.strangers.has(`${revision}/${key}`);
-  return pass.deliveredOn[entry] === pass.index + 1;
 }
 
 const explanations = {
