@@ -13,20 +13,27 @@ my %clock_gettime = (x86_64 => 228, aarch64 => 113);
 my $clock = $clock_gettime{(POSIX::uname())[4]} or die "no clock known on this machine\n";
 
 my ($count, $spacing_ms, $bytes, $wait_ms, @addresses) = @ARGV;
+# A raw socket also receives the answers to other pings.
+my $id = int rand 0x10000;
 my (%links, $readers);
 $readers = '';
 for my $address (@addresses) {
-  socket(my $socket, PF_INET, SOCK_DGRAM, 1) or die "no ICMP sockets: $!\n";
+  # By default, the kernel gives ping sockets to nobody, not even to root.
+  my $socket;
+  my $is_raw = !socket($socket, PF_INET, SOCK_DGRAM, 1);
+  !$is_raw or socket($socket, PF_INET, SOCK_RAW, 1)
+    or die "no ICMP sockets: $!. Allow them with the sysctl net.ipv4.ping_group_range\n";
   setsockopt($socket, SOL_SOCKET, $_, 8 << 20) for $SO_SNDBUFFORCE, $SO_RCVBUFFORCE;
   connect($socket, pack_sockaddr_in(0, inet_aton($address))) or die "$address: $!\n";
   vec($readers, fileno($socket), 1) = 1;
-  $links{$address} = { socket => $socket, sent => [], answers => [], answered => {} };
+  $links{$address} = { socket => $socket, is_raw => $is_raw, sent => [], answers => [], answered => {} };
 }
 
 my $next = now();
 for my $sequence (0 .. $count - 1) {
   for my $link (values %links) {
-    my $ping = pack('C C n n n', $ECHO, 0, 0, 0, $sequence) . "\0" x $bytes;
+    my $checksum = 0xffff - (($ECHO << 8) + $id + $sequence) % 0xffff;
+    my $ping = pack('C C n n n', $ECHO, 0, $checksum, $id, $sequence) . "\0" x $bytes;
     $link->{sent}[$sequence] = now();
     send($link->{socket}, $ping, MSG_DONTWAIT);
   }
@@ -50,8 +57,11 @@ sub collect {
     for my $link (values %links) {
       next unless vec($ready, fileno($link->{socket}), 1);
       while (defined recv($link->{socket}, my $answer, 65536, MSG_DONTWAIT)) {
-        my ($type, $sequence) = unpack('C x5 n', $answer);
+        my $icmp = substr($answer, $link->{is_raw} ? 4 * (ord($answer) & 15) : 0);
+        my ($type, $answered_id, $sequence) = unpack('C x3 n n', $icmp);
         next unless $type == 0;
+        # The kernel does not check for a raw socket whether the answer is intact.
+        next if $link->{is_raw} && ($answered_id != $id || unpack('%32n*', "$icmp\0") % 0xffff);
         $link->{answered}{$sequence} = 1;
         push @{$link->{answers}},
           sprintf('%d:%.0f:%.0f', $sequence, 1e6 * $link->{sent}[$sequence], 1e6 * now());
