@@ -176,13 +176,25 @@ test.for([
   },
 );
 
-async function remainsFull(flags: string[], { compactedTo }: { compactedTo: number }) {
+test.for([
+  [25_000_000, false],
+  [21_000_000, true],
+] as const)(
+  'with a quota of %d for a file of 20 MiB that is mostly free, the cause remains: %j',
+  async ([quota, remains]) => {
+    const flags = [`--quota-backend-bytes=${quota}`];
+    expect(await remainsFull(flags, { compactedTo: 300, inUse: 1 << 20 })).toBe(remains);
+  },
+);
+
+async function remainsFull(flags: string[], { compactedTo = 0, inUse = 20 << 20 }) {
   let revision = 0;
   const perform = async ({ kind, revision: read = 0 }: { kind: string; revision?: number }) =>
     (kind === 'put' ? ++revision <= 300 : read >= compactedTo)
       ? { status: 'ok', result: { revision } }
       : { status: 'failed', error: { message: kind === 'put' ? 'space exceeded' : 'compacted' } };
-  const members = [{ name: 'm1', admin: { status: async () => ({ dbSizeBytes: 20 << 20 }) } }];
+  const status = async () => ({ dbSizeBytes: 20 << 20, dbSizeInUseBytes: inUse });
+  const members = [{ name: 'm1', admin: { status } }];
   const { causeRemains } = await exerciseOf('writes-refused').break({
     ...sceneWith(flags),
     cluster: { members, leader: () => ({ client: { perform } }) },

@@ -1,3 +1,4 @@
+import type { MemberStatus } from '../../etcd/admin-answers.ts';
 import { type Exercise, compactNow, reclaimSpace } from '../exercise.ts';
 import { settingsFor } from '../member-settings.ts';
 import { flagValues } from '../next-start.ts';
@@ -8,6 +9,7 @@ const sessionBytes = 64 * 1024;
 const sessions = 20;
 /** Of the quota. */
 const nearlyFull = 0.8;
+const largestWriteBytes = 1.5 * 1024 ** 2;
 
 const raiseQuota = `
 for m in m1 m2 m3; do
@@ -60,7 +62,7 @@ export const writesRefused: Exercise = {
           if (old.status === 'ok' && !compactsLater(flags)) return true;
           // etcd 3.5 does not report its quota. Without one in the flags, there is room enough.
           const quota = Number(flags.get('quota-backend-bytes'));
-          if (quota > 0 && (await admin.status()).dbSizeBytes > nearlyFull * quota) return true;
+          if (quota > 0 && isNearlyFull(await admin.status(), quota)) return true;
         }
         return false;
       },
@@ -102,6 +104,10 @@ export const writesRefused: Exercise = {
     { title: 'Only disarm the alarm', commands: 'etcdctl alarm disarm; sleep 2' },
   ],
 };
+
+/** etcd refuses a write by the size of the file, but fills the free pages in it first. */
+const isNearlyFull = ({ dbSizeBytes, dbSizeInUseBytes }: MemberStatus, quota: number): boolean =>
+  dbSizeBytes + largestWriteBytes > quota || (dbSizeInUseBytes ?? dbSizeBytes) > nearlyFull * quota;
 
 /** With the mode `revision`, etcd reads a time as a huge number of revisions. */
 function compactsLater(flags: ReadonlyMap<string, string>): boolean {
