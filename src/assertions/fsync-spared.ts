@@ -61,6 +61,10 @@ function judge(run: RecordedRun, { fault, times }: z.output<typeof options>): Fi
     const slow = `${held}, but ${at(before)} even without load: the disk is too slow to compare`;
     return { ...found, gaps: [slow], held: '' };
   }
+  if (before !== undefined && spared.p99Ms < times * before.p99Ms) {
+    const weak = `${held}, and ${at(before)} without load: the load is too weak to compare the disks`;
+    return { ...found, gaps: [weak], held: '' };
+  }
   if (struck.isLonger) {
     const unknown = `${held}, but etcd does not measure how much longer than ${at(struck)} syncs took`;
     return { ...found, gaps: [unknown], held: '' };

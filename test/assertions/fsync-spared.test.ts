@@ -141,3 +141,16 @@ test('is inconclusive if etcd does not measure how slow syncs on the busy disk a
     ),
   });
 });
+
+test.for([
+  [0, 'inconclusive'],
+  [10, 'violated'],
+] as const)('with %d slow syncs under each of the two faults, it is %s', ([slow, status]) => {
+  const samples = [
+    sample(11_000, 100, 0, 0),
+    sample(19_000, 200, slow, 0),
+    sample(31_000, 200, slow, 0),
+    sample(39_000, 300, 2 * slow, 0),
+  ];
+  expect(judge([...two, ...quiet, ...samples]).status).toBe(status);
+});
