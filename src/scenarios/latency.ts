@@ -19,7 +19,7 @@ export default scenario(
     matrix: { members: [3, 5] },
     parameters: {
       rtt: duration('40ms', 'round trip between any two members'),
-      jitter: duration('0ms', 'variation of the latency of single packets'),
+      jitter: duration('0ms', 'variation of single packets; timeouts are judged by the average'),
       heartbeat: duration('100ms', 'heartbeat interval of etcd'),
       election: duration('1s', 'election timeout of etcd'),
       hold: duration('10s', 'how long the latency applies'),
@@ -43,12 +43,15 @@ export default scenario(
   async (stage) => {
     const { rtt, jitter, hold } = stage.parameters;
     const { members } = stage.cluster;
+    // Learners call no elections, so they may be far away.
+    const measure = (): Promise<number> => measureRoundTrips(stage.cluster.voters());
+    // The measurement takes the quickest echo, but etcd's advice is about the average.
+    const averageMs = jitter > 0 ? (await measure()) + rtt : 0;
     await holdFaults(stage, [delay(members, members, { delay: rtt / 2, jitter })], {
       hold,
-      // Learners call no elections, so they may be far away.
       first: async () =>
         stage.observe('round-trips', {
-          longestMs: await measureRoundTrips(stage.cluster.voters()),
+          longestMs: Math.max(averageMs, await measure()),
         }),
     });
   },

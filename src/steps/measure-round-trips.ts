@@ -7,7 +7,8 @@ const plan = { count: 10, spacingMs: 200, payloadBytes: 56, waitMs: 4500 };
 
 /**
  * Returns the longest round trip between any two members, in milliseconds. Per link the shortest of ten
- * echoes counts, so that a busy machine does not distort it. Throws if a link returns none.
+ * echoes counts, so that a busy machine does not distort it; with jitter, that is less than the average.
+ * Throws if a link returns none.
  */
 export async function measureRoundTrips(members: readonly FaultTarget[]): Promise<number> {
   const measured = await Promise.all(
