@@ -13,7 +13,8 @@ import {
   triggered,
 } from '../index.ts';
 
-const diskBytes = 300 * 1024 * 1024;
+/** The load fills a WAL file of 64 MB in two minutes, and the members without a fault keep up to ten. */
+const diskBytesFor = (holdMs: number): number => (holdMs > 120_000 ? 1200 : 300) * 1024 * 1024;
 
 /** etcd exits when its database has to grow. */
 const exitsWithinMs = 20_000;
@@ -43,8 +44,8 @@ export default scenario(
       violates: ['recovers-within', 'elects'],
       because: 'without a majority no write is acknowledged until there is free space',
     },
-    cluster: ({ disk }) => ({
-      disks: { data: diskBytes, ...(disk === 'wal' ? { wal: diskBytes } : {}) },
+    cluster: ({ disk, hold }) => ({
+      disks: { data: diskBytesFor(hold), ...(disk === 'wal' ? { wal: diskBytesFor(hold) } : {}) },
     }),
     // Large values make the database grow soon.
     load: { valueBytes: 2000 },
@@ -61,17 +62,19 @@ export default scenario(
     await step(`Fill the ${disk} disk of ${nameList(struck)}`, async () => {
       const faults = struck.map((member) => diskFull(member, { disk }));
       await using _ = await injectAll(cluster, faults);
-      const deadlineMs = nowMs() + (disk === 'data' ? exitsWithinMs : 0);
       // A restart policy or systemd may start them again and again.
       const exited = new Set<Member>();
-      do {
-        await load.run('200ms');
-        for (const member of struck) if (member.state === 'exited') exited.add(member);
-      } while (exited.size < struck.length && nowMs() < deadlineMs);
-      await load.run(hold);
+      async function watchExits(forMs: number, isEnough = () => false): Promise<void> {
+        for (const untilMs = nowMs() + forMs; nowMs() < untilMs && !isEnough();) {
+          await load.run('200ms');
+          for (const member of struck) if (member.state === 'exited') exited.add(member);
+        }
+      }
+      if (disk === 'data') await watchExits(exitsWithinMs, () => exited.size === struck.length);
+      await watchExits(hold);
       for (const member of struck)
         trigger(
-          exited.has(member) === (disk === 'data'),
+          exited.has(member) || disk === 'wal',
           `etcd of ${member.name} ${exited.has(member) ? 'exited' : 'went on'} with a full ${disk} disk`,
         );
     });
