@@ -9,9 +9,10 @@ test.for([
   ['wal', Infinity, [true, 'etcd of m1 went on with a full wal disk']],
   ['data', 30_000, [true, 'etcd of m1 exited with a full data disk']],
   ['data', Infinity, [false, 'etcd of m1 went on with a full data disk']],
-] as const)('with a full %s disk and an exit after %d ms: %j', async ([disk, exitsMs, told]) => {
+] as const)('with a full %s disk and an exit after %d ms: %j', async ([use, exitsMs, told]) => {
   let nowMs = 0;
-  const member = { name: 'm1', state: 'running', start: nothing, disk: {}, walDisk: {} };
+  const disk = { image: 'm1.img' };
+  const member = { name: 'm1', state: 'running', start: nothing, disk, walDisk: disk };
   const triggers: unknown[] = [];
   async function run(length: number | string): Promise<void> {
     nowMs += typeof length === 'number' ? length : 200;
@@ -23,7 +24,7 @@ test.for([
     nowMs: () => nowMs,
     step: (_: string, act: () => unknown) => act(),
     trigger: (...words: unknown[]) => triggers.push(words),
-    parameters: { disk, target: 'leader', hold: 220_000 },
+    parameters: { disk: use, target: 'leader', hold: 220_000 },
   } as never);
   expect(triggers).toEqual([told]);
 });
