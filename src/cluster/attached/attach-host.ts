@@ -8,7 +8,6 @@ import { DrillError, exitCode } from '../../lib/errors.ts';
 import { eventually } from '../../lib/wait.ts';
 import { readHealth } from '../health.ts';
 import { keepLease, registerUndo, warnLost } from '../leases/lease.ts';
-import type { DiskTarget } from '../member-disk.ts';
 import { type Output, openMemberLog } from '../member-log.ts';
 import type { Member, MemberState } from '../member.ts';
 import type { MemberAttachment } from './attach-cluster.ts';
@@ -17,7 +16,7 @@ import { guardStop } from './guard-faults.ts';
 import { etcdOf, findHostEtcds, pidOf } from './host-etcd.ts';
 import { endHostLease, requireNoLease, startHostLease, standbyUndo } from './host-lease.ts';
 import { type HostService, serviceOf } from './host-service.ts';
-import { findOwnDisk } from './own-disk.ts';
+import { findHostDisk } from './own-disk.ts';
 import { peerAddressOf, peerUrlOf } from './peer-address.ts';
 import { openHostShell, runOnHost } from './ssh.ts';
 import type { SurveyedMember } from './survey.ts';
@@ -69,7 +68,7 @@ export async function attachHost(
   const client = openClient(target);
   const peerUrl = peerUrlOf(info);
   const address = await peerAddressOf(session, peerUrl);
-  const disk = await diskOf(host, etcd.folder, session);
+  const disk = await findHostDisk(session, etcd);
   const guard = guardStop(found, quorum);
 
   let state: MemberState = 'running';
@@ -164,7 +163,7 @@ export async function attachHost(
     host,
     processName,
     session,
-    ...(disk && { disk }),
+    ...('path' in disk && { disk: { container: host, host, session, image: '', path: disk.path } }),
     etcdContainer: service?.name ?? processName,
     get scripts() {
       return service && scriptsOf(service);
@@ -210,17 +209,6 @@ export async function attachHost(
     },
   };
   return member;
-}
-
-async function diskOf(
-  host: string,
-  folder: string,
-  session: Member['session'],
-): Promise<DiskTarget | undefined> {
-  const disk = await findOwnDisk(session, folder);
-  return 'path' in disk
-    ? { container: host, host, session, image: '', path: disk.path }
-    : undefined;
 }
 
 /** Ends with its input, so that nothing is left on the host if drill dies. */

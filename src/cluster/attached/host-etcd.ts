@@ -5,12 +5,12 @@ import { DrillError } from '../../lib/errors.ts';
 import { hostIn } from '../../lib/own-address.ts';
 import type { Session } from '../session.ts';
 import { type EtcdInvocation, parseFile, printFile, settingOf } from './etcd-settings.ts';
-import { mountsOfPod, mountsOfUnit, podFolders, startsCommand } from './host-service.ts';
+import { isK3s, mountsOfPod, mountsOfUnit, podFolders, startsCommand } from './host-service.ts';
 import { hostPrograms, whyDataIsLost } from './limits.ts';
 
 /** An etcd process on a host, and what the host offers. */
 export interface HostEtcd {
-  /** `etcd`, or `k3s-server`, which runs etcd and the API server in one process. */
+  /** `etcd`, `etcd-v3.5.35`, or `k3s-server`, which runs etcd and the API server in one process. */
   readonly processName: string;
   /** Its data folder, which no other process uses. */
   readonly folder: string;
@@ -21,7 +21,7 @@ export interface HostEtcd {
   /** The manifests of static pods with its command; usually one or none. */
   readonly manifests: readonly string[];
   readonly invocation: EtcdInvocation;
-  /** The path of its program, if another one has been installed there since its start. */
+  /** Its program, if another one has been installed there since its start. */
   readonly replaced?: string;
   /** Why its data would not survive a restart. */
   readonly lost?: string;
@@ -30,6 +30,10 @@ export interface HostEtcd {
   /** Programs that faults need and the host lacks. */
   readonly missing: readonly string[];
 }
+
+/** Programs that are installed side by side have their version in the name. */
+const etcdNames = 'etcd(-v?[0-9][-.0-9A-Za-z_]*)?';
+const findProcesses = `pgrep -x '${etcdNames}|k3s-server' 2>/dev/null`;
 
 /** A gateway, a proxy, and k3s without etcd have no database. */
 const folderOf = `readlink /proc/$pid/fd/* 2>/dev/null | sed -n 's,/member/snap/db$,,p' | head -n 1`;
@@ -49,16 +53,30 @@ export const controls = `controls() {
   [ "$main" = "$2" ] || { grep -qxE '(ba|da)?sh' "/proc/$main/comm" 2>/dev/null && [ "$(pgrep -P "$main")" = "$2" ]; }
 }`;
 
-/** Prints the path by which the process `$pid` was started, if that leads to another program by now. */
-export const replacedProgram = `path=$(tr '\\0' '\\n' </proc/$pid/cmdline | head -n 1)
-case $path in /*)
-  [ "/proc/$pid/root$path" -ef /proc/$pid/exe ] || cmp -s "/proc/$pid/root$path" /proc/$pid/exe || echo "replaced $path"
-esac`;
+/** Prints what leads to another program than the process `$pid` runs: the name by which it was started, or its `$unit`. */
+export const replacedProgram = `root=/proc/$pid/root
+locate() { # NAME: sets path, as the process would
+  case $1 in
+    /*) path=$1; return ;;
+    */*) folders=$(readlink /proc/$pid/cwd) ;;
+    *) folders=$(tr '\\0' '\\n' </proc/$pid/environ | sed -n 's/^PATH=//p' | tr : ' ') ;;
+  esac
+  for folder in $folders; do path=$folder/\${1#./}; [ ! -x "$root$path" ] || return; done
+  path=$(readlink /proc/$pid/exe | sed -n 's/ (deleted)$//p')
+}
+differs() { [ -n "$path" ] && ! [ "$root$path" -ef /proc/$pid/exe ] && ! cmp -s "$root$path" /proc/$pid/exe; }
+locate "$(tr '\\0' '\\n' </proc/$pid/cmdline | head -n 1)"
+! differs || echo "replaced $path"
+for next in $(systemctl show -p ExecStart "$unit" 2>/dev/null | sed -n 's/^ExecStart={ path=\\([^ ]*\\) ;.*/\\1/p' | grep -xE '(.*/)?${etcdNames}'); do
+  locate "$next"
+  # A script may start any program.
+  ! differs || [ "$(head -c 2 "$root$path")" = '#!' ] || echo "replaced the program in $unit"
+done`;
 
 const describe = `
 ${podFolders}
 ${controls}
-for pid in $(pgrep -x 'etcd|k3s-server'); do
+for pid in $(${findProcesses}); do
   read -r name </proc/$pid/comm
   echo "process $name"
   echo "pid $pid"
@@ -74,31 +92,37 @@ for pid in $(pgrep -x 'etcd|k3s-server'); do
       ! systemctl -q is-active "$bound" || echo "bound $bound"
     done
   fi
-  [ "$name" != etcd ] || { ${replacedProgram}; }
+  [ "$name" = k3s-server ] || { ${replacedProgram}; }
   tr '\\0' '\\n' </proc/$pid/cmdline | sed 's/^/word /'
   tr '\\0' '\\n' </proc/$pid/environ | sed -n 's/^ETCD_/variable ETCD_/p'
 done
 pod_folders | sort -u | while read -r folder; do grep -l etcd "$folder"/* 2>/dev/null; done | sed 's/^/manifest /'
-for tool in ${hostPrograms.join(' ')}; do command -v $tool >/dev/null || echo "missing $tool"; done`;
+for tool in pgrep ${hostPrograms.join(' ')}; do command -v $tool >/dev/null || echo "missing $tool"; done`;
 
 /** Prints the id of the process that uses a data folder; `known` is the last one, and may have ended. */
 export const pidOf = ({ processName, folder }: HostEtcd, known = 0): string =>
   `[ "$(cat /proc/${known}/comm 2>/dev/null)" = ${processName} ] && echo ${known} ||
-for pid in $(pgrep -x ${processName}); do [ "$(${folderOf})" != ${quoted(folder)} ] || ! ${hasHostNetwork} || echo $pid; done`;
+for pid in $(${findProcesses}); do [ "$(${folderOf})" != ${quoted(folder)} ] || ! ${hasHostNetwork} || echo $pid; done`;
 
 /** Finds every etcd of a host: in systemd units, in static pods, and in k3s. */
 export async function findHostEtcds(session: Session, host: string): Promise<HostEtcd[]> {
   const lines = (await session.must(describe)).split('\n').filter(Boolean);
+  const missing = lines.flatMap((line) => /^missing (.*)/.exec(line)?.[1] ?? []);
+  if (missing.includes('pgrep'))
+    throw new DrillError(
+      `${host} has no \`pgrep\`, which drill needs to find etcd. Install procps there, or use \`--endpoints\`.`,
+    );
   const processes = processesIn(lines);
   const members = processes.filter((each) => each('folder').length > 0);
   const own = members.filter((each) => each('network').length === 0);
   if (members.length === 0)
-    throw new DrillError(`No etcd runs on ${host}. Start it, or name another host.`);
+    throw new DrillError(
+      `No etcd runs on ${host}: no process called etcd, etcd-VERSION or k3s-server has a database open. Start it, or name another host.`,
+    );
   if (own.length === 0)
     throw new DrillError(
       `The etcd on ${host} has a network of its own, as in a container. Run \`drill attach compose:PROJECT\` or \`--label\` on that host.`,
     );
-  const missing = lines.flatMap((line) => /^missing (.*)/.exec(line)?.[1] ?? []);
   const manifests = await Promise.all(
     lines
       .flatMap((line) => /^manifest (.*)/.exec(line)?.[1] ?? [])
@@ -114,7 +138,7 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
       const [replaced] = process('replaced');
       const started = { command: process('word'), environment: process('variable') };
       // k3s writes the settings of its etcd to this file.
-      const path = processName === 'etcd' ? settingOf(started, 'config-file') : `${folder}/config`;
+      const path = isK3s({ processName }) ? `${folder}/config` : settingOf(started, 'config-file');
       // Resolved as the process would: from its working directory, and inside its container.
       const seen = `/proc/${process('pid')[0]}/${path?.startsWith('/') ? 'root' : 'cwd/'}${path}`;
       const file = path === undefined ? {} : parseFile(await session.must(printFile(seen)));

@@ -16,6 +16,9 @@ export interface HostService {
   readonly revive: string;
 }
 
+export const isK3s = ({ processName }: Pick<HostEtcd, 'processName'>): boolean =>
+  processName === 'k3s-server';
+
 export function serviceOf({ unit, boundUnits = [], manifests }: HostEtcd): HostService | undefined {
   const [manifest, another] = manifests;
   if (unit !== undefined) return systemdUnit(unit, boundUnits);

@@ -7,7 +7,7 @@ import { isSwitchedOn } from '../../etcd/is-switched-on.ts';
 import { listed, nameList } from '../../lib/listed.ts';
 import { type EtcdInvocation, settingOf } from './etcd-settings.ts';
 import type { HostEtcd } from './host-etcd.ts';
-import { serviceOf } from './host-service.ts';
+import { isK3s, serviceOf } from './host-service.ts';
 import { peerUrlOf } from './peer-address.ts';
 
 /** Programs of a host that faults use. */
@@ -173,7 +173,7 @@ export function lacksOfHost(etcd: HostEtcd, diskIsShared?: string): Lacks {
     ...(lost !== undefined && { stop: lost, start: lost }),
     ...(serviceOf(etcd) === undefined && { stop: unknown, start: unknown }),
     // The disk may be that of another cluster.
-    ...(hasNamesake && { name: namesake, ...(processName === 'etcd' && { disk: namesake }) }),
+    ...(hasNamesake && { name: namesake, ...(!isK3s(etcd) && { disk: namesake }) }),
     ...(diskIsShared !== undefined && { disk: diskIsShared }),
   };
 }

@@ -8,6 +8,7 @@ import { readClusterFile } from './cluster-file.ts';
 import { type EtcdInvocation, namesIn, settingOf } from './etcd-settings.ts';
 import { inspectMember } from './find-containers.ts';
 import { etcdOf, findHostEtcds, pidOf } from './host-etcd.ts';
+import { isK3s } from './host-service.ts';
 import type { Place } from './identify-members.ts';
 import { readInvocation } from './read-invocation.ts';
 import { openHostShell } from './ssh.ts';
@@ -144,7 +145,7 @@ async function onHost(host: string, info: MemberInfo): Promise<Machine> {
       host,
       ...factsOf(etcd.invocation),
       // The flags of k3s are not for its etcd, whose file it writes after its own start.
-      ...(etcd.processName !== 'etcd' && { flags: [], fileChangedAtMs: 0 }),
+      ...(isK3s(etcd) && { flags: [], fileChangedAtMs: 0 }),
       readCpu: async () => periodsIn((await session.run(cpuStatOf(pidOf(etcd)))).stdout),
       [Symbol.asyncDispose]: () => session[Symbol.asyncDispose](),
     };

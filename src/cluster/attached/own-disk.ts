@@ -1,6 +1,8 @@
 import { quoted } from '../../lib/advice.ts';
 import type { Session } from '../session.ts';
 import { type EtcdInvocation, settingOf } from './etcd-settings.ts';
+import type { HostEtcd } from './host-etcd.ts';
+import { isK3s } from './host-service.ts';
 
 /** Whoever else would notice a full disk. In containers, Docker's own files are behind `/etc/hosts`. */
 const others = '/ /etc/hosts /var /var/lib /var/log /home /tmp /usr';
@@ -18,6 +20,7 @@ export const dataFolderOf = (invocation: EtcdInvocation): string =>
 export async function findOwnDisk(
   { run }: Pick<Session, 'run'>,
   folder: string,
+  processName = 'etcd',
 ): Promise<{ readonly path: string } | { readonly unfit: string }> {
   const { code, stdout } = await run(`data=${quoted(folder)}
 device=$(stat -c %d "$data" 2>/dev/null) || exit 1
@@ -38,7 +41,7 @@ find "$mount" -xdev -maxdepth 6 -path '*/member/snap/db' ! -samefile "$data/memb
   flock -n -s -E 9 "$db" true 2>/dev/null; [ $? -ne 9 ] || { echo "$db"; exit 2; }
 done || exit 2
 for open in $(find /proc/[0-9]*/fd -lname "$mount/*" ! -lname "$data/*" 2>/dev/null); do
-  ! grep -qsvx etcd "\${open%/fd/*}/comm" || ! readlink "$open" || exit 2
+  ! grep -qsvxF ${processName} "\${open%/fd/*}/comm" || ! readlink "$open" || exit 2
 done
 echo "$mount"`);
   const said = stdout.trim();
@@ -46,3 +49,7 @@ echo "$mount"`);
   const where = { 2: `on the same file system as ${said}`, 3: `on ${said}` }[code];
   return { unfit: `its data in ${folder} is ${where ?? 'not in a volume'}` };
 }
+
+/** The same on a host. The files that k3s has open beside the data are not those of etcd. */
+export const findHostDisk = (session: Pick<Session, 'run'>, etcd: HostEtcd) =>
+  findOwnDisk(session, etcd.folder, isK3s(etcd) ? 'etcd' : etcd.processName);

@@ -8,7 +8,7 @@ import { allSettled } from '../../lib/all-settled.ts';
 import { confined } from '../pods/confined.ts';
 import { type EtcdInvocation, settingOf } from './etcd-settings.ts';
 import { etcdOf, findHostEtcds } from './host-etcd.ts';
-import { serviceOf } from './host-service.ts';
+import { isK3s, serviceOf } from './host-service.ts';
 import type { IdentifiedMember } from './identify-members.ts';
 import {
   type ContainerNetwork,
@@ -19,7 +19,7 @@ import {
   whyNotStop,
   whyOthersLoseNetwork,
 } from './limits.ts';
-import { dataFolderOf, findOwnDisk } from './own-disk.ts';
+import { dataFolderOf, findHostDisk, findOwnDisk } from './own-disk.ts';
 import { type PeerTraffic, peerTrafficOf, peerUrlOf, whyMissPeers } from './peer-address.ts';
 import { readInvocation } from './read-invocation.ts';
 import { openHostShell } from './ssh.ts';
@@ -97,16 +97,14 @@ type Survey = Omit<SurveyedMember, keyof IdentifiedMember>;
 async function surveyHost({ name, info }: IdentifiedMember, host: string): Promise<Survey> {
   await using session = await openHostShell(host);
   const etcd = etcdOf(info, await findHostEtcds(session, host), host);
-  const disk = await findOwnDisk(session, etcd.folder);
+  const disk = await findHostDisk(session, etcd);
   const traffic = await peerTrafficOf(session, peerUrlOf(info));
-  const { processName } = etcd;
-  const isK3s = processName !== 'etcd';
   return {
-    runsAs: `${serviceOf(etcd)?.name ?? processName} on ${host}`,
+    runsAs: `${serviceOf(etcd)?.name ?? etcd.processName} on ${host}`,
     invocation: etcd.invocation,
     traffic,
     lacks: lacksOfHost(etcd, 'path' in disk ? undefined : disk.unfit),
-    ...(isK3s && {
+    ...(isK3s(etcd) && {
       notice: `${name} runs inside k3s: whatever stops or pauses it also stops the API server there.`,
     }),
   };

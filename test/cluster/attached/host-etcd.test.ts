@@ -88,19 +88,50 @@ test('starts the units that systemd stops with etcd', async () => {
     expect(script).toContain('start --no-block etcd.service patroni.service');
 });
 
-test.runIf(process.platform === 'linux').each([
-  ['stays', 'true', false],
-  ['is installed again', 'rm sleep; cp /bin/sleep sleep', false],
-  ['is replaced', 'rm sleep; cp /bin/sh sleep', true],
-])('a restart is refused if the program of etcd %s (%s): %s', async (_, change, isRefused) => {
-  using folder = temporaryFolder();
-  const script = `cp /bin/sleep sleep; "$PWD/sleep" 60 >/dev/null 2>&1 & pid=$!
-until grep -qx sleep /proc/$pid/comm; do sleep 0.05; done
+describe.runIf(process.platform === 'linux').each([
+  ['its path', '"$PWD/bin/etcd"'],
+  ['a relative path', 'bin/etcd'],
+  ['its name', 'PATH=/nowhere:$PWD/bin etcd'],
+])('a restart of an etcd that was started by %s', (_, start) => {
+  const next = (path: string) => `next() { echo "ExecStart={ path=$PWD/${path} ; argv[]=x }"; }`;
+  test.each([
+    ['stays', 'true', undefined],
+    ['is installed again', 'rm bin/etcd; cp /bin/sleep bin/etcd', undefined],
+    ['is started by a script', `echo '#!/bin/sh' >etcd; ${next('etcd')}`, undefined],
+    ['is started by a shell', `cp /bin/sh sh; ${next('sh')}`, undefined],
+    ['is replaced', 'rm bin/etcd; cp /bin/sh bin/etcd', '/bin/etcd was replaced'],
+    ['is removed', 'rm bin/etcd', '/bin/etcd was replaced'],
+    ['is renamed', 'mv bin/etcd old; cp /bin/sh bin/etcd', '/bin/etcd was replaced'],
+    ['is not that of its unit', `cp /bin/sh etcd-v4; ${next('etcd-v4')}`, 'in etcd.service was'],
+  ])('whose program %s', async (_what, change, reason) => {
+    using folder = temporaryFolder();
+    const script = `mkdir bin; cp /bin/sleep bin/etcd; ${start} 60 >/dev/null 2>&1 & pid=$!
+until grep -qx etcd /proc/$pid/comm; do sleep 0.01; done
+unit=etcd.service; systemctl() { next; }; ${next('bin/etcd')}
 ${change}; ${replacedProgram}; kill $pid`;
-  const { stdout } = spawnSync('sh', ['-c', script], { cwd: folder.path, encoding: 'utf8' });
-  const lines = ['process etcd', 'folder /data', 'unit etcd.service', stdout];
-  const [lacks] = (await findHostEtcds(hostWith(lines), 'h')).map((etcd) => lacksOfHost(etcd));
-  expect(lacks?.stop?.includes('/sleep was replaced') ?? false).toBe(isRefused);
+    const { stdout } = spawnSync('sh', ['-c', script], { cwd: folder.path, encoding: 'utf8' });
+    const lines = ['process etcd', 'folder /data', 'unit etcd.service', stdout];
+    const [lacks] = (await findHostEtcds(hostWith(lines), 'h')).map((etcd) => lacksOfHost(etcd));
+    expect(lacks?.stop).toEqual(reason && expect.stringContaining(reason));
+  });
+});
+
+/** This machine as a host, after a script has prepared it. */
+const hostAfter = (before: string) =>
+  ({ must: async (script: string) => (await run(`${before}\n${script}`)).stdout }) as Session;
+
+test.runIf(process.platform === 'linux')('finds an etcd with a version in its name', async () => {
+  using temporary = temporaryFolder();
+  const folder = realpathSync(temporary.path);
+  const host = hostAfter(`cd ${folder}; mkdir -p member/snap; cp /bin/sleep etcd-v3.4.23
+./etcd-v3.4.23 60 >member/snap/db 2>&1 & own=$!; trap 'kill $own' EXIT
+until grep -q etcd /proc/$own/comm; do sleep 0.01; done
+pgrep() { command pgrep -P $$ "$@"; }`);
+  expect(await findHostEtcds(host, 'h')).toMatchObject([{ processName: 'etcd-v3.4.23', folder }]);
+});
+
+test('says that a host lacks procps, not that it runs no etcd', async () => {
+  await expect(findHostEtcds(hostAfter('PATH=/nowhere'), 'h')).rejects.toThrow('Install procps');
 });
 
 const run = async (script: string) => {
