@@ -33,7 +33,7 @@ export async function startHostLease(session: Session): Promise<void> {
   await session.must(`mkdir -p /run/drill && cat >${file} <<'DRILL_HOLDER'
 ${hostLeaseHolder}
 DRILL_HOLDER
-if [ -d /run/systemd/system ]; then systemd-run --quiet --collect --unit=${unit} /bin/sh ${file}
+if [ -d /run/systemd/system ]; then systemd-run --quiet --collect --setenv=PATH="$PATH" --setenv=LC_ALL=C --unit=${unit} /bin/sh ${file}
 else setsid sh ${file} >/dev/null 2>&1 & fi`);
 }
 

@@ -51,6 +51,8 @@ export async function openHostShell(host: string, log?: Logger): Promise<Session
     );
     child.once('close', () => resolve(refused(host, said)));
   });
+  // sudo may keep the PATH of a user, without `iptables` and `tc`. ssh may pass on a locale in which 0.5 is no number.
+  stdin.write('export PATH="$PATH:/usr/local/sbin:/usr/sbin:/sbin" LC_ALL=C\n');
   return openShell(
     {
       write: (text) => void stdin.write(text),
@@ -66,29 +68,30 @@ export async function openHostShell(host: string, log?: Logger): Promise<Session
   );
 }
 
-const remedies: readonly [said: RegExp, remedy: (host: string) => string][] = [
+const remedies: readonly [said: RegExp, remedy: (host: string, reason: string) => string][] = [
   [
     /host key verification failed|remote host identification has changed/i,
     (host) =>
       `The host key of ${host} is unknown or has changed. Compare it with the key of the host, and accept it with \`ssh ${host}\`.`,
   ],
   [
-    /permission denied/i,
+    /permission denied(?: \(|,)/i,
     (host) =>
       `${host} refuses the login. drill uses your SSH configuration and agent: make \`ssh ${host} true\` work without a question.`,
   ],
   [
-    /sudo/i,
-    (host) =>
-      `drill needs root on ${host}, but sudo asks for a password there. Log in as root, or allow \`sudo -n\`.`,
+    // Not a banner, or a warning of a sudo that works.
+    /\bsudo(?:-rs)?: (?!unable to resolve).*\s*$|sudoers|not allowed to (?:execute|run sudo)/i,
+    (host, reason) =>
+      `drill needs root on ${host}, but sudo fails there (${reason}). Log in as root, or allow \`sudo -n\`.`,
   ],
 ];
 
 function refused(host: string, said: string): DrillError {
   const remedy = remedies.find(([pattern]) => pattern.test(said))?.[1];
-  const reason = said.trim().split('\n').at(-1);
+  const reason = said.trim().split('\n').at(-1) ?? '';
   return new DrillError(
-    remedy?.(host) ??
+    remedy?.(host, reason) ??
       `The SSH connection to ${host} has ended${reason ? `: ${reason}` : ''}. Try \`ssh ${host} true\`.`,
   );
 }
