@@ -3,6 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { EtcdImage } from '../../docker/engine.ts';
 import { openAdmin } from '../../etcd/admin.ts';
 import { openClient } from '../../etcd/client.ts';
+import { quoted } from '../../lib/advice.ts';
 import { beginDisposable } from '../../lib/begin.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';
 import { eventually } from '../../lib/wait.ts';
@@ -15,7 +16,7 @@ import { clientListenersOf } from './etcd-settings.ts';
 import { guardStop } from './guard-faults.ts';
 import { etcdOf, findHostEtcds, pidOf } from './host-etcd.ts';
 import { endHostLease, requireNoLease, startHostLease, standbyUndo } from './host-lease.ts';
-import { type HostService, serviceOf } from './host-service.ts';
+import { type HostService, serviceOf, stoppedOf } from './host-service.ts';
 import { findHostDisk } from './own-disk.ts';
 import { peerAddressOf, peerUrlOf } from './peer-address.ts';
 import { openHostShell, runOnHost } from './ssh.ts';
@@ -41,6 +42,14 @@ export async function attachHost(
   );
   const etcd = etcdOf(info, await findHostEtcds(session, host), host);
   await requireNoLease(session, host);
+  undo.defer(`check the units of ${host}`, async () => {
+    if (!etcd.boundUnits?.length) return;
+    const { stdout } = await session.run(stoppedOf(etcd.boundUnits));
+    for (const stopped of stdout.split('\n').filter(Boolean)) {
+      const message = `${name} is not as before: ${stopped} has stopped. Start it on ${host}.`;
+      write({ type: 'warning', t: nowMs(), message });
+    }
+  });
   undo.defer(`remove the lease of ${host}`, () => endHostLease(session));
   await startHostLease(session);
   await beginDisposable(undo, `release the lease of ${host}`, () =>
@@ -215,8 +224,8 @@ export async function attachHost(
 const journalOf =
   (host: string, unit: string, onLine: (line: string) => void): Output =>
   async (stdout, stderr) => {
-    const follow = `journalctl -f -n 0 -o cat -u ${unit} & cat >/dev/null; kill $!`;
-    const child = runOnHost(host, `sh -c '${follow}'`);
+    const follow = `journalctl -f -n 0 -o cat -u ${quoted(unit)} & cat >/dev/null; kill $!`;
+    const child = runOnHost(host, `sh -c ${quoted(follow)}`);
     if (!child.stdout || !child.stderr) throw new Error('ssh has no pipes');
     createInterface({ input: child.stdout }).on('line', onLine);
     child.stdout.pipe(stdout, { end: false });

@@ -5,18 +5,27 @@ import { DrillError } from '../../lib/errors.ts';
 import { hostIn } from '../../lib/own-address.ts';
 import type { Session } from '../session.ts';
 import { type EtcdInvocation, parseFile, printFile, settingOf } from './etcd-settings.ts';
-import { isK3s, mountsOfPod, mountsOfUnit, podFolders, startsCommand } from './host-service.ts';
+import {
+  boundUnitsOf,
+  isK3s,
+  mountsOfPod,
+  mountsOfUnit,
+  podFolders,
+  startsCommand,
+} from './host-service.ts';
 import { hostPrograms, whyDataIsLost } from './limits.ts';
 
 /** An etcd process on a host, and what the host offers. */
 export interface HostEtcd {
   /** `etcd`, `etcd-v3.5.35`, or `k3s-server`, which runs etcd and the API server in one process. */
   readonly processName: string;
+  /** At the time when it was found. */
+  readonly pid?: number;
   /** Its data folder, which no other process uses. */
   readonly folder: string;
   /** The systemd unit that runs it. */
   readonly unit?: string;
-  /** Running units that systemd stops whenever this one stops (`BindsTo=`). */
+  /** Running units that systemd stops whenever this one stops: by `BindsTo=`, and whatever stops with those. */
   readonly boundUnits?: readonly string[];
   /** The manifests of static pods with its command; usually one or none. */
   readonly manifests: readonly string[];
@@ -76,6 +85,7 @@ done`;
 const describe = `
 ${podFolders}
 ${controls}
+${boundUnitsOf}
 for pid in $(${findProcesses}); do
   read -r name </proc/$pid/comm
   echo "process $name"
@@ -88,9 +98,7 @@ for pid in $(${findProcesses}); do
   if controls "$unit" $pid; then
     echo "unit $unit"
     systemctl show -p PrivateTmp -p RuntimeDirectory -p RuntimeDirectoryPreserve "$unit" | sed 's/^/property /'
-    for bound in $(systemctl show -p BoundBy "$unit" | sed 's/^BoundBy=//'); do
-      ! systemctl -q is-active "$bound" || echo "bound $bound"
-    done
+    bound_units "$unit" | sed 's/^/bound /'
   fi
   [ "$name" = k3s-server ] || { ${replacedProgram}; }
   tr '\\0' '\\n' </proc/$pid/cmdline | sed 's/^/word /'
@@ -151,6 +159,7 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
       );
       return {
         processName,
+        pid: Number(process('pid')[0]),
         folder,
         ...(unit !== undefined && { unit, boundUnits: process('bound') }),
         manifests: pods.map(({ name }) => name),

@@ -19,27 +19,58 @@ export interface HostService {
 export const isK3s = ({ processName }: Pick<HostEtcd, 'processName'>): boolean =>
   processName === 'k3s-server';
 
-export function serviceOf({ unit, boundUnits = [], manifests }: HostEtcd): HostService | undefined {
+export function serviceOf(etcd: HostEtcd): HostService | undefined {
+  const { unit, manifests } = etcd;
   const [manifest, another] = manifests;
-  if (unit !== undefined) return systemdUnit(unit, boundUnits);
+  if (unit !== undefined) return systemdUnit(unit, etcd);
   return manifest === undefined || another !== undefined ? undefined : staticPod(manifest);
 }
 
-function systemdUnit(name: string, bound: readonly string[]): HostService {
+function systemdUnit(name: string, { boundUnits = [], pid = 0 }: HostEtcd): HostService {
   const unit = quoted(name);
-  // systemd stops bound units with etcd, but does not start them with it.
-  const all = [name, ...bound].map(quoted).join(' ');
-  // systemd refuses units that started often.
-  const start = `systemctl reset-failed ${all} 2>/dev/null; systemctl start --no-block ${all}`;
+  // systemd refuses units that started often. It stops bound units with etcd, but does not start them with it.
+  const start = `systemctl reset-failed ${unit} 2>/dev/null; systemctl start --no-block ${unit}`;
+  const startBound = `for unit in $(${stoppedOf(boundUnits)}); do
+  # A target would also start what somebody has stopped on purpose.
+  case $unit in *.target) mode=ignore-requirements ;; *) mode=replace ;; esac
+  systemctl reset-failed "$unit" 2>/dev/null; systemctl start --no-block --job-mode=$mode "$unit" || true
+done`;
+  // Also if systemd has restarted etcd by itself. While the first process runs, somebody else has stopped them.
+  const thenBound =
+    boundUnits.length === 0 ? '' : ` && if [ ! -e /proc/${pid} ]; then ${startBound}; fi`;
   return {
     name,
-    start,
+    start: `${start}${thenBound}`,
     // Other units that only require this one stay as they are.
     stop: `systemctl stop --job-mode=ignore-requirements ${unit}`,
     revive: `isUp() { systemctl show -p ActiveState ${unit} | grep -qE '=(active|activating)$'; }
-isUp || { ${start}; sleep 2; isUp; }`,
+{ isUp || { ${start}; sleep 2; isUp; }; }${thenBound}`,
   };
 }
+
+/** Shell function that prints the running units that are bound to a unit, and those that systemd stops with them. */
+export const boundUnitsOf = `bound_units() {
+  # systemctl quotes names with a backslash.
+  values() { systemctl show "$@" | sed 's/^[^=]*=//; s/"//g; s/\\\\\\\\/\\\\/g'; }
+  seen=" $1 "
+  set -- $(values -p BoundBy -- "$1")
+  while [ $# -gt 0 ]; do
+    each=$1; shift
+    case $seen in *" $each "*) continue ;; esac
+    seen="$seen$each "
+    systemctl -q is-active -- "$each" || continue
+    printf '%s\\n' "$each"
+    set -- "$@" $(values -p BoundBy -p RequiredBy -p RequisiteOf -p ConsistsOf -p PropagatesStopTo -- "$each")
+  done
+}`;
+
+/** Prints those of these units that neither run nor are about to start. */
+export const stoppedOf = (units: readonly string[]): string =>
+  `for unit in ${units.map(quoted).join(' ')}; do
+  jobs=$(systemctl list-jobs --no-legend "$unit")
+  case $jobs in *start\\ *) continue ;; *' stop '*) ;; *) ! systemctl is-active "$unit" | grep -qE '^(activ|reload)' || continue ;; esac
+  printf '%s\\n' "$unit"
+done`;
 
 /** The kubelet ignores files that start with a dot, so it stops the pod when its manifest gets such a name. */
 const aside = '.stopped-by-drill.';

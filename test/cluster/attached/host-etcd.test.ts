@@ -9,7 +9,7 @@ import {
   pidOf,
   replacedProgram,
 } from '../../../src/cluster/attached/host-etcd.ts';
-import { serviceOf } from '../../../src/cluster/attached/host-service.ts';
+import { boundUnitsOf, serviceOf } from '../../../src/cluster/attached/host-service.ts';
 import { lacksOfHost } from '../../../src/cluster/attached/limits.ts';
 import { findOwnDisk } from '../../../src/cluster/attached/own-disk.ts';
 import type { Session } from '../../../src/cluster/session.ts';
@@ -81,11 +81,49 @@ test('takes the last value of a repeated key in a file, as etcd does', async () 
   expect(await findHostEtcds(host, 'h')).toMatchObject([{ invocation: { file: { name: 'm1' } } }]);
 });
 
-test('starts the units that systemd stops with etcd', async () => {
-  const lines = ['process etcd', 'folder /data', 'unit etcd.service', 'bound patroni.service'];
-  const [service] = (await findHostEtcds(hostWith(lines), 'h')).map(serviceOf);
+test('finds the running units that systemd stops with etcd, also through others', () => {
+  const script = String.raw`systemctl() {
+  case $* in
+    *is-active*off) return 3 ;;
+    *BoundBy*etcd) echo BoundBy=api off ;;
+    *RequiredBy*api) echo RequiredBy=ctl etcd ;;
+    *ConsistsOf*ctl) printf '%s\n' RequiredBy=api 'ConsistsOf="a\\x2db"' ;;
+    *RequiredBy*off) echo RequiredBy=other ;;
+  esac
+}
+${boundUnitsOf}
+bound_units etcd`;
+  expect(spawnSync('sh', ['-c', script], { encoding: 'utf8' }).stdout).toBe('api\nctl\na\\x2db\n');
+});
+
+test('starts the units that systemd has stopped with etcd, and no others', async () => {
+  const bound = ['down', 'stopping', 'starting', 'up', 'all.target'].map((unit) => `bound ${unit}`);
+  const lines = ['process etcd', 'folder /data', 'unit etcd.service', ...bound];
+  const serviceWith = async (pid: number) =>
+    (await findHostEtcds(hostWith([...lines, `pid ${pid}`]), 'h')).map(serviceOf)[0];
+  const service = await serviceWith(0);
+  const systemd = `sleep() { :; }
+systemctl() {
+  case $* in
+    start*) state=active; echo "$*" ;;
+    show*) echo ActiveState=$state ;;
+    list-jobs*stopping) echo 7 stopping stop waiting ;;
+    list-jobs*starting) echo 8 starting start waiting ;;
+    is-active*up | is-active*stopping) echo active ;;
+    is-active*) echo inactive ;;
+  esac
+}`;
   for (const script of [service?.start, service?.revive])
-    expect(script).toContain('start --no-block etcd.service patroni.service');
+    expect((await run(`${systemd}\n${script}`)).stdout.trim().split('\n')).toEqual([
+      'start --no-block etcd.service',
+      'start --no-block --job-mode=replace down',
+      'start --no-block --job-mode=replace stopping',
+      'start --no-block --job-mode=ignore-requirements all.target',
+    ]);
+  const whileUp = async (pid: number) =>
+    (await run(`${systemd}\nstate=active; ${(await serviceWith(pid))?.revive}`)).stdout;
+  expect(await whileUp(0)).toContain('down');
+  if (process.platform === 'linux') expect(await whileUp(process.pid)).toBe('');
 });
 
 describe.runIf(process.platform === 'linux').each([
