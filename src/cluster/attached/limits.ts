@@ -5,6 +5,7 @@ import type { MemberInfo } from '../../etcd/admin-answers.ts';
 import { isOwnAddress } from '../../etcd/endpoint.ts';
 import { isSwitchedOn } from '../../etcd/is-switched-on.ts';
 import { listed, nameList } from '../../lib/listed.ts';
+import type { Session } from '../session.ts';
 import { type EtcdInvocation, settingOf } from './etcd-settings.ts';
 import type { HostEtcd } from './host-etcd.ts';
 import { isK3s, serviceOf } from './host-service.ts';
@@ -176,6 +177,17 @@ export function lacksOfHost(etcd: HostEtcd, diskIsShared?: string): Lacks {
     ...(hasNamesake && { name: namesake, ...(!isK3s(etcd) && { disk: namesake }) }),
     ...(diskIsShared !== undefined && { disk: diskIsShared }),
   };
+}
+
+/** `iptables` adds rules to a table with native rules of nftables, but can neither list nor remove them all. */
+export async function lacksOfFirewall({ run }: Pick<Session, 'run'>): Promise<Lacks> {
+  // The legacy `iptables-save` would load the table.
+  const { code } = await run(
+    "iptables -V | grep -q nf_tables && iptables-save -t filter 2>&1 | grep -q 'is incompatible'",
+  );
+  const iptables =
+    '`iptables` cannot read the rules of nftables in `table ip filter`. Move them to a table with another name';
+  return code === 0 ? { iptables } : {};
 }
 
 /** Why these faults cannot be injected into every member, a sentence for each reason; empty if they can. */

@@ -14,6 +14,7 @@ import {
   type ContainerNetwork,
   type Lacks,
   lacksOfAddress,
+  lacksOfFirewall,
   lacksOfHost,
   lacksOfSettings,
   whyNotStop,
@@ -103,7 +104,10 @@ async function surveyHost({ name, info }: IdentifiedMember, host: string): Promi
     runsAs: `${serviceOf(etcd)?.name ?? etcd.processName} on ${host}`,
     invocation: etcd.invocation,
     traffic,
-    lacks: lacksOfHost(etcd, 'path' in disk ? undefined : disk.unfit),
+    lacks: {
+      ...(await lacksOfFirewall(session)),
+      ...lacksOfHost(etcd, 'path' in disk ? undefined : disk.unfit),
+    },
     ...(isK3s(etcd) && {
       notice: `${name} runs inside k3s: whatever stops or pauses it also stops the API server there.`,
     }),

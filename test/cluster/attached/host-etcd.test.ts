@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { realpathSync } from 'node:fs';
+import { realpathSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import {
   controls,
@@ -10,9 +10,10 @@ import {
   replacedProgram,
 } from '../../../src/cluster/attached/host-etcd.ts';
 import { boundUnitsOf, serviceOf } from '../../../src/cluster/attached/host-service.ts';
-import { lacksOfHost } from '../../../src/cluster/attached/limits.ts';
+import { lacksOfFirewall, lacksOfHost } from '../../../src/cluster/attached/limits.ts';
 import { findOwnDisk } from '../../../src/cluster/attached/own-disk.ts';
 import type { Session } from '../../../src/cluster/session.ts';
+import { quoted } from '../../../src/lib/advice.ts';
 import { temporaryFolder } from '../../fixtures/snapshots.ts';
 
 // github.com/etcd-io/etcd/issues/13526
@@ -299,4 +300,18 @@ test.each([
   const host = hostWith(lines, { '/etcd.yaml': manifest });
   const [lacks] = (await findHostEtcds(host, 'h')).map((etcd) => lacksOfHost(etcd));
   expect(lacks?.stop).toEqual(isRefused ? expect.stringContaining('hostPath') : undefined);
+});
+
+test.each([
+  ['*filter', false],
+  ["# Table `filter' is incompatible, use 'nft' tool.", true],
+])('a firewall that iptables lists as %j rules out partitions: %s', async (saved, isRuledOut) => {
+  using folder = temporaryFolder();
+  const programs = { iptables: 'iptables v1.8.9 (nf_tables)', 'iptables-save': saved };
+  for (const [name, text] of Object.entries(programs))
+    writeFileSync(`${folder.path}/${name}`, `#!/bin/sh\necho ${quoted(text)}`, { mode: 0o755 });
+  const lacks = await lacksOfFirewall({
+    run: (script) => run(`PATH=${folder.path}:$PATH; ${script}`),
+  });
+  expect('iptables' in lacks).toBe(isRuledOut);
 });
