@@ -25,7 +25,13 @@ export function electionsOf(run: RecordedRun): Election[] {
       !logged.some((election) => election.term === term) &&
       reported.findIndex((other) => other.term === term) === index,
   );
-  return [...logged, ...missing].toSorted((a, b) => a.t - b.t);
+  // The journal of a host passes lines on late.
+  const dated = logged.map((election) => {
+    const { member, term } = election;
+    const report = reported.find((each) => each.member === member && each.term === term);
+    return report !== undefined && report.t < election.t ? report : election;
+  });
+  return [...dated, ...missing].toSorted((a, b) => a.t - b.t);
 }
 
 /** As long as drill waits for one MoveLeader. The time of a log line may be a little early. */

@@ -23,3 +23,11 @@ test('believes complete logs rather than a later report', () => {
   const events = [...run.events, leaderSeen('m3', 4, 3000)];
   expect(terms({ events, history: { ...run.history, began } })).toEqual([2, 3]);
 });
+
+test('an election is no later than its report by most members, however late the log arrives', () => {
+  const events = [leaderSeen('m1', 2, 500), leaderSeen('m2', 3, 1600), elected('m2', 3, 2000)];
+  const timesIn = (all: typeof run.events) =>
+    electionsOf({ events: all, history: { ...run.history, began } }).map(({ t }) => t);
+  expect(timesIn(events)).toEqual([500, 1600]);
+  expect(timesIn(run.events)).toEqual([500, 2000]);
+});
