@@ -113,6 +113,11 @@ test.each([
   expect(judge(runOf({ events: [...events, exited('m2', 4000)] })).status).toBe('held');
 });
 
+test('knows how etcd 3.7 names a record that it cannot decode', () => {
+  const error = 'proto: cannot parse invalid wire-format data';
+  expect(judge(runOf({ events: [...damage(), exited('m2', 2500, error)] })).status).toBe('held');
+});
+
 test('is inconclusive if the member exits for an unknown reason', () => {
   expect(
     judge(runOf({ events: [...damage(), exited('m2', 2500, 'something else')] })),

@@ -19,7 +19,7 @@ export const isAboutSystem = (detail = ''): boolean =>
 /** How etcd, its database and the Go runtime name damaged data. */
 export const isAboutDamage = (detail = ''): boolean =>
   !isAboutSystem(detail) &&
-  /corrupt|inconsisten|mismatch|checksum|out of range|unmarshal|wire ?type|unexpected (EOF|fault)|cannot be repaired|invalid (database|page)|freelist|freepages|already freed|SIGBUS|SIGSEGV|fatal error: fault/i.test(
+  /corrupt|inconsisten|mismatch|checksum|out of range|unmarshal|wire[ -]?(type|format)|unexpected (EOF|fault)|cannot be repaired|invalid (database|page)|freelist|freepages|already freed|SIGBUS|SIGSEGV|fatal error: fault/i.test(
     detail,
   );
 
