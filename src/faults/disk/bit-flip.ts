@@ -6,7 +6,7 @@ import { type FileKind, byHandOnFiles, damageScript, fileChoice } from './damage
 
 /** The byte whose lowest bit is flipped. */
 type FlipPlace =
-  /** At this share of the written part of the file. */
+  /** At this share of the written part of the file; in a WAL, the last byte of the record there. */
   | { readonly percent: number }
   /** The last byte of every occurrence of this text. */
   | { readonly text: string };
@@ -19,7 +19,11 @@ export const bitFlip = defineFault({
   on: 'member',
   parameters: {
     file: fileChoice,
-    percent: integer({ min: 0, max: 99 }, 50, 'position in the content, in percent'),
+    percent: integer(
+      { min: 0, max: 99 },
+      50,
+      'position in the content, in percent; in a WAL, the end of the record there',
+    ),
   },
   create: (member, { file, percent }) => flipBit(member, file, { percent }),
 });
@@ -36,7 +40,7 @@ export const flipBit = (member: Member, file: FileKind, at: FlipPlace): Damage =
 });
 
 function prepare(member: Member, file: FileKind, at: FlipPlace): PreparedDamage {
-  const script = damageScript(file, flipAt(at));
+  const script = damageScript(file, flipAt(file, at));
   /** `path offset before after` */
   let flips: readonly string[][] = [];
   return {
@@ -66,14 +70,26 @@ function prepare(member: Member, file: FileKind, at: FlipPlace): PreparedDamage 
 }
 
 /** Prints the path, the offset, and the byte before and after for each place. */
-const flipAt = (at: FlipPlace): string => `my @places;
-${'percent' in at ? `@places = int($written * ${at.percent} / 100);` : placesOf(at.text)}
+const flipAt = (file: FileKind, at: FlipPlace): string => `my @places;
+${'percent' in at ? `@places = int($written * ${at.percent} / 100);${file === 'wal' ? toEndOfRecord : ''}` : placesOf(at.text)}
 die "${'percent' in at ? 'the file is empty' : 'the file does not contain the text'}\\n" unless @places and $written;
 for my $place (@places) {
   seek $file, $place, 0; read $file, my $byte, 1;
   my $flipped = $byte ^ "\\x01";
   seek $file, $place, 0; print $file $flipped;
   printf "%s %d %s %s\\n", $ARGV[0], $place, unpack("H2", $byte), unpack("H2", $flipped);
+}`;
+
+/**
+ * etcd's checksum covers only the data at the end of a WAL record: not its length, its type or the padding after it.
+ * A frame begins with 8 bytes, of which the first hold the length; frames are padded to 8 bytes.
+ */
+const toEndOfRecord = `
+for (my $frame = 0; $frame <= $places[0]; ) {
+  seek $file, $frame, 0; read $file, my $header, 4;
+  my $end = $frame + 8 + unpack "V", $header;
+  $frame = ($end + 7) & ~7;
+  if ($frame > $places[0] && $end <= -s $file) { @places = $end - 1; last }
 }`;
 
 /** In hexadecimal, so that quotes in the text do not end the program. */

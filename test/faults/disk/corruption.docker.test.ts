@@ -62,11 +62,8 @@ test('flips a bit in the snapshot and the WAL of a stopped member, and etcd dete
     await m1.client.perform({ kind: 'put', key: 'n', value: `${put}` }, { deadlineMs: 5000 });
   }
   await m1.stop();
-  // In a value, because etcd treats a wrong record length as an incomplete end of the WAL and
-  // truncates it.
-  const places = { snapshot: { percent: 50 }, wal: { text: "a sound 'value'1" } } as const;
   for (const file of ['snapshot', 'wal'] as const) {
-    const fault = await flipBit(m1, file, places[file]).prepare(`c5-${file}`);
+    const fault = await flipBit(m1, file, { percent: 50 }).prepare(`c5-${file}`);
     await fault.inject();
     expect(await fault.verify()).toHaveLength(1);
   }
