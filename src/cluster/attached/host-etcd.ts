@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import type { MemberInfo } from '../../etcd/admin-answers.ts';
 import { endpointOf, isLoopback, isOwnAddress, isWildcard } from '../../etcd/endpoint.ts';
 import { quoted } from '../../lib/advice.ts';
@@ -21,6 +22,8 @@ export interface HostEtcd {
   readonly processName: string;
   /** At the time when it was found. */
   readonly pid?: number;
+  /** Its working directory. */
+  readonly cwd?: string;
   /** Its data folder, which no other process uses. */
   readonly folder: string;
   /** The systemd unit that runs it. */
@@ -90,6 +93,7 @@ for pid in $(${findProcesses}); do
   read -r name </proc/$pid/comm
   echo "process $name"
   echo "pid $pid"
+  echo "cwd $(readlink /proc/$pid/cwd)"
   data=$(${folderOf})
   [ -z "$data" ] || echo "folder $data"
   readlink /proc/$pid/fd/* 2>/dev/null | sed -n 's,\\(.*\\)/[^/]*\\.wal$,wal \\1,p' | head -n 1
@@ -160,6 +164,7 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
       return {
         processName,
         pid: Number(process('pid')[0]),
+        cwd: process('cwd')[0] || '/',
         folder,
         ...(unit !== undefined && { unit, boundUnits: process('bound') }),
         manifests: pods.map(({ name }) => name),
@@ -249,8 +254,11 @@ const urlsIn = (invocation: EtcdInvocation, ...settings: readonly string[]): str
   settings.flatMap((name) => settingOf(invocation, name)?.split(',') ?? []);
 
 /** Files of the host that clients can use, if it demands certificates. */
-export function clientFilesOf({ invocation }: HostEtcd) {
-  const read = (name: string): string | undefined => settingOf(invocation, name);
+export function clientFilesOf({ invocation, cwd = '/' }: HostEtcd) {
+  const read = (name: string): string | undefined => {
+    const path = settingOf(invocation, name);
+    return path && (posix.isAbsolute(path) ? path : posix.join(cwd, path));
+  };
   const ca = read('trusted-ca-file');
   // The certificate for peers is always valid for clients, too, if the same authority has signed it.
   const kind = ca !== undefined && read('peer-trusted-ca-file') === ca ? 'peer-' : '';

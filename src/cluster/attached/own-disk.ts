@@ -40,7 +40,11 @@ findmnt -n -r -o FSTYPE,FSROOT -T "$data" | tail -n 1 | {
 find "$mount" -xdev -maxdepth 6 -path '*/member/snap/db' ! -samefile "$data/member/snap/db" 2>/dev/null | while read -r db; do
   flock -n -s -E 9 "$db" true 2>/dev/null; [ $? -ne 9 ] || { echo "$db"; exit 2; }
 done || exit 2
-for open in $(find /proc/[0-9]*/fd -lname "$mount/*" ! -lname "$data/*" 2>/dev/null); do
+# By device, because a program in a container has other paths. A network share that hangs would block this.
+files=$(timeout 5 find -L /proc/[0-9]*/fd -maxdepth 1 -type f -printf '%D %p\\n' 2>/dev/null)
+[ $? -lt 124 ] || { echo 'a file system whose open files could not be listed in 5 s'; exit 3; }
+for open in $(echo "$files" | sed -n "s,^$device ,,p"); do
+  case $(readlink "$open") in "$data"/member/*) continue ;; esac
   ! grep -qsvxF ${processName} "\${open%/fd/*}/comm" || ! readlink "$open" || exit 2
 done
 echo "$mount"`);

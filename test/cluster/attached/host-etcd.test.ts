@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { realpathSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import {
+  clientFilesOf,
   controls,
   etcdOf,
   findHostEtcds,
@@ -74,6 +75,17 @@ test('reads a configuration file from the working directory of etcd', async () =
   const lines = ['process etcd', 'pid 7', 'folder /data', 'word --config-file=etcd.yml'];
   const host = hostWith(lines, { '/proc/7/cwd/etcd.yml': 'name: m1' });
   expect(await findHostEtcds(host, 'h')).toMatchObject([{ invocation: { file: { name: 'm1' } } }]);
+});
+
+test('finds certificates from the working directory of etcd', async () => {
+  const words = ['--trusted-ca-file=tls/ca.pem', '--cert-file=/c.pem'].map(
+    (each) => `word ${each}`,
+  );
+  const found = await findHostEtcds(
+    hostWith(['process etcd', 'cwd /srv', 'folder /d', ...words]),
+    'h',
+  );
+  expect(found.map(clientFilesOf)).toEqual([{ ca: '/srv/tls/ca.pem', cert: '/c.pem' }]);
 });
 
 test('takes the last value of a repeated key in a file, as etcd does', async () => {
@@ -183,6 +195,7 @@ describe.runIf(process.platform === 'linux')('a disk is not filled', () => {
   const find = (mount: string, before: string, mounted = 'ext4 /') => {
     const fakes = `stat() { case $2 in %m) echo ${mount} ;; *) echo "$3" ;; esac; }
 findmnt() { echo '${mounted}'; }
+timeout() { find /proc/[0-9]*/fd -lname '${mount}*' -printf "$device %p\\n"; true; }
 for each in etcd other; do mkdir -p ${mount}/$each/member/snap; : >${mount}/$each/member/snap/db; done`;
     return findOwnDisk({ run: (script) => run(`${fakes}; ${before}; ${script}`) }, `${mount}/etcd`);
   };
@@ -197,11 +210,25 @@ for each in etcd other; do mkdir -p ${mount}/$each/member/snap; : >${mount}/$eac
     });
   });
 
+  test.for([
+    ['below the data folder', 'etcd/app.log'],
+    ['under another path, as in a container', '../disk-elsewhere'],
+  ])('if another program has a file open %s', async ([, file]) => {
+    using folder = temporaryFolder();
+    const mount = `${realpathSync(folder.path)}/disk`;
+    expect(await find(mount, `exec 7>${mount}/${file}`)).toHaveProperty('unfit');
+  });
+
+  test('if its open files cannot be listed', async () => {
+    using folder = temporaryFolder();
+    expect(await find(folder.path, 'timeout() { return 124; }')).toHaveProperty('unfit');
+  });
+
   test('if an etcd in another container has its database on it', async () => {
     using folder = temporaryFolder();
     const mount = realpathSync(folder.path);
     const db = `${mount}/other/member/snap/db`;
-    const unseen = `find() { case $1 in /proc/*) ;; *) command find "$@" ;; esac; }`;
+    const unseen = 'timeout() { :; }';
     expect(await find(mount, `${unseen}; exec 7>${db}; flock 7`)).toEqual({
       unfit: `its data in ${mount}/etcd is on the same file system as ${db}`,
     });
