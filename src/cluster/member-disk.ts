@@ -50,6 +50,10 @@ export interface MemberDisk extends DiskTarget {
 export function requireDisk(owner: DiskOwner, use: DiskUse = 'data'): MemberDisk {
   const { name, address } = owner;
   const disk = use === 'data' ? owner.disk : owner.walDisk;
+  if (use === 'wal' && owner.disk?.path !== undefined)
+    throw new DrillError(
+      `On an external cluster, drill can fill only the data disk of ${name}. Use \`disk=data\`.`,
+    );
   if (disk === undefined) {
     // `--disks` adds only data disks.
     const flag = use === 'data' ? '--disks' : `--set 'disks={"data":419430400,"wal":419430400}'`;

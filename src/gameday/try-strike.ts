@@ -146,7 +146,13 @@ function standIns(members: Voters['members'], leader: string): Cluster {
   const admin = { memberList: async () => listed };
   const all = members.map(
     ({ name }) =>
-      ({ name, peerUrl: name, state: 'running', admin, disk: { image: '' } }) as unknown as Member,
+      ({
+        name,
+        peerUrl: name,
+        state: 'running',
+        admin,
+        disk: { image: '', path: '' },
+      }) as unknown as Member,
   );
   const except = (...others: readonly Member[]) => all.filter((each) => !others.includes(each));
   const leading = async () => all.find(({ name }) => name === leader);

@@ -170,7 +170,7 @@ test.for([
   [{ fault: 'stop', target: 'minority' }, 2, 'The cluster has no `minority`'],
   [{ fault: 'disk-full' }, 3, undefined],
   [{ fault: 'disk-full', target: 'minority' }, 5, 'takes one target'],
-  [{ fault: 'disk-full', set: { disk: 'wal' } }, 3, 'no separate wal disk'],
+  [{ fault: 'disk-full', set: { disk: 'wal' } }, 3, 'only the data disk'],
   [{ fault: 'delay', target: 'all' }, 3, undefined],
   [{ fault: 'loss', target: 'all', set: { percent: 100 } }, 3, lost],
   [{ fault: 'partition', target: 'majority' }, 3, undefined],
