@@ -80,10 +80,10 @@ describe('a member that systemd restarts', () => {
     // A process called etcd that has the database open looks like an etcd that is loading it.
     const slow =
       'exec 9</var/lib/etcd/default/member/snap/db; sleep 40 9<&-; exec /usr/bin/etcd 9<&-';
-    const unit = '[Service]\nRestart=always\nExecStart=\nExecStart=/opt/etcd /opt/slow';
+    const unit = '[Service]\nRestart=always\nExecStart=\nExecStart=/opt/etcd';
     const onAll = (script: string) =>
       Promise.all(hosts.names.map((host) => docker(['exec', host, 'sh', '-c', script])));
-    await onAll(`cp /bin/bash /opt/etcd; echo '${slow}' >/opt/slow; mkdir -p ${dropIn}
+    await onAll(`echo '#!/bin/bash\n${slow}' >/opt/etcd; chmod +x /opt/etcd; mkdir -p ${dropIn}
 echo '${unit}' >${dropIn}/slow.conf; systemctl daemon-reload`);
     const { exitCode, stdout } = await onHosts('run', 'disk-full', '--short', ...on);
     await onAll(`rm -r ${dropIn}; systemctl daemon-reload`);
