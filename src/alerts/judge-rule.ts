@@ -9,6 +9,7 @@ import {
   miscountOf,
   missingIn,
   type RunValues,
+  tooYoungFor,
   unplannedElection,
   unratedIn,
   whatItSaw,
@@ -48,7 +49,7 @@ export interface RuleResult {
 }
 
 export type Rule = Pick<RuleActivity, 'name' | 'expr' | 'forMs' | 'severity' | 'annotations'> &
-  Partial<Pick<FileRule, 'everyMs' | 'keepsMs' | 'labels' | 'unfit'>>;
+  Partial<Pick<FileRule, 'everyMs' | 'keepsMs' | 'labels' | 'unfit' | 'isDelayed'>>;
 
 /** What a rule did, and the reason or what drill suspects. */
 interface Finding extends Omit<RuleResult, 'run'> {
@@ -254,12 +255,10 @@ function mustNotFire(rule: Rule, one: RuleTest): Finding {
     const why = isOwn(beside) ? mixesUp : 'the counters of that cluster do not grow';
     return { state: 'open', text: fires(beside, `, ${setups.pods}`), why };
   }
-  return spans.some(({ endMs }) => endMs === Infinity)
-    ? {
-        state: 'open',
-        text: `pending while ${test.during}, but the run ended before it could fire`,
-      }
-    : { state: 'right', text: `silent while ${test.during}` };
+  const pending = `pending while ${test.during}, but the run ended before it could fire`;
+  if (spans.some(({ endMs }) => endMs === Infinity)) return { state: 'open', text: pending };
+  const why = tooYoungFor(rule, one.values);
+  return { state: why === undefined ? 'right' : 'open', text: `silent while ${test.during}`, why };
 }
 
 /** A rule that fired without its fault is wrong unless something that is special to the test may have caused it. */

@@ -20,6 +20,8 @@ export interface FileRule {
   readonly everyMs: number;
   /** How long it fires after its condition ended. */
   readonly keepsMs?: number;
+  /** Whether its group, or that of a recording rule behind it, has a `query_offset`. */
+  readonly isDelayed?: boolean;
   readonly severity?: string;
   /** As JSON. */
   readonly annotations: string;
@@ -57,6 +59,7 @@ const groups = z.array(
   z.looseObject({
     name: scalar,
     interval: scalar.optional(),
+    query_offset: scalar.optional(),
     labels: labels.optional(),
     rules: z.array(rule).default([]),
   }),
@@ -79,11 +82,8 @@ const maxAliasCount = 10_000;
 /** Reads a file with alert rules; mistakes name the rule. */
 export function readRules(path: string): RuleFile {
   const all = withOwnNames(readDocuments(path).map((each) => groupsIn(each, path)));
-  const recorded = all.flatMap(({ labels: ofGroup, rules }) =>
-    rules.flatMap(({ record, expr, labels: own }) =>
-      record === undefined ? [] : { record, expr, labels: { ...ofGroup, ...own } },
-    ),
-  );
+  const prompt = all.filter(({ query_offset: offset = '' }) => !/[1-9]/.test(offset));
+  const [recorded, recordedPromptly] = [recordedIn(all), recordedIn(prompt)];
   const alerts = all.flatMap(({ name: group, labels: ofGroup, interval, rules }) =>
     rules
       .filter(({ alert }) => alert !== undefined)
@@ -94,11 +94,16 @@ export function readRules(path: string): RuleFile {
         if (problem !== undefined) throw new DrillError(`${path}: ${alert}: ${problem}`);
         const forMs = waitOf(wait, `${path}: ${alert}: \`for\``);
         const keepsMs = keep && waitOf(keep, `${path}: ${alert}: \`keep_firing_for\``);
+        const whole = expanded(expr, recorded);
         return {
           name: alert,
           group,
           index,
-          expr: expanded(expr, recorded),
+          expr: whole,
+          isDelayed:
+            prompt.length < all.length &&
+            (prompt.every(({ name }) => name !== group) ||
+              expanded(expr, recordedPromptly) !== whole),
           forMs,
           everyMs: interval === undefined ? 0 : waitOf(interval, `${path}: ${group}: \`interval\``),
           ...(keepsMs && { keepsMs }),
@@ -113,9 +118,22 @@ export function readRules(path: string): RuleFile {
   return {
     path,
     groups: all,
-    alerts: alerts.map((alert) => ({ ...alert, unfit: whyUnfit(alert.expr, inFile) })),
+    alerts: alerts.map((alert) => ({
+      ...alert,
+      unfit: alert.isDelayed ? delayed : whyUnfit(alert.expr, inFile),
+    })),
   };
 }
+
+const delayed =
+  'with `query_offset` it looks back to before the start of the cluster; test a copy of the file without it';
+
+const recordedIn = (some: Groups) =>
+  some.flatMap(({ labels: ofGroup, rules }) =>
+    rules.flatMap(({ record, expr, labels: own }) =>
+      record === undefined ? [] : { record, expr, labels: { ...ofGroup, ...own } },
+    ),
+  );
 
 /** The documents with rules: a rule file, or each `PrometheusRule` among the objects of Kubernetes. */
 function readDocuments(path: string): Content[] {

@@ -106,6 +106,15 @@ export function dependenceOf({ expr }: Rule, ageMs: number): string | undefined 
     : undefined;
 }
 
+/** A comparison with the past is silent on a cluster that has none. */
+export function tooYoungFor({ expr }: Rule, values: RunValues): string | undefined {
+  const empty = partsOf(expr).find(
+    ({ kind, expr: part }) =>
+      (kind === 'value' || kind === 'limit') && /\boffset\b/i.test(part) && !values.has(part),
+  );
+  return empty && `\`${empty.expr}\` has no value in so young a cluster`;
+}
+
 /** Every target has `up`. Only a usual job of etcd, or a selector that requires no label, certainly includes members. */
 function mayBeOtherJob(selector: string): boolean {
   if (!selector.startsWith('up')) return false;

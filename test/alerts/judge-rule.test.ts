@@ -288,3 +288,17 @@ describe('the reason of a silent rule', () => {
     );
   });
 });
+
+test.for([
+  [false, 'open'],
+  [true, 'right'],
+] as const)(
+  'silence of a rule with an offset, whose value exists: %j, is %s',
+  ([exists, state]) => {
+    const value = 'etcd_server_is_leader - etcd_server_is_leader offset 3m';
+    const rule = { ...down, expr: `${value} > 1` };
+    const values = new Map(exists ? [[value, { points: [[0, 0, 0] as const] }]] : []);
+    const found = judgeRule(rule, [tested('transfer', rule, [], { values })]);
+    expect(found.find(({ run }) => run === 'transfer')?.state).toBe(state);
+  },
+);

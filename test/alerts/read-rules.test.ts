@@ -29,6 +29,7 @@ test('reads the alerts of a rule file', () => {
       index: 0,
       expr: 'up == 0',
       forMs: 60_000,
+      isDelayed: false,
       everyMs: 0,
       severity: 'critical',
       annotations: '{}',
@@ -214,3 +215,16 @@ test.each(['{{ $labels.team }}', '[storage, platform]'])(
     );
   },
 );
+
+test('a rule is not tested if it, or what it reads, is evaluated with a query offset', () => {
+  const { alerts } = read(`groups:
+- name: late
+  query_offset: 1m
+  rules: [{ alert: Late, expr: up == 0 }, { record: 'a:up', expr: up }]
+- name: now
+  query_offset: 0s
+  rules: [{ alert: Reads, expr: 'a:up == 0' }, { alert: Now, expr: up == 0 }]
+`);
+  const late = expect.stringContaining('`query_offset`') as string;
+  expect(alerts.map(({ unfit }) => unfit)).toEqual([late, late, undefined]);
+});
