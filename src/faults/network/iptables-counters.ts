@@ -1,4 +1,5 @@
 import { type FaultTarget, FaultNotVerified } from '../../cluster/fault.ts';
+import { DrillError } from '../../lib/errors.ts';
 import { chainOf } from './iptables-rules.ts';
 
 /** One rule of a fault's chain, with the number of packets that matched it. */
@@ -54,10 +55,14 @@ export const hasRulesOf = async (target: FaultTarget, fault: string): Promise<bo
 
 /** The rules and chains of a table, without counters. */
 export async function readRules(
-  { session }: FaultTarget,
+  { name, session }: FaultTarget,
   table: 'filter' | 'raw' = 'filter',
 ): Promise<string[]> {
   const saved = await session.must(`iptables-save -t ${table}`);
+  if (/^# Table .* is incompatible/m.test(saved))
+    throw new DrillError(
+      `\`iptables\` cannot read the rules of nftables in \`table ip ${table}\` on ${name}. Move them to a table with another name.`,
+    );
   return saved
     .split('\n')
     .filter((line) => line !== '' && !line.startsWith('#'))
