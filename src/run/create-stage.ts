@@ -94,9 +94,12 @@ export function createStage(
       return kept;
     },
     beginEpoch: (plan, start) => clients.beginEpoch(cluster, plan, start, signal),
-    // Without a type check, `proved` may be a count, and the journal would drop it.
+    // Without a type check, `proved` may be a count, which the journal would drop, or a promise that nobody awaited.
     trigger: (proved: unknown, evidence: unknown) =>
-      observe('trigger', { proved: Boolean(proved), evidence: String(evidence) }),
+      observe('trigger', {
+        proved: typeof proved !== 'object' && Number(proved) > 0,
+        evidence: String(evidence),
+      }),
     observe,
     electionMs,
     folder,

@@ -78,6 +78,7 @@ test('records the clients of a timeline, and closes them with the run', async ()
   const others = await stage.leases([m1], { count: 1, ttl: '60s' });
   // Scenarios run without a type check.
   stage.trigger(1 as never, 'it was seen');
+  stage.trigger(Promise.resolve(false) as never, 'not awaited');
   await expect(watch.reaches(revision + 1000, '50ms')).rejects.toMatchObject({ code: 2 });
 
   expect(await undo.unwind(5000)).toEqual([]);
@@ -102,6 +103,7 @@ test('records the clients of a timeline, and closes them with the run', async ()
   ]);
   expect(recorder.events).toMatchObject([
     { type: 'observation', name: 'trigger', data: { proved: true, evidence: 'it was seen' } },
+    { type: 'observation', name: 'trigger', data: { proved: false, evidence: 'not awaited' } },
   ]);
 }, 60_000);
 
