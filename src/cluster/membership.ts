@@ -146,7 +146,7 @@ export function openMembership({
         const listed = await listedBy(asked, learner);
         if (!listed)
           throw new DrillError(`Cannot promote ${name}: it is not in etcd's member list.`);
-        if (listed.isLearner) await asked.admin.memberPromote(listed.id);
+        if (listed.isLearner) await adminOf(asked).memberPromote(listed.id);
       });
       newcomers.delete(learner);
       become(learner, 'voter');

@@ -7,11 +7,11 @@ import type { Stage } from './stage.ts';
 
 /**
  * Records what a scenario does with `member.admin`. The election of a member that was asked to lead is not needless,
- * one that was added counts for the quorum, one that was removed does not crash,
+ * one that was added or promoted counts for the quorum, one that was removed does not crash,
  * and one that is defragmented does not answer.
  */
 export function recordAdmin(
-  cluster: Pick<Cluster, 'members' | 'onMembership' | 'expel'>,
+  cluster: Pick<Cluster, 'members' | 'onMembership' | 'expel' | 'promote'>,
   { nowMs, write }: Pick<Recorder, 'nowMs' | 'write'>,
   observe: Stage['observe'],
 ): void {
@@ -21,7 +21,13 @@ export function recordAdmin(
   const follow = (): void => {
     for (const member of cluster.members.filter((each) => !followed.has(each))) {
       followed.add(member);
-      const { moveLeader, memberAdd, memberRemove, memberList, defragment } = { ...member.admin };
+      const { moveLeader, memberAdd, memberPromote, memberRemove, memberList, defragment } = {
+        ...member.admin,
+      };
+      const knownAs = async (id: string): Promise<Member | undefined> =>
+        knownAt(
+          (await memberList({ linearizable: false })).find((each) => each.id === id)?.peerUrls,
+        );
       member.admin.moveLeader = async (to, deadlineMs) => {
         // A member that does not answer is not elected either.
         let heir = await memberWith(to, cluster.members).catch(() => undefined);
@@ -54,9 +60,14 @@ export function recordAdmin(
         });
         return added;
       };
+      member.admin.memberPromote = async (id) => {
+        await memberPromote(id);
+        const known = await knownAs(id);
+        if (known) await cluster.promote(known);
+        else write({ type: 'membership', t: nowMs(), member: id, standing: 'voter' });
+      };
       member.admin.memberRemove = async (id) => {
-        const listed = (await memberList({ linearizable: false })).find((each) => each.id === id);
-        const known = knownAt(listed?.peerUrls);
+        const known = await knownAs(id);
         if (known) return await cluster.expel(known);
         await memberRemove(id);
         write({ type: 'membership', t: nowMs(), member: id, standing: 'out' });

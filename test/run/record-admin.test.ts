@@ -20,6 +20,7 @@ test('records the heir once after each transfer, also of a member that joins', a
     members,
     onMembership: (listener: () => void) => void (joined = listener),
     expel: async () => undefined,
+    promote: async () => ({ caughtUpMs: 0 }),
   };
   recordAdmin(cluster, { nowMs: () => 0, write: () => undefined }, (_name, _data, heir) =>
     happened.push(heir?.name ?? ''),
@@ -48,7 +49,12 @@ test.each([
       },
     };
     const m1 = { name: 'm1', admin } as unknown as Member;
-    const cluster = { members: [m1], onMembership: () => undefined, expel: async () => undefined };
+    const cluster = {
+      members: [m1],
+      onMembership: () => undefined,
+      expel: async () => undefined,
+      promote: async () => ({ caughtUpMs: 0 }),
+    };
     const recorded: unknown[] = [];
     recordAdmin(cluster, { nowMs: () => nowMs, write: () => undefined }, (_, { beganMs }) =>
       recorded.push(beganMs),
@@ -87,7 +93,12 @@ test.each([
   const m1 = { name: 'm1', state, admin } as unknown as Member;
   const recorded: unknown[] = [];
   recordAdmin(
-    { members: [m1], onMembership: () => undefined, expel: async () => undefined },
+    {
+      members: [m1],
+      onMembership: () => undefined,
+      expel: async () => undefined,
+      promote: async () => ({ caughtUpMs: 0 }),
+    },
     { nowMs: () => nowMs, write: () => undefined },
     (...observation) => recorded.push(observation),
   );
@@ -105,7 +116,12 @@ test('records a voter that a scenario adds and removes through etcd', async () =
   const m1 = { name: 'm1', peerUrl: 'http://m1', admin } as unknown as Member;
   const events: unknown[] = [];
   recordAdmin(
-    { members: [m1], onMembership: () => undefined, expel: async () => undefined },
+    {
+      members: [m1],
+      onMembership: () => undefined,
+      expel: async () => undefined,
+      promote: async () => ({ caughtUpMs: 0 }),
+    },
     { nowMs: () => 0, write: (event) => void events.push(event) },
     () => undefined,
   );
@@ -113,4 +129,24 @@ test('records a voter that a scenario adds and removes through etcd', async () =
   expect(events).toEqual(
     ['voter', 'out'].map((standing) => ({ type: 'membership', t: 0, member: '4f', standing })),
   );
+});
+
+test.each([
+  ['http://m1', [{ name: 'm1' }], []],
+  ['http://m4', [], [{ member: '4f', standing: 'voter' }]],
+])('records the promotion of the learner at %s through etcd', async (url, promoted, written) => {
+  const admin = {
+    memberList: async () => [{ id: '4f', peerUrls: [url] }],
+    memberPromote: async () => undefined,
+  };
+  const m1 = { name: 'm1', peerUrl: 'http://m1', admin } as unknown as Member;
+  const [members, events]: [Member[], unknown[]] = [[], []];
+  const promote = async (member: Member) => ({ caughtUpMs: members.push(member) });
+  recordAdmin(
+    { members: [m1], onMembership: () => undefined, expel: async () => undefined, promote },
+    { nowMs: () => 0, write: (event) => void events.push(event) },
+    () => undefined,
+  );
+  await m1.admin.memberPromote('4f');
+  expect([members, events]).toMatchObject([promoted, written]);
 });
