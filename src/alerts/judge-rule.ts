@@ -257,7 +257,7 @@ function mustNotFire(rule: Rule, one: RuleTest): Finding {
   }
   const pending = `pending while ${test.during}, but the run ended before it could fire`;
   if (spans.some(({ endMs }) => endMs === Infinity)) return { state: 'open', text: pending };
-  const why = tooYoungFor(rule, one.values);
+  const why = tooYoungFor(rule, one);
   return { state: why === undefined ? 'right' : 'open', text: `silent while ${test.during}`, why };
 }
 

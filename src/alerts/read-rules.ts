@@ -239,3 +239,7 @@ export function promDurationMs(text: string): number {
   );
   return longMs + (rest === '' && long !== '' ? 0 : rest === '0' ? 0 : durationMs(rest));
 }
+
+/** A duration in an expression, which may also be a number of seconds. NaN if it is neither. */
+export const promSeconds = (text: string): number =>
+  /^(?:\d+(?:ms|[smhdwy]))+$/.test(text) ? promDurationMs(text) / 1000 : Number(text);

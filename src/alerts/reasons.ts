@@ -1,8 +1,15 @@
 import { formatDuration } from '../lib/duration.ts';
 import type { Rule, RuleTest } from './judge-rule.ts';
 import { accepts } from './matcher.ts';
-import { appliedFunctions, comparisonOf, matchersOf, partsOf, rangesOf } from './promql.ts';
-import { promDurationMs } from './read-rules.ts';
+import {
+  appliedFunctions,
+  comparisonOf,
+  delaysOf,
+  matchersOf,
+  partsOf,
+  rangesOf,
+} from './promql.ts';
+import { promDurationMs, promSeconds } from './read-rules.ts';
 
 /** What expressions returned during a run. Those without any result are missing. */
 export type RunValues = ReadonlyMap<string, ExpressionValues>;
@@ -107,13 +114,16 @@ export function dependenceOf({ expr }: Rule, ageMs: number): string | undefined 
 }
 
 /** A comparison with the past is silent on a cluster that has none. */
-export function tooYoungFor({ expr }: Rule, values: RunValues): string | undefined {
-  const empty = partsOf(expr).find(
-    ({ kind, expr: part }) =>
-      (kind === 'value' || kind === 'limit') && /\boffset\b/i.test(part) && !values.has(part),
+export function tooYoungFor({ expr }: Rule, { endMs }: RuleTest): string | undefined {
+  const offsets = delaysOf(expr).flatMap(({ delays }) =>
+    delays.flatMap((delay) => ('offset' in delay ? delay.offset : [])),
   );
-  return empty && `\`${empty.expr}\` has no value in so young a cluster`;
+  const long = offsets.find((offset) => 1000 * promSeconds(offset) > endMs - firstScrapeMs);
+  return long && `with \`offset ${long}\` it looks back to before the start of the cluster`;
 }
+
+/** Prometheus starts after the cluster. */
+const firstScrapeMs = 30_000;
 
 /** Every target has `up`. Only a usual job of etcd, or a selector that requires no label, certainly includes members. */
 function mayBeOtherJob(selector: string): boolean {

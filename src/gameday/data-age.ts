@@ -7,7 +7,7 @@ import {
   recordingRules,
 } from '../alerts/prometheus.ts';
 import { type Delay, delaysOf, matchersOf, rulesBehind, selectorsOf } from '../alerts/promql.ts';
-import { promDurationMs } from '../alerts/read-rules.ts';
+import { promSeconds } from '../alerts/read-rules.ts';
 import { rulesFor } from './conditions.ts';
 import type { Condition } from './plan.ts';
 import { queryOffsets } from './query-offsets.ts';
@@ -164,10 +164,7 @@ function reachOf(read: Read, recorded: readonly Recorded[]): number {
 
 /** A subquery runs at multiples of its step, by default once a minute. */
 function delayed(at: number, delay: Delay): number {
-  const text = 'offset' in delay ? delay.offset : delay.step || '1m';
-  const seconds = /^(?:\d+(?:ms|[smhdwy]))+$/.test(text)
-    ? promDurationMs(text) / 1000
-    : Number(text);
+  const seconds = promSeconds('offset' in delay ? delay.offset : delay.step || '1m');
   if (!(seconds > 0)) return at;
   return at - ('offset' in delay ? seconds : at % seconds);
 }

@@ -290,15 +290,11 @@ describe('the reason of a silent rule', () => {
 });
 
 test.for([
-  [false, 'open'],
-  [true, 'right'],
-] as const)(
-  'silence of a rule with an offset, whose value exists: %j, is %s',
-  ([exists, state]) => {
-    const value = 'etcd_server_is_leader - etcd_server_is_leader offset 3m';
-    const rule = { ...down, expr: `${value} > 1` };
-    const values = new Map(exists ? [[value, { points: [[0, 0, 0] as const] }]] : []);
-    const found = judgeRule(rule, [tested('transfer', rule, [], { values })]);
-    expect(found.find(({ run }) => run === 'transfer')?.state).toBe(state);
-  },
-);
+  ['etcd_server_is_leader - etcd_server_is_leader offset 3m > 1', 'open'],
+  ['etcd_server_is_leader offset 10m unless etcd_server_is_leader', 'open'],
+  ['etcd_server_is_leader - etcd_server_is_leader offset 1m > 1', 'right'],
+] as const)('the silence of %s in a test of 2 minutes is %s', ([expr, state]) => {
+  const rule = { ...down, expr };
+  const found = judgeRule(rule, [tested('transfer', rule, [], { endMs: 2 * minute })]);
+  expect(found.find(({ run }) => run === 'transfer')?.state).toBe(state);
+});
