@@ -44,7 +44,10 @@ export async function attachHost(
   await requireNoLease(session, host);
   undo.defer(`check the units of ${host}`, async () => {
     if (!etcd.boundUnits?.length) return;
-    const { stdout } = await session.run(stoppedOf(etcd.boundUnits));
+    // While the first process of etcd runs, they have not stopped because of drill.
+    const { stdout } = await session.run(
+      `[ -e /proc/${etcd.pid} ] || ${stoppedOf(etcd.boundUnits)}`,
+    );
     for (const stopped of stdout.split('\n').filter(Boolean)) {
       const message = `${name} is not as before: ${stopped} has stopped. Start it on ${host}.`;
       write({ type: 'warning', t: nowMs(), message });

@@ -43,8 +43,12 @@ done || exit 2
 # By device, because a program in a container has other paths. A network share that hangs would block this.
 files=$(timeout 5 find -L /proc/[0-9]*/fd -maxdepth 1 -type f -printf '%D %p\\n' 2>/dev/null)
 [ $? -lt 124 ] || { echo 'a file system whose open files could not be listed in 5 s'; exit 3; }
-for open in $(echo "$files" | sed -n "s,^$device ,,p"); do
+opens=$(echo "$files" | sed -n "s,^$device ,,p")
+# The shell that started etcd may share its log.
+inodes=$(for open in $opens; do ! grep -qsxF ${processName} "\${open%/fd/*}/comm" || stat -L -c %i "$open" 2>/dev/null; done)
+for open in $opens; do
   case $(readlink "$open") in "$data"/member/*) continue ;; esac
+  ! echo "$inodes" | grep -qxF "$(stat -L -c %i "$open" 2>/dev/null)" || continue
   ! grep -qsvxF ${processName} "\${open%/fd/*}/comm" || ! readlink "$open" || exit 2
 done
 echo "$mount"`);

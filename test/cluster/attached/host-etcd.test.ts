@@ -193,7 +193,7 @@ const run = async (script: string) => {
 describe.runIf(process.platform === 'linux')('a disk is not filled', () => {
   /** The folder stands in for a file system. */
   const find = (mount: string, before: string, mounted = 'ext4 /') => {
-    const fakes = `stat() { case $2 in %m) echo ${mount} ;; *) echo "$3" ;; esac; }
+    const fakes = `stat() { case $2 in %m) echo ${mount} ;; -c) command stat "$@" ;; *) echo "$3" ;; esac; }
 findmnt() { echo '${mounted}'; }
 timeout() { find /proc/[0-9]*/fd -lname '${mount}*' -printf "$device %p\\n"; true; }
 for each in etcd other; do mkdir -p ${mount}/$each/member/snap; : >${mount}/$each/member/snap/db; done`;
@@ -217,6 +217,17 @@ for each in etcd other; do mkdir -p ${mount}/$each/member/snap; : >${mount}/$eac
     using folder = temporaryFolder();
     const mount = `${realpathSync(folder.path)}/disk`;
     expect(await find(mount, `exec 7>${mount}/${file}`)).toHaveProperty('unfit');
+  });
+
+  test('unless etcd has the file open, too, as the log of the shell that started it', async () => {
+    using folder = temporaryFolder();
+    const mount = realpathSync(folder.path);
+    const started = `exec 7>${mount}/etcd.log; mkfifo ${mount}/ready ${mount}/end
+sh -c 'printf etcd >/proc/$$/comm; echo >${mount}/ready; read -r _ <${mount}/end' >/dev/null 2>&1 &
+read -r _ <${mount}/ready; trap 'echo >${mount}/end' EXIT`;
+    expect(await find(mount, started)).toEqual({ path: mount });
+    const other = `rm ${mount}/ready ${mount}/end; ${started}; exec 8>${mount}/app.log`;
+    expect(await find(mount, other)).toHaveProperty('unfit', expect.stringContaining('app.log'));
   });
 
   test('if its open files cannot be listed', async () => {
