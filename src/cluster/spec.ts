@@ -27,7 +27,7 @@ const clusterSpec = z.strictObject({
   heartbeatMs: milliseconds.default(100),
   electionMs: milliseconds.max(50_000).default(1000),
   snapshotCount: z.number().int().positive().optional(),
-  /** How far a follower may lag before it needs a snapshot. Before 3.6 always 5,000 entries. */
+  /** How far a follower may lag before it needs a snapshot. Releases without this setting, such as 3.4, keep 5,000 entries. */
   catchUpEntries: z.number().int().positive().optional(),
   /** 0 means unlimited. */
   maxWals: z.number().int().nonnegative().optional(),

@@ -18,7 +18,7 @@ export function askedFlags(spec: ClusterSpec): string[] {
   return [...own, ...spec.extraFlags];
 }
 
-/** The command line of one member, with flags spelled as in `known`, the output of `etcd --help`. */
+/** The command line of one member, with flags spelled as in `known`, the flags of its etcd. */
 export function etcdCommand(
   spec: ClusterSpec,
   place: MemberPlace,
@@ -47,14 +47,15 @@ export function etcdCommand(
     ...(spec.auth && !version.startsWith('3.3.') ? ['--bcrypt-cost=4'] : []),
     ...mergeGates(
       askedFlags(spec)
-        .filter((flag) => known.has(flagName(flag)) || !ignoredWhereMissing.has(flagName(flag)))
+        .filter((flag) => !isIgnored(flag, known))
         .map((flag) => spelled(flag, known, version)),
     ),
   ];
 }
 
-/** Older releases work without them, in their own way. */
-const ignoredWhereMissing: ReadonlySet<string> = new Set(['snapshot-catchup-entries']);
+/** Older releases work without this flag, in their own way. */
+export const isIgnored = (flag: string, known: ReadonlySet<string>): boolean =>
+  flagName(flag) === 'snapshot-catchup-entries' && spellingOf(flag, known) === undefined;
 
 /** etcd accepts `--feature-gates` only once, with a list. */
 function mergeGates(flags: readonly string[]): string[] {
@@ -77,18 +78,29 @@ const gates: Readonly<Record<string, string>> = {
 
 /** The flag as this version of etcd spells it; throws if it does not have the flag. */
 function spelled(flag: string, known: ReadonlySet<string>, version: string): string {
+  const spelling = spellingOf(flag, known);
+  if (spelling !== undefined) return spelling;
+  throw new DrillError(
+    `etcd ${version} has no flag \`--${flagName(flag)}\`: ` +
+      'leave it out, or choose another version with `--etcd`.',
+  );
+}
+
+/** The names that a flag may have: releases add and drop `experimental-`. */
+export function namesOf(flag: string): [plain: string, experimental: string] {
+  const plain = flagName(flag).replace(/^experimental-/, '');
+  return [plain, `experimental-${plain}`];
+}
+
+export function spellingOf(flag: string, known: ReadonlySet<string>): string | undefined {
   const name = flagName(flag);
   if (known.has(name)) return flag;
   const value = flag.includes('=') ? flag.slice(flag.indexOf('=')) : '';
-  const plain = name.replace(/^experimental-/, '');
-  const gate = gates[plain];
+  const names = namesOf(flag);
+  const gate = gates[names[0]];
   if (gate && known.has('feature-gates')) return `--feature-gates=${gate}${value || '=true'}`;
-  const other = [plain, `experimental-${plain}`].find((spelling) => known.has(spelling));
-  if (other) return `--${other}${value}`;
-  throw new DrillError(
-    `etcd ${version} has no flag \`--${name}\`: ` +
-      'leave it out, or choose another version with `--etcd`.',
-  );
+  const other = names.find((spelling) => known.has(spelling));
+  return other && `--${other}${value}`;
 }
 
 /** The flags that `etcd --help` lists at the beginning of a line; ignores those in descriptions. */

@@ -10,7 +10,7 @@ import { type Security, createSecurity } from './security.ts';
 import { type Cluster, clusterOf } from '../cluster.ts';
 import type { ClusterStart } from './cluster-start.ts';
 import { awaitFirstLeader } from '../first-leader.ts';
-import { etcdCommand } from './flags.ts';
+import { askedFlags, etcdCommand, isIgnored } from './flags.ts';
 import { revivalOf } from './revive.ts';
 import { type RunResources, createRunResources } from './run-resources.ts';
 import { supportedFlags } from './supported-flags.ts';
@@ -137,10 +137,22 @@ async function startMembers(
 const imageOf = ({ images }: ClusterStart, index: number): EtcdImage =>
   images[index] ?? images.at(-1) ?? images[0];
 
-async function refuseUnknownFlags({ engine, spec, images }: ClusterStart): Promise<void> {
+async function refuseUnknownFlags({
+  engine,
+  spec,
+  images,
+  nowMs,
+  write,
+}: ClusterStart): Promise<void> {
   const place = { name: '', address: '', token: '', initialCluster: [], state: 'new' as const };
-  for (const image of new Set(images))
-    etcdCommand(spec, place, await supportedFlags(engine, image, spec), image.version);
+  for (const image of new Set(images)) {
+    const known = await supportedFlags(engine, image, spec);
+    etcdCommand(spec, place, known, image.version);
+    for (const flag of askedFlags(spec).filter((each) => isIgnored(each, known))) {
+      const message = `etcd ${image.version} runs without \`${flag}\`, because it has no such flag.`;
+      write({ type: 'warning', t: nowMs(), message });
+    }
+  }
 }
 
 /** Creates members that join a running cluster, under new names. */

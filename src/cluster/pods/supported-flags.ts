@@ -1,29 +1,42 @@
 import type { Engine, EtcdImage } from '../../docker/engine.ts';
 import { runOnce } from '../../docker/run-once.ts';
 import { docker } from '../../docker/docker-errors.ts';
-import { askedFlags, flagsInHelp } from './flags.ts';
+import { askedFlags, flagsInHelp, namesOf, spellingOf } from './flags.ts';
 import type { ClusterSpec } from '../spec.ts';
 
-const perImage = new Map<string, Promise<Set<string>>>();
-
-/** The flags in the output of `etcd --help`, read once per image, and only if the spec needs to know them. */
+/** The flags of an etcd, as far as the spec needs to know them. Its help is written by hand, and leaves some out. */
 export async function supportedFlags(
   engine: Engine,
   image: EtcdImage,
   spec: ClusterSpec,
 ): Promise<ReadonlySet<string>> {
-  if (askedFlags(spec).length === 0) return new Set();
-  const known = perImage.get(image.reference) ?? ask(engine, image);
-  perImage.set(image.reference, known);
+  const asked = askedFlags(spec);
+  if (asked.length === 0) return new Set();
+  const known = flagsInHelp(await ask(engine, image, ['--help']));
+  const unlisted = asked.filter((flag) => spellingOf(flag, known) === undefined).flatMap(namesOf);
+  for (const name of unlisted)
+    if (isDefined.test(await ask(engine, image, ['--version', `--${name}=1`]))) known.add(name);
   return known;
 }
 
-const ask = (engine: Engine, image: EtcdImage): Promise<Set<string>> =>
-  docker(engine, `read the flags of etcd ${image.version}`, async () => {
-    const { output } = await runOnce(engine, {
-      image: image.reference,
-      command: ['etcd', '--help'],
-      hostConfig: { CapDrop: ['ALL'] },
+/** etcd accepts the flag, or refuses only its value. */
+const isDefined = /^(?:etcd Version|invalid (?:boolean )?value)/m;
+
+const answers = new Map<string, Promise<string>>();
+
+/** What etcd prints for these words; it is asked only once. */
+function ask(engine: Engine, image: EtcdImage, words: readonly string[]): Promise<string> {
+  const key = [image.reference, ...words].join(' ');
+  const answer =
+    answers.get(key) ??
+    docker(engine, `read the flags of etcd ${image.version}`, async () => {
+      const { output } = await runOnce(engine, {
+        image: image.reference,
+        command: ['etcd', ...words],
+        hostConfig: { CapDrop: ['ALL'] },
+      });
+      return output;
     });
-    return flagsInHelp(output);
-  });
+  answers.set(key, answer);
+  return answer;
+}

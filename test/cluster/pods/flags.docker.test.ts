@@ -98,7 +98,8 @@ test('sets a flag for each field of the spec, and none for omitted fields', () =
 test('leaves out the lag that needs a snapshot where it cannot be set', async () => {
   const spec = { catchUpEntries: 200 };
   expect(await commandOn('3.7.3', spec)).toContain('--snapshot-catchup-entries=200');
-  expect((await commandOn('3.5.16', spec)).join(' ')).not.toContain('catchup');
+  expect(await commandOn('3.5.16', spec)).toContain('--experimental-snapshot-catchup-entries=200');
+  expect((await commandOn('3.4.23', spec)).join(' ')).not.toContain('catchup');
 });
 
 describe('uses the spelling of the version for a flag', () => {
@@ -114,6 +115,7 @@ describe('uses the spelling of the version for a flag', () => {
     ['3.7.3', '--experimental-enable-lease-checkpoint', '--feature-gates=LeaseCheckpoint=true'],
     ['3.7.3', '--experimental-corrupt-check-time=5s', '--corrupt-check-time=5s'],
     ['3.5.16', '--corrupt-check-time=5s', '--experimental-corrupt-check-time=5s'],
+    ['3.4.23', '--unsafe-no-fsync', '--unsafe-no-fsync'], // not in its help
     ['3.5.16', '--enable-v2=true', '--enable-v2=true'],
     ['3.7.3', '-metrics=extensive', '-metrics=extensive'],
   ])('%s: %s → %s', async (version, flag, spelled) => {
