@@ -49,7 +49,9 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
   if (windows.length === 0) return judgeStops(run, boundMs);
   const { found: seen, later, interrupted } = recoveries(run, windows, boundMs);
   const outages = [
-    ...later.map((outage) => ({ outage, although: 'while no fault was active' })),
+    ...later
+      .filter((outage) => lengthOf(outage) > boundMs)
+      .map((outage) => ({ outage, although: withoutFault })),
     ...interrupted.map((outage) => ({ outage, although: withMajority })),
   ];
   const found = seen.flatMap((recovery, index) => {
@@ -57,6 +59,9 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
     return window === undefined ? [] : [judgeFault(run, window, recovery, boundMs)];
   });
   const gaps = seen.map(({ gap }) => gap);
+  // A member that returns may depose the leader, which can take longer than the fault did.
+  const laterMs = Math.max(0, ...later.map(lengthOf));
+  const isWorse = laterMs <= boundMs && found.every(({ tookMs }) => laterMs > tookMs + notableMs);
   return unlessRare(run, gaps, boundMs, {
     violations: [
       ...found.flatMap(({ broken }) => broken),
@@ -67,8 +72,9 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
     measurements: worst([
       ...found.flatMap(({ measurements }) => measurements),
       ...outages.flatMap(({ outage }) => clusterTimes(lengthOf(outage), undefined, boundMs)),
+      ...(isWorse ? clusterTimes(laterMs, undefined, boundMs) : []),
     ]),
-    held: heldSummary(found),
+    held: `${heldSummary(found)}${isWorse ? `, and stopped for ${formatDuration(laterMs)} ${withoutFault}` : ''}`,
   });
 }
 
@@ -105,6 +111,9 @@ function judgeStops(run: RecordedRun, boundMs: number): Findings {
   });
 }
 
+/** Writes pause for less on every busy machine. */
+const notableMs = 500;
+const withoutFault = 'while no fault was active';
 const withMajority = 'although a majority could accept one';
 
 const noWrite = (outage: TimeSpan, although: string, boundMs: number): Violation =>

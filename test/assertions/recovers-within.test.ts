@@ -388,6 +388,15 @@ describe('writes stop after a fault, and resume by themselves', () => {
     });
   });
 
+  test('is measured and named if it is within the limit, but longer than the recovery', () => {
+    expect(judged(one, '30s')).toMatchObject({
+      status: 'held',
+      summary:
+        'Writes resumed after 11.1 s (limit 30 s), and stopped for 25 s while no fault was active',
+      measurements: [{ name: 'rto.cluster', value: 25_005 }, {}],
+    });
+  });
+
   test('fails even if writes resume while the next fault is being injected', () => {
     const next = { id: 'f2', title: 'cut m3 off', injectedMs: 50_020, healingMs: 70_000 };
     expect(judged([...one, ...faultEvents({ ...next, cut: isolate(['m3']) })], '20s').status).toBe(

@@ -37,8 +37,8 @@ export interface Recovery {
 }
 
 /**
- * Handles all faults of a run together, because reading the history takes long. `later`: the outages over the limit that
- * began and ended after a fault or a stop, while none was active. `interrupted`: those that went on until the quorum was lost.
+ * Handles all faults of a run together, because reading the history takes long. `later`: the longest pauses that
+ * began and ended after a fault or a stop, while none was active. `interrupted`: those over the limit that went on until the quorum was lost.
  */
 export function recoveries(
   run: RecordedRun,
@@ -75,7 +75,7 @@ export function recoveries(
   // One that never ended is judged with the last fault.
   const later = gaps
     .slice(windows.length)
-    .flatMap((gap) => gapsOver(gap, limitMs).filter(({ endMs }) => endMs !== gap.outage?.endMs));
+    .flatMap((gap) => gapsOver(gap, 0).filter(({ endMs }) => endMs !== gap.outage?.endMs));
   // Several faults may be in the same gap.
   const parts = new Map(gaps.map(({ interrupted }) => [interrupted.startMs, interrupted]));
   const interrupted = [...parts.values()].filter((part) => lengthOf(part) > limitMs);
