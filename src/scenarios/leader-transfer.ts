@@ -72,7 +72,8 @@ async function transfer(
     const askedMs = nowMs();
     const { asked } = await transferLeadership(cluster, next, { code: exitCode.violated });
     const tookMs = Math.round(nowMs() - askedMs);
-    trigger(asked > 0, `${next.name} leads ${tookMs} ms after MoveLeader was called`);
+    // etcd answers MoveLeader only at its next heartbeat.
+    trigger(asked > 0, `${next.name} leads at most ${tookMs} ms after MoveLeader was called`);
   });
 }
 

@@ -48,7 +48,7 @@ export const figureKinds: readonly FigureKind[] = [
   { name: 'election', label: 'Time to elect a leader', ...time, of: measured(/^election\.time$/) },
   {
     name: 'write-gap',
-    label: 'Longest write gap',
+    label: 'Mean write gap of a fault or step',
     ...time,
     of: measured(/^(rto\.cluster|write-gap\.\d+)$/),
   },
