@@ -14,6 +14,13 @@ import {
   writeGapWithin,
 } from '../index.ts';
 
+/** The load adds a little, so fewer old revisions would not show. */
+const leastOldMiB = 4;
+
+/** Percent of the database that must be freed: half of it, or most of the old revisions. */
+const toFree = ({ megabytes, live }: { megabytes: number; live: number }): number =>
+  Math.min(50, Math.floor(60 * (1 - live / megabytes)));
+
 export default scenario(
   {
     summary:
@@ -22,7 +29,7 @@ export default scenario(
       'Deleting and overwriting keys frees no space: compaction drops old revisions, and defragmentation returns their space to the file system. etcd never defragments by itself. While a member defragments, it answers no request, for a time that grows with its database, so clients need all endpoints. Defragmenting without compacting first costs the same and frees nothing.',
     matrix: { members: [3, 5, 7] },
     parameters: {
-      megabytes: integer({ min: 8, max: 1000 }, 64, 'size of the old revisions, in MiB'),
+      megabytes: integer({ min: 8, max: 1000 }, 64, 'size of all revisions, in MiB'),
       live: integer({ min: 1, max: 1000 }, 1, 'size of the current revisions among them, in MiB'),
       compact: choice(['yes', 'no'], 'yes', 'whether to compact before defragmenting'),
       hold: duration('0s', 'how long to wait between compaction and defragmentation'),
@@ -34,8 +41,8 @@ export default scenario(
       because: 'defragmentation cannot free revisions that were not compacted',
     },
     load: { compaction: false, defrag: false },
-    assertions: [
-      spaceReclaimed(50),
+    assertions: (parameters) => [
+      spaceReclaimed(toFree(parameters)),
       defragmentsAlone({ others: '2s' }),
       writeGapWithin('1500ms', { during: 'defragment' }),
       ...sound(),
@@ -43,6 +50,11 @@ export default scenario(
   },
   async (stage) => {
     const { cluster, client, step, parameters } = stage;
+    const { megabytes, live } = parameters;
+    if (megabytes < live + leastOldMiB)
+      throw new DrillError(
+        `With live=${live} and megabytes=${megabytes}, too few revisions are old. Set \`megabytes\` to ${live + leastOldMiB} or more.`,
+      );
     const leader = await cluster.leader();
     await step(`Write ${parameters.megabytes} MiB of revisions of a few keys`, async () => {
       const { refusedWith } = await writeVersions(client(leader), {
@@ -59,7 +71,7 @@ export default scenario(
     if (parameters.compact === 'yes')
       await step(
         { title: 'Compact to the current revision', effect: 'old revisions were compacted' },
-        () => compactNow(stage),
+        () => compactNow(stage, toFree(parameters)),
       );
     if (parameters.hold > 0)
       await step({ id: 'unused', title: 'Leave the space unused' }, () =>

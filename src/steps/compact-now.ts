@@ -7,13 +7,13 @@ import { eventually } from '../lib/wait.ts';
 const freedWithinMs = 30_000;
 
 /**
- * Compacts to the current revision and waits until every member uses less than half the space, because
+ * Compacts to the current revision and waits until every member uses `percent` less space, because
  * etcd frees it only after it has answered. 3.3 does not report the space in use, so the wait skips it.
  */
-export async function compactNow({
-  cluster,
-  client,
-}: Pick<Stage, 'cluster' | 'client'>): Promise<void> {
+export async function compactNow(
+  { cluster, client }: Pick<Stage, 'cluster' | 'client'>,
+  percent = 50,
+): Promise<void> {
   const leader = await cluster.leader();
   const before = await Promise.all(cluster.members.map((member) => inUse(member, patientMs)));
   const { revision } = await client(leader).must({ kind: 'range', key: 'drill/compact' });
@@ -22,7 +22,9 @@ export async function compactNow({
   const wait = { subject, withinMs: freedWithinMs, code: exitCode.inconclusive };
   await eventually(wait, async () => {
     const now = await Promise.all(cluster.members.map((member) => inUse(member)));
-    return now.every((bytes, index) => bytes <= (before[index] ?? 0) / 2) ? true : undefined;
+    return now.every((bytes, index) => bytes <= (before[index] ?? 0) * (1 - percent / 100))
+      ? true
+      : undefined;
   });
 }
 

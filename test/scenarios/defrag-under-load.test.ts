@@ -1,0 +1,30 @@
+import { expect, test } from 'vitest';
+import { settled } from '../../src/run/cells.ts';
+import defragUnderLoad from '../../src/scenarios/defrag-under-load.ts';
+import { runOf } from '../fixtures/run-builder.ts';
+
+const parametersOf = (live: number) => ({ megabytes: 64, live, compact: 'yes', hold: 0 }) as const;
+
+test.for([
+  [40, 41, 'held'],
+  [40, 64, 'violated'],
+  [1, 41, 'violated'],
+] as const)(
+  'with %d of 64 MiB live, a file of %d MiB afterwards is %s',
+  ([live, after, status]) => {
+    const checks = settled(defragUnderLoad.definition.assertions ?? [], {
+      parameters: parametersOf(live),
+    });
+    const data = { startedMs: 0, durationMs: 1, beforeBytes: 64 << 20, afterBytes: after << 20 };
+    const run = runOf({
+      events: [{ type: 'observation', name: 'defragmented', t: 1, member: 'm1', data }],
+    });
+    expect(checks.find(({ name }) => name === 'space-reclaimed')?.judge(run).status).toBe(status);
+  },
+);
+
+test('refuses data without old revisions', async () => {
+  await expect(defragUnderLoad.timeline({ parameters: parametersOf(64) } as never)).rejects.toThrow(
+    'Set `megabytes` to 68 or more',
+  );
+});
