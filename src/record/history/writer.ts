@@ -13,8 +13,8 @@ import { historySchema, type BlockSchema } from './schema.ts';
  * Records the history of a run. Only `close` throws or waits: records are added to a block in memory, which is
  * compressed and written in the background after 4,096 records, 1 MiB of text or one second.
  *
- * Memory is bounded: two open blocks of about 2 MiB, and at most 64 MiB that wait for the disk. If the disk is
- * slower than that, or a write fails, the recording stops: `onError` is called at once, and `close()` throws.
+ * Memory is bounded: two open blocks of about 2 MiB, and at most 64 MiB or 16 larger blocks that wait for the
+ * disk. If it is slower than that, or a write fails, the recording stops: `onError` is called at once, and `close()` throws.
  */
 export interface HistoryWriter extends HistorySink {
   /**
@@ -29,6 +29,7 @@ export interface HistoryWriter extends HistorySink {
 const blockRecords = 4096;
 const blockTextBytes = 1 << 20;
 const blockAgeMs = 1000;
+const largeBlockBytes = 4 << 20;
 const waitingBytesLimit = 64 << 20;
 
 /** Creates the file and its folder, and replaces an existing file. */
@@ -59,8 +60,8 @@ export function openHistoryWriter(
     await file.appendFile(fileHead());
   })().catch(fail);
   const append = (type: BlockType, records: number, columns: Buffer): void => {
-    // The state of an epoch is in memory anyway.
-    const counted = type === blockType.state ? 0 : columns.byteLength;
+    // The state of an epoch is in memory anyway, and one read of a large keyspace says nothing about the disk.
+    const counted = type === blockType.state ? 0 : Math.min(columns.byteLength, largeBlockBytes);
     waitingBytes += counted;
     if (waitingBytes > waitingBytesLimit) fail(`the disk is ${waitingBytes} bytes behind the load`);
     blocks += 1;

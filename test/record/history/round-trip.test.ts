@@ -201,6 +201,16 @@ describe('write errors', () => {
     expect(told).toEqual([message]);
   });
 
+  test('include a disk that falls behind, but not single large records', async () => {
+    const large = (count: number, mebibytes: number): Operation[] =>
+      puts(count).map((each, index) => ({
+        ...each,
+        request: { kind: 'put', key: 'k', value: `${index}`.padEnd(mebibytes << 20, 'x') },
+      }));
+    await expect(record('behind.bin', large(70, 1))).rejects.toThrow('bytes behind the load');
+    expect(readHistory(await record('large.bin', large(2, 40))).operationCount).toBe(2);
+  });
+
   test('of a folder that cannot be created are thrown on close, not to the caller', async () => {
     const writer = openHistoryWriter('/dev/null/run/history.bin');
     writer.operation(puts(1)[0] as Operation);
