@@ -153,7 +153,13 @@ describe.runIf(process.platform === 'linux').each([
     ['is replaced', 'rm bin/etcd; cp /bin/sh bin/etcd', '/bin/etcd was replaced'],
     ['is removed', 'rm bin/etcd', '/bin/etcd was replaced'],
     ['is renamed', 'mv bin/etcd old; cp /bin/sh bin/etcd', '/bin/etcd was replaced'],
-    ['is not that of its unit', `cp /bin/sh etcd-v4; ${next('etcd-v4')}`, 'in etcd.service was'],
+    ['is started by a launcher', `cp /bin/sh etcd; ${next('etcd')}`, undefined],
+    [
+      'is not that of its unit',
+      `echo etcd Version >etcd-v4; ${next('etcd-v4')}`,
+      'in etcd.service',
+    ],
+    ['is missing in its unit', next('etcd-v4'), 'in etcd.service was'],
   ])('whose program %s', async (_what, change, reason) => {
     using folder = temporaryFolder();
     const script = `mkdir bin; cp /bin/sleep bin/etcd; ${start} 60 >/dev/null 2>&1 & pid=$!
