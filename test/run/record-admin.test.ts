@@ -73,7 +73,12 @@ test('expels a member that a scenario removes, and leaves strangers to etcd', as
   const m1 = { name: 'm1', peerUrl: 'http://1', admin } as unknown as Member;
   const expel = async ({ name }: Member) => void happened.push(`expelled ${name}`);
   recordAdmin(
-    { members: [m1], onMembership: () => undefined, expel },
+    {
+      members: [m1],
+      onMembership: () => undefined,
+      expel,
+      promote: async () => ({ caughtUpMs: 0 }),
+    },
     { nowMs: () => 0, write: () => undefined },
     () => undefined,
   );
