@@ -43,7 +43,11 @@ export default scenario(
     },
     // It would remove the revision with the keys.
     load: { compaction: false },
-    assertions: ({ after }) => [fullServiceWithin(after + 30_000), ...sound()],
+    // Each key is written back by a transaction of its own.
+    assertions: ({ after, keys }) => [
+      fullServiceWithin(after + Math.max(30_000, 10 * keys)),
+      ...sound(),
+    ],
   },
   async (stage) => {
     const { cluster, client, load, step, recovery, nowMs, parameters } = stage;
