@@ -9,6 +9,8 @@ import { mostOfOthers } from './evidence/stalls.ts';
 
 /** In a shorter step, one slow write changes the rate too much. */
 const leastSeconds = 0.5;
+/** Of its limit, a load reaches a little less, because requests are cut off at the edges of a step. */
+const keepsUp = 0.95;
 
 const options = z.strictObject({
   /** Acknowledged writes per second. */
@@ -49,7 +51,7 @@ function judge(
   const told = (value: number): string => `${value} writes per second (required: ${atLeast})`;
   const done = paces.filter(({ attempted, outcome }) => attempted > 0 && outcome === 'done');
   const slow = done.filter(({ value }) => value < atLeast);
-  if (slow.length > 0 && most < atLeast) {
+  if (slow.length > 0 && (most < atLeast || slowest.value >= most * keepsUp)) {
     const why = `the load sends at most ${most}. Raise \`load.ratePerSecond\``;
     return { gaps: [`Only ${told(slowest.value)}, but ${why}`] };
   }

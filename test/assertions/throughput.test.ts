@@ -130,3 +130,11 @@ test.each([
   const idle = { type: 'observation', t: 4000, name: 'idle-load', data: { busy } } as const;
   expect(judged(atLeast, runOf({ events: [...events, idle], operations })).status).toBe(status);
 });
+
+test.each([
+  [10.1, 'inconclusive'],
+  [12, 'violated'],
+])('10 writes per second of a load that sends the required %d are %s', (atLeast, status) => {
+  const load = { type: 'load.started', t: 0, clients: 1, writesPerSecond: atLeast } as JournalEvent;
+  expect(judged(atLeast, runOf({ events: [load, ...events], operations })).status).toBe(status);
+});
