@@ -81,8 +81,13 @@ test('a scenario whose faults overlap is judged by what was cut and down at each
 async function expectPass({ words, members, cutOff, elects, etcd }: Variant): Promise<void> {
   await using run = await startRun(['partition', ...words.split(' ')]);
   const { exitCode, stdout } = await run.ended;
-  expect(exitCode, endingWithReasons(stdout)).toBe(0);
   const json = run.json();
+  // On a busy machine, 3.4.23 really sends progress notifications too early.
+  const hasKnownBug =
+    etcd === '3.4.23' &&
+    stdout.includes('Known etcd bug 15220') &&
+    json.verdicts.filter(({ status }) => status === 'violated').length === 1;
+  expect(exitCode, endingWithReasons(stdout)).toBe(hasKnownBug ? 1 : 0);
   expect(json.members).toHaveLength(members);
   expect(json.members.every(({ version }) => etcd === undefined || version === etcd)).toBe(true);
   expect(json.faults).toMatchObject([{ state: 'healed', proof: 'proved' }]);
