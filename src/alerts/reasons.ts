@@ -113,7 +113,7 @@ export function dependenceOf({ expr }: Rule, ageMs: number): string | undefined 
     : undefined;
 }
 
-/** A comparison with the past is silent on a cluster that has none. */
+/** A rule cannot fire if its `offset` is longer than the cluster has been running. */
 export function tooYoungFor({ expr }: Rule, { endMs }: RuleTest): string | undefined {
   const offsets = delaysOf(expr).flatMap(({ delays }) =>
     delays.flatMap((delay) => ('offset' in delay ? delay.offset : [])),

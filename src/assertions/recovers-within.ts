@@ -111,7 +111,7 @@ function judgeStops(run: RecordedRun, boundMs: number): Findings {
   });
 }
 
-/** Writes pause for less on every busy machine. */
+/** Smaller differences are noise on a busy machine. */
 const notableMs = 500;
 const withoutFault = 'while no fault was active';
 const withMajority = 'although a majority could accept one';

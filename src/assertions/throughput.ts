@@ -9,7 +9,7 @@ import { mostOfOthers } from './evidence/stalls.ts';
 
 /** In a shorter step, one slow write changes the rate too much. */
 const leastSeconds = 0.5;
-/** Of its limit, a load reaches a little less, because requests are cut off at the edges of a step. */
+/** A rate-limited load measures slightly below its limit, because a step cuts off requests at both ends. */
 const keepsUp = 0.95;
 
 const options = z.strictObject({

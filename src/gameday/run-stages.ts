@@ -126,7 +126,7 @@ async function runStage(
   Object.assign(shown, end, { state, endedMs: clock.nowMs() });
   const breaks = isBreaking(stage);
   if (end.state === 'cleanup-failed' && breaks) stop.abort(leftBy(shown));
-  // People break things by hand in pauses, and nobody looks after the final stage.
+  // A pause may include a manual fault, so the day must not end on old samples.
   const isFinal = index === plan.stages.length - 1;
   const isLast = isFinal || index === plan.stages.findLastIndex(isBreaking);
   const needsScrape = breaks || isFinal;

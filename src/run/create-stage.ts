@@ -94,7 +94,7 @@ export function createStage(
       return kept;
     },
     beginEpoch: (plan, start) => clients.beginEpoch(cluster, plan, start, signal),
-    // Without a type check, `proved` may be a count, which the journal would drop, or a promise that nobody awaited.
+    // Scenarios are not type-checked: accept a positive count, but not a promise with a missing `await`.
     trigger: (proved: unknown, evidence: unknown) =>
       observe('trigger', {
         proved: typeof proved !== 'object' && Number(proved) > 0,

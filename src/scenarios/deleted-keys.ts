@@ -43,7 +43,7 @@ export default scenario(
     },
     // It would remove the revision with the keys.
     load: { compaction: false },
-    // Each key is written back by a transaction of its own.
+    // The write-back takes one transaction per key.
     assertions: ({ after, keys }) => [
       fullServiceWithin(after + Math.max(30_000, 10 * keys)),
       ...sound(),

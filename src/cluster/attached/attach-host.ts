@@ -16,7 +16,7 @@ import { clientListenersOf } from './etcd-settings.ts';
 import { guardStop } from './guard-faults.ts';
 import { etcdOf, findHostEtcds, pidOf } from './host-etcd.ts';
 import { endHostLease, requireNoLease, startHostLease, standbyUndo } from './host-lease.ts';
-import { type HostService, serviceOf, stoppedOf } from './host-service.ts';
+import { type HostService, serviceOf, stoppedWith } from './host-service.ts';
 import { findHostDisk } from './own-disk.ts';
 import { peerAddressOf, peerUrlOf } from './peer-address.ts';
 import { openHostShell, runOnHost } from './ssh.ts';
@@ -44,10 +44,7 @@ export async function attachHost(
   await requireNoLease(session, host);
   undo.defer(`check the units of ${host}`, async () => {
     if (!etcd.boundUnits?.length) return;
-    // While the first process of etcd runs, they have not stopped because of drill.
-    const { stdout } = await session.run(
-      `[ -e /proc/${etcd.pid} ] || ${stoppedOf(etcd.boundUnits)}`,
-    );
+    const { stdout } = await session.run(stoppedWith(etcd));
     for (const stopped of stdout.split('\n').filter(Boolean)) {
       const message = `${name} is not as before: ${stopped} has stopped. Start it on ${host}.`;
       write({ type: 'warning', t: nowMs(), message });

@@ -26,18 +26,17 @@ export function serviceOf(etcd: HostEtcd): HostService | undefined {
   return manifest === undefined || another !== undefined ? undefined : staticPod(manifest);
 }
 
-function systemdUnit(name: string, { boundUnits = [], pid = 0 }: HostEtcd): HostService {
+function systemdUnit(name: string, etcd: HostEtcd): HostService {
   const unit = quoted(name);
   // systemd refuses units that started often. It stops bound units with etcd, but does not start them with it.
   const start = `systemctl reset-failed ${unit} 2>/dev/null; systemctl start --no-block ${unit}`;
-  const startBound = `for unit in $(${stoppedOf(boundUnits)}); do
+  const startBound = `for unit in $(${stoppedWith(etcd)}); do
   # A target would also start what somebody has stopped on purpose.
   case $unit in *.target) mode=ignore-requirements ;; *) mode=replace ;; esac
   systemctl reset-failed "$unit" 2>/dev/null; systemctl start --no-block --job-mode=$mode "$unit" || true
 done`;
-  // Also if systemd has restarted etcd by itself. While the first process runs, somebody else has stopped them.
-  const thenBound =
-    boundUnits.length === 0 ? '' : ` && if [ ! -e /proc/${pid} ]; then ${startBound}; fi`;
+  // Needed even if systemd has already restarted etcd.
+  const thenBound = etcd.boundUnits?.length ? ` && ${startBound}` : '';
   return {
     name,
     start: `${start}${thenBound}`,
@@ -64,9 +63,9 @@ export const boundUnitsOf = `bound_units() {
   done
 }`;
 
-/** Prints those of these units that neither run nor are about to start. */
-export const stoppedOf = (units: readonly string[]): string =>
-  `for unit in ${units.map(quoted).join(' ')}; do
+/** Prints the bound units that are neither running nor starting, unless etcd never went down: then drill did not stop them. */
+export const stoppedWith = ({ boundUnits = [], pid = 0 }: HostEtcd): string =>
+  `[ -e /proc/${pid} ] || for unit in ${boundUnits.map(quoted).join(' ')}; do
   jobs=$(systemctl list-jobs --no-legend "$unit")
   case $jobs in *start\\ *) continue ;; *' stop '*) ;; *) ! systemctl is-active "$unit" | grep -qE '^(activ|reload)' || continue ;; esac
   printf '%s\\n' "$unit"

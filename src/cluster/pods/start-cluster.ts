@@ -44,7 +44,7 @@ export async function startCluster(start: ClusterStart): Promise<StartedCluster>
  * first. All sidecars exist before the first etcd, so that members reach their peers from the start.
  */
 export async function prepareCluster(start: ClusterStart): Promise<PreparedCluster> {
-  await refuseUnknownFlags(start);
+  await checkFlags(start);
 
   const [resources, security] = await allSettled([
     createRunResources(start),
@@ -137,13 +137,8 @@ async function startMembers(
 const imageOf = ({ images }: ClusterStart, index: number): EtcdImage =>
   images[index] ?? images.at(-1) ?? images[0];
 
-async function refuseUnknownFlags({
-  engine,
-  spec,
-  images,
-  nowMs,
-  write,
-}: ClusterStart): Promise<void> {
+/** Throws if an etcd lacks a flag, or warns if it can run without it. */
+async function checkFlags({ engine, spec, images, nowMs, write }: ClusterStart): Promise<void> {
   const place = { name: '', address: '', token: '', initialCluster: [], state: 'new' as const };
   for (const image of new Set(images)) {
     const known = await supportedFlags(engine, image, spec);
