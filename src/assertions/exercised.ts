@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { quorum } from '../etcd/quorum.ts';
 import { reducedLoad } from '../facts/external.ts';
 import { faultsOf, type Fault } from '../facts/faults.ts';
 import { idleMs } from '../facts/idle.ts';
@@ -9,6 +10,8 @@ import { acknowledgedWrite } from '../record/history/operation.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { amount } from '../report/format.ts';
 import { defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
+import { votersAt } from './evidence/cluster.ts';
+import { fsyncTimes } from './evidence/fsync-times.ts';
 import { butStalled } from './evidence/stalls.ts';
 import { quorumCut, quorumStopped } from './evidence/without-quorum.ts';
 
@@ -17,6 +20,9 @@ const usualMs = 10_000;
 
 /** Nobody asks for a shorter fault. Whoever writes 5 means seconds, but a number without a unit is in milliseconds. */
 const leastMs = 100;
+
+/** Five times the p99 of WAL syncs that etcd recommends. */
+const slowSyncMs = 50;
 
 const options = z.strictObject({
   writesDuringFault: z.number().nonnegative().default(500),
@@ -134,12 +140,26 @@ function shortcomings(
     gaps.push(
       `"${window.title}" lasted only ${formatDuration(loadedMs)} under load (${required} required)`,
     );
-  const stalled = stalledMs(run, window.injectedMs, window.endsMs);
   if (quorumRemained && writes < needs.writes)
     gaps.push(
-      `Only ${amount(writes, 'write')} acknowledged during "${window.title}" (${needs.writes} required)${stalled > 0 ? butStalled(stalled) : ''}`,
+      `Only ${amount(writes, 'write')} acknowledged during "${window.title}" (${needs.writes} required)${butSlowMachine(run, window)}`,
     );
   return gaps;
+}
+
+/** Names a stall, or slow disks of most voters that the fault did not cause. */
+function butSlowMachine(run: RecordedRun, fault: Fault): string {
+  const { injectedMs: fromMs, endsMs: toMs } = fault;
+  const stalled = stalledMs(run, fromMs, toMs);
+  if (stalled > 0) return butStalled(stalled);
+  if (fault.loadsHost || fault.name.startsWith('disk-')) return '';
+  const voters = votersAt(run, fromMs);
+  const p99Ms =
+    voters
+      .map((member) => fsyncTimes(run, member, { fromMs, toMs })?.p99Ms ?? 0)
+      .toSorted((one, other) => other - one)[quorum(voters.length) - 1] ?? 0;
+  if (p99Ms < slowSyncMs) return '';
+  return `, but the disks were slow: WAL sync p99 ${formatDuration(Math.round(p99Ms))} or more`;
 }
 
 const lasted = ({ injectedMs, endsMs }: Fault): number => Math.max(0, endsMs - injectedMs);

@@ -12,6 +12,7 @@ import {
   stillRunning,
   three,
 } from '../fixtures/run-builder.ts';
+import { syncSample } from '../fixtures/sync-sample.ts';
 
 const assertion = exercised({ writesDuringFault: 500, faultLasted: '10s' });
 const judge = assertion.judge;
@@ -31,6 +32,38 @@ test('passes if the fault lasted long enough under enough load', () => {
     status: 'held',
     summary: 'Fault active for 10 s, 500 writes acknowledged meanwhile',
     counts: { faults: 1, writes: 500, writesDuringFaults: 500 },
+  });
+});
+
+describe('with too few writes', () => {
+  /** The `slow` members take 128 to 256 ms for each sync during the fault, the others less than 4 ms. */
+  const syncs = (slow: string[]) =>
+    ['m1', 'm2', 'm3'].flatMap((member) => [
+      syncSample(member, 11_000, 0, 0),
+      slow.includes(member) ? syncSample(member, 19_000, 0, 50) : syncSample(member, 19_000, 50, 0),
+    ]);
+  const summary = (more: JournalEvent[], fault = {}) => {
+    const changed = events.map((event) =>
+      event.type === 'fault.injecting' ? { ...event, ...fault } : event,
+    );
+    const verdict = judge(runOf({ events: [...changed, ...more], operations: writes(251) }));
+    expect(verdict.status).toBe('inconclusive');
+    return verdict.summary;
+  };
+
+  test('names slow disks', () => {
+    expect(summary(syncs(['m2', 'm3']))).toMatch(
+      /\(500 required\), but the disks were slow: WAL sync p99 255 ms or more$/,
+    );
+  });
+
+  test.each([
+    ['without metrics', [], {}],
+    ['if most are fast', syncs(['m2']), {}],
+    ['if the fault acts on them', syncs(['m1', 'm2']), { name: 'disk-throttle' }],
+    ['if the fault loads the host', syncs(['m2', 'm3']), { loadsHost: true }],
+  ])('does not blame the disks %s', (_, more, fault) => {
+    expect(summary(more, fault)).toMatch(/\(500 required\)$/);
   });
 });
 

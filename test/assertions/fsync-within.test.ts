@@ -3,21 +3,7 @@ import { fsyncWithin } from '../../src/assertions/fsync-within.ts';
 import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
 import { faultEvents, membership, runOf } from '../fixtures/run-builder.ts';
-
-const bucket = (le: string): string => `etcd_disk_wal_fsync_duration_seconds_bucket{le="${le}"}`;
-
-/** A sample with `slow` syncs of 128 to 256 ms; all others took under 4 ms. */
-const sample = (member: string, t: number, fast: number, slow: number): JournalEvent => ({
-  type: 'metrics',
-  t,
-  member,
-  values: {
-    [bucket('0.004')]: fast,
-    [bucket('0.128')]: fast,
-    [bucket('0.256')]: fast + slow,
-    [bucket('+Inf')]: fast + slow,
-  },
-});
+import { bucket, syncSample as sample } from '../fixtures/sync-sample.ts';
 
 /**
  * Samples around a fault on `targets` from 10 s to 20 s, during which the `slow` members sync
