@@ -1,4 +1,5 @@
 import type { MemberInfo } from '../etcd/admin-answers.ts';
+import { isSwitchedOn } from '../etcd/is-switched-on.ts';
 import { listed, nameList } from '../lib/listed.ts';
 import { count, duration } from '../report/format.ts';
 import type { MissingWrites } from './missing-writes.ts';
@@ -54,6 +55,7 @@ export const judge = ({ leader, members, writes, cause }: Examination): CheckLin
   writesAccepted(members),
   membersListed(members),
   ...members.flatMap(unreachable),
+  ...members.flatMap(withoutSyncs),
   noAlarm(members),
   ...(leader === null
     ? [late('The data cannot be read')]
@@ -157,6 +159,12 @@ function leadsTo(url: string, listener: string, hosts: readonly string[]): boole
     [...hosts, '0.0.0.0', '[::]'].includes(at.hostname)
   );
 }
+
+/** A member that never syncs is fast on any disk. */
+const withoutSyncs = ({ name, nextStart: start }: ExaminedMember): CheckLine[] =>
+  isSwitchedOn(flagValues(start?.now.flags ?? []).get('unsafe-no-fsync'))
+    ? [bad(`A power cut can destroy the data of ${name}: it runs with \`--unsafe-no-fsync\``)]
+    : [];
 
 function noAlarm(members: readonly ExaminedMember[]): CheckLine {
   const names = new Set(members.flatMap(({ alarms = [] }) => alarms));

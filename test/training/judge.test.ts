@@ -216,3 +216,15 @@ test('a cluster is steady while its leader and term stay', () => {
     'The leader changed: m1, then none',
   );
 });
+
+test.each([
+  [
+    '--unsafe-no-fsync',
+    ['A power cut can destroy the data of m3: it runs with `--unsafe-no-fsync`'],
+  ],
+  ['--unsafe-no-fsync=false', []],
+])('judges a member that runs with %s', (flag, expected) => {
+  const settings = { version: '3.7.3', flags: [flag] };
+  const nextStart = { now: settings, next: settings, keepsData: true };
+  expect(problemsWith({ nextStart })).toEqual(expected);
+});
