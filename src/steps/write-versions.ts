@@ -1,4 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { isOverLimit } from '../facts/is-served.ts';
 import { allSettled } from '../lib/all-settled.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
@@ -32,7 +33,7 @@ const patienceMs = 30_000;
 
 /**
  * Puts unique values until `totalBytes` are acknowledged or etcd runs out of space. Other errors are
- * retried with a new value. Throws (inconclusive) if no put is acknowledged for 30 s.
+ * retried with a new value. Throws (inconclusive) if the values are too large, or no put is acknowledged for 30 s.
  */
 export async function writeVersions(client: RecordedClient, versions: Versions): Promise<Written> {
   const { prefix = 'drill/versions/', keys = 40, valueBytes = 16 * 1024 } = versions;
@@ -65,6 +66,7 @@ export async function writeVersions(client: RecordedClient, versions: Versions):
         refusedWith ??= message;
         return;
       }
+      if (isOverLimit(outcome.error)) throw tooLarge(client, value.length, message);
       if (performance.now() - acknowledgedMs > patienceMs) throw noProgress(client, message);
       left += 1;
       await pause(againAfterMs);
@@ -78,5 +80,11 @@ export async function writeVersions(client: RecordedClient, versions: Versions):
 const noProgress = ({ member }: RecordedClient, message: string): DrillError =>
   new DrillError(
     `${member} acknowledged no put for ${formatDuration(patienceMs)}. Last error: "${message}". Check the load of the machine with \`drill doctor\`.`,
+    exitCode.inconclusive,
+  );
+
+const tooLarge = ({ member }: RecordedClient, bytes: number, message: string): DrillError =>
+  new DrillError(
+    `${member} rejected a put of ${bytes} bytes: "${message}". Raise \`--max-request-bytes\` of etcd, or write smaller values.`,
     exitCode.inconclusive,
   );

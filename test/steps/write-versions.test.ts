@@ -70,6 +70,17 @@ test('is inconclusive if no put is acknowledged for 30 s', async () => {
   expect(asked).toHaveLength(length);
 });
 
+test('gives up at once if the values are too large for the cluster', async () => {
+  const { asked, client } = answering(() => notOk('etcdserver: request is too large'));
+  await expect(writeVersions(client, versions)).rejects.toEqual(
+    new DrillError(
+      'm1 rejected a put of 10 bytes: "etcdserver: request is too large". Raise `--max-request-bytes` of etcd, or write smaller values.',
+      exitCode.inconclusive,
+    ),
+  );
+  expect(asked).toHaveLength(4);
+});
+
 test('keeps its pace after a stall', async () => {
   const now = performance.now.bind(performance);
   let stalledMs = 0;
