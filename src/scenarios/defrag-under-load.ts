@@ -14,8 +14,8 @@ import {
   writeGapWithin,
 } from '../index.ts';
 
-/** The load adds a little, so fewer old revisions would not show. */
-const leastOldMiB = 4;
+/** Fewer old revisions would not show: the load adds a little, and defragmentation alone frees up to a tenth. */
+const leastMiB = (live: number): number => Math.max(live + 4, Math.ceil((10 * live) / 7));
 
 /** Percent of the database that must be freed: half of it, or most of the old revisions. */
 const toFree = ({ megabytes, live }: { megabytes: number; live: number }): number =>
@@ -30,7 +30,11 @@ export default scenario(
     matrix: { members: [3, 5, 7] },
     parameters: {
       megabytes: integer({ min: 8, max: 1000 }, 64, 'size of all revisions, in MiB'),
-      live: integer({ min: 1, max: 1000 }, 1, 'size of the current revisions among them, in MiB'),
+      live: integer(
+        { min: 1, max: 1000 },
+        1,
+        'size of the current revisions among them, in MiB; at most 70%',
+      ),
       compact: choice(['yes', 'no'], 'yes', 'whether to compact before defragmenting'),
       hold: duration('0s', 'how long to wait between compaction and defragmentation'),
     },
@@ -51,9 +55,9 @@ export default scenario(
   async (stage) => {
     const { cluster, client, step, parameters } = stage;
     const { megabytes, live } = parameters;
-    if (megabytes < live + leastOldMiB)
+    if (megabytes < leastMiB(live))
       throw new DrillError(
-        `With live=${live} and megabytes=${megabytes}, too few revisions are old. Set \`megabytes\` to ${live + leastOldMiB} or more.`,
+        `With live=${live} and megabytes=${megabytes}, too few revisions are old. Set \`megabytes\` to ${leastMiB(live)} or more.`,
       );
     const leader = await cluster.leader();
     await step(`Write ${parameters.megabytes} MiB of revisions of a few keys`, async () => {

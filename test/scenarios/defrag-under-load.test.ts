@@ -23,8 +23,13 @@ test.for([
   },
 );
 
-test('refuses data without old revisions', async () => {
-  await expect(defragUnderLoad.timeline({ parameters: parametersOf(64) } as never)).rejects.toThrow(
-    'Set `megabytes` to 68 or more',
+test.for([
+  [64, 64, 92],
+  [32, 28, 40],
+  [8, 5, 9],
+] as const)('refuses %d MiB of which %d are live', async ([megabytes, live, least]) => {
+  const parameters = { ...parametersOf(live), megabytes };
+  await expect(defragUnderLoad.timeline({ parameters } as never)).rejects.toThrow(
+    `Set \`megabytes\` to ${least} or more`,
   );
 });
