@@ -62,6 +62,9 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
   // A member that returns may depose the leader, which can take longer than the fault did.
   const laterMs = Math.max(0, ...later.map(lengthOf));
   const isWorse = laterMs <= boundMs && found.every(({ tookMs }) => laterMs > tookMs + notableMs);
+  const measured = found.flatMap(({ measurements }) => measurements);
+  // A shorter outage would lower the mean, which `drill compare` uses.
+  const isLongest = measured.every(({ name, value }) => name !== 'rto.cluster' || value < laterMs);
   return unlessRare(run, gaps, boundMs, {
     violations: [
       ...found.flatMap(({ broken }) => broken),
@@ -70,9 +73,9 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
     gaps: found.flatMap((each) => each.gaps),
     counts: { faults: windows.length },
     measurements: worst([
-      ...found.flatMap(({ measurements }) => measurements),
+      ...measured,
       ...outages.flatMap(({ outage }) => clusterTimes(lengthOf(outage), undefined, boundMs)),
-      ...(isWorse ? clusterTimes(laterMs, undefined, boundMs) : []),
+      ...(isWorse && isLongest ? clusterTimes(laterMs, undefined, boundMs) : []),
     ]),
     held: `${heldSummary(found)}${isWorse ? `, and stopped for ${formatDuration(laterMs)} ${withoutFault}` : ''}`,
   });

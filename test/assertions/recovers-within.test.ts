@@ -397,6 +397,18 @@ describe('writes stop after a fault, and resume by themselves', () => {
     });
   });
 
+  test('does not lower the mean if it is shorter than the time without a quorum', () => {
+    const shorter = [
+      ...operations.filter(({ invokedMs }) => invokedMs < 28_000 || invokedMs >= 50_000),
+      ...steady('m2', 28_000, 50_000),
+    ];
+    const events = [...load({ endMs: 80_000 }), ...lost];
+    const verdict = recoversWithin('5s').judge(runOf({ events, operations: shorter }));
+    expect(verdict.summary).toMatch(/, and stopped for 3(\.\d+)? s while no fault was active$/);
+    const rto = verdict.measurements.find(({ name }) => name === 'rto.cluster');
+    expect(rto?.mean ?? rto?.value).toBeGreaterThan(11_000);
+  });
+
   test('fails even if writes resume while the next fault is being injected', () => {
     const next = { id: 'f2', title: 'cut m3 off', injectedMs: 50_020, healingMs: 70_000 };
     expect(judged([...one, ...faultEvents({ ...next, cut: isolate(['m3']) })], '20s').status).toBe(
