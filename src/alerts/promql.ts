@@ -282,3 +282,12 @@ export function keptLabels(expr: string): string | undefined {
     .map(({ from, to }) => expr.slice(from, to).replace(/^\(|\)$/g, ''));
   return labels.find((text) => /\binstance\b/.test(text) && !/\bpod\b/.test(text));
 }
+
+/** The labels in `by (…)` and `on (…)`. */
+export const groupedBy = (expr: string): string[] =>
+  nodes(parse(expr))
+    .filter(
+      ({ name, prevSibling }) =>
+        name === 'GroupingLabels' && /^(?:By|On)$/.test(prevSibling?.name ?? ''),
+    )
+    .flatMap(({ from, to }) => expr.slice(from, to).match(/[^\s"(),]+/g) ?? []);

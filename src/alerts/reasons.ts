@@ -5,6 +5,7 @@ import {
   appliedFunctions,
   comparisonOf,
   delaysOf,
+  groupedBy,
   matchersOf,
   partsOf,
   rangesOf,
@@ -94,6 +95,10 @@ export function withoutQuota({ expr }: Rule, values: RunValues): string | undefi
 const ofState =
   /^(?:up|etcd_server_(?:id|has_leader|is_leader|leader_changes_seen_total))\s*(?:\{|$)/;
 
+/** Labels that have one value for all members of a cluster. */
+const ofWholeCluster =
+  /^(?:__name__|job|cluster|namespace|env|environment|service|endpoint|container)$/;
+
 /** Why a rule that fired after `ageMs` might be silent on another cluster; undefined if it would fire there, too. */
 export function dependenceOf({ expr }: Rule, ageMs: number): string | undefined {
   if (partsOf(expr).some((part) => part.kind === 'selector' && !ofState.test(part.expr)))
@@ -101,6 +106,11 @@ export function dependenceOf({ expr }: Rule, ageMs: number): string | undefined 
   const other = partsOf(expr).find((part) => part.kind === 'selector' && mayBeOtherJob(part.expr));
   if (other)
     return `drill gave the members the labels of \`${other.expr}\`, which may select another program`;
+  const label = [
+    ...matchersOf(expr).map((matcher) => matcher.label),
+    ...groupedBy(expr).filter((name) => name !== 'instance'),
+  ].find((name) => !ofWholeCluster.test(name));
+  if (label) return `it depends on the label \`${label}\`, which may differ between your members`;
   const bare = expr.replaceAll(/\{[^}]*\}|\[[^\]]*\]/g, '');
   if (/\b(?:(?:sum|count)_over_time|timestamp|irate)\b/.test(bare))
     return 'its numbers may be for another scrape interval';
@@ -115,11 +125,14 @@ export function dependenceOf({ expr }: Rule, ageMs: number): string | undefined 
 
 /** A rule cannot fire if its `offset` is longer than the cluster has been running. */
 export function tooYoungFor({ expr }: Rule, { endMs }: RuleTest): string | undefined {
-  const offsets = delaysOf(expr).flatMap(({ delays }) =>
+  const offsets = delaysOf(expr).map(({ delays }) =>
     delays.flatMap((delay) => ('offset' in delay ? delay.offset : [])),
   );
-  const long = offsets.find((offset) => 1000 * promSeconds(offset) > endMs - firstScrapeMs);
-  return long && `with \`offset ${long}\` it looks back to before the start of the cluster`;
+  // An offset that is an expression has no known length.
+  const isShort = (texts: readonly string[]): boolean =>
+    texts.reduce((sum, text) => sum + 1000 * promSeconds(text), 0) <= endMs - firstScrapeMs;
+  const long = offsets.find((texts) => texts.length > 0 && !isShort(texts))?.join(' + ');
+  return long && `with \`offset ${long}\` it may look back to before the start of the cluster`;
 }
 
 /** Prometheus starts after the cluster. */

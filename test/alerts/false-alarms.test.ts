@@ -93,3 +93,17 @@ test('a warning for a member that is down or has no leader gets both faults', ()
     'quorum-lost',
   ]);
 });
+
+test.for([
+  ['etcd_server_is_leader{job="etcd", site="dr"} == 1', 'open'],
+  ['etcd_server_is_leader{instance!~"main-.*"} == 1', 'open'],
+  ['count by (node) (up{job="etcd"}) > 1', 'open'],
+  ['etcd_server_is_leader unless on (zone) up == 0', 'open'],
+  ['etcd_server_is_leader{job="etcd", env="prod"} == 1', 'wrong'],
+  ['count by (cluster, job) (up{job="etcd"}) > 1', 'wrong'],
+  ['max by (instance) (etcd_server_is_leader) == 1', 'wrong'],
+] as const)('%s, which always fires for the members of drill, is %s', ([expr, state]) => {
+  const rule = { ...down, expr };
+  const always = tested('transfer', rule, [firing(0, Infinity)], { values: valuesOf(rule, 1) });
+  expect(worst(rule, always)?.state).toBe(state);
+});

@@ -293,6 +293,8 @@ test.for([
   ['etcd_server_is_leader - etcd_server_is_leader offset 3m > 1', 'open'],
   ['etcd_server_is_leader offset 10m unless etcd_server_is_leader', 'open'],
   ['etcd_server_is_leader - etcd_server_is_leader offset 1m > 1', 'right'],
+  ['up - up offset (3m) > 1', 'open'],
+  ['up - max_over_time((up offset 1m)[1m:10s] offset 1m) > 1', 'open'],
 ] as const)('the silence of %s in a test of 2 minutes is %s', ([expr, state]) => {
   const rule = { ...down, expr };
   const found = judgeRule(rule, [tested('transfer', rule, [], { endMs: 2 * minute })]);
