@@ -81,8 +81,8 @@ locate "$(tr '\\0' '\\n' </proc/$pid/cmdline | head -n 1)"
 ! differs || echo "replaced $path"
 for next in $(systemctl show -p ExecStart "$unit" 2>/dev/null | sed -n 's/^ExecStart={ path=\\([^ ]*\\) ;.*/\\1/p' | grep -xE '(.*/)?${etcdNames}'); do
   locate "$next"
-  # A script or launcher may start any program. It lacks the text of \`etcd --version\`.
-  ! differs || { grep -qs 'etcd Version' "$root$path"; [ $? -eq 1 ]; } || echo "replaced the program in $unit"
+  # A script or launcher may start any program. A launcher lacks the text of \`etcd --version\`.
+  ! differs || [ "$(head -c 2 "$root$path")" = '#!' ] || { grep -qs 'etcd Version' "$root$path"; [ $? -eq 1 ]; } || echo "replaced the program in $unit"
 done`;
 
 const describe = `

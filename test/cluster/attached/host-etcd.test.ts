@@ -149,6 +149,11 @@ describe.runIf(process.platform === 'linux').each([
     ['stays', 'true', undefined],
     ['is installed again', 'rm bin/etcd; cp /bin/sleep bin/etcd', undefined],
     ['is started by a script', `echo '#!/bin/sh' >etcd; ${next('etcd')}`, undefined],
+    [
+      'is started by a script that reads its version',
+      `printf '#!/bin/sh\\ngrep "etcd Version"' >etcd; ${next('etcd')}`,
+      undefined,
+    ],
     ['is started by a shell', `cp /bin/sh sh; ${next('sh')}`, undefined],
     ['is replaced', 'rm bin/etcd; cp /bin/sh bin/etcd', '/bin/etcd was replaced'],
     ['is removed', 'rm bin/etcd', '/bin/etcd was replaced'],
@@ -163,7 +168,7 @@ describe.runIf(process.platform === 'linux').each([
   ])('whose program %s', async (_what, change, reason) => {
     using folder = temporaryFolder();
     const script = `mkdir bin; cp /bin/sleep bin/etcd; ${start} 60 >/dev/null 2>&1 & pid=$!
-until grep -qx etcd /proc/$pid/comm; do sleep 0.01; done
+until grep -qx etcd /proc/$pid/comm && grep -qa etcd /proc/$pid/cmdline; do sleep 0.01; done
 unit=etcd.service; systemctl() { next; }; ${next('bin/etcd')}
 ${change}; ${replacedProgram}; kill $pid`;
     const { stdout } = spawnSync('sh', ['-c', script], { cwd: folder.path, encoding: 'utf8' });
