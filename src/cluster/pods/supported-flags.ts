@@ -14,10 +14,14 @@ export async function supportedFlags(
   if (asked.length === 0) return new Set();
   const known = flagsInHelp(await ask(engine, image, ['--help']));
   const unlisted = asked.filter((flag) => spellingOf(flag, known) === undefined).flatMap(namesOf);
-  for (const name of unlisted)
+  for (const name of unlisted.filter((each) => !withoutEffect.test(each)))
     if (isDefined.test(await ask(engine, image, ['--version', `--${name}=1`]))) known.add(name);
   return known;
 }
+
+/** Flags of etcd 0.4, which every release accepts and ignores. */
+const withoutEffect =
+  /^(?:cluster-(?:active-size|remove-delay|sync-interval)|config|force|max-(?:result-buffer|retry-attempts)|peer-(?:heartbeat-interval|election-timeout)|retry-interval|snapshot|vv?)$/;
 
 /** etcd accepts the flag, or refuses only its value. */
 const isDefined = /^(?:etcd Version|invalid (?:boolean )?value)/m;

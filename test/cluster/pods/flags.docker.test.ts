@@ -148,6 +148,7 @@ describe('rejects a flag that the version lacks', () => {
     ['3.7.3', { extraFlags: ['--enable-v2'] }, 'enable-v2'],
     ['3.7.3', { extraFlags: ['--proxy=on'] }, 'proxy'],
     ['3.7.3', { extraFlags: ['--user=me'] }, 'user'],
+    ['3.7.3', { extraFlags: ['--peer-election-timeout=9000'] }, 'peer-election-timeout'],
     ['3.5.16', { extraFlags: ['--feature-gates=InitialCorruptCheck=true'] }, 'feature-gates'],
     ['3.4.23', { extraFlags: ['--socket-reuse-port'] }, 'socket-reuse-port'],
     ['3.3.25', { preVote: true }, 'pre-vote'],
