@@ -11,7 +11,9 @@ import type { Stage } from './stage.ts';
  * and one that is defragmented does not answer.
  */
 export function recordAdmin(
-  cluster: Pick<Cluster, 'members' | 'onMembership' | 'expel' | 'promote'>,
+  cluster: Pick<Cluster, 'members' | 'onMembership' | 'expel' | 'promote'> & {
+    readonly isShared?: boolean;
+  },
   { nowMs, write }: Pick<Recorder, 'nowMs' | 'write'>,
   observe: Stage['observe'],
 ): void {
@@ -61,8 +63,9 @@ export function recordAdmin(
         return added;
       };
       member.admin.memberPromote = async (id) => {
-        await memberPromote(id);
         const known = await knownAs(id);
+        // On an external cluster, `promote` refuses, and etcd must not have been asked by then.
+        if (!known || !cluster.isShared) await memberPromote(id);
         if (known) await cluster.promote(known);
         else write({ type: 'membership', t: nowMs(), member: id, standing: 'voter' });
       };

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Member } from '../../src/cluster/member.ts';
 import { EtcdError } from '../../src/etcd/error.ts';
+import { readOnlyMembership } from '../../src/cluster/membership.ts';
 import { recordAdmin } from '../../src/run/record-admin.ts';
 
 test('records the heir once after each transfer, also of a member that joins', async () => {
@@ -154,4 +155,20 @@ test.each([
   );
   await m1.admin.memberPromote('4f');
   expect([members, events]).toMatchObject([promoted, written]);
+});
+
+test('refuses to promote a member of an external cluster before etcd is asked', async () => {
+  const asked: string[] = [];
+  const admin = {
+    memberList: async () => [{ id: '4f', peerUrls: ['http://m1'] }],
+    memberPromote: async (id: string) => void asked.push(id),
+  };
+  const m1 = { name: 'm1', peerUrl: 'http://m1', admin } as unknown as Member;
+  recordAdmin(
+    { members: [m1], isShared: true, ...readOnlyMembership([m1]) },
+    { nowMs: () => 0, write: () => undefined },
+    () => undefined,
+  );
+  await expect(m1.admin.memberPromote('4f')).rejects.toThrow('Only the run that started');
+  expect(asked).toEqual([]);
 });
