@@ -205,9 +205,11 @@ export function versionChangesOf(run: RecordedRun): string | undefined {
   const [first] = changes;
   if (first === undefined) return undefined;
   const later = new Set(changes.map(({ to }) => to).filter((to) => to !== first.from));
-  const back = changes.some(({ to }) => to === first.from);
+  const ends = new Map(changes.map(({ member, to }) => [member, to]));
+  const rollback = changes.some(({ to }) => to === first.from) ? ' with a rollback on the way' : '';
+  const back = [...ends.values()].includes(first.from) ? ' and back' : rollback;
   const versions = [first.from, ...later].join(' to ');
-  return happenedTo(changes, `changed from etcd ${versions}${back ? ' and back' : ''}`);
+  return happenedTo(changes, `changed from etcd ${versions}${back}`);
 }
 
 /** Why the run ended as it did, in one or two sentences. */

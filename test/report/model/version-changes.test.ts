@@ -29,8 +29,11 @@ test('includes a change back to an earlier version', () => {
     changed('m1', '3.6.16', '3.5.35'),
     changed('m1', '3.5.35', '3.6.16'),
   ];
-  expect(versionChangesOf(runOf({ events }))).toBe(
+  expect(versionChangesOf(runOf({ events: events.slice(0, 2) }))).toBe(
     'm1 was changed from etcd 3.5.35 to 3.6.16 and back',
+  );
+  expect(versionChangesOf(runOf({ events }))).toBe(
+    'm1 was changed from etcd 3.5.35 to 3.6.16 with a rollback on the way',
   );
 });
 
