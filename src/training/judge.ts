@@ -56,6 +56,7 @@ export const judge = ({ leader, members, writes, cause }: Examination): CheckLin
   membersListed(members),
   ...members.flatMap(unreachable),
   ...members.flatMap(withoutSyncs),
+  ...mixedVersions(members),
   noAlarm(members),
   ...(leader === null
     ? [late('The data cannot be read')]
@@ -165,6 +166,13 @@ const withoutSyncs = ({ name, nextStart: start }: ExaminedMember): CheckLine[] =
   isSwitchedOn(flagValues(start?.now.flags ?? []).get('unsafe-no-fsync'))
     ? [bad(`A power cut can destroy the data of ${name}: it runs with \`--unsafe-no-fsync\``)]
     : [];
+
+function mixedVersions(members: readonly ExaminedMember[]): CheckLine[] {
+  const versions = new Set(members.flatMap(({ nextStart: start }) => start?.now.version ?? []));
+  return versions.size > 1
+    ? [bad(`The members run different versions of etcd: ${listed([...versions])}`)]
+    : [];
+}
 
 function noAlarm(members: readonly ExaminedMember[]): CheckLine {
   const names = new Set(members.flatMap(({ alarms = [] }) => alarms));

@@ -224,7 +224,14 @@ test.each([
   ],
   ['--unsafe-no-fsync=false', []],
 ])('judges a member that runs with %s', (flag, expected) => {
-  const settings = { version: '3.7.3', flags: [flag] };
-  const nextStart = { now: settings, next: settings, keepsData: true };
+  const running = { ...settings, flags: [flag] };
+  const nextStart = { now: running, next: running, keepsData: true };
   expect(problemsWith({ nextStart })).toEqual(expected);
+});
+
+test('an upgrade that is half done is no repair', () => {
+  const upgraded = { ...settings, version: '3.7.3' };
+  expect(problemsWith({ nextStart: { now: upgraded, next: upgraded, keepsData: true } })).toEqual([
+    'The members run different versions of etcd: 3.6.16 and 3.7.3',
+  ]);
 });

@@ -39,10 +39,7 @@ export const stuckUpgrade: Exercise = {
       );
     }
     const [one, two] = upgraded.map(({ name }) => name);
-    return {
-      names: { one: `${one}`, two: `${two}` },
-      causeRemains: async () => new Set(members.map(({ image: runs }) => runs.version)).size > 1,
-    };
+    return { names: { one: `${one}`, two: `${two}` } };
   },
   hints: [
     {
