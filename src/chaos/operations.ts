@@ -124,7 +124,9 @@ const table = {
     on: 'none',
     isMomentary: true,
     alone: 'membership',
-    perform: async (stage) => void (await addLearner(stage, async () => undefined)),
+    // After upgrades, the etcd with which the cluster began may be too old to join.
+    perform: async (stage) =>
+      void (await addLearner(stage, async () => undefined, stage.cluster.voters()[0]?.image)),
   },
   'remove-member': {
     title: ({ name }) => `Remove ${name}`,

@@ -10,9 +10,10 @@ import type { Stage } from '../run/stage.ts';
 export async function addLearner(
   { cluster, observe }: Pick<Stage, 'cluster' | 'observe'>,
   meanwhile: () => Promise<void>,
+  image?: Member['image'],
 ): Promise<Member> {
-  const learner = cluster.voters().every(({ image }) => supports(image.version, 'learners'));
-  const member = await cluster.add({ learner, start: false });
+  const learner = cluster.voters().every((voter) => supports(voter.image.version, 'learners'));
+  const member = await cluster.add({ learner, start: false, ...(image && { image }) });
   await meanwhile();
   await member.start();
   if (learner) observe('promotion', { ...(await cluster.promote(member)) }, member);
