@@ -129,19 +129,24 @@ test('an expected alert that already fires makes only its stage inconclusive', a
   expect(alert?.problem).toBe('It is not met (firing), so its stage would be inconclusive.');
 });
 
-test('the etcd of a rehearsal must exist, and start from the backup', async () => {
-  using folder = temporaryFolder();
-  const problemsWith = (etcd: string) =>
-    problemsOn([{}, {}, {}], [{ backup }, { rehearse: backup, etcd }]);
-  const tooOld = [expect.stringContaining('written by etcd 3.7, and etcd 3.6.16 does not start')];
-  expect(await problemsWith('go:3.7.3')).toEqual([]);
-  expect(await problemsWith('3.6.16')).toEqual(tooOld);
-  expect(await problemsWith(`dir:${folder.path}`)).toEqual([
-    expect.stringContaining('has no etcd'),
-  ]);
-  for (const name of ['etcd', 'etcdctl'])
-    writeFileSync(join(folder.path, name), '#!/bin/sh\necho "etcd Version: 3.6.16"', {
-      mode: 0o755,
-    });
-  expect(await problemsWith(`dir:${folder.path}`)).toEqual(tooOld);
-});
+const tooOld = 'written by etcd 3.7, and etcd 3.6.16 does not start';
+
+test.concurrent.for([
+  ['go:3.7.3', [], []],
+  ['3.6.16', [], [tooOld]],
+  ['dir:', [], ['has no etcd']],
+  ['dir:', ['etcd', 'etcdctl'], [tooOld]],
+] as const)(
+  'the etcd of a rehearsal must exist, and start from the backup: %s %j',
+  async ([source, programs, problems]) => {
+    using folder = temporaryFolder();
+    for (const name of programs)
+      writeFileSync(join(folder.path, name), '#!/bin/sh\necho "etcd Version: 3.6.16"', {
+        mode: 0o755,
+      });
+    const etcd = source.replace('dir:', `dir:${folder.path}`);
+    expect(await problemsOn([{}, {}, {}], [{ backup }, { rehearse: backup, etcd }])).toEqual(
+      problems.map((text) => expect.stringContaining(text) as string),
+    );
+  },
+);

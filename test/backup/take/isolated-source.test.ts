@@ -43,7 +43,7 @@ test('skips a member without a leader, although it has the revision of the clust
   );
   expect(manifest.member.id).toBe('1');
   expect(refused).toEqual([expect.stringContaining('m3 lags or is isolated: it cannot confirm')]);
-}, 20_000);
+});
 
 test.concurrent.for<[string, object, number, boolean]>([
   ['a voter that answers after an election', {}, 2, true],
@@ -52,7 +52,7 @@ test.concurrent.for<[string, object, number, boolean]>([
   ['a learner that has not', { isLearner: true, raftAppliedIndex: 19n }, Infinity, false],
   ['a learner of another leader', { isLearner: true, leader: 2n }, Infinity, false],
   ['a learner in another term', { isLearner: true, raftTerm: 2n }, Infinity, false],
-])('the backup of %s', { timeout: 20_000 }, async ([, status, refusals, isTaken]) => {
+])('the backup of %s', async ([, status, refusals, isTaken]) => {
   using folder = temporaryFolder();
   await using open = new AsyncDisposableStack();
   const source = await member(open, 3n, status, refusals);
@@ -76,7 +76,7 @@ test.concurrent('a drill waits longer for a member if elections take longer', as
   const beganMs = performance.now();
   await backUp(stage as never, source as never, { verify: true });
   expect(performance.now() - beganMs).toBeGreaterThan(6500);
-}, 20_000);
+});
 
 test.for([true, false])(
   'the journal has no data of others (shared cluster: %s)',
