@@ -2,7 +2,7 @@ import { median } from 'simple-statistics';
 import { listed } from '../../lib/listed.ts';
 import { amount, quantity } from '../format.ts';
 import type { Look } from '../looks.ts';
-import type { ComparedFigure, Comparison } from './comparison.ts';
+import { type ComparedFigure, type Comparison, relevantFor } from './comparison.ts';
 
 export const comparisonLook: Record<ComparedFigure['verdict'], Look> = {
   worse: { word: 'worse', mark: '✗', tone: 'bad' },
@@ -12,9 +12,12 @@ export const comparisonLook: Record<ComparedFigure['verdict'], Look> = {
   'one-sided': { word: 'measured on one side only', mark: '?', tone: 'open' },
 };
 
-/** `not enough runs (12 more)` */
-export const verdictText = ({ verdict, moreRuns }: ComparedFigure): string =>
-  `${comparisonLook[verdict].word}${moreRuns > 0 ? ` (${moreRuns} more)` : ''}`;
+/** `not enough runs (12 more)`, `same (within 25%)` */
+export function verdictText({ kind, verdict, moreRuns }: ComparedFigure): string {
+  const { word } = comparisonLook[verdict];
+  if (verdict === 'same') return `${word} (within ${Math.round(100 * relevantFor(kind))}%)`;
+  return moreRuns > 0 ? `${word} (${moreRuns} more)` : word;
+}
 
 /** The median with its unit. */
 export const middleText = (

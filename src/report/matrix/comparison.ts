@@ -47,7 +47,7 @@ const namesIn = (sides: string): string[] =>
 /** One comparison in 100 may show a difference between equal releases, whatever the number of figures. */
 const falseAlarms = 0.01;
 /** Any difference of this size must be found. */
-const relevantFor = ({ negligible }: FigureKind): number => 5 * negligible;
+export const relevantFor = ({ negligible }: FigureKind): number => 5 * negligible;
 
 /** `baseline` and `candidate` are what `sideOf` returns. Inconclusive runs are left out: their figures are unreliable. */
 export function comparisonOf(runs: readonly RunResult[], baseline: string, candidate: string) {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { seededRandom } from '../../../src/lib/random.ts';
 import { comparisonOf, compareSamples } from '../../../src/report/matrix/comparison.ts';
-import { openFigures } from '../../../src/report/matrix/comparison-text.ts';
+import { openFigures, verdictText } from '../../../src/report/matrix/comparison-text.ts';
 import { matrixOf } from '../../../src/report/matrix/matrix.ts';
 import { figuresOf } from '../../../src/report/matrix/figures.ts';
 import { resultOf, verdictOf } from '../../fixtures/results.ts';
@@ -131,7 +131,8 @@ describe('comparisonOf', () => {
   });
 
   test('calls releases the same only if no relevant difference is possible', () => {
-    expect(verdictWith(times(100), times(100))?.verdict).toBe('same');
+    const same = verdictWith(times(100), times(100));
+    expect(same && verdictText(same)).toBe('same (within 25%)');
     const few = verdictWith(times(5), times(5));
     expect(few?.verdict).toBe('open');
     expect(few?.moreRuns).toBeGreaterThan(0);
