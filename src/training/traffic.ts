@@ -25,7 +25,10 @@ const deadlineMs = 1000;
 const servesWithinMs = 500;
 const perTransaction = 100;
 
-/** Writes the data of a shop, then orders, through every member in turn. Throws if the data is refused. */
+/**
+ * Writes the data of a shop, then orders. Each member has its own client, so that one that hangs is no outage. Throws if
+ * the data is refused.
+ */
 export async function startTraffic(
   members: readonly Member[],
   nowMs: () => number,
@@ -40,10 +43,12 @@ export async function startTraffic(
     last = next;
     return next;
   };
+  const pending = new Map<Member, Promise<boolean>>();
   const whileQuiet = <T>(body: () => Promise<T>): Promise<T> =>
     inTurn(async () => {
       const isServing = gaps.sinceLastMs() < servesWithinMs;
       try {
+        await Promise.all(pending.values());
         return await body();
       } finally {
         if (isServing) gaps.skip();
@@ -59,22 +64,23 @@ export async function startTraffic(
     gaps.acknowledged();
     return true;
   };
-  const takeOrders = async (): Promise<void> => {
-    let turn = 0;
-    for (let number = 1; !stopping.signal.aborted; number += 1) {
-      const key = `orders/${String(number).padStart(6, '0')}`;
+  let number = 0;
+  const takeOrders = async (member: Member, index: number): Promise<void> => {
+    await sleep(index * everyMs, stopping.signal);
+    while (!stopping.signal.aborted) {
+      const key = `orders/${String(++number).padStart(6, '0')}`;
       const value = `${random.integer(20) + 1} × ${products[random.integer(products.length)]}`;
       let isTaken = false;
       while (!isTaken && !stopping.signal.aborted) {
-        const member = members[turn++ % members.length];
-        if (member) isTaken = await inTurn(() => order(key, value, member.client));
-        await sleep(everyMs, stopping.signal);
+        await inTurn(async () => void pending.set(member, order(key, value, member.client)));
+        isTaken = (await pending.get(member)) === true;
+        await sleep(members.length * everyMs, stopping.signal);
       }
     }
   };
   const [first] = members;
   if (first) await writeShop(first.client, written, nowMs, random);
-  const taking = takeOrders();
+  const taking = Promise.all(members.map(takeOrders));
   return {
     written,
     gaps,
