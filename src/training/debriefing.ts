@@ -33,24 +33,36 @@ const effectWithinMs = 5000;
 /** An outage begins with the last acknowledged write, just before the command that causes it. */
 const beforeMs = 500;
 
+/** A loss that these commands cause may show only after other commands, such as `member start`. */
+const replacesData = /\b(?:restore|force-new-cluster|rm|mv|cp|dd|truncate|del|delete)\b/;
+
 /** Commands after which writes were lost, or stopped although they had worked before. */
 export function detours({ commands, lost, outages }: Debriefing): Detour[] {
-  const cause = (t: number): TypedCommand | undefined =>
-    commands.findLast(
+  const changing = (fromMs: number, toMs = fromMs): TypedCommand[] =>
+    commands.filter(
       ({ t: typedMs, endedMs = typedMs, text }) =>
-        typedMs - beforeMs <= t && t <= endedMs + effectWithinMs && changes(text),
+        typedMs - beforeMs <= toMs && fromMs <= endedMs + effectWithinMs && changes(text),
     );
   const costs = [
     ...outages
       .filter(({ fromMs }) => fromMs > 0)
-      .map(({ fromMs, toMs }) => ({ t: fromMs, cost: `no writes for ${duration(toMs - fromMs)}` })),
+      .map(({ fromMs, toMs }) => ({
+        t: fromMs,
+        cause: changing(fromMs).at(-1),
+        cost: `no writes for ${duration(toMs - fromMs)}`,
+      })),
     ...lost.flatMap(({ t, writes }, index) => {
       const more =
         (writes ?? 0) - (lost.slice(0, index).findLast((one) => one.writes)?.writes ?? 0);
-      return more > 0 ? [{ t, cost: `${count(more)} acknowledged writes lost` }] : [];
+      // The loss may be as old as the last time at which the data could be read.
+      const before = lost[index - 1];
+      const sinceMs = before !== undefined && before.writes === undefined ? before.t : t;
+      const cause =
+        changing(sinceMs, t).findLast(({ text }) => replacesData.test(text)) ?? changing(t).at(-1);
+      return more > 0 ? [{ t, cause, cost: `${count(more)} acknowledged writes lost` }] : [];
     }),
   ].toSorted((a, b) => a.t - b.t);
-  const byCommand = Map.groupBy(costs, ({ t }) => cause(t));
+  const byCommand = Map.groupBy(costs, ({ cause }) => cause);
   return [...byCommand].flatMap(([command, found]) =>
     command ? [{ command, cost: found.map(({ cost }) => cost).join(', ') }] : [],
   );

@@ -106,6 +106,21 @@ test('what made it worse is charged to the command that changed something just b
   ]);
 });
 
+test('lost writes are charged to the command that replaced data, not to the start that showed it', () => {
+  const restore = 'etcdutl snapshot restore tuesday.db --skip-hash-check';
+  const commands = [command(3000, restore), command(60_000, 'member start m3')];
+  const causesWith = (writes: number | undefined) => {
+    const lost = [
+      { t: 1, writes },
+      { t: 62_000, writes: 355 },
+    ];
+    return detours({ ...debriefing, commands, lost, outages: [] }).map((each) => each.command.text);
+  };
+  expect(causesWith(undefined)).toEqual([restore]);
+  // Nothing was missing long after the restore.
+  expect(causesWith(0)).toEqual(['member start m3']);
+});
+
 test('figures count from the moment when the trainee was called', () => {
   expect(diagnosedMs(debriefing)).toBe(9000);
   expect(downtimeMs(debriefing)).toBe(7000);
