@@ -9,6 +9,8 @@ const shortestMs = 250;
  */
 export function* smaller(sequence: Sequence): Generator<Sequence> {
   const { length } = sequence;
+  // The load alone may be enough.
+  if (length === 1) yield [];
   for (let size = half(length); size >= 1; size = half(size))
     for (let from = 0; from < length; from += size) yield without(sequence, from, from + size);
   const shorter = sequence.map(halved);

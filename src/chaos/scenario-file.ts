@@ -20,29 +20,45 @@ export interface Found {
 export function scenarioFile(found: Found): string {
   const { sequence, times, members, etcd, cluster, checks, runs, failures } = found;
   const share = runs === 0 ? 'may fail' : `fails in ${failures} of ${runs} runs`;
-  return `import { membersSurvive, performSequence, scenario, sound, triggered } from 'etcd-drill';
+  const { imports, checked, summary, timeline } =
+    sequence.length === 0 ? loadAlone : withActions(sequence, times);
+  return `import { ${imports} } from 'etcd-drill';
 
 /** With ${members} members of etcd ${etcd}, ${checks.join(' or ')} ${share}. */
 export default scenario(
   {
     summary:
-      ${quote(`${summaryOf(sequence)}.`)},
+      ${quote(summary)},
     matrix: { members: [${members}] },
     cluster: ${literal(cluster)},
     load: { compaction: false },
-    assertions: [triggered(), membersSurvive(), ...sound()],
+    assertions: [${checked}, ...sound()],
   },
-  (stage) =>
+  ${timeline},
+);
+`;
+}
+
+const withActions = (sequence: Sequence, times: number) => ({
+  imports: 'membersSurvive, performSequence, scenario, sound, triggered',
+  checked: 'triggered(), membersSurvive()',
+  summary: `${summaryOf(sequence)}.`,
+  timeline: `(stage) =>
     performSequence(
       stage,
       [
 ${sequence.map((action) => `        ${literal(action)},`).join('\n')}
       ],
       { times: ${times} },
-    ),
-);
-`;
-}
+    )`,
+});
+
+const loadAlone = {
+  imports: 'membersSurvive, scenario, sound',
+  checked: 'membersSurvive()',
+  summary: 'Run the load without any fault or operation.',
+  timeline: "({ load }) => load.run('30s')",
+};
 
 const quote = (text: string): string => `'${text.replace(/[\\']/g, '\\$&')}'`;
 

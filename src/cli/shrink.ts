@@ -224,4 +224,6 @@ export function hasFailed(
 }
 
 const report = ({ sequence, runs, failures }: Found): void =>
-  print(`${amount(sequence.length, 'action')}: ${failures} of ${runs} runs failed`);
+  print(
+    `${sequence.length === 0 ? 'The load alone' : amount(sequence.length, 'action')}: ${failures} of ${runs} runs failed`,
+  );

@@ -35,9 +35,10 @@ test('an action keeps its member if the one that named it is removed', () => {
   expect(alone).toEqual([{ at: 'recovery', do: 'defragment', on: 'follower 2', for: '250ms' }]);
 });
 
-test('tries no empty sequence, and nothing smaller than one short action', () => {
+test('tries the load alone only after a single action', () => {
   const last: Sequence = [{ at: 'recovery', do: 'transfer', on: 'follower 1' }];
-  expect([...smaller(last)]).toEqual([]);
+  expect([...smaller(last)]).toEqual([[]]);
+  expect(shrunk(found, () => true)).toEqual([]);
   for (const candidate of smaller(found)) expect(candidate.length).toBeGreaterThan(0);
 });
 

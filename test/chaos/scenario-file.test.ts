@@ -43,3 +43,19 @@ export default scenario(
 );
 `);
 });
+
+test('without actions, the scenario only runs the load', () => {
+  const text = scenarioFile({
+    sequence: [],
+    times: 1,
+    members: 3,
+    etcd: '3.4.23',
+    cluster: {},
+    flags: [],
+    checks: ['watch.bookmarkable'],
+    runs: 5,
+    failures: 5,
+  });
+  expect(text).toContain("({ load }) => load.run('30s')");
+  expect(text).not.toMatch(/triggered|performSequence/);
+});
