@@ -1,7 +1,7 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import { expect, test, vi } from 'vitest';
 import type { Member } from '../../src/cluster/member.ts';
 import { seededRandom } from '../../src/lib/random.ts';
-import { sleep } from '../../src/lib/wait.ts';
 import { startTraffic } from '../../src/training/traffic.ts';
 
 test('a member that hangs stops no orders through others, but is awaited for a quiet moment', async () => {
@@ -17,10 +17,10 @@ test('a member that hangs stops no orders through others, but is awaited for a q
 
   const quiet = traffic.whileQuiet(async () => {
     const before = orders();
-    await sleep(300);
+    await pause(300);
     return orders() - before;
   });
-  await sleep(50);
+  await pause(50);
   hanging.resolve();
   expect(await quiet).toBe(0);
 });
