@@ -64,8 +64,9 @@ export function recordAdmin(
       };
       member.admin.memberPromote = async (id) => {
         const known = await knownAs(id);
-        // On an external cluster, `promote` refuses, and etcd must not have been asked by then.
-        if (!known || !cluster.isShared) await memberPromote(id);
+        // An external cluster refuses this, which must happen before etcd changes anything.
+        if (known && cluster.isShared) return void (await cluster.promote(known));
+        await memberPromote(id);
         if (known) await cluster.promote(known);
         else write({ type: 'membership', t: nowMs(), member: id, standing: 'voter' });
       };

@@ -66,12 +66,14 @@ export async function startTraffic(
   };
   let number = 0;
   const takeOrders = async (member: Member, index: number): Promise<void> => {
+    // The clients start one after another, and together send an order every `everyMs`.
     await sleep(index * everyMs, stopping.signal);
     while (!stopping.signal.aborted) {
       const key = `orders/${String(++number).padStart(6, '0')}`;
       const value = `${random.integer(20) + 1} × ${products[random.integer(products.length)]}`;
       let isTaken = false;
       while (!isTaken && !stopping.signal.aborted) {
+        // Only sending takes a turn; waiting for the answer would hold up the other clients.
         await inTurn(async () => void pending.set(member, order(key, value, member.client)));
         isTaken = (await pending.get(member)) === true;
         await sleep(members.length * everyMs, stopping.signal);
