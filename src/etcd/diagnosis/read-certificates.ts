@@ -1,11 +1,19 @@
 import { X509Certificate } from 'node:crypto';
-import { isIP } from 'node:net';
 import { connect, type DetailedPeerCertificate, type TLSSocket } from 'node:tls';
 import type { MemberInfo } from '../admin-answers.ts';
 import type { EtcdTarget } from '../client.ts';
 import { certificatesIn, isForServersOnly } from '../explain-silence.ts';
 import { tlsTo } from '../connection.ts';
 import { endpointOf, isOwnAddress, isWildcard } from '../endpoint.ts';
+import {
+  commonNameOf,
+  isAutomatic,
+  isFor,
+  isForClientsOnly,
+  isRoot,
+  issuerOf,
+  malformationsOf,
+} from './certificate-fields.ts';
 import { certificatePath } from './certificate-path.ts';
 import { readAuthorities } from './read-authorities.ts';
 import type { ClusterState } from './state.ts';
@@ -115,8 +123,7 @@ export async function readCertificates(
       const ending = {
         whose,
         endsAt: certificate.validToDate.toISOString(),
-        ...(isNegative(certificate) && { hasNegativeSerial: true }),
-        ...(hasCriticalHint(certificate) && { hasCriticalHint: true }),
+        ...malformationsOf(certificate),
         ...(isTrusted(certificate) &&
           unused.some(isMalformed) && { hasNegativeSerialInFile: true }),
       };
@@ -192,38 +199,6 @@ export async function refusedAt(
 const leadsElsewhere = (announced: string, { address }: EtcdTarget): boolean =>
   isOwnAddress(announced) && !isOwnAddress(address);
 
-const isNegative = ({ serialNumber }: X509Certificate): boolean => serialNumber.startsWith('-');
-
-/** Node does not decode extensions: these are the identifiers of the three, followed by `critical`. */
-const hasCriticalHint = ({ raw }: X509Certificate): boolean =>
-  /(?:0603551d0e|0603551d23|06082b06010505070101)0101ff/.test(raw.toString('hex'));
-
-const isMalformed = (each: X509Certificate): boolean => isNegative(each) || hasCriticalHint(each);
-
-const isAutomatic = (certificate: X509Certificate): boolean =>
-  certificate.subject === 'O=etcd' && isRoot(certificate);
-
-const isRoot = (certificate: X509Certificate): boolean => certificate.verify(certificate.publicKey);
-
-/** Go uses the last one. */
-const commonNameOf = (certificate: X509Certificate): string =>
-  [certificate.toLegacyObject().subject?.CN ?? []].flat().at(-1) ?? '';
-
-/** The authority key identifier, which Node does not decode, tells authorities with the same name apart. */
-function issuerOf({ issuer: name, raw }: X509Certificate): { name: string; keyId?: string } {
-  const [, keyId] = /0603551d2304.{6,14}?8014(.{40})/.exec(raw.toString('hex')) ?? [];
-  return { name, ...(keyId && { keyId }) };
-}
-
-/** `serverAuth` and `anyExtendedKeyUsage`. */
-const serverUses = ['1.3.6.1.5.5.7.3.1', '2.5.29.37.0'];
-
-function isForClientsOnly(certificate: X509Certificate): boolean {
-  // Absent in certificates for any use, whatever its type says.
-  const uses: readonly string[] | undefined = certificate.keyUsage;
-  return uses !== undefined && !uses.some((use) => serverUses.includes(use));
-}
-
 /** Other members verify the host in a URL, and try the next URL if that fails. */
 function namesOfOthers(
   certificate: X509Certificate,
@@ -234,15 +209,8 @@ function namesOfOthers(
     : { onlyFor: certificate.subjectAltName ?? 'a common name, which Go ignores' };
 }
 
-/** By the rules of Go. OpenSSL refuses `*.etcd`. */
-export function isFor(certificate: X509Certificate, url: string): boolean {
-  const host = new URL(url).hostname.replace(/^\[|\]$/g, '');
-  if (isIP(host) > 0) return certificate.checkIP(host) !== undefined;
-  const name = host.replace(/\.$/, '');
-  return [name, name.replace(/^[^.]+\./, '*.')].some(
-    (each) => certificate.checkHost(each, { subject: 'never', wildcards: false }) !== undefined,
-  );
-}
+const isMalformed = (each: X509Certificate): boolean =>
+  Object.keys(malformationsOf(each)).length > 0;
 
 interface Shown {
   /** Its own certificate first; empty if the port cannot be reached. */

@@ -245,7 +245,8 @@ export const clusterState = z.object({
         hasNegativeSerial: z.boolean().optional(),
         /** Whether a key identifier, or the address of its issuer, is marked critical. */
         hasCriticalHint: z.boolean().optional(),
-        /** Of an authority: whether an unused certificate in `--cacert` has one of these two flaws. */
+        hasRepeatedPolicy: z.boolean().optional(),
+        /** Of an authority: whether an unused certificate in `--cacert` has one of these three flaws. */
         hasNegativeSerialInFile: z.boolean().optional(),
         /** Whether etcd made it itself, with `--auto-tls` or `--peer-auto-tls`. Members verify no such certificate. */
         isAutomatic: z.boolean().optional(),

@@ -16,6 +16,8 @@ export const features = {
   'refusal of SHA-1 signatures': ['3.4.25', '3.5.8'],
   /** By Go 1.23. */
   'refusal of negative serial numbers': ['3.4.36', '3.5.19'],
+  /** By Go 1.24. */
+  'refusal of repeated policies': ['3.4.38', '3.5.23', '3.6.5'],
   /** By Go 1.24.8. */
   'refusal of brackets without IPv6': ['3.4.38', '3.5.24', '3.6.6'],
   /** `--peer-cert-allowed-cn` is split at commas. */

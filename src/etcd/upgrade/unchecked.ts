@@ -162,7 +162,9 @@ function revocationLists(state: ClusterState, to: string): Unchecked[] {
 function unusedAuthorities(state: ClusterState, to: string): Unchecked[] {
   const isRefused =
     state.certificates?.some(({ hasNegativeSerialInFile }) => hasNegativeSerialInFile) &&
-    gaining(state, to, 'refusal of negative serial numbers').length > 0;
-  const what = `whether members have the unused certificate in \`--cacert\` that has a negative serial number, or a critical key identifier or issuer address. ${to} does not start with it: remove it from their files, and from \`--cacert\``;
+    (['refusal of negative serial numbers', 'refusal of repeated policies'] as const).some(
+      (refusal) => gaining(state, to, refusal).length > 0,
+    );
+  const what = `whether members have the unused certificate in \`--cacert\` that has a negative serial number, a repeated policy, or a critical key identifier or issuer address. ${to} may not start with it: remove it from their files, and from \`--cacert\``;
   return isRefused ? [{ name: 'negative-serials', what, isUsual: false }] : [];
 }

@@ -6,17 +6,15 @@ import { connect, createServer } from 'node:tls';
 import 'reflect-metadata';
 import {
   BasicConstraintsExtension,
+  CertificatePolicyExtension,
   ExtendedKeyUsage,
   ExtendedKeyUsageExtension,
 } from '@peculiar/x509';
 import { expect, test, vi } from 'vitest';
 import { createAuthority } from '../../../src/cluster/pods/authority.ts';
 import { tlsTo } from '../../../src/etcd/connection.ts';
-import {
-  isFor,
-  readCertificates,
-  refusedAt,
-} from '../../../src/etcd/diagnosis/read-certificates.ts';
+import { isFor } from '../../../src/etcd/diagnosis/certificate-fields.ts';
+import { readCertificates, refusedAt } from '../../../src/etcd/diagnosis/read-certificates.ts';
 import { uncheckedCertificates } from '../../../src/etcd/diagnosis/rules/certificates.ts';
 import {
   automaticCertificate,
@@ -356,4 +354,18 @@ test('a peer certificate is valid only once its intermediate authority is', asyn
   const peer = { id: '1', name: 'm1', peerUrls, clientUrls: [], isLearner: false };
   const [found] = await readCertificates([], [peer]);
   expect(found?.beginsAt).toBe(beginsAt.toISOString());
+});
+
+test.each([
+  [['1.2.3.4', '1.2.3.4'], true],
+  [['1.2.3.4', '1.2.3.5'], undefined],
+])('tells whether the policies %j repeat', async (policies, hasRepeatedPolicy) => {
+  const root = await createAuthority('root');
+  const own = await certificateByIntermediate(root, new Date('2099-01-01'), 'SHA-256', [
+    new BasicConstraintsExtension(true, undefined, true),
+    new CertificatePolicyExtension(policies),
+  ]);
+  const found = await readWithChain(own, [own.intermediate], [root.ca]);
+  const intermediate = found.filter(({ whose }) => whose.includes('intermediate'));
+  expect(intermediate.map((each) => each.hasRepeatedPolicy)).toEqual([hasRepeatedPolicy]);
 });

@@ -625,6 +625,7 @@ test.each([
   ['the certificate of the authority', { hasNegativeSerial: true }, false, []],
   ['the certificate of m1', { hasNegativeSerial: true }, false, ['negative-serials']],
   ['the certificate of m1', { hasCriticalHint: true }, false, ['critical-extensions']],
+  ['the certificate of m1', { hasRepeatedPolicy: true }, false, ['repeated-policies']],
 ])('%s with %j, if clients need one: %s', (whose, flaw, needsCertificate, rules) => {
   const state = { ...alone(of35('3.5.16')), needsCertificate, certificates: [{ whose, ...flaw }] };
   expect(preflight(state, '3.5.36').map(({ rule }) => rule)).toEqual(rules);
@@ -668,7 +669,7 @@ test('reads an announced IPv4 address in brackets, and blocks releases that refu
 
 test.each([
   ['3.5.16', [false]],
-  ['3.5.21', []],
+  ['3.5.24', []],
 ])('a negative serial number in the bundle of authorities, from %s', (version, areUsual) => {
   const whose = 'the certificate of the authority';
   const certificates = [{ whose, endsAt: '2099-01-01', hasNegativeSerialInFile: true }];
@@ -783,4 +784,13 @@ test.each([
   const facts = factsOf({ command: ['etcd'], ...given });
   const refusals = preflight(alone(of35('3.4.23', facts)), '3.5.35');
   expect(refusals.filter(({ rule }) => rule === 'wrong-types')).toHaveLength(count);
+});
+
+test.each([
+  ['3.5.22', ['repeated-policies']],
+  ['3.5.23', []],
+])('a repeated policy on %s', (version, rules) => {
+  const certificates = [{ whose: 'the certificate of m1', hasRepeatedPolicy: true }];
+  const refusals = preflight({ ...alone(of35(version)), certificates }, '3.5.36');
+  expect(refusals.map(({ rule }) => rule)).toEqual(rules);
 });

@@ -42,8 +42,8 @@ const malformed: Rule = (state, to) => {
     whose.endsWith(` the ${ofAuthority}`)
       ? verifiesClients(state) || certificates.some(({ isSigned }) => isSigned)
       : whose !== clientCertificate || verifiesClients(state);
-  if (gaining(state, to, 'refusal of negative serial numbers').length === 0) return [];
-  return malformations.flatMap(({ rule, field, flaw, first }) => {
+  return malformations.flatMap(({ rule, field, since, flaw, first }) => {
+    if (gaining(state, to, since).length === 0) return [];
     const refused = certificates.flatMap((each) =>
       each[field] && isRead(each.whose) ? each.whose : [],
     );
@@ -52,19 +52,28 @@ const malformed: Rule = (state, to) => {
   });
 };
 
-/** Go 1.23 began to refuse both. */
 const malformations = [
   {
     rule: 'negative-serials',
     field: 'hasNegativeSerial',
+    since: 'refusal of negative serial numbers',
     flaw: 'a negative serial number',
     first: 'Issue new certificates with positive serial numbers.',
   },
   {
     rule: 'critical-extensions',
     field: 'hasCriticalHint',
+    // The same release of Go began to refuse both.
+    since: 'refusal of negative serial numbers',
     flaw: 'a key identifier or `authorityInfoAccess` that is marked critical',
     first: 'Issue new certificates in which these extensions are not critical.',
+  },
+  {
+    rule: 'repeated-policies',
+    field: 'hasRepeatedPolicy',
+    since: 'refusal of repeated policies',
+    flaw: 'the same policy twice in `certificatePolicies`',
+    first: 'Issue new certificates that list each policy once.',
   },
 ] as const;
 

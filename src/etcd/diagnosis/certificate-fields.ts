@@ -1,0 +1,71 @@
+import type { X509Certificate } from 'node:crypto';
+import { isIP } from 'node:net';
+
+/** What newer releases of Go refuse to parse. */
+export const malformationsOf = (certificate: X509Certificate) => ({
+  ...(certificate.serialNumber.startsWith('-') && { hasNegativeSerial: true }),
+  ...(hasCriticalHint(certificate) && { hasCriticalHint: true }),
+  ...(hasRepeatedPolicy(certificate) && { hasRepeatedPolicy: true }),
+});
+
+/** Node does not decode extensions: these are the identifiers of the three, followed by `critical`. */
+const hasCriticalHint = ({ raw }: X509Certificate): boolean =>
+  /(?:0603551d0e|0603551d23|06082b06010505070101)0101ff/.test(raw.toString('hex'));
+
+function hasRepeatedPolicy({ raw }: X509Certificate): boolean {
+  // The extensions are the last field of what is signed. Each has its identifier first, and its value last.
+  const [extensions] = partsOf(partsOf(partsOf(partsOf(raw)[0])[0]).at(-1));
+  const [list] = partsOf(extensions)
+    .map((extension) => partsOf(extension))
+    .flatMap((fields) => (fields[0]?.toString('hex') === '551d20' ? partsOf(fields.at(-1)) : []));
+  const policies = partsOf(list).map((policy) => partsOf(policy)[0]?.toString('hex'));
+  return new Set(policies).size < policies.length;
+}
+
+/** The contents of the DER elements that follow each other in `der`. */
+function partsOf(der: Buffer = Buffer.alloc(0)): Buffer[] {
+  const parts: Buffer[] = [];
+  for (let at = 0; at + 2 <= der.length;) {
+    const first = der.readUInt8(at + 1);
+    const start = at + 2 + (first < 0x80 ? 0 : first - 0x80);
+    const length = der.subarray(at + 2, start).reduce((sum, byte) => sum * 256 + byte, 0);
+    at = start + (first < 0x80 ? first : length);
+    parts.push(der.subarray(start, at));
+  }
+  return parts;
+}
+
+export const isAutomatic = (certificate: X509Certificate): boolean =>
+  certificate.subject === 'O=etcd' && isRoot(certificate);
+
+export const isRoot = (certificate: X509Certificate): boolean =>
+  certificate.verify(certificate.publicKey);
+
+/** Go uses the last one. */
+export const commonNameOf = (certificate: X509Certificate): string =>
+  [certificate.toLegacyObject().subject?.CN ?? []].flat().at(-1) ?? '';
+
+/** The authority key identifier, which Node does not decode, tells authorities with the same name apart. */
+export function issuerOf({ issuer: name, raw }: X509Certificate): { name: string; keyId?: string } {
+  const [, keyId] = /0603551d2304.{6,14}?8014(.{40})/.exec(raw.toString('hex')) ?? [];
+  return { name, ...(keyId && { keyId }) };
+}
+
+/** `serverAuth` and `anyExtendedKeyUsage`. */
+const serverUses = ['1.3.6.1.5.5.7.3.1', '2.5.29.37.0'];
+
+export function isForClientsOnly(certificate: X509Certificate): boolean {
+  // Absent in certificates for any use, whatever its type says.
+  const uses: readonly string[] | undefined = certificate.keyUsage;
+  return uses !== undefined && !uses.some((use) => serverUses.includes(use));
+}
+
+/** By the rules of Go. OpenSSL refuses `*.etcd`. */
+export function isFor(certificate: X509Certificate, url: string): boolean {
+  const host = new URL(url).hostname.replace(/^\[|\]$/g, '');
+  if (isIP(host) > 0) return certificate.checkIP(host) !== undefined;
+  const name = host.replace(/\.$/, '');
+  return [name, name.replace(/^[^.]+\./, '*.')].some(
+    (each) => certificate.checkHost(each, { subject: 'never', wildcards: false }) !== undefined,
+  );
+}
