@@ -35,6 +35,16 @@ function partsOf(der: Buffer = Buffer.alloc(0)): Buffer[] {
   return parts;
 }
 
+const shortMs = 4 * 86_400_000;
+
+/** Tools such as step-ca issue certificates for a day, and renew them all the time. */
+export function shortLifetimeOf({ validFromDate, validToDate }: X509Certificate): {
+  lifetimeMs?: number;
+} {
+  const lifetimeMs = validToDate.getTime() - validFromDate.getTime();
+  return lifetimeMs <= shortMs ? { lifetimeMs } : {};
+}
+
 export const isAutomatic = (certificate: X509Certificate): boolean =>
   certificate.subject === 'O=etcd' && isRoot(certificate);
 

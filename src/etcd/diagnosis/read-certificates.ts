@@ -13,6 +13,7 @@ import {
   isRoot,
   issuerOf,
   malformationsOf,
+  shortLifetimeOf,
 } from './certificate-fields.ts';
 import { certificatePath } from './certificate-path.ts';
 import { readAuthorities } from './read-authorities.ts';
@@ -133,6 +134,7 @@ export async function readCertificates(
       const beginsAtMs = Math.max(...sent.map(({ validFromDate }) => validFromDate.getTime()));
       return {
         ...ending,
+        ...(found && shortLifetimeOf(certificate)),
         ...(!found && isRoot(certificate) && !isTrusted(certificate) && { isCopy: true }),
         ...(isTrusted(certificate) && { beginsAt: certificate.validFromDate.toISOString() }),
         ...(peer && trusted.length > 0 && { isSigned }),

@@ -369,3 +369,14 @@ test.each([
   const intermediate = found.filter(({ whose }) => whose.includes('intermediate'));
   expect(intermediate.map((each) => each.hasRepeatedPolicy)).toEqual([hasRepeatedPolicy]);
 });
+
+test.each([
+  [1, 86_400_000],
+  [90, undefined],
+])('tells whether %d days are a short lifetime', async (days, lifetimeMs) => {
+  const root = await createAuthority('root');
+  const validity = { notBefore: new Date(0), notAfter: new Date(days * 86_400_000) };
+  const own = await root.issue({ commonName: 'm1', validity });
+  const [, client] = await readCertificates([{ member: 'm1', address: '127.0.0.1:1', tls: own }]);
+  expect([client?.whose, client?.lifetimeMs]).toEqual(['the client certificate', lifetimeMs]);
+});

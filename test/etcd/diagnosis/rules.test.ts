@@ -2300,3 +2300,21 @@ test('a configuration file that changed after the start does not tell how a memb
     },
   ]);
 });
+
+test.each([
+  [
+    24,
+    9,
+    'warning',
+    /within a day \(2026-01-10\), unless a tool renews it: it is valid for only 24 h/,
+  ],
+  [24, 5, 'failure', /within a day \(2026-01-10\)$/],
+  [90 * 24, 20, 'failure', /within a day \(2026-01-10\)$/],
+])('a certificate for %d hours, of which %d are left, is a %s', (hours, left, severity, why) => {
+  const hourMs = 3_600_000;
+  const endsAt = new Date(Date.parse(takenAt) + left * hourMs).toISOString();
+  const certificates = [{ whose: 'the certificate of m1', endsAt, lifetimeMs: hours * hourMs }];
+  expect(diagnose({ ...healthy, certificates }, ['certificates']).findings).toMatchObject([
+    { severity, why: expect.stringMatching(why) },
+  ]);
+});

@@ -1,3 +1,4 @@
+import { formatDuration } from '../../../lib/duration.ts';
 import { listed, nameList } from '../../../lib/listed.ts';
 import { howToRenew } from '../../explain-silence.ts';
 import { supports } from '../../releases/features.ts';
@@ -36,24 +37,33 @@ export const certificates: Rule = (state) => {
   return judged(
     [
       ...wrong,
-      ...soon.map(({ whose, endsAt, isAutomatic, isCopy, leftMs }): Problem => {
-        const days = Math.floor(leftMs / dayMs);
-        const when =
-          leftMs < 0
-            ? 'has expired'
-            : days === 0
-              ? 'expires within a day'
-              : `expires in ${days} ${days === 1 ? 'day' : 'days'}`;
-        const isUsed =
-          whose === clientCertificate
-            ? verifiesClients(state)
-            : certificatesInUse(state).some((each) => each.whose === whose);
-        return {
-          severity: days < 1 && isUsed && !isAutomatic && !isCopy ? 'failure' : 'warning',
-          why: `${whose} ${when} (${endsAt.slice(0, 10)})${isCopy ? ', unless members trust a renewed one: drill saw only a copy in a chain' : ''}`,
-          remedy: isAutomatic ? removeFixtures : remedyFor(whose, prefixes),
-        };
-      }),
+      ...soon.map(
+        ({ whose, endsAt, isAutomatic, isCopy, leftMs, lifetimeMs = Infinity }): Problem => {
+          const days = Math.floor(leftMs / dayMs);
+          const when =
+            leftMs < 0
+              ? 'has expired'
+              : days === 0
+                ? 'expires within a day'
+                : `expires in ${days} ${days === 1 ? 'day' : 'days'}`;
+          const isUsed =
+            whose === clientCertificate
+              ? verifiesClients(state)
+              : certificatesInUse(state).some((each) => each.whose === whose);
+          // Tools renew a certificate before three quarters of its time have passed.
+          const mayBeRenewed = leftMs > lifetimeMs / 4;
+          const unless = isCopy
+            ? ', unless members trust a renewed one: drill saw only a copy in a chain'
+            : mayBeRenewed
+              ? `, unless a tool renews it: it is valid for only ${formatDuration(lifetimeMs)}`
+              : '';
+          return {
+            severity: days < 1 && isUsed && !isAutomatic && !unless ? 'failure' : 'warning',
+            why: `${whose} ${when} (${endsAt.slice(0, 10)})${unless}`,
+            remedy: isAutomatic ? removeFixtures : remedyFor(whose, prefixes),
+          };
+        },
+      ),
     ],
     `the first certificate expires on ${left[0]?.endsAt.slice(0, 10)}`,
     uncheckedCertificates(state)
