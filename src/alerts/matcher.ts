@@ -23,3 +23,7 @@ export function accepts({ operator, value }: Matcher, text: string): boolean {
     return true;
   }
 }
+
+/** Every target has an `instance`. Any other label may be missing. */
+export const acceptsAll = (matcher: Matcher): boolean =>
+  /^(?:\w+=~"\.\*"|instance(?:=~"\.\+"|!=""))$/.test(matcherText(matcher));

@@ -1,6 +1,6 @@
 import { formatDuration } from '../lib/duration.ts';
 import type { Rule, RuleTest } from './judge-rule.ts';
-import { accepts } from './matcher.ts';
+import { accepts, acceptsAll } from './matcher.ts';
 import {
   appliedFunctions,
   comparisonOf,
@@ -107,7 +107,7 @@ export function dependenceOf({ expr }: Rule, ageMs: number): string | undefined 
   if (other)
     return `drill gave the members the labels of \`${other.expr}\`, which may select another program`;
   const label = [
-    ...matchersOf(expr).map((matcher) => matcher.label),
+    ...matchersOf(expr).flatMap((matcher) => (acceptsAll(matcher) ? [] : matcher.label)),
     ...groupedBy(expr).filter((name) => name !== 'instance'),
   ].find((name) => !ofWholeCluster.test(name));
   if (label) return `it depends on the label \`${label}\`, which may differ between your members`;

@@ -100,6 +100,8 @@ test.for([
   ['count by (node) (up{job="etcd"}) > 1', 'open'],
   ['etcd_server_is_leader unless on (zone) up == 0', 'open'],
   ['etcd_server_is_leader{job="etcd", env="prod"} == 1', 'wrong'],
+  ['etcd_server_is_leader{role=~".+"} == 1', 'open'],
+  ['etcd_server_is_leader{site=~".*", instance=~".+"} == 1', 'wrong'],
   ['count by (cluster, job) (up{job="etcd"}) > 1', 'wrong'],
   ['max by (instance) (etcd_server_is_leader) == 1', 'wrong'],
 ] as const)('%s, which always fires for the members of drill, is %s', ([expr, state]) => {
