@@ -21,8 +21,8 @@ const usualMs = 10_000;
 /** Nobody asks for a shorter fault. Whoever writes 5 means seconds, but a number without a unit is in milliseconds. */
 const leastMs = 100;
 
-/** Five times the p99 of WAL syncs that etcd recommends. */
-const slowSyncMs = 50;
+/** The share of the time in slow syncs that explains missing writes. A histogram may show only half of the real share. */
+const slowShare = 0.15;
 
 const options = z.strictObject({
   writesDuringFault: z.number().nonnegative().default(500),
@@ -147,19 +147,25 @@ function shortcomings(
   return gaps;
 }
 
-/** Names a stall, or slow disks of most voters that the fault did not cause. */
+/** Names a stall, or slow disks of most voters that no fault caused. */
 function butSlowMachine(run: RecordedRun, fault: Fault): string {
   const { injectedMs: fromMs, endsMs: toMs } = fault;
   const stalled = stalledMs(run, fromMs, toMs);
   if (stalled > 0) return butStalled(stalled);
-  if (fault.loadsHost || fault.name.startsWith('disk-')) return '';
+  const meanwhile = faultsOf(run).filter((each) => each.injectedMs < toMs && fromMs < each.endsMs);
+  if (meanwhile.some(slowsSyncs)) return '';
   const voters = votersAt(run, fromMs);
-  const p99Ms =
+  const slowMs =
     voters
-      .map((member) => fsyncTimes(run, member, { fromMs, toMs })?.p99Ms ?? 0)
+      .map((member) => fsyncTimes(run, member, { fromMs, toMs })?.slowMs ?? 0)
       .toSorted((one, other) => other - one)[quorum(voters.length) - 1] ?? 0;
-  if (p99Ms < slowSyncMs) return '';
-  return `, but the disks were slow: WAL sync p99 ${formatDuration(Math.round(p99Ms))} or more`;
+  const share = Math.min(1, slowMs / lasted(fault));
+  return share >= slowShare
+    ? `, but the disks were slow: most members spent at least ${Math.floor(100 * share)}% of that time in slow WAL syncs`
+    : '';
 }
+
+const slowsSyncs = ({ loadsHost, name }: Fault): boolean =>
+  loadsHost || /^(?:disk|pool|cpu|memory)-/.test(name);
 
 const lasted = ({ injectedMs, endsMs }: Fault): number => Math.max(0, endsMs - injectedMs);

@@ -53,13 +53,26 @@ describe('with too few writes', () => {
 
   test('names slow disks', () => {
     expect(summary(syncs(['m2', 'm3']))).toMatch(
-      /\(500 required\), but the disks were slow: WAL sync p99 255 ms or more$/,
+      /\(500 required\), but the disks were slow: most members spent at least 64% of that time in slow WAL syncs$/,
     );
+  });
+
+  test('does not blame disks that another fault slows down', () => {
+    const other = faultEvents({ id: 'f2' }).map((event) =>
+      event.type === 'fault.injecting' ? { ...event, name: 'disk-throttle' } : event,
+    );
+    expect(summary([...other, ...syncs(['m2', 'm3'])])).not.toContain('disks were slow');
   });
 
   test.each([
     ['without metrics', [], {}],
     ['if most are fast', syncs(['m2']), {}],
+    [
+      'for one slow sync',
+      three.flatMap((name) => [syncSample(name, 11_000, 0, 0), syncSample(name, 19_000, 19, 1)]),
+      {},
+    ],
+    ['if the fault takes the CPU away', syncs(['m1', 'm2']), { name: 'cpu-quota' }],
     ['if the fault acts on them', syncs(['m1', 'm2']), { name: 'disk-throttle' }],
     ['if the fault loads the host', syncs(['m2', 'm3']), { loadsHost: true }],
   ])('does not blame the disks %s', (_, more, fault) => {

@@ -15,7 +15,11 @@ export interface FsyncTimes {
   readonly p99Ms: number;
   /** Above the last bound (8.19 s), where the real value is unknown. */
   readonly isLonger: boolean;
+  /** At least this much time went to syncs above the p99 that etcd recommends. */
+  readonly slowMs: number;
 }
+
+const recommendedMs = 10;
 
 /** A sync that a stall delays ends soon after it. */
 const soonMs = 100;
@@ -48,9 +52,12 @@ export function fsyncTimes(
   );
   const syncs = buckets.reduce((sum, { count }) => sum + count, 0);
   const longer = buckets.findLast(({ toMs: bound }) => bound === Infinity)?.count ?? 0;
+  const slowMs = buckets
+    .filter(({ fromMs: least }) => least >= recommendedMs)
+    .reduce((sum, { count, fromMs: least }) => sum + count * least, 0);
   return syncs === 0
     ? undefined
-    : { syncs, p99Ms: quantile(buckets, 0.99), isLonger: longer > syncs / 100 };
+    : { syncs, p99Ms: quantile(buckets, 0.99), isLonger: longer > syncs / 100, slowMs };
 }
 
 /** Buckets with the same bounds as one, the quickest first. */
