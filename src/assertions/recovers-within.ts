@@ -63,8 +63,7 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
   const laterMs = Math.max(0, ...later.map(lengthOf));
   const isWorse = laterMs <= boundMs && found.every(({ tookMs }) => laterMs > tookMs + notableMs);
   const measured = found.flatMap(({ measurements }) => measurements);
-  // A shorter outage would lower the mean, which `drill compare` uses.
-  const isLongest = measured.every(({ name, value }) => name !== 'rto.cluster' || value < laterMs);
+  const otherMs = Math.max(isWorse ? laterMs : 0, ...outages.map(({ outage }) => lengthOf(outage)));
   return unlessRare(run, gaps, boundMs, {
     violations: [
       ...found.flatMap(({ broken }) => broken),
@@ -72,13 +71,21 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
     ],
     gaps: found.flatMap((each) => each.gaps),
     counts: { faults: windows.length },
-    measurements: worst([
-      ...measured,
-      ...outages.flatMap(({ outage }) => clusterTimes(lengthOf(outage), undefined, boundMs)),
-      ...(isWorse && isLongest ? clusterTimes(laterMs, undefined, boundMs) : []),
-    ]),
+    measurements: worst([...measured, ...otherOutage(otherMs, measured, boundMs)]),
     held: `${heldSummary(found)}${isWorse ? `, and stopped for ${formatDuration(laterMs)} ${withoutFault}` : ''}`,
   });
+}
+
+/** It counts as the RTO only if it is the longest: a shorter one would lower the mean, which `drill compare` uses. */
+function otherOutage(
+  tookMs: number,
+  measured: readonly Measurement[],
+  boundMs: number,
+): Measurement[] {
+  if (tookMs === 0) return [];
+  return measured.some(({ name, value }) => name === 'rto.cluster' && value >= tookMs)
+    ? [measurement('outage', 'Longest other outage', tookMs, 'ms', boundMs)]
+    : clusterTimes(tookMs, undefined, boundMs);
 }
 
 /** In a run without faults, the limit is for members that the scenario itself took down or removed. */

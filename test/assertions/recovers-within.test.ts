@@ -397,14 +397,18 @@ describe('writes stop after a fault, and resume by themselves', () => {
     });
   });
 
-  test('does not lower the mean if it is shorter than the time without a quorum', () => {
+  test.each([
+    [3000, /, and stopped for 3(\.\d+)? s while no fault was active$/],
+    [6000, /^No write acknowledged for 6(\.\d+)? s/],
+  ])('for %d ms, less than without a quorum, which does not lower the mean', (forMs, summary) => {
     const shorter = [
-      ...operations.filter(({ invokedMs }) => invokedMs < 28_000 || invokedMs >= 50_000),
-      ...steady('m2', 28_000, 50_000),
+      ...operations.filter(({ invokedMs }) => invokedMs < 25_000 + forMs || invokedMs >= 50_000),
+      ...steady('m2', 25_000 + forMs, 50_000),
     ];
     const events = [...load({ endMs: 80_000 }), ...lost];
     const verdict = recoversWithin('5s').judge(runOf({ events, operations: shorter }));
-    expect(verdict.summary).toMatch(/, and stopped for 3(\.\d+)? s while no fault was active$/);
+    expect(verdict.summary).toMatch(summary);
+    expect(verdict.measurements.at(-1)).toMatchObject({ name: 'outage', value: forMs + 5 });
     const rto = verdict.measurements.find(({ name }) => name === 'rto.cluster');
     expect(rto?.mean ?? rto?.value).toBeGreaterThan(11_000);
   });
