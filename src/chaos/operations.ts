@@ -126,7 +126,7 @@ const table = {
     alone: 'membership',
     // After upgrades, the etcd with which the cluster began may be too old to join.
     perform: async (stage) =>
-      void (await addLearner(stage, async () => undefined, stage.cluster.voters()[0]?.image)),
+      void (await addLearner(stage, async () => undefined, newestOf(stage.cluster.voters()))),
   },
   'remove-member': {
     title: ({ name }) => `Remove ${name}`,
