@@ -15,7 +15,8 @@ import {
 } from '../index.ts';
 
 /** Fewer old revisions would not show: the load adds a little, and defragmentation alone frees up to a tenth. */
-const leastMiB = (live: number): number => Math.max(live + 4, Math.ceil((10 * live) / 7));
+const mostLiveMiB = (megabytes: number): number =>
+  Math.min(megabytes - 4, Math.floor((7 * megabytes) / 10));
 
 /** Percent of the database that must be freed: half of it, or most of the old revisions. */
 const toFree = ({ megabytes, live }: { megabytes: number; live: number }): number =>
@@ -33,7 +34,7 @@ export default scenario(
       live: integer(
         { min: 1, max: 1000 },
         1,
-        'size of the current revisions among them, in MiB; at most 70%',
+        'size of the current revisions among them, in MiB; at most 70%, and 4 less than `megabytes`',
       ),
       compact: choice(['yes', 'no'], 'yes', 'whether to compact before defragmenting'),
       hold: duration('0s', 'how long to wait between compaction and defragmentation'),
@@ -55,9 +56,9 @@ export default scenario(
   async (stage) => {
     const { cluster, client, step, parameters } = stage;
     const { megabytes, live } = parameters;
-    if (megabytes < leastMiB(live))
+    if (live > mostLiveMiB(megabytes))
       throw new DrillError(
-        `With live=${live} and megabytes=${megabytes}, too few revisions are old. Set \`megabytes\` to ${leastMiB(live)} or more.`,
+        `With live=${live} and megabytes=${megabytes}, too few revisions are old. Set \`live\` to ${mostLiveMiB(megabytes)} or less.`,
       );
     const leader = await cluster.leader();
     await step(`Write ${parameters.megabytes} MiB of revisions of a few keys`, async () => {

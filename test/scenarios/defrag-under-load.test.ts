@@ -24,12 +24,12 @@ test.for([
 );
 
 test.for([
-  [64, 64, 92],
-  [32, 28, 40],
-  [8, 5, 9],
-] as const)('refuses %d MiB of which %d are live', async ([megabytes, live, least]) => {
+  [64, 64, 44],
+  [1000, 750, 700],
+  [8, 5, 4],
+] as const)('refuses %d MiB of which %d are live', async ([megabytes, live, most]) => {
   const parameters = { ...parametersOf(live), megabytes };
   await expect(defragUnderLoad.timeline({ parameters } as never)).rejects.toThrow(
-    `Set \`megabytes\` to ${least} or more`,
+    `Set \`live\` to ${most} or less`,
   );
 });
