@@ -34,7 +34,15 @@ const effectWithinMs = 5000;
 const beforeMs = 500;
 
 /** A loss that these commands cause may show only after other commands, such as `member start`. */
-const replacesData = /\b(?:restore|force-new-cluster|rm|mv|cp|dd|truncate|del|delete)\b/;
+const replacing = [
+  /\b(?:restore|force-new-cluster|del|delete)\b/,
+  /\b(?:rm|mv|dd|truncate) [^;&|]*\/members\/[^\s/]+\/data\b/,
+  // A copy changes only its last argument.
+  /\b(?:cp|rsync) [^;&|]*\/members\/[^\s/]+\/data\b[^\s;&|]*\s*(?:$|[;&|])/,
+];
+
+const replacesData = ({ text }: TypedCommand): boolean =>
+  replacing.some((pattern) => pattern.test(text));
 
 /** Commands after which writes were lost, or stopped although they had worked before. */
 export function detours({ commands, lost, outages }: Debriefing): Detour[] {
@@ -57,8 +65,7 @@ export function detours({ commands, lost, outages }: Debriefing): Detour[] {
       // The loss may be as old as the last time at which the data could be read.
       const before = lost[index - 1];
       const sinceMs = before !== undefined && before.writes === undefined ? before.t : t;
-      const cause =
-        changing(sinceMs, t).findLast(({ text }) => replacesData.test(text)) ?? changing(t).at(-1);
+      const cause = changing(sinceMs, t).findLast(replacesData) ?? changing(t).at(-1);
       return more > 0 ? [{ t, cause, cost: `${count(more)} acknowledged writes lost` }] : [];
     }),
   ].toSorted((a, b) => a.t - b.t);

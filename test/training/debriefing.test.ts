@@ -121,6 +121,23 @@ test('lost writes are charged to the command that replaced data, not to the star
   expect(causesWith(0)).toEqual(['member start m3']);
 });
 
+test.each([
+  ['cp -r /backups /tmp/safe', false],
+  ['cp -r /members/m1/data /tmp/data', false],
+  ['rm /tmp/notes', false],
+  ['cp -r /tmp/old /members/m1/data/etcd', true],
+  ['rm -r /members/$m/data/etcd', true],
+])('whether `%s` is to blame for a loss that a later start shows: %s', (text, isCause) => {
+  const commands = [command(3000, text), command(60_000, 'member start m3')];
+  const lost = [
+    { t: 1, writes: undefined },
+    { t: 62_000, writes: 355 },
+  ];
+  expect(detours({ ...debriefing, commands, lost, outages: [] })).toMatchObject([
+    { command: commands[isCause ? 0 : 1] },
+  ]);
+});
+
 test('figures count from the moment when the trainee was called', () => {
   expect(diagnosedMs(debriefing)).toBe(9000);
   expect(downtimeMs(debriefing)).toBe(7000);
