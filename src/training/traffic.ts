@@ -46,9 +46,10 @@ export async function startTraffic(
   const pending = new Map<Member, Promise<boolean>>();
   const whileQuiet = <T>(body: () => Promise<T>): Promise<T> =>
     inTurn(async () => {
-      const isServing = gaps.sinceLastMs() < servesWithinMs;
+      const wasServing = gaps.sinceLastMs() < servesWithinMs;
+      // One member that hangs is no outage, but it is one if the last orders of all members fail.
+      const isServing = (await Promise.all(pending.values())).includes(true) && wasServing;
       try {
-        await Promise.all(pending.values());
         return await body();
       } finally {
         if (isServing) gaps.skip();

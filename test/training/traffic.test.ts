@@ -24,3 +24,27 @@ test('a member that hangs stops no orders through others, but is awaited for a q
   hanging.resolve();
   expect(await quiet).toBe(0);
 });
+
+test('an outage that begins just before a quiet moment counts', async () => {
+  let nowMs = 0;
+  const refusal = Promise.withResolvers<{ status: string }>();
+  const perform = vi.fn<() => Promise<{ status: string }>>(() => refusal.promise);
+  perform.mockResolvedValueOnce({ status: 'ok' });
+  const client = {
+    perform: (request: { kind: string }) => (request.kind === 'txn' ? { status: 'ok' } : perform()),
+  };
+  await using traffic = await startTraffic(
+    [{ client } as unknown as Member],
+    () => nowMs,
+    seededRandom(1),
+  );
+  using _ = { [Symbol.dispose]: () => refusal.resolve({ status: 'unknown' }) };
+  await vi.waitFor(() => expect(perform).toHaveBeenCalledTimes(2), { timeout: 20_000 });
+
+  const quiet = traffic.whileQuiet(async () => undefined);
+  await pause(10);
+  nowMs = 1000;
+  refusal.resolve({ status: 'unknown' });
+  await quiet;
+  expect(traffic.gaps.sinceLastMs()).toBe(1000);
+});
