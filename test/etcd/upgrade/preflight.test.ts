@@ -794,3 +794,15 @@ test.each([
   const refusals = preflight({ ...alone(of35(version)), certificates }, '3.5.36');
   expect(refusals.map(({ rule }) => rule)).toEqual(rules);
 });
+
+test.each([
+  ['true', undefined, 1],
+  ['true', '["stderr"]', 1],
+  ['true', '/log/a,/log/b', 1],
+  ['true', '["stderr","/log/a"]', 0],
+  ['false', undefined, 0],
+])('log rotation %s, which 3.4 ignores, with the outputs %s', (rotation, outputs, count) => {
+  const settings = { 'enable-log-rotation': rotation, ...(outputs && { 'log-outputs': outputs }) };
+  const refusals = preflight(cluster({ members: [member('m1', { settings })] }), '3.5.36');
+  expect(refusals.filter(({ rule }) => rule === 'wrong-types')).toHaveLength(count);
+});

@@ -1,5 +1,6 @@
 import minorOf from 'semver/functions/minor.js';
 import type { ClusterState } from '../../diagnosis/state.ts';
+import { isSwitchedOn } from '../../is-switched-on.ts';
 import type { Rule } from '../rule.ts';
 
 interface Kind {
@@ -122,7 +123,22 @@ export const checkedValues = Object.values(added).flatMap((kinds) =>
 export const wrongTypes: Rule = (state, to) => [
   ...wrongValues(state, to),
   ...halfDiscovery(state, to),
+  ...rotationWithoutFile(state, to),
 ];
+
+const rotationWithoutFile = ({ members }: ClusterState, to: string) =>
+  members.flatMap(({ name, settings = {} }) => {
+    if (minorOf(to) !== 5 || !isSwitchedOn(settings['enable-log-rotation'])) return [];
+    const outputs = (settings['log-outputs'] || 'default').replaceAll(/["[\]]/g, '').split(',');
+    const files = outputs.filter((each) => !['default', 'stderr', 'stdout'].includes(each));
+    // etcd also accepts several standard streams without a file.
+    if (files.length === 1 || (files.length === 0 && outputs.length > 1)) return [];
+    return {
+      rule: 'wrong-types',
+      why: `${name} has \`enable-log-rotation\` without exactly one file in \`log-outputs\`, so ${to} does not start`,
+      first: 'Remove the setting, or log to one file.',
+    };
+  });
 
 /** 3.6 wants both or neither. Only whether they are set is read, because a token is a secret. */
 export const discoverySettings = ['discovery-token', 'discovery-endpoints'];
