@@ -38,7 +38,7 @@ cat /dev/zero >orders-2026-12-20.csv 2>/dev/null; true`,
       causeRemains: async () =>
         (await shell.must(`df --output=pcent /members/*/data | tr -dc '0-9\\n'`))
           .split('\n')
-          .some((percent) => Number(percent) > 90),
+          .some((percent) => Number(percent) >= 80),
     };
   },
   hints: [
@@ -76,5 +76,10 @@ done
       losesData: true,
     },
     { title: 'Start them again', commands: 'member start {one}; member start {two}' },
+    {
+      title: 'Delete only one small export',
+      commands:
+        'rm /members/*/data/exports/orders-2026-12-16.csv; member start {one}; member start {two}',
+    },
   ],
 };
