@@ -16,7 +16,7 @@ export interface FileRule {
   /** With the definitions of recording rules in place of their names. */
   readonly expr: string;
   readonly forMs: number;
-  /** Between two evaluations, if its group says so; else 0, because drill evaluates often. */
+  /** The `interval` of its group, plus that of each group whose recording rules it reads. Without one, drill evaluates often. */
   readonly everyMs: number;
   /** How long it fires after its condition ended. */
   readonly keepsMs?: number;
@@ -84,7 +84,16 @@ export function readRules(path: string): RuleFile {
   const all = withOwnNames(readDocuments(path).map((each) => groupsIn(each, path)));
   const prompt = all.filter(({ query_offset: offset = '' }) => !/[1-9]/.test(offset));
   const [recorded, recordedPromptly] = [recordedIn(all), recordedIn(prompt)];
-  const alerts = all.flatMap(({ name: group, labels: ofGroup, interval, rules }) =>
+  const slow = all.flatMap(({ name, interval }) =>
+    interval === undefined
+      ? []
+      : {
+          name,
+          everyMs: waitOf(interval, `${path}: ${name}: \`interval\``),
+          recordedElsewhere: recordedIn(all.filter((other) => other.name !== name)),
+        },
+  );
+  const alerts = all.flatMap(({ name: group, labels: ofGroup, rules }) =>
     rules
       .filter(({ alert }) => alert !== undefined)
       .map((one, index): FileRule => {
@@ -105,7 +114,12 @@ export function readRules(path: string): RuleFile {
             (prompt.every(({ name }) => name !== group) ||
               expanded(expr, recordedPromptly) !== whole),
           forMs,
-          everyMs: interval === undefined ? 0 : waitOf(interval, `${path}: ${group}: \`interval\``),
+          everyMs: slow
+            .filter(
+              ({ name, recordedElsewhere }) =>
+                name === group || (whole !== expr && expanded(expr, recordedElsewhere) !== whole),
+            )
+            .reduce((sum, { everyMs }) => sum + everyMs, 0),
           ...(keepsMs && { keepsMs }),
           ...(severity !== undefined && { severity }),
           annotations: JSON.stringify(one['annotations'] ?? {}),

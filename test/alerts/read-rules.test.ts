@@ -228,3 +228,17 @@ test('a rule is not tested if it, or what it reads, is evaluated with a query of
   const late = expect.stringContaining('`query_offset`') as string;
   expect(alerts.map(({ unfit }) => unfit)).toEqual([late, late, undefined]);
 });
+
+test('a rule notices a change only after the recording rules behind it were evaluated', () => {
+  const { alerts } = read(`groups:
+- name: slow
+  interval: 3m
+  rules: [{ record: 'a:up', expr: up }, { alert: Beside, expr: 'a:up == 0' }]
+- name: between
+  interval: 1m
+  rules: [{ record: 'b:up', expr: 'a:up' }]
+- name: alerts
+  rules: [{ alert: Reads, expr: 'b:up == 0' }, { alert: Now, expr: up == 0 }]
+`);
+  expect(alerts.map(({ everyMs }) => everyMs)).toEqual([180_000, 240_000, 0]);
+});
