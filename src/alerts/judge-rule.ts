@@ -7,6 +7,7 @@ import {
   dependenceOf,
   flawOf,
   miscountOf,
+  missedRestarts,
   missingIn,
   type RunValues,
   tooYoungFor,
@@ -257,7 +258,7 @@ function mustNotFire(rule: Rule, one: RuleTest): Finding {
   }
   const pending = `pending while ${test.during}, but the run ended before it could fire`;
   if (spans.some(({ endMs }) => endMs === Infinity)) return { state: 'open', text: pending };
-  const why = tooYoungFor(rule, one);
+  const why = tooYoungFor(rule, one) ?? missedRestarts(rule, one);
   return { state: why === undefined ? 'right' : 'open', text: `silent while ${test.during}`, why };
 }
 

@@ -11,6 +11,8 @@ import {
   rangesOf,
 } from './promql.ts';
 import { promDurationMs, promSeconds } from './read-rules.ts';
+import { everySeconds } from './setups.ts';
+import { testsThatMove } from './tests.ts';
 
 /** What expressions returned during a run. Those without any result are missing. */
 export type RunValues = ReadonlyMap<string, ExpressionValues>;
@@ -133,6 +135,22 @@ export function tooYoungFor({ expr }: Rule, { endMs }: RuleTest): string | undef
     texts.reduce((sum, text) => sum + 1000 * promSeconds(text), 0) <= endMs - firstScrapeMs;
   const long = offsets.find((texts) => texts.length > 0 && !isShort(texts))?.join(' + ');
   return long && `with \`offset ${long}\` it may look back to before the start of the cluster`;
+}
+
+/** A rule that fires on one failed scrape of one member is silent by chance if all restarts fall between two scrapes. */
+export function missedRestarts(
+  { expr, forMs, severity }: Rule,
+  { test, values }: RuleTest,
+): string | undefined {
+  const ups = partsOf(expr).filter((part) => part.kind === 'selector' && /^up\b/.test(part.expr));
+  const isQuick =
+    forMs <= everySeconds * 1000 &&
+    !expr.includes('max_over_time') &&
+    testsThatMove(['up'], severity).some(({ id }) => id === 'member-down');
+  const isMissed = ups.length > 0 && ups.every((up) => extreme(values, up.expr, '<') !== 0);
+  return test.id === 'restart' && isQuick && isMissed
+    ? 'no scrape met a member that was down, and one may be enough for it to fire. Give it a longer `for`'
+    : undefined;
 }
 
 /** Prometheus starts after the cluster. */

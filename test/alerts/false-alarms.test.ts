@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { testsFor } from '../../src/alerts/judge-rule.ts';
+import { judgeRule, testsFor } from '../../src/alerts/judge-rule.ts';
 import {
   down,
   firing,
@@ -109,3 +109,16 @@ test.for([
   const always = tested('transfer', rule, [firing(0, Infinity)], { values: valuesOf(rule, 1) });
   expect(worst(rule, always)?.state).toBe(state);
 });
+
+test.for([
+  [0, 1, 'open'],
+  [0, 0, 'right'],
+  [60_000, 1, 'right'],
+] as const)(
+  'silence in restarts with a `for` of %d ms, if `up` fell to %d, is %s',
+  ([forMs, up, state]) => {
+    const rule = { ...down, forMs };
+    const restart = tested('restart', rule, [], { values: valuesOf(rule, up) });
+    expect(judgeRule(rule, [restart]).find(({ run }) => run === 'restart')?.state).toBe(state);
+  },
+);
