@@ -51,6 +51,7 @@ function judge(run: RecordedRun, { within }: z.output<typeof options>): Findings
     .map((cut) => (isCutAgain(run, cut, found, boundMs) ? { ...cut, continues: true } : cut))
     .filter((cut) => !hasFaults || !cut.isStep || canBeJudged(run, cut, boundMs));
   const { proven: leaderless, unknown } = leaderlessSpans(run, cuts, boundMs);
+  const without = leaderless.map((span) => noLeader(run, span, boundMs));
   const untimed = faultsOf(run).filter(({ name, flaps }) => name === 'disk-stall' || isCut(flaps));
   const replaced = untimed.map((fault) => judgeReplacement(run, fault, boundMs));
   const unchecked = listed(
@@ -64,11 +65,11 @@ function judge(run: RecordedRun, { within }: z.output<typeof options>): Findings
   const broken = findings.flatMap((finding) => finding.broken);
   return {
     // A missing election explains the time without a leader: report only the first.
-    violations:
-      broken.length > 0 ? broken : leaderless.map((span) => noLeader(span, boundMs, untimed)),
+    violations: broken.length > 0 ? broken : without.map(({ violation }) => violation),
     gaps: [
       ...cuts.flatMap(({ doubts }) => doubts),
       ...findings.flatMap(({ gaps }) => gaps),
+      ...without.map(({ gap }) => gap),
       ...unknown.map((span) => noAnswer(span, boundMs)),
     ],
     counts,
@@ -132,19 +133,28 @@ const isCutAgain = (
   );
 
 function noLeader(
+  run: RecordedRun,
   { fromMs, lastedMs }: LeaderlessSpan,
   boundMs: number,
-  untimed: readonly Fault[],
-): Violation {
-  const during = untimed
-    .filter(({ injectingMs, endsMs }) => injectingMs <= fromMs && fromMs < endsMs)
-    .map(({ title }) => `"${title}"`);
-  const when =
-    during.length > 0
-      ? `during ${listed(during)}`
-      : 'although drill had not cut off or stopped a majority';
-  const message = `No leader for ${formatDuration(lastedMs)} (limit ${formatDuration(boundMs)}) from ${formatDuration(fromMs)} on, ${when}`;
-  return tooLate(message, { sinceMs: fromMs, tookMs: lastedMs, limitMs: boundMs });
+): { violation?: Violation; gap?: string } {
+  const none = `No leader for ${formatDuration(lastedMs)} (limit ${formatDuration(boundMs)}) from ${formatDuration(fromMs)} on`;
+  const during = faultsOf(run).filter(
+    ({ cut, isLasting, injectingMs, endsMs }) =>
+      !cut && isLasting && injectingMs <= fromMs && fromMs < endsMs,
+  );
+  const titles = listed(during.map(({ title }) => `"${title}"`));
+  // After the revert, the backoff of TCP may last as long as the loss did.
+  const lossy = during.flatMap((fault) =>
+    fault.lossy && fromMs + lastedMs <= 2 * fault.revertedMs - fault.injectingMs + boundMs
+      ? fault.lossy
+      : [],
+  );
+  const joint = lossy[0] && { ...lossy[0], links: lossy.flatMap(({ links }) => links) };
+  if (joint && effectAt(run, fromMs, joint).leadership.kind === 'impossible')
+    return { gap: `${none}, but ${titles} may have left no member a majority` };
+  const when = titles ? `during ${titles}` : 'although drill had not cut off or stopped a majority';
+  const times = { sinceMs: fromMs, tookMs: lastedMs, limitMs: boundMs };
+  return { violation: tooLate(`${none}, ${when}`, times) };
 }
 
 const noAnswer = ({ fromMs, lastedMs }: LeaderlessSpan, boundMs: number): string =>

@@ -156,7 +156,9 @@ function writeInjecting(id: string, fault: GivenFault, context: FaultContext): v
     undo,
     parameters: { ...parameters },
     ...(fault.links || fault.down ? { cut: cutOf(fault, context) } : {}),
-    ...(name === 'flapping' && fault.atTimes && { flaps: cutOf(fault.atTimes, context) }),
+    ...(name === 'flapping'
+      ? fault.atTimes && { flaps: cutOf(fault.atTimes, context) }
+      : fault.atTimes?.links && { lossy: cutOf(fault.atTimes, context) }),
   });
 }
 

@@ -18,6 +18,8 @@ export interface Fault {
   readonly flaps?: Cut;
   /** How long it does so in each cycle, at least. */
   readonly flapsForMs?: number;
+  /** Links that it cuts at times, by chance. */
+  readonly lossy?: Cut;
   /** It may slow down the whole Docker host. */
   readonly loadsHost: boolean;
   /** Reverted without resetting connections, so TCP's backoff delays the recovery of the links. */
@@ -95,6 +97,7 @@ function faultOf(
       flaps: injecting.flaps,
       flapsForMs: Number(injecting.parameters['on']),
     }),
+    ...(injecting.lossy && { lossy: injecting.lossy }),
     loadsHost: injecting.loadsHost === true,
     naturalRevert: injecting.parameters['heal'] === 'natural' || injecting.name === 'loss',
     injectingMs: injecting.t,

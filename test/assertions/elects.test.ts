@@ -599,6 +599,33 @@ describe('members stay connected', () => {
     });
   });
 
+  test.each([
+    [
+      { lossy: onlyLinks([]) },
+      'inconclusive',
+      /^No leader for 11 s .*, but "Drop packets" may have left no member a majority$/,
+    ],
+    [{ lossy: isolate(['m3']) }, 'violated', /on, during "Drop packets"$/],
+    [{}, 'violated', /on, during "Drop packets"$/],
+  ])('names a fault that cuts no link for sure %#', (lossy, status, summary) => {
+    const fault = faultEvents({ name: 'loss', title: 'Drop packets' }).map((event) =>
+      event.type === 'fault.injecting' ? { ...event, ...lossy } : event,
+    );
+    const events = [...before, ...fault, ...noLeaderReported(three, 11_000), stillRunning(22_000)];
+    expect(judge(runOf({ events }))).toMatchObject({
+      status,
+      summary: expect.stringMatching(summary) as string,
+    });
+  });
+
+  test('fails if no leader returns after a heavy loss', () => {
+    const fault = faultEvents({ name: 'loss' }).map((event) =>
+      event.type === 'fault.injecting' ? { ...event, lossy: onlyLinks([]) } : event,
+    );
+    const events = [...before, ...fault, ...noLeaderReported(three, 11_000), stillRunning(60_000)];
+    expect(judge(runOf({ events })).status).toBe('violated');
+  });
+
   test('is skipped if the drill itself stopped one of two members', () => {
     const events = [
       elected('m1', 2, 1000),

@@ -1,6 +1,6 @@
 import { integer } from '../../lib/parameters.ts';
 import { defineFault, along } from '../define-fault.ts';
-import { moreLoss } from './loss.ts';
+import { moreLoss, severingPercent } from './loss.ts';
 import { pingsFor } from './ping.ts';
 import { linksTowards, shapeTraffic } from './shape-traffic.ts';
 
@@ -19,6 +19,9 @@ export const corrupt = defineFault({
     return {
       title: `Corrupt ${percent}% of the packets ${along(links)}`,
       effect: `${percent}% of the packets ${along(links)} were corrupted`,
+      ...(percent >= severingPercent(1) && {
+        atTimes: { links: links.map(({ from, to }): [string, string] => [from.name, to.name]) },
+      }),
       ...shapeTraffic(
         links,
         () => ({

@@ -5,7 +5,7 @@ import { type Pings, pingsFor } from './ping.ts';
 import { linksTowards, shapeTraffic } from './shape-traffic.ts';
 
 /** From this share on, the backoff of TCP stops writes at least half of the time; bursts also hit its retries. */
-const severingPercent = (burst: number): number => (burst === 1 ? 30 : 20);
+export const severingPercent = (burst: number): number => (burst === 1 ? 30 : 20);
 
 export const loss = defineFault({
   name: 'loss',

@@ -184,6 +184,8 @@ export const journalEvent = z.discriminatedUnion('type', [
     cut: cut.optional(),
     /** What a flapping fault cuts in each cycle. */
     flaps: cut.optional(),
+    /** Links that lose so many packets that they are cut at times. */
+    lossy: cut.optional(),
   }),
   z.object({ type: z.literal('fault.injected'), ...fault }),
   z.object({ type: z.literal('fault.proved'), ...fault, evidence: z.array(z.string()) }),
