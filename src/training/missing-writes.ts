@@ -27,7 +27,10 @@ export function missingWrites(
   const found = members.flatMap(({ values }) => values ?? []);
   if (found.length === 0) return undefined;
   const missing = [...written].filter(
-    ([key, { value }]) => !found.every((values) => values.get(key) === value),
+    ([key, { value, isPart }]) =>
+      !found.every((values) =>
+        isPart ? values.get(key)?.includes(value) : values.get(key) === value,
+      ),
   );
   const lost = missing.filter(([, { atMs }]) => atMs < lossAllowedSinceMs || atMs > calledMs);
   return {

@@ -7,6 +7,8 @@ import { trackGaps, type WriteGaps } from '../load/write-gaps.ts';
 /** An acknowledged write. */
 export interface Written {
   readonly value: string;
+  /** Whether the rest of the value may change. */
+  readonly isPart?: true;
   readonly atMs: number;
 }
 

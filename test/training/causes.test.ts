@@ -120,7 +120,7 @@ test.for<[string, boolean | 'unknown']>([
 
 test('deleted-objects keeps the objects of its backup, and does not judge a silent API server', async () => {
   const key = `${objectsRange.key}tea`;
-  const result = { kind: 'range', revision: 9, count: 1, kvs: [{ key, value: '{}' }] };
+  const result = { kind: 'range', revision: 9, count: 1, kvs: [{ key, value: '{"uid":"a1"}' }] };
   const client = { perform: async () => ({ status: 'ok', result }) };
   const scene = sceneWith([]);
   let t = 0;

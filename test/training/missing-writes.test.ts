@@ -35,3 +35,13 @@ test('members that could not be read are named', () => {
   expect(missing(whole, undefined)?.unread).toEqual(['m2']);
   expect(missing(undefined, undefined)).toBeUndefined();
 });
+
+test.each([
+  ['{"uid":"a1","labels":{}}', []],
+  ['{"uid":"b2"}', ['object']],
+  [undefined, ['object']],
+])('an object that is now %s', (now, lost) => {
+  const objects = new Map([['object', { value: '"uid":"a1"', isPart: true, atMs: 100 } as const]]);
+  const values = new Map(now === undefined ? [] : [['object', now]]);
+  expect(missingWrites(objects, [{ name: 'm1', values }], [200, 300])?.lost).toEqual(lost);
+});

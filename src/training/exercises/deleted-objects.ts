@@ -11,6 +11,13 @@ const withinMs = 10_000;
 /** After the backup, so that the API servers remember higher revisions than etcd has for a while. */
 const ordersForMs = 3000;
 
+/** Trainees may update an object, but one that was created again has another id. */
+function uidIn(object: string): string {
+  const [uid] = /"uid":"[^"]+"/.exec(object) ?? [];
+  if (uid === undefined) throw new Error(`an object has no uid: ${object}`);
+  return uid;
+}
+
 export const deletedObjects: Exercise = {
   title: 'The cluster was restored, and deleted objects are still listed',
   topic: 'Kubernetes',
@@ -49,7 +56,9 @@ export const deletedObjects: Exercise = {
     await cluster.elects({ within: '15s' });
     const apis = apiServers.map(({ api }) => api);
     return {
-      written: new Map(stored.kvs.map(({ key, value }) => [key, { value, atMs }])),
+      written: new Map(
+        stored.kvs.map(({ key, value }) => [key, { value: uidIn(value), isPart: true, atMs }]),
+      ),
       lossAllowedSinceMs,
       causeRemains: async () => {
         const read = await listEverywhere(members, apis);
@@ -76,6 +85,13 @@ export const deletedObjects: Exercise = {
     {
       title: 'Restart every API server',
       commands: restartServers,
+    },
+    {
+      title: 'Try whether updates get through, and restart every API server',
+      commands: `
+kubectl get --raw ${objectsPath}/coffee | jq '.metadata.labels = {tried: "yes"}' >coffee.json
+kubectl replace --raw ${objectsPath}/coffee -f coffee.json
+${restartServers}`,
     },
     {
       title: 'Stop everything, and restore the data of the last member with a higher revision',
