@@ -3,12 +3,14 @@ import {
   expectedObjects,
   objectGaps,
   objectWritesOf,
+  undoneWrites,
 } from '../facts/objects.ts';
 import { lengthOf } from '../facts/write-gaps.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Objects } from '../record/objects.ts';
 import type { Violation } from '../record/verdict.ts';
+import { amount } from '../report/format.ts';
 import { defineCheck, type Findings, measurement } from './assertion.ts';
 
 /**
@@ -37,6 +39,11 @@ function judge(run: RecordedRun): Findings {
     (pauses.at(-1) ?? 0) > outageMs
       ? `at least ${without}; clients stopped before writes resumed`
       : `at most ${without}`;
+  const undone = undoneWrites(run);
+  const kept =
+    undone === 0
+      ? 'No acknowledged object lost'
+      : `No object lost but by the restore, which undid at least ${amount(undone, 'write')}`;
   return {
     violations: expected.flatMap((each) => whyWrong(each, stored) ?? []),
     gaps: [expected.length === 0 && 'No API server acknowledged a write that can be checked'],
@@ -53,7 +60,7 @@ function judge(run: RecordedRun): Findings {
           longestMs,
         ),
     ],
-    held: `No acknowledged object lost: ${expected.length} checked, ${pause}`,
+    held: `${kept}: ${expected.length} checked, ${pause}`,
   };
 }
 

@@ -51,6 +51,17 @@ export function expectedObjects(run: RecordedRun): ExpectedObject[] {
   });
 }
 
+/** How many acknowledged creations and updates a restore undid. Deletions have no revision. */
+export function undoneWrites(run: RecordedRun): number {
+  const starts = run.history.epochStarts ?? [];
+  const kept = keptRevisions(starts);
+  return objectWritesOf(run).filter(({ outcome, revision = 0, invokedMs, returnedMs }) => {
+    const epoch = epochAt(starts, invokedMs);
+    const isWithin = epochAt(starts, returnedMs) === epoch;
+    return outcome === 'acknowledged' && isWithin && revision > (kept.get(epoch) ?? 0);
+  }).length;
+}
+
 /** The last revision of each epoch that the cluster still has at the end. Others were undone by a restore. */
 function keptRevisions(starts: readonly EpochStart[]): ReadonlyMap<number, number> {
   const kept = new Map<number, number>();

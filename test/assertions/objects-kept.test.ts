@@ -98,6 +98,18 @@ test('expects the state of the backup after a restore, and everything since', ()
   expect(judge({ a: 8 }, [...written, across], [restored]).status).toBe('held');
 });
 
+test('says how many writes a restore undid', () => {
+  const restored = {
+    kind: 'restore',
+    startedMs: 6000,
+    restoredRevision: 5,
+    state: () => [],
+  } as const;
+  expect(judge({ a: 5 }, written, [restored]).summary).toMatch(
+    /^No object lost but by the restore, which undid at least 2 writes: 1 checked/,
+  );
+});
+
 test('is inconclusive without evidence', () => {
   expect(judge({}, []).status).toBe('inconclusive');
   expect(objectsKept().judge(runOf({})).status).toBe('inconclusive');
