@@ -173,12 +173,16 @@ export function expanded(expr: string, recorded: readonly RecordingRule[]): stri
     const metric = selector.getChild('Identifier');
     const name = metric ? expr.slice(metric.from, metric.to) : '';
     const matchers = matchersOf(expr.slice(selector.from, selector.to));
-    const rule =
-      rulesBehind(expr.slice(selector.from, selector.to), recorded).at(-1) ??
-      recorded.findLast(({ record }) => record === name);
-    if (rule === undefined) continue;
-    const passed = matchers.filter(({ label }) => !(label in rule.labels));
-    const definition = narrowed(withoutComments(rule.expr), passed);
+    const behind = rulesBehind(expr.slice(selector.from, selector.to), recorded);
+    const named = recorded.filter(({ record }) => record === name);
+    const each = (behind.length > 0 ? behind : named.slice(-1)).map((rule) =>
+      narrowed(
+        withoutComments(rule.expr),
+        matchers.filter(({ label }) => !(label in rule.labels)),
+      ),
+    );
+    if (each.length === 0) continue;
+    const definition = each.length === 1 ? `${each[0]}` : `(${each.join(') or (')})`;
     const others = recorded.filter(({ record }) => record !== name);
     // The range of a metric becomes a subquery: `x[5m]` → `(sum(up))[5m:]`.
     const rest = text.slice(selector.to).replace(/^(\s*\[[^\]:]*)\]/, '$1:]');

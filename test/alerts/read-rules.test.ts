@@ -242,3 +242,18 @@ test('a rule notices a change only after the recording rules behind it were eval
 `);
   expect(alerts.map(({ everyMs }) => everyMs)).toEqual([180_000, 240_000, 0]);
 });
+
+test('a rule reads all recording rules of a name whose labels it accepts', () => {
+  const { alerts } = read(`groups:
+- name: trouble
+  rules:
+  - { record: 'a:trouble', expr: etcd_server_has_leader == 0, labels: { kind: leader } }
+  - { record: 'a:trouble', expr: up == 0, labels: { kind: down } }
+  - { alert: Any, expr: 'a:trouble' }
+  - { alert: Down, expr: 'a:trouble{kind="down"}' }
+`);
+  expect(alerts.map(({ expr }) => expr)).toEqual([
+    '((etcd_server_has_leader == 0) or (up == 0))',
+    '(up == 0)',
+  ]);
+});
