@@ -75,7 +75,7 @@ export function releasesSection(
       Each point is a run on ${machine ?? 'an unknown machine'}.
       ${others ? 'Hollow points come from other machines and must not be compared with the rest.' : null}
     </p>
-    ${[...Map.groupBy(shown, ({ cell }) => seriesOf(cell))].map(
+    ${[...Map.groupBy(shown, ({ cell }) => cell.replace(/ etcd=\S+/, ''))].map(
       ([name, own]) =>
         html`<details class="card">
           <summary>${name}</summary>

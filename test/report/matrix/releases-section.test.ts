@@ -27,3 +27,13 @@ test('figures of another machine are hollow, have no median, and the page says w
 test('one release is not drawn', () => {
   expect(drawn()).toBe('null');
 });
+
+test('runs with other fields of the cluster are a series of their own', () => {
+  const slower = { ...latest, cell: 'kill members=3 etcd=3.7.3 electionMs=2500' };
+  const other = { ...latest, cell: 'kill members=3 etcd=3.6.16', etcd: '3.6.16' };
+  const page = String(releasesSection([other, slower], new Set(['kill members=3'])));
+  expect([...page.matchAll(/<summary>(.*?)</g)].map(([, name]) => name)).toEqual([
+    'kill members=3',
+    'kill members=3 electionMs=2500',
+  ]);
+});
