@@ -3,6 +3,7 @@ import { listed } from '../../lib/listed.ts';
 import { amount, quantity } from '../format.ts';
 import type { Look } from '../looks.ts';
 import { type ComparedFigure, type Comparison, relevantFor } from './comparison.ts';
+import type { RunResult } from './results.ts';
 
 export const comparisonLook: Record<ComparedFigure['verdict'], Look> = {
   worse: { word: 'worse', mark: '✗', tone: 'bad' },
@@ -61,10 +62,12 @@ export const regressionsIn = (comparison: Comparison): string[] =>
   );
 
 /** What has no verdict, a sentence each. */
-export function openFigures(comparison: Comparison): string[] {
+export function openFigures(comparison: Comparison, runs: readonly RunResult[] = []): string[] {
   const { drills, unmeasured, mostlyOpen } = comparison;
-  if (drills.length + unmeasured.length === 0) return ['No run has figures to compare.'];
+  if (drills.length + unmeasured.length === 0)
+    return [...ignoredFields(runs), 'No run has figures to compare.'];
   return [
+    ...ignoredFields(runs),
     ...unmeasured.map((name) => `No run of ${name} has figures to compare.`),
     ...mostlyOpen.map((cell) => `Most runs of ${cell} have no verdict.`),
     ...[...figuresWith(comparison, 'open'), ...figuresWith(comparison, 'one-sided')].map(
@@ -72,6 +75,16 @@ export function openFigures(comparison: Comparison): string[] {
     ),
   ];
 }
+
+/** Old releases start without the flag for this field. They refuse all other flags that they lack. */
+const ignoredFields = (runs: readonly RunResult[]): Set<string> =>
+  new Set(
+    runs
+      .filter(({ cell }) => cell.includes(' catchUpEntries='))
+      .flatMap(({ json }) => json.warnings)
+      .filter((warning) => warning.includes('runs without `--snapshot-catchup-entries'))
+      .map((warning) => `\`catchUpEntries\` had no effect: ${warning}`),
+  );
 
 /** Whether more runs may give a verdict that is missing. A drill without any figure needs them only if runs were left out. */
 export const needsMoreRuns = (comparison: Comparison): boolean =>

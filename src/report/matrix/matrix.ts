@@ -91,7 +91,7 @@ export function matrixOf(merged: Merged): Matrix {
   const gaps = [
     ...(merged.isInterrupted ? ['The command was interrupted.'] : []),
     ...(merged.gaps ?? []),
-    ...(comparison ? openFigures(comparison) : []),
+    ...(comparison ? openFigures(comparison, runs) : []),
   ];
   return {
     cells,

@@ -225,6 +225,21 @@ test('a comparison names the drill of which every run is inconclusive', () => {
   expect(matrix.notices).toContain('Not compared: 2 runs without a verdict.');
 });
 
+test.each([
+  ['3.4.23 catchUpEntries=100', true],
+  ['3.4.23 snapshotCount=100', false],
+])('a comparison of %s, which ran without a flag, is open for that: %s', (side, isOpen) => {
+  const warning =
+    'etcd 3.4.23 runs without `--snapshot-catchup-entries=100`, because it has no such flag.';
+  const runs = [
+    resultOf('kill members=3 etcd=3.4.23'),
+    resultOf(`kill members=3 etcd=${side}`, { warnings: [warning] }),
+  ];
+  const comparison = comparisonOf(runs, '3.4.23', side);
+  const { gaps } = matrixOf({ planned: new Map(), runs, isWhole: true, comparison });
+  expect(gaps.includes(`\`catchUpEntries\` had no effect: ${warning}`)).toBe(isOpen);
+});
+
 test('a comparison does not trust a release of which most runs are inconclusive', () => {
   const timed = (etcd: string, value: number, open = false) =>
     resultOf(`kill members=3 etcd=${etcd}`, {
