@@ -43,7 +43,7 @@ function judge(run: RecordedRun): Findings {
   const kept =
     undone === 0
       ? 'No acknowledged object lost'
-      : `No object lost but by the restore, which undid at least ${amount(undone, 'write')}`;
+      : `No object lost but by the recovery, which undid at least ${amount(undone, 'write')}`;
   return {
     violations: expected.flatMap((each) => whyWrong(each, stored) ?? []),
     gaps: [expected.length === 0 && 'No API server acknowledged a write that can be checked'],

@@ -93,7 +93,13 @@ export function createStage(
       kept = await keepLeases(askers, { count, ttlSeconds, prefix, nowMs });
       return kept;
     },
-    beginEpoch: (plan, start) => clients.beginEpoch(cluster, plan, start, signal),
+    beginEpoch(plan, start) {
+      const begin = () => clients.beginEpoch(cluster, plan, start, signal);
+      // The first revision of the new cluster shows what it has kept, unless others write before it is read.
+      return kubernetes && plan.restoredRevision === undefined
+        ? kubernetes.whilePaused(begin)
+        : begin();
+    },
     // Scenarios are not type-checked: accept a positive count, but not a promise with a missing `await`.
     trigger: (proved: unknown, evidence: unknown) =>
       observe('trigger', {

@@ -1,6 +1,7 @@
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Member } from '../cluster/member.ts';
 import { type ApiServerContext, createApiCredentials } from '../cluster/pods/start-api-server.ts';
+import { docker, isGone, unlessDone } from '../docker/docker-errors.ts';
 import { allSettled } from '../lib/all-settled.ts';
 import { begin } from '../lib/begin.ts';
 import { messageOf } from '../lib/errors.ts';
@@ -28,6 +29,8 @@ export interface Kubernetes {
    * have after `catchUpMs`.
    */
   recordFinalState(): Promise<void>;
+  /** Runs `body` while the API servers are paused. They keep their caches. */
+  whilePaused<T>(body: () => Promise<T>): Promise<T>;
 }
 
 const betweenRoundsMs = 200;
@@ -78,6 +81,24 @@ export async function startKubernetes(
   await allSettled(cluster.voters().map(serve));
 
   return {
+    async whilePaused(body) {
+      // One that could not start is reported with the final state.
+      const all = await startedAmong(served, () => undefined);
+      const send = (name: string) =>
+        allSettled(
+          all.map(({ member, clients }) =>
+            docker(context.engine, `send ${name} to the API server of ${member.name}`, () =>
+              unlessDone(clients.container.kill({ signal: name })).catch(unlessGone),
+            ),
+          ),
+        );
+      try {
+        await send('SIGSTOP');
+        return await body();
+      } finally {
+        await send('SIGCONT');
+      }
+    },
     async recordFinalState() {
       const all = await startedAmong(served, (member, error) => {
         const data = { writes: [], events: [], error: messageOf(error) };
@@ -106,6 +127,11 @@ export async function startKubernetes(
         record(member, clients, lists[index]);
     },
   };
+}
+
+/** An API server ends when its member leaves the cluster. */
+function unlessGone(error: unknown): void {
+  if (!isGone(error)) throw error;
 }
 
 /** Those that could be started: API servers of new members may fail while the drill goes on. */

@@ -106,7 +106,7 @@ test('says how many writes a restore undid', () => {
     state: () => [],
   } as const;
   expect(judge({ a: 5 }, written, [restored]).summary).toMatch(
-    /^No object lost but by the restore, which undid at least 2 writes: 1 checked/,
+    /^No object lost but by the recovery, which undid at least 2 writes: 1 checked/,
   );
 });
 

@@ -30,6 +30,20 @@ test.each([
   );
 });
 
+test('writes of API servers to a forced cluster hide no lost revisions', async () => {
+  const set = ['way=force-new-cluster', 'survivor=behind'].flatMap((each) => ['--set', each]);
+  await using started = await startRun(['disaster', ...set, '--kubernetes', '--short']);
+  const { stdout } = await started.ended;
+  // The API server of the survivor may really have seen a write that etcd then discards, so the run may fail.
+  const kept = started
+    .json()
+    .verdicts.filter(({ assertion }) => ['durable', 'objects-kept'].includes(assertion));
+  expect(
+    kept.map(({ status }) => status),
+    stdout,
+  ).toEqual(['held', 'held']);
+});
+
 test('names the objects that API servers show after a restore without a higher revision', async () => {
   const { exitCode, stdout, checks } = await run('snapshot-restore', '--set', 'bump=off');
   expect(exitCode, stdout).toBe(1);

@@ -40,7 +40,7 @@ export const originOf = (starts: readonly EpochStart[], index: number): number =
 
 /** `epoch 2 (restored at revision 118)`, for a sentence. */
 export function epochTitle(number: number, start: EpochStart | undefined): string {
-  if (start === undefined) return `epoch ${number}`;
+  if (start === undefined || start.kind === 'shared') return `epoch ${number}`;
   const how = start.kind === 'restore' ? 'restored' : 'forced';
   const bumped = start.bumpedTo === undefined ? '' : `, bumped to ${start.bumpedTo}`;
   return `epoch ${number} (${how} at revision ${start.restoredRevision}${bumped})`;
