@@ -1,3 +1,4 @@
+import { epochAt } from '../record/history/epoch.ts';
 import type { JournalEventOf } from '../record/journal/events.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 
@@ -19,16 +20,21 @@ export function electionsOf(run: RecordedRun): Election[] {
   const reported = eventsOf(run, 'leader').flatMap(({ leader, term, t }): Election[] =>
     leader === null ? [] : [{ type: 'elected', t, member: leader, term }],
   );
+  // Terms start again after a restore.
+  const starts = run.history.epochStarts ?? [];
+  const inTermOf = (one: Election) => (other: Election) =>
+    one.term === other.term && epochAt(starts, one.t) === epochAt(starts, other.t);
   const missing = reported.filter(
-    ({ term }, index) =>
+    (report, index) =>
       (index === 0 || !isComplete) &&
-      !logged.some((election) => election.term === term) &&
-      reported.findIndex((other) => other.term === term) === index,
+      !logged.some(inTermOf(report)) &&
+      reported.findIndex(inTermOf(report)) === index,
   );
   // The journal of a host passes lines on late.
   const dated = logged.map((election) => {
-    const { member, term } = election;
-    const report = reported.find((each) => each.member === member && each.term === term);
+    const report = reported
+      .filter(inTermOf(election))
+      .find(({ member }) => member === election.member);
     return report !== undefined && report.t < election.t ? report : election;
   });
   return [...dated, ...missing].toSorted((a, b) => a.t - b.t);

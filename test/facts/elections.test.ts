@@ -31,3 +31,10 @@ test('an election is no later than its report by most members, however late the 
   expect(timesIn(events)).toEqual([500, 1600]);
   expect(timesIn(run.events)).toEqual([500, 2000]);
 });
+
+test('an election after a restore is not the one with the same term before it', () => {
+  const events = [elected('m2', 2, 400), leaderSeen('m2', 2, 500), elected('m2', 2, 9000)];
+  const restore = { ...began, kind: 'restore', startedMs: 8000 } as const;
+  const history = { ...run.history, began, epochStarts: [restore] };
+  expect(electionsOf({ events, history }).map(({ t }) => t)).toEqual([400, 9000]);
+});
