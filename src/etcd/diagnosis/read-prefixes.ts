@@ -1,3 +1,4 @@
+import { DrillError } from '../../lib/errors.ts';
 import { type EtcdTarget, openClient } from '../client.ts';
 import { EtcdError } from '../error.ts';
 import { KV } from '../proto/etcd_pb.js';
@@ -19,7 +20,8 @@ const beginningOf = (key: Buffer): Buffer =>
 
 /**
  * Estimates how much the keys below each prefix take, from their number and the size of the first few. Reads no old
- * revisions. Undefined if the user may not read, or the member does not answer in time.
+ * revisions. Undefined if the user may not read, or the member does not answer in time. Throws if the member
+ * goes away, because its state that was read before no longer holds.
  */
 export async function readPrefixes(target: EtcdTarget): Promise<ClusterState['prefixes']> {
   await using client = openClient(target);
@@ -56,8 +58,13 @@ export async function readPrefixes(target: EtcdTarget): Promise<ClusterState['pr
       if (from.equals(Buffer.of(0))) break;
     }
   } catch (error) {
-    if (error instanceof EtcdError) return undefined; // only advice depends on it
-    throw error;
+    if (!(error instanceof EtcdError)) throw error;
+    if (error.kind !== 'lost') return undefined; // only advice depends on it
+    throw new DrillError(
+      `${target.member} closed the connection while drill read keys (${error.details}), and may have exited. Read its log. If it says \`range failed to find revision pair\`, a compaction has lost a key, and each read of it ends a member (https://github.com/etcd-io/etcd/issues/22376). Otherwise try again.`,
+      undefined,
+      error,
+    );
   }
   return found.toSorted((a, b) => b.bytes - a.bytes);
 }

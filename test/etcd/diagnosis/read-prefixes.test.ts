@@ -1,3 +1,6 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http2';
+import type { AddressInfo } from 'node:net';
 import { fromBinary } from '@bufbuild/protobuf';
 import { expect, test } from 'vitest';
 import { readPrefixes } from '../../../src/etcd/diagnosis/read-prefixes.ts';
@@ -76,4 +79,18 @@ test('no prefix is a whole key', async () => {
     '4111',
     'secr',
   ]);
+});
+
+test('a member that ends during the read is an error, but a refusal is none', async () => {
+  await using dying = createServer().on('stream', (stream) => {
+    stream.on('error', () => undefined); // its connection is destroyed
+    stream.session?.destroy();
+  });
+  await once(dying.listen(0, '127.0.0.1'), 'listening');
+  const address = `127.0.0.1:${(dying.address() as AddressInfo).port}`;
+  await expect(readPrefixes({ member: 'm1', address })).rejects.toThrow(
+    /^m1 closed the connection/,
+  );
+  await using refusing = await startFakeEtcd(() => ({ code: 7, details: 'permission denied' }));
+  expect(await readPrefixes({ member: 'm1', address: refusing.address })).toBeUndefined();
 });
