@@ -74,7 +74,8 @@ export async function requireSpace(
   if (state === undefined || voter === undefined) return;
   const { members } = state;
   const compacted = Math.max(...members.map(({ compactedRevision = 0 }) => compactedRevision));
-  const safe = revision && (await revisionToCompact(voter, { newest: revision, compacted }));
+  const safe =
+    revision && (await revisionToCompact(voter, { newest: revision, compacted })).compactTo;
   // Without a number, `freeSpace` says to compact to the newest revision.
   const limit = revision && { revision, compactTo: typeof safe === 'number' ? safe : revision };
   const { how, commands } = freeSpace({ ...state, ...login, ...limit }, 'NOSPACE');

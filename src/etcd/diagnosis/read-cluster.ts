@@ -159,13 +159,12 @@ export async function readCluster(
       };
     });
     const compacted = Math.max(...judged.map(({ compactedRevision = 0 }) => compactedRevision));
-    const compactTo =
-      voter && (await revisionToCompact(voter, { newest: state.revision, compacted }));
+    const safe = voter && (await revisionToCompact(voter, { newest: state.revision, compacted }));
     return {
       state: {
         ...state,
         ...known,
-        ...(compactTo !== undefined && { compactTo }),
+        ...safe,
         members:
           comparesValues && !isCorrupt
             ? await compareUsersAndLeases(await compareHashes(judged, admins), admins)

@@ -3,23 +3,28 @@ import { revisionOf, type WatchEvent } from '../../record/history/operation.ts';
 import { type EtcdClient, type EtcdTarget, openClient } from '../client.ts';
 import type { ClusterState } from './state.ts';
 
-const looksBack = 20;
+export const looksBack = 20;
 const answersWithinMs = 3000;
 
 /**
  * The newest revision to which a compaction keeps every key: it loses those that the transaction of this very revision
- * deleted and wrote again (etcd issue 22376). `none` if all of the last ones do that, undefined if the member does not tell.
+ * deleted and wrote again (etcd issue 22376). `none` if all of the last ones do that, absent if the member does not tell.
  */
 export async function revisionToCompact(
   target: EtcdTarget,
   { newest, compacted }: { readonly newest: number; readonly compacted: number },
-): Promise<ClusterState['compactTo']> {
+): Promise<Pick<ClusterState, 'compactTo' | 'rewrittenAt'>> {
   // The first revision has no event.
   const from = Math.max(2, compacted + 1, newest - looksBack + 1);
-  if (from > newest) return newest;
+  if (from > newest) return { compactTo: newest };
   await using client = openClient(target);
   const events = await readEvents(client, from, newest);
-  return events && lastWithoutLoss(events, newest);
+  if (events === undefined) return {};
+  const lost = lostKeys(events, newest);
+  const last = lost.find(({ keys }) => keys.length === 0 || !keys.every(isText));
+  if (last !== undefined && last.keys.length > 0) return {};
+  const rewrittenAt = lost.find(({ keys }) => keys.some(isText))?.revision;
+  return { compactTo: last?.revision ?? 'none', ...(rewrittenAt && { rewrittenAt }) };
 }
 
 /** All events of these revisions. Each revision has one in the whole keyspace. */
@@ -47,24 +52,27 @@ async function readEvents(
   return await pTimeout(promise, { milliseconds: answersWithinMs, fallback: () => undefined });
 }
 
-function lastWithoutLoss(events: readonly WatchEvent[], newest: number): ClusterState['compactTo'] {
+/** The keys that a compaction to each revision would lose, the newest revision first. */
+function lostKeys(events: readonly WatchEvent[], newest: number) {
   const changedLater = new Set<string>();
   const byRevision = Map.groupBy(events, revisionOf);
+  const found: { revision: number; keys: string[] }[] = [];
   for (let revision = newest; byRevision.has(revision); revision--) {
     const byKey = Map.groupBy(byRevision.get(revision) ?? [], keyOf);
-    const lost = [...byKey].flatMap(([key, changes]) =>
+    const keys = [...byKey].flatMap(([key, changes]) =>
       changes.some(({ type }) => type === 'delete') &&
       changes.at(-1)?.type === 'put' &&
       !changedLater.has(key)
         ? key
         : [],
     );
-    if (lost.length === 0) return revision;
-    // Keys that are no text look alike here.
-    if (lost.some((key) => key.includes('\uFFFD'))) return undefined;
+    found.push({ revision, keys });
     for (const key of byKey.keys()) changedLater.add(key);
   }
-  return 'none';
+  return found;
 }
+
+/** Keys that are no text look alike here. */
+const isText = (key: string): boolean => !key.includes('\uFFFD');
 
 const keyOf = (event: WatchEvent): string => (event.type === 'put' ? event.kv.key : event.key);

@@ -198,6 +198,8 @@ export const clusterState = z.object({
   revision: z.number(),
   /** The newest revision to which a compaction keeps every key, if one of the last revisions does. */
   compactTo: z.union([z.number(), z.literal('none')]).optional(),
+  /** The newest of the last revisions to which a compaction loses keys. */
+  rewrittenAt: z.number().optional(),
   /** Whether clients have to log in. */
   hasAuth: z.union([z.boolean(), unknown]).optional(),
   /** The members on which authentication is off, if it is on for others. */

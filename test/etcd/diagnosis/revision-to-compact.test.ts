@@ -15,6 +15,15 @@ const rewrite = (revision: number, ...names: string[]) => [
   ...put(revision, ...names),
 ];
 
+async function lossesIn(events: ReturnType<typeof put>) {
+  await using etcd = await startFakeEtcd(
+    () => ({ code: 12, details: 'not implemented' }),
+    () => [toBinary(WatchResponseSchema, create(WatchResponseSchema, { events }))],
+  );
+  const target = { member: 'm1', address: etcd.address };
+  return await revisionToCompact(target, { newest: 8, compacted: 6 });
+}
+
 // github.com/etcd-io/etcd/issues/22376
 test.each([
   ['usually to the newest', [...put(7, 'a'), ...put(8, 'a', 'b')], 8],
@@ -25,10 +34,12 @@ test.each([
   ['to the newest if binary keys only look equal', put(8, '\xC8', '\xC9'), 8],
   ['to an unknown one if binary keys may be equal', rewrite(8, '\xC8'), undefined],
 ])('compacts %s', async (_, events, revision) => {
-  await using etcd = await startFakeEtcd(
-    () => ({ code: 12, details: 'not implemented' }),
-    () => [toBinary(WatchResponseSchema, create(WatchResponseSchema, { events }))],
-  );
-  const target = { member: 'm1', address: etcd.address };
-  expect(await revisionToCompact(target, { newest: 8, compacted: 6 })).toBe(revision);
+  expect((await lossesIn(events)).compactTo).toBe(revision);
+});
+
+test.each([
+  ['another key was written since', put(8, 'x'), 7],
+  ['the same key was written since', put(8, 'a'), undefined],
+])('an older rewrite if %s', async (_, later, rewrittenAt) => {
+  expect(await lossesIn([...rewrite(7, 'a'), ...later])).toEqual({ compactTo: 8, rewrittenAt });
 });

@@ -746,7 +746,7 @@ const broken: readonly [string, Partial<ClusterState>, RegExp][] = [
   [
     'rewritten-keys',
     { compactTo: 19_999 },
-    /compacting to its revision would lose them.*Write or delete any other key now/,
+    /compacting to its revision would lose them.*Write the same keys again/,
   ],
   ['rewritten-keys', { compactTo: 'none' }, /the newest transaction deleted and rewrote/],
   [
@@ -2195,6 +2195,21 @@ test.each<[string, RuleName, Partial<ClusterState>, string]>([
 ])('what depends on %s is only a risk if that was not read', (_, rule, change, why) => {
   expect(diagnose({ ...healthy, ...change }, [rule]).findings).toMatchObject([
     { severity: 'warning', why: expect.stringContaining(why) as string },
+  ]);
+});
+
+test.each([
+  [
+    'an older transaction',
+    { rewrittenAt: 19_990, ...all({ settings: { 'auto-compaction-retention': '1h' } }) },
+  ],
+  [
+    'a retention whose mode was not read',
+    { compactTo: 'none', ...all({ ...unread, commandLine: ['--auto-compaction-retention=1000'] }) },
+  ],
+] as const)('rewritten keys are a risk with %s', (_, change) => {
+  expect(diagnose({ ...healthy, ...change }, ['rewritten-keys']).findings).toMatchObject([
+    { severity: 'warning', remedy: expect.stringContaining('same keys again') as string },
   ]);
 });
 

@@ -1,24 +1,24 @@
 import { losesRewrittenKeys } from '../free-space.ts';
-import { retentionOf } from '../retention.ts';
-import { judged, type Rule } from '../rule.ts';
+import { mayHideRetention, retentionOf } from '../retention.ts';
+import { looksBack } from '../revision-to-compact.ts';
+import { judged, type Problem, type Rule } from '../rule.ts';
 
 /** Seen with 3.6.16: if a compaction ends at such a transaction, its keys are gone from all members. */
 export const rewrittenKeys: Rule = (state) => {
-  const { members, revision, compactTo } = state;
-  return compactTo === undefined
-    ? { unseen: 'the newest transactions' }
-    : judged(
-        (compactTo !== 'none' && compactTo >= revision) || !members.some(losesRewrittenKeys)
-          ? []
-          : [
-              {
-                // Only a periodic compaction is known to reach the newest revision.
-                severity: retentionOf(state) > 0 ? 'failure' : 'warning',
-                why: 'the newest transaction deleted and rewrote the same keys, and compacting to its revision would lose them (https://github.com/etcd-io/etcd/issues/22376). Automatic compaction does that if no other write follows',
-                remedy:
-                  'Write or delete any other key now, and change the client to delete and write in separate transactions',
-              },
-            ],
-        'a compaction to the newest revision keeps every key',
-      );
+  const { members, revision, compactTo, rewrittenAt } = state;
+  if (compactTo === undefined) return { unseen: 'the newest transactions' };
+  const isNewest = compactTo === 'none' || compactTo < revision;
+  const which = isNewest ? 'the newest transaction' : `the transaction of revision ${rewrittenAt}`;
+  // Only a periodic compaction is known to reach the newest revision.
+  const isSure = isNewest && retentionOf(state) > 0 && !mayHideRetention(state);
+  const problem: Problem = {
+    severity: isSure ? 'failure' : 'warning',
+    why: `${which} deleted and rewrote the same keys, and compacting to its revision would lose them (https://github.com/etcd-io/etcd/issues/22376). A periodic compaction goes to the revision that was the newest one retention ago`,
+    remedy:
+      'Write the same keys again with a plain put, and change the client to delete and write in separate transactions',
+  };
+  return judged(
+    (isNewest || rewrittenAt !== undefined) && members.some(losesRewrittenKeys) ? [problem] : [],
+    `a compaction to any of the last ${looksBack} revisions keeps every key`,
+  );
 };
