@@ -34,15 +34,22 @@ const effectWithinMs = 5000;
 const beforeMs = 500;
 
 /** A loss that these commands cause may show only after other commands, such as `member start`. */
-const replacing = [
-  /\b(?:restore|force-new-cluster|del|delete)\b/,
-  /\b(?:rm|mv|dd|truncate) [^;&|]*\/members\/[^\s/]+\/data\b/,
-  // A copy changes only its last argument.
-  /\b(?:cp|rsync) [^;&|]*\/members\/[^\s/]+\/data\b[^\s;&|]*\s*(?:$|[;&|])/,
-];
+function replacesData({ text }: TypedCommand): boolean {
+  const changed = [...text.matchAll(/\b(rm|mv|dd|truncate|cp|rsync) ([^;&|]*)/g)].flatMap(
+    ([, program = '', rest = '']) => {
+      const words = rest.trim().split(/\s+/);
+      // A copy changes only its last argument.
+      return ['cp', 'rsync'].includes(program) ? words.slice(-1) : words;
+    },
+  );
+  return /\b(?:restore|force-new-cluster|del|delete)\b/.test(text) || changed.some(isData);
+}
 
-const replacesData = ({ text }: TypedCommand): boolean =>
-  replacing.some((pattern) => pattern.test(text));
+/** The working directory is unknown, so any relative path with a folder of etcd counts. */
+const isData = (word: string): boolean =>
+  /^(?:\/members\/|(?!\/))(?:.*\/)?(?:data|etcd|member|wal|snap|m\d\/?$|\*$)(?:\/|$)/.test(
+    word.replaceAll(/^of=|["']/g, ''),
+  );
 
 /** Commands after which writes were lost, or stopped although they had worked before. */
 export function detours({ commands, lost, outages }: Debriefing): Detour[] {

@@ -125,6 +125,9 @@ test.each([
   ['cp -r /backups /tmp/safe', false],
   ['cp -r /members/m1/data /tmp/data', false],
   ['rm /tmp/notes', false],
+  ['rm notes /members/m1/flags.bak', false],
+  ['cd /members; rm -rf */data/etcd', true],
+  ['rm -rf /members/m1/*', true],
   ['cp -r /tmp/old /members/m1/data/etcd', true],
   ['rm -r /members/$m/data/etcd', true],
 ])('whether `%s` is to blame for a loss that a later start shows: %s', (text, isCause) => {
