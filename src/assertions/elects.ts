@@ -59,7 +59,7 @@ function judge(run: RecordedRun, { within }: z.output<typeof options>): Findings
   );
   const proven = cuts.filter(({ doubts }) => doubts.length === 0);
   const findings = [
-    ...proven.map((cut) => judgeElections(run, cut, boundMs)),
+    ...proven.map((cut) => unlessLossy(run, cut, judgeElections(run, cut, boundMs))),
     ...replaced.filter((finding) => finding !== undefined),
   ];
   const broken = findings.flatMap((finding) => finding.broken);
@@ -144,17 +144,52 @@ function noLeader(
   );
   const titles = listed(during.map(({ title }) => `"${title}"`));
   // After the revert, the backoff of TCP may last as long as the loss did.
-  const lossy = during.flatMap((fault) =>
-    fault.lossy && fromMs + lastedMs <= 2 * fault.revertedMs - fault.injectingMs + boundMs
-      ? fault.lossy
-      : [],
+  const explaining = during.filter(
+    ({ injectingMs, revertedMs }) => fromMs + lastedMs <= 2 * revertedMs - injectingMs + boundMs,
   );
-  const joint = lossy[0] && { ...lossy[0], links: lossy.flatMap(({ links }) => links) };
-  if (joint && effectAt(run, fromMs, joint).leadership.kind === 'impossible')
-    return { gap: `${none}, but ${titles} may have left no member a majority` };
+  const doubt = noMajority(run, fromMs, explaining);
+  if (doubt) return { gap: `${none}, but ${doubt}` };
   const when = titles ? `during ${titles}` : 'although drill had not cut off or stopped a majority';
   const times = { sinceMs: fromMs, tookMs: lastedMs, limitMs: boundMs };
   return { violation: tooLate(`${none}, ${when}`, times) };
+}
+
+/** No election is too late if members that `cut` left together lost most of their packets. */
+function unlessLossy(run: RecordedRun, cut: CutWindow, finding: ElectionFinding): ElectionFinding {
+  const beside = cut.effect.leadership.kind === 'impossible' ? undefined : cut.cut;
+  const doubts = new Map<Violation | string, string>(
+    finding.broken.flatMap((late) => {
+      if (typeof late === 'string' || late.unlessStalled === undefined) return [];
+      const { fromMs, toMs } = late.unlessStalled;
+      const meanwhile = faultsOf(run).filter(
+        (each) => each.injectingMs < toMs && fromMs < each.revertedMs,
+      );
+      const doubt = noMajority(run, fromMs, meanwhile, beside);
+      return doubt ? [[late, `${late.message}, but ${doubt}`] as const] : [];
+    }),
+  );
+  return {
+    ...finding,
+    broken: finding.broken.filter((each) => !doubts.has(each)),
+    gaps: [...finding.gaps, ...doubts.values()],
+  };
+}
+
+/** Says so if no member has a majority once the lossy links of these faults count as cut. */
+function noMajority(
+  run: RecordedRun,
+  atMs: number,
+  faults: readonly Fault[],
+  beside?: Cut,
+): string | undefined {
+  const lossy = faults.filter((fault) => fault.lossy);
+  const cuts = [beside ?? [], lossy.flatMap((fault) => fault.lossy ?? [])].flat();
+  const [first] = cuts;
+  if (first === undefined || lossy.length === 0) return undefined;
+  const joint: Cut = { ...first, scope: 'peer', links: cuts.flatMap(({ links }) => links) };
+  return effectAt(run, atMs, joint).leadership.kind === 'impossible'
+    ? `${listed(lossy.map(({ title }) => `"${title}"`))} may have left no member a majority`
+    : undefined;
 }
 
 const noAnswer = ({ fromMs, lastedMs }: LeaderlessSpan, boundMs: number): string =>

@@ -618,6 +618,31 @@ describe('members stay connected', () => {
     });
   });
 
+  test.each<[[string, string][], string]>([
+    [
+      [
+        ['m2', 'm3'],
+        ['m3', 'm2'],
+      ],
+      'inconclusive',
+    ],
+    [
+      [
+        ['m1', 'm2'],
+        ['m2', 'm1'],
+      ],
+      'violated',
+    ],
+  ])('a late election after a kill, with a heavy loss on %j, is %s', (links, status) => {
+    const loss = faultEvents({ id: 'f2', name: 'loss', injectedMs: 9000 }).map((event) =>
+      event.type === 'fault.injecting' ? { ...event, lossy: { ...isolate([]), links } } : event,
+    );
+    const kill = faultEvents({ cut: membersDown(['m1']) });
+    const late = [elected('m2', 3, 19_000), leaderSeen('m2', 3, 19_100)];
+    const events = [...before, ...loss, ...kill, ...late, stillRunning(30_000)];
+    expect(judge(runOf({ events })).status).toBe(status);
+  });
+
   test('fails if no leader returns after a heavy loss', () => {
     const fault = faultEvents({ name: 'loss' }).map((event) =>
       event.type === 'fault.injecting' ? { ...event, lossy: onlyLinks([]) } : event,
