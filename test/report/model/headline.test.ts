@@ -162,6 +162,20 @@ test('describes a drill without faults by the effects of its steps', () => {
   expect(headline(cut, cut)).toBe('2 power cuts were checked. No check ran.');
 });
 
+test('claims no effect of a step that was skipped', () => {
+  const step = 'Transfer leadership to m1';
+  const events: JournalEvent[] = [
+    { type: 'step.started', t: 1000, step, effect: 'leadership was transferred' },
+    { type: 'observation', t: 1100, name: 'skipped', data: { action: step, reason: 'it leads' } },
+    { type: 'step.ended', t: 1100, step, outcome: 'done' },
+  ];
+  expect(headline(...events)).toBe('No fault was injected. No check ran.');
+  const again = events.flatMap((event) =>
+    event.type === 'observation' ? [] : { ...event, t: event.t + 5000 },
+  );
+  expect(headline(...events, ...again)).toBe('Leadership was transferred. No check ran.');
+});
+
 test('names the election of an external cluster whose logs drill cannot read', () => {
   const events = [leaderSeen('m1', 2, 500), ...faultEvents(), leaderSeen('m2', 3, 11_500), ended];
   const run = runOf({ events });
