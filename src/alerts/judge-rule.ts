@@ -87,7 +87,7 @@ export function judgeRule(rule: Rule, tests: readonly RuleTest[]): readonly Rule
         },
       ];
     const found = withError(
-      isMoved && one.wrong ? mustFire(rule, one, one.wrong, tests) : mustNotFire(rule, one),
+      isMoved && one.wrong ? mustFire(rule, one, one.wrong, tests) : mustNotFire(rule, one, tests),
       one,
     );
     const flaw = isMoved || found.state !== 'right' ? flawOf(rule, one) : undefined;
@@ -232,7 +232,7 @@ const wasActive = (
 /** Between the first sign of a fault and its record in the journal. */
 const recordedWithinMs = 10_000;
 
-function mustNotFire(rule: Rule, one: RuleTest): Finding {
+function mustNotFire(rule: Rule, one: RuleTest, tests: readonly RuleTest[]): Finding {
   const { test, activity, wrong } = one;
   const fires = ({ startMs }: AlertSpan, where = ''): string => {
     const after =
@@ -258,7 +258,7 @@ function mustNotFire(rule: Rule, one: RuleTest): Finding {
   }
   const pending = `pending while ${test.during}, but the run ended before it could fire`;
   if (spans.some(({ endMs }) => endMs === Infinity)) return { state: 'open', text: pending };
-  const why = tooYoungFor(rule, one) ?? missedRestarts(rule, one);
+  const why = tooYoungFor(rule, one) ?? missedRestarts(rule, one, tests);
   return { state: why === undefined ? 'right' : 'open', text: `silent while ${test.during}`, why };
 }
 

@@ -12,7 +12,6 @@ import {
 } from './promql.ts';
 import { promDurationMs, promSeconds } from './read-rules.ts';
 import { everySeconds } from './setups.ts';
-import { testsThatMove } from './tests.ts';
 
 /** What expressions returned during a run. Those without any result are missing. */
 export type RunValues = ReadonlyMap<string, ExpressionValues>;
@@ -137,18 +136,28 @@ export function tooYoungFor({ expr }: Rule, { endMs }: RuleTest): string | undef
   return long && `with \`offset ${long}\` it may look back to before the start of the cluster`;
 }
 
+/** A scrape, an evaluation, and one more for a short `for`. */
+const quickMs = 3 * everySeconds * 1000;
+
 /** A rule that fires on one failed scrape of one member is silent by chance if all restarts fall between two scrapes. */
 export function missedRestarts(
-  { expr, forMs, severity }: Rule,
+  { expr, forMs }: Rule,
   { test, values }: RuleTest,
+  tests: readonly RuleTest[],
 ): string | undefined {
-  const ups = partsOf(expr).filter((part) => part.kind === 'selector' && /^up\b/.test(part.expr));
-  const isQuick =
-    forMs <= everySeconds * 1000 &&
-    !expr.includes('max_over_time') &&
-    testsThatMove(['up'], severity).some(({ id }) => id === 'member-down');
-  const isMissed = ups.length > 0 && ups.every((up) => extreme(values, up.expr, '<') !== 0);
-  return test.id === 'restart' && isQuick && isMissed
+  if (test.id !== 'restart' || forMs > everySeconds * 1000) return undefined;
+  const selectors = partsOf(expr).flatMap((part) => (part.kind === 'selector' ? part.expr : []));
+  const isMet = selectors.some((each) => each.startsWith('up') && extreme(values, each, '<') === 0);
+  const isQuick = tests.some(
+    ({ test: { id }, wrong, activity }) =>
+      id === 'member-down' &&
+      activity
+        .flatMap(({ spans }) => spans)
+        .some(
+          ({ state, startMs }) => state === 'firing' && startMs - (wrong?.startMs ?? 0) <= quickMs,
+        ),
+  );
+  return isQuick && !isMet && selectors.every((each) => ofState.test(each))
     ? 'no scrape met a member that was down, and one may be enough for it to fire. Give it a longer `for`'
     : undefined;
 }

@@ -119,6 +119,25 @@ test.for([
   ([forMs, up, state]) => {
     const rule = { ...down, forMs };
     const restart = tested('restart', rule, [], { values: valuesOf(rule, up) });
-    expect(judgeRule(rule, [restart]).find(({ run }) => run === 'restart')?.state).toBe(state);
+    const fired = tested('member-down', rule, [firing(minute + 20_000 + forMs, 11 * minute)]);
+    expect(judgeRule(rule, [fired, restart]).find(({ run }) => run === 'restart')?.state).toBe(
+      state,
+    );
+  },
+);
+
+test.for([
+  [{ severity: 'page' }, 'open'],
+  [{ expr: 'count(etcd_server_has_leader{job="etcd"}) < 3' }, 'open'],
+  [{ expr: 'increase(etcd_network_peer_sent_failures_total[1m]) > 9' }, 'right'],
+] as const)(
+  'a rule with %j that fired at once for one member, and is silent in restarts, is %s',
+  ([change, state]) => {
+    const rule = { ...down, forMs: 0, ...change };
+    const tests = [
+      tested('member-down', rule, [firing(minute + 20_000, 11 * minute)]),
+      tested('restart', rule, []),
+    ];
+    expect(judgeRule(rule, tests).find(({ run }) => run === 'restart')?.state).toBe(state);
   },
 );
