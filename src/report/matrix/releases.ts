@@ -62,10 +62,12 @@ function figuresIn(line: string): RecordedFigures | null {
   }
 }
 
-function recorded({ cell, json }: RunResult): RecordedFigures[] {
+function recorded({ cell: id, json }: RunResult): RecordedFigures[] {
   const { run, startedAt, outcome, versions, machine = 'unknown' } = json;
   if (!isConclusive(json)) return [];
   const figures = figuresOf(json);
+  // Its hosts, timeouts and load are not those of the clusters that drill starts.
+  const cell = versions.etcdSource === 'running cluster' ? `${id} external` : id;
   return [{ schema: 1, run, startedAt, cell, etcd: versions.etcd, machine, outcome, figures }];
 }
 

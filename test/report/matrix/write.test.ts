@@ -187,6 +187,17 @@ test('figures are kept once per run', () => {
   expect(keepFigures(path, [resultOf(cell)])).toMatchObject({ releases: [{}, {}], notices: [] });
 });
 
+test('the history keeps the figures of an external cluster apart', () => {
+  const [cell = ''] = cells;
+  const own = resultOf(cell);
+  const versions = { ...own.json.versions, etcdSource: 'running cluster' };
+  const { releases } = keepFigures(join(folder, 'external.jsonl'), [
+    own,
+    resultOf(cell, { versions }),
+  ]);
+  expect(releases.map((each) => each.cell)).toEqual([cell, `${cell} external`]);
+});
+
 test('a line of the history that was cut off costs only its own figures', () => {
   const path = join(folder, 'cut.jsonl');
   const [cell = ''] = cells;
