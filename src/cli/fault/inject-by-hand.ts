@@ -55,6 +55,7 @@ export async function injectByHand(settled: SettledFault): Promise<ExitCode> {
   });
   const undo = new UndoStack();
   const lost = new AbortController();
+  const unobservable = new AbortController();
   const write = (event: JournalEvent): void => {
     tellInjecting(event);
     for (const line of faultLines(event)) say(line);
@@ -72,7 +73,10 @@ export async function injectByHand(settled: SettledFault): Promise<ExitCode> {
       signal: interrupt,
     };
     const cluster = members
-      ? await attachShared(members, settled, owner, context)
+      ? await attachShared(members, settled, owner, {
+          ...context,
+          fail: (error) => unobservable.abort(error),
+        })
       : await attachRun({
           ...context,
           engine,
@@ -86,8 +90,9 @@ export async function injectByHand(settled: SettledFault): Promise<ExitCode> {
     if (settled.dryRun) await printCommands(fault, owner);
     else {
       const healthy = await healthyOf(cluster.members);
-      const ends = AbortSignal.any([interrupt, lost.signal]);
+      const ends = AbortSignal.any([interrupt, lost.signal, unobservable.signal]);
       await hold(cluster, fault, settled.holdMs, ends);
+      unobservable.signal.throwIfAborted();
       if (fault.undo !== 'irreversible' && !ends.aborted)
         hasRecovered = await awaitRecovery(healthy, fault, say, interrupt);
     }
@@ -108,7 +113,7 @@ async function attachShared(
   members: readonly SurveyedMember[],
   { guest }: SettledFault,
   owner: string,
-  context: Pick<Attachment, 'log' | 'nowMs' | 'write' | 'undo' | 'signal'>,
+  context: Pick<Attachment, 'log' | 'nowMs' | 'write' | 'undo' | 'signal' | 'fail'>,
 ): Promise<Cluster> {
   const { engine, toolbox } = await prepareEngine(process.env, {}, printSteps(process.stderr));
   return attachCluster({
@@ -118,7 +123,6 @@ async function attachShared(
     identity: { run: `fault-${owner}`, drill: 'fault' },
     spec: specOf(members),
     removal: context.undo,
-    fail: () => undefined,
     members,
     rules: { allowQuorumLoss: guest['allow-quorum-loss'] },
   });
