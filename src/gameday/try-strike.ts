@@ -44,8 +44,8 @@ export async function problemOfStrike(
     for (const leader of voters)
       for (const random of [first, last]) {
         const faults = await build(strike, standIns(members, leader), random);
-        // What a fault needs may depend on its parameters. Drills declare it.
-        for (const each of fault === undefined ? [] : faults)
+        // What a fault needs may depend on its parameters. Other drills declare it.
+        for (const each of fault !== undefined || drill === 'disk-full' ? faults : [])
           requirePossible(
             each,
             members.filter(({ name }) => each.targets.some((one) => one.name === name)),
@@ -111,6 +111,7 @@ function strikeOf(
     ...(mode === 'pair' && { towards: target === 'leader' ? 'follower' : 'leader' }),
     settings: [
       ...shaping,
+      ...(drill === 'disk-full' ? [`disk=${values['disk']}`] : []),
       ...(isCut && (mode === 'ring' || mode === 'bridge') ? [`shape=${mode}`] : []),
       ...(isCut && scope !== undefined ? [`scope=${scope}`] : []),
       ...(drill === 'partition' && scope === 'client' ? [`direction=${direction}`] : []),
