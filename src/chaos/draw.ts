@@ -47,6 +47,7 @@ export function drawSequence(draw: Draw): Sequence {
     const removed = actions.filter(({ do: name }) => name === 'remove-member').length;
     const barred = added > removed ? 'add-member' : 'remove-member';
     const possible = draw.possible.filter((name) => name !== barred);
+    if (possible.length === 0) break;
     const groups = Array.from({ length: tries }, () => drawGroup({ ...draw, possible }));
     const worths = groups.map(worth);
     const best = groups[worths.indexOf(Math.max(...worths))] ?? [];

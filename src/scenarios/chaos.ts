@@ -78,5 +78,9 @@ function chosen(actions: string, possible: readonly string[]): string[] {
   const left = asked.filter((name) => !possible.includes(name));
   if (actions === 'all' ? possible.length === 0 : left.length > 0)
     throw new DrillError(`Not possible on this cluster: ${left.join(', ')}. Choose other actions.`);
+  if (asked.every((name) => name === 'remove-member'))
+    throw new DrillError(
+      '`remove-member` removes only members that were added. Choose `actions=add-member,remove-member`.',
+    );
   return possible.filter((name) => asked.includes(name));
 }

@@ -122,3 +122,10 @@ describe('what is possible', () => {
     expect(on(member)).not.toContain('disk-stall');
   });
 });
+
+test.each([
+  ['add-member', ['add-member']],
+  ['remove-member', []],
+])('ends when %s, the only action, is no longer possible', (name, drawn) => {
+  expect(draw(1, { possible: [name] }).map((each) => each.do)).toEqual(drawn);
+});
