@@ -119,8 +119,8 @@ test.for([
   ([forMs, up, state]) => {
     const rule = { ...down, forMs };
     const restart = tested('restart', rule, [], { values: valuesOf(rule, up) });
-    const fired = tested('member-down', rule, [firing(minute + 20_000 + forMs, 11 * minute)]);
-    expect(judgeRule(rule, [fired, restart]).find(({ run }) => run === 'restart')?.state).toBe(
+    const oneDown = tested('member-down', rule, [firing(minute + 20_000 + forMs, 11 * minute)]);
+    expect(judgeRule(rule, [oneDown, restart]).find(({ run }) => run === 'restart')?.state).toBe(
       state,
     );
   },
