@@ -24,8 +24,12 @@ export async function relatedTests(file: string): Promise<RelatedTests> {
   const failing = async (some: TestSpecification[]): Promise<string[]> => {
     vitest.invalidateFile(resolve(file));
     const { testModules, unhandledErrors } = await vitest.runTestSpecifications(some);
+    // vitest also returns the results of earlier runs, with another defect.
+    const ran = testModules.filter((each) =>
+      some.some(({ moduleId }) => moduleId === each.moduleId),
+    );
     return [
-      ...testModules.filter((each) => !each.ok()).map(({ moduleId }) => moduleId),
+      ...ran.filter((each) => !each.ok()).map(({ moduleId }) => moduleId),
       ...unhandledErrors.map(String),
     ];
   };
