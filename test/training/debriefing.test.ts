@@ -243,7 +243,9 @@ test('a repair is examined again after a later `check`, which may have failed', 
 
 test('a repair is examined again if somebody was editing a file during `check`', () => {
   const { endedMs: _, ...open } = command(30_000, 'vim /members/m1/flags');
-  expect(wentOn({ ...debriefing, commands: [{ ...open, endedMs: 40_000 }] })).toBe(false);
+  expect(wentOn({ ...debriefing, commands: [{ ...open, endedMs: debriefing.fixedMs ?? 0 }] })).toBe(
+    false,
+  );
   expect(wentOn({ ...debriefing, commands: [{ ...open, endedMs: 50_000 }] })).toBe(true);
   expect(wentOn({ ...debriefing, commands: [open] })).toBe(true);
 });
