@@ -175,14 +175,14 @@ export function expanded(expr: string, recorded: readonly RecordingRule[]): stri
     const matchers = matchersOf(expr.slice(selector.from, selector.to));
     const behind = rulesBehind(expr.slice(selector.from, selector.to), recorded);
     const named = recorded.filter(({ record }) => record === name);
-    const each = (behind.length > 0 ? behind : named.slice(-1)).map((rule) =>
+    const parts = (behind.length > 0 ? behind : named.slice(-1)).map((rule) =>
       narrowed(
         withoutComments(rule.expr),
         matchers.filter(({ label }) => !(label in rule.labels)),
       ),
     );
-    if (each.length === 0) continue;
-    const definition = each.length === 1 ? `${each[0]}` : `(${each.join(') or (')})`;
+    if (parts.length === 0) continue;
+    const definition = parts.map((part) => (parts.length > 1 ? `(${part})` : part)).join(' or ');
     const others = recorded.filter(({ record }) => record !== name);
     // The range of a metric becomes a subquery: `x[5m]` → `(sum(up))[5m:]`.
     const rest = text.slice(selector.to).replace(/^(\s*\[[^\]:]*)\]/, '$1:]');

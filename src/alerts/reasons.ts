@@ -136,7 +136,7 @@ export function tooYoungFor({ expr }: Rule, { endMs }: RuleTest): string | undef
   return long && `with \`offset ${long}\` it may look back to before the start of the cluster`;
 }
 
-/** A scrape, an evaluation, and one more for a short `for`. */
+/** The time for one scrape, one evaluation, and a `for` of one more interval. */
 const quickMs = 3 * everySeconds * 1000;
 
 /** A rule that fires on one failed scrape of one member is silent by chance if all restarts fall between two scrapes. */

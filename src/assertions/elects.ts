@@ -51,7 +51,7 @@ function judge(run: RecordedRun, { within }: z.output<typeof options>): Findings
     .map((cut) => (isCutAgain(run, cut, found, boundMs) ? { ...cut, continues: true } : cut))
     .filter((cut) => !hasFaults || !cut.isStep || canBeJudged(run, cut, boundMs));
   const { proven: leaderless, unknown } = leaderlessSpans(run, cuts, boundMs);
-  const without = leaderless.map((span) => noLeader(run, span, boundMs));
+  const judgedSpans = leaderless.map((span) => noLeader(run, span, boundMs));
   const untimed = faultsOf(run).filter(({ name, flaps }) => name === 'disk-stall' || isCut(flaps));
   const replaced = untimed.map((fault) => judgeReplacement(run, fault, boundMs));
   const unchecked = listed(
@@ -65,11 +65,11 @@ function judge(run: RecordedRun, { within }: z.output<typeof options>): Findings
   const broken = findings.flatMap((finding) => finding.broken);
   return {
     // A missing election explains the time without a leader: report only the first.
-    violations: broken.length > 0 ? broken : without.map(({ violation }) => violation),
+    violations: broken.length > 0 ? broken : judgedSpans.map(({ violation }) => violation),
     gaps: [
       ...cuts.flatMap(({ doubts }) => doubts),
       ...findings.flatMap(({ gaps }) => gaps),
-      ...without.map(({ gap }) => gap),
+      ...judgedSpans.map(({ gap }) => gap),
       ...unknown.map((span) => noAnswer(span, boundMs)),
     ],
     counts,
@@ -154,7 +154,7 @@ function noLeader(
   return { violation: tooLate(`${none}, ${when}`, times) };
 }
 
-/** No election is too late if members that `cut` left together lost most of their packets. */
+/** A late election is inconclusive if heavy packet loss may have cost the remaining members their majority. */
 function unlessLossy(run: RecordedRun, cut: CutWindow, finding: ElectionFinding): ElectionFinding {
   const beside = cut.effect.leadership.kind === 'impossible' ? undefined : cut.cut;
   const doubts = new Map<Violation | string, string>(
@@ -175,7 +175,7 @@ function unlessLossy(run: RecordedRun, cut: CutWindow, finding: ElectionFinding)
   };
 }
 
-/** Says so if no member has a majority once the lossy links of these faults count as cut. */
+/** Names the faults with lossy links if no member has a majority without those links. */
 function noMajority(
   run: RecordedRun,
   atMs: number,

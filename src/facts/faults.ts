@@ -18,7 +18,7 @@ export interface Fault {
   readonly flaps?: Cut;
   /** How long it does so in each cycle, at least. */
   readonly flapsForMs?: number;
-  /** Links that it cuts at times, by chance. */
+  /** Links on which it drops so many packets that they may be unusable. */
   readonly lossy?: Cut;
   /** It may slow down the whole Docker host. */
   readonly loadsHost: boolean;

@@ -22,6 +22,7 @@ export async function revisionToCompact(
   if (events === undefined) return {};
   const lost = lostKeys(events, newest);
   const last = lost.find(({ keys }) => keys.length === 0 || !keys.every(isText));
+  // With binary keys, drill cannot tell whether this revision is safe.
   if (last !== undefined && last.keys.length > 0) return {};
   const rewrittenAt = lost.find(({ keys }) => keys.some(isText))?.revision;
   return { compactTo: last?.revision ?? 'none', ...(rewrittenAt && { rewrittenAt }) };
@@ -72,7 +73,7 @@ function lostKeys(events: readonly WatchEvent[], newest: number) {
   return found;
 }
 
-/** Keys that are no text look alike here. */
+/** Different binary keys can decode to the same text. */
 const isText = (key: string): boolean => !key.includes('\uFFFD');
 
 const keyOf = (event: WatchEvent): string => (event.type === 'put' ? event.kv.key : event.key);

@@ -184,7 +184,7 @@ export const journalEvent = z.discriminatedUnion('type', [
     cut: cut.optional(),
     /** What a flapping fault cuts in each cycle. */
     flaps: cut.optional(),
-    /** Links that lose so many packets that they are cut at times. */
+    /** Links with so much packet loss that they may be unusable. */
     lossy: cut.optional(),
   }),
   z.object({ type: z.literal('fault.injected'), ...fault }),
