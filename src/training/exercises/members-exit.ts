@@ -77,9 +77,9 @@ done
     },
     { title: 'Start them again', commands: 'member start {one}; member start {two}' },
     {
-      title: 'Delete only one small export',
+      title: 'Delete only one export',
       commands:
-        'rm /members/*/data/exports/orders-2026-12-16.csv; member start {one}; member start {two}',
+        'rm /members/*/data/exports/orders-2026-12-15.csv; member start {one}; member start {two}',
     },
   ],
 };
