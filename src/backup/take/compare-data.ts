@@ -21,6 +21,8 @@ export interface DataComparison {
   readonly notCompared: readonly string[];
   /** What the backup has, but is compared with no member. */
   readonly neverCompared?: string;
+  /** How many keys the member that served it counts, but no longer has in its database. */
+  readonly lostKeys?: number;
 }
 
 /**
@@ -30,10 +32,10 @@ export interface DataComparison {
  */
 export async function compareData(
   source: EtcdClient,
-  backup: Pick<SnapshotSummary, 'revision' | 'authEnabled' | 'users' | 'roles'>,
+  backup: Pick<SnapshotSummary, 'revision' | 'keys' | 'authEnabled' | 'users' | 'roles'>,
   cluster: FoundCluster | string,
 ): Promise<DataComparison> {
-  const { revision, authEnabled, users, roles } = backup;
+  const { revision, keys, authEnabled, users, roles } = backup;
   const cannot = (reason: string) => ({ same: [], different: [], notCompared: [reason] });
   if (typeof cluster === 'string') return cannot(cluster);
   const { members, missing, behind } = cluster;
@@ -77,10 +79,13 @@ export async function compareData(
   const unlisted = others
     .filter((_, index) => ownLacks === undefined || theyLack[index] === undefined)
     .flatMap(({ name }) => (same.includes(name) ? name : []));
+  const counted = await countKeys(source, revision);
   return {
     same,
     different,
+    ...(typeof counted === 'number' && counted > keys && { lostKeys: counted - keys }),
     notCompared: [
+      ...(typeof counted === 'string' ? [`the number of keys (${counted})`] : []),
       ...(isLarge ? [`writes wait while members hash ${bytes(size)}`] : []),
       ...(unlisted.length > 0 ? [`the users and leases of ${listed(unlisted)}`] : []),
       ...results.flatMap(({ name, reason }) => (reason === undefined ? [] : `${name} (${reason})`)),
@@ -93,6 +98,16 @@ export async function compareData(
           : 'passwords and roles',
       }),
   };
+}
+
+/** etcd counts in its index, which still has the keys that a faulty compaction removed. A string is why it did not count. */
+async function countKeys(source: EtcdClient, revision: number): Promise<number | string> {
+  const outcome = await source.perform(
+    { kind: 'range', key: '\0', end: '\0', revision, countOnly: true, serializable: true },
+    { deadlineMs: 10_000 },
+  );
+  if (outcome.status !== 'ok') return outcome.error.message;
+  return outcome.result.kind === 'range' ? outcome.result.count : 'no answer';
 }
 
 /** A member next to the one that served the backup. */

@@ -1,4 +1,6 @@
 import type { Backup } from '../../backup/take/take-backup.ts';
+import { DrillError, exitCode } from '../../lib/errors.ts';
+import { amount } from '../../report/format.ts';
 import { backupLine, comparisonLines, downgradeLines } from './backup-lines.ts';
 
 /** Prints the new backup even if removing old ones fails. JSON is one document, with what was removed. */
@@ -19,9 +21,17 @@ export async function reportAndRotate(
     );
   let removed: readonly string[] = [];
   try {
+    if (comparison?.lostKeys) throw incomplete(comparison.lostKeys);
     removed = await rotate();
   } finally {
     if (json) print(JSON.stringify({ path, manifest, comparison, downgradeTo, removed }, null, 2));
   }
   if (!json) for (const name of removed) print(`removed ${name}`);
 }
+
+/** The file is kept, because etcd has nothing better to give. */
+const incomplete = (lostKeys: number): DrillError =>
+  new DrillError(
+    `The new backup lacks ${amount(lostKeys, 'key')} that etcd still counts, so no older backup was removed. A compaction can lose keys that one transaction deleted and rewrote (https://github.com/etcd-io/etcd/issues/22376), and a read of such a key ends the member. Copy the older backups to another folder. Then restart the members one by one, and write the keys again; an older backup has their earlier values, for \`drill recover --from\`.`,
+    exitCode.violated,
+  );

@@ -3,12 +3,13 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { once } from 'node:events';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { acknowledged } from '../../../src/backup/take/acknowledged.ts';
 import { removeLeftovers } from '../../../src/backup/take/part-files.ts';
 import { takeBackup } from '../../../src/backup/take/take-backup.ts';
 import { takeFromAny } from '../../../src/backup/take/take-from-any.ts';
 import { verifyBackup } from '../../../src/backup/take/verify-backup.ts';
+import { reportAndRotate } from '../../../src/cli/backup/report-and-rotate.ts';
 import { exitCode } from '../../../src/lib/errors.ts';
 import { openAdmin } from '../../../src/etcd/admin.ts';
 import { openClient, type EtcdClient } from '../../../src/etcd/client.ts';
@@ -162,4 +163,27 @@ describe('partial files of a killed backup', () => {
     expect(await removeLeftovers(to, hoursOn(2))).toEqual([half]);
     expect(readdirSync(to)).toEqual([]);
   }, 30_000);
+});
+
+test('removes no older backup if etcd has lost a key in a compaction', async () => {
+  using folder = temporaryFolder();
+  await using lossy = await startSingleEtcd({});
+  await using own = openClient({ member: 'lossy', address: lossy.address });
+  const put = { kind: 'put', key: 'zone/a', value: 'v' } as const;
+  const backUp = async (): Promise<void> => {
+    const backup = await takeFromAny([own], { folder: folder.path, now }, expect.unreachable);
+    await reportAndRotate(backup, false, rotate, () => undefined);
+  };
+  const rotate = vi.fn<() => Promise<string[]>>(async () => []);
+  await own.perform(put, { deadlineMs: 5000 });
+  await backUp();
+  const success = [{ kind: 'delete', key: 'zone/', end: '\0' } as const, put];
+  await own.perform({ kind: 'txn', compare: [], success, failure: [] }, { deadlineMs: 5000 });
+  await own.perform({ kind: 'compact', revision: 3 }, { deadlineMs: 5000 });
+  await expect(backUp()).rejects.toMatchObject({
+    code: exitCode.violated,
+    message: expect.stringContaining('lacks 1 key that etcd still counts'),
+  });
+  expect(rotate).toHaveBeenCalledOnce();
+  expect(readdirSync(folder.path)).toHaveLength(4);
 });
