@@ -99,6 +99,8 @@ export const alertTests: readonly AlertTest[] = [
   },
   {
     ...calm('transfer', 'leader-transfer', 'the leader is changed twice on purpose', 3 * minute),
+    // Longer than the time between two scrapes, so that Prometheus sees each leader.
+    set: ['pace=20s'],
     elections: 2,
   },
   calm('defragmentation', 'defrag-under-load', 'members are defragmented', 3 * minute),

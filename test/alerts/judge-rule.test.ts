@@ -1,5 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { judgeRule, type RuleTest } from '../../src/alerts/judge-rule.ts';
+import { everySeconds } from '../../src/alerts/setups.ts';
+import { durationMs } from '../../src/lib/duration.ts';
+import { alertTests } from '../../src/alerts/tests.ts';
 import { down, firing, minute, silentTests, tested, worst } from '../fixtures/alert-tests.ts';
 
 describe('a rule', () => {
@@ -299,4 +302,10 @@ test.for([
   const rule = { ...down, expr };
   const found = judgeRule(rule, [tested('transfer', rule, [], { endMs: 2 * minute })]);
   expect(found.find(({ run }) => run === 'transfer')?.state).toBe(state);
+});
+
+test('every leader of the transfer test stays long enough to be scraped', () => {
+  const { set = [] } = alertTests.find(({ id }) => id === 'transfer') ?? {};
+  const pace = set.find((each) => each.startsWith('pace='))?.slice('pace='.length);
+  expect(durationMs(pace ?? 0)).toBeGreaterThan(everySeconds * 1000);
 });
