@@ -38,8 +38,10 @@ export async function performSequence(
     const member = await memberFor(stage, action, begun);
     if (member === undefined) {
       // `shrink` counts these steps to know how far the run got.
-      const title = `Skip ${action.do}: no member is available`;
-      await stage.step({ id: 'action', title }, async () => undefined);
+      const title = `Choose a member for ${action.do}`;
+      await stage.step({ id: 'action', title }, async () =>
+        stage.observe('skipped', { action: title, reason: 'no member is available' }),
+      );
       continue;
     }
     const { term } = stage.cluster.view();

@@ -14,6 +14,8 @@ export interface Step
   readonly startMs: number;
   readonly endMs: number;
   readonly outcome: 'done' | 'failed' | 'running';
+  /** Why it was not possible at its moment. */
+  readonly skipped?: string;
 }
 
 /** Steps in order of their start. They may be nested: an end closes the latest open step of this name. */
@@ -22,16 +24,20 @@ export function stepsOf(
   durationMs = run.events.at(-1)?.t ?? 0,
 ): Step[] {
   const steps: Step[] = [];
+  const update = (name: unknown, change: Partial<Step>): void => {
+    const index = steps.findLastIndex((one) => one.name === name && one.outcome === 'running');
+    const open = steps[index];
+    if (open !== undefined) steps[index] = { ...open, ...change };
+  };
   for (const event of run.events) {
     if (event.type === 'step.started') {
       const { type: _, step: name, t: startMs, ...about } = event;
       steps.push({ ...about, name, startMs, endMs: durationMs, outcome: 'running' });
     } else if (event.type === 'step.ended') {
       const { type: _, id: _id, step: name, t: endMs, ...end } = event;
-      const index = steps.findLastIndex((one) => one.name === name && one.outcome === 'running');
-      const open = steps[index];
-      if (open !== undefined) steps[index] = { ...open, endMs, ...end };
-    }
+      update(name, { endMs, ...end });
+    } else if (event.type === 'observation' && event.name === 'skipped')
+      update(event.data['action'], { skipped: String(event.data['reason']) });
   }
   return steps;
 }

@@ -13,7 +13,7 @@ import { openClient } from '../etcd/client.ts';
 import { durationMs, durationText, formatDuration } from '../lib/duration.ts';
 import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
 import { retryWithin } from '../lib/wait.ts';
-import { sentenceCase } from '../report/format.ts';
+import { amount, sentenceCase } from '../report/format.ts';
 import { defaultReporterFlags } from '../report/formats/create.ts';
 import { readResult } from '../report/matrix/results.ts';
 import { type CellEnd, runCell } from '../run/run-cell.ts';
@@ -92,7 +92,9 @@ export async function afterFault(
   stop: AbortSignal,
   withinMs = recoversWithinMs,
 ): Promise<StageEnd> {
-  const result = `It was verified, and reverted after ${lengthOf(stage, '30s')}.`;
+  const [length, cycles] = [lengthOf(stage, '30s'), Number(stage.set?.['cycles'])];
+  const after = cycles ? `${amount(cycles, 'cycle')} or ${length}, whichever came first` : length;
+  const result = `It was verified, and reverted after ${after}.`;
   await using clients = new AsyncDisposableStack();
   const members = targets.map((target) => clients.use(openClient(target)));
   const problem = await retryWithin(withinMs, async () => {

@@ -173,6 +173,12 @@ test('a fault after which a member stays unhealthy fails its stage', async () =>
   });
 });
 
+test('a fault with a number of cycles may end before its time', async () => {
+  const stage = { fault: 'flapping', for: '20s', set: { cycles: 1 } };
+  const { result } = await afterFault(stage, [], AbortSignal.abort(), 0);
+  expect(result).toBe('It was verified, and reverted after 1 cycle or 20s, whichever came first.');
+});
+
 test.for([{ clusterId: 8 }, {}])(
   'a fault stage fails if a member comes back as a separate cluster: %j',
   async (id) => {

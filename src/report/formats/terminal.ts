@@ -5,7 +5,7 @@ import type { RecordedRun } from '../../record/journal/recorded-run.ts';
 import { reportModel } from '../model.ts';
 import type { Reporter, ReporterContext } from './reporter.ts';
 import { closing } from './terminal/closing.ts';
-import { eventLines, stepLine } from './terminal/event-lines.ts';
+import { eventLines, stepLines } from './terminal/event-lines.ts';
 import { keptClusterLines } from './terminal/kept-cluster.ts';
 import { layoutOf } from './terminal/layout.ts';
 import { liveScreen } from './terminal/live.ts';
@@ -19,17 +19,21 @@ export function terminalReporter({ screen, environment, verbose }: ReporterConte
   const layout = layoutOf(screen, environment, verbose);
   const { print, status, progress } = liveScreen(screen, layout);
   let ended: RecordedRun | undefined;
-  let open: { step: string; t: number }[] = [];
+  let open: { step: string; t: number; skipped?: string }[] = [];
   return {
     onEvent(event) {
       if (event.type === 'run.started') open = [];
       if (event.type === 'step.started') open.push({ step: event.step, t: event.t });
+      if (event.type === 'observation' && event.name === 'skipped') {
+        const skipped = open.findLast(({ step }) => step === event.data['action']);
+        if (skipped) skipped.skipped = String(event.data['reason']);
+      }
       if (event.type === 'step.ended') {
         const index = open.findLastIndex(({ step }) => step === event.step);
         const [started] = index === -1 ? [] : open.splice(index, 1);
         // A step inside another one is a detail of it, unless they only overlap.
         if (verbose || open.length === 0 || event.id === 'action')
-          print([stepLine(event, event.t - (started?.t ?? event.t), layout)]);
+          print(stepLines(event, event.t - (started?.t ?? event.t), started?.skipped, layout));
       }
       print(eventLines(event, layout));
       const current = open.at(-1);

@@ -5,7 +5,7 @@ import { stopsOf } from '../../facts/stops.ts';
 import { versionChanges } from '../../facts/versions.ts';
 import { lengthOf } from '../../facts/write-gaps.ts';
 import { listed } from '../../lib/listed.ts';
-import { observed, eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
+import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Rehearsal } from '../../record/rehearsal.ts';
 import type { Verdict } from '../../record/verdict.ts';
 import { amount, bytes, count, duration, sentenceCase } from '../format.ts';
@@ -143,7 +143,7 @@ const mostEffects = 3;
 export function changesOf({ run, faults, steps, backup }: HeadlineFacts): string {
   if (backup !== null) return rehearsed(backup);
   if (faults.length > 0) return faultsText(faults);
-  return versionChangesOf(run) ?? (stepsText(run, steps) || withoutEffects(run));
+  return versionChangesOf(run) ?? (stepsText(steps) || withoutEffects(run));
 }
 
 /** Power cuts need no fault, and a scenario may take members down by itself. */
@@ -170,13 +170,12 @@ function rehearsed({ snapshot, restored }: Rehearsal): string {
     : `restored ${what} on ${amount(restored.members.length, 'member')}`;
 }
 
-function stepsText(run: RecordedRun, steps: readonly Step[]): string {
-  const skipped = observed(run, 'skipped');
-  const done = steps.filter(
-    ({ name, startMs, endMs }) =>
-      !skipped.some(({ action, t }) => action === name && startMs <= t && t <= endMs),
-  );
-  return listed([...new Set(done.flatMap(({ effect }) => effect ?? []))]);
+function stepsText(steps: readonly Step[]): string {
+  const effects = steps.flatMap(({ name, effect, outcome, skipped }) => {
+    if (effect === undefined || skipped !== undefined) return [];
+    return outcome === 'done' ? effect : `the step “${name}” did not finish`;
+  });
+  return listed([...new Set(effects)]);
 }
 
 /** Faults with the same effect are mentioned once, with their number instead of their duration. */

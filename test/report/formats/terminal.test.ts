@@ -196,3 +196,21 @@ describe('on a terminal', () => {
     expect(stripVTControlCharacters(shown(run, forced))).toBe(shown(run));
   });
 });
+
+test('a step that was skipped gets no tick, and says why', () => {
+  const step = 'Transfer leadership to m1';
+  const run = partitionRun(quick);
+  const twice = [['it leads'], []].flatMap((reasons): JournalEvent[] => [
+    { type: 'step.started', t: 0, step, id: 'action' },
+    ...reasons.map((reason): JournalEvent => ({
+      type: 'observation',
+      t: 0,
+      name: 'skipped',
+      data: { action: step, reason },
+    })),
+    { type: 'step.ended', t: 0, step, id: 'action', outcome: 'done' },
+  ]);
+  expect(shown({ ...run, events: run.events.toSpliced(1, 0, ...twice) })).toMatch(
+    /– Transfer leadership to m1 .*\n +skipped: it leads\n +✓ Transfer leadership to m1/,
+  );
+});

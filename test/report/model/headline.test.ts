@@ -149,12 +149,10 @@ test('claims no effect of a fault that was not verified', () => {
 });
 
 test('describes a drill without faults by the effects of its steps', () => {
-  const steps = ['m1', 'm2'].map((name, index): JournalEvent => ({
-    type: 'step.started',
-    t: 1000 * index,
-    step: `defragment ${name}`,
-    effect: 'members were defragmented',
-  }));
+  const steps = ['defragment m1', 'defragment m2'].flatMap((step, t): JournalEvent[] => [
+    { type: 'step.started', t, step, effect: 'members were defragmented' },
+    { type: 'step.ended', t, step, outcome: 'done' },
+  ]);
   expect(headline(...steps)).toBe('Members were defragmented. No check ran.');
   expect(headline()).toBe('No fault was injected. No check ran.');
   const data = { atMs: 5000, revision: 7, reached: 7 };
@@ -174,6 +172,16 @@ test('claims no effect of a step that was skipped', () => {
     event.type === 'observation' ? [] : { ...event, t: event.t + 5000 },
   );
   expect(headline(...events, ...again)).toBe('Leadership was transferred. No check ran.');
+});
+
+test('claims no effect of a step that failed', () => {
+  const step = 'Transfer leadership to m1';
+  expect(
+    headline(
+      { type: 'step.started', t: 1000, step, effect: 'leadership was transferred' },
+      { type: 'step.ended', t: 1100, step, outcome: 'failed', error: 'no answer' },
+    ),
+  ).toBe('The step “Transfer leadership to m1” did not finish. No check ran.');
 });
 
 test('names the election of an external cluster whose logs drill cannot read', () => {

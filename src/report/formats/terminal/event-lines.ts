@@ -26,15 +26,19 @@ export function eventLines(event: JournalEvent, layout: Layout): string[] {
 /** Total width of a step and its time. */
 const stepColumns = 72;
 
-export function stepLine(
+export function stepLines(
   { step, outcome }: JournalEventOf<'step.ended'>,
   tookMs: number,
-  { paint, columns = stepColumns }: Layout,
-): string {
+  skipped: string | undefined,
+  { paint, columns }: Layout,
+): string[] {
   const mark = outcome === 'done' ? paint('green', '✓') : paint('red', '✗');
   const took = duration(tookMs).padStart(8);
-  const title = sentenceCase(visible(step));
-  return `  ${mark} ${title.padEnd(Math.min(columns, stepColumns) - 4 - took.length)}${paint('dim', took)}`;
+  const width = Math.min(columns ?? stepColumns, stepColumns) - 4 - took.length;
+  const rest = `${sentenceCase(visible(step)).padEnd(width)}${paint('dim', took)}`;
+  return skipped === undefined
+    ? [`  ${mark} ${rest}`]
+    : [`  – ${rest}`, ...wrapped(`skipped: ${visible(skipped)}`, '    ', columns)];
 }
 
 function headerLines(

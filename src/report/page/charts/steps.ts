@@ -54,7 +54,8 @@ const kinds: Record<string, string> = {
   'fault-bar': 'fault',
 };
 
-function stepBar({ name, outcome, startMs, endMs }: Step): Bar {
+function stepBar({ name: title, skipped, outcome, startMs, endMs }: Step): Bar {
+  const name = skipped === undefined ? title : `Skipped: ${title} (${skipped})`;
   return { name, mark: `step-${outcome}`, startMs, endMs };
 }
 
