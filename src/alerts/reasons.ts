@@ -147,18 +147,19 @@ export function missedRestarts(
 ): string | undefined {
   if (test.id !== 'restart' || forMs > everySeconds * 1000) return undefined;
   const selectors = partsOf(expr).flatMap((part) => (part.kind === 'selector' ? part.expr : []));
-  const isMet = selectors.some((each) => each.startsWith('up') && extreme(values, each, '<') === 0);
-  const isQuick = tests.some(
-    ({ test: { id }, wrong, activity }) =>
-      id === 'member-down' &&
-      activity
-        .flatMap(({ spans }) => spans)
-        .some(
-          ({ state, startMs }) => state === 'firing' && startMs - (wrong?.startMs ?? 0) <= quickMs,
-        ),
+  const ups = selectors.filter((each) => /^up\b/.test(each));
+  if (ups.some((each) => extreme(values, each, '<') === 0)) return undefined;
+  // Without the test with one member down, nothing shows that the rule waits for more.
+  const [down] = ['member-down', 'quorum-lost'].flatMap((id) =>
+    tests.filter((each) => each.test.id === id),
   );
-  return isQuick && !isMet && selectors.every((each) => ofState.test(each))
-    ? 'no scrape met a member that was down, and one may be enough for it to fire. Give it a longer `for`'
+  const isQuick = down?.activity
+    .flatMap(({ spans }) => spans)
+    .some(
+      ({ state, startMs }) => state === 'firing' && startMs - (down.wrong?.startMs ?? 0) <= quickMs,
+    );
+  return isQuick && (ups.length > 0 || selectors.every((each) => ofState.test(each)))
+    ? 'one scrape during a restart may be enough for it to fire, and none is known to have met one. Give it a longer `for`'
     : undefined;
 }
 
