@@ -143,10 +143,7 @@ function noLeader(
       !cut && isLasting && injectingMs <= fromMs && fromMs < endsMs,
   );
   const titles = listed(during.map(({ title }) => `"${title}"`));
-  // After the revert, the backoff of TCP may last as long as the loss did.
-  const explaining = during.filter(
-    ({ injectingMs, revertedMs }) => fromMs + lastedMs <= 2 * revertedMs - injectingMs + boundMs,
-  );
+  const explaining = during.filter((fault) => fromMs + lastedMs <= backoffEndMs(fault) + boundMs);
   const doubt = noMajority(run, fromMs, explaining);
   if (doubt) return { gap: `${none}, but ${doubt}` };
   const when = titles ? `during ${titles}` : 'although drill had not cut off or stopped a majority';
@@ -154,17 +151,24 @@ function noLeader(
   return { violation: tooLate(`${none}, ${when}`, times) };
 }
 
+/** After the revert, the backoff of TCP may last as long as the loss did. */
+const backoffEndMs = ({ injectingMs, revertedMs }: Fault): number => 2 * revertedMs - injectingMs;
+
 /** A late election is inconclusive if heavy packet loss may have cost the remaining members their majority. */
 function unlessLossy(run: RecordedRun, cut: CutWindow, finding: ElectionFinding): ElectionFinding {
   const beside = cut.effect.leadership.kind === 'impossible' ? undefined : cut.cut;
   const doubts = new Map<Violation | string, string>(
     finding.broken.flatMap((late) => {
       if (typeof late === 'string' || late.unlessStalled === undefined) return [];
-      const { fromMs, toMs } = late.unlessStalled;
+      const { fromMs, toMs, forMs } = late.unlessStalled;
+      const limitMs = toMs - fromMs - forMs;
       const meanwhile = faultsOf(run).filter(
-        (each) => each.injectingMs < toMs && fromMs < each.revertedMs,
+        (each) => each.lossy && each.injectingMs < toMs && fromMs < each.revertedMs,
       );
-      const doubt = noMajority(run, fromMs, meanwhile, beside);
+      const explains =
+        meanwhile.some(({ injectingMs }) => injectingMs <= fromMs + limitMs) &&
+        meanwhile.some((each) => toMs <= backoffEndMs(each) + limitMs);
+      const doubt = explains && noMajority(run, fromMs, meanwhile, beside);
       return doubt ? [[late, `${late.message}, but ${doubt}`] as const] : [];
     }),
   );

@@ -643,6 +643,19 @@ describe('members stay connected', () => {
     expect(judge(runOf({ events })).status).toBe(status);
   });
 
+  test.each([19_000, 100_000])(
+    'fails if no leader returns after a cut, with a short heavy loss at %i ms',
+    (injectedMs) => {
+      const times = { injectedMs, healingMs: injectedMs + 2000 };
+      const loss = faultEvents({ id: 'f2', name: 'loss', ...times }).map((event) =>
+        event.type === 'fault.injecting' ? { ...event, lossy: onlyLinks([]) } : event,
+      );
+      const cut = [...faultEvents({ cut: onlyLinks([]) }), ...noLeaderReported(three, 11_500)];
+      const events = [...before, ...cut, ...loss, stillRunning(120_000)];
+      expect(judge(runOf({ events })).status).toBe('violated');
+    },
+  );
+
   test('fails if no leader returns after a heavy loss', () => {
     const fault = faultEvents({ name: 'loss' }).map((event) =>
       event.type === 'fault.injecting' ? { ...event, lossy: onlyLinks([]) } : event,
