@@ -33,23 +33,9 @@ const effectWithinMs = 5000;
 /** An outage begins with the last acknowledged write, just before the command that causes it. */
 const beforeMs = 500;
 
-/** A loss that these commands cause may show only after other commands, such as `member start`. */
-function replacesData({ text }: TypedCommand): boolean {
-  const changed = [...text.matchAll(/\b(rm|mv|dd|truncate|cp|rsync) ([^;&|]*)/g)].flatMap(
-    ([, program = '', rest = '']) => {
-      const words = rest.trim().split(/\s+/);
-      // A copy changes only its last argument.
-      return ['cp', 'rsync'].includes(program) ? words.slice(-1) : words;
-    },
-  );
-  return /\b(?:restore|force-new-cluster|del|delete)\b/.test(text) || changed.some(isData);
-}
-
-/** The working directory is unknown, so any relative path with a folder of etcd counts. */
-const isData = (word: string): boolean =>
-  /^(?:\/members\/|(?!\/))(?:.*\/)?(?:data|etcd|member|wal|snap|m\d\/?$|\*$)(?:\/|$)/.test(
-    word.replaceAll(/^of=|["']/g, ''),
-  );
+/** It changes no data, but it shows what earlier commands did. */
+const startsOrStops = ({ text }: TypedCommand): boolean =>
+  /^\s*member +(?:start|stop)[\w ]*$/.test(text);
 
 /** Commands after which writes were lost, or stopped although they had worked before. */
 export function detours({ commands, lost, outages }: Debriefing): Detour[] {
@@ -72,8 +58,12 @@ export function detours({ commands, lost, outages }: Debriefing): Detour[] {
       // The loss may be as old as the last time at which the data could be read.
       const before = lost[index - 1];
       const sinceMs = before !== undefined && before.writes === undefined ? before.t : t;
-      const cause = changing(sinceMs, t).findLast(replacesData) ?? changing(t).at(-1);
-      return more > 0 ? [{ t, cause, cost: `${count(more)} acknowledged writes lost` }] : [];
+      // The text of a command does not tell which files it changed.
+      const last = changing(t).at(-1);
+      const causes = changing(sinceMs, t).filter((each) => each === last || !startsOrStops(each));
+      const writesText = `${count(more)} acknowledged writes`;
+      const cost = causes.length > 1 ? `may be why ${writesText} were lost` : `${writesText} lost`;
+      return more > 0 ? causes.map((cause) => ({ t, cause, cost })) : [];
     }),
   ].toSorted((a, b) => a.t - b.t);
   const byCommand = Map.groupBy(costs, ({ cause }) => cause);

@@ -106,39 +106,23 @@ test('what made it worse is charged to the command that changed something just b
   ]);
 });
 
-test('lost writes are charged to the command that replaced data, not to the start that showed it', () => {
-  const restore = 'etcdutl snapshot restore tuesday.db --skip-hash-check';
-  const commands = [command(3000, restore), command(60_000, 'member start m3')];
+test('a loss that a later start shows may be due to any change since the data could be read', () => {
+  const [edit, move, start] = ['vi flags', 'mv etcd{,.old}', 'member start m3'];
+  const texts = [edit, 'member stop m3', 'ls', move];
+  const commands = [...texts.map((text) => command(3000, text)), command(60_000, start)];
   const causesWith = (writes: number | undefined) => {
     const lost = [
       { t: 1, writes },
       { t: 62_000, writes: 355 },
     ];
-    return detours({ ...debriefing, commands, lost, outages: [] }).map((each) => each.command.text);
+    const found = detours({ ...debriefing, commands, lost, outages: [] });
+    return found.map(({ command: { text }, cost }) => [text, cost]);
   };
-  expect(causesWith(undefined)).toEqual([restore]);
-  // Nothing was missing long after the restore.
-  expect(causesWith(0)).toEqual(['member start m3']);
-});
-
-test.each([
-  ['cp -r /backups /tmp/safe', false],
-  ['cp -r /members/m1/data /tmp/data', false],
-  ['rm /tmp/notes', false],
-  ['rm notes /members/m1/flags.bak', false],
-  ['cd /members; rm -rf */data/etcd', true],
-  ['rm -rf /members/m1/*', true],
-  ['cp -r /tmp/old /members/m1/data/etcd', true],
-  ['rm -r /members/$m/data/etcd', true],
-])('whether `%s` is to blame for a loss that a later start shows: %s', (text, isCause) => {
-  const commands = [command(3000, text), command(60_000, 'member start m3')];
-  const lost = [
-    { t: 1, writes: undefined },
-    { t: 62_000, writes: 355 },
-  ];
-  expect(detours({ ...debriefing, commands, lost, outages: [] })).toMatchObject([
-    { command: commands[isCause ? 0 : 1] },
-  ]);
+  expect(causesWith(undefined)).toEqual(
+    [edit, move, start].map((text) => [text, 'may be why 355 acknowledged writes were lost']),
+  );
+  // Nothing was missing long after the other commands.
+  expect(causesWith(0)).toEqual([[start, '355 acknowledged writes lost']]);
 });
 
 test('figures count from the moment when the trainee was called', () => {
