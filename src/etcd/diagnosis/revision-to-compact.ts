@@ -21,9 +21,9 @@ export async function revisionToCompact(
   const events = await readEvents(client, from, newest);
   if (events === undefined) return {};
   const lost = lostKeys(events, newest);
-  const last = lost.find(({ keys }) => keys.length === 0 || !keys.every(isText));
-  // With binary keys, drill cannot tell whether this revision is safe.
-  if (last !== undefined && last.keys.length > 0) return {};
+  // With binary keys, drill cannot tell whether a revision is safe.
+  if (lost.some(({ keys }) => keys.length > 0 && !keys.some(isText))) return {};
+  const last = lost.find(({ keys }) => keys.length === 0);
   const rewrittenAt = lost.find(({ keys }) => keys.some(isText))?.revision;
   return { compactTo: last?.revision ?? 'none', ...(rewrittenAt && { rewrittenAt }) };
 }
@@ -68,7 +68,7 @@ function lostKeys(events: readonly WatchEvent[], newest: number) {
         : [],
     );
     found.push({ revision, keys });
-    for (const key of byKey.keys()) changedLater.add(key);
+    for (const key of byKey.keys().filter(isText)) changedLater.add(key);
   }
   return found;
 }

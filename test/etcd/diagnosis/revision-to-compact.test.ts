@@ -33,6 +33,11 @@ test.each([
   ['to none if all lose keys', [...rewrite(7, 'a'), ...rewrite(8, 'b')], 'none'],
   ['to the newest if binary keys only look equal', put(8, '\xC8', '\xC9'), 8],
   ['to an unknown one if binary keys may be equal', rewrite(8, '\xC8'), undefined],
+  [
+    'to an unknown one after such a revision',
+    [...rewrite(7, '\xC8'), ...put(8, '\xC9')],
+    undefined,
+  ],
 ])('compacts %s', async (_, events, revision) => {
   expect((await lossesIn(events)).compactTo).toBe(revision);
 });
