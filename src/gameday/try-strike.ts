@@ -34,8 +34,9 @@ export async function problemOfStrike(
   stage: Stage,
   { members, absent, electionMs }: Voters,
 ): Promise<string | undefined> {
-  const { drill, fault } = stage;
-  if ((drill ?? fault) === undefined || isOwnDrill(stage)) return undefined;
+  const { fault } = stage;
+  const drill = builtInOf(stage);
+  if ((drill ?? fault) === undefined) return undefined;
   const strike =
     fault === undefined ? strikeOf(drill, await settleDrill(stage), members) : byHand(stage);
   const voters = members.filter(({ isLearner }) => !isLearner).map(({ name }) => name);
@@ -63,8 +64,12 @@ export async function problemOfStrike(
 }
 
 /** drill cannot tell which members a user's scenario targets until it runs. */
-export const isOwnDrill = ({ drill }: Stage): boolean =>
-  drill !== undefined && !builtInNames().some((name) => matchesGlob(name, drill));
+export const isOwnDrill = (stage: Stage): boolean =>
+  stage.drill !== undefined && builtInOf(stage) === undefined;
+
+/** A stage may name its drill by a pattern. */
+const builtInOf = ({ drill }: Stage): string | undefined =>
+  builtInNames().find((name) => drill !== undefined && matchesGlob(name, drill));
 
 const first: Random = { integer: () => 0, sample: (items, count) => items.slice(0, count) };
 const last: Random = { ...first, sample: (items, count) => items.toReversed().slice(0, count) };

@@ -185,6 +185,7 @@ test.for([
   [{ drill: 'disk-full', target: 'majority' }, 3, lost],
   [{ drill: 'disk-full' }, 3, undefined],
   [{ drill: 'disk-full', set: { disk: 'wal' } }, 3, 'only the data disk'],
+  [{ drill: 'disk-fu*', set: { disk: 'wal' } }, 3, 'only the data disk'],
   [{ drill: 'rolling-restart' }, 3, undefined],
   [{ drill: 'rolling-restart', set: { order: 'at-once' } }, 3, lost],
   [{ drill: 'partition' }, 3, undefined],
