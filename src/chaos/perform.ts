@@ -158,7 +158,8 @@ async function operate(
       reason = messageOf(error);
     }
     if (!hadEffect) onEffect(false);
-    if (reason !== undefined) observe('skipped', { action: title(member), reason });
+    if (reason !== undefined)
+      observe(hadEffect ? 'cut-short' : 'skipped', { action: title(member), reason });
   });
 }
 

@@ -48,8 +48,14 @@ export default scenario(
       violates: ['converges'],
       because: 'a member that stays down does not have the latest writes',
     },
-    // Members that return soon need a snapshot from the leader.
-    cluster: { snapshotCount: 100, catchUpEntries: 20 },
+    cluster({ actions }) {
+      if (namesIn(actions, Object.keys(repertoire)).every((name) => name === 'remove-member'))
+        throw new DrillError(
+          '`remove-member` removes only members that were added. Choose `actions=add-member,remove-member`.',
+        );
+      // Members that return soon need a snapshot from the leader.
+      return { snapshotCount: 100, catchUpEntries: 20 };
+    },
     // Old watches survive until `compact` is drawn.
     load: { compaction: false },
     assertions: [triggered(), membersSurvive(), ...sound()],
@@ -78,9 +84,5 @@ function chosen(actions: string, possible: readonly string[]): string[] {
   const left = asked.filter((name) => !possible.includes(name));
   if (actions === 'all' ? possible.length === 0 : left.length > 0)
     throw new DrillError(`Not possible on this cluster: ${left.join(', ')}. Choose other actions.`);
-  if (asked.every((name) => name === 'remove-member'))
-    throw new DrillError(
-      '`remove-member` removes only members that were added. Choose `actions=add-member,remove-member`.',
-    );
   return possible.filter((name) => asked.includes(name));
 }

@@ -6,6 +6,7 @@ import type { Action } from '../../src/record/sequence.ts';
 import type { Stage } from '../../src/run/stage.ts';
 
 const step = vi.fn<(name: unknown, work: () => unknown) => unknown>((_name, work) => work());
+const observe = vi.fn<Stage['observe']>();
 
 /** Performs operations on three members, each with this answer to a defragmentation. */
 async function shareOf(action: Action | Action[], defragment = async () => undefined, client = {}) {
@@ -29,7 +30,7 @@ async function shareOf(action: Action | Action[], defragment = async () => undef
     },
     step,
     load: { run: async () => undefined },
-    observe: () => undefined,
+    observe,
     nowMs: () => (passedMs += 100),
     trigger,
     client: () => client,
@@ -56,7 +57,9 @@ test('an operation took effect only if it succeeded at least once', async () => 
     };
   };
   expect(await shareOf(defragment, failing(0))).toEqual(none);
+  expect(observe).toHaveBeenLastCalledWith('skipped', expect.anything());
   expect(await shareOf(defragment, failing(1))).toEqual(all);
+  expect(observe).toHaveBeenLastCalledWith('cut-short', expect.anything());
 });
 
 test('the next action waits until an operation has ended its preparations', async () => {
