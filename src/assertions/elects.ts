@@ -51,7 +51,7 @@ function judge(run: RecordedRun, { within }: z.output<typeof options>): Findings
     .map((cut) => (isCutAgain(run, cut, found, boundMs) ? { ...cut, continues: true } : cut))
     .filter((cut) => !hasFaults || !cut.isStep || canBeJudged(run, cut, boundMs));
   const { proven: leaderless, unknown } = leaderlessSpans(run, cuts, boundMs);
-  const judgedSpans = leaderless.map((span) => noLeader(run, span, boundMs));
+  const judgedSpans = leaderless.map((span) => noLeader(run, span, cuts, boundMs));
   const untimed = faultsOf(run).filter(({ name, flaps }) => name === 'disk-stall' || isCut(flaps));
   const replaced = untimed.map((fault) => judgeReplacement(run, fault, boundMs));
   const unchecked = listed(
@@ -135,6 +135,7 @@ const isCutAgain = (
 function noLeader(
   run: RecordedRun,
   { fromMs, lastedMs }: LeaderlessSpan,
+  cuts: readonly CutWindow[],
   boundMs: number,
 ): { violation?: Violation; gap?: string } {
   const none = `No leader for ${formatDuration(lastedMs)} (limit ${formatDuration(boundMs)}) from ${formatDuration(fromMs)} on`;
@@ -143,32 +144,21 @@ function noLeader(
       !cut && isLasting && injectingMs <= fromMs && fromMs < endsMs,
   );
   const titles = listed(during.map(({ title }) => `"${title}"`));
-  const explaining = during.filter((fault) => fromMs + lastedMs <= backoffEndMs(fault) + boundMs);
-  const doubt = noMajority(run, fromMs, explaining);
+  const cut = cuts.findLast((each) => each.injectingMs <= fromMs && fromMs < each.revertedMs);
+  const doubt = noMajority(run, { fromMs, toMs: fromMs + lastedMs, limitMs: boundMs }, cut);
   if (doubt) return { gap: `${none}, but ${doubt}` };
   const when = titles ? `during ${titles}` : 'although drill had not cut off or stopped a majority';
   const times = { sinceMs: fromMs, tookMs: lastedMs, limitMs: boundMs };
   return { violation: tooLate(`${none}, ${when}`, times) };
 }
 
-/** After the revert, the backoff of TCP may last as long as the loss did. */
-const backoffEndMs = ({ injectingMs, revertedMs }: Fault): number => 2 * revertedMs - injectingMs;
-
 /** A late election is inconclusive if heavy packet loss may have cost the remaining members their majority. */
 function unlessLossy(run: RecordedRun, cut: CutWindow, finding: ElectionFinding): ElectionFinding {
-  const beside = cut.effect.leadership.kind === 'impossible' ? undefined : cut.cut;
   const doubts = new Map<Violation | string, string>(
     finding.broken.flatMap((late) => {
       if (typeof late === 'string' || late.unlessStalled === undefined) return [];
       const { fromMs, toMs, forMs } = late.unlessStalled;
-      const limitMs = toMs - fromMs - forMs;
-      const meanwhile = faultsOf(run).filter(
-        (each) => each.lossy && each.injectingMs < toMs && fromMs < each.revertedMs,
-      );
-      const explains =
-        meanwhile.some(({ injectingMs }) => injectingMs <= fromMs + limitMs) &&
-        meanwhile.some((each) => toMs <= backoffEndMs(each) + limitMs);
-      const doubt = explains && noMajority(run, fromMs, meanwhile, beside);
+      const doubt = noMajority(run, { fromMs, toMs, limitMs: toMs - fromMs - forMs }, cut);
       return doubt ? [[late, `${late.message}, but ${doubt}`] as const] : [];
     }),
   );
@@ -179,22 +169,32 @@ function unlessLossy(run: RecordedRun, cut: CutWindow, finding: ElectionFinding)
   };
 }
 
-/** Names the faults with lossy links if no member has a majority without those links. */
+/** Names the faults with lossy links if they cover a time without a leader, and leave no member a majority. */
 function noMajority(
   run: RecordedRun,
-  atMs: number,
-  faults: readonly Fault[],
-  beside?: Cut,
+  { fromMs, toMs, limitMs }: Readonly<Record<'fromMs' | 'toMs' | 'limitMs', number>>,
+  beside: CutWindow | undefined,
 ): string | undefined {
-  const lossy = faults.filter((fault) => fault.lossy);
-  const cuts = [beside ?? [], lossy.flatMap((fault) => fault.lossy ?? [])].flat();
+  const lossy = faultsOf(run).filter(
+    (fault) => fault.lossy && fault.injectingMs < toMs && fromMs < backoffEndMs(fault),
+  );
+  const isCovered =
+    lossy.some(({ injectingMs }) => injectingMs <= fromMs + limitMs) &&
+    lossy.some((fault) => toMs <= backoffEndMs(fault) + limitMs);
+  // The election after a cut without any quorum is due only after its revert, and clients do not vote.
+  const isApart = beside?.effect.leadership.kind === 'impossible' || beside?.cut.scope === 'client';
+  const active = beside && !isApart ? [beside.cut] : [];
+  const cuts = [...active, ...lossy.flatMap((fault) => fault.lossy ?? [])];
   const [first] = cuts;
-  if (first === undefined || lossy.length === 0) return undefined;
+  if (first === undefined || !isCovered) return undefined;
   const joint: Cut = { ...first, scope: 'peer', links: cuts.flatMap(({ links }) => links) };
-  return effectAt(run, atMs, joint).leadership.kind === 'impossible'
+  return effectAt(run, fromMs, joint).leadership.kind === 'impossible'
     ? `${listed(lossy.map(({ title }) => `"${title}"`))} may have left no member a majority`
     : undefined;
 }
+
+/** After the revert, the backoff of TCP may last as long as the loss did. */
+const backoffEndMs = ({ injectingMs, revertedMs }: Fault): number => 2 * revertedMs - injectingMs;
 
 const noAnswer = ({ fromMs, lastedMs }: LeaderlessSpan, boundMs: number): string =>
   `No leader seen for ${formatDuration(lastedMs)} (limit ${formatDuration(boundMs)}) from ${formatDuration(fromMs)} on, but too few members answered to be sure`;

@@ -643,6 +643,22 @@ describe('members stay connected', () => {
     expect(judge(runOf({ events })).status).toBe(status);
   });
 
+  test.each([
+    [11_800, 20_000, 'inconclusive'],
+    [2000, 11_200, 'inconclusive'],
+    [16_000, 20_000, 'violated'],
+  ])('no leader after a kill, with a heavy loss from %i to %i ms, is %s', (from, to, status) => {
+    const times = { injectedMs: from, healingMs: to };
+    const loss = faultEvents({ id: 'f2', name: 'loss', ...times }).map((event) =>
+      event.type === 'fault.injecting' ? { ...event, lossy: isolate(['m3']) } : event,
+    );
+    const kill = faultEvents({ cut: membersDown(['m1']) });
+    const none = noLeaderReported(['m2', 'm3'], 11_500);
+    const late = [elected('m2', 3, 19_000), leaderSeen('m2', 3, 19_100), stillRunning(30_000)];
+    const events = [...before, ...loss, ...kill, ...none, ...late];
+    expect(judge(runOf({ events })).status).toBe(status);
+  });
+
   test.each([19_000, 100_000])(
     'fails if no leader returns after a cut, with a short heavy loss at %i ms',
     (injectedMs) => {
