@@ -136,12 +136,9 @@ export function tooYoungFor({ expr }: Rule, { endMs }: RuleTest): string | undef
   return long && `with \`offset ${long}\` it may look back to before the start of the cluster`;
 }
 
-/** The time for one scrape, one evaluation, and a `for` of one more interval. */
-const quickMs = 3 * everySeconds * 1000;
-
 /** A rule that fires on one failed scrape of one member is silent by chance if all restarts fall between two scrapes. */
 export function missedRestarts(
-  { expr, forMs }: Rule,
+  { expr, forMs, everyMs = 0 }: Rule,
   { test, values }: RuleTest,
   tests: readonly RuleTest[],
 ): string | undefined {
@@ -153,6 +150,8 @@ export function missedRestarts(
   const [down] = ['member-down', 'quorum-lost'].flatMap((id) =>
     tests.filter((each) => each.test.id === id),
   );
+  // One scrape, one evaluation, and a `for` of one more interval.
+  const quickMs = everySeconds * 1000 + 2 * Math.max(everySeconds * 1000, everyMs);
   const isQuick = down?.activity
     .flatMap(({ spans }) => spans)
     .some(

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { judgeRule, testsFor } from '../../src/alerts/judge-rule.ts';
+import { judgeRule, testsFor, type Rule } from '../../src/alerts/judge-rule.ts';
 import {
   down,
   firing,
@@ -128,15 +128,16 @@ test.for([
 
 test.for([
   [{ severity: 'page' }, 'open'],
+  [{ everyMs: minute }, 'open'],
   [{ expr: 'count(etcd_server_has_leader{job="etcd"}) < 3' }, 'open'],
   [{ expr: 'up{job="etcd"} == 0 unless on (instance) maintenance_mode' }, 'open'],
   [{ expr: 'increase(etcd_network_peer_sent_failures_total[1m]) > 9' }, 'right'],
 ] as const)(
   'a rule with %j that fired at once in its fault, and is silent in restarts, is %s',
   ([change, state]) => {
-    const rule = { ...down, forMs: 0, ...change };
+    const rule: Rule = { ...down, forMs: 0, ...change };
     const tests = testsFor(rule).map(({ id, moves }) =>
-      tested(id, rule, moves ? [firing(minute + 20_000, 11 * minute)] : []),
+      tested(id, rule, moves ? [firing(minute + 20_000 + (rule.everyMs ?? 0), 11 * minute)] : []),
     );
     expect(judgeRule(rule, tests).find(({ run }) => run === 'restart')?.state).toBe(state);
   },
