@@ -1,7 +1,7 @@
 import { exitCode } from '../lib/errors.ts';
 import type { JournalEventOf } from '../record/journal/events.ts';
 import { isWrite } from '../record/history/operation.ts';
-import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
+import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { wasIdle } from './idle.ts';
 import { stalledMs } from './stalled.ts';
 
@@ -24,7 +24,7 @@ export function stepsOf(
   durationMs = run.events.at(-1)?.t ?? 0,
 ): Step[] {
   const steps: Step[] = [];
-  const update = (name: unknown, change: Partial<Step>): void => {
+  const update = (name: string, change: Partial<Step>): void => {
     const index = steps.findLastIndex((one) => one.name === name && one.outcome === 'running');
     const open = steps[index];
     if (open !== undefined) steps[index] = { ...open, ...change };
@@ -36,8 +36,9 @@ export function stepsOf(
     } else if (event.type === 'step.ended') {
       const { type: _, id: _id, step: name, t: endMs, ...end } = event;
       update(name, { endMs, ...end });
-    } else if (event.type === 'observation' && event.name === 'skipped')
-      update(event.data['action'], { skipped: String(event.data['reason']) });
+    }
+    for (const { action, reason } of observed({ events: [event] }, 'skipped'))
+      update(action, { skipped: reason });
   }
   return steps;
 }

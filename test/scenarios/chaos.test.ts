@@ -20,7 +20,8 @@ test.each([
 
 test('refuses `remove-member` alone before a cluster starts', () => {
   const { cluster } = chaos.definition;
-  const settle = (actions: string) => () => typeof cluster === 'function' && cluster({ actions });
+  const settle = (actions: string) => () =>
+    typeof cluster === 'function' && cluster({ actions } as never);
   expect(settle('remove-member')).toThrow('removes only members that were added');
   expect(settle('add-member,remove-member')).not.toThrow();
 });

@@ -271,7 +271,10 @@ export type Observed<N extends Name> = z.infer<(typeof schemas)[N]> & {
  * The observations of this name, in order. Those with other data are left out: a user's drill may use the
  * same name for something else.
  */
-export const observed = <N extends Name>(run: RecordedRun, name: N): Observed<N>[] =>
+export const observed = <N extends Name>(
+  run: Pick<RecordedRun, 'events'>,
+  name: N,
+): Observed<N>[] =>
   eventsOf(run, 'observation').flatMap((event) => {
     if (event.name !== name) return [];
     const { data, success } = schemas[name].safeParse(event.data);

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fromHere } from '../../lib/from-here.ts';
-import type { RecordedRun } from '../../record/journal/recorded-run.ts';
+import { observed, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import { reportModel } from '../model.ts';
 import type { Reporter, ReporterContext } from './reporter.ts';
 import { closing } from './terminal/closing.ts';
@@ -24,9 +24,9 @@ export function terminalReporter({ screen, environment, verbose }: ReporterConte
     onEvent(event) {
       if (event.type === 'run.started') open = [];
       if (event.type === 'step.started') open.push({ step: event.step, t: event.t });
-      if (event.type === 'observation' && event.name === 'skipped') {
-        const skipped = open.findLast(({ step }) => step === event.data['action']);
-        if (skipped) skipped.skipped = String(event.data['reason']);
+      for (const { action, reason } of observed({ events: [event] }, 'skipped')) {
+        const skipped = open.findLast(({ step }) => step === action);
+        if (skipped) skipped.skipped = reason;
       }
       if (event.type === 'step.ended') {
         const index = open.findLastIndex(({ step }) => step === event.step);

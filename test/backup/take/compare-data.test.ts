@@ -74,7 +74,7 @@ async function compared(
   const [source] = clients;
   if (source === undefined) throw new Error('no member');
   const found = await findMembers(clients.map(({ target }) => target));
-  return await compareData(source, { revision: 10, ...backup }, { ...found, missing });
+  return await compareData(source, { revision: 10, keys: 0, ...backup }, { ...found, missing });
 }
 
 test('names the members that have the data of a backup, and those that were not compared', async () => {
