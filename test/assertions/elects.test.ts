@@ -441,7 +441,7 @@ describe('no side has a quorum', () => {
     expect(judge(runOf({ events: [...before, ...unnoticed, stillRunning(40_000)] }))).toMatchObject(
       {
         status: 'held',
-        summary: 'm1 led again after 0 ms (limit 4.2 s)',
+        summary: 'm1 still led when the quorum returned',
       },
     );
   });

@@ -243,7 +243,10 @@ function judgeBack(
   limitMs: number,
 ): ElectionFinding {
   const tookMs = Math.max(0, t - sinceMs);
-  const held = `${leader} led again after ${formatDuration(tookMs)} (limit ${formatDuration(limitMs)})`;
+  const held =
+    tookMs === 0
+      ? `${leader} still led when the quorum returned`
+      : `${leader} led again after ${formatDuration(tookMs)} (limit ${formatDuration(limitMs)})`;
   const late = tooLate(held, { sinceMs, tookMs, limitMs });
   return { broken: tookMs > limitMs ? [...broken, late] : broken, gaps: [], held };
 }
