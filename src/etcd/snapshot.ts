@@ -1,4 +1,5 @@
 import { fromBinary } from '@bufbuild/protobuf';
+import { tokenExpired } from './authorization.ts';
 import { acquireAuthorized } from './authorized-call.ts';
 import type { EtcdClient } from './client.ts';
 import type { CallFailure } from './classify.ts';
@@ -18,6 +19,19 @@ export async function* snapshot(
   client: EtcdClient,
   { idleMs }: { readonly idleMs: number },
 ): AsyncGenerator<Uint8Array, void> {
+  let failure = yield* streamOnce(client, idleMs);
+  // The member checks the token before it sends anything.
+  if (client.authorization !== undefined && failure !== undefined && tokenExpired(failure)) {
+    client.authorization.forget();
+    failure = yield* streamOnce(client, idleMs);
+  }
+  if (failure !== undefined) throw new EtcdError('Snapshot', client.target.member, failure);
+}
+
+async function* streamOnce(
+  client: EtcdClient,
+  idleMs: number,
+): AsyncGenerator<Uint8Array, CallFailure | undefined> {
   const { path, framed } = encoded(Maintenance.method.snapshot, {});
   let chunks: Uint8Array[] = [];
   let held = 0;
@@ -52,14 +66,12 @@ export async function* snapshot(
       held = 0;
       yield* taken;
       if (chunks.length > 0) continue;
-      if (end !== undefined) break;
+      if (end !== undefined) return end.failure;
       stream?.resume();
       const timer = setTimeout(idle, idleMs);
       await news.promise.finally(() => clearTimeout(timer));
       news = Promise.withResolvers<void>();
     }
-    if (end.failure !== undefined)
-      throw new EtcdError('Snapshot', client.target.member, end.failure);
   } finally {
     withdraw();
     stream?.cancel();

@@ -1,7 +1,12 @@
 import { expect, test } from 'vitest';
 import { openAdmin } from '../../src/etcd/admin.ts';
 import { openClient } from '../../src/etcd/client.ts';
-import { AuthenticateResponseSchema, StatusResponseSchema } from '../../src/etcd/proto/etcd_pb.js';
+import {
+  AuthenticateResponseSchema,
+  SnapshotResponseSchema,
+  StatusResponseSchema,
+} from '../../src/etcd/proto/etcd_pb.js';
+import { snapshot } from '../../src/etcd/snapshot.ts';
 import { answer, startFakeEtcd } from '../fixtures/fake-etcd.ts';
 
 test.each(['etcdserver: invalid auth token', 'auth: invalid auth token'])(
@@ -49,4 +54,26 @@ test.each([
   answers = true;
   // Half of the deadline is for the login.
   expect(await admin.status(issues ? 30_000 : 6000)).toMatchObject({ version: expected });
+});
+
+test.each([
+  ['takes it after the second login', '2', 'data'],
+  ['gives up if that token is refused too', '3', 'invalid auth token'],
+])('if the token for a snapshot has expired, %s', async (_, accepted, expected) => {
+  let logins = 0;
+  await using etcd = await startFakeEtcd((method, _request, token) => {
+    if (method === 'Authenticate')
+      return answer(AuthenticateResponseSchema, { token: `${++logins}` });
+    return token === accepted
+      ? answer(SnapshotResponseSchema, { blob: Buffer.from('data') })
+      : { code: 2, details: 'auth: invalid auth token' };
+  });
+  const credentials = { user: 'root', password: () => 'secret' };
+  await using client = openClient({ member: 'm1', address: etcd.address, credentials });
+  const taken = await Array.fromAsync(snapshot(client, { idleMs: 30_000 })).then(
+    (chunks) => Buffer.concat(chunks).toString(),
+    String,
+  );
+  expect(taken).toContain(expected);
+  expect(logins).toBe(2);
 });
