@@ -102,7 +102,9 @@ function acknowledged(columns: Columns, op: number): string {
         ? `found no lease ${leases[words[at]!]}`
         : `found lease ${leases[words[at]!]} with ${words[at + 1]} s left`;
     default:
-      return `${leaseVerb(kind[op]!)} lease ${leases[words[at]!]}`;
+      return kind[op] === opKind.keepalive && words[at + 1] === 0
+        ? `found no lease ${leases[words[at]!]} to keep alive`
+        : `${leaseVerb(kind[op]!)} lease ${leases[words[at]!]}`;
   }
 }
 

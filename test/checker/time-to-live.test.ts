@@ -163,3 +163,27 @@ describe('a key that was attached during the whole call', () => {
     expect(judge([attached, without], electedAt(150))).toBe('not-exercised');
   });
 });
+
+describe('a keep-alive that finds no lease', () => {
+  const lost = (at: number) =>
+    ok(
+      { kind: 'lease-keepalive', lease },
+      { kind: 'lease-keepalive', revision: 1, lease, ttlSeconds: 0 },
+      { at },
+    );
+
+  test('is wrong while the lease has time left', () => {
+    expect(judge([lost(5000)])).toEqual(['too-short']);
+    expect(judge([renewed(8000), lost(15_000)])).toEqual(['too-short']);
+  });
+
+  test('is right after its expiry or a revoke', () => {
+    expect(judge([lost(10_010)])).toBe('legal');
+    expect(judge([revoked(100), lost(200)])).toBe('legal');
+    expect(judge([notOk('unknown', revoke, { at: 100 }), lost(200)])).toBe('legal');
+  });
+
+  test('is not judged if the leader may have changed', () => {
+    expect(judge([lost(5000)], electedAt(4000))).toBe('not-exercised');
+  });
+});

@@ -19,12 +19,15 @@ export function checkTimeToLive(known: Known, leases: readonly LeaseFacts[]): nu
   for (let op = 0; op < count; op += 1) {
     if (status[op] !== opStatus.ok || kind[op]! < opKind.grant) continue;
     const lease = words[offset[op]!]!;
-    if (kind[op] === opKind.timeToLive && leases[lease]!.grants === 1) {
-      asked.push(op);
+    const hasTime = words[offset[op]! + 1]! > 0;
+    const asks = kind[op] === opKind.timeToLive;
+    const findsNone = kind[op] === opKind.keepalive && !hasTime;
+    if ((asks || findsNone) && leases[lease]!.grants === 1) {
+      if (asks) asked.push(op);
       if (judgeTime(known, op, leases[lease]!, renewedBy[lease]!)) answers += 1;
     }
     const renews = kind[op] === opKind.grant || kind[op] === opKind.keepalive;
-    if (renews && words[offset[op]! + 1]! > 0) renewedBy[lease] = op;
+    if (renews && hasTime) renewedBy[lease] = op;
   }
   judgeKeys(known, asked);
   return answers;
@@ -39,7 +42,7 @@ function judgeTime(known: Known, op: number, lease: LeaseFacts, renewal: number)
     tell(known.judgement, 'lease.time-to-live', kind, [evidence, op], () =>
       describeResult(columns, op, `, ${why}`),
     );
-  const exists = words[offset[op]! + 2] !== 0;
+  const exists = columns.kind[op] === opKind.timeToLive && words[offset[op]! + 2] !== 0;
   const answeredMs = words[offset[op]! + 1]! * 1000;
   const renewed = leaderKnows(known, renewal, op);
   const revoked = leaderKnows(known, revokedBy, op);
