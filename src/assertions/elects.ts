@@ -14,6 +14,7 @@ import { electionBound } from './evidence/election-bound.ts';
 import { judgeElections, type ElectionFinding } from './evidence/elections.ts';
 import { withLastLed } from './evidence/election-start.ts';
 import { leaderlessSpans, type LeaderlessSpan } from './evidence/leaderless.ts';
+import { noMajority } from './evidence/lossy.ts';
 import { tooLate } from './evidence/stalls.ts';
 
 const options = z.strictObject({ within: durationOption.optional() });
@@ -59,7 +60,7 @@ function judge(run: RecordedRun, { within }: z.output<typeof options>): Findings
   );
   const proven = cuts.filter(({ doubts }) => doubts.length === 0);
   const findings = [
-    ...proven.map((cut) => unlessLossy(run, cut, judgeElections(run, cut, boundMs))),
+    ...proven.map((cut) => unlessLossy(run, cuts, judgeElections(run, cut, boundMs))),
     ...replaced.filter((finding) => finding !== undefined),
   ];
   const broken = findings.flatMap((finding) => finding.broken);
@@ -144,8 +145,7 @@ function noLeader(
       !cut && isLasting && injectingMs <= fromMs && fromMs < endsMs,
   );
   const titles = listed(during.map(({ title }) => `"${title}"`));
-  const cut = cuts.findLast((each) => each.injectingMs <= fromMs && fromMs < each.revertedMs);
-  const doubt = noMajority(run, { fromMs, toMs: fromMs + lastedMs, limitMs: boundMs }, cut);
+  const doubt = noMajority(run, { fromMs, toMs: fromMs + lastedMs, limitMs: boundMs }, cuts);
   if (doubt) return { gap: `${none}, but ${doubt}` };
   const when = titles ? `during ${titles}` : 'although drill had not cut off or stopped a majority';
   const times = { sinceMs: fromMs, tookMs: lastedMs, limitMs: boundMs };
@@ -153,12 +153,16 @@ function noLeader(
 }
 
 /** A late election is inconclusive if heavy packet loss may have cost the remaining members their majority. */
-function unlessLossy(run: RecordedRun, cut: CutWindow, finding: ElectionFinding): ElectionFinding {
+function unlessLossy(
+  run: RecordedRun,
+  cuts: readonly CutWindow[],
+  finding: ElectionFinding,
+): ElectionFinding {
   const doubts = new Map<Violation | string, string>(
     finding.broken.flatMap((late) => {
       if (typeof late === 'string' || late.unlessStalled === undefined) return [];
       const { fromMs, toMs, forMs } = late.unlessStalled;
-      const doubt = noMajority(run, { fromMs, toMs, limitMs: toMs - fromMs - forMs }, cut);
+      const doubt = noMajority(run, { fromMs, toMs, limitMs: toMs - fromMs - forMs }, cuts);
       return doubt ? [[late, `${late.message}, but ${doubt}`] as const] : [];
     }),
   );
@@ -168,33 +172,6 @@ function unlessLossy(run: RecordedRun, cut: CutWindow, finding: ElectionFinding)
     gaps: [...finding.gaps, ...doubts.values()],
   };
 }
-
-/** Names the faults with lossy links if they cover a time without a leader, and leave no member a majority. */
-function noMajority(
-  run: RecordedRun,
-  { fromMs, toMs, limitMs }: Readonly<Record<'fromMs' | 'toMs' | 'limitMs', number>>,
-  beside: CutWindow | undefined,
-): string | undefined {
-  const lossy = faultsOf(run).filter(
-    (fault) => fault.lossy && fault.injectingMs < toMs && fromMs < backoffEndMs(fault),
-  );
-  const isCovered =
-    lossy.some(({ injectingMs }) => injectingMs <= fromMs + limitMs) &&
-    lossy.some((fault) => toMs <= backoffEndMs(fault) + limitMs);
-  // The election after a cut without any quorum is due only after its revert, and clients do not vote.
-  const isApart = beside?.effect.leadership.kind === 'impossible' || beside?.cut.scope === 'client';
-  const active = beside && !isApart ? [beside.cut] : [];
-  const cuts = [...active, ...lossy.flatMap((fault) => fault.lossy ?? [])];
-  const [first] = cuts;
-  if (first === undefined || !isCovered) return undefined;
-  const joint: Cut = { ...first, scope: 'peer', links: cuts.flatMap(({ links }) => links) };
-  return effectAt(run, fromMs, joint).leadership.kind === 'impossible'
-    ? `${listed(lossy.map(({ title }) => `"${title}"`))} may have left no member a majority`
-    : undefined;
-}
-
-/** After the revert, the backoff of TCP may last as long as the loss did. */
-const backoffEndMs = ({ injectingMs, revertedMs }: Fault): number => 2 * revertedMs - injectingMs;
 
 const noAnswer = ({ fromMs, lastedMs }: LeaderlessSpan, boundMs: number): string =>
   `No leader seen for ${formatDuration(lastedMs)} (limit ${formatDuration(boundMs)}) from ${formatDuration(fromMs)} on, but too few members answered to be sure`;

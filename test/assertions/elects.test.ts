@@ -672,6 +672,46 @@ describe('members stay connected', () => {
     },
   );
 
+  const lossOf = (lossy: Cut, injectedMs: number, healingMs: number) =>
+    faultEvents({ id: `loss ${injectedMs}`, name: 'loss', injectedMs, healingMs }).map((event) =>
+      event.type === 'fault.injecting' ? { ...event, lossy } : event,
+    );
+  const onThird = lossOf(isolate(['m3']), 5000, 110_000);
+  const ofClients: Cut = { ...isolate(['m2']), scope: 'client' };
+
+  test.each([
+    [
+      'losses only at its ends',
+      [10_000, 98_000].flatMap((t) => lossOf(onlyLinks([]), t, t + 2000)),
+    ],
+    ['a second loss only for a moment', [...onThird, ...lossOf(isolate(['m2']), 60_000, 62_000)]],
+    [
+      'a cut only for a moment',
+      [...onThird, ...faultEvents({ cut: isolate(['m1']), healingMs: 12_000 })],
+    ],
+    ['a cut only of clients', [...onThird, ...faultEvents({ cut: ofClients, healingMs: 110_000 })]],
+  ])('fails if a majority was possible in a long time without a leader, with %s', (_, faults) => {
+    const none = [...noLeaderReported(three, 11_500), elected('m2', 3, 100_000)];
+    const end = [leaderSeen('m2', 3, 100_100), stillRunning(140_000)];
+    expect(judge(runOf({ events: [...before, ...faults, ...none, ...end] })).status).toBe(
+      'violated',
+    );
+  });
+
+  test('fails if the leader outlived a heavy loss, and a later election is late', () => {
+    const kill = faultEvents({ cut: membersDown(['m1']), injectedMs: 110_000, healingMs: 130_000 });
+    const none = [...noLeaderReported(['m2', 'm3'], 111_500), elected('m2', 3, 128_000)];
+    const end = [leaderSeen('m2', 3, 128_100), stillRunning(140_000)];
+    const events = [
+      ...before,
+      ...lossOf(isolate(['m3']), 10_000, 70_000),
+      ...kill,
+      ...none,
+      ...end,
+    ];
+    expect(judge(runOf({ events })).status).toBe('violated');
+  });
+
   test('fails if no leader returns after a heavy loss', () => {
     const fault = faultEvents({ name: 'loss' }).map((event) =>
       event.type === 'fault.injecting' ? { ...event, lossy: onlyLinks([]) } : event,

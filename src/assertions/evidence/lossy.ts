@@ -1,0 +1,58 @@
+import { type Fault, faultsOf } from '../../facts/faults.ts';
+import { listed } from '../../lib/listed.ts';
+import type { Cut } from '../../record/journal/events.ts';
+import type { RecordedRun } from '../../record/journal/recorded-run.ts';
+import { effectAt } from './cluster.ts';
+import type { CutWindow } from './cut-windows.ts';
+
+type Times = Pick<Fault, 'injectingMs' | 'revertedMs'>;
+
+/**
+ * Names the faults with heavy packet loss that may explain a time without a leader: with them and `cuts`, a majority was
+ * never certain for longer than `limitMs`.
+ */
+export function noMajority(
+  run: RecordedRun,
+  { fromMs, toMs, limitMs }: Readonly<Record<'fromMs' | 'toMs' | 'limitMs', number>>,
+  cuts: readonly CutWindow[],
+): string | undefined {
+  // Links that served a leader for that long after the revert have recovered.
+  const meets = (each: Times) => each.injectingMs < toMs && fromMs < each.revertedMs + limitMs;
+  const lossy = faultsOf(run).filter((fault) => fault.lossy && meets(fault));
+  // The election after a cut without any quorum is due only after its revert, and clients do not vote.
+  const beside = cuts.filter(
+    (each) =>
+      meets(each) && each.effect.leadership.kind !== 'impossible' && each.cut.scope !== 'client',
+  );
+  const isDoubtful = (t: number): boolean => {
+    const isActive = (each: Times) => each.injectingMs <= t && t < backoffEndMs(each);
+    const losses = lossy.filter(isActive).flatMap((fault) => fault.lossy ?? []);
+    const all = [...losses, ...beside.filter(isActive).map(({ cut }) => cut)];
+    return (
+      losses[0] !== undefined &&
+      effectAt(run, t, joined(losses[0], all)).leadership.kind === 'impossible'
+    );
+  };
+  const changes = [...lossy, ...beside]
+    .flatMap((each) => [each.injectingMs, backoffEndMs(each)])
+    .filter((t) => fromMs < t && t < toMs);
+  const moments = [fromMs, ...changes.toSorted((one, other) => one - other), toMs];
+  let certainSinceMs = fromMs;
+  for (const [index, endMs] of moments.slice(1).entries()) {
+    if (isDoubtful(moments[index] ?? fromMs)) certainSinceMs = endMs;
+    else if (endMs - certainSinceMs > limitMs) return undefined;
+  }
+  return certainSinceMs > fromMs
+    ? `${listed(lossy.map(({ title }) => `"${title}"`))} may have left no member a majority`
+    : undefined;
+}
+
+const joined = (first: Cut, all: readonly Cut[]): Cut => ({
+  ...first,
+  scope: 'peer',
+  links: all.flatMap(({ links }) => links),
+  down: all.flatMap(({ down = [] }) => down),
+});
+
+/** After the revert, the backoff of TCP may last as long as the fault did. */
+const backoffEndMs = ({ injectingMs, revertedMs }: Times): number => 2 * revertedMs - injectingMs;
