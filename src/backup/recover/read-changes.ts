@@ -5,10 +5,11 @@ import { countKeys, endOf } from '../../etcd/read-keys.ts';
 import { supports } from '../../etcd/releases/features.ts';
 import { hasFlaw } from '../../etcd/releases/releases.ts';
 import { tooLarge } from '../../etcd/stream.ts';
+import { watchEvents } from '../../etcd/watch-events.ts';
+import { eventOf } from '../../etcd/watch.ts';
 import { DrillError, messageOf } from '../../lib/errors.ts';
 import { type WatchEvent, revisionOf } from '../../record/history/operation.ts';
 import { type ChangeLog, changeLog } from './change-log.ts';
-import { watchEvents } from './watch-events.ts';
 
 export interface Changes {
   readonly clusterId: string;
@@ -126,7 +127,8 @@ function watchUntil(
     client,
     { case: 'createRequest', value },
     {
-      onEvent(event) {
+      onEvent(sent) {
+        const event = eventOf(sent);
         newest = revisionOf(event);
         if (newest >= from && newest <= to && keyOf(event).startsWith(prefix)) log.add(event);
       },

@@ -3,7 +3,7 @@ import { endpointText } from '../../etcd/endpoint.ts';
 import type { EtcdError } from '../../etcd/error.ts';
 import { refusesLogins, remedyFor, restartForLogins } from '../../etcd/explain-silence.ts';
 import type { Login } from '../../etcd/diagnosis/commands.ts';
-import { freeSpace } from '../../etcd/diagnosis/free-space.ts';
+import { freeSpace, losesRewrittenKeys } from '../../etcd/diagnosis/free-space.ts';
 import { readCluster } from '../../etcd/diagnosis/read-cluster.ts';
 import { revisionToCompact } from '../../etcd/diagnosis/revision-to-compact.ts';
 import { findMembers } from '../../etcd/find-members.ts';
@@ -79,13 +79,17 @@ export async function requireSpace(
   // Without a number, `freeSpace` says to compact to the newest revision.
   const limit = revision && { revision, compactTo: typeof safe === 'number' ? safe : revision };
   const { how, commands } = freeSpace({ ...state, ...login, ...limit }, 'NOSPACE');
-  const steps = `${sentenceCase(how)}: ${inCode(commands)}.`;
+  const isUnsure = revision && typeof safe !== 'number' && members.some(losesRewrittenKeys);
+  const steps = `${isUnsure ? mayLoseKeys : ''}${sentenceCase(how)}: ${inCode(commands)}.`;
   throw new DrillError(
     `${error.message}. The database is full. ${steps} ${revision === undefined ? again : noLater}`,
     undefined,
     error,
   );
 }
+
+const mayLoseKeys =
+  'Take a backup first: the compaction may lose keys that one transaction deleted and rewrote (https://github.com/etcd-io/etcd/issues/22376). ';
 
 const isFull = ({ details }: EtcdError): boolean => details.includes('space exceeded');
 

@@ -1,6 +1,7 @@
 import pTimeout from 'p-timeout';
-import { revisionOf, type WatchEvent } from '../../record/history/operation.ts';
 import { type EtcdClient, type EtcdTarget, openClient } from '../client.ts';
+import { Event_EventType } from '../proto/etcd_pb.js';
+import { watchEvents } from '../watch-events.ts';
 import type { ClusterState } from './state.ts';
 
 export const looksBack = 20;
@@ -21,11 +22,16 @@ export async function revisionToCompact(
   const events = await readEvents(client, from, newest);
   if (events === undefined) return {};
   const lost = lostKeys(events, newest);
-  // With binary keys, drill cannot tell whether a revision is safe.
-  if (lost.some(({ keys }) => keys.length > 0 && !keys.some(isText))) return {};
   const last = lost.find(({ keys }) => keys.length === 0);
-  const rewrittenAt = lost.find(({ keys }) => keys.some(isText))?.revision;
+  const rewrittenAt = lost.find(({ keys }) => keys.length > 0)?.revision;
   return { compactTo: last?.revision ?? 'none', ...(rewrittenAt && { rewrittenAt }) };
+}
+
+interface Change {
+  /** As Latin-1, because different binary keys can be the same text in UTF-8. */
+  readonly key: string;
+  readonly revision: number;
+  readonly isPut: boolean;
 }
 
 /** All events of these revisions. Each revision has one in the whole keyspace. */
@@ -33,47 +39,47 @@ async function readEvents(
   client: EtcdClient,
   from: number,
   to: number,
-): Promise<WatchEvent[] | undefined> {
-  const { promise, resolve } = Promise.withResolvers<WatchEvent[] | undefined>();
-  const events: WatchEvent[] = [];
-  using _ = client.watch(
-    { key: '\0', end: '\0', startRevision: from },
+): Promise<Change[] | undefined> {
+  const { promise, resolve } = Promise.withResolvers<Change[] | undefined>();
+  const events: Change[] = [];
+  const value = { key: Buffer.of(0), rangeEnd: Buffer.of(0), startRevision: BigInt(from) };
+  const watch = watchEvents(
+    client,
+    { case: 'createRequest', value },
     {
-      stream: 'diagnose',
-      nowMs: () => performance.now(),
-      onRecord(record) {
-        events.push(...record.events);
-        const newest = record.events.at(-1);
-        if (record.kind === 'canceled') resolve(undefined);
-        else if (newest && revisionOf(newest) >= to) resolve(events);
+      onEvent: ({ type, kv }) =>
+        events.push({
+          key: Buffer.from(kv?.key ?? []).toString('latin1'),
+          revision: Number(kv?.modRevision),
+          isPut: type === Event_EventType.PUT,
+        }),
+      onAnswer({ canceled }) {
+        if (canceled) resolve(undefined);
+        else if ((events.at(-1)?.revision ?? 0) >= to) resolve(events);
       },
       onEnd: () => resolve(undefined),
     },
   );
-  return await pTimeout(promise, { milliseconds: answersWithinMs, fallback: () => undefined });
+  return await pTimeout(promise, {
+    milliseconds: answersWithinMs,
+    fallback: () => undefined,
+  }).finally(watch.close);
 }
 
 /** The keys that a compaction to each revision would lose, the newest revision first. */
-function lostKeys(events: readonly WatchEvent[], newest: number) {
+function lostKeys(events: readonly Change[], newest: number) {
   const changedLater = new Set<string>();
-  const byRevision = Map.groupBy(events, revisionOf);
+  const byRevision = Map.groupBy(events, ({ revision }) => revision);
   const found: { revision: number; keys: string[] }[] = [];
   for (let revision = newest; byRevision.has(revision); revision--) {
-    const byKey = Map.groupBy(byRevision.get(revision) ?? [], keyOf);
+    const byKey = Map.groupBy(byRevision.get(revision) ?? [], ({ key }) => key);
     const keys = [...byKey].flatMap(([key, changes]) =>
-      changes.some(({ type }) => type === 'delete') &&
-      changes.at(-1)?.type === 'put' &&
-      !changedLater.has(key)
+      changes.some(({ isPut }) => !isPut) && changes.at(-1)?.isPut && !changedLater.has(key)
         ? key
         : [],
     );
     found.push({ revision, keys });
-    for (const key of byKey.keys().filter(isText)) changedLater.add(key);
+    for (const key of byKey.keys()) changedLater.add(key);
   }
   return found;
 }
-
-/** Different binary keys can decode to the same text. */
-const isText = (key: string): boolean => !key.includes('\uFFFD');
-
-const keyOf = (event: WatchEvent): string => (event.type === 'put' ? event.kv.key : event.key);

@@ -31,6 +31,13 @@ test.for([292, undefined])('a full database with a learner, from revision %s', a
   if (revision) await expect(refusal).rejects.toThrow('`etcdctl compact 292 ');
 });
 
+test('warns if it does not know that the compaction keeps every key', async () => {
+  await using cluster = await startFakeMembers([{ version: '3.7.3' }]);
+  await expect(requireSpace(cluster.at(1)[0]!, full, 292, {})).rejects.toThrow(
+    'Take a backup first',
+  );
+});
+
 const endpointOf = ({ address }: typeof target): string => `http://${address}`;
 
 test('sends nobody who is logged in to look for another user', () => {

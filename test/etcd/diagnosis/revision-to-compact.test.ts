@@ -32,19 +32,15 @@ test.each([
   ['unless they were written again later', [...rewrite(7, 'a'), ...rewrite(8, 'a')], 7],
   ['to none if all lose keys', [...rewrite(7, 'a'), ...rewrite(8, 'b')], 'none'],
   ['to the newest if binary keys only look equal', put(8, '\xC8', '\xC9'), 8],
-  ['to an unknown one if binary keys may be equal', rewrite(8, '\xC8'), undefined],
-  [
-    'to an unknown one after such a revision',
-    [...rewrite(7, '\xC8'), ...put(8, '\xC9')],
-    undefined,
-  ],
+  ['to one that moved a binary key', [...rewrite(8, '\xC8').slice(0, 1), ...put(8, '\xC9')], 8],
+  ['never to one that rewrote a binary key', [...put(7, 'x'), ...rewrite(8, '\xC8')], 7],
 ])('compacts %s', async (_, events, revision) => {
   expect((await lossesIn(events)).compactTo).toBe(revision);
 });
 
 test.each([
-  ['another key was written since', put(8, 'x'), 7],
-  ['the same key was written since', put(8, 'a'), undefined],
+  ['another key was written since', put(8, '\xC9'), 7],
+  ['the same key was written since', put(8, '\xC8'), undefined],
 ])('an older rewrite if %s', async (_, later, rewrittenAt) => {
-  expect(await lossesIn([...rewrite(7, 'a'), ...later])).toEqual({ compactTo: 8, rewrittenAt });
+  expect(await lossesIn([...rewrite(7, '\xC8'), ...later])).toEqual({ compactTo: 8, rewrittenAt });
 });

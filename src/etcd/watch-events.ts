@@ -1,29 +1,28 @@
 import { fromBinary, type MessageInitShape } from '@bufbuild/protobuf';
 import { BinaryReader } from '@bufbuild/protobuf/wire';
-import { acquireAuthorized } from '../../etcd/authorized-call.ts';
-import type { EtcdClient } from '../../etcd/client.ts';
-import { pathOf } from '../../etcd/method.ts';
+import { acquireAuthorized } from './authorized-call.ts';
+import type { EtcdClient } from './client.ts';
+import { pathOf } from './method.ts';
 import {
+  type Event,
   EventSchema,
   Watch,
   type WatchRequestSchema,
   type WatchResponse,
   WatchResponseSchema,
-} from '../../etcd/proto/etcd_pb.js';
-import { encoded } from '../../etcd/requests.ts';
-import { openStream, type RpcHandlers, type RpcStream } from '../../etcd/stream.ts';
-import { eventOf } from '../../etcd/watch.ts';
-import type { WatchEvent } from '../../record/history/operation.ts';
+} from './proto/etcd_pb.js';
+import { encoded } from './requests.ts';
+import { openStream, type RpcHandlers, type RpcStream } from './stream.ts';
 
 type Request = NonNullable<MessageInitShape<typeof WatchRequestSchema>['requestUnion']>;
 
 interface Handlers extends Omit<RpcHandlers, 'onMessage'> {
-  onEvent(event: WatchEvent): void;
+  onEvent(event: Event): void;
   /** Called after the events of an answer. */
   onAnswer(answer: Omit<WatchResponse, 'events'>, hadEvents: boolean): void;
 }
 
-/** Unlike `client.watch`, it never holds all events of an answer: decoded, they need 20 times its size. */
+/** Unlike `client.watch`, it keeps keys as bytes, and never holds all events of an answer: decoded, they need 20 times its size. */
 export function watchEvents(client: EtcdClient, first: Request, handlers: Handlers) {
   let stream: RpcStream | undefined;
   const send = (requestUnion: Request): void =>
@@ -40,7 +39,7 @@ export function watchEvents(client: EtcdClient, first: Request, handlers: Handle
         continue;
       }
       hadEvents = true;
-      handlers.onEvent(eventOf(fromBinary(EventSchema, reader.bytes())));
+      handlers.onEvent(fromBinary(EventSchema, reader.bytes()));
     }
     handlers.onAnswer(fromBinary(WatchResponseSchema, Buffer.concat(rest)), hadEvents);
   };
