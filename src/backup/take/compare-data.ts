@@ -21,7 +21,7 @@ export interface DataComparison {
   readonly notCompared: readonly string[];
   /** What the backup has, but is compared with no member. */
   readonly neverCompared?: string;
-  /** How many keys the member that served it counts, but no longer has in its database. */
+  /** How many keys a member counts, but no longer has in its database. */
   readonly lostKeys?: number;
 }
 
@@ -32,10 +32,35 @@ export interface DataComparison {
  */
 export async function compareData(
   source: EtcdClient,
-  backup: Pick<SnapshotSummary, 'revision' | 'keys' | 'authEnabled' | 'users' | 'roles'>,
+  backup: Backup,
   cluster: FoundCluster | string,
 ): Promise<DataComparison> {
-  const { revision, keys, authEnabled, users, roles } = backup;
+  const comparison = await compareMembers(source, backup, cluster);
+  const members = typeof cluster === 'string' ? [] : cluster.members;
+  const alike = members.filter(
+    ({ name, target }) =>
+      target.address !== source.target.address && !comparison.different.includes(name),
+  );
+  await using clients = new AsyncDisposableStack();
+  // A member that was restarted no longer counts lost keys, so all are asked.
+  const asked = [source, ...alike.map(({ target }) => clients.use(openClient(target)))];
+  const counts = await Promise.all(asked.map((client) => countKeys(client, backup.revision)));
+  const lostKeys = Math.max(...counts.filter((count) => typeof count === 'number')) - backup.keys;
+  const uncounted = typeof counts[0] === 'string' ? [`the number of keys (${counts[0]})`] : [];
+  return {
+    ...comparison,
+    notCompared: [...uncounted, ...comparison.notCompared],
+    ...(lostKeys > 0 && { lostKeys }),
+  };
+}
+
+type Backup = Pick<SnapshotSummary, 'revision' | 'keys' | 'authEnabled' | 'users' | 'roles'>;
+
+async function compareMembers(
+  source: EtcdClient,
+  { revision, authEnabled, users, roles }: Backup,
+  cluster: FoundCluster | string,
+): Promise<DataComparison> {
   const cannot = (reason: string) => ({ same: [], different: [], notCompared: [reason] });
   if (typeof cluster === 'string') return cannot(cluster);
   const { members, missing, behind } = cluster;
@@ -79,13 +104,10 @@ export async function compareData(
   const unlisted = others
     .filter((_, index) => ownLacks === undefined || theyLack[index] === undefined)
     .flatMap(({ name }) => (same.includes(name) ? name : []));
-  const counted = await countKeys(source, revision);
   return {
     same,
     different,
-    ...(typeof counted === 'number' && counted > keys && { lostKeys: counted - keys }),
     notCompared: [
-      ...(typeof counted === 'string' ? [`the number of keys (${counted})`] : []),
       ...(isLarge ? [`writes wait while members hash ${bytes(size)}`] : []),
       ...(unlisted.length > 0 ? [`the users and leases of ${listed(unlisted)}`] : []),
       ...results.flatMap(({ name, reason }) => (reason === undefined ? [] : `${name} (${reason})`)),
@@ -101,8 +123,8 @@ export async function compareData(
 }
 
 /** etcd counts in its index, which still has the keys that a faulty compaction removed. A string is why it did not count. */
-async function countKeys(source: EtcdClient, revision: number): Promise<number | string> {
-  const outcome = await source.perform(
+async function countKeys(client: EtcdClient, revision: number): Promise<number | string> {
+  const outcome = await client.perform(
     { kind: 'range', key: '\0', end: '\0', revision, countOnly: true, serializable: true },
     { deadlineMs: 10_000 },
   );

@@ -24,12 +24,14 @@ async function compared(
   missing: FoundCluster['missing'] = [],
   {
     revisions = [],
+    counts = [],
     dbSize = 0n,
     users = [],
     auth = [],
     backup = { authEnabled: false, users: 0, roles: 0 },
   }: {
     revisions?: readonly bigint[];
+    counts?: readonly bigint[];
     dbSize?: bigint;
     users?: readonly (string[] | null)[];
     auth?: readonly boolean[];
@@ -56,7 +58,7 @@ async function compared(
         leader: 1n,
         dbSize,
       }),
-      Range: answer(RangeResponseSchema, { header }),
+      Range: answer(RangeResponseSchema, { header, count: counts[index] ?? 0n }),
       ...(users[index] !== null && {
         UserList: answer(AuthUserListResponseSchema, { users: users[index] ?? [] }),
       }),
@@ -156,4 +158,24 @@ test.each([
     `  data not compared: ${what}`,
   ]);
   expect(comparisonLines(await compared([7], [], [], { backup }))).toEqual([]);
+});
+
+test.each([
+  ['the source', [7, 7, 7], [2n, 0n, 0n], 2],
+  ['a member that was not restarted', [7, 7, 7], [0n, 0n, 1n], 1],
+  ['only a member with other data', [7, 7, 8], [0n, 0n, 1n], undefined],
+])('keys that %s counts beyond those of the backup', async (_, hashes, counts, lostKeys) => {
+  expect((await compared(hashes, [], [], { counts })).lostKeys).toBe(lostKeys);
+});
+
+test('counts the keys behind a proxy, whose members are unknown', async () => {
+  await using proxy = await startFakeEtcd(() =>
+    answer(RangeResponseSchema, { header: {}, count: 3n }),
+  );
+  await using source = openClient({ member: 'proxy', address: proxy.address });
+  const backup = { revision: 10, keys: 2, authEnabled: false, users: 0, roles: 0 };
+  expect(await compareData(source, backup, 'it is a proxy')).toMatchObject({
+    notCompared: ['it is a proxy'],
+    lostKeys: 1,
+  });
 });

@@ -56,3 +56,11 @@ test.each([
   for (const lines of [told, verified])
     expect(lines.join().includes('etcd 3.5 does not start from it')).toBe(isWarned);
 });
+
+test('removes no older backup if etcd has lost keys', async () => {
+  const comparison = { same: [], different: [], notCompared: [], lostKeys: 1 };
+  const rotate = () => Promise.reject(new Error('rotated'));
+  await expect(
+    reportAndRotate({ ...backup, comparison }, false, rotate, () => undefined),
+  ).rejects.toThrow('lacks 1 key that etcd still counts');
+});
