@@ -40,6 +40,7 @@ export async function findResult(
     const result = { test, run, journal: await readRun(run) };
     const [started] = eventsOf(result.journal, 'run.started');
     if (etcd !== '' && !(started && ranWith(started, etcd))) continue;
+    if (started && test.set?.some((setting) => differs(started, setting))) continue;
     // With `--only`, a run evaluates all rules, but lasts only as long as the chosen ones need.
     if (test.lasts && Number(started?.parameters[test.lasts]) < holdMs(test, rules)) continue;
     const recorded = own.map((rule) => recordedTest(result, rule));
@@ -48,6 +49,13 @@ export async function findResult(
     if (recorded.every(({ length }) => length > 0)) return result;
   }
   return undefined;
+}
+
+/** An earlier version of drill may have run the test with another value. Journals have durations in milliseconds. */
+function differs({ parameters }: JournalEventOf<'run.started'>, setting: string): boolean {
+  const [name = '', text = ''] = setting.split('=');
+  const ran = parameters[name];
+  return typeof ran === 'number' && ran !== (Number(text) || durationMs(text));
 }
 
 function ranWith(

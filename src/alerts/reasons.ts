@@ -147,9 +147,10 @@ export function missedRestarts(
   const ups = selectors.filter((each) => /^up\b/.test(each));
   if (ups.some((each) => extreme(values, each, '<') === 0)) return undefined;
   // Without the test with one member down, nothing shows that the rule waits for more.
-  const [down] = ['member-down', 'quorum-lost'].flatMap((id) =>
-    tests.filter((each) => each.test.id === id),
-  );
+  const ids = ['member-down', 'quorum-lost'];
+  // That test stops a follower, but a restart also meets the leader.
+  if (ups.length === 0 && expr.includes('_leader')) ids.reverse();
+  const [down] = ids.flatMap((id) => tests.filter((each) => each.test.id === id));
   // One scrape, one evaluation, and a `for` of one more interval.
   const quickMs = everySeconds * 1000 + 2 * Math.max(everySeconds * 1000, everyMs);
   const isQuick = down?.activity

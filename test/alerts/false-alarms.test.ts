@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { judgeRule, testsFor, type Rule } from '../../src/alerts/judge-rule.ts';
+import { metricsOf, testsThatMove } from '../../src/alerts/tests.ts';
 import {
   down,
   firing,
@@ -129,6 +130,7 @@ test.for([
 test.for([
   [{ severity: 'page' }, 'open'],
   [{ everyMs: minute }, 'open'],
+  [{ expr: 'etcd_server_has_leader == 0', severity: 'critical' }, 'open'],
   [{ expr: 'count(etcd_server_has_leader{job="etcd"}) < 3' }, 'open'],
   [{ expr: 'up{job="etcd"} == 0 unless on (instance) maintenance_mode' }, 'open'],
   [{ expr: 'increase(etcd_network_peer_sent_failures_total[1m]) > 9' }, 'right'],
@@ -136,8 +138,10 @@ test.for([
   'a rule with %j that fired at once in its fault, and is silent in restarts, is %s',
   ([change, state]) => {
     const rule: Rule = { ...down, forMs: 0, ...change };
-    const tests = testsFor(rule).map(({ id, moves }) =>
-      tested(id, rule, moves ? [firing(minute + 20_000 + (rule.everyMs ?? 0), 11 * minute)] : []),
+    const faults = testsThatMove(metricsOf(rule.expr), rule.severity);
+    const atOnce = firing(minute + 20_000 + (rule.everyMs ?? 0), 11 * minute);
+    const tests = testsFor(rule).map((each) =>
+      tested(each.id, rule, faults.includes(each) ? [atOnce] : []),
     );
     expect(judgeRule(rule, tests).find(({ run }) => run === 'restart')?.state).toBe(state);
   },

@@ -106,6 +106,19 @@ test('a test whose fault was too short for a rule is repeated', async () => {
   expect(await foundWith(120_000)).toBeUndefined();
 });
 
+test('a test that ran with other parameters is repeated', async () => {
+  const restart = alertTests.find(({ id }) => id === 'restart')!;
+  const run = saveIn(join(folder, restart.id, '1'), [told, clear, end('done'), value]);
+  const journal = join(run, 'journal.jsonl');
+  const text = readFileSync(journal, 'utf8');
+  const foundWith = (rest: number) => {
+    writeFileSync(journal, text.replace(/"parameters":\{.*?\}/, `"parameters":{"rest":${rest}}`));
+    return findResult(folder, restart, [rule]);
+  };
+  expect(await foundWith(60_000)).toBeDefined();
+  expect(await foundWith(5000)).toBeUndefined();
+});
+
 test('a test is repeated if members had the labels of other rules', async () => {
   const [prod, own] = ['prod', 'test'].map((env) => ({ ...rule, expr: `up{env="${env}"} == 0` }));
   save('6', toldOf({ ...prod, rule: 'etcd#1' }), toldOf(own!), clear, end('done'), value);
