@@ -29,7 +29,7 @@ const seenWithinMs: Readonly<Record<string, number>> = { pause: 1000, 'disk-stal
 /** It revokes 16 leases at a time, and the next ones once it has caught up. Its requests time out after 7 s. */
 const revokes = { nextWithinMs: 3000, allWithinMs: 7000 };
 
-const wrongEvents = ['event-missing', 'event-not-in-log'];
+const wrongEvents = ['event-missing', 'compacted-deletion-missing', 'event-not-in-log'];
 
 /** Names the known bug of etcd whose pattern one of `findings`, those of all properties, matches; docs/track-record.md has the proofs. */
 export function knownBugsIn(
@@ -63,6 +63,8 @@ export function knownBugsIn(
       return knownBug(20055, knownFlaws.data[20055]);
     if ((kind === 'bookmark-ahead' && !lacksEvents) || kind === 'after-bookmark')
       return someHave('15220') ? knownBug(15220, knownFlaws.reads[15220]) : undefined;
+    if (kind === 'compacted-deletion-missing')
+      return someHave('18089') ? knownBug(18089, knownFlaws.reads[18089]) : undefined;
     if (kind === 'endless')
       return someHave('17704') ? knownBug(17704, knownFlaws.reads[17704]) : undefined;
     if (kind !== 'early-expiry') return undefined;

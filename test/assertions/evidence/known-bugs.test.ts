@@ -250,3 +250,22 @@ test.each([
   const finding = { kind: 'state-mismatch', atMs } as const;
   expect(knownBugsIn(run, [finding])(finding)?.includes('20055') ?? false).toBe(is);
 });
+
+test.each([
+  ['3.5.15', 3, /^Known etcd bug 18089, .*never received the delete of a at revision 3/],
+  ['3.5.17', 3, /^Compacted deletion missing/],
+  ['3.5.15', 2, /^Event missing/],
+])('on %s, a watch misses its first deletion after a compaction of %i', (to, revision, cause) => {
+  const operations = [
+    acknowledged('a', 2, { at: 100 }),
+    ok({ kind: 'delete', key: 'a' }, { kind: 'delete', revision: 3, deleted: 1 }, { at: 200 }),
+    ok({ kind: 'compact', revision }, { kind: 'compact', revision: 3 }, { at: 300 }),
+    acknowledged('b', 4, { at: 400 }),
+  ];
+  const run = runOf({
+    operations,
+    watch: stream('m1', [putEvent('b', 4)], { from: 3, at: 500 }),
+    events: [{ type: 'observation', t: 1, name: 'version', member: 'm1', data: { to } }],
+  });
+  expect(firstViolation(historyAssertion('watch.reliable').judge(run))).toMatch(cause);
+});

@@ -203,11 +203,15 @@ function reportMissing(pass: StreamPass, entry: number, revision: number, lastMs
   const missing = entryAt(replay, entry, revision);
   // Otherwise, only a progress notification says that it was due.
   const wasDue = revision <= Math.max(pass.highest, pass.overdue);
-  tellMissing(pass, missing, 'watch.reliable', wasDue ? 'event-missing' : 'bookmark-ahead', lastMs);
-  if (pass.stream.askedRevision !== 0 && revision < pass.first) {
-    const kind = wasDue ? 'start-missing' : 'bookmark-ahead';
-    tellMissing(pass, missing, 'watch.resumable', kind, lastMs);
-  }
+  const kindOf = (usual: MissingKind): MissingKind =>
+    !wasDue
+      ? 'bookmark-ahead'
+      : isCompactedStart(pass, missing, lastMs)
+        ? 'compacted-deletion-missing'
+        : usual;
+  tellMissing(pass, missing, 'watch.reliable', kindOf('event-missing'), lastMs);
+  if (pass.stream.askedRevision !== 0 && revision < pass.first)
+    tellMissing(pass, missing, 'watch.resumable', kindOf('start-missing'), lastMs);
   const [first, end] = entriesAt(replay, revision);
   for (let other = first; other < end; other += 1) {
     if (pass.deliveredOn[other] !== pass.index + 1) continue;
@@ -216,11 +220,26 @@ function reportMissing(pass: StreamPass, entry: number, revision: number, lastMs
   }
 }
 
+/** Whether the watch began at a deletion, and a compaction ended at that very revision. */
+function isCompactedStart({ stream, known }: StreamPass, entry: LogEntry, atMs: number): boolean {
+  const { value, revision } = entry;
+  const [sentMs = Infinity, laterMs = Infinity] = known.compactedMs.subarray(
+    revision,
+    revision + 2,
+  );
+  return value === -1 && revision === stream.startRevision && sentMs < Math.min(laterMs, atMs);
+}
+
+type MissingKind =
+  | `${'event' | 'start' | 'compacted-deletion'}-missing`
+  | 'revision-incomplete'
+  | 'bookmark-ahead';
+
 function tellMissing(
   pass: StreamPass,
   { key, value, revision }: LogEntry,
   property: PropertyName,
-  kind: 'event-missing' | 'start-missing' | 'revision-incomplete' | 'bookmark-ahead',
+  kind: MissingKind,
   atMs: number,
 ): void {
   const { judgement } = pass.known;
