@@ -47,6 +47,14 @@ test('an operation with nothing to do did not take effect', async () => {
   expect(await shareOf({ at: 'recovery', do: 'remove-member', on: 'follower 1' })).toEqual(none);
 });
 
+test('an action without a member is recorded as skipped', async () => {
+  expect(await shareOf({ at: 'recovery', do: 'defragment', on: 'same' })).toEqual(none);
+  expect(observe).toHaveBeenLastCalledWith('skipped', {
+    action: 'Choose a member for defragment',
+    reason: 'no member is available',
+  });
+});
+
 test('an operation took effect only if it succeeded at least once', async () => {
   const defragment: Action = { at: 'recovery', do: 'defragment', on: 'leader', for: '1s' };
   const failing = (after: number) => {

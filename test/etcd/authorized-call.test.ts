@@ -1,3 +1,4 @@
+import { text } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
 import { openAdmin } from '../../src/etcd/admin.ts';
 import { openClient } from '../../src/etcd/client.ts';
@@ -70,10 +71,7 @@ test.each([
   });
   const credentials = { user: 'root', password: () => 'secret' };
   await using client = openClient({ member: 'm1', address: etcd.address, credentials });
-  const taken = await Array.fromAsync(snapshot(client, { idleMs: 30_000 })).then(
-    (chunks) => Buffer.concat(chunks).toString(),
-    String,
-  );
+  const taken = await text(snapshot(client, { idleMs: 30_000 })).catch(String);
   expect(taken).toContain(expected);
   expect(logins).toBe(2);
 });

@@ -241,8 +241,6 @@ const schemas = {
     /** Share of the processor time that was used before the first request. */
     busyBefore: z.number().default(0),
   }),
-  /** A random operation that succeeded, and then failed when it was repeated. */
-  'cut-short': z.object({ action: z.string(), reason: z.string() }),
   'power-cut': powerCut,
   'round-trips': z.object({ longestMs: ms }),
   /** What a random run is about to do. */

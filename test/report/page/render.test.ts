@@ -56,6 +56,18 @@ describe('renderReport', () => {
     expect(sound).not.toContain('a violation was detected');
   });
 
+  test('labels a step that was skipped', () => {
+    const [step, run] = ['Defragment m1', partitionRun({ operationsPerSecond: 50 })];
+    const events = run.events.toSpliced(
+      1,
+      0,
+      { type: 'step.started', t: 0, step },
+      { type: 'observation', t: 0, name: 'skipped', data: { action: step, reason: 'it is down' } },
+      { type: 'step.ended', t: 0, step, outcome: 'done' },
+    );
+    expect(renderReport({ ...run, events })).toContain('Skipped: Defragment m1 (it is down)');
+  });
+
   test('stays under 1 MB with 20,000 operations and 7 members', () => {
     const large = partitionRun({ members: 7, operationsPerSecond: 1000 });
     expect(large.history.operationCount).toBeGreaterThan(20_000);
