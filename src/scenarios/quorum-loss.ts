@@ -14,9 +14,9 @@ import {
 export default scenario(
   {
     summary:
-      'Kill a majority. The remaining members serve only serializable reads until one killed member returns.',
+      'Kill a majority. The remaining members serve only serializable reads until a majority runs again.',
     teaches:
-      'Without a majority etcd has no leader and acknowledges nothing: writes and linearizable reads time out, and serializable reads return the last state that the member knows. One returning member is enough to elect a leader and serve again.',
+      'Without a majority etcd has no leader and acknowledges nothing: writes and linearizable reads time out, and serializable reads return the last state that the member knows. With an odd number of members, one that returns is enough to elect a leader and serve again.',
     elects: true,
     matrix: { members: [3, 5, 7] },
     parameters: {

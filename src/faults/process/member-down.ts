@@ -1,6 +1,7 @@
 import { FaultNotVerified, StateNotRestored } from '../../cluster/fault.ts';
 import type { HealableFault } from '../../cluster/fault.ts';
 import type { Member } from '../../cluster/member.ts';
+import { quorum } from '../../etcd/quorum.ts';
 import { retryWithin } from '../../lib/wait.ts';
 import { byHand } from '../define-fault.ts';
 import { readProcess } from './etcd-process.ts';
@@ -41,6 +42,7 @@ export function membersDown(
     down: members.map(({ name }) => name),
     async prepare() {
       requireRunning(...members);
+      const atOnce = oneByOne ? await withoutMajority(members) : members.length;
       let takingDown: Promise<void>[] = [];
       return {
         undoScripts: new Map(),
@@ -53,8 +55,8 @@ export function membersDown(
         async heal() {
           // After an interrupt, a member that is still stopping would seem to run.
           await Promise.allSettled(takingDown);
-          if (!oneByOne) await Promise.all(members.map(bringUp.run));
-          else for (const member of members) await bringUpAndWait(member, bringUp);
+          await Promise.all(members.slice(0, atOnce).map(bringUp.run));
+          for (const member of members.slice(atOnce)) await bringUpAndWait(member, bringUp);
         },
         verifyHealed: () => verifyUp(members),
         commands: { inject: commands(takeDown), heal: commands(bringUp) },
@@ -63,10 +65,20 @@ export function membersDown(
   };
 }
 
+/** How many of these members are too few for a majority when they return: waiting for them would only prolong the outage. */
+async function withoutMajority([first, ...others]: readonly Member[]): Promise<number> {
+  if (first === undefined || others.length === 0) return 0;
+  // A learner may refuse the question. Then each gets its time to answer.
+  const listed = await first.admin.memberList({ linearizable: false }).catch(() => undefined);
+  if (listed === undefined) return 0;
+  const voters = listed.filter(({ isLearner }) => !isLearner).length;
+  return Math.max(0, quorum(voters) - (voters - others.length));
+}
+
 async function bringUpAndWait(member: Member, bringUp: Action): Promise<void> {
   await bringUp.run(member);
   await verifyUnlessCrashed([member]).catch((error: unknown) => {
-    // It may need the next member for a majority.
+    // Another fault may keep it from a majority.
     if (!(error instanceof StateNotRestored)) throw error;
   });
 }
