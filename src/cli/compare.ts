@@ -110,7 +110,7 @@ export async function settleSides(
   };
   if (compared.baseline === compared.candidate)
     throw new DrillError(
-      `Both sides are etcd ${compared.baseline}. Choose another \`--candidate\`, or set a field with \`--candidate-cluster\`. To compare a release with itself, name its source once: go:${sides[0].etcd.join(',')}.`,
+      `Both sides are etcd ${compared.baseline}. Choose another \`--candidate\`, or set a field with \`--candidate-cluster\`. To compare a release with itself, name it once by its version and once by its source, such as \`3.7.3\` and \`go:3.7.3\`.`,
     );
   // Neighbours in the plan run one after the other.
   const inTurn = settled.cells.flatMap((cell, index) => [cell, ...cells.slice(index, index + 1)]);
