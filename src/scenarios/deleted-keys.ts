@@ -59,7 +59,9 @@ export default scenario(
     const { kvs, revision } = await application.must(range);
     const deletedMs = nowMs();
     await step(
-      { title: `Delete ${count} keys`, effect: `${count} keys were deleted` },
+      count === 1
+        ? { title: 'Delete 1 key', effect: '1 key was deleted' }
+        : { title: `Delete ${count} keys`, effect: `${count} keys were deleted` },
       async () => {
         await application.must({ kind: 'delete', key: prefix, end });
         await load.run(after);
