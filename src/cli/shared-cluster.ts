@@ -1,6 +1,5 @@
 import { basename, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline/promises';
-import { isDeepStrictEqual } from 'node:util';
 import { isOfAnother, newestBackup, oldestBackupMs } from '../backup/take/newest-backup.ts';
 import { hasOtherHistory } from '../backup/take/other-history.ts';
 import { backupsIn } from '../backup/take/rotate.ts';
@@ -22,9 +21,8 @@ import { isSwitchedOn } from '../etcd/is-switched-on.ts';
 import { advice } from '../lib/advice.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
-import { readParameters } from '../lib/parameters.ts';
 import { visible } from '../report/format.ts';
-import { type Cell, changedSettings, settled } from '../run/cells.ts';
+import { type Cell, etcdSettings, settled } from '../run/cells.ts';
 import { assertionsOf } from '../run/judge.ts';
 import { loginOf } from './diagnose/login.ts';
 import type { Images } from './prepare-engine.ts';
@@ -167,18 +165,11 @@ export function specFor(cell: Cell, members: readonly SurveyedMember[]): Cluster
 }
 
 /** A notice for each parameter that only changes the cluster that drill would start. */
-export function ignoredSettings(cell: Cell): string[] {
-  const { cluster = {}, parameters: table = {} } = cell.scenario.definition;
-  const usual = readParameters(cell.drill, table, []);
-  const fields = settled(cluster, cell);
-  return changedSettings(cell).flatMap((setting) => {
-    const [name = ''] = setting.split('=');
-    const parameters = { ...cell.parameters, [name]: usual[name] ?? '' };
-    return isDeepStrictEqual(settled(cluster, { parameters }), fields)
-      ? []
-      : `\`--set ${setting}\` does not change the settings of etcd, because drill did not start this cluster.`;
-  });
-}
+export const ignoredSettings = (cell: Cell): string[] =>
+  etcdSettings(cell).map(
+    (setting) =>
+      `\`--set ${setting}\` does not change the settings of etcd, because drill did not start this cluster.`,
+  );
 
 /** Requires a backup of this cluster that is intact and less than a day old; `waiver` says how to do without. */
 export async function requireBackup(

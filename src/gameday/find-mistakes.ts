@@ -14,6 +14,7 @@ import {
   uselessFields,
   uselessInCondition,
 } from './settle-stage.ts';
+import { isOwnDrill } from './try-strike.ts';
 
 /** What is wrong with a plan, as far as it can be known without its cluster. */
 export async function findMistakes(plan: Plan): Promise<Mistake[]> {
@@ -105,11 +106,17 @@ async function mistakesIn(stage: Stage): Promise<Mistake[]> {
         );
   }
   if (drill === undefined) return found;
-  const { values, external, mistakes } = await settleDrill(stage);
+  const { values, external, mistakes, forEtcd = [] } = await settleDrill(stage);
   if (values !== undefined && external === undefined)
     found.push({
       at: ['drill'],
       problem: `${drill} needs a cluster of its own. \`drill attach\` lists the drills for running clusters.`,
+    });
+  // The steps of a user's drill may use the parameter too, so the day only tells people.
+  for (const setting of isOwnDrill(stage) ? [] : forEtcd)
+    found.push({
+      at: ['set', setting.replace(/=.*$/s, '')],
+      problem: `\`${setting}\` has no effect: a stage does not change the settings of etcd. Remove it, or use \`drill run ${drill}\`.`,
     });
   return [...found, ...mistakes];
 }

@@ -20,6 +20,7 @@ import { type CellEnd, runCell } from '../run/run-cell.ts';
 import { recoversWithinMs, type StageEnd, stageState } from './judge-day.ts';
 import type { Plan, Stage } from './plan.ts';
 import { problemWith, settleDrill, waitsOf } from './settle-stage.ts';
+import { isOwnDrill } from './try-strike.ts';
 
 export interface Place extends Identity {
   /** The cluster file. */
@@ -137,6 +138,8 @@ export async function wordsOf(stage: Stage, place: Place): Promise<string[]> {
   const output = ['--output', join(folder, 'stages')];
   if (drill !== undefined) {
     const settled = await settleDrill(stage);
+    for (const setting of isOwnDrill(stage) ? (settled.forEtcd ?? []) : [])
+      place.note(`In ${drill}, \`${setting}\` does not change the settings of etcd.`);
     const timeoutMs = Math.max(waitsOf(settled, cluster) + aroundMs, settled.timeoutMs ?? 0);
     const timeout = ['--timeout', durationText(timeoutMs)];
     const results = [...defaultReporterFlags(process.env), ...output];

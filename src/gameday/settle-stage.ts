@@ -2,7 +2,7 @@ import { parseClusterFile } from '../cluster/attached/cluster-file.ts';
 import { durationMs, durationText } from '../lib/duration.ts';
 import { DrillError, messageOf } from '../lib/errors.ts';
 import { type ParameterTable, readParameters, readValue } from '../lib/parameters.ts';
-import { settled } from '../run/cells.ts';
+import { etcdSettings, settled } from '../run/cells.ts';
 import { loadConfig } from '../run/config.ts';
 import { loadScenarios } from '../run/load-scenarios.ts';
 import type { ExternalFaults } from '../run/scenario.ts';
@@ -27,6 +27,8 @@ export interface SettledDrill extends Settings {
   readonly values?: Readonly<Record<string, string | number | boolean>>;
   /** The faults that it injects into a running cluster; undefined if it needs its own. */
   readonly external?: ExternalFaults | undefined;
+  /** Its settings that would configure etcd, as for `--set`. */
+  readonly forEtcd?: readonly string[];
   /** The names of its parameters that are durations. */
   readonly durations?: readonly string[];
   /** Of the configuration. */
@@ -56,6 +58,7 @@ export async function settleDrill(stage: Stage): Promise<SettledDrill> {
       ...(parameters && {
         values: parameters,
         external: external && settled(external, { parameters }),
+        forEtcd: found && external ? etcdSettings({ ...found, drill, parameters }) : [],
       }),
     };
   } catch (error) {

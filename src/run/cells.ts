@@ -1,6 +1,7 @@
+import { isDeepStrictEqual } from 'node:util';
 import { defaultEtcdVersion } from '../docker/images/etcd-versions.ts';
 import { durationText } from '../lib/duration.ts';
-import { type ParameterTable, readValue } from '../lib/parameters.ts';
+import { type ParameterTable, readParameters, readValue } from '../lib/parameters.ts';
 import type { BareScenario, Control, FromParameters, Scenario } from './scenario.ts';
 
 /** One drill with all its parameters, on one cluster size: the unit that is run and judged. */
@@ -70,6 +71,21 @@ export const changedSettings = (
     if (!always.includes(name) && value === readValue('', each, String(each.default))) return [];
     return [`${name}=${each.kind === 'duration' ? durationText(Number(value)) : value}`];
   });
+
+/** The changed parameters that configure etcd, which drill cannot do on a running cluster. Disks are not part of etcd. */
+export function etcdSettings(cell: Pick<Cell, 'drill' | 'scenario' | 'parameters'>): string[] {
+  const { cluster = {}, parameters: table = {} } = cell.scenario.definition;
+  const usual = readParameters(cell.drill, table, []);
+  const fieldsWith = (parameters: Cell['parameters']): object => ({
+    ...settled(cluster, { parameters }),
+    disks: undefined,
+  });
+  return changedSettings(cell).filter((setting) => {
+    const [name = ''] = setting.split('=');
+    const without = { ...cell.parameters, [name]: usual[name] ?? '' };
+    return !isDeepStrictEqual(fieldsWith(without), fieldsWith(cell.parameters));
+  });
+}
 
 const usualSize = 3;
 

@@ -3,6 +3,7 @@ import { join, resolve } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { checkOwnCluster } from '../../src/gameday/check-plan.ts';
 import { findMistakes, zoneProblem } from '../../src/gameday/find-mistakes.ts';
+import { identityOf, type Place, wordsOf } from '../../src/gameday/perform-stage.ts';
 import { type Plan, planSchema } from '../../src/gameday/plan.ts';
 import { settleDrill } from '../../src/gameday/settle-stage.ts';
 import { problemOfStrike, type Voters } from '../../src/gameday/try-strike.ts';
@@ -34,6 +35,8 @@ test.for([
   [{ drill: 'kill', target: 'm1' }, ['target'], 'expected one of leader, follower'],
   [{ drill: 'kill', for: '3m', set: { hold: '1m' } }, ['for'], '`set` contains `hold`'],
   [{ drill: 'kill', set: { hlod: '1m' } }, ['set', 'hlod'], 'Did you mean `hold`'],
+  [{ drill: 'flapping', set: { preVote: 'off' } }, ['set', 'preVote'], 'has no effect'],
+  [{ drill: 'latency', set: { election: '3s', rtt: '9ms' } }, ['set', 'election'], 'has no effect'],
   [{ drill: 'partitoin' }, ['drill'], 'Did you mean `partition`'],
   [{ drill: 'p*' }, ['drill'], 'matches several drills'],
   [{ drill: 'corruption' }, ['drill'], 'needs a cluster of its own'],
@@ -80,6 +83,28 @@ test('finds a drill of the configuration by its name, as `drill run` does', asyn
     settings: ['target=follower'],
     mistakes: [],
   });
+});
+
+test.for([
+  { drill: 'flapping', set: { preVote: 'on' } },
+  { drill: 'disk-full', set: { hold: '5m', disk: 'wal' } },
+])('%j changes no setting of etcd', async (stage) => {
+  expect(await findMistakes(plan({ stages: [stage] }))).toEqual([]);
+});
+
+test("the day names an etcd setting of a user's drill, whose steps may use the parameter too", async () => {
+  using folder = temporaryFolder();
+  const drill = join(folder.path, 'own.mts');
+  const flapping = JSON.stringify(resolve('src/scenarios/flapping.ts'));
+  writeFileSync(drill, `export { default } from ${flapping};`);
+  const stage = { drill, set: { preVote: 'off' } };
+  expect(await findMistakes(plan({ stages: [stage] }))).toEqual([]);
+  const note = vi.fn<Place['note']>();
+  const place = { ...identityOf([]), cluster: 'c.yaml', isOwn: true, backup: false } as const;
+  await wordsOf(stage, { ...place, folder: folder.path, nowMs: () => 0, note });
+  expect(note.mock.calls).toEqual([
+    [expect.stringContaining('`preVote=off` does not change the settings of etcd')],
+  ]);
 });
 
 test('a day that can never pass, or never begin, is a mistake', async () => {
