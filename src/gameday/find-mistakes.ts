@@ -2,6 +2,7 @@ import { Cron } from 'croner';
 import { requirePossible } from '../cluster/attached/guard-faults.ts';
 import { parseEtcdRequest } from '../docker/images/etcd-request.ts';
 import { faultNamed } from '../faults/registry.ts';
+import { advice } from '../lib/advice.ts';
 import { type Duration, durationMs, formatDuration } from '../lib/duration.ts';
 import { nearest, readParameters } from '../lib/parameters.ts';
 import { exerciseOf } from '../training/exercises.ts';
@@ -116,7 +117,7 @@ async function mistakesIn(stage: Stage): Promise<Mistake[]> {
   for (const setting of isOwnDrill(stage) ? [] : forEtcd)
     found.push({
       at: ['set', setting.replace(/=.*$/s, '')],
-      problem: `\`${setting}\` has no effect: a stage does not change the settings of etcd. Remove it, or use \`drill run ${drill}\`.`,
+      problem: `\`${setting}\` has no effect: a stage does not change the settings of etcd. Remove it, or use ${advice`run ${drill}`}.`,
     });
   return [...found, ...mistakes];
 }
