@@ -140,7 +140,9 @@ function runsFor({ runs, failures }: Found): number {
  * none of them failed: then the earlier failures are all that is known.
  */
 export const withLast = (best: Found, last: Found): Found =>
-  last.failures > 0 ? last : { ...best, runs: best.runs + last.runs };
+  last.failures > 0
+    ? { ...last, checks: [...new Set([...best.checks, ...last.checks])] }
+    : { ...best, runs: best.runs + last.runs };
 
 interface Replays {
   readonly runs: number;

@@ -120,3 +120,13 @@ test('says why replays could not run, instead of calling the failure not reprodu
   expect(stdout).toContain('No replay had a verdict');
   expect(exitCode).toBe(2);
 });
+
+test('a check that failed only before the last runs has failed with the sequence', () => {
+  const best = {
+    checks: ['durable', 'watch.bookmarkable'],
+    runs: 2,
+    failures: 2,
+  } as unknown as Found;
+  const last = { ...best, checks: ['watch.bookmarkable'], runs: 5, failures: 5 };
+  expect(withLast(best, last).checks).toEqual(best.checks);
+});
