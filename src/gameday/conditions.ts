@@ -1,12 +1,11 @@
-import { matchersOf, selectorsOf } from '../alerts/promql.ts';
 import { durationMs } from '../lib/duration.ts';
 import { messageOf } from '../lib/errors.ts';
 import { duration } from '../report/format.ts';
+import { hasPending, rulesFor, rulesNamedIn, selectorWithoutRule } from './alert-rules.ts';
 import type { WritePause } from './heartbeat.ts';
 import { comparison, type Condition } from './plan.ts';
 import {
   type AlertRule,
-  alertRules,
   type Answer,
   numberOf,
   query,
@@ -37,6 +36,8 @@ export async function read(
     if (alert === undefined) {
       const reading = judgeQuery(await query(prometheus, promql), is);
       if (reading.state === 'broken') return reading;
+      const unknown = await selectorWithoutRule(condition);
+      if (unknown) return noData(`Prometheus has no rule for ${unknown}, so it can never fire`);
       // The series of a rule that fails keep their last values for 5 minutes.
       const named = await rulesNamedIn(condition);
       const failing =
@@ -64,23 +65,6 @@ export async function read(
   }
 }
 
-/** The rules of an `alert`, or of the alerts that a query names. A wider query also selects rules that have nothing to do with etcd. */
-export async function rulesNamedIn({
-  prometheus = '',
-  query: promql = '',
-  alert,
-}: Condition): Promise<AlertRule[]> {
-  const inQuery = matchersOf(promql)
-    .filter(
-      ({ metric, label, operator }) => `${metric} ${label}${operator}` === 'ALERTS alertname=',
-    )
-    .map(({ value }) => value);
-  const rules = [...new Set(alert === undefined ? inQuery : [alert])].map(
-    async (only) => (await rulesFor(only, prometheus))?.filter(({ name }) => name === only) ?? [],
-  );
-  return (await Promise.all(rules)).flat();
-}
-
 function failingAlert(rules: readonly AlertRule[]): Reading | undefined {
   const [problem] = rules.flatMap((rule) => rule.problem ?? []);
   return problem === undefined
@@ -97,15 +81,6 @@ async function failingRecord(
   return (
     rule && noData(`Prometheus cannot evaluate the recording rule ${rule.record}: ${rule.problem}`)
   );
-}
-
-/** Whether an alert is pending that the query would count once it fires. */
-async function hasPending(prometheus: string, promql: string): Promise<boolean> {
-  const firing = /(alertstate\s*=~?\s*["'])firing/;
-  const pending = selectorsOf(promql)
-    .filter((selector) => firing.test(selector))
-    .map((selector) => selector.replace(firing, '$1pending'));
-  return pending.length > 0 && (await query(prometheus, pending.join(' or '))).values.length > 0;
 }
 
 /** No pause may be longer. While this machine stalls, no cluster seems to acknowledge anything. */
@@ -142,12 +117,6 @@ export function judgeQuery({ values, warnings }: Answer, is: string): Reading {
 
 const incomplete = ([warning]: readonly string[]): Reading | undefined =>
   warning === undefined ? undefined : noData(`the answer may be incomplete: ${warning}`);
-
-/** All rules may be megabytes. Servers without this part of the API can still say which alerts fire. */
-export async function rulesFor(name: string, prometheus: string): Promise<AlertRule[] | undefined> {
-  const ask = (only?: string) => alertRules(prometheus, undefined, only).catch(() => undefined);
-  return (await ask(name)) ?? ask();
-}
 
 /** Undefined if the alert is silent and all its rules can fire, or if the rules are not known. */
 function judgeRules(alert: string, rules: readonly AlertRule[] | undefined): Reading | undefined {

@@ -1,14 +1,8 @@
 import { matcherText } from '../alerts/matcher.ts';
-import {
-  type AlertRule,
-  alertRules,
-  query,
-  type Recorded,
-  recordingRules,
-} from '../alerts/prometheus.ts';
+import { alertRules, query, type Recorded, recordingRules } from '../alerts/prometheus.ts';
 import { type Delay, delaysOf, matchersOf, rulesBehind, selectorsOf } from '../alerts/promql.ts';
 import { promSeconds } from '../alerts/read-rules.ts';
-import { rulesFor } from './conditions.ts';
+import { asRecorded, isAlerts, rulesFor } from './alert-rules.ts';
 import type { Condition } from './plan.ts';
 import { queryOffsets } from './query-offsets.ts';
 
@@ -76,14 +70,6 @@ async function rulesOf(prometheus: string, asked: string[], alert?: string): Pro
     rules.map(({ group }) => group),
   );
   return rules.map((rule) => ({ ...rule, offset: offsetOf(rule.group) }));
-}
-
-const isAlerts = (selector: string): boolean => /^ALERTS\b/.test(selector);
-
-function asRecorded({ name, expr = '', labels = {}, ...rule }: AlertRule): Recorded {
-  const fixed = Object.entries(labels).filter(([, value]) => !value.includes('{{'));
-  const own = { ...Object.fromEntries(fixed), alertname: name };
-  return { ...rule, record: 'ALERTS', expr, labels: own, interval: 0 };
 }
 
 /** When the samples were taken that an expression saw. A recorded series is as old as what its rule saw. */

@@ -2,7 +2,7 @@ import { query, queryRange, type Recorded, recordingRules } from '../alerts/prom
 import { rulesBehind, selectorsOf } from '../alerts/promql.ts';
 import { messageOf } from '../lib/errors.ts';
 import { amount, duration } from '../report/format.ts';
-import { rulesNamedIn } from './conditions.ts';
+import { rulesNamedIn } from './alert-rules.ts';
 import type { Condition } from './plan.ts';
 
 /** How the targets behind a condition were scraped during a stage. */

@@ -29,7 +29,7 @@ const prometheus = createServer((request, response) => {
   const only = url.searchParams.getAll('rule_name[]');
   const rules = [
     { type: 'alerting', name: 'Down', health: 'ok' },
-    { type: 'alerting', name: 'Silent', health: 'ok' },
+    { type: 'alerting', name: 'Silent', health: 'ok', labels: { severity: 'ticket' } },
     { type: 'alerting', name: 'Partial', health: 'ok' },
     // Prometheus keeps the alerts of the last evaluation that worked.
     {
@@ -199,9 +199,38 @@ test.for([
   ['alertname="Blind"', 'no data'],
   ['alertname="Sighted"', 'holds'],
   ['alertname!="Broken"', 'holds'],
-  // Another server may evaluate it.
-  ['alertname="Federated"', 'holds'],
+  ['alertname="Typo"', 'no data'],
+  ['alertname=~"sight.*"', 'no data'],
+  ['alertname=~"Sight.*"', 'holds'],
+  ['alertname="Silent", severity="page"', 'no data'],
+  ['alertname="Silent", severity="ticket", instance="a"', 'holds'],
 ] as const)('a query on the alerts with %s says: %s', async ([matcher, state]) => {
   const query = `count(ALERTS{${matcher}}) or vector(0)`;
   expect((await ask({ query, is: '== 0' })).state).toBe(state);
+});
+
+test.for([
+  ['alertstate!="pending"', true],
+  ['alertstate=~"(firing)"', true],
+  ['alertstate!~`p.*`', true],
+  ['alertstate=~"firing|pending"', undefined],
+] as const)('a query with %s waits for a pending alert: %s', async ([matcher, isPending]) => {
+  const query = `count(ALERTS{alertname="Soon", ${matcher}}) or vector(0)`;
+  expect((await ask({ query, is: '== 0' })).isPending).toBe(isPending);
+});
+
+test.for([
+  ['config', { yaml: 'scrape_configs:\n- metrics_path: /federate\n' }, 'holds'],
+  ['config', { yaml: 'remote_read:\n- url: http://other/read\n' }, 'holds'],
+  ['flags', { 'web.enable-remote-write-receiver': 'true' }, 'holds'],
+  ['flags', { 'web.enable-remote-write-receiver': 'false' }, 'no data'],
+] as const)('an alert of another server, with the %s %j: %s', async ([page, status, state]) => {
+  await using server = createServer(({ url = '' }, response) => {
+    const usual = { groups: [], reloadConfigSuccess: true, result: [{ value: [0, '0'] }] };
+    response.end(JSON.stringify({ data: url.endsWith(page) ? status : usual }));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const query = 'count(ALERTS{alertname="Far"}) or vector(0)';
+  const at = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  expect((await ask({ prometheus: at, query, is: '== 0' })).state).toBe(state);
 });

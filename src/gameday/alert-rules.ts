@@ -1,0 +1,71 @@
+import { accepts, matcherText } from '../alerts/matcher.ts';
+import { type AlertRule, alertRules, get, query, type Recorded } from '../alerts/prometheus.ts';
+import { matchersOf, rulesBehind, selectorsOf } from '../alerts/promql.ts';
+import type { Condition } from './plan.ts';
+
+/** All rules may be megabytes. Servers without this part of the API can still say which alerts fire. */
+export async function rulesFor(name: string, prometheus: string): Promise<AlertRule[] | undefined> {
+  const ask = (only?: string) => alertRules(prometheus, undefined, only).catch(() => undefined);
+  return (await ask(name)) ?? ask();
+}
+
+/** The rules of an `alert`, or of the alerts that a query names. A wider query also selects rules that have nothing to do with etcd. */
+export async function rulesNamedIn({
+  prometheus = '',
+  query: promql = '',
+  alert,
+}: Condition): Promise<AlertRule[]> {
+  const inQuery = matchersOf(promql)
+    .filter(
+      ({ metric, label, operator }) => `${metric} ${label}${operator}` === 'ALERTS alertname=',
+    )
+    .map(({ value }) => value);
+  const rules = [...new Set(alert === undefined ? inQuery : [alert])].map(
+    async (only) => (await rulesFor(only, prometheus))?.filter(({ name }) => name === only) ?? [],
+  );
+  return (await Promise.all(rules)).flat();
+}
+
+export const isAlerts = (selector: string): boolean => /^ALERTS\b/.test(selector);
+
+export function asRecorded({ name, expr = '', labels = {}, ...rule }: AlertRule): Recorded {
+  const fixed = Object.entries(labels).filter(([, value]) => !value.includes('{{'));
+  const own = { ...Object.fromEntries(fixed), alertname: name };
+  return { ...rule, record: 'ALERTS', expr, labels: own, interval: 0 };
+}
+
+/** Conditions whose selectors have rules. Finding out takes all rules, so it is not repeated. */
+const hasRules = new WeakSet<Condition>();
+
+/** A selector of `ALERTS` that no rule can satisfy, as after a typing error. */
+export async function selectorWithoutRule(condition: Condition): Promise<string | undefined> {
+  const { prometheus = '', query: promql = '' } = condition;
+  const selectors = selectorsOf(promql).filter(isAlerts);
+  if (selectors.length === 0 || hasRules.has(condition)) return undefined;
+  const rules = (await alertRules(prometheus).catch(() => undefined))?.map(asRecorded);
+  const unknown = rules && selectors.find((selector) => rulesBehind(selector, rules).length === 0);
+  if (unknown && !(await importsSeries(prometheus))) return unknown;
+  hasRules.add(condition);
+  return undefined;
+}
+
+/** By federation, remote read or remote write, a server may have the alerts of others. */
+async function importsSeries(prometheus: string): Promise<boolean> {
+  const status = await Promise.all(
+    ['config', 'flags'].map((page) => get(prometheus, `api/v1/status/${page}`).catch(() => '')),
+  );
+  return /\/federate|remote_read:|remote-write-receiver":"true/.test(JSON.stringify(status));
+}
+
+/** Whether an alert is pending that the query would count once it fires. */
+export async function hasPending(prometheus: string, promql: string): Promise<boolean> {
+  const pending = selectorsOf(promql).flatMap((selector) => {
+    const matchers = matchersOf(selector);
+    const ofState = matchers.filter(({ label }) => label === 'alertstate');
+    const counts = (state: string): boolean => ofState.every((each) => accepts(each, state));
+    if (counts('pending') || !counts('firing')) return [];
+    const others = matchers.filter((each) => !ofState.includes(each)).map(matcherText);
+    return `${matchers[0]?.metric}{${[...others, 'alertstate="pending"'].join(',')}}`;
+  });
+  return pending.length > 0 && (await query(prometheus, pending.join(' or '))).values.length > 0;
+}
