@@ -65,7 +65,10 @@ export async function checkPlan(
     : [];
   await using heartbeat = await startHeartbeat(members.map(({ target }) => target));
   const now = () => heartbeat.pausesSince(performance.now());
-  const room = { what: 'Room for the writes of drill', problem: await whyNotWrite(members, login) };
+  const room = {
+    what: 'Room for the writes of drill',
+    problem: heartbeat.refusal() ?? (await whyNotWrite(members, login)),
+  };
   const conditions = await checkConditions(plan, (condition) => read(condition, now));
   return [...health, room, ...stages, ...conditions];
 }
@@ -108,7 +111,7 @@ const checkStages = (
 ): Promise<Precondition[]> =>
   Promise.all(
     stages.map(async (stage, index): Promise<Precondition> => ({
-      what: `${stageTitle(stage)}${isOwnDrill(stage) ? ' (its targets and the quorum are checked when it runs)' : ''}`,
+      what: `${stageTitle(stage)}${await checkedLater(stage)}`,
       at: ['stages', index, 'target'],
       problem:
         (await problemOf(stage)) ??
@@ -117,6 +120,17 @@ const checkStages = (
         (await backupProblem(stage, stages.slice(0, index), running, access)),
     })),
   );
+
+/** What shows only when a stage runs, as the end of its title. */
+async function checkedLater(stage: Stage): Promise<string> {
+  const { drill, fault } = stage;
+  if (isOwnDrill(stage)) return ' (its targets and the quorum are checked when it runs)';
+  const { external = [] } = drill === undefined ? {} : await settleDrill(stage);
+  const names = fault === undefined ? external.map(({ kind }) => kind.name) : [fault];
+  return names.some((name) => faultNamed(name).needs.includes('in the kernel'))
+    ? ' (what it needs of the kernel is checked when it runs)'
+    : '';
+}
 
 const checkConditions = (
   { hypothesis, stopConditions, stages }: Pick<Plan, 'hypothesis' | 'stopConditions' | 'stages'>,

@@ -58,7 +58,8 @@ export const daySchema = z.object({
   notes: z.array(
     z.object({ t: ms, kind: z.enum(noteKinds), text: z.string(), by: z.string().optional() }),
   ),
-  longestGapMs: ms,
+  /** Missing if drill may not write. */
+  longestGapMs: ms.optional(),
   /** When no write was acknowledged for a second or longer. */
   gaps: z.array(z.object({ fromMs: ms, toMs: ms })),
 });
@@ -74,11 +75,13 @@ export function reactions({ stages, notes, hypothesis }: Day): Record<string, nu
   if (sinceMs === undefined) return {};
   const first = (kind: NoteKind): number | undefined =>
     notes.find((note) => note.kind === kind && note.t >= sinceMs && note.t < nextMs)?.t;
-  // What is still broken has no end.
-  const ends = hypothesis.flatMap(({ broken }) =>
-    broken.flatMap(({ fromMs, toMs = Number.POSITIVE_INFINITY }) =>
-      fromMs < nextMs && toMs >= sinceMs ? toMs : [],
-    ),
+  // What is still broken has no end, and nobody knows the end of what was broken when the data ended.
+  const ends = hypothesis.flatMap(({ broken, missing }) =>
+    broken
+      .filter(({ fromMs, toMs = Infinity }) => fromMs < nextMs && toMs >= sinceMs)
+      .map(({ toMs = Infinity }) =>
+        missing.some(({ fromMs }) => fromMs === toMs) ? Infinity : toMs,
+      ),
   );
   const recoveredMs = Math.max(...ends);
   const found = {

@@ -1,4 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { allowWrites } from '../cluster/attached/lock-cluster.ts';
 import { watchOwnStalls } from '../cluster/stalls.ts';
 import { openAdmin } from '../etcd/admin.ts';
 import { type EtcdClient, type EtcdTarget, openClient } from '../etcd/client.ts';
@@ -37,6 +38,8 @@ export interface Heartbeat extends AsyncDisposable {
   writesPerSecond(): number;
   /** Undefined if no member has led in the last 3 s. */
   leader(): string | undefined;
+  /** What to do, if etcd has denied the user every write. */
+  refusal(): string | undefined;
 }
 
 /** Resolves after the first acknowledged write, or after 3 s without one. */
@@ -54,12 +57,16 @@ export async function startHeartbeat(
     stalls.push({ fromMs: t - lastedMs, toMs: t }),
   );
   let isAlive = false;
+  let isDenied = false;
   let recent: number[] = [];
   let leader: { readonly name: string; readonly seenMs: number } | undefined;
   const write = async (client: EtcdClient): Promise<void> => {
     const put = { kind: 'put', key, value: '' } as const;
-    const { status } = await client.perform(put, { deadlineMs: slowestWriteMs });
-    if (status !== 'ok') return;
+    const outcome = await client.perform(put, { deadlineMs: slowestWriteMs });
+    if (outcome.status !== 'ok') {
+      isDenied ||= outcome.error.message.includes('permission denied');
+      return;
+    }
     const t = nowMs();
     gaps.acknowledged();
     isAlive = true;
@@ -96,6 +103,8 @@ export async function startHeartbeat(
     gaps: () => gaps.long.filter(({ fromMs, toMs }) => toMs - fromMs >= shownMs),
     writesPerSecond: () => recent.filter((t) => nowMs() - t < 1000).length,
     leader: () => (leader && nowMs() - leader.seenMs < leadsWithinMs ? leader.name : undefined),
+    refusal: () =>
+      isDenied && !isAlive ? `drill may not write to the cluster. ${allowWrites}` : undefined,
     async [Symbol.asyncDispose]() {
       stopping.abort();
       stallWatch[Symbol.dispose]();

@@ -49,6 +49,9 @@ const looks: Record<Day['state'], { readonly word: string; tone: string; mark: s
 const wordOf = ({ state }: Day, isLive: boolean): string =>
   state === 'running' && !isLive ? 'Unfinished' : looks[state].word;
 
+const longestPause = ({ longestGapMs }: Day): Record<string, string> =>
+  longestGapMs === undefined ? {} : { 'Longest pause of writes': duration(longestGapMs) };
+
 function hero(day: Day, { nowMs, live }: Now): Safe {
   const { tone, mark } = looks[day.state];
   const word = wordOf(day, live !== undefined);
@@ -56,7 +59,7 @@ function hero(day: Day, { nowMs, live }: Now): Safe {
   const isPreparing = live && day.stages.every(({ state }) => state === 'planned');
   const figures = {
     [live ? 'Elapsed' : 'Duration']: duration(day.endedMs ?? nowMs),
-    ...(day.state !== 'not-started' && { 'Longest pause of writes': duration(day.longestGapMs) }),
+    ...(day.state !== 'not-started' && longestPause(day)),
     ...(live && {
       Leader: live.leader ?? 'unknown',
       'Writes per second': String(live.writesPerSecond),
@@ -238,7 +241,7 @@ function comparison(day: Day, previous: Day | undefined): Safe | null {
   if (previous === undefined) return null;
   const figures = (each: Day): Record<string, string> => ({
     Result: looks[each.state].word,
-    'Longest pause of writes': duration(each.longestGapMs),
+    ...longestPause(each),
     ...Object.fromEntries(
       Object.entries(reactions(each)).map(([name, ms]) => [name, duration(ms)]),
     ),

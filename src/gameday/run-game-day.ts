@@ -120,6 +120,8 @@ export async function runGameDay(
     const targets = members.map(({ target }) => target);
     await using writes = await startHeartbeat(targets, nowMs);
     heartbeat = writes;
+    const refusal = writes.refusal();
+    if (refusal) note(`Pauses of writes are not measured: ${refusal}`);
     tell('start', 'begins.');
     const place = {
       cluster: path,
@@ -142,8 +144,8 @@ export async function runGameDay(
       async read(condition, fromMs) {
         // After a stall, what happened meanwhile is noticed first.
         await setImmediate();
-        day.longestGapMs = Math.round(writes.longestGapMs());
-        day.gaps = [...writes.gaps()];
+        day.longestGapMs = refusal ? undefined : Math.round(writes.longestGapMs());
+        day.gaps = refusal ? [] : [...writes.gaps()];
         return read(condition, () => writes.pausesSince(fromMs));
       },
       dataAgeMs,

@@ -116,6 +116,7 @@ function strikeOf(
     ...(mode === 'pair' && { towards: target === 'leader' ? 'follower' : 'leader' }),
     settings: [
       ...shaping,
+      ...(drill === 'flapping' ? [`on=${values['on']}ms`, `off=${values['off']}ms`] : []),
       ...(drill === 'disk-full' ? [`disk=${values['disk']}`] : []),
       ...(isCut && (mode === 'ring' || mode === 'bridge') ? [`shape=${mode}`] : []),
       ...(isCut && scope !== undefined ? [`scope=${scope}`] : []),

@@ -69,6 +69,7 @@ async function problemsOn(
 
 const root = { fails: { Authenticate: 'authentication failed' } };
 const other = { fails: { ...root.fails, HashKV: 'permission denied' } };
+const denied = { fails: { Put: 'permission denied' } };
 const backup = join(tmpdir(), 'backups');
 
 test.concurrent.for<[string, FakeMember, FakeMember, Stage[]]>([
@@ -78,6 +79,7 @@ test.concurrent.for<[string, FakeMember, FakeMember, Stage[]]>([
   ['m3 is unhealthy (it has no leader)', {}, { leader: 0 }, [{ drill: 'steady-state' }]],
   ['kill is not possible', {}, {}, [{ drill: 'leader-transfer', set: { how: 'kill' } }]],
   ['the role root', other, other, [{ drill: 'leader-transfer' }]],
+  ['may not write', denied, denied, [{ drill: 'steady-state' }]],
   ['needs a password', root, root, [{ backup }, { rehearse: backup }]],
 ])(
   'finds "%s" with %j and %j for %j',
@@ -150,3 +152,12 @@ test.concurrent.for([
     );
   },
 );
+
+test.for<[Stage, boolean]>([
+  [{ fault: 'delay', set: { jitter: '10ms', distribution: 'pareto' } }, true],
+  [{ drill: 'packet-loss' }, true],
+  [{ fault: 'kill' }, false],
+])('%j says that the kernel was not checked: %s', async ([stage, isSaid]) => {
+  const [point] = await checkOwnCluster(planOf(stage), 3);
+  expect(point?.what.includes('kernel')).toBe(isSaid);
+});

@@ -149,3 +149,13 @@ test('the live page does not prepare the cluster between two stages', () => {
   expect(headline('planned')).toContain('Preparing the cluster');
   expect(headline('passed')).not.toContain('Preparing the cluster');
 });
+
+test('the end of the data is no recovery', () => {
+  const until = (...missing: Day['hypothesis'][number]['missing']): number | undefined =>
+    reactions({ ...day, hypothesis: day.hypothesis.map((each) => ({ ...each, missing })) })[
+      'Time until recovered'
+    ];
+  expect(until({ fromMs: 20_000 })).toBeUndefined();
+  expect(until({ fromMs: 20_000, toMs: 50_000 })).toBeUndefined();
+  expect(until({ fromMs: 25_000 })).toBe(10_000);
+});

@@ -218,6 +218,8 @@ test.for([
   [{ drill: 'partition', set: { mode: 'ring' } }, 2, 'A ring needs at least 4'],
   [{ drill: 'partition', set: { mode: 'pair' } }, 2, lost],
   [{ drill: 'flapping' }, 3, undefined],
+  [{ drill: 'flapping', set: { on: '100ms' } }, 3, 'expected 1 s'],
+  [{ drill: 'flapping', set: { off: '100ms' } }, 3, 'expected 1 s'],
   [{ drill: 'latency' }, 3, undefined],
   [{ drill: 'latency', set: { rtt: '1ms' } }, 3, 'expected 1 ms'],
   // drill cannot know what the parameters of a user's scenario mean.

@@ -11,6 +11,9 @@ const ttlSeconds = 10;
 const renewMs = 3000;
 const deadlineMs = 3000;
 
+export const allowWrites =
+  'Let its user write the keys of drill: `etcdctl role grant-permission ROLE --prefix readwrite drill/`.';
+
 /** Throws if another drill uses the cluster. The lock is a key with a lease, so it ends by itself if drill dies. */
 export async function lockCluster(
   members: readonly Member[],
@@ -76,8 +79,6 @@ async function askAny(clients: readonly EtcdClient[], request: Request) {
     if (outcome.status === 'ok') return outcome.result;
     last = outcome.error.message;
   }
-  const advice = last?.includes('permission denied')
-    ? ' Let its user write the keys of drill: `etcdctl role grant-permission ROLE --prefix readwrite drill/`.'
-    : '';
+  const advice = last?.includes('permission denied') ? ` ${allowWrites}` : '';
   throw new DrillError(`Cannot lock the cluster for this drill: ${last}.${advice}`);
 }
