@@ -1,6 +1,7 @@
 import { Cron } from 'croner';
 import { requirePossible } from '../cluster/attached/guard-faults.ts';
 import { parseEtcdRequest } from '../docker/images/etcd-request.ts';
+import { requireBinaries } from '../docker/images/from-directory.ts';
 import { faultNamed } from '../faults/registry.ts';
 import { advice } from '../lib/advice.ts';
 import { type Duration, durationMs, formatDuration } from '../lib/duration.ts';
@@ -35,7 +36,12 @@ export async function findMistakes(plan: Plan): Promise<Mistake[]> {
   );
   const zone = schedule && zoneProblem(schedule.timeZone);
   const etcd = typeof cluster === 'string' ? undefined : cluster.etcd;
-  const version = etcd && problemWith(() => parseEtcdRequest(etcd));
+  const version =
+    etcd &&
+    problemWith(() => {
+      const request = parseEtcdRequest(etcd);
+      if (request.kind === 'dir') requireBinaries(request.path);
+    });
   return [
     ...(version === undefined ? [] : [{ at: ['cluster', 'etcd'], problem: version }]),
     ...(zone === undefined ? [] : [{ at: ['schedule', 'timeZone'], problem: zone }]),

@@ -17,7 +17,8 @@ export function timerFiles(
   { name, schedule, notify }: Plan,
   { words, folder }: Job,
   as: 'systemd' | 'cron',
-  localZone = zoneNamed(),
+  // `TZ` hides the zone of the machine, which cron uses.
+  localZone = process.env['TZ'] === undefined ? zoneNamed() : '',
 ): string {
   if (schedule === undefined)
     throw new DrillError(

@@ -148,8 +148,10 @@ test('a condition has no fields of another kind, and the time zone exists', asyn
 });
 
 test('a cluster for the day has a version that exists in this form', async () => {
-  const found = await findMistakes(plan({ cluster: { members: 3, etcd: 'banana' } }));
-  expect(found).toMatchObject([{ at: ['cluster', 'etcd'] }]);
+  for (const etcd of ['banana', 'dir:/no such folder']) {
+    const found = await findMistakes(plan({ cluster: { members: 3, etcd } }));
+    expect(found).toMatchObject([{ at: ['cluster', 'etcd'] }]);
+  }
   expect(await findMistakes(plan({ cluster: { members: 3, etcd: '3.6.16' } }))).toEqual([]);
 });
 

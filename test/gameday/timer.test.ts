@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { Cron } from 'croner';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { nextDates } from '../../src/gameday/next-dates.ts';
 import { planSchema } from '../../src/gameday/plan.ts';
 import { readPlan } from '../../src/gameday/read-plan.ts';
@@ -141,4 +141,10 @@ test('the example runs on the second Tuesday of each month', () => {
     'Tue 9 Feb 2027, 10:00 Europe/Berlin',
     'Tue 9 Mar 2027, 10:00 Europe/Berlin',
   ]);
+});
+
+test('the `TZ` of a shell says nothing about the zone of cron', () => {
+  vi.stubEnv('TZ', 'UTC');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect(timerFiles(plan('A'), job, 'cron')).toContain('TZ=UTC date');
 });
