@@ -132,9 +132,11 @@ export async function readCertificates(
         return { ...ending, isAutomatic: true };
       const sent = [certificate, ...verified.filter((each) => !isTrusted(each) && !isRoot(each))];
       const beginsAtMs = Math.max(...sent.map(({ validFromDate }) => validFromDate.getTime()));
+      // Members read a renewed chain for each connection, but their authorities only when they start.
+      const isReloaded = found !== undefined || (!isTrusted(certificate) && !isRoot(certificate));
       return {
         ...ending,
-        ...(found && shortLifetimeOf(certificate)),
+        ...(isReloaded && shortLifetimeOf(certificate)),
         ...(!found && isRoot(certificate) && !isTrusted(certificate) && { isCopy: true }),
         ...(isTrusted(certificate) && { beginsAt: certificate.validFromDate.toISOString() }),
         ...(peer && trusted.length > 0 && { isSigned }),

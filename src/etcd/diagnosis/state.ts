@@ -222,7 +222,7 @@ export const clusterState = z.object({
         endsAt: z.string().optional(),
         /** Of a peer port, with its intermediate authorities, and of an authority. */
         beginsAt: z.string().optional(),
-        /** Of a member or client, if it is a few days at most. */
+        /** Of a member, client or intermediate authority, if it is a few days at most. */
         lifetimeMs: z.number().optional(),
         /** Whether its port answers that it cannot load it. */
         isUnusable: z.boolean().optional(),

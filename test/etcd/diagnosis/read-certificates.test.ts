@@ -380,3 +380,18 @@ test.each([
   const [, client] = await readCertificates([{ member: 'm1', address: '127.0.0.1:1', tls: own }]);
   expect([client?.whose, client?.lifetimeMs]).toEqual(['the client certificate', lifetimeMs]);
 });
+
+test.each([
+  ['comes with the chain', false, 86_400_000],
+  ['is trusted, which members read only when they start', true, undefined],
+])('the short lifetime of an intermediate authority that %s', async (_, isTrusted, lifetimeMs) => {
+  const root = await createAuthority('root');
+  const endsAt = new Date(86_400_000);
+  const own = await certificateByIntermediate(root, endsAt);
+  const ca = isTrusted ? own.intermediate : root.ca;
+  const [, intermediate] = await readWithChain(own, [own.intermediate], [ca]);
+  expect([intermediate?.endsAt, intermediate?.lifetimeMs]).toEqual([
+    endsAt.toISOString(),
+    lifetimeMs,
+  ]);
+});

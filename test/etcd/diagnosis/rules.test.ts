@@ -2333,3 +2333,12 @@ test.each([
     { severity, why: expect.stringMatching(why) },
   ]);
 });
+
+test('advises no restart for an intermediate authority that a tool renews', () => {
+  const endsAt = new Date(Date.parse(takenAt) + 80_000_000).toISOString();
+  const whose = 'the certificate of an intermediate authority';
+  const certificates = [{ whose, endsAt, lifetimeMs: 86_400_000 }];
+  expect(diagnose({ ...healthy, certificates }, ['certificates']).findings).toMatchObject([
+    { severity: 'warning', remedy: 'Renew it' },
+  ]);
+});

@@ -60,7 +60,7 @@ export const certificates: Rule = (state) => {
           return {
             severity: days < 1 && isUsed && !isAutomatic && !unless ? 'failure' : 'warning',
             why: `${whose} ${when} (${endsAt.slice(0, 10)})${unless}`,
-            remedy: isAutomatic ? removeFixtures : remedyFor(whose, prefixes),
+            remedy: isAutomatic ? removeFixtures : remedyFor(whose, prefixes, lifetimeMs),
           };
         },
       ),
@@ -273,9 +273,9 @@ const clientFile = /peer.client.cert.file/i;
 const removeFixtures =
   'etcd made it itself, and members do not verify it. For a new one, remove `fixtures` from the data directory of that member, and restart it';
 
-function remedyFor(whose: string, prefixes: ClusterState['prefixes']): string {
+function remedyFor(whose: string, prefixes: ClusterState['prefixes'], lifetimeMs: number): string {
   const isKubernetes = hasKubernetesKeys(prefixes);
-  if (whose.endsWith(` ${ofAuthority}`))
+  if (whose.endsWith(` ${ofAuthority}`) && lifetimeMs === Infinity)
     return `Renew it with the same key and subject, so that what it signed stays valid. Give it to all members and clients, and restart them one by one${isKubernetes ? '. Neither `kubeadm certs renew` nor a restart of k3s or RKE2 renews an authority' : ''}`;
   return isKubernetes ? howToRenew : 'Renew it';
 }
