@@ -243,3 +243,16 @@ test.each([
   const { stdout, stderr } = await drillHere(words);
   expect(stdout + stderr).toContain(said);
 });
+
+test.each<[Partial<MemberState>, boolean]>([
+  [{ commandLine: ['--peer-crl-file=a.crl'] }, true],
+  [{ commandLine: ['--client-crl-file=a.crl'] }, true],
+  [{ ...withMachines, settings: { 'peer-crl-file': 'a.crl' } }, true],
+  [{ commandLine: ['--peer-crl-file='] }, false],
+  [withMachines, false],
+])('members with %j leave revocation unchecked: %s', (each, isUnchecked) => {
+  const state = { ...facts('3.6.0', each), certificates: [{ ...peer, isSigned: true }] };
+  expect(diagnose(state, ['certificates']).passed).toHaveLength(isUnchecked ? 0 : 1);
+  expect(/Not checked: .* revoked/.test(resultText(state, '3.6.17', []))).toBe(isUnchecked);
+  expect(resultCode(state, '3.6.17', [])).toBe(0);
+});

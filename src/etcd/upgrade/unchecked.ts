@@ -5,11 +5,12 @@ import { nameList } from '../../lib/listed.ts';
 import { hiddenLinks, hiddenQuota } from '../diagnosis/compare-members.ts';
 import { diagnose } from '../diagnosis/diagnose.ts';
 import { peerLinks } from '../diagnosis/peer-links.ts';
-import { settingOf } from '../diagnosis/retention.ts';
 import {
+  hasRevocationList,
   hiddenAuthority,
   hiddenClientAuthority,
   hiddenClientFile,
+  hiddenRevocations,
   hiddenServerAuthority,
   peersIn,
   uncheckedCertificates,
@@ -37,6 +38,7 @@ const usual = [
   hiddenAuthority,
   hiddenClientAuthority,
   hiddenClientFile,
+  hiddenRevocations,
   hiddenServerAuthority,
   hiddenLinks,
   hiddenQuota,
@@ -151,9 +153,7 @@ function hasFirstMembers({ members, clusterId }: ClusterState): boolean {
 }
 
 function revocationLists(state: ClusterState, to: string): Unchecked[] {
-  const reading = gaining(state, to, 'refusal of old revocation lists').filter((member) =>
-    ['client-crl-file', 'peer-crl-file'].some((name) => settingOf(member, name)),
-  );
+  const reading = gaining(state, to, 'refusal of old revocation lists').filter(hasRevocationList);
   const what = `the format of the files in \`--client-crl-file\` and \`--peer-crl-file\` of ${nameList(reading)}. ${to} refuses every connection unless they are DER, and of version 2: check that \`openssl crl -inform DER -in FILE -noout -text\` shows \`Version 2\`, and that the file does not begin with \`-----BEGIN\``;
   return reading.length > 0 ? [{ name: 'revocation-lists', what, isUsual: false }] : [];
 }

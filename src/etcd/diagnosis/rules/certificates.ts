@@ -11,7 +11,7 @@ import {
 } from '../read-certificates.ts';
 import { settingOf } from '../retention.ts';
 import { judged, type Problem, type Rule } from '../rule.ts';
-import type { ClusterState } from '../state.ts';
+import type { ClusterState, MemberState } from '../state.ts';
 
 const dayMs = 86_400_000;
 const soonMs = 14 * dayMs;
@@ -120,6 +120,7 @@ export function uncheckedCertificates(state: ClusterState): { name: string; what
       `whether members accept the renewed peer certificates of ${nameList(renewed)}: only a restart shows that. Restart one at a time, and see that it joins again`,
     'doubtful-certificates': doubts.join('; '),
     'peer-client-certificates': peers.some(({ has }) => has(clientFile)) && hiddenClientFile,
+    'revoked-certificates': state.members.some(hasRevocationList) && hiddenRevocations,
   }).flatMap(([name, what]) => (what ? { name, what } : []));
 }
 
@@ -134,6 +135,11 @@ export const hiddenClientAuthority =
   'when the authority of the client certificate expires: add it to the file in `--cacert`';
 export const hiddenClientFile =
   'the certificates in `--peer-client-cert-file`, which no port shows';
+export const hiddenRevocations =
+  'whether a certificate in use is revoked: drill does not read the lists in `--peer-crl-file` and `--client-crl-file`';
+
+export const hasRevocationList = (member: MemberState): boolean =>
+  ['client-crl-file', 'peer-crl-file'].some((name) => settingOf(member, name));
 
 export const verifiesClients = ({ needsCertificate, openMembers }: ClusterState): boolean =>
   needsCertificate !== false || openMembers !== undefined;
