@@ -50,11 +50,12 @@ export async function readCertificates(
       return { address: leadsElsewhere(address, target) ? undefined : address, tls: {}, whose };
     }),
     // It may be another one, and without it a member loses the others.
-    ...listed.flatMap(({ id, name, peerUrls: [url = ''] }) =>
-      url.startsWith('https:')
+    ...listed.flatMap(({ id, name, peerUrls }) => {
+      const url = peerUrls.find((each) => each.startsWith('https:'));
+      return url
         ? { address: new URL(url).host, tls: {}, whose: peerCertificateOf(name || id) }
-        : [],
-    ),
+        : [];
+    }),
   ];
   const answers = new Map(
     await Promise.all(

@@ -395,3 +395,13 @@ test.each([
     lifetimeMs,
   ]);
 });
+
+test('reads the peer certificate of a member that also has a peer URL without TLS', async () => {
+  const authority = await createAuthority('etcd');
+  await using server = createServer(await authority.issue({ commonName: 'm1' }));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { port } = server.address() as AddressInfo;
+  const peerUrls = [`http://127.0.0.1:${port}`, `https://127.0.0.1:${port}`];
+  const peer = { id: '1', name: 'm1', peerUrls, clientUrls: [], isLearner: false };
+  expect(await readCertificates([], [peer])).toMatchObject([{ commonName: 'm1' }]);
+});
