@@ -256,3 +256,16 @@ test.each<[Partial<MemberState>, boolean]>([
   expect(/Not checked: .* revoked/.test(resultText(state, '3.6.17', []))).toBe(isUnchecked);
   expect(resultCode(state, '3.6.17', [])).toBe(0);
 });
+
+test.each([
+  [true, 1],
+  [false, 0],
+])(
+  '`--client-cert-file` is unchecked if clients need a certificate: %s',
+  (needsCertificate, count) => {
+    const members = facts('3.6.0', { ...withMachines, settings: { 'client-cert-file': 'a.pem' } });
+    const state = { ...members, needsCertificate, certificates: [{ ...peer, isSigned: true }] };
+    expect(diagnose(state, ['certificates']).unseen).toHaveLength(count);
+    expect(resultCode(state, '3.6.17', [])).toBe(0);
+  },
+);

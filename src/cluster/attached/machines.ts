@@ -18,6 +18,7 @@ const read = [
   'auth-token',
   'auto-compaction-mode',
   'auto-compaction-retention',
+  'client-cert-file',
   'client-crl-file',
   'discovery',
   'discovery-fallback',

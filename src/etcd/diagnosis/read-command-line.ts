@@ -12,6 +12,7 @@ const valued = [
   'auth-token',
   'auto-compaction-mode',
   'auto-compaction-retention',
+  'client-cert-file',
   'client-crl-file',
   'discovery-fallback',
   'election-timeout',

@@ -120,6 +120,10 @@ export function uncheckedCertificates(state: ClusterState): { name: string; what
       `whether members accept the renewed peer certificates of ${nameList(renewed)}: only a restart shows that. Restart one at a time, and see that it joins again`,
     'doubtful-certificates': doubts.join('; '),
     'peer-client-certificates': peers.some(({ has }) => has(clientFile)) && hiddenClientFile,
+    'gateway-certificates':
+      verifiesClients(state) &&
+      state.members.some((each) => settingOf(each, 'client-cert-file')) &&
+      hiddenGatewayFile,
     'revoked-certificates': state.members.some(hasRevocationList) && hiddenRevocations,
   }).flatMap(([name, what]) => (what ? { name, what } : []));
 }
@@ -135,6 +139,8 @@ export const hiddenClientAuthority =
   'when the authority of the client certificate expires: add it to the file in `--cacert`';
 export const hiddenClientFile =
   'the certificates in `--peer-client-cert-file`, which no port shows';
+export const hiddenGatewayFile =
+  'the certificates in `--client-cert-file`, which the HTTP gateway uses and no port shows';
 export const hiddenRevocations =
   'whether a certificate in use is revoked: drill does not read the lists in `--peer-crl-file` and `--client-crl-file`';
 
