@@ -56,6 +56,7 @@ export const judge = ({ leader, members, writes, cause }: Examination): CheckLin
   membersListed(members),
   ...members.flatMap(unreachable),
   ...members.flatMap(withoutSyncs),
+  ...members.flatMap(withoutFiles),
   ...mixedVersions(members),
   noAlarm(members),
   ...(leader === null
@@ -166,6 +167,9 @@ const withoutSyncs = ({ name, nextStart: start }: ExaminedMember): CheckLine[] =
   isSwitchedOn(flagValues(start?.now.flags ?? []).get('unsafe-no-fsync'))
     ? [bad(`A power cut can destroy the data of ${name}: it runs with \`--unsafe-no-fsync\``)]
     : [];
+
+const withoutFiles = ({ name, nextStart: start }: ExaminedMember): CheckLine[] =>
+  (start?.fileProblems ?? []).map((problem) => bad(`It will break again: ${name} ${problem}`));
 
 function mixedVersions(members: readonly ExaminedMember[]): CheckLine[] {
   const versions = new Set(members.flatMap(({ nextStart: start }) => start?.now.version ?? []));

@@ -4,6 +4,7 @@ import { docker } from '../docker/docker-errors.ts';
 import type { Engine } from '../docker/engine.ts';
 import { quoted } from '../lib/advice.ts';
 import { retryWithin } from '../lib/wait.ts';
+import { fileProblems } from './file-problems.ts';
 import { flagValues, type NextStart, type Settings } from './next-start.ts';
 
 /** What the trainee's files say about the next start of a member. */
@@ -32,11 +33,10 @@ export async function readNextStart(
 ): Promise<NextStart> {
   const now = await settingsOf(engine, member);
   const next = await settingsFor(shell, member.name);
-  const database = `${flagValues(next.flags).get('data-dir')}/member/snap`;
   const keepsData =
     (await isWritten(shell, await logFolder(shell, member.name, next), '*.wal')) &&
-    (await isWritten(shell, await seenFromShell(shell, member.name, database), 'db'));
-  return { now, next, keepsData };
+    (await isWritten(shell, await snapFolder(shell, member.name, next), 'db'));
+  return { now, next, keepsData, fileProblems: await readFileProblems(shell, member, now) };
 }
 
 /** The write-ahead log as the trainee's container sees it; undefined if it is not on a disk of the member. */
@@ -49,6 +49,9 @@ export async function logFolder(
   const folder = values.get('wal-dir') ?? `${values.get('data-dir')}/member/wal`;
   return seenFromShell(shell, name, folder);
 }
+
+const snapFolder = (shell: Session, name: string, { flags }: Settings) =>
+  seenFromShell(shell, name, `${flagValues(flags).get('data-dir')}/member/snap`);
 
 async function seenFromShell(
   shell: Session,
@@ -81,4 +84,34 @@ async function isWritten(
     () => true,
     () => false,
   );
+}
+
+const listLockedFiles = `pid=$(pgrep -nx etcd) && cd /proc/$pid/fdinfo &&
+for fd in $(grep -ls ^lock: *); do readlink ../fd/$fd || true; done`;
+/** A healthy member replaces files, too: when it begins a log file, defragments or receives a snapshot. */
+const settlesWithinMs = 3000;
+
+async function readFileProblems(shell: Session, member: Member, now: Settings): Promise<string[]> {
+  const { name, session } = member;
+  const root = `/members/${name}`;
+  const [wal, snap] = [await logFolder(shell, name, now), await snapFolder(shell, name, now)].map(
+    (folder) => folder?.replace(root, ''),
+  );
+  // Data outside the disks of the member fails the comparison with the next start.
+  if (wal === undefined || snap === undefined) return [];
+  let problems: string[] = [];
+  await retryWithin(settlesWithinMs, async () => {
+    const locked = (await session.must(listLockedFiles)).split('\n').filter(Boolean);
+    const { stdout } = await shell.run(`ls ${quoted(root + wal)}`);
+    problems = fileProblems({
+      locked,
+      walFolder: wal,
+      snapFolder: snap,
+      walFiles: stdout.split('\n'),
+    });
+    if (problems.length > 0) throw new Error('not settled');
+  }).catch((error: unknown) => {
+    if (problems.length === 0) throw error;
+  });
+  return problems;
 }

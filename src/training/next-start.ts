@@ -13,6 +13,8 @@ export interface NextStart {
   readonly next: Settings;
   /** Whether it writes to the folder that it will read then. */
   readonly keepsData: boolean;
+  /** What is wrong with the files that it has open; each completes `m1 …`. */
+  readonly fileProblems: readonly string[];
 }
 
 /** A member with data ignores how it joined its cluster. The others change nothing that an exercise is about. */

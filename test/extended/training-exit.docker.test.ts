@@ -18,6 +18,16 @@ test.for([
   expect(exitCode, stdout).toBe(code);
 });
 
+test('a member whose preallocated log file was deleted is repaired by a restart', async () => {
+  using folder = temporaryFolder();
+  const remove = 'rm /members/m3/data/etcd/member/wal/*.tmp';
+  const { exitCode, stdout } = await drill(['train', 'members-exit', '--output', folder.path], {
+    input: `${repair}\n${remove}\ncheck\nmember stop m3\n${repair}\nexit\n`,
+  });
+  expect(stdout).toMatch(/break again: m3 needs \S+\/wal\/0\.tmp, which was deleted/);
+  expect(exitCode, stdout).toBe(0);
+});
+
 test('a member whose database file was moved away is not repaired', async () => {
   using folder = temporaryFolder();
   const move = 'mv /members/m3/data/etcd/member/snap/db /members/m3/data/db.old';

@@ -20,7 +20,7 @@ const working = (name: string): ExaminedMember => ({
   list,
   alarms: [],
   data: { clusterId: 'c', revision: 1200, hash: 7 },
-  nextStart: { now: settings, next: settings, keepsData: true },
+  nextStart: { now: settings, next: settings, keepsData: true, fileProblems: [] },
 });
 const members = ['m1', 'm2', 'm3'].map(working);
 const writes = { checked: 1100, lost: [], allowed: 0, unread: [] };
@@ -58,7 +58,7 @@ test.each([
   const now = { ...settings, flags: ['--listen-peer-urls=http://0.0.0.0:2380'] };
   const found = problemsWith({
     list: list.with(2, { name: 'm3', isLearner: false, peerUrls: [url], clientUrls: [] }),
-    nextStart: { now, next: now, keepsData: true },
+    nextStart: { now, next: now, keepsData: true, fileProblems: [] },
   });
   expect(found).toEqual(
     isReached ? [] : [`It will break again: no other member can connect to m3 at ${url}`],
@@ -70,7 +70,7 @@ test('a member with a new name must be reachable, too', () => {
   const peerUrls = ['http://m3:2390'];
   const found = problemsWith({
     list: list.with(2, { name: 'new', isLearner: false, peerUrls, clientUrls: [] }),
-    nextStart: { now, next: now, keepsData: true },
+    nextStart: { now, next: now, keepsData: true, fileProblems: [] },
   });
   expect(found).toEqual([
     'It will break again: no other member can connect to m3 at http://m3:2390',
@@ -96,7 +96,7 @@ test.each([
   const urls = { peerUrls: ['http://m3:2380'], clientUrls: [`http://${host}:2379`] };
   const found = problemsWith({
     list: list.with(2, { name: 'm3', isLearner: false, ...urls }),
-    nextStart: { now, next: now, keepsData: true },
+    nextStart: { now, next: now, keepsData: true, fileProblems: [] },
   });
   expect(found).toEqual(expected);
 });
@@ -225,13 +225,20 @@ test.each([
   ['--unsafe-no-fsync=false', []],
 ])('judges a member that runs with %s', (flag, expected) => {
   const running = { ...settings, flags: [flag] };
-  const nextStart = { now: running, next: running, keepsData: true };
+  const nextStart = { now: running, next: running, keepsData: true, fileProblems: [] };
   expect(problemsWith({ nextStart })).toEqual(expected);
 });
 
 test('an upgrade that is half done is no repair', () => {
   const upgraded = { ...settings, version: '3.7.3' };
-  expect(problemsWith({ nextStart: { now: upgraded, next: upgraded, keepsData: true } })).toEqual([
-    'The members run different versions of etcd: 3.6.16 and 3.7.3',
-  ]);
+  expect(
+    problemsWith({
+      nextStart: { now: upgraded, next: upgraded, keepsData: true, fileProblems: [] },
+    }),
+  ).toEqual(['The members run different versions of etcd: 3.6.16 and 3.7.3']);
+});
+
+test('a member that works without one of its files will break again', () => {
+  const nextStart = { now: settings, next: settings, keepsData: true, fileProblems: ['needs x'] };
+  expect(problemsWith({ nextStart })).toEqual(['It will break again: m3 needs x']);
 });

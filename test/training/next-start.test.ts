@@ -6,7 +6,7 @@ const now = {
   flags: ['--name=m3', '--data-dir=/data/etcd', '--quota-backend-bytes=20', '--initial-cluster=a'],
 };
 const changes = (flags: readonly string[], other: Partial<NextStart> = {}): string[] =>
-  changesAtNextStart({ now, next: { ...now, flags }, keepsData: true, ...other });
+  changesAtNextStart({ now, next: { ...now, flags }, keepsData: true, fileProblems: [], ...other });
 
 test.each<[string, string[]]>([
   ['the same flags', now.flags],

@@ -1,0 +1,40 @@
+import { posix } from 'node:path';
+
+/** The files of a running etcd. All paths are as the member sees them, with links resolved. */
+export interface RunningFiles {
+  /** As in `/proc/PID/fd`. etcd locks its database, the part of its log that it needs, and its next log file. */
+  readonly locked: readonly string[];
+  readonly walFolder: string;
+  readonly snapFolder: string;
+  /** The names in `walFolder`. */
+  readonly walFiles: readonly string[];
+}
+
+const deleted = ' (deleted)';
+const isPreallocated = (path: string): boolean => /\/[01]\.tmp(?: \(deleted\))?$/.test(path);
+
+/** What makes a member exit later, or fail to start, although it works; each completes `m1 …`. */
+export function fileProblems({ locked, walFolder, snapFolder, walFiles }: RunningFiles): string[] {
+  const isInPlace = (path: string): boolean =>
+    posix.dirname(path) === snapFolder ||
+    (posix.dirname(path) === walFolder && (path.endsWith('.wal') || isPreallocated(path)));
+  const lost = locked.flatMap((path) => {
+    if (path.endsWith(deleted))
+      return [`needs ${path.slice(0, -deleted.length)}, which was deleted or replaced`];
+    return isInPlace(path) ? [] : [`needs a file that was moved to ${path}`];
+  });
+  if (lost.length > 0) return lost;
+  if (hasGap(walFiles)) return ['cannot start with a gap between the files of its write-ahead log'];
+  // etcd tries only once, and exits when its current log file is full.
+  return locked.some(isPreallocated)
+    ? []
+    : ['could not preallocate the next file of its write-ahead log'];
+}
+
+/** etcd purges the oldest files first, and reads all others when it starts, even those that it has unlocked. */
+function hasGap(walFiles: readonly string[]): boolean {
+  const numbers = walFiles
+    .filter((name) => /^[\da-f]+-[\da-f]+\.wal$/.test(name))
+    .map((name) => Number.parseInt(name, 16));
+  return Math.max(...numbers) - Math.min(...numbers) >= numbers.length;
+}

@@ -1,0 +1,39 @@
+import { expect, test } from 'vitest';
+import { fileProblems } from '../../src/training/file-problems.ts';
+
+const [db, log, next] = ['/data/snap/db', '/wal/etcd/1-9.wal', '/wal/etcd/0.tmp'];
+const problems = (locked: string[], walFiles = ['0.tmp', '1-9.wal']): string[] =>
+  fileProblems({ locked, walFolder: '/wal/etcd', snapFolder: '/data/snap', walFiles });
+
+test.each<[string, string[]]>([
+  ['has just started', [db, log, next]],
+  ['has begun another log file', [db, log, '/wal/etcd/2-a.wal', '/wal/etcd/1.tmp']],
+  ['defragments', [db, '/data/snap/db.tmp.123', log, next]],
+])('a member that %s has its files', (_, locked) => {
+  expect(problems(locked)).toEqual([]);
+});
+
+test.for([db, log, next])('a member needs %s', (file) => {
+  const locked = [db, log, next].map((each) => (each === file ? `${each} (deleted)` : each));
+  expect(problems(locked)).toEqual([`needs ${file}, which was deleted or replaced`]);
+});
+
+test.for(['/wal/0.tmp', '/wal/etcd/0.tmp.old', '/wal/etcd/old/0-0.wal'])(
+  'a file that was moved to %s is missing',
+  (moved) => {
+    expect(problems([db, log, moved])).toEqual([`needs a file that was moved to ${moved}`]);
+  },
+);
+
+test('a member that started on a full disk has no next log file', () => {
+  expect(problems([db, log])).toEqual([
+    'could not preallocate the next file of its write-ahead log',
+  ]);
+});
+
+test('old log files may be purged, but not from the middle', () => {
+  expect(problems([db, log, next], ['0.tmp', '09-1.wal', '0a-2.wal', '0b-3.wal'])).toEqual([]);
+  expect(problems([db, log, next], ['0.tmp', '09-1.wal', '0b-3.wal'])).toEqual([
+    'cannot start with a gap between the files of its write-ahead log',
+  ]);
+});
