@@ -155,8 +155,29 @@ export interface Link {
   readonly ms: number;
 }
 
-/** Round trips between members. If the two ends of a link disagree, one of them was only busy. */
-export const linksIn = ({ members }: ClusterState): Link[] =>
+/** Half of the usual interval between heartbeats is left for everything else. */
+export const longTripMs = 40;
+
+/**
+ * Followers whose round trips are outdated. etcd smooths them over minutes, but no read can be faster than the present way
+ * to the leader and back.
+ */
+export function fasterThanTold({ members }: ClusterState): MemberState[] {
+  const leader = members.find(({ isLeader }) => isLeader)?.id ?? '';
+  return members.filter(
+    ({ activity, quorumReadMs = Infinity }) =>
+      (activity?.roundTripsMs[leader] ?? 0) >= Math.max(longTripMs, 2 * quorumReadMs),
+  );
+}
+
+/** Round trips between members, without outdated ones. */
+export function linksIn(state: ClusterState): Link[] {
+  const outdated = fasterThanTold(state);
+  return linksOf(state.members.filter((member) => !outdated.includes(member)));
+}
+
+/** If the two ends of a link disagree, one of them was only busy. */
+const linksOf = (members: readonly MemberState[]): Link[] =>
   members.flatMap((one, index) =>
     members.slice(index + 1).flatMap((other) => {
       const told = [

@@ -132,6 +132,8 @@ const memberState = z.object({
   /** Whether it runs in a container, where a loopback address leads to no other program. */
   hasOwnNetwork: z.boolean().optional(),
   activity: activity.optional(),
+  /** The mean time of linearizable reads after the watch, if its round trips were long. */
+  quorumReadMs: z.number().optional(),
   /** Ids of the members that it hears from, read only if one does not answer. */
   peers: texts.optional(),
   /** Ids of the members to which it has a connection, which one that hangs keeps; read with `peers`. */

@@ -36,6 +36,23 @@ export async function timeAnswers(target: EtcdTarget, endMs: number): Promise<Pr
   return probes;
 }
 
+/** Long enough to meet some lost packets. */
+const readsForMs = 4000;
+
+/** The mean time of a read that a follower must ask its leader for. Undefined if one fails. */
+export async function timeQuorumReads(target: EtcdTarget): Promise<number | undefined> {
+  await using client = openClient(target);
+  const times: number[] = [];
+  for (const endMs = performance.now() + readsForMs; performance.now() < endMs; await pause(100)) {
+    const askedMs = performance.now();
+    const read = await client.perform({ kind: 'range', key: 'health' }, { deadlineMs: readsForMs });
+    // etcd asks the leader before it looks at permissions.
+    if (read.status !== 'ok' && !read.error.message.includes('permission denied')) return undefined;
+    times.push(performance.now() - askedMs);
+  }
+  return times.reduce((sum, ms) => sum + ms, 0) / times.length;
+}
+
 function outcomeOf(end: CallEnd): Probe['outcome'] {
   if (end.kind === 'answer') return 'answered';
   const { kind, message } = end.failure;

@@ -1,11 +1,12 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { EtcdTarget } from '../client.ts';
 import { activityBetween } from './activity.ts';
+import { longTripMs } from './compare-members.ts';
 import { connectedTo, linksBetween, unreachedSince } from './heard-by.ts';
 import type { CpuPeriods, Machine } from './machine.ts';
 import { type Reading, readMetrics } from './read-metrics.ts';
 import type { MemberState } from './state.ts';
-import { outagesIn, timeAnswers } from './time-answers.ts';
+import { outagesIn, timeAnswers, timeQuorumReads } from './time-answers.ts';
 
 /** etcd measures them every 30 s. */
 const roundTripsEveryMs = 31_000;
@@ -42,6 +43,8 @@ export async function watchMember(
   const known = { ...told, ...(either && toldBy(either)), ...outagesIn(probed) };
   if (!first || !last) return { ...known, ...(known.starts > 0 && { hasRestarted: true }) };
   const activity = activityBetween(first, last, answersMs, recent);
+  const seemsFar = Object.values(activity?.roundTripsMs ?? {}).some((ms) => ms >= longTripMs);
+  const quorumReadMs = seemsFar ? await timeQuorumReads(target) : undefined;
   const throttled = cpuBefore && cpuAfter && shareThrottled(cpuBefore, cpuAfter);
   // A member that restarts is not connected for a moment.
   const later = connectedTo(last.metrics);
@@ -58,6 +61,7 @@ export async function watchMember(
       hasRestarted: startedAtMs !== known.startedAtMs,
     }),
     ...(reaches && (activity && recent ? linksBetween(recent, last, reaches) : { reaches })),
+    ...(quorumReadMs !== undefined && { quorumReadMs }),
     ...(activity && {
       activity: { ...activity, ...(throttled !== undefined && { throttled }) },
     }),

@@ -1026,6 +1026,22 @@ test('distant members are not slow because a third one was not measured yet', ()
   expect(unseen).toMatchObject([{ what: expect.stringMatching(/^the round trips of m3,/) }]);
 });
 
+test.for([
+  ['m3', 'm3', 3, []],
+  ['m1', 'm2 m3', 3, []],
+  ['m3', 'm3', 190, ['slow-network']],
+] as const)(
+  'etcd still reports long round trips of %s, and reads through %s take %i ms',
+  ([slowOne, readers, quorumReadMs, failing]) => {
+    const members = links({ m1: 2, m2: 2, m3: 2, [slowOne]: 184 }).members!.map((each) =>
+      readers.includes(each.name) ? { ...each, quorumReadMs } : each,
+    );
+    const { findings, unseen } = diagnose({ ...healthy, members }, ['slow-network']);
+    expect(findings.map(({ rule }) => rule)).toEqual(failing);
+    expect(unseen.some(({ what }) => what.includes('no longer'))).toBe(failing.length === 0);
+  },
+);
+
 test('a busy member that measures long round trips alone has no slow network', () => {
   const busy = m2(doing({ roundTripsMs: { 'm1-id': 90, 'm3-id': 90 } }));
   expect(diagnose({ ...healthy, ...busy }).findings).toEqual([]);

@@ -1,9 +1,11 @@
 import { listed as list, nameList } from '../../../lib/listed.ts';
 import { milliseconds } from '../../../report/format.ts';
 import {
+  fasterThanTold,
   judgedTogether,
   type Link,
   linksIn,
+  longTripMs,
   outliers,
   slowMember,
   unwatched,
@@ -17,8 +19,6 @@ import { defragmentation } from './defragmentation.ts';
 import { heavyRequests } from './heavy-requests.ts';
 import { alwaysStarved } from './starved-cpu.ts';
 
-/** Half of the usual interval between heartbeats is left for everything else. */
-const longMs = 40;
 /** The usual interval between heartbeats. One link is measured only a few times. */
 const longLinkMs = 100;
 
@@ -38,11 +38,16 @@ export const slowNetwork: Rule = (state) => {
   };
   const measured = watched.filter((each) => nearest(each) > 0);
   const unmeasured = watched.filter((each) => !measured.includes(each));
-  const found = outliers(measured, nearest, { atLeast: longMs, times: 3 });
+  const found = outliers(measured, nearest, { atLeast: longTripMs, times: 3 });
   const slow = slowLinks(
     links,
     watched.map(({ name }) => name),
   );
+  const outdated = fasterThanTold(state);
+  if (found.length + slow.length === 0 && outdated.length > 0)
+    return {
+      unseen: `the round trips of ${nameList(outdated)}: etcd's average of the last minutes is long, but the way to the leader no longer is. Run again in 5 min`,
+    };
   if (found.length + slow.length === 0 && watched.length > 1 && unmeasured.length > 0)
     return { unseen: `the round trips of ${nameList(unmeasured)}, which etcd measures every 30 s` };
   return judgedTogether(
