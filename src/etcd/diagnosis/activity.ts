@@ -1,6 +1,7 @@
 import { type Bucket, bucketsBetween, quantile } from '../../lib/histogram.ts';
 import { type Reading, sumOf } from './read-metrics.ts';
 import type { Activity } from './state.ts';
+import type { TimedRead } from './time-answers.ts';
 
 /** No network on earth takes longer, there and back. */
 const longestWayMs = 400;
@@ -18,6 +19,7 @@ export function activityBetween(
   last: Reading,
   answersMs: readonly number[],
   recent = first,
+  ownReads: readonly TimedRead[] = [],
 ): Activity | undefined {
   const [earlier, later] = [first.metrics, last.metrics];
   const grown = (name: string, label?: string): number =>
@@ -27,6 +29,10 @@ export function activityBetween(
   // The quickest answer only had to travel.
   const wayMs = Math.min(longestWayMs, ...answersMs);
   const stallsMs = answersMs.map((ms) => ms - wayMs).filter((ms) => ms >= stallMs);
+  const readsMs = ownReads.map(({ ms }) => Math.max(0, ms - wayMs));
+  const answered = ownReads.filter(({ isAnswered }) => isAnswered);
+  const shareOf = (times: readonly number[]): number =>
+    Math.min(1, total(times) / (1000 * seconds));
   const handled = (method: string): number => grown('grpc_server_handled_total', `="${method}"`);
   const puts = Math.max(1, grown('etcd_mvcc_put_total'));
   // An event may also contain the previous value.
@@ -43,7 +49,11 @@ export function activityBetween(
     commits: timingOf(commits),
     longestCommitMs: longestOf(commits),
     answers: timingOf(answersMs.map((ms) => ({ fromMs: ms - wayMs, toMs: ms - wayMs, count: 1 }))),
-    stalled: Math.min(1, stallsMs.reduce((sum, ms) => sum + ms, 0) / (1000 * seconds)),
+    stalled: shareOf(stallsMs),
+    ...(ownReads.length > 0 && {
+      readsStalled: shareOf(readsMs.filter((ms) => ms >= 1000)),
+      ...(answered.length === ownReads.length && { quorumReadMs: total(readsMs) / readsMs.length }),
+    }),
     roundTripsMs: roundTrips(recent, last),
     defragmentations: grown('etcd_disk_backend_defrag_duration_seconds_count') + defragmenting,
     ...(defragmenting === 0 && {
@@ -54,14 +64,23 @@ export function activityBetween(
     streamedBytes:
       eventBytes * grown('etcd_debugging_mvcc_events_total') +
       chunkBytes * grown('grpc_server_msg_sent_total', '="Snapshot"'),
-    slowRequests: grown('etcd_server_slow_apply_total'),
+    slowRequests: Math.max(
+      0,
+      grown('etcd_server_slow_apply_total') - readsMs.filter((ms) => ms > 100).length,
+    ),
     // The store counts reads in transactions, too, but also their comparisons.
-    reads: handled('Range') + handled('RangeStream') || grown('etcd_mvcc_range_total'),
+    reads: Math.max(
+      0,
+      (handled('Range') + handled('RangeStream') || grown('etcd_mvcc_range_total')) -
+        answered.length,
+    ),
     writes: handled('Put') + handled('Txn') + handled('DeleteRange'),
     grownBytes: grown('etcd_mvcc_db_total_size_in_use_in_bytes'),
     newKeys: grown('etcd_debugging_mvcc_keys_total') / puts,
   };
 }
+
+const total = (values: readonly number[]): number => values.reduce((all, each) => all + each, 0);
 
 const longestOf = (buckets: readonly Bucket[]): number =>
   buckets.findLast(({ count }) => count > 0)?.fromMs ?? 0;

@@ -165,8 +165,9 @@ export const longTripMs = 40;
 export function fasterThanTold({ members }: ClusterState): MemberState[] {
   const leader = members.find(({ isLeader }) => isLeader)?.id ?? '';
   return members.filter(
-    ({ activity, quorumReadMs = Infinity }) =>
-      (activity?.roundTripsMs[leader] ?? 0) >= Math.max(longTripMs, 2 * quorumReadMs),
+    ({ activity }) =>
+      (activity?.roundTripsMs[leader] ?? 0) >=
+      Math.max(longTripMs, 2 * (activity?.quorumReadMs ?? Infinity)),
   );
 }
 

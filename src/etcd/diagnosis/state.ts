@@ -33,6 +33,10 @@ const activity = z.object({
   answers: timing,
   /** Share of the time in which one of these answers was very late. */
   stalled: z.number().optional(),
+  /** The mean time of drill's linearizable reads, if all were answered. */
+  quorumReadMs: z.number().optional(),
+  /** Share of the time in which one of them waited for a second or more. */
+  readsStalled: z.number().optional(),
   /** Round trips to other members, by their ids, as etcd measures them every 30 s. */
   roundTripsMs: z.record(z.string(), z.number()),
   defragmentations: z.number(),
@@ -132,8 +136,6 @@ const memberState = z.object({
   /** Whether it runs in a container, where a loopback address leads to no other program. */
   hasOwnNetwork: z.boolean().optional(),
   activity: activity.optional(),
-  /** The mean time of linearizable reads after the watch, if its round trips were long. */
-  quorumReadMs: z.number().optional(),
   /** Ids of the members that it hears from, read only if one does not answer. */
   peers: texts.optional(),
   /** Ids of the members to which it has a connection, which one that hangs keeps; read with `peers`. */

@@ -36,21 +36,25 @@ export async function timeAnswers(target: EtcdTarget, endMs: number): Promise<Pr
   return probes;
 }
 
-/** Long enough to meet some lost packets. */
-const readsForMs = 4000;
+export interface TimedRead {
+  readonly ms: number;
+  readonly isAnswered: boolean;
+}
 
-/** The mean time of a read that a follower must ask its leader for. Undefined if one fails. */
-export async function timeQuorumReads(target: EtcdTarget): Promise<number | undefined> {
+/** Times reads until `endMs`. Each waits for the leader and a majority, like those of clients. */
+export async function timeQuorumReads(target: EtcdTarget, endMs: number): Promise<TimedRead[]> {
   await using client = openClient(target);
-  const times: number[] = [];
-  for (const endMs = performance.now() + readsForMs; performance.now() < endMs; await pause(100)) {
+  const { deadlineMs } = options;
+  const reads: TimedRead[] = [];
+  while (performance.now() < endMs) {
     const askedMs = performance.now();
-    const read = await client.perform({ kind: 'range', key: 'health' }, { deadlineMs: readsForMs });
+    const read = await client.perform({ kind: 'range', key: 'health' }, { deadlineMs });
     // etcd asks the leader before it looks at permissions.
-    if (read.status !== 'ok' && !read.error.message.includes('permission denied')) return undefined;
-    times.push(performance.now() - askedMs);
+    const isAnswered = read.status === 'ok' || read.error.message.includes('permission denied');
+    reads.push({ ms: performance.now() - askedMs, isAnswered });
+    await pause(Math.min(askEveryMs, Math.max(0, endMs - performance.now())));
   }
-  return times.reduce((sum, ms) => sum + ms, 0) / times.length;
+  return reads;
 }
 
 function outcomeOf(end: CallEnd): Probe['outcome'] {

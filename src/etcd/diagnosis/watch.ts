@@ -1,7 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { EtcdTarget } from '../client.ts';
 import { activityBetween } from './activity.ts';
-import { longTripMs } from './compare-members.ts';
 import { connectedTo, linksBetween, unreachedSince } from './heard-by.ts';
 import type { CpuPeriods, Machine } from './machine.ts';
 import { type Reading, readMetrics } from './read-metrics.ts';
@@ -27,10 +26,11 @@ export async function watchMember(
   };
   const endMs = performance.now() + watchMs;
   // A member that hangs has no metrics either, so nothing waits for them.
-  const [first, cpuBefore, probed, recent] = await Promise.all([
+  const [first, cpuBefore, probed, reads, recent] = await Promise.all([
     readMetrics(target),
     machine?.readCpu(),
     watchMs > 0 && timeAnswers(target, endMs),
+    watchMs > 0 ? timeQuorumReads(target, endMs) : [],
     watchMs > roundTripsEveryMs
       ? pause(watchMs - roundTripsEveryMs).then(() => readMetrics(target))
       : undefined,
@@ -42,9 +42,7 @@ export async function watchMember(
   const either = first ?? last;
   const known = { ...told, ...(either && toldBy(either)), ...outagesIn(probed) };
   if (!first || !last) return { ...known, ...(known.starts > 0 && { hasRestarted: true }) };
-  const activity = activityBetween(first, last, answersMs, recent);
-  const seemsFar = Object.values(activity?.roundTripsMs ?? {}).some((ms) => ms >= longTripMs);
-  const quorumReadMs = seemsFar ? await timeQuorumReads(target) : undefined;
+  const activity = activityBetween(first, last, answersMs, recent, reads);
   const throttled = cpuBefore && cpuAfter && shareThrottled(cpuBefore, cpuAfter);
   // A member that restarts is not connected for a moment.
   const later = connectedTo(last.metrics);
@@ -61,7 +59,6 @@ export async function watchMember(
       hasRestarted: startedAtMs !== known.startedAtMs,
     }),
     ...(reaches && (activity && recent ? linksBetween(recent, last, reaches) : { reaches })),
-    ...(quorumReadMs !== undefined && { quorumReadMs }),
     ...(activity && {
       activity: { ...activity, ...(throttled !== undefined && { throttled }) },
     }),

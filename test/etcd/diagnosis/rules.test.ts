@@ -1034,7 +1034,9 @@ test.for([
   'etcd still reports long round trips of %s, and reads through %s take %i ms',
   ([slowOne, readers, quorumReadMs, failing]) => {
     const members = links({ m1: 2, m2: 2, m3: 2, [slowOne]: 184 }).members!.map((each) =>
-      readers.includes(each.name) ? { ...each, quorumReadMs } : each,
+      readers.includes(each.name)
+        ? { ...each, activity: { ...each.activity!, quorumReadMs } }
+        : each,
     );
     const { findings, unseen } = diagnose({ ...healthy, members }, ['slow-network']);
     expect(findings.map(({ rule }) => rule)).toEqual(failing);
@@ -2358,3 +2360,42 @@ test('advises no restart for an intermediate authority that a tool renews', () =
     { severity: 'warning', remedy: 'Renew it' },
   ]);
 });
+
+test.for([
+  ['few that wait for a far leader', { sentBytes: 1e7, reads: 35, slowRequests: 35, cores: 0.02 }],
+  ['many that wait for a disk', { sentBytes: 8e7, reads: 101, slowRequests: 149, cores: 0.04 }],
+  [
+    'very many that wait for a far leader',
+    { sentBytes: 1e9, slowRequests: 1000, cores: 0.4, roundTripsMs: { 'm1-id': 120 } },
+  ],
+] as const)('reads are not too large if they are %s', ([, activity]) => {
+  const state = { ...healthy, ...m2(doing({ ...activity, writes: 0 })) };
+  expect(diagnose(state, ['heavy-requests']).findings).toEqual([]);
+});
+
+test('reads that use a processor are too large, however many requests they delay', () => {
+  const busy = m2(doing({ sentBytes: 1e9, slowRequests: 5000, cores: 0.4 }));
+  expect(diagnose({ ...healthy, ...busy }, ['heavy-requests']).findings).toHaveLength(1);
+});
+
+test('a database that shrinks need not have been compacted', () => {
+  const state = { ...healthy, ...all(doing({ grownBytes: -(2 ** 20) })) };
+  expect(diagnose(state, ['growth']).unseen[0]?.what).not.toContain('was compacted');
+});
+
+test.for([
+  [0.4, 2048, ['failure'], 0],
+  [0.4, 16, [], 1],
+  [0.03, 2048, [], 0],
+] as const)(
+  'a frozen disk: reads wait for %d of the time, and a commit of the leader takes %i ms',
+  ([readsStalled, longestCommitMs, severities, unchecked]) => {
+    const members = healthy.members.map((each) => ({
+      ...each,
+      ...doing({ readsStalled, longestCommitMs: each.isLeader ? longestCommitMs : 16 }),
+    }));
+    const { findings, unseen } = diagnose({ ...healthy, members }, ['slow-disk']);
+    expect(findings.map(({ severity }) => severity)).toEqual(severities);
+    expect(unseen).toHaveLength(unchecked);
+  },
+);

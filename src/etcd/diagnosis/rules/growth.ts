@@ -39,7 +39,9 @@ export const growth: Rule = (state) => {
   const [first] = growing.toSorted((a, b) => a.leftSeconds - b.leftSeconds);
   if (first === undefined) return unwatched;
   if (grownBytes <= -leastBytes)
-    return { unseen: 'the growth of the database, because it was compacted meanwhile' };
+    return {
+      unseen: 'the growth of the database, because it freed pages meanwhile, as in a compaction',
+    };
   const { member, leftSeconds, fillsInSeconds } = first;
   const mayGoOn = {
     unseen: `whether the database grows this fast for ${about(leftSeconds)}, until it is full`,

@@ -4,6 +4,9 @@ import type { Rule } from '../rule.ts';
 import type { Activity } from '../state.ts';
 
 const most = { bytesPerSecond: 4 * 1024 ** 2, bytesPerAnswer: 256 * 1024, slowRequests: 5 };
+/** Half of what makes a request slow. */
+const slowWorkMs = 50;
+const busyCores = 0.2;
 
 /** Reads of many keys at once keep a member from everything else. */
 export const heavyRequests: Rule = (state) => {
@@ -31,8 +34,14 @@ export const heavyRequests: Rule = (state) => {
 const readBytesOf = ({ sentBytes, streamedBytes = 0 }: Activity): number =>
   sentBytes - streamedBytes;
 
-function isHeavy({ seconds, reads, writes, slowRequests }: Activity, sentBytes: number): boolean {
+function isHeavy(activity: Activity, sentBytes: number): boolean {
+  const { seconds, reads, writes, slowRequests } = activity;
   const isLarge =
     sentBytes > most.bytesPerSecond * seconds || sentBytes > most.bytesPerAnswer * (reads + writes);
-  return isLarge && reads > 0 && slowRequests >= most.slowRequests;
+  return isLarge && reads > 0 && slowRequests >= most.slowRequests && works(activity);
 }
+
+/** etcd also calls a read slow that only waits, for a far leader or for a disk. Large reads take processor time. */
+const works = ({ cores, seconds, slowRequests, roundTripsMs }: Activity): boolean =>
+  (1000 * cores * seconds) / slowRequests >= slowWorkMs ||
+  (cores >= busyCores && Object.values(roundTripsMs).every((ms) => ms < 100));

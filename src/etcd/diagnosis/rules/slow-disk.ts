@@ -1,3 +1,4 @@
+import { nameList } from '../../../lib/listed.ts';
 import { milliseconds } from '../../../report/format.ts';
 import {
   judgedTogether,
@@ -24,6 +25,8 @@ const slowMs = 100;
 const stallsMs = 1000;
 /** A bound of etcd's histogram. Requests time out after 5 to 7 s. */
 const hangsMs = 4096;
+/** Share of the time; more than one election takes. */
+const mostReadsStalled = 0.1;
 /** Small disks there are fast only for a while. */
 const inCloud = ' (in a cloud, with guaranteed IOPS)';
 const remedy = `Move etcd to a dedicated fast disk${inCloud}`;
@@ -53,8 +56,35 @@ export const slowDisk: Rule = (state) => {
           remedy,
         });
   });
-  return problems.length > 0 ? { problems } : usual;
+  return problems.length > 0 ? { problems } : (frozen(state, watched) ?? usual);
 };
+
+/** A frozen disk blocks the write before the sync, which etcd does not time. Reads wait for it. */
+function frozen(state: ClusterState, watched: readonly Watched[]): Judgement | undefined {
+  const shareOf = ({ activity }: Watched): number => activity.readsStalled ?? 0;
+  // Other rules report a member that answers nothing at all.
+  const waiting = watched.filter(
+    (each) => shareOf(each) - (each.activity.stalled ?? 0) >= mostReadsStalled,
+  );
+  if (waiting.length === 0) return undefined;
+  const percent = (share: number): string => `${Math.round(100 * share)}% of the time`;
+  const problems = outliers(watched, ({ activity }) => activity.longestCommitMs ?? 0, {
+    atLeast: stallsMs,
+    times: 8,
+  })
+    .filter(({ name }) => waiting.some((each) => each.name === name))
+    .map((each) =>
+      slowMember(state, each.name, {
+        why: `the disk of ${each.name} stalls: a commit took more than ${Math.floor(each.value / 1000)} s, and reads waited for ${percent(shareOf(each))}`,
+        remedy,
+      }),
+    );
+  return problems.length > 0
+    ? { problems }
+    : {
+        unseen: `whether a disk freezes, which etcd does not measure: reads through ${nameList(waiting)} waited for up to ${percent(Math.max(...waiting.map(shareOf)))}`,
+      };
+}
 
 /** Half of the syncs tell: a member without CPU time has only some slow ones. */
 function alwaysSlow(state: ClusterState, watched: readonly Watched[]): Judgement {
