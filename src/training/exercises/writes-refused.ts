@@ -1,4 +1,5 @@
 import type { MemberStatus } from '../../etcd/admin-answers.ts';
+import { defaultQuotaBytes } from '../../etcd/quota.ts';
 import { type Exercise, compactNow, reclaimSpace } from '../exercise.ts';
 import { settingsFor } from '../member-settings.ts';
 import { flagValues } from '../next-start.ts';
@@ -9,6 +10,7 @@ const sessionBytes = 64 * 1024;
 const sessions = 20;
 /** Of the quota. */
 const nearlyFull = 0.8;
+const longestRetentionHours = 31 * 24;
 const largestWriteBytes = 1.5 * 1024 ** 2;
 
 const raiseQuota = `
@@ -109,10 +111,15 @@ export const writesRefused: Exercise = {
 const isNearlyFull = ({ dbSizeBytes, dbSizeInUseBytes }: MemberStatus, quota: number): boolean =>
   dbSizeBytes + largestWriteBytes > quota || (dbSizeInUseBytes ?? dbSizeBytes) > nearlyFull * quota;
 
-/** With the mode `revision`, etcd reads a time as a huge number of revisions. */
-function compactsLater(flags: ReadonlyMap<string, string>): boolean {
+/**
+ * Whether etcd compacts before the sessions fill its database again. With the mode `revision`, it reads a time as a huge
+ * number of revisions. Exported for its test.
+ */
+export function compactsLater(flags: ReadonlyMap<string, string>): boolean {
   const retention = flags.get('auto-compaction-retention') ?? '';
-  return flags.get('auto-compaction-mode') === 'revision'
-    ? Number(retention) > 0
-    : /[1-9]/.test(retention);
+  const roomBytes = Number(flags.get('quota-backend-bytes')) || defaultQuotaBytes;
+  if (flags.get('auto-compaction-mode') === 'revision')
+    return Number(retention) > 0 && Number(retention) * sessionBytes < roomBytes;
+  const [, hours = 0] = /^(\d+)(?:h|$)/.exec(retention) ?? [];
+  return /[1-9]/.test(retention) && Number(hours) <= longestRetentionHours;
 }

@@ -2399,3 +2399,11 @@ test.for([
     expect(unseen).toHaveLength(unchecked);
   },
 );
+
+test.for([
+  [600, ['failure']],
+  [300, []],
+] as const)('most members are %i ms apart', ([ms, severities]) => {
+  const { findings } = diagnose({ ...healthy, ...links({ m1: ms, m2: ms }) }, ['slow-network']);
+  expect(findings.map(({ severity }) => severity)).toEqual(severities);
+});

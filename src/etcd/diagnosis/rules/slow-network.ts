@@ -21,6 +21,8 @@ import { alwaysStarved } from './starved-cpu.ts';
 
 /** The usual interval between heartbeats. One link is measured only a few times. */
 const longLinkMs = 100;
+/** More than the way to the other side of the earth and back. */
+const beyondDistanceMs = 500;
 
 /** A member is slow if all of its links are. */
 export const slowNetwork: Rule = (state) => {
@@ -43,6 +45,17 @@ export const slowNetwork: Rule = (state) => {
     links,
     watched.map(({ name }) => name),
   );
+  const tooLong = links.filter(({ ms }) => ms >= beyondDistanceMs).toSorted((a, b) => b.ms - a.ms);
+  if (found.length + slow.length === 0 && tooLong[0])
+    return {
+      problems: [
+        {
+          severity: tooLong.every((link) => breaksNothing(state, link)) ? 'warning' : 'failure',
+          why: `the network between the members is slow: round trips take up to ${milliseconds(tooLong[0].ms)}, which no distance explains`,
+          remedy: 'Check their links for congestion and lost packets',
+        },
+      ],
+    };
   const outdated = fasterThanTold(state);
   if (found.length + slow.length === 0 && outdated.length > 0)
     return {

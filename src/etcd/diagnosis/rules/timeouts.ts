@@ -39,7 +39,7 @@ export const timeouts: Rule = (state) => {
     return { unseen: 'the round trips between members, which etcd measures every 30 s' };
   // Then its network is to be repaired, and not the timeouts.
   if ('problems' in slowNetwork(state))
-    return { unseen: 'the usual round trips, because the network is slow in one place' };
+    return { unseen: 'the usual round trips, because the network is slow' };
   const rttMs = Math.max(0, ...trips);
   return judged(
     fits(first, rttMs)
