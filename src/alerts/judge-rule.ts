@@ -184,9 +184,10 @@ function mustFire(rule: Rule, one: RuleTest, wrong: During, all: readonly RuleTe
   }
   const cleared = (atMs: number): string =>
     `cleared ${formatDuration(Math.abs(atMs - wrong.endMs))} ${atMs < wrong.endMs ? 'before' : 'after'} its end`;
-  // Whoever was paged would think that the members are back, even if their return fires it again.
-  const inFault = firingIn(one, 'hosts').filter(({ startMs }) => startMs < wrong.endMs);
-  const lastMs = Math.max(usual.endMs, ...inFault.map(({ endMs }) => endMs));
+  // Whoever was paged would think that the members are back, even if it fires again.
+  const lastMs = firingIn(one, 'hosts')
+    .toSorted((a, b) => a.startMs - b.startMs)
+    .reduce((t, { startMs, endMs }) => (startMs <= t ? Math.max(t, endMs) : t), usual.endMs);
   if (test.moves?.test('up') && lastMs < wrong.endMs - recordedWithinMs)
     return { state: 'part', text: `${fired}, but ${cleared(lastMs)}` };
   const text = `${fired}, ${cleared(clearedMs)}`;

@@ -222,6 +222,17 @@ describe('a rule', () => {
     expect(worst(down, late, ...silentTests(down))?.state).toBe('part');
   });
 
+  test.for([
+    [7 * minute, 'part'],
+    // Another alert of the rule takes over, as when a label changes.
+    [6 * minute, 'right'],
+  ] as const)('that ends at minute 6 and fires again at %i ms is %s', ([againMs, state]) => {
+    const spans = [firing(2 * minute, 6 * minute), firing(againMs, 12 * minute)];
+    expect(worst(down, tested('member-down', down, spans), ...silentTests(down))?.state).toBe(
+      state,
+    );
+  });
+
   test('that clears during another fault is right, and the text says when', () => {
     const rule = { ...down, expr: 'increase(etcd_server_leader_changes_seen_total[1m]) > 3' };
     const one = tested('leader-changes', rule, [firing(2 * minute, 6 * minute)]);

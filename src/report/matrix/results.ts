@@ -131,7 +131,7 @@ export const isControl = ({ command }: RunJson): boolean =>
 
 /** Of a run that an older drill recorded. */
 const cellOf = ({ drill, spec, versions }: RunJson): string =>
-  `${drill} members=${Number(spec['members'])} etcd=${versions.etcd.replaceAll(' ', '')}`;
+  `${drill} members=${Number(spec['members'] ?? 0)} etcd=${versions.etcd.replaceAll(' ', '')}`;
 
 export const ofRun = ['journal.jsonl', 'run.json'];
 
