@@ -43,7 +43,8 @@ export async function selectorWithoutRule(condition: Condition): Promise<string 
   const selectors = selectorsOf(promql).filter(isAlerts);
   if (selectors.length === 0 || hasRules.has(condition)) return undefined;
   const rules = (await alertRules(prometheus).catch(() => undefined))?.map(asRecorded);
-  const unknown = rules && selectors.find((selector) => rulesBehind(selector, rules).length === 0);
+  if (rules === undefined) return undefined;
+  const unknown = selectors.find((selector) => rulesBehind(selector, rules).length === 0);
   if (unknown && !(await importsSeries(prometheus))) return unknown;
   hasRules.add(condition);
   return undefined;

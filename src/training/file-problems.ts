@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { bytes } from '../report/format.ts';
 
 /** The files of a running etcd. All paths are as the member sees them, with links resolved. */
 export interface RunningFiles {
@@ -8,13 +9,20 @@ export interface RunningFiles {
   readonly snapFolder: string;
   /** The names in `walFolder`. */
   readonly walFiles: readonly string[];
+  /** The log files that do not begin with a record. */
+  readonly emptied: readonly string[];
+  /** On the fuller one of its disks. */
+  readonly freeBytes: number;
 }
 
+/** Half a log file. */
+const leastFreeBytes = 32 * 1024 ** 2;
 const deleted = ' (deleted)';
 const isPreallocated = (path: string): boolean => /\/[01]\.tmp(?: \(deleted\))?$/.test(path);
 
 /** What makes a member exit later, or fail to start, although it works; each completes `m1 …`. */
-export function fileProblems({ locked, walFolder, snapFolder, walFiles }: RunningFiles): string[] {
+export function fileProblems(files: RunningFiles): string[] {
+  const { locked, walFolder, snapFolder, walFiles, emptied, freeBytes } = files;
   const isInPlace = (path: string): boolean =>
     posix.dirname(path) === snapFolder ||
     (posix.dirname(path) === walFolder && (path.endsWith('.wal') || isPreallocated(path)));
@@ -25,6 +33,8 @@ export function fileProblems({ locked, walFolder, snapFolder, walFiles }: Runnin
   });
   if (lost.length > 0) return lost;
   if (hasGap(walFiles)) return ['cannot start with a gap between the files of its write-ahead log'];
+  if (emptied[0]) return [`cannot start: the log file ${emptied[0]} was emptied`];
+  if (freeBytes < leastFreeBytes) return [`has only ${bytes(freeBytes)} of free disk space`];
   // etcd tries only once, and exits when its current log file is full.
   return locked.some(isPreallocated)
     ? []

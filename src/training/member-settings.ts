@@ -88,6 +88,9 @@ async function isWritten(
 
 const listLockedFiles = `pid=$(pgrep -nx etcd) && cd /proc/$pid/fdinfo &&
 for fd in $(grep -ls ^lock: *); do readlink ../fd/$fd || true; done`;
+const listEmptied = String.raw`for file in *.wal; do
+  [ -e "$file" ] && [ "$(head -c 8 "$file" | tr -d '\0' | wc -c)" = 0 ] && echo "$file"
+done`;
 /** A healthy member replaces files, too: when it begins a log file, defragments or receives a snapshot. */
 const settlesWithinMs = 3000;
 
@@ -99,15 +102,20 @@ async function readFileProblems(shell: Session, member: Member, now: Settings): 
   );
   // Data outside the disks of the member fails the comparison with the next start.
   if (wal === undefined || snap === undefined) return [];
+  // A folder that is gone shows in the locked files.
+  const inLog = async (script: string): Promise<string[]> =>
+    (await shell.run(`(cd ${quoted(root + wal)} && ${script})`)).stdout.split('\n').filter(Boolean);
   let problems: string[] = [];
   await retryWithin(settlesWithinMs, async () => {
     const locked = (await session.must(listLockedFiles)).split('\n').filter(Boolean);
-    const { stdout } = await shell.run(`ls ${quoted(root + wal)}`);
+    const free = await inLog(`df -B1 --output=avail . ${quoted(root + snap)} | tail -n +2`);
     problems = fileProblems({
       locked,
       walFolder: wal,
       snapFolder: snap,
-      walFiles: stdout.split('\n'),
+      walFiles: await inLog('ls'),
+      emptied: await inLog(listEmptied),
+      freeBytes: Math.min(...free.map(Number)),
     });
     if (problems.length > 0) throw new Error('not settled');
   }).catch((error: unknown) => {

@@ -234,3 +234,20 @@ test.for([
   const at = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   expect((await ask({ prometheus: at, query, is: '== 0' })).state).toBe(state);
 });
+
+test('a lost answer about the rules does not hide a missing rule for the rest of the day', async () => {
+  let isDown = true;
+  await using server = createServer(({ url = '' }, response) => {
+    const data = { groups: [], reloadConfigSuccess: true, result: [{ value: [0, '0'] }] };
+    response.writeHead(isDown && url.includes('rules') ? 503 : 200).end(JSON.stringify({ data }));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const condition = {
+    prometheus: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    query: 'count(ALERTS{alertname="Typo"}) or vector(0)',
+    is: '== 0',
+  };
+  await read(condition, () => []);
+  isDown = false;
+  expect((await read(condition, () => [])).state).toBe('no data');
+});

@@ -2,8 +2,16 @@ import { expect, test } from 'vitest';
 import { fileProblems } from '../../src/training/file-problems.ts';
 
 const [db, log, next] = ['/data/snap/db', '/wal/etcd/1-9.wal', '/wal/etcd/0.tmp'];
-const problems = (locked: string[], walFiles = ['0.tmp', '1-9.wal']): string[] =>
-  fileProblems({ locked, walFolder: '/wal/etcd', snapFolder: '/data/snap', walFiles });
+const problems = (locked: string[], walFiles = ['0.tmp', '1-9.wal'], more = {}): string[] =>
+  fileProblems({
+    locked,
+    walFolder: '/wal/etcd',
+    snapFolder: '/data/snap',
+    walFiles,
+    emptied: [],
+    freeBytes: 1e9,
+    ...more,
+  });
 
 test.each<[string, string[]]>([
   ['has just started', [db, log, next]],
@@ -36,4 +44,11 @@ test('old log files may be purged, but not from the middle', () => {
   expect(problems([db, log, next], ['0.tmp', '09-1.wal', '0b-3.wal'])).toEqual([
     'cannot start with a gap between the files of its write-ahead log',
   ]);
+});
+
+test.for([
+  [{ emptied: ['1-9.wal'] }, 'cannot start: the log file 1-9.wal was emptied'],
+  [{ freeBytes: 7 * 1024 ** 2 }, 'has only 7 MiB of free disk space'],
+] as const)('a member with %j does not last', ([more, problem]) => {
+  expect(problems([db, log, next], undefined, more)).toEqual([problem]);
 });

@@ -9,7 +9,18 @@ test.for([
   ['periodic', '5000m', true],
   ['periodic', '0', false],
   ['periodic', '8760h', false],
+  ['periodic', '8760', false],
+  ['periodic', '525600m', false],
 ] as const)('the mode %s with a retention of %s compacts in time: %s', ([mode, kept, isInTime]) => {
   const flags = { 'auto-compaction-mode': mode, 'auto-compaction-retention': kept };
   expect(compactsLater(new Map(Object.entries(flags)))).toBe(isInTime);
+});
+
+test('without a quota, there is room for the revisions that are kept', () => {
+  const flags = {
+    'auto-compaction-mode': 'revision',
+    'auto-compaction-retention': '100',
+    'quota-backend-bytes': '-1',
+  };
+  expect(compactsLater(new Map(Object.entries(flags)))).toBe(true);
 });

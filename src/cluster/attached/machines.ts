@@ -9,6 +9,7 @@ import { type EtcdInvocation, namesIn, settingOf } from './etcd-settings.ts';
 import { inspectMember } from './find-containers.ts';
 import { etcdOf, findHostEtcds, pidOf } from './host-etcd.ts';
 import { isK3s } from './host-service.ts';
+import { urlFlags } from '../../etcd/diagnosis/read-command-line.ts';
 import type { Place } from './identify-members.ts';
 import { readInvocation } from './read-invocation.ts';
 import { openHostShell } from './ssh.ts';
@@ -31,8 +32,6 @@ const read = [
   'heartbeat-interval',
   'initial-cluster',
   'initial-cluster-state',
-  'listen-client-http-urls',
-  'listen-client-urls',
   'log-level',
   'log-outputs',
   'peer-cert-allowed-cn',
@@ -40,6 +39,7 @@ const read = [
   'quota-backend-bytes',
   'unsafe-no-fsync',
   ...checkedValues,
+  ...urlFlags,
 ];
 
 export const settingsOf = (invocation: EtcdInvocation): Record<string, string> =>

@@ -160,14 +160,14 @@ export const longTripMs = 40;
 
 /**
  * Followers whose round trips are outdated. etcd smooths them over minutes, but no read can be faster than the present way
- * to the leader and back.
+ * to the leader and back. With the handshakes of TCP and TLS, a probe of etcd takes that way up to four times.
  */
 export function fasterThanTold({ members }: ClusterState): MemberState[] {
   const leader = members.find(({ isLeader }) => isLeader)?.id ?? '';
   return members.filter(
     ({ activity }) =>
       (activity?.roundTripsMs[leader] ?? 0) >=
-      Math.max(longTripMs, 2 * (activity?.quorumReadMs ?? Infinity)),
+      Math.max(longTripMs, 6 * (activity?.quorumReadMs ?? Infinity)),
   );
 }
 

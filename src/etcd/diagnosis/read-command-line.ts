@@ -7,6 +7,14 @@ import type { MemberState } from './state.ts';
 
 type Told = Pick<MemberState, 'initialCluster' | 'isForced' | 'commandLine'>;
 
+export const urlFlags = [
+  'initial-advertise-peer-urls',
+  'listen-client-http-urls',
+  'listen-client-urls',
+  'listen-metrics-urls',
+  'listen-peer-urls',
+];
+
 /** Flags whose values rules read. Those of others may be secret. */
 const valued = [
   'auth-token',
@@ -18,7 +26,6 @@ const valued = [
   'election-timeout',
   'experimental-corrupt-check-time',
   'feature-gates',
-  'listen-client-urls',
   'log-level',
   'log-outputs',
   'logger',
@@ -26,6 +33,7 @@ const valued = [
   'peer-crl-file',
   'unsafe-no-fsync',
   'v2-deprecation',
+  ...urlFlags,
 ];
 
 const variables = z.object({ cmdline: z.array(z.string()) });

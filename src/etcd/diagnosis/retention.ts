@@ -15,7 +15,12 @@ export function retentionOf(state: ClusterState): number {
   // A number means hours, but revisions in the other mode.
   const isPeriodic =
     mode !== undefined || !flags.some((flag) => /auto.compaction.mode/i.test(flag));
-  if (/^\d+$/.test(retention)) return isPeriodic ? Number(retention) * hourSeconds : 0;
+  return isPeriodic || !/^\d+$/.test(retention) ? retentionSeconds(retention) : 0;
+}
+
+/** Of the periodic mode: hours, or a duration of Go. */
+export function retentionSeconds(retention: string): number {
+  if (/^\d+$/.test(retention)) return Number(retention) * hourSeconds;
   return [...retention.matchAll(/([\d.]+)([a-z]+)/g)].reduce(
     (sum, [, count, unit = '']) => sum + Number(count) * (unitSeconds[unit] ?? 0),
     0,

@@ -93,17 +93,21 @@ openssl x509 -req -in /tmp/m3.csr -copy_extensions copy -extfile <(echo extended
  * authorities only when it starts.
  */
 async function staysValid(shell: Session): Promise<boolean> {
-  const authorities = await filesOf(shell, 'trusted-ca-file', 'peer-trusted-ca-file');
-  const certificates = await filesOf(shell, 'cert-file', 'peer-cert-file');
-  const ofPeers = await filesOf(shell, 'peer-cert-file');
-  const found = await shell.must(`( for by in ${authorities}; do
-  for own in ${certificates}; do
-    openssl verify -attime $(($(date +%s) + ${soonSeconds})) -CAfile "$by" -untrusted "$own" "$own" || exit 1
+  const verify = async (prefix: '' | 'peer-', how: string): Promise<string> =>
+    `for by in ${await filesOf(shell, `${prefix}trusted-ca-file`)}; do
+  for own in ${await filesOf(shell, `${prefix}cert-file`)}; do
+    openssl verify ${how} -CAfile "$by" -untrusted "$own" "$own" || exit 1
   done
-  for own in ${ofPeers}; do
-    openssl verify -purpose sslclient -CAfile "$by" -untrusted "$own" "$own" || exit 1
-  done
-done ) >/dev/null 2>&1 && echo valid || echo invalid`);
+done`;
+  const later = `-attime $(($(date +%s) + ${soonSeconds}))`;
+  const checks = [
+    await verify('', later),
+    await verify('peer-', later),
+    await verify('peer-', '-purpose sslclient'),
+  ];
+  const found = await shell.must(
+    `( ${checks.join('\n')} ) >/dev/null 2>&1 && echo valid || echo invalid`,
+  );
   return found.trim() === 'valid';
 }
 
@@ -118,13 +122,12 @@ async function acceptsNewClients(shell: Session): Promise<boolean> {
   return code === 0;
 }
 
-/** The files that members name with these flags, as words for the trainee's shell. */
-async function filesOf(shell: Session, ...flags: string[]): Promise<string> {
+/** The files that members name with this flag, as words for the trainee's shell. */
+async function filesOf(shell: Session, flag: string): Promise<string> {
   const files = new Set<string>();
   for (const name of ['m1', 'm2', 'm3']) {
     const values = flagValues((await settingsFor(shell, name)).flags);
-    for (const path of flags.map((flag) => values.get(flag)))
-      files.add(quoted(`/members/${name}${path?.replace(accessFolder, '/tls') ?? ''}`));
+    files.add(quoted(`/members/${name}${values.get(flag)?.replace(accessFolder, '/tls') ?? ''}`));
   }
   return [...files].join(' ');
 }

@@ -1,4 +1,5 @@
 import type { MemberStatus } from '../../etcd/admin-answers.ts';
+import { retentionSeconds } from '../../etcd/diagnosis/retention.ts';
 import { defaultQuotaBytes } from '../../etcd/quota.ts';
 import { type Exercise, compactNow, reclaimSpace } from '../exercise.ts';
 import { settingsFor } from '../member-settings.ts';
@@ -10,7 +11,7 @@ const sessionBytes = 64 * 1024;
 const sessions = 20;
 /** Of the quota. */
 const nearlyFull = 0.8;
-const longestRetentionHours = 31 * 24;
+const longestRetentionSeconds = 31 * 24 * 3600;
 const largestWriteBytes = 1.5 * 1024 ** 2;
 
 const raiseQuota = `
@@ -117,9 +118,10 @@ const isNearlyFull = ({ dbSizeBytes, dbSizeInUseBytes }: MemberStatus, quota: nu
  */
 export function compactsLater(flags: ReadonlyMap<string, string>): boolean {
   const retention = flags.get('auto-compaction-retention') ?? '';
-  const roomBytes = Number(flags.get('quota-backend-bytes')) || defaultQuotaBytes;
+  // A negative quota is none, but the disk has an end, too.
+  const quota = Number(flags.get('quota-backend-bytes'));
+  const roomBytes = quota > 0 ? quota : defaultQuotaBytes;
   if (flags.get('auto-compaction-mode') === 'revision')
     return Number(retention) > 0 && Number(retention) * sessionBytes < roomBytes;
-  const [, hours = 0] = /^(\d+)(?:h|$)/.exec(retention) ?? [];
-  return /[1-9]/.test(retention) && Number(hours) <= longestRetentionHours;
+  return /[1-9]/.test(retention) && retentionSeconds(retention) <= longestRetentionSeconds;
 }

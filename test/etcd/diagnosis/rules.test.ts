@@ -1030,6 +1030,8 @@ test.for([
   ['m3', 'm3', 3, []],
   ['m1', 'm2 m3', 3, []],
   ['m3', 'm3', 190, ['slow-network']],
+  // etcd's probes include the handshakes of TCP and TLS.
+  ['m3', 'm3', 46, ['slow-network']],
 ] as const)(
   'etcd still reports long round trips of %s, and reads through %s take %i ms',
   ([slowOne, readers, quorumReadMs, failing]) => {
@@ -2406,4 +2408,17 @@ test.for([
 ] as const)('most members are %i ms apart', ([ms, severities]) => {
   const { findings } = diagnose({ ...healthy, ...links({ m1: ms, m2: ms }) }, ['slow-network']);
   expect(findings.map(({ severity }) => severity)).toEqual(severities);
+});
+
+test('handshakes make a long distance look longer than it is', () => {
+  const members = links({ m1: 600, m2: 600 }).members!.map((each) => ({
+    ...each,
+    activity: { ...each.activity!, quorumReadMs: each.isLeader ? 200 : 400 },
+  }));
+  expect(diagnose({ ...healthy, members }, ['slow-network']).findings).toEqual([]);
+});
+
+test('nobody knows whether the reads of a busy member are slow because a peer is far', () => {
+  const far = { sentBytes: 1e9, slowRequests: 5000, cores: 1, roundTripsMs: { 'm1-id': 120 } };
+  expect(diagnose({ ...healthy, ...m2(doing(far)) }, ['heavy-requests']).unseen).toHaveLength(1);
 });

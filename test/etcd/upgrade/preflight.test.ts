@@ -660,6 +660,17 @@ test.each([
   expect(refusals.map(({ rule }) => rule)).toEqual(rules);
 });
 
+test.for([
+  'listen-peer-urls',
+  'listen-metrics-urls',
+  'listen-client-http-urls',
+  'initial-advertise-peer-urls',
+])('brackets in --%s block a release that refuses them', (flag) => {
+  const commandLine = [`--${flag}=http://[127.0.0.1]:2381`];
+  const refusals = preflight(alone(of35('3.5.21', { commandLine })), '3.5.24');
+  expect(refusals.map(({ rule }) => rule)).toEqual(['bracketed-addresses']);
+});
+
 test('reads an announced IPv4 address in brackets, and blocks releases that refuse it', () => {
   const info = memberOf(create(MemberSchema, { name: 'm1', peerURLs: ['http://[10.0.0.1]:2380'] }));
   expect(info.peerUrls).toEqual(['http://10.0.0.1:2380']);

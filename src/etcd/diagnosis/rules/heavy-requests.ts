@@ -14,11 +14,14 @@ export const heavyRequests: Rule = (state) => {
   if (watched.length === 0) return unwatched;
   return judgedTogether(
     state,
-    // An estimate cannot rule out that reads sent the bytes.
-    watched.filter(({ activity }) => !isHeavy(activity, activity.sentBytes)),
+    // An estimate cannot rule out that reads sent the bytes, and a far peer cannot rule out that they keep a busy member late.
+    watched.filter(
+      ({ activity }) =>
+        !isHeavy(activity, activity.sentBytes) || !(works(activity) || activity.cores >= busyCores),
+    ),
     watched
       .map(({ name, activity }) => ({ name, ...activity, readBytes: readBytesOf(activity) }))
-      .filter((each) => isHeavy(each, each.readBytes))
+      .filter((each) => isHeavy(each, each.readBytes) && works(each))
       .toSorted((a, b) => b.readBytes - a.readBytes)
       .map(({ name, readBytes, seconds, reads, slowRequests }) => ({
         severity: 'failure',
@@ -34,11 +37,10 @@ export const heavyRequests: Rule = (state) => {
 const readBytesOf = ({ sentBytes, streamedBytes = 0 }: Activity): number =>
   sentBytes - streamedBytes;
 
-function isHeavy(activity: Activity, sentBytes: number): boolean {
-  const { seconds, reads, writes, slowRequests } = activity;
+function isHeavy({ seconds, reads, writes, slowRequests }: Activity, sentBytes: number): boolean {
   const isLarge =
     sentBytes > most.bytesPerSecond * seconds || sentBytes > most.bytesPerAnswer * (reads + writes);
-  return isLarge && reads > 0 && slowRequests >= most.slowRequests && works(activity);
+  return isLarge && reads > 0 && slowRequests >= most.slowRequests;
 }
 
 /** etcd also calls a read slow that only waits, for a far leader or for a disk. Large reads take processor time. */

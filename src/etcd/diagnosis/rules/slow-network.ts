@@ -46,7 +46,10 @@ export const slowNetwork: Rule = (state) => {
     watched.map(({ name }) => name),
   );
   const tooLong = links.filter(({ ms }) => ms >= beyondDistanceMs).toSorted((a, b) => b.ms - a.ms);
-  if (found.length + slow.length === 0 && tooLong[0])
+  // etcd's probes include handshakes, and a read through the leader does not.
+  const leader = state.members.find(({ isLeader }) => isLeader);
+  const isConfirmed = (leader?.activity?.quorumReadMs ?? Infinity) >= beyondDistanceMs;
+  if (found.length + slow.length === 0 && isConfirmed && tooLong[0])
     return {
       problems: [
         {

@@ -1,4 +1,5 @@
 import { listedAs } from '../../diagnosis/commands.ts';
+import { urlFlags } from '../../diagnosis/read-command-line.ts';
 import { settingOf } from '../../diagnosis/retention.ts';
 import { hasBrackets } from '../../endpoint.ts';
 import type { Rule } from '../rule.ts';
@@ -8,8 +9,8 @@ import { gaining } from './refused-certificates.ts';
 export const bracketedAddresses: Rule = (state, to) =>
   gaining(state, to, 'refusal of brackets without IPv6').flatMap((member) => {
     const info = listedAs(state, member.name);
-    if (!info?.hasBrackets && !hasBrackets(settingOf(member, 'listen-client-urls') ?? ''))
-      return [];
+    const urls = [member.initialCluster, ...urlFlags.map((name) => settingOf(member, name))];
+    if (!info?.hasBrackets && !urls.some((each = '') => hasBrackets(each))) return [];
     return {
       rule: 'bracketed-addresses',
       why: `${member.name} has a URL with an IPv4 address or a name in brackets, which ${to} refuses`,
