@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { retentionSeconds } from '../etcd/diagnosis/retention.ts';
 import { defaultQuotaBytes } from '../etcd/quota.ts';
 import { wasCutShort } from '../facts/load-end.ts';
 import { stepsOf } from '../facts/steps.ts';
@@ -131,6 +132,10 @@ function growth(
   const perRequest = grownBytes / answered;
   if (!(perRequest > 0) || perSecond === 0) return [];
   const [started] = eventsOf(run, 'run.started');
+  const { mode, retention } = (started?.spec['autoCompaction'] ?? {}) as Record<string, string>;
+  const kept = mode === 'revision' ? Number(retention) : 1000 * retentionSeconds(retention ?? '');
+  // Then the size does not show what was written.
+  if (kept > 0 && kept < (mode === 'revision' ? answered : to)) return [];
   const quota = Number(started?.spec['quotaBytes'] ?? defaultQuotaBytes);
   const perMs = (perRequest * perSecond) / 1000;
   return [

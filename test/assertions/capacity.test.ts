@@ -124,6 +124,20 @@ test('says how fast the database grows, and when it is full', () => {
   ]);
 });
 
+test.for([
+  ['periodic', '3s', false],
+  ['periodic', '1h', true],
+  ['revision', '1000', false],
+  ['revision', '1000000', true],
+] as const)(
+  'with %s compaction after %s, the growth is known: %s',
+  ([mode, retention, isKnown]) => {
+    const events = [...both(2000, 2100), ...metrics({ syncs: 0.9 })];
+    const { measurements } = judged(events, { autoCompaction: { mode, retention } });
+    expect(measurements.some(({ name }) => name.startsWith('db.'))).toBe(isKnown);
+  },
+);
+
 const idle =
   '. The limit is the network or slow single syncs: disks sync 0% of the time, and processors are 20% busy';
 
