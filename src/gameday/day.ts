@@ -75,7 +75,7 @@ export function reactions({ stages, notes, hypothesis }: Day): Record<string, nu
   if (sinceMs === undefined) return {};
   const first = (kind: NoteKind): number | undefined =>
     notes.find((note) => note.kind === kind && note.t >= sinceMs && note.t < nextMs)?.t;
-  // What is still broken has no end, and nobody knows the end of what was broken when the data ended.
+  // A span is no recovery if it is still open, or if it only closed because the data stopped.
   const ends = hypothesis.flatMap(({ broken, missing }) =>
     broken
       .filter(({ fromMs, toMs = Infinity }) => fromMs < nextMs && toMs >= sinceMs)

@@ -2418,7 +2418,7 @@ test('handshakes make a long distance look longer than it is', () => {
   expect(diagnose({ ...healthy, members }, ['slow-network']).findings).toEqual([]);
 });
 
-test('nobody knows whether the reads of a busy member are slow because a peer is far', () => {
+test('large reads are not checked on a busy member with a distant peer', () => {
   const far = { sentBytes: 1e9, slowRequests: 5000, cores: 1, roundTripsMs: { 'm1-id': 120 } };
   expect(diagnose({ ...healthy, ...m2(doing(far)) }, ['heavy-requests']).unseen).toHaveLength(1);
 });

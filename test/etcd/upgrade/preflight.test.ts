@@ -671,6 +671,11 @@ test.for([
   expect(refusals.map(({ rule }) => rule)).toEqual(['bracketed-addresses']);
 });
 
+test('brackets in --initial-cluster block a release that refuses them', () => {
+  const state = alone(of35('3.5.21', { initialCluster: 'm1=http://[127.0.0.1]:2380' }));
+  expect(preflight(state, '3.5.24').map(({ rule }) => rule)).toContain('bracketed-addresses');
+});
+
 test('reads an announced IPv4 address in brackets, and blocks releases that refuse it', () => {
   const info = memberOf(create(MemberSchema, { name: 'm1', peerURLs: ['http://[10.0.0.1]:2380'] }));
   expect(info.peerUrls).toEqual(['http://10.0.0.1:2380']);

@@ -14,7 +14,7 @@ export const heavyRequests: Rule = (state) => {
   if (watched.length === 0) return unwatched;
   return judgedTogether(
     state,
-    // An estimate cannot rule out that reads sent the bytes, and a far peer cannot rule out that they keep a busy member late.
+    // No pass if reads may be the cause: the share of watches is an estimate, and a distant peer hides why reads are slow.
     watched.filter(
       ({ activity }) =>
         !isHeavy(activity, activity.sentBytes) || !(works(activity) || activity.cores >= busyCores),
