@@ -3,7 +3,7 @@ import { openAdmin } from '../etcd/admin.ts';
 import type { MemberInfo } from '../etcd/admin-answers.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import type { JournalEventOf } from '../record/journal/events.ts';
-import { type Wait, eventually } from '../lib/wait.ts';
+import { type Wait, eventually, retryWithin } from '../lib/wait.ts';
 import { namedPeer } from './pods/build-member.ts';
 import type { Member } from './member.ts';
 
@@ -106,11 +106,15 @@ export function openMembership({
   };
   const join = async (member: Member, learner: boolean): Promise<void> => {
     await letJoin();
-    await askInTurn(changing(`the addition of ${member.name}`), having('voter'), async (asked) => {
-      if (await listedBy(asked, member)) return; // added by an earlier attempt
-      await adminOf(asked).memberAdd({ peerUrls: [member.peerUrl], learner });
+    const wait = changing(`the addition of ${member.name}`);
+    let added: MemberInfo | undefined;
+    await askInTurn(wait, having('voter'), async (asked) => {
+      added =
+        (await listedBy(asked, member)) ?? // added by an earlier attempt
+        (await adminOf(asked).memberAdd({ peerUrls: [member.peerUrl], learner }));
     });
     newcomers.add(member);
+    await letSpread(added?.id, member, having('voter', 'learner'));
   };
   const expel = async (member: Member): Promise<void> => {
     if (!members.includes(member))
@@ -185,6 +189,19 @@ async function askInTurn(
     await ask(asked);
     return true;
   });
+}
+
+/** A new etcd exits if the peer that it asks has not applied its addition yet. */
+async function letSpread(
+  id: string | undefined,
+  member: Member,
+  peers: readonly Member[],
+): Promise<void> {
+  const spreadTo = (peer: Member): Promise<void> =>
+    retryWithin(listWithinMs, async () => {
+      if ((await listedBy(peer, member))?.id !== id) throw new Error('it is behind');
+    }).catch(() => undefined); // a fault may keep it behind
+  await Promise.all(peers.filter(({ state }) => state === 'running').map(spreadTo));
 }
 
 /** Compares addresses, because a member that has never started has no name. */

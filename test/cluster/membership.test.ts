@@ -63,3 +63,31 @@ test.each([
   await vi.advanceTimersByTimeAsync(20_000);
   expect(await ended).toMatchObject([{ status }]);
 });
+
+test.for([
+  ['lacks it', []],
+  ['has the removed member at its address', [{ id: 'old', peerUrls: ['m3'] }]],
+] as const)('does not start a new member while a peer %s', async ([, behind]) => {
+  const listed: object[] = [];
+  let lagging: readonly object[] = behind;
+  let knownAtStart: readonly object[] = [];
+  const memberAdd = async ({ peerUrls }: { peerUrls: string[] }) => {
+    setTimeout(() => (lagging = listed), 50);
+    listed.push({ id: 'new', peerUrls });
+    return listed[0];
+  };
+  const start = async () => void (knownAtStart = lagging);
+  const member = (name: string, list: () => readonly object[]): Member => {
+    const admin = { memberList: async () => list(), memberAdd };
+    return { name, peerUrl: name, state: 'running', image: {}, admin, start } as unknown as Member;
+  };
+  await openMembership({
+    adminOf: (each) => each.admin,
+    members: [member('m1', () => listed), member('m2', () => lagging)],
+    make: async () => member('m3', () => []),
+    nowMs: () => 0,
+    write: () => undefined,
+    signal: new AbortController().signal,
+  }).add();
+  expect(knownAtStart).toMatchObject([{ id: 'new' }]);
+});
