@@ -104,6 +104,10 @@ export const filled = (text: string, names: Names): string =>
 const peerOf = (name: string): string =>
   `$(sed -n 's/^--initial-advertise-peer-urls=//p' /members/${name}/flags)`;
 
+/** Like a service manager, it tries again. */
+const join = (name: string): string =>
+  `until member start ${name}; do sleep 1; done # it exits if a peer does not know it yet`;
+
 /** Replaces the data of one member by that of the others; it joins as a voter, or as a learner first. */
 export const replaceMember = (name: string, as: 'voter' | 'learner' = 'voter'): string => {
   const id = `$(etcdctl member list | awk -F', ' -v url=$peer '$4 == url {print $1}')`;
@@ -114,7 +118,7 @@ etcdctl member remove ${id}
 rm -rf /members/${name}/data/etcd
 etcdctl member add ${name} --peer-urls=$peer${as === 'learner' ? ' --learner' : ''}
 sed -i 's/^--initial-cluster-state=.*/--initial-cluster-state=existing/' /members/${name}/flags
-member start ${name}
+${join(name)}
 ${as === 'learner' ? `until etcdctl member promote ${id}; do sleep 1; done` : ''}`;
 };
 
@@ -126,7 +130,7 @@ for m in ${others}; do
   until added=$(etcdctl member add $m --peer-urls=${peerOf('$m')}); do sleep 1; done
   cluster=$(sed -n 's/^ETCD_INITIAL_CLUSTER="\\(.*\\)"/\\1/p' <<<"$added")
   sed -i -e "s|^--initial-cluster=.*|--initial-cluster=$cluster|" -e 's/^--initial-cluster-state=.*/--initial-cluster-state=existing/' /members/$m/flags
-  member start $m
+  ${join('$m')}
 done
 `;
 

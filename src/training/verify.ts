@@ -2,6 +2,7 @@ import { PassThrough, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
 import { runInteractively } from '../docker/terminal.ts';
+import { formatDuration } from '../lib/duration.ts';
 import { count } from '../report/format.ts';
 import { filled, type Procedure, type WrongFix } from './exercise.ts';
 import { type Training, type TrainingPlan, withTraining } from './training.ts';
@@ -16,6 +17,7 @@ export interface Trial {
 }
 
 const idlesForMs = 10_000;
+const usualLimitMs = 300_000;
 const untilFixed = "timeout 90 bash -c 'until check; do sleep 1; done'";
 const untilHealthy =
   "timeout 60 bash -c 'until etcdctl endpoint health; do sleep 1; done'; echo health=$?";
@@ -24,16 +26,17 @@ const untilHealthy =
 export const trySolution = (
   plan: TrainingPlan,
   { title, commands }: Procedure,
-  { waits }: { readonly waits: boolean },
+  { waits, limitMs = usualLimitMs }: { readonly waits: boolean; readonly limitMs?: number },
 ): Promise<Trial> =>
   withTraining(plan, async (training) => {
     const { fixed, names } = training;
     const trial = { title: `Solution: ${filled(title, names)}` };
     if (waits) await pause(idlesForMs, undefined, { signal: plan.interrupt });
-    const idle = await type(training, plan, 'check');
+    const idle = await type(training, plan, 'check', usualLimitMs);
     if (fixed.aborted)
-      return { ...trial, passed: false, detail: 'it healed by itself', output: idle };
-    const output = await type(training, plan, `${commands}\n${untilFixed}`);
+      return { ...trial, passed: false, detail: 'it healed by itself', output: idle.output };
+    const { output, hung } = await type(training, plan, `${commands}\n${untilFixed}`, limitMs);
+    if (hung) return { ...trial, passed: false, detail: hung, output };
     const detail = fixed.aborted ? 'repaired' : '`check` never passed';
     return { ...trial, passed: fixed.aborted, detail, output };
   });
@@ -42,12 +45,14 @@ export const trySolution = (
 export const tryWrongFix = (
   plan: TrainingPlan,
   { title, commands, losesData }: WrongFix,
+  limitMs = usualLimitMs,
 ): Promise<Trial> =>
   withTraining(plan, async (training) => {
     const { fixed, names, record } = training;
     const trial = { title: `Wrong fix: ${filled(title, names)}` };
     const settled = losesData ? untilHealthy : 'sleep 5';
-    const output = await type(training, plan, `${commands}\n${settled}\ncheck`);
+    const { output, hung } = await type(training, plan, `${commands}\n${settled}\ncheck`, limitMs);
+    if (hung) return { ...trial, passed: false, detail: hung, output };
     if (fixed.aborted) return { ...trial, passed: false, detail: '`check` accepted it', output };
     if (!losesData) return { ...trial, passed: true, detail: 'rejected', output };
     const lost = record.lost.at(-1)?.writes ?? 0;
@@ -61,17 +66,20 @@ export const tryWrongFix = (
     };
   });
 
-/** Types commands in a shell of its own, and returns what it showed. */
+/** Types commands in a shell of its own, and returns what it showed. `hung` is set if they reach the limit. */
 async function type(
   { container, names }: Training,
   { interrupt }: TrainingPlan,
   commands: string,
-): Promise<string> {
+  limitMs: number,
+): Promise<{ readonly output: string; readonly hung: string | undefined }> {
   const screen = new PassThrough();
   const shown = text(screen);
   const input = Readable.from([`${filled(commands, names)}\nexit\n`]);
   const streams = { input, output: screen, errors: screen };
-  await runInteractively(container, ['bash', '-i'], streams, interrupt);
+  const limit = AbortSignal.timeout(limitMs);
+  await runInteractively(container, ['bash', '-i'], streams, AbortSignal.any([interrupt, limit]));
+  const hung = limit.aborted ? `it did not end within ${formatDuration(limitMs)}` : undefined;
   screen.end();
-  return shown;
+  return { output: await shown, hung };
 }

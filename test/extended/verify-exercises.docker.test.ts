@@ -1,7 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import { basename } from 'node:path';
 import { expect, test } from 'vitest';
+import { prepareTraining } from '../../src/cli/train/start-training.ts';
 import { exercises } from '../../src/training/exercises.ts';
+import { trySolution, tryWrongFix } from '../../src/training/verify.ts';
 import { drill } from '../fixtures/drill.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
 
@@ -46,3 +48,14 @@ test.each([...new Set([...always, ...changed])])(
     expect(stdout).toMatch(/✓ Wrong fix: .*`endpoint health` succeeds, lost writes: [1-9]/);
   },
 );
+
+test('a procedure that hangs neither repairs nor is rejected', { timeout: 200_000 }, async () => {
+  using folder = temporaryFolder();
+  const prepared = await prepareTraining('missing-member', (_, task) => task());
+  const interrupt = new AbortController().signal;
+  const plan = () => ({ ...prepared({ output: folder.path }), interrupt });
+  const hangs = { title: 'Wait', commands: 'until false; do echo waiting; sleep 0.1; done' };
+  const failed = { passed: false, detail: 'it did not end within 3 s' };
+  expect(await trySolution(plan(), hangs, { waits: false, limitMs: 3000 })).toMatchObject(failed);
+  expect(await tryWrongFix(plan(), hangs, 3000)).toMatchObject(failed);
+});
