@@ -195,3 +195,8 @@ test('is inconclusive if the load only reads', () => {
     summary: expect.stringContaining('The load writes too rarely to tell'),
   });
 });
+
+test('names the option that is wrong if the step is not a second argument', () => {
+  const untyped = writeGapWithin as (options: unknown) => unknown;
+  expect(() => untyped({ within: '1s', during: 'restart' })).toThrow(/are wrong[^]*at within/);
+});

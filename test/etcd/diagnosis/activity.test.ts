@@ -73,3 +73,11 @@ test.each(['etcd_mvcc_range_total', 'grpc_server_handled_total{grpc_method="Rang
     expect(activityBetween({ atMs: 0, metrics: {} }, last, [])?.reads).toBe(40);
   },
 );
+
+test('does not count its own reads as those of clients', () => {
+  const metrics = { etcd_mvcc_range_total: 40, etcd_server_slow_apply_total: 3 };
+  const own = [2, 150, 150].map((ms) => ({ ms, isAnswered: true }));
+  const first = { atMs: 0, metrics: {} };
+  const activity = activityBetween(first, { atMs: 1000, metrics }, [1], first, own);
+  expect(activity).toMatchObject({ reads: 37, slowRequests: 1, quorumReadMs: 299 / 3 });
+});

@@ -361,3 +361,13 @@ test('a `run.json` that was cut off is made again from the journal', async () =>
   writeFileSync(join(folder.path, 'journal.jsonl'), lines.join(''));
   expect(await readRuns([folder.path])).toHaveLength(1);
 });
+
+test('a run that ended before it had members has a cell', async () => {
+  using folder = temporaryFolder();
+  const { json } = resultOf('kill members=3 etcd=3.7.3');
+  const early = { ...json, cell: undefined, spec: {} };
+  writeFileSync(join(folder.path, 'run.json'), JSON.stringify(early));
+  expect(await readRuns([folder.path])).toMatchObject([
+    { cell: expect.stringMatching(/ members=0 /) },
+  ]);
+});
