@@ -21,12 +21,20 @@ export function readClusterState({ database }: SnapshotFile) {
   };
   const entries = (bucket: string): [string, Buffer][] =>
     Array.from(items(bucket), ({ key, value }) => [key.toString(), value]);
+  if (!buckets.has('meta')) throw damaged(database.path, 'it has no bucket `meta`');
   const meta = new Map(entries('meta'));
   const cluster = new Map(entries('cluster'));
-  const clusterVersion = cluster.get('clusterVersion')?.toString() ?? '';
+  const clusterVersion = versionIn(database.path, 'cluster', cluster.get('clusterVersion'));
+  // A restore reads them to delete them.
+  for (const [id] of [...entries('members'), ...entries('members_removed')])
+    if (!/^[\da-f]{1,16}$/i.test(id))
+      throw damaged(database.path, `${JSON.stringify(id)} is not the id of a member`);
   const downgrade = cluster.get('downgrade')?.toString() ?? '';
   const [, downgradeTo] = /"target-version":"([\d.]+)","enabled":true/.exec(downgrade) ?? [];
   const auth = new Map(entries('auth'));
+  for (const [name, value] of [...meta, ...auth])
+    if (formats.get(name)?.test(value.toString('hex')) === false)
+      throw damaged(database.path, `its \`${name}\` is unreadable`);
   // A restored cluster finishes a scheduled compaction.
   const compactions = ['finishedCompactRev', 'scheduledCompactRev'].map((name) =>
     integer(meta, name),
@@ -34,7 +42,7 @@ export function readClusterState({ database }: SnapshotFile) {
   const count = (bucket: string, what: string, fields: Fields): number =>
     countReadable(items(bucket), fields, `one of its ${what}`, database.path);
   return {
-    version: meta.get('storageVersion')?.toString() ?? '',
+    version: versionIn(database.path, 'storage', meta.get('storageVersion')),
     clusterVersion: clusterVersion === provisionalVersion ? '' : clusterVersion,
     ...(downgradeTo !== undefined && { downgradeTo }),
     consistentIndex: integer(meta, 'consistent_index'),
@@ -55,6 +63,16 @@ export function readUserNames({ database }: SnapshotFile): string[] {
   if (root === undefined) return [];
   return Array.from(walk(database, root, 'ascending'), ({ key }) => key.toString());
 }
+
+const revisionInHex = /^[0-7].{15}5f[0-7].{15}$/;
+/** etcd panics on other values. */
+const formats = new Map([
+  ['finishedCompactRev', revisionInHex],
+  ['scheduledCompactRev', revisionInHex],
+  ['consistent_index', /^.{16}/],
+  ['term', /^.{16}/],
+  ['authRevision', /^.{16}/],
+]);
 
 const { Varint, LengthDelimited: bytes } = WireType;
 
@@ -89,6 +107,13 @@ function readFields(message: Uint8Array, fields: Fields): void {
     if (typeof field === 'number') reader.skip(type);
     else readFields(reader.bytes(), field);
   }
+}
+
+/** Empty if there is none. */
+function versionIn(path: string, kind: string, value: Buffer | undefined): string {
+  const version = value?.toString();
+  if (version === undefined || /^\d+\.\d+\.\d+(?:-[\w.]+)?$/.test(version)) return version ?? '';
+  throw damaged(path, `its ${kind} version is ${JSON.stringify(version)}`);
 }
 
 /** Eight bytes, big-endian; of a revision that is its main part. */

@@ -19,6 +19,7 @@ export function decodeKeyValue(bytes: Buffer): StoredKeyValue | undefined {
     const tag = bytes[at++] ?? 0;
     if (tag >= 0x80) return undefined; // No field has such a number.
     const field = tag >> 3;
+    if (field === 0 || (wireTypes[field] ?? tag & 7) !== (tag & 7)) return undefined;
     if ((tag & 7) === lengthDelimited) {
       const length = varint(bytes, at);
       if (length === undefined || length.next + length.value > bytes.length) return undefined;
@@ -34,6 +35,7 @@ export function decodeKeyValue(bytes: Buffer): StoredKeyValue | undefined {
       at = number.next;
     } else return undefined;
   }
+  if (key.length === 0 && bytes.length > 0) return undefined;
   const [, , createRevision = 0, modRevision = 0, version = 0] = numbers;
   return { key, value, createRevision, modRevision, version, lease };
 }
@@ -41,6 +43,8 @@ export function decodeKeyValue(bytes: Buffer): StoredKeyValue | undefined {
 const none = Buffer.alloc(0);
 const varintType = 0;
 const lengthDelimited = 2;
+/** By the number of the field. */
+const wireTypes = [undefined, 2, 0, 0, 0, 2, 0];
 const longestVarint = 10;
 
 /** Exact up to 2^53, which no revision reaches. */

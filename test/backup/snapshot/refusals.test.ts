@@ -117,6 +117,11 @@ describe('rejects a file changed after etcd wrote it', () => {
 
 describe('rejects an inconsistent database with a valid hash', () => {
   const { root, leaf, item, itemBefore } = placesOf(whole);
+  const lastChild = root + whole.readUInt16LE(root + 10) * 16;
+  const lastBranchKey = lastChild + whole.readUInt32LE(lastChild);
+  const bucketHeader = (name: string): number =>
+    whole.indexOf(name, bucketsOf(whole).page) + name.length;
+  const leafBefore = whole.readBigUInt64LE(lastChild - 8);
   test.each<[string, (database: Buffer) => void, string]>([
     [
       'two damaged meta pages',
@@ -174,6 +179,65 @@ describe('rejects an inconsistent database with a valid hash', () => {
       `the keys of page ${leaf / pageBytes} are out of order`,
     ],
     [
+      'a key of a branch above the keys below it',
+      (db) => db.writeBigUInt64BE(99n, lastBranchKey),
+      `page ${leaf / pageBytes} has keys that its parent places elsewhere`,
+    ],
+    [
+      'a key of a branch below the keys before it',
+      (db) => db.writeBigUInt64BE(1n, lastBranchKey),
+      `page ${leafBefore} has keys that its parent places elsewhere`,
+    ],
+    [
+      'a branch without children',
+      (db) => db.writeUInt16LE(0, root + 10),
+      `page ${root / pageBytes} is a branch without children`,
+    ],
+    [
+      'a revision that claims to be a bucket',
+      (db) => db.writeUInt32LE(1, leaf + 16),
+      `item 0 of page ${leaf / pageBytes} claims to be a bucket`,
+    ],
+    [
+      'a cluster version that is none',
+      (db) => replaceAll(db, 'clusterVersion3', 'clusterVersions'),
+      'its cluster version is "s.7.0"',
+    ],
+    [
+      'a storage version that is none',
+      (db) => replaceAll(db, 'storageVersion3', 'storageVersions'),
+      'its storage version is "s.7.0"',
+    ],
+    [
+      'a key of a branch beyond its page',
+      (db) => db.writeUInt32LE(0x8000, root + 16),
+      `item 0 of page ${root / pageBytes} reaches beyond its page`,
+    ],
+    [
+      'a page in two buckets',
+      (db) => db.writeUInt32LE(leaf / pageBytes, bucketHeader('auth')),
+      `page ${leaf / pageBytes} is in two buckets`,
+    ],
+    [
+      'no bucket `meta`',
+      (db) => db.write('metb', bucketHeader('meta') - 4),
+      'it has no bucket `meta`',
+    ],
+    [
+      'a compaction at something that is no revision',
+      (db) => replaceAll(db, 'finishedCompactRev\0', 'finishedCompactRev\u0080'),
+      'its `finishedCompactRev` is unreadable',
+    ],
+    ...[
+      ['the number 0', 0x02],
+      ['another type', 0x12],
+      ['another number', 0x3a],
+    ].map(([what, tag]): [string, (database: Buffer) => void, string] => [
+      `a record whose key has ${what}`,
+      (db) => db.writeUInt8(Number(tag), item + 17),
+      'the record of revision 10 is unreadable',
+    ]),
+    [
       'a record with the wrong revision',
       (db) => db.writeBigUInt64BE(99n, item),
       'the record of revision 99 contains revision 10',
@@ -185,6 +249,15 @@ describe('rejects an inconsistent database with a valid hash', () => {
     ],
   ])('%s', async (_what, change, detail) => {
     expect(await refusalOf(changed(change))).toBe(damage(detail));
+  });
+
+  test('a member whose id is no number', async () => {
+    using folder = temporaryFolder();
+    const { id } = (await openSnapshot(written(folder.path, whole))).members[0]!;
+    const other = `x${id.slice(1)}`;
+    expect(await refusalOf(changed((db) => replaceAll(db, `${id}{`, `${other}{`)))).toBe(
+      damage(`"${other}" is not the id of a member`),
+    );
   });
 
   test('no keyspace', async () => {
@@ -233,6 +306,11 @@ async function refusalOf(bytes: Buffer | string): Promise<string> {
   );
   if (!(error instanceof DrillError)) throw new Error('it was not refused', { cause: error });
   return error.message.replaceAll(path, 'FILE');
+}
+
+/** Free pages have older copies. */
+function replaceAll(database: Buffer, text: string, by: string): void {
+  database.write(database.toString('latin1').replaceAll(text, by), 'latin1');
 }
 
 function damage(detail: string): string {

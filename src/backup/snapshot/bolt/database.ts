@@ -7,6 +7,8 @@ import { parseNode, type BoltNode } from './node.ts';
 export interface Database {
   readonly path: string;
   readonly meta: Meta;
+  /** For each page that was walked, the root page of its tree; otherwise 0. */
+  readonly owners: Uint32Array;
   /** With its overflow pages. Throws a `DrillError` for what is neither branch nor leaf. */
   readNode(page: number): BoltNode;
 }
@@ -16,6 +18,7 @@ export function openDatabase(path: string, file: number, meta: Meta): Database {
   return {
     path,
     meta,
+    owners: new Uint32Array(meta.pageCount),
     readNode(page) {
       if (page < firstPage || page >= meta.pageCount)
         throw damaged(path, `it refers to page ${page}, but has only ${meta.pageCount} pages`);

@@ -31,6 +31,12 @@ export function parseNode(path: string, page: number, pages: number, bytes: Buff
   const count = bytes.readUInt16LE(10);
   if (headBytes + count * elementBytes > bytes.length)
     throw damaged(path, `page ${page} claims ${count} items, more than fit`);
+  if (flags === branchFlag && count === 0)
+    throw damaged(path, `page ${page} is a branch without children`);
+  const inPage = (index: number, end: number): number => {
+    if (end <= bytes.length) return end;
+    throw damaged(path, `item ${index} of page ${page} reaches beyond its page`);
+  };
   return {
     kind: flags === branchFlag ? 'branch' : 'leaf',
     page,
@@ -41,15 +47,13 @@ export function parseNode(path: string, page: number, pages: number, bytes: Buff
       const element = headBytes + index * elementBytes;
       const position = flags === branchFlag ? element : element + 4;
       const start = element + bytes.readUInt32LE(position);
-      return bytes.subarray(start, start + bytes.readUInt32LE(position + 4));
+      return bytes.subarray(start, inPage(index, start + bytes.readUInt32LE(position + 4)));
     },
     item(index) {
       const element = headBytes + index * elementBytes;
       const start = element + bytes.readUInt32LE(element + 4);
       const keyEnd = start + bytes.readUInt32LE(element + 8);
-      const end = keyEnd + bytes.readUInt32LE(element + 12);
-      if (end > bytes.length)
-        throw damaged(path, `item ${index} of page ${page} reaches beyond its page`);
+      const end = inPage(index, keyEnd + bytes.readUInt32LE(element + 12));
       return {
         key: bytes.subarray(start, keyEnd),
         value: bytes.subarray(keyEnd, end),

@@ -6,7 +6,8 @@ export type WalkOrder = 'ascending' | 'descending';
 
 /**
  * Reads the items below `root`, sorted by key: all, or those before the key `end`. Holds one page per level. Throws for
- * a page that is reached twice, so it terminates for any damaged file, and for keys out of order.
+ * a page that is reached twice, so it terminates for any damaged file, for keys out of order, and for buckets
+ * within buckets, which etcd does not have.
  */
 export function* walk(
   database: Database,
@@ -15,9 +16,9 @@ export function* walk(
   end?: Buffer,
 ): Generator<BoltItem, void> {
   const { path } = database;
-  const visit = visitor(database);
+  const visit = visitor(database, root);
   visit(root);
-  const stack = [{ node: root, taken: 0 }];
+  const stack: Level[] = [{ node: root, taken: 0 }];
   let before: Buffer | undefined;
   for (let top = stack.at(-1); top !== undefined; top = stack.at(-1)) {
     const { node } = top;
@@ -31,22 +32,39 @@ export function* walk(
     if (node.kind === 'branch') {
       const child = database.readNode(node.child(index));
       visit(child);
-      stack.push({ node: child, taken: 0 });
+      const below = index + 1 < node.count ? node.key(index + 1) : top.below;
+      if (!isWithin(child, node.key(index), below))
+        throw damaged(path, `page ${child.page} has keys that its parent places elsewhere`);
+      stack.push({ node: child, taken: 0, below });
       continue;
     }
     const item = node.item(index);
     if (before !== undefined && !follows(item.key, before, order))
       throw damaged(path, `the keys of page ${node.page} are out of order`);
+    if (item.isBucket && root.page !== database.meta.root)
+      throw damaged(path, `item ${index} of page ${node.page} claims to be a bucket`);
     before = item.key;
     yield item;
   }
 }
 
+interface Level {
+  readonly node: BoltNode;
+  taken: number;
+  /** All its keys are smaller. */
+  readonly below?: Buffer | undefined;
+}
+
+/** bbolt does not open a database in which a search would miss a key. */
+const isWithin = (node: BoltNode, from: Buffer, below: Buffer | undefined): boolean =>
+  node.count === 0 ||
+  (node.key(0).compare(from) >= 0 && (!below || node.key(node.count - 1).compare(below) < 0));
+
 const follows = (key: Buffer, before: Buffer, order: WalkOrder): boolean =>
   (order === 'ascending' ? key.compare(before) : before.compare(key)) > 0;
 
 /** Marks the pages of each node as seen. */
-function visitor({ path, meta }: Database): (node: BoltNode) => void {
+function visitor({ path, meta, owners }: Database, root: BoltNode): (node: BoltNode) => void {
   const seen = new Uint8Array(Math.ceil(meta.pageCount / 8));
   return ({ page, pages }) => {
     if (page === withinParent) return;
@@ -55,6 +73,8 @@ function visitor({ path, meta }: Database): (node: BoltNode) => void {
       if ((byte & (1 << (id & 7))) !== 0)
         throw damaged(path, `page ${id} is reached twice, so its tree has a loop`);
       seen[id >> 3] = byte | (1 << (id & 7));
+      if ((owners[id] ||= root.page) !== root.page)
+        throw damaged(path, `page ${id} is in two buckets`);
     }
   };
 }
