@@ -23,10 +23,10 @@ const options = z.strictObject({ within: durationOption, during: z.string() });
  * acknowledged writes. Writes that stop after the last step and never resume fail the check, too. Inconclusive if there
  * is no such step, or if no write was tried in one.
  */
-export const writeGapWithin: (within: Duration, step: { readonly during: string }) => Assertion = (
-  within,
-  { during } = { during: '' }, // scenario files run without a type check
-) => gapWithin({ within, during });
+export function writeGapWithin(within: Duration, step: { readonly during: string }): Assertion {
+  const { during } = { ...step }; // a scenario file runs without a type check, and may lack it
+  return gapWithin({ within, during });
+}
 
 export const gapWithin = defineCheck(
   'write-gap-within',
