@@ -331,7 +331,11 @@ describe('the leader keeps its quorum', () => {
 
     test('passes without pre-vote, because a returning member has a higher term', () => {
       const spec = { electionMs: 1000, heartbeatMs: 100, preVote: false };
-      expect(judge(runOf({ events, spec })).status).toBe('held');
+      expect(judge(runOf({ events, spec }))).toMatchObject({
+        status: 'held',
+        summary:
+          'Leader unchanged during the fault: m1, term 2; m3 was elected 1 s later (term 5), without pre-vote',
+      });
     });
 
     test('passes if a member was stopped meanwhile', () => {

@@ -6,9 +6,9 @@ import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts
 import type { Violation } from '../../record/verdict.ts';
 import { atTime } from '../assertion.ts';
 import type { CutWindow } from './cut-windows.ts';
-import { needless } from './election-bound.ts';
+import { hasPreVote, needless } from './election-bound.ts';
 import { electionAfterRestart, quorumBack } from './election-start.ts';
-import { hindrances, needlessElections } from './needless-elections.ts';
+import { hindrances, needlessElections, successor } from './needless-elections.ts';
 import { tooLate } from './stalls.ts';
 import { unwatched } from './unwatched.ts';
 
@@ -75,16 +75,18 @@ function judgeKept(
         seen.t,
       ),
     );
-  if (surprises.length === 0) {
-    const reign = { leader, term, sinceMs: cut.injectedMs };
-    surprises.push(...needlessElections(run, cut, reign, boundMs));
-  }
+  const reign = { leader, term, sinceMs: cut.injectedMs };
+  if (surprises.length === 0) surprises.push(...needlessElections(run, cut, reign, boundMs));
+  // With pre-vote, it was needless or has another cause.
+  const next = hasPreVote(run) ? undefined : successor(run, cut, reign, boundMs);
   const { stranded } = cut.effect;
   const without = stranded.length === 0 ? '' : `; ${listed(stranded)} had no leader`;
   return {
     broken: surprises,
     gaps: unwatched(run, leader, term),
-    held: `Leader unchanged: ${leader}, term ${term}${without}`,
+    held: next
+      ? `Leader unchanged during the fault: ${leader}, term ${term}${without}; ${next.member} was elected ${since(cut.endsMs, next.t)} later (term ${next.term}), without pre-vote`
+      : `Leader unchanged: ${leader}, term ${term}${without}`,
   };
 }
 

@@ -2,7 +2,7 @@ import { electionsOf, wasAskedFor } from '../../facts/elections.ts';
 import { faultsOf } from '../../facts/faults.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import { epochAt } from '../../record/history/epoch.ts';
-import type { Cut } from '../../record/journal/events.ts';
+import type { Cut, JournalEventOf } from '../../record/journal/events.ts';
 import { observed, eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Violation } from '../../record/verdict.ts';
 import { effectAt } from './cluster.ts';
@@ -28,18 +28,8 @@ export function needlessElections(
   { leader, term, sinceMs }: Reign,
   boundMs: number,
 ): Violation[] {
-  if (!hasPreVote(run)) return [];
-  const epoch = epochAt(run.history.epochStarts ?? [], sinceMs);
-  // A new cluster restarts its terms.
-  const next = electionsOf(run).find(
-    (elected) => elected.term > term && epochAt(run.history.epochStarts ?? [], elected.t) === epoch,
-  );
-  if (
-    next === undefined ||
-    next.t < sinceMs ||
-    next.t > Math.min(backBy(cut, boundMs), endOfTimeline(run))
-  )
-    return [];
+  const next = successor(run, cut, { leader, term, sinceMs }, boundMs);
+  if (next === undefined || !hasPreVote(run)) return [];
   if (wasAskedFor(run, next))
     return needlessElections(
       run,
@@ -57,6 +47,22 @@ export function needlessElections(
       : `${formatDuration(Math.max(0, next.t - cut.endsMs))} after "${cut.title}" was reverted`;
   const message = `Needless election ${when}: ${next.member}, term ${next.term}, though ${leader} had a quorum`;
   return [needless(run, message, next.t)];
+}
+
+/** The election that ended a reign, during the cut or while the isolated members return. */
+export function successor(
+  run: RecordedRun,
+  cut: CutWindow,
+  { term, sinceMs }: Reign,
+  boundMs: number,
+): JournalEventOf<'elected'> | undefined {
+  const epoch = epochAt(run.history.epochStarts ?? [], sinceMs);
+  // A new cluster restarts its terms.
+  const next = electionsOf(run).find(
+    (elected) => elected.term > term && epochAt(run.history.epochStarts ?? [], elected.t) === epoch,
+  );
+  const untilMs = Math.min(backBy(cut, boundMs), endOfTimeline(run));
+  return next && next.t >= sinceMs && next.t <= untilMs ? next : undefined;
 }
 
 /** The time by which the isolated members have had a chance to campaign, including TCP's backoff. */
