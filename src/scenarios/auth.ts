@@ -106,10 +106,9 @@ async function restoreUsers(stage: Stage, user: LoggedIn): Promise<void> {
 }
 
 async function loseRootPassword({ cluster, step }: Stage, member: Member): Promise<void> {
-  const { authority } = cluster;
   const title = 'Reset the lost password of root';
   await step({ title, effect: 'the password of root was reset' }, () =>
-    asRootByCertificate(member, authority, async (root) => {
+    asRootByCertificate(cluster, member, async (root) => {
       const password = newPassword();
       const [another = member] = cluster.except(member);
       await changePassword(root, 'root', password);

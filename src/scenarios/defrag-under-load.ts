@@ -37,7 +37,10 @@ export default scenario(
         'size of the current revisions among them, in MiB; at most 70%, and 4 less than `megabytes`',
       ),
       compact: choice(['yes', 'no'], 'yes', 'whether to compact before defragmenting'),
-      hold: duration('0s', 'how long to wait between compaction and defragmentation'),
+      hold: duration(
+        '0s',
+        'how long to wait between compaction and defragmentation, without clients',
+      ),
     },
     short: { megabytes: '24' },
     control: {
@@ -80,7 +83,8 @@ export default scenario(
       );
     if (parameters.hold > 0)
       await step({ id: 'unused', title: 'Leave the space unused' }, () =>
-        stage.load.run(parameters.hold),
+        // Its writes would fill the space again.
+        stage.load.whileIdle(() => stage.load.run(parameters.hold)),
       );
     await defragmentInTurn(stage);
     await recover(stage);

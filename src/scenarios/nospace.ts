@@ -74,12 +74,8 @@ async function fill({ cluster, client, observe }: Stage, quotaBytes: number): Pr
     keys: 1,
     valueBytes: 512 * 1024,
   });
-  if (refusedWith === undefined)
-    throw new DrillError(
-      `etcd accepted ${bytes} bytes with a quota of ${quotaBytes} bytes and rejected no put.`,
-      exitCode.violated,
-    );
   const { dbSizeBytes } = await leader.admin.status(patientMs);
+  if (refusedWith === undefined) throw neverRefused(bytes, dbSizeBytes, quotaBytes);
   observe('quota-reached', { error: refusedWith, puts, quotaBytes, dbSizeBytes }, leader);
   const subject = 'the NOSPACE alarm on every member';
   await eventually({ subject, withinMs: 10_000, code: exitCode.violated }, async () => {
@@ -88,6 +84,18 @@ async function fill({ cluster, client, observe }: Stage, quotaBytes: number): Pr
   });
   observe('alarm', { alarm: 'NOSPACE' });
 }
+
+/** Exported for its test. */
+export const neverRefused = (written: number, size: number, quota: number): DrillError =>
+  size > quota
+    ? new DrillError(
+        `etcd rejected no put, although its database has ${size} bytes and its quota is ${quota} bytes.`,
+        exitCode.violated,
+      )
+    : new DrillError(
+        `After ${written} bytes of puts the database has ${size} bytes, within its quota of ${quota} bytes. Turn off \`autoCompaction\`, or give it a longer retention.`,
+        exitCode.inconclusive,
+      );
 
 async function askEveryMember({ cluster, client }: Stage): Promise<void> {
   for (const member of cluster.members) {

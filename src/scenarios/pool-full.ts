@@ -1,3 +1,4 @@
+import { withElection } from '../cluster/cluster.ts';
 import { keepMounted, unmountKept, disksOf } from '../cluster/member-disk.ts';
 import {
   type Stage,
@@ -67,7 +68,7 @@ export default scenario(
         await member.start();
         await fullHealth(stage);
       });
-    await recover(stage);
+    await recover(stage, withElection(cluster, 15_000));
   },
 );
 

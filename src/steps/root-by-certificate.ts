@@ -1,4 +1,4 @@
-import type { CertificateAuthority } from '../cluster/certificate-authority.ts';
+import { type Cluster, withElection } from '../cluster/cluster.ts';
 import type { Member } from '../cluster/member.ts';
 import { createAuthority } from '../cluster/pods/authority.ts';
 import { accessFolder } from '../cluster/tls-flags.ts';
@@ -18,16 +18,18 @@ const withinMs = 20_000;
  * it is restarted with one, and again afterwards.
  */
 export async function asRootByCertificate(
+  cluster: Pick<Cluster, 'authority' | 'extraElectionMs'>,
   member: Member,
-  authority: CertificateAuthority | undefined,
   use: (root: EtcdClient) => Promise<void>,
 ): Promise<void> {
+  const { authority } = cluster;
   const target = authority
     ? { ...member.application, tls: await authority.clientWith([]) }
     : await openSecondPort(member);
   await using root = openClient(target);
   const subject = `${member.name} to accept the certificate of root`;
-  await eventually({ subject, withinMs, code: exitCode.violated }, () => openAdmin(root).users());
+  const wait = { subject, withinMs: withElection(cluster, withinMs), code: exitCode.violated };
+  await eventually(wait, () => openAdmin(root).users());
   await use(root);
   if (authority) return;
   await member.kill();

@@ -33,3 +33,16 @@ test.for([
     `Set \`live\` to ${most} or less`,
   );
 });
+
+test('the load writes nothing while the space is left unused', async () => {
+  const done: string[] = [];
+  const load = {
+    run: async () => void done.push('wait'),
+    whileIdle: (body: () => unknown) => done.push('idle') && body(),
+  };
+  const step = ({ id }: { id?: string }, body: () => unknown) => id === 'unused' && body();
+  const cluster = { leader: async () => ({}), except: () => [] };
+  const parameters = { ...parametersOf(1), hold: 100_000 };
+  await defragUnderLoad.timeline({ cluster, load, step, parameters } as never);
+  expect(done.slice(0, 2)).toEqual(['idle', 'wait']);
+});

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { allSettled } from '../../lib/all-settled.ts';
 import { namedPeer } from '../../cluster/pods/build-member.ts';
-import type { Cluster } from '../../cluster/cluster.ts';
+import { type Cluster, withElection } from '../../cluster/cluster.ts';
 import type { Member } from '../../cluster/member.ts';
 import { DrillError } from '../../lib/errors.ts';
 import type { Phase } from '../../lib/phase.ts';
@@ -26,7 +26,7 @@ export interface RestoredInto {
 /** The restore tool rejected the snapshot. */
 export class SnapshotRefused extends DrillError {}
 
-const electsWithin = '30s';
+const electsWithinMs = 30_000;
 /** Higher exit codes are 128 plus the signal that killed the program. */
 const killed = 128;
 const toolWithinMs = 10 * 60_000;
@@ -37,7 +37,7 @@ const toolWithinMs = 10 * 60_000;
  * the restored state is recorded.
  */
 export async function restoreMembers(
-  cluster: Pick<Cluster, 'members' | 'elects' | 'renew'>,
+  cluster: Pick<Cluster, 'members' | 'elects' | 'renew' | 'extraElectionMs'>,
   restore: Restore,
   phase: Phase,
 ): Promise<void> {
@@ -48,7 +48,7 @@ export async function restoreMembers(
   await phase('restore', () => restoreFiles(members, restore));
   cluster.renew();
   await phase('start', () => allSettled(members.map((member) => member.start())));
-  await phase('elect', () => cluster.elects({ within: electsWithin }));
+  await phase('elect', () => cluster.elects({ within: withElection(cluster, electsWithinMs) }));
 }
 
 /**

@@ -17,6 +17,7 @@ export default scenario(
   {
     summary:
       'Kill members in the middle of transactions that compare thousands of keys. All members must end with the same data (etcd #13766).',
+    elects: true,
     matrix: { members: [3, 5, 7] },
     parameters: {
       rounds: integer(
