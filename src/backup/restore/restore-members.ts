@@ -127,9 +127,10 @@ const fileName = 'drill-snapshot.db';
 const folder = 'drill-restoring';
 const temporary = `/data/${folder} /wal/${folder}`;
 
-/** The error of the tool, without its log lines. */
-function reasonIn(output: string): string {
+/** The error of the tool, without its log lines and its stack. Exported for its test. */
+export function reasonIn(output: string): string {
   const lines = output.trim().split('\n');
-  const error = lines.find((line) => line.startsWith('Error: ')) ?? lines.at(-1) ?? '';
+  const error =
+    lines.find((line) => /^(?:Error|panic|fatal error): /.test(line)) ?? lines.at(-1) ?? '';
   return error.replace(/^Error: /, '').trim() || 'it printed nothing';
 }
