@@ -19,9 +19,9 @@ export interface NextStart {
 
 /** A member with data ignores how it joined its cluster. The others change nothing that an exercise is about. */
 const harmlessValues = new Map([
-  ['initial-cluster', /^[^"']+$/],
+  ['initial-cluster', /^[^"'\n]+$/],
   ['initial-cluster-state', /^(?:new|existing)$/],
-  ['initial-cluster-token', /^/],
+  ['initial-cluster-token', /^.*$/],
   ['initial-advertise-peer-urls', /^(?:https?:\/\/[^"',/]+:\d+(?:,(?!$)|$))+$/],
   ['force-new-cluster', /^(?:[01tTfF]|true|True|TRUE|false|False|FALSE)$/],
   ['snapshot-count', /^\d+$/],
@@ -45,6 +45,9 @@ export function changesAtNextStart({ now, next, keepsData }: NextStart): string[
     ...(now.version === next.version
       ? []
       : [`changes from etcd ${now.version} to ${next.version}`]),
+    ...(gets?.get('config-file')
+      ? ['starts from a configuration file, which `check` does not read: use flags']
+      : []),
     ...(keepsData ? [] : ['starts with other data']),
     ...(changed.length === 0
       ? []
@@ -58,9 +61,12 @@ export function flagValues(flags: readonly string[]): Map<string, string> {
   let last: string | undefined;
   for (const word of flags) {
     const [, name, value] = /^--?([\w-]+)(?:=(.*))?$/.exec(word) ?? [];
-    if (name !== undefined) values.set(name, value ?? 'true');
+    const isSwitch = name === 'force-new-cluster';
+    // No line has a line break, so that is no valid value.
+    const bare = isSwitch || !harmlessValues.has(name ?? '') ? 'true' : '\n';
+    if (name !== undefined) values.set(name, value ?? bare);
     else values.set(last ?? word.replace(/^-+/, ''), word);
-    last = value === undefined ? name : undefined;
+    last = value === undefined && !isSwitch ? name : undefined;
   }
   return values;
 }

@@ -48,6 +48,7 @@ test.each<[string, string[], string]>([
     [...now.flags, '--initial-advertise-peer-urls=m3:2380'],
     '`--initial-advertise-peer-urls`',
   ],
+  ['without its value', [...now.flags, '--initial-cluster-token'], '`--initial-cluster-token`'],
   ['written as one word', now.flags.with(0, '--name m3'), '`--name` and `--name m3`'],
 ])('a flag that is %s has not been tried', (_, flags, named) => {
   expect(changes(flags)).toEqual([`gets other flags than it runs with (${named})`]);
@@ -58,5 +59,16 @@ test('another version, and other data', () => {
   expect(changes(now.flags, { next, keepsData: false })).toEqual([
     'changes from etcd 3.6.16 to 3.7.3',
     'starts with other data',
+  ]);
+});
+
+test('a switch does not take its value from the next line', () => {
+  expect(changes([...now.flags, '--force-new-cluster', 'false'])).not.toEqual([]);
+});
+
+test('a configuration file replaces the flags', () => {
+  const flags = [...now.flags, '--config-file=/data/etcd.yml'];
+  expect(changes(flags, { now: { ...now, flags } })).toEqual([
+    'starts from a configuration file, which `check` does not read: use flags',
   ]);
 });
