@@ -62,6 +62,12 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
   // A member that returns may depose the leader, which can take longer than the fault did.
   const laterMs = Math.max(0, ...later.map(lengthOf));
   const isWorse = laterMs <= boundMs && found.every(({ tookMs }) => laterMs > tookMs + notableMs);
+  const isBack = later.some(
+    (outage) =>
+      lengthOf(outage) === laterMs &&
+      quorumStopped(run).some(({ endMs }) => endMs === outage.startMs),
+  );
+  const stopped = `${formatDuration(laterMs)} ${isBack ? 'after a majority ran again, ' : ''}`;
   const measured = found.flatMap(({ measurements }) => measurements);
   const otherMs = Math.max(isWorse ? laterMs : 0, ...outages.map(({ outage }) => lengthOf(outage)));
   return unlessRare(run, gaps, boundMs, {
@@ -72,7 +78,7 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
     gaps: found.flatMap((each) => each.gaps),
     counts: { faults: windows.length },
     measurements: worst([...measured, ...otherOutage(otherMs, measured, boundMs)]),
-    held: `${heldSummary(found)}${isWorse ? `, and stopped for ${formatDuration(laterMs)} ${withoutFault}` : ''}`,
+    held: `${heldSummary(found)}${isWorse ? `, and stopped for ${stopped}${withoutFault}` : ''}`,
   });
 }
 
@@ -215,9 +221,11 @@ function judgeFault(
     };
   }
   const tookMs = lengthOf(gap.avoidable);
+  const wasBack =
+    window.cut && effectAt(planned, window.endsMs, window.cut).leadership.kind !== 'impossible';
   // The longest gap may have come later.
   const recoveredMs =
-    afterRevert && cluster.firstAfterRevertMs !== undefined
+    afterRevert && !wasBack && cluster.firstAfterRevertMs !== undefined
       ? Math.min(tookMs, cluster.firstAfterRevertMs - window.endsMs)
       : undefined;
   // Where another fault took the quorum meanwhile, the limit is not for the whole gap.

@@ -901,6 +901,26 @@ describe('faults overlap for a part of their time', () => {
     ).toBe('held');
   });
 
+  test.for([
+    [22_000, 22_100, 'held', 'New leader at most 1.9 s after quorum returned'],
+    [27_000, 27_100, 'inconclusive', 'New leader 1.9 s to 6.9 s after quorum returned'],
+    [32_000, 32_100, 'violated', 'New leader 6.9 s after quorum returned'],
+    [32_000, 29_000, 'violated', 'New leader 6.9 s after quorum returned'],
+  ] as const)(
+    'an election at %d ms, after a revert that returns the quorum and ends at %d ms, is %s',
+    ([t, revertedMs, status, summary]) => {
+      expect(
+        judged(
+          ...fault('kill m2', 10_000, 20_000, membersDown(['m2']), { revertedMs }),
+          ...fault('kill m1', 15_000, 50_000, membersDown(['m1'])),
+          memberState('m2', 'running', 20_100),
+          elected('m3', 3, t),
+          leaderSeen('m3', 3, t + 50),
+        ),
+      ).toMatchObject({ status, summary: expect.stringContaining(summary) });
+    },
+  );
+
   test('passes if a quorum is lost again before an election was due', () => {
     const faults = [
       ...fault('cut all', 10_000, 20_000, onlyLinks([])),

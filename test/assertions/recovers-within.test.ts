@@ -443,6 +443,9 @@ describe('writes stop after a fault, and resume by themselves', () => {
       memberState(member, 'starting', 48_000),
     ]);
     expect(judged([...lost, ...stopped]).status).toBe('held');
+    expect(judged([...lost, ...stopped]).summary).toContain(
+      'stopped for 2 s after a majority ran again, while no fault was active',
+    );
     const sooner = stopped.map((event) => (event.t === 48_000 ? { ...event, t: 40_000 } : event));
     expect(judged([...lost, ...sooner])).toMatchObject({
       status: 'violated',
@@ -977,4 +980,17 @@ describe('what happened while the scenario had stopped its clients', () => {
     expect(judged(cut, [9000, 11_000], 18_000).status).toBe('violated');
     expect(judged(cut, [12_000, 30_000], 30_000).status).toBe('held');
   });
+});
+
+test('has no recovery after a revert if the quorum was back before', () => {
+  const events = [
+    ...load({ endMs: 30_000 }),
+    memberState('m3', 'stopped', 9000),
+    ...faultEvents({ cut: membersDown(['m1']) }),
+    memberState('m3', 'running', 13_000),
+  ];
+  const operations = [...steady('m2', 8000, 10_000), ...steady('m2', 14_000, 30_000)];
+  const { status, measurements } = judge(runOf({ events, operations }));
+  expect(status).toBe('held');
+  expect(measurements.map(({ name }) => name)).not.toContain('rto.cluster.after-heal');
 });

@@ -27,6 +27,8 @@ export interface CutWindow extends Pick<
   readonly ledMs?: number;
   /** Other faults stay active, so the next window judges what follows. */
   readonly continues?: boolean;
+  /** When the next phase ends. */
+  readonly nextEndsMs?: number | undefined;
   /** The scenario itself took the members down, and no cut met that time. */
   readonly isStep?: boolean;
 }
@@ -102,7 +104,8 @@ const stopsWithinMs = 10_000;
 /** A member counts for the majority again once it has a leader or, if there is none, after this time. */
 export const rejoinsWithinMs = 5000;
 
-const isDown = (state: string): boolean => !['starting', 'running', 'removed'].includes(state);
+export const isDown = (state: string): boolean =>
+  !['starting', 'running', 'removed'].includes(state);
 
 /**
  * The times in which a member was down by a step or a crash, and not by one of `cuts`. Until a stopped process has ended,
@@ -172,6 +175,7 @@ function cutPhases(
       naturalRevert: false, // part of the change
       doubts: faults.flatMap(({ doubts }) => doubts),
       continues: index < changes.length - 2,
+      nextEndsMs: changes[index + 2]?.fromMs,
     });
   }
   return phases;

@@ -2,7 +2,7 @@ import { electionsOf } from '../../facts/elections.ts';
 import { acknowledgedWrite } from '../../record/history/operation.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import { votersAt } from './cluster.ts';
-import { type CutWindow, rejoinsWithinMs } from './cut-windows.ts';
+import { type CutWindow, isDown, rejoinsWithinMs } from './cut-windows.ts';
 
 /**
  * Adds to each cut the last moment at which the old leader certainly led: when the last write that it acknowledged was
@@ -58,6 +58,22 @@ export function quorumBack(
   if (back === undefined || cut.links.length > 0) return { fromMs: revertedMs, byMs: revertedMs };
   const fromMs = Math.min(back.t, revertedMs);
   return { fromMs, byMs: Math.min(fromMs + rejoinsWithinMs, revertedMs) };
+}
+
+/** Whether what follows `cut` is judged with a later one. Not if its end alone led to an election. */
+export function isJudgedLater(run: RecordedRun, window: CutWindow): boolean {
+  const { cut, continues = false, endsMs, revertedMs, nextEndsMs = -Infinity } = window;
+  const elected = electionsOf(run).find(({ t, term }) => t >= endsMs && term > cut.term);
+  if (!continues || elected === undefined || elected.t >= nextEndsMs) return continues;
+  // The next phase times it just as well.
+  if (elected.t > revertedMs && quorumBack(run, window).fromMs === revertedMs) return true;
+  const setbacks = [
+    ...eventsOf(run, 'fault.injected'),
+    ...eventsOf(run, 'fault.injecting'),
+    ...eventsOf(run, 'membership'),
+    ...eventsOf(run, 'member.state').filter(({ state }) => isDown(state)),
+  ];
+  return setbacks.some(({ t }) => endsMs <= t && t <= elected.t);
 }
 
 /** The election in time after a cut that ended with a restart: a leader that restarts needs one, however soon it is back. */

@@ -7,7 +7,7 @@ import type { Violation } from '../../record/verdict.ts';
 import { atTime } from '../assertion.ts';
 import type { CutWindow } from './cut-windows.ts';
 import { hasPreVote, needless } from './election-bound.ts';
-import { electionAfterRestart, quorumBack } from './election-start.ts';
+import { electionAfterRestart, isJudgedLater, quorumBack } from './election-start.ts';
 import { hindrances, needlessElections, successor } from './needless-elections.ts';
 import { tooLate } from './stalls.ts';
 import { unwatched } from './unwatched.ts';
@@ -176,13 +176,10 @@ function timeOf(
 
 function judgeImpossible(run: RecordedRun, cut: CutWindow, boundMs: number): ElectionFinding {
   const broken = outsiders(run, cut);
-  if (cut.continues) return { broken, gaps: [], held: `No leader possible during "${cut.title}"` };
-  if (cut.revertedMs === Infinity)
-    return {
-      broken,
-      gaps: [`"${cut.title}" was never reverted, so no election could follow`],
-      held: '',
-    };
+  if (isJudgedLater(run, cut))
+    return { broken, gaps: [], held: `No leader possible during "${cut.title}"` };
+  const never = `"${cut.title}" was never reverted, so no election could follow`;
+  if (cut.revertedMs === Infinity) return { broken, gaps: [never], held: '' };
   // TCP's backoff doubles with every retry, so it can be as long as the cut.
   const backoffMs = cut.naturalRevert ? cut.revertedMs - cut.injectedMs : 0;
   const limitMs = boundMs + backoffMs;
