@@ -921,6 +921,28 @@ describe('faults overlap for a part of their time', () => {
     },
   );
 
+  test.for([
+    [14_000, 'held', 'New leader in at most 4 s'],
+    [
+      16_000,
+      'inconclusive',
+      'New leader in 3 s to 6 s (limit 4.2 s): the faults changed meanwhile',
+    ],
+    [18_000, 'violated', 'New leader in 5 s'],
+  ] as const)('an election at %d ms that a second fault met is %s', ([t, status, summary]) => {
+    const events = [
+      ...before,
+      ...fault('kill m1', 10_000, 50_000, membersDown(['m1'])),
+      ...fault('kill m5', 13_000, 50_000, membersDown(['m5'])),
+      elected('m3', 3, t),
+      leaderSeen('m3', 3, t + 50),
+    ];
+    expect(judge(runOf({ events, members: five }))).toMatchObject({
+      status,
+      summary: expect.stringContaining(summary),
+    });
+  });
+
   test('passes if a quorum is lost again before an election was due', () => {
     const faults = [
       ...fault('cut all', 10_000, 20_000, onlyLinks([])),

@@ -27,6 +27,8 @@ export interface CutWindow extends Pick<
   readonly ledMs?: number;
   /** Other faults stay active, so the next window judges what follows. */
   readonly continues?: boolean;
+  /** When the election became due, if that was in an earlier phase. */
+  readonly dueMs?: number;
   /** When the next phase ends. */
   readonly nextEndsMs?: number | undefined;
   /** The scenario itself took the members down, and no cut met that time. */
@@ -159,7 +161,12 @@ function cutPhases(
     const active = faults.filter(
       (fault) => fault.injectedMs <= change.doneMs && fault.endsMs >= next.fromMs,
     );
-    const leader = leaderAfter(run, change.doneMs, phases.at(-1));
+    const last = phases.at(-1);
+    const leader = leaderAfter(run, change.doneMs, last);
+    const isDue =
+      leader.leader === null &&
+      last?.effect.leadership.kind === 'moves' &&
+      leader.term <= last.cut.term;
     const began = faults.filter(({ injectingMs }) => injectingMs <= change.doneMs);
     const isFirst = index === 0 && began.length === 1;
     const cut = combined(active, isFirst ? active[0]?.cut : undefined, leader);
@@ -175,6 +182,7 @@ function cutPhases(
       naturalRevert: false, // part of the change
       doubts: faults.flatMap(({ doubts }) => doubts),
       continues: index < changes.length - 2,
+      ...(isDue && { dueMs: last.dueMs ?? last.injectedMs }),
       nextEndsMs: changes[index + 2]?.fromMs,
     });
   }

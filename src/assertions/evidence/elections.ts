@@ -123,10 +123,12 @@ function judgeMove(
     return { broken, gaps: cut.continues ? [] : [short], held: short };
   }
   const time = timeOf(elected, boundMs, {
-    fromMs: from === null ? cut.injectedMs : (cut.ledMs ?? cut.injectedMs),
+    fromMs: (from === null ? cut.dueMs : cut.ledMs) ?? cut.injectedMs,
     byMs: cut.injectedMs,
     say: (took) => `New leader in ${took}`,
-    doubt: `it is unknown when "${cut.title}" took effect`,
+    doubt: cut.dueMs
+      ? 'the faults changed meanwhile'
+      : `it is unknown when "${cut.title}" took effect`,
   });
   broken.push(...time.late);
   if (broken.length === 0) broken.push(...replaced(run, cut, elected, boundMs));
