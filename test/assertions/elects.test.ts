@@ -267,7 +267,7 @@ test.each([
     'inconclusive',
     'New leader 1.6 s to 6.6 s after quorum returned (limit 4.2 s): it is unknown how long the members took to start',
   ],
-  [30_000, 'violated', 'New leader 4.6 s after quorum returned (limit 4.2 s): m2, term 3'],
+  [30_000, 'violated', 'New leader at least 4.6 s after quorum returned (limit 4.2 s): m2, term 3'],
 ])(
   'members that were all killed have a quorum before they answer (new leader at %i)',
   (t, status, summary) => {
@@ -904,8 +904,8 @@ describe('faults overlap for a part of their time', () => {
   test.for([
     [22_000, 22_100, 'held', 'New leader at most 1.9 s after quorum returned'],
     [27_000, 27_100, 'inconclusive', 'New leader 1.9 s to 6.9 s after quorum returned'],
-    [32_000, 32_100, 'violated', 'New leader 6.9 s after quorum returned'],
-    [32_000, 29_000, 'violated', 'New leader 6.9 s after quorum returned'],
+    [32_000, 32_100, 'violated', 'New leader at least 6.9 s after quorum returned'],
+    [32_000, 29_000, 'violated', 'New leader at least 6.9 s after quorum returned'],
   ] as const)(
     'an election at %d ms, after a revert that returns the quorum and ends at %d ms, is %s',
     ([t, revertedMs, status, summary]) => {
@@ -928,7 +928,7 @@ describe('faults overlap for a part of their time', () => {
       'inconclusive',
       'New leader in 3 s to 6 s (limit 4.2 s): the faults changed meanwhile',
     ],
-    [18_000, 'violated', 'New leader in 5 s'],
+    [18_000, 'violated', 'New leader in at least 5 s'],
   ] as const)('an election at %d ms that a second fault met is %s', ([t, status, summary]) => {
     const events = [
       ...before,

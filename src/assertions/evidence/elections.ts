@@ -163,8 +163,8 @@ function timeOf(
   const sinceMs = isLate ? byMs : fromMs;
   const electionMs = Math.max(0, t - sinceMs);
   const limit = `(limit ${formatDuration(limitMs)})`;
-  const isExact = byMs - sinceMs < doubtfulMs;
-  const took = `${isExact ? '' : 'at most '}${formatDuration(electionMs)}`;
+  const about = isLate ? 'at least ' : 'at most ';
+  const took = `${byMs - fromMs < doubtfulMs ? '' : about}${formatDuration(electionMs)}`;
   const held = `${say(took)} ${limit}: ${member}, term ${term}`;
   const range = `${since(byMs, t)} to ${formatDuration(electionMs)}`;
   const isOpen = !isLate && electionMs > limitMs;
