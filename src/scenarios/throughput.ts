@@ -1,5 +1,6 @@
 import { capacity, duration, flag, integer, scenario, sound, throughput } from '../index.ts';
-import { findCapacity } from '../steps/find-capacity.ts';
+import type { Stage } from '../run/stage.ts';
+import { findCapacity, requireRoom } from '../steps/find-capacity.ts';
 
 const during = 'full-speed';
 
@@ -58,13 +59,33 @@ export default scenario(
     ],
   },
   async (stage) => {
-    const { load, step, parameters } = stage;
+    const { step, parameters } = stage;
     const { hold, p99 } = parameters;
     if (p99 > 0)
       return findCapacity(stage, { load: requestsOf(parameters), p99Ms: p99, holdMs: hold });
-    await step({ title: 'Write at full speed', id: during }, () => load.run(hold));
+    await step({ title: 'Write at full speed', id: during }, () =>
+      writeWhileRoom(stage, parameters, hold),
+    );
   },
 );
+
+const lookEveryMs = 250;
+
+/** Ends as inconclusive if the writes of the next second may fill the database. */
+async function writeWhileRoom(
+  { cluster, load, nowMs }: Stage,
+  requests: Requests,
+  holdMs: number,
+): Promise<void> {
+  const leader = await cluster.leader();
+  const writes = { ...requestsOf(requests), mix: { put: 1 } };
+  for (const endMs = nowMs() + holdMs; nowMs() < endMs;) {
+    const before = load.counts().acknowledgedWrites;
+    await load.run(Math.min(lookEveryMs, Math.max(0, endMs - nowMs())));
+    const perSecond = ((load.counts().acknowledgedWrites - before) * 1000) / lookEveryMs;
+    await requireRoom([leader], writes, perSecond);
+  }
+}
 
 interface Requests {
   readonly reads: number;

@@ -1,5 +1,6 @@
 import type { Member } from '../cluster/member.ts';
 import { readQuota } from '../cluster/metrics.ts';
+import { patientMs } from '../etcd/admin.ts';
 import { defaultQuotaBytes } from '../etcd/quota.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import { requestSource } from '../load/requests.ts';
@@ -79,10 +80,10 @@ export async function requireRoom(
   const neededBytes = pageShare * puts * (valueBytes + overheadBytes);
   for (const { admin, client } of members) {
     const { dbSizeBytes, quotaBytes = (await readQuota(client.target)) ?? defaultQuotaBytes } =
-      await admin.status();
+      await admin.status(patientMs);
     if (dbSizeBytes + neededBytes <= quotaBytes) continue;
     throw new DrillError(
-      `The next load step may write ${bytes(neededBytes)}, but the database has ${bytes(dbSizeBytes)} already, and a quota of ${bytes(quotaBytes)}. Run again with smaller values, a shorter \`hold\`, or a larger quota: \`--cluster quotaBytes=${4 * quotaBytes}\`.`,
+      `The load may soon write ${bytes(neededBytes)}, but the database has ${bytes(dbSizeBytes)} already, and a quota of ${bytes(quotaBytes)}. Run again with smaller values, a shorter \`hold\`, or a larger quota: \`--cluster quotaBytes=${4 * quotaBytes}\`.`,
       exitCode.inconclusive,
     );
   }

@@ -24,3 +24,29 @@ test('the cluster can become steady before the capacity for reads is measured', 
   const cell = { parameters: readParameters('throughput', definition.parameters ?? {}, given) };
   expect(hasWrites(loadSpec(settled(definition.load ?? {}, cell)))).toBe(true);
 });
+
+test.for([
+  [1e9, 'fulfilled', 10_000],
+  [3e7, 'rejected', 1750],
+] as const)(
+  'with a quota of %d bytes, the load is %s at %d ms',
+  async ([quotaBytes, status, endMs]) => {
+    let nowMs = 0;
+    const load = {
+      run: async (ms: number) => void (nowMs += ms),
+      counts: () => ({ acknowledgedWrites: 0.4 * nowMs }),
+    };
+    const admin = { status: async () => ({ dbSizeBytes: 8000 * nowMs, quotaBytes }) };
+    const stage = {
+      cluster: { leader: async () => ({ admin }) },
+      load,
+      nowMs: () => nowMs,
+      step: (_: unknown, body: () => unknown) => body(),
+      parameters: readParameters('throughput', throughput.definition.parameters ?? {}, [
+        'value=20000',
+      ]),
+    };
+    const [ended] = await Promise.allSettled([throughput.timeline(stage as never)]);
+    expect([ended.status, nowMs]).toEqual([status, endMs]);
+  },
+);

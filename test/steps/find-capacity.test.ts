@@ -33,7 +33,7 @@ test('does not take a full database for a slow cluster', async () => {
     requireRoom([member], { mix, putsPerTxn: 1, valueBytes: 10_000 }, requests);
   await expect(send(20_000)).resolves.toBeUndefined();
   await expect(send(100_000)).rejects.toThrow(
-    'The next load step may write 1.9 GiB, but the database has 1 GiB already, and a quota of 2 GiB.',
+    'The load may soon write 1.9 GiB, but the database has 1 GiB already, and a quota of 2 GiB.',
   );
   await expect(send(100_000, { put: 10, get: 90 })).resolves.toBeUndefined();
 });
