@@ -943,6 +943,26 @@ describe('faults overlap for a part of their time', () => {
     });
   });
 
+  test.for([
+    [21_000, 'held', 'New leader in at most 1.05 s'],
+    [26_000, 'inconclusive', 'New leader in 0 ms to 6.05 s'],
+  ] as const)(
+    'an election at %d ms, while another fault is reverted, is %s',
+    ([t, status, summary]) => {
+      const events = [
+        ...before,
+        ...fault('kill m5', 10_000, 20_000, membersDown(['m5']), { revertedMs: t + 100 }),
+        ...fault('kill m1', 20_000, 50_000, membersDown(['m1'])),
+        elected('m3', 3, t),
+        leaderSeen('m3', 3, t + 50),
+      ];
+      expect(judge(runOf({ events, members: five }))).toMatchObject({
+        status,
+        summary: expect.stringContaining(summary),
+      });
+    },
+  );
+
   test('passes if a quorum is lost again before an election was due', () => {
     const faults = [
       ...fault('cut all', 10_000, 20_000, onlyLinks([])),

@@ -162,7 +162,7 @@ function cutPhases(
       (fault) => fault.injectedMs <= change.doneMs && fault.endsMs >= next.fromMs,
     );
     const last = phases.at(-1);
-    const leader = leaderAfter(run, change.doneMs, last);
+    const leader = deposedBy(run, change, active, last) ?? leaderAfter(run, change.doneMs, last);
     const isDue =
       leader.leader === null &&
       last?.effect.leadership.kind === 'moves' &&
@@ -252,6 +252,23 @@ function leaderAfter(run: RecordedRun, t: number, previous: CutWindow | undefine
     led.term <= previous.cut.term &&
     !ledAgain(run, previous, led);
   return unsettled ? { ...led, leader: null } : led;
+}
+
+/** The leader that lost its quorum in a change which outlasted the election, as a revert does that waits for a leader. */
+function deposedBy(
+  run: RecordedRun,
+  { fromMs, doneMs }: Change,
+  active: readonly CutFault[],
+  previous: CutWindow | undefined,
+): Led | undefined {
+  const old = leaderAfter(run, fromMs, previous);
+  const during = electionsOf(run).filter(({ t }) => fromMs <= t && t <= doneMs);
+  const [elected] = during;
+  if (old.leader === null || during.length !== 1 || !elected || wasAskedFor(run, elected))
+    return undefined;
+  const { kind } = effectAt(run, doneMs, combined(active, undefined, old)).leadership;
+  const wereInjected = active.every(({ injectedMs }) => injectedMs < elected.t);
+  return wereInjected && kind === 'moves' ? old : undefined;
 }
 
 /** Whether most members reported the leader at the end of a phase. When it begins, reports may be out of date. */
