@@ -106,6 +106,7 @@ export function openMembership({
   };
   const join = async (member: Member, learner: boolean): Promise<void> => {
     await letJoin();
+    const peers = having('voter', 'learner');
     const wait = changing(`the addition of ${member.name}`);
     let added: MemberInfo | undefined;
     await askInTurn(wait, having('voter'), async (asked) => {
@@ -114,7 +115,9 @@ export function openMembership({
         (await adminOf(asked).memberAdd({ peerUrls: [member.peerUrl], learner }));
     });
     newcomers.add(member);
-    await letSpread(added?.id, member, having('voter', 'learner'));
+    if (!members.includes(member)) members.push(member);
+    become(member, learner ? 'learner' : 'voter');
+    await letSpread(added?.id, member, peers);
   };
   const expel = async (member: Member): Promise<void> => {
     if (!members.includes(member))
@@ -137,8 +140,6 @@ export function openMembership({
     async add({ learner = false, image, start = true } = {}) {
       const member = await make(image, having('voter', 'learner').map(namedPeer));
       await join(member, learner);
-      members.push(member);
-      become(member, learner ? 'learner' : 'voter');
       if (start) await member.start();
       return member;
     },
@@ -159,7 +160,6 @@ export function openMembership({
     expel,
     async readmit(member, { learner = false } = {}) {
       await join(member, learner);
-      become(member, learner ? 'learner' : 'voter');
       const initialCluster = having('voter', 'learner').map(namedPeer);
       await member.restart({ joining: { initialCluster, state: 'existing' } });
     },
@@ -199,14 +199,20 @@ async function letSpread(
 ): Promise<void> {
   const spreadTo = (peer: Member): Promise<void> =>
     retryWithin(listWithinMs, async () => {
-      if ((await listedBy(peer, member))?.id !== id) throw new Error('it is behind');
+      // The quorum may need the new member.
+      if ((await listedBy(peer, member, { linearizable: false }))?.id !== id)
+        throw new Error('it is behind');
     }).catch(() => undefined); // a fault may keep it behind
   await Promise.all(peers.filter(({ state }) => state === 'running').map(spreadTo));
 }
 
 /** Compares addresses, because a member that has never started has no name. */
-async function listedBy(asked: Member, member: Member): Promise<MemberInfo | undefined> {
-  const listed = await asked.admin.memberList({}, listWithinMs);
+async function listedBy(
+  asked: Member,
+  member: Member,
+  how = { linearizable: true },
+): Promise<MemberInfo | undefined> {
+  const listed = await asked.admin.memberList(how, listWithinMs);
   return listed.find(({ peerUrls }) => peerUrls.includes(member.peerUrl));
 }
 

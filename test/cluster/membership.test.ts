@@ -91,3 +91,27 @@ test.for([
   }).add();
   expect(knownAtStart).toMatchObject([{ id: 'new' }]);
 });
+
+test('a voter that the quorum needs is recorded at once, and its peers are asked without a quorum', async () => {
+  const seen: unknown[] = [];
+  const listed: object[] = [];
+  const admin = {
+    async memberList({ linearizable = true }) {
+      if (listed.length > 0) seen.push({ linearizable });
+      return listed;
+    },
+    memberAdd: async ({ peerUrls }: { peerUrls: string[] }) =>
+      listed[listed.push({ id: 'new', peerUrls }) - 1],
+  };
+  const member = (name: string) =>
+    ({ name, peerUrl: name, state: 'running', image: {}, admin }) as unknown as Member;
+  await openMembership({
+    adminOf: (each) => each.admin,
+    members: [member('m1')],
+    make: async () => member('m2'),
+    nowMs: () => 0,
+    write: ({ standing }) => void seen.push(standing),
+    signal: new AbortController().signal,
+  }).add({ start: false });
+  expect(seen).toEqual(['voter', { linearizable: false }]);
+});
