@@ -78,7 +78,7 @@ async function writeWhileRoom(
   holdMs: number,
 ): Promise<void> {
   const leader = await cluster.leader();
-  const writes = { ...requestsOf(requests), mix: { put: 1 } };
+  const writes = { ...requestsOf(requests), mix: { put: 1 }, putsPerTxn: keysPerWrite(requests) };
   for (const endMs = nowMs() + holdMs; nowMs() < endMs;) {
     const before = load.counts().acknowledgedWrites;
     await load.run(Math.min(lookEveryMs, Math.max(0, endMs - nowMs())));

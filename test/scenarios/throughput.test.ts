@@ -44,6 +44,8 @@ test.for([
       step: (_: unknown, body: () => unknown) => body(),
       parameters: readParameters('throughput', throughput.definition.parameters ?? {}, [
         'value=20000',
+        'keys=1',
+        'puts=128',
       ]),
     };
     const [ended] = await Promise.allSettled([throughput.timeline(stage as never)]);
