@@ -9,7 +9,7 @@ import type { Violation } from '../record/verdict.ts';
 import { amount } from '../report/format.ts';
 import { atTime, defineCheck, type Findings } from './assertion.ts';
 import { effectAt } from './evidence/cluster.ts';
-import { rejoinsWithinMs } from './evidence/cut-windows.ts';
+import { rejoinsWithinMs } from './evidence/phase-leader.ts';
 import { needless } from './evidence/election-bound.ts';
 import { timesWithoutLeader, type LeaderlessStretch } from './evidence/leader-view.ts';
 import { unwatched } from './evidence/unwatched.ts';

@@ -333,8 +333,7 @@ describe('the leader keeps its quorum', () => {
       const spec = { electionMs: 1000, heartbeatMs: 100, preVote: false };
       expect(judge(runOf({ events, spec }))).toMatchObject({
         status: 'held',
-        summary:
-          'Leader unchanged during the fault: m1, term 2; m3 was elected 1 s later (term 5), without pre-vote',
+        summary: 'Leader unchanged during the fault: m1, term 2; m3 was elected 1 s later (term 5)',
       });
     });
 
@@ -962,6 +961,18 @@ describe('faults overlap for a part of their time', () => {
       });
     },
   );
+
+  test('a short pause of the leader does not start the clock of a later election', () => {
+    const events = [
+      ...before,
+      ...fault('kill m5', 5000, 50_000, membersDown(['m5'])),
+      ...fault('pause m1', 10_000, 10_500, membersDown(['m1'])),
+      ...fault('kill m1', 14_000, 50_000, membersDown(['m1'])),
+      elected('m3', 3, 15_300),
+      leaderSeen('m3', 3, 15_350),
+    ];
+    expect(judge(runOf({ events, members: five })).summary).toMatch(/^New leader in 1.3 s \(/);
+  });
 
   test('passes if a quorum is lost again before an election was due', () => {
     const faults = [

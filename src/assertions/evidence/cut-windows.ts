@@ -7,7 +7,7 @@ import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts
 import { sentenceCase } from '../../report/format.ts';
 import { wasCaused } from './caused-exits.ts';
 import { effectAt } from './cluster.ts';
-import { timesWithoutLeader } from './leader-view.ts';
+import { deposedBy, leaderAfter, type Led, rejoinsWithinMs, stillDue } from './phase-leader.ts';
 import { upAt } from './quorum-spans.ts';
 
 export interface CutWindow extends Pick<
@@ -27,8 +27,8 @@ export interface CutWindow extends Pick<
   readonly ledMs?: number;
   /** Other faults stay active, so the next window judges what follows. */
   readonly continues?: boolean;
-  /** When the election became due, if that was in an earlier phase. */
-  readonly dueMs?: number;
+  /** The leader that has lacked a quorum since an earlier phase. */
+  readonly due?: { readonly leader: string; readonly sinceMs: number } | undefined;
   /** When the next phase ends. */
   readonly nextEndsMs?: number | undefined;
   /** The scenario itself took the members down, and no cut met that time. */
@@ -103,8 +103,6 @@ type CutFault = Omit<CutWindow, 'effect' | 'continues'> & { readonly isSudden?: 
 
 /** After this time Docker kills a process that is asked to end. */
 const stopsWithinMs = 10_000;
-/** A member counts for the majority again once it has a leader or, if there is none, after this time. */
-export const rejoinsWithinMs = 5000;
 
 export const isDown = (state: string): boolean =>
   !['starting', 'running', 'removed'].includes(state);
@@ -162,11 +160,10 @@ function cutPhases(
       (fault) => fault.injectedMs <= change.doneMs && fault.endsMs >= next.fromMs,
     );
     const last = phases.at(-1);
-    const leader = deposedBy(run, change, active, last) ?? leaderAfter(run, change.doneMs, last);
-    const isDue =
-      leader.leader === null &&
-      last?.effect.leadership.kind === 'moves' &&
-      leader.term <= last.cut.term;
+    const underOld = combined(active, undefined, leaderAfter(run, change.fromMs, last));
+    const sinceMs = Math.max(...active.map(({ injectedMs }) => injectedMs));
+    const leader =
+      deposedBy(run, change, underOld, sinceMs) ?? leaderAfter(run, change.doneMs, last);
     const began = faults.filter(({ injectingMs }) => injectingMs <= change.doneMs);
     const isFirst = index === 0 && began.length === 1;
     const cut = combined(active, isFirst ? active[0]?.cut : undefined, leader);
@@ -182,7 +179,7 @@ function cutPhases(
       naturalRevert: false, // part of the change
       doubts: faults.flatMap(({ doubts }) => doubts),
       continues: index < changes.length - 2,
-      ...(isDue && { dueMs: last.dueMs ?? last.injectedMs }),
+      due: stillDue(run, change.doneMs, cut, last),
       nextEndsMs: changes[index + 2]?.fromMs,
     });
   }
@@ -190,7 +187,7 @@ function cutPhases(
 }
 
 /** A time in which faults are injected or reverted, or voters change. */
-interface Change {
+export interface Change {
   readonly fromMs: number;
   readonly doneMs: number;
 }
@@ -229,59 +226,6 @@ const goneMs = ({ endsMs, revertedMs }: CutFault): number =>
 /** When a fault has no effect any more. TCP's backoff doubles with every retry, so it can be as long as the cut. */
 const reconnectedMs = (fault: CutFault): number =>
   goneMs(fault) + (fault.naturalRevert ? goneMs(fault) - fault.injectedMs : 0);
-
-type Led = Pick<Cut, 'leader' | 'term'>;
-
-/**
- * The leader at `t`. None if the previous phase required an election that had not happened: then the old leader may
- * return or be replaced.
- */
-function leaderAfter(run: RecordedRun, t: number, previous: CutWindow | undefined): Led {
-  const seen = eventsOf(run, 'leader').findLast((event) => event.t <= t);
-  const { leader, term } = seen ?? { leader: null, term: 0 };
-  const elected = electionsOf(run).findLast((event) => event.t <= t);
-  // Members that are cut off from drill may have a leader that most others do not report.
-  const isHidden = leader === null && elected?.term === term && !isLeaderless(run, t);
-  const led: Led =
-    elected !== undefined && (elected.term > term || isHidden)
-      ? { leader: elected.member, term: elected.term }
-      : { leader, term };
-  const unsettled =
-    previous !== undefined &&
-    previous.effect.leadership.kind !== 'kept' &&
-    led.term <= previous.cut.term &&
-    !ledAgain(run, previous, led);
-  return unsettled ? { ...led, leader: null } : led;
-}
-
-/** The leader that lost its quorum in a change which outlasted the election, as a revert does that waits for a leader. */
-function deposedBy(
-  run: RecordedRun,
-  { fromMs, doneMs }: Change,
-  active: readonly CutFault[],
-  previous: CutWindow | undefined,
-): Led | undefined {
-  const old = leaderAfter(run, fromMs, previous);
-  const during = electionsOf(run).filter(({ t }) => fromMs <= t && t <= doneMs);
-  const [elected] = during;
-  if (old.leader === null || during.length !== 1 || !elected || wasAskedFor(run, elected))
-    return undefined;
-  const { kind } = effectAt(run, doneMs, combined(active, undefined, old)).leadership;
-  const wereInjected = active.every(({ injectedMs }) => injectedMs < elected.t);
-  return wereInjected && kind === 'moves' ? old : undefined;
-}
-
-/** Whether most members reported the leader at the end of a phase. When it begins, reports may be out of date. */
-function ledAgain(run: RecordedRun, { injectedMs, endsMs }: CutWindow, led: Led): boolean {
-  const last = eventsOf(run, 'leader').findLast(({ t }) => t < endsMs);
-  if (last === undefined || last.leader !== led.leader || last.term !== led.term) return false;
-  return last.t >= injectedMs || endsMs - injectedMs > rejoinsWithinMs;
-}
-
-const isLeaderless = (run: RecordedRun, t: number): boolean =>
-  timesWithoutLeader(run).some(({ stretches }) =>
-    stretches.some(({ fromMs, toMs, proven }) => proven && fromMs <= t && t < toMs),
-  );
 
 /** The first fault knows the leader best, if no other began before it took effect: it asked when it was injected. */
 function combined(active: readonly CutFault[], first: Led | undefined, then: Led): Cut {

@@ -2,7 +2,8 @@ import { electionsOf } from '../../facts/elections.ts';
 import { acknowledgedWrite } from '../../record/history/operation.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import { votersAt } from './cluster.ts';
-import { type CutWindow, isDown, rejoinsWithinMs } from './cut-windows.ts';
+import { type CutWindow, isDown } from './cut-windows.ts';
+import { rejoinsWithinMs } from './phase-leader.ts';
 
 /**
  * Adds to each cut the last moment at which the old leader certainly led: when the last write that it acknowledged was

@@ -85,7 +85,7 @@ function judgeKept(
     broken: surprises,
     gaps: unwatched(run, leader, term),
     held: next
-      ? `Leader unchanged during the fault: ${leader}, term ${term}${without}; ${next.member} was elected ${since(cut.endsMs, next.t)} later (term ${next.term}), without pre-vote`
+      ? `Leader unchanged during the fault: ${leader}, term ${term}${without}; ${next.member} was elected ${since(cut.endsMs, next.t)} later (term ${next.term})`
       : `Leader unchanged: ${leader}, term ${term}${without}`,
   };
 }
@@ -123,10 +123,10 @@ function judgeMove(
     return { broken, gaps: cut.continues ? [] : [short], held: short };
   }
   const time = timeOf(elected, boundMs, {
-    fromMs: (from === null ? cut.dueMs : cut.ledMs) ?? cut.injectedMs,
+    fromMs: (from === null ? cut.due?.sinceMs : cut.ledMs) ?? cut.injectedMs,
     byMs: cut.injectedMs,
     say: (took) => `New leader in ${took}`,
-    doubt: cut.dueMs
+    doubt: cut.due
       ? 'the faults changed meanwhile'
       : `it is unknown when "${cut.title}" took effect`,
   });
