@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import type { CutEffect } from '../etcd/quorum.ts';
 import { faultsOf, type Fault } from '../facts/faults.ts';
 import { wasIdle } from '../facts/idle.ts';
 import { firstStopOf } from '../facts/stops.ts';
@@ -13,7 +12,7 @@ import {
 import { formatDuration } from '../lib/duration.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Measurement, Violation } from '../record/verdict.ts';
-import { defineCheck, type Findings, withinOption, measurement, worst } from './assertion.ts';
+import { defineCheck, type Findings, withinOption, worst } from './assertion.ts';
 import { effectAt } from './evidence/cluster.ts';
 import {
   neverResumed,
@@ -22,6 +21,7 @@ import {
   type Recovery,
 } from './evidence/recovery.ts';
 import { unlessRare } from './evidence/rare-writes.ts';
+import { clusterTimes, endpointTimes, otherOutage } from './evidence/recovery-times.ts';
 import { tooLate } from './evidence/stalls.ts';
 import { unseenStops, whileIdle } from './evidence/while-idle.ts';
 import { quorumStopped, withoutStates } from './evidence/without-quorum.ts';
@@ -80,18 +80,6 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
     measurements: worst([...measured, ...otherOutage(otherMs, measured, boundMs)]),
     held: `${heldSummary(found)}${isWorse ? `, and stopped for ${stopped}${withoutFault}` : ''}`,
   });
-}
-
-/** It counts as the RTO only if it is the longest: a shorter one would lower the mean, which `drill compare` uses. */
-function otherOutage(
-  tookMs: number,
-  measured: readonly Measurement[],
-  boundMs: number,
-): Measurement[] {
-  if (tookMs === 0) return [];
-  return measured.some(({ name, value }) => name === 'rto.cluster' && value >= tookMs)
-    ? [measurement('outage', 'Longest other outage', tookMs, 'ms', boundMs)]
-    : clusterTimes(tookMs, undefined, boundMs);
 }
 
 /** In a run without faults, the limit is for members that the scenario itself took down or removed. */
@@ -257,21 +245,6 @@ function downWithout(
   });
 }
 
-/** If the quorum was lost, the limit applies after the revert, because an outage before it is expected. */
-function clusterTimes(
-  value: number,
-  afterRevertMs: number | undefined,
-  bound: number | undefined,
-): Measurement[] {
-  const rto = ['rto.cluster', 'RTO of the cluster', value, 'ms'] as const;
-  if (afterRevertMs === undefined) return [measurement(...rto, bound)];
-  const label = 'Recovery of the cluster after the revert';
-  return [
-    measurement(...rto),
-    measurement('rto.cluster.after-heal', label, afterRevertMs, 'ms', bound),
-  ];
-}
-
 function missing(window: Fault, seen: Acknowledgements): string[] {
   if (seen.lastBeforeMs === undefined)
     return [`No write was acknowledged before "${window.title}"`];
@@ -279,27 +252,3 @@ function missing(window: Fault, seen: Acknowledgements): string[] {
     return [`No write was tried after "${window.title}" was injected`];
   return [];
 }
-
-const endpointTimes = (
-  window: Fault,
-  { endpoints }: Recovery,
-  effect: CutEffect | undefined,
-): Measurement[] =>
-  [...endpoints].toSorted(byName).flatMap(([member, seen]) => {
-    const name = `rto.endpoint.${member}`;
-    const cutOff =
-      effect !== undefined &&
-      [...effect.isolated, ...effect.stranded, ...effect.down].includes(member);
-    const { lastBeforeMs, firstAfterMs, firstAfterRevertMs } = seen;
-    const times: Measurement[] = [];
-    if (lastBeforeMs !== undefined && firstAfterMs !== undefined)
-      times.push(measurement(name, `RTO of ${member}`, firstAfterMs - lastBeforeMs));
-    if (cutOff && firstAfterRevertMs !== undefined) {
-      const label = `Recovery of ${member} after the revert`;
-      times.push(measurement(`${name}.after-heal`, label, firstAfterRevertMs - window.endsMs));
-    }
-    return times;
-  });
-
-const byName = ([one]: readonly [string, unknown], [other]: readonly [string, unknown]): number =>
-  one.localeCompare(other);

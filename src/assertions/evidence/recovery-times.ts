@@ -1,0 +1,56 @@
+import type { CutEffect } from '../../etcd/quorum.ts';
+import type { Fault } from '../../facts/faults.ts';
+import type { Measurement } from '../../record/verdict.ts';
+import { measurement } from '../assertion.ts';
+import type { Recovery } from './recovery.ts';
+
+/** If the quorum was lost, the limit applies after the revert, because an outage before it is expected. */
+export function clusterTimes(
+  value: number,
+  afterRevertMs: number | undefined,
+  bound: number | undefined,
+): Measurement[] {
+  const rto = ['rto.cluster', 'RTO of the cluster', value, 'ms'] as const;
+  if (afterRevertMs === undefined) return [measurement(...rto, bound)];
+  const label = 'Recovery of the cluster after the revert';
+  return [
+    measurement(...rto),
+    measurement('rto.cluster.after-heal', label, afterRevertMs, 'ms', bound),
+  ];
+}
+
+/** It counts as the RTO only if it is the longest: a shorter one would lower the mean, which `drill compare` uses. */
+export function otherOutage(
+  tookMs: number,
+  measured: readonly Measurement[],
+  boundMs: number,
+): Measurement[] {
+  if (tookMs === 0) return [];
+  return measured.some(({ name, value }) => name === 'rto.cluster' && value >= tookMs)
+    ? [measurement('outage', 'Longest other outage', tookMs, 'ms', boundMs)]
+    : clusterTimes(tookMs, undefined, boundMs);
+}
+
+export const endpointTimes = (
+  window: Fault,
+  { endpoints }: Recovery,
+  effect: CutEffect | undefined,
+): Measurement[] =>
+  [...endpoints].toSorted(byName).flatMap(([member, seen]) => {
+    const name = `rto.endpoint.${member}`;
+    const cutOff =
+      effect !== undefined &&
+      [...effect.isolated, ...effect.stranded, ...effect.down].includes(member);
+    const { lastBeforeMs, firstAfterMs, firstAfterRevertMs } = seen;
+    const times: Measurement[] = [];
+    if (lastBeforeMs !== undefined && firstAfterMs !== undefined)
+      times.push(measurement(name, `RTO of ${member}`, firstAfterMs - lastBeforeMs));
+    if (cutOff && firstAfterRevertMs !== undefined) {
+      const label = `Recovery of ${member} after the revert`;
+      times.push(measurement(`${name}.after-heal`, label, firstAfterRevertMs - window.endsMs));
+    }
+    return times;
+  });
+
+const byName = ([one]: readonly [string, unknown], [other]: readonly [string, unknown]): number =>
+  one.localeCompare(other);
