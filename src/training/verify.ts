@@ -66,7 +66,7 @@ export const tryWrongFix = (
     };
   });
 
-/** Types commands in a shell of its own, and returns what it showed. `hung` is set if they reach the limit. */
+/** Runs commands in a new shell and returns its output. `hung` is set if they time out. */
 async function type(
   { container, names }: Training,
   { interrupt }: TrainingPlan,
