@@ -112,7 +112,7 @@ function readFields(message: Uint8Array, fields: Fields): void {
 /** Empty if there is none. */
 function versionIn(path: string, kind: string, value: Buffer | undefined): string {
   const version = value?.toString();
-  if (version === undefined || /^\d+\.\d+\.\d+(?:-[\w.]+)?$/.test(version)) return version ?? '';
+  if (version === undefined || /^[34]\.\d+\.\d+(?:-[\w.]+)?$/.test(version)) return version ?? '';
   throw damaged(path, `its ${kind} version is ${JSON.stringify(version)}`);
 }
 

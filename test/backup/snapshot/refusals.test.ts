@@ -209,6 +209,18 @@ describe('rejects an inconsistent database with a valid hash', () => {
       'its storage version is "s.7.0"',
     ],
     [
+      'a version that etcd never had',
+      (db) => replaceAll(db, 'storageVersion3', 'storageVersion7'),
+      'its storage version is "7.7.0"',
+    ],
+    ...['consistent_index', 'term', 'authRevision'].map(
+      (name): [string, (database: Buffer) => void, string] => [
+        `a \`${name}\` of seven bytes`,
+        (db) => shorten(db, name),
+        `its \`${name}\` is unreadable`,
+      ],
+    ),
+    [
       'a key of a branch beyond its page',
       (db) => db.writeUInt32LE(0x8000, root + 16),
       `item 0 of page ${root / pageBytes} reaches beyond its page`,
@@ -311,6 +323,16 @@ async function refusalOf(bytes: Buffer | string): Promise<string> {
 /** Free pages have older copies. */
 function replaceAll(database: Buffer, text: string, by: string): void {
   database.write(database.toString('latin1').replaceAll(text, by), 'latin1');
+}
+
+/** In every leaf item with this key. An item is its flags, the offset of its key, and the sizes of key and value. */
+function shorten(database: Buffer, key: string): void {
+  for (let item = 0; item + 16 <= database.length; item += 1) {
+    const at = item + database.readUInt32LE(item + 4);
+    const end = at + database.readUInt32LE(item + 8);
+    if (end - at === key.length && database.toString('latin1', at, end) === key)
+      database.writeUInt32LE(7, item + 12);
+  }
 }
 
 function damage(detail: string): string {
