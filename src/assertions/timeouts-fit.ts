@@ -20,7 +20,9 @@ function judge(run: RecordedRun): Findings {
   if (typeof heartbeatMs !== 'number' || typeof electionMs !== 'number')
     return unknown('The timeouts of this run are unknown');
   if (measured.length === 0) return unknown('No round trip between members was measured');
-  const rttMs = Math.max(...measured);
+  const longestMs = Math.max(...measured);
+  // The hosts add a fraction of a millisecond to an injected delay.
+  const rttMs = longestMs < 10 ? longestMs : Math.round(longestMs);
   const asked = timeoutsFor(rttMs);
   const had = `heartbeat ${formatDuration(heartbeatMs)}, election timeout ${formatDuration(electionMs)}`;
   const flags = `\`--heartbeat-interval=${asked.heartbeatMs} --election-timeout=${asked.electionMs}\``;

@@ -31,6 +31,16 @@ describe('timeouts-fit', () => {
     });
   });
 
+  test.each([
+    [100.3, 'held', 'Timeouts suit a round trip of 100 ms'],
+    [100.6, 'violated', 'Timeouts do not suit a round trip of 101 ms'],
+  ])('judges a round trip of %s ms by the figure that it shows', (ms, status, summary) => {
+    expect(timeoutsFit().judge(runOf({ events: [measured(ms)] }))).toMatchObject({
+      status,
+      summary: expect.stringContaining(summary) as string,
+    });
+  });
+
   test('is inconclusive without a measurement or without the timeouts', () => {
     expect(timeoutsFit().judge(runOf({}))).toMatchObject({
       status: 'inconclusive',
