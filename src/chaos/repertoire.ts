@@ -33,7 +33,8 @@ export function possibleOn(cluster: Pick<Cluster, 'isShared' | 'members' | 'supp
     disks: members.every(({ disk }) => disk !== undefined),
     'newer-version': new Set(members.map(({ image }) => image.version)).size > 1,
   };
-  return Object.entries(repertoire).flatMap(([name, { needs }]) => {
+  return Object.entries(repertoire).flatMap(([name, { needs, alone }]) => {
+    if (members.length === 1 && (alone === 'cut' || alone === 'shape')) return [];
     if (needs && !has[needs]) return [];
     if (!isShared) return [name];
     if (isOperation(name)) return [];

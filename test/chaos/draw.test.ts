@@ -103,14 +103,18 @@ describe('what is possible', () => {
   const member = { image: { version: '3.7.3', reference: '', source: '' } };
 
   test('on clusters that drill did not start: only what reverts itself', () => {
-    const shared = possibleOn({ isShared: true, members: [member] as never });
+    const shared = possibleOn({ isShared: true, members: [member, member] as never });
     expect(shared.toSorted()).toEqual(['delay', 'loss', 'partition', 'pause', 'reset']);
   });
 
   test('on hosts without `tc`: neither delay nor loss', () => {
     const hosts = [{ name: 'a', lacks: { tc: 'the host has no `tc`' } }];
-    const cluster = guarded({ isShared: true, members: [member] } as never, hosts as never, {} as never); // oxfmt-ignore
+    const cluster = guarded({ isShared: true, members: [member, member] } as never, hosts as never, {} as never); // oxfmt-ignore
     expect(possibleOn(cluster).toSorted()).toEqual(['partition', 'pause', 'reset']);
+  });
+
+  test('a single member has no links', () => {
+    expect(possibleOn({ isShared: true, members: [member] as never })).toEqual(['pause']);
   });
 
   test('an upgrade needs a member with a newer etcd', () => {
