@@ -1,4 +1,4 @@
-import { electionsOf } from '../../facts/elections.ts';
+import { electionsOf, wasAskedFor } from '../../facts/elections.ts';
 import { type Fault, powerCutsOf } from '../../facts/faults.ts';
 import { recoveriesOf, recoveryTimeMs, type Step } from '../../facts/steps.ts';
 import { stopsOf } from '../../facts/stops.ts';
@@ -61,7 +61,7 @@ function consequences({ run, faults, checks, activity }: HeadlineFacts): string 
   return listed(parts.filter((part) => part !== undefined)) || undefined;
 }
 
-/** The time of an election counts from the last fault before it, unless a check knows it better. */
+/** The time of an election counts from the last fault of the leader, or else the last of all, unless a check knows it better. */
 function elections(
   run: RecordedRun,
   faults: readonly Fault[],
@@ -71,15 +71,20 @@ function elections(
   const own = measured?.mean === undefined ? measured?.value : undefined;
   // Some come between two faults, or with a revert.
   const all = electionsOf(run).filter(({ t }) => t >= (faults[0]?.injectingMs ?? Infinity));
-  const under = all.flatMap(({ member, t }) => {
-    const fault = faults.findLast(({ injectingMs, endMs }) => injectingMs <= t && t <= endMs);
+  const under = all.flatMap((election) => {
+    const { t } = election;
+    const active = faults.filter(({ injectingMs, endMs }) => injectingMs <= t && t <= endMs);
+    const fault =
+      active.findLast(({ targets, leader }) => targets.includes(leader ?? '')) ?? active.at(-1);
     if (fault === undefined) return [];
-    return [{ member, fault, tookMs: own ?? Math.max(0, t - leaderlessMs(run, fault)) }];
+    return [{ election, fault, tookMs: own ?? Math.max(0, t - leaderlessMs(run, fault)) }];
   });
   const [first] = under;
   if (first === undefined) return undefined;
   if (all.length > 1) return `there were ${all.length} elections`;
-  const { member, fault, tookMs } = first;
+  const { election, fault, tookMs } = first;
+  const { member } = election;
+  if (wasAskedFor(run, election)) return `leadership was transferred to ${member}`;
   const verb = member === fault.leader ? 'was elected again' : 'took over as leader';
   return `${member} ${verb} after ${duration(tookMs)}`;
 }

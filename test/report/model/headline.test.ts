@@ -113,6 +113,28 @@ test('measures an election from the last fault before it, not from one in the ba
   );
 });
 
+test('counts an election from the fault of the leader, not from a later one of another member', () => {
+  const later = faultEvents({ id: 'f2', injectedMs: 11_000 }).map((event) =>
+    event.type === 'fault.injecting' ? { ...event, targets: ['m3'] } : event,
+  );
+  expect(
+    headline(leaderSeen('m1', 2, 0), ...faultEvents(), ...later, elected('m2', 3, 11_200)),
+  ).toContain('m2 took over as leader after 1.2 s.');
+});
+
+test('does not time a transfer of leadership from a fault', () => {
+  const transfer: JournalEvent = {
+    type: 'observation',
+    t: 17_000,
+    name: 'transfer',
+    member: 'm2',
+    data: {},
+  };
+  expect(
+    headline(leaderSeen('m1', 2, 0), ...faultEvents(), transfer, elected('m2', 3, 17_010)),
+  ).toContain('Leadership was transferred to m2.');
+});
+
 test('counts an election from the end of the leader, although the fault took longer', () => {
   const events = [leaderSeen('m1', 2, 0), ...powerLossEvents(['m1']), elected('m2', 3, 11_000)];
   expect(headline(...events)).toContain('m2 took over as leader after 1.05 s.');
