@@ -45,7 +45,7 @@ describe('a recorded client', () => {
     await expect(client.must({ kind: 'range', key: 'r/a', revision: 1e9 })).rejects.toMatchObject({
       message:
         'm1 answered a range of "r/a" with "etcdserver: mvcc: required revision is a future revision", so the drill cannot continue. ' +
-        'The machine may be overloaded: run `drill doctor`.',
+        'If a scenario expects this answer, use `perform` instead of `must`.',
       code: 2,
     });
     await expect(client.must({ kind: 'lease-revoke', lease: '7' })).rejects.toThrow(
