@@ -66,6 +66,8 @@ test('a killed shard makes the merged result red and leaves nothing; run again, 
   const again = await drill([...(second ?? []), '--resume', resume]);
   expect(again.exitCode, again.stdout).toBe(0);
   expect(again.stdout).toContain('1 run');
+  const reseeded = await drill([...(second ?? []), '--resume', resume, '--seed', '77']);
+  expect(reseeded.stdout).toContain('`--seed 77` has no effect');
   const green = await drill(merge);
   expect(green.stdout).toContain('PASSED  2 cells: 2 passed.');
   expect(green.exitCode).toBe(0);

@@ -143,8 +143,11 @@ export async function runMatrix(
     // Another shard may need the rest.
     isWhole: shards === 1 && skipped.length === 0,
     isInterrupted: interrupt.aborted,
-    notices:
-      skipped.length === 0 ? [] : [`Not started (\`--bail\`): ${amount(skipped.length, 'run')}.`],
+    notices: [
+      skipped.length > 0 && `Not started (\`--bail\`): ${amount(skipped.length, 'run')}.`,
+      (flags.seed ?? seed) !== seed &&
+        `\`--seed ${flags.seed}\` has no effect: \`--resume\` keeps the seed ${seed}.`,
+    ].filter((notice) => notice !== false),
   });
   // The merged result of all shards has the annotations.
   const reporters = flags.reporter.filter((name) => shards === 1 || name !== 'github');
