@@ -9,6 +9,7 @@ import {
   matchersOf,
   partsOf,
   rangesOf,
+  selectorsOf,
 } from './promql.ts';
 import { promDurationMs, promSeconds } from './read-rules.ts';
 import { everySeconds } from './setups.ts';
@@ -65,11 +66,27 @@ export function miscountOf(rule: Rule, one: RuleTest, firedMs: number): string |
     : undefined;
 }
 
-/** A young cluster has so few fast requests that a quantile without `rate()` seems to work. */
+/** A young cluster has so few fast requests that a quantile, mean or share without `rate()` seems to work. */
 export const unratedIn = ({ expr }: Rule): string | undefined =>
-  partsOf(expr).some(({ kind, expr: part }) => kind === 'rated' && !/\boffset\b/i.test(part))
-    ? 'without `rate()` its quantile looks at all time since the start, so it may be silent on an older cluster'
+  partsOf(expr).some(
+    ({ kind, expr: part }) =>
+      (kind === 'rated' || (kind === 'value' && dividesCounters(part))) &&
+      !/\boffset\b/i.test(part),
+  )
+    ? 'without `rate()` it looks at all time since the start, so it may be silent on an older cluster'
     : undefined;
+
+/** The totals of `etcd_debugging` are mostly gauges. */
+const counter = /^(?:etcd|grpc)_(?:\w+_(?:sum|count|bucket)|(?!debugging)\w+_total)\b/;
+
+function dividesCounters(expr: string): boolean {
+  const bare = expr.replaceAll(/\{[^}]*\}/g, '');
+  return (
+    bare.includes('/') &&
+    !/\b(?:i?rate|increase|i?delta|deriv|changes|count)\b/.test(bare) &&
+    selectorsOf(expr).filter((selector) => counter.test(selector)).length > 1
+  );
+}
 
 /** A rule about the leader may be right to fire if the test had more elections than it causes. */
 export function unplannedElection(

@@ -68,6 +68,24 @@ test('a quantile without rate() is not right, even if a young cluster makes it f
   });
 });
 
+const fsync = 'etcd_disk_wal_fsync_duration_seconds';
+const watchers = 'etcd_debugging_mvcc_slow_watcher_total / etcd_debugging_mvcc_watcher_total';
+
+test.for([
+  [`${fsync}_sum{job="etcd"} / ${fsync}_count > 0.05`, 'open'],
+  [`avg_over_time((${fsync}_sum / ${fsync}_count)[1m:]) > 0.05 and rate(up[1m]) == 0`, 'open'],
+  [`1 - sum(${fsync}_bucket{le="0.128"}) / sum(${fsync}_count) > 0.05`, 'open'],
+  [`rate(${fsync}_sum[1m]) / rate(${fsync}_count[1m]) > 0.05`, 'right'],
+  [
+    `(${fsync}_sum - ${fsync}_sum offset 1m) / (${fsync}_count - ${fsync}_count offset 1m) > 1`,
+    'right',
+  ],
+  [`${watchers} > 0.1 and rate(${fsync}_sum[1m]) > 0.5`, 'right'],
+] as const)('the ratio %s, which fires and clears on a young cluster, is %s', ([expr, state]) => {
+  const rule = { ...down, expr };
+  expect(resultOf(rule, tested('disk-slow', rule, fired))?.state).toBe(state);
+});
+
 test('an alert that clears during the outage is not right because the recovery fires it again', () => {
   const rule = { ...down, expr: 'changes(up[5m]) > 0' };
   const resultWith = (againMs: number) => {
