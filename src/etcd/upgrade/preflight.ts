@@ -19,6 +19,7 @@ import { refusedCertificates } from './rules/refused-certificates.ts';
 import { removedFlags } from './rules/removed-flags.ts';
 import { shadowedVariables } from './rules/shadowed-variables.ts';
 import { skippedMinor } from './rules/skipped-minor.ts';
+import { socketAddresses } from './rules/socket-addresses.ts';
 import { storageVersionPending } from './rules/storage-version.ts';
 import { v2Data } from './rules/v2-data.ts';
 import { wrongTypes } from './rules/wrong-types.ts';
@@ -38,6 +39,7 @@ const rules: readonly Rule[] = [
   emptySettings,
   wrongTypes,
   bracketedAddresses,
+  socketAddresses,
   shadowedVariables,
   skippedMinor,
   oldEntries,

@@ -671,6 +671,18 @@ test.for([
   expect(refusals.map(({ rule }) => rule)).toEqual(['bracketed-addresses']);
 });
 
+test.for([
+  ['clientUrls', 'unix:///run/etcd.sock', '3.6.16', true],
+  ['peerUrls', 'unixs://etcd.sock', '3.6.16', true],
+  ['clientUrls', 'unix://localhost:2379', '3.6.16', false],
+  ['clientUrls', 'unix:///run/etcd.sock', '3.7.4', false],
+] as const)('%s with %s, before a change to %s', ([field, url, to, isBlocked]) => {
+  const info = memberOf(create(MemberSchema, { name: 'm1' }));
+  const state = alone(cluster({}, { version: '3.7.3' }));
+  const refusals = preflight({ ...state, listed: [{ ...info, [field]: [url] }] }, to);
+  expect(refusals.some(({ rule }) => rule === 'socket-addresses')).toBe(isBlocked);
+});
+
 test('brackets in --initial-cluster block a release that refuses them', () => {
   const state = alone(of35('3.5.21', { initialCluster: 'm1=http://[127.0.0.1]:2380' }));
   expect(preflight(state, '3.5.24').map(({ rule }) => rule)).toContain('bracketed-addresses');

@@ -1,0 +1,18 @@
+import minorOf from 'semver/functions/minor.js';
+import { listedAs } from '../../diagnosis/commands.ts';
+import type { Rule } from '../rule.ts';
+
+/** Before 3.7, every announced URL needs a host and a port. */
+export const socketAddresses: Rule = (state, to) =>
+  (minorOf(to) < 7 ? state.members : []).flatMap(({ name }) => {
+    const { clientUrls = [], peerUrls = [] } = listedAs(state, name) ?? {};
+    const url = [...clientUrls, ...peerUrls].find((each) => /^unixs?:(?!\/\/[^/]+:)/.test(each));
+    if (url === undefined) return [];
+    return {
+      rule: 'socket-addresses',
+      why: `${name} announces the socket ${url}, which ${to} refuses`,
+      first:
+        'Remove it from `--advertise-client-urls` and `--initial-advertise-peer-urls`, and restart the member. ' +
+        'For a peer URL, also run `etcdctl member update`.',
+    };
+  });
