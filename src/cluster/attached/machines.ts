@@ -70,6 +70,7 @@ export function factsOf(invocation: EtcdInvocation) {
 
 /** etcd reads YAML 1.1, in which `yes` and `5_000` are no strings. */
 function typeOf(value: unknown): string {
+  if (Array.isArray(value)) return 'list';
   if (typeof value !== 'string') return typeof value;
   if (/^(?:y|yes|on|n|no|off)$/i.test(value)) return 'boolean';
   return /^\d+(?:_\d+)+$/.test(value) ? 'number' : 'string';

@@ -834,3 +834,13 @@ test.each([
   const refusals = preflight(cluster({ members: [member('m1', { settings })] }), '3.5.36');
   expect(refusals.filter(({ rule }) => rule === 'wrong-types')).toHaveLength(count);
 });
+
+test.for([
+  ['string', '3.4.45', 1],
+  ['list', '3.4.45', 0],
+  ['string', '3.3.27', 0],
+] as const)('`log-output` as a %s in a file, and a change to %s', ([type, to, count]) => {
+  const members = [member('m1', { version: '3.3.25', keyTypes: { 'log-output': type } })];
+  const refusals = preflight(cluster({ members }), to);
+  expect(refusals.filter(({ rule }) => rule === 'wrong-types')).toHaveLength(count);
+});

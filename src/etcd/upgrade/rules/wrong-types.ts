@@ -56,6 +56,13 @@ const gates: Kind = {
   text: [new RegExp(`^(?:${gate})?(?:,(?:${gate})?)*$`), '`InitialCorruptCheck=true`'],
 };
 
+const changedIn34: Readonly<Record<string, Kind>> = {
+  'log-output': {
+    type: 'list',
+    remedy: 'Replace it with a list, such as `log-outputs: [default]`.',
+  },
+};
+
 const addedIn35: Readonly<Record<string, Kind>> = {
   'enable-log-rotation': boolean,
   'experimental-bootstrap-defrag-threshold-megabytes': number,
@@ -112,7 +119,11 @@ const addedIn36: Readonly<Record<string, Kind>> = {
   'watch-progress-notify-interval': duration,
 };
 
-const added: Readonly<Record<number, typeof addedIn36>> = { 5: addedIn35, 6: addedIn36 };
+const added: Readonly<Record<number, typeof addedIn36>> = {
+  4: changedIn34,
+  5: addedIn35,
+  6: addedIn36,
+};
 
 /** Those whose values are checked. None is a secret. */
 export const checkedValues = Object.values(added).flatMap((kinds) =>
