@@ -171,6 +171,18 @@ export function fasterThanTold({ members }: ClusterState): MemberState[] {
   );
 }
 
+/** Followers that need much longer for the way to the leader than their round trips, disks and processors explain. */
+export function slowerThanTold({ members }: ClusterState): MemberState[] {
+  const leader = members.find(({ isLeader }) => isLeader);
+  return members.filter(({ activity }) => {
+    if (activity === undefined) return false;
+    const wayMs = (activity.quorumReadMs ?? 0) - (leader?.activity?.quorumReadMs ?? Infinity);
+    const toldMs = activity.roundTripsMs[leader?.id ?? ''] ?? Infinity;
+    const ownMs = Math.max(10 * activity.syncs.p50Ms, activity.answers.p99Ms);
+    return wayMs >= Math.max(longTripMs, 2 * toldMs, ownMs);
+  });
+}
+
 /** Round trips between members, without outdated ones. */
 export function linksIn(state: ClusterState): Link[] {
   const outdated = fasterThanTold(state);

@@ -1046,6 +1046,38 @@ test.for([
   },
 );
 
+const reading = (change: Partial<ClusterState>, ms: Readonly<Record<string, number>>) => ({
+  ...healthy,
+  members: change.members!.map((each) => ({
+    ...each,
+    activity: { ...each.activity!, quorumReadMs: ms[each.name]! },
+  })),
+});
+
+test.for([
+  ['a follower', { m2: 33 }, { m1: 2, m2: 75, m3: 3 }, 1],
+  ['the leader', { m1: 26 }, { m1: 56, m2: 113, m3: 114 }, 1],
+  ['nobody, if the distance explains it', { m1: 30, m2: 30 }, { m1: 45, m2: 90, m3: 90 }, 0],
+  ['nobody, if the leader is as slow', {}, { m1: 90, m2: 95, m3: 95 }, 0],
+] as const)("etcd's round trips lag behind a new delay of %s", ([, told, reads, count]) => {
+  const state = reading(links({ m1: 2, m2: 2, m3: 2, ...told }), reads);
+  const { findings, unseen } = diagnose(state, ['slow-network']);
+  expect(findings).toEqual([]);
+  expect(unseen).toHaveLength(count);
+});
+
+test.for([{ syncs: slow }, { answers: slow }])('%j explains slow reads of a follower', (own) => {
+  const { members } = links({ m1: 2, m2: 2, m3: 2 });
+  const loaded = members!.map((each) => ({ ...each, activity: { ...each.activity!, ...own } }));
+  const state = reading({ members: loaded }, { m1: 2, m2: 450, m3: 3 });
+  expect(diagnose(state, ['slow-network']).unseen).toEqual([]);
+});
+
+test('a repaired link to the leader does not hide a slow member', () => {
+  const state = reading(links({ m1: 16, m2: 16, m3: 47 }), { m1: 3, m2: 3, m3: 75 });
+  expect(diagnose(state, ['slow-network']).findings).toMatchObject([{ member: 'm3' }]);
+});
+
 test('a busy member that measures long round trips alone has no slow network', () => {
   const busy = m2(doing({ roundTripsMs: { 'm1-id': 90, 'm3-id': 90 } }));
   expect(diagnose({ ...healthy, ...busy }).findings).toEqual([]);

@@ -7,6 +7,7 @@ import {
   linksIn,
   longTripMs,
   outliers,
+  slowerThanTold,
   slowMember,
   unwatched,
   type Watched,
@@ -35,7 +36,7 @@ export const slowNetwork: Rule = (state) => {
   if (watched.length === 0) return unwatched;
   const links = linksIn(state);
   const nearest = ({ name }: Watched): number => {
-    const own = links.filter(({ ends }) => ends.includes(name)).map(({ ms }) => ms);
+    const own = links.filter(({ ends }) => ends.includes(name)).map((link) => msNow(state, link));
     return own.length === 0 ? 0 : Math.min(...own);
   };
   const measured = watched.filter((each) => nearest(each) > 0);
@@ -64,6 +65,11 @@ export const slowNetwork: Rule = (state) => {
     return {
       unseen: `the round trips of ${nameList(outdated)}: etcd's average of the last minutes is long, but the way to the leader no longer is. Run again in 5 min`,
     };
+  const lagging = slowerThanTold(state);
+  if (found.length + slow.length === 0 && lagging.length > 0)
+    return {
+      unseen: `the round trips of ${nameList(lagging)}: the way to the leader takes much longer than etcd's average of the last minutes. Run again in 5 min`,
+    };
   if (found.length + slow.length === 0 && watched.length > 1 && unmeasured.length > 0)
     return { unseen: `the round trips of ${nameList(unmeasured)}, which etcd measures every 30 s` };
   return judgedTogether(
@@ -88,6 +94,14 @@ export const slowNetwork: Rule = (state) => {
       : `round trips between members take at most ${milliseconds(Math.max(...links.map(({ ms }) => ms)))}`,
   );
 };
+
+/** etcd's average may be outdated: the way to the leader takes no longer than a read through the leader. */
+function msNow({ members }: ClusterState, { ends, ms }: Link): number {
+  const [follower, another] = members.filter(
+    ({ name, isLeader }) => ends.includes(name) && !isLeader,
+  );
+  return another ? ms : Math.min(ms, follower?.activity?.quorumReadMs ?? ms);
+}
 
 /** Links that are much slower than the way by another member, which no distance explains. */
 function slowLinks(links: readonly Link[], names: readonly string[]) {
