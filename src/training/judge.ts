@@ -56,6 +56,7 @@ export const judge = ({ leader, members, writes, cause }: Examination): CheckLin
   membersListed(members),
   ...members.flatMap(unreachable),
   ...members.flatMap(withoutSyncs),
+  ...members.flatMap(withoutPeerCheck),
   ...members.flatMap(withoutFiles),
   ...mixedVersions(members),
   noAlarm(members),
@@ -130,10 +131,8 @@ function unreachable({ name, hosts, list, nextStart: start }: ExaminedMember): C
   const own = list?.find((each) => each.name === (flags.get('name') ?? name));
   if (own === undefined) return [];
   const isServed = (urls: readonly string[], flag: string): boolean =>
-    flags
-      .get(flag)
-      ?.split(',')
-      .some((at) => urls.some((url) => leadsTo(url, at, hosts))) ?? true;
+    // Without the flag, etcd listens only on localhost.
+    (flags.get(flag) ?? '').split(',').some((at) => urls.some((url) => leadsTo(url, at, hosts)));
   const { peerUrls, clientUrls } = own;
   return [
     ...(isServed(peerUrls, 'listen-peer-urls')
@@ -167,6 +166,14 @@ const withoutSyncs = ({ name, nextStart: start }: ExaminedMember): CheckLine[] =
   isSwitchedOn(flagValues(start?.now.flags ?? []).get('unsafe-no-fsync'))
     ? [bad(`A power cut can destroy the data of ${name}: it runs with \`--unsafe-no-fsync\``)]
     : [];
+
+/** etcd ignores the flag if it has a certificate. */
+function withoutPeerCheck({ name, nextStart: start }: ExaminedMember): CheckLine[] {
+  const flags = flagValues(start?.now.flags ?? []);
+  return isSwitchedOn(flags.get('peer-auto-tls')) && !flags.get('peer-cert-file')
+    ? [bad(`Anybody can pose as a member: ${name} runs with \`--peer-auto-tls\``)]
+    : [];
+}
 
 const withoutFiles = ({ name, nextStart: start }: ExaminedMember): CheckLine[] =>
   (start?.fileProblems ?? []).map((problem) => bad(`It will break again: ${name} ${problem}`));

@@ -46,7 +46,7 @@ export async function logFolder(
   { flags }: Settings,
 ): Promise<string | undefined> {
   const values = flagValues(flags);
-  const folder = values.get('wal-dir') ?? `${values.get('data-dir')}/member/wal`;
+  const folder = values.get('wal-dir') || `${values.get('data-dir')}/member/wal`;
   return seenFromShell(shell, name, folder);
 }
 

@@ -6,7 +6,11 @@ import {
   unsteady,
 } from '../../src/training/judge.ts';
 
-const settings = { version: '3.6.16', flags: ['--name=m1', '--data-dir=/data/etcd'] };
+const listeners = [
+  '--listen-peer-urls=http://0.0.0.0:2380',
+  '--listen-client-urls=http://0.0.0.0:2379',
+];
+const settings = { version: '3.6.16', flags: ['--data-dir=/data/etcd', ...listeners] };
 const list = ['m1', 'm2', 'm3'].map((name) => ({
   name,
   isLearner: false,
@@ -55,9 +59,14 @@ test.each([
   ['https://m3:2380', false],
   ['http://localhost:2380', false],
 ])('other members reach m3 at %s: %s', (url, isReached) => {
-  const now = { ...settings, flags: ['--listen-peer-urls=http://0.0.0.0:2380'] };
+  const now = { ...settings, flags: listeners };
   const found = problemsWith({
-    list: list.with(2, { name: 'm3', isLearner: false, peerUrls: [url], clientUrls: [] }),
+    list: list.with(2, {
+      name: 'm3',
+      isLearner: false,
+      peerUrls: [url],
+      clientUrls: ['http://m3:2379'],
+    }),
     nextStart: { now, next: now, keepsData: true, fileProblems: [] },
   });
   expect(found).toEqual(
@@ -65,11 +74,29 @@ test.each([
   );
 });
 
+test('without `--listen-peer-urls`, a member listens only on localhost', () => {
+  const now = { ...settings, flags: listeners.slice(1) };
+  expect(
+    problemsWith({ nextStart: { now, next: now, keepsData: true, fileProblems: [] } }),
+  ).toEqual(['It will break again: no other member can connect to m3 at http://m3:2380']);
+});
+
+test.for([
+  [['--peer-auto-tls'], ['Anybody can pose as a member: m3 runs with `--peer-auto-tls`']],
+  [['--peer-auto-tls=false'], []],
+  [['--peer-auto-tls', '--peer-cert-file=/tls/member.pem'], []],
+] as const)('peers with %j', ([flags, expected]) => {
+  const now = { ...settings, flags: [...listeners, ...flags] };
+  expect(
+    problemsWith({ nextStart: { now, next: now, keepsData: true, fileProblems: [] } }),
+  ).toEqual(expected);
+});
+
 test('a member with a new name must be reachable, too', () => {
-  const now = { ...settings, flags: ['--name=new', '--listen-peer-urls=http://0.0.0.0:2380'] };
+  const now = { ...settings, flags: ['--name=new', ...listeners] };
   const peerUrls = ['http://m3:2390'];
   const found = problemsWith({
-    list: list.with(2, { name: 'new', isLearner: false, peerUrls, clientUrls: [] }),
+    list: list.with(2, { name: 'new', isLearner: false, peerUrls, clientUrls: ['http://m3:2379'] }),
     nextStart: { now, next: now, keepsData: true, fileProblems: [] },
   });
   expect(found).toEqual([
@@ -92,7 +119,7 @@ test.each([
     ['Clients cannot reach m3 at the address that it advertises: http://m1:2379'],
   ],
 ])('m3 with %s, which advertises %s to clients', (flag, host, expected) => {
-  const now = { ...settings, flags: [flag] };
+  const now = { ...settings, flags: [...listeners, flag] };
   const urls = { peerUrls: ['http://m3:2380'], clientUrls: [`http://${host}:2379`] };
   const found = problemsWith({
     list: list.with(2, { name: 'm3', isLearner: false, ...urls }),
@@ -143,7 +170,7 @@ describe('finds', () => {
           name: 'm3',
           isLearner: true,
           peerUrls: ['http://m3:2380'],
-          clientUrls: [],
+          clientUrls: ['http://m3:2379'],
         }),
       },
       'The member list has 2 started voters among 3, instead of 3',
@@ -224,7 +251,7 @@ test.each([
   ],
   ['--unsafe-no-fsync=false', []],
 ])('judges a member that runs with %s', (flag, expected) => {
-  const running = { ...settings, flags: [flag] };
+  const running = { ...settings, flags: [...listeners, flag] };
   const nextStart = { now: running, next: running, keepsData: true, fileProblems: [] };
   expect(problemsWith({ nextStart })).toEqual(expected);
 });

@@ -94,7 +94,7 @@ openssl x509 -req -in /tmp/m3.csr -copy_extensions copy -extfile <(echo extended
  */
 async function staysValid(shell: Session): Promise<boolean> {
   const verify = async (prefix: '' | 'peer-', how: string): Promise<string> =>
-    `for by in ${await filesOf(shell, `${prefix}trusted-ca-file`)}; do
+    `for by in ${await filesOf(shell, `${prefix}trusted-ca-file`, '/tls/ca.pem')}; do
   for own in ${await filesOf(shell, `${prefix}cert-file`)}; do
     openssl verify ${how} -CAfile "$by" -untrusted "$own" "$own" || exit 1
   done
@@ -122,12 +122,13 @@ async function acceptsNewClients(shell: Session): Promise<boolean> {
   return code === 0;
 }
 
-/** The files that members name with this flag, as words for the trainee's shell. */
-async function filesOf(shell: Session, flag: string): Promise<string> {
+/** The files that members name with this flag, or else `usual`, as words for the trainee's shell. */
+async function filesOf(shell: Session, flag: string, usual?: string): Promise<string> {
   const files = new Set<string>();
   for (const name of ['m1', 'm2', 'm3']) {
     const values = flagValues((await settingsFor(shell, name)).flags);
-    files.add(quoted(`/members/${name}${values.get(flag)?.replace(accessFolder, '/tls') ?? ''}`));
+    const file = values.get(flag)?.replace(accessFolder, '/tls') || usual;
+    if (file) files.add(quoted(`/members/${name}${file}`));
   }
   return [...files].join(' ');
 }
