@@ -13,6 +13,7 @@ import {
   triggered,
 } from '../index.ts';
 import type { Stage } from '../run/stage.ts';
+import { requireMajorityWithoutOne } from '../steps/require-majority-without-one.ts';
 
 export default scenario(
   {
@@ -43,6 +44,7 @@ export default scenario(
   async (stage) => {
     const { cluster, load, step, random, trigger, parameters } = stage;
     const { verify } = parameters;
+    if (parameters.change === 'kill') requireMajorityWithoutOne(cluster);
     await step('Back up every member in turn', async () => {
       for (const member of cluster.members) await backUpHealthy(stage, member, { verify });
     });

@@ -9,6 +9,7 @@ import {
   resolveTargets,
   scenario,
 } from '../index.ts';
+import { hasMajorityWithoutOne } from '../steps/require-majority-without-one.ts';
 
 export default scenario(
   {
@@ -46,7 +47,7 @@ export default scenario(
         title: `Stall the disk of ${nameList(struck)}`,
         first: async () => {
           const [leader] = struck;
-          if (leader && target === 'leader')
+          if (leader && target === 'leader' && hasMajorityWithoutOne(stage.cluster))
             await stage.cluster.elects({ other: leader, within: '5s' });
         },
       },

@@ -11,6 +11,7 @@ import {
   triggered,
 } from '../index.ts';
 import { formatDuration } from '../lib/duration.ts';
+import { hasMajorityWithoutOne } from '../steps/require-majority-without-one.ts';
 
 /** With etcd's default timeouts. Whoever asks for a shorter cut wants to test one without a campaign. */
 const usuallyCampaignsMs = 2000;
@@ -63,7 +64,7 @@ export default scenario(
     });
     const [leader] = flapper;
     // Another member took over at the first cut and must still lead. A shorter cut may end before anybody campaigns.
-    if (leader && target === 'leader' && on > campaignsMs)
+    if (leader && target === 'leader' && on > campaignsMs && hasMajorityWithoutOne(cluster))
       await cluster.elects({ other: leader, within: '5s' });
   },
 );

@@ -9,6 +9,7 @@ import {
   resolveTargets,
   scenario,
 } from '../index.ts';
+import { hasMajorityWithoutOne } from '../steps/require-majority-without-one.ts';
 
 export default scenario(
   {
@@ -65,7 +66,8 @@ export default scenario(
         hold,
         revert: restart !== 'never',
         ...(mode === 'one' &&
-          times > 1 && {
+          times > 1 &&
+          hasMajorityWithoutOne(cluster) && {
             first: () =>
               cluster.elects({ within: '15s', ...(victims.includes(leader) && { other: leader }) }),
           }),

@@ -15,6 +15,12 @@ test.each(['restore-one-member', 'single-node-restore', 'corruption', 'auth', 'r
   },
 );
 
+test('`backup` kills no leader that the quorum needs', async () => {
+  const [loaded] = await loadScenarios(['backup']);
+  const stage = { cluster: { members: ['m1', 'm2'] }, parameters: { change: 'kill' } };
+  await expect(loaded?.scenario.timeline(stage as never)).rejects.toThrow('needs a majority');
+});
+
 test('no follower is isolated to fall behind if the quorum needs it', async () => {
   const stage = { cluster: { members: ['m1', 'm2'] } } as unknown as Stage;
   await expect(catchUpBySnapshot(stage, {} as Member)).rejects.toThrow('needs a majority');
