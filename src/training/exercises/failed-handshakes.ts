@@ -1,3 +1,4 @@
+import { isIP } from 'node:net';
 import type { Session } from '../../cluster/session.ts';
 import { accessFolder } from '../../cluster/tls-flags.ts';
 import { quoted } from '../../lib/advice.ts';
@@ -41,7 +42,12 @@ export const failedHandshakes: Exercise = {
       await member.start();
     }
     return {
-      causeRemains: async () => !((await staysValid(shell)) && (await acceptsNewClients(shell))),
+      causeRemains: async () =>
+        !(
+          (await staysValid(shell)) &&
+          (await acceptsNewClients(shell)) &&
+          (await namesPeers(shell))
+        ),
     };
   },
   hints: [
@@ -79,6 +85,14 @@ for m in m1 m2 m3; do cp /tmp/cert.pem /members/$m/tls/member.pem; cp /tmp/key.p
       commands: `${renewAll}
 timeout 60 bash -c 'until etcdctl endpoint health; do sleep 1; done'
 openssl x509 -req -in /tmp/m3.csr -copy_extensions copy -extfile <(echo extendedKeyUsage=serverAuth) -CA /root/ca/ca.pem -CAkey /root/ca/ca-key.pem -days 365 -out /members/m3/tls/member.pem
+`,
+    },
+    {
+      title: 'Renew the certificates, and give one member a peer certificate without its names',
+      commands: `${renewAll}
+openssl x509 -req -in /tmp/m3.csr -CA /root/ca/ca.pem -CAkey /root/ca/ca-key.pem -days 365 -out /members/m3/tls/peer.pem
+sed -i '/^--peer-cert-file/s/member.pem/peer.pem/' /members/m3/flags
+member stop m3; member start m3
 `,
     },
     {
@@ -120,6 +134,20 @@ async function acceptsNewClients(shell: Session): Promise<boolean> {
   const { code, stderr } = await shell.run(`${health} && ${health} --cluster`, 20_000);
   if (code !== 0 && !stderr.includes('handshake failed')) throw new Error(stderr);
   return code === 0;
+}
+
+/** Whether each peer port shows a certificate for its address in the member list. Throws if one shows none. */
+async function namesPeers(shell: Session): Promise<boolean> {
+  const list = await shell.must(`etcdctl member list -w json | jq -r '.members[].peerURLs[]'`);
+  for (const line of list.split('\n').filter((each) => each.startsWith('https:'))) {
+    const { host, hostname } = new URL(line);
+    const { stdout, stderr } = await shell.run(
+      `timeout 5 openssl s_client -connect ${quoted(host)} </dev/null 2>/dev/null | openssl x509 -noout -check${isIP(hostname) ? 'ip' : 'host'} ${quoted(hostname)}`,
+    );
+    if (stdout.includes('does NOT match')) return false;
+    if (!stdout.includes('does match')) throw new Error(`${host} shows no certificate: ${stderr}`);
+  }
+  return true;
 }
 
 /** The files that members name with this flag, or else `usual`, as words for the trainee's shell. */
