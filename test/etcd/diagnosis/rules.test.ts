@@ -2244,6 +2244,12 @@ test.each<[string, RuleName, Partial<ClusterState>, string]>([
     all({ ...unread, compactedAtMs: 0, startedAtMs: longAgo }),
     'unless a variable',
   ],
+  [
+    'the retention after an idle time',
+    'compaction',
+    { ...all({ ...unread, compactedAtMs: longAgo, compactedRevision: 2 }), revision: 20_000 },
+    'unless a variable or a file sets a retention',
+  ],
 ])('what depends on %s is only a risk if that was not read', (_, rule, change, why) => {
   expect(diagnose({ ...healthy, ...change }, [rule]).findings).toMatchObject([
     { severity: 'warning', why: expect.stringContaining(why) as string },

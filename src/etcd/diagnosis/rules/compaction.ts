@@ -32,13 +32,14 @@ export const compaction: Rule = (state) => {
   // etcd first compacts a whole retention after its start. `growth` tells whether that is too late.
   const isEarly = since.compactedAtMs === 0 && since.quietMs < 1000 * retentionOf(state);
   if (isEarly && hours >= 1) return { problems: [] };
+  const unless = `unless a variable or a file sets a ${since.compactedAtMs ? '' : 'longer '}retention, `;
   return judged(
     hours < 1 || revision < tooMany
       ? []
       : [
           {
             severity: 'warning',
-            why: `nothing was compacted for ${hours} hours: ${since.compactedAtMs === 0 && mayHideRetention(state) ? 'unless a variable or a file sets a longer retention, ' : ''}etcd keeps every old revision of every key, and its database only grows`,
+            why: `nothing was compacted for ${hours} hours: ${mayHideRetention(state) ? unless : ''}etcd keeps every old revision of every key, and its database only grows`,
             remedy: `${howToCompact(state)}, and ${how}`,
             commands,
           },
