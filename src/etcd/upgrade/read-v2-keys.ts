@@ -20,16 +20,23 @@ export async function readV2Keys(
     : 'unknown';
 }
 
+/** etcd lists no name that begins with `_`. These are the folders of fleet and of the discovery service. */
+const folders = ['', '_coreos.com', '_etcd'];
+
 /** `locked`: the v2 API has authentication on, so somebody has used it. */
 export async function askForKeys(
   target: EtcdTarget,
 ): Promise<'keys' | 'empty' | 'off' | 'locked' | 'error'> {
   try {
-    const { status, body } = await getHttp(target, '/v2/keys/', 2000);
-    if (status === 401) return 'locked';
-    if (status !== 200) return status === 404 ? 'off' : 'error';
-    const { nodes = [] } = answer.parse(JSON.parse(body)).node;
-    return nodes.length > 0 ? 'keys' : 'empty';
+    for (const folder of folders) {
+      const { status, body } = await getHttp(target, `/v2/keys/${folder}`, 2000);
+      if (status === 401) return 'locked';
+      if (status === 404 && folder === '') return 'off';
+      if (status === 404) continue;
+      if (status !== 200) return 'error';
+      if (answer.parse(JSON.parse(body)).node.nodes?.length) return 'keys';
+    }
+    return 'empty';
   } catch {
     return 'error';
   }

@@ -25,6 +25,7 @@ import { general } from './preflight.ts';
 import { promotedLearners } from './rules/promoted-learners.ts';
 import { gaining } from './rules/refused-certificates.ts';
 import { flagsUnknownTo } from './rules/removed-flags.ts';
+import { turnsV2Off } from './rules/v2-data.ts';
 
 /** A fact that can block a version change, and that was not read. */
 export interface Unchecked {
@@ -51,6 +52,7 @@ export const uncheckedFacts = (state: ClusterState, to: string): Unchecked[] => 
   ...unknownReleases(state, to),
   ...flags(state, to),
   ...downgrade(state, to),
+  ...hiddenV2Keys(state, to),
   ...oldPromotions(state, to),
   ...revocationLists(state, to),
   ...unusedAuthorities(state, to),
@@ -132,6 +134,13 @@ const downgrade = (state: ClusterState, to: string): Unchecked[] =>
   state.isDowngradeUnknown && minorOf(to) > 4
     ? [{ name: 'downgrade', what: hiddenDowngrade(state), isUsual: false }]
     : [];
+
+function hiddenV2Keys({ v2Keys, clusterVersion }: ClusterState, to: string): Unchecked[] {
+  const what = `keys of the v2 API whose names begin with \`_\`, which etcd does not list. ${to} serves them only with \`--enable-v2\``;
+  return v2Keys === 'unknown' && turnsV2Off(clusterVersion, to)
+    ? [{ name: 'v2-data', what, isUsual: true }]
+    : [];
+}
 
 /** A promoted member repairs its record when it starts, but only on members that have the fix by then. */
 function oldPromotions(state: ClusterState, to: string): Unchecked[] {

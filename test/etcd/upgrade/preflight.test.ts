@@ -844,3 +844,12 @@ test.for([
   const refusals = preflight(cluster({ members }), to);
   expect(refusals.filter(({ rule }) => rule === 'wrong-types')).toHaveLength(count);
 });
+
+test.for([
+  ['unknown', '3.4.45', 1],
+  ['none', '3.4.45', 0],
+  ['unknown', '3.3.27', 0],
+] as const)('with %s v2 keys on 3.3, a change to %s names hidden ones', ([v2Keys, to, count]) => {
+  const facts = uncheckedFacts(cluster({ ...of34('3.3.25', '3.3.0'), v2Keys }), to);
+  expect(facts.filter(({ name }) => name === 'v2-data')).toHaveLength(count);
+});

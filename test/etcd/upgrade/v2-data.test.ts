@@ -24,3 +24,12 @@ test.each([
   const { port } = server.address() as AddressInfo;
   expect(await readV2Keys([{ member: 'm1', address: `127.0.0.1:${port}` }])).toBe(keys);
 });
+
+test('finds the keys of fleet, which the v2 API does not list', async () => {
+  await using server = createServer(({ url }, response) =>
+    response.end(JSON.stringify({ node: { nodes: url === '/v2/keys/_coreos.com' ? [{}] : [] } })),
+  );
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { port } = server.address() as AddressInfo;
+  expect(await readV2Keys([{ member: 'm1', address: `127.0.0.1:${port}` }])).toBe('some');
+});

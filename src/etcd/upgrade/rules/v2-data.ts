@@ -13,14 +13,17 @@ const [optionalIn, removedIn] = [4, 6];
 const moveClients =
   'Let programs that use them, such as Patroni with `etcd:`, use the API v3 (`etcd3:`)';
 
+/** Whether the change ends a v2 API that nobody had to switch on. */
+export const turnsV2Off = (from: string, to: string): boolean =>
+  minorOf(from) < optionalIn && minorOf(to) >= optionalIn && minorOf(to) < removedIn;
+
 /** 3.6 dies at its start with `detected disallowed custom content in v2store`. Drills know that there is none. */
 export const v2Data: Rule = ({ clusterVersion, v2Keys = 'none' }, to) => {
   const [now, next] = [minorOf(clusterVersion), minorOf(to)];
   const refuse = (why: string, first: string) => [
     { rule: 'v2-data', why: `the store of the v2 API ${why}`, first },
   ];
-  const turnsOff = now < optionalIn && next >= optionalIn && next < removedIn;
-  if (turnsOff && (v2Keys === 'some' || v2Keys === 'unread'))
+  if (turnsV2Off(clusterVersion, to) && (v2Keys === 'some' || v2Keys === 'unread'))
     return refuse(
       `${v2Keys === 'some' ? 'has' : 'could not be read. It may have'} keys, and ${to} serves that API only with \`--enable-v2\``,
       `${moveClients}, or start every member on ${to} with this flag. Then confirm with \`--v2store-checked\`.`,
