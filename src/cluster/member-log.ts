@@ -19,7 +19,7 @@ const tailLines = 12;
 export interface MemberLog extends AsyncDisposable {
   /** Follows the output of a process; call it before each start. */
   follow(output: Output): Promise<void>;
-  /** The first and last lines: etcd reports an invalid flag first, and then prints pages of usage. */
+  /** The first and last lines since its last start: etcd reports an invalid flag first, and then prints pages of usage. */
   excerpt(): string[];
   /** Why etcd exited: the first fatal line since its last start, or else the last line. */
   lastWords(): Promise<string | undefined>;
@@ -55,8 +55,8 @@ export function openMemberLog(
       message: `Cannot write the log of ${member}: ${error.message}`,
     }),
   );
-  const head: string[] = [];
-  const tail: string[] = [];
+  let head: string[] = [];
+  let tail: string[] = [];
   let lines = 0;
   let journaled = 0;
   let fatal: string | undefined;
@@ -80,7 +80,7 @@ export function openMemberLog(
   const streams = new Set<NodeJS.ReadableStream>();
   return {
     async follow(output) {
-      fatal = undefined;
+      [fatal, head, tail, lines] = [undefined, [], [], 0];
       const sinks = [new PassThrough(), new PassThrough()] as const;
       whole = Promise.all(
         sinks.map((input) => once(createInterface({ input }).on('line', onLine), 'close')),

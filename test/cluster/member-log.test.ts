@@ -16,3 +16,16 @@ test('waits for the last words of etcd even if the machine stalls meanwhile', as
   });
   expect(await log.lastWords()).toBe('panic: no space left on device');
 });
+
+test('the excerpt has no lines of an earlier start', async () => {
+  const log = openMemberLog('m1', undefined, () => 0, () => undefined); // oxfmt-ignore
+  for (const line of ['panic: no space left on device', 'failed to verify flags']) {
+    await log.follow(async (stdout) => {
+      const output = new PassThrough().end(`${line}\n`);
+      output.pipe(stdout, { end: false });
+      return output;
+    });
+    await log.lastWords();
+  }
+  expect(log.excerpt()).toEqual(['failed to verify flags']);
+});
