@@ -21,6 +21,7 @@ const read = [
   'auto-compaction-retention',
   'client-cert-file',
   'client-crl-file',
+  'cors',
   'discovery',
   'discovery-fallback',
   'discovery-srv',

@@ -22,6 +22,7 @@ const valued = [
   'auto-compaction-retention',
   'client-cert-file',
   'client-crl-file',
+  'cors',
   'discovery-fallback',
   'election-timeout',
   'experimental-corrupt-check-time',

@@ -8,6 +8,7 @@ import type { Refusal, Rule } from './rule.ts';
 import { authEntries } from './rules/auth-entries.ts';
 import { bothNames } from './rules/both-names.ts';
 import { bracketedAddresses } from './rules/bracketed-addresses.ts';
+import { corsOrigins } from './rules/cors-origins.ts';
 import { downgradeLeftEnabled } from './rules/downgrade-left-enabled.ts';
 import { downgradeNotEnabled } from './rules/downgrade-not-enabled.ts';
 import { emptySettings } from './rules/empty-settings.ts';
@@ -40,6 +41,7 @@ const rules: readonly Rule[] = [
   wrongTypes,
   bracketedAddresses,
   socketAddresses,
+  corsOrigins,
   shadowedVariables,
   skippedMinor,
   oldEntries,

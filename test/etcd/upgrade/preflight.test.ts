@@ -853,3 +853,18 @@ test.for([
   const facts = uncheckedFacts(cluster({ ...of34('3.3.25', '3.3.0'), v2Keys }), to);
   expect(facts.filter(({ name }) => name === 'v2-data')).toHaveLength(count);
 });
+
+test.for<[Partial<MemberState>, string, number]>([
+  [{ commandLine: ['--cors=https://console.example.com'] }, '3.4.45', 1],
+  [{ commandLine: ['--cors=https://console.example.com'] }, '3.3.27', 0],
+  [{ commandLine: ['--cors=https://a.example:443,http://[::1]:80'] }, '3.4.45', 0],
+  [{ commandLine: ['--cors=*'] }, '3.4.45', 0],
+  [{ commandLine: ['--cors=https://a.example:443,*'] }, '3.4.45', 1],
+  [{ commandLine: ['--cors='] }, '3.4.45', 1],
+  [{ settings: { cors: '' } }, '3.4.45', 0],
+  [{ settings: { cors: 'https://a.example:443/' } }, '3.4.45', 1],
+])('3.3 with %j, and a change to %s', ([started, to, count]) => {
+  const members = [member('m1', { version: '3.3.25', ...started })];
+  const refusals = preflight(cluster({ members }), to);
+  expect(refusals.filter(({ rule }) => rule === 'cors-origins')).toHaveLength(count);
+});
