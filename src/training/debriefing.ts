@@ -38,7 +38,7 @@ const startsOrStops = ({ text }: TypedCommand): boolean =>
   /^\s*member +(?:start|stop)[\w ]*$/.test(text);
 
 /** Commands after which writes were lost, or stopped although they had worked before. */
-export function detours({ commands, lost, outages }: Debriefing): Detour[] {
+export function detours({ commands, lost, outages }: Debriefing, ownPauseMs = 0): Detour[] {
   const changing = (fromMs: number, toMs = fromMs): TypedCommand[] =>
     commands.filter(
       ({ t: typedMs, endedMs = typedMs, text }) =>
@@ -46,7 +46,7 @@ export function detours({ commands, lost, outages }: Debriefing): Detour[] {
     );
   const costs = [
     ...outages
-      .filter(({ fromMs }) => fromMs > 0)
+      .filter(({ fromMs, toMs }) => fromMs > 0 && toMs - fromMs > ownPauseMs)
       .map(({ fromMs, toMs }) => ({
         t: fromMs,
         cause: changing(fromMs).at(-1),

@@ -68,6 +68,8 @@ export interface WrongFix extends Procedure {
 export interface Exercise {
   /** What people notice, not what is broken. */
   readonly title: string;
+  /** Its fault stops writes again and again, for up to this long. No command is blamed for that. */
+  readonly ownPauseMs?: number;
   readonly topic:
     | 'Members'
     | 'Quorum'

@@ -167,10 +167,18 @@ const withoutSyncs = ({ name, nextStart: start }: ExaminedMember): CheckLine[] =
     ? [bad(`A power cut can destroy the data of ${name}: it runs with \`--unsafe-no-fsync\``)]
     : [];
 
-/** etcd ignores the flag if it has a certificate. */
+/** etcd ignores `--peer-auto-tls` if it has a certificate. */
 function withoutPeerCheck({ name, nextStart: start }: ExaminedMember): CheckLine[] {
   const flags = flagValues(start?.now.flags ?? []);
-  return isSwitchedOn(flags.get('peer-auto-tls')) && !flags.get('peer-cert-file')
+  if (flags.get('peer-cert-file'))
+    return flags.get('peer-trusted-ca-file')
+      ? []
+      : [
+          bad(
+            `It will break again: ${name} trusts no other member without \`--peer-trusted-ca-file\``,
+          ),
+        ];
+  return isSwitchedOn(flags.get('peer-auto-tls'))
     ? [bad(`Anybody can pose as a member: ${name} runs with \`--peer-auto-tls\``)]
     : [];
 }

@@ -44,7 +44,7 @@ export function renderDebriefing(
         <p>${prose(say(exercise.alert))}</p>
         <p>Users: ${say(exercise.users)}</p>
       </section>
-      ${timeline(debriefing)} ${detourTable(debriefing)}
+      ${timeline(debriefing)} ${detourTable(debriefing, exercise)}
       <section>
         <h2>What happened</h2>
         <p>${prose(say(exercise.explanation))}</p>
@@ -139,8 +139,8 @@ const timeline = (debriefing: Debriefing): Safe =>
     ],
   });
 
-function detourTable(debriefing: Debriefing): Safe | null {
-  const found = detours(debriefing);
+function detourTable(debriefing: Debriefing, { ownPauseMs }: Exercise): Safe | null {
+  const found = detours(debriefing, ownPauseMs);
   return found.length === 0
     ? null
     : html`<section>

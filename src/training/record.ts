@@ -46,8 +46,8 @@ const changing = [
   /\b(?:rm|mv|cp|dd|ln|chmod|chown|rsync|tee|truncate|fallocate|install|nano|vim?|openssl req|openssl x509 .*-out) /,
   /\bsed\b.* -i/,
   /-delete\b/,
-  // A redirection to a file.
-  /(?:^|[^0-9&])>{1,2} *(?!\/dev\/|&)\S/,
+  // A redirection to a file that etcd may use.
+  /(?:^|[^0-9&])>{1,2} *(?![ >]|\/dev\/|\/tmp\/|&)\S/,
 ];
 
 /** Whether a command may change the cluster or its files, as opposed to looking at them. */

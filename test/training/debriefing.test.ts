@@ -49,6 +49,7 @@ describe('a command changes something, or only looks', () => {
     'for m in m1 m2 m3; do etcdctl get prices/tea --endpoints=$m:2379; done',
     'openssl x509 -in /members/m1/tls/member.pem -noout -dates',
     'df -h /members/*/data 2>/dev/null',
+    'etcdctl endpoint status -w json > /tmp/status.json',
     'check',
     'clear',
     'cat /members/m1/flags | sort',
@@ -104,6 +105,12 @@ test('what made it worse is charged to the command that changed something just b
     ['member stop m1', 'no writes for 3 s'],
     ['rm -rf /members/m2/data', '40 acknowledged writes lost'],
   ]);
+});
+
+test('pauses that the exercise causes itself are charged to nobody', () => {
+  const costsWith = (ownPauseMs: number) => detours(debriefing, ownPauseMs).map(({ cost }) => cost);
+  expect(costsWith(3500)).toEqual(['40 acknowledged writes lost']);
+  expect(costsWith(2500)).toContain('no writes for 3 s');
 });
 
 test('a loss that a later start shows may be due to any change since the data could be read', () => {

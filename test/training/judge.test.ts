@@ -84,7 +84,14 @@ test('without `--listen-peer-urls`, a member listens only on localhost', () => {
 test.for([
   [['--peer-auto-tls'], ['Anybody can pose as a member: m3 runs with `--peer-auto-tls`']],
   [['--peer-auto-tls=false'], []],
-  [['--peer-auto-tls', '--peer-cert-file=/tls/member.pem'], []],
+  [
+    ['--peer-auto-tls', '--peer-cert-file=/tls/member.pem', '--peer-trusted-ca-file=/tls/ca.pem'],
+    [],
+  ],
+  [
+    ['--peer-cert-file=/tls/member.pem'],
+    ['It will break again: m3 trusts no other member without `--peer-trusted-ca-file`'],
+  ],
 ] as const)('peers with %j', ([flags, expected]) => {
   const now = { ...settings, flags: [...listeners, ...flags] };
   expect(

@@ -96,6 +96,14 @@ member stop m3; member start m3
 `,
     },
     {
+      title: 'Renew the certificates, and give one member a peer certificate for clients only',
+      commands: `${renewAll}
+openssl x509 -req -in /tmp/m3.csr -copy_extensions copy -extfile <(echo extendedKeyUsage=clientAuth) -CA /root/ca/ca.pem -CAkey /root/ca/ca-key.pem -days 365 -out /members/m3/tls/peer.pem
+sed -i '/^--peer-cert-file/s/member.pem/peer.pem/' /members/m3/flags
+member stop m3; member start m3
+`,
+    },
+    {
       title: 'Restart every member',
       commands: 'for m in m1 m2 m3; do member stop $m; member start $m; done',
     },
@@ -107,17 +115,17 @@ member stop m3; member start m3
  * authorities only when it starts.
  */
 async function staysValid(shell: Session): Promise<boolean> {
-  const verify = async (prefix: '' | 'peer-', how: string): Promise<string> =>
-    `for by in ${await filesOf(shell, `${prefix}trusted-ca-file`, '/tls/ca.pem')}; do
-  for own in ${await filesOf(shell, `${prefix}cert-file`)}; do
-    openssl verify ${how} -CAfile "$by" -untrusted "$own" "$own" || exit 1
+  const later = `-attime $(($(date +%s) + ${soonSeconds}))`;
+  const verify = async (purpose: string, authority: string, ...own: string[]): Promise<string> =>
+    `for by in ${await filesOf(shell, [authority], '/tls/ca.pem')}; do
+  for own in ${await filesOf(shell, own)}; do
+    openssl verify ${later} -purpose ${purpose} -CAfile "$by" -untrusted "$own" "$own" || exit 1
   done
 done`;
-  const later = `-attime $(($(date +%s) + ${soonSeconds}))`;
   const checks = [
-    await verify('', later),
-    await verify('peer-', later),
-    await verify('peer-', '-purpose sslclient'),
+    await verify('sslserver', 'trusted-ca-file', 'cert-file'),
+    await verify('sslserver', 'peer-trusted-ca-file', 'peer-cert-file'),
+    await verify('sslclient', 'peer-trusted-ca-file', 'peer-client-cert-file', 'peer-cert-file'),
   ];
   const found = await shell.must(
     `( ${checks.join('\n')} ) >/dev/null 2>&1 && echo valid || echo invalid`,
@@ -150,12 +158,16 @@ async function namesPeers(shell: Session): Promise<boolean> {
   return true;
 }
 
-/** The files that members name with this flag, or else `usual`, as words for the trainee's shell. */
-async function filesOf(shell: Session, flag: string, usual?: string): Promise<string> {
+/** The files that members name with the first of these flags, or else `usual`, as words for the trainee's shell. */
+async function filesOf(shell: Session, flags: readonly string[], usual?: string): Promise<string> {
   const files = new Set<string>();
   for (const name of ['m1', 'm2', 'm3']) {
     const values = flagValues((await settingsFor(shell, name)).flags);
-    const file = values.get(flag)?.replace(accessFolder, '/tls') || usual;
+    const file =
+      flags
+        .map((flag) => values.get(flag))
+        .find(Boolean)
+        ?.replace(accessFolder, '/tls') ?? usual;
     if (file) files.add(quoted(`/members/${name}${file}`));
   }
   return [...files].join(' ');

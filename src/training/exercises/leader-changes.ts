@@ -15,6 +15,7 @@ export const leaderChanges: Exercise = {
   title: 'The leader changes every few seconds',
   topic: 'Disks',
   level: 3,
+  ownPauseMs: 2 * stalledMs,
   cluster: { disks: { data: smallestDiskBytes, wal: smallestDiskBytes } },
   alert:
     'EtcdHighNumberOfLeaderChanges: 14 leader changes within a minute. The storage team moved the volumes at /members/*/wal to a shared array this morning.',
