@@ -63,11 +63,19 @@ export function factsOf(invocation: EtcdInvocation) {
     ...(file && {
       emptyKeys: Object.keys(file).filter((key) => file[key] === null),
       keyTypes: Object.fromEntries(
-        Object.entries(file).map(([key, value]) => [key, typeOf(value)]),
+        [...Object.entries(file), ...inSections(file)].map(([key, value]) => [key, typeOf(value)]),
       ),
     }),
   };
 }
+
+/** The keys of the sections for TLS, as `section.key`. etcd ignores those without a value. */
+const inSections = (file: Readonly<Record<string, unknown>>) =>
+  ['client-transport-security', 'peer-transport-security'].flatMap((section) =>
+    Object.entries(file[section] ?? {})
+      .filter(([, value]) => value !== null)
+      .map(([key, value]): [string, unknown] => [`${section}.${key}`, value]),
+  );
 
 /** etcd reads YAML 1.1, in which `yes` and `5_000` are no strings. */
 function typeOf(value: unknown): string {

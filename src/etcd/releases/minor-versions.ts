@@ -56,6 +56,8 @@ export const minorVersions: Readonly<Record<number, MinorVersion>> = {
       '--self-signed-cert-validity',
       '--socket-reuse-*',
       '--v2-deprecation',
+      // Levels in capitals.
+      ...['D', 'E', 'F', 'I', 'P', 'W'].map((letter) => `--log-level=${letter}*`),
     ],
   },
   6: {

@@ -548,6 +548,9 @@ test.each([
   [{ commandLine: ['--log-outputs=/var/log/etcd.log'] }, '3.5.36', 0],
   [{ commandLine: ['--log-outputs=/var/log/etcd.log', '--logger=zap'] }, '3.4.45', 0],
   [{ commandLine: ['--log-outputs=stdout'] }, '3.4.45', 0],
+  [{ commandLine: ['--log-level=WARN'] }, '3.4.45', 1],
+  [{ commandLine: ['--log-level=WARN'] }, '3.5.36', 0],
+  [{ commandLine: ['--log-level=warn'] }, '3.4.45', 0],
   [{ flags: ['log-outputs'], settings: { 'log-outputs': '["stderr"]' } }, '3.4.45', 0],
   [{ flags: ['log-outputs'], settings: { 'log-outputs': '["stderr","stdout"]' } }, '3.4.45', 1],
   [{ commandLine: ['--v2-deprecation=write-only-skip-check'] }, '3.6.12', 1],
@@ -867,4 +870,22 @@ test.for<[Partial<MemberState>, string, number]>([
   const members = [member('m1', { version: '3.3.25', ...started })];
   const refusals = preflight(cluster({ members }), to);
   expect(refusals.filter(({ rule }) => rule === 'cors-origins')).toHaveLength(count);
+});
+
+test.for([
+  [{ 'peer-transport-security': { 'allowed-cn': 'etcd' } }, '3.5.35', 1],
+  [{ 'peer-transport-security': { 'allowed-cn': 'etcd' } }, '3.5.13', 0],
+  [{ 'peer-transport-security': { 'allowed-cn': ['etcd'] } }, '3.5.35', 0],
+  [{ 'peer-transport-security': { 'allowed-cn': null } }, '3.5.35', 0],
+  [{ 'client-transport-security': { 'allowed-hostname': 'etcd' } }, '3.5.35', 1],
+  [{ 'peer-transport-security': { 'skip-client-san-verification': 'true' } }, '3.6.16', 1],
+  [{ 'peer-transport-security': { 'skip-client-san-verification': true } }, '3.6.16', 0],
+  [{ 'experimental-compact-hash-check-time': 0 }, '3.5.35', 1],
+  [{ 'compact-hash-check-time': 0 }, '3.6.16', 1],
+  [{ 'compact-hash-check-time': 60_000_000_000 }, '3.6.16', 0],
+  [{ 'corrupt-check-time': 0 }, '3.6.16', 0],
+] as const)('a file with %j, and a change to %s', ([file, to, count]) => {
+  const facts = factsOf({ command: [], environment: [], file });
+  const refusals = preflight(cluster({ members: [member('m1', facts)] }), to);
+  expect(refusals.filter(({ rule }) => rule === 'wrong-types')).toHaveLength(count);
 });

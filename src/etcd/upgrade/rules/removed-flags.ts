@@ -73,7 +73,8 @@ function remedyFor(flag: string, to: string): string {
   if (flag.startsWith(gates) && minorOf(to) >= 6) return 'Remove this feature gate.';
   if (flag.startsWith(tokens)) return 'Sign tokens with another method and key, such as ES256.';
   if (flag.startsWith('--experimental-corrupt-check-time=-')) return 'Remove the flag.';
-  if (flag.startsWith('--log-level=')) return 'Use `--log-level=warn`.';
+  if (flag.startsWith('--log-level='))
+    return `Use \`${flag.toLowerCase().replace('warning', 'warn')}\`.`;
   if (addedAfter(to).some((one) => isSame(flag, one)))
     return minorOf(to) < 5
       ? 'Remove the flag.'

@@ -1,3 +1,4 @@
+import lt from 'semver/functions/lt.js';
 import minorOf from 'semver/functions/minor.js';
 import type { ClusterState } from '../../diagnosis/state.ts';
 import { isSwitchedOn } from '../../is-switched-on.ts';
@@ -9,6 +10,10 @@ interface Kind {
   readonly remedy?: string;
   /** What a variable may hold, and an example. Absent if it is any text. */
   readonly text?: readonly [RegExp, string] | undefined;
+  /** Values of the right type with which etcd does not start. */
+  readonly refused?: RegExp;
+  /** The patch release that began to read it, if not the first. */
+  readonly since?: string;
 }
 
 const duration: Kind = {
@@ -31,6 +36,9 @@ const string: Kind = {
   type: 'string',
   remedy: 'Write it as one string, like the value of the flag.',
 };
+
+const positiveDuration: Kind = { ...duration, refused: /^-|^0+[a-z]*$/ };
+const names: Kind = { type: 'list', remedy: 'Put the value in brackets.', since: '3.5.15' };
 
 const onlyVariable = ({ text }: Kind): Kind => ({ text });
 const onlyKey = (kind: Kind): Kind => ({ ...kind, text: undefined });
@@ -64,10 +72,12 @@ const changedIn34: Readonly<Record<string, Kind>> = {
 };
 
 const addedIn35: Readonly<Record<string, Kind>> = {
+  'client-transport-security.allowed-cn': names,
+  'client-transport-security.allowed-hostname': names,
   'enable-log-rotation': boolean,
   'experimental-bootstrap-defrag-threshold-megabytes': number,
   'experimental-compact-hash-check-enabled': boolean,
-  'experimental-compact-hash-check-time': duration,
+  'experimental-compact-hash-check-time': positiveDuration,
   'experimental-compaction-sleep-interval': duration,
   'experimental-distributed-tracing-sampling-rate': number,
   'experimental-downgrade-check-time': duration,
@@ -79,6 +89,8 @@ const addedIn35: Readonly<Record<string, Kind>> = {
   'experimental-txn-mode-write-with-shared-buffer': boolean,
   'listen-client-http-urls': string,
   'log-rotation-config-json': string,
+  'peer-transport-security.allowed-cn': names,
+  'peer-transport-security.allowed-hostname': names,
   'raft-read-timeout': onlyVariable(duration),
   'raft-write-timeout': onlyVariable(duration),
   'self-signed-cert-validity': number,
@@ -91,7 +103,7 @@ const addedIn35: Readonly<Record<string, Kind>> = {
 
 const addedIn36: Readonly<Record<string, Kind>> = {
   'bootstrap-defrag-threshold-megabytes': number,
-  'compact-hash-check-time': duration,
+  'compact-hash-check-time': positiveDuration,
   'compaction-batch-limit': number,
   'compaction-sleep-interval': duration,
   'corrupt-check-time': duration,
@@ -113,6 +125,7 @@ const addedIn36: Readonly<Record<string, Kind>> = {
   'max-learners': number,
   'memory-mlock': boolean,
   'peer-skip-client-san-verification': onlyVariable(boolean),
+  'peer-transport-security.skip-client-san-verification': onlyKey(boolean),
   'snapshot-catchup-entries': number,
   'warning-apply-duration': duration,
   'warning-unary-request-duration': duration,
@@ -167,18 +180,22 @@ const halfDiscovery = ({ members }: ClusterState, to: string) =>
 
 const wrongValues = ({ members }: ClusterState, to: string) =>
   members.flatMap(({ name, keyTypes, emptyKeys = [], settings = {} }) =>
-    Object.entries(added[minorOf(to)] ?? {}).flatMap(([key, { type, remedy = '', text }]) => {
+    Object.entries(added[minorOf(to)] ?? {}).flatMap(([key, kind]) => {
+      const { type, remedy = '', text, refused, since = to } = kind;
       const refuse = (what: string, first: string) => ({
         rule: 'wrong-types',
         why: `${what}, so ${to} does not start`,
         first,
       });
-      if (emptyKeys.includes(key)) return [];
+      if (emptyKeys.includes(key) || lt(to, since)) return [];
       if (type && (keyTypes?.[key] ?? type) !== type)
         return refuse(`\`${key}\` in the configuration file of ${name} is not a ${type}`, remedy);
       const value = settings[key];
+      if (!value || !text) return [];
+      if (refused?.test(value))
+        return refuse(`${name} has \`${value}\` for \`${key}\``, 'Remove it, or use more than 0.');
       // In a file, only strings are parsed like variables.
-      if (!value || !text || text[0].test(value) || (keyTypes && type !== 'string')) return [];
+      if (text[0].test(value) || (keyTypes && type !== 'string')) return [];
       return refuse(
         `${name} has \`${value}\` for \`${key}\``,
         `Remove it, or use a value such as ${text[1]}.`,
