@@ -2460,3 +2460,18 @@ test('large reads are not checked on a busy member with a distant peer', () => {
   const far = { sentBytes: 1e9, slowRequests: 5000, cores: 1, roundTripsMs: { 'm1-id': 120 } };
   expect(diagnose({ ...healthy, ...m2(doing(far)) }, ['heavy-requests']).unseen).toHaveLength(1);
 });
+
+test.for([
+  [['--auto-compaction-retention=1h'], 0],
+  [[], 1],
+] as const)('after a restart and an idle time, a batch of writes with %j', ([flags, count]) => {
+  const idle = all({
+    settings: undefined,
+    commandLine: [...flags],
+    compactedRevision: 4,
+    compactedAtMs: 0,
+    startedAtMs: longAgo,
+  });
+  const { findings } = diagnose({ ...healthy, ...idle, revision: 20_000 }, ['compaction']);
+  expect(findings).toHaveLength(count);
+});

@@ -40,7 +40,7 @@ export const announcedAddress: Rule = (state) => {
             remedy: `Set \`--advertise-client-urls\` to ${wrong.length === 1 ? 'an address that clients can reach, and restart it' : 'addresses that clients can reach, and restart these members one by one'}`,
           },
         ],
-    'no member announces a wildcard, or a loopback address to other machines',
+    'no member announces only a wildcard, or only a loopback address to other machines',
   );
 };
 

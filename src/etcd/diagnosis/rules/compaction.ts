@@ -32,6 +32,8 @@ export const compaction: Rule = (state) => {
   // etcd first compacts a whole retention after its start. `growth` tells whether that is too late.
   const isEarly = since.compactedAtMs === 0 && since.quietMs < 1000 * retentionOf(state);
   if (isEarly && hours >= 1) return { problems: [] };
+  // A compaction to the same revision as before the restart leaves no trace.
+  if (compacted > 0 && retentionOf(state) > 0) return { passed: keeps };
   const unless = `unless a variable or a file sets a ${since.compactedAtMs ? '' : 'longer '}retention, `;
   return judged(
     hours < 1 || revision < tooMany
