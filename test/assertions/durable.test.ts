@@ -440,3 +440,18 @@ describe('a transaction that deletes all keys from one on, and puts one of them'
     expect(statusOf(watchOn('m1', both), [])).toBe('violated');
   });
 });
+
+test.each([
+  ['is undecided if its key is gone', 4, [], 'inconclusive'],
+  ['is lost if its key is still there', 4, [keyValue('k/2', 2)], 'violated'],
+  ['is lost if the watch began earlier', 3, [], 'violated'],
+])('a deletion that a resumed watch lacks %s', (_, from, left, status) => {
+  const operations = [
+    ...puts(3),
+    ok({ kind: 'delete', key: 'k/2' }, { kind: 'delete', revision: 4, deleted: 1 }, { at: 10 }),
+    put('k/5', 5, { at: 20 }),
+    finalRead([...left, keyValue('k/3', 3), keyValue('k/5', 5)], 5),
+  ];
+  const watch = [...stream('m1', events(3)), ...stream('m1', [putEvent('k/5', 5)], { from })];
+  expect(judge(runOf({ operations, watch })).status).toBe(status);
+});

@@ -30,7 +30,12 @@ export function eventLog(watchRecords: Iterable<WatchRecord>): EventLog {
     }
     advance(streams, record);
   }
-  return { events, covered: union([...streams.values()]), contradictions };
+  // With bug 18089, a watch from the compacted revision lacks the deletions of that revision.
+  const seen = [...streams.values()].map(({ from, through }) => ({
+    from: from > 1 && !events.has(from) ? from + 1 : from,
+    through,
+  }));
+  return { events, covered: union(seen), contradictions };
 }
 
 /** Whether the log has every change at `revision`. */

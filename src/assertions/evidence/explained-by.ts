@@ -57,17 +57,19 @@ export function knownBugsIn(
   return ({ kind, atMs }) => {
     if (kind === 'previous-missing-at-start') return 'known race in etcd';
     const someHave = (id: FlawId): boolean => versionsAt(atMs).some((each) => hasFlaw(each, id));
-    // The survivor keeps writes that it discards from its log, from which new members get their data.
-    const isForced = starts[epochAt(starts, atMs) - 2]?.kind === 'force-new-cluster';
-    if (isForced && kind !== 'early-expiry' && kind !== 'endless' && someHave('20055'))
-      return knownBug(20055, knownFlaws.data[20055]);
-    if ((kind === 'bookmark-ahead' && !lacksEvents) || kind === 'after-bookmark')
-      return someHave('15220') ? knownBug(15220, knownFlaws.reads[15220]) : undefined;
-    if (kind === 'compacted-deletion-missing')
-      return someHave('18089') ? knownBug(18089, knownFlaws.reads[18089]) : undefined;
+    const isBookmark = (kind === 'bookmark-ahead' && !lacksEvents) || kind === 'after-bookmark';
+    if (isBookmark && someHave('15220')) return knownBug(15220, knownFlaws.reads[15220]);
+    if (kind === 'compacted-deletion-missing' && someHave('18089'))
+      return knownBug(18089, knownFlaws.reads[18089]);
     if (kind === 'endless')
       return someHave('17704') ? knownBug(17704, knownFlaws.reads[17704]) : undefined;
-    if (kind !== 'early-expiry') return undefined;
+    if (kind !== 'early-expiry') {
+      // The survivor keeps writes that it discards from its log, from which new members get their data.
+      const isForced = starts[epochAt(starts, atMs) - 2]?.kind === 'force-new-cluster';
+      return isForced && membersAt(run, atMs).length > 1 && someHave('20055')
+        ? knownBug(20055, knownFlaws.data[20055])
+        : undefined;
+    }
     // It revokes leases by its old clock before it hears of the new leader.
     const resumed = pauses.some(
       ({ leader, endsMs, untilMs }) =>

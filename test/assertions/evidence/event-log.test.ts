@@ -21,7 +21,7 @@ test('merges the streams of all members, with each event once', () => {
 
 test('overlapping streams cover a range, separate ones leave a gap', () => {
   const first = stream('m1', [putEvent('a', 2)], { progress: 5 });
-  const second = stream('m2', [putEvent('b', 8)], { from: 6 });
+  const second = stream('m2', [putEvent('b', 6), putEvent('b', 8)], { from: 6 });
   const third = stream('m3', [putEvent('c', 12)], { from: 12 });
   const log = logOf([...third, ...first, ...second]);
   expect(log.covered).toEqual([
@@ -39,7 +39,7 @@ test('a stream of some keys covers no revision', () => {
 });
 
 test('a stream without a start revision begins after its creation', () => {
-  const now = stream('m1', [putEvent('a', 9)]).map((record) =>
+  const now = stream('m1', [putEvent('a', 8), putEvent('a', 9)]).map((record) =>
     record.kind === 'created'
       ? { ...record, revision: 7, request: { key: '\0', end: '\0' } }
       : record,

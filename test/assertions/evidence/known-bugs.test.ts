@@ -252,6 +252,21 @@ test.each([
 });
 
 test.each([
+  ['compacted-deletion-missing', '3.5.15', /18089/],
+  ['compacted-deletion-missing', '3.5.16', /20055/],
+  ['after-bookmark', '3.5.7', /15220/],
+] as const)('after a forced cluster, %s on %s is bug %s', (kind, to, bug) => {
+  const run = runOf({
+    events: [{ type: 'observation', t: 1, name: 'version', member: 'm1', data: { to } }],
+    epochStarts: [
+      { kind: 'force-new-cluster', startedMs: 1000, restoredRevision: 4, state: () => [] },
+    ],
+  });
+  const finding = { kind, atMs: 2000 };
+  expect(knownBugsIn(run, [finding])(finding)).toMatch(bug);
+});
+
+test.each([
   ['3.5.15', 3, /^Known etcd bug 18089, .*never received the delete of a at revision 3/],
   ['3.5.17', 3, /^Compacted deletion missing/],
   ['3.5.15', 2, /^Event missing/],
