@@ -2465,13 +2465,13 @@ test.for([
   [['--auto-compaction-retention=1h'], 0],
   [[], 1],
 ] as const)('after a restart and an idle time, a batch of writes with %j', ([flags, count]) => {
-  const idle = all({
+  const restarted = all({
     settings: undefined,
     commandLine: [...flags],
     compactedRevision: 4,
     compactedAtMs: 0,
     startedAtMs: longAgo,
   });
-  const { findings } = diagnose({ ...healthy, ...idle, revision: 20_000 }, ['compaction']);
+  const { findings } = diagnose({ ...healthy, ...restarted, revision: 20_000 }, ['compaction']);
   expect(findings).toHaveLength(count);
 });
