@@ -70,13 +70,12 @@ async function situationOf(cluster: Cluster): Promise<Situation> {
   );
   const alarms = await Promise.allSettled(running.map(({ admin }) => admin.alarms()));
   const [list = []] = lists.flatMap((each) => (each.status === 'fulfilled' ? [each.value] : []));
+  const told = alarms.flatMap((each) => (each.status === 'fulfilled' ? [each.value] : []));
   return {
     running: running.map(({ name }) => name),
     leader: cluster.view().leader ?? undefined,
     listed: list.map(({ name }) => name),
-    alarms: alarms.flatMap((each) =>
-      each.status === 'fulfilled' ? each.value.map(({ alarm }) => alarm) : [],
-    ),
+    alarms: told.length === 0 ? undefined : told.flat().map(({ alarm }) => alarm),
   };
 }
 

@@ -44,7 +44,8 @@ export interface Situation {
   readonly leader: string | undefined;
   /** Names in etcd's member list; empty if no member answers. */
   readonly listed: readonly string[];
-  readonly alarms: readonly string[];
+  /** Undefined if no member tells. */
+  readonly alarms: readonly string[] | undefined;
 }
 
 /** Hints for one situation, from a question to the procedure. */

@@ -73,7 +73,7 @@ export const writesRefused: Exercise = {
   },
   hints: [
     {
-      when: ({ alarms }) => alarms.length === 0,
+      when: ({ alarms }) => alarms?.length === 0,
       say: [
         'No alarm any more. Is there room for the writes of tomorrow? `etcdctl endpoint status -w table`',
         'Compact to the current revision with `--physical`, then defragment every member.',
