@@ -116,6 +116,7 @@ export const minorVersions: Readonly<Record<number, MinorVersion>> = {
       '--feature-gates=FastLeaseKeepAlive',
       '--feature-gates=PriorityRequest',
       '--log-level=warning',
+      '--log-level=WARNING',
     ],
   },
 };

@@ -550,6 +550,7 @@ test.each([
   [{ commandLine: ['--log-outputs=stdout'] }, '3.4.45', 0],
   [{ commandLine: ['--log-level=WARN'] }, '3.4.45', 1],
   [{ commandLine: ['--log-level=WARN'] }, '3.5.36', 0],
+  [{ commandLine: ['--log-level=WARNING'] }, '3.6.16', 1],
   [{ commandLine: ['--log-level=warn'] }, '3.4.45', 0],
   [{ flags: ['log-outputs'], settings: { 'log-outputs': '["stderr"]' } }, '3.4.45', 0],
   [{ flags: ['log-outputs'], settings: { 'log-outputs': '["stderr","stdout"]' } }, '3.4.45', 1],
@@ -884,6 +885,9 @@ test.for([
   [{ 'compact-hash-check-time': 0 }, '3.6.16', 1],
   [{ 'compact-hash-check-time': 60_000_000_000 }, '3.6.16', 0],
   [{ 'corrupt-check-time': 0 }, '3.6.16', 0],
+  [{ 'log-outputs': 'default' }, '3.4.45', 1],
+  [{ 'backend-batch-interval': '100ms' }, '3.4.45', 1],
+  [{ 'log-outputs': ['default'], 'pre-vote': true, logger: 'zap' }, '3.4.45', 0],
 ] as const)('a file with %j, and a change to %s', ([file, to, count]) => {
   const facts = factsOf({ command: [], environment: [], file });
   const refusals = preflight(cluster({ members: [member('m1', facts)] }), to);

@@ -64,11 +64,32 @@ const gates: Kind = {
   text: [new RegExp(`^(?:${gate})?(?:,(?:${gate})?)*$`), '`InitialCorruptCheck=true`'],
 };
 
+const logOutputs: Kind = {
+  type: 'list',
+  remedy: 'Replace it with a list, such as `log-outputs: [default]`.',
+};
+
+/** 3.3 reads `log-output` as a string. */
 const changedIn34: Readonly<Record<string, Kind>> = {
-  'log-output': {
-    type: 'list',
-    remedy: 'Replace it with a list, such as `log-outputs: [default]`.',
-  },
+  'backend-batch-interval': onlyKey(duration),
+  'backend-batch-limit': onlyKey(number),
+  'bcrypt-cost': onlyKey(number),
+  'discovery-srv-name': string,
+  'enable-grpc-gateway': onlyKey(boolean),
+  'experimental-backend-bbolt-freelist-type': string,
+  'experimental-compaction-batch-limit': onlyKey(number),
+  'experimental-enable-lease-checkpoint': onlyKey(boolean),
+  'experimental-enable-lease-checkpoint-persist': onlyKey(boolean),
+  'experimental-warning-apply-duration': onlyKey(duration),
+  'experimental-watch-progress-notify-interval': onlyKey(duration),
+  'host-whitelist': string,
+  'log-level': string,
+  'log-output': logOutputs,
+  'log-outputs': logOutputs,
+  logger: string,
+  'max-concurrent-streams': onlyKey(number),
+  'pre-vote': onlyKey(boolean),
+  'unsafe-no-fsync': onlyKey(boolean),
 };
 
 const addedIn35: Readonly<Record<string, Kind>> = {
