@@ -38,7 +38,8 @@ function judge(run: RecordedRun): Findings {
     const own = backups.filter(
       ({ beganMs }) => beganMs >= fromMs && beganMs < (next?.startedMs ?? Infinity),
     );
-    const log = eventLog(own.length === 0 ? [] : epoch.watchRecords());
+    if (own.length === 0) return [];
+    const log = eventLog(epoch);
     return own.map((backup) => ({
       missing: lacks(backup, epoch),
       compared: compare(backup, log, epoch),

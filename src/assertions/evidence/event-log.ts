@@ -1,3 +1,4 @@
+import type { Epoch } from '../../record/history/epoch.ts';
 import { type WatchEvent, type WatchRecord, revisionOf } from '../../record/history/operation.ts';
 import { isWhole } from '../../record/history/whole-range.ts';
 
@@ -18,11 +19,11 @@ export interface Interval {
 }
 
 /** Merges the watch records of one epoch in one pass. */
-export function eventLog(watchRecords: Iterable<WatchRecord>): EventLog {
+export function eventLog(epoch: Pick<Epoch, 'watchRecords' | 'isShared'>): EventLog {
   const events = new Map<number, WatchEvent[]>();
   const contradictions: string[] = [];
   const streams = new Map<string, { from: number; through: number }>();
-  for (const record of watchRecords) {
+  for (const record of epoch.watchRecords()) {
     if (record.kind === 'created') open(streams, record);
     for (const event of record.events) {
       const contradiction = add(events, event, record);
@@ -31,8 +32,9 @@ export function eventLog(watchRecords: Iterable<WatchRecord>): EventLog {
     advance(streams, record);
   }
   // With bug 18089, a watch from the compacted revision lacks the deletions of that revision.
+  // In a shared cluster, a revision without an event is that of another application.
   const seen = [...streams.values()].map(({ from, through }) => ({
-    from: from > 1 && !events.has(from) ? from + 1 : from,
+    from: !epoch.isShared && from > 1 && !events.has(from) ? from + 1 : from,
     through,
   }));
   return { events, covered: union(seen), contradictions };

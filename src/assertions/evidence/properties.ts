@@ -86,7 +86,7 @@ function judgeEpochs(
  * watched revision is left out; it explains nothing before.
  */
 function watchedPart(epoch: Epoch): Epoch {
-  const through = eventLog(epoch.watchRecords()).covered.at(-1)?.through ?? 0;
+  const through = eventLog(epoch).covered.at(-1)?.through ?? 0;
   const isKnown = ({ outcome }: Operation): boolean =>
     outcome.status !== 'ok' || outcome.result.revision <= through;
   return {

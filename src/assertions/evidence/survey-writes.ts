@@ -21,7 +21,7 @@ export type Survey = Readonly<ReturnType<typeof survey>>;
  * final reads, or the initial state of the next epoch.
  */
 export function surveyWrites(epoch: Epoch): Survey {
-  const log = eventLog(epoch.watchRecords());
+  const log = eventLog(epoch);
   const asRecorded = survey(epoch, log, 0);
   const reused = isExplained(asRecorded) ? 0 : reusedRevisions(epoch, log);
   if (reused === 0) return asRecorded;

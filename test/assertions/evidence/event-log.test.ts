@@ -3,7 +3,8 @@ import { covers, eventLog } from '../../../src/assertions/evidence/event-log.ts'
 import type { WatchRecord } from '../../../src/record/history/operation.ts';
 import { putEvent, stream } from '../../fixtures/run-builder.ts';
 
-const logOf = (watch: readonly WatchRecord[]) => eventLog(watch);
+const logOf = (watch: readonly WatchRecord[], isShared = false) =>
+  eventLog({ watchRecords: () => watch, isShared });
 
 test('merges the streams of all members, with each event once', () => {
   const log = logOf([
@@ -29,6 +30,12 @@ test('overlapping streams cover a range, separate ones leave a gap', () => {
     { from: 12, through: 12 },
   ]);
   expect([covers(log, 8), covers(log, 9), covers(log, 12)]).toEqual([true, false, true]);
+});
+
+test('a first revision without an event is covered only where others write, too', () => {
+  const watch = stream('m1', [putEvent('a', 8)], { from: 6 });
+  expect(logOf(watch, true).covered).toEqual([{ from: 6, through: 8 }]);
+  expect(logOf(watch).covered).toEqual([{ from: 7, through: 8 }]);
 });
 
 test('a stream of some keys covers no revision', () => {
