@@ -110,7 +110,7 @@ test.each<[string, ClusterState]>([
   ['of m1 and m2 were replaced since their start', startedIn('2026-07')],
   ['the flags of m1, m2 and m3', facts('3.5.0', withoutHttp)],
   ['no metrics: `--on` with hosts or containers reads it', facts('3.5.0', withoutHttp)],
-  ['no metrics: check `etcd_network_active_peers`', facts('3.5.0', withoutHttp)],
+  ['do not serve `etcd_network_active_peers`', facts('3.5.0', withoutHttp)],
   [
     'the certificates in `--peer-client-cert-file`',
     { ...facts('3.5.0', { commandLine: ['--peer-client-cert-file'] }), certificates: [peer] },

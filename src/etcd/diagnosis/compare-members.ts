@@ -209,6 +209,8 @@ export const withoutFlags =
   'the settings of the members, which need `--on` with hosts or containers';
 
 /** With `--listen-client-http-urls`, as in k3s and RKE2, they serve only gRPC. */
-const noMetrics = 'because the client ports serve no metrics';
-export const hiddenQuota = `the quota of the database, ${noMetrics}: \`--on\` with hosts or containers reads it`;
-export const hiddenLinks = `the connections between members, ${noMetrics}: check \`etcd_network_active_peers\` on the metrics port of each member`;
+export const hiddenQuota =
+  'the quota of the database, because the client ports serve no metrics: `--on` with hosts or containers reads it';
+/** etcd 3.3 serves metrics, but not this one. */
+export const hiddenLinks =
+  'the connections between members, because the client ports do not serve `etcd_network_active_peers`: since etcd 3.4, the metrics port of each member has it';
