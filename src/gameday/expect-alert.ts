@@ -1,10 +1,12 @@
+import { faultNamed } from '../faults/registry.ts';
 import { durationMs } from '../lib/duration.ts';
+import { readParameters } from '../lib/parameters.ts';
 import { duration } from '../report/format.ts';
 import type { Reading } from './conditions.ts';
 import type { StageEnd } from './judge-day.ts';
 import type { Condition, Stage } from './plan.ts';
 import type { StageContext } from './run-stages.ts';
-import { settleDrill } from './settle-stage.ts';
+import { problemWith, settleDrill, words } from './settle-stage.ts';
 
 type ExpectedAlert = NonNullable<Stage['expectAlert']>;
 
@@ -20,12 +22,23 @@ const firesForMs = 10_000;
 
 /** How long the fault of a stage lasts, without its revert and the checks; infinite if that is not known. */
 export async function faultMs(stage: Stage): Promise<number> {
-  if (stage.fault !== undefined) return durationMs(stage.for ?? '30s');
-  if (stage.drill === undefined) return Infinity;
-  const { hold, mode, times } = (await settleDrill(stage)).values ?? {};
+  const { fault, drill, set = {} } = stage;
+  if (fault !== undefined) {
+    const read = () => readParameters(fault, faultNamed(fault).parameters, words(set));
+    // A plan with mistakes runs, too: its stage reports them.
+    const values = problemWith(read) === undefined ? read() : {};
+    return Math.min(durationMs(stage.for ?? '30s'), cyclesMs(values));
+  }
+  if (drill === undefined) return Infinity;
+  const { values = {} } = await settleDrill(stage);
+  const { hold, mode, times } = values;
   const isRepeated = mode === 'rolling' || Number(times) > 1;
-  return typeof hold !== 'number' || isRepeated ? Infinity : hold;
+  return typeof hold !== 'number' || isRepeated ? cyclesMs(values) : hold;
 }
+
+/** Until the end of the last cycle, for a fault that comes and goes. */
+const cyclesMs = ({ cycles, on, off }: Readonly<Record<string, unknown>>): number =>
+  Number(cycles) * (Number(on) + Number(off)) - Number(off) || Infinity;
 
 /** Runs a stage, which only passes if the alert fires in time. */
 export async function expectAlert(

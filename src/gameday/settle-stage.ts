@@ -118,7 +118,8 @@ export function settingsOf(stage: Stage, table: ParameterTable): Settings {
   return { settings, mistakes };
 }
 
-const words = (set: NonNullable<Stage['set']>): string[] =>
+/** As for `--set`. */
+export const words = (set: NonNullable<Stage['set']>): string[] =>
   Object.entries(set).map(([name, value]) => `${name}=${value}`);
 
 /** The message of the error that `act` throws. */

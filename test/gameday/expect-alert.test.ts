@@ -158,6 +158,15 @@ test('a fault lasts as long as its drill holds it by default', async () => {
   expect(await faultMs({ drill: 'kill', set: { times: 2 } })).toBe(Infinity);
 });
 
+test('flapping ends with its last cut', async () => {
+  const set = { cycles: 2, on: '4s', off: '1s' };
+  expect(await faultMs({ fault: 'flapping', set, for: '25s' })).toBe(9000);
+  expect(await faultMs({ fault: 'flapping', set, for: '5s' })).toBe(5000);
+  expect(await faultMs({ fault: 'flapping', for: '25s' })).toBe(25_000);
+  expect(await faultMs({ fault: 'flapping', set: { on: 'long' } })).toBe(30_000);
+  expect(await faultMs({ drill: 'flapping', set })).toBe(9000);
+});
+
 test.for([
   [0, 'inconclusive'],
   [1000, 'passed'],
