@@ -129,8 +129,8 @@ export function parseJepsenRegister(text: string): SearchOperation<RegisterCall>
     if (name === 'read')
       return answer?.type === 'ok' ? { kind: 'read', value: answer.value } : undefined;
     if (name === 'write') return answer?.type === 'fail' ? undefined : { kind: 'write', value };
-    // With an error after its values, it may never have compared them.
-    if (answer?.type === 'fail' && /\]\s+\S/.test(answer.value)) return undefined;
+    // With an error after its values, or in their place, it may never have compared them.
+    if (answer?.type === 'fail' && !/^(?:\[[^\]]*\]|nil)?\s*$/.test(answer.value)) return undefined;
     const [from = '', to = ''] = value.replaceAll(/[[\]]/g, '').trim().split(/\s+/);
     return { kind: 'cas', from, to, ...(answer && { ok: answer.type === 'ok' }) };
   };

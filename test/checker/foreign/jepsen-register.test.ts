@@ -97,6 +97,9 @@ test.each([
 test.each([
   ['[1 2]', 'illegal'],
   ['[1 2]\t:connection-refused', 'legal'],
+  [':connection-refused', 'legal'],
+  ['nil\t:connect', 'legal'],
+  ['nil', 'illegal'],
 ])('a compare-and-set of the right value that fails with %j is %s', (end, state) => {
   const text = [
     ':invoke :write 1',
