@@ -1,10 +1,10 @@
 import { parser } from '@prometheus-io/lezer-promql';
 import { accepts, type Matcher, matcherText } from './matcher.ts';
 
-type Node = ReturnType<typeof parser.parse>['topNode'];
+export type Node = ReturnType<typeof parser.parse>['topNode'];
 
 /** The grammar lacks `holt_winters` of Prometheus 2, and numbers such as `5.`. Texts of the same length keep all positions. */
-const parse = (expr: string): Node =>
+export const parse = (expr: string): Node =>
   parser.parse(
     expr
       .replaceAll(/\bholt_winters\b/g, 'day_of_month')
@@ -277,7 +277,7 @@ const children = (node: Node): Node[] => {
   return found;
 };
 
-const nodes = (node: Node): Node[] => [node, ...children(node).flatMap(nodes)];
+export const nodes = (node: Node): Node[] => [node, ...children(node).flatMap(nodes)];
 
 /** The labels of a `without (…)` that names `instance` but not `pod`: then each pod forms its own group. */
 export function keptLabels(expr: string): string | undefined {

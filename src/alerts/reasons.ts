@@ -9,10 +9,10 @@ import {
   matchersOf,
   partsOf,
   rangesOf,
-  selectorsOf,
 } from './promql.ts';
 import { promDurationMs, promSeconds } from './read-rules.ts';
 import { everySeconds } from './setups.ts';
+import { weighsTotals } from './totals.ts';
 
 /** What expressions returned during a run. Those without any result are missing. */
 export type RunValues = ReadonlyMap<string, ExpressionValues>;
@@ -68,25 +68,9 @@ export function miscountOf(rule: Rule, one: RuleTest, firedMs: number): string |
 
 /** A young cluster has so few fast requests that a quantile, mean or share without `rate()` seems to work. */
 export const unratedIn = ({ expr }: Rule): string | undefined =>
-  partsOf(expr).some(
-    ({ kind, expr: part }) =>
-      (kind === 'rated' || (kind === 'value' && dividesCounters(part))) &&
-      !/\boffset\b/i.test(part),
-  )
+  weighsTotals(expr)
     ? 'without `rate()` it looks at all time since the start, so it may be silent on an older cluster'
     : undefined;
-
-/** The totals of `etcd_debugging` are mostly gauges. */
-const counter = /^(?:etcd|grpc)_(?:\w+_(?:sum|count|bucket)|(?!debugging)\w+_total)\b/;
-
-function dividesCounters(expr: string): boolean {
-  const bare = expr.replaceAll(/\{[^}]*\}/g, '');
-  return (
-    bare.includes('/') &&
-    !/\b(?:i?rate|increase|i?delta|deriv|changes|count)\b/.test(bare) &&
-    selectorsOf(expr).filter((selector) => counter.test(selector)).length > 1
-  );
-}
 
 /** A rule about the leader may be right to fire if the test had more elections than it causes. */
 export function unplannedElection(
