@@ -1,9 +1,10 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Cluster } from '../cluster/cluster.ts';
 import { count } from '../report/format.ts';
 import type { Answer } from './desk.ts';
 import { examine, type Patient, readMissing } from './examine.ts';
 import { type Exercise, filled, type Names, type Situation } from './exercise.ts';
-import type { TrainingRecord } from './record.ts';
+import { newlyLost, type TrainingRecord } from './record.ts';
 
 /** What the answers are about. */
 export interface Case {
@@ -22,10 +23,10 @@ export const hint =
     const text = nextHint(exercise, await situationOf(patient.cluster), names, record);
     record.hints.push({ t: nowMs(), text });
     say(text);
-    const [first, last] = [record.lost[0]?.writes ?? 0, record.lost.at(-1)?.writes ?? 0];
-    if (last > first)
+    const gone = newlyLost(record.lost.at(-1)?.keys, record.lost[0]?.keys);
+    if (gone > 0)
       say(
-        `${count(last - first)} acknowledged writes are gone since you began. If you have no copy of them, \`restart\`.`,
+        `${count(gone)} acknowledged writes are gone since you began. If you have no copy of them, \`restart\`.`,
       );
     return 0;
   };
@@ -54,13 +55,13 @@ export const solution =
     return 0;
   };
 
-/** Records how many acknowledged writes are lost, if that has changed. */
+/** Records which acknowledged writes are lost, if that has changed. */
 export async function countLost({ patient, record, nowMs }: Case): Promise<void> {
   const missing = await readMissing(patient);
-  const now = { t: nowMs(), writes: missing?.lost.length, allowed: missing?.allowed };
+  const now = { t: nowMs(), keys: missing?.lost, allowed: missing?.allowed };
   const { lost } = record;
   const last = lost.at(-1);
-  if (!last || last.writes !== now.writes || last.allowed !== now.allowed) lost.push(now);
+  if (!isDeepStrictEqual({ ...last, t: now.t }, now)) lost.push(now);
 }
 
 async function situationOf(cluster: Cluster): Promise<Situation> {

@@ -3,6 +3,7 @@ import type { CheckLine } from './judge.ts';
 import {
   changes,
   type Detour,
+  newlyLost,
   type Span,
   type TrainingRecord,
   type TypedCommand,
@@ -19,7 +20,7 @@ export interface Debriefing extends TrainingRecord {
 
 /** Writes that were missing but came back are not lost. Undefined if no member could be read. */
 export const lostAtEnd = ({ lost }: Pick<TrainingRecord, 'lost'>): number | undefined =>
-  lost.length === 0 ? 0 : lost.at(-1)?.writes;
+  lost.length === 0 ? 0 : lost.at(-1)?.keys?.length;
 
 export const downtimeMs = ({ outages }: Pick<Debriefing, 'outages'>): number =>
   outages.reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0);
@@ -37,6 +38,15 @@ const beforeMs = 500;
 const startsOrStops = ({ text }: TypedCommand): boolean =>
   /^\s*member +(?:start|stop)[\w ]*$/.test(text);
 
+/** Without the outage of the exercise, which the few writes of a member that exits again do not end. */
+function afterWorking(outages: readonly Span[]): readonly Span[] {
+  const first = outages.findIndex(({ fromMs }, index) => {
+    const before = outages[index - 1];
+    return fromMs > (before ? before.toMs + effectWithinMs : 0);
+  });
+  return first === -1 ? [] : outages.slice(first);
+}
+
 /** Commands after which writes were lost, or stopped although they had worked before. */
 export function detours({ commands, lost, outages }: Debriefing, ownPauseMs = 0): Detour[] {
   const changing = (fromMs: number, toMs = fromMs): TypedCommand[] =>
@@ -45,19 +55,18 @@ export function detours({ commands, lost, outages }: Debriefing, ownPauseMs = 0)
         typedMs - beforeMs <= toMs && fromMs <= endedMs + effectWithinMs && changes(text),
     );
   const costs = [
-    ...outages
-      .filter(({ fromMs, toMs }) => fromMs > 0 && toMs - fromMs > ownPauseMs)
-      .map(({ fromMs, toMs }) => ({
-        t: fromMs,
-        cause: changing(fromMs).at(-1),
-        cost: `no writes for ${duration(toMs - fromMs)}`,
-      })),
-    ...lost.flatMap(({ t, writes }, index) => {
-      const more =
-        (writes ?? 0) - (lost.slice(0, index).findLast((one) => one.writes)?.writes ?? 0);
+    ...afterWorking(outages)
+      .filter(({ fromMs, toMs }) => toMs - fromMs > ownPauseMs)
+      .flatMap(({ fromMs, toMs }) => {
+        const causes = changing(fromMs);
+        const cost = `${causes.length > 1 ? 'may be why there were ' : ''}no writes for ${duration(toMs - fromMs)}`;
+        return causes.map((cause) => ({ t: fromMs, cause, cost }));
+      }),
+    ...lost.flatMap(({ t, keys }, index) => {
+      const more = newlyLost(keys, lost.slice(0, index).findLast((one) => one.keys)?.keys);
       // The loss may be as old as the last time at which the data could be read.
       const before = lost[index - 1];
-      const sinceMs = before !== undefined && before.writes === undefined ? before.t : t;
+      const sinceMs = before !== undefined && before.keys === undefined ? before.t : t;
       // The text of a command does not tell which files it changed.
       const last = changing(t).at(-1);
       const causes = changing(sinceMs, t).filter((each) => each === last || !startsOrStops(each));
@@ -67,9 +76,10 @@ export function detours({ commands, lost, outages }: Debriefing, ownPauseMs = 0)
     }),
   ].toSorted((a, b) => a.t - b.t);
   const byCommand = Map.groupBy(costs, ({ cause }) => cause);
-  return [...byCommand].flatMap(([command, found]) =>
-    command ? [{ command, cost: found.map(({ cost }) => cost).join(', ') }] : [],
-  );
+  return [...byCommand].map(([command, found]) => ({
+    command,
+    cost: found.map(({ cost }) => cost).join(', '),
+  }));
 }
 
 /** Any other command may be an alias or a script, and another `check` may have found a problem. */

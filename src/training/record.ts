@@ -5,10 +5,10 @@ export interface TrainingRecord {
   readonly startedAt: string;
   readonly commands: TypedCommand[];
   readonly hints: { readonly t: number; readonly text: string }[];
-  /** How many acknowledged writes were lost, whenever that changed; undefined while no member can be read. */
+  /** The keys of lost writes, whenever they changed; undefined while no member can be read. */
   readonly lost: {
     readonly t: number;
-    readonly writes: number | undefined;
+    readonly keys: readonly string[] | undefined;
     /** How many more could not be saved. */
     readonly allowed?: number | undefined;
   }[];
@@ -47,9 +47,19 @@ const changing = [
   /\bsed\b.* -i/,
   /-delete\b/,
   // A redirection to a file that etcd may use.
-  /(?:^|[^0-9&])>{1,2} *(?![ >]|\/dev\/|\/tmp\/|&)\S/,
+  /(?:^|[^0-9&])>{1,2} *(?![ >]|\/dev\/|["']?\/tmp\/|&)\S/,
 ];
 
 /** Whether a command may change the cluster or its files, as opposed to looking at them. */
-export const changes = (command: string): boolean =>
-  changing.some((pattern) => pattern.test(command));
+export function changes(command: string): boolean {
+  const acting = command
+    .replaceAll(/(?<!sh -c )'[^']*'|(?<!sh -c )"[^"]*"/g, (text) => text.replaceAll('>', ''))
+    .replaceAll(/[^;&|]* --help\b/g, '');
+  return changing.some((pattern) => pattern.test(acting));
+}
+
+/** How many writes are lost now that were there before. */
+export function newlyLost(now: readonly string[] = [], before: readonly string[] = []): number {
+  const known = new Set(before);
+  return now.filter((key) => !known.has(key)).length;
+}

@@ -55,7 +55,7 @@ export const tryWrongFix = (
     if (hung) return { ...trial, passed: false, detail: hung, output };
     if (fixed.aborted) return { ...trial, passed: false, detail: '`check` accepted it', output };
     if (!losesData) return { ...trial, passed: true, detail: 'rejected', output };
-    const lost = record.lost.at(-1)?.writes ?? 0;
+    const lost = record.lost.at(-1)?.keys?.length ?? 0;
     // The prompt is on another stream, so it may share the line.
     const isHealthy = output.includes('health=0');
     return {

@@ -28,6 +28,9 @@ describe('a command changes something, or only looks', () => {
     'cd /members/m1 && echo 3.6.16 > version',
     'sleep 1 & rm -rf /members/m1/data/etcd',
     'find /members/m1/data -name "*.csv" -delete',
+    'echo "a > b" > "/members/m1/version"',
+    "bash -c 'echo 3.6.16 > version'",
+    'etcdctl member add --help; member stop m1',
     'apiserver restart m2',
     'kubectl --context m2 delete --raw /apis/shop.example.com/v1/items/tea',
     'chmod 600 /members/m1/tls/member-key.pem',
@@ -50,6 +53,9 @@ describe('a command changes something, or only looks', () => {
     'openssl x509 -in /members/m1/tls/member.pem -noout -dates',
     'df -h /members/*/data 2>/dev/null',
     'etcdctl endpoint status -w json > /tmp/status.json',
+    "etcdctl endpoint status -w json | jq '.[] | select(.Status.dbSize > 1000000)'",
+    'etcdctl get a > "/tmp/a b"',
+    'etcdctl member remove --help',
     'check',
     'clear',
     'cat /members/m1/flags | sort',
@@ -70,6 +76,8 @@ const command = (t: number, text: string) => ({
   code: 0,
 });
 
+const orders = (length: number) => Array.from({ length }, (_, index) => `orders/${index}`);
+
 const debriefing: Debriefing = {
   exercise: 'missing-member',
   seed: 7,
@@ -82,8 +90,8 @@ const debriefing: Debriefing = {
   ],
   hints: [{ t: 7000, text: 'Which members answer?' }],
   lost: [
-    { t: 21_000, writes: 40 },
-    { t: 40_000, writes: 0 },
+    { t: 21_000, keys: orders(40) },
+    { t: 40_000, keys: [] },
   ],
   states: [
     { t: 0, member: 'm1', state: 'running' },
@@ -107,6 +115,38 @@ test('what made it worse is charged to the command that changed something just b
   ]);
 });
 
+const costsOf = (changed: Partial<Debriefing>) =>
+  detours({ ...debriefing, ...changed }).map(({ command: { text }, cost }) => [text, cost]);
+
+test('each of several commands may have stopped the writes', () => {
+  const texts = ['member stop m3', 'cp flags flags.bak'];
+  const commands = texts.map((text, index) => command(9000 + 300 * index, text));
+  expect(costsOf({ commands, lost: [] })).toEqual(
+    texts.map((text) => [text, 'may be why there were no writes for 3 s']),
+  );
+});
+
+test('a few writes do not end the outage of the exercise', () => {
+  const commands = [command(2000, 'member start m1'), command(9000, 'member start m1')];
+  const outages = [
+    { fromMs: 0, toMs: 3000 },
+    { fromMs: 3200, toMs: 10_000 },
+    { fromMs: 10_200, toMs: 20_000 },
+  ];
+  expect(costsOf({ commands, outages, lost: [] })).toEqual([]);
+  expect(costsOf({ commands, outages: outages.slice(2), lost: [] })).toHaveLength(1);
+});
+
+test('keys that came back do not offset those that were lost', () => {
+  const lost = [
+    { t: 1, keys: ['config/a', 'config/b'] },
+    { t: 21_000, keys: orders(3) },
+  ];
+  expect(costsOf({ lost, outages: [] })).toEqual([
+    ['rm -rf /members/m2/data', '3 acknowledged writes lost'],
+  ]);
+});
+
 test('pauses that the exercise causes itself are charged to nobody', () => {
   const costsWith = (ownPauseMs: number) => detours(debriefing, ownPauseMs).map(({ cost }) => cost);
   expect(costsWith(3500)).toEqual(['40 acknowledged writes lost']);
@@ -117,10 +157,10 @@ test('a loss that a later start shows may be due to any change since the data co
   const [edit, move, start] = ['vi flags', 'mv etcd{,.old}', 'member start m3'];
   const texts = [edit, 'member stop m3', 'ls', move];
   const commands = [...texts.map((text) => command(3000, text)), command(60_000, start)];
-  const causesWith = (writes: number | undefined) => {
+  const causesWith = (keys: string[] | undefined) => {
     const lost = [
-      { t: 1, writes },
-      { t: 62_000, writes: 355 },
+      { t: 1, keys },
+      { t: 62_000, keys: orders(355) },
     ];
     const found = detours({ ...debriefing, commands, lost, outages: [] });
     return found.map(({ command: { text }, cost }) => [text, cost]);
@@ -129,7 +169,7 @@ test('a loss that a later start shows may be due to any change since the data co
     [edit, move, start].map((text) => [text, 'may be why 355 acknowledged writes were lost']),
   );
   // Nothing was missing long after the other commands.
-  expect(causesWith(0)).toEqual([[start, '355 acknowledged writes lost']]);
+  expect(causesWith([])).toEqual([[start, '355 acknowledged writes lost']]);
 });
 
 test('figures count from the moment when the trainee was called', () => {
@@ -139,7 +179,7 @@ test('figures count from the moment when the trainee was called', () => {
 });
 
 test('the headline names the writes that no backup had', () => {
-  expect(headline({ ...debriefing, lost: [{ t: 1, writes: 0, allowed: 56 }] })).toBe(
+  expect(headline({ ...debriefing, lost: [{ t: 1, keys: [], allowed: 56 }] })).toBe(
     'Repaired after 45 s. No acknowledged write was lost, apart from 56 that could not be saved.',
   );
 });
@@ -162,7 +202,7 @@ test('a stall of the machine explains timeouts, but neither lost writes nor othe
   for (const other of [
     { problems: withStall([refused], 999) },
     { problems: withStall([refused, alarm], 4000) },
-    { problems, lost: [{ t: 46_000, writes: 1 }] },
+    { problems, lost: [{ t: 46_000, keys: orders(1) }] },
   ])
     expect(repairOf({ ...debriefing, ...other })).toBe('Not repaired');
 });
@@ -170,20 +210,18 @@ test('a stall of the machine explains timeouts, but neither lost writes nor othe
 test('the headline begins with the result', () => {
   expect(headline(debriefing)).toBe('Repaired after 45 s. No acknowledged write was lost.');
   const { fixedMs: _, ...open } = debriefing;
-  expect(headline({ ...open, lost: [{ t: 1, writes: 40 }] })).toBe(
+  expect(headline({ ...open, lost: [{ t: 1, keys: orders(40) }] })).toBe(
     'Not repaired. 40 acknowledged writes were lost.',
   );
-  expect(headline({ ...open, lost: [{ t: 1, writes: undefined }] })).toBe(
+  expect(headline({ ...open, lost: [{ t: 1, keys: undefined }] })).toBe(
     'Not repaired. No member can be read, so the data may be lost.',
   );
 });
 
 test('a cluster that lost writes, or cannot be read any more, is not repaired', () => {
   expect(repairOf(debriefing)).toBe('Repaired');
-  expect(repairOf({ ...debriefing, lost: [{ t: 46_000, writes: 40 }] })).toBe('Not repaired');
-  expect(repairOf({ ...debriefing, lost: [{ t: 46_000, writes: undefined }] })).toBe(
-    'Not repaired',
-  );
+  expect(repairOf({ ...debriefing, lost: [{ t: 46_000, keys: orders(40) }] })).toBe('Not repaired');
+  expect(repairOf({ ...debriefing, lost: [{ t: 46_000, keys: undefined }] })).toBe('Not repaired');
   expect(repairOf({ lost: [] })).toBe('Not repaired');
 });
 
