@@ -69,6 +69,7 @@ export function namesIn(invocation: EtcdInvocation): string[] {
     }),
     ...environment.flatMap((each) => /^ETCD_\w+(?==.)/s.exec(each)?.[0] ?? []),
     ...Object.keys(file ?? {}),
+    ...Object.entries(sectionOf(file, 'client')).flatMap(([key, value]) => (value ? key : [])),
     ...Object.entries(sectionOf(file, 'peer')).flatMap(([key, value]) =>
       value ? `peer-${key}` : [],
     ),

@@ -56,8 +56,6 @@ export const minorVersions: Readonly<Record<number, MinorVersion>> = {
       '--self-signed-cert-validity',
       '--socket-reuse-*',
       '--v2-deprecation',
-      // Levels in capitals.
-      ...['D', 'E', 'F', 'I', 'P', 'W'].map((letter) => `--log-level=${letter}*`),
     ],
   },
   6: {
@@ -112,11 +110,6 @@ export const minorVersions: Readonly<Record<number, MinorVersion>> = {
     inDrills: '3.7.3',
     upgradeFrom: '3.6.11',
     removedFlags: ['--discovery', '--discovery-proxy', '--experimental-*'],
-    addedFlags: [
-      '--feature-gates=FastLeaseKeepAlive',
-      '--feature-gates=PriorityRequest',
-      '--log-level=warning',
-      '--log-level=WARNING',
-    ],
+    addedFlags: ['--feature-gates=FastLeaseKeepAlive', '--feature-gates=PriorityRequest'],
   },
 };

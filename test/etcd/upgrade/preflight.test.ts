@@ -552,6 +552,10 @@ test.each([
   [{ commandLine: ['--log-level=WARN'] }, '3.5.36', 0],
   [{ commandLine: ['--log-level=WARNING'] }, '3.6.16', 1],
   [{ commandLine: ['--log-level=warn'] }, '3.4.45', 0],
+  [{ commandLine: ['--log-level=Warning'] }, '3.6.16', 1],
+  [{ commandLine: ['--log-level=Warning'] }, '3.7.4', 0],
+  [{ flags: ['ETCD_LOG_LEVEL'], settings: { 'log-level': 'warning' } }, '3.4.45', 1],
+  [{ version: '3.3.25', settings: { 'log-outputs': '/var/log/etcd.log' } }, '3.4.45', 1],
   [{ flags: ['log-outputs'], settings: { 'log-outputs': '["stderr"]' } }, '3.4.45', 0],
   [{ flags: ['log-outputs'], settings: { 'log-outputs': '["stderr","stdout"]' } }, '3.4.45', 1],
   [{ commandLine: ['--v2-deprecation=write-only-skip-check'] }, '3.6.12', 1],
@@ -574,6 +578,32 @@ test.each([
   const refusals = preflight(cluster({ members: [member('m1', started)] }), to);
   expect(refusals.filter(({ rule }) => rule === 'removed-flags')).toHaveLength(count);
 });
+
+test.each([
+  ['3.3.25', ['ETCD_PEER_CERT_FILE=a', 'ETCD_PEER_CA_FILE=ca'], undefined, 1],
+  ['3.3.25', ['ETCD_CERT_FILE=a', 'ETCD_CA_FILE=ca'], undefined, 1],
+  ['3.3.25', ['ETCD_CERT_FILE=a', 'ETCD_CA_FILE=ca', 'ETCD_TRUSTED_CA_FILE=ca'], undefined, 0],
+  ['3.3.25', ['ETCD_PEER_CA_FILE=ca'], undefined, 0],
+  ['3.4.23', ['ETCD_PEER_CERT_FILE=a', 'ETCD_PEER_CA_FILE=ca'], undefined, 0],
+  ['3.3.25', [], { 'client-transport-security': { 'cert-file': 'a', 'ca-file': 'ca' } }, 1],
+  ['3.3.25', [], { 'peer-transport-security': { 'cert-file': 'a', 'ca-file': 'ca' } }, 1],
+  ['3.5.35', ['ETCD_PEER_CERT_FILE=a', 'ETCD_PEER_CLIENT_CERT_FILE=b'], undefined, 1],
+  ['3.3.25', ['ETCD_BACKEND_BATCH_INTERVAL=100', 'ETCD_PRE_VOTE=yes'], undefined, 2],
+  ['3.3.25', ['ETCD_BACKEND_BATCH_INTERVAL=100ms', 'ETCD_LOGGER=zap'], undefined, 0],
+  ['3.3.25', ['ETCD_LOGGER=json'], undefined, 1],
+] as const)(
+  '%s with %j and the file %j, and a change to 3.4',
+  (version, variables, file, count) => {
+    const facts = factsOf({ command: [], environment: [...variables], ...(file && { file }) });
+    const refusals = preflight(
+      cluster({ members: [member('m1', { ...facts, version })] }),
+      '3.4.45',
+    );
+    expect(refusals.filter(({ rule }) => /removed-flags|wrong-types/.test(rule))).toHaveLength(
+      count,
+    );
+  },
+);
 
 test('only warns if the client certificate expires soon, because many last just hours', () => {
   const certificates = [{ whose: 'the client certificate', endsAt: '2027-01-01T08:00:00.000Z' }];

@@ -5,7 +5,7 @@ import { settingOf } from '../../diagnosis/retention.ts';
 import type { ClusterState, MemberState } from '../../diagnosis/state.ts';
 import type { Rule } from '../rule.ts';
 
-/** Flags with which `to` does not start, and the variable without which members refuse each other. */
+/** Flags with which `to` does not start, and ignored variables without which members refuse each other. */
 export const removedFlags: Rule = ({ members }, to) =>
   members.flatMap((member) => {
     const refuse = (why: string, first: string) => ({
@@ -15,23 +15,55 @@ export const removedFlags: Rule = ({ members }, to) =>
     });
     return [
       ...flagsOf(member, to)
-        .filter(isUnknownTo(to))
+        .filter((flag) => isUnknownTo(to)(flag) || isUnknownLevel(flag, to))
         .map((flag) => refuse(`\`${flag}\`, which ${to} does not support`, remedyFor(flag, to))),
       ...(lacksZap(member, to)
         ? [refuse(`\`--log-outputs\` that ${to} supports only with zap`, 'Add `--logger=zap`.')]
         : []),
       ...ignoredVariables({ members: [member] }, to)
-        .filter((name) => asFlag(name).endsWith('peer-skip-client-san-verification'))
         // A member that ignores it already does not depend on it.
         .filter((name) => member.version === '' || !isUnknownTo(member.version)(asFlag(name)))
-        .map((name) =>
-          refuse(
-            `\`${name}\`, which ${to} ignores: it then refuses members whose certificates lack the address from which they connect`,
-            'Rename it: 3.5 needs the name with `experimental`, 3.7 needs the one without, and 3.6 accepts either. If it is `false`, remove it.',
-          ),
-        ),
+        .flatMap((name) => {
+          const [effect, first] = withoutSetting(asFlag(name), member) ?? [];
+          return first ? refuse(`\`${name}\`, which ${to} ignores: ${effect}`, first) : [];
+        }),
     ];
   });
+
+/** What breaks if a member loses this setting, and what to do; undefined if nothing does. */
+function withoutSetting(flag: string, { flags = [] }: MemberState): [string, string] | undefined {
+  if (flag.endsWith('peer-skip-client-san-verification'))
+    return [
+      'it then refuses members whose certificates lack the address from which they connect',
+      'Rename it: 3.5 needs the name with `experimental`, 3.7 needs the one without, and 3.6 accepts either. If it is `false`, remove it.',
+    ];
+  const side = flag.startsWith('--peer-') ? 'peer-' : '';
+  const has = (name: string): boolean =>
+    flags.some((each) => asFlag(each.replace(/^-+/, '')) === `--${side}${name}`);
+  if (!has('cert-file')) return undefined;
+  if (flag === `--${side}ca-file` && !has('trusted-ca-file'))
+    return [
+      side
+        ? 'it then trusts only the authorities of the system'
+        : 'it then no longer checks certificates of clients',
+      `Set \`${side}trusted-ca-file\` to that file, and \`${side}client-cert-auth\` to \`true\`.`,
+    ];
+  return flag === '--peer-client-cert-file'
+    ? [
+        'it then connects to other members with the certificate of its peer port',
+        'Make sure that they accept that certificate from a client, and remove the setting.',
+      ]
+    : undefined;
+}
+
+/** 3.4 knows only lower case, and 3.7 is the first to know `warning`. */
+function isUnknownLevel(flag: string, to: string): boolean {
+  const [, level] = /^--?log-level=(.+)/.exec(flag) ?? [];
+  if (level === undefined || minorOf(to) < 4 || minorOf(to) > 6) return false;
+  return !/^(?:debug|info|warn|error|d?panic|fatal)$/.test(
+    minorOf(to) === 4 ? level : level.toLowerCase(),
+  );
+}
 
 /** The flags with their values where known, and one entry per feature gate or option of tokens. */
 function flagsOf(
@@ -65,7 +97,7 @@ const tokens = '--auth-token=';
 /** The default logger of 3.4 writes to one standard stream. */
 const lacksZap = (member: MemberState, to: string): boolean =>
   minorOf(to) === 4 &&
-  /^3\.[5-9]\./.test(member.version) &&
+  /^3\.(?!4\.)/.test(member.version) &&
   !flagsOf(member, to).includes('--logger=zap') &&
   !/^(?:\["?)?(?:default|stderr|stdout)?(?:"?\])?$/.test(settingOf(member, 'log-outputs') ?? '');
 
@@ -74,7 +106,7 @@ function remedyFor(flag: string, to: string): string {
   if (flag.startsWith(tokens)) return 'Sign tokens with another method and key, such as ES256.';
   if (flag.startsWith('--experimental-corrupt-check-time=-')) return 'Remove the flag.';
   if (flag.startsWith('--log-level='))
-    return `Use \`${flag.toLowerCase().replace('warning', 'warn')}\`.`;
+    return 'Use `debug`, `info`, `warn` or `error`, in lower case.';
   if (addedAfter(to).some((one) => isSame(flag, one)))
     return minorOf(to) < 5
       ? 'Remove the flag.'

@@ -71,25 +71,25 @@ const logOutputs: Kind = {
 
 /** 3.3 reads `log-output` as a string. */
 const changedIn34: Readonly<Record<string, Kind>> = {
-  'backend-batch-interval': onlyKey(duration),
-  'backend-batch-limit': onlyKey(number),
-  'bcrypt-cost': onlyKey(number),
+  'backend-batch-interval': duration,
+  'backend-batch-limit': number,
+  'bcrypt-cost': number,
   'discovery-srv-name': string,
-  'enable-grpc-gateway': onlyKey(boolean),
+  'enable-grpc-gateway': boolean,
   'experimental-backend-bbolt-freelist-type': string,
-  'experimental-compaction-batch-limit': onlyKey(number),
-  'experimental-enable-lease-checkpoint': onlyKey(boolean),
-  'experimental-enable-lease-checkpoint-persist': onlyKey(boolean),
-  'experimental-warning-apply-duration': onlyKey(duration),
-  'experimental-watch-progress-notify-interval': onlyKey(duration),
+  'experimental-compaction-batch-limit': number,
+  'experimental-enable-lease-checkpoint': boolean,
+  'experimental-enable-lease-checkpoint-persist': boolean,
+  'experimental-warning-apply-duration': duration,
+  'experimental-watch-progress-notify-interval': duration,
   'host-whitelist': string,
   'log-level': string,
   'log-output': logOutputs,
   'log-outputs': logOutputs,
-  logger: string,
-  'max-concurrent-streams': onlyKey(number),
-  'pre-vote': onlyKey(boolean),
-  'unsafe-no-fsync': onlyKey(boolean),
+  logger: { ...string, text: [/^(?:zap|capnslog)$/, '`zap`'] },
+  'max-concurrent-streams': number,
+  'pre-vote': boolean,
+  'unsafe-no-fsync': boolean,
 };
 
 const addedIn35: Readonly<Record<string, Kind>> = {
