@@ -216,12 +216,12 @@ export const areEqual = (found: readonly MemberData[]): boolean =>
 
 function writesKept(writes: MissingWrites | undefined): CheckLine {
   if (writes === undefined) return late('The data cannot be read');
-  const { lost, allowed, unread, checked } = writes;
+  const { lost, partial, allowed, unread, checked } = writes;
   const total = count(checked);
-  const [example] = lost;
-  if (example !== undefined)
+  const [keys, fate] = lost.length > 0 ? [lost, 'lost'] : [partial, 'missing on some members'];
+  if (keys.length > 0)
     return bad(
-      `${count(lost.length)} of ${total} acknowledged writes are lost, such as ${example}`,
+      `${count(keys.length)} of ${total} acknowledged writes are ${fate}, such as ${keys[0]}`,
     );
   if (unread.length > 0) return late(`The data of ${listed(unread)} cannot be read`);
   return good(

@@ -3,8 +3,10 @@ import type { Written } from './traffic.ts';
 /** Acknowledged writes that a member lacks or has changed. */
 export interface MissingWrites {
   readonly checked: number;
-  /** Keys. */
+  /** The keys of those that no member has. */
   readonly lost: readonly string[];
+  /** The keys of those that other members still have. */
+  readonly partial: readonly string[];
   /** How many more are missing that nobody could have saved. */
   readonly allowed: number;
   /** Members that could not be read. */
@@ -26,17 +28,18 @@ export function missingWrites(
 ): MissingWrites | undefined {
   const found = members.flatMap(({ values }) => values ?? []);
   if (found.length === 0) return undefined;
-  const missing = [...written].filter(
-    ([key, { value, isPart }]) =>
-      !found.every((values) =>
-        isPart ? values.get(key)?.includes(value) : values.get(key) === value,
-      ),
-  );
-  const lost = missing.filter(([, { atMs }]) => atMs < lossAllowedSinceMs || atMs > calledMs);
+  const missing = [...written].flatMap(([key, { value, isPart, atMs }]) => {
+    const { length } = found.filter((values) =>
+      isPart ? values.get(key)?.includes(value) : values.get(key) === value,
+    );
+    return length === found.length ? [] : { key, atMs, isKept: length > 0 };
+  });
+  const due = missing.filter(({ atMs }) => atMs < lossAllowedSinceMs || atMs > calledMs);
   return {
     checked: written.size,
-    lost: lost.map(([key]) => key),
-    allowed: missing.length - lost.length,
+    lost: due.flatMap(({ key, isKept }) => (isKept ? [] : key)),
+    partial: due.flatMap(({ key, isKept }) => (isKept ? key : [])),
+    allowed: missing.length - due.length,
     unread: members.filter(({ values }) => values === undefined).map(({ name }) => name),
   };
 }

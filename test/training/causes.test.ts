@@ -16,6 +16,7 @@ function sceneWith(
   flags: readonly string[],
   answerTo: (command: string) => string = nothing,
   etcdctlError = '',
+  links = 2,
 ) {
   const members = ['m1', 'm2', 'm3'].map((name) => ({
     name,
@@ -24,7 +25,11 @@ function sceneWith(
     start: nothing,
   }));
   const must = async (command: string) =>
-    command.endsWith('/flags') ? flags.join('\n') : answerTo(command);
+    command.startsWith('curl')
+      ? 'etcd_network_active_peers{Local="a",Remote="b"} 1\n'.repeat(links)
+      : command.endsWith('/flags')
+        ? flags.join('\n')
+        : answerTo(command);
   const run = async (command: string) => {
     const stderr = command.startsWith('etcdctl') ? etcdctlError : '';
     return { code: stderr === '' ? 0 : 1, stdout: '', stderr };
@@ -116,6 +121,12 @@ test.for<[string, boolean | 'unknown']>([
   const scene = sceneWith(tlsFlags, () => 'valid', error);
   const { causeRemains } = await exerciseOf('failed-handshakes').break(scene);
   expect(await causeRemains?.().catch(() => 'unknown')).toBe(remains);
+});
+
+test('the cause of failed-handshakes remains while a member cannot connect to another', async () => {
+  const scene = sceneWith(tlsFlags, () => 'valid', '', 1);
+  const { causeRemains } = await exerciseOf('failed-handshakes').break(scene);
+  expect(await causeRemains?.()).toBe(true);
 });
 
 test('deleted-objects keeps the objects of its backup, and does not judge a silent API server', async () => {

@@ -27,7 +27,7 @@ const working = (name: string): ExaminedMember => ({
   nextStart: { now: settings, next: settings, keepsData: true, fileProblems: [] },
 });
 const members = ['m1', 'm2', 'm3'].map(working);
-const writes = { checked: 1100, lost: [], allowed: 0, unread: [] };
+const writes = { checked: 1100, lost: [], partial: [], allowed: 0, unread: [] };
 const repaired: Examination = { leader: 'm1', members, writes, cause: 'gone' };
 
 /** What is wrong. */
@@ -147,6 +147,11 @@ describe('finds', () => {
       'a member whose writes were not read',
       { writes: { ...writes, unread: ['m3'] } },
       ['The data of m3 cannot be read'],
+    ],
+    [
+      'writes that only some members have',
+      { writes: { ...writes, partial: ['orders/000007'] } },
+      [expect.stringContaining('are missing on some members, such as orders/000007')],
     ],
     ['writes that nobody could read', { writes: undefined }, ['The data cannot be read']],
     [

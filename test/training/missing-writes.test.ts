@@ -17,10 +17,13 @@ const missing = (...values: (ReadonlyMap<string, string> | undefined)[]) =>
     [200, 300],
   );
 
-test('a write is lost if one member lacks it, or has another value', () => {
+test('a write is lost if every member lacks it, or has another value', () => {
   expect(missing(whole, whole)).toMatchObject({ checked: 4, lost: [], allowed: 0, unread: [] });
-  expect(missing(whole, without('before'))?.lost).toEqual(['before']);
-  expect(missing(whole, new Map([...whole, ['before', '9']]))?.lost).toEqual(['before']);
+  expect(missing(whole, without('before'))).toMatchObject({ lost: [], partial: ['before'] });
+  expect(missing(without('before'), new Map([...whole, ['before', '9']]))).toMatchObject({
+    lost: ['before'],
+    partial: [],
+  });
 });
 
 test('only what nobody could save may be missing, not what was written since', () => {

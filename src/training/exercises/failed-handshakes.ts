@@ -1,4 +1,5 @@
 import { isIP } from 'node:net';
+import { setTimeout as pause } from 'node:timers/promises';
 import type { Session } from '../../cluster/session.ts';
 import { accessFolder } from '../../cluster/tls-flags.ts';
 import { quoted } from '../../lib/advice.ts';
@@ -17,6 +18,8 @@ for m in m1 m2 m3; do
   openssl x509 -req -in /tmp/$m.csr -copy_extensions copyall -CA /root/ca/ca.pem -CAkey /root/ca/ca-key.pem -days 365 -out member.pem
 done
 `;
+
+const names = ['m1', 'm2', 'm3'];
 
 export const failedHandshakes: Exercise = {
   title: 'Nobody can connect after a restart of the network',
@@ -46,7 +49,8 @@ export const failedHandshakes: Exercise = {
         !(
           (await staysValid(shell)) &&
           (await acceptsNewClients(shell)) &&
-          (await namesPeers(shell))
+          (await namesPeers(shell)) &&
+          (await reachEachOther(shell))
         ),
     };
   },
@@ -92,6 +96,14 @@ openssl x509 -req -in /tmp/m3.csr -copy_extensions copy -extfile <(echo extended
       commands: `${renewAll}
 openssl x509 -req -in /tmp/m3.csr -CA /root/ca/ca.pem -CAkey /root/ca/ca-key.pem -days 365 -out /members/m3/tls/peer.pem
 sed -i '/^--peer-cert-file/s/member.pem/peer.pem/' /members/m3/flags
+member stop m3; member start m3
+`,
+    },
+    {
+      title: 'Renew the certificates, and let one member connect with the certificate of another',
+      commands: `${renewAll}
+cp /members/m1/tls/member.pem /members/m3/tls/client.pem; cp /members/m1/tls/member-key.pem /members/m3/tls/client-key.pem
+grep -E '^--peer-(cert|key)-file' /members/m3/flags | sed 's/--peer-/--peer-client-/; s/member/client/' > /tmp/more; cat /tmp/more >> /members/m3/flags
 member stop m3; member start m3
 `,
     },
@@ -158,10 +170,28 @@ async function namesPeers(shell: Session): Promise<boolean> {
   return true;
 }
 
+const connectsWithinMs = 3000;
+
+/** A member that all others refuse still works, over the connections that they open. Throws if one does not answer. */
+async function reachEachOther(shell: Session): Promise<boolean> {
+  const curl = 'curl -fsSm 5 --cacert $ETCDCTL_CACERT --cert $ETCDCTL_CERT --key $ETCDCTL_KEY';
+  const untilMs = performance.now() + connectsWithinMs;
+  for (const name of names) {
+    for (;;) {
+      const metrics = await shell.must(`${curl} https://${name}:2379/metrics`);
+      const links = metrics.match(/^etcd_network_active_peers\S* 1$/gm) ?? [];
+      if (links.length >= names.length - 1) break;
+      if (performance.now() > untilMs) return false;
+      await pause(200);
+    }
+  }
+  return true;
+}
+
 /** The files that members name with the first of these flags, or else `usual`, as words for the trainee's shell. */
 async function filesOf(shell: Session, flags: readonly string[], usual?: string): Promise<string> {
   const files = new Set<string>();
-  for (const name of ['m1', 'm2', 'm3']) {
+  for (const name of names) {
     const values = flagValues((await settingsFor(shell, name)).flags);
     const file =
       flags

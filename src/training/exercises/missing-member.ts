@@ -1,7 +1,7 @@
 import { dataLoss } from '../../faults/disk/data-loss.ts';
 import { exitCode } from '../../lib/errors.ts';
 import { eventually } from '../../lib/wait.ts';
-import { type Exercise, replaceMember } from '../exercise.ts';
+import { type Exercise, replaceMember, startOver } from '../exercise.ts';
 
 export const missingMember: Exercise = {
   title: 'A member does not come back',
@@ -65,8 +65,8 @@ peer=$(sed -n 's/^--initial-advertise-peer-urls=//p' /members/{down}/flags)
 sed -i "s|^--initial-cluster=.*|--initial-cluster={down}=$peer|" /members/{down}/flags
 member start {down}
 `,
-      losesData: true,
     },
+    { title: 'Start all members with empty disks', commands: startOver, losesData: true },
     { title: 'Start {down} again', commands: 'member start {down}' },
   ],
 };
