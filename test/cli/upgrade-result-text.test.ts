@@ -269,3 +269,11 @@ test.each([
     expect(resultCode(state, '3.6.17', [])).toBe(0);
   },
 );
+
+test('a unit that was edited after the start of its member leaves the verdict unknown', () => {
+  const codeWith = (unitChangedAtMs: number, checked: string[] = []) => {
+    const own = { settings: {}, flags: [], startedAtMs: 60_000, unitChangedAtMs };
+    return resultCode(facts('3.5.35', own), '3.5.36', [], checked);
+  };
+  expect([codeWith(59_000), codeWith(90_000), codeWith(90_000, ['unit-files'])]).toEqual([0, 2, 0]);
+});

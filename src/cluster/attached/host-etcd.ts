@@ -28,6 +28,8 @@ export interface HostEtcd {
   readonly folder: string;
   /** The systemd unit that runs it. */
   readonly unit?: string;
+  /** When its unit, or a file with variables for it, was last written, by the clock of the host. */
+  readonly unitChangedAtMs?: number;
   /** Running units that systemd stops whenever this one stops: by `BindsTo=`, and whatever stops with those. */
   readonly boundUnits?: readonly string[];
   /** The manifests of static pods with its command; usually one or none. */
@@ -85,6 +87,14 @@ for next in $(systemctl show -p ExecStart "$unit" 2>/dev/null | sed -n 's/^ExecS
   ! differs || [ "$(head -c 2 "$root$path")" = '#!' ] || { grep -qs 'etcd Version' "$root$path"; [ $? -eq 1 ]; } || echo "replaced the program in $unit"
 done`;
 
+/** Prints when the files of `$unit` were written. systemd does not list those that it has not loaded yet. */
+export const unitChanges = `for each in $(systemctl show -p FragmentPath -p DropInPaths -p EnvironmentFiles -p NeedDaemonReload "$unit" | cut -d= -f2); do
+  case $each in
+    /*) [ ! -e "$each" ] || stat -Lc 'changed %Y' "$each" ;;
+    yes) echo "changed $(date +%s)" ;;
+  esac
+done`;
+
 const describe = `
 ${podFolders}
 ${controls}
@@ -103,6 +113,7 @@ for pid in $(${findProcesses}); do
     echo "unit $unit"
     systemctl show -p PrivateTmp -p RuntimeDirectory -p RuntimeDirectoryPreserve "$unit" | sed 's/^/property /'
     bound_units "$unit" | sed 's/^/bound /'
+    ${unitChanges}
   fi
   [ "$name" = k3s-server ] || { ${replacedProgram}; }
   tr '\\0' '\\n' </proc/$pid/cmdline | sed 's/^/word /'
@@ -166,7 +177,11 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
         pid: Number(process('pid')[0]),
         cwd: process('cwd')[0] || '/',
         folder,
-        ...(unit !== undefined && { unit, boundUnits: process('bound') }),
+        ...(unit !== undefined && {
+          unit,
+          boundUnits: process('bound'),
+          unitChangedAtMs: 1000 * Math.max(0, ...process('changed').map(Number)),
+        }),
         manifests: pods.map(({ name }) => name),
         ...(lost !== undefined && { lost }),
         invocation: { ...started, ...file },

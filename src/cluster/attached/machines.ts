@@ -155,6 +155,7 @@ async function onHost(host: string, info: MemberInfo): Promise<Machine> {
     return {
       host,
       ...factsOf(etcd.invocation),
+      ...(etcd.unitChangedAtMs && { unitChangedAtMs: etcd.unitChangedAtMs }),
       // The flags of k3s are not for its etcd, whose file it writes after its own start.
       ...(isK3s(etcd) && { flags: [], fileChangedAtMs: 0 }),
       readCpu: async () => periodsIn((await session.run(cpuStatOf(pidOf(etcd)))).stdout),

@@ -1,4 +1,5 @@
 import { nameList } from '../../lib/listed.ts';
+import { editedIn } from './edited.ts';
 import { sentenceCase } from '../../report/format.ts';
 import type { BrokenCluster } from '../broken-cluster.ts';
 import { judged, type Judgement, type Problem, remedyText, type Rule } from './rule.ts';
@@ -109,15 +110,9 @@ export function diagnose(
 /** Those that judge the settings with which etcd runs now, and not those of its next start. */
 const bySettings: readonly RuleName[] = ['authentication', 'compaction', 'timeouts', 'tls'];
 
-/** The start of a process is known only to the second, and scripts write the file just before it. */
-const startsWithinMs = 5000;
-
 function judge(rule: RuleName, state: ClusterState): Judgement {
   const result = rules[rule](state);
-  const edited = state.members.filter(
-    ({ fileChangedAtMs = 0, startedAtMs = Infinity }) =>
-      fileChangedAtMs > startedAtMs + startsWithinMs,
-  );
+  const edited = editedIn(state, 'fileChangedAtMs');
   if (edited.length === 0 || !bySettings.includes(rule) || 'unseen' in result) return result;
   const unseen = `the settings with which ${nameList(edited)} started, because the configuration file has changed since`;
   return judged('problems' in result ? result.problems : [], '', unseen);

@@ -11,6 +11,7 @@ export interface Machine extends AsyncDisposable {
   readonly emptyKeys?: string[];
   readonly keyTypes?: Record<string, string>;
   readonly fileChangedAtMs?: number;
+  readonly unitChangedAtMs?: number;
   /** Since the start of its container or service; undefined if it has no CPU limit. */
   readCpu(): Promise<CpuPeriods | undefined>;
 }

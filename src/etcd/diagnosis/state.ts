@@ -123,6 +123,8 @@ const memberState = z.object({
   keyTypes: z.record(z.string(), z.string()).optional(),
   /** When that file was last written, by the clock of the member. */
   fileChangedAtMs: z.number().optional(),
+  /** The same for its systemd unit, and the files with its variables. */
+  unitChangedAtMs: z.number().optional(),
   /** Settings by the names of their flags, if it is known how etcd was started. */
   settings: z.record(z.string(), z.string()).optional(),
   /** The flags that it reports; most without their values. */

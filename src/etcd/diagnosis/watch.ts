@@ -21,6 +21,7 @@ export async function watchMember(
     flags: machine.flags,
     ...(machine.emptyKeys && { emptyKeys: machine.emptyKeys, keyTypes: machine.keyTypes }),
     ...(machine.fileChangedAtMs && { fileChangedAtMs: machine.fileChangedAtMs }),
+    ...(machine.unitChangedAtMs && { unitChangedAtMs: machine.unitChangedAtMs }),
     ...(machine.host && { host: machine.host }),
     ...(machine.hasOwnNetwork && { hasOwnNetwork: true }),
   };

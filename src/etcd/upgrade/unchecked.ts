@@ -4,6 +4,7 @@ import minorOf from 'semver/functions/minor.js';
 import { nameList } from '../../lib/listed.ts';
 import { hiddenLinks, hiddenQuota } from '../diagnosis/compare-members.ts';
 import { diagnose } from '../diagnosis/diagnose.ts';
+import { hiddenNextStart } from '../diagnosis/edited.ts';
 import { peerLinks } from '../diagnosis/peer-links.ts';
 import {
   hasRevocationList,
@@ -51,13 +52,14 @@ const usual = [
 export const uncheckedFacts = (state: ClusterState, to: string): Unchecked[] => [
   ...unknownReleases(state, to),
   ...flags(state, to),
+  ...editedUnits(state),
   ...downgrade(state, to),
   ...hiddenV2Keys(state, to),
   ...oldPromotions(state, to),
   ...revocationLists(state, to),
   ...unusedAuthorities(state, to),
   ...diagnose(state, general).unseen.flatMap(({ rule: name, what }): Unchecked | Unchecked[] => {
-    if (name === 'own-cluster') return force(state);
+    if (name === 'own-cluster') return what === hiddenNextStart(state) ? [] : force(state);
     if (name === 'certificates' && state.certificates)
       return uncheckedCertificates(state).map((each) => ({
         ...each,
@@ -128,6 +130,11 @@ function flags({ members }: ClusterState, to: string): Unchecked[] {
       isUsual: true,
     },
   ];
+}
+
+function editedUnits(state: ClusterState): Unchecked[] {
+  const what = hiddenNextStart(state);
+  return what === undefined ? [] : [{ name: 'unit-files', what, isUsual: false }];
 }
 
 const downgrade = (state: ClusterState, to: string): Unchecked[] =>

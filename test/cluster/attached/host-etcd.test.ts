@@ -9,6 +9,7 @@ import {
   type HostEtcd,
   pidOf,
   replacedProgram,
+  unitChanges,
 } from '../../../src/cluster/attached/host-etcd.ts';
 import { boundUnitsOf, serviceOf } from '../../../src/cluster/attached/host-service.ts';
 import { lacksOfFirewall, lacksOfHost } from '../../../src/cluster/attached/limits.ts';
@@ -176,6 +177,20 @@ ${change}; ${replacedProgram}; kill $pid`;
     const [lacks] = (await findHostEtcds(hostWith(lines), 'h')).map((etcd) => lacksOfHost(etcd));
     expect(lacks?.stop).toEqual(reason && expect.stringContaining(reason));
   });
+});
+
+test.runIf(process.platform === 'linux').each([
+  ['EnvironmentFiles=$PWD/env (ignore_errors=yes)', 'changed 2000\n'],
+  ['FragmentPath=$PWD/unit\nDropInPaths=$PWD/gone $PWD/env', 'changed 1000\nchanged 2000\n'],
+  ['NeedDaemonReload=yes', 'changed 3000\n'],
+  ['NeedDaemonReload=no', ''],
+])('tells when a unit with %j was changed', (properties, lines) => {
+  using folder = temporaryFolder();
+  const script = `touch -d @1000 unit; touch -d @2000 env; date() { echo 3000; }
+systemctl() { echo "${properties}"; }; ${unitChanges}`;
+  expect(spawnSync('sh', ['-c', script], { cwd: folder.path, encoding: 'utf8' }).stdout).toBe(
+    lines,
+  );
 });
 
 /** This machine as a host, after a script has prepared it. */

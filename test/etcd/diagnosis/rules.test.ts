@@ -2353,6 +2353,17 @@ test.each([
   expect(finding?.remedy).toContain(text);
 });
 
+test('a unit that changed after the start does not tell how a member starts next', () => {
+  const settings = { 'initial-cluster-state': 'existing' };
+  const withUnitOf = (unitChangedAtMs: number) => {
+    const own = { settings, startedAtMs: 60_000, unitChangedAtMs };
+    const members = healthy.members.map((each) => ({ ...each, ...own }));
+    return diagnose({ ...healthy, members }, ['own-cluster']);
+  };
+  expect(withUnitOf(61_000)).toMatchObject({ passed: [{ rule: 'own-cluster' }], unseen: [] });
+  expect(withUnitOf(90_000)).toMatchObject({ passed: [], unseen: [{ rule: 'own-cluster' }] });
+});
+
 test('a configuration file that changed after the start does not tell how a member runs', () => {
   const withFileOf = (fileChangedAtMs: number) =>
     diagnose(

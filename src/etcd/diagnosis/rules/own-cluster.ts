@@ -1,6 +1,7 @@
 import { isSwitchedOn } from '../../is-switched-on.ts';
 import { withoutFlags } from '../compare-members.ts';
 import { distributionOf } from '../distribution.ts';
+import { hiddenNextStart } from '../edited.ts';
 import { judged, type Rule } from '../rule.ts';
 
 /**
@@ -42,5 +43,6 @@ export const ownCluster: Rule = (state) => {
         `Name all members in \`--initial-cluster\` of ${name}, with \`--initial-cluster-state existing\``,
     })),
     'no member would start a separate cluster',
+    hiddenNextStart(state),
   );
 };
