@@ -71,8 +71,14 @@ export function reactions({ stages, notes, hypothesis }: Day): Record<string, nu
   const begun = stages.flatMap(({ title, startedMs }) =>
     startedMs !== undefined && /^(Drill|Fault)/.test(title) ? startedMs : [],
   );
-  const [sinceMs, nextMs = Number.POSITIVE_INFINITY] = injections.length > 0 ? injections : begun;
+  const [sinceMs] = injections.length > 0 ? injections : begun;
   if (sinceMs === undefined) return {};
+  // A rolling restart or a transfer injects nothing, but disturbs the cluster, too.
+  const nextMs = Math.min(
+    ...stages.flatMap(({ title, startedMs = -Infinity, injectedMs = startedMs }) =>
+      injectedMs > sinceMs && /^(?:Drill(?! steady-state)|Fault)/.test(title) ? injectedMs : [],
+    ),
+  );
   const first = (kind: NoteKind): number | undefined =>
     notes.find((note) => note.kind === kind && note.t >= sinceMs && note.t < nextMs)?.t;
   // A span is no recovery if it is still open, or if it only closed because the data stopped.

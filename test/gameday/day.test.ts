@@ -67,6 +67,11 @@ test('what a later fault broke does not count for the first one', () => {
     notes: [...day.notes, { t: 65_000, kind: 'diagnosed', text: 'It is paused' }],
   };
   expect(reactions(later)).toEqual(reactions(day));
+  // Only the first stage has a time of injection, as before a rolling restart.
+  const stages = later.stages.map((each, index) =>
+    index === 1 ? { ...each, injectedMs: each.startedMs } : each,
+  );
+  expect(reactions({ ...later, stages })).toEqual(reactions(day));
 });
 
 test('what is still broken, or was only broken before the first fault, has not recovered', () => {
