@@ -129,9 +129,9 @@ test.each<[string, ClusterState]>([
   expect(resultCode(state, '3.6.17', [])).toBe(0);
 });
 
-test('is safe without a reservation if everything was read', () => {
-  const text = resultText(facts('3.6.0', withMachines), '3.7.4', []);
-  expect(text).toMatch(/^Safe to change to 3\.7\.4: every member is healthy/);
+test('is safe without a reservation for a patch release, if everything was read', () => {
+  const text = resultText(facts('3.6.0', withMachines), '3.6.17', []);
+  expect(text).toMatch(/^Safe to change to 3\.6\.17: every member is healthy/);
   expect(text).not.toContain('Not checked');
 });
 
@@ -173,7 +173,7 @@ test('names what the new version ignores or refuses, if the flags are known', ()
   expect(text).toContain(
     `3.7.4 ignores \`${variable}\` and \`experimental-memory-mlock\`: remove or replace them, or their settings are lost.`,
   );
-  expect(text).not.toContain('Not checked');
+  expect(text).not.toContain('which etcd does not report');
 });
 
 test('says that flags of the newer version were not checked before a downgrade', () => {
@@ -276,4 +276,10 @@ test('a unit that was edited after the start of its member leaves the verdict un
     return resultCode(facts('3.5.35', own), '3.5.36', [], checked);
   };
   expect([codeWith(59_000), codeWith(90_000), codeWith(90_000, ['unit-files'])]).toEqual([0, 2, 0]);
+});
+
+test('says that it knows only common refusals of settings, for another minor version', () => {
+  const state = facts('3.5.35', { settings: {}, flags: [] });
+  expect(resultText(state, '3.6.17', [])).toContain('accepts every value and combination');
+  expect(resultText(state, '3.5.36', [])).not.toContain('accepts every value and combination');
 });

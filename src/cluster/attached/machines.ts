@@ -1,7 +1,8 @@
 import { connectEngine } from '../../docker/connect-engine.ts';
 import type { CpuPeriods, Machine } from '../../etcd/diagnosis/machine.ts';
 import type { MemberInfo } from '../../etcd/admin-answers.ts';
-import { checkedValues, discoverySettings } from '../../etcd/upgrade/rules/wrong-types.ts';
+import { discoverySettings } from '../../etcd/upgrade/rules/conflicting-settings.ts';
+import { checkedValues } from '../../etcd/upgrade/rules/wrong-types.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';
 import { readClusterFile } from './cluster-file.ts';
@@ -26,7 +27,7 @@ const read = [
   'discovery-fallback',
   'discovery-srv',
   'election-timeout',
-  'enable-grpc-gateway',
+  'enable-v2',
   'experimental-corrupt-check-time',
   'feature-gates',
   'force-new-cluster',
@@ -38,7 +39,6 @@ const read = [
   'peer-cert-allowed-cn',
   'peer-crl-file',
   'quota-backend-bytes',
-  'unsafe-no-fsync',
   ...checkedValues,
   ...urlFlags,
 ];

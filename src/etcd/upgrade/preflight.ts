@@ -8,6 +8,7 @@ import type { Refusal, Rule } from './rule.ts';
 import { authEntries } from './rules/auth-entries.ts';
 import { bothNames } from './rules/both-names.ts';
 import { bracketedAddresses } from './rules/bracketed-addresses.ts';
+import { conflictingSettings } from './rules/conflicting-settings.ts';
 import { corsOrigins } from './rules/cors-origins.ts';
 import { downgradeLeftEnabled } from './rules/downgrade-left-enabled.ts';
 import { downgradeNotEnabled } from './rules/downgrade-not-enabled.ts';
@@ -39,6 +40,7 @@ const rules: readonly Rule[] = [
   bothNames,
   emptySettings,
   wrongTypes,
+  conflictingSettings,
   bracketedAddresses,
   socketAddresses,
   corsOrigins,

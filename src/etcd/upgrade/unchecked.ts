@@ -52,6 +52,7 @@ const usual = [
 export const uncheckedFacts = (state: ClusterState, to: string): Unchecked[] => [
   ...unknownReleases(state, to),
   ...flags(state, to),
+  ...values(state, to),
   ...editedUnits(state),
   ...downgrade(state, to),
   ...hiddenV2Keys(state, to),
@@ -130,6 +131,15 @@ function flags({ members }: ClusterState, to: string): Unchecked[] {
       isUsual: true,
     },
   ];
+}
+
+/** Only the new release itself knows all that it refuses. Where settings are unread, `flags` says more. */
+function values({ members }: ClusterState, to: string): Unchecked[] {
+  const what = `whether ${to} accepts every value and combination of the settings: drill knows the common refusals. Change one member first`;
+  const isNew = members.some(
+    (each) => each.flags !== undefined && each.version && minorOf(each.version) !== minorOf(to),
+  );
+  return isNew ? [{ name: 'values', what, isUsual: true }] : [];
 }
 
 function editedUnits(state: ClusterState): Unchecked[] {

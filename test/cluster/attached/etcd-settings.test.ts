@@ -6,6 +6,7 @@ import type { SurveyedMember } from '../../../src/cluster/attached/survey.ts';
 import type { FaultTarget } from '../../../src/cluster/fault.ts';
 import type { ClusterState } from '../../../src/etcd/diagnosis/state.ts';
 import { removedFlags } from '../../../src/etcd/upgrade/rules/removed-flags.ts';
+import { conflictingSettings } from '../../../src/etcd/upgrade/rules/conflicting-settings.ts';
 import { wrongTypes } from '../../../src/etcd/upgrade/rules/wrong-types.ts';
 import {
   clientListenersOf,
@@ -373,7 +374,7 @@ test.for([
 ] as const)('3.5 ignores %j, and 3.6 objects to: %s', ([variables, why]) => {
   const settings = settingsOf({ command: ['etcd'], environment: variables });
   const state = { members: [{ name: 'm1', settings }] } as unknown as ClusterState;
-  expect(wrongTypes(state, '3.6.16')).toMatchObject(
+  expect([wrongTypes, conflictingSettings].flatMap((rule) => rule(state, '3.6.16'))).toMatchObject(
     why ? [{ why: expect.stringContaining(why) as string }] : [],
   );
   expect(JSON.stringify(settings)).not.toContain('secret');

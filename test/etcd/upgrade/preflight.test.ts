@@ -605,6 +605,21 @@ test.each([
   },
 );
 
+test.each([
+  [['FEATURE_GATES=LeaseCheckpointPersist=true'], '3.6.16', 1],
+  [['FEATURE_GATES=LeaseCheckpoint=true,LeaseCheckpointPersist=true'], '3.6.16', 0],
+  [['FEATURE_GATES=LeaseCheckpointPersist=false'], '3.6.16', 0],
+  [['DISCOVERY_TOKEN=t', 'DISCOVERY_ENDPOINTS=a:1', 'INITIAL_CLUSTER=m1=http://a:2'], '3.6.16', 1],
+  [['DISCOVERY_TOKEN=t', 'DISCOVERY_ENDPOINTS=a:1'], '3.6.16', 0],
+  [['ENABLE_V2=true', 'V2_DEPRECATION=write-only'], '3.5.35', 1],
+  [['ENABLE_V2=true', 'V2_DEPRECATION=not-yet'], '3.5.35', 0],
+  [['ENABLE_V2=false', 'V2_DEPRECATION=write-only'], '3.5.35', 0],
+] as const)('the variables %j together, and a change to %s', (variables, to, count) => {
+  const facts = factsOf({ command: [], environment: variables.map((each) => `ETCD_${each}`) });
+  const refusals = preflight(cluster({ members: [member('m1', facts)] }), to);
+  expect(refusals.filter(({ rule }) => rule === 'wrong-types')).toHaveLength(count);
+});
+
 test('only warns if the client certificate expires soon, because many last just hours', () => {
   const certificates = [{ whose: 'the client certificate', endsAt: '2027-01-01T08:00:00.000Z' }];
   const state = cluster({ certificates, takenAt: '2027-01-01T00:00:00.000Z' });

@@ -1,7 +1,5 @@
 import lt from 'semver/functions/lt.js';
 import minorOf from 'semver/functions/minor.js';
-import type { ClusterState } from '../../diagnosis/state.ts';
-import { isSwitchedOn } from '../../is-switched-on.ts';
 import type { Rule } from '../rule.ts';
 
 interface Kind {
@@ -165,41 +163,7 @@ export const checkedValues = Object.values(added).flatMap((kinds) =>
 );
 
 /** The minor version before ignores these keys and variables, so `corrupt-check-time: 5m` in a file goes unnoticed. */
-export const wrongTypes: Rule = (state, to) => [
-  ...wrongValues(state, to),
-  ...halfDiscovery(state, to),
-  ...rotationWithoutFile(state, to),
-];
-
-const rotationWithoutFile = ({ members }: ClusterState, to: string) =>
-  members.flatMap(({ name, settings = {} }) => {
-    if (minorOf(to) !== 5 || !isSwitchedOn(settings['enable-log-rotation'])) return [];
-    const outputs = (settings['log-outputs'] || 'default').replaceAll(/["[\]]/g, '').split(',');
-    const files = outputs.filter((each) => !['default', 'stderr', 'stdout'].includes(each));
-    // etcd also accepts several standard streams without a file.
-    if (files.length === 1 || (files.length === 0 && outputs.length > 1)) return [];
-    return {
-      rule: 'wrong-types',
-      why: `${name} has \`enable-log-rotation\` without exactly one file in \`log-outputs\`, so ${to} does not start`,
-      first: 'Remove the setting, or log to one file.',
-    };
-  });
-
-/** 3.6 wants both or neither. Only whether they are set is read, because a token is a secret. */
-export const discoverySettings = ['discovery-token', 'discovery-endpoints'];
-
-const halfDiscovery = ({ members }: ClusterState, to: string) =>
-  members
-    // In a file, etcd ignores them.
-    .filter(({ keyTypes }) => minorOf(to) === 6 && keyTypes === undefined)
-    .filter(({ settings = {} }) => discoverySettings.filter((key) => settings[key]).length === 1)
-    .map(({ name }) => ({
-      rule: 'wrong-types',
-      why: `${name} has only one of \`discovery-token\` and \`discovery-endpoints\`, so ${to} does not start`,
-      first: 'Remove the variable, or rename it if a script uses it.',
-    }));
-
-const wrongValues = ({ members }: ClusterState, to: string) =>
+export const wrongTypes: Rule = ({ members }, to) =>
   members.flatMap(({ name, keyTypes, emptyKeys = [], settings = {} }) =>
     Object.entries(added[minorOf(to)] ?? {}).flatMap(([key, kind]) => {
       const { type, remedy = '', text, refused, since = to } = kind;
