@@ -32,8 +32,8 @@ export async function faultMs(stage: Stage): Promise<number> {
   if (drill === undefined) return Infinity;
   const { values = {} } = await settleDrill(stage);
   const { hold, mode, times } = values;
-  const isRepeated = mode === 'rolling' || Number(times) > 1;
-  return typeof hold !== 'number' || isRepeated ? cyclesMs(values) : hold;
+  if (typeof hold !== 'number' || mode === 'rolling') return cyclesMs(values);
+  return hold * (Number(times) || 1);
 }
 
 /** Until the end of the last cycle, for a fault that comes and goes. */

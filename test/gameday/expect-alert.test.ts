@@ -155,7 +155,8 @@ test('an alert whose rule cannot be evaluated during the fault did not fire', as
 test('a fault lasts as long as its drill holds it by default', async () => {
   expect(await faultMs({ drill: 'kill' })).toBe(10_000);
   expect(await faultMs({ drill: 'kill', for: '3m' })).toBe(180_000);
-  expect(await faultMs({ drill: 'kill', set: { times: 2 } })).toBe(Infinity);
+  expect(await faultMs({ drill: 'kill', set: { times: 2 } })).toBe(20_000);
+  expect(await faultMs({ drill: 'kill', set: { mode: 'rolling' } })).toBe(Infinity);
 });
 
 test('flapping ends with its last cut', async () => {
