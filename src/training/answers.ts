@@ -4,6 +4,7 @@ import { count } from '../report/format.ts';
 import type { Answer } from './desk.ts';
 import { examine, type Patient, readMissing } from './examine.ts';
 import { type Exercise, filled, type Names, type Situation } from './exercise.ts';
+import { fateText } from './missing-writes.ts';
 import { newlyLost, type TrainingRecord } from './record.ts';
 
 /** What the answers are about. */
@@ -23,10 +24,11 @@ export const hint =
     const text = nextHint(exercise, await situationOf(patient.cluster), names, record);
     record.hints.push({ t: nowMs(), text });
     say(text);
-    const gone = newlyLost(record.lost.at(-1)?.keys, record.lost[0]?.keys);
+    const last = record.lost.at(-1);
+    const gone = newlyLost(last?.keys, record.lost[0]?.keys);
     if (gone > 0)
       say(
-        `${count(gone)} acknowledged writes are gone since you began. If you have no copy of them, \`restart\`.`,
+        `${count(gone)} acknowledged writes are ${fateText(last?.hasUnread)} since you began. If you have no copy of them, \`restart\`.`,
       );
     return 0;
   };
@@ -58,7 +60,12 @@ export const solution =
 /** Records which acknowledged writes are lost, if that has changed. */
 export async function countLost({ patient, record, nowMs }: Case): Promise<void> {
   const missing = await readMissing(patient);
-  const now = { t: nowMs(), keys: missing?.lost, allowed: missing?.allowed };
+  const now = {
+    t: nowMs(),
+    keys: missing?.lost,
+    hasUnread: missing?.unread.length !== 0,
+    allowed: missing?.allowed,
+  };
   const { lost } = record;
   const last = lost.at(-1);
   if (!isDeepStrictEqual({ ...last, t: now.t }, now)) lost.push(now);

@@ -1,5 +1,6 @@
 import { duration, count } from '../report/format.ts';
 import type { CheckLine } from './judge.ts';
+import { fateText } from './missing-writes.ts';
 import {
   changes,
   type Detour,
@@ -21,6 +22,11 @@ export interface Debriefing extends TrainingRecord {
 /** Writes that were missing but came back are not lost. Undefined if no member could be read. */
 export const lostAtEnd = ({ lost }: Pick<TrainingRecord, 'lost'>): number | undefined =>
   lost.length === 0 ? 0 : lost.at(-1)?.keys?.length;
+
+export function lostFigure(record: Pick<TrainingRecord, 'lost'>): string {
+  const lost = lostAtEnd(record);
+  return lost && record.lost.at(-1)?.hasUnread ? `up to ${lost}` : String(lost ?? 'unknown');
+}
 
 export const downtimeMs = ({ outages }: Pick<Debriefing, 'outages'>): number =>
   outages.reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0);
@@ -62,7 +68,7 @@ export function detours({ commands, lost, outages }: Debriefing, ownPauseMs = 0)
         const cost = `${causes.length > 1 ? 'may be why there were ' : ''}no writes for ${duration(toMs - fromMs)}`;
         return causes.map((cause) => ({ t: fromMs, cause, cost }));
       }),
-    ...lost.flatMap(({ t, keys }, index) => {
+    ...lost.flatMap(({ t, keys, hasUnread }, index) => {
       const more = newlyLost(keys, lost.slice(0, index).findLast((one) => one.keys)?.keys);
       // The loss may be as old as the last time at which the data could be read.
       const before = lost[index - 1];
@@ -71,7 +77,9 @@ export function detours({ commands, lost, outages }: Debriefing, ownPauseMs = 0)
       const last = changing(t).at(-1);
       const causes = changing(sinceMs, t).filter((each) => each === last || !startsOrStops(each));
       const writesText = `${count(more)} acknowledged writes`;
-      const cost = causes.length > 1 ? `may be why ${writesText} were lost` : `${writesText} lost`;
+      const fate = hasUnread ? 'missing' : 'lost';
+      const cost =
+        causes.length > 1 ? `may be why ${writesText} were ${fate}` : `${writesText} ${fate}`;
       return more > 0 ? causes.map((cause) => ({ t, cause, cost })) : [];
     }),
   ].toSorted((a, b) => a.t - b.t);
@@ -122,13 +130,13 @@ export function repairOf(debriefing: Pick<Debriefing, 'fixedMs' | 'lost' | 'prob
 export function headline(debriefing: Debriefing): string {
   const { fixedMs, problems = [] } = debriefing;
   const lost = lostAtEnd(debriefing);
+  const { allowed = 0, hasUnread } = debriefing.lost.at(-1) ?? {};
   const data =
     lost === undefined
       ? 'No member can be read, so the data may be lost'
       : lost === 0
         ? 'No acknowledged write was lost'
-        : `${count(lost)} acknowledged writes were lost`;
-  const allowed = debriefing.lost.at(-1)?.allowed ?? 0;
+        : `${count(lost)} acknowledged writes ${hasUnread ? 'are' : 'were'} ${fateText(hasUnread)}`;
   const apart = allowed === 0 ? '' : `, apart from ${count(allowed)} that could not be saved`;
   const why = problems.length === 0 ? '' : `: ${problems.map(({ text }) => text).join('. ')}`;
   const repair = repairOf(debriefing);

@@ -2,7 +2,7 @@ import type { MemberInfo } from '../etcd/admin-answers.ts';
 import { isSwitchedOn } from '../etcd/is-switched-on.ts';
 import { listed, nameList } from '../lib/listed.ts';
 import { count, duration } from '../report/format.ts';
-import type { MissingWrites } from './missing-writes.ts';
+import { fateText, type MissingWrites } from './missing-writes.ts';
 import { changesAtNextStart, flagValues, type NextStart } from './next-start.ts';
 
 /** One line of `check`. */
@@ -218,7 +218,8 @@ function writesKept(writes: MissingWrites | undefined): CheckLine {
   if (writes === undefined) return late('The data cannot be read');
   const { lost, partial, allowed, unread, checked } = writes;
   const total = count(checked);
-  const [keys, fate] = lost.length > 0 ? [lost, 'lost'] : [partial, 'missing on some members'];
+  const [keys, fate] =
+    lost.length > 0 ? [lost, fateText(unread.length > 0)] : [partial, 'missing on some members'];
   if (keys.length > 0)
     return bad(
       `${count(keys.length)} of ${total} acknowledged writes are ${fate}, such as ${keys[0]}`,

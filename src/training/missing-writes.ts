@@ -3,7 +3,7 @@ import type { Written } from './traffic.ts';
 /** Acknowledged writes that a member lacks or has changed. */
 export interface MissingWrites {
   readonly checked: number;
-  /** The keys of those that no member has. */
+  /** The keys of those that no member has that could be read. */
   readonly lost: readonly string[];
   /** The keys of those that other members still have. */
   readonly partial: readonly string[];
@@ -12,6 +12,10 @@ export interface MissingWrites {
   /** Members that could not be read. */
   readonly unread: readonly string[];
 }
+
+/** What became of the `lost` writes. */
+export const fateText = (hasUnread = false): string =>
+  hasUnread ? 'missing on the members that can be read' : 'lost';
 
 /** Values by key; undefined if the member could not be read. */
 export interface ReadMember {

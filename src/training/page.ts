@@ -18,7 +18,7 @@ import {
   downtimeMs,
   headline,
   repairOf,
-  lostAtEnd,
+  lostFigure,
   stopped,
 } from './debriefing.ts';
 import { type Exercise, filled, type Names } from './exercise.ts';
@@ -83,7 +83,7 @@ function hero(debriefing: Debriefing, { title, topic, level }: Exercise): Safe {
     <h1><span class="mark" aria-hidden="true">${mark}</span>${repair}</h1>
     <p class="headline">${headline(debriefing)}</p>
     ${figureList({
-      'Acknowledged writes lost': String(lostAtEnd(debriefing) ?? 'unknown'),
+      'Acknowledged writes lost': lostFigure(debriefing),
       'Without writes': duration(downtimeMs(debriefing)),
       'Until the first change': diagnosed === undefined ? 'none' : duration(diagnosed),
       'From there to the repair':

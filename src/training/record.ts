@@ -9,6 +9,8 @@ export interface TrainingRecord {
   readonly lost: {
     readonly t: number;
     readonly keys: readonly string[] | undefined;
+    /** A member that could not be read may have them. */
+    readonly hasUnread?: boolean;
     /** How many more could not be saved. */
     readonly allowed?: number | undefined;
   }[];
@@ -54,7 +56,7 @@ const changing = [
 export function changes(command: string): boolean {
   const acting = command
     .replaceAll(/(?<!sh -c )'[^']*'|(?<!sh -c )"[^"]*"/g, (text) => text.replaceAll('>', ''))
-    .replaceAll(/[^;&|]* --help\b/g, '');
+    .replaceAll(/[^;&|]* --help\b|\betcd[cu]tl(?: help\b[^;&|>]*|[^;&|]* -h\b)/g, '');
   return changing.some((pattern) => pattern.test(acting));
 }
 

@@ -31,6 +31,8 @@ describe('a command changes something, or only looks', () => {
     'echo "a > b" > "/members/m1/version"',
     "bash -c 'echo 3.6.16 > version'",
     'etcdctl member add --help; member stop m1',
+    'df -h > /members/m1/flags',
+    'etcdctl put help me',
     'apiserver restart m2',
     'kubectl --context m2 delete --raw /apis/shop.example.com/v1/items/tea',
     'chmod 600 /members/m1/tls/member-key.pem',
@@ -56,6 +58,8 @@ describe('a command changes something, or only looks', () => {
     "etcdctl endpoint status -w json | jq '.[] | select(.Status.dbSize > 1000000)'",
     'etcdctl get a > "/tmp/a b"',
     'etcdctl member remove --help',
+    'etcdctl member remove -h',
+    'etcdctl help defrag',
     'check',
     'clear',
     'cat /members/m1/flags | sort',
@@ -145,6 +149,17 @@ test('keys that came back do not offset those that were lost', () => {
   expect(costsOf({ lost, outages: [] })).toEqual([
     ['rm -rf /members/m2/data', '3 acknowledged writes lost'],
   ]);
+});
+
+test('writes are not called lost while a member that may have them cannot be read', () => {
+  const lost = [{ t: 21_000, keys: orders(3), hasUnread: true }];
+  const missing = '3 acknowledged writes are missing on the members that can be read';
+  expect(headline({ ...debriefing, lost })).toContain(missing);
+  expect(costsOf({ lost, outages: [] })).toEqual([
+    ['rm -rf /members/m2/data', '3 acknowledged writes missing'],
+  ]);
+  const page = renderDebriefing({ ...debriefing, lost }, exerciseOf('missing-member'), {}, '1.0.0');
+  expect(page).toContain('up to 3');
 });
 
 test('pauses that the exercise causes itself are charged to nobody', () => {

@@ -153,6 +153,11 @@ describe('finds', () => {
       { writes: { ...writes, partial: ['orders/000007'] } },
       [expect.stringContaining('are missing on some members, such as orders/000007')],
     ],
+    [
+      'writes that an unread member may have',
+      { writes: { ...writes, lost: ['orders/000007'], unread: ['m3'] } },
+      [expect.stringContaining('are missing on the members that can be read')],
+    ],
     ['writes that nobody could read', { writes: undefined }, ['The data cannot be read']],
     [
       'a cause that remains',
