@@ -5,7 +5,9 @@ const counter = /^(?:etcd|grpc)_(?:\w+_(?:sum|count|bucket)|(?!debugging)\w+_tot
 
 /** Their result does not depend on how much was counted long ago. */
 const forgets =
-  /^(?:Sub|I?[Rr]ate|Increase|I?[Dd]elta|Deriv|Changes|Resets|Absent\w*|Present\w*|Count\w*|Group|Timestamp|Gtr|Gte|Lss|Lte|Eql|Neq)$/;
+  /^(?:Sub|I?[Rr]ate|Increase|I?[Dd]elta|Deriv|Changes|Resets|Absent\w*|Present\w*|Count\w*|Group|Timestamp)$/;
+/** They pass on the value of their left side, unless they have `bool`. */
+const filters = /^(?:And|Unless|Gtr|Gte|Lss|Lte|Eql|Neq)$/;
 const weighs = /^(?:Mul|Div|HistogramQuantile|HistogramFraction)$/;
 
 /** Whether a quantile, mean or share is taken of all that etcd has counted since its start. */
@@ -18,9 +20,11 @@ export const weighsTotals = (expr: string): boolean =>
   );
 
 /** The innermost operation of either kind decides. */
-function isWeighed({ parent }: Node): boolean {
+function isWeighed({ parent, from }: Node): boolean {
   if (parent === null) return false;
   const operation = operationOf(parent);
+  if (filters.test(operation) && (from > parent.from || parent.getChild('BoolModifier')))
+    return false;
   return !forgets.test(operation) && (weighs.test(operation) || isWeighed(parent));
 }
 

@@ -77,6 +77,8 @@ test.for([
   [`1 - sum(${fsync}_bucket{le="0.128"}) / sum(${fsync}_count) > 0.05`, 'open'],
   [`histogram_quantile(0.95, sum_over_time(${fsync}_bucket[1m])) > 0.1`, 'open'],
   [`increase(${fsync}_sum[1m]) / ${fsync}_count > 0.05`, 'open'],
+  [`increase(${fsync}_sum[1m]) / (${fsync}_count > 0) > 0.05`, 'open'],
+  [`1000 * (rate(${fsync}_sum[1m]) and ${fsync}_count > 0) > 500`, 'right'],
   [`${fsync}_sum > 0.12 * ${fsync}_count`, 'open'],
   [`${fsync}_sum - 0.12 * ${fsync}_count > 0`, 'open'],
   [`${fsync}_sum / (time() - process_start_time_seconds) > 0.5`, 'open'],
