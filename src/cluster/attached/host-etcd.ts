@@ -87,12 +87,18 @@ for next in $(systemctl show -p ExecStart "$unit" 2>/dev/null | sed -n 's/^ExecS
   ! differs || [ "$(head -c 2 "$root$path")" = '#!' ] || { grep -qs 'etcd Version' "$root$path"; [ $? -eq 1 ]; } || echo "replaced the program in $unit"
 done`;
 
-/** Prints when the files of `$unit` were written. systemd does not list those that it has not loaded yet. */
+/**
+ * Prints when the files and start scripts of `$unit` were written, or moved into place. systemd does not list files that it
+ * has not loaded yet.
+ */
 export const unitChanges = `for each in $(systemctl show -p FragmentPath -p DropInPaths -p EnvironmentFiles -p NeedDaemonReload "$unit" | cut -d= -f2); do
   case $each in
-    /*) [ ! -e "$each" ] || stat -Lc 'changed %Y' "$each" ;;
+    /*) [ ! -e "$each" ] || stat -Lc 'changed %Z' "$each" ;;
     yes) echo "changed $(date +%s)" ;;
   esac
+done
+systemctl show -p ExecStart "$unit" | grep -oE '/[^ ]+' | sort -u | while read -r each; do
+  [ ! -f "$each" ] || [ "$(head -c 2 "$each" 2>/dev/null | tr -d '\\0')" != '#!' ] || stat -Lc 'changed %Z' "$each"
 done`;
 
 const describe = `

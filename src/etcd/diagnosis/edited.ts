@@ -16,5 +16,5 @@ export function hiddenNextStart(state: ClusterState): string | undefined {
   const edited = editedIn(state, 'unitChangedAtMs');
   return edited.length === 0
     ? undefined
-    : `the flags and variables with which ${nameList(edited)} would start again, because the systemd unit or a file with its variables has changed since the last start`;
+    : `the flags and variables with which ${nameList(edited)} would start again, because the systemd unit, its start script or a file with its variables has changed since the last start`;
 }

@@ -180,18 +180,22 @@ ${change}; ${replacedProgram}; kill $pid`;
 });
 
 test.runIf(process.platform === 'linux').each([
-  ['EnvironmentFiles=$PWD/env (ignore_errors=yes)', 'changed 2000\n'],
-  ['FragmentPath=$PWD/unit\nDropInPaths=$PWD/gone $PWD/env', 'changed 1000\nchanged 2000\n'],
-  ['NeedDaemonReload=yes', 'changed 3000\n'],
-  ['NeedDaemonReload=no', ''],
-])('tells when a unit with %j was changed', (properties, lines) => {
-  using folder = temporaryFolder();
-  const script = `touch -d @1000 unit; touch -d @2000 env; date() { echo 3000; }
-systemctl() { echo "${properties}"; }; ${unitChanges}`;
-  expect(spawnSync('sh', ['-c', script], { cwd: folder.path, encoding: 'utf8' }).stdout).toBe(
-    lines,
-  );
-});
+  ['EnvironmentFiles=$PWD/env (ignore_errors=yes)', 1],
+  ['FragmentPath=$PWD/unit\nDropInPaths=$PWD/gone $PWD/env', 2],
+  ['ExecStart={ path=$PWD/script ; argv[]=run --data-dir $PWD --cert-file $PWD/env }', 1],
+  ['ExecStart={ path=/bin/sh ; argv[]=/bin/sh $PWD/script }', 1],
+  ['NeedDaemonReload=yes', 1],
+  ['NeedDaemonReload=no', 0],
+])(
+  'tells when a unit with %j was changed, even if its files have old dates',
+  (properties, count) => {
+    using folder = temporaryFolder();
+    const script = `echo '#!/bin/sh' >script; touch -d @1000 unit env script
+systemctl() { echo "${properties}" | grep -E "^($(echo "$*" | tr ' ' '|'))"; }; ${unitChanges}`;
+    const { stdout } = spawnSync('sh', ['-c', script], { cwd: folder.path, encoding: 'utf8' });
+    expect(stdout).toMatch(new RegExp(`^(?:changed \\d{10}\\n){${count}}$`));
+  },
+);
 
 /** This machine as a host, after a script has prepared it. */
 const hostAfter = (before: string) =>
