@@ -283,3 +283,14 @@ test('says that it knows only common refusals of settings, for another minor ver
   expect(resultText(state, '3.6.17', [])).toContain('accepts every value and combination');
   expect(resultText(state, '3.5.36', [])).not.toContain('accepts every value and combination');
 });
+
+test.each([
+  ['3.3.25', {}, true],
+  ['3.3.25', { 'client-cert-auth': 'true' }, false],
+  ['3.3.25', { 'listen-client-urls': 'http://a:2379' }, false],
+  ['3.4.23', {}, false],
+])('with an authority for clients, %s and %j, 3.4 may lock them out: %s', (version, more, may) => {
+  const settings = { 'listen-client-urls': 'https://a:2379', ...more };
+  const state = facts('3.3.0', { version, settings, flags: ['--trusted-ca-file'] });
+  expect(resultText(state, '3.4.45', []).includes('`--checked client-certificates`')).toBe(may);
+});

@@ -20,6 +20,7 @@ const valued = [
   'auth-token',
   'auto-compaction-mode',
   'auto-compaction-retention',
+  'client-cert-auth',
   'client-cert-file',
   'client-crl-file',
   'cors',

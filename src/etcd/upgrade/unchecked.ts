@@ -19,13 +19,15 @@ import {
 } from '../diagnosis/rules/certificates.ts';
 import { untoldProgress, whyUnhashable } from '../diagnosis/rules/different-data.ts';
 import { hiddenDowngrade } from '../diagnosis/rules/known-flaws.ts';
+import { settingOf } from '../diagnosis/retention.ts';
 import type { ClusterState } from '../diagnosis/state.ts';
+import { isSwitchedOn } from '../is-switched-on.ts';
 import { minorVersions } from '../releases/minor-versions.ts';
 import { fixesOf, isKnownRelease } from '../releases/releases.ts';
 import { general } from './preflight.ts';
 import { promotedLearners } from './rules/promoted-learners.ts';
 import { gaining } from './rules/refused-certificates.ts';
-import { flagsUnknownTo } from './rules/removed-flags.ts';
+import { flagsUnknownTo, hasSetting, isPlain } from './rules/removed-flags.ts';
 import { turnsV2Off } from './rules/v2-data.ts';
 
 /** A fact that can block a version change, and that was not read. */
@@ -54,6 +56,7 @@ export const uncheckedFacts = (state: ClusterState, to: string): Unchecked[] => 
   ...flags(state, to),
   ...values(state, to),
   ...editedUnits(state),
+  ...clientCertificates(state, to),
   ...downgrade(state, to),
   ...hiddenV2Keys(state, to),
   ...oldPromotions(state, to),
@@ -145,6 +148,21 @@ function values({ members }: ClusterState, to: string): Unchecked[] {
 function editedUnits(state: ClusterState): Unchecked[] {
   const what = hiddenNextStart(state);
   return what === undefined ? [] : [{ name: 'unit-files', what, isUsual: false }];
+}
+
+/** 3.3 asks for them only with `--client-cert-auth`. */
+function clientCertificates({ members }: ClusterState, to: string): Unchecked[] {
+  const open = members.filter(
+    (each) =>
+      each.version.startsWith('3.3.') &&
+      hasSetting(each, 'trusted-ca-file') &&
+      !isPlain(each, 'client') &&
+      !isSwitchedOn(settingOf(each, 'client-cert-auth')),
+  );
+  const what = `whether all clients of ${nameList(open)} have certificates: with \`--trusted-ca-file\`, ${to} refuses the others even without \`--client-cert-auth\``;
+  return open.length > 0 && minorOf(to) > 3
+    ? [{ name: 'client-certificates', what, isUsual: false }]
+    : [];
 }
 
 const downgrade = (state: ClusterState, to: string): Unchecked[] =>

@@ -591,6 +591,13 @@ test.each([
   ['3.3.25', ['ETCD_BACKEND_BATCH_INTERVAL=100', 'ETCD_PRE_VOTE=yes'], undefined, 2],
   ['3.3.25', ['ETCD_BACKEND_BATCH_INTERVAL=100ms', 'ETCD_LOGGER=zap'], undefined, 0],
   ['3.3.25', ['ETCD_LOGGER=json'], undefined, 1],
+  ['3.5.35', ['ETCD_V2_DEPRECATION=write-only'], undefined, 0],
+  [
+    '3.3.25',
+    ['ETCD_PEER_CERT_FILE=a', 'ETCD_PEER_CA_FILE=ca', 'ETCD_LISTEN_PEER_URLS=http://a:1'],
+    undefined,
+    0,
+  ],
 ] as const)(
   '%s with %j and the file %j, and a change to 3.4',
   (version, variables, file, count) => {

@@ -30,17 +30,26 @@ export const removedFlags: Rule = ({ members }, to) =>
     ];
   });
 
+/** As a flag, a variable or a key. */
+export const hasSetting = (
+  { commandLine = [], flags = commandLine }: MemberState,
+  name: string,
+): boolean => flags.some((each) => asFlag(each.replaceAll(/^-+|=.*/g, '')) === `--${name}`);
+
+/** Whether it is known to listen without TLS. */
+export const isPlain = (member: MemberState, side: 'client' | 'peer'): boolean =>
+  !/s:/.test(settingOf(member, `listen-${side}-urls`)?.replaceAll(/\/\/[^,]*/g, '') ?? 'https:');
+
 /** What breaks if a member loses this setting, and what to do; undefined if nothing does. */
-function withoutSetting(flag: string, { flags = [] }: MemberState): [string, string] | undefined {
+function withoutSetting(flag: string, member: MemberState): [string, string] | undefined {
   if (flag.endsWith('peer-skip-client-san-verification'))
     return [
       'it then refuses members whose certificates lack the address from which they connect',
       'Rename it: 3.5 needs the name with `experimental`, 3.7 needs the one without, and 3.6 accepts either. If it is `false`, remove it.',
     ];
   const side = flag.startsWith('--peer-') ? 'peer-' : '';
-  const has = (name: string): boolean =>
-    flags.some((each) => asFlag(each.replace(/^-+/, '')) === `--${side}${name}`);
-  if (!has('cert-file')) return undefined;
+  const has = (name: string): boolean => hasSetting(member, side + name);
+  if (!has('cert-file') || isPlain(member, side ? 'peer' : 'client')) return undefined;
   if (flag === `--${side}ca-file` && !has('trusted-ca-file'))
     return [
       side
@@ -84,7 +93,14 @@ function flagsOf(
     .filter((name) => name !== 'discovery-fallback' || !flags.includes(name))
     .map((name) => `--${name}=${settings[name]}`);
   const valued = [...commandLine.filter((flag) => flag.includes('=')), ...set];
-  const others = flags.filter((flag) => !valued.some((each) => each.startsWith(`${flag}=`)));
+  // The value of this variable is listed as a flag.
+  const isIgnored = (flag: string): boolean =>
+    flag.startsWith('--v2-deprecation=') &&
+    flags.includes('ETCD_V2_DEPRECATION') &&
+    minorOf(to) < 5;
+  const others = flags.filter(
+    (flag) => !isIgnored(flag) && !valued.some((each) => each.startsWith(`${flag}=`)),
+  );
   return [...new Set([...others, ...valued])].flatMap((flag) => {
     const list = [gates, tokens].find((each) => flag.startsWith(each));
     return list ? flag.replaceAll(/\s*,\s*/g, `,${list}`).split(',') : flag;
