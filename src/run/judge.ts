@@ -8,7 +8,7 @@ import { survivesPowerCuts } from '../assertions/survives-power-cuts.ts';
 import type { PropertyResult } from '../checker/result.ts';
 import { messageOf } from '../lib/errors.ts';
 import type { History } from '../record/history/history.ts';
-import type { RecordedRun } from '../record/journal/recorded-run.ts';
+import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { type Verdict, verdict as verdictSchema } from '../record/verdict.ts';
 import { type Cell, settled } from './cells.ts';
 
@@ -77,11 +77,24 @@ async function judgeOne(
     );
     const found = verdictSchema.safeParse(await given);
     if (!found.success) throw new Error(`it returned no verdict. ${z.prettifyError(found.error)}`);
-    const verdict = cut !== undefined && wasRead() ? provenPart(found.data, cut) : found.data;
+    const verdict =
+      cut !== undefined && (wasRead() || lacksStart(run))
+        ? provenPart(found.data, cut)
+        : found.data;
     return shorten(excuseStalls(run, verdict));
   } catch (error) {
     return conclude(assertion, { gaps: [`The check itself failed: ${messageOf(error)}`] });
   }
+}
+
+/** Whether the history ends before a restore, or before it says that others use the cluster. Checks of the journal need both. */
+function lacksStart(run: RecordedRun): boolean {
+  const { began, epochStarts = [] } = run.history;
+  const [started] = eventsOf(run, 'run.started');
+  const isShared =
+    started?.versions.etcdSource === 'running cluster' || started?.spec['kubernetes'] === true;
+  const epochs = eventsOf(run, 'observation').filter(({ name }) => name === 'epoch');
+  return epochs.length > epochStarts.length || (isShared && began === undefined);
 }
 
 function noteReads(history: History): { history: History; wasRead: () => boolean } {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import type { JournalEvent } from '../../src/record/journal/events.ts';
 import { access } from '../../src/assertions/access.ts';
 import { type Assertion, conclude } from '../../src/assertions/assertion.ts';
 import { durable } from '../../src/assertions/durable.ts';
@@ -137,4 +138,27 @@ test('a check that reads a history without its end is inconclusive, unless an op
     { status: 'inconclusive', summary: cut },
     { status: 'violated', summary: proven.message, violations: [proven] },
   ]);
+});
+
+test('without the start of a restored or running cluster in the history, the journal proves nothing', async () => {
+  const fails: Assertion = {
+    ...holds('events'),
+    judge: () => conclude(holds('events'), { violations: [{ message: 'Two leaders' }] }),
+  };
+  const statusWith = async (event: object, cut?: string) => {
+    const events = [event as JournalEvent, ...run.events];
+    const history = { ...run.history, ...(cut && { cut }) };
+    return (await judge([fails], { events, history }))[0]?.status;
+  };
+  const restored = { type: 'observation', t: 0, name: 'epoch', data: {} };
+  const started = (etcdSource: string) => ({
+    type: 'run.started',
+    t: 0,
+    spec: {},
+    versions: { etcdSource },
+  });
+  expect(await statusWith(restored, 'Cut off.')).toBe('inconclusive');
+  expect(await statusWith(started('running cluster'), 'Cut off.')).toBe('inconclusive');
+  expect(await statusWith(started('go'), 'Cut off.')).toBe('violated');
+  expect(await statusWith(restored)).toBe('violated');
 });
