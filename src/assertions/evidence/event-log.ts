@@ -1,6 +1,7 @@
 import type { Epoch } from '../../record/history/epoch.ts';
 import { type WatchEvent, type WatchRecord, revisionOf } from '../../record/history/operation.ts';
 import { isWhole } from '../../record/history/whole-range.ts';
+import { effectsOf } from './effects.ts';
 
 /** What the watchers of all members saw, merged by revision. */
 export interface EventLog {
@@ -19,7 +20,7 @@ export interface Interval {
 }
 
 /** Merges the watch records of one epoch in one pass. */
-export function eventLog(epoch: Pick<Epoch, 'watchRecords' | 'isShared'>): EventLog {
+export function eventLog(epoch: Pick<Epoch, 'watchRecords' | 'operations' | 'isShared'>): EventLog {
   const events = new Map<number, WatchEvent[]>();
   const contradictions: string[] = [];
   const streams = new Map<string, { from: number; through: number }>();
@@ -31,13 +32,34 @@ export function eventLog(epoch: Pick<Epoch, 'watchRecords' | 'isShared'>): Event
     }
     advance(streams, record);
   }
-  // With bug 18089, a watch from the compacted revision lacks the deletions of that revision.
-  // In a shared cluster, a revision without an event is that of another application.
-  const seen = [...streams.values()].map(({ from, through }) => ({
-    from: !epoch.isShared && from > 1 && !events.has(from) ? from + 1 : from,
+  const all = [...streams.values()];
+  const partial = partialStarts(epoch, events, all);
+  const seen = all.map(({ from, through }) => ({
+    from: partial.has(from) ? from + 1 : from,
     through,
   }));
   return { events, covered: union(seen), contradictions };
+}
+
+/** With bug 18089, a watch from the compacted revision lacks the deletions of that revision. */
+function partialStarts(
+  epoch: Pick<Epoch, 'operations' | 'isShared'>,
+  events: EventLog['events'],
+  streams: readonly Interval[],
+): Set<number> {
+  const doubtful = streams
+    .map(({ from }) => from)
+    .filter((start) => start > 1 && !events.get(start)?.some(({ type }) => type === 'delete'))
+    .filter((start) => !streams.some(({ from, through }) => from < start && start <= through));
+  // In a shared cluster, a revision without an event is usually that of another application.
+  const partial = new Set(epoch.isShared ? [] : doubtful.filter((start) => !events.has(start)));
+  if (doubtful.every((start) => partial.has(start))) return partial;
+  for (const operation of epoch.operations()) {
+    const revision = operation.outcome.status === 'ok' ? operation.outcome.result.revision : 0;
+    if (doubtful.includes(revision) && effectsOf(operation).some(({ kind }) => kind === 'delete'))
+      partial.add(revision);
+  }
+  return partial;
 }
 
 /** Whether the log has every change at `revision`. */

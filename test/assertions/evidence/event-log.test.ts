@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { covers, eventLog } from '../../../src/assertions/evidence/event-log.ts';
-import type { WatchRecord } from '../../../src/record/history/operation.ts';
-import { putEvent, stream } from '../../fixtures/run-builder.ts';
+import type { Operation, WatchRecord } from '../../../src/record/history/operation.ts';
+import { ok, putEvent, stream } from '../../fixtures/run-builder.ts';
 
-const logOf = (watch: readonly WatchRecord[], isShared = false) =>
-  eventLog({ watchRecords: () => watch, isShared });
+const logOf = (watch: readonly WatchRecord[], isShared = false, operations: Operation[] = []) =>
+  eventLog({ watchRecords: () => watch, operations: () => operations, isShared });
 
 test('merges the streams of all members, with each event once', () => {
   const log = logOf([
@@ -37,6 +37,21 @@ test('a first revision without an event is covered only where others write, too'
   expect(logOf(watch, true).covered).toEqual([{ from: 6, through: 8 }]);
   expect(logOf(watch).covered).toEqual([{ from: 7, through: 8 }]);
 });
+
+test.each([true, false])(
+  'a first revision lacks an acknowledged deletion; shared: %s',
+  (isShared) => {
+    const deleted = [
+      ok({ kind: 'delete', key: 'b' }, { kind: 'delete', revision: 6, deleted: 1 }, { at: 1 }),
+    ];
+    for (const events of [[putEvent('a', 8)], [putEvent('a', 6), putEvent('a', 8)]]) {
+      const watch = stream('m1', events, { from: 6 });
+      expect(logOf(watch, isShared, deleted).covered).toEqual([{ from: 7, through: 8 }]);
+      const earlier = stream('m2', events, { from: 1 });
+      expect(covers(logOf([...watch, ...earlier], isShared, deleted), 6)).toBe(true);
+    }
+  },
+);
 
 test('a stream of some keys covers no revision', () => {
   const partial = stream('m1', [putEvent('a', 2)]).map((record) =>
