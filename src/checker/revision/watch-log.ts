@@ -1,4 +1,11 @@
-import { kvWords, recordKind, type Columns, type Stream } from '../columns/columns.ts';
+import {
+  kvWords,
+  opKind,
+  opStatus,
+  recordKind,
+  type Columns,
+  type Stream,
+} from '../columns/columns.ts';
 import { intBuffer, reserve, type IntBuffer } from '../columns/int-buffer.ts';
 import { forEachPut } from './writers.ts';
 
@@ -70,6 +77,7 @@ function collectGroups(columns: Columns, log: WatchLog, lastRevision: number): I
   const reached = new Int32Array(columns.streams.length);
   /** Per key, one more than the first event of the run that has it. */
   const runOf = new Int32Array(columns.keys.length);
+  const partial = compactedWrites(columns);
   for (const stream of log.wholeStreams) {
     const firstRecord = records.firstOf[stream]!;
     const endRecord = records.firstOf[stream + 1]!;
@@ -87,13 +95,29 @@ function collectGroups(columns: Columns, log: WatchLog, lastRevision: number): I
         next += 1;
       }
       reached[stream] = Math.max(reached[stream]!, revision);
-      if (revision > 0 && revision <= lastRevision)
+      const mayLack = revision === columns.streams[stream]!.startRevision && partial.has(revision);
+      if (revision > 0 && revision <= lastRevision && !mayLack)
         addGroup(log, events, revision, event, next - event);
       while (next < end && events.revision[next] === revision) next += 1;
       event = next;
     }
   }
   return reached;
+}
+
+/**
+ * Revisions of acknowledged writes at which a compaction ended. With bug 18089, a watch from there lacks the deletions, so
+ * it is compared with the write, and is no evidence against it.
+ */
+function compactedWrites(columns: Columns): Set<number> {
+  const { count, kind, status, words, offset, effective, revision } = columns;
+  const [compacted, written] = [new Set<number>(), new Set<number>()];
+  for (let op = 0; op < count; op += 1)
+    if (kind[op] === opKind.compact && status[op] !== opStatus.failed)
+      compacted.add(words[offset[op]!]!);
+  for (let op = 0; op < count && compacted.size > 0; op += 1)
+    if (effective[op] === 1 && compacted.has(revision[op]!)) written.add(revision[op]!);
+  return written;
 }
 
 /** A group that is already known is only counted. */
