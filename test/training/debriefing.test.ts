@@ -112,7 +112,7 @@ const debriefing: Debriefing = {
   endMs: 50_000,
 };
 
-test('what made it worse is charged to the command that changed something just before', () => {
+test('an outage or a loss is blamed on the change just before it', () => {
   expect(detours(debriefing).map(({ command: { text }, cost }) => [text, cost])).toEqual([
     ['member stop m1', 'no writes for 3 s'],
     ['rm -rf /members/m2/data', '40 acknowledged writes lost'],
@@ -162,7 +162,7 @@ test('writes are not called lost while a member that may have them cannot be rea
   expect(page).toContain('up to 3');
 });
 
-test('pauses that the exercise causes itself are charged to nobody', () => {
+test('no command is blamed for pauses that the exercise causes', () => {
   const costsWith = (ownPauseMs: number) => detours(debriefing, ownPauseMs).map(({ cost }) => cost);
   expect(costsWith(3500)).toEqual(['40 acknowledged writes lost']);
   expect(costsWith(2500)).toContain('no writes for 3 s');
