@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import type { SurveyedMember } from '../cluster/attached/survey.ts';
 import { DrillError } from '../lib/errors.ts';
 import { loadConfig } from '../run/config.ts';
-import { tellInjecting } from '../run/run-cell.ts';
+import { tellFaults } from '../run/run-cell.ts';
 import { runDrill } from '../run/run-drill.ts';
 import { withLongerElections } from '../run/with-longer-elections.ts';
 import { machineOf } from '../docker/machine.ts';
@@ -144,7 +144,7 @@ async function runOne(
     reporter: {
       ...reporter,
       onEvent(event) {
-        tellInjecting(event);
+        tellFaults(event);
         reporter.onEvent?.(event);
       },
     },

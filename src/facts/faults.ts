@@ -115,13 +115,13 @@ function faultOf(
   };
 }
 
-/** A flapping fault does nothing after its last cycle. */
+/** A flapping fault does nothing after its last cut. */
 function cyclesMs({
   name,
   parameters: { on, off, cycles },
 }: JournalEventOf<'fault.injecting'>): number {
   const isCounted = name === 'flapping' && typeof cycles === 'number';
-  return isCounted ? cycles * (Number(on) + Number(off)) : Infinity;
+  return isCounted ? cycles * (Number(on) + Number(off)) - Number(off) : Infinity;
 }
 
 type Story = Pick<Fault, 'state' | 'proof' | 'evidence'>;

@@ -37,6 +37,8 @@ export const daySchema = z.object({
       startedMs: ms.optional(),
       /** Of its first fault. Older days lack it, and so do stages without a fault. */
       injectedMs: ms.optional(),
+      /** The longest time for which some fault was active without a break, if that is known. */
+      faultMs: ms.optional(),
       endedMs: ms.optional(),
       /** What happened, in one sentence. */
       result: z.string().optional(),

@@ -1,12 +1,13 @@
-import { faultNamed } from '../faults/registry.ts';
+import { faultsOf } from '../facts/faults.ts';
 import { durationMs } from '../lib/duration.ts';
-import { readParameters } from '../lib/parameters.ts';
+import type { JournalEvent } from '../record/journal/events.ts';
+import { emptyHistory } from '../record/journal/read.ts';
+import { recordedRun } from '../record/journal/recorded-run.ts';
 import { duration } from '../report/format.ts';
 import type { Reading } from './conditions.ts';
 import type { StageEnd } from './judge-day.ts';
 import type { Condition, Stage } from './plan.ts';
 import type { StageContext } from './run-stages.ts';
-import { problemWith, settleDrill, words } from './settle-stage.ts';
 
 type ExpectedAlert = NonNullable<Stage['expectAlert']>;
 
@@ -20,32 +21,24 @@ const everyMs = 1000;
 /** Prometheus evaluates rules every few seconds at best, so an alert fires for at least that long. */
 const firesForMs = 10_000;
 
-/** How long the fault of a stage lasts, without its revert and the checks; infinite if that is not known. */
-export async function faultMs(stage: Stage): Promise<number> {
-  const { fault, drill, set = {} } = stage;
-  if (fault !== undefined) {
-    const read = () => readParameters(fault, faultNamed(fault).parameters, words(set));
-    // A plan with mistakes runs, too: its stage reports them.
-    const values = problemWith(read) === undefined ? read() : {};
-    return Math.min(durationMs(stage.for ?? '30s'), cyclesMs(values));
+/** The longest time for which some fault was active without a break. Infinite if the effect has no known end. */
+export function longestFaultMs(events: readonly JournalEvent[]): number {
+  const faults = faultsOf(recordedRun(events, emptyHistory));
+  if (faults.length === 0 || faults.some(({ isLasting }) => !isLasting)) return Infinity;
+  let [fromMs, toMs, longestMs] = [0, -Infinity, 0];
+  for (const { injectingMs, endMs } of faults) {
+    if (injectingMs > toMs) fromMs = injectingMs;
+    toMs = Math.max(toMs, endMs);
+    longestMs = Math.max(longestMs, toMs - fromMs);
   }
-  if (drill === undefined) return Infinity;
-  const { values = {} } = await settleDrill(stage);
-  const { hold, mode, times } = values;
-  if (typeof hold !== 'number' || mode === 'rolling') return cyclesMs(values);
-  return hold * (Number(times) || 1);
+  return longestMs;
 }
-
-/** Until the end of the last cycle, for a fault that comes and goes. */
-const cyclesMs = ({ cycles, on, off }: Readonly<Record<string, unknown>>): number =>
-  Number(cycles) * (Number(on) + Number(off)) - Number(off) || Infinity;
 
 /** Runs a stage, which only passes if the alert fires in time. */
 export async function expectAlert(
   expected: ExpectedAlert,
   { clock, read }: Pick<StageContext, 'clock' | 'read'>,
   perform: () => Promise<StageEnd>,
-  lastsMs = Infinity,
 ): Promise<StageEnd> {
   const startedMs = clock.nowMs();
   const withinMs = durationMs(expected.within);
@@ -104,7 +97,7 @@ export async function expectAlert(
             value: `there was no answer for ${duration(unseen.forMs)} (${unseen.value})`,
           }
         : last;
-    const hadMs = reading.state === 'holds' ? Math.min(afterMs, lastsMs) : afterMs;
+    const hadMs = reading.state === 'holds' ? Math.min(afterMs, end.faultMs ?? Infinity) : afterMs;
     const judged = withAlert(end, expected, {
       ...last,
       ...reading,

@@ -5,7 +5,7 @@ import type { Day } from './day.ts';
 import type { ScrapeGap } from './scrape-gap.ts';
 
 type Stage = Day['stages'][number];
-export type StageEnd = Pick<Stage, 'state' | 'result' | 'report' | 'injectedMs'>;
+export type StageEnd = Pick<Stage, 'state' | 'result' | 'report' | 'injectedMs' | 'faultMs'>;
 
 /** How long the cluster may take to recover after a stage. */
 export const recoversWithinMs = 60_000;

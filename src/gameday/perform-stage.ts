@@ -13,10 +13,12 @@ import { openClient } from '../etcd/client.ts';
 import { durationMs, durationText, formatDuration } from '../lib/duration.ts';
 import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
 import { retryWithin } from '../lib/wait.ts';
+import type { JournalEvent } from '../record/journal/events.ts';
 import { amount, sentenceCase } from '../report/format.ts';
 import { defaultReporterFlags } from '../report/formats/create.ts';
 import { readResult } from '../report/matrix/results.ts';
 import { type CellEnd, runCell } from '../run/run-cell.ts';
+import { longestFaultMs } from './expect-alert.ts';
 import { recoversWithinMs, type StageEnd, stageState } from './judge-day.ts';
 import type { Plan, Stage } from './plan.ts';
 import { problemWith, settleDrill, waitsOf } from './settle-stage.ts';
@@ -59,8 +61,16 @@ export async function performStage(
     return { state: stageState(error.code, stop.aborted), result: error.message };
   }
   let injectedMs: number | undefined;
-  const end = await runCell(words, process.env, stop, () => (injectedMs ??= place.nowMs()));
-  const injected = injectedMs === undefined ? {} : { injectedMs };
+  const faults: JournalEvent[] = [];
+  const end = await runCell(words, process.env, stop, (event) => {
+    injectedMs ??= place.nowMs();
+    faults.push(event);
+  });
+  const faultMs = longestFaultMs(faults);
+  const injected = {
+    ...(injectedMs !== undefined && { injectedMs }),
+    ...(faultMs < Infinity && { faultMs }),
+  };
   if (stage.fault !== undefined && end.code === exitCode.held)
     return { ...(await afterFault(stage, place.targets, stop)), ...injected };
   if (stage.rehearse !== undefined && end.folder !== undefined)

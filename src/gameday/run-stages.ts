@@ -3,7 +3,7 @@ import { messageOf } from '../lib/errors.ts';
 import { duration } from '../report/format.ts';
 import type { Reading } from './conditions.ts';
 import type { Day } from './day.ts';
-import { expectAlert, faultMs, silence } from './expect-alert.ts';
+import { expectAlert, silence } from './expect-alert.ts';
 import {
   type Gap,
   judgeDay,
@@ -119,7 +119,7 @@ async function runStage(
   const perform = (): Promise<StageEnd> =>
     stage.pause === undefined ? context.perform(stage) : pause(stage, context);
   const end = await (stage.expectAlert
-    ? expectAlert(stage.expectAlert, context, perform, await faultMs(stage))
+    ? expectAlert(stage.expectAlert, context, perform)
     : perform());
   // It has not passed until its effects are known.
   const state = end.state === 'passed' ? 'running' : end.state;

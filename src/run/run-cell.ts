@@ -20,14 +20,14 @@ export async function runCell(
   words: readonly string[],
   env: NodeJS.ProcessEnv,
   interrupt: AbortSignal,
-  onInjecting: () => void = () => undefined,
+  onFault: (event: JournalEvent) => void = () => undefined,
 ): Promise<CellEnd> {
   const program = process.argv[1] ?? '';
   const child = fork(program, words, { env, detached: true, silent: true });
   let folder: string | undefined;
-  child.on('message', (message: string | object) => {
+  child.on('message', (message: string | JournalEvent) => {
     if (typeof message === 'string') folder = message;
-    else onInjecting();
+    else onFault(message);
   });
   const stop = (): void => void child.kill('SIGTERM');
   interrupt.addEventListener('abort', stop);
@@ -44,7 +44,7 @@ export async function runCell(
   }
 }
 
-/** Tells the process that called `runCell` when a fault is injected. */
-export function tellInjecting({ type }: JournalEvent): void {
-  if (type === 'fault.injecting') process.send?.({ type }, undefined, undefined, () => undefined);
+/** Tells the process that called `runCell` what happens to faults. */
+export function tellFaults(event: JournalEvent): void {
+  if ('fault' in event) process.send?.(event, undefined, undefined, () => undefined);
 }

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import type { Reading } from '../../src/gameday/conditions.ts';
-import { expectAlert, faultMs, withAlert } from '../../src/gameday/expect-alert.ts';
+import { expectAlert, longestFaultMs, withAlert } from '../../src/gameday/expect-alert.ts';
 import type { StageEnd } from '../../src/gameday/judge-day.ts';
+import { faultEvents } from '../fixtures/run-builder.ts';
 import { virtualClock } from '../fixtures/virtual-clock.ts';
 
 const expected = { prometheus: 'http://p', name: 'Down', within: '5s' };
@@ -12,6 +13,7 @@ async function stage(
   readAt: (t: number) => Reading,
   lastsMs = 10_000,
   injectedMs?: number,
+  faultMs = Infinity,
 ): Promise<StageEnd> {
   const clock = virtualClock();
   const run = expectAlert(
@@ -22,7 +24,12 @@ async function stage(
     },
     async () => {
       await clock.sleep(lastsMs, new AbortController().signal);
-      return { state: 'passed', result: 'Reverted.', ...(injectedMs && { injectedMs }) };
+      return {
+        state: 'passed',
+        result: 'Reverted.',
+        ...(injectedMs && { injectedMs }),
+        ...(faultMs < Infinity && { faultMs }),
+      };
     },
   );
   await clock.during(run);
@@ -152,20 +159,28 @@ test('an alert whose rule cannot be evaluated during the fault did not fire', as
   });
 });
 
-test('a fault lasts as long as its drill holds it by default', async () => {
-  expect(await faultMs({ drill: 'kill' })).toBe(10_000);
-  expect(await faultMs({ drill: 'kill', for: '3m' })).toBe(180_000);
-  expect(await faultMs({ drill: 'kill', set: { times: 2 } })).toBe(20_000);
-  expect(await faultMs({ drill: 'kill', set: { mode: 'rolling' } })).toBe(Infinity);
+const fault = (injectedMs: number, healingMs: number, more = {}) =>
+  faultEvents({ id: `f${injectedMs}`, injectedMs: injectedMs + 50, healingMs }).map((event) =>
+    event.type === 'fault.injecting' ? { ...event, ...more } : event,
+  );
+const twoCuts = { name: 'flapping', parameters: { cycles: 2, on: 4000, off: 1000 } };
+
+test.for([
+  ['one fault', fault(1000, 4000), 3000],
+  ['faults in turn', [...fault(1000, 3000), ...fault(5000, 8000), ...fault(9000, 9500)], 3000],
+  ['faults that overlap', [...fault(1000, 5000), ...fault(2000, 3000), ...fault(4000, 8000)], 7000],
+  ['flapping, until its last cut', fault(0, 25_000, twoCuts), 9050],
+  ['damage', fault(1000, 2000, { undo: 'irreversible' }), Infinity],
+  ['no fault', [], Infinity],
+] as const)('measures how long an alert could see %s', ([, events, ms]) => {
+  expect(longestFaultMs(events)).toBe(ms);
 });
 
-test('flapping ends with its last cut', async () => {
-  const set = { cycles: 2, on: '4s', off: '1s' };
-  expect(await faultMs({ fault: 'flapping', set, for: '25s' })).toBe(9000);
-  expect(await faultMs({ fault: 'flapping', set, for: '5s' })).toBe(5000);
-  expect(await faultMs({ fault: 'flapping', for: '25s' })).toBe(25_000);
-  expect(await faultMs({ fault: 'flapping', set: { on: 'long' } })).toBe(30_000);
-  expect(await faultMs({ drill: 'flapping', set })).toBe(9000);
+test.for([
+  [4000, 'inconclusive'],
+  [5000, 'failed'],
+] as const)('silence after a fault of %d ms makes a long stage %s', async ([faultMs, state]) => {
+  expect((await stage(() => silent, 30_000, 0, faultMs)).state).toBe(state);
 });
 
 test.for([

@@ -249,20 +249,6 @@ test.for([
   expect(day).toMatchObject({ state, stages: [{ state }, {}] });
 });
 
-// The stage takes 10 s, with the revert and the checks.
-test.for<[Stage, Day['state']]>([
-  [{ fault: 'stop', for: '3s' }, 'inconclusive'],
-  [{ fault: 'stop', for: '8s' }, 'failed'],
-  [{ drill: 'kill', for: '3s' }, 'inconclusive'],
-  [{ drill: 'kill', set: { hold: '3s' } }, 'inconclusive'],
-  [{ drill: 'kill', for: '3s', set: { times: 3 } }, 'failed'],
-  [{ drill: 'rolling-restart' }, 'failed'],
-])('with %j, an alert that may take 8 s and stays silent is %s', async ([stage, state]) => {
-  const expectAlert = { prometheus: 'http://p', name: 'Other', within: '8s' };
-  const { day } = await hold(() => holds, undefined, undefined, { ...stage, expectAlert });
-  expect(day.state).toBe(state);
-});
-
 test('a stage is not credited with an alert of the stage before, which was scraped late', async () => {
   const expectAlert = { prometheus: 'http://p', name: 'Late', within: '8s' };
   const { day } = await hold(

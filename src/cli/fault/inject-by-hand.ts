@@ -21,7 +21,7 @@ import { UndoStack } from '../../lib/undo-stack.ts';
 import { listRuns } from '../../cluster/pods/list-runs.ts';
 import { findRun, isClusterFile } from '../find-run.ts';
 import { interruptSignal } from '../interrupt.ts';
-import { tellInjecting } from '../../run/run-cell.ts';
+import { tellFaults } from '../../run/run-cell.ts';
 import { unwind } from '../../lib/unwind.ts';
 import { awaitRecovery, healthyOf } from './await-recovery.ts';
 import type { SettledFault } from './settle-fault.ts';
@@ -57,7 +57,7 @@ export async function injectByHand(settled: SettledFault): Promise<ExitCode> {
   const lost = new AbortController();
   const unobservable = new AbortController();
   const write = (event: JournalEvent): void => {
-    tellInjecting(event);
+    tellFaults(event);
     for (const line of faultLines(event)) say(line);
     if (event.type === 'fault.unproved' || event.type === 'fault.lease-expired') lost.abort();
   };
