@@ -30,6 +30,17 @@ describe('golden histories', () => {
   });
 });
 
+test('a deletion that is missing at the start of a watch has that kind if etcd may have compacted by itself', () => {
+  const golden = JSON.parse(readFileSync(join(folder, 'lost-delete-event.json'), 'utf8')) as Golden;
+  const operations = [...golden.operations].filter(({ request }) => request.kind !== 'compact');
+  const kindWith = (autoCompaction: boolean) =>
+    judgeHistory({ ...golden, operations, autoCompaction }, ampleBudget())
+      .filter(({ property }) => property === 'watch.reliable')
+      .map((result) => essence(result)[0]);
+  expect(kindWith(false)).toEqual(['event-missing']);
+  expect(kindWith(true)).toEqual(['compacted-deletion-missing']);
+});
+
 function essence(result: PropertyResult): Expected {
   if (result.state !== 'illegal') return result.state;
   const { kind, message, operations } = result.first;

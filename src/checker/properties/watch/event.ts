@@ -215,19 +215,21 @@ function reportMissing(pass: StreamPass, entry: number, revision: number, lastMs
   const [first, end] = entriesAt(replay, revision);
   for (let other = first; other < end; other += 1) {
     if (pass.deliveredOn[other] !== pass.index + 1) continue;
-    tellMissing(pass, missing, 'watch.atomic', 'revision-incomplete', lastMs);
+    const kind = wasDue ? kindOf('revision-incomplete') : 'revision-incomplete';
+    tellMissing(pass, missing, 'watch.atomic', kind, lastMs);
     return;
   }
 }
 
-/** Whether the watch began at a deletion, and a compaction ended at that very revision. */
+/** Whether the watch began at a deletion, and a compaction ended at that very revision, or may have without a record. */
 function isCompactedStart({ stream, known }: StreamPass, entry: LogEntry, atMs: number): boolean {
   const { value, revision } = entry;
   const [sentMs = Infinity, laterMs = Infinity] = known.compactedMs.subarray(
     revision,
     revision + 2,
   );
-  return value === -1 && revision === stream.startRevision && sentMs < Math.min(laterMs, atMs);
+  const isCompacted = sentMs === -Infinity || sentMs < Math.min(laterMs, atMs);
+  return value === -1 && revision === stream.startRevision && isCompacted;
 }
 
 type MissingKind =
