@@ -23,9 +23,9 @@ export const parseSettings = (text: string): Record<string, unknown> => ({
   ...(parse(text, { uniqueKeys: false, merge: true }) as object),
 });
 
-/** Prints a configuration file for `parseFile`. Not every container has `stat`. */
+/** Prints a configuration file for `parseFile`, after its ctime, which `mv` changes, too. Not every container has `stat`. */
 export const printFile = (path: string): string =>
-  `echo "$(stat -Lc %Y ${quoted(path)} 2>/dev/null)" && cat ${quoted(path)}`;
+  `echo "$(stat -Lc %Z ${quoted(path)} 2>/dev/null)" && cat ${quoted(path)}`;
 
 export function parseFile(printed: string): Pick<EtcdInvocation, 'file' | 'fileChangedAtMs'> {
   const [, seconds, text = ''] = /^(\d*)\n(.*)$/s.exec(printed) ?? [];

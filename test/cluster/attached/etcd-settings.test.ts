@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { utimesSync } from 'node:fs';
+import { statSync, utimesSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { specOf } from '../../../src/cli/shared-cluster.ts';
 import type { SurveyedMember } from '../../../src/cluster/attached/survey.ts';
@@ -380,13 +380,14 @@ test.for([
   expect(JSON.stringify(settings)).not.toContain('secret');
 });
 
-test('reads a configuration file with its time, or without if there is no `stat`', () => {
+test('reads a configuration file with the time at which it was put in place, or without if there is no `stat`', () => {
   using folder = temporaryFolder();
   const path = written(folder.path, 'name: m1\n', 'my etcd.yml');
   utimesSync(path, 60, 60);
   const read = (before: string) =>
     parseFile(execFileSync('sh', ['-c', before + printFile(path)], { encoding: 'utf8' }));
-  expect(read('')).toEqual({ file: { name: 'm1' }, fileChangedAtMs: 60_000 });
+  const fileChangedAtMs = 1000 * Math.floor(statSync(path).ctimeMs / 1000);
+  expect(read('')).toEqual({ file: { name: 'm1' }, fileChangedAtMs });
   expect(read('stat() { return 127; }; ')).toEqual({ file: { name: 'm1' } });
 });
 
