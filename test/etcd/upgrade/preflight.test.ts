@@ -616,6 +616,11 @@ test.each([
   [['FEATURE_GATES=LeaseCheckpointPersist=true'], '3.6.16', 1],
   [['FEATURE_GATES=LeaseCheckpoint=true,LeaseCheckpointPersist=true'], '3.6.16', 0],
   [['FEATURE_GATES=LeaseCheckpointPersist=false'], '3.6.16', 0],
+  [
+    ['FEATURE_GATES=LeaseCheckpointPersist=true', 'EXPERIMENTAL_ENABLE_LEASE_CHECKPOINT=true'],
+    '3.6.16',
+    1,
+  ],
   [['DISCOVERY_TOKEN=t', 'DISCOVERY_ENDPOINTS=a:1', 'INITIAL_CLUSTER=m1=http://a:2'], '3.6.16', 1],
   [['DISCOVERY_TOKEN=t', 'DISCOVERY_ENDPOINTS=a:1'], '3.6.16', 0],
   [['ENABLE_V2=true', 'V2_DEPRECATION=write-only'], '3.5.35', 1],

@@ -64,8 +64,7 @@ const conflicts: readonly Conflict[] = [
     isIn: (settings) =>
       hasGate(settings, 'LeaseCheckpointPersist') &&
       !hasGate(settings, 'LeaseCheckpoint') &&
-      !hasGate(settings, 'AllAlpha') &&
-      !isSwitchedOn(settings['experimental-enable-lease-checkpoint']),
+      !hasGate(settings, 'AllAlpha'),
   },
 ];
 
