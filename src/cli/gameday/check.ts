@@ -51,7 +51,9 @@ export default command({
       if (at) print(`    ${placeOf(at)}`);
     }
     if (typeof plan.cluster !== 'string')
-      print('  Not checked: what needs the cluster, which starts with the day');
+      print(
+        '  Not checked: what needs the cluster, which starts with the day, and whether its etcd is available',
+      );
     const missing = findings.filter(({ problem }) => problem !== undefined).length;
     print('');
     print(
