@@ -76,25 +76,30 @@ function elections(
     const active = faults.filter(({ injectingMs, endMs }) => injectingMs <= t && t <= endMs);
     const fault =
       active.findLast(({ targets, leader }) => targets.includes(leader ?? '')) ?? active.at(-1);
-    if (fault === undefined) return [];
-    return [{ election, fault, tookMs: own ?? Math.max(0, t - leaderlessMs(run, fault)) }];
+    return fault === undefined ? [] : [{ election, fault }];
   });
   const [first] = under;
   if (first === undefined) return undefined;
   if (all.length > 1) return `there were ${all.length} elections`;
-  const { election, fault, tookMs } = first;
-  const { member } = election;
+  const { election, fault } = first;
+  const { member, t } = election;
   if (wasAskedFor(run, election)) return `leadership was transferred to ${member}`;
   const verb = member === fault.leader ? 'was elected again' : 'took over as leader';
-  return `${member} ${verb} after ${duration(tookMs)}`;
+  const sinceMs = leaderlessMs(run, fault, t);
+  const tookMs = own ?? (sinceMs === undefined ? undefined : Math.max(0, t - sinceMs));
+  return `${member} ${verb}${tookMs === undefined ? '' : ` after ${duration(tookMs)}`}`;
 }
 
-/** A fault may end its leader some time before it is active everywhere. */
-function leaderlessMs(run: RecordedRun, { injectingMs, startMs, leader }: Fault): number {
-  const ended = eventsOf(run, 'member.state').find(
-    ({ t, member }) => member === leader && t >= injectingMs,
-  );
-  return Math.min(startMs, ended?.t ?? Infinity);
+/** When the leader was struck, before an election under this fault. Undefined if drill knows of nothing that did it. */
+function leaderlessMs(run: RecordedRun, fault: Fault, electedMs: number): number | undefined {
+  const { injectingMs, startMs, leader, cut, targets } = fault;
+  const endedMs = eventsOf(run, 'member.state').find(
+    ({ t, member }) => member === leader && t >= injectingMs && t <= electedMs,
+  )?.t;
+  const isCutOff = [...(cut?.links.flat() ?? []), ...(cut?.down ?? [])].includes(leader ?? '');
+  // A fault may end its leader some time before it is active everywhere.
+  if (isCutOff) return Math.min(startMs, endedMs ?? Infinity);
+  return endedMs ?? (leader === null || targets.includes(leader) ? startMs : undefined);
 }
 
 /** Includes the longest phases, which show where the time went. */

@@ -7,6 +7,7 @@ import { inMemoryHistory, partitionRun } from '../../fixtures/recorded-run.ts';
 import {
   elected,
   faultEvents,
+  isolate,
   leaderSeen,
   load,
   memberState,
@@ -120,6 +121,21 @@ test('counts an election from the fault of the leader, not from a later one of a
   expect(
     headline(leaderSeen('m1', 2, 0), ...faultEvents(), ...later, elected('m2', 3, 11_200)),
   ).toContain('m2 took over as leader after 1.2 s.');
+});
+
+test.for([
+  ['a kill beside a fault of a follower', 'm3', {}, true, ' after 1.5 s'],
+  ['a kill beside a fault of the leader', 'm1', {}, true, ' after 1.5 s'],
+  ['the cut, although a kill came later', 'm1', { cut: isolate(['m1']) }, true, ' after 9.5 s'],
+  ['nothing, if nothing struck the leader', 'm3', {}, false, ''],
+] as const)('counts an election from %s', ([, target, more, isKilled, time]) => {
+  const fault = faultEvents(more).map((event) =>
+    event.type === 'fault.injecting' ? { ...event, targets: [target] } : event,
+  );
+  const kill = isKilled ? [memberState('m1', 'killed', 18_000)] : [];
+  expect(headline(leaderSeen('m1', 2, 0), ...fault, ...kill, elected('m2', 3, 19_500))).toContain(
+    `m2 took over as leader${time}.`,
+  );
 });
 
 test('does not time a transfer of leadership from a fault', () => {
