@@ -58,7 +58,7 @@ async function seenFromShell(
   name: string,
   folder: string,
 ): Promise<string | undefined> {
-  const onDisk = /^\/(?:data|wal)\//;
+  const onDisk = /^\/(?:data|wal)(?:\/|$)/;
   if (!onDisk.test(folder)) return undefined;
   const root = `/members/${name}`;
   const real = (await shell.must(`realpath -m ${quoted(root + folder)}`)).trim();

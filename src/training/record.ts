@@ -48,16 +48,28 @@ const changing = [
   /\b(?:rm|mv|cp|dd|ln|chmod|chown|rsync|tee|truncate|fallocate|install|nano|vim?|openssl req|openssl x509 .*-out) /,
   /\bsed\b.* -i/,
   /-delete\b/,
-  // A redirection to a file that etcd may use.
-  /(?:^|[^0-9&])>{1,2} *(?![ >]|\/dev\/|["']?\/tmp\/|&)\S/,
 ];
 
-/** Whether a command may change the cluster or its files, as opposed to looking at them. */
-export function changes(command: string): boolean {
-  const acting = command
-    .replaceAll(/(?<!sh -c )'[^']*'|(?<!sh -c )"[^"]*"/g, (text) => text.replaceAll('>', ''))
-    .replaceAll(/[^;&|]* --help\b|\betcd[cu]tl(?: help\b[^;&|>]*|[^;&|]* -h\b)/g, '');
-  return changing.some((pattern) => pattern.test(acting));
+/** To a file that etcd may use. */
+const redirection = /(?:^|[^0-9&])>{1,2} *(?![ >]|\/dev\/|["']?\/tmp\/|&)\S/;
+const onlyLooks = /^\s*(?:[ef]?grep|man|which) | --help\b|\betcd[cu]tl(?: help|.* -h)\b/;
+
+/** Whether a command line may change the cluster or its files, as opposed to looking at them. */
+export function changes(line: string): boolean {
+  // Quoted text is one word, unless a shell runs it.
+  const acting = line
+    .replaceAll('\\\n', '')
+    .replaceAll(/'[^']*'|"[^"]*"/g, (text, at: number, all: string) =>
+      all.endsWith('sh -c ', at) || text.includes('$(') ? text : text.replaceAll(/[\s>;&|]/g, '_'),
+    );
+  const substitution = /\$\([^()]*\)/g;
+  const commands = [acting.replaceAll(substitution, '_'), ...(acting.match(substitution) ?? [])]
+    .flatMap((each) => each.split(/[;&|\n]/))
+    .filter((command) => !onlyLooks.test(command));
+  return (
+    redirection.test(acting) ||
+    commands.some((command) => changing.some((pattern) => pattern.test(command)))
+  );
 }
 
 /** How many writes are lost now that were there before. */

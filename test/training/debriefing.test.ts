@@ -33,6 +33,11 @@ describe('a command changes something, or only looks', () => {
     'etcdctl member add --help; member stop m1',
     'df -h > /members/m1/flags',
     'etcdctl put help me',
+    "sed -e 's|a|b|;s/c/d/' -i flags",
+    'grep -v wal flags > flags.new',
+    'etcdctl --endpoints=$(cat a | head -1) defrag',
+    'id="$(etcdctl member add m4)"',
+    'etcdctl \\\n put a b',
     'apiserver restart m2',
     'kubectl --context m2 delete --raw /apis/shop.example.com/v1/items/tea',
     'chmod 600 /members/m1/tls/member-key.pem',
@@ -46,6 +51,11 @@ describe('a command changes something, or only looks', () => {
   });
 
   test.each([
+    'etcdctl watch config/ --prefix | grep -i -A1 del',
+    "sed -n '/initial/p' flags | grep -i state",
+    'member logs m1 | grep "member stop"',
+    'member logs m1 2>&1 | grep -c install -',
+    "etcdctl get 'to add'",
     'member',
     'member logs m1 200 | grep slow',
     'etcdctl endpoint status -w table',

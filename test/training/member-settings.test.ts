@@ -7,6 +7,8 @@ const shell = { must: async (line: string) => /\/members[^']*/.exec(line)?.[0] }
 
 test.for([
   ['--wal-dir=/wal/etcd', '/members/m1/wal/etcd'],
+  ['--wal-dir=/data', '/members/m1/data'],
+  ['--wal-dir=/database', undefined],
   ['--wal-dir=', '/members/m1/data/etcd/member/wal'],
   ['--wal-dir=/tmp/wal', undefined],
 ] as const)('with %s, the log is in %s', async ([flag, folder]) => {

@@ -36,7 +36,7 @@ export const leaderChanges: Exercise = {
       causeRemains: async () => {
         for (const { name } of cluster.members) {
           const settings = await settingsFor(shell, name);
-          const isSlow = (await logFolder(shell, name, settings))?.startsWith(
+          const isSlow = `${await logFolder(shell, name, settings)}/`.startsWith(
             `/members/${name}/wal/`,
           );
           const electionMs = Number(flagValues(settings.flags).get('election-timeout') ?? 0);
