@@ -564,16 +564,51 @@ test.each([
   [{ commandLine: ['--v2-deprecation=write-only-skip-check'] }, '3.7.0', 0],
   [{ commandLine: ['--v2-deprecation=write-only'] }, '3.6.12', 0],
   [{ flags: ['discovery'], settings: { discovery: '' } }, '3.7.4', 0],
-  [{ flags: ['ETCD_EXPERIMENTAL_PEER_SKIP_CLIENT_SAN_VERIFICATION'] }, '3.7.4', 1],
-  [{ flags: ['ETCD_EXPERIMENTAL_PEER_SKIP_CLIENT_SAN_VERIFICATION'] }, '3.6.17', 0],
-  [{ flags: ['peer-skip-client-san-verification'] }, '3.7.4', 0],
   [
-    { version: '3.7.3', flags: ['ETCD_EXPERIMENTAL_PEER_SKIP_CLIENT_SAN_VERIFICATION'] },
+    { flags: ['ETCD_EXPERIMENTAL_PEER_SKIP_CLIENT_SAN_VERIFICATION', '--peer-trusted-ca-file'] },
+    '3.7.4',
+    1,
+  ],
+  [
+    { flags: ['ETCD_EXPERIMENTAL_PEER_SKIP_CLIENT_SAN_VERIFICATION', '--peer-auto-tls'] },
     '3.7.4',
     0,
   ],
-  [{ version: '3.5.35', flags: ['ETCD_PEER_SKIP_CLIENT_SAN_VERIFICATION'] }, '3.5.36', 0],
-  [{ flags: ['ETCD_PEER_SKIP_CLIENT_SAN_VERIFICATION'] }, '3.5.36', 1],
+  [
+    {
+      flags: ['ETCD_EXPERIMENTAL_PEER_SKIP_CLIENT_SAN_VERIFICATION', '--peer-trusted-ca-file'],
+      settings: { 'listen-peer-urls': 'http://a:2380' },
+    },
+    '3.7.4',
+    0,
+  ],
+  [
+    { flags: ['ETCD_EXPERIMENTAL_PEER_SKIP_CLIENT_SAN_VERIFICATION', '--peer-trusted-ca-file'] },
+    '3.6.17',
+    0,
+  ],
+  [{ flags: ['peer-skip-client-san-verification', 'peer-trusted-ca-file'] }, '3.7.4', 0],
+  [
+    {
+      version: '3.7.3',
+      flags: ['ETCD_EXPERIMENTAL_PEER_SKIP_CLIENT_SAN_VERIFICATION', '--peer-trusted-ca-file'],
+    },
+    '3.7.4',
+    0,
+  ],
+  [
+    {
+      version: '3.5.35',
+      flags: ['ETCD_PEER_SKIP_CLIENT_SAN_VERIFICATION', 'ETCD_PEER_CLIENT_CERT_AUTH'],
+    },
+    '3.5.36',
+    0,
+  ],
+  [
+    { flags: ['ETCD_PEER_SKIP_CLIENT_SAN_VERIFICATION', 'ETCD_PEER_CLIENT_CERT_AUTH'] },
+    '3.5.36',
+    1,
+  ],
 ])('%j, and a change to %s: %i refusals', (started, to, count) => {
   const refusals = preflight(cluster({ members: [member('m1', started)] }), to);
   expect(refusals.filter(({ rule }) => rule === 'removed-flags')).toHaveLength(count);

@@ -42,14 +42,18 @@ export const isPlain = (member: MemberState, side: 'client' | 'peer'): boolean =
 
 /** What breaks if a member loses this setting, and what to do; undefined if nothing does. */
 function withoutSetting(flag: string, member: MemberState): [string, string] | undefined {
-  if (flag.endsWith('peer-skip-client-san-verification'))
+  const side = /^--(?:experimental-)?peer-/.test(flag) ? 'peer-' : '';
+  const has = (name: string): boolean => hasSetting(member, side + name);
+  if (isPlain(member, side ? 'peer' : 'client')) return undefined;
+  if (
+    flag.endsWith('peer-skip-client-san-verification') &&
+    (has('trusted-ca-file') || has('client-cert-auth'))
+  )
     return [
       'it then refuses members whose certificates lack the address from which they connect',
       'Rename it: 3.5 needs the name with `experimental`, 3.7 needs the one without, and 3.6 accepts either. If it is `false`, remove it.',
     ];
-  const side = flag.startsWith('--peer-') ? 'peer-' : '';
-  const has = (name: string): boolean => hasSetting(member, side + name);
-  if (!has('cert-file') || isPlain(member, side ? 'peer' : 'client')) return undefined;
+  if (!has('cert-file')) return undefined;
   if (flag === `--${side}ca-file` && !has('trusted-ca-file'))
     return [
       side
