@@ -78,15 +78,19 @@ export function reactions({ stages, notes, hypothesis }: Day): Record<string, nu
   // A rolling restart or a transfer injects nothing, but disturbs the cluster, too.
   const nextMs = Math.min(
     ...stages.flatMap(({ title, startedMs = -Infinity, injectedMs = startedMs }) =>
-      injectedMs > sinceMs && /^(?:Drill(?! steady-state)|Fault)/.test(title) ? injectedMs : [],
+      injectedMs > sinceMs && /^(?:Drill(?! steady-state)|Fault|Exercise)/.test(title)
+        ? injectedMs
+        : [],
     ),
   );
   const first = (kind: NoteKind): number | undefined =>
     notes.find((note) => note.kind === kind && note.t >= sinceMs && note.t < nextMs)?.t;
+  // The next stage waits for the recovery, so what breaks later has another cause.
+  const goesOnMs = stages.find(({ startedMs = 0 }) => startedMs > sinceMs)?.startedMs ?? Infinity;
   // A span is no recovery if it is still open, or if it only closed because the data stopped.
   const ends = hypothesis.flatMap(({ broken, missing }) =>
     broken
-      .filter(({ fromMs, toMs = Infinity }) => fromMs < nextMs && toMs >= sinceMs)
+      .filter(({ fromMs, toMs = Infinity }) => fromMs < goesOnMs && toMs >= sinceMs)
       .map(({ toMs = Infinity }) =>
         missing.some(({ fromMs }) => fromMs === toMs) ? Infinity : toMs,
       ),

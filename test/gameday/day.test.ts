@@ -74,6 +74,22 @@ test('what a later fault broke does not count for the first one', () => {
   expect(reactions({ ...later, stages })).toEqual(reactions(day));
 });
 
+test.for([
+  ['Pause: stop one by hand', { 'Time until diagnosed': 55_000 }],
+  ['Exercise lost-quorum', {}],
+] as const)('what breaks during `%s` does not prolong the recovery', ([title, more]) => {
+  const later: Day = {
+    ...day,
+    stages: [...day.stages, { title, state: 'passed', startedMs: 60_000 }],
+    hypothesis: day.hypothesis.map((each) => ({
+      ...each,
+      broken: [...each.broken, { fromMs: 61_000, toMs: 70_000 }],
+    })),
+    notes: [...day.notes, { t: 65_000, kind: 'diagnosed', text: 'It was killed' }],
+  };
+  expect(reactions(later)).toEqual({ ...reactions(day), ...more });
+});
+
 test('what is still broken, or was only broken before the first fault, has not recovered', () => {
   const broken = (...spans: Day['hypothesis'][number]['broken']): Day => ({
     ...day,
