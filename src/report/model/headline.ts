@@ -222,7 +222,9 @@ export function versionChangesOf(run: RecordedRun): string | undefined {
   const later = new Set(changes.map(({ to }) => to).filter((to) => to !== first.from));
   const ends = new Map(changes.map(({ member, to }) => [member, to]));
   const rollback = changes.some(({ to }) => to === first.from) ? ' with a rollback on the way' : '';
-  const back = [...ends.values()].includes(first.from) ? ' and back' : rollback;
+  const returned = [...ends.keys()].filter((member) => ends.get(member) === first.from);
+  const who = returned.length < ends.size ? `, and ${listed(returned.toSorted(byName))}` : ' and';
+  const back = returned.length > 0 ? `${who} back` : rollback;
   const versions = [first.from, ...later].join(' to ');
   return happenedTo(changes, `changed from etcd ${versions}${back}`);
 }

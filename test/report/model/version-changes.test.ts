@@ -23,6 +23,17 @@ test('lists versions in the order of the changes', () => {
   );
 });
 
+test('names who changed back, if not all did', () => {
+  const events = [
+    changed('m2', '3.5.35', '3.6.16'),
+    changed('m3', '3.5.35', '3.6.16'),
+    changed('m2', '3.6.16', '3.5.35'),
+  ];
+  expect(versionChangesOf(runOf({ events }))).toBe(
+    'm2 and m3 were changed from etcd 3.5.35 to 3.6.16, and m2 back',
+  );
+});
+
 test('includes a change back to an earlier version', () => {
   const events = [
     changed('m1', '3.5.35', '3.6.16'),
