@@ -1,8 +1,5 @@
-import { faultsOf } from '../facts/faults.ts';
+import type { Fault } from '../facts/faults.ts';
 import { durationMs } from '../lib/duration.ts';
-import type { JournalEvent } from '../record/journal/events.ts';
-import { emptyHistory } from '../record/journal/read.ts';
-import { recordedRun } from '../record/journal/recorded-run.ts';
 import { duration } from '../report/format.ts';
 import type { Reading } from './conditions.ts';
 import type { StageEnd } from './judge-day.ts';
@@ -22,8 +19,7 @@ const everyMs = 1000;
 const firesForMs = 10_000;
 
 /** The longest time for which some fault was active without a break. Infinite if the effect has no known end. */
-export function longestFaultMs(events: readonly JournalEvent[]): number {
-  const faults = faultsOf(recordedRun(events, emptyHistory));
+export function longestFaultMs(faults: readonly Fault[]): number {
   if (faults.length === 0 || faults.some(({ isLasting }) => !isLasting)) return Infinity;
   let [fromMs, toMs, longestMs] = [0, -Infinity, 0];
   for (const { injectingMs, endMs } of faults) {

@@ -10,11 +10,14 @@ import { backupsIn, type KeptBackup, withoutManifest } from '../backup/take/rota
 import { type IdentifiedMember, identifyMembers } from '../cluster/attached/identify-members.ts';
 import { readHealth } from '../cluster/health.ts';
 import { openClient } from '../etcd/client.ts';
+import { type Fault, faultsOf } from '../facts/faults.ts';
 import { durationMs, durationText, formatDuration } from '../lib/duration.ts';
 import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
 import { retryWithin } from '../lib/wait.ts';
 import type { JournalEvent } from '../record/journal/events.ts';
-import { amount, sentenceCase } from '../report/format.ts';
+import { emptyHistory } from '../record/journal/read.ts';
+import { recordedRun } from '../record/journal/recorded-run.ts';
+import { duration, sentenceCase } from '../report/format.ts';
 import { defaultReporterFlags } from '../report/formats/create.ts';
 import { readResult } from '../report/matrix/results.ts';
 import { type CellEnd, runCell } from '../run/run-cell.ts';
@@ -61,18 +64,19 @@ export async function performStage(
     return { state: stageState(error.code, stop.aborted), result: error.message };
   }
   let injectedMs: number | undefined;
-  const faults: JournalEvent[] = [];
+  const events: JournalEvent[] = [];
   const end = await runCell(words, process.env, stop, (event) => {
     injectedMs ??= place.nowMs();
-    faults.push(event);
+    events.push(event);
   });
+  const faults = faultsOf(recordedRun(events, emptyHistory));
   const faultMs = longestFaultMs(faults);
   const injected = {
     ...(injectedMs !== undefined && { injectedMs }),
     ...(faultMs < Infinity && { faultMs }),
   };
   if (stage.fault !== undefined && end.code === exitCode.held)
-    return { ...(await afterFault(stage, place.targets, stop)), ...injected };
+    return { ...(await afterFault(faults, place.targets, stop)), ...injected };
   if (stage.rehearse !== undefined && end.folder !== undefined)
     await noteOtherEtcd(end.folder, place);
   const report = end.folder && relative(place.folder, join(end.folder, 'report.html'));
@@ -98,14 +102,14 @@ async function noteOtherEtcd(folder: string, { note }: Place): Promise<void> {
 
 /** A drill checks that every member recovers; a fault alone does not, and a majority meets the hypothesis. Exported for its test. */
 export async function afterFault(
-  stage: Stage,
+  [fault]: readonly Fault[],
   targets: Place['targets'],
   stop: AbortSignal,
   withinMs = recoversWithinMs,
 ): Promise<StageEnd> {
-  const [length, cycles] = [lengthOf(stage, '30s'), Number(stage.set?.['cycles'])];
-  const after = cycles ? `${amount(cycles, 'cycle')} or ${length}, whichever came first` : length;
-  const result = `It was verified, and reverted after ${after}.`;
+  const result = fault?.isLasting
+    ? `It was verified, lasted ${duration(fault.endMs - fault.startMs)}, and was reverted.`
+    : 'It was verified.';
   await using clients = new AsyncDisposableStack();
   const members = targets.map((target) => clients.use(openClient(target)));
   const problem = await retryWithin(withinMs, async () => {

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
+import { faultsOf } from '../../src/facts/faults.ts';
 import type { Reading } from '../../src/gameday/conditions.ts';
 import { expectAlert, longestFaultMs, withAlert } from '../../src/gameday/expect-alert.ts';
 import type { StageEnd } from '../../src/gameday/judge-day.ts';
-import { faultEvents } from '../fixtures/run-builder.ts';
+import { faultEvents, runOf } from '../fixtures/run-builder.ts';
 import { virtualClock } from '../fixtures/virtual-clock.ts';
 
 const expected = { prometheus: 'http://p', name: 'Down', within: '5s' };
@@ -173,7 +174,7 @@ test.for([
   ['damage', fault(1000, 2000, { undo: 'irreversible' }), Infinity],
   ['no fault', [], Infinity],
 ] as const)('measures how long an alert could see %s', ([, events, ms]) => {
-  expect(longestFaultMs(events)).toBe(ms);
+  expect(longestFaultMs(faultsOf(runOf({ events })))).toBe(ms);
 });
 
 test.for([

@@ -4,6 +4,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { openSnapshot } from '../../src/backup/snapshot/open-snapshot.ts';
 import type { KeptBackup } from '../../src/backup/take/rotate.ts';
 import { comparisonLines } from '../../src/cli/backup/backup-lines.ts';
+import { faultsOf } from '../../src/facts/faults.ts';
 import {
   afterFault,
   backupToRehearse,
@@ -19,6 +20,7 @@ import { durationMs } from '../../src/lib/duration.ts';
 import { startFakeMembers } from '../fixtures/fake-members.ts';
 import { manifest } from '../fixtures/rehearsal.ts';
 import { resultOf as savedResult } from '../fixtures/results.ts';
+import { faultEvents, runOf } from '../fixtures/run-builder.ts';
 import { goldenSnapshot, temporaryFolder, written } from '../fixtures/snapshots.ts';
 
 const backup = (clusterId: string, day: number, isComplete = true): KeptBackup => ({
@@ -165,7 +167,7 @@ test('a backup that finds a member with other data fails its stage', () => {
 test('a fault after which a member stays unhealthy fails its stage', async () => {
   await using cluster = await startFakeMembers([{}, { isLearner: true }, { leader: 0 }]);
   const after = (...ids: number[]) =>
-    afterFault({ fault: 'stop' }, cluster.at(...ids), new AbortController().signal, 0);
+    afterFault([], cluster.at(...ids), new AbortController().signal, 0);
   expect(await after(1, 2)).toMatchObject({ state: 'passed' });
   expect(await after(1, 2, 3)).toMatchObject({
     state: 'failed',
@@ -173,10 +175,20 @@ test('a fault after which a member stays unhealthy fails its stage', async () =>
   });
 });
 
-test('a fault with a number of cycles may end before its time', async () => {
-  const stage = { fault: 'flapping', for: '20s', set: { cycles: 1 } };
-  const { result } = await afterFault(stage, [], AbortSignal.abort(), 0);
-  expect(result).toBe('It was verified, and reverted after 1 cycle or 20s, whichever came first.');
+test.for([
+  [{}, 'It was verified, lasted 10 s, and was reverted.'],
+  [
+    { name: 'flapping', parameters: { cycles: 1, on: 3000, off: 3000 } },
+    'It was verified, lasted 3 s, and was reverted.',
+  ],
+  [{ momentary: true }, 'It was verified.'],
+] as const)('a stage says how long its fault lasted: %j', async ([more, result]) => {
+  const events = faultEvents().map((event) =>
+    event.type === 'fault.injecting' ? { ...event, ...more } : event,
+  );
+  expect(await afterFault(faultsOf(runOf({ events })), [], AbortSignal.abort(), 0)).toMatchObject({
+    result,
+  });
 });
 
 test.for([{ clusterId: 8 }, {}])(
@@ -185,7 +197,7 @@ test.for([{ clusterId: 8 }, {}])(
     const rest = { leader: 2 };
     await using cluster = await startFakeMembers([rest, rest, { leader: 3, lists: [3], ...id }]);
     const { signal } = new AbortController();
-    expect(await afterFault({ fault: 'stop' }, cluster.at(1, 2, 3), signal, 0)).toMatchObject({
+    expect(await afterFault([], cluster.at(1, 2, 3), signal, 0)).toMatchObject({
       state: 'failed',
       result: expect.stringContaining('different clusters') as string,
     });

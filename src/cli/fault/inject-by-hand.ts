@@ -56,7 +56,9 @@ export async function injectByHand(settled: SettledFault): Promise<ExitCode> {
   const undo = new UndoStack();
   const lost = new AbortController();
   const unobservable = new AbortController();
+  let injectedMs = 0;
   const write = (event: JournalEvent): void => {
+    if (event.type === 'fault.injected') injectedMs = event.t;
     tellFaults(event);
     for (const line of faultLines(event)) say(line);
     if (event.type === 'fault.unproved' || event.type === 'fault.lease-expired') lost.abort();
@@ -91,7 +93,7 @@ export async function injectByHand(settled: SettledFault): Promise<ExitCode> {
     else {
       const healthy = await healthyOf(cluster.members);
       const ends = AbortSignal.any([interrupt, lost.signal, unobservable.signal]);
-      await hold(cluster, fault, settled.holdMs, ends);
+      await hold(cluster, fault, () => injectedMs + settled.holdMs - context.nowMs(), ends);
       unobservable.signal.throwIfAborted();
       if (fault.undo !== 'irreversible' && !ends.aborted)
         hasRecovered = await awaitRecovery(healthy, fault, say, interrupt);
@@ -156,16 +158,16 @@ async function printCommands(fault: Fault, id: string): Promise<void> {
   for (const command of commands.heal) print(command);
 }
 
-/** Ends early when it is interrupted or the fault loses its effect. */
+/** The verification counts as part of the time. Ends early when it is interrupted or the fault loses its effect. */
 async function hold(
   cluster: Cluster,
   fault: Fault,
-  holdMs: number,
+  leftMs: () => number,
   ends: AbortSignal,
 ): Promise<void> {
   await using _ = await cluster.inject(fault);
   if (fault.undo === 'irreversible') return;
-  await sleep(holdMs, ends);
+  await sleep(Math.max(0, leftMs()), ends);
 }
 
 function faultLines(event: JournalEvent): string[] {

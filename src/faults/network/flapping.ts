@@ -20,7 +20,7 @@ const phaseMs = { min: 1000, max: 3_600_000 };
 /** It has no `links`, because Raft's reaction to a cut that comes and goes is not predictable. */
 export const flapping = defineFault({
   name: 'flapping',
-  summary: 'Inject and revert another network fault repeatedly.',
+  summary: 'Inject and revert another network fault repeatedly, for at least one cycle.',
   undo: 'leased',
   needs: 'what the other fault requires',
   external: partition.kind.external,
