@@ -18,6 +18,8 @@ export interface Fault {
   readonly flaps?: Cut;
   /** How long it does so in each cycle, at least. */
   readonly flapsForMs?: number;
+  /** When its last cycle leaves the links alone, if it gets that far. */
+  readonly flapsUntilMs?: number;
   /** Links on which it drops so many packets that they may be unusable. */
   readonly lossy?: Cut;
   /** It may slow down the whole Docker host. */
@@ -97,6 +99,9 @@ function faultOf(
       flaps: injecting.flaps,
       flapsForMs: Number(injecting.parameters['on']),
     }),
+    ...(cyclesMs(injecting) < Infinity && {
+      flapsUntilMs: injectedMs + cyclesMs(injecting) - Number(injecting.parameters['off']),
+    }),
     ...(injecting.lossy && { lossy: injecting.lossy }),
     loadsHost: injecting.loadsHost === true,
     naturalRevert: injecting.parameters['heal'] === 'natural' || injecting.name === 'loss',
@@ -115,13 +120,13 @@ function faultOf(
   };
 }
 
-/** A flapping fault does nothing after its last cut. */
+/** A flapping fault does nothing after its last cycle. */
 function cyclesMs({
   name,
   parameters: { on, off, cycles },
 }: JournalEventOf<'fault.injecting'>): number {
   const isCounted = name === 'flapping' && typeof cycles === 'number';
-  return isCounted ? cycles * (Number(on) + Number(off)) - Number(off) : Infinity;
+  return isCounted ? cycles * (Number(on) + Number(off)) : Infinity;
 }
 
 type Story = Pick<Fault, 'state' | 'proof' | 'evidence'>;

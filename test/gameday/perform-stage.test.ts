@@ -179,7 +179,7 @@ test.for([
   [{}, 'It was verified, lasted 10 s, and was reverted.'],
   [
     { name: 'flapping', parameters: { cycles: 1, on: 3000, off: 3000 } },
-    'It was verified, lasted 3 s, and was reverted.',
+    'It was verified, lasted 6 s, and was reverted.',
   ],
   [{ momentary: true }, 'It was verified.'],
 ] as const)('a stage says how long its fault lasted: %j', async ([more, result]) => {
