@@ -76,6 +76,7 @@ export function writeGaps(
   run: RecordedRun,
   spans: readonly Watched[],
   impossible: readonly TimeSpan[] = [],
+  writes = writesOf(run),
 ): WriteGap[] {
   const ended = eventsOf(run, 'load.ended').at(-1);
   const loadEndMs = ended === undefined ? Infinity : sendingEndMs(ended);
@@ -141,7 +142,6 @@ export function writeGaps(
   let sinceMs = Infinity;
   let anyAcknowledged = false;
   let triedMs = -Infinity;
-  const writes = writesOf(run);
   const askedMs = firstAsked(writes);
   const isRare = onlyReads(run) || areRare(writes);
   let next = 0;
@@ -181,24 +181,25 @@ export function writeGaps(
 }
 
 interface Write {
+  readonly member: string;
   readonly invokedMs: number;
   readonly returnedMs: number;
   readonly acknowledged: boolean;
 }
 
 /** While the database is full, deletes do not show that the cluster accepts writes. */
-function writesOf(run: RecordedRun): Write[] {
+export function writesOf(run: RecordedRun): Write[] {
   const writes: Write[] = [];
   let isFull = false;
   for (const operation of run.history.operations()) {
     if (!isWrite(operation.request)) continue;
-    const { invokedMs, returnedMs, outcome } = operation;
+    const { member, invokedMs, returnedMs, outcome } = operation;
     if (isFull && outcome.status === 'ok') isFull = !hasPut(outcome.result);
     else isFull ||= isOutOfSpace(operation);
     // A delete needs a majority even if it finds no key.
     const isDone =
       acknowledgedWrite(operation) || (outcome.status === 'ok' && outcome.result.kind === 'delete');
-    writes.push({ invokedMs, returnedMs, acknowledged: !isFull && isDone });
+    writes.push({ member, invokedMs, returnedMs, acknowledged: !isFull && isDone });
   }
   return writes;
 }

@@ -47,6 +47,7 @@ describe('with a quorum', () => {
       stuck,
       ...steady('m1', 21_000, 22_000),
       ...steady('m2', 8000, 10_000),
+      notOk('unknown', aPut, { at: 9950, tookMs: 1000, member: 'm2' }),
       ...steady('m2', 11_200, 22_000),
     ];
     expect(judge(runOf({ events, operations }))).toEqual({
@@ -68,6 +69,24 @@ describe('with a quorum', () => {
       ],
     });
   });
+
+  test.for([
+    ['its longest pause', steady('m1', 21_000, 22_000), [10_600]],
+    ['nothing if it never returns', [], []],
+  ] as const)(
+    'measures of a member that fails some time after the injection %s',
+    ([, later, values]) => {
+      const operations = [
+        ...steady('m1', 8000, 10_500),
+        notOk('unknown', aPut, { at: 10_450, tookMs: 7000 }),
+        ...later,
+        ...steady('m2', 8000, 22_000),
+      ];
+      const { measurements } = judge(runOf({ events, operations }));
+      const own = measurements.filter(({ name }) => name === 'rto.endpoint.m1');
+      expect(own.map(({ value }) => value)).toEqual(values);
+    },
+  );
 
   test('fails if the second outage under the same fault is too long', () => {
     const operations = [
@@ -145,7 +164,8 @@ describe('without a quorum', () => {
   const events = faultEvents({ cut: onlyLinks([]), title: 'cut all' });
 
   test('passes, and measures from the revert', () => {
-    const operations = [...steady('m2', 8000, 10_000), ...steady('m2', 22_000, 23_000)];
+    const stuck = notOk('unknown', aPut, { at: 9950, tookMs: 7000, member: 'm2' });
+    const operations = [...steady('m2', 8000, 10_000), stuck, ...steady('m2', 22_000, 23_000)];
     expect(judge(runOf({ events, operations }))).toMatchObject({
       status: 'held',
       summary: 'Writes resumed 2 s after the fault was reverted (limit 5 s)',

@@ -33,7 +33,7 @@ export function otherOutage(
 
 export const endpointTimes = (
   window: Fault,
-  { endpoints }: Recovery,
+  { endpoints, gapsAt }: Recovery,
   effect: CutEffect | undefined,
 ): Measurement[] =>
   [...endpoints].toSorted(byName).flatMap(([member, seen]) => {
@@ -43,8 +43,9 @@ export const endpointTimes = (
       [...effect.isolated, ...effect.stranded, ...effect.down].includes(member);
     const { lastBeforeMs, firstAfterMs, firstAfterRevertMs } = seen;
     const times: Measurement[] = [];
-    if (lastBeforeMs !== undefined && firstAfterMs !== undefined)
-      times.push(measurement(name, `RTO of ${member}`, firstAfterMs - lastBeforeMs));
+    const gap = gapsAt.get(member);
+    if (lastBeforeMs !== undefined && firstAfterMs !== undefined && gap && !gap.outage)
+      times.push(measurement(name, `RTO of ${member}`, gap.longestMs));
     if (cutOff && firstAfterRevertMs !== undefined) {
       const label = `Recovery of ${member} after the revert`;
       times.push(measurement(`${name}.after-heal`, label, firstAfterRevertMs - window.endsMs));

@@ -6,6 +6,7 @@ import {
   type TimeSpan,
   type WriteGap,
   writeGaps,
+  writesOf,
   type Outage,
 } from '../../facts/write-gaps.ts';
 import { formatDuration } from '../../lib/duration.ts';
@@ -34,6 +35,8 @@ export interface Recovery {
   readonly endpoints: ReadonlyMap<string, Acknowledgements>;
   /** Between the acknowledged writes of the cluster, during the fault. */
   readonly gap: WriteGap;
+  /** The same for each endpoint. */
+  readonly gapsAt: ReadonlyMap<string, WriteGap | undefined>;
 }
 
 /**
@@ -55,11 +58,18 @@ export function recoveries(
   // else explains a missing majority, such as voters that were added.
   const impossible = [...quorumCut(run), ...quorumStoppedBySteps(run)];
   const calm = calmSpans(broken, quorumStopped(run), firstStopOf(run)?.t);
-  const gaps = writeGaps(run, [...broken, ...calm], impossible);
+  const writes = writesOf(run);
+  const gaps = writeGaps(run, [...broken, ...calm], impossible, writes);
+  // Clients may use other members for a while.
+  const asked = broken.map((span) => ({ ...span, mayBeIdle: true }));
+  const ofMembers = [...Map.groupBy(writes, ({ member }) => member)].map(
+    ([member, own]) => [member, writeGaps(run, asked, [], own)] as const,
+  );
   const found = windows.flatMap((window, index) => {
     const gap = gaps[index];
     const endpoints = new Map<string, Acknowledgements>();
-    return gap === undefined ? [] : [{ window, cluster: {}, endpoints, gap }];
+    const gapsAt = new Map(ofMembers.map(([member, own]) => [member, own[index]]));
+    return gap === undefined ? [] : [{ window, cluster: {}, endpoints, gap, gapsAt }];
   });
   for (const operation of run.history.operations()) {
     if (!isWrite(operation.request)) continue;
