@@ -258,6 +258,21 @@ test.each<[ahead: number[], wrong: string[]]>([
   [[60_000, 60_400], []],
   [[0, 60_000], ['m2']],
   [[60_000], ['m1']],
+  [
+    [20_000, 90_000, 0],
+    ['m1', 'm2'],
+  ],
+  [
+    [60_000, 60_000, 0],
+    ['m1', 'm2'],
+  ],
+  [[60_000, 60_000, 90_000], ['m3']],
+  [
+    [20_000, 60_000, 90_000],
+    ['m1', 'm2', 'm3'],
+  ],
+  [[2000, 4000, 4500], []],
+  [[2000, 4000, 5500], []],
 ])('with clocks that are %j ms ahead of this machine, %j is wrong', (ahead, wrong) => {
   const members = ahead.map((clockAheadMs, index) => ({ ...member(names[index]!), clockAheadMs }));
   const { findings } = diagnose({ ...healthy, members }, ['clocks']);

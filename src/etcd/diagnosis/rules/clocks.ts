@@ -9,14 +9,8 @@ export const clocks: Rule = ({ members }) => {
   const known = members.flatMap(({ name, clockAheadMs }) =>
     clockAheadMs === undefined ? [] : [{ name, clockAheadMs }],
   );
-  const sorted = known.toSorted((a, b) => a.clockAheadMs - b.clockAheadMs);
-  const [slowest, fastest] = [sorted[0], sorted.at(-1)];
-  if (slowest === undefined || fastest === undefined)
-    return { unseen: 'the clocks of the members' };
-  // Of two that differ, this machine's clock decides. If they agree, it may be the wrong one.
-  const areAlike = known.length > 1 && fastest.clockAheadMs - slowest.clockAheadMs <= mostMs;
-  const middle = sorted[Math.floor(sorted.length / 2)]?.clockAheadMs ?? 0;
-  const usual = known.length > 2 || areAlike ? middle : 0;
+  if (known.length === 0) return { unseen: 'the clocks of the members' };
+  const usual = rightMs(known.map(({ clockAheadMs }) => clockAheadMs));
   const wrong = known.filter(({ clockAheadMs }) => Math.abs(clockAheadMs - usual) > mostMs);
   const untold = members.filter((each) => each.id !== undefined && each.clockAheadMs === undefined);
   return judged(
@@ -32,3 +26,14 @@ export const clocks: Rule = ({ members }) => {
     untold.length > 0 && `the clock of ${nameList(untold)}`,
   );
 };
+
+/** How far the right time is ahead of this machine. Its clock is wrong only if the members leave no doubt. */
+function rightMs(aheadMs: readonly number[]): number {
+  const near = (ms: number): number =>
+    aheadMs.filter((each) => Math.abs(each - ms) <= mostMs).length;
+  const middle = aheadMs.toSorted((a, b) => a - b)[Math.floor(aheadMs.length / 2)] ?? 0;
+  const agreeing = near(middle);
+  const isOutvoted =
+    agreeing === aheadMs.length || (near(0) === 0 && agreeing > aheadMs.length / 2);
+  return agreeing > 1 && isOutvoted ? middle : 0;
+}
