@@ -88,17 +88,27 @@ for next in $(systemctl show -p ExecStart "$unit" 2>/dev/null | sed -n 's/^ExecS
 done`;
 
 /**
- * Prints when the files and start scripts of `$unit` were written, or moved into place. systemd does not list files that it
- * has not loaded yet.
+ * Prints when the files and start scripts of `$unit` were written, or moved or linked into place. systemd does not list files
+ * that it has not loaded yet. Optional files are often missing: one was removed only if `$pid` has a variable from nowhere.
  */
-export const unitChanges = `for each in $(systemctl show -p FragmentPath -p DropInPaths -p EnvironmentFiles -p NeedDaemonReload "$unit" | cut -d= -f2); do
-  case $each in
-    /*) [ ! -e "$each" ] || stat -Lc 'changed %Z' "$each" ;;
-    yes) echo "changed $(date +%s)" ;;
-  esac
+export const unitChanges = `changed() (
+  [ ! -e "$1" ] || stat -Lc 'changed %Z' "$1"
+  link=$1
+  while [ "\${#link}" -gt 1 ]; do [ ! -L "$link" ] || stat -c 'changed %Z' "$link"; link=\${link%/*}; done
+)
+unit_files=$(systemctl show -p FragmentPath -p DropInPaths -p EnvironmentFiles "$unit" | cut -d= -f2 | grep -oE '/[^ ]+')
+has_stray_variable() {
+  for variable in $(grep -zoE '^ETCD_[A-Z0-9_]+' /proc/$pid/environ | tr '\\0' ' '); do
+    { systemctl show -p Environment "$unit"; cat $unit_files 2>/dev/null; } | grep -qw "$variable" || return 0
+  done
+  return 1
+}
+for each in $unit_files; do
+  if [ ! -e "$each" ] && has_stray_variable; then changed "$(dirname "$each")"; else changed "$each"; fi
 done
+! systemctl show -p NeedDaemonReload "$unit" | grep -q =yes || echo "changed $(date +%s)"
 systemctl show -p ExecStart "$unit" | grep -oE '/[^ ]+' | sort -u | while read -r each; do
-  [ ! -f "$each" ] || [ "$(head -c 2 "$each" 2>/dev/null | tr -d '\\0')" != '#!' ] || stat -Lc 'changed %Z' "$each"
+  [ ! -f "$each" ] || [ "$(head -c 2 "$each" 2>/dev/null | tr -d '\\0')" != '#!' ] || changed "$each"
 done`;
 
 const describe = `
