@@ -10,6 +10,9 @@ export interface Outage {
   readonly why: string;
 }
 
+/** A smaller difference may come from the pauses between the reads of the application. */
+const waitsMs = 1000;
+
 /** The longest outage as clients of the whole cluster, of one member and of the stock client saw it. */
 export function outagesOf(
   verdicts: readonly Verdict[],
@@ -38,7 +41,7 @@ export function outagesOf(
     outages.push({
       who: 'An application with the npm package `etcd3`',
       lengthMs: feltMs,
-      why: `Reads, with all endpoints and automatic retries.${feltMs > clusterMs ? late : ''}`,
+      why: `Reads, with all endpoints and automatic retries.${feltMs > clusterMs + waitsMs ? late : ''}`,
     });
   }
   return outages;

@@ -29,8 +29,8 @@ test('each kind of client has its own outage, with a reason', () => {
 });
 
 test('a member that served as well as the cluster is not blamed', () => {
-  const outages = outagesOf([], gap, { ...application, longestGap: { startMs: 0, endMs: 900 } });
-  expect(outages.map(({ lengthMs }) => lengthMs)).toEqual([1262, 900]);
+  const outages = outagesOf([], gap, { ...application, longestGap: { startMs: 0, endMs: 1400 } });
+  expect(outages.map(({ lengthMs }) => lengthMs)).toEqual([1262, 1400]);
   expect(outages[1]?.why).toBe('Reads, with all endpoints and automatic retries.');
 });
 
