@@ -127,10 +127,11 @@ function growth(
     .filter(({ t }) => t >= from && t <= to)
     .flatMap(({ values }) => values['etcd_mvcc_db_total_size_in_use_in_bytes'] ?? []);
   const answered = paces.reduce((sum, pace) => sum + pace.answered, 0);
-  const putBytes = paces.reduce((sum, pace) => sum + pace.putBytes, 0);
+  const putBytes = paces.reduce((sum, pace) => sum + (pace.putBytes ?? NaN), 0);
   const grownBytes = Math.max(...sizes) - Math.min(...sizes);
   const perRequest = grownBytes / answered;
-  if (!(perRequest > 0) || perSecond === 0) return [];
+  // The background clients of drill write, even if the load only reads.
+  if (!(perRequest > 0) || perSecond === 0 || putBytes === 0) return [];
   const [started] = eventsOf(run, 'run.started');
   const { mode, retention } = (started?.spec['autoCompaction'] ?? {}) as Record<string, string>;
   const kept = mode === 'revision' ? Number(retention) : 1000 * retentionSeconds(retention ?? '');
@@ -195,7 +196,7 @@ function bottleneckIn(run: RecordedRun, { fromMs, toMs, machine, isLate }: Busy)
   const majority = sharesOf(syncSeconds)[Math.floor(members.length / 2)];
   const disks = majority && Math.max(majority, ...sharesOf(syncSeconds, 1, leading));
   const cpus = typeof limit === 'number' ? (sharesOf(cpuSeconds, limit).at(-1) ?? 0) : 0;
-  if (disks === undefined) return 'unknown, because the members reported no metrics';
+  if (disks === undefined) return 'unknown, because the members reported too few metrics meanwhile';
   if (cpus >= mostOfIt) return `the CPU limit of a member, of which it uses ${percent(cpus)}`;
   if (machine >= mostOfIt && disks < alwaysSyncing)
     return `the processors of this machine, which are ${percent(machine)} busy`;

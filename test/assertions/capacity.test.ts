@@ -138,6 +138,19 @@ test.for([
   },
 );
 
+test.for([
+  ['only reads', 0, []],
+  ['an older drill recorded', undefined, ['db.growth', 'db.full-after']],
+] as const)('the growth under a load that %s', ([, putBytes, names]) => {
+  const events = both(2000, 2100).map((event) =>
+    event.type === 'observation'
+      ? ({ ...event, data: { ...event.data, putBytes } } as JournalEvent)
+      : event,
+  );
+  const { measurements } = judged([...events, ...metrics({ syncs: 0.9 })]);
+  expect(measurements.map(({ name }) => name)).toEqual(['capacity', ...names]);
+});
+
 const idle =
   '. The limit is the network or slow single syncs: disks sync 0% of the time, and processors are 20% busy';
 

@@ -233,7 +233,7 @@ const schemas = {
     beganMs: ms,
     sent: z.number(),
     answered: z.number(),
-    putBytes: z.number().default(0),
+    putBytes: z.number().optional(),
     /** Null if more than 1% had no answer. */
     p99Ms: ms.nullable(),
     lateMs: ms,
