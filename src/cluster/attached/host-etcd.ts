@@ -15,6 +15,7 @@ import {
   startsCommand,
 } from './host-service.ts';
 import { hostPrograms, whyDataIsLost } from './limits.ts';
+import { unitChanges } from './unit-changes.ts';
 
 /** An etcd process on a host, and what the host offers. */
 export interface HostEtcd {
@@ -85,30 +86,6 @@ for next in $(systemctl show -p ExecStart "$unit" 2>/dev/null | sed -n 's/^ExecS
   locate "$next"
   # A script or launcher may start any program. A launcher lacks the text of \`etcd --version\`.
   ! differs || [ "$(head -c 2 "$root$path")" = '#!' ] || { grep -qs 'etcd Version' "$root$path"; [ $? -eq 1 ]; } || echo "replaced the program in $unit"
-done`;
-
-/**
- * Prints when the files and start scripts of `$unit` were written, or moved or linked into place. systemd does not list files
- * that it has not loaded yet. Optional files are often missing: one was removed only if `$pid` has a variable from nowhere.
- */
-export const unitChanges = `changed() (
-  [ ! -e "$1" ] || stat -Lc 'changed %Z' "$1"
-  link=$1
-  while [ "\${#link}" -gt 1 ]; do [ ! -L "$link" ] || stat -c 'changed %Z' "$link"; link=\${link%/*}; done
-)
-unit_files=$(systemctl show -p FragmentPath -p DropInPaths -p EnvironmentFiles "$unit" | cut -d= -f2 | grep -oE '/[^ ]+')
-has_stray_variable() {
-  for variable in $(grep -zoE '^ETCD_[A-Z0-9_]+' /proc/$pid/environ | tr '\\0' ' '); do
-    { systemctl show -p Environment "$unit"; cat $unit_files 2>/dev/null; } | grep -qw "$variable" || return 0
-  done
-  return 1
-}
-for each in $unit_files; do
-  if [ ! -e "$each" ] && has_stray_variable; then changed "$(dirname "$each")"; else changed "$each"; fi
-done
-! systemctl show -p NeedDaemonReload "$unit" | grep -q =yes || echo "changed $(date +%s)"
-systemctl show -p ExecStart "$unit" | grep -oE '/[^ ]+' | sort -u | while read -r each; do
-  [ ! -f "$each" ] || [ "$(head -c 2 "$each" 2>/dev/null | tr -d '\\0')" != '#!' ] || changed "$each"
 done`;
 
 const describe = `

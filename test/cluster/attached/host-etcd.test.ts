@@ -9,7 +9,6 @@ import {
   type HostEtcd,
   pidOf,
   replacedProgram,
-  unitChanges,
 } from '../../../src/cluster/attached/host-etcd.ts';
 import { boundUnitsOf, serviceOf } from '../../../src/cluster/attached/host-service.ts';
 import { lacksOfFirewall, lacksOfHost } from '../../../src/cluster/attached/limits.ts';
@@ -178,31 +177,6 @@ ${change}; ${replacedProgram}; kill $pid`;
     expect(lacks?.stop).toEqual(reason && expect.stringContaining(reason));
   });
 });
-
-test.runIf(process.platform === 'linux').each([
-  ['EnvironmentFiles=$PWD/env (ignore_errors=yes)', 1],
-  ['FragmentPath=$PWD/unit\nDropInPaths=$PWD/env', 2],
-  ['ExecStart={ path=$PWD/script ; argv[]=run --data-dir $PWD --cert-file $PWD/env }', 1],
-  ['ExecStart={ path=/bin/sh ; argv[]=/bin/sh $PWD/script }', 1],
-  ['EnvironmentFiles=$PWD/link (ignore_errors=no)', 2],
-  ['EnvironmentFiles=$PWD/current/env (ignore_errors=no)', 2],
-  ['EnvironmentFiles=$PWD/gone (ignore_errors=yes)', 1],
-  ['EnvironmentFiles=$PWD/gone (ignore_errors=yes)\nEnvironment=A=b ETCD_NAME=m1', 0],
-  ['EnvironmentFiles=$PWD/gone (ignore_errors=yes)\nEnvironmentFiles=$PWD/named', 1],
-  ['NeedDaemonReload=yes', 1],
-  ['NeedDaemonReload=no', 0],
-])(
-  'tells when a unit with %j was changed, even if its files have old dates',
-  (properties, count) => {
-    using folder = temporaryFolder();
-    const script = `echo '#!/bin/sh' >script; touch -d @1000 unit env script
-ln -s env link; ln -s . current; echo ETCD_NAME=m1 >named; pid=$$
-systemctl() { echo "${properties}" | grep -E "^($(echo "$*" | tr ' ' '|'))="; }; ${unitChanges}`;
-    const env = { PATH: process.env['PATH'], ETCD_NAME: 'm1' };
-    const { stdout } = spawnSync('sh', ['-c', script], { cwd: folder.path, env, encoding: 'utf8' });
-    expect(stdout).toMatch(new RegExp(`^(?:changed \\d{10}\\n){${count}}$`));
-  },
-);
 
 /** This machine as a host, after a script has prepared it. */
 const hostAfter = (before: string) =>
