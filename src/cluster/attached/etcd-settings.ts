@@ -4,6 +4,7 @@ import { endpointOf, isWildcard } from '../../etcd/endpoint.ts';
 import { flagValue } from '../../etcd/flag-value.ts';
 import { quoted } from '../../lib/advice.ts';
 import type { Listener } from '../fault.ts';
+import { changed } from './unit-changes.ts';
 
 /** How an etcd process was started. */
 export interface EtcdInvocation {
@@ -23,13 +24,14 @@ export const parseSettings = (text: string): Record<string, unknown> => ({
   ...(parse(text, { uniqueKeys: false, merge: true }) as object),
 });
 
-/** Prints a configuration file for `parseFile`, after its ctime, which `mv` changes, too. Not every container has `stat`. */
+/** Prints a configuration file for `parseFile`, after a line with its times. Not every container has `stat`. */
 export const printFile = (path: string): string =>
-  `echo "$(stat -Lc %Z ${quoted(path)} 2>/dev/null)" && cat ${quoted(path)}`;
+  `{ ${changed}; echo $(changed ${quoted(path)} 2>/dev/null) && cat ${quoted(path)}; }`;
 
 export function parseFile(printed: string): Pick<EtcdInvocation, 'file' | 'fileChangedAtMs'> {
-  const [, seconds, text = ''] = /^(\d*)\n(.*)$/s.exec(printed) ?? [];
-  return { file: parseSettings(text), ...(seconds && { fileChangedAtMs: 1000 * Number(seconds) }) };
+  const [, times = '', text = ''] = /^([^\n]*)\n(.*)$/s.exec(printed) ?? [];
+  const seconds = Math.max(0, ...(times.match(/\d+/g) ?? []).map(Number));
+  return { file: parseSettings(text), ...(seconds > 0 && { fileChangedAtMs: 1000 * seconds }) };
 }
 
 /** An etcd setting by the name of its flag, such as `listen-client-urls`. */

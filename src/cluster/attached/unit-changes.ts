@@ -1,8 +1,11 @@
-/** Prints when a file was written, or moved or linked into place. */
-const changed = `changed() (
+/** Prints when a file was written, or moved or linked into place. Links in /proc have the time of their first use. */
+export const changed = `changed() (
   [ ! -e "$1" ] || stat -Lc 'changed %Z' "$1"
   link=$1
-  while [ "\${#link}" -gt 1 ]; do [ ! -L "$link" ] || stat -c 'changed %Z' "$link"; link=\${link%/*}; done
+  while [ "$link" != "\${link%/*}" ]; do
+    case $link in /proc/*/root | /proc/*/cwd) ;; *) [ ! -L "$link" ] || stat -c 'changed %Z' "$link" ;; esac
+    link=\${link%/*}
+  done
 )`;
 
 /** Whether `$pid` has a flag or variable that nothing in its unit mentions any more. */

@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
-import { statSync, utimesSync } from 'node:fs';
+import { statSync, symlinkSync, utimesSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { specOf } from '../../../src/cli/shared-cluster.ts';
 import type { SurveyedMember } from '../../../src/cluster/attached/survey.ts';
@@ -390,6 +391,22 @@ test('reads a configuration file with the time at which it was put in place, or 
   expect(read('')).toEqual({ file: { name: 'm1' }, fileChangedAtMs });
   expect(read('stat() { return 127; }; ')).toEqual({ file: { name: 'm1' } });
 });
+
+test.runIf(process.platform === 'linux')(
+  'dates a configuration file by a link that is newer, but not by those in /proc',
+  () => {
+    using folder = temporaryFolder();
+    written(folder.path, 'name: m1\n', 'real.yml');
+    symlinkSync('real.yml', join(folder.path, 'link.yml'));
+    // Dates cannot be set, so `stat` gives each link a later one.
+    const stat = 'stat() { if [ "$1" = -c ]; then echo changed 200; else echo changed 90; fi; }; ';
+    const dateOf = (path: string) =>
+      parseFile(execFileSync('sh', ['-c', stat + printFile(path)], { encoding: 'utf8' }))
+        .fileChangedAtMs;
+    expect(dateOf(join(folder.path, 'link.yml'))).toBe(200_000);
+    expect(dateOf(`/proc/${process.pid}/root${folder.path}/real.yml`)).toBe(90_000);
+  },
+);
 
 test('reads the settings of TLS in their sections of a file', () => {
   const sections = {

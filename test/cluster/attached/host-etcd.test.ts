@@ -51,7 +51,7 @@ controls etcd.service 7`;
 const hostWith = (lines: readonly string[], files: Record<string, string> = {}) =>
   ({
     must: async (script: string) => {
-      const [, time, path = ''] = /^(echo .*)?cat (\S+)$/.exec(script) ?? [];
+      const [, time, path = ''] = /(echo .*)?cat (\S+?)(?:; \})?$/.exec(script) ?? [];
       return path in files ? `${time ? '60\n' : ''}${files[path]}` : lines.join('\n');
     },
   }) as Session;
