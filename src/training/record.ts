@@ -60,7 +60,9 @@ export function changes(line: string): boolean {
   const acting = line
     .replaceAll('\\\n', '')
     .replaceAll(/'[^']*'|"[^"]*"/g, (text, at: number, all: string) =>
-      all.endsWith('sh -c ', at) || text.includes('$(') ? text : text.replaceAll(/[\s>;&|]/g, '_'),
+      all.endsWith('sh -c ', at)
+        ? text
+        : text.replaceAll(/(\$\([^()]*\))|[\s>;&|]/g, (_, run?: string) => run ?? '_'),
     );
   const substitution = /\$\([^()]*\)/g;
   const commands = [acting.replaceAll(substitution, '_'), ...(acting.match(substitution) ?? [])]

@@ -56,6 +56,8 @@ describe('a command changes something, or only looks', () => {
     'member logs m1 | grep "member stop"',
     'member logs m1 2>&1 | grep -c install -',
     "etcdctl get 'to add'",
+    'echo "$m -> $(etcdctl get a)"',
+    'echo "$(date) member stop is next"',
     'member',
     'member logs m1 200 | grep slow',
     'etcdctl endpoint status -w table',
