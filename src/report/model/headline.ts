@@ -1,3 +1,4 @@
+import { effectAt } from '../../assertions/evidence/cluster.ts';
 import { electionsOf, wasAskedFor } from '../../facts/elections.ts';
 import { type Fault, powerCutsOf } from '../../facts/faults.ts';
 import { recoveriesOf, recoveryTimeMs, type Step } from '../../facts/steps.ts';
@@ -96,7 +97,7 @@ function leaderlessMs(run: RecordedRun, fault: Fault, electedMs: number): number
   const endedMs = eventsOf(run, 'member.state').find(
     ({ t, member }) => member === leader && t >= injectingMs && t <= electedMs,
   )?.t;
-  const isCutOff = [...(cut?.links.flat() ?? []), ...(cut?.down ?? [])].includes(leader ?? '');
+  const isCutOff = cut && effectAt(run, injectingMs, cut).leadership.kind !== 'kept';
   // A fault may end its leader some time before it is active everywhere.
   if (isCutOff) return Math.min(startMs, endedMs ?? Infinity);
   return endedMs ?? (leader === null || targets.includes(leader) ? startMs : undefined);
@@ -216,17 +217,23 @@ function lasting({ isLasting, proof, state, injectedMs, endMs }: Fault): string 
 
 /** The versions that members changed to, for the headline; undefined if none changed. */
 export function versionChangesOf(run: RecordedRun): string | undefined {
-  const changes = versionChanges(run);
-  const [first] = changes;
-  if (first === undefined) return undefined;
-  const later = new Set(changes.map(({ to }) => to).filter((to) => to !== first.from));
-  const ends = new Map(changes.map(({ member, to }) => [member, to]));
-  const rollback = changes.some(({ to }) => to === first.from) ? ' with a rollback on the way' : '';
-  const returned = [...ends.keys()].filter((member) => ends.get(member) === first.from);
-  const who = returned.length < ends.size ? `, and ${listed(returned.toSorted(byName))}` : ' and';
-  const back = returned.length > 0 ? `${who} back` : rollback;
-  const versions = [first.from, ...later].join(' to ');
-  return happenedTo(changes, `changed from etcd ${versions}${back}`);
+  const members = [...Map.groupBy(versionChanges(run), ({ member }) => member)];
+  const told = [...Map.groupBy(members, ([, changes]) => pathOf(changes))].map(([path, same]) =>
+    happenedTo(
+      same.map(([member]) => ({ member })),
+      `changed from etcd ${path}`,
+    ),
+  );
+  return told.join('; ') || undefined;
+}
+
+/** The versions of one member. */
+function pathOf(changes: readonly { readonly from: string; readonly to: string }[]): string {
+  const first = changes[0]?.from ?? '';
+  const later = changes.map(({ to }) => to);
+  const rollback = later.includes(first) ? ' with a rollback on the way' : '';
+  const back = later.at(-1) === first ? ' and back' : rollback;
+  return [...new Set([first, ...later])].join(' to ') + back;
 }
 
 /** Why the run ended as it did, in one or two sentences. */

@@ -127,6 +127,7 @@ test.for([
   ['a kill beside a fault of a follower', 'm3', {}, true, ' after 1.5 s'],
   ['a kill beside a fault of the leader', 'm1', {}, true, ' after 1.5 s'],
   ['the cut, although a kill came later', 'm1', { cut: isolate(['m1']) }, true, ' after 9.5 s'],
+  ['a kill beside the cut of a follower', 'm3', { cut: isolate(['m3']) }, true, ' after 1.5 s'],
   ['nothing, if nothing struck the leader', 'm3', {}, false, ''],
 ] as const)('counts an election from %s', ([, target, more, isKilled, time]) => {
   const fault = faultEvents(more).map((event) =>

@@ -19,7 +19,7 @@ test('lists versions in the order of the changes', () => {
     changed('m1', '3.6.16', '3.7.3'),
   ];
   expect(versionChangesOf(runOf({ events }))).toBe(
-    'm1 and m2 were changed from etcd 3.5.35 to 3.6.16 to 3.7.3',
+    'm1 was changed from etcd 3.5.35 to 3.6.16 to 3.7.3; m2 was changed from etcd 3.5.35 to 3.6.16',
   );
 });
 
@@ -30,7 +30,7 @@ test('names who changed back, if not all did', () => {
     changed('m2', '3.6.16', '3.5.35'),
   ];
   expect(versionChangesOf(runOf({ events }))).toBe(
-    'm2 and m3 were changed from etcd 3.5.35 to 3.6.16, and m2 back',
+    'm2 was changed from etcd 3.5.35 to 3.6.16 and back; m3 was changed from etcd 3.5.35 to 3.6.16',
   );
 });
 
@@ -45,6 +45,13 @@ test('includes a change back to an earlier version', () => {
   );
   expect(versionChangesOf(runOf({ events }))).toBe(
     'm1 was changed from etcd 3.5.35 to 3.6.16 with a rollback on the way',
+  );
+});
+
+test('names members with the same changes together', () => {
+  const events = [changed('m2', '3.5.35', '3.6.16'), changed('m1', '3.5.35', '3.6.16')];
+  expect(versionChangesOf(runOf({ events }))).toBe(
+    'm1 and m2 were changed from etcd 3.5.35 to 3.6.16',
   );
 });
 
