@@ -3,6 +3,7 @@ import { retentionSeconds } from '../etcd/diagnosis/retention.ts';
 import { defaultQuotaBytes } from '../etcd/quota.ts';
 import { wasCutShort } from '../facts/load-end.ts';
 import { stepsOf } from '../facts/steps.ts';
+import { bytesIn } from '../record/history/operation.ts';
 import {
   type Observed,
   observed,
@@ -128,14 +129,21 @@ function growth(
     .flatMap(({ values }) => values['etcd_mvcc_db_total_size_in_use_in_bytes'] ?? []);
   const answered = paces.reduce((sum, pace) => sum + pace.answered, 0);
   const putBytes = paces.reduce((sum, pace) => sum + (pace.putBytes ?? NaN), 0);
-  const grownBytes = Math.max(...sizes) - Math.min(...sizes);
+  let allBytes = 0;
+  for (const { request, outcome, returnedMs } of run.history.operations()) {
+    if (returnedMs < from || returnedMs > to || outcome.status !== 'ok') continue;
+    // Then the size does not show what was written.
+    if (request.kind === 'compact') return [];
+    allBytes += bytesIn(request);
+  }
+  // The background clients of drill write, too.
+  const share = allBytes > putBytes ? putBytes / allBytes : 1;
+  const grownBytes = share * (Math.max(...sizes) - Math.min(...sizes));
   const perRequest = grownBytes / answered;
-  // The background clients of drill write, even if the load only reads.
   if (!(perRequest > 0) || perSecond === 0 || putBytes === 0) return [];
   const [started] = eventsOf(run, 'run.started');
   const { mode, retention } = (started?.spec['autoCompaction'] ?? {}) as Record<string, string>;
   const kept = mode === 'revision' ? Number(retention) : 1000 * retentionSeconds(retention ?? '');
-  // Then the size does not show what was written.
   if (kept > 0 && kept < (mode === 'revision' ? answered : to)) return [];
   const quota = Number(started?.spec['quotaBytes'] ?? defaultQuotaBytes);
   const perMs = (perRequest * perSecond) / 1000;

@@ -1,6 +1,6 @@
 import { cpus } from 'node:os';
 import { setImmediate as handleAnswers, setTimeout as pause } from 'node:timers/promises';
-import type { Request } from '../record/history/operation.ts';
+import { bytesIn, type Request } from '../record/history/operation.ts';
 import type { RecordedClient } from './recorded-client.ts';
 
 /** What happened to requests that were sent at a fixed pace. */
@@ -78,13 +78,6 @@ export async function sendAtPace(options: {
 /** 99 of 100 values are not larger. */
 const mostOf = (values: readonly number[]): number =>
   values.toSorted((a, b) => a - b)[Math.ceil(0.99 * values.length) - 1] ?? 0;
-
-function bytesIn(request: Request): number {
-  const requests = request.kind === 'txn' ? request.success : [request];
-  return requests
-    .filter((each) => each.kind === 'put')
-    .reduce((sum, { key, value }) => sum + Buffer.byteLength(key) + Buffer.byteLength(value), 0);
-}
 
 /** The share of this machine's processor time that is used within `forMs`. */
 export async function processorShare(forMs: number): Promise<number> {

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { capacity } from '../../src/assertions/capacity.ts';
+import type { Operation } from '../../src/record/history/operation.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
-import { load, runOf, three } from '../fixtures/run-builder.ts';
+import { load, ok, put, runOf, three } from '../fixtures/run-builder.ts';
 
 interface Tried {
   readonly perSecond: number;
@@ -149,6 +150,21 @@ test.for([
   );
   const { measurements } = judged([...events, ...metrics({ syncs: 0.9 })]);
   expect(measurements.map(({ name }) => name)).toEqual(['capacity', ...names]);
+});
+
+test('charges the load only with its share of the growth, and with none after a compaction', () => {
+  const events = [...both(2000, 2100), ...metrics({ syncs: 0.9 })];
+  const growthWith = (...operations: Operation[]) =>
+    capacity({ p99: '50ms', atLeast: 200 })
+      .judge(runOf({ events, operations }))
+      .measurements.find(({ name }) => name === 'db.growth')?.value;
+  // The load has written 4.1 MB.
+  const all = put('', 2, { at: 31_000 }, 'v'.repeat(4 * 4_100_000));
+  expect(growthWith(all)).toBeCloseTo((growthWith() ?? 0) / 4);
+  const compaction = (at: number) =>
+    ok({ kind: 'compact', revision: 2 }, { kind: 'compact', revision: 2 }, { at });
+  expect(growthWith(compaction(31_000))).toBeUndefined();
+  expect(growthWith(compaction(90_000))).toBe(growthWith());
 });
 
 const idle =
