@@ -18,8 +18,6 @@ export interface Fault {
   readonly flaps?: Cut;
   /** How long it does so in each cycle, at least. */
   readonly flapsForMs?: number;
-  /** When its last cycle leaves the links alone, if it gets that far. */
-  readonly flapsUntilMs?: number;
   /** Links on which it drops so many packets that they may be unusable. */
   readonly lossy?: Cut;
   /** It may slow down the whole Docker host. */
@@ -98,9 +96,6 @@ function faultOf(
     ...(injecting.flaps && {
       flaps: injecting.flaps,
       flapsForMs: Number(injecting.parameters['on']),
-    }),
-    ...(cyclesMs(injecting) < Infinity && {
-      flapsUntilMs: injectedMs + cyclesMs(injecting) - Number(injecting.parameters['off']),
     }),
     ...(injecting.lossy && { lossy: injecting.lossy }),
     loadsHost: injecting.loadsHost === true,

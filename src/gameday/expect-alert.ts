@@ -22,9 +22,9 @@ const firesForMs = 10_000;
 export function longestFaultMs(faults: readonly Fault[]): number {
   if (faults.length === 0 || faults.some(({ isLasting }) => !isLasting)) return Infinity;
   let [fromMs, toMs, longestMs] = [0, -Infinity, 0];
-  for (const { injectingMs, endMs, flapsUntilMs = Infinity } of faults) {
+  for (const { injectingMs, endMs, flapsForMs = Infinity } of faults) {
     if (injectingMs > toMs) fromMs = injectingMs;
-    toMs = Math.max(toMs, Math.min(endMs, flapsUntilMs));
+    toMs = Math.max(toMs, Math.min(endMs, injectingMs + flapsForMs));
     longestMs = Math.max(longestMs, toMs - fromMs);
   }
   return longestMs;

@@ -3,7 +3,7 @@ import { faultsOf } from '../../src/facts/faults.ts';
 import type { Reading } from '../../src/gameday/conditions.ts';
 import { expectAlert, longestFaultMs, withAlert } from '../../src/gameday/expect-alert.ts';
 import type { StageEnd } from '../../src/gameday/judge-day.ts';
-import { faultEvents, runOf } from '../fixtures/run-builder.ts';
+import { faultEvents, isolate, runOf } from '../fixtures/run-builder.ts';
 import { virtualClock } from '../fixtures/virtual-clock.ts';
 
 const expected = { prometheus: 'http://p', name: 'Down', within: '5s' };
@@ -164,13 +164,13 @@ const fault = (injectedMs: number, healingMs: number, more = {}) =>
   faultEvents({ id: `f${injectedMs}`, injectedMs: injectedMs + 50, healingMs }).map((event) =>
     event.type === 'fault.injecting' ? { ...event, ...more } : event,
   );
-const twoCuts = { name: 'flapping', parameters: { cycles: 2, on: 4000, off: 1000 } };
+const cuts = { name: 'flapping', flaps: isolate(['m1']), parameters: { on: 4000, off: 1000 } };
 
 test.for([
   ['one fault', fault(1000, 4000), 3000],
   ['faults in turn', [...fault(1000, 3000), ...fault(5000, 8000), ...fault(9000, 9500)], 3000],
   ['faults that overlap', [...fault(1000, 5000), ...fault(2000, 3000), ...fault(4000, 8000)], 7000],
-  ['flapping, until its last cut', fault(0, 25_000, twoCuts), 9050],
+  ['one cut of a flapping fault', fault(0, 25_000, cuts), 4000],
   ['damage', fault(1000, 2000, { undo: 'irreversible' }), Infinity],
   ['no fault', [], Infinity],
 ] as const)('measures how long an alert could see %s', ([, events, ms]) => {
