@@ -4,11 +4,12 @@ import type { Violation } from '../../record/verdict.ts';
 import { amount, sentenceCase } from '../../report/format.ts';
 import { describeOperation } from '../assertion.ts';
 import { alteredKeys, differences } from './differences.ts';
-import { effectsOf } from './effects.ts';
+import { type Effect, effectsOf } from './effects.ts';
 import { eventLog, type EventLog } from './event-log.ts';
 import { fateOf, type Fate } from './fate.ts';
 import { finalReads, type FinalRead } from './final-read.ts';
 import { isAbandoned, keptStates, leftBehind, noteLeftBehind } from './left-behind.ts';
+import { type Renumbering, renumbering } from './renumbering.ts';
 import { reusedRevisions } from './reused-revisions.ts';
 import { appearedIn, noteUnacknowledged, unacknowledged } from './unacknowledged.ts';
 import { withUnwatchedTail } from './unwatched-tail.ts';
@@ -23,6 +24,8 @@ export type Survey = Readonly<ReturnType<typeof survey>>;
 export function surveyWrites(epoch: Epoch): Survey {
   const log = eventLog(epoch);
   const asRecorded = survey(epoch, log, 0);
+  const shift = asRecorded.lost.length > 0 ? renumbering(epoch) : undefined;
+  if (shift !== undefined) return survey(epoch, log, 0, shift);
   const reused = isExplained(asRecorded) ? 0 : reusedRevisions(epoch, log);
   if (reused === 0) return asRecorded;
   const earlier = survey(epoch, log, reused);
@@ -32,7 +35,7 @@ export function surveyWrites(epoch: Epoch): Survey {
 const isExplained = ({ lost, wrong, undecided }: Survey): boolean =>
   lost.length + wrong.length + undecided === 0;
 
-function survey(epoch: Epoch, log: EventLog, reused: number) {
+function survey(epoch: Epoch, log: EventLog, reused: number, shift?: Renumbering) {
   const reads =
     epoch.next === undefined ? finalReads(epoch.operations()) : keptStates(epoch, reused);
   const [final] = reads;
@@ -55,12 +58,13 @@ function survey(epoch: Epoch, log: EventLog, reused: number) {
   const altered = (epoch.next === undefined ? [] : comparable).flatMap(({ read }) => [
     ...alteredKeys(log, read, epoch.start?.state()),
   ]);
-  const tally = tallyWrites(epoch, log, reads, differing, reused);
+  const tally = tallyWrites(epoch, log, reads, differing, reused, shift);
   const appeared = appearedIn(log, tally.others, () => epoch.operations());
   return {
     ...tally,
     /** Whatever contradicts the evidence beside lost writes. */
     wrong: [
+      ...(shift ? [{ message: shift.message }] : []),
       ...appeared.failed,
       ...[...log.contradictions, ...differing.values(), ...altered].map((message) => ({
         message: sentenceCase(message),
@@ -71,6 +75,7 @@ function survey(epoch: Epoch, log: EventLog, reused: number) {
     unknownExecuted: appeared.unknown,
     failed: new Set([...tally.others.failed.values()].map(({ position }) => position)).size,
     gaps: [
+      ...(shift ? [`Lost writes cannot be counted from revision ${shift.revision} on`] : []),
       ...gapsOf(epoch, tally, log, final, compared.find(({ isCovered }) => !isCovered)?.read),
       ...compared.flatMap(({ read, doubtful }) => doubts(doubtful, read)),
     ],
@@ -84,6 +89,7 @@ function tallyWrites(
   reads: readonly FinalRead[],
   differing: Map<number, string>,
   reused: number,
+  shift: Renumbering | undefined,
 ) {
   const [final] = reads;
   // Every state that was kept must have a write. At the end of a run, the latest read speaks for all.
@@ -121,11 +127,16 @@ function tallyWrites(
     );
     const why = fate.kind === 'lost' ? fate.why : differing.get(revision);
     differing.delete(revision);
+    if (shift && (revision >= shift.revision || effects.some((each) => isPutOf(shift, each))))
+      continue;
     if (why !== undefined) lost.push(lostWrite(operation, position, why));
     else if (fate.kind === 'undecided') tally.undecided += 1;
   }
   return tally;
 }
+
+const isPutOf = ({ key, value }: Renumbering, effect: Effect): boolean =>
+  effect.kind === 'put' && effect.key === key && effect.value === value;
 
 const lostWrite = (operation: Operation, position: number, why: string): Violation => ({
   message: `Lost ${describeOperation(operation, position)}: ${why}`,
