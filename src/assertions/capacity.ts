@@ -77,7 +77,9 @@ function judgeCall(
       .toSorted((one, other) => one.perSecond - other.perSecond)[0];
   const wasLate = ({ lateMs }: Observed<'pace'>): boolean => lateMs > p99Ms / 2;
   const tooFast = missedAbove(value);
-  const isLate = tooFast !== undefined && wasLate(tooFast);
+  // A pace that the other search exceeded shows noise, not what was busy.
+  const atLimit = missedAbove(most) ?? tooFast;
+  const isLate = [tooFast, atLimit].some((pace) => pace !== undefined && wasLate(pace));
   const isShared = tooFast !== undefined && tooFast.busyBefore >= mostOfOthers;
   const hasEnded = !wasCutShort(run) && stepsOf(run).every(({ outcome }) => outcome !== 'failed');
   const differ = most > value * (1 + mostNoise) || (value < atLeast && atLeast <= most);
@@ -85,8 +87,6 @@ function judgeCall(
   const isOpen =
     tooFast === undefined ||
     (!hasEnded && (differ || (most < atLeast && atLeast < tooFast.perSecond)));
-  // A pace that the other search exceeded shows noise, not what was busy.
-  const atLimit = missedAbove(most) ?? tooFast;
   const limit = atLimit === undefined ? '' : `. ${limitOf(run, atLimit, wasLate(atLimit))}`;
   const told = `${count(value)} requests per second within ${duration(p99Ms)} (required: ${count(atLeast)})${limit}`;
   return {

@@ -89,6 +89,8 @@ export async function startClients(
   let epoch = 1;
   let isBeginning = false;
   const gate = openGate();
+  /** They may be nested. */
+  let idleCalls = 0;
   const load = await started('the load', () =>
     startLoad({ members, spec, seed, nowMs, sink, gate }),
   );
@@ -124,12 +126,14 @@ export async function startClients(
     newest: () => (isBeginning ? undefined : { epoch, revision: seen.newest() }),
     async whileIdle(body) {
       const beganMs = nowMs();
+      idleCalls += 1;
       gate.hold();
       try {
         return await body();
       } finally {
         write({ type: 'observation', t: nowMs(), name: 'idle', data: { beganMs } });
-        gate.release();
+        idleCalls -= 1;
+        if (idleCalls === 0) gate.release();
       }
     },
     async beginEpoch(now, plan, start, signal) {

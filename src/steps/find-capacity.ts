@@ -27,7 +27,8 @@ const closeEnough = 1.05;
  * that the check can tell a noisy machine. Records a `pace` for each load step.
  */
 export async function findCapacity(
-  stage: Pick<Stage, 'cluster' | 'client' | 'step' | 'observe' | 'nowMs' | 'random'>,
+  stage: Pick<Stage, 'cluster' | 'client' | 'step' | 'observe' | 'nowMs' | 'random'> &
+    Partial<Pick<Stage, 'load'>>,
   { load, p99Ms, holdMs }: { load: LoadSpecInput; p99Ms: number; holdMs: number },
 ): Promise<void> {
   const spec = loadSpec(load);
@@ -60,7 +61,12 @@ export async function findCapacity(
     }
     return sustained(tried);
   };
-  const busyBefore = await stage.step('See how busy the machine is', () => processorShare(2000));
+  // The clients of the scenario are no other programs.
+  const measure = () => processorShare(2000);
+  const busyBefore = await stage.step(
+    'See how busy the machine is',
+    () => stage.load?.whileIdle(measure) ?? measure(),
+  );
   const capacity = await search(1, firstPace);
   if (capacity > 0) await search(2, Math.round(0.7 * capacity));
 }

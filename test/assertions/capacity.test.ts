@@ -170,6 +170,18 @@ test('charges the load only with its share of the growth, and with none after a 
 const idle =
   '. The limit is the network or slow single syncs: disks sync 0% of the time, and processors are 20% busy';
 
+test('does not fail if drill was too slow in the search that found more', () => {
+  const events = [
+    ...paces(1, { perSecond: 150, isSustained: true }, { perSecond: 155, isSustained: false }),
+    ...paces(
+      2,
+      { perSecond: 156, isSustained: true },
+      { perSecond: 160, isSustained: false, lateMs: 40 },
+    ),
+  ];
+  expect(judged([...events, ...metrics({})]).status).toBe('inconclusive');
+});
+
 test('rejects a cluster that answers too few requests in time', () => {
   expect(judged([...both(150, 155), ...metrics({})])).toMatchObject({
     status: 'violated',
