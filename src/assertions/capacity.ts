@@ -3,7 +3,7 @@ import { retentionSeconds } from '../etcd/diagnosis/retention.ts';
 import { defaultQuotaBytes } from '../etcd/quota.ts';
 import { wasCutShort } from '../facts/load-end.ts';
 import { stepsOf } from '../facts/steps.ts';
-import { bytesIn } from '../record/history/operation.ts';
+import { bytesIn } from '../record/history/bytes-in.ts';
 import {
   type Observed,
   observed,

@@ -1,6 +1,7 @@
 import { cpus } from 'node:os';
 import { setImmediate as handleAnswers, setTimeout as pause } from 'node:timers/promises';
-import { bytesIn, type Request } from '../record/history/operation.ts';
+import { bytesIn } from '../record/history/bytes-in.ts';
+import type { Request } from '../record/history/operation.ts';
 import type { RecordedClient } from './recorded-client.ts';
 
 /** What happened to requests that were sent at a fixed pace. */
