@@ -28,7 +28,14 @@ unit_files=$(
     [ ! -f "$each" ] || [ "$(head -c 2 "$each" 2>/dev/null | tr -d '\\0')" != '#!' ] || echo "$each"
   done
 )
-for each in $unit_files; do changed "$each"; done
+for each in $unit_files; do
+  changed "$each"
+  # The two times of a folder differ after it was moved itself.
+  stat -Lc '%Y %Z' "\${each%/*}" 2>/dev/null | { read -r written moved; [ "$written" = "$moved" ] || echo "changed $moved"; }
+done
+for each in $(systemctl show -p ExecStart "$unit" | sed -n 's/^ExecStart={ path=\\(\\/[^ ]*\\) .*/\\1/p'); do
+  [ -e "/proc/$pid/root$each" ] || [ -e "$each" ] || echo "changed $(date +%s)"
+done
 if has_stray_setting; then
   for each in $unit_files "/etc/systemd/system/$unit.d/removed.conf"; do
     [ ! -e "$each" ] || continue

@@ -7,6 +7,7 @@ import { temporaryFolder } from '../../fixtures/snapshots.ts';
 function timesFor(properties: string, env = {}, flags: readonly string[] = []): number {
   using folder = temporaryFolder();
   const script = `printf '#!/bin/sh\\netcd --debug' >script; touch -d @1000 unit env script
+mkdir new; touch new/env; touch -d @1000 new; mv new moved
 ln -s env link; ln -s . current; echo ETCD_NAME=m1 >named; pid=$$; unit=no-such.service
 systemctl() { echo "${properties}" | grep -E "^($(echo "$*" | tr ' ' '|'))="; }; ${unitChanges}`;
   const { stdout } = spawnSync('sh', ['-c', script, 'etcd', ...flags], {
@@ -27,6 +28,8 @@ onLinux.each([
   ['ExecStart={ path=/bin/sh ; argv[]=/bin/sh $PWD/script }', 1],
   ['EnvironmentFiles=$PWD/link (ignore_errors=no)', 2],
   ['EnvironmentFiles=$PWD/current/env (ignore_errors=no)', 2],
+  ['EnvironmentFiles=$PWD/moved/env (ignore_errors=no)', 2],
+  ['ExecStart={ path=$PWD/gone ; argv[]=$PWD/gone }', 1],
   ['NeedDaemonReload=yes', 1],
   ['NeedDaemonReload=no', 0],
 ])('tells when a unit with %j was changed, even if its files have old dates', (unit, count) => {
@@ -45,8 +48,8 @@ onLinux.each([
 });
 
 onLinux.each([
-  ['ExecStart={ path=/none ; argv[]=etcd }', 1],
-  ['ExecStart={ path=/none ; argv[]=etcd --debug=true }', 0],
+  ['ExecStart={ path=/bin/sh ; argv[]=etcd }', 1],
+  ['ExecStart={ path=/bin/sh ; argv[]=etcd --debug=true }', 0],
   ['ExecStart={ path=$PWD/script }', 1],
 ])('looks at the folder of drop-ins of %j only if a flag comes from nowhere', (unit, count) => {
   expect(timesFor(unit, {}, ['--debug'])).toBe(count);
