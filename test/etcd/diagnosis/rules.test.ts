@@ -262,10 +262,6 @@ test.each<[ahead: number[], wrong: string[]]>([
     [20_000, 90_000, 0],
     ['m1', 'm2'],
   ],
-  [
-    [60_000, 60_000, 0],
-    ['m1', 'm2'],
-  ],
   [[60_000, 60_000, 90_000], ['m3']],
   [
     [20_000, 60_000, 90_000],
@@ -277,6 +273,19 @@ test.each<[ahead: number[], wrong: string[]]>([
   const members = ahead.map((clockAheadMs, index) => ({ ...member(names[index]!), clockAheadMs }));
   const { findings } = diagnose({ ...healthy, members }, ['clocks']);
   expect(findings.map((each) => each.member)).toEqual(wrong);
+});
+
+test('blames no side if this machine agrees with a minority, because it may be one of its hosts', () => {
+  const members = [0, -60_000, -60_000].map((clockAheadMs, index) => ({
+    ...member(names[index]!),
+    clockAheadMs,
+  }));
+  expect(diagnose({ ...healthy, members }, ['clocks']).findings).toMatchObject([
+    {
+      why: 'the clock of m1, like that of this machine, is 60 s ahead of most members',
+      remedy: expect.stringContaining('which side is right') as string,
+    },
+  ]);
 });
 
 test.each([

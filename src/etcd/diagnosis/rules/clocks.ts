@@ -10,16 +10,27 @@ export const clocks: Rule = ({ members }) => {
     clockAheadMs === undefined ? [] : [{ name, clockAheadMs }],
   );
   if (known.length === 0) return { unseen: 'the clocks of the members' };
-  const usual = rightMs(known.map(({ clockAheadMs }) => clockAheadMs));
+  const usual = usualMs(known.map(({ clockAheadMs }) => clockAheadMs));
   const wrong = known.filter(({ clockAheadMs }) => Math.abs(clockAheadMs - usual) > mostMs);
   const untold = members.filter((each) => each.id !== undefined && each.clockAheadMs === undefined);
   return judged(
-    wrong.map(({ name, clockAheadMs }) => ({
-      severity: 'warning',
-      member: name,
-      why: `the clock of ${name} is ${Math.round(Math.abs(clockAheadMs - usual) / 1000)} s ${clockAheadMs > usual ? 'ahead' : 'behind'}`,
-      remedy: `Synchronize it with NTP, for example with \`chronyc makestep\` on the host of ${name}`,
-    })),
+    wrong.map(({ name, clockAheadMs }) => {
+      const by = `${Math.round(Math.abs(clockAheadMs - usual) / 1000)} s`;
+      const isAhead = clockAheadMs > usual;
+      // This machine may be its host, or the only other one that is right.
+      const told =
+        Math.abs(clockAheadMs) <= mostMs
+          ? {
+              why: `the clock of ${name}, like that of this machine, is ${by} ${isAhead ? 'ahead of' : 'behind'} most members`,
+              remedy:
+                'See on the hosts which side is right, for example with `chronyc tracking`, and synchronize the other with NTP',
+            }
+          : {
+              why: `the clock of ${name} is ${by} ${isAhead ? 'ahead' : 'behind'}`,
+              remedy: `Synchronize it with NTP, for example with \`chronyc makestep\` on the host of ${name}`,
+            };
+      return { severity: 'warning', member: name, ...told };
+    }),
     known.length === 1
       ? `the clock of the member is within ${mostMs / 1000} s of this machine's`
       : `the clocks of ${known.length} members agree within ${mostMs / 1000} s`,
@@ -27,13 +38,9 @@ export const clocks: Rule = ({ members }) => {
   );
 };
 
-/** How far the right time is ahead of this machine. Its clock is wrong only if the members leave no doubt. */
-function rightMs(aheadMs: readonly number[]): number {
-  const near = (ms: number): number =>
-    aheadMs.filter((each) => Math.abs(each - ms) <= mostMs).length;
+/** How far most members are ahead of this machine. If no majority agrees, its clock decides. */
+function usualMs(aheadMs: readonly number[]): number {
   const middle = aheadMs.toSorted((a, b) => a - b)[Math.floor(aheadMs.length / 2)] ?? 0;
-  const agreeing = near(middle);
-  const isOutvoted =
-    agreeing === aheadMs.length || (near(0) === 0 && agreeing > aheadMs.length / 2);
-  return agreeing > 1 && isOutvoted ? middle : 0;
+  const { length } = aheadMs.filter((each) => Math.abs(each - middle) <= mostMs);
+  return length > Math.max(1, aheadMs.length / 2) ? middle : 0;
 }
