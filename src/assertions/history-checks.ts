@@ -79,8 +79,8 @@ export const historyChecks: Readonly<Record<PropertyName, HistoryCheck>> = {
   },
   // Unless the watch is told that its start revision is compacted.
   'watch.resumable': {
-    title: 'Resumed watches miss no event',
-    broken: 'Resumed watches missed events',
+    title: 'Watches begin at the revision they asked for',
+    broken: 'Watches began before or after the revision that they asked for',
     cases: 'resumed',
   },
   'watch.bookmarkable': {
@@ -89,8 +89,8 @@ export const historyChecks: Readonly<Record<PropertyName, HistoryCheck>> = {
     cases: 'progress',
   },
   'watch.filter': {
-    title: 'Watches get only the keys and revisions they asked for',
-    broken: 'Watches got keys or revisions that they did not ask for',
+    title: 'Watches get only the keys and event types they asked for',
+    broken: 'Watches got keys or event types that they did not ask for',
     cases: 'withheld',
   },
   // They may be absent after a compaction.
