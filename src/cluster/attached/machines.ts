@@ -38,6 +38,7 @@ const read = [
   'log-level',
   'log-outputs',
   'peer-cert-allowed-cn',
+  'peer-client-cert-auth',
   'peer-crl-file',
   'quota-backend-bytes',
   ...checkedValues,

@@ -563,6 +563,18 @@ test.each([
   [{ commandLine: ['--v2-deprecation=write-only-skip-check'] }, '3.5.31', 1],
   [{ commandLine: ['--v2-deprecation=write-only-skip-check'] }, '3.7.0', 0],
   [{ commandLine: ['--v2-deprecation=write-only'] }, '3.6.12', 0],
+  ...(['true', 'false'] as const).map((value): [Partial<MemberState>, string, number] => [
+    factsOf({
+      command: [],
+      environment: [
+        'ETCD_EXPERIMENTAL_PEER_SKIP_CLIENT_SAN_VERIFICATION=true',
+        'ETCD_LISTEN_PEER_URLS=https://a:2380',
+        `ETCD_PEER_CLIENT_CERT_AUTH=${value}`,
+      ],
+    }),
+    '3.7.4',
+    Number(value === 'true'),
+  ]),
   [{ flags: ['discovery'], settings: { discovery: '' } }, '3.7.4', 0],
   [
     { flags: ['ETCD_EXPERIMENTAL_PEER_SKIP_CLIENT_SAN_VERIFICATION', '--peer-trusted-ca-file'] },

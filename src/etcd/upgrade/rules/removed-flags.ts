@@ -1,4 +1,5 @@
 import minorOf from 'semver/functions/minor.js';
+import { isSwitchedOn } from '../../is-switched-on.ts';
 import { flagsLackedBy } from '../../releases/features.ts';
 import { minorVersions } from '../../releases/minor-versions.ts';
 import { settingOf } from '../../diagnosis/retention.ts';
@@ -47,7 +48,9 @@ function withoutSetting(flag: string, member: MemberState): [string, string] | u
   if (isPlain(member, side ? 'peer' : 'client')) return undefined;
   if (
     flag.endsWith('peer-skip-client-san-verification') &&
-    (has('trusted-ca-file') || has('client-cert-auth'))
+    (has('trusted-ca-file') ||
+      (has('client-cert-auth') &&
+        isSwitchedOn(settingOf(member, 'peer-client-cert-auth') ?? 'true')))
   )
     return [
       'it then refuses members whose certificates lack the address from which they connect',
