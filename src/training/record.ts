@@ -46,7 +46,8 @@ const changing = [
   /\betcdctl\b.* (?:put|del|txn|compact(?:ion)?|defrag|move-leader|disarm|restore|enable|disable|grant|revoke|add|remove|promote|update)\b/,
   /\betcdutl\b.* (?:restore|defrag|migrate)\b/,
   /\b(?:rm|mv|cp|dd|ln|chmod|chown|rsync|tee|truncate|fallocate|install|nano|vim?|openssl req|openssl x509 .*-out) /,
-  /\bsed\b.* -i/,
+  /\bxargs\b.* rm\b/,
+  /\bsed\b.* -[Enr-]?i/,
   /-delete\b/,
 ];
 

@@ -33,6 +33,8 @@ describe('a command changes something, or only looks', () => {
     'etcdctl member add --help; member stop m1',
     'df -h > /members/m1/flags',
     'etcdctl put help me',
+    'ls *.csv | xargs rm',
+    'sed -Ei s/a/b/ flags',
     "sed -e 's|a|b|;s/c/d/' -i flags",
     'grep -v wal flags > flags.new',
     'etcdctl --endpoints=$(cat a | head -1) defrag',
