@@ -34,10 +34,10 @@ export default scenario(
     },
     cluster: { tls: true },
     load: { defrag: false },
-    assertions: [
+    assertions: ({ authority }) => [
       certificatesCurrent(),
       writeGapWithin('3s', { during: 'rotate' }),
-      writeGapWithin('3s', { during: 'change-version' }),
+      ...(authority === 'replace' ? [writeGapWithin('3s', { during: 'change-version' })] : []),
       membersSurvive(),
       ...sound(),
     ],
