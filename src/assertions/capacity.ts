@@ -128,6 +128,7 @@ function growth(
     .filter(({ t }) => t >= from && t <= to)
     .flatMap(({ values }) => values['etcd_mvcc_db_total_size_in_use_in_bytes'] ?? []);
   const answered = paces.reduce((sum, pace) => sum + pace.answered, 0);
+  // Older journals lack it. With NaN, the load gets all growth, and no overhead is reported.
   const putBytes = paces.reduce((sum, pace) => sum + (pace.putBytes ?? NaN), 0);
   let allBytes = 0;
   for (const { request, outcome, returnedMs } of run.history.operations()) {

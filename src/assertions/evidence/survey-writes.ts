@@ -127,6 +127,7 @@ function tallyWrites(
     );
     const why = fate.kind === 'lost' ? fate.why : differing.get(revision);
     differing.delete(revision);
+    // Its revision holds another write on some members, which is no loss.
     if (shift && (revision >= shift.revision || effects.some((each) => isPutOf(shift, each))))
       continue;
     if (why !== undefined) lost.push(lostWrite(operation, position, why));
