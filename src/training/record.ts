@@ -53,6 +53,7 @@ const changing = [
 
 /** To a file that etcd may use. */
 const redirection = /(?:^|[^0-9&])>{1,2} *(?![ >]|\/dev\/|["']?\/tmp\/|&)\S/;
+const runsText = /(?:sh -c|\beval|(?:^|[;&|])\s*watch(?: +[-\d]\S*)*) +$/;
 const onlyLooks = /^\s*(?:[ef]?grep|man|which) | --help\b|\betcd[cu]tl(?: help|.* -h)\b/;
 
 /** Whether a command line may change the cluster or its files, as opposed to looking at them. */
@@ -61,7 +62,7 @@ export function changes(line: string): boolean {
   const acting = line
     .replaceAll('\\\n', '')
     .replaceAll(/'[^']*'|"[^"]*"/g, (text, at: number, all: string) =>
-      all.endsWith('sh -c ', at)
+      runsText.test(all.slice(0, at))
         ? text
         : text.replaceAll(/(\$\([^()]*\))|[\s>;&|]/g, (_, run?: string) => run ?? '_'),
     );
