@@ -275,6 +275,16 @@ test.each<[ahead: number[], wrong: string[]]>([
   expect(findings.map((each) => each.member)).toEqual(wrong);
 });
 
+test('says how far clocks are apart that are all near the middle one', () => {
+  const members = [-2000, 0, 2000].map((clockAheadMs, index) => ({
+    ...member(names[index]!),
+    clockAheadMs,
+  }));
+  expect(JSON.stringify(diagnose({ ...healthy, members }, ['clocks']))).toContain(
+    'the clocks of 3 members agree within 4 s',
+  );
+});
+
 test('blames no side if this machine agrees with a minority, because it may be one of its hosts', () => {
   const members = [0, -60_000, -60_000].map((clockAheadMs, index) => ({
     ...member(names[index]!),

@@ -10,7 +10,9 @@ export const clocks: Rule = ({ members }) => {
     clockAheadMs === undefined ? [] : [{ name, clockAheadMs }],
   );
   if (known.length === 0) return { unseen: 'the clocks of the members' };
-  const usual = usualMs(known.map(({ clockAheadMs }) => clockAheadMs));
+  const aheadMs = known.map(({ clockAheadMs }) => clockAheadMs);
+  const usual = usualMs(aheadMs);
+  const apartMs = Math.max(...aheadMs) - Math.min(...aheadMs);
   const wrong = known.filter(({ clockAheadMs }) => Math.abs(clockAheadMs - usual) > mostMs);
   const untold = members.filter((each) => each.id !== undefined && each.clockAheadMs === undefined);
   return judged(
@@ -33,7 +35,7 @@ export const clocks: Rule = ({ members }) => {
     }),
     known.length === 1
       ? `the clock of the member is within ${mostMs / 1000} s of this machine's`
-      : `the clocks of ${known.length} members agree within ${mostMs / 1000} s`,
+      : `the clocks of ${known.length} members agree within ${Math.ceil(Math.max(mostMs, apartMs) / 1000)} s`,
     untold.length > 0 && `the clock of ${nameList(untold)}`,
   );
 };
