@@ -108,7 +108,7 @@ export type { KeptLeases } from './load/keep-leases.ts';
 export type { RecordedClient } from './load/recorded-client.ts';
 export type { RecordedRun } from './record/journal/recorded-run.ts';
 export { choice, duration, flag, integer, version } from './lib/parameters.ts';
-export { quorum } from './etcd/quorum.ts';
+export { quorum } from './facts/quorum.ts';
 export { type Scenario, scenario } from './run/scenario.ts';
 export { nameList } from './lib/listed.ts';
 export type { Phase } from './lib/phase.ts';

@@ -16,7 +16,7 @@ import {
 import type { Violation } from '../record/verdict.ts';
 import { atTime, defineCheck, type Findings } from './assertion.ts';
 import { wasBroughtDown } from './evidence/caused-exits.ts';
-import { membersAt, neverStarted, votersAt } from './evidence/cluster.ts';
+import { membersAt, neverStarted, votersAt } from '../facts/cluster.ts';
 import { exitReason, isAboutUser } from './evidence/exit-reason.ts';
 import { neverRecovered } from './evidence/never-recovered.ts';
 import { tooLate } from './evidence/stalls.ts';

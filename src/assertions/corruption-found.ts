@@ -8,7 +8,7 @@ import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded
 import type { Violation } from '../record/verdict.ts';
 import { defineCheck, type Findings, measurement } from './assertion.ts';
 import { exitReason, isAboutDamage, isAboutSystem } from './evidence/exit-reason.ts';
-import { upAt } from './evidence/quorum-spans.ts';
+import { upAt } from '../facts/quorum-spans.ts';
 import { tooLate } from './evidence/stalls.ts';
 
 /** etcd goes on with an older snapshot file. */

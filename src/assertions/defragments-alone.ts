@@ -4,7 +4,7 @@ import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Measurement } from '../record/verdict.ts';
 import { amount } from '../report/format.ts';
 import { defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
-import { votersAt } from './evidence/cluster.ts';
+import { votersAt } from '../facts/cluster.ts';
 import { type Defragmentation, defragmentations } from './evidence/defragmentations.ts';
 import { isServed } from '../facts/is-served.ts';
 

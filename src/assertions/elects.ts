@@ -8,7 +8,7 @@ import type { Cut } from '../record/journal/events.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Measurement, Violation } from '../record/verdict.ts';
 import { defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
-import { effectAt } from './evidence/cluster.ts';
+import { effectAt } from '../facts/cluster.ts';
 import { type CutWindow, cutWindows } from './evidence/cut-windows.ts';
 import { electionBound } from './evidence/election-bound.ts';
 import { judgeElections, type ElectionFinding } from './evidence/elections.ts';

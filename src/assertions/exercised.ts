@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { quorum } from '../etcd/quorum.ts';
+import { quorum } from '../facts/quorum.ts';
 import { reducedLoad } from '../facts/external.ts';
 import { faultsOf, type Fault } from '../facts/faults.ts';
 import { idleMs } from '../facts/idle.ts';
@@ -10,7 +10,7 @@ import { acknowledgedWrite } from '../record/history/operation.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { amount } from '../report/format.ts';
 import { defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
-import { votersAt } from './evidence/cluster.ts';
+import { votersAt } from '../facts/cluster.ts';
 import { fsyncTimes } from './evidence/fsync-times.ts';
 import { butStalled } from './evidence/stalls.ts';
 import { quorumCut, quorumStopped } from './evidence/without-quorum.ts';

@@ -1,10 +1,10 @@
 import { z } from 'zod';
-import { quorum } from '../etcd/quorum.ts';
+import { quorum } from '../facts/quorum.ts';
 import { faultsOf, type Fault } from '../facts/faults.ts';
 import { formatDuration } from '../lib/duration.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import { defineCheck, durationOption, type Findings, measurement, worst } from './assertion.ts';
-import { membersAt, votersAt } from './evidence/cluster.ts';
+import { membersAt, votersAt } from '../facts/cluster.ts';
 import { type FsyncTimes, fsyncTimes } from './evidence/fsync-times.ts';
 
 const options = z.strictObject({

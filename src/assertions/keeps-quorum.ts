@@ -1,10 +1,10 @@
-import { quorum } from '../etcd/quorum.ts';
+import { quorum } from '../facts/quorum.ts';
 import { formatDuration } from '../lib/duration.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import { atTime, defineCheck, type Findings, measurement } from './assertion.ts';
 import { wasRemoved } from './evidence/caused-exits.ts';
 import { onceAnswering } from './evidence/once-answering.ts';
-import { type QuorumSpan, quorumSpans } from './evidence/quorum-spans.ts';
+import { type QuorumSpan, quorumSpans } from '../facts/quorum-spans.ts';
 import { withoutStates } from './evidence/without-quorum.ts';
 
 /**

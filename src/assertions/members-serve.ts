@@ -8,7 +8,7 @@ import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import { amount, count } from '../report/format.ts';
 import { atTime, defineCheck, durationOption, type Findings } from './assertion.ts';
 import { tooLate } from './evidence/stalls.ts';
-import { neverStarted, votersAt } from './evidence/cluster.ts';
+import { neverStarted, votersAt } from '../facts/cluster.ts';
 import { defragmentations } from './evidence/defragmentations.ts';
 
 const options = z.strictObject({ within: durationOption, during: z.string() });

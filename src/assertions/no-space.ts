@@ -18,7 +18,7 @@ import {
   measurement,
   worst,
 } from './assertion.ts';
-import { votersAt } from './evidence/cluster.ts';
+import { votersAt } from '../facts/cluster.ts';
 import { tooLate } from './evidence/stalls.ts';
 
 const options = z.strictObject({ again: durationOption });

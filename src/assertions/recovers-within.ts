@@ -13,7 +13,7 @@ import { formatDuration } from '../lib/duration.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Measurement, Violation } from '../record/verdict.ts';
 import { defineCheck, type Findings, withinOption, worst } from './assertion.ts';
-import { effectAt } from './evidence/cluster.ts';
+import { effectAt } from '../facts/cluster.ts';
 import {
   neverResumed,
   recoveries,

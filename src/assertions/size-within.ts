@@ -3,7 +3,7 @@ import { listed } from '../lib/listed.ts';
 import { observed, eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { bytes } from '../report/format.ts';
 import { atTime, defineCheck, type Findings, measurement } from './assertion.ts';
-import { membersAt } from './evidence/cluster.ts';
+import { membersAt } from '../facts/cluster.ts';
 
 const series = 'etcd_mvcc_db_total_size_in_bytes';
 

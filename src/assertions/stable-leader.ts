@@ -8,7 +8,7 @@ import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Violation } from '../record/verdict.ts';
 import { amount } from '../report/format.ts';
 import { atTime, defineCheck, type Findings } from './assertion.ts';
-import { effectAt } from './evidence/cluster.ts';
+import { effectAt } from '../facts/cluster.ts';
 import { rejoinsWithinMs } from './evidence/phase-leader.ts';
 import { needless } from './evidence/election-bound.ts';
 import { timesWithoutLeader, type LeaderlessStretch } from './evidence/leader-view.ts';

@@ -1,6 +1,6 @@
 import { DrillError } from '../lib/errors.ts';
 import { nearest } from '../lib/parameters.ts';
-import { quorum } from '../etcd/quorum.ts';
+import { quorum } from '../facts/quorum.ts';
 import type { Random } from '../lib/random.ts';
 import type { Cluster } from './cluster.ts';
 import type { Member } from './member.ts';

@@ -18,7 +18,7 @@ import {
   locate,
 } from './locate-member.ts';
 import { explainUnanswered, rescueFrom } from './lost-quorum.ts';
-import { quorum } from './quorum.ts';
+import { quorum } from '../facts/quorum.ts';
 import { findSplit, splitOff } from './split-cluster.ts';
 import { startAdded } from './start-added.ts';
 

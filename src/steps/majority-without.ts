@@ -1,4 +1,4 @@
-import { quorum } from '../etcd/quorum.ts';
+import { quorum } from '../facts/quorum.ts';
 import type { Random } from '../lib/random.ts';
 
 /** The smallest majority that excludes `survivor` and includes the leader, unless the survivor leads. */

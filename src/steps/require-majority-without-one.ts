@@ -1,5 +1,5 @@
 import type { Cluster } from '../cluster/cluster.ts';
-import { quorum } from '../etcd/quorum.ts';
+import { quorum } from '../facts/quorum.ts';
 import { DrillError } from '../lib/errors.ts';
 
 /** If not, nobody is elected while a member is away. */

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { converges } from '../../src/assertions/converges.ts';
 import { durable } from '../../src/assertions/durable.ts';
-import { membersAt, votersAt } from '../../src/assertions/evidence/cluster.ts';
+import { membersAt, votersAt } from '../../src/facts/cluster.ts';
 import { readHistory } from '../../src/record/history/read.ts';
 import { loadSpec } from '../../src/load/spec.ts';
 import { startClients } from '../../src/run/clients.ts';

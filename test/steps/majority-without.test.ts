@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { majorityWithout } from '../../src/steps/majority-without.ts';
-import { quorum } from '../../src/etcd/quorum.ts';
+import { quorum } from '../../src/facts/quorum.ts';
 import { seededRandom } from '../../src/lib/random.ts';
 
 const sizes = [3, 5, 7].map((size) => Array.from({ length: size }, (_, nth) => `m${nth + 1}`));

@@ -1,4 +1,4 @@
-import type { CutEffect } from '../../etcd/quorum.ts';
+import type { CutEffect } from '../../facts/quorum.ts';
 import { electionsOf, wasAskedFor } from '../../facts/elections.ts';
 import { faultsOf, type Fault } from '../../facts/faults.ts';
 import { epochTitle } from '../../record/history/epoch.ts';
@@ -6,9 +6,9 @@ import type { Cut } from '../../record/journal/events.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import { sentenceCase } from '../../report/format.ts';
 import { wasCaused } from './caused-exits.ts';
-import { effectAt } from './cluster.ts';
+import { effectAt } from '../../facts/cluster.ts';
 import { deposedBy, leaderAfter, type Led, rejoinsWithinMs, stillDue } from './phase-leader.ts';
-import { upAt } from './quorum-spans.ts';
+import { upAt } from '../../facts/quorum-spans.ts';
 
 export interface CutWindow extends Pick<
   Fault,

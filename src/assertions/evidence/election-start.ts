@@ -1,7 +1,7 @@
 import { electionsOf } from '../../facts/elections.ts';
 import { acknowledgedWrite } from '../../record/history/operation.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
-import { votersAt } from './cluster.ts';
+import { votersAt } from '../../facts/cluster.ts';
 import { type CutWindow, isDown } from './cut-windows.ts';
 import { rejoinsWithinMs } from './phase-leader.ts';
 

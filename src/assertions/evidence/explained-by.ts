@@ -6,7 +6,7 @@ import { type Fault, faultsOf } from '../../facts/faults.ts';
 import { versionAt } from '../../facts/versions.ts';
 import { epochAt } from '../../record/history/epoch.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
-import { membersAt } from './cluster.ts';
+import { membersAt } from '../../facts/cluster.ts';
 
 /** Ends the message of a violation that a known flaw explains. */
 export function explainedBy(id: FlawId | undefined): string {

@@ -3,7 +3,7 @@ import { listed } from '../../lib/listed.ts';
 import type { Operation } from '../../record/history/operation.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Findings } from '../assertion.ts';
-import { effectAt } from './cluster.ts';
+import { effectAt } from '../../facts/cluster.ts';
 import { type CutWindow, cutWindows } from './cut-windows.ts';
 
 /** An operation sent to a member that was isolated from every possible leader. */

@@ -1,6 +1,6 @@
 import type { JournalEvent, JournalEventOf } from '../../record/journal/events.ts';
 import { beforeVerdicts, type RecordedRun } from '../../record/journal/recorded-run.ts';
-import { votersAt } from './cluster.ts';
+import { votersAt } from '../../facts/cluster.ts';
 
 /** A time in which no majority of members reported the same leader. */
 export interface TimeWithoutLeader {

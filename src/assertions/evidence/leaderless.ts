@@ -1,7 +1,7 @@
 import { electionsOf } from '../../facts/elections.ts';
 import { faultsOf } from '../../facts/faults.ts';
 import type { RecordedRun } from '../../record/journal/recorded-run.ts';
-import { membersAt, votersAt } from './cluster.ts';
+import { membersAt, votersAt } from '../../facts/cluster.ts';
 import type { CutWindow } from './cut-windows.ts';
 import { timesWithoutLeader, type LeaderlessStretch } from './leader-view.ts';
 import { quorumCut, quorumStopped } from './without-quorum.ts';

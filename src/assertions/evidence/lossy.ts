@@ -2,7 +2,7 @@ import { type Fault, faultsOf } from '../../facts/faults.ts';
 import { listed } from '../../lib/listed.ts';
 import type { Cut } from '../../record/journal/events.ts';
 import type { RecordedRun } from '../../record/journal/recorded-run.ts';
-import { effectAt } from './cluster.ts';
+import { effectAt } from '../../facts/cluster.ts';
 import type { CutWindow } from './cut-windows.ts';
 
 type Times = Pick<Fault, 'injectingMs' | 'revertedMs'>;

@@ -5,7 +5,7 @@ import { epochAt } from '../../record/history/epoch.ts';
 import type { Cut, JournalEventOf } from '../../record/journal/events.ts';
 import { observed, eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Violation } from '../../record/verdict.ts';
-import { effectAt } from './cluster.ts';
+import { effectAt } from '../../facts/cluster.ts';
 import type { CutWindow } from './cut-windows.ts';
 import { hasPreVote, needless } from './election-bound.ts';
 

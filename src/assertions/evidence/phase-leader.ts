@@ -1,7 +1,7 @@
 import { electionsOf, wasAskedFor } from '../../facts/elections.ts';
 import type { Cut } from '../../record/journal/events.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
-import { effectAt } from './cluster.ts';
+import { effectAt } from '../../facts/cluster.ts';
 import type { Change, CutWindow } from './cut-windows.ts';
 import { timesWithoutLeader } from './leader-view.ts';
 

@@ -12,7 +12,7 @@ import type { History } from '../../record/history/history.ts';
 import { revisionOf, type Operation } from '../../record/history/operation.ts';
 import type { JournalEventOf } from '../../record/journal/events.ts';
 import { eventsOf, observed, type RecordedRun } from '../../record/journal/recorded-run.ts';
-import { neverStarted, votersAt } from './cluster.ts';
+import { neverStarted, votersAt } from '../../facts/cluster.ts';
 import { eventLog } from './event-log.ts';
 
 /** Limits for judging one history. Beyond them a property is inconclusive. */

@@ -1,9 +1,9 @@
-import { quorum } from '../../etcd/quorum.ts';
+import { quorum } from '../../facts/quorum.ts';
 import type { WriteGap } from '../../facts/write-gaps.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Findings } from '../assertion.ts';
-import { votersAt } from './cluster.ts';
+import { votersAt } from '../../facts/cluster.ts';
 
 /** Clients choose their requests at random, and some wait for a member that is down: fewer may be missing by chance. */
 const fewestMissed = 10;

@@ -1,4 +1,4 @@
-import type { CutEffect } from '../../etcd/quorum.ts';
+import type { CutEffect } from '../../facts/quorum.ts';
 import type { Fault } from '../../facts/faults.ts';
 import type { Measurement } from '../../record/verdict.ts';
 import { measurement } from '../assertion.ts';

@@ -2,9 +2,9 @@ import { faultsOf } from '../../facts/faults.ts';
 import type { TimeSpan } from '../../facts/write-gaps.ts';
 import type { JournalEventOf } from '../../record/journal/events.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
-import { effectAt } from './cluster.ts';
+import { effectAt } from '../../facts/cluster.ts';
 import { cutWindows } from './cut-windows.ts';
-import { quorumSpans } from './quorum-spans.ts';
+import { quorumSpans } from '../../facts/quorum-spans.ts';
 
 /** The times in which faults, and steps that stopped members, left no member a majority. */
 export function quorumCut(run: RecordedRun): TimeSpan[] {

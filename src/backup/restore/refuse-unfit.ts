@@ -1,4 +1,4 @@
-import { quorum } from '../../etcd/quorum.ts';
+import { quorum } from '../../facts/quorum.ts';
 import { hasFlaw, mayHaveOldMembers } from '../../etcd/releases/releases.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';

@@ -1,4 +1,4 @@
-import { effectOf } from '../../etcd/quorum.ts';
+import { effectOf } from '../../facts/quorum.ts';
 import { DrillError } from '../../lib/errors.ts';
 import type { FaultReach } from '../fault.ts';
 import { parseClusterSpec } from '../spec.ts';

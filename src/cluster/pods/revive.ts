@@ -4,7 +4,7 @@ import type { Logger } from 'pino';
 import { isGone } from '../../docker/docker-errors.ts';
 import { openAdmin } from '../../etcd/admin.ts';
 import { openClient } from '../../etcd/client.ts';
-import { quorum } from '../../etcd/quorum.ts';
+import { quorum } from '../../facts/quorum.ts';
 import { quoted } from '../../lib/advice.ts';
 import { allSettled } from '../../lib/all-settled.ts';
 import { beginDisposable } from '../../lib/begin.ts';

@@ -1,5 +1,5 @@
 import { nameList } from '../../lib/listed.ts';
-import { quorum } from '../quorum.ts';
+import { quorum } from '../../facts/quorum.ts';
 import { outageMs, silentMsOf, wasSilent } from './compare-members.ts';
 import type { Problem } from './rule.ts';
 import type { ClusterState, MemberState } from './state.ts';

@@ -1,5 +1,5 @@
 import minorOf from 'semver/functions/minor.js';
-import { effectOf } from '../quorum.ts';
+import { effectOf } from '../../facts/quorum.ts';
 import type { ClusterState, MemberState } from './state.ts';
 
 /** The connections between two members, whose names are `ends`. */

@@ -1,7 +1,7 @@
 import { FaultNotVerified, StateNotRestored } from '../../cluster/fault.ts';
 import type { HealableFault } from '../../cluster/fault.ts';
 import type { Member } from '../../cluster/member.ts';
-import { quorum } from '../../etcd/quorum.ts';
+import { quorum } from '../../facts/quorum.ts';
 import { retryWithin } from '../../lib/wait.ts';
 import { byHand } from '../define-fault.ts';
 import { readProcess } from './etcd-process.ts';

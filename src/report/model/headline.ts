@@ -1,3 +1,4 @@
+import { effectAt } from '../../facts/cluster.ts';
 import { electionsOf, wasAskedFor } from '../../facts/elections.ts';
 import { type Fault, powerCutsOf } from '../../facts/faults.ts';
 import { recoveriesOf, recoveryTimeMs, type Step } from '../../facts/steps.ts';
@@ -5,7 +6,6 @@ import { stopsOf } from '../../facts/stops.ts';
 import { versionChanges } from '../../facts/versions.ts';
 import { lengthOf } from '../../facts/write-gaps.ts';
 import { listed } from '../../lib/listed.ts';
-import type { Cut } from '../../record/journal/events.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Rehearsal } from '../../record/rehearsal.ts';
 import type { Verdict } from '../../record/verdict.ts';
@@ -98,16 +98,9 @@ function leaderlessMs(run: RecordedRun, fault: Fault, electedMs: number): number
     ({ t, member }) => member === leader && t >= injectingMs && t <= electedMs,
   )?.t;
   // A fault may end its leader some time before it is active everywhere.
-  if (cut && isCutOff(run, cut)) return Math.min(startMs, endedMs ?? Infinity);
+  if (cut && effectAt(run, injectingMs, cut).leadership.kind !== 'kept')
+    return Math.min(startMs, endedMs ?? Infinity);
   return endedMs ?? (leader === null || targets.includes(leader) ? startMs : undefined);
-}
-
-/** Whether a cut leaves the leader without a majority of the members. */
-function isCutOff(run: RecordedRun, { leader, links, down = [], scope }: Cut): boolean {
-  if (leader === null || down.includes(leader)) return true;
-  const own = scope === 'client' ? [] : links.filter((link) => link.includes(leader));
-  const lost = new Set([...down, ...own.flat()].filter((member) => member !== leader));
-  return 2 * lost.size >= (eventsOf(run, 'cluster.started')[0]?.members.length ?? 0);
 }
 
 /** Includes the longest phases, which show where the time went. */

@@ -9,7 +9,7 @@ import {
 } from '../../../src/faults/network/cut-shapes.ts';
 import { nameList } from '../../../src/lib/listed.ts';
 import type { Cut } from '../../../src/record/journal/events.ts';
-import { effectOf, quorum } from '../../../src/etcd/quorum.ts';
+import { effectOf, quorum } from '../../../src/facts/quorum.ts';
 
 const members = (size: number) => Array.from({ length: size }, (_, i) => ({ name: `m${i + 1}` }));
 const [m1, m2, m3, m4, m5] = members(5) as [M, M, M, M, M];

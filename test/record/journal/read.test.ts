@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { openHistoryWriter } from '../../../src/record/history/writer.ts';
 import { readJournal, readRun } from '../../../src/record/journal/read.ts';
-import { upAt } from '../../../src/assertions/evidence/quorum-spans.ts';
+import { upAt } from '../../../src/facts/quorum-spans.ts';
 import { eventsOf } from '../../../src/record/journal/recorded-run.ts';
 import { partitionRun } from '../../fixtures/recorded-run.ts';
 

@@ -139,6 +139,16 @@ test.for([
   );
 });
 
+test('knows that the cut of a follower strikes the leader, once the third member has left', () => {
+  const left: JournalEvent = { type: 'membership', t: 500, member: 'm3', standing: 'out' };
+  const cut = faultEvents({ cut: isolate(['m2'], { members: ['m1', 'm2'] }) }).map((event) =>
+    event.type === 'fault.injecting' ? { ...event, targets: ['m2'] } : event,
+  );
+  expect(headline(leaderSeen('m1', 2, 0), left, ...cut, elected('m2', 3, 19_500))).toContain(
+    'm2 took over as leader after 9.5 s.',
+  );
+});
+
 test('does not time a transfer of leadership from a fault', () => {
   const transfer: JournalEvent = {
     type: 'observation',

@@ -5,7 +5,7 @@ import {
   restartForLogins,
 } from '../../explain-silence.ts';
 import { mayHaveData, neverJoined } from '../../find-members.ts';
-import { quorum } from '../../quorum.ts';
+import { quorum } from '../../../facts/quorum.ts';
 import { listed } from '../../../lib/listed.ts';
 import { drillCommand, etcdctl, listedAs, replacement } from '../commands.ts';
 import { standstillOf } from '../compare-members.ts';

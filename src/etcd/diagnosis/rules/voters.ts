@@ -1,6 +1,6 @@
 import { isOwnAddress } from '../../endpoint.ts';
 import { neverStarted } from '../../find-members.ts';
-import { quorum } from '../../quorum.ts';
+import { quorum } from '../../../facts/quorum.ts';
 import { etcdctl } from '../commands.ts';
 import { restoredAlone } from '../restored-alone.ts';
 import { judged, type Rule } from '../rule.ts';

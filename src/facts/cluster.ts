@@ -1,7 +1,7 @@
-import type { Cut } from '../../record/journal/events.ts';
-import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
-import { effectOf, type CutEffect } from '../../etcd/quorum.ts';
-import { isExternal } from '../../facts/external.ts';
+import type { Cut } from '../record/journal/events.ts';
+import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
+import { effectOf, type CutEffect } from './quorum.ts';
+import { isExternal } from './external.ts';
 import { upAt } from './quorum-spans.ts';
 
 /**

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Cut } from '../../src/record/journal/events.ts';
-import { effectOf, quorum } from '../../src/etcd/quorum.ts';
+import { effectOf, quorum } from '../../src/facts/quorum.ts';
 import { five, isolate, onlyLinks, seven, membersDown, three } from '../fixtures/run-builder.ts';
 
 test.each([

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { membersAt, votersAt } from '../../../src/assertions/evidence/cluster.ts';
-import { cutWindows } from '../../../src/assertions/evidence/cut-windows.ts';
-import type { JournalEvent } from '../../../src/record/journal/events.ts';
+import { membersAt, votersAt } from '../../src/facts/cluster.ts';
+import { cutWindows } from '../../src/assertions/evidence/cut-windows.ts';
+import type { JournalEvent } from '../../src/record/journal/events.ts';
 import {
   faultEvents,
   isolate,
@@ -10,7 +10,7 @@ import {
   runOf,
   membersDown,
   view,
-} from '../../fixtures/run-builder.ts';
+} from '../fixtures/run-builder.ts';
 
 const grown = [
   memberState('m1', 'killed', 2000),

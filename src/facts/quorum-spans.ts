@@ -1,6 +1,6 @@
-import { quorum } from '../../etcd/quorum.ts';
-import type { JournalEvent } from '../../record/journal/events.ts';
-import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
+import { quorum } from './quorum.ts';
+import type { JournalEvent } from '../record/journal/events.ts';
+import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 
 /** A time span in which the voters and their state stayed the same. */
 export interface QuorumSpan {
