@@ -89,8 +89,8 @@ export async function startClients(
   let epoch = 1;
   let isBeginning = false;
   const gate = openGate();
-  /** They may be nested. */
-  let idleCalls = 0;
+  /** Calls that overlap are recorded as one. */
+  const idle = { calls: 0, beganMs: 0 };
   const load = await started('the load', () =>
     startLoad({ members, spec, seed, nowMs, sink, gate }),
   );
@@ -125,15 +125,17 @@ export async function startClients(
     progress: () => load.counts(),
     newest: () => (isBeginning ? undefined : { epoch, revision: seen.newest() }),
     async whileIdle(body) {
-      const beganMs = nowMs();
-      idleCalls += 1;
+      if (idle.calls === 0) idle.beganMs = nowMs();
+      idle.calls += 1;
       gate.hold();
       try {
         return await body();
       } finally {
-        write({ type: 'observation', t: nowMs(), name: 'idle', data: { beganMs } });
-        idleCalls -= 1;
-        if (idleCalls === 0) gate.release();
+        idle.calls -= 1;
+        if (idle.calls === 0) {
+          write({ type: 'observation', t: nowMs(), name: 'idle', data: { beganMs: idle.beganMs } });
+          gate.release();
+        }
       }
     },
     async beginEpoch(now, plan, start, signal) {

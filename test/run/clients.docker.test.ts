@@ -58,6 +58,9 @@ test('clients, watches and the final read follow members that join and leave', a
     );
   };
 
+  await clients.whileIdle(() => clients.whileIdle(async () => undefined));
+  expect(recorder.events.filter((each) => 'name' in each && each.name === 'idle')).toHaveLength(1);
+
   const learner = await cluster.add({ learner: true });
   expect(cluster.voters()).toHaveLength(3);
   expect(cluster.present()).toHaveLength(4);
