@@ -1,12 +1,4 @@
-import {
-  cpSync,
-  globSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { stripTypeScriptTypes } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -19,10 +11,12 @@ import { relatedTests } from './run-tests.ts';
 
 /** What judges game days, exercises and merged results. No defect may slip through. */
 const judges = [
-  'src/gameday/{check-plan,conditions,judge-day,loses-quorum}.ts',
-  'src/training/{debriefing,judge,missing-writes,next-start}.ts',
-  'src/report/matrix/{accepted,comparison,comparison-text,failures,matrix}.ts',
-];
+  ...['check-plan', 'conditions', 'expect-alert', 'judge-day', 'try-strike'].map(
+    (name) => `gameday/${name}`,
+  ),
+  ...['debriefing', 'judge', 'missing-writes', 'next-start'].map((name) => `training/${name}`),
+  ...['accepted', 'comparison', 'comparison-text', 'matrix'].map((name) => `report/matrix/${name}`),
+].map((name) => `src/${name}.ts`);
 
 /**
  * `npm run test:mutation [-- FILE… | judges]`: puts one small defect at a time into the files that the last change
@@ -33,9 +27,7 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: { most: { type: 'string', default: '20' }, seed: { type: 'string', default: '1' } },
 });
-const named = positionals.includes('judges')
-  ? judges.flatMap((pattern) => globSync(pattern))
-  : positionals;
+const named = positionals.includes('judges') ? judges : positionals;
 const files = named.length > 0 ? named : await changedFiles();
 const copy = mkdtempSync(join(tmpdir(), 'drill-mutation-'));
 let unnoticed = 0;

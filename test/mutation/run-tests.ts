@@ -1,5 +1,6 @@
 import { dirname, relative, resolve } from 'node:path';
 import { Writable } from 'node:stream';
+import { inspect } from 'node:util';
 import { createVitest, type TestSpecification } from 'vitest/node';
 
 /** Runs the unit tests that import a file, again and again in one process. */
@@ -30,7 +31,7 @@ export async function relatedTests(file: string): Promise<RelatedTests> {
     );
     return [
       ...ran.filter((each) => !each.ok()).map(({ moduleId }) => moduleId),
-      ...unhandledErrors.map(String),
+      ...unhandledErrors.map((error) => inspect(error)),
     ];
   };
   return {
