@@ -130,7 +130,7 @@ test.each<[string, ClusterState]>([
 });
 
 test('is safe without a reservation for a patch release, if everything was read', () => {
-  const text = resultText(facts('3.6.0', withMachines), '3.6.17', []);
+  const text = resultText(facts('3.6.0', { ...withMachines, nextStart: 'same' }), '3.6.17', []);
   expect(text).toMatch(/^Safe to change to 3\.6\.17: every member is healthy/);
   expect(text).not.toContain('Not checked');
 });
@@ -276,6 +276,16 @@ test('a unit that was edited after the start of its member leaves the verdict un
     return resultCode(facts('3.5.35', own), '3.5.36', [], checked);
   };
   expect([codeWith(59_000), codeWith(90_000), codeWith(90_000, ['unit-files'])]).toEqual([0, 2, 0]);
+});
+
+test.for([
+  ['same', 0, false],
+  ['other', 2, false],
+  [undefined, 0, true],
+] as const)('exits for a next start that is %s with %i', ([nextStart, code, isTold]) => {
+  const state = facts('3.5.35', { settings: {}, flags: [], ...(nextStart && { nextStart }) });
+  expect(resultCode(state, '3.5.36', [])).toBe(code);
+  expect(resultText(state, '3.5.36', []).includes('those of the running etcd')).toBe(isTold);
 });
 
 test('says that it knows only common refusals of settings, for another minor version', () => {

@@ -4,7 +4,7 @@ import { endpointOf, isWildcard } from '../../etcd/endpoint.ts';
 import { flagValue } from '../../etcd/flag-value.ts';
 import { quoted } from '../../lib/advice.ts';
 import type { Listener } from '../fault.ts';
-import { changed } from './unit-changes.ts';
+import { changed } from './file-times.ts';
 
 /** How an etcd process was started. */
 export interface EtcdInvocation {

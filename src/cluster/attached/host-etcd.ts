@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import type { MemberInfo } from '../../etcd/admin-answers.ts';
+import type { Machine } from '../../etcd/diagnosis/machine.ts';
 import { endpointOf, isLoopback, isOwnAddress, isWildcard } from '../../etcd/endpoint.ts';
 import { quoted } from '../../lib/advice.ts';
 import { DrillError } from '../../lib/errors.ts';
@@ -15,7 +16,7 @@ import {
   startsCommand,
 } from './host-service.ts';
 import { hostPrograms, whyDataIsLost } from './limits.ts';
-import { unitChanges } from './unit-changes.ts';
+import { etcdNames, printUnitStart, unitStartOf } from './unit-start.ts';
 
 /** An etcd process on a host, and what the host offers. */
 export interface HostEtcd {
@@ -29,8 +30,7 @@ export interface HostEtcd {
   readonly folder: string;
   /** The systemd unit that runs it. */
   readonly unit?: string;
-  /** When its unit, or a file with variables for it, was last written, by the clock of the host. */
-  readonly unitChangedAtMs?: number;
+  readonly starts?: Pick<Machine, 'startedAtMs' | 'nextStart' | 'unitChangedAtMs'>;
   /** Running units that systemd stops whenever this one stops: by `BindsTo=`, and whatever stops with those. */
   readonly boundUnits?: readonly string[];
   /** The manifests of static pods with its command; usually one or none. */
@@ -46,8 +46,6 @@ export interface HostEtcd {
   readonly missing: readonly string[];
 }
 
-/** Programs that are installed side by side have their version in the name. */
-const etcdNames = 'etcd(-v?[0-9][-.0-9A-Za-z_]*)?';
 const findProcesses = `pgrep -x '${etcdNames}|k3s-server' 2>/dev/null`;
 
 /** A gateway, a proxy, and k3s without etcd have no database. */
@@ -106,8 +104,11 @@ for pid in $(${findProcesses}); do
     echo "unit $unit"
     systemctl show -p PrivateTmp -p RuntimeDirectory -p RuntimeDirectoryPreserve "$unit" | sed 's/^/property /'
     bound_units "$unit" | sed 's/^/bound /'
-    ${unitChanges}
+    ${printUnitStart}
+  elif [ "$(systemctl show -p MainPID "$unit" 2>/dev/null)" = MainPID=$pid ]; then
+    systemctl show -p CanStart "$unit" | sed -n 's/^CanStart=no$/next other/p'
   fi
+  ps -o etimes= -p $pid 2>/dev/null | { ! read -r age || echo "started $(($(date +%s) - age))"; }
   [ "$name" = k3s-server ] || { ${replacedProgram}; }
   tr '\\0' '\\n' </proc/$pid/cmdline | sed 's/^/word /'
   tr '\\0' '\\n' </proc/$pid/environ | sed -n 's/^ETCD_/variable ETCD_/p'
@@ -151,7 +152,7 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
         process('folder'),
         process('unit'),
       ];
-      const [replaced] = process('replaced');
+      const [[replaced], [startedAt]] = [process('replaced'), process('started')];
       const started = { command: process('word'), environment: process('variable') };
       // k3s writes the settings of its etcd to this file.
       const path = isK3s({ processName }) ? `${folder}/config` : settingOf(started, 'config-file');
@@ -170,11 +171,11 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
         pid: Number(process('pid')[0]),
         cwd: process('cwd')[0] || '/',
         folder,
-        ...(unit !== undefined && {
-          unit,
-          boundUnits: process('bound'),
-          unitChangedAtMs: 1000 * Math.max(0, ...process('changed').map(Number)),
-        }),
+        ...(unit !== undefined && { unit, boundUnits: process('bound') }),
+        starts: {
+          ...(startedAt && { startedAtMs: 1000 * Number(startedAt) }),
+          ...unitStartOf(process, started),
+        },
         manifests: pods.map(({ name }) => name),
         ...(lost !== undefined && { lost }),
         invocation: { ...started, ...file },

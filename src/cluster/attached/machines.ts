@@ -119,6 +119,7 @@ export async function machineOf(
   if (differences.length > 0) return undefined;
   return {
     hasOwnNetwork: inspected.HostConfig.NetworkMode !== 'host',
+    startedAtMs: Date.parse(inspected.State.StartedAt),
     ...factsOf(invocation),
     async readCpu() {
       const stats = await engine.docker
@@ -157,7 +158,7 @@ async function onHost(host: string, info: MemberInfo): Promise<Machine> {
     return {
       host,
       ...factsOf(etcd.invocation),
-      ...(etcd.unitChangedAtMs && { unitChangedAtMs: etcd.unitChangedAtMs }),
+      ...etcd.starts,
       // The flags of k3s are not for its etcd, whose file it writes after its own start.
       ...(isK3s(etcd) && { flags: [], fileChangedAtMs: 0 }),
       readCpu: async () => periodsIn((await session.run(cpuStatOf(pidOf(etcd)))).stdout),

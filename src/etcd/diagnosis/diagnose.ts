@@ -114,7 +114,7 @@ function judge(rule: RuleName, state: ClusterState): Judgement {
   const result = rules[rule](state);
   const edited = editedIn(state, 'fileChangedAtMs');
   if (edited.length === 0 || !bySettings.includes(rule) || 'unseen' in result) return result;
-  const unseen = `the settings with which ${nameList(edited)} started, because the configuration file has changed since`;
+  const unseen = `the settings with which ${nameList(edited)} started, because the configuration file seems to have changed since`;
   return judged('problems' in result ? result.problems : [], '', unseen);
 }
 

@@ -13,8 +13,13 @@ export const editedIn = (
 
 /** Flags and variables are read from the process, so they do not show what an edited unit starts next. */
 export function hiddenNextStart(state: ClusterState): string | undefined {
-  const edited = editedIn(state, 'unitChangedAtMs');
+  const dated = editedIn(state, 'unitChangedAtMs');
+  const edited = state.members.filter((each) => each.nextStart === 'other' || dated.includes(each));
   return edited.length === 0
     ? undefined
-    : `the flags and variables with which ${nameList(edited)} would start again, because the systemd unit, its start script or a file with its variables has changed since the last start`;
+    : `the flags and variables with which ${nameList(edited)} would start again, because the systemd unit, its start script or a file with its variables seems to have changed since the last start`;
 }
+
+/** Scripts, Compose and Kubernetes may start something else next time, and no file that drill knows shows it. */
+export const withUnreadStart = ({ members }: ClusterState): MemberState[] =>
+  members.filter(({ settings, nextStart }) => settings !== undefined && nextStart === undefined);

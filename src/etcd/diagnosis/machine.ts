@@ -12,6 +12,9 @@ export interface Machine extends AsyncDisposable {
   readonly keyTypes?: Record<string, string>;
   readonly fileChangedAtMs?: number;
   readonly unitChangedAtMs?: number;
+  readonly nextStart?: 'same' | 'other';
+  /** For members without metrics. */
+  readonly startedAtMs?: number;
   /** Since the start of its container or service; undefined if it has no CPU limit. */
   readCpu(): Promise<CpuPeriods | undefined>;
 }

@@ -123,8 +123,10 @@ const memberState = z.object({
   keyTypes: z.record(z.string(), z.string()).optional(),
   /** When that file was last written, by the clock of the member. */
   fileChangedAtMs: z.number().optional(),
-  /** The same for its systemd unit, and the files with its variables. */
+  /** The same for its systemd unit, and for what a start script reads. */
   unitChangedAtMs: z.number().optional(),
+  /** Whether its unit would start it with the flags and variables that it has, if that can be told. */
+  nextStart: z.enum(['same', 'other']).optional(),
   /** Settings by the names of their flags, if it is known how etcd was started. */
   settings: z.record(z.string(), z.string()).optional(),
   /** The flags that it reports; most without their values. */

@@ -22,6 +22,8 @@ export async function watchMember(
     ...(machine.emptyKeys && { emptyKeys: machine.emptyKeys, keyTypes: machine.keyTypes }),
     ...(machine.fileChangedAtMs && { fileChangedAtMs: machine.fileChangedAtMs }),
     ...(machine.unitChangedAtMs && { unitChangedAtMs: machine.unitChangedAtMs }),
+    ...(machine.nextStart && { nextStart: machine.nextStart }),
+    ...(machine.startedAtMs && { startedAtMs: machine.startedAtMs }),
     ...(machine.host && { host: machine.host }),
     ...(machine.hasOwnNetwork && { hasOwnNetwork: true }),
   };
@@ -56,7 +58,7 @@ export async function watchMember(
     // A member forgets the time of its last compaction when it restarts.
     ...(compactedAtMs && { compactedAtMs }),
     ...(compactedRevision !== undefined && { compactedRevision }),
-    ...(known.startedAtMs !== undefined && {
+    ...(startedAtMs !== undefined && {
       hasRestarted: startedAtMs !== known.startedAtMs,
     }),
     ...(reaches && (activity && recent ? linksBetween(recent, last, reaches) : { reaches })),

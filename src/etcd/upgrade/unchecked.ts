@@ -4,7 +4,7 @@ import minorOf from 'semver/functions/minor.js';
 import { nameList } from '../../lib/listed.ts';
 import { hiddenLinks, hiddenQuota } from '../diagnosis/compare-members.ts';
 import { diagnose } from '../diagnosis/diagnose.ts';
-import { hiddenNextStart } from '../diagnosis/edited.ts';
+import { hiddenNextStart, withUnreadStart } from '../diagnosis/edited.ts';
 import { peerLinks } from '../diagnosis/peer-links.ts';
 import {
   hasRevocationList,
@@ -147,7 +147,10 @@ function values({ members }: ClusterState, to: string): Unchecked[] {
 
 function editedUnits(state: ClusterState): Unchecked[] {
   const what = hiddenNextStart(state);
-  return what === undefined ? [] : [{ name: 'unit-files', what, isUsual: false }];
+  if (what !== undefined) return [{ name: 'unit-files', what, isUsual: false }];
+  const unread = withUnreadStart(state);
+  const same = `whether ${nameList(unread)} would start with the same flags and variables again: drill read those of the running etcd`;
+  return unread.length === 0 ? [] : [{ name: 'next-start', what: same, isUsual: true }];
 }
 
 /** 3.3 asks for them only with `--client-cert-auth`. */

@@ -2414,7 +2414,7 @@ test('a configuration file that changed after the start does not tell how a memb
   expect(withFileOf(90_000).unseen).toEqual([
     {
       rule: 'timeouts',
-      what: 'the settings with which m1 started, because the configuration file has changed since',
+      what: 'the settings with which m1 started, because the configuration file seems to have changed since',
     },
   ]);
 });

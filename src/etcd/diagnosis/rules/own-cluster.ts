@@ -1,7 +1,7 @@
 import { isSwitchedOn } from '../../is-switched-on.ts';
 import { withoutFlags } from '../compare-members.ts';
 import { distributionOf } from '../distribution.ts';
-import { hiddenNextStart } from '../edited.ts';
+import { hiddenNextStart, withUnreadStart } from '../edited.ts';
 import { judged, type Rule } from '../rule.ts';
 
 /**
@@ -42,7 +42,7 @@ export const ownCluster: Rule = (state) => {
         distributionOf(state)?.rejoin ??
         `Name all members in \`--initial-cluster\` of ${name}, with \`--initial-cluster-state existing\``,
     })),
-    'no member would start a separate cluster',
+    `no member would start a separate cluster${withUnreadStart(state).length > 0 ? ' with the flags that it runs with' : ''}`,
     hiddenNextStart(state),
   );
 };

@@ -1,0 +1,100 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { Machine } from '../../etcd/diagnosis/machine.ts';
+import type { EtcdInvocation } from './etcd-settings.ts';
+import { changed } from './file-times.ts';
+
+/** Programs that are installed side by side have their version in the name. */
+export const etcdNames = 'etcd(-v?[0-9][-.0-9A-Za-z_]*)?';
+
+/**
+ * Prints what `$unit` would start, for `unitStartOf`. If that is etcd itself, it prints the flags and variables. What a script
+ * or k3s makes of them is unknown, so only the times of their files tell.
+ */
+export const printUnitStart = `(
+${changed}
+show() { systemctl show -p "$1" "$unit" | sed "s/^$1=//"; }
+is_program() { [ "$(head -c 4 "$1" | tail -c 3 | tr -d '\\0')" = ELF ]; }
+program=$(show ExecStart | sed -n 's/^{ path=\\([^;]*\\) ;.*/\\1/p')
+words=$(show ExecStart | sed -n 's/^{ path=[^;]*; argv\\[\\]=\\(.*\\) ; ignore_errors=.*/\\1/p')
+program=$(command -v "$program" || command -v "/proc/$pid/root$program")
+[ -n "$words" ] && [ -n "$program" ] && [ "$(show NeedDaemonReload)" != yes ] || { echo 'next other'; exit; }
+# systemd overlooks a file that was moved into place with an old date.
+for each in $(show FragmentPath) $(show DropInPaths); do changed "$each"; done
+IFS='
+'
+files=$(show EnvironmentFiles | sed 's/ (ignore_errors=[a-z]*)$//')
+if echo "\${program##*/}" | grep -qxE '${etcdNames}' && is_program "$program"; then
+  printf 'starts %s\\n' "$words"
+  { systemctl show-environment; show Environment; } | sed 's/^/sets /'
+  for each in $files; do cat "$each"; echo; done | sed 's/^/reads /'
+else
+  for each in $files; do changed "$each"; done
+  for each in $(printf %s "$words" | grep -oE '/[^ ;]+'); do
+    [ ! -f "$each" ] || is_program "$each" || changed "$each"
+  done
+fi
+) 2>/dev/null`;
+
+/** What the lines of `printUnitStart`, by their first word, say about the next start of a running etcd. */
+export function unitStartOf(
+  printed: (kind: string) => string[],
+  running: EtcdInvocation,
+): Pick<Machine, 'nextStart' | 'unitChangedAtMs'> {
+  if (printed('next').length > 0) return { nextStart: 'other' };
+  const seconds = Math.max(0, ...printed('changed').map(Number));
+  const dated = seconds > 0 ? { unitChangedAtMs: 1000 * seconds } : {};
+  const [command] = printed('starts');
+  if (command === undefined) return dated;
+  const variables = new Map([
+    ...(printed('sets').join(' ').match(word) ?? []).map(unquoted).map(nameAndValue),
+    ...variablesIn(printed('reads').join('\n')),
+  ]);
+  const expanded = command.replaceAll(
+    /\$\$|\$\{(\w+)\}|(?<= )\$(\w+)(?= |$)/g,
+    (_, braced?: string, plain?: string) => {
+      const name = braced ?? plain;
+      return name === undefined ? '$' : (variables.get(name) ?? '');
+    },
+  );
+  const isSame =
+    isDeepStrictEqual(flagsIn(expanded), flagsIn(running.command.join(' '))) &&
+    isDeepStrictEqual(forEtcd([...variables]), forEtcd(running.environment.map(nameAndValue)));
+  return { ...dated, nextStart: isSame ? 'same' : 'other' };
+}
+
+type Variable = readonly [name: string, value: string];
+
+const nameAndValue = (text: string): Variable => {
+  const [name = '', ...value] = text.split('=');
+  return [name, value.join('=')];
+};
+
+/** etcd ignores empty variables. */
+const forEtcd = (variables: readonly Variable[]): Map<string, string> =>
+  new Map(variables.filter(([name, value]) => name.startsWith('ETCD_') && value !== ''));
+
+/** `systemctl` prints a command without its quotes, so none count. */
+const flagsIn = (command: string): string[] =>
+  (command.replaceAll(/["'\\]/g, '').match(/\S+/g) ?? []).slice(1);
+
+const inQuotes = String.raw`'[^']*'|"(?:[^"\\]|\\.)*"`;
+const word = new RegExp(String.raw`(?:${inQuotes}|\S)+`, 'gs');
+
+const unquoted = (text: string): string =>
+  text.replaceAll(new RegExp(inQuotes, 'gs'), (part) =>
+    part.startsWith("'")
+      ? part.slice(1, -1)
+      : part.slice(1, -1).replaceAll(/\\\n|\\(["\\`$])/g, '$1'),
+  );
+
+/** By the rules of `EnvironmentFile=`: quotes count only at the start of a value, and `#` only at the start of a line. */
+function variablesIn(text: string): Variable[] {
+  const assignment = new RegExp(
+    String.raw`^[ \t]*(\w+)[ \t]*=[ \t]*((?:${inQuotes})*)((?:[^\\\r\n]|\\.)*)`,
+    'gms',
+  );
+  return [...text.matchAll(assignment)].map(([, name = '', start = '', rest = '']) => [
+    name,
+    unquoted(start) + rest.trim().replaceAll(/\\\n|\\(.)/g, '$1'),
+  ]);
+}

@@ -1,0 +1,78 @@
+import { spawnSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { printUnitStart, unitStartOf } from '../../../src/cluster/attached/unit-start.ts';
+import { temporaryFolder } from '../../fixtures/snapshots.ts';
+
+/** The lines, by their first word, for a unit with these properties, and this text in the file `env`. */
+function printedFor(properties: readonly string[], env = ''): (kind: string) => string[] {
+  using folder = temporaryFolder();
+  writeFileSync(join(folder.path, 'env'), env);
+  const script = `mkdir wrapper new; touch new/env; touch -d @1000 new; mv new moved
+echo 'exec etcd' | tee script >wrapper/etcd; chmod +x script wrapper/etcd; cp /bin/true etcd
+ln -s env link; ln -s . current; echo ETCD_NAME=m2 >'m 2'; touch -d @1000 unit env script; pid=$$
+systemctl() { cat <<END | grep "^\${3-none}="
+${properties.join('\n')}
+END
+}; ${printUnitStart}`;
+  const { stdout } = spawnSync('sh', ['-c', script], { cwd: folder.path, encoding: 'utf8' });
+  return (kind) =>
+    stdout
+      .split('\n')
+      .flatMap((line) => (line.startsWith(`${kind} `) ? line.slice(kind.length + 1) : []));
+}
+
+const starts = (program: string, words = ''): string =>
+  `ExecStart={ path=${program} ; argv[]=${program} ${words} ; ignore_errors=no ; pid=0 }`;
+const reads = (file: string): string => `EnvironmentFiles=$PWD/${file} (ignore_errors=yes)`;
+const etcd = starts('$PWD/etcd', String.raw`\$ARGS`);
+const script = starts('$PWD/script');
+
+const onLinux = test.runIf(process.platform === 'linux');
+
+onLinux.for([
+  [[etcd, reads('env')], 0],
+  [[etcd, 'FragmentPath=$PWD/unit', 'DropInPaths=$PWD/gone $PWD/env'], 2],
+  [[script], 1],
+  [[starts('$PWD/wrapper/etcd')], 1],
+  [[starts('/bin/sh', '$PWD/script --data-dir $PWD $PWD/etcd')], 1],
+  [[script, reads('env')], 2],
+  [[script, reads('link')], 3],
+  [[script, reads('current/env')], 3],
+  [[script, reads('moved/env')], 3],
+] as const)('dates the files of %j that it cannot compare', ([unit, count]) => {
+  const times = printedFor(unit)('changed');
+  expect(times.filter((seconds) => Number(seconds) > 1000)).toHaveLength(count);
+});
+
+const running = {
+  command: ['etcd', '--data-dir', '/a b'],
+  environment: ['ETCD_NAME=m1', 'ETCD_CORS='],
+};
+const args = `ARGS=--data-dir '/a b'\n`;
+
+onLinux.for([
+  ['same', [etcd, reads('env')], `${args}ETCD_NAME=m1`],
+  ['same', [etcd, reads('env')], `# it's\n${args};ETCD_A=b\r\n ETCD_NAME = "m1" \r\nOTHER=1`],
+  ['same', [etcd, reads('env')], `${args}ETCD_NAME=m\\\n1\nNOTE='\nETCD_A=b'`],
+  ['same', [etcd, 'Environment=ETCD_NAME=m1 "ARGS=--data-dir /a b"', reads('gone')], ''],
+  ['same', [etcd, 'Environment=ETCD_NAME=host', reads('m 2'), reads('env')], `${args}ETCD_NAME=m1`],
+  [
+    'same',
+    [starts('$PWD/etcd', String.raw`--data-dir /\${A} b`), reads('env')],
+    'A=a\nETCD_NAME=m1',
+  ],
+  ['other', [etcd, 'Environment=ETCD_NAME=host', reads('env')], `${args}# ETCD_NAME=m1`],
+  ['other', [etcd, reads('env'), reads('m 2')], `${args}ETCD_NAME=m1`],
+  ['other', [etcd, reads('env')], `${args}ETCD_NAME=m1 # a comment`],
+  ['other', [etcd, reads('env')], `${args}ETCD_NAME=m1\nETCD_FORCE_NEW_CLUSTER=true`],
+  ['other', [etcd, reads('env')], 'ETCD_NAME=m1'],
+  ['other', [etcd, reads('env')], args],
+  ['other', [etcd, reads('env'), 'NeedDaemonReload=yes'], `${args}ETCD_NAME=m1`],
+  ['other', [starts('$PWD/gone')], ''],
+  ['other', [], ''],
+  [undefined, [script], ''],
+] as const)('the next start is %s with %j and %j', ([expected, unit, env]) => {
+  expect(unitStartOf(printedFor(unit, env), running).nextStart).toBe(expected);
+});
