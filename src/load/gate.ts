@@ -1,21 +1,27 @@
 import pTimeout from 'p-timeout';
 
-/** Holds back new operations of the clients while an epoch begins. */
+/** Holds back new operations of the clients while an epoch begins, or a scenario wants them idle. */
 export interface Gate {
-  /** Pending operations finish. */
-  hold(): void;
-  release(): void;
+  /** Pending operations finish. Returns how to let go; the gate opens when nobody holds it. */
+  hold(): () => void;
   /** Resolves when operations may start, or when `signal` aborts. */
   passed(signal?: AbortSignal): Promise<void>;
 }
 
 export function openGate(): Gate {
   let held: PromiseWithResolvers<void> | undefined;
+  const holders = new Set<() => void>();
   return {
-    hold: () => void (held ??= Promise.withResolvers()),
-    release() {
-      held?.resolve();
-      held = undefined;
+    hold() {
+      held ??= Promise.withResolvers();
+      const release = (): void => {
+        holders.delete(release);
+        if (holders.size > 0) return;
+        held?.resolve();
+        held = undefined;
+      };
+      holders.add(release);
+      return release;
     },
     async passed(signal) {
       if (held === undefined || signal?.aborted === true) return;

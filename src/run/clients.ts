@@ -89,6 +89,12 @@ export async function startClients(
   let epoch = 1;
   let isBeginning = false;
   const gate = openGate();
+  // Clients that wait at the gate cannot be stopped.
+  const hold = (): (() => void) => {
+    const resume = gate.hold();
+    undo.defer('resume the load', async () => resume());
+    return resume;
+  };
   /** Calls that overlap are recorded as one. */
   const idle = { calls: 0, beganMs: 0 };
   const load = await started('the load', () =>
@@ -127,20 +133,18 @@ export async function startClients(
     async whileIdle(body) {
       if (idle.calls === 0) idle.beganMs = nowMs();
       idle.calls += 1;
-      gate.hold();
+      const resume = hold();
       try {
         return await body();
       } finally {
         idle.calls -= 1;
-        if (idle.calls === 0) {
+        if (idle.calls === 0)
           write({ type: 'observation', t: nowMs(), name: 'idle', data: { beganMs: idle.beganMs } });
-          gate.release();
-        }
+        resume();
       }
     },
     async beginEpoch(now, plan, start, signal) {
-      undo.defer('resume the load', async () => gate.release());
-      gate.hold();
+      const resume = hold();
       try {
         await watchers.stop();
         epoch += 1;
@@ -168,7 +172,7 @@ export async function startClients(
         return began;
       } finally {
         isBeginning = false;
-        gate.release();
+        resume();
       }
     },
     async recordFinalState(now) {
