@@ -51,7 +51,7 @@ export async function servePlans(
         t - nextMs > lateMs
           ? 'this machine was asleep or busy'
           : busy.has(clusterOf(plan))
-            ? 'another game day uses its cluster'
+            ? whyBusy(plan)
             : undefined;
       if (reason !== undefined) {
         print(`Skipped ${plan.name} (${path}): ${reason}.`);
@@ -75,6 +75,11 @@ export async function servePlans(
 
 /** Plans that start a cluster disturb nobody but each other. */
 const clusterOf = ({ cluster }: Plan): string => (typeof cluster === 'string' ? cluster : '');
+
+const whyBusy = ({ cluster }: Plan): string =>
+  typeof cluster === 'string'
+    ? 'another game day uses its cluster'
+    : 'only one game day at a time starts a cluster on this machine. Give it another time';
 
 /** The plans with a schedule, and when each is due next. */
 function plansIn(

@@ -75,6 +75,12 @@ test('one game day at a time uses a cluster', async () => {
   expect(lines.join('\n')).toMatch(/Skipped b .*: another game day uses its cluster\./);
 });
 
+test('does not claim that plans with clusters of their own share one', async () => {
+  for (const name of ['a', 'b']) write(name, '0 9 * * *', '{ members: 1 }');
+  const lines = await serveFor(62, { run: async () => undefined });
+  expect(lines.join('\n')).toMatch(/Skipped b .*: only one game day at a time starts a cluster/);
+});
+
 test('what is missed is skipped, and saving a plan starts nothing', async () => {
   write('a', '0 12 * * *', 'a.yaml');
   const slept = () => Date.parse('2026-12-15T13:00:00Z');
