@@ -229,11 +229,12 @@ export function versionChangesOf(run: RecordedRun): string | undefined {
 
 /** The versions of one member. */
 function pathOf(changes: readonly { readonly from: string; readonly to: string }[]): string {
-  const first = changes[0]?.from ?? '';
-  const later = changes.map(({ to }) => to);
-  const rollback = later.includes(first) ? ' with a rollback on the way' : '';
-  const back = later.at(-1) === first ? ' and back' : rollback;
-  return [...new Set([first, ...later])].join(' to ') + back;
+  const versions = [...new Set(changes.flatMap(({ from, to }) => [from, to]))];
+  const path = versions.join(' to ');
+  const last = changes.at(-1)?.to;
+  if (last !== versions.at(-1))
+    return `${path} and back${last === versions[0] ? '' : ` to ${last}`}`;
+  return changes.length < versions.length ? path : `${path} with a rollback on the way`;
 }
 
 /** Why the run ended as it did, in one or two sentences. */

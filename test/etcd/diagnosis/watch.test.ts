@@ -19,6 +19,19 @@ test.each([
   expect(await watchMember({ member: 'm1', address }, 100)).toMatchObject({ hasRestarted });
 });
 
+test('takes the start of a member without metrics from its machine', async () => {
+  await using server = createServer((_, answer) => answer.writeHead(404).end());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const told = { settings: {}, flags: [], startedAtMs: 60_000, nextStart: 'other' } as const;
+  const machine = {
+    ...told,
+    readCpu: async () => undefined,
+    [Symbol.asyncDispose]: async () => {},
+  };
+  expect(await watchMember({ member: 'm1', address }, 0, machine)).toEqual(told);
+});
+
 test('tells the last compaction as of the end of the watch', async () => {
   let compactedAt = 100;
   await using server = createServer((_, answer) => {

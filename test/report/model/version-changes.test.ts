@@ -48,6 +48,17 @@ test('includes a change back to an earlier version', () => {
   );
 });
 
+test('ends with the version that a member ended with', () => {
+  const events = [
+    changed('m1', '3.5.35', '3.6.16'),
+    changed('m1', '3.6.16', '3.7.3'),
+    changed('m1', '3.7.3', '3.6.16'),
+  ];
+  expect(versionChangesOf(runOf({ events }))).toMatch(/to 3\.7\.3 and back to 3\.6\.16$/);
+  events.push(changed('m1', '3.6.16', '3.7.3'));
+  expect(versionChangesOf(runOf({ events }))).toMatch(/to 3\.7\.3 with a rollback on the way$/);
+});
+
 test('names members with the same changes together', () => {
   const events = [changed('m2', '3.5.35', '3.6.16'), changed('m1', '3.5.35', '3.6.16')];
   expect(versionChangesOf(runOf({ events }))).toBe(
