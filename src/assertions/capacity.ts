@@ -17,6 +17,8 @@ import { mostOfOthers } from './evidence/stalls.ts';
 
 /** Two measurements of the same machine differ by less, unless other programs disturb them. */
 const mostNoise = 0.1;
+/** A byte of a small value takes more room than one of a large value, so the growth cannot be split by bytes. */
+const leastShare = 0.8;
 const hourMs = 3_600_000;
 
 const options = z.strictObject({
@@ -88,7 +90,8 @@ function judgeCall(
     tooFast === undefined ||
     (!hasEnded && (differ || (most < atLeast && atLeast < tooFast.perSecond)));
   const limit = atLimit === undefined ? '' : `. ${limitOf(run, atLimit, wasLate(atLimit))}`;
-  const told = `${count(value)} requests per second within ${duration(p99Ms)} (required: ${count(atLeast)})${limit}`;
+  const without = paces[0]?.without ? `, without ${paces[0].without}, which did not serve` : '';
+  const told = `${count(value)} requests per second within ${duration(p99Ms)} (required: ${count(atLeast)})${without}${limit}`;
   return {
     value,
     violations: [most < atLeast && !isLate && !isShared && !isOpen && `Only ${told}`],
@@ -139,6 +142,7 @@ function growth(
   }
   // The background clients of drill write, too.
   const share = allBytes > putBytes ? putBytes / allBytes : 1;
+  if (share < leastShare) return [];
   const grownBytes = share * (Math.max(...sizes) - Math.min(...sizes));
   const perRequest = grownBytes / answered;
   if (!(perRequest > 0) || perSecond === 0 || putBytes === 0) return [];

@@ -3,6 +3,7 @@ import { readQuota } from '../cluster/metrics.ts';
 import { patientMs } from '../etcd/admin.ts';
 import { defaultQuotaBytes } from '../etcd/quota.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
+import { nameList } from '../lib/listed.ts';
 import { requestSource } from '../load/requests.ts';
 import { processorShare, sendAtPace } from '../load/send-at-pace.ts';
 import { type LoadSpec, type LoadSpecInput, loadSpec } from '../load/spec.ts';
@@ -33,8 +34,16 @@ export async function findCapacity(
 ): Promise<void> {
   const spec = loadSpec(load);
   const { next } = requestSource(spec, stage.random.integer(2 ** 31), ownClient);
+  // The clients of the scenario are no other programs.
+  const measure = () => processorShare(2000);
+  const busyBefore = await stage.step(
+    'See how busy the machine is',
+    () => stage.load?.whileIdle(measure) ?? measure(),
+  );
   // Learners refuse these requests.
-  const voters = stage.cluster.voters();
+  const all = stage.cluster.voters();
+  const voters = await serving(all);
+  const without = nameList(all.filter((member) => !voters.includes(member)));
   const clients = voters.map((member) => stage.client(member));
   const search = async (nth: number, startAt: number): Promise<number> => {
     const tried: Tried[] = [];
@@ -56,19 +65,24 @@ export async function findCapacity(
           beganMs,
           isSustained,
           busyBefore,
+          ...(voters.length < all.length && { without }),
         });
       });
     }
     return sustained(tried);
   };
-  // The clients of the scenario are no other programs.
-  const measure = () => processorShare(2000);
-  const busyBefore = await stage.step(
-    'See how busy the machine is',
-    () => stage.load?.whileIdle(measure) ?? measure(),
-  );
   const capacity = await search(1, firstPace);
   if (capacity > 0) await search(2, Math.round(0.7 * capacity));
+}
+
+/** Clients turn away from a member that is down or cut off. If all are, the running ones show that nothing is answered. Exported for its test. */
+export async function serving<M extends Pick<Member, 'health' | 'state'>>(
+  voters: readonly M[],
+): Promise<readonly M[]> {
+  const running = voters.filter(({ state }) => state === 'running');
+  const healths = await Promise.all(running.map((member) => member.health()));
+  const healthy = running.filter((_, index) => healths[index]?.healthy);
+  return [healthy, running].find(({ length }) => length > 0) ?? voters;
 }
 
 /** What etcd stores beside the value of a key, about; large values also leave parts of pages empty. */

@@ -152,15 +152,25 @@ test.for([
   expect(measurements.map(({ name }) => name)).toEqual(['capacity', ...names]);
 });
 
-test('charges the load only with its share of the growth, and with none after a compaction', () => {
+test('names the members that got no requests', () => {
+  const events = both(2000, 2100).map((event) =>
+    event.type === 'observation'
+      ? ({ ...event, data: { ...event.data, without: 'm2' } } as JournalEvent)
+      : event,
+  );
+  expect(judged(events).summary).toContain('without m2, which did not serve');
+});
+
+test('charges the load only with its share of the growth, and with none beside a large one or after a compaction', () => {
   const events = [...both(2000, 2100), ...metrics({ syncs: 0.9 })];
   const growthWith = (...operations: Operation[]) =>
     capacity({ p99: '50ms', atLeast: 200 })
       .judge(runOf({ events, operations }))
       .measurements.find(({ name }) => name === 'db.growth')?.value;
   // The load has written 4.1 MB.
-  const all = put('', 2, { at: 31_000 }, 'v'.repeat(4 * 4_100_000));
-  expect(growthWith(all)).toBeCloseTo((growthWith() ?? 0) / 4);
+  const all = (times: number) => put('', 2, { at: 31_000 }, 'v'.repeat(times * 4_100_000));
+  expect(growthWith(all(1.125))).toBeCloseTo((growthWith() ?? 0) / 1.125);
+  expect(growthWith(all(2))).toBeUndefined();
   const compaction = (at: number) =>
     ok({ kind: 'compact', revision: 2 }, { kind: 'compact', revision: 2 }, { at });
   expect(growthWith(compaction(31_000))).toBeUndefined();

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Member } from '../../src/cluster/member.ts';
 import { seededRandom } from '../../src/lib/random.ts';
 import type { Stage } from '../../src/run/stage.ts';
-import { findCapacity, nextPace, requireRoom } from '../../src/steps/find-capacity.ts';
+import { findCapacity, nextPace, requireRoom, serving } from '../../src/steps/find-capacity.ts';
 
 /** Searches a cluster that sustains exactly `limit` requests per second. */
 function search(limit: number, startAt = 100): number[] {
@@ -43,9 +43,22 @@ test('sends no requests to a learner', async () => {
   const stage = {
     cluster: { members: ['m1', 'learner'], voters: () => ['m1'] },
     client: (member: string) => asked.push(member),
-    step: () => Promise.reject(new Error('stopped')),
+    step: (name: string) =>
+      name.startsWith('Send') ? Promise.reject(new Error('stopped')) : Promise.resolve(0),
     random: seededRandom(1),
   } as unknown as Stage;
   await expect(findCapacity(stage, { load: {}, p99Ms: 50, holdMs: 1 })).rejects.toThrow('stopped');
   expect(asked).toEqual(['m1']);
+});
+
+test.for([
+  [['healthy', 'cut off', 'killed'], ['healthy']],
+  [['cut off', 'killed'], ['cut off']],
+] as const)('of members that are %j, %j get the requests', async ([names, expected]) => {
+  const members = names.map((name) => ({
+    name,
+    state: name === 'killed' ? name : ('running' as const),
+    health: async () => ({ healthy: name === 'healthy' }),
+  }));
+  expect((await serving(members)).map(({ name }) => name)).toEqual(expected);
 });

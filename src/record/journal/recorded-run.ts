@@ -240,6 +240,8 @@ const schemas = {
     busy: z.number(),
     /** Share of the processor time that was used before the first request. */
     busyBefore: z.number().default(0),
+    /** The voters that got no requests, as text. */
+    without: z.string().optional(),
   }),
   'power-cut': powerCut,
   'round-trips': z.object({ longestMs: ms }),
