@@ -285,6 +285,16 @@ test('says how far clocks are apart that are all near the middle one', () => {
   );
 });
 
+test('blames no side if a single member and this machine disagree', () => {
+  const members = [{ ...member('m1'), clockAheadMs: -60_000 }];
+  expect(diagnose({ ...healthy, members }, ['clocks']).findings).toMatchObject([
+    {
+      why: 'the clock of m1 is 60 s behind that of this machine',
+      remedy: expect.stringContaining('which side is right') as string,
+    },
+  ]);
+});
+
 test('blames no side if this machine agrees with a minority, because it may be one of its hosts', () => {
   const members = [0, -60_000, -60_000].map((clockAheadMs, index) => ({
     ...member(names[index]!),

@@ -11,26 +11,24 @@ export const clocks: Rule = ({ members }) => {
   );
   if (known.length === 0) return { unseen: 'the clocks of the members' };
   const aheadMs = known.map(({ clockAheadMs }) => clockAheadMs);
-  const usual = usualMs(aheadMs);
+  const ofMost = usualMs(aheadMs);
+  const usual = ofMost ?? 0;
   const apartMs = Math.max(...aheadMs) - Math.min(...aheadMs);
   const wrong = known.filter(({ clockAheadMs }) => Math.abs(clockAheadMs - usual) > mostMs);
   const untold = members.filter((each) => each.id !== undefined && each.clockAheadMs === undefined);
   return judged(
     wrong.map(({ name, clockAheadMs }) => {
       const by = `${Math.round(Math.abs(clockAheadMs - usual) / 1000)} s`;
-      const isAhead = clockAheadMs > usual;
+      const off = `${by} ${clockAheadMs > usual ? 'ahead of' : 'behind'}`;
       // This machine may be its host, or the only other one that is right.
-      const told =
-        Math.abs(clockAheadMs) <= mostMs
-          ? {
-              why: `the clock of ${name}, like that of this machine, is ${by} ${isAhead ? 'ahead of' : 'behind'} most members`,
-              remedy:
-                'See on the hosts which side is right, for example with `chronyc tracking`, and synchronize the other with NTP',
-            }
-          : {
-              why: `the clock of ${name} is ${by} ${isAhead ? 'ahead' : 'behind'}`,
-              remedy: `Synchronize it with NTP, for example with \`chronyc makestep\` on the host of ${name}`,
-            };
+      const isLikeOwn = Math.abs(clockAheadMs) <= mostMs;
+      const told = {
+        why: `the clock of ${name}${isLikeOwn ? ', like that of this machine,' : ''} is ${off} ${ofMost === undefined ? 'that of this machine' : 'most members'}`,
+        remedy:
+          isLikeOwn || ofMost === undefined
+            ? 'See on the hosts which side is right, for example with `chronyc tracking`, and synchronize the other with NTP'
+            : `Synchronize it with NTP, for example with \`chronyc makestep\` on the host of ${name}`,
+      };
       return { severity: 'warning', member: name, ...told };
     }),
     known.length === 1
@@ -40,9 +38,9 @@ export const clocks: Rule = ({ members }) => {
   );
 };
 
-/** How far most members are ahead of this machine. If no majority agrees, its clock decides. */
-function usualMs(aheadMs: readonly number[]): number {
+/** How far most members are ahead of this machine. Undefined if no majority agrees. */
+function usualMs(aheadMs: readonly number[]): number | undefined {
   const middle = aheadMs.toSorted((a, b) => a - b)[Math.floor(aheadMs.length / 2)] ?? 0;
   const { length } = aheadMs.filter((each) => Math.abs(each - middle) <= mostMs);
-  return length > Math.max(1, aheadMs.length / 2) ? middle : 0;
+  return length > Math.max(1, aheadMs.length / 2) ? middle : undefined;
 }
