@@ -107,13 +107,21 @@ export function diagnose(
   };
 }
 
-/** Those that judge the settings with which etcd runs now, and not those of its next start. */
+const ofNextStart: readonly RuleName[] = ['certificates', 'own-cluster'];
+/** They report what is wrong in an edited file, but cannot pass. All other rules do not see that file. */
 const bySettings: readonly RuleName[] = ['authentication', 'compaction', 'timeouts', 'tls'];
 
 function judge(rule: RuleName, state: ClusterState): Judgement {
-  const result = rules[rule](state);
   const edited = editedIn(state, 'fileChangedAtMs');
-  if (edited.length === 0 || !bySettings.includes(rule) || 'unseen' in result) return result;
+  if (edited.length === 0 || ofNextStart.includes(rule)) return rules[rule](state);
+  if (!bySettings.includes(rule)) {
+    const members = state.members.map((each) =>
+      edited.includes(each) ? { ...each, settings: undefined } : each,
+    );
+    return rules[rule]({ ...state, members });
+  }
+  const result = rules[rule](state);
+  if ('unseen' in result) return result;
   const unseen = `the settings with which ${nameList(edited)} started, because the configuration file seems to have changed since`;
   return judged('problems' in result ? result.problems : [], '', unseen);
 }

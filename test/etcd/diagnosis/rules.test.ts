@@ -2408,6 +2408,16 @@ test('a unit that changed after the start does not tell how a member starts next
   expect(withUnitOf(90_000)).toMatchObject({ passed: [], unseen: [{ rule: 'own-cluster' }] });
 });
 
+test('no rule takes a value from a file that etcd has not read yet', () => {
+  const { quotaBytes: _, ...untold } = member('m1');
+  const withFileOf = (fileChangedAtMs: number) => {
+    const own = { settings: { 'quota-backend-bytes': '8000000000' }, startedAtMs: 60_000 };
+    return diagnose({ ...healthy, members: [{ ...untold, ...own, fileChangedAtMs }] }, ['space']);
+  };
+  expect(withFileOf(59_000)).toMatchObject({ passed: [{ rule: 'space' }], unseen: [] });
+  expect(withFileOf(90_000)).toMatchObject({ passed: [], unseen: [{ rule: 'space' }] });
+});
+
 test('a configuration file that changed after the start does not tell how a member runs', () => {
   const withFileOf = (fileChangedAtMs: number) =>
     diagnose(
