@@ -7,7 +7,7 @@ const hourSeconds = 3600;
 export function retentionOf(state: ClusterState): number {
   if (distributionOf(state)) return 0;
   const member = compactors(state).find((each) => settingOf(each, 'auto-compaction-retention'));
-  if (member === undefined) return 0;
+  if (member === undefined || ignoresRetention(member)) return 0;
   const { flags = [] } = member;
   const retention = settingOf(member, 'auto-compaction-retention') ?? '';
   const mode = settingOf(member, 'auto-compaction-mode');
@@ -16,6 +16,14 @@ export function retentionOf(state: ClusterState): number {
   const isPeriodic =
     mode !== undefined || !flags.some((flag) => /auto.compaction.mode/i.test(flag));
   return isPeriodic || !/^\d+$/.test(retention) ? retentionSeconds(retention) : 0;
+}
+
+/** Before 3.6, the mode has a default only as a flag or variable. Without one, a number means nothing. */
+export function ignoresRetention(member: MemberState): boolean {
+  const isFile = member.keyTypes !== undefined;
+  const mode = settingOf(member, 'auto-compaction-mode') ?? (isFile ? '' : 'periodic');
+  const isNumber = /^[1-9]\d*$/.test(settingOf(member, 'auto-compaction-retention') ?? '');
+  return isNumber && mode === '' && /^3\.[3-5]\./.test(member.version);
 }
 
 /** Of the periodic mode: hours, or a duration of Go. */

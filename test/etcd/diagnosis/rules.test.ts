@@ -6,6 +6,7 @@ import {
   type RuleName,
   rules,
 } from '../../../src/etcd/diagnosis/diagnose.ts';
+import { retentionOf } from '../../../src/etcd/diagnosis/retention.ts';
 import type { Activity, ClusterState, MemberState } from '../../../src/etcd/diagnosis/state.ts';
 
 const quick = { count: 1000, p50Ms: 5, p99Ms: 40 };
@@ -2406,6 +2407,21 @@ test('a unit that changed after the start does not tell how a member starts next
   };
   expect(withUnitOf(61_000)).toMatchObject({ passed: [{ rule: 'own-cluster' }], unseen: [] });
   expect(withUnitOf(90_000)).toMatchObject({ passed: [], unseen: [{ rule: 'own-cluster' }] });
+});
+
+test.for([
+  ['3.5.35', {}, true, 0],
+  ['3.5.35', { 'auto-compaction-mode': 'periodic' }, true, 3600],
+  ['3.5.35', {}, false, 3600],
+  ['3.5.35', { 'auto-compaction-mode': '' }, false, 0],
+  ['3.6.16', {}, true, 3600],
+] as const)('a retention of 1 on %s with %j, in a file: %s', ([version, mode, isFile, seconds]) => {
+  const settings = { 'auto-compaction-retention': '1', ...mode };
+  const own = { version, settings, ...(isFile && { keyTypes: {} }) };
+  const state = { ...healthy, members: healthy.members.map((each) => ({ ...each, ...own })) };
+  expect(retentionOf(state)).toBe(seconds);
+  const told = diagnose(state, ['compaction']).findings.map(({ why }) => why);
+  expect(told.join().includes('m1, m2 and m3')).toBe(seconds === 0);
 });
 
 test('no rule takes a value from a file that etcd has not read yet', () => {

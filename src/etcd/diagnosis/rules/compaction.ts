@@ -1,9 +1,10 @@
+import { nameList } from '../../../lib/listed.ts';
 import { amount } from '../../../report/format.ts';
 import { freeSpace } from '../free-space.ts';
 import { distributionOf } from '../distribution.ts';
 import { judged, type Rule } from '../rule.ts';
 import { howToCompact } from '../how-to-compact.ts';
-import { keptRevisions, mayHideRetention, retentionOf } from '../retention.ts';
+import { ignoresRetention, keptRevisions, mayHideRetention, retentionOf } from '../retention.ts';
 import type { ClusterState } from '../state.ts';
 
 const hourMs = 3_600_000;
@@ -15,6 +16,18 @@ export const compaction: Rule = (state) => {
   // API servers write a key before they compact, which a full etcd refuses.
   if (distributionOf(state) && alarms.some(({ alarm }) => alarm === 'NOSPACE'))
     return { problems: [] };
+  const ignoring = members.filter(ignoresRetention);
+  if (ignoring.length > 0 && members.every(({ compactedRevision = 0 }) => compactedRevision <= 0))
+    return {
+      problems: [
+        {
+          severity: 'warning',
+          why: `etcd ignores \`auto-compaction-retention\` of ${nameList(ignoring)}, because no mode is set`,
+          remedy:
+            'Add `auto-compaction-mode: periodic` for hours, and restart one member after another',
+        },
+      ],
+    };
   const compacted = Math.max(0, ...members.map(({ compactedRevision = 0 }) => compactedRevision));
   const kept = revision - compacted;
   const tooMany = manyRevisions + (keptRevisions(state) ?? 0);
