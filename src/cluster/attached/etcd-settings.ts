@@ -4,7 +4,7 @@ import { endpointOf, isWildcard } from '../../etcd/endpoint.ts';
 import { flagValue } from '../../etcd/flag-value.ts';
 import { quoted } from '../../lib/advice.ts';
 import type { Listener } from '../fault.ts';
-import { changed } from './file-times.ts';
+import { changed, changedAtMs } from './file-times.ts';
 
 /** How an etcd process was started. */
 export interface EtcdInvocation {
@@ -30,8 +30,8 @@ export const printFile = (path: string): string =>
 
 export function parseFile(printed: string): Pick<EtcdInvocation, 'file' | 'fileChangedAtMs'> {
   const [, times = '', text = ''] = /^([^\n]*)\n(.*)$/s.exec(printed) ?? [];
-  const seconds = Math.max(0, ...(times.match(/\d+/g) ?? []).map(Number));
-  return { file: parseSettings(text), ...(seconds > 0 && { fileChangedAtMs: 1000 * seconds }) };
+  const fileChangedAtMs = changedAtMs(times);
+  return { file: parseSettings(text), ...(fileChangedAtMs && { fileChangedAtMs }) };
 }
 
 /** An etcd setting by the name of its flag, such as `listen-client-urls`. */

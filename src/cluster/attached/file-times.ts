@@ -11,3 +11,21 @@ export const changed = `changed() (
     link=\${link%/*}
   done
 )`;
+
+/** Shell function that prints the same for the scripts in a command, but not for its certificates or its log. */
+export const scriptsChanged = `scripts_changed() (
+  before=exec
+  printf '%s\\n' "$1" | tr -s ' ;&"' '\\n' | while read -r word; do
+    [ ! -f "$word" ] || case "$before $(head -c 4 "$word" | tr -d '\\0')" in
+      *' '?ELF) ;;
+      *' #!'* | *sh' '* | '. '* | 'source '* | 'exec '*) changed "$word" ;;
+    esac
+    case $word in -?) ;; *) before=$word ;; esac
+  done
+)`;
+
+/** The latest of the times that these functions printed. */
+export function changedAtMs(printed: string): number | undefined {
+  const seconds = Math.max(0, ...(printed.match(/\d+/g) ?? []).map(Number));
+  return seconds > 0 ? 1000 * seconds : undefined;
+}

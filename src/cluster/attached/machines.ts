@@ -12,7 +12,8 @@ import { etcdOf, findHostEtcds, pidOf } from './host-etcd.ts';
 import { isK3s } from './host-service.ts';
 import { urlFlags } from '../../etcd/diagnosis/read-command-line.ts';
 import type { Place } from './identify-members.ts';
-import { readInvocation } from './read-invocation.ts';
+import { invocationOf, readInvocation } from './read-invocation.ts';
+import { readScriptTime } from './read-process.ts';
 import { openHostShell } from './ssh.ts';
 
 /** Settings that rules read. No others are kept: they may contain secrets. */
@@ -117,7 +118,13 @@ export async function machineOf(
     );
   // A member without a leader cannot publish a new address.
   if (differences.length > 0) return undefined;
+  // Without a shell there is no script. The result says in any case that the next start is not known.
+  const unitChangedAtMs = await readScriptTime(
+    engine.docker.getContainer(container),
+    invocationOf(inspected).command,
+  ).catch(() => undefined);
   return {
+    ...(unitChangedAtMs && { unitChangedAtMs }),
     hasOwnNetwork: inspected.HostConfig.NetworkMode !== 'host',
     startedAtMs: Date.parse(inspected.State.StartedAt),
     ...factsOf(invocation),

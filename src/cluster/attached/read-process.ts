@@ -2,7 +2,9 @@ import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { finished } from 'node:stream/promises';
 import type Docker from 'dockerode';
+import { quoted } from '../../lib/advice.ts';
 import { type EtcdInvocation, parseFile, printFile, settingOf } from './etcd-settings.ts';
+import { changed, changedAtMs, scriptsChanged } from './file-times.ts';
 
 /** Prints the id and the owner of each etcd process. */
 const findEtcds = `for each in /proc/[0-9]*; do
@@ -33,6 +35,17 @@ export async function readProcess(container: Docker.Container): Promise<EtcdInvo
     ...started,
     ...parseFile(await run(printFile(path.startsWith('/') ? path : `cwd/${path}`))),
   };
+}
+
+/** When a script in the command of a container was last written. Throws if it has no shell. */
+export async function readScriptTime(
+  container: Docker.Container,
+  [program = '', ...words]: readonly string[],
+): Promise<number | undefined> {
+  const command = `"$(command -v ${quoted(program)}) "${quoted(words.join(' '))}`;
+  return changedAtMs(
+    await outputOf(container, `${changed}; ${scriptsChanged}; scripts_changed ${command}`),
+  );
 }
 
 async function outputOf(container: Docker.Container, script: string, user = ''): Promise<string> {

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Machine } from '../../etcd/diagnosis/machine.ts';
 import type { EtcdInvocation } from './etcd-settings.ts';
-import { changed } from './file-times.ts';
+import { changed, changedAtMs, scriptsChanged } from './file-times.ts';
 
 /** Programs that are installed side by side have their version in the name. */
 export const etcdNames = 'etcd(-v?[0-9][-.0-9A-Za-z_]*)?';
@@ -12,6 +12,7 @@ export const etcdNames = 'etcd(-v?[0-9][-.0-9A-Za-z_]*)?';
  */
 export const printUnitStart = `(
 ${changed}
+${scriptsChanged}
 show() { systemctl show -p "$1" "$unit" | sed "s/^$1=//"; }
 is_program() { [ "$(head -c 4 "$1" | tail -c 3 | tr -d '\\0')" = ELF ]; }
 program=$(show ExecStart | sed -n 's/^{ path=\\([^;]*\\) ;.*/\\1/p')
@@ -29,9 +30,7 @@ if echo "\${program##*/}" | grep -qxE '${etcdNames}' && is_program "$program"; t
   for each in $files; do cat "$each"; echo; done | sed 's/^/reads /'
 else
   for each in $files; do changed "$each"; done
-  for each in $(printf %s "$words" | grep -oE '/[^ ;]+'); do
-    [ ! -f "$each" ] || is_program "$each" || changed "$each"
-  done
+  scripts_changed "$words"
 fi
 ) 2>/dev/null`;
 
@@ -41,8 +40,8 @@ export function unitStartOf(
   running: EtcdInvocation,
 ): Pick<Machine, 'nextStart' | 'unitChangedAtMs'> {
   if (printed('next').length > 0) return { nextStart: 'other' };
-  const seconds = Math.max(0, ...printed('changed').map(Number));
-  const dated = seconds > 0 ? { unitChangedAtMs: 1000 * seconds } : {};
+  const unitChangedAtMs = changedAtMs(printed('changed').join());
+  const dated = { ...(unitChangedAtMs && { unitChangedAtMs }) };
   const [command] = printed('starts');
   if (command === undefined) return dated;
   const variables = new Map([

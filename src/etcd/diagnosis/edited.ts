@@ -17,7 +17,7 @@ export function hiddenNextStart(state: ClusterState): string | undefined {
   const edited = state.members.filter((each) => each.nextStart === 'other' || dated.includes(each));
   return edited.length === 0
     ? undefined
-    : `the flags and variables with which ${nameList(edited)} would start again, because the systemd unit, its start script or a file with its variables seems to have changed since the last start`;
+    : `the flags and variables with which ${nameList(edited)} would start again, because the systemd unit, a start script or a file with variables seems to have changed since the last start`;
 }
 
 /** Scripts, Compose and Kubernetes may start something else next time, and no file that drill knows shows it. */

@@ -10,7 +10,7 @@ function printedFor(properties: readonly string[], env = ''): (kind: string) => 
   using folder = temporaryFolder();
   writeFileSync(join(folder.path, 'env'), env);
   const script = `mkdir wrapper new; touch new/env; touch -d @1000 new; mv new moved
-echo 'exec etcd' | tee script >wrapper/etcd; chmod +x script wrapper/etcd; cp /bin/true etcd
+echo 'exec etcd' >script; echo '#!/bin/sh' >wrapper/etcd; chmod +x script wrapper/etcd; cp /bin/true etcd
 ln -s env link; ln -s . current; echo ETCD_NAME=m2 >'m 2'; touch -d @1000 unit env script; pid=$$
 systemctl() { cat <<END | grep "^\${3-none}="
 ${properties.join('\n')}
@@ -37,6 +37,7 @@ onLinux.for([
   [[script], 1],
   [[starts('$PWD/wrapper/etcd')], 1],
   [[starts('/bin/sh', '$PWD/script --data-dir $PWD $PWD/etcd')], 1],
+  [[starts('/bin/sh', '-c . $PWD/env; etcd --cert-file $PWD/unit >> $PWD/unit')], 1],
   [[script, reads('env')], 2],
   [[script, reads('link')], 3],
   [[script, reads('current/env')], 3],
