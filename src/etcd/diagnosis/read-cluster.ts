@@ -89,7 +89,7 @@ export async function readCluster(
     return {
       ...seen,
       ...(await refusedAt(target, found.info)),
-      ...(await readCommandLine(target)),
+      ...(await readCommandLine(target, machine?.keyTypes !== undefined)),
     };
   };
   const clusterId = members[0]?.status.clusterId;

@@ -41,19 +41,22 @@ const valued = [
 const variables = z.object({ cmdline: z.array(z.string()) });
 
 /** What the flags of a member tell. What is absent can still be set in a file or a variable. */
-export async function readCommandLine(target: Pick<EtcdTarget, 'address' | 'tls'>): Promise<Told> {
+export async function readCommandLine(
+  target: Pick<EtcdTarget, 'address' | 'tls'>,
+  isFileKnown = false,
+): Promise<Told> {
   try {
     const { body } = await getHttp(target, '/debug/vars', 2000);
-    return toldBy(variables.parse(JSON.parse(body)).cmdline);
+    return toldBy(variables.parse(JSON.parse(body)).cmdline, isFileKnown);
   } catch {
     return {}; // what depends on it counts as not looked at
   }
 }
 
-function toldBy([program = '', ...words]: readonly string[]): Told {
+function toldBy([program = '', ...words]: readonly string[], isFileKnown: boolean): Told {
   const valueOf = (name: string): string | undefined => flagValue(words, name);
   // With such a file, etcd ignores all other flags, but still refuses those that it does not know.
-  const hasFile = Boolean(valueOf('config-file'));
+  const hasFile = isFileKnown || Boolean(valueOf('config-file'));
   const commandLine = words
     .flatMap((word) => /^--?([a-z][a-z\d-]*)(?:=|$)/.exec(word)?.[1] ?? [])
     .map((name) => `--${name}${valued.includes(name) && !hasFile ? `=${valueOf(name)}` : ''}`);

@@ -32,11 +32,17 @@ test.each([
   expect((await toldBy(line)).commandLine).toEqual(flags);
 });
 
-async function toldBy(line: string) {
+test('flags have no effect beside a file that a variable names', async () => {
+  expect(await toldBy('etcd --logger zap --force-new-cluster', true)).toEqual({
+    commandLine: ['--logger', '--force-new-cluster'],
+  });
+});
+
+async function toldBy(line: string, hasFile = false) {
   await using server = createServer((_, response) =>
     response.end(JSON.stringify({ cmdline: line.split(' ') })),
   );
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const { port } = server.address() as AddressInfo;
-  return await readCommandLine({ address: `127.0.0.1:${port}` });
+  return await readCommandLine({ address: `127.0.0.1:${port}` }, hasFile);
 }
