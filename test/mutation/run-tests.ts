@@ -9,11 +9,15 @@ export interface RelatedTests extends AsyncDisposable {
   readonly groups: readonly (() => Promise<string[]>)[];
 }
 
+/** A defect may loop for ever, which no timer in the same thread ends. */
+const watchdog = `data:text/javascript,import { Worker } from 'node:worker_threads';
+new Worker('setTimeout(() => process.kill(process.pid, 9), 120000)', { eval: true, execArgv: [] }).unref();`;
+
 /** `file` is relative to the working directory. */
 export async function relatedTests(file: string): Promise<RelatedTests> {
   const vitest = await createVitest(
     'test',
-    { project: ['unit'], watch: false, related: [resolve(file)] },
+    { project: ['unit'], watch: false, execArgv: ['--import', watchdog], related: [resolve(file)] },
     {},
     { stdout: nowhere, stderr: nowhere },
   );
