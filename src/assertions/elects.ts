@@ -10,7 +10,7 @@ import type { Measurement, Violation } from '../record/verdict.ts';
 import { defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
 import { effectAt } from '../facts/cluster.ts';
 import { type CutWindow, cutWindows } from './evidence/cut-windows.ts';
-import { electionBound } from './evidence/election-bound.ts';
+import { assumesTimeouts, electionBound } from './evidence/election-bound.ts';
 import { judgeElections, type ElectionFinding } from './evidence/elections.ts';
 import { withLastLed } from './evidence/election-start.ts';
 import { leaderlessSpans, type LeaderlessSpan } from './evidence/leaderless.ts';
@@ -64,10 +64,17 @@ function judge(run: RecordedRun, { within }: z.output<typeof options>): Findings
     ...replaced.filter((finding) => finding !== undefined),
   ];
   const broken = findings.flatMap((finding) => finding.broken);
+  // A missing election explains the time without a leader: report only the first.
+  const wrong =
+    broken.length > 0 ? broken : judgedSpans.flatMap(({ violation }) => violation ?? []);
+  const isGuess = within === undefined && assumesTimeouts(run);
+  const timed = wrong
+    .filter((each) => typeof each !== 'string')
+    .filter((each) => isGuess && each.unlessStalled);
   return {
-    // A missing election explains the time without a leader: report only the first.
-    violations: broken.length > 0 ? broken : judgedSpans.map(({ violation }) => violation),
+    violations: wrong.filter((each) => !timed.some((one) => one === each)),
     gaps: [
+      ...timed.map(({ message }) => `${message}, but drill only assumed the timeouts of etcd`),
       ...cuts.flatMap(({ doubts }) => doubts),
       ...findings.flatMap(({ gaps }) => gaps),
       ...judgedSpans.map(({ gap }) => gap),

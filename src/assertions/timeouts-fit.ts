@@ -2,6 +2,7 @@ import { fits, timeoutsFor } from '../etcd/timeouts.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { observed, eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { defineCheck, type Findings, measurement } from './assertion.ts';
+import { assumesTimeouts } from './evidence/election-bound.ts';
 
 /**
  * Compares the timeouts with etcd's advice for the longest round trip that the drill measured between members
@@ -27,9 +28,11 @@ function judge(run: RecordedRun): Findings {
   const had = `heartbeat ${formatDuration(heartbeatMs)}, election timeout ${formatDuration(electionMs)}`;
   const flags = `\`--heartbeat-interval=${asked.heartbeatMs} --election-timeout=${asked.electionMs}\``;
   const round = `round trip of ${formatDuration(rttMs)}`;
+  const isGuess = assumesTimeouts(run);
   const fit = fits({ heartbeatMs, electionMs }, rttMs);
   return {
-    violations: [!fit && `Timeouts do not suit a ${round}: ${had}. Use ${flags}`],
+    gaps: [isGuess && `drill only assumed the timeouts (${had}). A ${round} needs ${flags}`],
+    violations: [!fit && !isGuess && `Timeouts do not suit a ${round}: ${had}. Use ${flags}`],
     counts: { measured: measured.length },
     measurements: [
       measurement('rtt.longest', 'Longest round trip', rttMs),

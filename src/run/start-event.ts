@@ -13,7 +13,8 @@ export function startEvent(plan: DrillRun, t: number): JournalEvent {
   const images = [...plan.images, ...plan.laterImages];
   const warning = sizeWarning(spec.members);
   const unread = (plan.shared?.members ?? []).filter(
-    ({ info, invocation }) => !info.isLearner && (invocation === undefined || invocation.isGuess),
+    ({ info, invocation, isEdited }) =>
+      !info.isLearner && (invocation === undefined || invocation.isGuess || isEdited),
   );
   const notices = [
     ...(cell.control

@@ -154,9 +154,7 @@ test.for([
 
 test('names the members that got no requests', () => {
   const events = both(2000, 2100).map((event) =>
-    event.type === 'observation'
-      ? ({ ...event, data: { ...event.data, without: 'm2' } } as JournalEvent)
-      : event,
+    event.type === 'observation' ? { ...event, data: { ...event.data, without: 'm2' } } : event,
   );
   expect(judged(events).summary).toContain('without m2, which did not serve');
 });

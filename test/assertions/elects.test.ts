@@ -174,6 +174,16 @@ describe('the leader loses its quorum', () => {
     });
   });
 
+  test('does not fail by timeouts that were only assumed', () => {
+    const events = [...before, ...cut, elected('m3', 7, 15_000), leaderSeen('m3', 7, 15_100)];
+    const run = runOf({ events, spec: { heartbeatMs: 100, electionMs: 1000, assumed: [] } });
+    expect(judge(run)).toMatchObject({
+      status: 'inconclusive',
+      summary: expect.stringContaining('m3, term 7, but drill only assumed') as string,
+    });
+    expect(elects({ within: '1s' }).judge(run).status).toBe('violated');
+  });
+
   test('an explicit limit needs no timeouts', () => {
     const events = [...before, ...cut, elected('m2', 3, 11_150), leaderSeen('m2', 3, 11_200)];
     const assertion = elects({ within: '1s' });

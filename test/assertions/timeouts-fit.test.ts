@@ -23,6 +23,13 @@ describe('timeouts-fit', () => {
     });
   });
 
+  test.each([40, 350])('does not judge assumed timeouts by a round trip of %i ms', (ms) => {
+    const spec = { heartbeatMs: 100, electionMs: 1000, assumed: [] };
+    expect(timeoutsFit().judge(runOf({ events: [measured(ms)], spec })).status).toBe(
+      'inconclusive',
+    );
+  });
+
   test('rejects timeouts that are too short for the longest round trip', () => {
     expect(timeoutsFit().judge(runOf({ events: [measured(40), measured(350)] }))).toMatchObject({
       status: 'violated',

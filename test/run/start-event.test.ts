@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { edited } from '../../src/cluster/attached/survey.ts';
 import { parseClusterSpec } from '../../src/cluster/spec.ts';
 import type { DrillRun } from '../../src/run/run-drill.ts';
 import { startEvent } from '../../src/run/start-event.ts';
@@ -17,11 +18,22 @@ test.for([
   ['an endpoint', undefined, false, true],
   ['a container whose process cannot be read', { ...read, isGuess: true }, false, true],
   ['a container', read, false, false],
+  ['a file from before the start', { ...read, fileChangedAtMs: 61_000 }, false, false],
+  ['a file from after the start', { ...read, fileChangedAtMs: 90_000 }, false, true],
   ['a learner', undefined, true, false],
 ] as const)('whether the timeouts of %s are assumed', ([, invocation, isLearner, isAssumed]) => {
   const plan = {
     ...usual,
-    shared: { members: [{ name: 'm1', info: { isLearner }, invocation }] },
+    shared: {
+      members: [
+        {
+          name: 'm1',
+          info: { isLearner },
+          invocation,
+          ...(invocation && edited('m1', invocation, 60_000)),
+        },
+      ],
+    },
   } as unknown as DrillRun;
   const { spec, notices } = startEvent(plan, 0) as { spec: object; notices: string[] };
   expect('assumed' in spec).toBe(isAssumed);

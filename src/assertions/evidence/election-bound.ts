@@ -30,6 +30,10 @@ export function needless(run: RecordedRun, message: string, t: number): Violatio
   return { message, unlessStalled: { fromMs: t - 3 * electionMs, toMs: t, forMs } };
 }
 
+/** Whether drill could not read the timeouts of an external cluster. */
+export const assumesTimeouts = (run: RecordedRun): boolean =>
+  eventsOf(run, 'run.started')[0]?.spec['assumed'] !== undefined;
+
 /** Whether pre-vote is on: as the run's spec says, else by the default of the oldest version. */
 export function hasPreVote(run: RecordedRun): boolean {
   const [started] = eventsOf(run, 'run.started');

@@ -4,6 +4,7 @@ import { docker } from '../../docker/docker-errors.ts';
 import { type Announce, type Engine, labels } from '../../docker/engine.ts';
 import { ensureToolbox } from '../../docker/images/ensure-toolbox.ts';
 import { runOnce } from '../../docker/run-once.ts';
+import { isAfterStart } from '../../etcd/diagnosis/edited.ts';
 import { allSettled } from '../../lib/all-settled.ts';
 import { confined } from '../pods/confined.ts';
 import { type EtcdInvocation, settingOf } from './etcd-settings.ts';
@@ -31,6 +32,8 @@ export interface SurveyedMember extends IdentifiedMember {
   readonly runsAs: string;
   readonly lacks: Lacks;
   readonly invocation?: EtcdInvocation;
+  /** Its configuration file has changed since its start, so it may run with other settings. */
+  readonly isEdited?: boolean;
   readonly traffic?: PeerTraffic;
   readonly network?: ContainerNetwork;
   /** What people must know before they break it. */
@@ -95,6 +98,13 @@ async function surveyMember(
 
 type Survey = Omit<SurveyedMember, keyof IdentifiedMember>;
 
+/** Exported for its test. */
+export const edited = (name: string, { fileChangedAtMs }: EtcdInvocation, startedAtMs?: number) =>
+  isAfterStart(fileChangedAtMs, startedAtMs) && {
+    isEdited: true,
+    warning: `The configuration file of ${name} seems to have changed since its start. drill judges by the timeouts in that file, and a restart applies it. Check that it is as intended.`,
+  };
+
 async function surveyHost({ name, info }: IdentifiedMember, host: string): Promise<Survey> {
   await using session = await openHostShell(host);
   const etcd = etcdOf(info, await findHostEtcds(session, host), host);
@@ -103,6 +113,8 @@ async function surveyHost({ name, info }: IdentifiedMember, host: string): Promi
   return {
     runsAs: `${serviceOf(etcd)?.name ?? etcd.processName} on ${host}`,
     invocation: etcd.invocation,
+    // k3s writes that file after its own start.
+    ...(!isK3s(etcd) && edited(name, etcd.invocation, etcd.starts?.startedAtMs)),
     traffic,
     lacks: {
       ...(await lacksOfFirewall(session)),
@@ -159,6 +171,7 @@ async function surveyContainer(
   return {
     runsAs: `container ${info.Name.slice(1)}`,
     invocation,
+    ...edited(info.Name.slice(1), invocation, Date.parse(info.State.StartedAt)),
     traffic,
     network: { id: info.Id, name: info.Name.slice(1), mode: info.HostConfig.NetworkMode ?? '' },
     ...(invocation.isGuess && {

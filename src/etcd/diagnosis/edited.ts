@@ -4,12 +4,14 @@ import type { ClusterState, MemberState } from './state.ts';
 /** The start of a process is known only to the second, and scripts write the file just before it. */
 const startsWithinMs = 5000;
 
+export const isAfterStart = (changedAtMs = 0, startedAtMs = Infinity): boolean =>
+  changedAtMs > startedAtMs + startsWithinMs;
+
 /** The members whose configuration file, or unit, was written after their start. */
 export const editedIn = (
   { members }: ClusterState,
   file: 'fileChangedAtMs' | 'unitChangedAtMs',
-): MemberState[] =>
-  members.filter((each) => (each[file] ?? 0) > (each.startedAtMs ?? Infinity) + startsWithinMs);
+): MemberState[] => members.filter((each) => isAfterStart(each[file], each.startedAtMs));
 
 /** Flags and variables are read from the process, so they do not show what an edited unit starts next. */
 export function hiddenNextStart(state: ClusterState): string | undefined {
