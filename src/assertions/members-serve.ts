@@ -1,14 +1,16 @@
 import { z } from 'zod';
+import { neverStarted, votersAt } from '../facts/cluster.ts';
+import { faultsOf } from '../facts/faults.ts';
 import { isServed, whyRejected } from '../facts/is-served.ts';
 import { isNearStall } from '../facts/stalled.ts';
 import { type Step, stepsWithId } from '../facts/steps.ts';
+import { stopsOf } from '../facts/stops.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { listed } from '../lib/listed.ts';
-import type { RecordedRun } from '../record/journal/recorded-run.ts';
+import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { amount, count } from '../report/format.ts';
 import { atTime, defineCheck, durationOption, type Findings } from './assertion.ts';
 import { tooLate } from './evidence/stalls.ts';
-import { neverStarted, votersAt } from '../facts/cluster.ts';
 import { defragmentations } from './evidence/defragmentations.ts';
 
 const options = z.strictObject({ within: durationOption, during: z.string() });
@@ -57,6 +59,7 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
     gaps: [
       requests === 0 && `No request was sent in a step with the id "${during}"`,
       requests > 0 && unasked.length > 0 && `No request was sent to ${listed(unasked)}`,
+      ...(silences.length > 0 ? [] : steps.flatMap((step) => unseenIn(run, step, boundMs))),
       isTooMany(unserved) && `Only ${sentence}, but the machine was stalled meanwhile`,
       !isTooMany(unserved) &&
         isTooMany(unserved + rejected.length) &&
@@ -109,6 +112,32 @@ function silencesIn(run: RecordedRun, step: Step): Silence[] {
     current.delete(member);
   }
   return found;
+}
+
+/** Members that were down or under a fault for longer than the limit, while too few clients asked them. */
+function unseenIn(run: RecordedRun, step: Step, boundMs: number): string[] {
+  const starts = eventsOf(run, 'member.state').filter(({ state }) => state === 'running');
+  const struck = [
+    ...stopsOf(run).map(({ member, t }) => {
+      const toMs = starts.find((each) => each.member === member && each.t > t)?.t ?? Infinity;
+      return { member, fromMs: t, toMs };
+    }),
+    ...faultsOf(run).flatMap(({ targets, startMs: fromMs, endMs: toMs, isLasting }) =>
+      isLasting ? targets.map((member) => ({ member, fromMs, toMs })) : [],
+    ),
+  ];
+  const served = struck.length === 0 ? [] : answersIn(run, step).filter((each) => each.served);
+  return struck.flatMap(({ member, fromMs, toMs }) => {
+    const endMs = Math.min(toMs, step.endMs);
+    let [lastMs, longestMs] = [Math.max(fromMs, step.startMs), 0];
+    for (const { member: by, returnedMs } of served)
+      if (by === member && returnedMs > lastMs && returnedMs < endMs)
+        [lastMs, longestMs] = [returnedMs, Math.max(longestMs, returnedMs - lastMs)];
+    longestMs = Math.max(longestMs, endMs - lastMs);
+    return longestMs > boundMs && votersAt(run, fromMs).includes(member)
+      ? `${member} was not seen to serve for ${formatDuration(longestMs)} (limit ${formatDuration(boundMs)}) while it was down or under a fault: too few requests were sent`
+      : [];
+  });
 }
 
 /** `askedMs` is when the oldest request of the step was sent that the member had not answered before this one. */

@@ -3,7 +3,7 @@ import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 import { membersServe } from '../../src/assertions/members-serve.ts';
 import type { Operation } from '../../src/record/history/operation.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
-import { notOk, put, runOf, three } from '../fixtures/run-builder.ts';
+import { faultEvents, memberState, notOk, put, runOf, three } from '../fixtures/run-builder.ts';
 
 const step = { step: 'Use the cluster', id: 'use' };
 const use: JournalEvent[] = [
@@ -37,6 +37,24 @@ const stall = (t: number, lastedMs: number): JournalEvent => ({
 test('passes if every member serves its clients, of which a few reconnect', () => {
   const served = judged(requests((member, t) => member === 'm1' && t >= 12_000 && t < 12_300));
   expect(served).toMatchObject({ status: 'held', summary: '594 of 600 requests served' });
+});
+
+test('does not pass a member that was struck while nobody asked it', () => {
+  const all = requests(() => false);
+  const few = all.filter(({ member, invokedMs }) => !isDown(member, invokedMs));
+  const downUntil = (t: number) => [
+    memberState('m3', 'killed', 12_000),
+    memberState('m3', 'running', t),
+  ];
+  expect(judged(few, ...downUntil(15_000))).toMatchObject({
+    status: 'inconclusive',
+    summary: expect.stringContaining('m3 was not seen to serve for 3 s') as string,
+  });
+  expect(judged(few, ...downUntil(12_500)).status).toBe('held');
+  const fault = faultEvents().map((event) =>
+    event.type === 'fault.injecting' ? { ...event, targets: ['m3'] } : event,
+  );
+  expect([few, all].map((sent) => judged(sent, ...fault).status)).toEqual(['inconclusive', 'held']);
 });
 
 test('rejects a member that serves nobody for a while, however long the run is', () => {
