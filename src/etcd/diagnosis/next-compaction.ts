@@ -38,16 +38,21 @@ export function nextCompaction(state: ClusterState): {
  */
 export function firstRoom(state: ClusterState): number {
   const { compactedAtMs, quietMs = 0 } = lastCompaction(state) ?? {};
-  const kept = keptRevisions(state);
-  if (kept !== undefined && compactedAtMs === 0) return secondsUntil(state, kept) + revisionSeconds;
+  const early = tooFewRevisionsFor(state);
+  if (early !== undefined && compactedAtMs === 0) return early + revisionSeconds;
   // API servers first compact what was written before their previous turn.
   const retention = distributionOf(state) ? 2 * kubernetesSeconds : retentionOf(state);
   const due = retention + Math.min(hourSeconds, retention) - quietMs / 1000;
   return compactedAtMs === 0 && retention > 0 && due > 0 ? due : Infinity;
 }
 
-/** Until the cluster has this revision, if clients go on writing as while drill watched. */
-function secondsUntil({ members, revision }: ClusterState, wanted: number): number {
+/** In the mode `revision`: for how many seconds etcd has no more revisions than it keeps, if clients go on as while drill watched. */
+export function tooFewRevisionsFor(state: ClusterState): number | undefined {
+  const { members, revision } = state;
+  const kept = keptRevisions(state);
+  if (kept === undefined) return undefined;
+  const wanted =
+    kept + Math.max(0, ...members.map(({ compactedRevision = 0 }) => compactedRevision));
   const perSecond = members.reduce(
     (sum, { activity }) => sum + (activity ? activity.writes / activity.seconds : 0),
     0,

@@ -2424,6 +2424,23 @@ test.for([
   expect(told.join().includes('m1, m2 and m3')).toBe(seconds === 0);
 });
 
+test.for([
+  ['10', 60_000, false],
+  ['10000000', 60_000, true],
+  ['10000000', undefined, true],
+] as const)('after a compaction by hand, keeping %s revisions', ([retention, agoMs, fills]) => {
+  const busy = all({
+    quotaBytes: 2 ** 31,
+    inUseBytes: 2 ** 30,
+    compactedAtMs: agoMs ? Date.parse(takenAt) - agoMs : 0,
+    compactedRevision: 9_999_990,
+    settings: { 'auto-compaction-retention': retention, 'auto-compaction-mode': 'revision' },
+    ...doing({ grownBytes: 2 ** 18, writes: 100 }),
+  });
+  const { findings } = diagnose({ ...healthy, ...busy, revision: 10_000_001 }, ['growth']);
+  expect(findings).toHaveLength(fills ? 1 : 0);
+});
+
 test('no rule takes a value from a file that etcd has not read yet', () => {
   const { quotaBytes: _, ...untold } = member('m1');
   const withFileOf = (fileChangedAtMs: number) => {

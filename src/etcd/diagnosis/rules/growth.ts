@@ -4,7 +4,7 @@ import { distributionOf, howToRaiseQuota } from '../distribution.ts';
 import { freeSpace } from '../free-space.ts';
 import { judged, type Rule } from '../rule.ts';
 import { howToCompact } from '../how-to-compact.ts';
-import { firstRoom, nextCompaction } from '../next-compaction.ts';
+import { firstRoom, nextCompaction, tooFewRevisionsFor } from '../next-compaction.ts';
 import { keptRevisions, mayHideRetention, retentionOf } from '../retention.ts';
 import type { ClusterState } from '../state.ts';
 import { usualGrowth } from '../usual-growth.ts';
@@ -51,8 +51,10 @@ export const growth: Rule = (state) => {
     ({ compactedAtMs = 0, compactedRevision = 0 }) => compactedAtMs > 0 || compactedRevision > 0,
   );
   const { atLeast, atMost } = nextCompaction(state);
+  // API servers compact whatever etcd keeps.
+  const comesLate = !distributionOf(state) && leftSeconds < (tooFewRevisionsFor(state) ?? 0);
   // One that is long past makes no more room, and the next one may come too late.
-  const isRegular = hasCompacted && 'passed' in compactions;
+  const isRegular = hasCompacted && 'passed' in compactions && !comesLate;
   const retention = retentionOf(state);
   // What is written now stays for that long, however soon the next one comes.
   const isKept = isRegular && fillsInSeconds < retention;
