@@ -18,7 +18,7 @@ export async function startPractice(
     const { code, output } = await runCell(words, process.env, signal);
     if (code === 0) return output;
     throw new DrillError(
-      `Cannot start a cluster for the game day: ${output.trim()}`,
+      `Cannot start a cluster for the game day: ${output.trim() || (signal.aborted ? 'drill was interrupted.' : `exit code ${code}.`)}`,
       code === exitCode.notRemoved ? code : undefined,
     );
   };
