@@ -1,4 +1,3 @@
-import { effectAt } from '../../facts/cluster.ts';
 import { electionsOf, wasAskedFor } from '../../facts/elections.ts';
 import { type Fault, powerCutsOf } from '../../facts/faults.ts';
 import { recoveriesOf, recoveryTimeMs, type Step } from '../../facts/steps.ts';
@@ -69,7 +68,8 @@ function elections(
   verdicts: readonly Verdict[],
 ): string | undefined {
   const measured = measurementOf(verdicts, 'election.time');
-  const own = measured?.mean === undefined ? measured?.value : undefined;
+  // Only `elects` knows when an election became due.
+  const tookMs = measured?.mean === undefined ? measured?.value : undefined;
   // Some come between two faults, or with a revert.
   const all = electionsOf(run).filter(({ t }) => t >= (faults[0]?.injectingMs ?? Infinity));
   const under = all.flatMap((election) => {
@@ -83,24 +83,10 @@ function elections(
   if (first === undefined) return undefined;
   if (all.length > 1) return `there were ${all.length} elections`;
   const { election, fault } = first;
-  const { member, t } = election;
+  const { member } = election;
   if (wasAskedFor(run, election)) return `leadership was transferred to ${member}`;
   const verb = member === fault.leader ? 'was elected again' : 'took over as leader';
-  const sinceMs = leaderlessMs(run, fault, t);
-  const tookMs = own ?? (sinceMs === undefined ? undefined : Math.max(0, t - sinceMs));
-  return `${member} ${verb}${tookMs === undefined ? '' : ` after ${duration(tookMs)}`}`;
-}
-
-/** When the leader was struck, before an election under this fault. Undefined if drill knows of nothing that did it. */
-function leaderlessMs(run: RecordedRun, fault: Fault, electedMs: number): number | undefined {
-  const { injectingMs, startMs, leader, cut, targets } = fault;
-  const endedMs = eventsOf(run, 'member.state').find(
-    ({ t, member }) => member === leader && t >= injectingMs && t <= electedMs,
-  )?.t;
-  // A fault may end its leader some time before it is active everywhere.
-  if (cut && effectAt(run, injectingMs, cut).leadership.kind !== 'kept')
-    return Math.min(startMs, endedMs ?? Infinity);
-  return endedMs ?? (leader === null || targets.includes(leader) ? startMs : undefined);
+  return `${member} ${verb}${tookMs === undefined ? '' : ` in ${duration(tookMs)}`}`;
 }
 
 /** Includes the longest phases, which show where the time went. */

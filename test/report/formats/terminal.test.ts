@@ -38,7 +38,7 @@ describe('a run that passed', () => {
   ✓ Writes were acknowledged again 1.26 s after the last one before the cut; the bound is 10 s.
   ✓ etcd's guarantees: 1 check passed, 1 skipped
 
-PASSED  m1 (leader) was cut off from m2 and m3 for 10 s. m3 took over as leader after 1.2 s, writes stopped for at most 1.26 s and no acknowledged write was lost. 3 checks passed and 1 was skipped.
+PASSED  m1 (leader) was cut off from m2 and m3 for 10 s. m3 took over as leader in 1.2 s, writes stopped for at most 1.26 s and no acknowledged write was lost. 3 checks passed and 1 was skipped.
 `,
     );
   });

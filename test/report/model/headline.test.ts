@@ -7,12 +7,10 @@ import { inMemoryHistory, partitionRun } from '../../fixtures/recorded-run.ts';
 import {
   elected,
   faultEvents,
-  isolate,
   leaderSeen,
   load,
   memberState,
   notOk,
-  powerLossEvents,
   put,
   runOf,
 } from '../../fixtures/run-builder.ts';
@@ -31,7 +29,7 @@ const ended: JournalEvent = {
 test('a passed run: the fault, its effects, and the result', () => {
   expect(reportModel(partitionRun()).headline).toBe(
     'm1 (leader) was cut off from m2 and m3 for 10 s. ' +
-      'm3 took over as leader after 1.2 s, writes stopped for at most 1.26 s and no acknowledged write was lost. ' +
+      'm3 took over as leader in 1.2 s, writes stopped for at most 1.26 s and no acknowledged write was lost. ' +
       '3 checks passed and 1 was skipped.',
   );
 });
@@ -40,7 +38,7 @@ test('a failed run starts with the failure', () => {
   expect(reportModel(partitionRun({ verdicts: [violatedVerdict] })).headline).toBe(
     '2 of 4,812 acknowledged writes are missing at the end. ' +
       'm1 (leader) was cut off from m2 and m3 for 10 s. ' +
-      'm3 took over as leader after 1.2 s.',
+      'm3 took over as leader.',
   );
 });
 
@@ -95,58 +93,9 @@ test('counts every election since the first fault', () => {
   expect(headline(...faultEvents(), ...again, ...elections)).toContain('There were 3 elections.');
 });
 
-test('measures an election from the last fault before it, not from one in the background', () => {
-  const loss = faultEvents({
-    id: 'f1',
-    injectedMs: 5000,
-    healingMs: 25_000,
-    effect: 'packets were lost',
-  });
-  const kill = faultEvents({
-    id: 'f2',
-    injectedMs: 10_000,
-    healingMs: 12_000,
-    effect: 'm1 was killed',
-  });
-  expect(headline(leaderSeen('m1', 2, 0), ...loss, ...kill, elected('m2', 3, 11_200))).toBe(
-    'Packets were lost for 20 s; m1 (leader) was killed for 2 s. ' +
-      'm2 took over as leader after 1.2 s. No check ran.',
-  );
-});
-
-test('counts an election from the fault of the leader, not from a later one of another member', () => {
-  const later = faultEvents({ id: 'f2', injectedMs: 11_000 }).map((event) =>
-    event.type === 'fault.injecting' ? { ...event, targets: ['m3'] } : event,
-  );
-  expect(
-    headline(leaderSeen('m1', 2, 0), ...faultEvents(), ...later, elected('m2', 3, 11_200)),
-  ).toContain('m2 took over as leader after 1.2 s.');
-});
-
-test.for([
-  ['a kill beside a fault of a follower', 'm3', {}, true, ' after 1.5 s'],
-  ['a kill beside a fault of the leader', 'm1', {}, true, ' after 1.5 s'],
-  ['the cut, although a kill came later', 'm1', { cut: isolate(['m1']) }, true, ' after 9.5 s'],
-  ['a kill beside the cut of a follower', 'm3', { cut: isolate(['m3']) }, true, ' after 1.5 s'],
-  ['nothing, if nothing struck the leader', 'm3', {}, false, ''],
-] as const)('counts an election from %s', ([, target, more, isKilled, time]) => {
-  const fault = faultEvents(more).map((event) =>
-    event.type === 'fault.injecting' ? { ...event, targets: [target] } : event,
-  );
-  const kill = isKilled ? [memberState('m1', 'killed', 18_000)] : [];
-  expect(headline(leaderSeen('m1', 2, 0), ...fault, ...kill, elected('m2', 3, 19_500))).toContain(
-    `m2 took over as leader${time}.`,
-  );
-});
-
-test('knows that the cut of a follower strikes the leader, once the third member has left', () => {
-  const left: JournalEvent = { type: 'membership', t: 500, member: 'm3', standing: 'out' };
-  const cut = faultEvents({ cut: isolate(['m2'], { members: ['m1', 'm2'] }) }).map((event) =>
-    event.type === 'fault.injecting' ? { ...event, targets: ['m2'] } : event,
-  );
-  expect(headline(leaderSeen('m1', 2, 0), left, ...cut, elected('m2', 3, 19_500))).toContain(
-    'm2 took over as leader after 9.5 s.',
-  );
+test('tells no time of an election that no check measured', () => {
+  const events = [leaderSeen('m1', 2, 0), ...faultEvents(), elected('m2', 3, 19_500)];
+  expect(headline(...events)).toContain('m2 took over as leader. ');
 });
 
 test('does not time a transfer of leadership from a fault', () => {
@@ -160,11 +109,6 @@ test('does not time a transfer of leadership from a fault', () => {
   expect(
     headline(leaderSeen('m1', 2, 0), ...faultEvents(), transfer, elected('m2', 3, 17_010)),
   ).toContain('Leadership was transferred to m2.');
-});
-
-test('counts an election from the end of the leader, although the fault took longer', () => {
-  const events = [leaderSeen('m1', 2, 0), ...powerLossEvents(['m1']), elected('m2', 3, 11_000)];
-  expect(headline(...events)).toContain('m2 took over as leader after 1.05 s.');
 });
 
 test('counts faults with the same effect', () => {
@@ -238,7 +182,7 @@ test('names the election of an external cluster whose logs drill cannot read', (
   const run = runOf({ events });
   const began = { kind: 'shared', startedMs: 0, restoredRevision: 1, state: () => [] } as const;
   expect(reportModel({ ...run, history: { ...run.history, began } }).headline).toContain(
-    'm2 took over as leader after 1.5 s',
+    'm2 took over as leader',
   );
 });
 
