@@ -10,7 +10,7 @@ import type { Measurement, Violation } from '../record/verdict.ts';
 import { defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
 import { effectAt } from '../facts/cluster.ts';
 import { type CutWindow, cutWindows } from './evidence/cut-windows.ts';
-import { assumesTimeouts, electionBound } from './evidence/election-bound.ts';
+import { assumesTimeouts, butAssumed, electionBound } from './evidence/election-bound.ts';
 import { judgeElections, type ElectionFinding } from './evidence/elections.ts';
 import { withLastLed } from './evidence/election-start.ts';
 import { leaderlessSpans, type LeaderlessSpan } from './evidence/leaderless.ts';
@@ -74,7 +74,7 @@ function judge(run: RecordedRun, { within }: z.output<typeof options>): Findings
   return {
     violations: wrong.filter((each) => !timed.some((one) => one === each)),
     gaps: [
-      ...timed.map(({ message }) => `${message}, but drill only assumed the timeouts of etcd`),
+      ...timed.map(({ message }) => message + butAssumed),
       ...cuts.flatMap(({ doubts }) => doubts),
       ...findings.flatMap(({ gaps }) => gaps),
       ...judgedSpans.map(({ gap }) => gap),

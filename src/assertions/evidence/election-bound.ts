@@ -1,5 +1,7 @@
 import { longestElectionMs } from '../../etcd/timeouts.ts';
-import type { Violation } from '../../record/verdict.ts';
+import { electionsOf } from '../../facts/elections.ts';
+import { faultsOf } from '../../facts/faults.ts';
+import type { Verdict, Violation } from '../../record/verdict.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 
 /**
@@ -33,6 +35,23 @@ export function needless(run: RecordedRun, message: string, t: number): Violatio
 /** Whether drill could not read the timeouts of an external cluster. */
 export const assumesTimeouts = (run: RecordedRun): boolean =>
   eventsOf(run, 'run.started')[0]?.spec['assumed'] !== undefined;
+
+/** Limits grow with the timeouts. If those are assumed, a check is inconclusive if it only waited too long around faults and elections. */
+export function excuseAssumed(run: RecordedRun, verdict: Verdict): Verdict {
+  if (verdict.status !== 'violated' || !assumesTimeouts(run)) return verdict;
+  const { violations, ...rest } = verdict;
+  const waited = ({ unlessStalled: span }: Violation): boolean =>
+    span !== undefined &&
+    (electionsOf(run).some(({ t }) => span.fromMs <= t && t <= span.toMs) ||
+      faultsOf(run).some(
+        ({ injectingMs, endsMs }) => injectingMs <= span.toMs && span.fromMs <= endsMs,
+      ));
+  return violations.every(waited)
+    ? { ...rest, status: 'inconclusive', summary: verdict.summary + butAssumed }
+    : verdict;
+}
+
+export const butAssumed = ', but drill only assumed the timeouts of etcd';
 
 /** Whether pre-vote is on: as the run's spec says, else by the default of the oldest version. */
 export function hasPreVote(run: RecordedRun): boolean {

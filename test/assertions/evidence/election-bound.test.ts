@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
-import { electionBound } from '../../../src/assertions/evidence/election-bound.ts';
+import { electionBound, excuseAssumed } from '../../../src/assertions/evidence/election-bound.ts';
+import { conclude } from '../../../src/assertions/assertion.ts';
+import { tooLate } from '../../../src/assertions/evidence/stalls.ts';
 import type { JournalEvent } from '../../../src/record/journal/events.ts';
-import { runOf } from '../../fixtures/run-builder.ts';
+import { elected, faultEvents, runOf } from '../../fixtures/run-builder.ts';
 
 const timeouts = { electionMs: 1000, heartbeatMs: 100 };
 
@@ -31,3 +33,19 @@ test('allows four election rounds without pre-vote: old version, mixed cluster o
 test('has no limit if the timeouts of the run are unknown', () => {
   expect(bound('3.7.3', {})).toBeUndefined();
 });
+
+test.for([
+  [true, 12_000, 'inconclusive'],
+  [true, 25_000, 'violated'],
+  [false, 12_000, 'violated'],
+] as const)(
+  'with assumed timeouts (%s), an election at %i makes a delay %s',
+  ([isAssumed, t, status]) => {
+    const late = tooLate('Late', { sinceMs: 10_000, tookMs: 11_000, limitMs: 10_000 });
+    const verdict = conclude({ name: 'x', title: 'X' }, { violations: [late] });
+    const run = runOf({ events: [elected('m2', 3, t)], spec: isAssumed ? { assumed: [] } : {} });
+    expect(excuseAssumed(run, verdict).status).toBe(status);
+    const struck = runOf({ events: faultEvents(), spec: { assumed: [] } });
+    expect(excuseAssumed(struck, verdict).status).toBe('inconclusive');
+  },
+);
