@@ -7,8 +7,8 @@ import { changed, changedAtMs, scriptsChanged } from './file-times.ts';
 export const etcdNames = 'etcd(-v?[0-9][-.0-9A-Za-z_]*)?';
 
 /**
- * Prints what `$unit` would start, for `unitStartOf`. If that is etcd itself, it prints the flags and variables. What a script
- * or k3s makes of them is unknown, so only the times of their files tell.
+ * Prints when the files of `$unit` changed, for `unitStartOf`. If it starts etcd itself, it also prints the flags and variables,
+ * which show what times miss, such as a removed file.
  */
 export const printUnitStart = `(
 ${changed}
@@ -16,20 +16,23 @@ ${scriptsChanged}
 show() { systemctl show -p "$1" "$unit" | sed "s/^$1=//"; }
 is_program() { [ "$(head -c 4 "$1" | tail -c 3 | tr -d '\\0')" = ELF ]; }
 program=$(show ExecStart | sed -n 's/^{ path=\\([^;]*\\) ;.*/\\1/p')
-words=$(show ExecStart | sed -n 's/^{ path=[^;]*; argv\\[\\]=\\(.*\\) ; ignore_errors=.*/\\1/p')
+words_of() { show "$1" | sed -n 's/^{ path=[^;]*; argv\\[\\]=\\(.*\\) ; ignore_errors=.*/\\1/p'; }
+words=$(words_of ExecStart)
 program=$(command -v "$program" || command -v "/proc/$pid/root$program")
 [ -n "$words" ] && [ -n "$program" ] && [ "$(show NeedDaemonReload)" != yes ] || { echo 'next other'; exit; }
 # systemd overlooks a file that was moved into place with an old date.
 for each in $(show FragmentPath) $(show DropInPaths); do changed "$each"; done
+words_of ExecStartPre | while read -r each; do echo 'prepares it'; scripts_changed "$each"; done
 IFS='
 '
 files=$(show EnvironmentFiles | sed 's/ (ignore_errors=[a-z]*)$//')
+for each in $files; do changed "$each"; done
+for each in $(show EnvironmentFiles | sed -n 's/ (ignore_errors=no)$//p'); do [ -e "$each" ] || echo 'next other'; done
 if echo "\${program##*/}" | grep -qxE '${etcdNames}' && is_program "$program"; then
   printf 'starts %s\\n' "$words"
   { systemctl show-environment; show Environment; } | sed 's/^/sets /'
   for each in $files; do cat "$each"; echo; done | sed 's/^/reads /'
 else
-  for each in $files; do changed "$each"; done
   scripts_changed "$words"
 fi
 ) 2>/dev/null`;
@@ -58,7 +61,9 @@ export function unitStartOf(
   const isSame =
     isDeepStrictEqual(flagsIn(expanded), flagsIn(running.command.join(' '))) &&
     isDeepStrictEqual(forEtcd([...variables]), forEtcd(running.environment.map(nameAndValue)));
-  return { ...dated, nextStart: isSame ? 'same' : 'other' };
+  if (!isSame) return { ...dated, nextStart: 'other' };
+  // `ExecStartPre` may write the files anew.
+  return printed('prepares').length > 0 ? dated : { ...dated, nextStart: 'same' };
 }
 
 type Variable = readonly [name: string, value: string];
@@ -68,9 +73,9 @@ const nameAndValue = (text: string): Variable => {
   return [name, value.join('=')];
 };
 
-/** etcd ignores empty variables. */
+/** Even an empty one makes etcd refuse the flag of that name. */
 const forEtcd = (variables: readonly Variable[]): Map<string, string> =>
-  new Map(variables.filter(([name, value]) => name.startsWith('ETCD_') && value !== ''));
+  new Map(variables.filter(([name]) => name.startsWith('ETCD_')));
 
 /** `systemctl` prints a command without its quotes, so none count. */
 const flagsIn = (command: string): string[] =>

@@ -29,12 +29,15 @@ const reads = (file: string): string => `EnvironmentFiles=$PWD/${file} (ignore_e
 const etcd = starts('$PWD/etcd', String.raw`\$ARGS`);
 const script = starts('$PWD/script');
 
+const prepared = script.replace('ExecStart', 'ExecStartPre');
+
 const onLinux = test.runIf(process.platform === 'linux');
 
 onLinux.for([
-  [[etcd, reads('env')], 0],
+  [[etcd, reads('env')], 1],
   [[etcd, 'FragmentPath=$PWD/unit', 'DropInPaths=$PWD/gone $PWD/env'], 2],
   [[script], 1],
+  [[etcd, starts('/bin/true').replace('ExecStart', 'ExecStartPre'), prepared], 1],
   [[starts('$PWD/wrapper/etcd')], 1],
   [[starts('/bin/sh', '$PWD/script --data-dir $PWD $PWD/etcd')], 1],
   [[starts('/bin/sh', '-c . $PWD/env; etcd --cert-file $PWD/unit >> $PWD/unit')], 1],
@@ -42,14 +45,14 @@ onLinux.for([
   [[script, reads('link')], 3],
   [[script, reads('current/env')], 3],
   [[script, reads('moved/env')], 3],
-] as const)('dates the files of %j that it cannot compare', ([unit, count]) => {
+] as const)('dates the files of %j whatever dates they have', ([unit, count]) => {
   const times = printedFor(unit)('changed');
   expect(times.filter((seconds) => Number(seconds) > 1000)).toHaveLength(count);
 });
 
 const running = {
   command: ['etcd', '--data-dir', '/a b'],
-  environment: ['ETCD_NAME=m1', 'ETCD_CORS='],
+  environment: ['ETCD_NAME=m1'],
 };
 const args = `ARGS=--data-dir '/a b'\n`;
 
@@ -73,7 +76,11 @@ onLinux.for([
   ['other', [etcd, reads('env'), 'NeedDaemonReload=yes'], `${args}ETCD_NAME=m1`],
   ['other', [starts('$PWD/gone')], ''],
   ['other', [], ''],
+  ['other', [etcd, reads('env')], `${args}ETCD_NAME=m1\nETCD_DATA_DIR=`],
+  ['other', [script, reads('gone').replace('=yes', '=no')], ''],
   [undefined, [script], ''],
+  [undefined, [prepared, etcd, reads('env')], `${args}ETCD_NAME=m1`],
+  ['other', [prepared, etcd, reads('env')], args],
 ] as const)('the next start is %s with %j and %j', ([expected, unit, env]) => {
   expect(unitStartOf(printedFor(unit, env), running).nextStart).toBe(expected);
 });
