@@ -1,3 +1,4 @@
+import { median } from 'simple-statistics';
 import { z } from 'zod';
 import { retentionSeconds } from '../etcd/diagnosis/retention.ts';
 import { defaultQuotaBytes } from '../etcd/quota.ts';
@@ -127,9 +128,14 @@ function growth(
   perSecond: number,
 ): (Measurement | false)[] {
   const [from, to] = [paces[0]?.beganMs ?? 0, paces.at(-1)?.t ?? 0];
-  const sizes = eventsOf(run, 'metrics')
-    .filter(({ t }) => t >= from && t <= to)
-    .flatMap(({ values }) => values['etcd_mvcc_db_total_size_in_use_in_bytes'] ?? []);
+  const samples = eventsOf(run, 'metrics').filter(({ t }) => t >= from && t <= to);
+  // One member may be cut off, or catch up.
+  const grown = [...Map.groupBy(samples, ({ member }) => member).values()]
+    .map((own) =>
+      own.flatMap(({ values }) => values['etcd_mvcc_db_total_size_in_use_in_bytes'] ?? []),
+    )
+    .flatMap((sizes) => (sizes.length > 1 ? Math.max(...sizes) - Math.min(...sizes) : []));
+  if (grown.length === 0) return [];
   const answered = paces.reduce((sum, pace) => sum + pace.answered, 0);
   // Older journals lack it. With NaN, the load gets all growth, and no overhead is reported.
   const putBytes = paces.reduce((sum, pace) => sum + (pace.putBytes ?? NaN), 0);
@@ -143,7 +149,7 @@ function growth(
   // The background clients of drill write, too.
   const share = allBytes > putBytes ? putBytes / allBytes : 1;
   if (share < leastShare) return [];
-  const grownBytes = share * (Math.max(...sizes) - Math.min(...sizes));
+  const grownBytes = share * median(grown);
   const perRequest = grownBytes / answered;
   if (!(perRequest > 0) || perSecond === 0 || putBytes === 0) return [];
   const [started] = eventsOf(run, 'run.started');

@@ -1,9 +1,12 @@
+import { withElection } from '../cluster/cluster.ts';
 import type { Member } from '../cluster/member.ts';
 import { readQuota } from '../cluster/metrics.ts';
 import { patientMs } from '../etcd/admin.ts';
 import { defaultQuotaBytes } from '../etcd/quota.ts';
+import { quorum } from '../facts/quorum.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import { nameList } from '../lib/listed.ts';
+import { retryWithin } from '../lib/wait.ts';
 import { requestSource } from '../load/requests.ts';
 import { processorShare, sendAtPace } from '../load/send-at-pace.ts';
 import { type LoadSpec, type LoadSpecInput, loadSpec } from '../load/spec.ts';
@@ -42,7 +45,7 @@ export async function findCapacity(
   );
   // Learners refuse these requests.
   const all = stage.cluster.voters();
-  const voters = await serving(all);
+  const voters = await serving(all, withElection(stage.cluster, electsWithinMs));
   const without = nameList(all.filter((member) => !voters.includes(member)));
   const clients = voters.map((member) => stage.client(member));
   const search = async (nth: number, startAt: number): Promise<number> => {
@@ -75,14 +78,26 @@ export async function findCapacity(
   if (capacity > 0) await search(2, Math.round(0.7 * capacity));
 }
 
-/** Clients turn away from a member that is down or cut off. If all are, the running ones show that nothing is answered. Exported for its test. */
+const electsWithinMs = 10_000;
+
+/**
+ * Clients turn away from a member that is down or cut off. Without a healthy majority in time, the running ones show that
+ * nothing is answered. Exported for its test.
+ */
 export async function serving<M extends Pick<Member, 'health' | 'state'>>(
   voters: readonly M[],
+  withinMs: number,
 ): Promise<readonly M[]> {
   const running = voters.filter(({ state }) => state === 'running');
-  const healths = await Promise.all(running.map((member) => member.health()));
-  const healthy = running.filter((_, index) => healths[index]?.healthy);
-  return [healthy, running].find(({ length }) => length > 0) ?? voters;
+  const healthyMajority = async (): Promise<M[]> => {
+    const healths = await Promise.all(running.map((member) => member.health()));
+    const healthy = running.filter((_, index) => healths[index]?.healthy);
+    if (healthy.length < quorum(voters.length)) throw new Error('no majority is healthy');
+    return healthy;
+  };
+  return retryWithin(withinMs, healthyMajority).catch(() =>
+    running.length > 0 ? running : voters,
+  );
 }
 
 /** What etcd stores beside the value of a key, about; large values also leave parts of pages empty. */

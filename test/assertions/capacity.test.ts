@@ -152,6 +152,17 @@ test.for([
   expect(measurements.map(({ name }) => name)).toEqual(['capacity', ...names]);
 });
 
+test('does not take the size of a member that is behind for the start of the growth', () => {
+  const even = metrics({ syncs: 0.9 });
+  const behind = even.map((event) =>
+    event.type === 'metrics' && event.member === 'm3'
+      ? { ...event, values: { ...event.values, etcd_mvcc_db_total_size_in_use_in_bytes: 1 } }
+      : event,
+  );
+  const [one, other] = [even, behind].map((all) => judged([...both(2000, 2100), ...all]));
+  expect(other?.measurements).toEqual(one?.measurements);
+});
+
 test('names the members that got no requests', () => {
   const events = both(2000, 2100).map((event) =>
     event.type === 'observation' ? { ...event, data: { ...event.data, without: 'm2' } } : event,

@@ -40,9 +40,10 @@ test('does not take a full database for a slow cluster', async () => {
 
 test('sends no requests to a learner', async () => {
   const asked: string[] = [];
+  const m1 = { name: 'm1', state: 'running', health: async () => ({ healthy: true }) };
   const stage = {
-    cluster: { members: ['m1', 'learner'], voters: () => ['m1'] },
-    client: (member: string) => asked.push(member),
+    cluster: { members: [m1, { ...m1, name: 'learner' }], voters: () => [m1] },
+    client: ({ name }: Member) => asked.push(name),
     step: (name: string) =>
       name.startsWith('Send') ? Promise.reject(new Error('stopped')) : Promise.resolve(0),
     random: seededRandom(1),
@@ -52,13 +53,23 @@ test('sends no requests to a learner', async () => {
 });
 
 test.for([
-  [['healthy', 'cut off', 'killed'], ['healthy']],
+  [
+    ['healthy', 'electing', 'cut off'],
+    ['healthy', 'electing'],
+  ],
+  [
+    ['healthy', 'healthy', 'killed'],
+    ['healthy', 'healthy'],
+  ],
   [['cut off', 'killed'], ['cut off']],
 ] as const)('of members that are %j, %j get the requests', async ([names, expected]) => {
+  let asked = 0;
   const members = names.map((name) => ({
     name,
     state: name === 'killed' ? name : ('running' as const),
-    health: async () => ({ healthy: name === 'healthy' }),
+    health: async () => ({ healthy: name === 'healthy' || (name === 'electing' && asked++ > 0) }),
   }));
-  expect((await serving(members)).map(({ name }) => name)).toEqual(expected);
+  expect(
+    (await serving(members, expected.length > 1 ? 30_000 : 1)).map(({ name }) => name),
+  ).toEqual(expected);
 });
