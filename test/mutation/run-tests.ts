@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { dirname, relative, resolve } from 'node:path';
 import { Writable } from 'node:stream';
 import { inspect } from 'node:util';
@@ -10,14 +11,14 @@ export interface RelatedTests extends AsyncDisposable {
 }
 
 /** A defect may loop for ever, which no timer in the same thread ends. */
-const watchdog = `data:text/javascript,import { Worker } from 'node:worker_threads';
-new Worker('setTimeout(() => process.kill(process.pid, 9), 120000)', { eval: true, execArgv: [] }).unref();`;
+const killWorkers = () => spawnSync('pkill', ['-9', '-P', `${process.pid}`, '-f', 'workers/forks']);
+const loopsAfterMs = 120_000;
 
 /** `file` is relative to the working directory. */
 export async function relatedTests(file: string): Promise<RelatedTests> {
   const vitest = await createVitest(
     'test',
-    { project: ['unit'], watch: false, execArgv: ['--import', watchdog], related: [resolve(file)] },
+    { project: ['unit'], watch: false, related: [resolve(file)] },
     {},
     { stdout: nowhere, stderr: nowhere },
   );
@@ -28,6 +29,7 @@ export async function relatedTests(file: string): Promise<RelatedTests> {
   const related = await vitest.getRelevantTestSpecifications();
   const failing = async (some: TestSpecification[]): Promise<string[]> => {
     vitest.invalidateFile(resolve(file));
+    using _ = setInterval(killWorkers, loopsAfterMs);
     const { testModules, unhandledErrors } = await vitest.runTestSpecifications(some);
     // vitest also returns the results of earlier runs, with another defect.
     const ran = testModules.filter((each) =>
