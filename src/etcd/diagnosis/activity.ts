@@ -75,10 +75,13 @@ export function activityBetween(
         answered.length,
     ),
     writes: handled('Put') + handled('Txn') + handled('DeleteRange'),
+    ...(currentRevision in later && { revisions: grown(currentRevision) }),
     grownBytes: grown('etcd_mvcc_db_total_size_in_use_in_bytes'),
     newKeys: grown('etcd_debugging_mvcc_keys_total') / puts,
   };
 }
+
+const currentRevision = 'etcd_debugging_mvcc_current_revision';
 
 const total = (values: readonly number[]): number => values.reduce((all, each) => all + each, 0);
 

@@ -1,3 +1,4 @@
+import { median } from './compare-members.ts';
 import { distributionOf } from './distribution.ts';
 import { keptRevisions, retentionOf } from './retention.ts';
 import { lastCompaction } from './rules/compaction.ts';
@@ -53,10 +54,14 @@ export function tooFewRevisionsFor(state: ClusterState): number | undefined {
   if (kept === undefined) return undefined;
   const wanted =
     kept + Math.max(0, ...members.map(({ compactedRevision = 0 }) => compactedRevision));
-  const perSecond = members.reduce(
-    (sum, { activity }) => sum + (activity ? activity.writes / activity.seconds : 0),
-    0,
+  const watched = members.flatMap(({ activity }) => activity ?? []);
+  const told = watched.flatMap(({ revisions, seconds }) =>
+    revisions === undefined ? [] : revisions / seconds,
   );
+  const perSecond =
+    told.length > 0
+      ? median(told)
+      : watched.reduce((sum, { writes, seconds }) => sum + writes / seconds, 0);
   return revision >= wanted ? 0 : (wanted - revision) / perSecond;
 }
 

@@ -2441,6 +2441,20 @@ test.for([
   expect(findings).toHaveLength(fills ? 1 : 0);
 });
 
+test.for([
+  [100, 1],
+  [1_000_000, 0],
+] as const)('of many transactions, %i make a revision', ([revisions, findings]) => {
+  const busy = all({
+    quotaBytes: 2 ** 31,
+    inUseBytes: 2 ** 30,
+    compactedAtMs: 0,
+    settings: { 'auto-compaction-retention': '10000000', 'auto-compaction-mode': 'revision' },
+    ...doing({ grownBytes: 2 ** 18, writes: 1_000_000, revisions }),
+  });
+  expect(diagnose({ ...healthy, ...busy }, ['growth']).findings).toHaveLength(findings);
+});
+
 test('no rule takes a value from a file that etcd has not read yet', () => {
   const { quotaBytes: _, ...untold } = member('m1');
   const withFileOf = (fileChangedAtMs: number) => {
