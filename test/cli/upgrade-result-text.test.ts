@@ -288,6 +288,16 @@ test.for([
   expect(resultText(state, '3.5.36', []).includes('those of the running etcd')).toBe(isTold);
 });
 
+test('a configuration file that was edited after the start leaves the verdict unknown', () => {
+  const codeWith = (fileChangedAtMs: number, checked: string[] = []) => {
+    const own = { settings: {}, flags: [], startedAtMs: 60_000, fileChangedAtMs };
+    return resultCode(facts('3.5.35', own), '3.5.36', [], checked);
+  };
+  expect([codeWith(59_000), codeWith(90_000), codeWith(90_000, ['config-file'])]).toEqual([
+    0, 2, 0,
+  ]);
+});
+
 test('says that it knows only common refusals of settings, for another minor version', () => {
   const state = facts('3.5.35', { settings: {}, flags: [] });
   expect(resultText(state, '3.6.17', [])).toContain('accepts every value and combination');

@@ -24,9 +24,10 @@ export const parseSettings = (text: string): Record<string, unknown> => ({
   ...(parse(text, { uniqueKeys: false, merge: true }) as object),
 });
 
-/** Prints a configuration file for `parseFile`, after a line with its times. Not every container has `stat`. */
+/** Prints a configuration file for `parseFile`, after a line with its times. Not every container has `stat`. Errors quote the first line. */
 export const printFile = (path: string): string =>
-  `{ ${changed}; echo $(changed ${quoted(path)} 2>/dev/null) && cat ${quoted(path)}; }`;
+  `ls ${quoted(path)} >/dev/null &&
+{ ${changed}; echo $(changed ${quoted(path)} 2>/dev/null) && cat ${quoted(path)}; }`;
 
 export function parseFile(printed: string): Pick<EtcdInvocation, 'file' | 'fileChangedAtMs'> {
   const [, times = '', text = ''] = /^([^\n]*)\n(.*)$/s.exec(printed) ?? [];

@@ -3,7 +3,7 @@ import type { MemberInfo } from '../../etcd/admin-answers.ts';
 import type { Machine } from '../../etcd/diagnosis/machine.ts';
 import { endpointOf, isLoopback, isOwnAddress, isWildcard } from '../../etcd/endpoint.ts';
 import { quoted } from '../../lib/advice.ts';
-import { DrillError } from '../../lib/errors.ts';
+import { DrillError, explained } from '../../lib/errors.ts';
 import { hostIn } from '../../lib/own-address.ts';
 import type { Session } from '../session.ts';
 import { type EtcdInvocation, parseFile, printFile, settingOf } from './etcd-settings.ts';
@@ -158,7 +158,14 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
       const path = isK3s({ processName }) ? `${folder}/config` : settingOf(started, 'config-file');
       // Resolved as the process would: from its working directory, and inside its container.
       const seen = `/proc/${process('pid')[0]}/${path?.startsWith('/') ? 'root' : 'cwd/'}${path}`;
-      const file = path === undefined ? {} : parseFile(await session.must(printFile(seen)));
+      const file =
+        path === undefined
+          ? {}
+          : await explained(
+              async () => parseFile(await session.must(printFile(seen))),
+              (reason) =>
+                `Cannot read ${path} on ${host}, the configuration file of etcd: ${reason.split('\n', 1)[0]}. Repair it, or etcd cannot start again.`,
+            );
       const pods = manifests.filter(({ text }) => startsCommand(text, started.command));
       const lost = whyDataIsLost(
         [folder, ...process('wal')],

@@ -54,15 +54,25 @@ export function tooFewRevisionsFor(state: ClusterState): number | undefined {
   if (kept === undefined) return undefined;
   const wanted =
     kept + Math.max(0, ...members.map(({ compactedRevision = 0 }) => compactedRevision));
+  return revision >= wanted ? 0 : (wanted - revision) / revisionsPerSecond(state);
+}
+
+/** For how many seconds etcd keeps what is written now, in either mode; 0 if that is unknown. */
+export function keptSeconds(state: ClusterState): number {
+  const [kept, perSecond] = [keptRevisions(state), revisionsPerSecond(state)];
+  return kept === undefined || perSecond <= 0 || distributionOf(state)
+    ? retentionOf(state)
+    : kept / perSecond;
+}
+
+function revisionsPerSecond({ members }: ClusterState): number {
   const watched = members.flatMap(({ activity }) => activity ?? []);
   const told = watched.flatMap(({ revisions, seconds }) =>
     revisions === undefined ? [] : revisions / seconds,
   );
-  const perSecond =
-    told.length > 0
-      ? median(told)
-      : watched.reduce((sum, { writes, seconds }) => sum + writes / seconds, 0);
-  return revision >= wanted ? 0 : (wanted - revision) / perSecond;
+  return told.length > 0
+    ? median(told)
+    : watched.reduce((sum, { writes, seconds }) => sum + writes / seconds, 0);
 }
 
 /** Undefined if it is unknown. */

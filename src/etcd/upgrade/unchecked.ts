@@ -4,7 +4,7 @@ import minorOf from 'semver/functions/minor.js';
 import { nameList } from '../../lib/listed.ts';
 import { hiddenLinks, hiddenQuota } from '../diagnosis/compare-members.ts';
 import { diagnose } from '../diagnosis/diagnose.ts';
-import { hiddenNextStart, withUnreadStart } from '../diagnosis/edited.ts';
+import { editedIn, hiddenNextStart, withUnreadStart } from '../diagnosis/edited.ts';
 import { peerLinks } from '../diagnosis/peer-links.ts';
 import {
   hasRevocationList,
@@ -56,6 +56,7 @@ export const uncheckedFacts = (state: ClusterState, to: string): Unchecked[] => 
   ...flags(state, to),
   ...values(state, to),
   ...editedUnits(state),
+  ...editedFiles(state),
   ...clientCertificates(state, to),
   ...downgrade(state, to),
   ...hiddenV2Keys(state, to),
@@ -151,6 +152,13 @@ function editedUnits(state: ClusterState): Unchecked[] {
   const unread = withUnreadStart(state);
   const same = `whether ${nameList(unread)} would start with the same flags and variables again: drill read those of the running etcd`;
   return unread.length === 0 ? [] : [{ name: 'next-start', what: same, isUsual: true }];
+}
+
+/** The rules read the new file, but know only some of its keys. */
+function editedFiles(state: ClusterState): Unchecked[] {
+  const edited = editedIn(state, 'fileChangedAtMs');
+  const what = `whether ${nameList(edited)} can start with the configuration file, which seems to have changed since the last start`;
+  return edited.length === 0 ? [] : [{ name: 'config-file', what, isUsual: false }];
 }
 
 /** 3.3 asks for them only with `--client-cert-auth`. */

@@ -61,6 +61,13 @@ test('a gateway beside etcd is no member', async () => {
   expect(await findHostEtcds(hostWith(lines), 'h')).toMatchObject([{ folder: '/var/lib/etcd' }]);
 });
 
+test('names a configuration file that is no YAML', async () => {
+  const lines = ['process etcd', 'pid 7', 'folder /d', 'word etcd', 'word --config-file=/e.yml'];
+  await expect(
+    findHostEtcds(hostWith(lines, { '/proc/7/root/e.yml': 'a: [' }), 'h'),
+  ).rejects.toThrow(/^Cannot read \/e\.yml on h, .* etcd cannot start again/s);
+});
+
 test('reads the settings of k3s from the folder that it really uses', async () => {
   const folder = '/srv/k3s/server/db/etcd';
   const host = hostWith(['process k3s-server', 'pid 7', `folder ${folder}`], {

@@ -2455,6 +2455,22 @@ test.for([
   expect(diagnose({ ...healthy, ...busy }, ['growth']).findings).toHaveLength(findings);
 });
 
+test.for([
+  [2, false],
+  [2000, true],
+] as const)('with %i revisions meanwhile, those that etcd keeps fit: %s', ([revisions, fits]) => {
+  const busy = all({
+    quotaBytes: 2 ** 31,
+    inUseBytes: 2 ** 20,
+    compactedAtMs: Date.parse(takenAt) - 60_000,
+    compactedRevision: 1000,
+    settings: { 'auto-compaction-retention': '30000', 'auto-compaction-mode': 'revision' },
+    ...doing({ grownBytes: 2 ** 18, revisions }),
+  });
+  const { passed } = diagnose({ ...healthy, ...busy, revision: 31_500 }, ['growth']);
+  expect(passed).toHaveLength(fits ? 1 : 0);
+});
+
 test('no rule takes a value from a file that etcd has not read yet', () => {
   const { quotaBytes: _, ...untold } = member('m1');
   const withFileOf = (fileChangedAtMs: number) => {

@@ -4,8 +4,8 @@ import { distributionOf, howToRaiseQuota } from '../distribution.ts';
 import { freeSpace } from '../free-space.ts';
 import { judged, type Rule } from '../rule.ts';
 import { howToCompact } from '../how-to-compact.ts';
-import { firstRoom, nextCompaction, tooFewRevisionsFor } from '../next-compaction.ts';
-import { keptRevisions, mayHideRetention, retentionOf } from '../retention.ts';
+import { firstRoom, keptSeconds, nextCompaction, tooFewRevisionsFor } from '../next-compaction.ts';
+import { keptRevisions, mayHideRetention } from '../retention.ts';
 import type { ClusterState } from '../state.ts';
 import { usualGrowth } from '../usual-growth.ts';
 import { compaction } from './compaction.ts';
@@ -55,7 +55,7 @@ export const growth: Rule = (state) => {
   const comesLate = !distributionOf(state) && leftSeconds < (tooFewRevisionsFor(state) ?? 0);
   // One that is long past makes no more room, and the next one may come too late.
   const isRegular = hasCompacted && 'passed' in compactions && !comesLate;
-  const retention = retentionOf(state);
+  const retention = keptSeconds(state);
   // What is written now stays for that long, however soon the next one comes.
   const isKept = isRegular && fillsInSeconds < retention;
   // Long before, compactions remove what was written a retention ago, and clients may write less.
@@ -118,7 +118,7 @@ function outlook(state: ClusterState, hasCompacted: boolean, isKept: boolean) {
         ? unless
         : 'unless a variable or a file turns on compaction, which has not run yet',
     };
-  const retention = retentionOf(state);
+  const retention = keptSeconds(state);
   if (isKept)
     return { isRead: true, clause: `and compactions keep everything for ${about(retention)}` };
   if (!isExpected || 'problems' in compaction(state))
