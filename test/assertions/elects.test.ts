@@ -293,6 +293,19 @@ test.each([
   },
 );
 
+test('times an election from the start of a member, although links are cut, too', () => {
+  const cut = { ...isolate(['m3']), down: ['m2'] };
+  const events = [
+    ...before,
+    ...faultEvents({ cut, revertedMs: 22_000 }),
+    memberState('m2', 'running', 20_100),
+    leaderSeen(null, 2, 11_000),
+    elected('m1', 3, 21_500),
+    leaderSeen('m1', 3, 21_600),
+  ];
+  expect(judge(runOf({ events })).summary).toContain('at most 1.4 s after quorum returned');
+});
+
 describe('a follower is killed, restarts and deposes the leader', () => {
   const kill = faultEvents({ cut: membersDown(['m3']), title: 'kill m3' });
   const back = [

@@ -56,9 +56,11 @@ export function quorumBack(
     else running.delete(member);
     return running.size >= effect.quorum;
   });
-  if (back === undefined || cut.links.length > 0) return { fromMs: revertedMs, byMs: revertedMs };
+  if (back === undefined) return { fromMs: revertedMs, byMs: revertedMs };
   const fromMs = Math.min(back.t, revertedMs);
-  return { fromMs, byMs: Math.min(fromMs + rejoinsWithinMs, revertedMs) };
+  // Links may have to be restored, too.
+  const byMs = cut.links.length > 0 ? revertedMs : Math.min(fromMs + rejoinsWithinMs, revertedMs);
+  return { fromMs, byMs };
 }
 
 /** Whether what follows `cut` is judged with a later one. Not if its end alone led to an election. */
