@@ -68,8 +68,10 @@ function elections(
   verdicts: readonly Verdict[],
 ): string | undefined {
   const measured = measurementOf(verdicts, 'election.time');
-  // Only `elects` knows when an election became due.
-  const tookMs = measured?.mean === undefined ? measured?.value : undefined;
+  // Only `elects` knows when an election became due, and it may have measured an earlier one.
+  const loadMs = eventsOf(run, 'load.started')[0]?.t ?? 0;
+  const isOnlyOne = electionsOf(run).filter(({ t }) => t >= loadMs).length === 1;
+  const tookMs = isOnlyOne ? measured?.value : undefined;
   // Some come between two faults, or with a revert.
   const all = electionsOf(run).filter(({ t }) => t >= (faults[0]?.injectingMs ?? Infinity));
   const under = all.flatMap((election) => {

@@ -93,6 +93,13 @@ test('counts every election since the first fault', () => {
   expect(headline(...faultEvents(), ...again, ...elections)).toContain('There were 3 elections.');
 });
 
+test('does not give an election the time of one before the first fault', () => {
+  const run = partitionRun();
+  const { t } = run.events.find(({ type }) => type === 'fault.injecting')!;
+  const events = [...run.events, elected('m1', 2, t - 1)].toSorted((a, b) => a.t - b.t);
+  expect(reportModel({ ...run, events }).headline).toContain('m3 took over as leader, ');
+});
+
 test('tells no time of an election that no check measured', () => {
   const events = [leaderSeen('m1', 2, 0), ...faultEvents(), elected('m2', 3, 19_500)];
   expect(headline(...events)).toContain('m2 took over as leader. ');
