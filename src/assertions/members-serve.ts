@@ -114,7 +114,7 @@ function silencesIn(run: RecordedRun, step: Step): Silence[] {
   return found;
 }
 
-/** Members that were down or under a fault for longer than the limit, while too few clients asked them. */
+/** Members that were down or under a fault and that no client saw serve again within the limit. */
 function unseenIn(run: RecordedRun, step: Step, boundMs: number): string[] {
   const starts = eventsOf(run, 'member.state').filter(({ state }) => state === 'running');
   const struck = [
@@ -128,14 +128,15 @@ function unseenIn(run: RecordedRun, step: Step, boundMs: number): string[] {
   ];
   const served = struck.length === 0 ? [] : answersIn(run, step).filter((each) => each.served);
   return struck.flatMap(({ member, fromMs, toMs }) => {
-    const endMs = Math.min(toMs, step.endMs);
+    const back = served.find((each) => each.member === member && each.returnedMs >= toMs);
+    const endMs = toMs < step.startMs ? toMs : Math.min(back?.returnedMs ?? Infinity, step.endMs);
     let [lastMs, longestMs] = [Math.max(fromMs, step.startMs), 0];
     for (const { member: by, returnedMs } of served)
       if (by === member && returnedMs > lastMs && returnedMs < endMs)
         [lastMs, longestMs] = [returnedMs, Math.max(longestMs, returnedMs - lastMs)];
     longestMs = Math.max(longestMs, endMs - lastMs);
     return longestMs > boundMs && votersAt(run, fromMs).includes(member)
-      ? `${member} was not seen to serve for ${formatDuration(longestMs)} (limit ${formatDuration(boundMs)}) while it was down or under a fault: too few requests were sent`
+      ? `${member} was not seen to serve for ${formatDuration(longestMs)} (limit ${formatDuration(boundMs)}) after a stop or fault: too few requests were sent`
       : [];
   });
 }

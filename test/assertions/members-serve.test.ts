@@ -50,7 +50,10 @@ test('does not pass a member that was struck while nobody asked it', () => {
     status: 'inconclusive',
     summary: expect.stringContaining('m3 was not seen to serve for 3 s') as string,
   });
-  expect(judged(few, ...downUntil(12_500)).status).toBe('held');
+  expect([few, all].map((sent) => judged(sent, ...downUntil(12_500)).status)).toEqual([
+    'inconclusive',
+    'held',
+  ]);
   const fault = faultEvents().map((event) =>
     event.type === 'fault.injecting' ? { ...event, targets: ['m3'] } : event,
   );

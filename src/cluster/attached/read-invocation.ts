@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { isDeepStrictEqual } from 'node:util';
 import type Docker from 'dockerode';
 import { extract } from 'tar-stream';
 import { docker } from '../../docker/docker-errors.ts';
@@ -49,7 +50,10 @@ async function withFile(
   archive.once('error', (error) => entries.destroy(error)).pipe(entries);
   for await (const entry of entries) {
     const file = parseSettings(await text(entry));
-    const fileChangedAtMs = entry.header.mtime?.getTime() ?? 0;
+    const isReplaced = invocation.file !== undefined && !isDeepStrictEqual(invocation.file, file);
+    const fileChangedAtMs = isReplaced
+      ? Date.now()
+      : Math.max(entry.header.mtime?.getTime() ?? 0, invocation.fileChangedAtMs ?? 0);
     if (Object.keys(file).length > 0) return { ...invocation, file, fileChangedAtMs };
   }
   throw new DrillError(`${path} of ${name} has no settings, or is a link.`);

@@ -25,15 +25,16 @@ test.for([
   ['/etc', 'name: new', 'old'],
 ] as const)('with a mount at %s and %j on the host, the name is %s', async ([at, text, name]) => {
   const archive = pack();
-  archive.entry({ name: 'etcd.yaml' }, text);
+  archive.entry({ name: 'etcd.yaml', mtime: new Date(0) }, text);
   archive.finalize();
   const engine = {
     docker: { getContainer: () => ({ ...shell, getArchive: async () => archive }) },
   };
   const info = { Name: '/m1', Config: { WorkingDir: '' }, Mounts: [{ Destination: at }] };
-  const { file } = await readInvocation(
+  const { file, fileChangedAtMs = 0 } = await readInvocation(
     engine as unknown as Engine,
     info as Docker.ContainerInspectInfo,
   );
   expect(file).toEqual({ name });
+  expect(fileChangedAtMs > 1000, 'counts as edited').toBe(name === 'new');
 });
