@@ -127,6 +127,8 @@ function growth(
   paces: readonly Observed<'pace'>[],
   perSecond: number,
 ): (Measurement | false)[] {
+  // The writes of others are not in the history.
+  if (run.history.began !== undefined) return [];
   const [from, to] = [paces[0]?.beganMs ?? 0, paces.at(-1)?.t ?? 0];
   const samples = eventsOf(run, 'metrics').filter(({ t }) => t >= from && t <= to);
   // One member may be cut off, or catch up.

@@ -163,6 +163,14 @@ test('does not take the size of a member that is behind for the start of the gro
   expect(other?.measurements).toEqual(one?.measurements);
 });
 
+test('reports no growth of a cluster that others use', () => {
+  const run = runOf({ events: [...both(2000, 2100), ...metrics({ syncs: 0.9 })] });
+  const began = { kind: 'shared', startedMs: 0, restoredRevision: 1, state: () => [] } as const;
+  const shared = { ...run, history: { ...run.history, began } };
+  const { measurements } = capacity({ p99: '50ms', atLeast: 200 }).judge(shared);
+  expect(measurements.map(({ name }) => name)).toEqual(['capacity']);
+});
+
 test('names the members that got no requests', () => {
   const events = both(2000, 2100).map((event) =>
     event.type === 'observation' ? { ...event, data: { ...event.data, without: 'm2' } } : event,
