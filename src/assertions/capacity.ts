@@ -2,8 +2,11 @@ import { median } from 'simple-statistics';
 import { z } from 'zod';
 import { retentionSeconds } from '../etcd/diagnosis/retention.ts';
 import { defaultQuotaBytes } from '../etcd/quota.ts';
+import { isExternal } from '../facts/external.ts';
+import { faultsOf } from '../facts/faults.ts';
 import { wasCutShort } from '../facts/load-end.ts';
 import { stepsOf } from '../facts/steps.ts';
+import { listed } from '../lib/listed.ts';
 import { bytesIn } from '../record/history/bytes-in.ts';
 import {
   type Observed,
@@ -223,7 +226,13 @@ function bottleneckIn(run: RecordedRun, { fromMs, toMs, machine, isLate }: Busy)
     return `the processors of this machine, which are ${percent(machine)} busy`;
   if (disks >= mostlySyncing) return `the disks, which sync ${percent(disks)} of the time`;
   if (isLate) return 'drill itself: the cluster may answer more';
-  return `the network or slow single syncs: disks sync ${percent(disks)} of the time, and processors are ${percent(machine)} busy`;
+  const faults = faultsOf(run).filter(({ startMs, endMs }) => startMs < toMs && fromMs < endMs);
+  const others = isExternal(run) ? 'the network, a CPU limit' : 'the network';
+  const suspect =
+    faults.length > 0
+      ? `probably the fault ${listed(faults.map(({ title }) => `"${title}"`))}`
+      : `${others} or slow single syncs`;
+  return `${suspect}: disks sync ${percent(disks)} of the time, and processors are ${percent(machine)} busy`;
 }
 
 const percent = (share: number): string => quantity(Math.round(100 * share), 'percent');

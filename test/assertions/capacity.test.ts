@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { capacity } from '../../src/assertions/capacity.ts';
 import type { Operation } from '../../src/record/history/operation.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
-import { load, ok, put, runOf, three } from '../fixtures/run-builder.ts';
+import { faultEvents, load, ok, put, runOf, three } from '../fixtures/run-builder.ts';
 
 interface Tried {
   readonly perSecond: number;
@@ -169,6 +169,12 @@ test('reports no growth of a cluster that others use', () => {
   const shared = { ...run, history: { ...run.history, began } };
   const { measurements } = capacity({ p99: '50ms', atLeast: 200 }).judge(shared);
   expect(measurements.map(({ name }) => name)).toEqual(['capacity']);
+});
+
+test('names a fault as the limit, and not the network by exclusion', () => {
+  const fault = faultEvents({ title: 'Limit the CPU of m1', healingMs: 90_000 });
+  const events = [...fault, ...both(2000, 2100), ...metrics({ syncs: 0.1 })];
+  expect(judged(events).summary).toContain('The limit is probably the fault "Limit the CPU of m1"');
 });
 
 test('names the members that got no requests', () => {
