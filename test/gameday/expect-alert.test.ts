@@ -92,6 +92,11 @@ test('a stage that ends before the alert had to fire proves nothing', () => {
   });
 });
 
+test.each([0, 5000])('an alert that fires after exactly %i ms is in time', (afterMs) => {
+  const alert = { ...firing, afterMs, isFirst: false };
+  expect(withAlert({ state: 'passed' }, expected, alert).state).toBe('passed');
+});
+
 test('one lost answer at the end does not hide that the alert was silent', async () => {
   let isLost = false;
   const end = await stage((t) => {
@@ -112,6 +117,8 @@ test('an alert may have fired while Prometheus did not answer', async () => {
       'Reverted. Whether Down fired in time is unknown: there was no answer for 18 s (no answer within 3 s).',
   });
   expect((await during(2000, 5000)).state).toBe('failed');
+  // The last answer comes exactly at the limit, and the next one is missed for exactly 10 s.
+  expect((await during(6000, 16_000)).state).toBe('inconclusive');
   const firesUnseen = await stage((t) => (t < 2000 ? silent : t < 20_000 ? lost : firing), 30_000);
   expect(firesUnseen.state).toBe('inconclusive');
 });
