@@ -7,7 +7,7 @@ import { runOnce } from '../../docker/run-once.ts';
 import { isAfterStart } from '../../etcd/diagnosis/edited.ts';
 import { allSettled } from '../../lib/all-settled.ts';
 import { confined } from '../pods/confined.ts';
-import { type EtcdInvocation, settingOf } from './etcd-settings.ts';
+import { type EtcdInvocation, namesEtcd, settingOf } from './etcd-settings.ts';
 import { etcdOf, findHostEtcds } from './host-etcd.ts';
 import { isK3s, serviceOf } from './host-service.ts';
 import type { IdentifiedMember } from './identify-members.ts';
@@ -113,8 +113,8 @@ async function surveyHost({ name, info }: IdentifiedMember, host: string): Promi
   return {
     runsAs: `${serviceOf(etcd)?.name ?? etcd.processName} on ${host}`,
     invocation: etcd.invocation,
-    // k3s writes that file after its own start.
-    ...(!isK3s(etcd) && edited(name, etcd.invocation, etcd.starts?.startedAtMs)),
+    // k3s and start scripts may write that file after their own start.
+    ...(etcd.starts?.nextStart && edited(name, etcd.invocation, etcd.starts.startedAtMs)),
     traffic,
     lacks: {
       ...(await lacksOfFirewall(session)),
@@ -171,7 +171,8 @@ async function surveyContainer(
   return {
     runsAs: `container ${info.Name.slice(1)}`,
     invocation,
-    ...edited(info.Name.slice(1), invocation, Date.parse(info.State.StartedAt)),
+    ...(namesEtcd([info.Path]) &&
+      edited(info.Name.slice(1), invocation, Date.parse(info.State.StartedAt))),
     traffic,
     network: { id: info.Id, name: info.Name.slice(1), mode: info.HostConfig.NetworkMode ?? '' },
     ...(invocation.isGuess && {

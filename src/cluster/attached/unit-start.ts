@@ -30,11 +30,11 @@ for each in $files; do changed "$each"; done
 for each in $(show EnvironmentFiles | sed -n 's/ (ignore_errors=no)$//p'); do [ -e "$each" ] || echo 'next other'; done
 if echo "\${program##*/}" | grep -qxE '${etcdNames}' && is_program "$program"; then
   printf 'starts %s\\n' "$words"
-  { systemctl show-environment; show Environment; } | sed 's/^/sets /'
-  for each in $files; do cat "$each"; echo; done | sed 's/^/reads /'
 else
-  scripts_changed "$words"
+  scripts_changed "$words" | grep . || case $program in *sh) printf 'shell %s\\n' "$words" ;; esac
 fi
+{ systemctl show-environment; show Environment; } | sed 's/^/sets /'
+for each in $files; do cat "$each"; echo; done | sed 's/^/reads /'
 ) 2>/dev/null`;
 
 /** What the lines of `printUnitStart`, by their first word, say about the next start of a running etcd. */
@@ -45,12 +45,16 @@ export function unitStartOf(
   if (printed('next').length > 0) return { nextStart: 'other' };
   const unitChangedAtMs = changedAtMs(printed('changed').join());
   const dated = { ...(unitChangedAtMs && { unitChangedAtMs }) };
-  const [command] = printed('starts');
-  if (command === undefined) return dated;
   const variables = new Map([
     ...(printed('sets').join(' ').match(word) ?? []).map(unquoted).map(nameAndValue),
     ...variablesIn(printed('reads').join('\n')),
   ]);
+  const own = forEtcd(running.environment.map(nameAndValue));
+  const [[command], [inShell]] = [printed('starts'), printed('shell')];
+  const isStray = (name: string): boolean =>
+    !variables.has(name) && inShell?.includes(name) === false;
+  if ([...own.keys()].some(isStray)) return { ...dated, nextStart: 'other' };
+  if (command === undefined || setBySystemd.test(command)) return dated;
   const expanded = command.replaceAll(
     /\$\$|\$\{(\w+)\}|(?<= )\$(\w+)(?= |$)/g,
     (_, braced?: string, plain?: string) => {
@@ -60,11 +64,13 @@ export function unitStartOf(
   );
   const isSame =
     isDeepStrictEqual(flagsIn(expanded), flagsIn(running.command.join(' '))) &&
-    isDeepStrictEqual(forEtcd([...variables]), forEtcd(running.environment.map(nameAndValue)));
+    isDeepStrictEqual(forEtcd([...variables]), own);
   if (!isSame) return { ...dated, nextStart: 'other' };
   // `ExecStartPre` may write the files anew.
   return printed('prepares').length > 0 ? dated : { ...dated, nextStart: 'same' };
 }
+
+const setBySystemd = /\$\{?(?:[A-Z]+_DIRECTORY|HOME|INVOCATION_ID|LOGNAME|USER)\b/;
 
 type Variable = readonly [name: string, value: string];
 
