@@ -212,3 +212,18 @@ test('a flapping loss of all packets is not checked either', () => {
   );
   expect(judge(runOf({ events: loss })).status).toBe('inconclusive');
 });
+
+test.for([
+  ['before it was found dead', 12_010, 18_000, false],
+  ['after it was found dead', 12_200, 18_000, true],
+  ['before a quick restart', 12_010, 12_050, false],
+] as const)('a write %s needs the member that a step killed', ([, at, startMs, isWrong]) => {
+  const killed = [
+    memberState('m2', 'killed', 12_000),
+    { type: 'view', t: 12_100, member: 'm2', reachable: false, leader: null, term: 0 } as const,
+    memberState('m2', 'starting', startMs),
+  ];
+  const all = [...faultEvents({ cut: isolate(['m3']) }), ...killed];
+  const { status } = judge(runOf({ events: all, operations: [put('k', 2, { at, tookMs: 5 })] }));
+  expect(status === 'violated').toBe(isWrong);
+});

@@ -2,7 +2,7 @@ import type { CutEffect } from '../../facts/quorum.ts';
 import { electionsOf, wasAskedFor } from '../../facts/elections.ts';
 import { faultsOf, type Fault } from '../../facts/faults.ts';
 import { epochTitle } from '../../record/history/epoch.ts';
-import type { Cut } from '../../record/journal/events.ts';
+import type { Cut, JournalEventOf } from '../../record/journal/events.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import { sentenceCase } from '../../report/format.ts';
 import { wasCaused } from './caused-exits.ts';
@@ -131,7 +131,7 @@ function otherStops(run: RecordedRun, cuts: readonly CutFault[]): CutFault[] {
       // A leader that is stopped hands over to another member first.
       isSudden: state === 'exited' ? wasCaused(run, change) : state !== 'stopped',
       injectingMs: t,
-      injectedMs: state === 'stopped' ? Math.max(t, Math.min(t + stopsWithinMs, endsMs - 1)) : t,
+      injectedMs: Math.max(t, Math.min(deadMs(run, change, endsMs), endsMs - 1)),
       endsMs,
       revertedMs:
         next === undefined ? Infinity : Math.min(back?.t ?? Infinity, endsMs + rejoinsWithinMs),
@@ -140,6 +140,22 @@ function otherStops(run: RecordedRun, cuts: readonly CutFault[]): CutFault[] {
       cut: { links: [], down: [member], scope: 'peer', ...leaderAfter(run, t, undefined) },
     };
   });
+}
+
+/** A kill that takes longer shows in the views. */
+const killsWithinMs = 1000;
+
+/** When a member certainly answered no more. drill records a stop or kill before it sends the signal. */
+function deadMs(
+  run: RecordedRun,
+  { t, member, state }: JournalEventOf<'member.state'>,
+  endsMs: number,
+): number {
+  if (state !== 'killed') return state === 'stopped' ? t + stopsWithinMs : t;
+  const gone = eventsOf(run, 'view').find(
+    (view) => view.member === member && !view.reachable && t <= view.t && view.t < endsMs,
+  );
+  return gone?.t ?? (endsMs - t < killsWithinMs ? endsMs : t);
 }
 
 /**
