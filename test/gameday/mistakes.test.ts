@@ -251,6 +251,21 @@ test.for([
   else expect(found).toContain(problem);
 });
 
+test.for([
+  [{ fault: 'kill', target: 'm2' }, undefined],
+  [{ fault: 'kill', target: 'm1' }, 'no way in'],
+  [{ fault: 'kill', target: 'm1,m2' }, 'no way in'],
+  [{ fault: 'partition', target: 'm1,m2' }, 'no way in'],
+  [{ drill: 'disk-full', target: 'm1' }, 'no way in'],
+] as const)('%j needs access only to its targets', async ([stage, problem]) => {
+  const all = cluster(5);
+  const members = all.members.map((each) =>
+    each.name === 'm1' ? { ...each, lacks: { access: 'no way in' } } : each,
+  );
+  const found = await problemOfStrike(stage, { ...all, members });
+  expect(found?.match(/no way in/)?.[0] ?? found).toBe(problem);
+});
+
 test('a longer election timeout allows a longer delay', async () => {
   const stage = { fault: 'delay', target: 'all', set: { delay: '2s' } };
   expect(await problemOfStrike(stage, { ...cluster(3), electionMs: 5000 })).toBeUndefined();
