@@ -30,7 +30,10 @@ export default scenario(
 `;
 
 test.each([
-  ['The limit is the network', '[bandwidth(cluster.members, cluster.members, { kbit: 500 })]'],
+  [
+    'The limit is probably the fault "Limit packets',
+    '[bandwidth(cluster.members, cluster.members, { kbit: 500 })]',
+  ],
   [
     'The limit is the disks',
     'cluster.members.map((member) => diskThrottle(member, { iops: 150 }))',
