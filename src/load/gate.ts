@@ -2,7 +2,7 @@ import pTimeout from 'p-timeout';
 
 /** Holds back new operations of the clients while an epoch begins, or a scenario wants them idle. */
 export interface Gate {
-  /** Pending operations finish. Returns how to let go; the gate opens when nobody holds it. */
+  /** Pending operations finish. Returns a function that releases this hold; the gate opens after the last one. */
   hold(): () => void;
   /** Resolves when operations may start, or when `signal` aborts. */
   passed(signal?: AbortSignal): Promise<void>;

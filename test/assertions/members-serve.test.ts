@@ -39,7 +39,7 @@ test('passes if every member serves its clients, of which a few reconnect', () =
   expect(served).toMatchObject({ status: 'held', summary: '594 of 600 requests served' });
 });
 
-test('does not pass a member that was struck while nobody asked it', () => {
+test('is inconclusive if a member was down or under a fault and got no requests', () => {
   const all = requests(() => false);
   const few = all.filter(({ member, invokedMs }) => !isDown(member, invokedMs));
   const downUntil = (t: number) => [

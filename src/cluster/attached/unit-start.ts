@@ -7,8 +7,8 @@ import { changed, changedAtMs, scriptsChanged } from './file-times.ts';
 export const etcdNames = 'etcd(-v?[0-9][-.0-9A-Za-z_]*)?';
 
 /**
- * Prints when the files of `$unit` changed, for `unitStartOf`. If it starts etcd itself, it also prints the flags and variables,
- * which show what times miss, such as a removed file.
+ * Prints when the files of `$unit` changed, for `unitStartOf`. It also prints its variables, and its command if that
+ * runs no script. They show what times miss, such as a removed file.
  */
 export const printUnitStart = `(
 ${changed}

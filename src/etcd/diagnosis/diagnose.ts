@@ -107,8 +107,9 @@ export function diagnose(
   };
 }
 
+/** These rules judge the next start, so an edited file is what they need. */
 const ofNextStart: readonly RuleName[] = ['certificates', 'own-cluster'];
-/** They report what is wrong in an edited file, but cannot pass. All other rules do not see that file. */
+/** These report what is wrong in an edited file, but cannot pass. All other rules do not see that file. */
 const bySettings: readonly RuleName[] = ['authentication', 'compaction', 'timeouts', 'tls'];
 
 function judge(rule: RuleName, state: ClusterState): Judgement {
