@@ -45,6 +45,8 @@ function timesOf(cron: string): Times {
     throw new DrillError(
       `No scheduler of the system can express "${cron}", only five fields without \`L\` and \`W\`. \`drill gameday serve\` runs it.`,
     );
+  if (new Cron(cron, { paused: true }).nextRun() === null)
+    throw new DrillError(`No date matches \`${cron}\`. Correct it.`);
   /** The values whose time in January 2024, which begins on a Monday, matches the pattern. */
   const matching = (
     pattern: string,
@@ -73,10 +75,9 @@ function timesOf(cron: string): Times {
       };
     });
   const onDays = isAny(day) ? every.days : daysOf(day);
-  const both = onWeekdays.map(({ days, weekdays }) => ({
-    days: days.filter((each) => onDays.includes(each)),
-    weekdays,
-  }));
+  const both = onWeekdays
+    .map(({ days, weekdays }) => ({ days: days.filter((each) => onDays.includes(each)), weekdays }))
+    .filter(({ days }) => days.length > 0);
   // With a day and a weekday, cron runs if one of them matches.
   const isEither = !isAny(day) && !isAny(weekday) && !isBoth;
   return {

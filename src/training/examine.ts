@@ -153,11 +153,12 @@ export const readMissing = ({
     const read = await Promise.all(
       cluster.members.map(async ({ name, client }) => {
         const found = await readKeyspace(client);
-        const values =
-          found.kind === 'read'
-            ? new Map(found.kvs.map(({ key, value }) => [key, value]))
-            : undefined;
-        return { name, values };
+        if (found.kind !== 'read') return { name, values: undefined };
+        return {
+          name,
+          values: new Map(found.kvs.map(({ key, value }) => [key, value])),
+          leased: found.kvs.flatMap(({ key, lease }) => (lease === undefined ? [] : key)),
+        };
       }),
     );
     const all = new Map([...traffic.written, ...(written ?? [])]);

@@ -1,9 +1,9 @@
 import type { MemberInfo } from '../etcd/admin-answers.ts';
-import { isSwitchedOn } from '../etcd/is-switched-on.ts';
 import { listed, nameList } from '../lib/listed.ts';
 import { count, duration } from '../report/format.ts';
 import { fateText, type MissingWrites } from './missing-writes.ts';
 import { changesAtNextStart, flagValues, type NextStart } from './next-start.ts';
+import { unsafeFlags } from './unsafe-flags.ts';
 
 /** One line of `check`. */
 export interface CheckLine {
@@ -55,8 +55,9 @@ export const judge = ({ leader, members, writes, cause }: Examination): CheckLin
   writesAccepted(members),
   membersListed(members),
   ...members.flatMap(unreachable),
-  ...members.flatMap(withoutSyncs),
-  ...members.flatMap(withoutPeerCheck),
+  ...members
+    .flatMap(({ name, nextStart: start }) => unsafeFlags(name, start?.now.flags ?? []))
+    .map(bad),
   ...members.flatMap(withoutFiles),
   ...mixedVersions(members),
   noAlarm(members),
@@ -161,28 +162,6 @@ function leadsTo(url: string, listener: string, hosts: readonly string[]): boole
   );
 }
 
-/** A member that never syncs is fast on any disk. */
-const withoutSyncs = ({ name, nextStart: start }: ExaminedMember): CheckLine[] =>
-  isSwitchedOn(flagValues(start?.now.flags ?? []).get('unsafe-no-fsync'))
-    ? [bad(`A power cut can destroy the data of ${name}: it runs with \`--unsafe-no-fsync\``)]
-    : [];
-
-/** etcd ignores `--peer-auto-tls` if it has a certificate. */
-function withoutPeerCheck({ name, nextStart: start }: ExaminedMember): CheckLine[] {
-  const flags = flagValues(start?.now.flags ?? []);
-  if (flags.get('peer-cert-file'))
-    return flags.get('peer-trusted-ca-file')
-      ? []
-      : [
-          bad(
-            `It will break again: ${name} trusts no other member without \`--peer-trusted-ca-file\``,
-          ),
-        ];
-  return isSwitchedOn(flags.get('peer-auto-tls'))
-    ? [bad(`Anybody can pose as a member: ${name} runs with \`--peer-auto-tls\``)]
-    : [];
-}
-
 const withoutFiles = ({ name, nextStart: start }: ExaminedMember): CheckLine[] =>
   (start?.fileProblems ?? []).map((problem) => bad(`It will break again: ${name} ${problem}`));
 
@@ -216,10 +195,14 @@ export const areEqual = (found: readonly MemberData[]): boolean =>
 
 function writesKept(writes: MissingWrites | undefined): CheckLine {
   if (writes === undefined) return late('The data cannot be read');
-  const { lost, partial, allowed, unread, checked } = writes;
+  const { lost, partial, leased, allowed, unread, checked } = writes;
   const total = count(checked);
   const [keys, fate] =
-    lost.length > 0 ? [lost, fateText(unread.length > 0)] : [partial, 'missing on some members'];
+    lost.length > 0
+      ? [lost, fateText(unread.length > 0)]
+      : partial.length > 0
+        ? [partial, 'missing on some members']
+        : [leased, 'attached to a lease, and end with it'];
   if (keys.length > 0)
     return bad(
       `${count(keys.length)} of ${total} acknowledged writes are ${fate}, such as ${keys[0]}`,

@@ -7,6 +7,8 @@ export interface MissingWrites {
   readonly lost: readonly string[];
   /** The keys of those that other members still have. */
   readonly partial: readonly string[];
+  /** The keys of those that were written back with a lease. */
+  readonly leased: readonly string[];
   /** How many more are missing that nobody could have saved. */
   readonly allowed: number;
   /** Members that could not be read. */
@@ -21,6 +23,8 @@ export const fateText = (hasUnread = false): string =>
 export interface ReadMember {
   readonly name: string;
   readonly values: ReadonlyMap<string, string> | undefined;
+  /** Its keys that have a lease. */
+  readonly leased?: readonly string[];
 }
 
 /** Undefined if no member could be read. */
@@ -43,6 +47,9 @@ export function missingWrites(
     checked: written.size,
     lost: due.flatMap(({ key, isKept }) => (isKept ? [] : key)),
     partial: due.flatMap(({ key, isKept }) => (isKept ? key : [])),
+    leased: [...new Set(members.flatMap(({ leased = [] }) => leased))].filter((key) =>
+      written.has(key),
+    ),
     allowed: missing.length - due.length,
     unread: members.filter(({ values }) => values === undefined).map(({ name }) => name),
   };

@@ -54,6 +54,7 @@ const changing = [
 /** To a file that etcd may use. */
 const redirection = /(?:^|[^0-9&])>{1,2} *(?![ >]|\/dev\/|["']?\/tmp\/|&)\S/;
 const runsText = /(?:sh -c|\beval|(?:^|[;&|])\s*watch(?: +[-\d]\S*)*) +$/;
+const commentOrArithmetic = /(?<=^|\s)#.*|\(\([^()]*\)\)/g;
 const onlyLooks = /^\s*(?:[ef]?grep|man|which) | --help\b|\betcd[cu]tl(?: help|.* -h)\b/;
 
 /** Whether a command line may change the cluster or its files, as opposed to looking at them. */
@@ -65,7 +66,8 @@ export function changes(line: string): boolean {
       runsText.test(all.slice(0, at))
         ? text
         : text.replaceAll(/(\$\([^()]*\))|[\s>;&|]/g, (_, run?: string) => run ?? '_'),
-    );
+    )
+    .replaceAll(commentOrArithmetic, '');
   const substitution = /\$\([^()]*\)/g;
   const commands = [acting.replaceAll(substitution, '_'), ...(acting.match(substitution) ?? [])]
     .flatMap((each) => each.split(/[;&|\n]/))

@@ -148,3 +148,8 @@ test('the `TZ` of a shell says nothing about the zone of cron', () => {
   onTestFinished(() => void vi.unstubAllEnvs());
   expect(timerFiles(plan('A'), job, 'cron')).toContain('TZ=UTC date');
 });
+
+test('a pattern that matches no date gives no timer', () => {
+  expect(() => onCalendar('0 10 20 * +2#1', 'UTC')).toThrow('No date matches');
+  expect(onCalendar('0 10 20 * +2#1,2#3', 'UTC')).toEqual(['Tue *-*-20 10:00:00 UTC']);
+});

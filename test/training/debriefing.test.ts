@@ -85,6 +85,9 @@ describe('a command changes something, or only looks', () => {
     'sed -n 1,5p /members/m1/flags',
     'export ETCDCTL_ENDPOINTS=m1:2379',
     'etcdctl -w table endpoint status 2>&1',
+    '# rm -r /members/m1/data',
+    'df -h # full -> why?',
+    '(( size > 5 )) && echo large',
   ])('looks: %s', (command) => {
     expect(changes(command)).toBe(false);
   });
@@ -311,3 +314,8 @@ test('a repair is examined again if somebody was editing a file during `check`',
   expect(wentOn({ ...debriefing, commands: [{ ...open, endedMs: 50_000 }] })).toBe(true);
   expect(wentOn({ ...debriefing, commands: [open] })).toBe(true);
 });
+
+test.for(['echo $# >/members/m1/flags', "echo ' #' >/members/m1/flags", '# first\nrm db'])(
+  'a `#` does not hide the change in %j',
+  (line) => expect(changes(line)).toBe(true),
+);

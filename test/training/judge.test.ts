@@ -27,7 +27,7 @@ const working = (name: string): ExaminedMember => ({
   nextStart: { now: settings, next: settings, keepsData: true, fileProblems: [] },
 });
 const members = ['m1', 'm2', 'm3'].map(working);
-const writes = { checked: 1100, lost: [], partial: [], allowed: 0, unread: [] };
+const writes = { checked: 1100, lost: [], partial: [], leased: [], allowed: 0, unread: [] };
 const repaired: Examination = { leader: 'm1', members, writes, cause: 'gone' };
 
 /** What is wrong. */
@@ -81,6 +81,8 @@ test('without `--listen-peer-urls`, a member listens only on localhost', () => {
   ).toEqual(['It will break again: no other member can connect to m3 at http://m3:2380']);
 });
 
+const openToAll = 'Anybody can read and write: m3 asks clients for no certificate';
+
 test.for([
   [['--peer-auto-tls'], ['Anybody can pose as a member: m3 runs with `--peer-auto-tls`']],
   [['--peer-auto-tls=false'], []],
@@ -92,7 +94,12 @@ test.for([
     ['--peer-cert-file=/tls/member.pem'],
     ['It will break again: m3 trusts no other member without `--peer-trusted-ca-file`'],
   ],
-] as const)('peers with %j', ([flags, expected]) => {
+  [['--cert-file=/tls/member.pem', '--trusted-ca-file=/tls/ca.pem'], []],
+  [['--cert-file=/tls/member.pem', '--client-cert-auth'], []],
+  [['--cert-file=/tls/member.pem', '--client-cert-auth=false'], [openToAll]],
+  [['--cert-file=/tls/member.pem'], [openToAll]],
+  [['--auto-tls'], [openToAll]],
+] as const)('certificates with %j', ([flags, expected]) => {
   const now = { ...settings, flags: [...listeners, ...flags] };
   expect(
     problemsWith({ nextStart: { now, next: now, keepsData: true, fileProblems: [] } }),
@@ -157,6 +164,11 @@ describe('finds', () => {
       'writes that an unread member may have',
       { writes: { ...writes, lost: ['orders/000007'], unread: ['m3'] } },
       [expect.stringContaining('are missing on the members that can be read')],
+    ],
+    [
+      'writes that end with a lease',
+      { writes: { ...writes, leased: ['orders/000007'] } },
+      [expect.stringContaining('are attached to a lease, and end with it, such as orders/000007')],
     ],
     ['writes that nobody could read', { writes: undefined }, ['The data cannot be read']],
     [

@@ -48,3 +48,11 @@ test.each([
   const values = new Map(now === undefined ? [] : [['object', now]]);
   expect(missingWrites(objects, [{ name: 'm1', values }], [200, 300])?.lost).toEqual(lost);
 });
+
+test('a write that came back with a lease will be lost again; a key of the trainee may have one', () => {
+  const members = [{ name: 'm1', values: whole, leased: ['before', 'own'] }];
+  expect(missingWrites(written, members, [200, 300])).toMatchObject({
+    lost: [],
+    leased: ['before'],
+  });
+});

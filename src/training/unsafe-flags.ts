@@ -1,0 +1,24 @@
+import { isSwitchedOn } from '../etcd/is-switched-on.ts';
+import { flagValues } from './next-start.ts';
+
+/** What a member gives up that works only because its flags switch off a protection. */
+export function unsafeFlags(name: string, words: readonly string[]): string[] {
+  const flags = flagValues(words);
+  const has = (flag: string): boolean => Boolean(flags.get(flag));
+  const isOn = (flag: string): boolean => isSwitchedOn(flags.get(flag));
+  const asksClients = has('trusted-ca-file') || isOn('client-cert-auth');
+  return [
+    isOn('unsafe-no-fsync') &&
+      `A power cut can destroy the data of ${name}: it runs with \`--unsafe-no-fsync\``,
+    has('peer-cert-file') &&
+      !has('peer-trusted-ca-file') &&
+      `It will break again: ${name} trusts no other member without \`--peer-trusted-ca-file\``,
+    // etcd ignores `--peer-auto-tls` if it has a certificate.
+    isOn('peer-auto-tls') &&
+      !has('peer-cert-file') &&
+      `Anybody can pose as a member: ${name} runs with \`--peer-auto-tls\``,
+    (has('cert-file') || isOn('auto-tls')) &&
+      !asksClients &&
+      `Anybody can read and write: ${name} asks clients for no certificate`,
+  ].filter((problem) => problem !== false);
+}
