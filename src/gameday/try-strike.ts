@@ -37,8 +37,7 @@ export async function problemOfStrike(
   const { fault } = stage;
   const drill = builtInOf(stage);
   if ((drill ?? fault) === undefined) return undefined;
-  const strike =
-    fault === undefined ? strikeOf(drill, await settleDrill(stage), members) : byHand(stage);
+  const strike = fault === undefined ? strikeOf(drill, await settleDrill(stage)) : byHand(stage);
   const voters = members.filter(({ isLearner }) => !isLearner).map(({ name }) => name);
   const missing = Array.from({ length: absent }, (_, index) => `never started ${index}`);
   try {
@@ -92,17 +91,10 @@ const byHand = ({ fault = '', target = 'leader', set = {} }: Stage): Strike => (
 });
 
 /** What drills with these parameters have in common. */
-function strikeOf(
-  drill: string | undefined,
-  { external = [], values = {} }: SettledDrill,
-  members: Voters['members'],
-): Strike {
+function strikeOf(drill: string | undefined, { external = [], values = {} }: SettledDrill): Strike {
   const { mode, order, scope, direction, percent, burst, rtt, jitter, target = 'leader' } = values;
   const faults = external.map(({ kind }) => kind.name);
-  const known = [...roles, ...members.map(({ name }) => name)];
-  const isKnown = String(target)
-    .split(',')
-    .every((word) => known.includes(word));
+  const isKnown = roles.some((role) => role === target);
   // `packet-loss` and `latency` act on all links.
   const shaping = [
     ...(drill === 'packet-loss' ? [`percent=${percent}`, `burst=${burst}`] : []),
