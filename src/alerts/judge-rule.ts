@@ -5,6 +5,7 @@ import { keptLabels, partsOf, rangesOf } from './promql.ts';
 import type { FileRule } from './read-rules.ts';
 import {
   dependenceOf,
+  extrapolatedIn,
   flawOf,
   miscountOf,
   missedRestarts,
@@ -278,8 +279,9 @@ function falseAlarm(rule: Rule, one: RuleTest, { startMs }: AlertSpan, text: str
       ? 'the machine stalled, too'
       : (missingIn(rule, [one]) ??
         dependenceOf(rule, pendingMs) ??
-        unplannedElection(rule, one, startMs));
-  const why = joined(whatItSaw(rule, values), doubt) || undefined;
+        unplannedElection(rule, one, startMs) ??
+        extrapolatedIn(rule, one, pendingMs));
+  const why = joined(whatItSaw(rule, values, true), doubt) || undefined;
   return { state: doubt === undefined ? 'wrong' : 'open', text, why };
 }
 

@@ -58,13 +58,35 @@ export function miscountOf(rule: Rule, one: RuleTest, firedMs: number): string |
   if (gauge && test.drill === 'defrag-under-load')
     return `\`${gauge.name}()\` takes each decrease of the gauge \`${gauge.metric}\` for a restart; use \`delta()\``;
   const real = electionsMs.filter((t) => t < firedMs).length;
-  // After arithmetic, the limit is not a number of changes. `0 * absent(…)` only fills gaps.
-  const bare = value.replaceAll(/\{[^}]*\}|\b0\s*\*\s*absent\b/g, '');
-  const isCount = value.includes(changes) && !/\b(?:sum|count|i?rate)\b|[+*/^]/i.test(bare);
-  return isCount && real < limit && ['restart', 'member-down'].includes(test.id)
+  return countsChanges(value) && real < limit && ['restart', 'member-down'].includes(test.id)
     ? `the leader changed at most ${real === 1 ? 'once' : `${real} times`}, but the rule also counts restarts and gaps`
     : undefined;
 }
+
+/** After arithmetic, the limit is not a number of changes. `0 * absent(…)` only fills gaps. */
+const countsChanges = (value: string): boolean =>
+  value.includes(changes) &&
+  !/\b(?:sum|count|i?rate)\b|[+*/^]/i.test(value.replaceAll(/\{[^}]*\}|\b0\s*\*\s*absent\b/g, ''));
+
+/** Prometheus extends a series to the ends of a range, which adds much to one that has only a few samples. */
+export function extrapolatedIn(
+  { expr }: Rule,
+  { electionsMs }: RuleTest,
+  ageMs: number,
+): string | undefined {
+  if (!/\b(?:increase|rate|delta)\b/.test(expr) || !isYoung(expr, ageMs)) return undefined;
+  const { value = expr, limit } = comparisonOf(expr) ?? {};
+  const real = electionsMs.filter((t) => t < ageMs).length - 1;
+  const isRounded = /\b(?:round|floor)\b/.test(value);
+  const isReached = limit !== undefined && (isRounded ? real > limit : real >= limit);
+  const hasLimit = limit === undefined ? /[<>]=?\s*(?:0\.0*)?[1-9]/.test(expr) : limit > 0;
+  return !hasLimit || (countsChanges(value) && isReached)
+    ? undefined
+    : 'Prometheus overestimates the growth of a series that is younger than its range';
+}
+
+const isYoung = (expr: string, ageMs: number): boolean =>
+  rangesOf(expr).some((range) => promDurationMs(range) > ageMs);
 
 /** A young cluster has so few fast requests that a quantile, mean or share without `rate()` seems to work. */
 export const unratedIn = ({ expr }: Rule): string | undefined =>
@@ -119,8 +141,7 @@ export function dependenceOf({ expr }: Rule, ageMs: number): string | undefined 
   const hasNumber = bare.match(/\b\d[\d.]*/g)?.some((text) => ![0, 1].includes(Number(text)));
   if (hasNumber && /\b(?:sum|count|avg)\b/i.test(bare))
     return 'its numbers may be for more than three members';
-  const isYoung = rangesOf(expr).some((range) => promDurationMs(range) > ageMs);
-  return /\boffset\b/i.test(bare) || (isYoung && bare.includes('_over_time'))
+  return /\boffset\b/i.test(bare) || (isYoung(expr, ageMs) && bare.includes('_over_time'))
     ? 'it may look back to before the start of the cluster'
     : undefined;
 }
@@ -192,7 +213,7 @@ export function missingIn({ expr }: Rule, tests: readonly RuleTest[]): string | 
 }
 
 /** The value of a rule that came nearest to its limit, or went furthest beyond it. */
-export function whatItSaw(rule: Rule, values: RunValues): string | undefined {
+export function whatItSaw(rule: Rule, values: RunValues, hasFired = false): string | undefined {
   const [first, second] = partsOf(rule.expr).filter(({ kind }) => kind === 'value');
   // Of several comparisons, only the outermost one says something about the whole rule.
   if (!first || (second && !comparisonOf(rule.expr))) return undefined;
@@ -200,6 +221,9 @@ export function whatItSaw(rule: Rule, values: RunValues): string | undefined {
   if (!values.has(expr)) return `\`${expr}\` has no value here`;
   const seen = extreme(values, expr, operator);
   if (seen === undefined || !/^[<>]/.test(operator) || limit === '0') return undefined;
+  // The values are sampled at other moments than the rule is evaluated.
+  if (hasFired && (operator.startsWith('>') ? seen < Number(limit) : seen > Number(limit)))
+    return undefined;
   const perSecond =
     /^rate\([^()]*\)$/.test(expr) && Number(limit) >= 1
       ? ` per second, which is ${Number(limit) * 900} in 15 minutes`
