@@ -55,4 +55,4 @@ function violationOf({ operation, position, cut }: IsolatedOperation): Violation
 }
 
 const isEvidence = ({ operation, cut, ending }: IsolatedOperation): boolean =>
-  ending !== 'pending' || cut.endsMs - operation.invokedMs >= heldBackMs;
+  ending === 'pending' ? cut.endsMs - operation.invokedMs >= heldBackMs : ending !== 'unsent';

@@ -28,10 +28,17 @@ function judge(
 ): Findings {
   const tries = new Map<string, number>();
   const unanswered = new Map<string, IsolatedOperation[]>();
+  /** Members whose last read found no connection. */
+  const unconnected = new Set<string>();
   for (const asked of operations) {
     if (asked.ending === 'pending' || !isSerializableRead(asked.operation.request)) continue;
     const { member, invokedMs, returnedMs } = asked.operation;
     const tookMs = returnedMs - invokedMs;
+    if (asked.ending === 'unsent') {
+      if (Math.min(tookMs, returnedMs - asked.cut.injectedMs) >= timeoutMs) unconnected.add(member);
+      continue;
+    }
+    unconnected.delete(member);
     // The answer may have come in time, and drill noticed it too late.
     const isUnheard =
       tookMs >= timeoutMs &&
@@ -47,7 +54,11 @@ function judge(
   const reads = [...tries.values()].reduce((sum, one) => sum + one, 0);
   return {
     violations: [...unanswered].map(([member, failed]) => violationOf(member, failed, tries)),
-    gaps: [untried.length > 0 && silence],
+    gaps: [
+      untried.length > 0 && silence,
+      unconnected.size > 0 &&
+        `Clients could not connect to ${listed([...unconnected])} while isolated. etcd serves nobody after a start until it has a quorum`,
+    ],
     counts: { reads },
     held: `${amount(reads, 'serializable read')} answered by ${listed(isolated)} while isolated, none failed`,
   };

@@ -108,3 +108,16 @@ test.each([
   const operations = [...answered, notOk('unknown', request, { at: 12_990, tookMs: 20 })];
   expect(judge(runOf({ events: [...events, ...reset], operations })).status).toBe(status);
 });
+
+test('is inconclusive if a running member stopped accepting connections', () => {
+  const unconnected = notOk('never-sent', request, { at: 13_000, tookMs: 3000 });
+  expect(judge(runOf({ events, operations: [...answered, unconnected] }))).toMatchObject({
+    status: 'inconclusive',
+    summary: expect.stringContaining('Clients could not connect to m1 while isolated') as string,
+  });
+  const early = notOk('never-sent', request, { at: 9000, tookMs: 3000 });
+  const before = read('k/1', 4, { at: 10_500 }, true);
+  expect(judge(runOf({ events, operations: [before, early] })).status).toBe('inconclusive');
+  const operations = [unconnected, read('k/1', 4, { at: 17_000 }, true)];
+  expect(judge(runOf({ events, operations })).status).toBe('held');
+});

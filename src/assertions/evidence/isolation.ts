@@ -12,7 +12,7 @@ export interface IsolatedOperation {
   readonly position: number;
   readonly cut: CutWindow;
   /** Its outcome before the cut ended; `pending` if there was none by then. */
-  readonly ending: 'ok' | 'refused' | 'pending';
+  readonly ending: 'ok' | 'refused' | 'pending' | 'unsent';
 }
 
 /** Judges what isolated members answered, if some fault isolated any. */
@@ -53,8 +53,8 @@ const flapping = (run: RecordedRun): string[] =>
 /**
  * Operations sent to isolated members during a verified cut. After `fault.injected` every link is cut, so
  * these operations cannot reach a majority. Earlier operations are left out, and those answered after the
- * heal started are `pending`, because a majority may have confirmed them. Operations that were never sent are
- * left out, too, and those that failed while a fault hit the connections of the member's clients.
+ * heal started are `pending`, because a majority may have confirmed them. Operations that failed while a fault
+ * hit the connections of the member's clients are left out, too.
  */
 function* isolatedOperations(
   run: RecordedRun,
@@ -77,12 +77,13 @@ function* isolatedOperations(
   let position = -1;
   for (const operation of run.history.operations()) {
     position += 1;
-    if (operation.outcome.status === 'never-sent' || isUnheard(operation)) continue;
+    if (isUnheard(operation)) continue;
+    const { outcome, invokedMs, returnedMs, member } = operation;
+    // A client tries to connect until it gives up.
+    const t = outcome.status === 'never-sent' ? returnedMs : invokedMs;
     const cut = isolating.find(
       ({ injectedMs, endsMs, effect }) =>
-        operation.invokedMs >= injectedMs &&
-        operation.invokedMs < endsMs &&
-        effect.isolated.includes(operation.member),
+        injectedMs <= t && t < endsMs && effect.isolated.includes(member),
     );
     if (cut === undefined) continue;
     yield { operation, position, cut, ending: endingOf(operation, cut) };
@@ -90,6 +91,7 @@ function* isolatedOperations(
 }
 
 function endingOf(operation: Operation, cut: CutWindow): IsolatedOperation['ending'] {
+  if (operation.outcome.status === 'never-sent') return 'unsent';
   if (operation.returnedMs >= cut.endsMs) return 'pending';
   return operation.outcome.status === 'ok' ? 'ok' : 'refused';
 }
