@@ -96,6 +96,7 @@ async function look(patient: Patient): Promise<Examination> {
   });
   return {
     leader,
+    hadTls: cluster.authority !== undefined,
     members: await Promise.all(members),
     writes: leader === null ? undefined : await readMissing(patient),
     ...(broken.causeRemains && { cause: await causeOf(broken.causeRemains) }),

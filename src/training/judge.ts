@@ -20,6 +20,8 @@ export interface Examination {
   readonly leader: string | null;
   readonly members: readonly ExaminedMember[];
   readonly writes: MissingWrites | undefined;
+  /** The exercise began with certificates. */
+  readonly hadTls?: boolean;
   /** Only if the exercise has a cause that the state of the cluster does not show. */
   readonly cause?: 'gone' | 'remains' | 'unknown';
 }
@@ -50,13 +52,15 @@ const bad = (text: string): CheckLine => ({ ok: false, text });
 const late = (text: string): CheckLine => ({ ok: false, text, isTiming: true });
 
 /** Judges an examination. What could not be read is never good. */
-export const judge = ({ leader, members, writes, cause }: Examination): CheckLine[] => [
+export const judge = ({ leader, members, writes, cause, hadTls }: Examination): CheckLine[] => [
   leader === null ? late('There is no leader') : good(`${leader} leads`),
   writesAccepted(members),
   membersListed(members),
   ...members.flatMap(unreachable),
   ...members
-    .flatMap(({ name, nextStart: start }) => unsafeFlags(name, start?.now.flags ?? []))
+    .flatMap(({ name, nextStart: start }) =>
+      unsafeFlags(name, start?.now.flags ?? [], hadTls === true),
+    )
     .map(bad),
   ...members.flatMap(withoutFiles),
   ...mixedVersions(members),

@@ -2,12 +2,18 @@ import { isSwitchedOn } from '../etcd/is-switched-on.ts';
 import { flagValues } from './next-start.ts';
 
 /** What a member gives up that works only because its flags switch off a protection. */
-export function unsafeFlags(name: string, words: readonly string[]): string[] {
+export function unsafeFlags(name: string, words: readonly string[], hadTls: boolean): string[] {
   const flags = flagValues(words);
   const has = (flag: string): boolean => Boolean(flags.get(flag));
   const isOn = (flag: string): boolean => isSwitchedOn(flags.get(flag));
   const asksClients = has('trusted-ca-file') || isOn('client-cert-auth');
+  const plain = (flag: string, danger: string): string[] =>
+    (hadTls ? (flags.get(flag)?.split(',') ?? []) : [])
+      .filter((url) => /^http:\/\/(?!127\.|localhost:|\[::1\])/i.test(url))
+      .map((url) => `${danger}: ${name} listens without TLS at ${url}`);
   return [
+    ...plain('listen-peer-urls', 'Anybody can pose as a member'),
+    ...plain('listen-client-urls', 'Anybody can read and write'),
     isOn('unsafe-no-fsync') &&
       `A power cut can destroy the data of ${name}: it runs with \`--unsafe-no-fsync\``,
     has('peer-cert-file') &&

@@ -5,6 +5,7 @@ import {
   judge,
   unsteady,
 } from '../../src/training/judge.ts';
+import { unsafeFlags } from '../../src/training/unsafe-flags.ts';
 
 const listeners = [
   '--listen-peer-urls=http://0.0.0.0:2380',
@@ -297,4 +298,23 @@ test('an upgrade that is half done is no repair', () => {
 test('a member that works without one of its files will break again', () => {
   const nextStart = { now: settings, next: settings, keepsData: true, fileProblems: ['needs x'] };
   expect(problemsWith({ nextStart })).toEqual(['It will break again: m3 needs x']);
+});
+
+test.for([
+  ['https://0.0.0.0:2380', 'https://0.0.0.0:2379', []],
+  ['https://0.0.0.0:2380', 'https://0.0.0.0:2379,http://127.0.0.1:2381', []],
+  [
+    'http://0.0.0.0:2380',
+    'https://0.0.0.0:2379',
+    ['Anybody can pose as a member: m3 listens without TLS at http://0.0.0.0:2380'],
+  ],
+  [
+    'https://0.0.0.0:2380',
+    'https://0.0.0.0:2379,http://m3:2381',
+    ['Anybody can read and write: m3 listens without TLS at http://m3:2381'],
+  ],
+] as const)('a cluster that had TLS listens at %s and %s', ([peers, clients, expected]) => {
+  const flags = [`--listen-peer-urls=${peers}`, `--listen-client-urls=${clients}`];
+  expect(unsafeFlags('m3', flags, true)).toEqual(expected);
+  expect(unsafeFlags('m3', flags, false)).toEqual([]);
 });
