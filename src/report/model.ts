@@ -58,7 +58,11 @@ function modelOf(run: RecordedRun) {
     look: runLook(outcome, header),
     /** What the drill did, what happened and the result, in a few sentences. */
     headline: headlineOf({ run, outcome, checks, faults, steps, durationMs, backup, activity }),
-    keyFigures: keyFigures(verdicts, backup === null ? activity : null, faults),
+    keyFigures: keyFigures(
+      verdicts,
+      backup === null && !activity.isIncomplete ? activity : null,
+      faults,
+    ),
     durationMs,
     members: eventsOf(run, 'cluster.started').at(-1)?.members ?? [],
     steps,

@@ -60,3 +60,12 @@ test('escapes text from the backup in HTML and on the terminal', () => {
   for (const out of [page, terminal(run)])
     for (const unseen of ['\u0000', '\u001B', '\u202E']) expect(out).not.toContain(unseen);
 });
+
+test.for([
+  ['', 'learner, or promoted since'],
+  ['3.6.0', 'learner'],
+])('a learner in a file of storage version %j is shown as %j', ([version = '', role]) => {
+  const members = rehearsal.snapshot.members.map((each) => ({ ...each, isLearner: true }));
+  const run = rehearsedRun({ snapshot: { ...rehearsal.snapshot, version, members } });
+  expect(renderReport(run)).toContain(`<td>${role}</td>`);
+});

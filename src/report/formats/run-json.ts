@@ -104,6 +104,10 @@ export const runJson = z
     operations: z.object({
       total: tally,
       acknowledgedWrites: z.int(),
+      isIncomplete: z
+        .boolean()
+        .optional()
+        .describe('The history lacks its end, so the counts are too low'),
       members: z.array(z.object({ member: z.string(), total: tally })),
       latency,
       longestWriteGap: z

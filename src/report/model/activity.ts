@@ -30,7 +30,10 @@ export function activityOf(run: RecordedRun, journalEndMs: number) {
     if (acknowledgedWrite(operation)) acknowledgedWrites += 1;
   }
   const count = Math.max(1, Math.ceil(Math.max(journalEndMs, endMs) / bucketMs));
+  const isIncomplete = run.history.cut !== undefined;
   return {
+    /** The history lacks its end, so all counts are too low. */
+    isIncomplete,
     bucketMs,
     /** End of the last operation. */
     endMs,
@@ -45,8 +48,8 @@ export function activityOf(run: RecordedRun, journalEndMs: number) {
     latency: latency.total(),
     latencyBuckets: latency.buckets(count),
     errors: errors.groups(count),
-    /** The longest pause in acknowledged writes under load; null without load. */
-    longestWriteGap: longestWriteGap(run),
+    /** The longest pause in acknowledged writes under load; null without load, or if the history is incomplete. */
+    longestWriteGap: isIncomplete ? null : longestWriteGap(run),
   };
 }
 

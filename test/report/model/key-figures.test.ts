@@ -1,6 +1,9 @@
 import { expect, test } from 'vitest';
 import type { Verdict } from '../../../src/record/verdict.ts';
+import { reportModel } from '../../../src/report/model.ts';
 import { keyFigures } from '../../../src/report/model/key-figures.ts';
+import { partitionRun } from '../../fixtures/recorded-run.ts';
+import { shownOnTerminal } from '../../fixtures/screen.ts';
 
 const recovered: Verdict = {
   assertion: 'recovers-within',
@@ -24,4 +27,14 @@ test('shows the longest time without a write only if the recovery time is shorte
     'Longest time without a write',
     'Acknowledged writes',
   ]);
+});
+
+test('an incomplete history gives no count of writes and no outage', () => {
+  const whole = partitionRun();
+  const cut = { ...whole, history: { ...whole.history, cut: 'history.bin is cut off.' } };
+  const labelsOf = (run: typeof whole) => reportModel(run).keyFigures.map(({ label }) => label);
+  expect(labelsOf(whole)).toContain('Acknowledged writes');
+  expect(labelsOf(cut)).not.toContain('Acknowledged writes');
+  expect(reportModel(cut).outages).toEqual([]);
+  expect(shownOnTerminal(cut, { verbose: true })).toContain('failed in the incomplete history');
 });

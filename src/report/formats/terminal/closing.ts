@@ -41,13 +41,14 @@ function phasesText(recovery: ReportModel['recoveries'][number]): string {
 function activityRows({ activity }: ReportModel): [string, string][] {
   const { ok, unknown, failed } = activity.total;
   const [worst] = activity.errors;
+  const part = activity.isIncomplete ? ' in the incomplete history' : '';
   const errors =
     worst === undefined
       ? 'none'
       : `${count(unknown + failed)}, most often ${count(worst.count)} × “${visible(worst.message)}”`;
   return [
-    ['Operations', `${count(ok)} ok, ${count(unknown)} unknown, ${count(failed)} failed`],
-    ['Errors', errors],
+    ['Operations', `${count(ok)} ok, ${count(unknown)} unknown, ${count(failed)} failed${part}`],
+    ['Errors', errors + part],
   ];
 }
 

@@ -37,17 +37,19 @@ export function backupSection({ backup }: ReportModel): Safe | null {
           : 'off',
       })}
     </div>
-    ${memberTable(snapshot.members)} ${prefixTable(prefixes)}
+    ${memberTable(snapshot)} ${prefixTable(prefixes)}
   </section>`;
 }
 
-function memberTable(members: Rehearsal['snapshot']['members']): Safe | null {
+function memberTable({ members, version }: Rehearsal['snapshot']): Safe | null {
   if (members.length === 0) return null;
-  const headings = ['Original member', 'Role', 'Raft id', 'Peer URLs', 'Client URLs'];
+  // etcd before 3.5.26 does not store a promotion here, and 3.4 keeps the members from before a restore.
+  const learner = version === '' ? 'learner, or promoted since' : 'learner';
+  const headings = ['Member in the file', 'Role', 'Raft id', 'Peer URLs', 'Client URLs'];
   const rows = members.map(({ name, isLearner, id, peerUrls, clientUrls }) =>
-    row([name, isLearner ? 'learner' : 'voter', id, peerUrls.join(', '), clientUrls.join(', ')]),
+    row([name, isLearner ? learner : 'voter', id, peerUrls.join(', '), clientUrls.join(', ')]),
   );
-  return scrolling('Original members', table('lines', headings, rows));
+  return scrolling('Members in the file', table('lines', headings, rows));
 }
 
 function prefixTable(prefixes: Rehearsal['prefixes']): Safe | null {
