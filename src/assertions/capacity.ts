@@ -135,11 +135,13 @@ function growth(
   const [from, to] = [paces[0]?.beganMs ?? 0, paces.at(-1)?.t ?? 0];
   const samples = eventsOf(run, 'metrics').filter(({ t }) => t >= from && t <= to);
   // One member may be cut off, or catch up.
-  const grown = [...Map.groupBy(samples, ({ member }) => member).values()]
+  const used = [...Map.groupBy(samples, ({ member }) => member).values()]
     .map((own) =>
       own.flatMap(({ values }) => values['etcd_mvcc_db_total_size_in_use_in_bytes'] ?? []),
     )
-    .flatMap((sizes) => (sizes.length > 1 ? Math.max(...sizes) - Math.min(...sizes) : []));
+    .filter((sizes) => sizes.length > 1);
+  const grown = used.map((sizes) => Math.max(...sizes) - Math.min(...sizes));
+  const usedBefore = Math.max(...used.map((sizes) => Math.min(...sizes)));
   if (grown.length === 0) return [];
   const answered = paces.reduce((sum, pace) => sum + pace.answered, 0);
   // Older journals lack it. With NaN, the load gets all growth, and no overhead is reported.
@@ -177,7 +179,7 @@ function growth(
       measurement(
         'db.full-after',
         `Time until the quota of ${bytes(quota)}, without compaction`,
-        quota / perMs,
+        Math.max(0, quota - usedBefore) / perMs,
       ),
   ];
 }

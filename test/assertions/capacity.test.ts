@@ -114,7 +114,8 @@ test('says how fast the database grows, and when it is full', () => {
     'db.full-after',
   ]);
   const [, growth, overhead, full] = measurements.map(({ value }) => value);
-  expect((growth ?? 0) * ((full ?? 0) / 3_600_000)).toBeCloseTo(2 * 1024 ** 3, -3);
+  // The database held 30 MiB before the load.
+  expect((growth ?? 0) * ((full ?? 0) / 3_600_000)).toBeCloseTo((2048 - 30) * 1024 ** 2, -3);
   // 40 MiB for 41,000 requests of 100 bytes.
   expect(overhead).toBeCloseTo((100 * 40 * 1024 ** 2) / 4_100_000);
   const endless = judged([...both(2000, 2100), ...metrics({ syncs: 0.9 })], { quotaBytes: -1 });
