@@ -57,12 +57,14 @@ export function tooFewRevisionsFor(state: ClusterState): number | undefined {
   return revision >= wanted ? 0 : (wanted - revision) / revisionsPerSecond(state);
 }
 
-/** For how many seconds etcd keeps what is written now, in either mode; 0 if that is unknown. */
+/** For how many seconds etcd may keep what is written now: its retention, and the time to the next compaction. 0 if unknown. */
 export function keptSeconds(state: ClusterState): number {
+  // API servers compact what was written before their previous turn.
+  if (distributionOf(state)) return 2 * kubernetesSeconds;
   const [kept, perSecond] = [keptRevisions(state), revisionsPerSecond(state)];
-  return kept === undefined || perSecond <= 0 || distributionOf(state)
-    ? retentionOf(state)
-    : kept / perSecond;
+  return kept === undefined || perSecond <= 0
+    ? retentionOf(state) + (intervalOf(state) ?? 0)
+    : kept / perSecond + revisionSeconds;
 }
 
 function revisionsPerSecond({ members }: ClusterState): number {

@@ -1244,8 +1244,8 @@ const bySomeRevision: Partial<ClusterState> = {
   })),
 };
 test.each<[string, Partial<ClusterState>, 'found' | 'unseen' | 'passed']>([
-  ['every 15 minutes, and not due for 10', compactedEvery('15m', 5), 'found'],
-  ['every 15 minutes, and due in 2', compactedEvery('15m', 13), 'passed'],
+  ['every 8 minutes, and not due for 7', compactedEvery('8m', 1), 'found'],
+  ['every 8 minutes, and due in 2', compactedEvery('8m', 6), 'passed'],
   ['as drill advises', compactedEvery('6m', 5), 'passed'],
   ['nobody knows how often, last an hour ago', compactedEvery('', 55), 'found'],
   ['nobody knows how often, last a while ago', compactedEvery('', 6), 'unseen'],
@@ -1278,6 +1278,9 @@ test.each([
   // The few new keys may be the large ones.
   [2, 0.01, 'unseen'],
   [0.26, 0.01, 'passed'],
+  // Full in more than a day.
+  [0.26, 1, 'warning'],
+  [0.26, 0.2, 'unseen'],
 ])('%i MiB of writes, %d of them to new keys, with compactions: %s', (size, newKeys, expected) => {
   const members = compactedEvery('1m', 0.5).members!.map((each) => ({
     ...each,
@@ -1299,10 +1302,28 @@ test('a compaction that is due makes no room if it keeps all that is written now
     {
       severity: 'failure',
       why: expect.stringMatching(
-        /in about 5 minutes: .*, and compactions keep everything for 60 minutes$/,
+        /in about 5 minutes: .*, and compactions keep everything for up to 2 hours$/,
       ) as string,
       remedy: expect.stringContaining('--auto-compaction-retention 6m') as string,
     },
+  ]);
+});
+
+test.for([
+  ['its retention and the time to the next compaction', compactedEvery('15m', 13), 80, 'failure'],
+  [
+    'two turns of API servers',
+    { ...compactedEvery('', 4), prefixes: rancher.prefixes },
+    160,
+    'warning',
+  ],
+] as const)('a database must hold %s', ([, change, mebibytes, severity]) => {
+  const members = change.members!.map((each) => ({
+    ...each,
+    ...doing({ grownBytes: mebibytes * 2 ** 20 }),
+  }));
+  expect(diagnose({ ...fullSoon, ...change, members }, ['growth']).findings).toMatchObject([
+    { severity, why: expect.stringContaining('keep everything for up to') as string },
   ]);
 });
 

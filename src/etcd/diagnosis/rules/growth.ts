@@ -69,7 +69,8 @@ export const growth: Rule = (state) => {
   const rate = `it grows by ${bytes(Math.max(0, Math.round(perSecond)))} per second`;
   const mayReach = `the database of ${member.name} may reach its quota in about ${about(leftSeconds)}: ${rate}`;
   // No compaction removes new keys. But clients may delete them later, and etcd does not report their share of the bytes.
-  if (isCompacted && newKeys > 0 && leftSeconds < daySeconds) {
+  const mayFill = leftSeconds < daySeconds || leftSeconds <= soonSeconds * newKeys;
+  if (isCompacted && newKeys > 0 && mayFill) {
     const [isNear, isMost] = [leftSeconds <= hourSeconds, newKeys > 0.5];
     if (!isReal || !(isNear || isMost))
       return {
@@ -119,12 +120,13 @@ function outlook(state: ClusterState, hasCompacted: boolean, isKept: boolean) {
         : 'unless a variable or a file turns on compaction, which has not run yet',
     };
   const retention = keptSeconds(state);
+  // Of API servers and other clients, etcd does not know the schedule.
+  const isRead = !distributionOf(state) && (retention > 0 || keptRevisions(state) !== undefined);
   if (isKept)
-    return { isRead: true, clause: `and compactions keep everything for ${about(retention)}` };
+    return { isRead, clause: `and compactions keep everything for up to ${about(retention)}` };
   if (!isExpected || 'problems' in compaction(state))
     return { isRead: true, clause: 'and nothing is compacted' };
-  // Otherwise clients compact, and etcd does not know their schedule.
-  return { isRead: retention > 0 || keptRevisions(state) !== undefined, clause: unless };
+  return { isRead, clause: unless };
 }
 
 function about(seconds: number): string {
