@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { electionsOf } from '../facts/elections.ts';
 import { faultsOf, type Fault } from '../facts/faults.ts';
 import { type Step, stepsWithId } from '../facts/steps.ts';
-import { firstStopOf } from '../facts/stops.ts';
+import { departures, firstStopOf } from '../facts/stops.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Violation } from '../record/verdict.ts';
@@ -73,12 +73,8 @@ function lossesDuring(run: RecordedRun, window: Span): Violation[] {
   // A short fault or step that takes the leader away is over before the election that it causes.
   const isLost =
     (cut !== undefined && effectAt(run, injectingMs, cut).leadership.kind !== 'kept') ||
-    eventsOf(run, 'member.state').some(
-      ({ t, member, state }) =>
-        t >= injectingMs &&
-        t < endsMs &&
-        state !== 'running' &&
-        member === leaderBefore(run, t)?.leader,
+    departures(run, injectingMs, endsMs).some(
+      ({ t, member }) => member === leaderBefore(run, t)?.leader,
     );
   const untilMs = isLost ? endsMs + rejoinsWithinMs : endsMs;
   const elections = electionsOf(run)

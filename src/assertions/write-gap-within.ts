@@ -1,7 +1,14 @@
 import { z } from 'zod';
 import { idleMs } from '../facts/idle.ts';
 import { stepsWithId, type Step } from '../facts/steps.ts';
-import { gapsOver, lengthOf, type WriteGap, writeGaps } from '../facts/write-gaps.ts';
+import { departures } from '../facts/stops.ts';
+import {
+  gapsOver,
+  lengthOf,
+  type TimeSpan,
+  type WriteGap,
+  writeGaps,
+} from '../facts/write-gaps.ts';
 import { formatDuration, type Duration } from '../lib/duration.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import { amount } from '../report/format.ts';
@@ -37,7 +44,10 @@ export const gapWithin = defineCheck(
 
 function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof options>): Findings {
   const steps = stepsWithId(run, during);
-  const gaps = writeGaps(run, steps);
+  const gaps = writeGaps(
+    run,
+    steps.map((step) => withEffects(run, step)),
+  );
   const looked = steps.flatMap((step, index) => {
     const gap = gaps[index];
     return gap === undefined ? [] : [{ step, gap }];
@@ -87,6 +97,15 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
     ),
     held: `Writes paused for at most ${formatDuration(longestMs)} (limit ${formatDuration(boundMs)}) in ${amount(steps.length, 'step')}${apart}`,
   });
+}
+
+/** Writes that were under way when a member left may still be acknowledged for this long. */
+const underWayMs = 100;
+
+/** The gap that the last action of a step causes may begin just after its end. */
+function withEffects(run: RecordedRun, { startMs, endMs }: Step): TimeSpan {
+  const effectsMs = departures(run, startMs, endMs).map(({ t }) => t + underWayMs);
+  return { startMs, endMs: Math.max(endMs, ...effectsMs) };
 }
 
 /** Without write attempts, a gap cannot be seen. */

@@ -169,6 +169,13 @@ describe('stable-leader', () => {
       during('use', memberState(member, 'killed', 19_900), elected('m2', 3, 21_000));
     expect(killed('m1').summary).toBe('Leader changed at 21 s after "Use the cluster": m2, term 3');
     expect(killed('m3').status).toBe('held');
+    const expelled = (member: string) =>
+      during(
+        'use',
+        { type: 'membership', t: 19_999, member, standing: 'out' },
+        elected('m2', 3, 21_000),
+      );
+    expect([expelled('m1').status, expelled('m3').status]).toEqual(['violated', 'held']);
     expect(during('hold').status).toBe('inconclusive');
   });
 });

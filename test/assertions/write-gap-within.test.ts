@@ -200,3 +200,13 @@ test('names the option that is wrong if the step is not a second argument', () =
   const untyped = writeGapWithin as (options: unknown) => unknown;
   expect(() => untyped({ within: '1s', during: 'restart' })).toThrow(/are wrong[^]*at within/);
 });
+
+test('counts a gap that the last action of a step causes, although a write ends just after it', () => {
+  const operations = [...steady(500, 2000), put('k', 9000, { at: 1999 }), ...steady(2900, 5000)];
+  const statusWith = (...more: JournalEvent[]) =>
+    assertion.judge(runOf({ events: [...events, ...more], operations })).status;
+  expect(statusWith({ type: 'membership', t: 1999, member: 'm1', standing: 'out' })).toBe(
+    'violated',
+  );
+  expect(statusWith({ type: 'membership', t: 2001, member: 'm1', standing: 'out' })).toBe('held');
+});
