@@ -24,7 +24,7 @@ export async function sameHash(
   const other = others.find(({ hash }) => hash !== first.hash);
   if (other === undefined) return first.hash;
   throw new DrillError(
-    `${other.member} and ${first.member} differ at revision ${revision} (hashes ${other.hash} and ${first.hash}): they were not restored from the same backup. Stop them all and restore them from one.`,
+    `${other.member} and ${first.member} differ at revision ${revision} (hashes ${other.hash} and ${first.hash}): one is damaged, or they were not restored from the same backup. Stop them all and restore them from one.`,
     exitCode.violated,
   );
 }
@@ -53,9 +53,8 @@ async function comparable(
   const [client, ...others] = clients;
   let untilMs: number | undefined;
   for (;;) {
-    const isRepeated = untilMs !== undefined;
-    const first = await hashOf(client, revision, isRepeated);
-    const rest = await Promise.all(others.map((each) => hashOf(each, revision, isRepeated)));
+    const first = await hashOf(client, revision);
+    const rest = await Promise.all(others.map((each) => hashOf(each, revision)));
     if (rest.every(({ compactRevision }) => compactRevision === first.compactRevision))
       return [first, ...rest];
     // From the first answers on: hashing a large database takes longer than that.
@@ -73,7 +72,7 @@ function compactedApart(seen: readonly Hashed[]): DrillError {
   );
 }
 
-async function hashOf(client: EtcdClient, revision: number, readsAnew: boolean): Promise<Hashed> {
+async function hashOf(client: EtcdClient, revision: number): Promise<Hashed> {
   try {
     const admin = openAdmin(client);
     const hashed = await admin.hashKv(revision, hashedWithinMs).catch(async (error: unknown) => {
@@ -84,8 +83,7 @@ async function hashOf(client: EtcdClient, revision: number, readsAnew: boolean):
       return newest;
     });
     // For the revision of a compaction, etcd repeats the hash of that time until it restarts. For 0 it reads its data.
-    const newest =
-      readsAnew && hashed.revision === revision ? await admin.hashKv(0, hashedWithinMs) : hashed;
+    const newest = hashed.revision === revision ? await admin.hashKv(0, hashedWithinMs) : hashed;
     return { member: client.target.member, ...(newest.revision === revision ? newest : hashed) };
   } catch (error) {
     if (error instanceof EtcdError && error.details.includes('future revision'))

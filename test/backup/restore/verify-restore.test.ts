@@ -420,6 +420,13 @@ test('compares a restarted member with those that remember the hash of their com
   expect(await sameHash([await member('m1', { remembers: true }), await member('m2')], 50)).toBe(7);
 });
 
+test('does not trust the hash that all members remember', async () => {
+  const [sound, damaged] = [{ remembers: true }, { remembers: true, hash: 8 }];
+  await expect(
+    sameHash([await member('m1', sound), await member('m2', damaged)], 50),
+  ).rejects.toThrow('hashes 8 and 7');
+});
+
 test('compares hashes only at the same compaction revision', async () => {
   const late = await member('m2', { compactions: [9n, 4n] });
   expect(await verifyRestore(snapshot, [await member('m1'), late])).toMatchObject({ hash: 7 });
@@ -433,7 +440,7 @@ test('compares hashes only at the same compaction revision', async () => {
   await expect(verifyRestore(snapshot, [await member('m1'), differs])).rejects.toMatchObject({
     code: exitCode.violated,
     message:
-      'm4 and m1 differ at revision 50 (hashes 8 and 7): they were not restored from the same backup. Stop them all and restore them from one.',
+      'm4 and m1 differ at revision 50 (hashes 8 and 7): one is damaged, or they were not restored from the same backup. Stop them all and restore them from one.',
   });
 }, 20_000);
 
