@@ -170,6 +170,8 @@ test.for<[string[], boolean]>([
   [['--auto-compaction-mode=revision', '--auto-compaction-retention=1h'], true],
   [['--auto-compaction-mode=revision', '--auto-compaction-retention=100'], false],
   [['--auto-compaction-retention=1h', '--quota-backend-bytes=20971520'], true],
+  [['--auto-compaction-retention=24h', '--quota-backend-bytes=28000000'], true],
+  [['--auto-compaction-retention=10m', '--quota-backend-bytes=28000000'], false],
 ])(
   'with %j and old revisions, the cause of writes-refused remains: %j',
   async ([flags, remains]) => {

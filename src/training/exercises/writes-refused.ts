@@ -11,7 +11,8 @@ const sessionBytes = 64 * 1024;
 const sessions = 20;
 /** Of the quota. */
 const nearlyFull = 0.8;
-const longestRetentionSeconds = 31 * 24 * 3600;
+/** How fast the orders make the database grow, rounded up. */
+const orderBytesPerSecond = 2000;
 const largestWriteBytes = 1.5 * 1024 ** 2;
 
 const raiseQuota = `
@@ -113,7 +114,7 @@ const isNearlyFull = ({ dbSizeBytes, dbSizeInUseBytes }: MemberStatus, quota: nu
   dbSizeBytes + largestWriteBytes > quota || (dbSizeInUseBytes ?? dbSizeBytes) > nearlyFull * quota;
 
 /**
- * Whether etcd compacts before the sessions fill its database again. With the mode `revision`, it reads a time as a huge
+ * Whether etcd compacts before its clients fill its database again. With the mode `revision`, it reads a time as a huge
  * number of revisions. Exported for its test.
  */
 export function compactsLater(flags: ReadonlyMap<string, string>): boolean {
@@ -123,5 +124,7 @@ export function compactsLater(flags: ReadonlyMap<string, string>): boolean {
   const roomBytes = quota > 0 ? quota : defaultQuotaBytes;
   if (flags.get('auto-compaction-mode') === 'revision')
     return Number(retention) > 0 && Number(retention) * sessionBytes < roomBytes;
-  return /[1-9]/.test(retention) && retentionSeconds(retention) <= longestRetentionSeconds;
+  // The second compaction is the first that removes what was written since the start.
+  const keptBytes = 2 * retentionSeconds(retention) * orderBytesPerSecond;
+  return keptBytes > 0 && quotaBytes + keptBytes < roomBytes;
 }
