@@ -1,5 +1,12 @@
 import { accepts, matcherText } from '../alerts/matcher.ts';
-import { type AlertRule, alertRules, get, query, type Recorded } from '../alerts/prometheus.ts';
+import {
+  type AlertRule,
+  alertRules,
+  get,
+  query,
+  type Recorded,
+  recordingRules,
+} from '../alerts/prometheus.ts';
 import { matchersOf, rulesBehind, selectorsOf } from '../alerts/promql.ts';
 import type { Condition } from './plan.ts';
 
@@ -58,9 +65,19 @@ async function importsSeries(prometheus: string): Promise<boolean> {
   return /\/federate|remote_read:|remote-write-receiver":"true/.test(JSON.stringify(status));
 }
 
-/** Whether an alert is pending that the query would count once it fires. */
-export async function hasPending(prometheus: string, promql: string): Promise<boolean> {
-  const pending = selectorsOf(promql).flatMap((selector) => {
+/** None on a server without this part of the API. */
+export const recordedBehind = (prometheus: string, exprs: readonly string[]): Promise<Recorded[]> =>
+  recordingRules(prometheus, exprs).catch(() => []);
+
+/** Whether an alert is pending that the expressions would count once it fires, also through other rules. */
+export async function hasPending(
+  prometheus: string,
+  exprs: readonly string[],
+  recorded: readonly Recorded[],
+  seen: readonly string[] = [],
+): Promise<boolean> {
+  const all = [...exprs, ...recorded.map(({ expr }) => expr)];
+  const pending = all.flatMap(selectorsOf).flatMap((selector) => {
     const matchers = matchersOf(selector);
     const ofState = matchers.filter(({ label }) => label === 'alertstate');
     const counts = (state: string): boolean => ofState.every((each) => accepts(each, state));
@@ -68,5 +85,12 @@ export async function hasPending(prometheus: string, promql: string): Promise<bo
     const others = matchers.filter((each) => !ofState.includes(each)).map(matcherText);
     return `${matchers[0]?.metric}{${[...others, 'alertstate="pending"'].join(',')}}`;
   });
-  return pending.length > 0 && (await query(prometheus, pending.join(' or '))).values.length > 0;
+  if (pending.length > 0 && (await query(prometheus, pending.join(' or '))).values.length > 0)
+    return true;
+  const named = await Promise.all(all.map((each) => rulesNamedIn({ prometheus, query: each })));
+  const known = [...seen, ...all];
+  const more = named.flat().flatMap(({ expr }) => (expr && !known.includes(expr) ? expr : []));
+  return (
+    more.length > 0 && hasPending(prometheus, more, await recordedBehind(prometheus, more), known)
+  );
 }

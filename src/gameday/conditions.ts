@@ -1,7 +1,13 @@
 import { durationMs } from '../lib/duration.ts';
 import { messageOf } from '../lib/errors.ts';
 import { duration } from '../report/format.ts';
-import { hasPending, rulesFor, rulesNamedIn, selectorWithoutRule } from './alert-rules.ts';
+import {
+  hasPending,
+  recordedBehind,
+  rulesFor,
+  rulesNamedIn,
+  selectorWithoutRule,
+} from './alert-rules.ts';
 import type { WritePause } from './heartbeat.ts';
 import { comparison, type Condition } from './plan.ts';
 import {
@@ -9,7 +15,7 @@ import {
   type Answer,
   numberOf,
   query,
-  recordingRules,
+  type Recorded,
 } from '../alerts/prometheus.ts';
 
 /** What a condition says. Without data it is neither kept nor broken. */
@@ -40,13 +46,13 @@ export async function read(
       if (unknown) return noData(`Prometheus has no rule for ${unknown}, so it can never fire`);
       // The series of a rule that fails keep their last values for 5 minutes.
       const named = await rulesNamedIn(condition);
-      const failing =
-        failingAlert(named) ??
-        (await failingRecord(prometheus, [promql, ...named.map(({ expr = '' }) => expr)]));
+      const exprs = [promql, ...named.map(({ expr = '' }) => expr)];
+      const recorded = await recordedBehind(prometheus, exprs);
+      const failing = failingAlert(named) ?? failingRecord(recorded);
       return (
         failing ?? {
           ...reading,
-          ...((await hasPending(prometheus, promql)) && { isPending: true }),
+          ...((await hasPending(prometheus, exprs, recorded)) && { isPending: true }),
         }
       );
     }
@@ -57,9 +63,17 @@ export async function read(
     const byRules = judgeRules(alert, rules);
     if (byRules && byRules.state !== 'holds') return byRules;
     const exprs = (rules ?? []).flatMap((rule) => (rule.name === alert && rule.expr) || []);
-    const failing = await failingRecord(prometheus, exprs);
+    const recorded = await recordedBehind(prometheus, exprs);
+    const failing = failingRecord(recorded);
     if (failing) return { ...byRules, ...failing, isSilent: true };
-    return incomplete(firing.warnings) ?? byRules ?? { state: 'holds', value: 'silent' };
+    return (
+      incomplete(firing.warnings) ??
+      byRules ?? {
+        state: 'holds',
+        value: 'silent',
+        ...((await hasPending(prometheus, exprs, recorded)) && { isPending: true }),
+      }
+    );
   } catch (error) {
     return noData(messageOf(error));
   }
@@ -72,11 +86,7 @@ function failingAlert(rules: readonly AlertRule[]): Reading | undefined {
     : noData(`Prometheus cannot evaluate the rule: ${problem}`);
 }
 
-async function failingRecord(
-  prometheus: string,
-  exprs: readonly string[],
-): Promise<Reading | undefined> {
-  const rules = await recordingRules(prometheus, exprs).catch(() => []);
+function failingRecord(rules: readonly Recorded[]): Reading | undefined {
   const rule = rules.find(({ problem }) => problem !== undefined);
   return (
     rule && noData(`Prometheus cannot evaluate the recording rule ${rule.record}: ${rule.problem}`)

@@ -43,6 +43,13 @@ const prometheus = createServer((request, response) => {
     { type: 'alerting', name: 'Twice', health: 'err', lastError: 'duplicate series' },
     { type: 'alerting', name: 'Seldom', alerts: [{ state: 'firing', labels: {}, value: '1' }] },
     { type: 'alerting', name: 'Soon', alerts: [{ state: 'pending', labels: {}, value: '1' }] },
+    {
+      type: 'alerting',
+      name: 'Page',
+      query: 'count(ALERTS{alertname="Soon",alertstate="firing"})',
+    },
+    { type: 'alerting', name: 'Loop', query: 'ALERTS{alertname="Loop",alertstate="firing"}' },
+    { type: 'recording', name: 'job:pages', query: 'ALERTS{alertname="Page",alertstate="firing"}' },
     { type: 'recording', name: 'Recorded' },
     { type: 'alerting', name: 'Blind', query: 'job:sum > 0' },
     { type: 'alerting', name: 'Sighted', query: 'job:join{of="b"} > 0' },
@@ -193,6 +200,18 @@ test.for([
   const query = `count(ALERTS{alertname="${name}", alertstate="firing"}) or vector(0)`;
   expect(await ask({ query, is: '== 0' })).toEqual({ state: 'holds', value: '0', isPending });
 });
+
+test.for([
+  [{ alert: 'Page' }, true],
+  [{ query: 'job:pages or vector(0)', is: '== 0' }, true],
+  [{ alert: 'Loop' }, undefined],
+] as const)(
+  '%j depends on a pending alert through other rules: %s',
+  async ([condition, isPending]) => {
+    const reading = await ask(condition);
+    expect([reading.state, reading.isPending]).toEqual(['holds', isPending]);
+  },
+);
 
 test.for([
   ['alertname="Broken"', 'no data'],
