@@ -18,12 +18,14 @@ export function nextCompaction(state: ClusterState): {
   readonly atLeast: number;
   readonly atMost: number;
 } {
-  const { compactedAtMs = 0, quietMs = 0 } = lastCompaction(state) ?? {};
+  const { compactedAtMs, quietMs = 0 } = lastCompaction(state) ?? {};
   const quiet = quietMs / 1000;
   const interval = intervalOf(state);
+  // After a start, etcd waits for a whole retention.
+  const first = retentionOf(state) - quiet;
+  if (compactedAtMs === 0 && first > 0) return { atLeast: first, atMost: first };
   // etcd does not compact without new writes, and 3.4 does not report when it last compacted.
-  if (compactedAtMs === 0 || quiet >= hourSeconds)
-    return { atLeast: 0, atMost: interval ?? daySeconds };
+  if (!compactedAtMs || quiet >= hourSeconds) return { atLeast: 0, atMost: interval ?? daySeconds };
   if (interval !== undefined && quiet < 2 * interval) {
     const due = Math.max(0, interval - quiet);
     return { atLeast: due, atMost: due };

@@ -1327,6 +1327,28 @@ test.for([
   ]);
 });
 
+test.for([
+  [1, 1, 9],
+  [60, 0, 9],
+  [60, 0, 20_000],
+] as const)(
+  'full in 80 minutes, with a retention of 2 hours, %i minutes after a restart: %i findings',
+  ([minutes, count, kept]) => {
+    const restarted = all({
+      quotaBytes: 2 ** 31,
+      inUseBytes: 2 ** 31 - 120 * 2 ** 20,
+      compactedAtMs: 0,
+      compactedRevision: 1_000_000 - kept,
+      startedAtMs: Date.parse(takenAt) - 60_000 * minutes,
+      settings: { 'auto-compaction-retention': '2h' },
+      ...doing({ grownBytes: 2 ** 20 }),
+    });
+    expect(
+      diagnose({ ...healthy, ...restarted, revision: 1_000_000 }, ['growth']).findings,
+    ).toHaveLength(count);
+  },
+);
+
 test('a busy minute does not fill a database that keeps a whole day', () => {
   const busy = all({
     quotaBytes: 2 ** 31,

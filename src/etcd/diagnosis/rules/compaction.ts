@@ -42,11 +42,11 @@ export const compaction: Rule = (state) => {
   const hours = Math.floor(since.quietMs / hourMs);
   if (since.compactedAtMs === 0 && hours < 1 && revision >= tooMany)
     return { unseen: 'when etcd last compacted, because all members have just restarted' };
+  // A compaction to the same revision as before the restart leaves no trace.
+  if (compacted > 0 && retentionOf(state) > 0) return { passed: keeps };
   // etcd first compacts a whole retention after its start. `growth` tells whether that is too late.
   const isEarly = since.compactedAtMs === 0 && since.quietMs < 1000 * retentionOf(state);
   if (isEarly && hours >= 1) return { problems: [] };
-  // A compaction to the same revision as before the restart leaves no trace.
-  if (compacted > 0 && retentionOf(state) > 0) return { passed: keeps };
   const unless = `unless a variable or a file sets a ${since.compactedAtMs ? '' : 'longer '}retention, `;
   return judged(
     hours < 1 || revision < tooMany
