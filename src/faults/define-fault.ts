@@ -102,6 +102,10 @@ export function defineFault<
   };
   const fault = (...given: [...Places[O], options?: OptionsOf<P>]): FaultWith<U> => {
     const places = on === 'links' ? 2 : 1;
+    if (given.length < places)
+      throw new DrillError(
+        `\`${name}\` takes ${on === 'links' ? 'the members on both sides' : 'its target'}, but got ${given.length === 1 ? '1 argument' : 'no argument'}.`,
+      );
     const options = given[places] as OptionsOf<P> | undefined;
     // A member and a list of one are the same, because Node.js runs scenarios without checking their types.
     const lists = given.slice(0, places).map((each) => [each].flat() as Member[]);

@@ -130,7 +130,8 @@ export async function requireRoom(
   requests: number,
 ): Promise<void> {
   const weights = Object.values(mix).reduce((sum, weight) => sum + weight, 0);
-  const puts = (requests * putsPerTxn * (mix.put ?? 0)) / weights;
+  const { put = 0, cas = 0, txn = 0, 'range-txn': rangeTxn = 0 } = mix;
+  const puts = (requests * (putsPerTxn * put + cas + 2 * txn + rangeTxn)) / weights;
   const neededBytes = pageShare * puts * (valueBytes + overheadBytes);
   for (const { admin, client } of members) {
     const { dbSizeBytes, quotaBytes = (await readQuota(client.target)) ?? defaultQuotaBytes } =

@@ -29,13 +29,14 @@ test('starts where it is told', () => {
 test('does not take a full database for a slow cluster', async () => {
   const sizes = { dbSizeBytes: 1024 ** 3, quotaBytes: 2 * 1024 ** 3 };
   const member = { admin: { status: async () => sizes } } as unknown as Member;
-  const send = (requests: number, mix = { put: 100, get: 0 }) =>
+  const send = (requests: number, mix: Record<string, number> = { put: 100 }) =>
     requireRoom([member], { mix, putsPerTxn: 1, valueBytes: 10_000 }, requests);
   await expect(send(20_000)).resolves.toBeUndefined();
   await expect(send(100_000)).rejects.toThrow(
     'The load may soon write 1.9 GiB, but the database has 1 GiB already, and a quota of 2 GiB.',
   );
   await expect(send(100_000, { put: 10, get: 90 })).resolves.toBeUndefined();
+  await expect(send(100_000, { txn: 100 })).rejects.toThrow('may soon write 3.8 GiB');
 });
 
 test('sends no requests to a learner', async () => {

@@ -88,7 +88,9 @@ function elections(
   const { member } = election;
   if (wasAskedFor(run, election)) return `leadership was transferred to ${member}`;
   const verb = member === fault.leader ? 'was elected again' : 'took over as leader';
-  return `${member} ${verb}${tookMs === undefined ? '' : ` in ${duration(tookMs)}`}`;
+  if (tookMs === undefined) return `${member} ${verb}`;
+  const hadNoQuorum = verdicts.some(({ summary }) => summary.includes('after quorum returned'));
+  return `${member} ${verb} ${hadNoQuorum ? `${duration(tookMs)} after the quorum returned` : `in ${duration(tookMs)}`}`;
 }
 
 /** Includes the longest phases, which show where the time went. */

@@ -1873,7 +1873,10 @@ test('a database that is full before its first compaction is a failure', () => {
     ...doing({ grownBytes: 4 * 2 ** 20 }),
   });
   expect(diagnose({ ...healthy, ...young }, ['growth']).findings).toMatchObject([
-    { severity: 'failure' },
+    {
+      severity: 'failure',
+      why: expect.stringMatching(/first compaction .* comes later$/) as string,
+    },
   ]);
 });
 

@@ -230,3 +230,18 @@ test('gives no length of an outage that never ended', () => {
     /^Writes never resumed .* m1 was killed\.$/,
   );
 });
+
+test('says if the time of an election counts from the return of the quorum', () => {
+  const run = partitionRun();
+  const events = run.events.map((event) =>
+    event.type === 'verdict'
+      ? {
+          ...event,
+          verdict: { ...event.verdict, summary: 'New leader 1.2 s after quorum returned' },
+        }
+      : event,
+  );
+  expect(reportModel({ ...run, events }).headline).toContain(
+    'as leader 1.2 s after the quorum returned',
+  );
+});

@@ -124,6 +124,8 @@ function outlook(state: ClusterState, hasCompacted: boolean, isKept: boolean) {
   const isRead = !distributionOf(state) && (retention > 0 || keptRevisions(state) !== undefined);
   if (isKept)
     return { isRead, clause: `and compactions keep everything for up to ${about(retention)}` };
+  if (!hasCompacted && isRead && firstRoom(state) < Infinity)
+    return { isRead, clause: 'and the first compaction that makes room comes later' };
   if (!isExpected || 'problems' in compaction(state))
     return { isRead: true, clause: 'and nothing is compacted' };
   return { isRead, clause: unless };
