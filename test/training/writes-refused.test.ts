@@ -7,6 +7,7 @@ test.for([
   ['revision', '1h', false],
   ['periodic', '1', true],
   ['periodic', '5000m', true],
+  ['periodic', '168h', true],
   ['periodic', '0', false],
   ['periodic', '8760h', false],
   ['periodic', '8760', false],

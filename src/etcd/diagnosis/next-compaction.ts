@@ -1,6 +1,6 @@
 import { median } from './compare-members.ts';
 import { distributionOf } from './distribution.ts';
-import { keptRevisions, retentionOf } from './retention.ts';
+import { keptRevisions, retentionOf, withInterval } from './retention.ts';
 import { lastCompaction } from './rules/compaction.ts';
 import type { ClusterState } from './state.ts';
 
@@ -45,7 +45,7 @@ export function firstRoom(state: ClusterState): number {
   if (early !== undefined && compactedAtMs === 0) return early + revisionSeconds;
   // API servers first compact what was written before their previous turn.
   const retention = distributionOf(state) ? 2 * kubernetesSeconds : retentionOf(state);
-  const due = retention + Math.min(hourSeconds, retention) - quietMs / 1000;
+  const due = withInterval(retention) - quietMs / 1000;
   return compactedAtMs === 0 && retention > 0 && due > 0 ? due : Infinity;
 }
 
@@ -65,7 +65,7 @@ export function keptSeconds(state: ClusterState): number {
   if (distributionOf(state)) return 2 * kubernetesSeconds;
   const [kept, perSecond] = [keptRevisions(state), revisionsPerSecond(state)];
   return kept === undefined || perSecond <= 0
-    ? retentionOf(state) + (intervalOf(state) ?? 0)
+    ? withInterval(retentionOf(state))
     : kept / perSecond + revisionSeconds;
 }
 

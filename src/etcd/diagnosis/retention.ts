@@ -35,6 +35,9 @@ export function retentionSeconds(retention: string): number {
   );
 }
 
+/** For how long a periodic compaction may keep a revision: etcd compacts once in each retention, but at least every hour. */
+export const withInterval = (seconds: number): number => seconds + Math.min(hourSeconds, seconds);
+
 /** How many revisions etcd keeps, if it compacts by their number. Only the leader compacts. */
 export function keptRevisions({ members }: ClusterState): number | undefined {
   const leader = members.find(({ isLeader }) => isLeader);

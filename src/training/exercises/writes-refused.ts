@@ -1,5 +1,5 @@
 import type { MemberStatus } from '../../etcd/admin-answers.ts';
-import { retentionSeconds } from '../../etcd/diagnosis/retention.ts';
+import { retentionSeconds, withInterval } from '../../etcd/diagnosis/retention.ts';
 import { defaultQuotaBytes } from '../../etcd/quota.ts';
 import { type Exercise, compactNow, reclaimSpace } from '../exercise.ts';
 import { settingsFor } from '../member-settings.ts';
@@ -124,7 +124,6 @@ export function compactsLater(flags: ReadonlyMap<string, string>): boolean {
   const roomBytes = quota > 0 ? quota : defaultQuotaBytes;
   if (flags.get('auto-compaction-mode') === 'revision')
     return Number(retention) > 0 && Number(retention) * sessionBytes < roomBytes;
-  // The second compaction is the first that removes what was written since the start.
-  const keptBytes = 2 * retentionSeconds(retention) * orderBytesPerSecond;
+  const keptBytes = withInterval(retentionSeconds(retention)) * orderBytesPerSecond;
   return keptBytes > 0 && quotaBytes + keptBytes < roomBytes;
 }
