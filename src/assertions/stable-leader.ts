@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { electionsOf } from '../facts/elections.ts';
 import { faultsOf, type Fault } from '../facts/faults.ts';
+import { quorumSpans } from '../facts/quorum-spans.ts';
 import { type Step, stepsWithId } from '../facts/steps.ts';
 import { departures, firstStopOf } from '../facts/stops.ts';
 import { formatDuration } from '../lib/duration.ts';
@@ -73,6 +74,7 @@ function lossesDuring(run: RecordedRun, window: Span): Violation[] {
   // A short fault or step that takes the leader away is over before the election that it causes.
   const isLost =
     (cut !== undefined && effectAt(run, injectingMs, cut).leadership.kind !== 'kept') ||
+    takesQuorum(run, window) ||
     departures(run, injectingMs, endsMs).some(
       ({ t, member }) => member === leaderBefore(run, t)?.leader,
     );
@@ -92,7 +94,7 @@ function lossesDuring(run: RecordedRun, window: Span): Violation[] {
     .map(({ fromMs }) => ({
       ...needless(
         run,
-        `Most members had no leader ${atTime(fromMs)} during "${window.title}"`,
+        `Most members had no leader ${atTime(fromMs)} ${fromMs < endsMs ? 'during' : 'after'} "${window.title}"`,
         fromMs,
       ),
       moments: [{ t: fromMs, text: 'most members had no leader' }],
@@ -102,8 +104,15 @@ function lossesDuring(run: RecordedRun, window: Span): Violation[] {
   return [...elections, ...leaderless].toSorted((one, other) => firstAt(one) - firstAt(other));
 }
 
-/** The parts of the times without a leader during which a fault was active. */
-function leaderlessDuring(run: RecordedRun, { injectingMs, endsMs }: Span): LeaderlessStretch[] {
+const takesQuorum = (run: RecordedRun, { injectingMs, endsMs }: Span): boolean =>
+  quorumSpans(run).some(
+    ({ fromMs, spare }) => spare < 0 && injectingMs <= fromMs && fromMs < endsMs,
+  );
+
+/** The parts of the times without a leader during which a fault was active. A leader notices a lost quorum later. */
+function leaderlessDuring(run: RecordedRun, window: Span): LeaderlessStretch[] {
+  const { injectingMs } = window;
+  const endsMs = window.endsMs + (takesQuorum(run, window) ? rejoinsWithinMs : 0);
   return timesWithoutLeader(run)
     .flatMap(({ stretches }) => stretches)
     .filter(({ fromMs, toMs }) => fromMs < endsMs && toMs > injectingMs)

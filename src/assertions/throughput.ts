@@ -1,8 +1,9 @@
 import { z } from 'zod';
 import { idleMs } from '../facts/idle.ts';
 import { stepsWithId } from '../facts/steps.ts';
-import { writeGaps } from '../facts/write-gaps.ts';
+import { type TimeSpan, writeGaps } from '../facts/write-gaps.ts';
 import { formatDuration } from '../lib/duration.ts';
+import { isWrite } from '../record/history/operation.ts';
 import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { defineCheck, type Findings, measurement } from './assertion.ts';
 import { mostOfOthers } from './evidence/stalls.ts';
@@ -51,8 +52,13 @@ function judge(
   const told = (value: number): string => `${value} writes per second (required: ${atLeast})`;
   const done = paces.filter(({ attempted, outcome }) => attempted > 0 && outcome === 'done');
   const slow = done.filter(({ value }) => value < atLeast);
-  if (slow.length > 0 && (most < atLeast || slowest.value >= most * keepsUp)) {
-    const why = `the load sends at most ${most}. Raise \`load.ratePerSecond\``;
+  if (
+    slow.length > 0 &&
+    (most < atLeast || puts * answeredIn(run, slowest) >= most * keepsUp * slowest.seconds)
+  ) {
+    const some =
+      slowest.value < most * keepsUp && most >= atLeast ? ', of which some change nothing' : '';
+    const why = `the load sends at most ${most}${some}. Raise \`load.ratePerSecond\``;
     return { gaps: [`Only ${told(slowest.value)}, but ${why}`] };
   }
   const busy = observed(run, 'idle-load').at(-1)?.busy ?? 0;
@@ -87,4 +93,13 @@ function judge(
     measurements: [measurement('throughput', 'Throughput', slowest.value, 'per-second')],
     held: told(slowest.value),
   };
+}
+
+/** With writes that changed nothing, such as transactions whose condition was false. */
+function answeredIn(run: RecordedRun, { startMs, endMs }: TimeSpan): number {
+  let answered = 0;
+  for (const { request, outcome, returnedMs } of run.history.operations())
+    if (isWrite(request) && outcome.status === 'ok' && startMs <= returnedMs && returnedMs < endMs)
+      answered += 1;
+  return answered;
 }

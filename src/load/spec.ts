@@ -145,7 +145,8 @@ const reads: ReadonlySet<string> = new Set(['get', 'range', 'serializable-get', 
 export function mostWrites({ mix, ratePerSecond }: LoadSpec): number {
   let [writes, all] = [0, 0];
   for (const [kind, share] of Object.entries(mix)) {
-    all += share;
+    // It reads first.
+    all += kind === 'cas' ? 2 * share : share;
     if (!reads.has(kind)) writes += share;
   }
   return Math.round((ratePerSecond * writes) / all);

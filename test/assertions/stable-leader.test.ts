@@ -176,6 +176,11 @@ describe('stable-leader', () => {
         elected('m2', 3, 21_000),
       );
     expect([expelled('m1').status, expelled('m3').status]).toEqual(['violated', 'held']);
+    const followers = ['m2', 'm3'].map((member) => memberState(member, 'killed', 19_900));
+    expect(during('use', ...followers, elected('m3', 3, 24_000)).status).toBe('violated');
+    expect(
+      during('use', ...followers, leaderSeen(null, 2, 20_100), ...load({ endMs: 30_000 })).status,
+    ).not.toBe('held');
     expect(during('hold').status).toBe('inconclusive');
   });
 });

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 import { throughput } from '../../src/assertions/throughput.ts';
+import { loadSpec, mostWrites } from '../../src/load/spec.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
 import { notOk, put, runOf, stillRunning } from '../fixtures/run-builder.ts';
 
@@ -137,4 +138,45 @@ test.each([
 ])('10 writes per second of a load that sends the required %d are %s', (atLeast, status) => {
   const load = { type: 'load.started', t: 0, clients: 1, writesPerSecond: atLeast } as JournalEvent;
   expect(judged(atLeast, runOf({ events: [load, ...events], operations })).status).toBe(status);
+});
+
+test.for([
+  ['ok', 'inconclusive'],
+  ['failed', 'violated'],
+] as const)(
+  'too few writes, because half of them change nothing and end %s, are %s',
+  ([end, status]) => {
+    const step = { id: 'write', step: 'Write' };
+    const events: JournalEvent[] = [
+      { type: 'load.started', t: 0, clients: 1, writesPerSecond: 100, description: '1 cas' },
+      { type: 'step.started', t: 0, ...step },
+      { type: 'step.ended', t: 1000, ...step, outcome: 'done' },
+    ];
+    const request = {
+      kind: 'txn',
+      compare: [],
+      success: [{ kind: 'put', key: 'k', value: 'v' }],
+      failure: [],
+    } as const;
+    const outcome = {
+      status: 'ok',
+      result: { kind: 'txn', succeeded: false, revision: 1, results: [] },
+    } as const;
+    const operations = Array.from({ length: 100 }, (_, nth) => {
+      const refused = notOk('failed', request, { at: 9 * nth });
+      return nth % 2 === 0
+        ? put('k', nth + 2, { at: 9 * nth })
+        : end === 'ok'
+          ? { ...refused, outcome }
+          : refused;
+    });
+    expect(
+      throughput({ atLeast: 80, during: 'write' }).judge(runOf({ events, operations })).status,
+    ).toBe(status);
+  },
+);
+
+test('a load of compare-and-swap reads before each write', () => {
+  expect(mostWrites(loadSpec({ ratePerSecond: 200, mix: { cas: 1 } }))).toBe(100);
+  expect(mostWrites(loadSpec({ ratePerSecond: 200, mix: { put: 3, get: 1 } }))).toBe(150);
 });
