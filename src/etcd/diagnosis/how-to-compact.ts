@@ -6,6 +6,8 @@ import { usualGrowth } from './usual-growth.ts';
 /** etcd compacts once per retention, so it keeps up to twice as much. */
 const keptRetentions = 2;
 const reserve = 0.8;
+/** Watches need some time to resume. */
+const leastSeconds = 10;
 
 /** A sentence without its end. */
 export const howToCompact = (state: ClusterState): string =>
@@ -23,7 +25,8 @@ function compactingFlags(state: ClusterState): string {
   const quotaBytes = Math.min(...members.map((member) => quotaOf(member) ?? Infinity));
   const { perSecond } = usualGrowth(state);
   const secondsToFill = perSecond > 0 ? (quotaBytes - current) / perSecond : Infinity;
-  const minutes = Math.floor((reserve * secondsToFill) / keptRetentions / 60);
-  const retention = minutes < 60 ? `${Math.max(1, minutes)}m` : '1h';
+  const seconds = Math.max(leastSeconds, Math.floor((reserve * secondsToFill) / keptRetentions));
+  const retention =
+    seconds < 60 ? `${seconds}s` : seconds < 3600 ? `${Math.floor(seconds / 60)}m` : '1h';
   return `\`--auto-compaction-mode periodic --auto-compaction-retention ${retention}\``;
 }

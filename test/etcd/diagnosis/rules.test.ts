@@ -1349,6 +1349,24 @@ test.for([
   },
 );
 
+test.for([
+  [2 ** 20, 0],
+  [2 ** 30, 1],
+] as const)('no compaction frees the %i bytes of current values: %i findings', ([size, count]) => {
+  const prefixes = [{ prefix: '/app/', keys: 9, bytes: size }];
+  const state = { ...fullSoon, ...compactedEvery('6m', 5), prefixes };
+  expect(diagnose(state, ['growth']).findings).toHaveLength(count);
+});
+
+test('advises a retention below a minute if no more fits', () => {
+  const members = compactedEvery('6m', 5).members!.map((each) => ({
+    ...each,
+    ...doing({ grownBytes: 2 ** 30 }),
+  }));
+  const state = { ...fullSoon, members };
+  expect(diagnose(state, ['growth']).findings[0]?.remedy).toMatch(/-retention \d\ds`/);
+});
+
 test('a busy minute does not fill a database that keeps a whole day', () => {
   const busy = all({
     quotaBytes: 2 ** 31,

@@ -9,7 +9,7 @@ import { keptRevisions, mayHideRetention } from '../retention.ts';
 import type { ClusterState } from '../state.ts';
 import { usualGrowth } from '../usual-growth.ts';
 import { compaction } from './compaction.ts';
-import { quotaOf } from './space.ts';
+import { estimatedBytes, quotaOf } from './space.ts';
 
 const hourSeconds = 3600;
 const daySeconds = 86_400;
@@ -24,6 +24,8 @@ export const growth: Rule = (state) => {
   const { members } = state;
   const { grownBytes, perSecond, newKeys } = usualGrowth(state);
   const isReal = grownBytes >= leastBytes;
+  // No compaction frees the current values.
+  const currentBytes = estimatedBytes(state) ?? 0;
   const growing = members.flatMap((member) => {
     const { activity, dbSizeBytes, inUseBytes = dbSizeBytes } = member;
     const quotaBytes = quotaOf(member);
@@ -33,7 +35,9 @@ export const growth: Rule = (state) => {
     return {
       member,
       leftSeconds: matters ? roomBytes / perSecond : Infinity,
-      fillsInSeconds: matters ? quotaBytes / perSecond : Infinity,
+      fillsInSeconds: matters
+        ? (quotaBytes - Math.min(inUseBytes, currentBytes)) / perSecond
+        : Infinity,
     };
   });
   const [first] = growing.toSorted((a, b) => a.leftSeconds - b.leftSeconds);
