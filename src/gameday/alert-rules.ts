@@ -65,6 +65,10 @@ async function importsSeries(prometheus: string): Promise<boolean> {
   return /\/federate|remote_read:|remote-write-receiver":"true/.test(JSON.stringify(status));
 }
 
+/** The part of a rule that can make it fire. What follows `unless` can only silence it. */
+export const causeOf = ({ expr = '' }: AlertRule): string =>
+  expr.replace(/\sunless\b(?!.*\sor\b).*/is, '');
+
 /** None on a server without this part of the API. */
 export const recordedBehind = (prometheus: string, exprs: readonly string[]): Promise<Recorded[]> =>
   recordingRules(prometheus, exprs).catch(() => []);
@@ -89,7 +93,10 @@ export async function hasPending(
     return true;
   const named = await Promise.all(all.map((each) => rulesNamedIn({ prometheus, query: each })));
   const known = [...seen, ...all];
-  const more = named.flat().flatMap(({ expr }) => (expr && !known.includes(expr) ? expr : []));
+  const more = named
+    .flat()
+    .map(causeOf)
+    .filter((expr) => !known.includes(expr));
   return (
     more.length > 0 && hasPending(prometheus, more, await recordedBehind(prometheus, more), known)
   );

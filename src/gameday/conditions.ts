@@ -2,6 +2,7 @@ import { durationMs } from '../lib/duration.ts';
 import { messageOf } from '../lib/errors.ts';
 import { duration } from '../report/format.ts';
 import {
+  causeOf,
   hasPending,
   recordedBehind,
   rulesFor,
@@ -27,6 +28,8 @@ export interface Reading {
   readonly isSilent?: true;
   /** An alert does not fire yet, but will if nothing changes. */
   readonly isPending?: true;
+  /** It depends on another alert that is pending. */
+  readonly readsPending?: true;
 }
 
 const noData = (value: string): Reading => ({ state: 'no data', value });
@@ -52,7 +55,9 @@ export async function read(
       return (
         failing ?? {
           ...reading,
-          ...((await hasPending(prometheus, exprs, recorded)) && { isPending: true }),
+          ...((await hasPending(prometheus, [promql, ...named.map(causeOf)], recorded)) && {
+            readsPending: true,
+          }),
         }
       );
     }
@@ -62,7 +67,8 @@ export async function read(
     const rules = await rulesFor(alert, prometheus);
     const byRules = judgeRules(alert, rules);
     if (byRules && byRules.state !== 'holds') return byRules;
-    const exprs = (rules ?? []).flatMap((rule) => (rule.name === alert && rule.expr) || []);
+    const own = (rules ?? []).filter((rule) => rule.name === alert);
+    const exprs = own.flatMap(({ expr }) => expr ?? []);
     const recorded = await recordedBehind(prometheus, exprs);
     const failing = failingRecord(recorded);
     if (failing) return { ...byRules, ...failing, isSilent: true };
@@ -71,7 +77,7 @@ export async function read(
       byRules ?? {
         state: 'holds',
         value: 'silent',
-        ...((await hasPending(prometheus, exprs, recorded)) && { isPending: true }),
+        ...((await hasPending(prometheus, own.map(causeOf), recorded)) && { readsPending: true }),
       }
     );
   } catch (error) {

@@ -199,7 +199,7 @@ async function awaitPending(context: StageContext): Promise<Wrong | undefined> {
     readTwice(() => context.read(condition, clock.nowMs()), context);
   const untilMs = clock.nowMs() + scrapesWithinMs;
   for (const condition of plan.hypothesis.filter(({ check }) => check === undefined))
-    while (!stop.signal.aborted && (await read(condition)).isPending) {
+    while (!stop.signal.aborted && mayBreak(await read(condition))) {
       if (clock.nowMs() > untilMs)
         return { title: conditionTitle(condition), state: 'no data', value: 'still pending' };
       await clock.sleep(lookEveryMs, stop.signal);
@@ -233,3 +233,6 @@ async function pause({ for: length }: Stage, context: StageContext): Promise<Sta
   if (stop.signal.aborted) return { state: 'stopped' };
   return { state: 'passed', result: ended.signal.aborted ? 'Somebody continued.' : 'Time was up.' };
 }
+
+const mayBreak = ({ isPending, readsPending }: Reading): boolean =>
+  isPending ?? readsPending ?? false;

@@ -147,7 +147,7 @@ test.for([
   'too few writes, because half of them change nothing and end %s, are %s',
   ([end, status]) => {
     const step = { id: 'write', step: 'Write' };
-    const events: JournalEvent[] = [
+    const loaded: JournalEvent[] = [
       { type: 'load.started', t: 0, clients: 1, writesPerSecond: 100, description: '1 cas' },
       { type: 'step.started', t: 0, ...step },
       { type: 'step.ended', t: 1000, ...step, outcome: 'done' },
@@ -162,7 +162,7 @@ test.for([
       status: 'ok',
       result: { kind: 'txn', succeeded: false, revision: 1, results: [] },
     } as const;
-    const operations = Array.from({ length: 100 }, (_, nth) => {
+    const sent = Array.from({ length: 100 }, (_, nth) => {
       const refused = notOk('failed', request, { at: 9 * nth });
       return nth % 2 === 0
         ? put('k', nth + 2, { at: 9 * nth })
@@ -171,7 +171,9 @@ test.for([
           : refused;
     });
     expect(
-      throughput({ atLeast: 80, during: 'write' }).judge(runOf({ events, operations })).status,
+      throughput({ atLeast: 80, during: 'write' }).judge(
+        runOf({ events: loaded, operations: sent }),
+      ).status,
     ).toBe(status);
   },
 );

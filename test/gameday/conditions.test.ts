@@ -50,6 +50,11 @@ const prometheus = createServer((request, response) => {
     },
     { type: 'alerting', name: 'Loop', query: 'ALERTS{alertname="Loop",alertstate="firing"}' },
     { type: 'recording', name: 'job:pages', query: 'ALERTS{alertname="Page",alertstate="firing"}' },
+    {
+      type: 'alerting',
+      name: 'Muted',
+      query: 'up unless on () ALERTS{alertname="Soon",alertstate="firing"}',
+    },
     { type: 'recording', name: 'Recorded' },
     { type: 'alerting', name: 'Blind', query: 'job:sum > 0' },
     { type: 'alerting', name: 'Sighted', query: 'job:join{of="b"} > 0' },
@@ -196,20 +201,25 @@ test('a pending alert holds, and says that it is pending', async () => {
 test.for([
   ['Soon', true],
   ['Silent', undefined],
-] as const)('a query for firing alerts says whether %s is pending', async ([name, isPending]) => {
-  const query = `count(ALERTS{alertname="${name}", alertstate="firing"}) or vector(0)`;
-  expect(await ask({ query, is: '== 0' })).toEqual({ state: 'holds', value: '0', isPending });
-});
+] as const)(
+  'a query for firing alerts says whether %s is pending',
+  async ([name, readsPending]) => {
+    const query = `count(ALERTS{alertname="${name}", alertstate="firing"}) or vector(0)`;
+    expect(await ask({ query, is: '== 0' })).toEqual({ state: 'holds', value: '0', readsPending });
+  },
+);
 
 test.for([
   [{ alert: 'Page' }, true],
   [{ query: 'job:pages or vector(0)', is: '== 0' }, true],
   [{ alert: 'Loop' }, undefined],
+  [{ alert: 'Muted' }, undefined],
 ] as const)(
   '%j depends on a pending alert through other rules: %s',
-  async ([condition, isPending]) => {
+  async ([condition, readsPending]) => {
     const reading = await ask(condition);
-    expect([reading.state, reading.isPending]).toEqual(['holds', isPending]);
+    expect(reading).toMatchObject({ state: 'holds' });
+    expect([reading.isPending, reading.readsPending]).toEqual([undefined, readsPending]);
   },
 );
 
@@ -235,7 +245,7 @@ test.for([
   ['alertstate=~"firing|pending"', undefined],
 ] as const)('a query with %s waits for a pending alert: %s', async ([matcher, isPending]) => {
   const query = `count(ALERTS{alertname="Soon", ${matcher}}) or vector(0)`;
-  expect((await ask({ query, is: '== 0' })).isPending).toBe(isPending);
+  expect((await ask({ query, is: '== 0' })).readsPending).toBe(isPending);
 });
 
 test.for([

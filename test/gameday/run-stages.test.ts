@@ -322,14 +322,15 @@ test.for([
 );
 
 test.for([
-  [100_000, holds, 'passed'],
-  [100_000, broken, 'failed'],
-  [900_000, holds, 'inconclusive'],
+  [100_000, holds, 'passed', 'isPending'],
+  [100_000, broken, 'failed', 'isPending'],
+  [100_000, broken, 'failed', 'readsPending'],
+  [900_000, holds, 'inconclusive', 'isPending'],
 ] as const)(
-  'if an alert is pending until %d ms, with one lost answer, and then says %j, the day is %s',
-  async ([untilMs, reading, state]) => {
+  'if an alert is pending until %d ms, with one lost answer, and then says %j, the day is %s (%s)',
+  async ([untilMs, reading, state, how]) => {
     const alert = { alert: 'Slow' };
-    const pending: Reading = { ...holds, isPending: true };
+    const pending: Reading = { ...holds, [how]: true };
     const { day } = await hold(
       (condition, now) =>
         condition !== alert || now < 5000
