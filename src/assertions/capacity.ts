@@ -151,7 +151,7 @@ function growth(
     if (returnedMs < from || returnedMs > to || outcome.status !== 'ok') continue;
     // Then the size does not show what was written.
     if (request.kind === 'compact') return [];
-    allBytes += bytesIn(request);
+    allBytes += bytesIn(request, outcome.result);
   }
   // The background clients of drill write, too.
   const share = allBytes > putBytes ? putBytes / allBytes : 1;

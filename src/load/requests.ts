@@ -20,10 +20,14 @@ export interface RequestSource {
  * compare-and-swap expects, and which past revisions are read, depends on earlier reads. Every value is
  * written only once per run.
  */
-export function requestSource(spec: LoadSpec, seed: number, client: number): RequestSource {
+export function requestSource(
+  spec: LoadSpec,
+  seed: number,
+  client: number,
+  keys = keyNames(spec),
+): RequestSource {
   // Spread out, so that client 1 of seed 1 differs from client 0 of seed 2.
   const random = seededRandom(seed + Math.imul(client + 1, 0x9e3779b1));
-  const keys = Array.from({ length: spec.keys }, (_, index) => keyName(spec, index));
   const draw = weightedDraw(spec.mix, (below) => random.integer(below));
   let written = 0;
   let swap: { key: string; byValue: boolean } | undefined;
@@ -151,6 +155,9 @@ const sortFields = ['key', 'version', 'create', 'mod', 'value'] as const;
 
 export const keyName = (spec: LoadSpec, index: number): string =>
   `${spec.prefix}k${String(index).padStart(String(spec.keys - 1).length, '0')}`;
+
+export const keyNames = (spec: LoadSpec): readonly string[] =>
+  Array.from({ length: spec.keys }, (_, index) => keyName(spec, index));
 
 function weightedDraw(
   mix: LoadSpec['mix'],

@@ -1,8 +1,8 @@
 import { cpus } from 'node:os';
 import { setImmediate as handleAnswers, setTimeout as pause } from 'node:timers/promises';
 import { bytesIn } from '../record/history/bytes-in.ts';
-import type { Request } from '../record/history/operation.ts';
 import type { RecordedClient } from './recorded-client.ts';
+import type { RequestSource } from './requests.ts';
 
 /** What happened to requests that were sent at a fixed pace. */
 export interface Pace {
@@ -27,26 +27,31 @@ const mostPending = 10_000;
  */
 export async function sendAtPace(options: {
   readonly clients: readonly RecordedClient[];
-  readonly next: () => Request;
+  /** A source sends one request at a time, because the next one builds on its answer. */
+  readonly newSource: () => RequestSource;
   readonly perSecond: number;
   readonly forMs: number;
   readonly nowMs: () => number;
 }): Promise<Pace> {
-  const { clients, next, perSecond, forMs, nowMs } = options;
+  const { clients, newSource, perSecond, forMs, nowMs } = options;
   const total = Math.max(1, Math.round((perSecond * forMs) / 1000));
   const took: number[] = [];
   const late: number[] = [];
   const all = new Set<Promise<void>>();
+  const idle: RequestSource[] = [];
   let answered = 0;
   let putBytes = 0;
   const send = async (client: RecordedClient, dueMs: number): Promise<void> => {
     late.push(nowMs() - dueMs);
-    const request = next();
-    const { status } = await client.perform(request);
-    took.push(status === 'ok' ? nowMs() - dueMs : Infinity);
-    if (status !== 'ok') return;
+    const source = idle.pop() ?? newSource();
+    const request = source.next();
+    const outcome = await client.perform(request);
+    source.learn(request, outcome);
+    idle.push(source);
+    took.push(outcome.status === 'ok' ? nowMs() - dueMs : Infinity);
+    if (outcome.status !== 'ok') return;
     answered += 1;
-    putBytes += bytesIn(request);
+    putBytes += bytesIn(request, outcome.result);
   };
   const before = processorTimes();
   const startMs = nowMs();

@@ -7,7 +7,7 @@ import { quorum } from '../facts/quorum.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import { nameList } from '../lib/listed.ts';
 import { retryWithin } from '../lib/wait.ts';
-import { requestSource } from '../load/requests.ts';
+import { keyNames, requestSource } from '../load/requests.ts';
 import { processorShare, sendAtPace } from '../load/send-at-pace.ts';
 import { type LoadSpec, type LoadSpecInput, loadSpec } from '../load/spec.ts';
 import { bytes } from '../report/format.ts';
@@ -19,8 +19,8 @@ interface Tried {
   readonly isSustained: boolean;
 }
 
-/** Its values differ from those of the other clients. */
-const ownClient = 1_000_000;
+/** The number of a client is part of its values, and none may be written twice in a run. */
+let nextClient = 1_000_000;
 const firstPace = 100;
 const lowestPace = 5;
 /** Two paces that are this close are the same. */
@@ -36,7 +36,8 @@ export async function findCapacity(
   { load, p99Ms, holdMs }: { load: LoadSpecInput; p99Ms: number; holdMs: number },
 ): Promise<void> {
   const spec = loadSpec(load);
-  const { next } = requestSource(spec, stage.random.integer(2 ** 31), ownClient);
+  const [seed, keys] = [stage.random.integer(2 ** 31), keyNames(spec)];
+  const newSource = () => requestSource(spec, seed, nextClient++, keys);
   // The clients of the scenario are no other programs.
   const measure = () => processorShare(2000);
   const busyBefore = await stage.step(
@@ -58,7 +59,13 @@ export async function findCapacity(
         async () => {
           await requireRoom(voters, spec, (perSecond * holdMs) / 1000);
           const beganMs = stage.nowMs();
-          const found = await sendAtPace({ ...stage, clients, next, perSecond, forMs: holdMs });
+          const found = await sendAtPace({
+            ...stage,
+            clients,
+            newSource,
+            perSecond,
+            forMs: holdMs,
+          });
           const isSustained = found.p99Ms <= p99Ms;
           tried.push({ perSecond, isSustained });
           // JSON has no Infinity.

@@ -89,7 +89,7 @@ test('lets the members work off an overload before it sends again', async () => 
     if (isStepNew && backlog > 0) sentIntoBacklog += 1;
     isStepNew = false;
     if (steps === 2) backlog = 2;
-    return { status: backlog > 0 ? 'unknown' : 'ok' };
+    return { status: backlog > 0 ? 'unknown' : 'ok', result: { kind: 'put', revision: 1 } };
   };
   const stage = {
     cluster: { members: [m1], voters: () => [m1] },

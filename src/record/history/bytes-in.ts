@@ -1,9 +1,12 @@
-import type { Request } from './operation.ts';
+import type { Request, Result } from './operation.ts';
 
-/** Size of the keys and values that a request puts. */
-export function bytesIn(request: Request): number {
-  const requests = request.kind === 'txn' ? request.success : [request];
-  return requests
-    .filter((each) => each.kind === 'put')
-    .reduce((sum, { key, value }) => sum + Buffer.byteLength(key) + Buffer.byteLength(value), 0);
+/** Size of the keys and values that a request has put. */
+export function bytesIn(request: Request, result: Result | undefined): number {
+  if (request.kind === 'put')
+    return Buffer.byteLength(request.key) + Buffer.byteLength(request.value);
+  if (request.kind !== 'txn' || result?.kind !== 'txn') return 0;
+  return (result.succeeded ? request.success : request.failure).reduce(
+    (sum, each, index) => sum + bytesIn(each, result.results[index]),
+    0,
+  );
 }
