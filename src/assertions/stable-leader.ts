@@ -1,15 +1,15 @@
 import { z } from 'zod';
 import { electionsOf } from '../facts/elections.ts';
 import { faultsOf, type Fault } from '../facts/faults.ts';
-import { quorumSpans } from '../facts/quorum-spans.ts';
 import { type Step, stepsWithId } from '../facts/steps.ts';
-import { departures, firstStopOf } from '../facts/stops.ts';
+import { firstStopOf } from '../facts/stops.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Violation } from '../record/verdict.ts';
 import { amount } from '../report/format.ts';
 import { atTime, defineCheck, type Findings } from './assertion.ts';
 import { effectAt } from '../facts/cluster.ts';
+import { depositions, leaderBefore, quorumLosses } from './evidence/depositions.ts';
 import { rejoinsWithinMs } from './evidence/phase-leader.ts';
 import { needless } from './evidence/election-bound.ts';
 import { timesWithoutLeader, type LeaderlessStretch } from './evidence/leader-view.ts';
@@ -74,10 +74,7 @@ function lossesDuring(run: RecordedRun, window: Span): Violation[] {
   // A short fault or step that takes the leader away is over before the election that it causes.
   const isLost =
     (cut !== undefined && effectAt(run, injectingMs, cut).leadership.kind !== 'kept') ||
-    takesQuorum(run, window) ||
-    departures(run, injectingMs, endsMs).some(
-      ({ t, member }) => member === leaderBefore(run, t)?.leader,
-    );
+    depositions(run, injectingMs, endsMs).length > 0;
   const untilMs = isLost ? endsMs + rejoinsWithinMs : endsMs;
   const elections = electionsOf(run)
     .filter(({ t }) => t >= injectingMs && t < untilMs)
@@ -104,15 +101,11 @@ function lossesDuring(run: RecordedRun, window: Span): Violation[] {
   return [...elections, ...leaderless].toSorted((one, other) => firstAt(one) - firstAt(other));
 }
 
-const takesQuorum = (run: RecordedRun, { injectingMs, endsMs }: Span): boolean =>
-  quorumSpans(run).some(
-    ({ fromMs, spare }) => spare < 0 && injectingMs <= fromMs && fromMs < endsMs,
-  );
-
 /** The parts of the times without a leader during which a fault was active. A leader notices a lost quorum later. */
 function leaderlessDuring(run: RecordedRun, window: Span): LeaderlessStretch[] {
   const { injectingMs } = window;
-  const endsMs = window.endsMs + (takesQuorum(run, window) ? rejoinsWithinMs : 0);
+  const takesQuorum = quorumLosses(run, injectingMs, window.endsMs).length > 0;
+  const endsMs = window.endsMs + (takesQuorum ? rejoinsWithinMs : 0);
   return timesWithoutLeader(run)
     .flatMap(({ stretches }) => stretches)
     .filter(({ fromMs, toMs }) => fromMs < endsMs && toMs > injectingMs)
@@ -122,9 +115,6 @@ function leaderlessDuring(run: RecordedRun, window: Span): LeaderlessStretch[] {
       toMs: Math.min(stretch.toMs, endsMs),
     }));
 }
-
-const leaderBefore = (run: RecordedRun, untilMs: number) =>
-  eventsOf(run, 'leader').findLast(({ t, leader }) => t < untilMs && leader !== null);
 
 function unseenBefore(run: RecordedRun, { title, injectingMs }: Span): string[] {
   const named = leaderBefore(run, injectingMs);

@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import { idleMs } from '../facts/idle.ts';
 import { stepsWithId, type Step } from '../facts/steps.ts';
-import { departures } from '../facts/stops.ts';
 import {
   gapsOver,
   lengthOf,
@@ -19,6 +18,7 @@ import {
   type Findings,
   measurement,
 } from './assertion.ts';
+import { depositions } from './evidence/depositions.ts';
 import { unlessRare } from './evidence/rare-writes.ts';
 import { neverResumed } from './evidence/recovery.ts';
 import { unseenStops } from './evidence/while-idle.ts';
@@ -99,12 +99,12 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
   });
 }
 
-/** Writes that were under way when a member left may still be acknowledged for this long. */
+/** Writes that were under way when the leader was lost may still be acknowledged for this long. */
 const underWayMs = 100;
 
 /** The gap that the last action of a step causes may begin just after its end. */
 function withEffects(run: RecordedRun, { startMs, endMs }: Step): TimeSpan {
-  const effectsMs = departures(run, startMs, endMs).map(({ t }) => t + underWayMs);
+  const effectsMs = depositions(run, startMs, endMs).map((t) => t + underWayMs);
   return { startMs, endMs: Math.max(endMs, ...effectsMs) };
 }
 

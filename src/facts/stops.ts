@@ -19,10 +19,3 @@ export function firstStopOf(run: RecordedRun): { t: number; text: string } | und
   ].toSorted((one, other) => one.t - other.t);
   return first && { t: first.t, text: `${first.member} was ${first.state}` };
 }
-
-/** When members stopped running or left the cluster in this time. One that is expelled exits a little later. */
-export const departures = (run: RecordedRun, fromMs: number, toMs: number) =>
-  [
-    ...eventsOf(run, 'member.state').filter(({ state }) => state !== 'running'),
-    ...eventsOf(run, 'membership').filter(({ standing }) => standing === 'out'),
-  ].filter(({ t }) => fromMs <= t && t < toMs);

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 import { writeGapWithin } from '../../src/assertions/write-gap-within.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
-import { notOk, put, runOf, load, memberState } from '../fixtures/run-builder.ts';
+import { leaderSeen, notOk, put, runOf, load, memberState } from '../fixtures/run-builder.ts';
 
 const assertion = writeGapWithin('500ms', { during: 'defragment' });
 const aPut = { kind: 'put', key: 'k', value: 'v' } as const;
@@ -203,10 +203,13 @@ test('names the option that is wrong if the step is not a second argument', () =
 
 test('counts a gap that the last action of a step causes, although a write ends just after it', () => {
   const operations = [...steady(500, 2000), put('k', 9000, { at: 1999 }), ...steady(2900, 5000)];
-  const statusWith = (...more: JournalEvent[]) =>
-    assertion.judge(runOf({ events: [...events, ...more], operations })).status;
-  expect(statusWith({ type: 'membership', t: 1999, member: 'm1', standing: 'out' })).toBe(
-    'violated',
-  );
-  expect(statusWith({ type: 'membership', t: 2001, member: 'm1', standing: 'out' })).toBe('held');
+  const statusWith = (...more: JournalEvent[]) => {
+    const all = [leaderSeen('m1', 2, 100), ...events, ...more].toSorted((a, b) => a.t - b.t);
+    return assertion.judge(runOf({ events: all, operations })).status;
+  };
+  const expelled = (member: string, t: number) =>
+    ({ type: 'membership', t, member, standing: 'out' }) as const;
+  expect(statusWith(expelled('m1', 1999))).toBe('violated');
+  expect(statusWith(expelled('m1', 2001))).toBe('held');
+  expect(statusWith(expelled('m3', 1999), memberState('m1', 'killed', 2001))).toBe('held');
 });

@@ -1,0 +1,22 @@
+import { quorumSpans } from '../../facts/quorum-spans.ts';
+import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
+
+export const leaderBefore = (run: RecordedRun, untilMs: number) =>
+  eventsOf(run, 'leader').findLast(({ t, leader }) => t < untilMs && leader !== null);
+
+/** When so many voters went down in this time that the quorum was lost. */
+export const quorumLosses = (run: RecordedRun, fromMs: number, toMs: number): number[] =>
+  quorumSpans(run).flatMap(({ fromMs: t, spare }) =>
+    spare < 0 && fromMs <= t && t < toMs ? t : [],
+  );
+
+/** When the leader stopped running, left the cluster or lost its quorum in this time. Members notice that later. */
+export const depositions = (run: RecordedRun, fromMs: number, toMs: number): number[] => [
+  ...quorumLosses(run, fromMs, toMs),
+  ...[
+    ...eventsOf(run, 'member.state').filter(({ state }) => state !== 'running'),
+    ...eventsOf(run, 'membership').filter(({ standing }) => standing === 'out'),
+  ].flatMap(({ t, member }) =>
+    fromMs <= t && t < toMs && member === leaderBefore(run, t)?.leader ? t : [],
+  ),
+];
