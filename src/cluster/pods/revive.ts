@@ -3,6 +3,7 @@ import type Docker from 'dockerode';
 import type { Logger } from 'pino';
 import { isGone } from '../../docker/docker-errors.ts';
 import { openAdmin } from '../../etcd/admin.ts';
+import { learnerRefusal } from '../../etcd/authorization.ts';
 import { openClient } from '../../etcd/client.ts';
 import { quorum } from '../../facts/quorum.ts';
 import { quoted } from '../../lib/advice.ts';
@@ -174,7 +175,8 @@ async function revive<T>(
         return whySilent(session, member, process, { mayAnswer, onExit });
       }),
     );
-    const asked = members.find((_, index) => silence[index] === undefined);
+    const serving = members.filter(({ votes }, index) => votes && silence[index] === undefined);
+    const [asked] = serving;
     // etcd of a member that was being added or removed exits.
     const listed = asked && (await asked.admin.memberList()).map(({ name }) => name);
     const reasons = silence.filter(
@@ -185,7 +187,6 @@ async function revive<T>(
       log.warn({ clone, said: await session.must('tail -n 200 /tmp/m*.log') }, reason);
       return { kind: 'failed', reason };
     }
-    const serving = members.filter(({ votes }, index) => votes && silence[index] === undefined);
     return { kind: 'started', result: await use(serving) };
   } finally {
     // Their mounts and loop devices end with them.
@@ -269,7 +270,9 @@ async function whySilent(
       { kind: 'range', key: '?', serializable: !votes },
       { deadlineMs: tryWithinMs, requireLeader: true },
     );
-    if (read.status === 'ok') return undefined;
+    // A learner that serves refuses to log anybody in.
+    if (read.status === 'ok' || (!votes && learnerRefusal.test(read.error.message)))
+      return undefined;
     const { code } = await session.run(`kill -0 ${process}`);
     if (code !== 0) {
       onExit();

@@ -87,3 +87,16 @@ test('starts the members that would come back, with their present flags', async 
   await cluster.member('m3').restart({ flags: ['--log-level=warn'] });
   expect(await revival()).not.toBe(before);
 });
+
+test('a learner has started if it refuses the login', async () => {
+  const disks = { data: smallestDiskBytes, cloneable: true };
+  await using secured = await startPods({ members: 1, disks, auth: true }, { name: 'revive-auth' });
+  const { cluster } = secured;
+  await cluster.add({ learner: true });
+  const revive = await cluster.revival?.();
+  await requireDisk(cluster.member('m1')).session.must(cloneDisks('one'));
+  const names = await revive?.('one', (members) =>
+    Promise.resolve(members.map(({ name }) => name)),
+  );
+  expect(names).toEqual({ kind: 'started', result: ['m1'] });
+});
