@@ -1367,6 +1367,18 @@ test('advises a retention below a minute if no more fits', () => {
   expect(diagnose(state, ['growth']).findings[0]?.remedy).toMatch(/-retention \d\ds`/);
 });
 
+test('a first compaction that comes in time keeps too much', () => {
+  const young = all({
+    quotaBytes: 2 ** 31,
+    compactedAtMs: 0,
+    startedAtMs: Date.parse(takenAt) - 14 * 60_000,
+    settings: { 'auto-compaction-retention': '10m' },
+    ...doing({ grownBytes: 80 * 2 ** 20 }),
+  });
+  const { findings } = diagnose({ ...healthy, ...young, revision: 900 }, ['growth']);
+  expect(findings[0]?.why).toMatch(/compactions keep everything for up to 20 minutes$/);
+});
+
 test('a busy minute does not fill a database that keeps a whole day', () => {
   const busy = all({
     quotaBytes: 2 ** 31,

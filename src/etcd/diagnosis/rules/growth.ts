@@ -94,7 +94,7 @@ export const growth: Rule = (state) => {
   const isSoon = leftSeconds <= soonSeconds && !isCompacted;
   if (isSoon && grownBytes < noiseBytes) return mayGoOn;
   if (isSoon && leftSeconds > hourSeconds && 'unseen' in compactions) return compactions;
-  const { isRead, clause } = outlook(state, hasCompacted, isKept);
+  const { isRead, clause } = outlook(state, leftSeconds, { hasCompacted, isKept });
   const { how, commands } = freeSpace(state);
   return judged(
     !isSoon
@@ -113,7 +113,11 @@ export const growth: Rule = (state) => {
 };
 
 /** What compactions will do about it, and whether drill has read all that decides this. */
-function outlook(state: ClusterState, hasCompacted: boolean, isKept: boolean) {
+function outlook(
+  state: ClusterState,
+  leftSeconds: number,
+  { hasCompacted, isKept }: { readonly hasCompacted: boolean; readonly isKept: boolean },
+) {
   const unless = 'unless it is compacted before';
   const isExpected = hasCompacted || distributionOf(state) !== undefined;
   if (mayHideRetention(state))
@@ -126,9 +130,10 @@ function outlook(state: ClusterState, hasCompacted: boolean, isKept: boolean) {
   const retention = keptSeconds(state);
   // Of API servers and other clients, etcd does not know the schedule.
   const isRead = !distributionOf(state) && (retention > 0 || keptRevisions(state) !== undefined);
-  if (isKept)
+  const firstSeconds = !hasCompacted && isRead ? firstRoom(state) : Infinity;
+  if (isKept || firstSeconds < leftSeconds)
     return { isRead, clause: `and compactions keep everything for up to ${about(retention)}` };
-  if (!hasCompacted && isRead && firstRoom(state) < Infinity)
+  if (firstSeconds < Infinity)
     return { isRead, clause: 'and the first compaction that makes room comes later' };
   if (!isExpected || 'problems' in compaction(state))
     return { isRead: true, clause: 'and nothing is compacted' };
