@@ -318,3 +318,9 @@ test.for([
   expect(unsafeFlags('m3', flags, true)).toEqual(expected);
   expect(unsafeFlags('m3', flags, false)).toEqual([]);
 });
+
+test('a port for HTTP needs TLS, too', () => {
+  expect(unsafeFlags('m3', ['--listen-client-http-urls=http://0.0.0.0:2381'], true)).toHaveLength(
+    1,
+  );
+});
