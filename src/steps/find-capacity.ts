@@ -49,43 +49,35 @@ export async function findCapacity(
   const voters = await serving(all, withElection(stage.cluster, electsWithinMs));
   const without = nameList(all.filter((member) => !voters.includes(member)));
   const clients = voters.map((member) => stage.client(member));
-  let hasAnswered = false;
   const search = async (nth: number, startAt: number): Promise<number> => {
     const tried: Tried[] = [];
     for (let pace = nextPace(tried, startAt); pace !== undefined; pace = nextPace(tried, startAt)) {
       const perSecond = pace;
-      const { sent, answered } = await stage.step(
-        `Send ${perSecond} requests per second`,
-        async () => {
-          await requireRoom(voters, spec, (perSecond * holdMs) / 1000);
-          const beganMs = stage.nowMs();
-          const found = await sendAtPace({
-            ...stage,
-            clients,
-            newSource,
-            perSecond,
-            forMs: holdMs,
-          });
-          const isSustained = found.p99Ms <= p99Ms;
-          tried.push({ perSecond, isSustained });
-          // JSON has no Infinity.
-          const slowest = Number.isFinite(found.p99Ms) ? found.p99Ms : null;
-          stage.observe('pace', {
-            ...found,
-            p99Ms: slowest,
-            search: nth,
-            perSecond,
-            beganMs,
-            isSustained,
-            busyBefore,
-            ...(voters.length < all.length && { without }),
-          });
-          return found;
-        },
-      );
-      hasAnswered ||= answered > 0;
-      if (hasAnswered && answered < sent)
-        await stage.step('Let the members work off the load', () => workedOff(voters));
+      await stage.step(`Send ${perSecond} requests per second`, async () => {
+        await requireRoom(voters, spec, (perSecond * holdMs) / 1000);
+        const beganMs = stage.nowMs();
+        const found = await sendAtPace({
+          ...stage,
+          clients,
+          newSource,
+          perSecond,
+          forMs: holdMs,
+        });
+        const isSustained = found.p99Ms <= p99Ms;
+        tried.push({ perSecond, isSustained });
+        // JSON has no Infinity.
+        const slowest = Number.isFinite(found.p99Ms) ? found.p99Ms : null;
+        stage.observe('pace', {
+          ...found,
+          p99Ms: slowest,
+          search: nth,
+          perSecond,
+          beganMs,
+          isSustained,
+          busyBefore,
+          ...(voters.length < all.length && { without }),
+        });
+      });
     }
     return sustained(tried);
   };
@@ -94,17 +86,6 @@ export async function findCapacity(
 }
 
 const electsWithinMs = 10_000;
-const worksOffWithinMs = 60_000;
-
-/**
- * etcd goes on with requests that their clients gave up, and may stall for long on a slow disk. That would count against
- * the next pace. A member that does not come back shows in the answers to it.
- */
-const workedOff = (members: readonly Pick<Member, 'health'>[]): Promise<void> =>
-  retryWithin(worksOffWithinMs, async () => {
-    const healths = await Promise.all(members.map((member) => member.health()));
-    if (!healths.every(({ healthy }) => healthy)) throw new Error('a member is still busy');
-  }).catch(() => undefined);
 
 /**
  * Clients turn away from a member that is down or cut off. Without a healthy majority in time, the running ones show that

@@ -17,7 +17,7 @@ import { bandwidth, capacity, diskThrottle, findCapacity, scenario } from 'etcd-
 export default scenario(
   {
     summary: 'Find the capacity of a throttled cluster.',
-    cluster: { disks: { data: ${400 * 1024 ** 2} } },
+    cluster: { disks: { data: ${1024 ** 3} } },
     load: { clients: 3, ratePerSecond: 15, leases: false, lock: false, watches: false, compaction: false, defrag: false },
     assertions: [capacity({ p99: '200ms', atLeast: 1 })],
   },

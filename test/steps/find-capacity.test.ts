@@ -74,37 +74,3 @@ test.for([
     (await serving(members, expected.length > 1 ? 30_000 : 1)).map(({ name }) => name),
   ).toEqual(expected);
 });
-
-test('lets the members work off an overload before it sends again', async () => {
-  const sizes = { dbSizeBytes: 0, quotaBytes: 2 ** 31 };
-  let [backlog, sentIntoBacklog, steps] = [0, 0, 0];
-  let isStepNew = false;
-  const m1 = {
-    name: 'm1',
-    state: 'running',
-    admin: { status: async () => sizes },
-    health: async () => ({ healthy: (backlog = Math.max(0, backlog - 1)) === 0 }),
-  };
-  const perform = async () => {
-    if (isStepNew && backlog > 0) sentIntoBacklog += 1;
-    isStepNew = false;
-    if (steps === 2) backlog = 2;
-    return { status: backlog > 0 ? 'unknown' : 'ok', result: { kind: 'put', revision: 1 } };
-  };
-  const stage = {
-    cluster: { members: [m1], voters: () => [m1] },
-    client: () => ({ perform }),
-    step: async (name: string, body: () => Promise<void>) => {
-      if (name.startsWith('See')) return 0;
-      if (name.startsWith('Send')) [isStepNew, steps] = [true, steps + 1];
-      return steps > 3 ? Promise.reject(new Error('stopped')) : body();
-    },
-    observe: () => undefined,
-    nowMs: () => performance.now(),
-    random: seededRandom(1),
-  } as unknown as Stage;
-  await expect(findCapacity(stage, { load: {}, p99Ms: 60_000, holdMs: 1 })).rejects.toThrow(
-    'stopped',
-  );
-  expect(sentIntoBacklog).toBe(0);
-});
