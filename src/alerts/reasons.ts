@@ -68,7 +68,7 @@ const countsChanges = (value: string): boolean =>
   value.includes(changes) &&
   !/\b(?:sum|count|i?rate)\b|[+*/^]/i.test(value.replaceAll(/\{[^}]*\}|\b0\s*\*\s*absent\b/g, ''));
 
-/** Prometheus extends a series to the ends of a range, which adds much to one that has only a few samples. */
+/** Why a rule may have fired only because Prometheus extrapolates from the few samples of a young series. */
 export function extrapolatedIn(
   { expr }: Rule,
   { electionsMs }: RuleTest,

@@ -57,7 +57,7 @@ function judge(
     gaps: [
       untried.length > 0 && silence,
       unconnected.size > 0 &&
-        `Clients could not connect to ${listed([...unconnected])} while isolated. etcd serves nobody after a start until it has a quorum`,
+        `Clients could not connect to ${listed([...unconnected])} while isolated. After a restart, etcd accepts no clients until it has a quorum`,
     ],
     counts: { reads },
     held: `${amount(reads, 'serializable read')} answered by ${listed(isolated)} while isolated, none failed`,

@@ -95,7 +95,7 @@ function judge(
   };
 }
 
-/** With writes that changed nothing, such as transactions whose condition was false. */
+/** Counts answered writes, including those that changed nothing, such as transactions whose condition was false. */
 function answeredIn(run: RecordedRun, { startMs, endMs }: TimeSpan): number {
   let answered = 0;
   for (const { request, outcome, returnedMs } of run.history.operations())

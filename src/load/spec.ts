@@ -145,7 +145,7 @@ const reads: ReadonlySet<string> = new Set(['get', 'range', 'serializable-get', 
 export function mostWrites({ mix, ratePerSecond }: LoadSpec): number {
   let [writes, all] = [0, 0];
   for (const [kind, share] of Object.entries(mix)) {
-    // It reads first.
+    // A `cas` takes two requests: a read, then the write.
     all += kind === 'cas' ? 2 * share : share;
     if (!reads.has(kind)) writes += share;
   }

@@ -4,13 +4,13 @@ import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts
 export const leaderBefore = (run: RecordedRun, untilMs: number) =>
   eventsOf(run, 'leader').findLast(({ t, leader }) => t < untilMs && leader !== null);
 
-/** When so many voters went down in this time that the quorum was lost. */
+/** The times in this span at which the cluster lost its quorum. */
 export const quorumLosses = (run: RecordedRun, fromMs: number, toMs: number): number[] =>
   quorumSpans(run).flatMap(({ fromMs: t, spare }) =>
     spare < 0 && fromMs <= t && t < toMs ? t : [],
   );
 
-/** When the leader stopped running, left the cluster or lost its quorum in this time. Members notice that later. */
+/** The times in this span at which the leader stopped, left the cluster or lost its quorum. The election comes later. */
 export const depositions = (run: RecordedRun, fromMs: number, toMs: number): number[] => [
   ...quorumLosses(run, fromMs, toMs),
   ...[

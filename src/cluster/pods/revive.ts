@@ -270,7 +270,7 @@ async function whySilent(
       { kind: 'range', key: '?', serializable: !votes },
       { deadlineMs: tryWithinMs, requireLeader: true },
     );
-    // A learner that serves refuses to log anybody in.
+    // A learner refuses every login, which shows that it has started.
     if (read.status === 'ok' || (!votes && learnerRefusal.test(read.error.message)))
       return undefined;
     const { code } = await session.run(`kill -0 ${process}`);

@@ -128,7 +128,7 @@ function outlook(
         : 'unless a variable or a file turns on compaction, which has not run yet',
     };
   const retention = keptSeconds(state);
-  // Of API servers and other clients, etcd does not know the schedule.
+  // etcd does not know when API servers or other clients will compact.
   const isRead = !distributionOf(state) && (retention > 0 || keptRevisions(state) !== undefined);
   const firstSeconds = !hasCompacted && isRead ? firstRoom(state) : Infinity;
   if (isKept || firstSeconds < leftSeconds)
