@@ -17,6 +17,7 @@ import {
 import type { Measurement } from '../record/verdict.ts';
 import { bytes, count, duration, quantity } from '../report/format.ts';
 import { defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
+import { exitReason } from './evidence/exit-reason.ts';
 import { mostOfOthers } from './evidence/stalls.ts';
 
 /** Two measurements of the same machine differ by less, unless other programs disturb them. */
@@ -77,6 +78,18 @@ function judgeCall(
     const other = `\`findCapacity\` searched with another limit than ${duration(p99Ms)}. Give it the same \`p99Ms\` as this check`;
     return { value, gaps: [other] };
   }
+  const exit = eventsOf(run, 'member.state').find(
+    ({ t, state }) => state === 'exited' && t > (paces[0]?.beganMs ?? 0),
+  );
+  const hasEnded = !wasCutShort(run) && stepsOf(run).every(({ outcome }) => outcome !== 'failed');
+  // A load step that an exit breaks off is not recorded.
+  if (exit !== undefined && (!hasEnded || exit.t <= (paces.at(-1)?.t ?? 0))) {
+    const why = exit.detail === undefined ? '' : `: ${exitReason(exit.detail)}`;
+    return {
+      value,
+      gaps: [`The limit is unknown, because ${exit.member} exited under the load${why}`],
+    };
+  }
   const missedAbove = (rate: number): Observed<'pace'> | undefined =>
     paces
       .filter(({ isSustained, perSecond }) => !isSustained && perSecond > rate)
@@ -87,7 +100,6 @@ function judgeCall(
   const atLimit = missedAbove(most) ?? tooFast;
   const isLate = [tooFast, atLimit].some((pace) => pace !== undefined && wasLate(pace));
   const isShared = tooFast !== undefined && tooFast.busyBefore >= mostOfOthers;
-  const hasEnded = !wasCutShort(run) && stepsOf(run).every(({ outcome }) => outcome !== 'failed');
   const differ = most > value * (1 + mostNoise) || (value < atLeast && atLeast <= most);
   // A second search that broke off has found less than it would have.
   const isOpen =

@@ -337,3 +337,15 @@ test('does not explain the limit by a pace that the other search sustained', () 
     'The limit is the processors of this machine',
   );
 });
+
+test.each([
+  ['during the search', 33_000, 'inconclusive'],
+  ['before it', 1000, 'held'],
+  ['after it', 90_000, 'held'],
+])('with a member that exits %s', (_, t, status) => {
+  const detail = 'no space left on device';
+  const exit = { type: 'member.state', t, member: 'm1', state: 'exited', detail } as const;
+  const verdict = judged([...both(400, 420), exit]);
+  expect(verdict.status).toBe(status);
+  expect(verdict.summary.includes(`m1 exited under the load: ${detail}`)).toBe(status !== 'held');
+});
