@@ -826,7 +826,7 @@ const broken: readonly [string, Partial<ClusterState>, RegExp][] = [
     { listed: listed.slice(0, 2).map((each, index) => ({ ...each, isLearner: index === 1 })) },
     /one voter, .*"Use 3 voters"/,
   ],
-  ['learner', m2({ isLearner: true }), /m2 is a learner.*member promote m2-id/],
+  ['learner', m2({ isLearner: true }), /m2 is a learner.*refuses to hash.*member promote m2-id/],
   [
     'own-cluster',
     m2({ settings: { 'initial-cluster': 'm2=https://m2:2380' } }),
@@ -2678,4 +2678,14 @@ test.for([
   });
   const { findings } = diagnose({ ...healthy, ...restarted, revision: 20_000 }, ['compaction']);
   expect(findings).toHaveLength(count);
+});
+
+test('a learner with other data is replaced, not promoted', () => {
+  const members = healthy.members.map((each) =>
+    each.name === 'm2'
+      ? { ...each, isLearner: true, differsFrom: ['m1-id', 'm3-id'] }
+      : { ...each, differsFrom: ['m2-id'] },
+  );
+  const { findings } = diagnose({ ...healthy, members }, ['learner', 'different-data']);
+  expect(findings).toMatchObject([{ rule: 'different-data', member: 'm2' }]);
 });

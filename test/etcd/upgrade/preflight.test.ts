@@ -331,7 +331,7 @@ describe('rejects an upgrade', () => {
       'learner',
       cluster({ members: [member('m1', { isLearner: true, id: 'ab' })] }),
       '3.6.17',
-      'm1 is a learner, which does not vote',
+      'm1 is a learner, which does not vote, and refuses to hash its values for a comparison',
       'Promote it once it is in sync, or remove it: `etcdctl member promote ab`.',
     ],
     [

@@ -7,7 +7,9 @@ export const learner: Rule = (state) => {
   const learners = state.members.filter(({ isLearner }) => isLearner);
   if (learners.length === 0) return { passed: 'all members vote' };
   // Another rule says what to do about the rest. Once promoted, a member that is down counts for the quorum.
-  const healthy = learners.filter(({ unhealthy }) => unhealthy === undefined);
+  const healthy = learners.filter(
+    ({ unhealthy, differsFrom = [] }) => unhealthy === undefined && differsFrom.length === 0,
+  );
   return { problems: healthy.map((each) => problemOf(state, each)) };
 };
 
@@ -17,7 +19,7 @@ function problemOf(state: ClusterState, member: MemberState): Problem {
   if (!isForgotten)
     return {
       ...problem,
-      why: `${name} is a learner, which does not vote`,
+      why: `${name} is a learner, which does not vote, and refuses to hash its values for a comparison`,
       remedy: 'Promote it once it is in sync, or remove it',
       commands: [etcdctl(state, ['member', 'promote', id])],
     };
