@@ -143,7 +143,8 @@ const mostEffects = 3;
 /** What the drill did: a restored backup, faults, version changes, or the effects of steps. */
 export function changesOf({ run, faults, steps, backup }: HeadlineFacts): string {
   if (backup !== null) return rehearsed(backup);
-  if (faults.length > 0) return faultsText(faults);
+  if (faults.length > 0)
+    return [faultsText(faults), ...stopsText(stopsBeside(run, faults))].join('; ');
   return versionChangesOf(run) ?? (stepsText(steps) || withoutEffects(run));
 }
 
@@ -151,11 +152,22 @@ export function changesOf({ run, faults, steps, backup }: HeadlineFacts): string
 function withoutEffects(run: RecordedRun): string {
   const { length } = powerCutsOf(run);
   if (length > 0) return `${amount(length, 'power cut was', 'power cuts were')} checked`;
-  const told = [...Map.groupBy(stopsOf(run), ({ state }) => state)].map(([state, stops]) =>
-    happenedTo(stops, state),
-  );
-  return listed(told) || 'no fault was injected';
+  return listed(stopsText(stopsOf(run))) || 'no fault was injected';
 }
+
+const stopsText = (stops: ReturnType<typeof stopsOf>): string[] =>
+  [...Map.groupBy(stops, ({ state }) => state)].map(([state, same]) => happenedTo(same, state));
+
+/** Kills and pauses that no fault accounts for. A member that stops gracefully is mostly being repaired. */
+const stopsBeside = (run: RecordedRun, faults: readonly Fault[]) =>
+  stopsOf(run).filter(
+    ({ t, member, state }) =>
+      state !== 'stopped' &&
+      !faults.some(
+        ({ targets, injectingMs, overMs }) =>
+          targets.includes(member) && injectingMs <= t && t <= overMs,
+      ),
+  );
 
 function happenedTo(events: readonly { readonly member: string }[], what: string): string {
   const names = [...new Set(events.map(({ member }) => member))].toSorted(byName);

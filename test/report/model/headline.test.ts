@@ -245,3 +245,13 @@ test('says if the time of an election counts from the return of the quorum', () 
     'as leader 1.2 s after the quorum returned',
   );
 });
+
+test.each([
+  ['another member', memberState('m2', 'killed', 12_000), '; m2 was killed'],
+  ['the same member later', memberState('m1', 'paused', 25_000), '; m1 was paused'],
+  ['the member of the fault', memberState('m1', 'killed', 9990), ''],
+])('tells what took down %s beside a fault', (_, stop, more) => {
+  expect(headline(...faultEvents({ effect: 'm1 was hit' }), stop)).toBe(
+    `m1 was hit for 10 s${more}. No check ran.`,
+  );
+});
