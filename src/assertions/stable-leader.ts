@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { electionsOf } from '../facts/elections.ts';
+import { electionsOf, wasAskedFor } from '../facts/elections.ts';
 import { faultsOf, type Fault } from '../facts/faults.ts';
 import { type Step, stepsWithId } from '../facts/steps.ts';
 import { firstStopOf } from '../facts/stops.ts';
@@ -8,9 +8,7 @@ import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Violation } from '../record/verdict.ts';
 import { amount } from '../report/format.ts';
 import { atTime, defineCheck, type Findings } from './assertion.ts';
-import { effectAt } from '../facts/cluster.ts';
-import { depositions, leaderBefore, quorumLosses } from './evidence/depositions.ts';
-import { rejoinsWithinMs } from './evidence/phase-leader.ts';
+import { depositions, effectsUntil, leaderBefore } from './evidence/depositions.ts';
 import { needless } from './evidence/election-bound.ts';
 import { timesWithoutLeader, type LeaderlessStretch } from './evidence/leader-view.ts';
 import { unwatched } from './evidence/unwatched.ts';
@@ -31,7 +29,7 @@ export const stableLeader = defineCheck(
 );
 
 /** A fault, or a step. */
-type Span = Pick<Fault, 'title' | 'injectingMs' | 'endsMs' | 'doubts' | 'cut'>;
+type Span = Pick<Fault, 'title' | 'injectingMs' | 'endsMs' | 'doubts'>;
 
 const asSpan = ({ name, startMs, endMs }: Step): Span => ({
   title: name,
@@ -70,14 +68,12 @@ function sinceFirstStop(run: RecordedRun): Span | undefined {
 }
 
 function lossesDuring(run: RecordedRun, window: Span): Violation[] {
-  const { cut, injectingMs, endsMs } = window;
+  const { injectingMs, endsMs } = window;
   // A short fault or step that takes the leader away is over before the election that it causes.
-  const isLost =
-    (cut !== undefined && effectAt(run, injectingMs, cut).leadership.kind !== 'kept') ||
-    depositions(run, injectingMs, endsMs).length > 0;
-  const untilMs = isLost ? endsMs + rejoinsWithinMs : endsMs;
+  const untilMs = effectsUntil(run, depositions(run, injectingMs, endsMs), endsMs);
   const elections = electionsOf(run)
     .filter(({ t }) => t >= injectingMs && t < untilMs)
+    .filter((election) => election.t < endsMs || !wasAskedFor(run, election))
     .map(({ t, member, term }) => ({
       ...needless(
         run,
@@ -104,8 +100,8 @@ function lossesDuring(run: RecordedRun, window: Span): Violation[] {
 /** The parts of the times without a leader during which a fault was active. A leader notices a lost quorum later. */
 function leaderlessDuring(run: RecordedRun, window: Span): LeaderlessStretch[] {
   const { injectingMs } = window;
-  const takesQuorum = quorumLosses(run, injectingMs, window.endsMs).length > 0;
-  const endsMs = window.endsMs + (takesQuorum ? rejoinsWithinMs : 0);
+  const losses = depositions(run, injectingMs, window.endsMs).filter((each) => each.takesQuorum);
+  const endsMs = effectsUntil(run, losses, window.endsMs);
   return timesWithoutLeader(run)
     .flatMap(({ stretches }) => stretches)
     .filter(({ fromMs, toMs }) => fromMs < endsMs && toMs > injectingMs)

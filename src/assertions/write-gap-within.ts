@@ -104,7 +104,7 @@ const underWayMs = 100;
 
 /** The gap that the last action of a step causes may begin just after its end. */
 function withEffects(run: RecordedRun, { startMs, endMs }: Step): TimeSpan {
-  const effectsMs = depositions(run, startMs, endMs).map((t) => t + underWayMs);
+  const effectsMs = depositions(run, startMs, endMs).map((each) => each.startMs + underWayMs);
   return { startMs, endMs: Math.max(endMs, ...effectsMs) };
 }
 

@@ -4,6 +4,7 @@ import type { JournalEvent } from '../../src/record/journal/events.ts';
 import {
   elected,
   faultEvents,
+  isolate,
   leaderSeen,
   load,
   membersDown,
@@ -202,4 +203,58 @@ test.each([
 ])('an election just after a short kill of %s: %s', (killed, status) => {
   const fault = faultEvents({ name: 'kill', cut: membersDown([killed]), healingMs: 10_600 });
   expect(judged([elected('m2', 3, 11_500)], { fault }).status).toBe(status);
+});
+
+describe('after a step', () => {
+  const step = { step: 'Use', id: 'use' };
+  const statusWith = (...events: JournalEvent[]) =>
+    stableLeader({ during: 'use' }).judge(
+      runOf({
+        events: [
+          ...answered,
+          ...led,
+          { type: 'step.started', t: 10_000, ...step },
+          { type: 'step.ended', t: 20_000, ...step, outcome: 'done' },
+          ...events,
+          elected('m2', 3, 23_000),
+        ],
+      }),
+    ).status;
+  const blip = (members: string[], t: number) =>
+    members.flatMap((member) => [
+      memberState(member, 'paused', t),
+      memberState(member, 'running', t + 200),
+    ]);
+  const cut = (member: string, injectedMs: number) =>
+    faultEvents({ cut: isolate([member]), injectedMs, healingMs: 22_500 });
+  const transfer = {
+    type: 'observation',
+    t: 22_990,
+    name: 'transfer',
+    member: 'm2',
+    data: {},
+  } as const;
+
+  test.each<[string, JournalEvent[]]>([
+    ['froze the followers at its end', blip(['m2', 'm3'], 19_500)],
+    [
+      'froze a follower while the other was cut off',
+      [...cut('m2', 5000), memberState('m3', 'paused', 19_900)],
+    ],
+    ['cut off the leader at its end', cut('m1', 19_900)],
+    [
+      'killed the leader, whatever follows',
+      [memberState('m1', 'killed', 19_900), memberState('m3', 'killed', 20_100)],
+    ],
+  ])('that %s, an election counts', (_, events) => {
+    expect(statusWith(...events)).toBe('violated');
+  });
+
+  test.each<[string, JournalEvent[]]>([
+    ['long after a short loss of the quorum', blip(['m2', 'm3'], 10_500)],
+    ['that the scenario asked for', [...blip(['m2', 'm3'], 19_500), transfer]],
+    ['that a later kill caused', [...blip(['m1'], 19_500), memberState('m1', 'killed', 21_000)]],
+  ])('an election %s does not count', (_, events) => {
+    expect(statusWith(...events)).toBe('held');
+  });
 });

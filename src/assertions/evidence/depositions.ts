@@ -1,22 +1,58 @@
+import { effectAt } from '../../facts/cluster.ts';
+import { faultsOf } from '../../facts/faults.ts';
 import { quorumSpans } from '../../facts/quorum-spans.ts';
-import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
+import type { TimeSpan } from '../../facts/write-gaps.ts';
+import { eventsOf, memoized, type RecordedRun } from '../../record/journal/recorded-run.ts';
+import { electionBound } from './election-bound.ts';
+import { rejoinsWithinMs } from './phase-leader.ts';
+import { quorumCut } from './without-quorum.ts';
 
 export const leaderBefore = (run: RecordedRun, untilMs: number) =>
   eventsOf(run, 'leader').findLast(({ t, leader }) => t < untilMs && leader !== null);
 
-/** The times in this span at which the cluster lost its quorum. */
-export const quorumLosses = (run: RecordedRun, fromMs: number, toMs: number): number[] =>
-  quorumSpans(run).flatMap(({ fromMs: t, spare }) =>
-    spare < 0 && fromMs <= t && t < toMs ? t : [],
-  );
+/** A time in which the leader could not lead. Without an end if it stopped or left the cluster. */
+interface Deposition extends TimeSpan {
+  readonly takesQuorum: boolean;
+}
 
-/** The times in this span at which the leader stopped, left the cluster or lost its quorum. The election comes later. */
-export const depositions = (run: RecordedRun, fromMs: number, toMs: number): number[] => [
-  ...quorumLosses(run, fromMs, toMs),
+const allDepositions = memoized((run: RecordedRun): Deposition[] => [
+  ...quorumSpans(run).flatMap(({ fromMs, toMs, spare }) =>
+    spare < 0 ? { startMs: fromMs, endMs: toMs, takesQuorum: true } : [],
+  ),
+  ...quorumCut(run).map((span) => ({ ...span, takesQuorum: true })),
+  ...faultsOf(run).flatMap(({ cut, injectingMs, endsMs }) =>
+    cut && effectAt(run, injectingMs, cut).leadership.kind === 'moves'
+      ? { startMs: injectingMs, endMs: endsMs, takesQuorum: false }
+      : [],
+  ),
   ...[
     ...eventsOf(run, 'member.state').filter(({ state }) => state !== 'running'),
     ...eventsOf(run, 'membership').filter(({ standing }) => standing === 'out'),
   ].flatMap(({ t, member }) =>
-    fromMs <= t && t < toMs && member === leaderBefore(run, t)?.leader ? t : [],
+    member === leaderBefore(run, t)?.leader
+      ? { startMs: t, endMs: resumedMs(run, member, t), takesQuorum: false }
+      : [],
   ),
-];
+]);
+
+/** Only a leader that was paused can go on. */
+function resumedMs(run: RecordedRun, member: string, fromMs: number): number {
+  const [stop, next] = eventsOf(run, 'member.state').filter(
+    (each) => each.member === member && each.t >= fromMs,
+  );
+  return stop?.state === 'paused' && next?.state === 'running' ? next.t : Infinity;
+}
+
+/** Those that begin in this span. The election comes later. */
+export const depositions = (run: RecordedRun, fromMs: number, toMs: number): Deposition[] =>
+  allDepositions(run).filter(({ startMs }) => fromMs <= startMs && startMs < toMs);
+
+/** Until when the effects of these depositions may show, `toMs` at least. One that is over yields to the next one. */
+export function effectsUntil(run: RecordedRun, own: readonly Deposition[], toMs: number): number {
+  const withinMs = Math.max(rejoinsWithinMs, electionBound(run) ?? 0);
+  const nextMs = Math.min(...depositions(run, toMs, Infinity).map(({ startMs }) => startMs));
+  const ends = own.map(({ startMs, endMs }) =>
+    Math.min(startMs + withinMs, endMs < nextMs ? nextMs : Infinity),
+  );
+  return Math.max(toMs, ...ends);
+}
