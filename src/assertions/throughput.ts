@@ -1,9 +1,12 @@
+import { sum } from 'simple-statistics';
 import { z } from 'zod';
 import { idleMs } from '../facts/idle.ts';
+import { isServed } from '../facts/is-served.ts';
 import { stepsWithId } from '../facts/steps.ts';
 import { type TimeSpan, writeGaps } from '../facts/write-gaps.ts';
 import { formatDuration } from '../lib/duration.ts';
-import { isWrite } from '../record/history/operation.ts';
+import { listed } from '../lib/listed.ts';
+import { isWrite, type Result } from '../record/history/operation.ts';
 import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { defineCheck, type Findings, measurement } from './assertion.ts';
 import { mostOfOthers } from './evidence/stalls.ts';
@@ -18,7 +21,7 @@ const options = z.strictObject({
   atLeast: z.number(),
   /** Id of the step that is measured. */
   during: z.string(),
-  /** Keys that each write changes, all of which count. */
+  /** Keys that each write of the load changes, all of which count. */
   puts: z.number().optional(),
 });
 
@@ -37,14 +40,17 @@ function judge(
   run: RecordedRun,
   { atLeast, during, puts = 1 }: z.output<typeof options>,
 ): Findings {
-  const most = puts * (eventsOf(run, 'load.started')[0]?.writesPerSecond ?? Infinity);
+  const { writesPerSecond = Infinity, clients = 1 } = eventsOf(run, 'load.started')[0] ?? {};
+  const most = puts * writesPerSecond;
   const steps = stepsWithId(run, during).filter(({ startMs, endMs }) => endMs > startMs);
   const gaps = writeGaps(run, steps);
   const paces = steps.map((step, index) => {
     const { attempted = 0 } = gaps[index] ?? {};
-    const acknowledged = puts * (gaps[index]?.acknowledged ?? 0);
+    const answers = answersIn(run, step, puts);
+    const acknowledged = (gaps[index]?.acknowledged ?? 0) + answers.furtherKeys;
     const seconds = (step.endMs - step.startMs) / 1000;
-    return { ...step, acknowledged, attempted, seconds, value: Math.round(acknowledged / seconds) };
+    const value = Math.round(acknowledged / seconds);
+    return { ...step, ...answers, acknowledged, attempted, seconds, value };
   });
   const [slowest] = paces.toSorted((one, other) => one.value - other.value);
   if (slowest === undefined)
@@ -52,18 +58,23 @@ function judge(
   const told = (value: number): string => `${value} writes per second (required: ${atLeast})`;
   const done = paces.filter(({ attempted, outcome }) => attempted > 0 && outcome === 'done');
   const slow = done.filter(({ value }) => value < atLeast);
-  if (
-    slow.length > 0 &&
-    (most < atLeast || puts * answeredIn(run, slowest) >= most * keepsUp * slowest.seconds)
-  ) {
-    const some =
-      slowest.value < most * keepsUp && most >= atLeast ? ', of which some change nothing' : '';
-    const why = `the load sends at most ${most}${some}. Raise \`load.ratePerSecond\``;
-    return { gaps: [`Only ${told(slowest.value)}, but ${why}`] };
-  }
+  /** Set if the load held the cluster back. */
+  const limitOf = ({ byMember, unserved, seconds, value }: (typeof paces)[number]) => {
+    const [answered, due] = [[...byMember.values()], writesPerSecond * keepsUp * seconds];
+    if (most < atLeast) return `${most}`;
+    if (sum(answered) >= due)
+      return `${most}${value < most * keepsUp ? ', of which some change nothing' : ''}`;
+    // Clients stay with their member, and those of the others do not make up for them.
+    const share = Math.max(1, Math.floor(clients / byMember.size)) / clients;
+    return unserved.size > 0 && Math.max(...answered) >= share * due
+      ? `${most}, some of them to ${listed([...unserved].toSorted())}, which did not serve all`
+      : undefined;
+  };
   const busy = observed(run, 'idle-load').at(-1)?.busy ?? 0;
   const excuseOf = (pace: (typeof paces)[number]): string | undefined => {
     const { name, value, seconds, acknowledged } = pace;
+    const limit = limitOf(pace);
+    if (limit) return `the load sends at most ${limit}. Raise \`load.ratePerSecond\``;
     if (seconds < leastSeconds) return `"${name}" lasted only ${formatDuration(1000 * seconds)}`;
     if (acknowledged >= atLeast * (seconds - idleMs(run, pace) / 1000))
       return `the load was idle in "${name}"`;
@@ -89,17 +100,29 @@ function judge(
         outcome !== 'done' && `The run ended during "${name}"`,
       ]),
     ],
-    counts: { writes: paces.reduce((sum, { acknowledged }) => sum + acknowledged, 0) },
-    measurements: [measurement('throughput', 'Throughput', slowest.value, 'per-second')],
+    counts: { writes: sum(paces.map(({ acknowledged }) => acknowledged)) },
+    measurements: [
+      !slow.some(limitOf) && measurement('throughput', 'Throughput', slowest.value, 'per-second'),
+    ],
     held: told(slowest.value),
   };
 }
 
-/** Counts answered writes, including those that changed nothing, such as transactions whose condition was false. */
-function answeredIn(run: RecordedRun, { startMs, endMs }: TimeSpan): number {
-  let answered = 0;
-  for (const { request, outcome, returnedMs } of run.history.operations())
-    if (isWrite(request) && outcome.status === 'ok' && startMs <= returnedMs && returnedMs < endMs)
-      answered += 1;
-  return answered;
+function answersIn(run: RecordedRun, { startMs, endMs }: TimeSpan, puts: number) {
+  /** Answered writes, including those that changed nothing, such as transactions whose condition was false. */
+  const byMember = new Map<string, number>();
+  const unserved = new Set<string>();
+  /** Beyond the first one of each write. Clients with leases and locks write single keys. */
+  let furtherKeys = 0;
+  for (const { member, request, outcome, invokedMs, returnedMs } of run.history.operations()) {
+    if (!isWrite(request) || returnedMs < startMs || invokedMs >= endMs) continue;
+    const isAnswered = outcome.status === 'ok' && returnedMs < endMs;
+    byMember.set(member, (byMember.get(member) ?? 0) + Number(isAnswered));
+    if (isAnswered) furtherKeys += Math.max(0, Math.min(puts, putsIn(outcome.result)) - 1);
+    if (!isServed(outcome)) unserved.add(member);
+  }
+  return { byMember, unserved, furtherKeys };
 }
+
+const putsIn = (result: Result): number =>
+  result.kind === 'txn' ? sum(result.results.map(putsIn)) : Number(result.kind === 'put');

@@ -3,7 +3,7 @@ import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 import { throughput } from '../../src/assertions/throughput.ts';
 import { loadSpec, mostWrites } from '../../src/load/spec.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
-import { notOk, put, runOf, stillRunning } from '../fixtures/run-builder.ts';
+import { notOk, ok, put, runOf, stillRunning } from '../fixtures/run-builder.ts';
 
 const named = { id: 'full-speed', step: 'Write at full speed' };
 const events: JournalEvent[] = [
@@ -65,10 +65,31 @@ test('does not fail a step that is too short to measure', () => {
 });
 
 test('counts every key of a write, and rejects too few', () => {
+  const results = Array.from({ length: 100 }, () => ({ kind: 'put', revision: 1 }) as const);
+  const batches = operations.map(({ invokedMs }) =>
+    ok(
+      { kind: 'txn', compare: [], success: [{ kind: 'put', key: 'k', value: '' }], failure: [] },
+      { kind: 'txn', succeeded: true, revision: 1, results },
+      { at: invokedMs },
+    ),
+  );
+  const run = runOf({ events, operations: [...batches, ...operations] });
   const withKeys = (atLeast: number) =>
-    throughput({ atLeast, during: 'full-speed', puts: 100 }).judge(runOf({ events, operations }));
-  expect(withKeys(1000).status).toBe('held');
-  expect(withKeys(1001).status).toBe('violated');
+    throughput({ atLeast, during: 'full-speed', puts: 100 }).judge(run);
+  expect(withKeys(1010).status).toBe('held');
+  expect(withKeys(1011).status).toBe('violated');
+});
+
+test.each([
+  [20, 'inconclusive'],
+  [30, 'violated'],
+])('with a member down, 10 of %d writes per second are %s', (writesPerSecond, status) => {
+  const load = { type: 'load.started', t: 0, clients: 2, writesPerSecond } as JournalEvent;
+  const refused = operations.map(({ request, invokedMs }) =>
+    notOk('never-sent', request, { at: invokedMs, member: 'm2' }),
+  );
+  const run = runOf({ events: [load, ...events], operations: [...operations, ...refused] });
+  expect(judged(15, run).status).toBe(status);
 });
 
 test('a write that hangs during the whole step was tried', () => {
