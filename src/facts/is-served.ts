@@ -16,7 +16,10 @@ export const isOverLimit = ({ message }: { readonly message: string }): boolean 
   /too many operations in txn request|request is too large/.test(message);
 
 /** Why the settings or permissions of the cluster reject a valid request of the load, if they do. */
-export function whyRejected({ outcome, user }: Operation): string | undefined {
+export function whyRejected({
+  outcome,
+  user,
+}: Pick<Operation, 'outcome' | 'user'>): string | undefined {
   if (outcome.status === 'ok') return undefined;
   // Requests with a `user` are meant to test permissions.
   const lacksPermission = isDenied(outcome.error) && user === undefined;

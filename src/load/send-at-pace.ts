@@ -1,5 +1,7 @@
 import { cpus } from 'node:os';
 import { setImmediate as handleAnswers, setTimeout as pause } from 'node:timers/promises';
+import { isServed, whyRejected } from '../facts/is-served.ts';
+import { DrillError, exitCode } from '../lib/errors.ts';
 import { bytesIn } from '../record/history/bytes-in.ts';
 import type { RecordedClient } from './recorded-client.ts';
 import type { RequestSource } from './requests.ts';
@@ -23,7 +25,8 @@ const mostPending = 10_000;
 
 /**
  * Sends requests to all clients in turn, each when it is due, even if earlier ones have no answer yet: clients that
- * wait would hide a stall, because nobody asks during it. Resolves when all are answered or timed out.
+ * wait would hide a stall, because nobody asks during it. Resolves when all are answered or timed out. Throws
+ * (inconclusive) if the settings of the cluster reject one.
  */
 export async function sendAtPace(options: {
   readonly clients: readonly RecordedClient[];
@@ -41,6 +44,7 @@ export async function sendAtPace(options: {
   const idle: RequestSource[] = [];
   let answered = 0;
   let putBytes = 0;
+  let rejected: string | undefined;
   const send = async (client: RecordedClient, dueMs: number): Promise<void> => {
     late.push(nowMs() - dueMs);
     const source = idle.pop() ?? newSource();
@@ -48,10 +52,10 @@ export async function sendAtPace(options: {
     const outcome = await client.perform(request);
     source.learn(request, outcome);
     idle.push(source);
-    took.push(outcome.status === 'ok' ? nowMs() - dueMs : Infinity);
-    if (outcome.status !== 'ok') return;
-    answered += 1;
-    putBytes += bytesIn(request, outcome.result);
+    rejected ??= whyRejected({ outcome });
+    took.push(isServed(outcome) ? nowMs() - dueMs : Infinity);
+    if (isServed(outcome)) answered += 1;
+    if (outcome.status === 'ok') putBytes += bytesIn(request, outcome.result);
   };
   const before = processorTimes();
   const startMs = nowMs();
@@ -70,6 +74,11 @@ export async function sendAtPace(options: {
   }
   const busy = shareSince(before);
   await Promise.all(all);
+  if (rejected !== undefined)
+    throw new DrillError(
+      `The cluster does not allow this load: ${rejected}. Change the load, or the settings of the cluster.`,
+      exitCode.inconclusive,
+    );
   return {
     sent: late.length,
     answered,

@@ -110,3 +110,18 @@ test('a compare-and-swap expects what its read returned, however many are under 
   });
   expect(targets).toEqual(new Set(['value', 'mod']));
 });
+
+const refusing = (code: number, message: string) =>
+  clientOf({ status: 'failed', error: { code, message } });
+
+test('a correct refusal is an answer', async () => {
+  const pace = await send(refusing(11, 'required revision has been compacted'));
+  expect(pace.answered).toBe(100);
+  expect(pace.p99Ms).toBeLessThan(Infinity);
+});
+
+test('measures nothing with requests that the cluster does not allow', async () => {
+  await expect(send(refusing(3, 'too many operations in txn request'))).rejects.toThrow(
+    'The cluster does not allow this load: too many operations',
+  );
+});
