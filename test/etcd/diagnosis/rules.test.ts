@@ -1358,6 +1358,14 @@ test.for([
   expect(diagnose(state, ['growth']).findings).toHaveLength(count);
 });
 
+test('an estimate of the current values gives a warning at most', () => {
+  const prefixes = [{ prefix: '/app/', keys: 500, bytes: 2 ** 30 }];
+  const state = { ...fullSoon, ...compactedEvery('6m', 5), prefixes };
+  expect(diagnose(state, ['growth']).findings).toMatchObject([
+    { severity: 'warning', why: expect.stringContaining('as a sample of keys suggests') },
+  ]);
+});
+
 test('advises a retention below a minute if no more fits', () => {
   const members = compactedEvery('6m', 5).members!.map((each) => ({
     ...each,

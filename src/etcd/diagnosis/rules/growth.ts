@@ -2,9 +2,10 @@ import { amount, bytes } from '../../../report/format.ts';
 import { unwatched } from '../compare-members.ts';
 import { distributionOf, howToRaiseQuota } from '../distribution.ts';
 import { freeSpace } from '../free-space.ts';
-import { judged, type Rule } from '../rule.ts';
+import { judged, type Judgement, type Problem, type Rule } from '../rule.ts';
 import { howToCompact } from '../how-to-compact.ts';
 import { firstRoom, keptSeconds, nextCompaction, tooFewRevisionsFor } from '../next-compaction.ts';
+import { sampled } from '../read-prefixes.ts';
 import { keptRevisions, mayHideRetention } from '../retention.ts';
 import type { ClusterState } from '../state.ts';
 import { usualGrowth } from '../usual-growth.ts';
@@ -21,11 +22,25 @@ const leastBytes = 256 * 1024;
 
 /** When the database will be full, if it goes on growing as while drill watched. */
 export const growth: Rule = (state) => {
+  const prefixes = state.prefixes?.filter(({ keys }) => keys <= sampled);
+  const sure = forecast(state, estimatedBytes({ ...state, prefixes }) ?? 0);
+  const estimate = estimatedBytes(state);
+  if ('problems' in sure || estimate === undefined) return sure;
+  const estimated = forecast(state, estimate);
+  if (!('problems' in estimated)) return estimated;
+  const problems = estimated.problems.map((problem): Problem => ({
+    ...problem,
+    severity: 'warning',
+    why: `if the newest values take about ${bytes(estimate)}, as a sample of keys suggests, ${problem.why}`,
+  }));
+  return { problems };
+};
+
+/** No compaction frees the `currentBytes` of the newest values. */
+function forecast(state: ClusterState, currentBytes: number): Judgement {
   const { members } = state;
   const { grownBytes, perSecond, newKeys } = usualGrowth(state);
   const isReal = grownBytes >= leastBytes;
-  // No compaction frees the current values.
-  const currentBytes = estimatedBytes(state) ?? 0;
   const growing = members.flatMap((member) => {
     const { activity, dbSizeBytes, inUseBytes = dbSizeBytes } = member;
     const quotaBytes = quotaOf(member);
@@ -110,7 +125,7 @@ export const growth: Rule = (state) => {
         ],
     isCompacted ? `${rate} between compactions` : rate,
   );
-};
+}
 
 /** What compactions will do about it, and whether drill has read all that decides this. */
 function outlook(
