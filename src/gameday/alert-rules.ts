@@ -7,7 +7,7 @@ import {
   type Recorded,
   recordingRules,
 } from '../alerts/prometheus.ts';
-import { matchersOf, rulesBehind, selectorsOf } from '../alerts/promql.ts';
+import { matchersOf, type Node, nodes, parse, rulesBehind, selectorsOf } from '../alerts/promql.ts';
 import type { Condition } from './plan.ts';
 
 /** All rules may be megabytes. Servers without this part of the API can still say which alerts fire. */
@@ -65,9 +65,17 @@ async function importsSeries(prometheus: string): Promise<boolean> {
   return /\/federate|remote_read:|remote-write-receiver":"true/.test(JSON.stringify(status));
 }
 
-/** The part of a rule that can make it fire. What follows `unless` can only silence it. */
-export const causeOf = ({ expr = '' }: AlertRule): string =>
-  expr.replace(/\sunless\b(?!.*\sor\b).*/is, '');
+/** The selectors that can make a rule fire. Those to the right of one `unless` can only silence it. */
+export function causeOf({ expr = '' }: AlertRule): string {
+  const all = nodes(parse(expr));
+  const silencers = all.flatMap((node) => (node.getChild('Unless') && node.lastChild) ?? []);
+  const isCause = ({ from, to }: Node): boolean =>
+    silencers.filter((each) => each.from <= from && to <= each.to).length % 2 === 0;
+  return all
+    .filter((node) => node.name === 'VectorSelector' && isCause(node))
+    .map(({ from, to }) => expr.slice(from, to))
+    .join(' or ');
+}
 
 /** None on a server without this part of the API. */
 export const recordedBehind = (prometheus: string, exprs: readonly string[]): Promise<Recorded[]> =>

@@ -55,6 +55,16 @@ const prometheus = createServer((request, response) => {
       name: 'Muted',
       query: 'up unless on () ALERTS{alertname="Soon",alertstate="firing"}',
     },
+    {
+      type: 'alerting',
+      name: 'Guarded',
+      query: 'up unless down and on () ALERTS{alertname="Soon",alertstate="firing"}',
+    },
+    {
+      type: 'alerting',
+      name: 'Negated',
+      query: 'up unless (up unless on () ALERTS{alertname="Soon",alertstate="firing"})',
+    },
     { type: 'recording', name: 'Recorded' },
     { type: 'alerting', name: 'Blind', query: 'job:sum > 0' },
     { type: 'alerting', name: 'Sighted', query: 'job:join{of="b"} > 0' },
@@ -212,6 +222,8 @@ test.for([
 test.for([
   [{ alert: 'Page' }, true],
   [{ query: 'job:pages or vector(0)', is: '== 0' }, true],
+  [{ alert: 'Guarded' }, true],
+  [{ alert: 'Negated' }, true],
   [{ alert: 'Loop' }, undefined],
   [{ alert: 'Muted' }, undefined],
 ] as const)(
