@@ -59,7 +59,8 @@ const pauseMs = 600_000;
 const scrapesWithinMs = 370_000;
 
 /** Runs every stage, unless the day is stopped. The day's state says how it ended. */
-export async function runStages(context: StageContext): Promise<void> {
+export async function runStages(given: StageContext): Promise<void> {
+  const context = notingPending(given);
   const { plan, day, stop, clock, print } = context;
   const wrong = await firstWrong([...plan.hypothesis, ...plan.stopConditions], context);
   if (wrong) {
@@ -98,9 +99,24 @@ export async function runStages(context: StageContext): Promise<void> {
   Object.assign(day, judgeDay(day, aborted ? String(reason) : undefined));
 }
 
+interface NotingContext extends StageContext {
+  /** When a condition last depended on a pending alert. */
+  readonly pendingMs: Map<Condition, number>;
+}
+
+function notingPending(context: StageContext): NotingContext {
+  const pendingMs = new Map<Condition, number>();
+  const read: StageContext['read'] = async (condition, sinceMs) => {
+    const reading = await context.read(condition, sinceMs);
+    if (reading.readsPending) pendingMs.set(condition, context.clock.nowMs());
+    return reading;
+  };
+  return { ...context, read, pendingMs };
+}
+
 /** Runs a stage, and waits for its effects. Undefined if the day is stopped before it begins. */
 async function runStage(
-  context: StageContext,
+  context: NotingContext,
   stage: Stage,
   shown: Day['stages'][number],
 ): Promise<StageEnd | undefined> {
@@ -193,14 +209,21 @@ async function awaitTargets(context: StageContext, startedMs: number): Promise<G
 }
 
 /** Waits until no alert of the hypothesis is pending, because it would fire after the day. */
-async function awaitPending(context: StageContext): Promise<Wrong | undefined> {
-  const { plan, stop, clock } = context;
+async function awaitPending(context: NotingContext): Promise<Wrong | undefined> {
+  const { plan, stop, clock, pendingMs } = context;
   const read = (condition: Condition) =>
     readTwice(() => context.read(condition, clock.nowMs()), context);
   const untilMs = clock.nowMs() + scrapesWithinMs;
   for (const condition of plan.hypothesis.filter(({ check }) => check === undefined))
-    while (!stop.signal.aborted && mayBreak(await read(condition))) {
-      if (clock.nowMs() > untilMs)
+    while (!stop.signal.aborted) {
+      if (!mayBreak(await read(condition))) {
+        const sinceMs = pendingMs.get(condition);
+        if (sinceMs === undefined) break;
+        pendingMs.delete(condition);
+        // A rule that reads an alert learns that it fires at its own next evaluation.
+        const unscraped = await awaitScrape(context, [condition], sinceMs);
+        if (unscraped) return unscraped;
+      } else if (clock.nowMs() > untilMs)
         return { title: conditionTitle(condition), state: 'no data', value: 'still pending' };
       await clock.sleep(lookEveryMs, stop.signal);
     }

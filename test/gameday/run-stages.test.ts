@@ -387,3 +387,29 @@ test('a stage is inconclusive if no new sample follows the return of a target', 
     result: expect.stringMatching(/^Data is missing for .*: the newest sample of a series is /),
   });
 });
+
+test.for([
+  [50_000, broken, 'failed'],
+  [50_000, holds, 'passed'],
+  [8000, broken, 'failed'],
+] as const)(
+  'if an alert fires at %d ms, and the rule that reads it then says %j, the day is %s',
+  async ([firesMs, reading, state]) => {
+    const alert = { alert: 'Page' };
+    const evaluatedMs = (now: number): number => now - (now % 20_000);
+    const { day } = await hold(
+      (condition, now) => {
+        if (condition !== alert || now < 5000) return holds;
+        if (now < firesMs) return { ...holds, readsPending: true };
+        return evaluatedMs(now) < firesMs ? holds : reading;
+      },
+      undefined,
+      undefined,
+      { backup: 'x' },
+      evaluatedMs,
+      [alert],
+      { fault: 'stop' },
+    );
+    expect(day.state).toBe(state);
+  },
+);
