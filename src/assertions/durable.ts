@@ -8,7 +8,7 @@ import { defineCheck, durationOption, type Findings, measurement } from './asser
 import { rpoMs, tellLeftBehind, violationsOf } from './evidence/left-behind.ts';
 import { surveyWrites, type Survey } from './evidence/survey-writes.ts';
 import { tooLate } from './evidence/stalls.ts';
-import { unjudgedPowerCuts } from './survives-power-cuts.ts';
+import { hasFailedPowerCut, unjudgedPowerCuts } from './survives-power-cuts.ts';
 
 /**
  * The loss that a drill allows when it restores a snapshot or forces a new cluster: none, every write after
@@ -56,6 +56,7 @@ function judge(
       : surveys.flatMap((survey, index) => survey.gaps.map((gap) => prefixed(epochs, index, gap)));
   const missing = counts.lost + (allowed === 'none' ? total(({ behind }) => behind.writes) : 0);
   const cuts = unjudgedPowerCuts(run);
+  const hasFailedCut = hasFailedPowerCut(run);
   return {
     violations: [
       ...lost,
@@ -68,8 +69,8 @@ function judge(
     }),
     gaps: [...gaps, ...(cuts.gaps ?? [])],
     counts: epochs.length === 1 ? counts : { ...counts, ...countsByEpoch(surveys) },
-    measurements: rpo(surveys, counts.lost, gaps, allowed),
-    held: heldSummary(surveys, counts),
+    measurements: rpo(surveys, counts.lost, gaps.length > 0 || hasFailedCut, allowed),
+    held: `${heldSummary(surveys, counts)}${hasFailedCut ? ', apart from the power cuts that failed' : ''}`,
   };
 }
 
@@ -124,13 +125,13 @@ function countsByEpoch(surveys: readonly Survey[]): Record<string, number> {
 function rpo(
   surveys: readonly Survey[],
   lost: number,
-  gaps: readonly string[],
+  mayBeMore: boolean,
   allowed: Allowed,
 ): Measurement[] {
   const behind = surveys.map((survey) => survey.behind);
   const writes = lost + behind.reduce((sum, each) => sum + each.writes, 0);
-  // With evidence missing the number would be a lower bound, which reads like a result.
-  if (writes === 0 && gaps.length > 0) return [];
+  // With evidence missing, or writes lost in power cuts, the number would be a lower bound, which reads like a result.
+  if (writes === 0 && mayBeMore) return [];
   const none = allowed === 'none' ? 0 : undefined;
   const total = measurement('rpo.writes', 'RPO: acknowledged writes lost', writes, 'count', none);
   if (surveys.length === 1) return [total];

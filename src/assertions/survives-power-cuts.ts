@@ -30,6 +30,10 @@ export function unjudgedPowerCuts(run: RecordedRun): Findings {
   return isNamed ? {} : judge(run, { expected: false });
 }
 
+/** Whether a cluster that started from a power cut lacked data, or did not start. */
+export const hasFailedPowerCut = (run: RecordedRun): boolean =>
+  powerCutsOf(run).some((cut) => violationsOf(unlessPrevented(cut), []).length > 0);
+
 function judge(run: RecordedRun, { expected }: z.output<typeof options>): Findings {
   const cuts = powerCutsOf(run).map(unlessPrevented);
   if (cuts.length === 0)

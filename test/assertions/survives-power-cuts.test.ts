@@ -108,7 +108,7 @@ test('is inconclusive if a cut was expected, and there was none', () => {
 });
 
 test('`durable` judges the power cuts of a scenario that lacks this check', () => {
-  const statusOf = (found: JournalEvent, names: readonly string[]) => {
+  const verdictOf = (found: JournalEvent, names: readonly string[]) => {
     const run = runOf({
       events: [found],
       operations: [put('a', 2, { at: 10 }), finalRead([keyValue('a', 2)], 2)],
@@ -118,13 +118,20 @@ test('`durable` judges the power cuts of a scenario that lacks this check', () =
     const events = run.events.map((event) =>
       event.type === 'run.started' ? { ...event, assertions } : event,
     );
-    return durable().judge({ ...run, events }).status;
+    return durable().judge({ ...run, events });
   };
+  const statusOf = (found: JournalEvent, names: readonly string[]) =>
+    verdictOf(found, names).status;
   const lost = cut({ reached: 8, keys: 2, lost: '9', returned: '' });
   expect(statusOf(lost, [])).toBe('violated');
   expect(statusOf(cut({ unknown: 'no answer' }), [])).toBe('inconclusive');
   expect(statusOf(equal, [])).toBe('held');
-  expect(statusOf(lost, ['survives-power-cuts'])).toBe('held');
+  expect(verdictOf(equal, []).measurements).toMatchObject([{ name: 'rpo.writes', value: 0 }]);
+  expect(verdictOf(lost, ['survives-power-cuts'])).toMatchObject({
+    status: 'held',
+    summary: expect.stringContaining('apart from the power cuts that failed'),
+    measurements: [],
+  });
 });
 
 test('cannot tell if the machine kept the cluster from starting', () => {
