@@ -1235,6 +1235,7 @@ const compactedEvery = (retention: string, minutesAgo: number): Partial<ClusterS
     settings: { ...each.settings, 'auto-compaction-retention': retention },
   })),
 });
+const fewKeys = [{ prefix: '/app/', keys: 9, bytes: 900 }];
 /** 3.4 tells only the revision. */
 const bySomeRevision: Partial<ClusterState> = {
   members: fullSoon.members.map((each) => ({
@@ -1245,8 +1246,9 @@ const bySomeRevision: Partial<ClusterState> = {
 };
 test.each<[string, Partial<ClusterState>, 'found' | 'unseen' | 'passed']>([
   ['every 8 minutes, and not due for 7', compactedEvery('8m', 1), 'found'],
-  ['every 8 minutes, and due in 2', compactedEvery('8m', 6), 'passed'],
-  ['as drill advises', compactedEvery('6m', 5), 'passed'],
+  ['every 8 minutes, and due in 2', { ...compactedEvery('8m', 6), prefixes: fewKeys }, 'passed'],
+  ['as drill advises', { ...compactedEvery('6m', 5), prefixes: fewKeys }, 'passed'],
+  ['with keys that drill may not read', compactedEvery('6m', 5), 'unseen'],
   ['nobody knows how often, last an hour ago', compactedEvery('', 55), 'found'],
   ['nobody knows how often, last a while ago', compactedEvery('', 6), 'unseen'],
   ['by API servers', { ...compactedEvery('', 4), prefixes: rancher.prefixes }, 'passed'],
@@ -1363,6 +1365,14 @@ test('an estimate of the current values gives a warning at most', () => {
   const state = { ...fullSoon, ...compactedEvery('6m', 5), prefixes };
   expect(diagnose(state, ['growth']).findings).toMatchObject([
     { severity: 'warning', why: expect.stringContaining('as a sample of keys suggests') },
+  ]);
+});
+
+test('a small estimate of the current values does not show that a compaction frees enough', () => {
+  const prefixes = [{ prefix: '/app/', keys: 500, bytes: 5000 }];
+  const state = { ...fullSoon, ...compactedEvery('6m', 5), prefixes };
+  expect(diagnose(state, ['growth']).unseen).toMatchObject([
+    { what: expect.stringContaining('the size of the newest values') },
   ]);
 });
 

@@ -2,7 +2,7 @@ import { amount, bytes } from '../../../report/format.ts';
 import { unwatched } from '../compare-members.ts';
 import { distributionOf, howToRaiseQuota } from '../distribution.ts';
 import { freeSpace } from '../free-space.ts';
-import { judged, type Judgement, type Problem, type Rule } from '../rule.ts';
+import { judged, type Judgement, type Rule } from '../rule.ts';
 import { howToCompact } from '../how-to-compact.ts';
 import { firstRoom, keptSeconds, nextCompaction, tooFewRevisionsFor } from '../next-compaction.ts';
 import { sampled } from '../read-prefixes.ts';
@@ -22,19 +22,33 @@ const leastBytes = 256 * 1024;
 
 /** When the database will be full, if it goes on growing as while drill watched. */
 export const growth: Rule = (state) => {
-  const prefixes = state.prefixes?.filter(({ keys }) => keys <= sampled);
-  const sure = forecast(state, estimatedBytes({ ...state, prefixes }) ?? 0);
-  const estimate = estimatedBytes(state);
-  if ('problems' in sure || estimate === undefined) return sure;
-  const estimated = forecast(state, estimate);
-  if (!('problems' in estimated)) return estimated;
-  const problems = estimated.problems.map((problem): Problem => ({
-    ...problem,
-    severity: 'warning',
-    why: `if the newest values take about ${bytes(estimate)}, as a sample of keys suggests, ${problem.why}`,
-  }));
-  return { problems };
+  const { least, likely, most } = currentBytesOf(state);
+  const [best, usual] = [forecast(state, least), forecast(state, likely)];
+  if ('problems' in best) return best;
+  if ('problems' in usual)
+    return {
+      problems: usual.problems.map((problem) => ({
+        ...problem,
+        severity: 'warning',
+        why: `if the newest values take about ${bytes(likely)}, as a sample of keys suggests, ${problem.why}`,
+      })),
+    };
+  if (!('passed' in usual) || 'passed' in forecast(state, most)) return usual;
+  return {
+    unseen:
+      'whether the next compactions free enough of the database: that depends on the size of the newest values, which etcd does not report',
+  };
 };
+
+/** The size of the newest values is known only for prefixes whose keys were all read. */
+function currentBytesOf(state: ClusterState) {
+  const { members, prefixes } = state;
+  const whole = prefixes?.filter(({ keys }) => keys <= sampled) ?? [];
+  const least = estimatedBytes({ members, prefixes: whole }) ?? 0;
+  const inUse = Math.max(...members.map((each) => each.inUseBytes ?? each.dbSizeBytes));
+  const most = whole.length === prefixes?.length ? least : inUse - usualGrowth(state).grownBytes;
+  return { least, likely: estimatedBytes(state) ?? least, most };
+}
 
 /** No compaction frees the `currentBytes` of the newest values. */
 function forecast(state: ClusterState, currentBytes: number): Judgement {
