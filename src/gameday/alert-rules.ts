@@ -77,18 +77,34 @@ export function causeOf({ expr = '' }: AlertRule): string {
     .join(' or ');
 }
 
-/** None on a server without this part of the API. */
-export const recordedBehind = (prometheus: string, exprs: readonly string[]): Promise<Recorded[]> =>
-  recordingRules(prometheus, exprs).catch(() => []);
+export interface Behind {
+  readonly alerts: readonly AlertRule[];
+  readonly recorded: readonly Recorded[];
+}
+
+/** The rules that expressions read, also through other rules. None on a server without this part of the API. */
+export async function rulesReadBy(
+  prometheus: string,
+  exprs: readonly string[],
+  seen: readonly string[] = [],
+): Promise<Behind> {
+  const recorded = await recordingRules(prometheus, exprs).catch(() => []);
+  const all = [...exprs, ...recorded.map(({ expr }) => expr)];
+  const named = await Promise.all(all.map((each) => rulesNamedIn({ prometheus, query: each })));
+  const [alerts, known] = [named.flat(), [...seen, ...all]];
+  const more = alerts.map(({ expr = '' }) => expr).filter((expr) => !known.includes(expr));
+  if (more.length === 0) return { alerts, recorded };
+  const deeper = await rulesReadBy(prometheus, more, known);
+  return { alerts: [...alerts, ...deeper.alerts], recorded: [...recorded, ...deeper.recorded] };
+}
 
 /** Whether an alert is pending that the expressions would count once it fires, also through other rules. */
 export async function hasPending(
   prometheus: string,
   exprs: readonly string[],
-  recorded: readonly Recorded[],
-  seen: readonly string[] = [],
+  { alerts, recorded }: Behind,
 ): Promise<boolean> {
-  const all = [...exprs, ...recorded.map(({ expr }) => expr)];
+  const all = [...exprs, ...alerts.map(causeOf), ...recorded.map(({ expr }) => expr)];
   const pending = all.flatMap(selectorsOf).flatMap((selector) => {
     const matchers = matchersOf(selector);
     const ofState = matchers.filter(({ label }) => label === 'alertstate');
@@ -97,15 +113,6 @@ export async function hasPending(
     const others = matchers.filter((each) => !ofState.includes(each)).map(matcherText);
     return `${matchers[0]?.metric}{${[...others, 'alertstate="pending"'].join(',')}}`;
   });
-  if (pending.length > 0 && (await query(prometheus, pending.join(' or '))).values.length > 0)
-    return true;
-  const named = await Promise.all(all.map((each) => rulesNamedIn({ prometheus, query: each })));
-  const known = [...seen, ...all];
-  const more = named
-    .flat()
-    .map(causeOf)
-    .filter((expr) => !known.includes(expr));
-  return (
-    more.length > 0 && hasPending(prometheus, more, await recordedBehind(prometheus, more), known)
-  );
+  if (pending.length === 0) return false;
+  return (await query(prometheus, [...new Set(pending)].join(' or '))).values.length > 0;
 }

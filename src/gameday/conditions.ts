@@ -2,22 +2,16 @@ import { durationMs } from '../lib/duration.ts';
 import { messageOf } from '../lib/errors.ts';
 import { duration } from '../report/format.ts';
 import {
+  type Behind,
   causeOf,
   hasPending,
-  recordedBehind,
   rulesFor,
-  rulesNamedIn,
+  rulesReadBy,
   selectorWithoutRule,
 } from './alert-rules.ts';
 import type { WritePause } from './heartbeat.ts';
 import { comparison, type Condition } from './plan.ts';
-import {
-  type AlertRule,
-  type Answer,
-  numberOf,
-  query,
-  type Recorded,
-} from '../alerts/prometheus.ts';
+import { type AlertRule, type Answer, numberOf, query } from '../alerts/prometheus.ts';
 
 /** What a condition says. Without data it is neither kept nor broken. */
 export interface Reading {
@@ -48,18 +42,9 @@ export async function read(
       const unknown = await selectorWithoutRule(condition);
       if (unknown) return noData(`Prometheus has no rule for ${unknown}, so it can never fire`);
       // The series of a rule that fails keep their last values for 5 minutes.
-      const named = await rulesNamedIn(condition);
-      const exprs = [promql, ...named.map(({ expr = '' }) => expr)];
-      const recorded = await recordedBehind(prometheus, exprs);
-      const failing = failingAlert(named) ?? failingRecord(recorded);
-      return (
-        failing ?? {
-          ...reading,
-          ...((await hasPending(prometheus, [promql, ...named.map(causeOf)], recorded)) && {
-            readsPending: true,
-          }),
-        }
-      );
+      const behind = await rulesReadBy(prometheus, [promql]);
+      const readsPending = await hasPending(prometheus, [promql], behind);
+      return failingIn(behind) ?? { ...reading, ...(readsPending && { readsPending }) };
     }
     const name = JSON.stringify(alert);
     const firing = await query(prometheus, `ALERTS{alertname=${name},alertstate="firing"}`);
@@ -69,15 +54,15 @@ export async function read(
     if (byRules && byRules.state !== 'holds') return byRules;
     const own = (rules ?? []).filter((rule) => rule.name === alert);
     const exprs = own.flatMap(({ expr }) => expr ?? []);
-    const recorded = await recordedBehind(prometheus, exprs);
-    const failing = failingRecord(recorded);
+    const behind = await rulesReadBy(prometheus, exprs);
+    const failing = failingIn(behind);
     if (failing) return { ...byRules, ...failing, isSilent: true };
     return (
       incomplete(firing.warnings) ??
       byRules ?? {
         state: 'holds',
         value: 'silent',
-        ...((await hasPending(prometheus, own.map(causeOf), recorded)) && { readsPending: true }),
+        ...((await hasPending(prometheus, own.map(causeOf), behind)) && { readsPending: true }),
       }
     );
   } catch (error) {
@@ -86,16 +71,16 @@ export async function read(
 }
 
 function failingAlert(rules: readonly AlertRule[]): Reading | undefined {
-  const [problem] = rules.flatMap((rule) => rule.problem ?? []);
-  return problem === undefined
-    ? undefined
-    : noData(`Prometheus cannot evaluate the rule: ${problem}`);
+  const rule = rules.find(({ problem }) => problem !== undefined);
+  return rule && noData(`Prometheus cannot evaluate the rule ${rule.name}: ${rule.problem}`);
 }
 
-function failingRecord(rules: readonly Recorded[]): Reading | undefined {
-  const rule = rules.find(({ problem }) => problem !== undefined);
+function failingIn({ alerts, recorded }: Behind): Reading | undefined {
+  const rule = recorded.find(({ problem }) => problem !== undefined);
   return (
-    rule && noData(`Prometheus cannot evaluate the recording rule ${rule.record}: ${rule.problem}`)
+    failingAlert(alerts) ??
+    (rule &&
+      noData(`Prometheus cannot evaluate the recording rule ${rule.record}: ${rule.problem}`))
   );
 }
 

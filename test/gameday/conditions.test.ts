@@ -65,6 +65,8 @@ const prometheus = createServer((request, response) => {
       name: 'Negated',
       query: 'up unless (up unless on () ALERTS{alertname="Soon",alertstate="firing"})',
     },
+    { type: 'alerting', name: 'Deaf', query: 'ALERTS{alertname="Broken",alertstate="firing"}' },
+    { type: 'alerting', name: 'Far', query: 'ALERTS{alertname="Blind",alertstate="firing"}' },
     { type: 'recording', name: 'Recorded' },
     { type: 'alerting', name: 'Blind', query: 'job:sum > 0' },
     { type: 'alerting', name: 'Sighted', query: 'job:join{of="b"} > 0' },
@@ -166,9 +168,11 @@ test('an alert without a rule, or with one that fails, can never fire', async ()
   for (const [alert, why] of Object.entries({
     Group: 'no rule for the alert Group',
     Recorded: 'no rule for the alert Recorded',
-    Broken: 'cannot evaluate the rule: many-to-many',
+    Broken: 'cannot evaluate the rule Broken: many-to-many',
+    Deaf: 'cannot evaluate the rule Broken: many-to-many',
+    Far: 'cannot evaluate the recording rule job:join: twice',
     Blind: 'cannot evaluate the recording rule job:join: twice',
-    Twice: 'cannot evaluate the rule: duplicate series',
+    Twice: 'cannot evaluate the rule Twice: duplicate series',
   })) {
     const { state, value, isSilent = false } = await first(alert);
     expect([state, isSilent]).toEqual(['no data', why.includes('cannot evaluate')]);
