@@ -50,6 +50,8 @@ export async function expectAlert(
     let silentMs = startedMs;
     let isFirst = true;
     let pendingMs = Infinity;
+    /** When an alert that it reads was first pending. It lasts, because the rule sees that one fire only later. */
+    let causeMs = Infinity;
     /** Times without data, by the last answer before them. */
     const blind = new Map<number, { forMs: number; value: string }>();
     for (;;) {
@@ -60,12 +62,22 @@ export async function expectAlert(
         state,
         value,
         isPending = false,
+        readsPending,
       } = isLast && seenNow.state === 'no data' ? await look() : seenNow;
       const nowMs = clock.nowMs();
       if (state === 'no data') blind.set(silentMs, { forMs: nowMs - silentMs, value });
       if (state === 'broken' || isLast)
-        return { state, value, nowMs, silentMs, pendingMs, isFirst, blind };
+        return {
+          state,
+          value,
+          nowMs,
+          silentMs,
+          pendingMs: Math.min(pendingMs, causeMs),
+          isFirst,
+          blind,
+        };
       if (state === 'holds') {
+        if (readsPending) causeMs = Math.min(causeMs, isFirst ? -Infinity : nowMs);
         [silentMs, isFirst] = [nowMs, isFirst && isPending];
         pendingMs = isPending ? Math.min(pendingMs, nowMs) : Infinity;
       }
@@ -114,7 +126,7 @@ export function withAlert(
     readonly afterMs: number;
     /** It was never seen inactive before. */
     readonly isFirst: boolean;
-    /** It has been pending since before the injection. */
+    /** It has been pending since before the injection, or an alert that it reads. */
     readonly wasPending?: boolean;
   },
 ): StageEnd {
@@ -141,7 +153,7 @@ export function withAlert(
   if (afterMs < 0 || wasPending)
     return say(
       'inconclusive',
-      `The alert ${name} ${afterMs < 0 ? 'fired' : 'was pending'} before the fault was injected.`,
+      `The alert ${name} ${afterMs < 0 ? 'fired' : 'or its cause was pending'} before the fault was injected.`,
     );
   const fired = `The alert ${name} fired after ${duration(afterMs)}`;
   return afterMs <= withinMs

@@ -204,15 +204,28 @@ test.for([
 );
 
 test.for([
-  ['..pppp', 'inconclusive', 'The alert Down was pending before the fault was injected.'],
+  [
+    '..pppp',
+    'inconclusive',
+    'The alert Down or its cause was pending before the fault was injected.',
+  ],
+  [
+    'rrrr..',
+    'inconclusive',
+    'The alert Down or its cause was pending before the fault was injected.',
+  ],
+  ['....r.', 'passed', 'The alert Down fired after 2.5 s.'],
   ['.p..pp', 'passed', 'The alert Down fired after 2.5 s.'],
   ['....pp', 'passed', 'The alert Down fired after 2.5 s.'],
 ] as const)(
   'a fault at 3.5 s, and an alert that is pending in the seconds %s: %s',
   async ([seconds, state, text]) => {
     const readAt = (t: number): Reading =>
-      ({ '.': silent, p: { ...silent, isPending: true as const } })[seconds.charAt(t / 1000)] ??
-      firing;
+      ({
+        '.': silent,
+        p: { ...silent, isPending: true as const },
+        r: { ...silent, readsPending: true as const },
+      })[seconds.charAt(t / 1000)] ?? firing;
     expect(await stage(readAt, undefined, 3500)).toMatchObject({
       state,
       result: `Reverted. ${text}`,
