@@ -21,9 +21,10 @@ export function nextCompaction(state: ClusterState): {
   const { compactedAtMs, quietMs = 0 } = lastCompaction(state) ?? {};
   const quiet = quietMs / 1000;
   const interval = intervalOf(state);
-  // After a start, etcd waits for a whole retention.
-  const first = retentionOf(state) - quiet;
-  if (compactedAtMs === 0 && first > 0) return { atLeast: first, atMost: first };
+  // Only the leader compacts, and after its start it waits for a whole retention.
+  const first =
+    retentionOf(state) - (leaderUpSeconds(state) ?? (compactedAtMs === 0 ? quiet : Infinity));
+  if (first > 0) return { atLeast: first, atMost: first };
   // etcd does not compact without new writes, and 3.4 does not report when it last compacted.
   if (!compactedAtMs || quiet >= hourSeconds) return { atLeast: 0, atMost: interval ?? daySeconds };
   if (interval !== undefined && quiet < 2 * interval) {
@@ -77,6 +78,11 @@ function revisionsPerSecond({ members }: ClusterState): number {
   return told.length > 0
     ? median(told)
     : watched.reduce((sum, { writes, seconds }) => sum + writes / seconds, 0);
+}
+
+function leaderUpSeconds({ takenAt = '', members }: ClusterState): number | undefined {
+  const { startedAtMs, clockAheadMs = 0 } = members.find(({ isLeader }) => isLeader) ?? {};
+  return startedAtMs && (Date.parse(takenAt) + clockAheadMs - startedAtMs) / 1000;
 }
 
 /** Undefined if it is unknown. */

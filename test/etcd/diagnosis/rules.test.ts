@@ -2707,3 +2707,15 @@ test('a learner with other data is replaced, not promoted', () => {
   const { findings } = diagnose({ ...healthy, members }, ['learner', 'different-data']);
   expect(findings).toMatchObject([{ rule: 'different-data', member: 'm2' }]);
 });
+
+test.each([
+  ['m1', 1],
+  ['m2', 0],
+])('if %s has just restarted, a compaction that is due leaves %i findings', (name, count) => {
+  const restart = { startedAtMs: Date.parse(takenAt) - 10_000, compactedAtMs: 0 };
+  const members = compactedEvery('8m', 6).members!.map((each) =>
+    each.name === name ? { ...each, ...restart } : each,
+  );
+  const state = { ...fullSoon, members, prefixes: fewKeys };
+  expect(diagnose(state, ['growth']).findings).toHaveLength(count);
+});
