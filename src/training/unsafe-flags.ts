@@ -14,7 +14,9 @@ export function unsafeFlags(name: string, words: readonly string[], hadTls: bool
   return [
     ...plain('listen-peer-urls', 'Anybody can pose as a member'),
     ...plain('listen-client-urls', 'Anybody can read and write'),
-    ...plain('listen-client-http-urls', 'Anybody can read and write'),
+    ...(isSwitchedOn(flags.get('enable-grpc-gateway') ?? 'true')
+      ? plain('listen-client-http-urls', 'Anybody can read and write')
+      : []),
     isOn('unsafe-no-fsync') &&
       `A power cut can destroy the data of ${name}: it runs with \`--unsafe-no-fsync\``,
     has('peer-cert-file') &&

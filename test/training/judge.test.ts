@@ -319,8 +319,8 @@ test.for([
   expect(unsafeFlags('m3', flags, false)).toEqual([]);
 });
 
-test('a port for HTTP needs TLS, too', () => {
-  expect(unsafeFlags('m3', ['--listen-client-http-urls=http://0.0.0.0:2381'], true)).toHaveLength(
-    1,
-  );
+test('a port for HTTP needs TLS, too, unless it serves no keys', () => {
+  const flags = ['--listen-client-http-urls=http://0.0.0.0:2381'];
+  expect(unsafeFlags('m3', flags, true)).toHaveLength(1);
+  expect(unsafeFlags('m3', [...flags, '--enable-grpc-gateway=false'], true)).toEqual([]);
 });
