@@ -1,4 +1,5 @@
 import type { Access, EtcdClient } from '../etcd/client.ts';
+import { whyRejected } from '../facts/is-served.ts';
 import { sleep } from '../lib/wait.ts';
 import type { HistorySink } from '../record/history/history.ts';
 import { type Operation, acknowledgedWrite } from '../record/history/operation.ts';
@@ -33,6 +34,8 @@ export interface LoadCounts {
 
 export interface Load {
   counts(): LoadCounts;
+  /** The first error with which the settings or permissions of the cluster rejected a request. */
+  rejected(): string | undefined;
   /**
    * Sets the members to use: clients of other members move once their pending operation has finished.
    * An empty list changes nothing.
@@ -80,6 +83,7 @@ export function startLoad(options: {
   };
   let nextProcess = spec.clients;
   let lastWriteSentMs = -Infinity;
+  let rejected: string | undefined;
 
   const run = async (index: number): Promise<void> => {
     const source = requestSource(spec, seed, index);
@@ -109,6 +113,7 @@ export function startLoad(options: {
   };
   const count = (operation: Operation): void => {
     counts.operations += 1;
+    rejected ??= whyRejected(operation);
     counts[countNames[operation.outcome.status]] += 1;
     const { outcome, request, invokedMs } = operation;
     if (acknowledgedWrite(operation)) {
@@ -128,6 +133,7 @@ export function startLoad(options: {
   };
   return {
     counts: () => ({ ...counts }),
+    rejected: () => rejected,
     moveTo,
     async nextWrite(withinMs) {
       const sinceMs = nowMs();

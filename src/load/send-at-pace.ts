@@ -1,8 +1,8 @@
 import { cpus } from 'node:os';
 import { setImmediate as handleAnswers, setTimeout as pause } from 'node:timers/promises';
 import { isServed, whyRejected } from '../facts/is-served.ts';
-import { DrillError, exitCode } from '../lib/errors.ts';
 import { bytesIn } from '../record/history/bytes-in.ts';
+import { notAllowed } from './not-allowed.ts';
 import type { RecordedClient } from './recorded-client.ts';
 import type { RequestSource } from './requests.ts';
 
@@ -74,11 +74,7 @@ export async function sendAtPace(options: {
   }
   const busy = shareSince(before);
   await Promise.all(all);
-  if (rejected !== undefined)
-    throw new DrillError(
-      `The cluster does not allow this load: ${rejected}. Change the load, or the settings of the cluster.`,
-      exitCode.inconclusive,
-    );
+  if (rejected !== undefined) throw notAllowed(rejected);
   return {
     sent: late.length,
     answered,

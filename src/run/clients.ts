@@ -36,6 +36,8 @@ export interface Newest {
  */
 export interface Clients {
   progress(): LoadCounts;
+  /** As in `Load`. */
+  rejected(): string | undefined;
   /** As in `Stage`. */
   newest(): Newest | undefined;
   /** As in `Stage`. */
@@ -129,6 +131,7 @@ export async function startClients(
 
   return {
     progress: () => load.counts(),
+    rejected: () => load.rejected(),
     newest: () => (isBeginning ? undefined : { epoch, revision: seen.newest() }),
     async whileIdle(body) {
       if (idle.calls === 0) idle.beganMs = nowMs();

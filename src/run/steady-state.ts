@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Cluster } from '../cluster/cluster.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
+import { notAllowed } from '../load/not-allowed.ts';
 
 export interface Progress {
   readonly acknowledgedWrites: number;
@@ -9,6 +10,8 @@ export interface Progress {
 export interface SteadyState {
   /** Absent if clients only read. */
   readonly progress?: (() => Progress) | undefined;
+  /** Why the cluster does not allow a request of the load. */
+  readonly rejected?: () => string | undefined;
   readonly steadyMs: number;
   readonly signal: AbortSignal;
   /** Called with the reason when the wait starts again. */
@@ -19,6 +22,7 @@ export interface SteadyState {
 const againWithinMs = 15_000;
 
 const leaderless = 'no leader has a majority';
+const noWrite = 'no write was acknowledged for 1 s';
 
 /**
  * Waits until the cluster is healthy for `steadyMs`: the same leader and term, and, with `progress`, acknowledged writes
@@ -34,6 +38,8 @@ export async function awaitSteadyState(
   for (;;) {
     const why = await unsteadyBecause(cluster, steady);
     if (why === undefined) return;
+    const rejected = why === noWrite ? steady.rejected?.() : undefined;
+    if (rejected !== undefined && why === before) throw notAllowed(rejected);
     const withoutLeader = why === leaderless && before === leaderless;
     if (withoutLeader || performance.now() >= deadline) throw unsteady(why);
     before = why;
@@ -55,7 +61,7 @@ async function unsteadyBecause(
     if (view.leader !== start.leader || view.term !== start.term)
       return `the leader changed from ${start.leader} (term ${start.term}) to ${view.leader ?? 'none'} (term ${view.term})`;
     const now = progress?.().acknowledgedWrites;
-    if (now !== undefined && now === acknowledgedWrites) return 'no write was acknowledged for 1 s';
+    if (now !== undefined && now === acknowledgedWrites) return noWrite;
     acknowledgedWrites = now;
   }
   return undefined;

@@ -74,7 +74,13 @@ export async function performTimeline(context: TimelineContext): Promise<Timelin
   try {
     await stage.step('Wait for a steady state', () =>
       allSettled([
-        awaitSteadyState(cluster, { progress, steadyMs, signal, warn }),
+        awaitSteadyState(cluster, {
+          progress,
+          rejected: () => clients.rejected(),
+          steadyMs,
+          signal,
+          warn,
+        }),
         cell.powerCuts === undefined ? undefined : cluster.revival?.(), // takes seconds the first time
       ]),
     );

@@ -57,6 +57,7 @@ function stageWith(undo: UndoStack) {
     { ...context, images: [image], electionMs: 1000, operations: 0, onStep: () => undefined },
     {
       progress: () => counts,
+      rejected: () => undefined,
       newest: () => ({ epoch: 1, revision: 9 }),
       recordFinalState: () => Promise.resolve(),
       whileIdle: (body) => body(),
