@@ -9,12 +9,14 @@ import { listed } from '../lib/listed.ts';
 import { isWrite, type Result } from '../record/history/operation.ts';
 import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { defineCheck, type Findings, measurement } from './assertion.ts';
+import { moreClients } from './evidence/rare-writes.ts';
 import { mostOfOthers } from './evidence/stalls.ts';
 
 /** In a shorter step, one slow write changes the rate too much. */
 const leastSeconds = 0.5;
 /** A rate-limited load measures slightly below its limit, because a step cuts off requests at both ends. */
 const keepsUp = 0.95;
+const hangsMs = 1000;
 
 const options = z.strictObject({
   /** Acknowledged writes per second. */
@@ -60,21 +62,23 @@ function judge(
   const slow = done.filter(({ value }) => value < atLeast);
   /** Set if the load held the cluster back. */
   const limitOf = ({ byMember, unserved, seconds, value }: (typeof paces)[number]) => {
-    const [answered, due] = [[...byMember.values()], writesPerSecond * keepsUp * seconds];
+    const due = writesPerSecond * keepsUp * seconds;
     if (most < atLeast) return `${most}`;
-    if (sum(answered) >= due)
+    if (sum([...byMember.values()]) >= due)
       return `${most}${value < most * keepsUp ? ', of which some change nothing' : ''}`;
     // Clients stay with their member, and those of the others do not make up for them.
-    const share = Math.max(1, Math.floor(clients / byMember.size)) / clients;
-    return unserved.size > 0 && Math.max(...answered) >= share * due
-      ? `${most}, some of them to ${listed([...unserved].toSorted())}, which did not serve all`
-      : undefined;
+    const each = (unserved.size > 0 ? Math.floor : Math.ceil)(clients / byMember.size);
+    const served = [...byMember].filter(([, own]) => own >= (due * Math.max(1, each)) / clients);
+    const names = listed(served.map(([member]) => member).toSorted());
+    return names ? `${most}, and the clients of ${names} sent their whole share` : undefined;
   };
   const busy = observed(run, 'idle-load').at(-1)?.busy ?? 0;
   const excuseOf = (pace: (typeof paces)[number]): string | undefined => {
     const { name, value, seconds, acknowledged } = pace;
     const limit = limitOf(pace);
     if (limit) return `the load sends at most ${limit}. Raise \`load.ratePerSecond\``;
+    const more = pace.unserved.size > 0 && moreClients(run, pace.startMs);
+    if (more) return `the load may have reached only members that did not serve. ${more}`;
     if (seconds < leastSeconds) return `"${name}" lasted only ${formatDuration(1000 * seconds)}`;
     if (acknowledged >= atLeast * (seconds - idleMs(run, pace) / 1000))
       return `the load was idle in "${name}"`;
@@ -119,7 +123,7 @@ function answersIn(run: RecordedRun, { startMs, endMs }: TimeSpan, puts: number)
     const isAnswered = outcome.status === 'ok' && returnedMs < endMs;
     byMember.set(member, (byMember.get(member) ?? 0) + Number(isAnswered));
     if (isAnswered) furtherKeys += Math.max(0, Math.min(puts, putsIn(outcome.result)) - 1);
-    if (!isServed(outcome)) unserved.add(member);
+    if (!isServed(outcome) || returnedMs - invokedMs >= hangsMs) unserved.add(member);
   }
   return { byMember, unserved, furtherKeys };
 }

@@ -169,7 +169,7 @@ test.for([
   ([end, status]) => {
     const step = { id: 'write', step: 'Write' };
     const loaded: JournalEvent[] = [
-      { type: 'load.started', t: 0, clients: 1, writesPerSecond: 100, description: '1 cas' },
+      { type: 'load.started', t: 0, clients: 3, writesPerSecond: 100, description: '1 cas' },
       { type: 'step.started', t: 0, ...step },
       { type: 'step.ended', t: 1000, ...step, outcome: 'done' },
     ];
@@ -202,4 +202,20 @@ test.for([
 test('a load of compare-and-swap reads before each write', () => {
   expect(mostWrites(loadSpec({ ratePerSecond: 200, mix: { cas: 1 } }))).toBe(100);
   expect(mostWrites(loadSpec({ ratePerSecond: 200, mix: { put: 3, get: 1 } }))).toBe(150);
+});
+
+test('does not blame the cluster for the clients of one slow member', () => {
+  const load = { type: 'load.started', t: 0, clients: 2, writesPerSecond: 20 } as JournalEvent;
+  const slow = [1000, 1500, 2000].map((at) => put('k', at, { at, tookMs: 450, member: 'm2' }));
+  const run = runOf({ events: [load, ...events], operations: [...operations, ...slow] });
+  expect(judged(15, run).summary).toContain('the clients of m1 sent their whole share');
+});
+
+test.each([
+  [1, 'inconclusive'],
+  [2, 'violated'],
+])('no answer for %i clients of 3 members is %s', (clients, status) => {
+  const load = { type: 'load.started', t: 0, clients, writesPerSecond: 20 } as JournalEvent;
+  const hanging = [put('k', 2, { at: 900, tookMs: 5000 })];
+  expect(judged(15, runOf({ events: [load, ...events], operations: hanging })).status).toBe(status);
 });

@@ -41,15 +41,21 @@ function whyUnproven(
   { fromMs, toMs }: { readonly fromMs: number; readonly toMs: number },
   askedAll: boolean,
 ): string | undefined {
-  const { clients = 0, writesPerSecond } = eventsOf(run, 'load.started')[0] ?? {};
+  const { writesPerSecond } = eventsOf(run, 'load.started')[0] ?? {};
   if (writesPerSecond === undefined) return undefined;
   const pause = `a pause of ${formatDuration(toMs - fromMs)}`;
   if ((writesPerSecond * (toMs - fromMs)) / 1000 < fewestMissed)
     return tooRare(` whether ${pause} was an outage`);
-  const { length } = votersAt(run, fromMs);
+  const more = askedAll ? undefined : moreClients(run, fromMs);
+  return more && `The load reaches too few members to tell whether ${pause} was an outage. ${more}`;
+}
+
+/** The advice if all clients of the load may wait for a minority. */
+export function moreClients(run: RecordedRun, atMs: number): string | undefined {
+  const { clients = Infinity } = eventsOf(run, 'load.started')[0] ?? {};
+  const { length } = votersAt(run, atMs);
   const minority = length - quorum(length);
-  if (askedAll || clients > minority) return undefined;
-  return `The load reaches too few members to tell whether ${pause} was an outage. Set \`load.clients\` to ${minority + 1} or more`;
+  return clients > minority ? undefined : `Set \`load.clients\` to ${minority + 1} or more`;
 }
 
 const tooRare = (what: string): string =>
