@@ -98,21 +98,22 @@ export async function rulesReadBy(
   return { alerts: [...alerts, ...deeper.alerts], recorded: [...recorded, ...deeper.recorded] };
 }
 
-/** Whether an alert is pending that the expressions would count once it fires, also through other rules. */
-export async function hasPending(
+/** Whether an alert is in this state that the expressions count once it fires, also through other rules. */
+export async function readsAlert(
+  wanted: 'pending' | 'firing',
   prometheus: string,
   exprs: readonly string[],
   { alerts, recorded }: Behind,
 ): Promise<boolean> {
   const all = [...exprs, ...alerts.map(causeOf), ...recorded.map(({ expr }) => expr)];
-  const pending = all.flatMap(selectorsOf).flatMap((selector) => {
+  const selectors = all.flatMap(selectorsOf).flatMap((selector) => {
     const matchers = matchersOf(selector);
     const ofState = matchers.filter(({ label }) => label === 'alertstate');
     const counts = (state: string): boolean => ofState.every((each) => accepts(each, state));
     if (counts('pending') || !counts('firing')) return [];
     const others = matchers.filter((each) => !ofState.includes(each)).map(matcherText);
-    return `${matchers[0]?.metric}{${[...others, 'alertstate="pending"'].join(',')}}`;
+    return `${matchers[0]?.metric}{${[...others, `alertstate="${wanted}"`].join(',')}}`;
   });
-  if (pending.length === 0) return false;
-  return (await query(prometheus, [...new Set(pending)].join(' or '))).values.length > 0;
+  if (selectors.length === 0) return false;
+  return (await query(prometheus, [...new Set(selectors)].join(' or '))).values.length > 0;
 }

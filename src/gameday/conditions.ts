@@ -4,7 +4,7 @@ import { duration } from '../report/format.ts';
 import {
   type Behind,
   causeOf,
-  hasPending,
+  readsAlert,
   rulesFor,
   rulesReadBy,
   selectorWithoutRule,
@@ -24,6 +24,8 @@ export interface Reading {
   readonly isPending?: true;
   /** It depends on another alert that is pending. */
   readonly readsPending?: true;
+  /** An alert is silent although another one that it depends on fires. */
+  readonly readsFiring?: true;
 }
 
 const noData = (value: string): Reading => ({ state: 'no data', value });
@@ -43,7 +45,7 @@ export async function read(
       if (unknown) return noData(`Prometheus has no rule for ${unknown}, so it can never fire`);
       // The series of a rule that fails keep their last values for 5 minutes.
       const behind = await rulesReadBy(prometheus, [promql]);
-      const readsPending = await hasPending(prometheus, [promql], behind);
+      const readsPending = await readsAlert('pending', prometheus, [promql], behind);
       return failingIn(behind) ?? { ...reading, ...(readsPending && { readsPending }) };
     }
     const name = JSON.stringify(alert);
@@ -57,12 +59,15 @@ export async function read(
     const behind = await rulesReadBy(prometheus, exprs);
     const failing = failingIn(behind);
     if (failing) return { ...byRules, ...failing, isSilent: true };
+    const reads = (state: 'pending' | 'firing') =>
+      readsAlert(state, prometheus, own.map(causeOf), behind);
     return (
       incomplete(firing.warnings) ??
       byRules ?? {
         state: 'holds',
         value: 'silent',
-        ...((await hasPending(prometheus, own.map(causeOf), behind)) && { readsPending: true }),
+        ...((await reads('pending')) && { readsPending: true }),
+        ...((await reads('firing')) && { readsFiring: true }),
       }
     );
   } catch (error) {

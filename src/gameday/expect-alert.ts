@@ -50,7 +50,7 @@ export async function expectAlert(
     let silentMs = startedMs;
     let isFirst = true;
     let pendingMs = Infinity;
-    /** When an alert that it reads was first pending. It lasts, because the rule sees that one fire only later. */
+    /** When an alert that it reads was first pending or firing. It lasts, because the rule sees that one fire only later. */
     let causeMs = Infinity;
     /** Times without data, by the last answer before them. */
     const blind = new Map<number, { forMs: number; value: string }>();
@@ -63,6 +63,7 @@ export async function expectAlert(
         value,
         isPending = false,
         readsPending,
+        readsFiring,
       } = isLast && seenNow.state === 'no data' ? await look() : seenNow;
       const nowMs = clock.nowMs();
       if (state === 'no data') blind.set(silentMs, { forMs: nowMs - silentMs, value });
@@ -77,7 +78,7 @@ export async function expectAlert(
           blind,
         };
       if (state === 'holds') {
-        if (readsPending) causeMs = Math.min(causeMs, isFirst ? -Infinity : nowMs);
+        if (readsPending ?? readsFiring) causeMs = Math.min(causeMs, isFirst ? -Infinity : nowMs);
         [silentMs, isFirst] = [nowMs, isFirst && isPending];
         pendingMs = isPending ? Math.min(pendingMs, nowMs) : Infinity;
       }
@@ -153,7 +154,7 @@ export function withAlert(
   if (afterMs < 0 || wasPending)
     return say(
       'inconclusive',
-      `The alert ${name} ${afterMs < 0 ? 'fired' : 'or its cause was pending'} before the fault was injected.`,
+      `The alert ${name} ${afterMs < 0 ? 'fired' : 'or its cause was active'} before the fault was injected.`,
     );
   const fired = `The alert ${name} fired after ${duration(afterMs)}`;
   return afterMs <= withinMs

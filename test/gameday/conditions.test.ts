@@ -67,6 +67,7 @@ const prometheus = createServer((request, response) => {
     },
     { type: 'alerting', name: 'Deaf', query: 'ALERTS{alertname="Broken",alertstate="firing"}' },
     { type: 'alerting', name: 'Far', query: 'ALERTS{alertname="Blind",alertstate="firing"}' },
+    { type: 'alerting', name: 'Late', query: 'ALERTS{alertname="Down",alertstate="firing"}' },
     { type: 'recording', name: 'Recorded' },
     { type: 'alerting', name: 'Blind', query: 'job:sum > 0' },
     { type: 'alerting', name: 'Sighted', query: 'job:join{of="b"} > 0' },
@@ -295,4 +296,9 @@ test('a lost answer about the rules does not hide a missing rule for the rest of
   await read(condition, () => []);
   isDown = false;
   expect((await read(condition, () => [])).state).toBe('no data');
+});
+
+test('a silent alert tells that another one which it reads fires', async () => {
+  expect((await ask({ alert: 'Late' })).readsFiring).toBe(true);
+  expect((await ask({ alert: 'Page' })).readsFiring).toBeUndefined();
 });

@@ -207,14 +207,19 @@ test.for([
   [
     '..pppp',
     'inconclusive',
-    'The alert Down or its cause was pending before the fault was injected.',
+    'The alert Down or its cause was active before the fault was injected.',
   ],
   [
     'rrrr..',
     'inconclusive',
-    'The alert Down or its cause was pending before the fault was injected.',
+    'The alert Down or its cause was active before the fault was injected.',
   ],
   ['....r.', 'passed', 'The alert Down fired after 2.5 s.'],
+  [
+    'ffffff',
+    'inconclusive',
+    'The alert Down or its cause was active before the fault was injected.',
+  ],
   ['.p..pp', 'passed', 'The alert Down fired after 2.5 s.'],
   ['....pp', 'passed', 'The alert Down fired after 2.5 s.'],
 ] as const)(
@@ -225,6 +230,7 @@ test.for([
         '.': silent,
         p: { ...silent, isPending: true as const },
         r: { ...silent, readsPending: true as const },
+        f: { ...silent, readsFiring: true as const },
       })[seconds.charAt(t / 1000)] ?? firing;
     expect(await stage(readAt, undefined, 3500)).toMatchObject({
       state,
