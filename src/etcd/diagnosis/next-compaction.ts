@@ -70,6 +70,17 @@ export function keptSeconds(state: ClusterState): number {
     : kept / perSecond + revisionSeconds;
 }
 
+/** Whether a recent compaction kept far less than etcd itself does. It looks the same if clients have only just begun to write. */
+export function clientsMayCompact(state: ClusterState): boolean {
+  const { compactedAtMs, quietMs = Infinity } = lastCompaction(state) ?? {};
+  if (!compactedAtMs || quietMs > 2000 * kubernetesSeconds) return false;
+  const compacted = Math.max(
+    ...state.members.map(({ compactedRevision = 0 }) => compactedRevision),
+  );
+  const byItself = keptRevisions(state) ?? retentionOf(state) * revisionsPerSecond(state);
+  return compacted > 0 && state.revision - compacted < byItself / 2;
+}
+
 function revisionsPerSecond({ members }: ClusterState): number {
   const watched = members.flatMap(({ activity }) => activity ?? []);
   const told = watched.flatMap(({ revisions, seconds }) =>

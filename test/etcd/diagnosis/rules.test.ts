@@ -2719,3 +2719,15 @@ test.each([
   const state = { ...fullSoon, members, prefixes: fewKeys };
   expect(diagnose(state, ['growth']).findings).toHaveLength(count);
 });
+
+test.each([
+  [1, 'warning'],
+  [40, 'failure'],
+])('a compaction %i minutes ago that kept far less than the retention: %s', (ago, severity) => {
+  const members = compactedEvery('1h', ago).members!.map((each) => ({
+    ...each,
+    startedAtMs: 1,
+    compactedRevision: healthy.revision - 9,
+  }));
+  expect(diagnose({ ...fullSoon, members }, ['growth']).findings).toMatchObject([{ severity }]);
+});

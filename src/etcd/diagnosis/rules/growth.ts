@@ -4,7 +4,13 @@ import { distributionOf, howToRaiseQuota } from '../distribution.ts';
 import { freeSpace } from '../free-space.ts';
 import { judged, type Judgement, type Rule } from '../rule.ts';
 import { howToCompact } from '../how-to-compact.ts';
-import { firstRoom, keptSeconds, nextCompaction, tooFewRevisionsFor } from '../next-compaction.ts';
+import {
+  clientsMayCompact,
+  firstRoom,
+  keptSeconds,
+  nextCompaction,
+  tooFewRevisionsFor,
+} from '../next-compaction.ts';
 import { sampled } from '../read-prefixes.ts';
 import { keptRevisions, mayHideRetention } from '../retention.ts';
 import type { ClusterState } from '../state.ts';
@@ -156,6 +162,8 @@ function outlook(
         ? unless
         : 'unless a variable or a file turns on compaction, which has not run yet',
     };
+  if (clientsMayCompact(state))
+    return { isRead: false, clause: 'unless a client compacts it before' };
   const retention = keptSeconds(state);
   // etcd does not know when API servers or other clients will compact.
   const isRead = !distributionOf(state) && (retention > 0 || keptRevisions(state) !== undefined);
