@@ -252,6 +252,10 @@ describe('after a step', () => {
 
   test.each<[string, JournalEvent[]]>([
     ['long after a short loss of the quorum', blip(['m2', 'm3'], 10_500)],
+    [
+      'under a later fault',
+      [...blip(['m1'], 19_500), ...faultEvents({ injectedMs: 20_500, healingMs: 25_000 })],
+    ],
     ['that the scenario asked for', [...blip(['m2', 'm3'], 19_500), transfer]],
     ['that a later kill caused', [...blip(['m1'], 19_500), memberState('m1', 'killed', 21_000)]],
   ])('an election %s does not count', (_, events) => {

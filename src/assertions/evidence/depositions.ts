@@ -20,7 +20,7 @@ const allDepositions = memoized((run: RecordedRun): Deposition[] => [
     spare < 0 ? { startMs: fromMs, endMs: toMs, takesQuorum: true } : [],
   ),
   ...quorumCut(run).map((span) => ({ ...span, takesQuorum: true })),
-  ...faultsOf(run).flatMap(({ cut, injectingMs, endsMs }) =>
+  ...faultsOf(run).flatMap(({ flaps, cut = flaps, injectingMs, endsMs }) =>
     cut && effectAt(run, injectingMs, cut).leadership.kind === 'moves'
       ? { startMs: injectingMs, endMs: endsMs, takesQuorum: false }
       : [],
@@ -47,10 +47,13 @@ function resumedMs(run: RecordedRun, member: string, fromMs: number): number {
 export const depositions = (run: RecordedRun, fromMs: number, toMs: number): Deposition[] =>
   allDepositions(run).filter(({ startMs }) => fromMs <= startMs && startMs < toMs);
 
-/** Until when the effects of these depositions may show, `toMs` at least. One that is over yields to the next one. */
+/** Until when the effects of these depositions may show, `toMs` at least. One that is over yields to the next one, and to any fault. */
 export function effectsUntil(run: RecordedRun, own: readonly Deposition[], toMs: number): number {
   const withinMs = Math.max(rejoinsWithinMs, electionBound(run) ?? 0);
-  const nextMs = Math.min(...depositions(run, toMs, Infinity).map(({ startMs }) => startMs));
+  const nextMs = Math.min(
+    ...depositions(run, toMs, Infinity).map(({ startMs }) => startMs),
+    ...faultsOf(run).flatMap(({ injectingMs }) => (injectingMs >= toMs ? injectingMs : [])),
+  );
   const ends = own.map(({ startMs, endMs }) =>
     Math.min(startMs + withinMs, endMs < nextMs ? nextMs : Infinity),
   );
