@@ -1,4 +1,6 @@
 import { z } from 'zod';
+import { undoneWrites } from '../facts/objects.ts';
+import { lengthOf } from '../facts/write-gaps.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { epochTitle, epochsOf, type Epoch } from '../record/history/epoch.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
@@ -54,7 +56,9 @@ function judge(
     writes === 0
       ? ['No write was acknowledged, so none could be lost']
       : surveys.flatMap((survey, index) => survey.gaps.map((gap) => prefixed(epochs, index, gap)));
-  const missing = counts.lost + (allowed === 'none' ? total(({ behind }) => behind.writes) : 0);
+  const objects = undoneWrites(run);
+  const undone = objects.writes + total(({ behind }) => behind.writes);
+  const missing = counts.lost + (allowed === 'none' ? undone : 0);
   const cuts = unjudgedPowerCuts(run);
   const hasFailedCut = hasFailedPowerCut(run);
   return {
@@ -62,6 +66,7 @@ function judge(
       ...lost,
       ...(cuts.violations ?? []),
       ...surveys.flatMap((survey) => beyond(survey, allowed)),
+      ...objectsBeyond(objects, allowed),
       ...titled(epochs, surveys, (survey) => survey.wrong),
     ],
     ...(missing > 0 && {
@@ -69,21 +74,29 @@ function judge(
     }),
     gaps: [...gaps, ...(cuts.gaps ?? [])],
     counts: epochs.length === 1 ? counts : { ...counts, ...countsByEpoch(surveys) },
-    measurements: rpo(surveys, counts.lost, gaps.length > 0 || hasFailedCut, allowed),
-    held: `${heldSummary(surveys, counts)}${hasFailedCut ? ', apart from the power cuts that failed' : ''}`,
+    measurements: rpo(
+      surveys,
+      counts.lost + undone,
+      objects,
+      gaps.length > 0 || hasFailedCut,
+      allowed,
+    ),
+    held: `${heldSummary(surveys, counts, objects)}${hasFailedCut ? ', apart from the power cuts that failed' : ''}`,
   };
 }
 
 function heldSummary(
   surveys: readonly Survey[],
   { writes = 0 }: Readonly<Record<string, number>>,
+  objects: UndoneObjects,
 ): string {
   const behind = surveys.map((survey) => survey.behind).filter((each) => each.writes > 0);
   const checked = `${writes.toLocaleString('en-US')} checked`;
-  if (behind.length === 0) return `No acknowledged write lost: ${checked}`;
+  if (behind.length + objects.writes === 0) return `No acknowledged write lost: ${checked}`;
   return [
     `No write lost beyond what this drill allows: ${checked}`,
     ...behind.map(tellLeftBehind),
+    ...(objects.writes > 0 ? [tellUndone(objects)] : []),
   ].join('. ');
 }
 
@@ -96,6 +109,22 @@ function beyond({ behind }: Survey, allowed: Allowed): Violation[] {
   // A backup gets older while the machine is stalled.
   const late = { sinceMs: behind.goneUntilMs - tookMs, tookMs, limitMs: allowed.within };
   return violationsOf(behind, why).map((each) => ({ ...each, ...tooLate(each.message, late) }));
+}
+
+type UndoneObjects = ReturnType<typeof undoneWrites>;
+
+const tellUndone = ({ writes }: UndoneObjects): string =>
+  `The recovery undid at least ${amount(writes, 'acknowledged write')} of Kubernetes`;
+
+/** API servers go on writing while the load is idle. */
+function objectsBeyond(objects: UndoneObjects, allowed: Allowed): Violation[] {
+  const { longest } = objects;
+  if (longest === undefined || allowed === 'after-restore') return [];
+  const told = `${tellUndone(objects)}, and this drill allows`;
+  if (allowed === 'none') return [{ message: `${told} no loss` }];
+  const [tookMs, limitMs] = [lengthOf(longest), allowed.within];
+  const message = `${told} losing the last ${formatDuration(limitMs)}, not ${formatDuration(tookMs)}`;
+  return tookMs > limitMs ? [tooLate(message, { sinceMs: longest.startMs, tookMs, limitMs })] : [];
 }
 
 const titled = (
@@ -124,12 +153,11 @@ function countsByEpoch(surveys: readonly Survey[]): Record<string, number> {
 
 function rpo(
   surveys: readonly Survey[],
-  lost: number,
+  writes: number,
+  { longest }: UndoneObjects,
   mayBeMore: boolean,
   allowed: Allowed,
 ): Measurement[] {
-  const behind = surveys.map((survey) => survey.behind);
-  const writes = lost + behind.reduce((sum, each) => sum + each.writes, 0);
   // With evidence missing, or writes lost in power cuts, the number would be a lower bound, which reads like a result.
   if (writes === 0 && mayBeMore) return [];
   const none = allowed === 'none' ? 0 : undefined;
@@ -137,5 +165,9 @@ function rpo(
   if (surveys.length === 1) return [total];
   const label = 'RPO: time from the last write kept to the last write lost';
   const bound = typeof allowed === 'object' ? allowed.within : none;
-  return [total, measurement('rpo.time', label, Math.max(...behind.map(rpoMs)), 'ms', bound)];
+  const lostMs = Math.max(
+    longest ? lengthOf(longest) : 0,
+    ...surveys.map(({ behind }) => rpoMs(behind)),
+  );
+  return [total, measurement('rpo.time', label, lostMs, 'ms', bound)];
 }

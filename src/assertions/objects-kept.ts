@@ -39,7 +39,7 @@ function judge(run: RecordedRun): Findings {
     (pauses.at(-1) ?? 0) > outageMs
       ? `at least ${without}; clients stopped before writes resumed`
       : `at most ${without}`;
-  const undone = undoneWrites(run);
+  const undone = undoneWrites(run).writes;
   const kept =
     undone === 0
       ? 'No acknowledged object lost'

@@ -1,7 +1,7 @@
 import { epochAt, type EpochStart, originOf } from '../record/history/epoch.ts';
 import { observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { ObjectWrite } from '../record/objects.ts';
-import type { TimeSpan } from './write-gaps.ts';
+import { lengthOf, type TimeSpan } from './write-gaps.ts';
 
 /** A write with the API server that answered it. */
 export interface SentWrite extends ObjectWrite {
@@ -51,15 +51,26 @@ export function expectedObjects(run: RecordedRun): ExpectedObject[] {
   });
 }
 
-/** How many acknowledged creations and updates a restore undid. Deletions have no revision. */
-export function undoneWrites(run: RecordedRun): number {
+/**
+ * How many acknowledged creations and updates restores undid, and the longest time that those of one epoch span. Both are lower
+ * bounds, because deletions have no revision.
+ */
+export function undoneWrites(run: RecordedRun): {
+  readonly writes: number;
+  readonly longest?: TimeSpan;
+} {
   const starts = run.history.epochStarts ?? [];
   const kept = keptRevisions(starts);
-  return objectWritesOf(run).filter(({ outcome, revision = 0, invokedMs, returnedMs }) => {
+  const undone = objectWritesOf(run).filter(({ outcome, revision = 0, invokedMs, returnedMs }) => {
     const epoch = epochAt(starts, invokedMs);
     const isWithin = epochAt(starts, returnedMs) === epoch;
     return outcome === 'acknowledged' && isWithin && revision > (kept.get(epoch) ?? 0);
-  }).length;
+  });
+  const times = undone.map(({ returnedMs }) => returnedMs);
+  const [longest] = [...Map.groupBy(times, (t) => epochAt(starts, t)).values()]
+    .map((own) => ({ startMs: own[0] ?? 0, endMs: own.at(-1) ?? 0 }))
+    .toSorted((one, other) => lengthOf(other) - lengthOf(one));
+  return { writes: undone.length, ...(longest && { longest }) };
 }
 
 /** The last revision of each epoch that the cluster still has at the end. Others were undone by a restore. */

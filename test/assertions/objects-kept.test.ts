@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { durable } from '../../src/assertions/durable.ts';
 import { objectsKept } from '../../src/assertions/objects-kept.ts';
 import type { ObjectWrite, Objects } from '../../src/record/objects.ts';
 import { apiServer, objectWrite, storedObjects } from '../fixtures/objects.ts';
@@ -135,3 +136,24 @@ test('a later restore may bring back what an earlier one has undone', () => {
   expect(judge({ a: 9 }, [...written, between], starts).status).toBe('held');
   expect(judge({ a: 5 }, [...written, between], starts).status).toBe('violated');
 });
+
+test.for([
+  ['none', true],
+  [{ within: '2s' }, true],
+  [{ within: '3s' }, false],
+  ['after-restore', false],
+] as const)(
+  'objects that a restore undid exceed the allowed loss %j: %s',
+  ([allowedLoss, fails]) => {
+    const restored = {
+      kind: 'restore',
+      startedMs: 6000,
+      restoredRevision: 5,
+      state: () => [],
+    } as const;
+    const events = [apiServer('m1', {}, { writes: written })];
+    const verdict = durable({ allowedLoss }).judge(runOf({ events, epochStarts: [restored] }));
+    expect(verdict.status === 'violated').toBe(fails);
+    expect(verdict.measurements).toMatchObject([{ value: 2 }, { value: 2800 }]);
+  },
+);
