@@ -64,6 +64,8 @@ export interface Connection {
 const attemptMs = 1000;
 const maxAttempts = 3;
 const windowBytes = 16 << 20;
+/** In MB. Above Node's default of 10 in unsent requests, it refuses the answers, as if etcd had failed. */
+const maxSessionMemory = 1 << 20;
 
 export function openConnection(address: string, tls?: Tls): Connection {
   let current: Session | undefined;
@@ -100,7 +102,7 @@ export function openConnection(address: string, tls?: Tls): Connection {
 
   function attempt(): void {
     const path = socketPath(address);
-    const options = { settings: { initialWindowSize: windowBytes } };
+    const options = { settings: { initialWindowSize: windowBytes }, maxSessionMemory };
     const http2 =
       path === undefined
         ? connect(`${tls === undefined ? 'http' : 'https'}://${address}`, {

@@ -13,7 +13,9 @@ export const isDenied = ({ code }: { readonly code: number }): boolean => code =
 
 /** Whether a valid request exceeded the limit of etcd for its size or its number of operations. */
 export const isOverLimit = ({ message }: { readonly message: string }): boolean =>
-  /too many operations in txn request|request is too large/.test(message);
+  /too many operations in txn request|request is too large|received message larger than max/.test(
+    message,
+  );
 
 /** Why the settings or permissions of the cluster reject a valid request of the load, if they do. */
 export function whyRejected({

@@ -107,6 +107,7 @@ test('counts a refusal of a wrong request as served', () => {
 
 test.each([
   [3, 'etcdserver: too many operations in txn request', {}, 'inconclusive'],
+  [8, 'grpc: received message larger than max (2500008 vs. 2097152)', {}, 'inconclusive'],
   [3, 'etcdserver: request is too large', {}, 'inconclusive'],
   [7, 'etcdserver: permission denied', {}, 'inconclusive'],
   [7, 'etcdserver: permission denied', { user: 'drill-reader' }, 'held'],

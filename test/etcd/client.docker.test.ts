@@ -206,3 +206,11 @@ test('is compatible with another client', async () => {
     other.close();
   }
 });
+
+test('large requests that etcd refuses do not break the next ones', async () => {
+  const large = { kind: 'put', key: 'large', value: 'x'.repeat(2_500_000) } as const;
+  for (let turn = 0; turn < 20; turn += 1) {
+    expect(await perform(large)).toMatchObject({ status: 'failed' });
+    await ok({ ...large, value: 'small' });
+  }
+});
