@@ -56,6 +56,8 @@ const activity = z.object({
   grownBytes: z.number(),
   /** Keys that it gained, per put; negative if it lost some. */
   newKeys: z.number().optional(),
+  /** How many more leases were granted than ended. */
+  newLeases: z.number().optional(),
   /** By how many the revision rose. Not every write makes one. */
   revisions: z.number().optional(),
 });

@@ -6,11 +6,13 @@ export function usualGrowth({ members }: Pick<ClusterState, 'members'>): {
   readonly grownBytes: number;
   readonly perSecond: number;
   readonly newKeys: number;
+  readonly leasesPerSecond: number;
 } {
   const watched = members.flatMap(({ activity }) => activity ?? []);
   return {
     grownBytes: median(watched.map((each) => each.grownBytes)),
     perSecond: median(watched.map((each) => each.grownBytes / each.seconds)),
     newKeys: median(watched.map(({ newKeys = 0 }) => newKeys)),
+    leasesPerSecond: median(watched.map(({ newLeases = 0, seconds }) => newLeases / seconds)),
   };
 }

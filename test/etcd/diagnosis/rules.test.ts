@@ -2731,3 +2731,20 @@ test.each([
   }));
   expect(diagnose({ ...fullSoon, members }, ['growth']).findings).toMatchObject([{ severity }]);
 });
+
+test.each([
+  [20_000, 1],
+  [20, 0],
+])(
+  '1.5 MB of growth with %i new leases, and regular compactions: %i findings',
+  (newLeases, count) => {
+    const members = compactedEvery('1m', 0.5).members!.map((each) => ({
+      ...each,
+      ...doing({ grownBytes: 1_500_000, newLeases }),
+    }));
+    const { findings } = diagnose({ ...fullSoon, members }, ['growth']);
+    expect(findings.map(({ why }) => why.includes('leases per second'))).toEqual(
+      Array(count).fill(true),
+    );
+  },
+);

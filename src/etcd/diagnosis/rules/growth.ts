@@ -27,7 +27,27 @@ const noiseBytes = 64 * 1024;
 const leastBytes = 256 * 1024;
 
 /** When the database will be full, if it goes on growing as while drill watched. */
-export const growth: Rule = (state) => {
+export const growth: Rule = (state) => byLeases(state) ?? byWrites(state);
+
+/** Measured, with the unused parts of pages. */
+const leaseBytes = 75;
+
+/** Set if most of the growth is leases, which no compaction removes. They may yet expire. */
+function byLeases(state: ClusterState): Judgement | undefined {
+  const { grownBytes, perSecond, leasesPerSecond } = usualGrowth(state);
+  if (grownBytes < noiseBytes || leaseBytes * leasesPerSecond < perSecond / 2) return undefined;
+  const rooms = state.members.map(
+    (each) => (quotaOf(each) ?? Infinity) - (each.inUseBytes ?? each.dbSizeBytes),
+  );
+  const leftSeconds = Math.min(...rooms) / perSecond;
+  if (leftSeconds > soonSeconds) return undefined;
+  const why = `the database may reach its quota in about ${about(leftSeconds)}: it gains ${amount(Math.round(leasesPerSecond), 'lease')} per second, which no compaction removes`;
+  const remedy =
+    'Find the client that grants them. It should revoke them, reuse them, or ask for a shorter TTL';
+  return { problems: [{ severity: 'warning', why, remedy }] };
+}
+
+function byWrites(state: ClusterState): Judgement {
   const { least, likely, most } = currentBytesOf(state);
   const [best, usual] = [forecast(state, least), forecast(state, likely)];
   if ('problems' in best) return best;
@@ -44,7 +64,7 @@ export const growth: Rule = (state) => {
     unseen:
       'whether the next compactions free enough of the database: that depends on the size of the newest values, which etcd does not report',
   };
-};
+}
 
 /** The size of the newest values is known only for prefixes whose keys were all read. */
 function currentBytesOf(state: ClusterState) {
