@@ -6,7 +6,7 @@ import { stepsWithId } from '../facts/steps.ts';
 import { type TimeSpan, writeGaps } from '../facts/write-gaps.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { listed } from '../lib/listed.ts';
-import { isWrite, type Result } from '../record/history/operation.ts';
+import { isWrite, type Operation, type Result } from '../record/history/operation.ts';
 import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { defineCheck, type Findings, measurement } from './assertion.ts';
 import { moreClients } from './evidence/rare-writes.ts';
@@ -17,6 +17,8 @@ const leastSeconds = 0.5;
 /** A rate-limited load measures slightly below its limit, because a step cuts off requests at both ends. */
 const keepsUp = 0.95;
 const hangsMs = 1000;
+/** The numbers of clients that are not the load, such as those with leases, begin here. */
+const firstOtherClient = 1_000_000;
 
 const options = z.strictObject({
   /** Acknowledged writes per second. */
@@ -42,13 +44,20 @@ function judge(
   run: RecordedRun,
   { atLeast, during, puts = 1 }: z.output<typeof options>,
 ): Findings {
-  const { writesPerSecond = Infinity, clients = 1 } = eventsOf(run, 'load.started')[0] ?? {};
+  const {
+    writesPerSecond = Infinity,
+    requestsPerSecond,
+    clients = 1,
+  } = eventsOf(run, 'load.started')[0] ?? {};
   const most = puts * writesPerSecond;
+  // Which requests write is drawn at random, so all count. Older journals have only the rate of writes.
+  const isPaced = ({ client, request }: Operation): boolean =>
+    requestsPerSecond === undefined ? isWrite(request) : client < firstOtherClient;
   const steps = stepsWithId(run, during).filter(({ startMs, endMs }) => endMs > startMs);
   const gaps = writeGaps(run, steps);
   const paces = steps.map((step, index) => {
     const { attempted = 0 } = gaps[index] ?? {};
-    const answers = answersIn(run, step, puts);
+    const answers = answersIn(run, step, puts, isPaced);
     const acknowledged = (gaps[index]?.acknowledged ?? 0) + answers.furtherKeys;
     const seconds = (step.endMs - step.startMs) / 1000;
     const value = Math.round(acknowledged / seconds);
@@ -62,13 +71,15 @@ function judge(
   const slow = done.filter(({ value }) => value < atLeast);
   /** Set if the load held the cluster back. */
   const limitOf = ({ byMember, unserved, seconds, value }: (typeof paces)[number]) => {
-    const due = writesPerSecond * keepsUp * seconds;
+    const due = (requestsPerSecond ?? writesPerSecond) * keepsUp * seconds;
     if (most < atLeast) return `${most}`;
-    if (sum([...byMember.values()]) >= due)
-      return `${most}${value < most * keepsUp ? ', of which some change nothing' : ''}`;
+    if (unserved.size === 0 && sum([...byMember.values()]) >= due)
+      return `${most}${value < most * keepsUp ? ' on average, and fewer of its requests changed a key' : ''}`;
     // Clients stay with their member, and those of the others do not make up for them.
     const each = (unserved.size > 0 ? Math.floor : Math.ceil)(clients / byMember.size);
-    const served = [...byMember].filter(([, own]) => own >= (due * Math.max(1, each)) / clients);
+    const served = [...byMember].filter(
+      ([member, own]) => !unserved.has(member) && own >= (due * Math.max(1, each)) / clients,
+    );
     const names = listed(served.map(([member]) => member).toSorted());
     return names ? `${most}, and the clients of ${names} sent their whole share` : undefined;
   };
@@ -112,17 +123,24 @@ function judge(
   };
 }
 
-function answersIn(run: RecordedRun, { startMs, endMs }: TimeSpan, puts: number) {
-  /** Answered writes, including those that changed nothing, such as transactions whose condition was false. */
+function answersIn(
+  run: RecordedRun,
+  { startMs, endMs }: TimeSpan,
+  puts: number,
+  isPaced: (operation: Operation) => boolean,
+) {
+  /** Answered requests of the load. */
   const byMember = new Map<string, number>();
   const unserved = new Set<string>();
   /** Beyond the first one of each write. Clients with leases and locks write single keys. */
   let furtherKeys = 0;
-  for (const { member, request, outcome, invokedMs, returnedMs } of run.history.operations()) {
-    if (!isWrite(request) || returnedMs < startMs || invokedMs >= endMs) continue;
+  for (const operation of run.history.operations()) {
+    const { member, outcome, invokedMs, returnedMs } = operation;
+    if (returnedMs < startMs || invokedMs >= endMs) continue;
     const isAnswered = outcome.status === 'ok' && returnedMs < endMs;
-    byMember.set(member, (byMember.get(member) ?? 0) + Number(isAnswered));
     if (isAnswered) furtherKeys += Math.max(0, Math.min(puts, putsIn(outcome.result)) - 1);
+    if (!isPaced(operation)) continue;
+    byMember.set(member, (byMember.get(member) ?? 0) + Number(isAnswered));
     if (!isServed(outcome) || returnedMs - invokedMs >= hangsMs) unserved.add(member);
   }
   return { byMember, unserved, furtherKeys };

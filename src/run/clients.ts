@@ -126,7 +126,11 @@ export async function startClients(
     load.moveTo(voters);
     companions.moveTo(voters);
   });
-  const sent = { clients: spec.clients, writesPerSecond: mostWrites(spec) };
+  const sent = {
+    clients: spec.clients,
+    writesPerSecond: mostWrites(spec),
+    requestsPerSecond: spec.ratePerSecond,
+  };
   write({ type: 'load.started', t: nowMs(), ...sent, description: describe(spec) });
 
   return {

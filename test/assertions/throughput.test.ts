@@ -3,7 +3,7 @@ import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 import { throughput } from '../../src/assertions/throughput.ts';
 import { loadSpec, mostWrites } from '../../src/load/spec.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
-import { notOk, ok, put, runOf, stillRunning } from '../fixtures/run-builder.ts';
+import { notOk, ok, put, read, runOf, stillRunning } from '../fixtures/run-builder.ts';
 
 const named = { id: 'full-speed', step: 'Write at full speed' };
 const events: JournalEvent[] = [
@@ -218,4 +218,24 @@ test.each([
   const load = { type: 'load.started', t: 0, clients, writesPerSecond: 20 } as JournalEvent;
   const hanging = [put('k', 2, { at: 900, tookMs: 5000 })];
   expect(judged(15, runOf({ events: [load, ...events], operations: hanging })).status).toBe(status);
+});
+
+test.each([
+  [1, 'inconclusive'],
+  [3_000_000, 'violated'],
+])('few writes among the reads of client %i are %s', (client, status) => {
+  const rates = { writesPerSecond: 15, requestsPerSecond: 20 };
+  const load = { type: 'load.started', t: 0, clients: 3, ...rates } as JournalEvent;
+  const reads = operations.map(({ invokedMs }) => read('k', 1, { at: invokedMs, client }));
+  const run = runOf({ events: [load, ...events], operations: [...operations, ...reads] });
+  expect(judged(12, run).status).toBe(status);
+});
+
+test('answered reads do not excuse refused writes', () => {
+  const rates = { writesPerSecond: 1, requestsPerSecond: 10 };
+  const load = { type: 'load.started', t: 0, clients: 3, ...rates } as JournalEvent;
+  const reads = operations.map(({ invokedMs }) => read('k', 1, { at: invokedMs }));
+  const refused = notOk('unknown', { kind: 'put', key: 'k', value: '1' }, { at: 1500 });
+  const run = runOf({ events: [load, ...events], operations: [...reads, refused] });
+  expect(judged(1, run).status).toBe('violated');
 });

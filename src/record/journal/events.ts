@@ -227,6 +227,8 @@ export const journalEvent = z.discriminatedUnion('type', [
     clients: z.number(),
     /** The most writes that they send together. Older journals lack it. */
     writesPerSecond: z.number().optional(),
+    /** The same for all requests. */
+    requestsPerSecond: z.number().optional(),
     description: z.string(),
   }),
   z.object({
