@@ -1,4 +1,5 @@
-import { distributionOf, inConfigFile } from './distribution.ts';
+import { inConfigFile } from './distribution.ts';
+import { apiServersCompact } from './retention.ts';
 import { estimatedBytes, quotaOf } from './rules/space.ts';
 import type { ClusterState } from './state.ts';
 import { usualGrowth } from './usual-growth.ts';
@@ -11,7 +12,7 @@ const leastSeconds = 10;
 
 /** A sentence without its end. */
 export const howToCompact = (state: ClusterState): string =>
-  distributionOf(state)
+  apiServersCompact(state)
     ? `Find out why the API servers do not compact, as they do every 5 minutes unless \`--etcd-compaction-interval\` is 0${state.hasAuth === true ? ', or their user lacks the role `root`' : ''}`
     : `Start all members with ${compactingFlags(state)} ${inConfigFile}`;
 

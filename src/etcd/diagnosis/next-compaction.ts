@@ -1,6 +1,5 @@
 import { median } from './compare-members.ts';
-import { distributionOf } from './distribution.ts';
-import { keptRevisions, retentionOf, withInterval } from './retention.ts';
+import { apiServersCompact, keptRevisions, retentionOf, withInterval } from './retention.ts';
 import { lastCompaction } from './rules/compaction.ts';
 import type { ClusterState } from './state.ts';
 
@@ -45,7 +44,7 @@ export function firstRoom(state: ClusterState): number {
   const early = tooFewRevisionsFor(state);
   if (early !== undefined && compactedAtMs === 0) return early + revisionSeconds;
   // API servers first compact what was written before their previous turn.
-  const retention = distributionOf(state) ? 2 * kubernetesSeconds : retentionOf(state);
+  const retention = apiServersCompact(state) ? 2 * kubernetesSeconds : retentionOf(state);
   const due = withInterval(retention) - quietMs / 1000;
   return compactedAtMs === 0 && retention > 0 && due > 0 ? due : Infinity;
 }
@@ -63,7 +62,7 @@ export function tooFewRevisionsFor(state: ClusterState): number | undefined {
 /** For how many seconds etcd may keep what is written now: its retention, and the time to the next compaction. 0 if unknown. */
 export function keptSeconds(state: ClusterState): number {
   // API servers compact what was written before their previous turn.
-  if (distributionOf(state)) return 2 * kubernetesSeconds;
+  if (apiServersCompact(state)) return 2 * kubernetesSeconds;
   const [kept, perSecond] = [keptRevisions(state), revisionsPerSecond(state)];
   return kept === undefined || perSecond <= 0
     ? withInterval(retentionOf(state))
@@ -98,7 +97,7 @@ function leaderUpSeconds({ takenAt = '', members }: ClusterState): number | unde
 
 /** Undefined if it is unknown. */
 function intervalOf(state: ClusterState): number | undefined {
-  if (distributionOf(state)) return kubernetesSeconds;
+  if (apiServersCompact(state)) return kubernetesSeconds;
   const retention = retentionOf(state);
   return retention === 0 ? undefined : Math.min(hourSeconds, retention);
 }

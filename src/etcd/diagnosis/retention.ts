@@ -3,9 +3,21 @@ import type { ClusterState, MemberState } from './state.ts';
 
 const hourSeconds = 3600;
 
+/**
+ * API servers of Kubernetes do, unless they leave it to etcd. Then they do not write `compact_rev_key`, of which a state has
+ * the first letters.
+ */
+export function apiServersCompact(state: ClusterState): boolean {
+  const hasRetention = compactors(state).some((each) =>
+    /[1-9]/.test(settingOf(each, 'auto-compaction-retention') ?? ''),
+  );
+  const lacksKey = state.prefixes?.every(({ prefix }) => !'compact_rev_key'.startsWith(prefix));
+  return distributionOf(state) !== undefined && !(hasRetention && lacksKey);
+}
+
 /** For how many seconds etcd keeps old revisions, by its flags; 0 if that is unknown, or if API servers compact. */
 export function retentionOf(state: ClusterState): number {
-  if (distributionOf(state)) return 0;
+  if (apiServersCompact(state)) return 0;
   const member = compactors(state).find((each) => settingOf(each, 'auto-compaction-retention'));
   if (member === undefined || ignoresRetention(member)) return 0;
   const { flags = [] } = member;

@@ -2748,3 +2748,15 @@ test.each([
     );
   },
 );
+
+test.each([
+  [['/registry/pods/', 'comp'], 0],
+  [['/registry/pods/'], 1],
+])(
+  'Kubernetes with the keys %j, and a retention of etcd that is too long: %i findings',
+  (keys, count) => {
+    const prefixes = keys.map((prefix) => ({ prefix, keys: 1, bytes: 1 }));
+    const state = { ...fullSoon, ...compactedEvery('20m', 4), prefixes };
+    expect(diagnose(state, ['growth']).findings).toHaveLength(count);
+  },
+);

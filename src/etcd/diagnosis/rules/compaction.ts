@@ -1,10 +1,15 @@
 import { nameList } from '../../../lib/listed.ts';
 import { amount } from '../../../report/format.ts';
 import { freeSpace } from '../free-space.ts';
-import { distributionOf } from '../distribution.ts';
 import { judged, type Rule } from '../rule.ts';
 import { howToCompact } from '../how-to-compact.ts';
-import { ignoresRetention, keptRevisions, mayHideRetention, retentionOf } from '../retention.ts';
+import {
+  apiServersCompact,
+  ignoresRetention,
+  keptRevisions,
+  mayHideRetention,
+  retentionOf,
+} from '../retention.ts';
 import type { ClusterState } from '../state.ts';
 
 const hourMs = 3_600_000;
@@ -14,7 +19,7 @@ const manyRevisions = 10_000;
 export const compaction: Rule = (state) => {
   const { revision, members, alarms } = state;
   // API servers write a key before they compact, which a full etcd refuses.
-  if (distributionOf(state) && alarms.some(({ alarm }) => alarm === 'NOSPACE'))
+  if (apiServersCompact(state) && alarms.some(({ alarm }) => alarm === 'NOSPACE'))
     return { problems: [] };
   const ignoring = members.filter(ignoresRetention);
   if (ignoring.length > 0 && members.every(({ compactedRevision = 0 }) => compactedRevision <= 0))

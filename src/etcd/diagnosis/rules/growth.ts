@@ -1,6 +1,6 @@
 import { amount, bytes } from '../../../report/format.ts';
 import { unwatched } from '../compare-members.ts';
-import { distributionOf, howToRaiseQuota } from '../distribution.ts';
+import { howToRaiseQuota } from '../distribution.ts';
 import { freeSpace } from '../free-space.ts';
 import { judged, type Judgement, type Rule } from '../rule.ts';
 import { howToCompact } from '../how-to-compact.ts';
@@ -12,7 +12,7 @@ import {
   tooFewRevisionsFor,
 } from '../next-compaction.ts';
 import { sampled } from '../read-prefixes.ts';
-import { keptRevisions, mayHideRetention } from '../retention.ts';
+import { apiServersCompact, keptRevisions, mayHideRetention } from '../retention.ts';
 import type { ClusterState } from '../state.ts';
 import { usualGrowth } from '../usual-growth.ts';
 import { compaction } from './compaction.ts';
@@ -111,7 +111,7 @@ function forecast(state: ClusterState, currentBytes: number): Judgement {
   );
   const { atLeast, atMost } = nextCompaction(state);
   // API servers compact whatever etcd keeps.
-  const comesLate = !distributionOf(state) && leftSeconds < (tooFewRevisionsFor(state) ?? 0);
+  const comesLate = !apiServersCompact(state) && leftSeconds < (tooFewRevisionsFor(state) ?? 0);
   // One that is long past makes no more room, and the next one may come too late.
   const isRegular = hasCompacted && 'passed' in compactions && !comesLate;
   const retention = keptSeconds(state);
@@ -174,7 +174,7 @@ function outlook(
   { hasCompacted, isKept }: { readonly hasCompacted: boolean; readonly isKept: boolean },
 ) {
   const unless = 'unless it is compacted before';
-  const isExpected = hasCompacted || distributionOf(state) !== undefined;
+  const isExpected = hasCompacted || apiServersCompact(state);
   if (mayHideRetention(state))
     return {
       isRead: false,
@@ -186,7 +186,7 @@ function outlook(
     return { isRead: false, clause: 'unless a client compacts it before' };
   const retention = keptSeconds(state);
   // etcd does not know when API servers or other clients will compact.
-  const isRead = !distributionOf(state) && (retention > 0 || keptRevisions(state) !== undefined);
+  const isRead = !apiServersCompact(state) && (retention > 0 || keptRevisions(state) !== undefined);
   const firstSeconds = !hasCompacted && isRead ? firstRoom(state) : Infinity;
   if (isKept || firstSeconds < leftSeconds)
     return { isRead, clause: `and compactions keep everything for up to ${about(retention)}` };
