@@ -98,14 +98,36 @@ export async function rulesReadBy(
   return { alerts: [...alerts, ...deeper.alerts], recorded: [...recorded, ...deeper.recorded] };
 }
 
+/** Finding them takes all rules, so it is not repeated. */
+const causesOf = new WeakMap<Condition, readonly string[]>();
+
+/** The causes of all alerts that the expressions of a condition select, also by labels and through other alerts. */
+async function selectedCauses(
+  condition: Condition,
+  exprs: readonly string[],
+): Promise<readonly string[]> {
+  const selectors = new Set(exprs.flatMap(selectorsOf).filter(isAlerts));
+  if (selectors.size === 0 || causesOf.has(condition)) return causesOf.get(condition) ?? [];
+  const rules = await alertRules(condition.prometheus ?? '').catch(() => undefined);
+  if (rules === undefined) return [];
+  const causes = rules.map((rule) => ({ ...asRecorded(rule), expr: causeOf(rule) }));
+  for (const selector of selectors)
+    for (const { expr } of rulesBehind(selector, causes))
+      for (const inner of selectorsOf(expr).filter(isAlerts)) selectors.add(inner);
+  causesOf.set(condition, [...selectors]);
+  return [...selectors];
+}
+
 /** Whether an alert is in this state that the expressions count once it fires, also through other rules. */
 export async function readsAlert(
   wanted: 'pending' | 'firing',
-  prometheus: string,
+  condition: Condition,
   exprs: readonly string[],
   { alerts, recorded }: Behind,
 ): Promise<boolean> {
-  const all = [...exprs, ...alerts.map(causeOf), ...recorded.map(({ expr }) => expr)];
+  const { prometheus = '' } = condition;
+  const named = [...exprs, ...alerts.map(causeOf), ...recorded.map(({ expr }) => expr)];
+  const all = [...named, ...(await selectedCauses(condition, named))];
   const selectors = all.flatMap(selectorsOf).flatMap((selector) => {
     const matchers = matchersOf(selector);
     const ofState = matchers.filter(({ label }) => label === 'alertstate');

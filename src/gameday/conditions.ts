@@ -45,7 +45,7 @@ export async function read(
       if (unknown) return noData(`Prometheus has no rule for ${unknown}, so it can never fire`);
       // The series of a rule that fails keep their last values for 5 minutes.
       const behind = await rulesReadBy(prometheus, [promql]);
-      const readsPending = await readsAlert('pending', prometheus, [promql], behind);
+      const readsPending = await readsAlert('pending', condition, [promql], behind);
       return failingIn(behind) ?? { ...reading, ...(readsPending && { readsPending }) };
     }
     const name = JSON.stringify(alert);
@@ -60,7 +60,7 @@ export async function read(
     const failing = failingIn(behind);
     if (failing) return { ...byRules, ...failing, isSilent: true };
     const reads = (state: 'pending' | 'firing') =>
-      readsAlert(state, prometheus, own.map(causeOf), behind);
+      readsAlert(state, condition, own.map(causeOf), behind);
     return (
       incomplete(firing.warnings) ??
       byRules ?? {

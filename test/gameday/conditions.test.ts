@@ -228,6 +228,8 @@ test.for([
   [{ alert: 'Page' }, true],
   [{ query: 'job:pages or vector(0)', is: '== 0' }, true],
   [{ alert: 'Guarded' }, true],
+  [{ query: 'ALERTS{alertname=~"Pa.e",alertstate="firing"} or vector(0)', is: '== 0' }, true],
+  [{ query: 'ALERTS{alertname=~"Mu.ed",alertstate="firing"} or vector(0)', is: '== 0' }, undefined],
   [{ alert: 'Negated' }, true],
   [{ alert: 'Loop' }, undefined],
   [{ alert: 'Muted' }, undefined],
