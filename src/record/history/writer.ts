@@ -42,9 +42,11 @@ export function openHistoryWriter(
   let error: DrillError | undefined;
   let closed = false;
 
-  const fail = (cause: unknown): void => {
+  const fail = (
+    cause: unknown,
+    hint = 'Free space there or choose another folder with `--output`.',
+  ): void => {
     if (error !== undefined) return;
-    const hint = 'Free space there or choose another folder with `--output`.';
     error = new DrillError(
       `The history could not be written to ${path}: ${messageOf(cause)}. ${hint}`,
       undefined,
@@ -61,12 +63,28 @@ export function openHistoryWriter(
   })().catch(fail);
   const append = (type: BlockType, records: number, columns: Buffer): void => {
     // The state of an epoch is in memory anyway, and one read of a large keyspace says nothing about the disk.
-    const counted = type === blockType.state ? 0 : Math.min(columns.byteLength, largeBlockBytes);
+    let counted = type === blockType.state ? 0 : Math.min(columns.byteLength, largeBlockBytes);
     waitingBytes += counted;
-    if (waitingBytes > waitingBytesLimit) fail(`the disk is ${waitingBytes} bytes behind the load`);
+    if (waitingBytes > waitingBytesLimit)
+      fail(
+        `compression and disk are ${waitingBytes} bytes behind the load`,
+        'Use smaller values or a lower rate, or choose a faster disk with `--output`.',
+      );
+    if (error !== undefined) return;
     blocks += 1;
+    // At once: one after another, each block would wait for a turn of a busy event loop.
+    const packed = packBlock(type, records, columns).then(
+      (block) => {
+        const freed = Math.max(0, counted - block.byteLength);
+        waitingBytes -= freed;
+        counted -= freed;
+        return block;
+      },
+      (cause: unknown) => void fail(cause),
+    );
     const store = async (): Promise<void> => {
-      if (error === undefined) await file?.appendFile(await packBlock(type, records, columns));
+      const block = await packed;
+      if (block && error === undefined) await file?.appendFile(block);
       waitingBytes -= counted;
     };
     written = written.then(store).catch(fail);

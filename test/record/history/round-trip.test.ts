@@ -207,7 +207,9 @@ describe('write errors', () => {
         ...each,
         request: { kind: 'put', key: 'k', value: `${index}`.padEnd(mebibytes << 20, 'x') },
       }));
-    await expect(record('behind.bin', large(70, 1))).rejects.toThrow('bytes behind the load');
+    await expect(record('behind.bin', large(70, 1))).rejects.toThrow(
+      /compression and disk are \d+ bytes behind the load\. Use smaller values/,
+    );
     expect(readHistory(await record('large.bin', large(2, 40))).operationCount).toBe(2);
   });
 
