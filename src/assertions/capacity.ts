@@ -25,6 +25,7 @@ const mostNoise = 0.1;
 /** A byte of a small value takes more room than one of a large value, so the growth cannot be split by bytes. */
 const leastShare = 0.8;
 const hourMs = 3_600_000;
+const noticedWithinMs = 5000;
 
 const options = z.strictObject({
   /** 99 of 100 requests are answered within this time. */
@@ -82,8 +83,7 @@ function judgeCall(
     ({ t, state }) => state === 'exited' && t > (paces[0]?.beganMs ?? 0),
   );
   const hasEnded = !wasCutShort(run) && stepsOf(run).every(({ outcome }) => outcome !== 'failed');
-  // A load step that an exit breaks off is not recorded.
-  if (exit !== undefined && (!hasEnded || exit.t <= (paces.at(-1)?.t ?? 0))) {
+  if (exit !== undefined && exit.t <= loadEndMs(run, paces)) {
     const why = exit.detail === undefined ? '' : `: ${exitReason(exit.detail)}`;
     return {
       value,
@@ -127,6 +127,14 @@ function judgeCall(
     ],
     held: told,
   };
+}
+
+/** A load step that an exit breaks off has no pace, and drill may notice the exit only after it. */
+function loadEndMs(run: RecordedRun, paces: readonly Observed<'pace'>[]): number {
+  const lastMs = paces.at(-1)?.t ?? 0;
+  const next = stepsOf(run).find(({ startMs }) => startMs >= lastMs);
+  const brokeOff = next?.outcome === 'failed' && /^Send \d+ requests per second$/.test(next.name);
+  return brokeOff ? next.endMs + noticedWithinMs : lastMs;
 }
 
 function limitOf(run: RecordedRun, pace: Observed<'pace'>, isLate: boolean): string {

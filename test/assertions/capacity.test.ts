@@ -349,3 +349,16 @@ test.each([
   expect(verdict.status).toBe(status);
   expect(verdict.summary.includes(`m1 exited under the load: ${detail}`)).toBe(status !== 'held');
 });
+
+test.each([
+  ['Send 440 requests per second', true],
+  ['Restart m1', false],
+])('an exit in the failed step "%s" is one under the load: %s', (step, isUnderLoad) => {
+  const { summary } = judged([
+    ...both(400, 420),
+    { type: 'step.started', t: 70_001, step },
+    { type: 'step.ended', t: 70_100, step, outcome: 'failed' },
+    { type: 'member.state', t: 70_200, member: 'm1', state: 'exited' },
+  ]);
+  expect(summary.includes('exited under the load')).toBe(isUnderLoad);
+});
