@@ -80,7 +80,7 @@ export function openHistoryWriter(
         counted -= freed;
         return block;
       },
-      (cause: unknown) => void fail(cause),
+      (cause: unknown) => fail(cause),
     );
     const store = async (): Promise<void> => {
       const block = await packed;
