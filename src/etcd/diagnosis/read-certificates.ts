@@ -90,9 +90,14 @@ export async function readCertificates(
     .map((each) => [`the certificate of the ${ofAuthority}`, each] as const);
   const unused = trusted.filter((each) => authorities.every(([, one]) => one !== each));
   // Members and clients send them along with their own.
+  const sentAlong = paths.flatMap(({ path }) => path.slice(1));
+  // Members may trust only the root, and not the renewed intermediate that drill was given.
+  const outdated = shown
+    .flatMap(([, chain]) => certificatePath(chain, trusted.filter(isRoot)).path.slice(1))
+    .filter((each) => !isRoot(each) && isRenewed(each));
   const intermediate = new Map(
-    paths
-      .flatMap(({ path }) => path.slice(1).filter((each) => !isTrusted(each)))
+    [...sentAlong, ...outdated]
+      .filter((each) => !isTrusted(each))
       .map((each) => [
         each.fingerprint256,
         [
@@ -138,7 +143,9 @@ export async function readCertificates(
       return {
         ...ending,
         ...(isReloaded && shortLifetimeOf(certificate)),
-        ...(!found && isRoot(certificate) && !isTrusted(certificate) && { isCopy: true }),
+        ...(!found &&
+          (isRoot(certificate) || isRenewed(certificate)) &&
+          !isTrusted(certificate) && { isCopy: true }),
         ...(isTrusted(certificate) && { beginsAt: certificate.validFromDate.toISOString() }),
         ...(peer && trusted.length > 0 && { isSigned }),
         ...((whose === clientCertificate || hidesRoot(whose)) && !isSigned && { isSigned: false }),
@@ -255,5 +262,13 @@ function chainOf(socket: TLSSocket): X509Certificate[] {
     each = each.issuerCertificate
   )
     chain.set(each.fingerprint256, new X509Certificate(each.raw));
-  return [...chain.values()];
+  const [own, ...issuers] = chain.values();
+  // Node links only the first issuer with a name. This list has all that were sent, such as a renewed one.
+  const renewed: X509Certificate[] = [];
+  for (let each = own && socket.getPeerX509Certificate(); each; each = each.issuerCertificate) {
+    const { fingerprint256, subject } = each;
+    if (!chain.has(fingerprint256) && issuers.some((issuer) => issuer.subject === subject))
+      renewed.push(each);
+  }
+  return own ? [own, ...renewed, ...issuers] : [];
 }

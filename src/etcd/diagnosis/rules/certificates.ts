@@ -109,7 +109,7 @@ export function uncheckedCertificates(state: ClusterState): { name: string; what
       ) && hiddenServerAuthority,
     'expired-authority':
       hasOldCopy &&
-      'whether members trust a renewed root authority: its copy in a chain has expired, or does within a day',
+      'whether members trust a renewed authority: its copy in a chain has expired, or does within a day',
     'client-authority':
       client?.isSigned === false && verifiesClients(state) && hiddenClientAuthority,
     'renewed-authority':
