@@ -26,6 +26,15 @@ export function durationMs(value: Duration): number {
   );
 }
 
+/** For options that a scenario file passes, which runs without a type check. */
+export function requireMs(of: string, options: Readonly<Record<string, unknown>>): void {
+  for (const [name, value] of Object.entries(options))
+    if (typeof value !== 'number' || !(value >= 0))
+      throw new DrillError(
+        `\`${name}\` of \`${of}\` is ${JSON.stringify(value) ?? 'missing'}. Pass milliseconds, such as \`${name}: 3000\`.`,
+      );
+}
+
 /** As `durationMs` reads it, in the largest unit that divides it: `90s`, `1h`. */
 export function durationText(ms: number): string {
   const [unit, size] = [...unitMs].findLast(([, each]) => ms % each === 0) ?? ['ms', 1];

@@ -4,6 +4,7 @@ import { readQuota } from '../cluster/metrics.ts';
 import { patientMs } from '../etcd/admin.ts';
 import { defaultQuotaBytes } from '../etcd/quota.ts';
 import { quorum } from '../facts/quorum.ts';
+import { requireMs } from '../lib/duration.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import { nameList } from '../lib/listed.ts';
 import { retryWithin } from '../lib/wait.ts';
@@ -35,6 +36,7 @@ export async function findCapacity(
     Partial<Pick<Stage, 'load'>>,
   { load, p99Ms, holdMs }: { load: LoadSpecInput; p99Ms: number; holdMs: number },
 ): Promise<void> {
+  requireMs('findCapacity', { p99Ms, holdMs });
   const spec = loadSpec(load);
   const [seed, keys] = [stage.random.integer(2 ** 31), keyNames(spec)];
   const newSource = () => requestSource(spec, seed, nextClient++, keys);

@@ -74,3 +74,11 @@ test.for([
     (await serving(members, expected.length > 1 ? 30_000 : 1)).map(({ name }) => name),
   ).toEqual(expected);
 });
+
+test.each([
+  [undefined, '`holdMs` of `findCapacity` is missing'],
+  ['3s', '`holdMs` of `findCapacity` is "3s". Pass milliseconds'],
+])('refuses %j as milliseconds', async (holdMs, message) => {
+  const options = { load: {}, p99Ms: 50, holdMs: holdMs as unknown as number };
+  await expect(findCapacity({} as Stage, options)).rejects.toThrow(message);
+});

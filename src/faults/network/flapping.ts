@@ -6,7 +6,7 @@ import {
   type PreparedFault,
 } from '../../cluster/fault.ts';
 import { injecting } from '../../cluster/leases/injection-lock.ts';
-import { formatDuration } from '../../lib/duration.ts';
+import { formatDuration, requireMs } from '../../lib/duration.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { choice, duration, integer } from '../../lib/parameters.ts';
 import { currentPhases } from '../../released/phases.ts';
@@ -50,6 +50,7 @@ interface DutyCycle {
 /** Injects and heals any fault repeatedly, and verifies both in each cycle. Its undo is that of the fault. */
 export function repeatedly(fault: GivenFault<HealableFault>, duty: DutyCycle): HealableFault {
   const { onMs, offMs, cycles } = duty;
+  requireMs('repeatedly', { onMs, offMs });
   const times = cycles === undefined ? '' : `, ${cycles === 1 ? 'once' : `${cycles} times`}`;
   const rhythm = `${formatDuration(onMs)} on, ${formatDuration(offMs)} off`;
   return {
