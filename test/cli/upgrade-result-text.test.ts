@@ -68,7 +68,7 @@ test.each<[string, ClusterState]>([
     on35({ certificates: [{ ...peer, whose: 'the certificate of m1' }, peer] }),
   ],
   [
-    'trust a renewed root',
+    'trust a renewed authority',
     on35({
       certificates: [
         { whose: 'the certificate of a root authority', endsAt: '2026-01-01', isCopy: true },
