@@ -88,7 +88,7 @@ function judge(
     const { name, value, seconds, acknowledged } = pace;
     const limit = limitOf(pace);
     if (limit) return `the load sends at most ${limit}. Raise \`load.ratePerSecond\``;
-    const more = pace.unserved.size > 0 && moreClients(run, pace.startMs);
+    const more = pace.unserved.size > 0 && moreClients(run, pace.startMs, pace.byMember.size);
     if (more) return `the load may have reached only members that did not serve. ${more}`;
     if (seconds < leastSeconds) return `"${name}" lasted only ${formatDuration(1000 * seconds)}`;
     if (acknowledged >= atLeast * (seconds - idleMs(run, pace) / 1000))

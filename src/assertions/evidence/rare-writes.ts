@@ -50,12 +50,14 @@ function whyUnproven(
   return more && `The load reaches too few members to tell whether ${pause} was an outage. ${more}`;
 }
 
-/** The advice if all clients of the load may wait for a minority. */
-export function moreClients(run: RecordedRun, atMs: number): string | undefined {
+/** The advice if all clients of the load may wait for a minority. `asked`: to how many members they are known to have sent. */
+export function moreClients(run: RecordedRun, atMs: number, asked = 0): string | undefined {
   const { clients = Infinity } = eventsOf(run, 'load.started')[0] ?? {};
   const { length } = votersAt(run, atMs);
   const minority = length - quorum(length);
-  return clients > minority ? undefined : `Set \`load.clients\` to ${minority + 1} or more`;
+  return Math.max(clients, asked) > minority
+    ? undefined
+    : `Set \`load.clients\` to ${minority + 1} or more`;
 }
 
 const tooRare = (what: string): string =>
