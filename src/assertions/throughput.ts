@@ -16,6 +16,7 @@ import { mostOfOthers } from './evidence/stalls.ts';
 const leastSeconds = 0.5;
 /** A rate-limited load measures slightly below its limit, because a step cuts off requests at both ends. */
 const keepsUp = 0.95;
+/** A member that takes this long for an answer counts as not serving. */
 const hangsMs = 1000;
 /** The numbers of clients that are not the load, such as those with leases, begin here. */
 const firstOtherClient = 1_000_000;

@@ -118,7 +118,7 @@ async function selectedCauses(
   return [...selectors];
 }
 
-/** Whether an alert is in this state that the expressions count once it fires, also through other rules. */
+/** Whether the expressions depend on an alert that is in the `wanted` state, directly or through other rules. */
 export async function readsAlert(
   wanted: 'pending' | 'firing',
   condition: Condition,

@@ -24,9 +24,9 @@ export interface Pace {
 const mostPending = 10_000;
 
 /**
- * Sends requests to all clients in turn, each when it is due, even if earlier ones have no answer yet: clients that
- * wait would hide a stall, because nobody asks during it. Resolves when all are answered or timed out. Throws
- * (inconclusive) if the settings of the cluster reject one.
+ * Sends requests on a fixed schedule, to all clients in turn, without waiting for answers: otherwise a stall would pause
+ * the load and go unmeasured. Resolves when all are answered or timed out. Throws (inconclusive) if the cluster's
+ * settings reject a request.
  */
 export async function sendAtPace(options: {
   readonly clients: readonly RecordedClient[];

@@ -17,6 +17,9 @@ const judge = (
     runOf({ events: [apiServer('m1', stored, { writes }), storedObjects(stored)], epochStarts }),
   );
 
+const restoreAt = (restoredRevision: number) =>
+  ({ kind: 'restore', startedMs: 6000, restoredRevision, state: () => [] }) as const;
+
 const written = [
   objectWrite('create', 'a', 1000, { revision: 5 }),
   objectWrite('create', 'b', 1200, { revision: 6 }),
@@ -82,12 +85,7 @@ test('ignores refused writes', () => {
 });
 
 test('expects the state of the backup after a restore, and everything since', () => {
-  const restored = {
-    kind: 'restore',
-    startedMs: 6000,
-    restoredRevision: 7,
-    state: () => [],
-  } as const;
+  const restored = restoreAt(7);
   const later = objectWrite('create', 'c', 8000, { revision: 8 });
   const across = objectWrite('update', 'a', 5995, { revision: 8 });
   // The deletion of b may be older than the backup.
@@ -100,12 +98,7 @@ test('expects the state of the backup after a restore, and everything since', ()
 });
 
 test('says how many writes a restore undid', () => {
-  const restored = {
-    kind: 'restore',
-    startedMs: 6000,
-    restoredRevision: 5,
-    state: () => [],
-  } as const;
+  const restored = restoreAt(5);
   expect(judge({ a: 5 }, written, [restored]).summary).toMatch(
     /^No object lost but by the recovery, which undid at least 2 writes: 1 checked/,
   );
@@ -145,12 +138,7 @@ test.for([
 ] as const)(
   'objects that a restore undid exceed the allowed loss %j: %s',
   ([allowedLoss, fails]) => {
-    const restored = {
-      kind: 'restore',
-      startedMs: 6000,
-      restoredRevision: 5,
-      state: () => [],
-    } as const;
+    const restored = restoreAt(5);
     const events = [apiServer('m1', {}, { writes: written })];
     const verdict = durable({ allowedLoss }).judge(runOf({ events, epochStarts: [restored] }));
     expect(verdict.status === 'violated').toBe(fails);

@@ -11,6 +11,8 @@ const daySeconds = 86_400;
 const kubernetesSeconds = 300;
 /** So does etcd in the mode `revision`. */
 const revisionSeconds = 300;
+/** Clients that compact usually do so every 5 minutes; this allows for one missed turn. */
+const recentMs = 600_000;
 
 /** In how many seconds a cluster that is compacted regularly will be compacted again. */
 export function nextCompaction(state: ClusterState): {
@@ -72,7 +74,7 @@ export function keptSeconds(state: ClusterState): number {
 /** Whether a recent compaction kept far less than etcd itself does. It looks the same if clients have only just begun to write. */
 export function clientsMayCompact(state: ClusterState): boolean {
   const { compactedAtMs, quietMs = Infinity } = lastCompaction(state) ?? {};
-  if (!compactedAtMs || quietMs > 2000 * kubernetesSeconds) return false;
+  if (!compactedAtMs || quietMs > recentMs) return false;
   const compacted = Math.max(
     ...state.members.map(({ compactedRevision = 0 }) => compactedRevision),
   );

@@ -72,7 +72,7 @@ export function openHistoryWriter(
       );
     if (error !== undefined) return;
     blocks += 1;
-    // At once: one after another, each block would wait for a turn of a busy event loop.
+    // Blocks are compressed in parallel: in sequence, each would wait for a turn of a busy event loop.
     const packed = packBlock(type, records, columns).then(
       (block) => {
         const freed = Math.max(0, counted - block.byteLength);

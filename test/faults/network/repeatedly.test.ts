@@ -1,0 +1,7 @@
+import { expect, test } from 'vitest';
+import { repeatedly } from '../../../src/faults/network/flapping.ts';
+
+test('refuses a cycle without its times in milliseconds', () => {
+  const [fault, duty] = [{}, { on: '3s', off: '1s' }] as unknown as Parameters<typeof repeatedly>;
+  expect(() => repeatedly(fault, duty)).toThrow('`onMs` of `repeatedly` is missing');
+});
