@@ -13,7 +13,7 @@ import { defineCheck, durationOption, type Findings, measurement } from './asser
 import { votersAt } from '../facts/cluster.ts';
 import { fsyncTimes } from './evidence/fsync-times.ts';
 import { butStalled } from './evidence/stalls.ts';
-import { quorumCut, quorumStopped } from './evidence/without-quorum.ts';
+import { outOfReach, quorumCut, quorumStopped } from './evidence/without-quorum.ts';
 
 /** How long a fault lasts unless the run asks for less. */
 const usualMs = 10_000;
@@ -54,7 +54,7 @@ function judge(
   const writes = Math.ceil(writesDuringFault / reducedLoad(run));
   const requiredMs = Math.min(faultLasted, askedHoldMs(run) ?? Infinity);
   const { total, during, meanwhile } = acknowledged(run, windows);
-  const lost = [...quorumCut(run), ...quorumStopped(run)];
+  const lost = [...quorumCut(run), ...quorumStopped(run), ...outOfReach(run)];
   const keepsQuorum = ({ injectedMs, endsMs }: Fault): boolean =>
     !lost.some(({ startMs, endMs }) => startMs < endsMs && injectedMs < endMs);
   const gaps = windows.flatMap((window, index) =>

@@ -24,7 +24,7 @@ import { unlessRare } from './evidence/rare-writes.ts';
 import { clusterTimes, endpointTimes, otherOutage } from './evidence/recovery-times.ts';
 import { tooLate } from './evidence/stalls.ts';
 import { unseenStops, whileIdle } from './evidence/while-idle.ts';
-import { quorumStopped, withoutStates } from './evidence/without-quorum.ts';
+import { outOfReach, quorumStopped, withoutStates } from './evidence/without-quorum.ts';
 
 /**
  * Recovery time (RTO) as clients see it, by acknowledged writes:
@@ -33,7 +33,7 @@ import { quorumStopped, withoutStates } from './evidence/without-quorum.ts';
  * - of an endpoint: from its last write before the fault to the first one sent and acknowledged after it;
  * - after the revert: to the next acknowledged write, if the quorum was lost or the endpoint was isolated.
  *
- * The limit applies to the cluster: to its longest gap or, if the quorum was lost, to its time after the
+ * The limit applies to the cluster: to its longest gap or, if the quorum was lost or out of reach, to its time after the
  * revert. Endpoints are only measured. Neither `load.whileIdle` nor the end of the load counts as an outage.
  * Inconclusive if the load writes too rarely to show one, or was idle when it would have begun.
  */
@@ -155,7 +155,9 @@ function judgeFault(
   const planned = withoutStates(run, ['exited']);
   const effect =
     window.cut === undefined ? undefined : effectAt(planned, window.injectingMs, window.cut);
-  const afterRevert = effect?.leadership.kind === 'impossible';
+  const afterRevert =
+    effect?.leadership.kind === 'impossible' ||
+    outOfReach(run).some(({ endMs }) => endMs === window.endsMs);
   const gaps = [...window.doubts, ...missing(window, recovery.cluster)];
   const measurements = endpointTimes(window, recovery, effect);
   const { cluster, gap } = recovery;
@@ -210,7 +212,9 @@ function judgeFault(
   }
   const tookMs = lengthOf(gap.avoidable);
   const wasBack =
-    window.cut && effectAt(planned, window.endsMs, window.cut).leadership.kind !== 'impossible';
+    window.cut &&
+    window.cut.scope !== 'client' &&
+    effectAt(planned, window.endsMs, window.cut).leadership.kind !== 'impossible';
   // The longest gap may have come later.
   const recoveredMs =
     afterRevert && !wasBack && cluster.firstAfterRevertMs !== undefined

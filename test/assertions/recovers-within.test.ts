@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 import { recoversWithin } from '../../src/assertions/recovers-within.ts';
-import type { JournalEvent } from '../../src/record/journal/events.ts';
+import type { Cut, JournalEvent } from '../../src/record/journal/events.ts';
 import type { Operation } from '../../src/record/history/operation.ts';
 import {
   faultEvents,
@@ -1013,4 +1013,44 @@ test('has no recovery after a revert if the quorum was back before', () => {
   const { status, measurements } = judge(runOf({ events, operations }));
   expect(status).toBe('held');
   expect(measurements.map(({ name }) => name)).not.toContain('rto.cluster.after-heal');
+});
+
+describe('clients that reach no member with a quorum', () => {
+  const fromClients = (...members: string[]): Cut => ({
+    ...isolate([], { scope: 'client' }),
+    links: members.map((member) => ['clients', member]),
+  });
+  const judged = (cut: Cut, backMs: number) =>
+    judge(
+      runOf({
+        events: [
+          ...faultEvents({ cut: fromClients('m1', 'm2'), injectedMs: 9000, healingMs: 30_000 }),
+          ...faultEvents({ id: 'f2', cut }),
+        ],
+        operations: [
+          ...steady('m3', 8000, 10_000),
+          notOk('unknown', aPut, { at: 10_050, tookMs: 7000, member: 'm3' }),
+          ...steady('m3', backMs, 32_000),
+        ],
+      }),
+    );
+
+  describe.for([
+    ['cut off from clients', fromClients('m3')],
+    ['isolated', isolate(['m3'])],
+    ['down', membersDown(['m3'])],
+  ] as const)('because the last one is %s', ([, cut]) => {
+    test('count from the revert', () => {
+      expect(judged(cut, 21_000)).toMatchObject({ status: 'held' });
+    });
+
+    test('must resume in time after it', () => {
+      expect(judged(cut, 26_000).summary).toContain('after 6 s (limit 5 s)');
+      expect(judged(cut, 26_000).status).toBe('violated');
+    });
+  });
+
+  test('excuse nothing while one is left', () => {
+    expect(judged(isolate(['m2']), 21_000).status).toBe('violated');
+  });
 });

@@ -15,7 +15,7 @@ import type { RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Violation } from '../../record/verdict.ts';
 import { atTime } from '../assertion.ts';
 import { tooLate } from './stalls.ts';
-import { quorumCut, quorumStopped, quorumStoppedBySteps } from './without-quorum.ts';
+import { outOfReach, quorumCut, quorumStopped, quorumStoppedBySteps } from './without-quorum.ts';
 
 /** When writes were acknowledged around a fault, in milliseconds of the run. */
 export interface Acknowledgements {
@@ -56,7 +56,7 @@ export function recoveries(
   }));
   // A write is only possible once the quorum is back, whether a fault took it or a planned stop. Under a fault nothing
   // else explains a missing majority, such as voters that were added.
-  const impossible = [...quorumCut(run), ...quorumStoppedBySteps(run)];
+  const impossible = [...quorumCut(run), ...quorumStoppedBySteps(run), ...outOfReach(run)];
   const calm = calmSpans(broken, quorumStopped(run), firstStopOf(run)?.t);
   const writes = writesOf(run);
   const gaps = writeGaps(run, [...broken, ...calm], impossible, writes);

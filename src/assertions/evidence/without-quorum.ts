@@ -1,8 +1,8 @@
-import { faultsOf } from '../../facts/faults.ts';
+import { type Fault, faultsOf } from '../../facts/faults.ts';
 import type { TimeSpan } from '../../facts/write-gaps.ts';
 import type { JournalEventOf } from '../../record/journal/events.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
-import { effectAt } from '../../facts/cluster.ts';
+import { effectAt, votersAt } from '../../facts/cluster.ts';
 import { cutWindows } from './cut-windows.ts';
 import { quorumSpans } from '../../facts/quorum-spans.ts';
 
@@ -11,11 +11,29 @@ export function quorumCut(run: RecordedRun): TimeSpan[] {
   return [
     ...cutWindows(stoppedAtOnce(withoutStates(run, ['exited']))),
     // Members that a fault takes down are part of its cut.
-    ...momentsOf(withoutStates(run, ['exited', 'killed', 'paused'])),
+    ...momentsOf(withoutStates(run, ['exited', 'killed', 'paused'])).filter(
+      ({ isOfPeers }) => isOfPeers,
+    ),
   ]
     .filter(({ effect }) => effect.leadership.kind === 'impossible')
-    .map(({ injectingMs, endsMs }) => ({ startMs: injectingMs, endMs: endsMs }));
+    .map(spanOf);
 }
+
+/** The times in which faults cut clients off from every member that could have accepted a write. */
+export const outOfReach = (run: RecordedRun): TimeSpan[] =>
+  momentsOf(withoutStates(run, ['exited']))
+    .filter(({ injectingMs, effect: { isolated, stranded, down }, unreached }) => {
+      const useless = [...unreached, ...isolated, ...stranded, ...down];
+      return (
+        unreached.length > 0 && votersAt(run, injectingMs).every((each) => useless.includes(each))
+      );
+    })
+    .map(spanOf);
+
+const spanOf = ({ injectingMs, endsMs }: Pick<Fault, 'injectingMs' | 'endsMs'>): TimeSpan => ({
+  startMs: injectingMs,
+  endMs: endsMs,
+});
 
 /**
  * The joint effect of all faults between any two changes. While one of them comes or goes it is not known for sure, but
@@ -24,7 +42,7 @@ export function quorumCut(run: RecordedRun): TimeSpan[] {
 function momentsOf(run: RecordedRun) {
   const faults = faultsOf(run)
     .map((fault) => ({ ...fault, cut: fault.cut ?? fault.flaps }))
-    .filter(({ cut }) => cut !== undefined && cut.scope !== 'client');
+    .filter(({ cut }) => cut !== undefined);
   const changes = [...eventsOf(run, 'member.state'), ...eventsOf(run, 'membership')];
   const times = new Set([
     ...faults.flatMap(({ injectingMs, endsMs }) => [injectingMs, endsMs]),
@@ -36,11 +54,19 @@ function momentsOf(run: RecordedRun) {
     const cuts = faults.flatMap((fault) =>
       fault.injectingMs <= injectingMs && endsMs <= fault.endsMs ? (fault.cut ?? []) : [],
     );
-    const [first] = cuts;
+    const ofPeers = cuts.filter(({ scope }) => scope !== 'client');
+    const first = ofPeers[0] ?? cuts[0];
     if (first === undefined) return [];
-    const links = cuts.flatMap((cut) => cut.links);
-    const cut = { ...first, links, down: cuts.flatMap(({ down = [] }) => down) };
-    return { injectingMs, endsMs, effect: effectAt(run, (injectingMs + endsMs) / 2, cut) };
+    const effect = effectAt(run, (injectingMs + endsMs) / 2, {
+      ...first,
+      scope: 'peer',
+      links: ofPeers.flatMap(({ links }) => links),
+      down: ofPeers.flatMap(({ down = [] }) => down),
+    });
+    const unreached = cuts.flatMap(({ scope, links }) =>
+      scope === 'client' ? links.map(([, member]) => member) : [],
+    );
+    return { injectingMs, endsMs, effect, unreached, isOfPeers: ofPeers.length > 0 };
   });
 }
 
