@@ -64,7 +64,9 @@ export function undoneWrites(run: RecordedRun): {
   const undone = objectWritesOf(run).filter(({ outcome, revision = 0, invokedMs, returnedMs }) => {
     const epoch = epochAt(starts, invokedMs);
     const isWithin = epochAt(starts, returnedMs) === epoch;
-    return outcome === 'acknowledged' && isWithin && revision > (kept.get(epoch) ?? 0);
+    const through = kept.get(epoch);
+    // 0: the new cluster was never read.
+    return outcome === 'acknowledged' && isWithin && through !== 0 && revision > (through ?? 0);
   });
   const times = undone.map(({ returnedMs }) => returnedMs);
   const [longest] = [...Map.groupBy(times, (t) => epochAt(starts, t)).values()]

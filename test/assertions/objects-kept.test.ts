@@ -145,3 +145,10 @@ test.for([
     expect(verdict.measurements).toMatchObject([{ value: 2 }, { value: 2800 }]);
   },
 );
+
+test('a forced cluster that was never read undid no known write', () => {
+  const forced = { ...restoreAt(0), kind: 'force-new-cluster', unknownBecause: 'stopped' } as const;
+  const events = [apiServer('m1', {}, { writes: written })];
+  const { status, measurements } = durable().judge(runOf({ events, epochStarts: [forced] }));
+  expect({ status, measurements }).toEqual({ status: 'inconclusive', measurements: [] });
+});

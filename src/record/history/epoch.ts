@@ -10,7 +10,7 @@ export interface EpochStart {
   readonly kind: 'restore' | 'force-new-cluster' | 'shared';
   /** When the old cluster had stopped, in milliseconds since the start of the run. */
   readonly startedMs: number;
-  /** The last revision of the old epoch that the new one contains. */
+  /** The last revision of the old epoch that the new one contains; 0 if it is unknown. */
   readonly restoredRevision: number;
   /** The first revision of the new epoch, if `--bump-revision` raised it. Its first write is one higher. */
   readonly bumpedTo?: number;
@@ -42,6 +42,7 @@ export const originOf = (starts: readonly EpochStart[], index: number): number =
 export function epochTitle(number: number, start: EpochStart | undefined): string {
   if (start === undefined || start.kind === 'shared') return `epoch ${number}`;
   const how = start.kind === 'restore' ? 'restored' : 'forced';
+  if (start.restoredRevision === 0) return `epoch ${number} (${how})`;
   const bumped = start.bumpedTo === undefined ? '' : `, bumped to ${start.bumpedTo}`;
   return `epoch ${number} (${how} at revision ${start.restoredRevision}${bumped})`;
 }
