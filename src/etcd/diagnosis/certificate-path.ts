@@ -56,7 +56,12 @@ function pathLengthOf({ raw }: X509Certificate): number {
 const compare = (a: CertificatePath, b: CertificatePath): number =>
   Number(a.isSigned) - Number(b.isSigned) ||
   Number(!a.flaw) - Number(!b.flaw) ||
+  Number(isValidNow(a)) - Number(isValidNow(b)) ||
   endOf(a) - endOf(b);
+
+/** A renewal may be sent before it begins. */
+const isValidNow = ({ path }: CertificatePath): boolean =>
+  path.slice(1).every((each) => each.validFromDate <= new Date() && new Date() < each.validToDate);
 
 const endOf = ({ path }: CertificatePath): number =>
   Math.min(...path.slice(1).map(({ validToDate }) => validToDate.getTime()));

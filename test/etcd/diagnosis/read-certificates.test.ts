@@ -406,18 +406,24 @@ test('reads the peer certificate of a member that also has a peer URL without TL
   expect(await readCertificates([], [peer])).toMatchObject([{ commonName: 'm1' }]);
 });
 
-test('of two intermediate authorities that a port sends, the renewed one counts', async () => {
-  const root = await createAuthority('root');
-  const own = await certificateByIntermediate(root, new Date('2020-01-01'));
-  const cert = Buffer.concat([own.cert, own.intermediate, own.renewed]);
-  await using server = createServer({ cert, key: own.key });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const found = await readCertificates([{ member: 'm1', address, tls: { ca: root.ca } }]);
-  expect(found.filter(({ whose }) => whose.includes('intermediate'))).toMatchObject([
-    { endsAt: '2099-06-01T00:00:00.000Z' },
-  ]);
-});
+test.for([
+  ['2020-01-01', 'renewed', '2099-06-01'],
+  ['2080-01-01', 'future', '2080-01-01'],
+] as const)(
+  'a port sends an intermediate that ends on %s and a %s one: %s counts',
+  async ([end, second, counts]) => {
+    const root = await createAuthority('root');
+    const own = await certificateByIntermediate(root, new Date(end));
+    const cert = Buffer.concat([own.cert, own.intermediate, own[second]]);
+    await using server = createServer({ cert, key: own.key });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const found = await readCertificates([{ member: 'm1', address, tls: { ca: root.ca } }]);
+    expect(found.filter(({ whose }) => whose.includes('intermediate'))).toMatchObject([
+      { endsAt: `${counts}T00:00:00.000Z` },
+    ]);
+  },
+);
 
 test('an intermediate that a port sends counts, although `--cacert` has a renewed one', async () => {
   const root = await createAuthority('root');
