@@ -1,4 +1,5 @@
 import { median } from './compare-members.ts';
+import { distributionOf } from './distribution.ts';
 import { apiServersCompact, keptRevisions, retentionOf, withInterval } from './retention.ts';
 import { lastCompaction } from './rules/compaction.ts';
 import type { ClusterState } from './state.ts';
@@ -81,6 +82,12 @@ export function clientsMayCompact(state: ClusterState): boolean {
   const byItself = keptRevisions(state) ?? retentionOf(state) * revisionsPerSecond(state);
   return compacted > 0 && state.revision - compacted < byItself / 2;
 }
+
+/** API servers leave no trace until their first turn, and make room at their second. etcd does not know when they started. */
+export const apiServersMayBegin = (state: ClusterState, withinSeconds: number): boolean =>
+  distributionOf(state) !== undefined &&
+  !apiServersCompact(state) &&
+  withinSeconds > kubernetesSeconds;
 
 function revisionsPerSecond({ members }: ClusterState): number {
   const watched = members.flatMap(({ activity }) => activity ?? []);

@@ -2760,3 +2760,20 @@ test.each([
     expect(diagnose(state, ['growth']).findings).toHaveLength(count);
   },
 );
+
+test.each([
+  [280, 'failure'],
+  [600, 'warning'],
+])('API servers that have not compacted yet, %i s before the quota: %s', (seconds, severity) => {
+  const { members, ...rest } = { ...fullSoon, ...compactedEvery('20m', 4) };
+  const state = {
+    ...rest,
+    prefixes: [{ prefix: '/registry/pods/', keys: 1, bytes: 1 }],
+    members: members.map((each) => {
+      const perSecond = each.activity!.grownBytes / each.activity!.seconds;
+      const used = each.inUseBytes ?? each.dbSizeBytes;
+      return { ...each, quotaBytes: used + seconds * perSecond };
+    }),
+  };
+  expect(diagnose(state, ['growth']).findings).toMatchObject([{ severity }]);
+});

@@ -5,6 +5,7 @@ import { freeSpace } from '../free-space.ts';
 import { judged, type Judgement, type Rule } from '../rule.ts';
 import { howToCompact } from '../how-to-compact.ts';
 import {
+  apiServersMayBegin,
   clientsMayCompact,
   firstRoom,
   keptSeconds,
@@ -184,6 +185,8 @@ function outlook(
     };
   if (clientsMayCompact(state))
     return { isRead: false, clause: 'unless a client compacts it before' };
+  if (apiServersMayBegin(state, leftSeconds))
+    return { isRead: false, clause: 'unless API servers begin to compact before' };
   const retention = keptSeconds(state);
   // etcd does not know when API servers or other clients will compact.
   const isRead = !apiServersCompact(state) && (retention > 0 || keptRevisions(state) !== undefined);
