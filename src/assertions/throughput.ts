@@ -71,10 +71,14 @@ function judge(
   const done = paces.filter(({ attempted, outcome }) => attempted > 0 && outcome === 'done');
   const slow = done.filter(({ value }) => value < atLeast);
   /** Set if the load held the cluster back. */
-  const limitOf = ({ byMember, unserved, seconds, value }: (typeof paces)[number]) => {
+  const limitOf = (pace: (typeof paces)[number]) => {
+    const { byMember, unserved, seconds, value, sent, unansweredWrites } = pace;
     const due = (requestsPerSecond ?? writesPerSecond) * keepsUp * seconds;
     if (most < atLeast) return `${most}`;
-    if (unserved.size === 0 && sum([...byMember.values()]) >= due)
+    // What a cluster without any outage could have made of this load.
+    const best = value + (puts * unansweredWrites) / seconds + most * Math.max(0, 1 - sent / due);
+    const isKeptUp = unserved.size === 0 && sum([...byMember.values()]) >= due;
+    if (isKeptUp || (value > 0 && best < atLeast * keepsUp))
       return `${most}${value < most * keepsUp ? ' on average, and fewer of its requests changed a key' : ''}`;
     // Clients stay with their member, and those of the others do not make up for them.
     const each = (unserved.size > 0 ? Math.floor : Math.ceil)(clients / byMember.size);
@@ -135,16 +139,19 @@ function answersIn(
   const unserved = new Set<string>();
   /** Beyond the first one of each write. Clients with leases and locks write single keys. */
   let furtherKeys = 0;
+  let [sent, unansweredWrites] = [0, 0];
   for (const operation of run.history.operations()) {
     const { member, outcome, invokedMs, returnedMs } = operation;
     if (returnedMs < startMs || invokedMs >= endMs) continue;
     const isAnswered = outcome.status === 'ok' && returnedMs < endMs;
     if (isAnswered) furtherKeys += Math.max(0, Math.min(puts, putsIn(outcome.result)) - 1);
     if (!isPaced(operation)) continue;
+    sent += 1;
+    if (!isAnswered && isWrite(operation.request)) unansweredWrites += 1;
     byMember.set(member, (byMember.get(member) ?? 0) + Number(isAnswered));
     if (!isServed(outcome) || returnedMs - invokedMs >= hangsMs) unserved.add(member);
   }
-  return { byMember, unserved, furtherKeys };
+  return { byMember, unserved, furtherKeys, sent, unansweredWrites };
 }
 
 const putsIn = (result: Result): number =>

@@ -239,3 +239,17 @@ test('answered reads do not excuse refused writes', () => {
   const run = runOf({ events: [load, ...events], operations: [...reads, refused] });
   expect(judged(1, run).status).toBe('violated');
 });
+
+test.each([
+  [1000, 'inconclusive'],
+  [2500, 'violated'],
+])('a load that changes too few keys anyway, and is served from %i ms on, is %s', (at, status) => {
+  const rates = { writesPerSecond: 30, requestsPerSecond: 20 };
+  const load = { type: 'load.started', t: 0, clients: 3, ...rates } as JournalEvent;
+  const served = operations
+    .filter(({ invokedMs }) => invokedMs >= at)
+    .flatMap((each) => [each, read('k', 1, { at: each.invokedMs })]);
+  const late = put('k', 99, { at: 500, tookMs: 1000 });
+  const run = runOf({ events: [load, ...events], operations: [late, ...served] });
+  expect(judged(20, run).status).toBe(status);
+});
