@@ -11,6 +11,8 @@ export interface RunningFiles {
   readonly walFiles: readonly string[];
   /** The log files that do not begin with a record. */
   readonly emptied: readonly string[];
+  /** The files and folders in `walFolder` and `snapFolder` that their owner may not read or write. */
+  readonly protectedFiles: readonly string[];
   /** On the fuller one of its disks. */
   readonly freeBytes: number;
 }
@@ -34,6 +36,10 @@ export function fileProblems(files: RunningFiles): string[] {
   if (lost.length > 0) return lost;
   if (hasGap(walFiles)) return ['cannot start with a gap between the files of its write-ahead log'];
   if (emptied[0]) return [`cannot start: the log file ${emptied[0]} was emptied`];
+  const denied = files.protectedFiles.find((path) =>
+    [...locked, walFolder, snapFolder].includes(path),
+  );
+  if (denied) return [`lacks the permission to read and write ${denied}`];
   if (freeBytes < leastFreeBytes) return [`has only ${bytes(freeBytes)} of free disk space`];
   // etcd tries only once, and exits when its current log file is full.
   return locked.some(isPreallocated)

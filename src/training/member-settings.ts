@@ -109,12 +109,15 @@ async function readFileProblems(shell: Session, member: Member, now: Settings): 
   await retryWithin(settlesWithinMs, async () => {
     const locked = (await session.must(listLockedFiles)).split('\n').filter(Boolean);
     const free = await inLog(`df -B1 --output=avail . ${quoted(root + snap)} | tail -n +2`);
+    const folders = [wal, snap].map((folder) => quoted(root + folder)).join(' ');
+    const denied = await inLog(`find ${folders} -maxdepth 1 ! -perm -u=rw`);
     problems = fileProblems({
       locked,
       walFolder: wal,
       snapFolder: snap,
       walFiles: await inLog('ls'),
       emptied: await inLog(listEmptied),
+      protectedFiles: denied.map((path) => path.replace(root, '')),
       freeBytes: Math.min(...free.map(Number)),
     });
     if (problems.length > 0) throw new Error('not settled');

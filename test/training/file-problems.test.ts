@@ -9,6 +9,7 @@ const problems = (locked: string[], walFiles = ['0.tmp', '1-9.wal'], more = {}):
     snapFolder: '/data/snap',
     walFiles,
     emptied: [],
+    protectedFiles: ['/data/snap/db.copy'],
     freeBytes: 1e9,
     ...more,
   });
@@ -48,6 +49,7 @@ test('old log files may be purged, but not from the middle', () => {
 
 test.for([
   [{ emptied: ['1-9.wal'] }, 'cannot start: the log file 1-9.wal was emptied'],
+  [{ protectedFiles: [db] }, `lacks the permission to read and write ${db}`],
   [{ freeBytes: 7 * 1024 ** 2 }, 'has only 7 MiB of free disk space'],
 ] as const)('a member with %j does not last', ([more, problem]) => {
   expect(problems([db, log, next], undefined, more)).toEqual([problem]);
