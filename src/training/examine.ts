@@ -86,6 +86,7 @@ async function look(patient: Patient): Promise<Examination> {
     const acceptsWrites = written[index]?.acceptsWrites === true;
     return {
       name,
+      id: (await known(admin.status()))?.memberId,
       hosts: [member.address, name, member.container],
       acceptsWrites,
       list: await known(admin.memberList({ linearizable: false }, 2000)),

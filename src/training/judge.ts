@@ -28,12 +28,14 @@ export interface Examination {
 
 export interface ExaminedMember {
   readonly name: string;
+  /** As it tells itself. Names may be listed twice, or change. */
+  readonly id: string | undefined;
   /** The address and the names by which other members reach it. */
   readonly hosts: readonly string[];
   readonly acceptsWrites: boolean;
   /** etcd's member list; the name is empty until a member has started. */
   readonly list:
-    | readonly Pick<MemberInfo, 'name' | 'isLearner' | 'peerUrls' | 'clientUrls'>[]
+    | readonly Pick<MemberInfo, 'id' | 'name' | 'isLearner' | 'peerUrls' | 'clientUrls'>[]
     | undefined;
   readonly alarms: readonly string[] | undefined;
   /** While nothing was written. */
@@ -129,12 +131,12 @@ function membersListed(members: readonly ExaminedMember[]): CheckLine {
 }
 
 /** A member works through the connections that it opens itself, until it needs a snapshot. */
-function unreachable({ name, hosts, list, nextStart: start }: ExaminedMember): CheckLine[] {
+function unreachable({ name, id, hosts, list, nextStart: start }: ExaminedMember): CheckLine[] {
   if (start === undefined) return [];
   const flags = flagValues(start.now.flags);
-  // It may have been added again under a new name.
-  const own = list?.find((each) => each.name === (flags.get('name') ?? name));
-  if (own === undefined) return [];
+  const own = list?.find((each) => each.id === id);
+  if (own === undefined)
+    return list ? [late(`The entry of ${name} in the member list is unknown`)] : [];
   const isServed = (urls: readonly string[], flag: string): boolean =>
     // Without the flag, etcd listens only on localhost.
     (flags.get(flag) ?? '').split(',').some((at) => urls.some((url) => leadsTo(url, at, hosts)));

@@ -13,6 +13,7 @@ const listeners = [
 ];
 const settings = { version: '3.6.16', flags: ['--data-dir=/data/etcd', ...listeners] };
 const list = ['m1', 'm2', 'm3'].map((name) => ({
+  id: `id of ${name}`,
   name,
   isLearner: false,
   peerUrls: [`http://${name}:2380`],
@@ -20,6 +21,7 @@ const list = ['m1', 'm2', 'm3'].map((name) => ({
 }));
 const working = (name: string): ExaminedMember => ({
   name,
+  id: `id of ${name}`,
   hosts: [name, '10.0.0.3'],
   acceptsWrites: true,
   list,
@@ -63,6 +65,7 @@ test.each([
   const now = { ...settings, flags: listeners };
   const found = problemsWith({
     list: list.with(2, {
+      id: 'id of m3',
       name: 'm3',
       isLearner: false,
       peerUrls: [url],
@@ -111,7 +114,7 @@ test('a member with a new name must be reachable, too', () => {
   const now = { ...settings, flags: ['--name=new', ...listeners] };
   const peerUrls = ['http://m3:2390'];
   const found = problemsWith({
-    list: list.with(2, { name: 'new', isLearner: false, peerUrls, clientUrls: ['http://m3:2379'] }),
+    list: list.with(2, { ...list[2]!, name: 'new', peerUrls }),
     nextStart: { now, next: now, keepsData: true, fileProblems: [] },
   });
   expect(found).toEqual([
@@ -137,7 +140,7 @@ test.each([
   const now = { ...settings, flags: [...listeners, flag] };
   const urls = { peerUrls: ['http://m3:2380'], clientUrls: [`http://${host}:2379`] };
   const found = problemsWith({
-    list: list.with(2, { name: 'm3', isLearner: false, ...urls }),
+    list: list.with(2, { ...list[2]!, ...urls }),
     nextStart: { now, next: now, keepsData: true, fileProblems: [] },
   });
   expect(found).toEqual(expected);
@@ -190,13 +193,14 @@ describe('finds', () => {
     ['refused writes', { acceptsWrites: false }, 'No writes through m3'],
     [
       'a member that was added, but never started',
-      { list: [...list.slice(0, 2), { name: '', isLearner: false, peerUrls: [], clientUrls: [] }] },
+      { list: [...list.slice(0, 2), { ...list[2]!, name: '' }] },
       'The member list has 2 started voters among 3, instead of 3',
     ],
     [
       'a learner',
       {
         list: list.with(2, {
+          id: 'id of m3',
           name: 'm3',
           isLearner: true,
           peerUrls: ['http://m3:2380'],
@@ -212,7 +216,7 @@ describe('finds', () => {
     ],
     [
       'a member that was left in the list',
-      { list: [...list, { name: 'm4', isLearner: false, peerUrls: [], clientUrls: [] }] },
+      { list: [...list, { id: '4', name: 'm4', isLearner: false, peerUrls: [], clientUrls: [] }] },
       'The member list has 4 started voters among 4, instead of 3',
     ],
     ['a member without a list', { list: undefined }, 'No member list from m3'],
@@ -323,4 +327,14 @@ test('a port for HTTP needs TLS, too, unless it serves no keys', () => {
   const flags = ['--listen-client-http-urls=http://0.0.0.0:2381'];
   expect(unsafeFlags('m3', flags, true)).toHaveLength(1);
   expect(unsafeFlags('m3', [...flags, '--enable-grpc-gateway=false'], true)).toEqual([]);
+});
+
+test('a member that is listed with the name and address of another one is found by its id', () => {
+  const twice = list.with(2, { ...list[2]!, name: 'm1', clientUrls: ['http://m1:2379'] });
+  expect(problems({ members: members.map((each) => ({ ...each, list: twice })) })).toEqual([
+    'Clients cannot reach m3 at the address that it advertises: http://m1:2379',
+  ]);
+  expect(problemsWith({ id: undefined })).toEqual([
+    'The entry of m3 in the member list is unknown',
+  ]);
 });
