@@ -1,16 +1,21 @@
-import { median } from './compare-members.ts';
 import { distributionOf } from './distribution.ts';
-import { apiServersCompact, keptRevisions, retentionOf, withInterval } from './retention.ts';
-import { lastCompaction } from './rules/compaction.ts';
+import {
+  apiServersCompact,
+  apiServersMissTurns,
+  keptRevisions,
+  kubernetesSeconds,
+  lastCompaction,
+  retentionOf,
+  withInterval,
+} from './retention.ts';
 import type { ClusterState } from './state.ts';
+import { revisionsPerSecond } from './usual-growth.ts';
 
 /** The longest time between two compactions of etcd itself. */
 const hourSeconds = 3600;
 /** Without a known interval, the last one may have been by hand: only more room than this is enough. */
 const daySeconds = 86_400;
-/** API servers compact every 5 minutes. */
-const kubernetesSeconds = 300;
-/** So does etcd in the mode `revision`. */
+/** Between two compactions in the mode `revision`. */
 const revisionSeconds = 300;
 /** Clients that compact usually do so every 5 minutes; this allows for one missed turn. */
 const recentMs = 600_000;
@@ -89,16 +94,6 @@ export const apiServersMayBegin = (state: ClusterState, withinSeconds: number): 
   !apiServersCompact(state) &&
   withinSeconds > kubernetesSeconds;
 
-function revisionsPerSecond({ members }: ClusterState): number {
-  const watched = members.flatMap(({ activity }) => activity ?? []);
-  const told = watched.flatMap(({ revisions, seconds }) =>
-    revisions === undefined ? [] : revisions / seconds,
-  );
-  return told.length > 0
-    ? median(told)
-    : watched.reduce((sum, { writes, seconds }) => sum + writes / seconds, 0);
-}
-
 function leaderUpSeconds({ takenAt = '', members }: ClusterState): number | undefined {
   const { startedAtMs, clockAheadMs = 0 } = members.find(({ isLeader }) => isLeader) ?? {};
   return startedAtMs && (Date.parse(takenAt) + clockAheadMs - startedAtMs) / 1000;
@@ -106,7 +101,7 @@ function leaderUpSeconds({ takenAt = '', members }: ClusterState): number | unde
 
 /** Undefined if it is unknown. */
 function intervalOf(state: ClusterState): number | undefined {
-  if (apiServersCompact(state)) return kubernetesSeconds;
+  if (apiServersCompact(state)) return apiServersMissTurns(state) ? undefined : kubernetesSeconds;
   const retention = retentionOf(state);
   return retention === 0 ? undefined : Math.min(hourSeconds, retention);
 }

@@ -1,7 +1,10 @@
 import { distributionOf } from './distribution.ts';
 import type { ClusterState, MemberState } from './state.ts';
+import { revisionsPerSecond } from './usual-growth.ts';
 
 const hourSeconds = 3600;
+/** Between two compactions by API servers. */
+export const kubernetesSeconds = 300;
 
 /**
  * API servers of Kubernetes do, unless they leave it to etcd. Then they do not write `compact_rev_key`, of which a state has
@@ -12,7 +15,23 @@ export function apiServersCompact(state: ClusterState): boolean {
     /[1-9]/.test(settingOf(each, 'auto-compaction-retention') ?? ''),
   );
   const lacksKey = state.prefixes?.every(({ prefix }) => !'compact_rev_key'.startsWith(prefix));
-  return distributionOf(state) !== undefined && !(hasRetention && lacksKey);
+  const isLeftToEtcd = hasRetention && (lacksKey || apiServersMissTurns(state) || keepsMore(state));
+  return distributionOf(state) !== undefined && !isLeftToEtcd;
+}
+
+/** Their key stays when they stop compacting. A full etcd refuses it. */
+export const apiServersMissTurns = (state: ClusterState): boolean =>
+  state.alarms.every(({ alarm }) => alarm !== 'NOSPACE') &&
+  (lastCompaction(state)?.quietMs ?? 0) > 3000 * kubernetesSeconds;
+
+/** Whether etcd has far more revisions than those of two turns, at the current rate. */
+function keepsMore(state: ClusterState): boolean {
+  const compacted = Math.max(
+    0,
+    ...state.members.map(({ compactedRevision = 0 }) => compactedRevision),
+  );
+  const ofTurn = kubernetesSeconds * revisionsPerSecond(state);
+  return compacted > 0 && ofTurn > 0 && state.revision - compacted > 6 * ofTurn;
 }
 
 /** For how many seconds etcd keeps old revisions, by its flags; 0 if that is unknown, or if API servers compact. */
@@ -82,3 +101,24 @@ export const settingOf = (
 
 /** Of a duration of Go, such as `1h30m`. */
 const unitSeconds: Readonly<Record<string, number>> = { h: hourSeconds, m: 60, s: 1 };
+
+/** How long ago it was, and 0 for `compactedAtMs` if there was none since the members started. */
+export function lastCompaction({
+  takenAt = '',
+  members,
+}: Pick<ClusterState, 'takenAt' | 'members'>):
+  | { readonly compactedAtMs: number; readonly quietMs: number }
+  | undefined {
+  const seen = members
+    .flatMap(({ compactedAtMs, startedAtMs, clockAheadMs = 0 }) =>
+      compactedAtMs === undefined || startedAtMs === undefined
+        ? []
+        : {
+            compactedAtMs,
+            quietMs: Date.parse(takenAt) + clockAheadMs - (compactedAtMs || startedAtMs),
+          },
+    )
+    .toSorted((a, b) => a.quietMs - b.quietMs);
+  // A member forgets compactions when it restarts, so without any, the oldest one knows most.
+  return seen.find(({ compactedAtMs }) => compactedAtMs > 0) ?? seen.at(-1);
+}

@@ -16,3 +16,13 @@ export function usualGrowth({ members }: Pick<ClusterState, 'members'>): {
     leasesPerSecond: median(watched.map(({ newLeases = 0, seconds }) => newLeases / seconds)),
   };
 }
+
+export function revisionsPerSecond({ members }: ClusterState): number {
+  const watched = members.flatMap(({ activity }) => activity ?? []);
+  const told = watched.flatMap(({ revisions, seconds }) =>
+    revisions === undefined ? [] : revisions / seconds,
+  );
+  return told.length > 0
+    ? median(told)
+    : watched.reduce((sum, { writes, seconds }) => sum + writes / seconds, 0);
+}

@@ -7,6 +7,7 @@ import {
   rules,
 } from '../../../src/etcd/diagnosis/diagnose.ts';
 import { retentionOf } from '../../../src/etcd/diagnosis/retention.ts';
+import { growth } from '../../../src/etcd/diagnosis/rules/growth.ts';
 import type { Activity, ClusterState, MemberState } from '../../../src/etcd/diagnosis/state.ts';
 
 const quick = { count: 1000, p50Ms: 5, p99Ms: 40 };
@@ -2777,3 +2778,23 @@ test.each([
   };
   expect(diagnose(state, ['growth']).findings).toMatchObject([{ severity }]);
 });
+
+test.each([
+  ['8h', 4, 0, true],
+  ['8h', 40, 0, false],
+  ['8h', 4, 1e9, false],
+  ['', 40, 0, false],
+])(
+  'API servers that once compacted, a retention of %j, %i minutes after a compaction, %i more revisions: passes is %s',
+  (retention, minutesAgo, more, passes) => {
+    const members = compactedEvery(retention, minutesAgo).members!.map((each) => ({
+      ...each,
+      inUseBytes: 2 ** 20,
+      compactedRevision: healthy.revision - 9,
+      activity: { ...each.activity!, revisions: 100 },
+    }));
+    const prefixes = ['/registry/pods/', 'comp'].map((prefix) => ({ prefix, keys: 1, bytes: 1 }));
+    const state = { ...fullSoon, members, prefixes, revision: healthy.revision + more };
+    expect('passed' in growth(state)).toBe(passes);
+  },
+);

@@ -7,10 +7,10 @@ import {
   apiServersCompact,
   ignoresRetention,
   keptRevisions,
+  lastCompaction,
   mayHideRetention,
   retentionOf,
 } from '../retention.ts';
-import type { ClusterState } from '../state.ts';
 
 const hourMs = 3_600_000;
 const manyRevisions = 10_000;
@@ -67,24 +67,3 @@ export const compaction: Rule = (state) => {
     since.compactedAtMs ? keeps : `${keeps}, and has not compacted since its start`,
   );
 };
-
-/** How long ago it was, and 0 for `compactedAtMs` if there was none since the members started. */
-export function lastCompaction({
-  takenAt = '',
-  members,
-}: Pick<ClusterState, 'takenAt' | 'members'>):
-  | { readonly compactedAtMs: number; readonly quietMs: number }
-  | undefined {
-  const seen = members
-    .flatMap(({ compactedAtMs, startedAtMs, clockAheadMs = 0 }) =>
-      compactedAtMs === undefined || startedAtMs === undefined
-        ? []
-        : {
-            compactedAtMs,
-            quietMs: Date.parse(takenAt) + clockAheadMs - (compactedAtMs || startedAtMs),
-          },
-    )
-    .toSorted((a, b) => a.quietMs - b.quietMs);
-  // A member forgets compactions when it restarts, so without any, the oldest one knows most.
-  return seen.find(({ compactedAtMs }) => compactedAtMs > 0) ?? seen.at(-1);
-}

@@ -186,7 +186,7 @@ function outlook(
   if (clientsMayCompact(state))
     return { isRead: false, clause: 'unless a client compacts it before' };
   if (apiServersMayBegin(state, leftSeconds))
-    return { isRead: false, clause: 'unless API servers begin to compact before' };
+    return { isRead: false, clause: 'unless API servers compact it before' };
   const retention = keptSeconds(state);
   // etcd does not know when API servers or other clients will compact.
   const isRead = !apiServersCompact(state) && (retention > 0 || keptRevisions(state) !== undefined);
