@@ -8,6 +8,7 @@ import type { Measurement, Violation } from '../record/verdict.ts';
 import { amount } from '../report/format.ts';
 import { defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
 import { rpoMs, tellLeftBehind, violationsOf } from './evidence/left-behind.ts';
+import { startsForObjects } from './evidence/reused-revisions.ts';
 import { surveyWrites, type Survey } from './evidence/survey-writes.ts';
 import { tooLate } from './evidence/stalls.ts';
 import { hasFailedPowerCut, unjudgedPowerCuts } from './survives-power-cuts.ts';
@@ -56,7 +57,7 @@ function judge(
     writes === 0
       ? ['No write was acknowledged, so none could be lost']
       : surveys.flatMap((survey, index) => survey.gaps.map((gap) => prefixed(epochs, index, gap)));
-  const objects = undoneWrites(run);
+  const objects = undoneWrites(run, startsForObjects(run));
   const undone = objects.writes + total(({ behind }) => behind.writes);
   const missing = counts.lost + (allowed === 'none' ? undone : 0);
   const cuts = unjudgedPowerCuts(run);

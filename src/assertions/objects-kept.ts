@@ -12,6 +12,7 @@ import type { Objects } from '../record/objects.ts';
 import type { Violation } from '../record/verdict.ts';
 import { amount } from '../report/format.ts';
 import { defineCheck, type Findings, measurement } from './assertion.ts';
+import { startsForObjects } from './evidence/reused-revisions.ts';
 
 /**
  * Every object that clients created, updated or deleted through an API server is in etcd at the end as the last
@@ -31,7 +32,8 @@ function judge(run: RecordedRun): Findings {
   const stored = observed(run, 'stored-objects').at(-1)?.objects;
   if (stored === undefined) return { gaps: ['The objects in etcd were not read'] };
   const acknowledged = writes.filter(({ outcome }) => outcome === 'acknowledged');
-  const expected = expectedObjects(run);
+  const starts = startsForObjects(run);
+  const expected = expectedObjects(run, starts);
   const pauses = objectGaps(writes).map(lengthOf);
   const longestMs = pauses.reduce((one, other) => Math.max(one, other), 0);
   const without = `${formatDuration(longestMs)} without a write`;
@@ -39,7 +41,7 @@ function judge(run: RecordedRun): Findings {
     (pauses.at(-1) ?? 0) > outageMs
       ? `at least ${without}; clients stopped before writes resumed`
       : `at most ${without}`;
-  const undone = undoneWrites(run).writes;
+  const undone = undoneWrites(run, starts).writes;
   const kept =
     undone === 0
       ? 'No acknowledged object lost'

@@ -25,8 +25,7 @@ export type ExpectedObject = { readonly name: string; readonly write: SentWrite 
  * What follows from the acknowledged writes. Objects are left out whose last write has an unknown outcome that may have
  * created or deleted them. A restore undoes writes after its backup.
  */
-export function expectedObjects(run: RecordedRun): ExpectedObject[] {
-  const starts = run.history.epochStarts ?? [];
+export function expectedObjects(run: RecordedRun, starts: readonly EpochStart[]): ExpectedObject[] {
   const kept = keptRevisions(starts);
   return [...Map.groupBy(objectWritesOf(run), ({ name }) => name)].flatMap(([name, writes]) => {
     let expected: ExpectedObject | undefined;
@@ -55,11 +54,13 @@ export function expectedObjects(run: RecordedRun): ExpectedObject[] {
  * How many acknowledged creations and updates restores undid, and the longest time that those of one epoch span. Both are lower
  * bounds, because deletions have no revision.
  */
-export function undoneWrites(run: RecordedRun): {
+export function undoneWrites(
+  run: RecordedRun,
+  starts: readonly EpochStart[],
+): {
   readonly writes: number;
   readonly longest?: TimeSpan;
 } {
-  const starts = run.history.epochStarts ?? [];
   const kept = keptRevisions(starts);
   const undone = objectWritesOf(run).filter(({ outcome, revision = 0, invokedMs, returnedMs }) => {
     const epoch = epochAt(starts, invokedMs);

@@ -1,6 +1,9 @@
 import { expect, test } from 'vitest';
 import { durable } from '../../src/assertions/durable.ts';
+import { objectsKept } from '../../src/assertions/objects-kept.ts';
 import type { EpochStart } from '../../src/record/history/epoch.ts';
+import type { JournalEvent } from '../../src/record/journal/events.ts';
+import { apiServer, objectWrite, storedObjects } from '../fixtures/objects.ts';
 import { finalRead, keyValue, put, runOf, stream } from '../fixtures/run-builder.ts';
 
 /** Revisions 2 to 8 each put a key. Those of 2 and 3 share a lease, and that of 4 has its own. */
@@ -14,6 +17,7 @@ function runKeeping(
   restoredRevision: number,
   watchedTo = 8,
   kind: EpochStart['kind'] = 'force-new-cluster',
+  events: JournalEvent[] = [],
 ) {
   const kept = written.filter(({ modRevision }) => revisions.includes(modRevision));
   const puts = written.map(({ key, modRevision }) =>
@@ -21,6 +25,7 @@ function runKeeping(
   );
   const watched = written.filter(({ modRevision }) => modRevision <= watchedTo);
   return runOf({
+    events,
     operations: [...puts, finalRead(kept, restoredRevision)],
     watch: stream(
       'm1',
@@ -53,4 +58,16 @@ test.each([
   ['a backup was restored', runKeeping([4, 5, 6], 7, 8, 'restore')],
 ])('a missing write is lost if %s', (_, run) => {
   expect(judge(run).status).toBe('violated');
+});
+
+test.for([
+  [[4, 5, 6], 'held'],
+  [[2, 3, 4, 5, 6], 'violated'],
+] as const)('an object at the last revision is missing, and %j were kept: %s', ([kept, status]) => {
+  const writes = [
+    objectWrite('create', 'a', 50, { revision: 5 }),
+    objectWrite('create', 'b', 70, { revision: 7 }),
+  ];
+  const events = [apiServer('m1', { a: 5 }, { writes }), storedObjects({ a: 5 })];
+  expect(objectsKept().judge(runKeeping([...kept], 7, 8, undefined, events)).status).toBe(status);
 });

@@ -1,6 +1,7 @@
-import type { Epoch } from '../../record/history/epoch.ts';
+import { type Epoch, epochsOf, type EpochStart } from '../../record/history/epoch.ts';
+import { observed, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import { latestEvents } from './differences.ts';
-import type { EventLog } from './event-log.ts';
+import { eventLog, type EventLog } from './event-log.ts';
 
 /**
  * How many of its last revisions a forced cluster may have written itself before its state was read. Each lease that ends
@@ -19,4 +20,15 @@ export function reusedRevisions({ start, next }: Epoch, log: EventLog): number {
     if (ended <= reused) return ended === reused ? reused : 0;
   }
   return 0;
+}
+
+/** The starts of later epochs, each with the last revision that it has from API servers of the old cluster. */
+export function startsForObjects(run: RecordedRun): EpochStart[] {
+  if (observed(run, 'api-server').length === 0) return [];
+  return epochsOf(run.history).flatMap((epoch) => {
+    const { next } = epoch;
+    if (next?.kind !== 'force-new-cluster') return next ?? [];
+    const reused = reusedRevisions(epoch, eventLog(epoch));
+    return { ...next, restoredRevision: next.restoredRevision - reused };
+  });
 }
