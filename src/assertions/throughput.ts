@@ -62,7 +62,8 @@ function judge(
     const acknowledged = (gaps[index]?.acknowledged ?? 0) + answers.furtherKeys;
     const seconds = (step.endMs - step.startMs) / 1000;
     const value = Math.round(acknowledged / seconds);
-    return { ...step, ...answers, acknowledged, attempted, seconds, value };
+    const loadSeconds = seconds - idleMs(run, step) / 1000;
+    return { ...step, ...answers, acknowledged, attempted, seconds, loadSeconds, value };
   });
   const [slowest] = paces.toSorted((one, other) => one.value - other.value);
   if (slowest === undefined)
@@ -72,11 +73,12 @@ function judge(
   const slow = done.filter(({ value }) => value < atLeast);
   /** Set if the load held the cluster back. */
   const limitOf = (pace: (typeof paces)[number]) => {
-    const { byMember, unserved, seconds, value, sent, unansweredWrites } = pace;
-    const due = (requestsPerSecond ?? writesPerSecond) * keepsUp * seconds;
+    const { byMember, unserved, loadSeconds, acknowledged, value, sent, unansweredWrites } = pace;
+    const due = (requestsPerSecond ?? writesPerSecond) * keepsUp * loadSeconds;
     if (most < atLeast) return `${most}`;
     // What a cluster without any outage could have made of this load.
-    const best = value + (puts * unansweredWrites) / seconds + most * Math.max(0, 1 - sent / due);
+    const best =
+      (acknowledged + puts * unansweredWrites) / loadSeconds + most * Math.max(0, 1 - sent / due);
     const isKeptUp = unserved.size === 0 && sum([...byMember.values()]) >= due;
     if (isKeptUp || (value > 0 && best < atLeast * keepsUp))
       return `${most}${value < most * keepsUp ? ' on average, and fewer of its requests changed a key' : ''}`;
@@ -91,13 +93,12 @@ function judge(
   const busy = observed(run, 'idle-load').at(-1)?.busy ?? 0;
   const excuseOf = (pace: (typeof paces)[number]): string | undefined => {
     const { name, value, seconds, acknowledged } = pace;
+    if (acknowledged >= atLeast * pace.loadSeconds) return `the load was idle in "${name}"`;
     const limit = limitOf(pace);
     if (limit) return `the load sends at most ${limit}. Raise \`load.ratePerSecond\``;
     const more = pace.unserved.size > 0 && moreClients(run, pace.startMs, pace.byMember.size);
     if (more) return `the load may have reached only members that did not serve. ${more}`;
     if (seconds < leastSeconds) return `"${name}" lasted only ${formatDuration(1000 * seconds)}`;
-    if (acknowledged >= atLeast * (seconds - idleMs(run, pace) / 1000))
-      return `the load was idle in "${name}"`;
     // Other programs slow a cluster down, but do not stop it.
     if (value === 0 || busy < mostOfOthers) return undefined;
     return `other programs kept the processors ${Math.round(100 * busy)}% busy`;

@@ -253,3 +253,14 @@ test.each([
   const run = runOf({ events: [load, ...events], operations: [late, ...served] });
   expect(judged(20, run).status).toBe(status);
 });
+
+test('a load that changes too few keys stays the limit if it is idle for a while', () => {
+  const rates = { writesPerSecond: 30, requestsPerSecond: 20 };
+  const load = { type: 'load.started', t: 0, clients: 3, ...rates } as JournalEvent;
+  const idle = { type: 'observation', t: 4000, name: 'idle', data: { beganMs: 2000 } } as const;
+  const sent = operations
+    .filter(({ invokedMs }) => invokedMs < 2000)
+    .flatMap((each) => [each, read('k', 1, { at: each.invokedMs })]);
+  const run = runOf({ events: [load, ...events, idle], operations: sent });
+  expect(judged(19, run).summary).toContain('fewer of its requests changed a key');
+});
