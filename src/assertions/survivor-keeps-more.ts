@@ -1,10 +1,13 @@
+import { undoneWrites } from '../facts/objects.ts';
+import { lengthOf } from '../facts/write-gaps.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { type EpochStart, epochsOf } from '../record/history/epoch.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Measurement } from '../record/verdict.ts';
 import { amount } from '../report/format.ts';
 import { defineCheck, type Findings, measurement } from './assertion.ts';
-import { type LeftBehind, rpoMs } from './evidence/left-behind.ts';
+import { rpoMs } from './evidence/left-behind.ts';
+import { startsForObjects } from './evidence/reused-revisions.ts';
 import { surveyWrites } from './evidence/survey-writes.ts';
 
 /** After a lost quorum, a new cluster forced from a survivor loses fewer acknowledged writes than a restored backup. */
@@ -15,11 +18,15 @@ export const survivorKeepsMore = defineCheck(
 );
 
 function judge(run: RecordedRun): Findings {
-  const ways = epochsOf(run.history).flatMap((epoch): Way[] =>
-    epoch.next === undefined || epoch.next.unknownBecause !== undefined
-      ? []
-      : [{ kind: epoch.next.kind, behind: surveyWrites(epoch).behind }],
-  );
+  const starts = startsForObjects(run);
+  const ways = epochsOf(run.history).flatMap((epoch): Way[] => {
+    const { next, number } = epoch;
+    if (next === undefined || next.unknownBecause !== undefined) return [];
+    const { behind } = surveyWrites(epoch);
+    const { writes, longest } = undoneWrites(run, starts.slice(0, number), number);
+    const lostMs = Math.max(rpoMs(behind), longest ? lengthOf(longest) : 0);
+    return [{ kind: next.kind, writes: behind.writes + writes, lostMs }];
+  });
   const forced = worst(ways, 'force-new-cluster');
   const restored = worst(ways, 'restore');
   if (forced === undefined || restored === undefined) {
@@ -41,26 +48,25 @@ function judge(run: RecordedRun): Findings {
 
 interface Way {
   readonly kind: EpochStart['kind'];
-  readonly behind: LeftBehind;
+  /** Of clients and of Kubernetes. */
+  readonly writes: number;
+  readonly lostMs: number;
 }
 
 /** For each kind of recovery, the one that lost most. */
-function worst(ways: readonly Way[], wanted: Way['kind']): LeftBehind | undefined {
-  return ways
-    .filter(({ kind }) => kind === wanted)
-    .map(({ behind }) => behind)
-    .toSorted((a, b) => b.writes - a.writes)[0];
+function worst(ways: readonly Way[], wanted: Way['kind']): Way | undefined {
+  return ways.filter(({ kind }) => kind === wanted).toSorted((a, b) => b.writes - a.writes)[0];
 }
 
-function lost(behind: LeftBehind): string {
-  if (behind.writes === 0) return 'nothing';
-  return `${amount(behind.writes, 'write')} (last ${formatDuration(rpoMs(behind))})`;
+function lost({ writes, lostMs }: Way): string {
+  if (writes === 0) return 'nothing';
+  return `${amount(writes, 'write')} (last ${formatDuration(lostMs)})`;
 }
 
-function measured(way: 'forced' | 'restored', behind: LeftBehind): Measurement[] {
+function measured(way: 'forced' | 'restored', { writes, lostMs }: Way): Measurement[] {
   const label = way === 'forced' ? 'RPO of --force-new-cluster' : 'RPO of the backup';
   return [
-    measurement(`rpo.${way}.writes`, label, behind.writes, 'count'),
-    measurement(`rpo.${way}.time`, label, rpoMs(behind)),
+    measurement(`rpo.${way}.writes`, label, writes, 'count'),
+    measurement(`rpo.${way}.time`, label, lostMs),
   ];
 }

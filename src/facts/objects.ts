@@ -57,6 +57,7 @@ export function expectedObjects(run: RecordedRun, starts: readonly EpochStart[])
 export function undoneWrites(
   run: RecordedRun,
   starts: readonly EpochStart[],
+  fromEpoch = 1,
 ): {
   readonly writes: number;
   readonly longest?: TimeSpan;
@@ -64,7 +65,7 @@ export function undoneWrites(
   const kept = keptRevisions(starts);
   const undone = objectWritesOf(run).filter(({ outcome, revision = 0, invokedMs, returnedMs }) => {
     const epoch = epochAt(starts, invokedMs);
-    const isWithin = epochAt(starts, returnedMs) === epoch;
+    const isWithin = epochAt(starts, returnedMs) === epoch && epoch >= fromEpoch;
     const through = kept.get(epoch);
     // 0: the new cluster was never read.
     return outcome === 'acknowledged' && isWithin && through !== 0 && revision > (through ?? 0);

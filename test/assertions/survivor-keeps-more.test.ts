@@ -2,6 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { survivorKeepsMore } from '../../src/assertions/survivor-keeps-more.ts';
 import type { EpochStart, RecordedEpochStart } from '../../src/record/history/epoch.ts';
 import type { Operation } from '../../src/record/history/operation.ts';
+import type { JournalEvent } from '../../src/record/journal/events.ts';
+import { apiServer, objectWrite } from '../fixtures/objects.ts';
 import { keyValue, put, runOf } from '../fixtures/run-builder.ts';
 
 /** Acknowledged writes of the revisions `from` to `to`, 10 ms apart. */
@@ -22,8 +24,9 @@ function start(kind: EpochStart['kind'], startedMs: number, restored: number): R
  * A cluster forced to continue from a revision of the first epoch, then a restore to a revision of
  * the second.
  */
-const run = (forced: number, restored: number) =>
+const run = (forced: number, restored: number, events: JournalEvent[] = []) =>
   runOf({
+    events,
     operations: [...writes(2, 9, 100), ...writes(forced + 1, 15, 1100)],
     epochStarts: [start('force-new-cluster', 1000, forced), start('restore', 2000, restored)],
   });
@@ -43,6 +46,15 @@ describe('both recoveries from a lost quorum', () => {
     expect(judge(run(3, 14))).toMatchObject({
       status: 'violated',
       counts: { forced: 6, restored: 1 },
+    });
+  });
+
+  test('count the writes of Kubernetes, each for the recovery that undid it', () => {
+    const times = [300, 400, 500, 600, 700, 800, 1500];
+    const created = times.map((at) => objectWrite('create', `o${at}`, at, { revision: at }));
+    expect(judge(run(8, 10, [apiServer('m1', {}, { writes: created })]))).toMatchObject({
+      status: 'violated',
+      counts: { forced: 7, restored: 6 },
     });
   });
 
