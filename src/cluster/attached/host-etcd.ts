@@ -16,7 +16,7 @@ import {
   startsCommand,
 } from './host-service.ts';
 import { hostPrograms, whyDataIsLost } from './limits.ts';
-import { etcdNames, printUnitStart, unitStartOf } from './unit-start.ts';
+import { etcdNames, nextInvocationOf, printUnitStart, unitStartOf } from './unit-start.ts';
 
 /** An etcd process on a host, and what the host offers. */
 export interface HostEtcd {
@@ -36,6 +36,8 @@ export interface HostEtcd {
   /** The manifests of static pods with its command; usually one or none. */
   readonly manifests: readonly string[];
   readonly invocation: EtcdInvocation;
+  /** What its unit would start now. */
+  readonly nextInvocation?: EtcdInvocation;
   /** Its program, if another one has been installed there since its start. */
   readonly replaced?: string;
   /** Why its data would not survive a restart. */
@@ -186,6 +188,7 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
         manifests: pods.map(({ name }) => name),
         ...(lost !== undefined && { lost }),
         invocation: { ...started, ...file },
+        ...(unit !== undefined && { nextInvocation: { ...nextInvocationOf(process), ...file } }),
         ...(replaced !== undefined && { replaced }),
         hasNamesake: processes.filter((each) => each('process')[0] === processName).length > 1,
         missing,

@@ -40,10 +40,11 @@ else setsid sh ${file} >/dev/null 2>&1 & fi`);
 /** Reverts what is left, and removes every trace of drill. Otherwise the host goes on trying. */
 export async function endHostLease(session: Session): Promise<void> {
   const { stdout, stderr } = await session.run(revertNow(), revertWithinMs);
-  const left = stdout.split('\n').filter((line) => line.startsWith('on '));
+  const left = stdout.split('\n').flatMap((line) => /^on \S+ (.*)/.exec(line)?.[1] ?? []);
+  const why = stderr.trim() && `: ${stderr.trim()}`;
   if (left.length > 0)
     throw new DrillError(
-      `could not revert ${left.join(', ')}: ${stderr.trim()}. The host tries again every second`,
+      `could not revert "${left.join('", "')}"${why}. The host tries again every second`,
     );
   await session.must(
     `if [ -d /run/systemd/system ]; then systemctl stop ${unit} 2>/dev/null

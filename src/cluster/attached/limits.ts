@@ -76,10 +76,12 @@ function hostsOf({ peerUrls }: MemberInfo): string[] {
 }
 
 /** What the settings of a member rule out in a cluster of this size. */
-export function lacksOfSettings(invocation: EtcdInvocation, size: number): Lacks {
-  if (size === 1 || !isSwitchedOn(settingOf(invocation, 'force-new-cluster'))) return {};
-  const why =
-    'it runs with `--force-new-cluster`, so a restart would split the cluster. Start it without that setting first';
+export function lacksOfSettings(now: EtcdInvocation, size: number, next = now): Lacks {
+  const isForced = (each: EtcdInvocation) => isSwitchedOn(settingOf(each, 'force-new-cluster'));
+  if (size === 1 || ![now, next].some(isForced)) return {};
+  const why = isForced(now)
+    ? 'it runs with `--force-new-cluster`, so a restart would split the cluster. Start it without that setting first'
+    : 'its unit now has `--force-new-cluster`, so a restart would split the cluster. Remove that setting first';
   return { stop: why, start: why };
 }
 

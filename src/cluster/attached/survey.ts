@@ -32,6 +32,7 @@ export interface SurveyedMember extends IdentifiedMember {
   readonly runsAs: string;
   readonly lacks: Lacks;
   readonly invocation?: EtcdInvocation;
+  readonly nextInvocation?: EtcdInvocation | undefined;
   /** Its configuration file has changed since its start, so it may run with other settings. */
   readonly isEdited?: boolean;
   readonly traffic?: PeerTraffic;
@@ -91,7 +92,8 @@ async function surveyMember(
   const lacks = {
     ...surveyed.lacks,
     ...lacksOfAddress(info, listed),
-    ...(surveyed.invocation && lacksOfSettings(surveyed.invocation, listed.length)),
+    ...(surveyed.invocation &&
+      lacksOfSettings(surveyed.invocation, listed.length, surveyed.nextInvocation)),
   };
   return { ...member, ...surveyed, lacks };
 }
@@ -113,6 +115,10 @@ async function surveyHost({ name, info }: IdentifiedMember, host: string): Promi
   return {
     runsAs: `${serviceOf(etcd)?.name ?? etcd.processName} on ${host}`,
     invocation: etcd.invocation,
+    nextInvocation: etcd.nextInvocation,
+    ...(etcd.starts?.nextStart === 'other' && {
+      warning: `The unit of ${name} seems to have changed since its start, and a restart applies that. Check that it is as intended.`,
+    }),
     // k3s and start scripts may write that file after their own start.
     ...(etcd.starts?.nextStart && edited(name, etcd.invocation, etcd.starts.startedAtMs)),
     traffic,

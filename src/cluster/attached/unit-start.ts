@@ -45,30 +45,44 @@ export function unitStartOf(
   if (printed('next').length > 0) return { nextStart: 'other' };
   const unitChangedAtMs = changedAtMs(printed('changed').join());
   const dated = { ...(unitChangedAtMs && { unitChangedAtMs }) };
-  const variables = new Map([
-    ...(printed('sets').join(' ').match(word) ?? []).map(unquoted).map(nameAndValue),
-    ...variablesIn(printed('reads').join('\n')),
-  ]);
+  const variables = variablesOf(printed);
   const own = forEtcd(running.environment.map(nameAndValue));
   const [[command], [inShell]] = [printed('starts'), printed('shell')];
   const isStray = (name: string): boolean =>
     !variables.has(name) && inShell?.includes(name) === false;
   if ([...own.keys()].some(isStray)) return { ...dated, nextStart: 'other' };
   if (command === undefined || setBySystemd.test(command)) return dated;
-  const expanded = command.replaceAll(
+  const isSame =
+    isDeepStrictEqual(flagsIn(expanded(command, variables)), flagsIn(running.command.join(' '))) &&
+    isDeepStrictEqual(forEtcd([...variables]), own);
+  if (!isSame) return { ...dated, nextStart: 'other' };
+  // `ExecStartPre` may write the files anew.
+  return printed('prepares').length > 0 ? dated : { ...dated, nextStart: 'same' };
+}
+
+/** The flags and variables that the unit names now. A start script may add more. */
+export function nextInvocationOf(printed: (kind: string) => string[]): EtcdInvocation {
+  const variables = variablesOf(printed);
+  return {
+    command: ['etcd', ...flagsIn(expanded(printed('starts')[0] ?? '', variables))],
+    environment: [...forEtcd([...variables])].map((each) => each.join('=')),
+  };
+}
+
+const variablesOf = (printed: (kind: string) => string[]): Map<string, string> =>
+  new Map([
+    ...(printed('sets').join(' ').match(word) ?? []).map(unquoted).map(nameAndValue),
+    ...variablesIn(printed('reads').join('\n')),
+  ]);
+
+const expanded = (command: string, variables: ReadonlyMap<string, string>): string =>
+  command.replaceAll(
     /\$\$|\$\{(\w+)\}|(?<= )\$(\w+)(?= |$)/g,
     (_, braced?: string, plain?: string) => {
       const name = braced ?? plain;
       return name === undefined ? '$' : (variables.get(name) ?? '');
     },
   );
-  const isSame =
-    isDeepStrictEqual(flagsIn(expanded), flagsIn(running.command.join(' '))) &&
-    isDeepStrictEqual(forEtcd([...variables]), own);
-  if (!isSame) return { ...dated, nextStart: 'other' };
-  // `ExecStartPre` may write the files anew.
-  return printed('prepares').length > 0 ? dated : { ...dated, nextStart: 'same' };
-}
 
 const setBySystemd = /\$\{?(?:[A-Z]+_DIRECTORY|HOME|INVOCATION_ID|LOGNAME|USER)\b/;
 

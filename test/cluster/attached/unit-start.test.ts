@@ -2,7 +2,12 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { printUnitStart, unitStartOf } from '../../../src/cluster/attached/unit-start.ts';
+import { lacksOfSettings } from '../../../src/cluster/attached/limits.ts';
+import {
+  nextInvocationOf,
+  printUnitStart,
+  unitStartOf,
+} from '../../../src/cluster/attached/unit-start.ts';
 import { temporaryFolder } from '../../fixtures/snapshots.ts';
 
 /** The lines, by their first word, for a unit with these properties, and this text in the file `env`. */
@@ -92,4 +97,16 @@ onLinux.for([
   ['other', [prepared, etcd, reads('env')], args],
 ] as const)('the next start is %s with %j and %j', ([expected, unit, env]) => {
   expect(unitStartOf(printedFor(unit, env), running).nextStart).toBe(expected);
+});
+
+onLinux.for([
+  [etcd, 'ETCD_FORCE_NEW_CLUSTER=true', true],
+  [etcd, 'ARGS="--name m1 --force-new-cluster"', true],
+  [script, 'ETCD_FORCE_NEW_CLUSTER="true"', true],
+  [etcd, 'ETCD_FORCE_NEW_CLUSTER=false', false],
+  [etcd, '#ETCD_FORCE_NEW_CLUSTER=true', false],
+] as const)('a restart of %s with %s in its file is refused: %s', ([unit, env, isRefused]) => {
+  const next = nextInvocationOf(printedFor([unit, reads('env')], env));
+  const { stop = '' } = lacksOfSettings({ command: ['etcd'], environment: [] }, 3, next);
+  expect(stop.includes('its unit now has `--force-new-cluster`')).toBe(isRefused);
 });
