@@ -1020,12 +1020,14 @@ describe('clients that reach no member with a quorum', () => {
     ...isolate([], { scope: 'client' }),
     links: members.map((member) => ['clients', member]),
   });
-  const judged = (cut: Cut, backMs: number) =>
+  const judged = (cut: Cut, backMs: number, more = {}) =>
     judge(
       runOf({
         events: [
           ...faultEvents({ cut: fromClients('m1', 'm2'), injectedMs: 9000, healingMs: 30_000 }),
-          ...faultEvents({ id: 'f2', cut }),
+          ...faultEvents({ id: 'f2', cut }).map((event, index) =>
+            index === 0 ? { ...event, ...more } : event,
+          ),
         ],
         operations: [
           ...steady('m3', 8000, 10_000),
@@ -1048,6 +1050,11 @@ describe('clients that reach no member with a quorum', () => {
       expect(judged(cut, 26_000).summary).toContain('after 6 s (limit 5 s)');
       expect(judged(cut, 26_000).status).toBe('violated');
     });
+  });
+
+  test('excuse nothing if the last cut flaps', () => {
+    const flapping = { name: 'flapping', cut: undefined, flaps: fromClients('m3') };
+    expect(judged(fromClients('m3'), 21_000, flapping).status).toBe('violated');
   });
 
   test('excuse nothing while one is left', () => {

@@ -19,9 +19,9 @@ export function quorumCut(run: RecordedRun): TimeSpan[] {
     .map(spanOf);
 }
 
-/** The times in which faults cut clients off from every member that could have accepted a write. */
+/** The times in which faults cut clients off from every member that could have accepted a write. One that flaps may be off at any time. */
 export const outOfReach = (run: RecordedRun): TimeSpan[] =>
-  momentsOf(withoutStates(run, ['exited']))
+  momentsOf(withoutStates(run, ['exited']), { withFlaps: false })
     .filter(({ injectingMs, effect: { isolated, stranded, down }, unreached }) => {
       const useless = [...unreached, ...isolated, ...stranded, ...down];
       return (
@@ -39,9 +39,9 @@ const spanOf = ({ injectingMs, endsMs }: Pick<Fault, 'injectingMs' | 'endsMs'>):
  * The joint effect of all faults between any two changes. While one of them comes or goes it is not known for sure, but
  * the others may suffice. A flapping fault counts for all of its time.
  */
-function momentsOf(run: RecordedRun) {
+function momentsOf(run: RecordedRun, { withFlaps = true } = {}) {
   const faults = faultsOf(run)
-    .map((fault) => ({ ...fault, cut: fault.cut ?? fault.flaps }))
+    .map((fault) => ({ ...fault, cut: fault.cut ?? (withFlaps ? fault.flaps : undefined) }))
     .filter(({ cut }) => cut !== undefined);
   const changes = [...eventsOf(run, 'member.state'), ...eventsOf(run, 'membership')];
   const times = new Set([
