@@ -53,7 +53,9 @@ function judge(run: RecordedRun, { within }: z.output<typeof options>): Findings
     .filter((cut) => !hasFaults || !cut.isStep || canBeJudged(run, cut, boundMs));
   const { proven: leaderless, unknown } = leaderlessSpans(run, cuts, boundMs);
   const judgedSpans = leaderless.map((span) => noLeader(run, span, cuts, boundMs));
-  const untimed = faultsOf(run).filter(({ name, flaps }) => name === 'disk-stall' || isCut(flaps));
+  const untimed = faultsOf(run).filter(
+    ({ cause, flaps }) => cause === 'disk-stall' || isCut(flaps),
+  );
   const replaced = untimed.map((fault) => judgeReplacement(run, fault, boundMs));
   const unchecked = listed(
     untimed.flatMap(({ title }, index) => (replaced[index] ? [] : `"${title}"`)),
@@ -159,7 +161,7 @@ function noLeader(
   return { violation: tooLate(`${none}, ${when}`, times) };
 }
 
-/** A late election is inconclusive if heavy packet loss may have cost the remaining members their majority. */
+/** A late election is inconclusive if a fault with an uncertain effect may have cost the remaining members their majority. */
 function unlessLossy(
   run: RecordedRun,
   cuts: readonly CutWindow[],

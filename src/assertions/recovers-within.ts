@@ -198,7 +198,7 @@ function judgeFault(
   }
   const { flaps, flapsForMs = 0 } = window;
   if (flaps && effectAt(planned, window.injectingMs, flaps).leadership.kind === 'impossible') {
-    // The journal does not say when the quorum returned, so this is an upper bound.
+    // A pause of the fault may be too short for an election, so this is an upper bound.
     const mostMs = Math.max(lengthOf(gap.avoidable), gap.longestMs - flapsForMs);
     const held = `Writes resumed at most ${formatDuration(mostMs)} after each cycle (limit ${formatDuration(boundMs)})`;
     const unknown = `${held} of "${window.title}". For the exact time, inject the fault in a loop instead`;

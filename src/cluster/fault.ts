@@ -88,6 +88,8 @@ export interface PreparedFault extends PreparedDamage {
    * the `last` check, right before the heal, may take longer.
    */
   verifyActive(check?: 'cheap' | 'last'): Promise<unknown>;
+  /** If it comes and goes: when it has been off so far, by `performance.now()`. */
+  pauses?(): readonly (readonly [fromMs: number, toMs: number])[];
   heal(): Promise<unknown>;
   /**
    * Returns evidence that everything is as before. Throws `StateNotRestored` if the fault is gone but

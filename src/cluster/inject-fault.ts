@@ -195,7 +195,11 @@ async function revertFault(
   held: Promise<readonly Session[]>,
   { nowMs, write, owner }: FaultContext,
 ): Promise<void> {
-  write({ type: 'fault.healing', t: nowMs(), fault: id });
+  const offsetMs = nowMs() - performance.now();
+  const pauses = prepared
+    .pauses?.()
+    .map(([fromMs, toMs]) => ({ startMs: fromMs + offsetMs, endMs: toMs + offsetMs }));
+  write({ type: 'fault.healing', t: nowMs(), fault: id, ...(pauses && { pauses }) });
   try {
     const sessions = await held;
     for (const session of sessions) {

@@ -5,6 +5,8 @@ import { eventsOf, memoized, type RecordedRun, observed } from '../record/journa
 export interface Fault {
   readonly id: string;
   readonly name: string;
+  /** The same, but of a flapping fault the name of the one that it repeats. */
+  readonly cause: string;
   readonly title: string;
   /** What it did to the cluster, in past tense; absent in older journals. */
   readonly effect?: string;
@@ -14,10 +16,12 @@ export interface Fault {
   /** The leader that a majority reported at its injection. */
   readonly leader: string | null;
   readonly cut?: Cut;
-  /** What it cuts in each cycle, at moments that the journal does not have. */
+  /** What it cuts in each cycle. */
   readonly flaps?: Cut;
   /** How long it does so in each cycle, at least. */
   readonly flapsForMs?: number;
+  /** From `injectingMs` to `endsMs`, without the times in which a flapping fault certainly had no effect. */
+  readonly spells: readonly Pick<Fault, 'injectingMs' | 'endsMs'>[];
   /** Links on which it drops so many packets that they may be unusable. */
   readonly lossy?: Cut;
   /** It may slow down the whole Docker host. */
@@ -84,9 +88,14 @@ function faultOf(
     lastMs,
   );
   const story = life.reduce(told, { state: 'injecting', proof: 'none', evidence: [] });
+  const cause = name === 'flapping' ? (injecting.parameters['fault'] as string) : name;
+  const naturalRevert = injecting.parameters['heal'] === 'natural' || cause === 'loss';
+  const pauses = (!naturalRevert && first(life, 'fault.healing')?.pauses) || [];
+  const starts = [injecting.t, ...pauses.map(({ endMs }) => endMs)];
   return {
     id,
     name,
+    cause,
     title,
     ...(effect !== undefined && { effect }),
     targets,
@@ -99,7 +108,11 @@ function faultOf(
     }),
     ...(injecting.lossy && { lossy: injecting.lossy }),
     loadsHost: injecting.loadsHost === true,
-    naturalRevert: injecting.parameters['heal'] === 'natural' || injecting.name === 'loss',
+    naturalRevert,
+    spells: starts.map((injectingMs, nth) => ({
+      injectingMs: Math.min(injectingMs, endsMs),
+      endsMs: Math.min(pauses[nth]?.startMs ?? Infinity, endsMs),
+    })),
     injectingMs: injecting.t,
     injectedMs,
     endsMs,

@@ -35,8 +35,8 @@ export function isExplained(
 }
 
 /** Some kernels count the time for which a quota stops etcd as waiting for a processor. */
-const mayStall = ({ loadsHost, name, targets }: Fault, member: string | undefined): boolean =>
-  loadsHost || (name === 'cpu-quota' && member !== undefined && targets.includes(member));
+const mayStall = ({ loadsHost, cause, targets }: Fault, member: string | undefined): boolean =>
+  loadsHost || (cause === 'cpu-quota' && member !== undefined && targets.includes(member));
 
 /**
  * Stalls between two times, in their order, unless a fault may have caused them. Several processes record a stall of the

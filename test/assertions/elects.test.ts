@@ -5,6 +5,7 @@ import type { Cut, JournalEvent } from '../../src/record/journal/events.ts';
 import {
   elected,
   faultEvents,
+  flappingEvents,
   finalState,
   five,
   isolate,
@@ -667,6 +668,33 @@ describe('members stay connected', () => {
     const late = [elected('m2', 3, 19_000), leaderSeen('m2', 3, 19_100)];
     const events = [...before, ...loss, ...kill, ...late, stillRunning(30_000)];
     expect(judge(runOf({ events })).status).toBe(status);
+  });
+
+  test.each([
+    [18_000, 'inconclusive'],
+    [9500, 'violated'],
+  ])(
+    'a late election after a kill, with a survivor that flaps until %i ms, is %s',
+    (startMs, status) => {
+      const flapping = flappingEvents(isolate(['m2']), [{ startMs, endMs: 30_000 }]);
+      const kill = faultEvents({ cut: membersDown(['m1']) });
+      const late = [elected('m2', 3, 19_000), leaderSeen('m2', 3, 19_100), stillRunning(31_000)];
+      expect(judge(runOf({ events: [...before, ...flapping, ...kill, ...late] })).status).toBe(
+        status,
+      );
+    },
+  );
+
+  test.each([
+    ['m2', 'inconclusive'],
+    ['m1', 'violated'],
+  ])('a late election after a kill of m1, with a stalled disk of %s, is %s', (target, status) => {
+    const stall = faultEvents({ id: 'f2', name: 'disk-stall', injectedMs: 9000 }).map((event) =>
+      event.type === 'fault.injecting' ? { ...event, targets: [target] } : event,
+    );
+    const kill = faultEvents({ cut: membersDown(['m1']) });
+    const late = [elected('m2', 3, 19_000), leaderSeen('m2', 3, 19_100), stillRunning(31_000)];
+    expect(judge(runOf({ events: [...before, ...stall, ...kill, ...late] })).status).toBe(status);
   });
 
   test.each([

@@ -305,3 +305,14 @@ test('names a panic while a member is stopped', () => {
     'No crash in 1 member start',
   );
 });
+
+test.each([
+  ['wrong-flag', 'No crash'],
+  ['partition', 'crashed: exit code 2'],
+])('an exit under a repeated %s: %s', (fault, summary) => {
+  const flaps = faultEvents({ name: 'flapping', injectedMs: 1300, healingMs: 2000 }).map((event) =>
+    event.type === 'fault.injecting' ? { ...event, targets: ['m2'], parameters: { fault } } : event,
+  );
+  const events = [...restart, ...flaps, state(1500, 'exited', 'exit code 2: ')];
+  expect(judge(runOf({ events })).summary).toContain(summary);
+});

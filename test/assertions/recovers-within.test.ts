@@ -5,6 +5,7 @@ import type { Cut, JournalEvent } from '../../src/record/journal/events.ts';
 import type { Operation } from '../../src/record/history/operation.ts';
 import {
   faultEvents,
+  flappingEvents,
   isolate,
   learnerFromStart,
   notOk,
@@ -1020,14 +1021,12 @@ describe('clients that reach no member with a quorum', () => {
     ...isolate([], { scope: 'client' }),
     links: members.map((member) => ['clients', member]),
   });
-  const judged = (cut: Cut, backMs: number, more = {}) =>
+  const judged = (cut: Cut, backMs: number) =>
     judge(
       runOf({
         events: [
           ...faultEvents({ cut: fromClients('m1', 'm2'), injectedMs: 9000, healingMs: 30_000 }),
-          ...faultEvents({ id: 'f2', cut }).map((event, index) =>
-            index === 0 ? { ...event, ...more } : event,
-          ),
+          ...faultEvents({ id: 'f2', cut }),
         ],
         operations: [
           ...steady('m3', 8000, 10_000),
@@ -1052,12 +1051,34 @@ describe('clients that reach no member with a quorum', () => {
     });
   });
 
-  test('excuse nothing if the last cut flaps', () => {
-    const flapping = { name: 'flapping', cut: undefined, flaps: fromClients('m3') };
-    expect(judged(fromClients('m3'), 21_000, flapping).status).toBe('violated');
-  });
-
   test('excuse nothing while one is left', () => {
     expect(judged(isolate(['m2']), 21_000).status).toBe('violated');
+  });
+});
+
+describe.for([
+  ['its peers', isolate(['m2'])],
+  [
+    'clients',
+    {
+      ...isolate([], { scope: 'client' }),
+      links: [
+        ['clients', 'm2'],
+        ['clients', 'm3'],
+      ],
+    },
+  ],
+] as const)('m1 is down, and a flapping fault cuts m2 off from %s', ([, flaps]) => {
+  test.for([
+    [9500, 'violated'],
+    [17_000, 'held'],
+  ] as const)('until %i ms: an outage until 18 s is %s', ([startMs, status]) => {
+    const events = [
+      ...flappingEvents(flaps, [{ startMs, endMs: 30_000 }]),
+      ...faultEvents({ id: 'f2', cut: membersDown(['m1']) }),
+    ];
+    const stuck = notOk('unknown', aPut, { at: 10_050, tookMs: 7000, member: 'm3' });
+    const operations = [...steady('m3', 8000, 10_000), stuck, ...steady('m3', 18_000, 32_000)];
+    expect(judge(runOf({ events, operations })).status).toBe(status);
   });
 });

@@ -45,7 +45,7 @@ const exitedBetween = (run: RecordedRun, name: string, fromMs: number, toMs: num
 export const wasCaused = (run: RecordedRun, { member, t, detail = '' }: StateChange): boolean =>
   !isMistake.test(detail) &&
   faultsOf(run).some(
-    ({ name, targets, injectingMs, endsMs, overMs }) =>
+    ({ cause: name, targets, injectingMs, endsMs, overMs }) =>
       faultsThatEndIt.includes(name) &&
       (name !== 'memory-limit' || !isPanic.test(detail)) &&
       (!lostEntries.test(detail) ||

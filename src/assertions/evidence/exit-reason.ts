@@ -1,6 +1,6 @@
 /** A line of etcd's log for people: of a JSON line at the end of `text`, only its message, error and panic. */
 export function exitReason(text = 'reason unknown'): string {
-  const line = text.replace(/^exit code \d+: /, '');
+  const line = text.replace(/^exit code \d+: (?=\S)/, '').replace(/^(exit code \d+): $/, '$1');
   const json = /\{".*$/s.exec(line);
   if (json === null) return line;
   const fields = ['msg', 'error', 'panic'].flatMap(

@@ -5,10 +5,10 @@ import type { RecordedRun } from '../../record/journal/recorded-run.ts';
 import { effectAt } from '../../facts/cluster.ts';
 import type { CutWindow } from './cut-windows.ts';
 
-type Times = Pick<Fault, 'injectingMs' | 'revertedMs'>;
+type Times = Pick<Fault, 'injectingMs' | 'revertedMs'> & { readonly isReset?: boolean };
 
 /**
- * Names the faults with heavy packet loss that may explain a time without a leader: with them and `cuts`, a majority was
+ * Names the faults that flap, stall a disk or drop many packets, and may explain a time without a leader: with them and `cuts`, a majority was
  * never certain for longer than `limitMs`.
  */
 export function noMajority(
@@ -18,7 +18,7 @@ export function noMajority(
 ): string | undefined {
   // Links that served a leader for that long after the revert have recovered.
   const meets = (each: Times) => each.injectingMs < toMs && fromMs < each.revertedMs + limitMs;
-  const lossy = faultsOf(run).filter((fault) => fault.lossy && meets(fault));
+  const lossy = faultsOf(run).flatMap(unsteadyCuts).filter(meets);
   // The election after a cut without any quorum is due only after its revert, and clients do not vote.
   const beside = cuts.filter(
     (each) =>
@@ -26,7 +26,7 @@ export function noMajority(
   );
   const isDoubtful = (t: number): boolean => {
     const isActive = (each: Times) => each.injectingMs <= t && t < backoffEndMs(each);
-    const losses = lossy.filter(isActive).flatMap((fault) => fault.lossy ?? []);
+    const losses = lossy.filter(isActive).map(({ cut }) => cut);
     const all = [...losses, ...beside.filter(isActive).map(({ cut }) => cut)];
     return (
       losses[0] !== undefined &&
@@ -43,8 +43,24 @@ export function noMajority(
     else if (endMs - certainSinceMs > limitMs) return undefined;
   }
   return certainSinceMs > fromMs
-    ? `${listed(lossy.map(({ title }) => `"${title}"`))} may have left no member a majority`
+    ? `${listed([...new Set(lossy.map(({ title }) => `"${title}"`))])} may have left no member a majority`
     : undefined;
+}
+
+function unsteadyCuts(fault: Fault) {
+  const { title, cause, targets, lossy, flaps, spells, injectingMs, revertedMs } = fault;
+  if (lossy) return [{ title, cut: lossy, injectingMs, revertedMs }];
+  // A member that cannot sync cannot vote.
+  const stalled: Cut = { links: [], scope: 'peer', down: [...targets], leader: null, term: 0 };
+  const cut = cause === 'disk-stall' ? stalled : flaps;
+  if (cut === undefined || cut.scope === 'client') return [];
+  return spells.map((spell) => ({
+    title,
+    cut,
+    injectingMs: spell.injectingMs,
+    revertedMs: spell.endsMs,
+    isReset: !fault.naturalRevert,
+  }));
 }
 
 const joined = (first: Cut, all: readonly Cut[]): Cut => ({
@@ -55,4 +71,5 @@ const joined = (first: Cut, all: readonly Cut[]): Cut => ({
 });
 
 /** After the revert, the backoff of TCP may last as long as the fault did. */
-const backoffEndMs = ({ injectingMs, revertedMs }: Times): number => 2 * revertedMs - injectingMs;
+const backoffEndMs = ({ injectingMs, revertedMs, isReset }: Times): number =>
+  isReset ? revertedMs : 2 * revertedMs - injectingMs;

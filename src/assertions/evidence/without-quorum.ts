@@ -19,9 +19,9 @@ export function quorumCut(run: RecordedRun): TimeSpan[] {
     .map(spanOf);
 }
 
-/** The times in which faults cut clients off from every member that could have accepted a write. One that flaps may be off at any time. */
+/** The times in which faults cut clients off from every member that could have accepted a write. */
 export const outOfReach = (run: RecordedRun): TimeSpan[] =>
-  momentsOf(withoutStates(run, ['exited']), { withFlaps: false })
+  momentsOf(withoutStates(run, ['exited']))
     .filter(({ injectingMs, effect: { isolated, stranded, down }, unreached }) => {
       const useless = [...unreached, ...isolated, ...stranded, ...down];
       return (
@@ -37,12 +37,12 @@ const spanOf = ({ injectingMs, endsMs }: Pick<Fault, 'injectingMs' | 'endsMs'>):
 
 /**
  * The joint effect of all faults between any two changes. While one of them comes or goes it is not known for sure, but
- * the others may suffice. A flapping fault counts for all of its time.
+ * the others may suffice.
  */
-function momentsOf(run: RecordedRun, { withFlaps = true } = {}) {
-  const faults = faultsOf(run)
-    .map((fault) => ({ ...fault, cut: fault.cut ?? (withFlaps ? fault.flaps : undefined) }))
-    .filter(({ cut }) => cut !== undefined);
+function momentsOf(run: RecordedRun) {
+  const faults = faultsOf(run).flatMap(({ flaps, cut = flaps, spells }) =>
+    cut ? spells.map((spell) => ({ ...spell, cut })) : [],
+  );
   const changes = [...eventsOf(run, 'member.state'), ...eventsOf(run, 'membership')];
   const times = new Set([
     ...faults.flatMap(({ injectingMs, endsMs }) => [injectingMs, endsMs]),
@@ -52,7 +52,7 @@ function momentsOf(run: RecordedRun, { withFlaps = true } = {}) {
   return sorted.slice(1).flatMap((endsMs, index) => {
     const injectingMs = sorted[index] ?? 0;
     const cuts = faults.flatMap((fault) =>
-      fault.injectingMs <= injectingMs && endsMs <= fault.endsMs ? (fault.cut ?? []) : [],
+      fault.injectingMs <= injectingMs && endsMs <= fault.endsMs ? fault.cut : [],
     );
     const ofPeers = cuts.filter(({ scope }) => scope !== 'client');
     const first = ofPeers[0] ?? cuts[0];

@@ -59,6 +59,7 @@ export function repeatedly(fault: GivenFault<HealableFault>, duty: DutyCycle): H
     effect: `${fault.effect ?? `“${fault.title}” was active`} repeatedly (${rhythm})`,
     undo: fault.undo,
     external: fault.external,
+    ...(fault.loadsHost && { loadsHost: true }),
     targets: fault.targets,
     atTimes: fault.atTimes ?? fault,
     parameters: {
@@ -83,6 +84,7 @@ function prepare(
   firstCycle.promise.catch(() => undefined); // `verify` reports it, if it is called
   let failure: unknown;
   let completed = 0;
+  const [healedMs, injectingMs]: [number[], number[]] = [[], []];
   let loop: Promise<void> = Promise.resolve();
 
   /** Waits for the rest of a phase; the heal aborts it. */
@@ -99,6 +101,7 @@ function prepare(
   const off = async (): Promise<string[]> => {
     const sinceMs = performance.now();
     await inner.heal();
+    healedMs.push(performance.now());
     const evidence = await inner.verifyHealed();
     await endOfPhase(sinceMs, offMs);
     return evidence;
@@ -111,6 +114,7 @@ function prepare(
       firstCycle.resolve(evidence);
       if (completed >= cycles) return;
       sinceMs = performance.now();
+      injectingMs.push(sinceMs);
       // Fails if the fault was reverted from outside since the last injection.
       await injecting(id, sessions, () => inner.inject());
     }
@@ -131,6 +135,7 @@ function prepare(
       if (failure !== undefined)
         throw new FaultNotVerified(`cycle ${completed + 1} failed: ${messageOf(failure)}`);
     },
+    pauses: () => healedMs.map((fromMs, nth) => [fromMs, injectingMs[nth] ?? performance.now()]),
     async heal() {
       stopping.abort();
       await loop;

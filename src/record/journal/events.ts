@@ -191,7 +191,12 @@ export const journalEvent = z.discriminatedUnion('type', [
   z.object({ type: z.literal('fault.proved'), ...fault, evidence: z.array(z.string()) }),
   /** The fault had no effect, or lost it before it was reverted. */
   z.object({ type: z.literal('fault.unproved'), ...fault, reason: z.string() }),
-  z.object({ type: z.literal('fault.healing'), ...fault }),
+  z.object({
+    type: z.literal('fault.healing'),
+    ...fault,
+    /** When a flapping fault was off. Absent in older journals. */
+    pauses: z.array(z.object({ startMs: z.number(), endMs: z.number() })).optional(),
+  }),
   z.object({ type: z.literal('fault.healed'), ...fault, evidence: z.array(z.string()) }),
   z.object({
     type: z.literal('fault.heal-failed'),

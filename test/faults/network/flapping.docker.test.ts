@@ -43,6 +43,9 @@ describe('a flapping fault', () => {
       expect(evidence[0]).toMatch(/^m1 → m2: [1-9]\d* packets dropped at m2/);
       expect(evidence.at(-1)).toMatch(/^m\d reaches m\d on port 2380 again$/);
       await until('the second cycle', 30_000, async () => (await on()) || undefined);
+      const [fromMs, toMs] = prepared.pauses!()[0]!;
+      expect(toMs - fromMs).toBeGreaterThan(0);
+      expect(toMs).toBeLessThan(performance.now());
       await prepared.verifyActive();
       await until('its end', 30_000, async () => !(await on()) || undefined);
     } finally {
