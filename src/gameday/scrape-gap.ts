@@ -1,8 +1,8 @@
-import { query, queryRange, type Recorded, recordingRules } from '../alerts/prometheus.ts';
+import { query, queryRange, type Recorded } from '../alerts/prometheus.ts';
 import { rulesBehind, selectorsOf } from '../alerts/promql.ts';
 import { messageOf } from '../lib/errors.ts';
 import { amount, duration } from '../report/format.ts';
-import { rulesNamedIn } from './alert-rules.ts';
+import { rulesNamedIn, rulesReadBy } from './alert-rules.ts';
 import type { Condition } from './plan.ts';
 
 /** How the targets behind a condition were scraped during a stage. */
@@ -21,8 +21,9 @@ export async function scrapeGap(
 ): Promise<ScrapeGap | undefined> {
   const { prometheus, query: promql = '' } = condition;
   if (prometheus === undefined) return undefined;
-  const exprs = [promql, ...(await rulesNamedIn(condition)).map(({ expr = '' }) => expr)];
-  const recorded = await recordingRules(prometheus, exprs).catch(() => []);
+  const own = [promql, ...(await rulesNamedIn(condition)).map(({ expr = '' }) => expr)];
+  const { alerts, recorded } = await rulesReadBy(prometheus, own);
+  const exprs = [...own, ...alerts.map(({ expr = '' }) => expr)];
   const selectors = new Set(exprs.flatMap((expr) => scrapedSelectors(expr, recorded)));
   const gaps = await Promise.all(
     [...selectors].map((selector) => {

@@ -1056,7 +1056,7 @@ describe('clients that reach no member with a quorum', () => {
   });
 });
 
-describe.for([
+describe.for<[string, Cut]>([
   ['its peers', isolate(['m2'])],
   [
     'clients',
@@ -1068,7 +1068,7 @@ describe.for([
       ],
     },
   ],
-] as const)('m1 is down, and a flapping fault cuts m2 off from %s', ([, flaps]) => {
+])('m1 is down, and a flapping fault cuts m2 off from %s', ([, flaps]) => {
   test.for([
     [9500, 'violated'],
     [17_000, 'held'],

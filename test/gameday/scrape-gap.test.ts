@@ -8,6 +8,7 @@ import { scrapeGap } from '../../src/gameday/scrape-gap.ts';
 const rules = [
   { type: 'recording', name: 'errors:rate', query: 'rate(errors[5m])' },
   { name: 'Errors', query: 'errors:rate > 0' },
+  { name: 'Page', query: 'count(ALERTS{alertname="Errors"}) > 0' },
 ];
 
 /** Asks a fake Prometheus. For each second, `own` counts the scraped targets that export `errors`, and `job` those of their job. */
@@ -48,4 +49,8 @@ test.for([
 test('a query that names an alert has the gaps of its rule', async () => {
   const query = 'count(ALERTS{alertname="Errors"}) or vector(0)';
   expect((await gapWith([1, 0, 1], [1, 0, 1], 0, { query }))?.kind).toBe('job');
+});
+
+test('an alert that reads another one has its gaps', async () => {
+  expect((await gapWith([1, 0, 1], [1, 0, 1], 0, { alert: 'Page' }))?.kind).toBe('job');
 });
