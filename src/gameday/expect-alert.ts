@@ -5,6 +5,7 @@ import type { Reading } from './conditions.ts';
 import type { StageEnd } from './judge-day.ts';
 import type { Condition, Stage } from './plan.ts';
 import type { StageContext } from './run-stages.ts';
+import { blindAfterMs } from './watch-conditions.ts';
 
 type ExpectedAlert = NonNullable<Stage['expectAlert']>;
 
@@ -48,6 +49,8 @@ export async function expectAlert(
   };
   const seen = (async () => {
     let silentMs = startedMs;
+    /** When the last look began that found it silent. */
+    let askedMs = startedMs;
     let isFirst = true;
     let pendingMs = Infinity;
     /** When an alert that it reads was first pending or firing. It lasts, because the rule sees that one fire only later. */
@@ -56,6 +59,7 @@ export async function expectAlert(
     const blind = new Map<number, { forMs: number; value: string }>();
     for (;;) {
       const isLast = ended.signal.aborted;
+      const lookMs = clock.nowMs();
       const seenNow = await look();
       // One answer can get lost.
       const {
@@ -67,19 +71,25 @@ export async function expectAlert(
       } = isLast && seenNow.state === 'no data' ? await look() : seenNow;
       const nowMs = clock.nowMs();
       if (state === 'no data') blind.set(silentMs, { forMs: nowMs - silentMs, value });
+      else if (state === 'holds' && nowMs - silentMs >= blindAfterMs && !blind.has(silentMs))
+        blind.set(silentMs, {
+          forMs: nowMs - silentMs,
+          value: 'this machine or Prometheus stalled',
+        });
       if (state === 'broken' || isLast)
         return {
           state,
           value,
           nowMs,
           silentMs,
+          askedMs,
           pendingMs: Math.min(pendingMs, causeMs),
           isFirst,
           blind,
         };
       if (state === 'holds') {
         if (readsPending ?? readsFiring) causeMs = Math.min(causeMs, isFirst ? -Infinity : nowMs);
-        [silentMs, isFirst] = [nowMs, isFirst && isPending];
+        [askedMs, silentMs, isFirst] = [lookMs, nowMs, isFirst && isPending];
         pendingMs = isPending ? Math.min(pendingMs, nowMs) : Infinity;
       }
       await clock.sleep(everyMs, ended.signal);
@@ -88,7 +98,7 @@ export async function expectAlert(
   try {
     const end = await perform();
     ended.abort();
-    const { nowMs, silentMs, pendingMs, blind, ...last } = await seen;
+    const { nowMs, silentMs, askedMs, pendingMs, blind, ...last } = await seen;
     const fromMs = end.injectedMs ?? startedMs;
     const afterMs = nowMs - fromMs;
     const isInTime = last.state === 'broken' && afterMs <= withinMs;
@@ -111,6 +121,7 @@ export async function expectAlert(
       ...last,
       ...reading,
       afterMs: hadMs,
+      silentForMs: Math.max(0, askedMs - fromMs),
       wasPending: pendingMs < fromMs,
     });
     return ruleProblem ? { ...judged, result: `${judged.result} ${ruleProblem}.` } : judged;
@@ -125,13 +136,15 @@ export function withAlert(
   { name, within }: ExpectedAlert,
   alert: Reading & {
     readonly afterMs: number;
+    /** It began to fire between this time and `afterMs`. */
+    readonly silentForMs?: number;
     /** It was never seen inactive before. */
     readonly isFirst: boolean;
     /** It has been pending since before the injection, or an alert that it reads. */
     readonly wasPending?: boolean;
   },
 ): StageEnd {
-  const { state, afterMs, isFirst, wasPending, value } = alert;
+  const { state, afterMs, silentForMs = afterMs, isFirst, wasPending, value } = alert;
   const withinMs = durationMs(within);
   const say = (worst: StageEnd['state'], text: string): StageEnd => ({
     ...end,
@@ -156,7 +169,10 @@ export function withAlert(
       'inconclusive',
       `The alert ${name} ${afterMs < 0 ? 'fired' : 'or its cause was active'} before the fault was injected.`,
     );
-  const fired = `The alert ${name} fired after ${duration(afterMs)}`;
+  const isOpen = silentForMs < withinMs && withinMs < afterMs;
+  const from = isOpen || afterMs - silentForMs > 2 * everyMs ? `${duration(silentForMs)} to ` : '';
+  const fired = `The alert ${name} fired after ${from}${duration(afterMs)}`;
+  if (isOpen) return say('inconclusive', `${fired}, perhaps later than ${duration(withinMs)}.`);
   return afterMs <= withinMs
     ? say('passed', `${fired}.`)
     : say('failed', `${fired}, later than ${duration(withinMs)}.`);

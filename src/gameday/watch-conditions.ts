@@ -1,9 +1,12 @@
+import { duration } from '../report/format.ts';
 import type { Reading } from './conditions.ts';
 import { stopReason, withReading } from './judge-day.ts';
 import { type Condition, conditionTitle } from './plan.ts';
 import type { StageContext } from './run-stages.ts';
 
 export const lookEveryMs = 1000;
+/** The usual interval of Prometheus. Between two answers that are this far apart, an alert may come and go. */
+export const blindAfterMs = 15_000;
 
 /** Records when the hypothesis does not hold, and returns the worst reading of each such condition. */
 export async function watchHypothesis(
@@ -54,6 +57,7 @@ async function follow(
 ): Promise<void> {
   const { plan, clock } = context;
   let sinceMs = firstMs;
+  let answeredMs = clock.nowMs();
   for (let isLast = false; !isLast;) {
     isLast = signal.aborted;
     const t = clock.nowMs();
@@ -63,7 +67,13 @@ async function follow(
       if (!plan.hypothesis.includes(condition)) fromMs = clock.nowMs();
       return reading;
     };
-    onReading(await readTwice(ask, context));
+    const reading = await readTwice(ask, context);
+    const blindMs = clock.nowMs() - answeredMs;
+    answeredMs = clock.nowMs();
+    // Prometheus is asked only about the present.
+    if (blindMs >= blindAfterMs && condition.prometheus && plan.hypothesis.includes(condition))
+      onReading({ state: 'no data', value: `there was no answer for ${duration(blindMs)}` });
+    onReading(reading);
     sinceMs = t;
     if (!isLast) await clock.sleep(lookEveryMs, signal);
   }

@@ -15,13 +15,18 @@ async function stage(
   lastsMs = 10_000,
   injectedMs?: number,
   faultMs = Infinity,
+  answerMs = 0,
 ): Promise<StageEnd> {
   const clock = virtualClock();
   const run = expectAlert(
     expected,
     {
       clock,
-      read: async () => readAt(clock.nowMs()),
+      async read() {
+        const reading = readAt(clock.nowMs());
+        if (answerMs > 0) await clock.sleep(answerMs, new AbortController().signal);
+        return reading;
+      },
     },
     async () => {
       await clock.sleep(lastsMs, new AbortController().signal);
@@ -238,3 +243,21 @@ test.for([
     });
   },
 );
+
+test.for([
+  [4500, 'inconclusive', 'fired after 3 s to 8 s, perhaps later than 5 s'],
+  [7500, 'failed', 'fired after 6 s to 11 s, later than 5 s'],
+] as const)('answers take 2 s, and the alert fires at %i ms: %s', async ([ms, state, text]) => {
+  const { result, ...end } = await stage(
+    (t) => (t < ms ? silent : firing),
+    20_000,
+    0,
+    Infinity,
+    2000,
+  );
+  expect([end.state, result]).toEqual([state, expect.stringContaining(text)]);
+});
+
+test('silence between answers that are far apart proves nothing', async () => {
+  expect((await stage(() => silent, 60_000, 0, Infinity, 20_000)).state).toBe('inconclusive');
+});

@@ -1,0 +1,24 @@
+import { expect, test } from 'vitest';
+import type { StageContext } from '../../src/gameday/run-stages.ts';
+import { watchHypothesis } from '../../src/gameday/watch-conditions.ts';
+
+test.for([
+  [5000, []],
+  [22_000, [{ state: 'no data', value: 'there was no answer for 22 s', title: 'no alert Down' }]],
+] as const)('an alert that was not asked for during %i ms', async ([stalledMs, lapses]) => {
+  const ended = new AbortController();
+  let nowMs = 0;
+  const context = {
+    plan: { hypothesis: [{ prometheus: 'http://p', alert: 'Down' }] },
+    day: { hypothesis: [] },
+    read: async () => ({ state: 'holds', value: 'silent' }),
+    clock: {
+      nowMs: () => nowMs,
+      async sleep() {
+        nowMs += stalledMs;
+        ended.abort();
+      },
+    },
+  } as unknown as StageContext;
+  expect(await watchHypothesis(context, ended.signal, 0)).toEqual(lapses);
+});
