@@ -57,13 +57,14 @@ async function gapOf(
   const step = Math.ceil(seconds / 200);
   const range = { from: now - seconds, to: now, step };
   // A series may end for good reasons; only a failed scrape, or a target that is gone, is a gap.
-  const scraped = async (labels: string): Promise<number[]> => {
-    const had = `last_over_time(${selector}[${seconds + 300}s])`;
-    const targets = `up and on (job, instance) (${selector} or (up == 1 and on (${labels}) ${had}))`;
-    const [counts = []] = await queryRange(prometheus, `count(${targets}) or vector(0)`, range);
+  const had = `last_over_time(${selector}[${seconds + 300}s])`;
+  const scraped = (labels: string): string =>
+    `(up and on (job, instance) (${selector} or (up == 1 and on (${labels}) ${had})))`;
+  const countsOf = async (series: string): Promise<number[]> => {
+    const [counts = []] = await queryRange(prometheus, `count(${series}) or vector(0)`, range);
     return counts.map(([, count]) => count);
   };
-  const counts = await scraped('job, instance');
+  const counts = await countsOf(scraped('job, instance'));
   const [atStart = 0] = counts;
   const lost = `up == 0 and on (job, instance) ${selector} offset ${seconds}s unless on (job, instance) ${selector}`;
   const down = (await query(prometheus, lost)).values.length;
@@ -72,12 +73,21 @@ async function gapOf(
     return { kind: 'ongoing', text: `Prometheus still cannot scrape ${ofTargets(down)}` };
   const least = Math.min(atStart, ...counts);
   if (least === atStart) return undefined;
-  const blind = least > 0 ? [] : (await scraped('job')).filter((count) => count === 0);
+  const blind = least > 0 ? [] : (await countsOf(scraped('job'))).filter((count) => count === 0);
   const during = (steps: number) => `for about ${duration(1000 * step * steps)}`;
   if (blind.length > 0)
     return {
       kind: 'job',
       text: `Prometheus scraped no target of ${selector} ${during(blind.length)}`,
+    };
+  // Another job may be another cluster. One with a single target may be one member.
+  const jobs = `count by (job) (up and on (job) ${had}) > 1`;
+  const unscraped = await countsOf(`${jobs} unless on (job) ${scraped('job')}`);
+  const partly = unscraped.filter((count) => count > (unscraped[0] ?? 0));
+  if (partly.length > 0)
+    return {
+      kind: 'job',
+      text: `Prometheus scraped no target in one of the jobs of ${selector} ${during(partly.length)}`,
     };
   const steps = counts.filter((count) => count < atStart).length;
   return {

@@ -17,10 +17,12 @@ async function gapWith(
   job: readonly number[],
   down: number,
   condition: Condition = { alert: 'Errors' },
+  unscrapedJobs = [0],
 ) {
   await using server = createServer(({ url = '' }, response) => {
     const asked = new URL(url, 'http://localhost').searchParams.get('query') ?? '';
-    const counts = asked.includes('ALERTS') ? [0] : asked.includes('on (job) ') ? job : own;
+    const ofJobs = asked.includes('count by (job)') ? unscrapedJobs : job;
+    const counts = asked.includes('ALERTS') ? [0] : asked.includes('on (job) ') ? ofJobs : own;
     const result = url.includes('query_range')
       ? counts && [{ values: counts.map((count, t) => [t, `${count}`]) }]
       : Array.from({ length: asked === 'time()' ? 1 : down }, () => ({ value: [0, '1000'] }));
@@ -53,4 +55,11 @@ test('a query that names an alert has the gaps of its rule', async () => {
 
 test('an alert that reads another one has its gaps', async () => {
   expect((await gapWith([1, 0, 1], [1, 0, 1], 0, { alert: 'Page' }))?.kind).toBe('job');
+});
+
+test.for([
+  [[0, 1, 0], 'job'],
+  [[1, 1, 1], 'some'],
+] as const)('another job hides no gap: %j jobs without scrapes', async ([jobs, kind]) => {
+  expect((await gapWith([4, 1, 4], [4, 1, 4], 0, undefined, [...jobs]))?.kind).toBe(kind);
 });
