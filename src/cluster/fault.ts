@@ -1,4 +1,4 @@
-import type { Cut } from '../record/journal/events.ts';
+import type { Cut, Delay } from '../record/journal/events.ts';
 import type { OldPhases } from '../released/phases.ts';
 import type { Need } from './attached/limits.ts';
 import type { Session } from './session.ts';
@@ -35,11 +35,7 @@ export interface FaultReach {
   /** Members whose process does not answer while the fault is active. */
   readonly down?: readonly string[];
   /** Slow links, which are as good as severed once a round trip takes an election timeout. */
-  readonly delays?: readonly {
-    readonly from: string;
-    readonly to: string;
-    readonly delayMs: number;
-  }[];
+  readonly delays?: readonly Delay[];
 }
 
 interface FaultData extends FaultReach {

@@ -156,6 +156,7 @@ function writeInjecting(id: string, fault: GivenFault, context: FaultContext): v
     undo,
     parameters: { ...parameters },
     ...(fault.links || fault.down ? { cut: cutOf(fault, context) } : {}),
+    ...(fault.atTimes?.delays && { delays: [...fault.atTimes.delays] }),
     ...(name === 'flapping'
       ? fault.atTimes && { flaps: cutOf(fault.atTimes, context) }
       : fault.atTimes?.links && { lossy: cutOf(fault.atTimes, context) }),

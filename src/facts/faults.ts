@@ -1,5 +1,6 @@
 import type { Cut, JournalEvent, JournalEventOf } from '../record/journal/events.ts';
 import { eventsOf, memoized, type RecordedRun, observed } from '../record/journal/recorded-run.ts';
+import { tooSlow } from './quorum.ts';
 
 /** One fault of a run, in milliseconds since its start. `Infinity`: it did not happen. */
 export interface Fault {
@@ -22,7 +23,7 @@ export interface Fault {
   readonly flapsForMs?: number;
   /** From `injectingMs` to `endsMs`, without the times in which a flapping fault certainly had no effect. */
   readonly spells: readonly Pick<Fault, 'injectingMs' | 'endsMs'>[];
-  /** Links on which it drops so many packets that they may be unusable. */
+  /** Links on which it drops so many packets, or delays them so long, that they may be unusable. */
   readonly lossy?: Cut;
   /** It may slow down the whole Docker host. */
   readonly loadsHost: boolean;
@@ -91,6 +92,7 @@ function faultOf(
   const cause = name === 'flapping' ? (injecting.parameters['fault'] as string) : name;
   const naturalRevert = injecting.parameters['heal'] === 'natural' || cause === 'loss';
   const pauses = (!naturalRevert && first(life, 'fault.healing')?.pauses) || [];
+  const lossy = injecting.lossy ?? slowCut(run, injecting);
   const starts = [injecting.t, ...pauses.map(({ endMs }) => endMs)];
   return {
     id,
@@ -106,7 +108,7 @@ function faultOf(
       flaps: injecting.flaps,
       flapsForMs: Number(injecting.parameters['on']),
     }),
-    ...(injecting.lossy && { lossy: injecting.lossy }),
+    ...(lossy && { lossy }),
     loadsHost: injecting.loadsHost === true,
     naturalRevert,
     spells: starts.map((injectingMs, nth) => ({
@@ -126,6 +128,14 @@ function faultOf(
     ...story,
     doubts: doubtsOf(title, life),
   };
+}
+
+function slowCut(
+  run: RecordedRun,
+  { delays = [] }: JournalEventOf<'fault.injecting'>,
+): Cut | undefined {
+  const links = tooSlow(delays, Number(eventsOf(run, 'run.started')[0]?.spec['electionMs']));
+  return links.length === 0 ? undefined : { links, scope: 'peer', leader: null, term: 0 };
 }
 
 /** A flapping fault does nothing after its last cycle. */

@@ -1,4 +1,4 @@
-import type { Cut } from '../record/journal/events.ts';
+import type { Cut, Delay } from '../record/journal/events.ts';
 
 /** The majority that Raft needs to elect a leader and to commit. */
 export const quorum = (members: number): number => Math.floor(members / 2) + 1;
@@ -84,4 +84,13 @@ function leadershipOf(leader: string | null, electable: readonly string[]): Lead
   if (electable.length === 0) return { kind: 'impossible', from: leader };
   if (leader !== null && electable.includes(leader)) return { kind: 'kept', leader };
   return { kind: 'moves', from: leader, to: electable };
+}
+
+/** Links on which a vote may come back only after the election has timed out. */
+export function tooSlow(all: readonly Delay[], electionMs: number): [string, string][] {
+  const oneWayMs = (from: string, to: string): number =>
+    all.reduce((sum, each) => sum + (each.from === from && each.to === to ? each.delayMs : 0), 0);
+  return all
+    .filter(({ from, to }) => oneWayMs(from, to) + oneWayMs(to, from) >= electionMs)
+    .map(({ from, to }) => [from, to]);
 }

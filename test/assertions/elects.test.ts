@@ -698,6 +698,20 @@ describe('members stay connected', () => {
   });
 
   test.each([
+    [1000, 'inconclusive'],
+    [200, 'violated'],
+  ])('a late election after a kill, with %i ms between the survivors, is %s', (delayMs, status) => {
+    const slow = faultEvents({ id: 'f2', name: 'delay', injectedMs: 9000 }).map((event) =>
+      event.type === 'fault.injecting'
+        ? { ...event, delays: [{ from: 'm2', to: 'm3', delayMs }] }
+        : event,
+    );
+    const kill = faultEvents({ cut: membersDown(['m1']) });
+    const late = [elected('m2', 3, 19_000), leaderSeen('m2', 3, 19_100), stillRunning(31_000)];
+    expect(judge(runOf({ events: [...before, ...slow, ...kill, ...late] })).status).toBe(status);
+  });
+
+  test.each([
     [11_800, 20_000, 'inconclusive'],
     [2000, 11_200, 'inconclusive'],
     [16_000, 20_000, 'violated'],

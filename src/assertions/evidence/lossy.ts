@@ -8,8 +8,8 @@ import type { CutWindow } from './cut-windows.ts';
 type Times = Pick<Fault, 'injectingMs' | 'revertedMs'> & { readonly isReset?: boolean };
 
 /**
- * Names the faults that flap, stall a disk or drop many packets, and may explain a time without a leader: with them and `cuts`, a majority was
- * never certain for longer than `limitMs`.
+ * Names the faults that flap, stall a disk, or drop or delay packets, and may explain a time without a leader: with them
+ * and `cuts`, a majority was never certain for longer than `limitMs`.
  */
 export function noMajority(
   run: RecordedRun,

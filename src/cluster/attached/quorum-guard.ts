@@ -1,4 +1,4 @@
-import { effectOf } from '../../facts/quorum.ts';
+import { effectOf, tooSlow } from '../../facts/quorum.ts';
 import { DrillError } from '../../lib/errors.ts';
 import type { FaultReach } from '../fault.ts';
 import { parseClusterSpec } from '../spec.ts';
@@ -64,21 +64,17 @@ function electableUnder(
 ): readonly string[] {
   const all = reaches.filter(({ scope }) => scope !== 'client');
   const { electable } = effectOf(members, {
-    links: [...all.flatMap(({ links = [] }) => links), ...tooSlow(all, electionMs)],
+    links: [
+      ...all.flatMap(({ links = [] }) => links),
+      ...tooSlow(
+        all.flatMap(({ delays = [] }) => delays),
+        electionMs,
+      ),
+    ],
     down: all.flatMap(({ down = [] }) => down),
     scope: 'peer',
     leader: null,
     term: 0,
   });
   return electable;
-}
-
-/** Links on which a vote may come back only after the election has timed out. */
-function tooSlow(reaches: readonly FaultReach[], electionMs: number): [string, string][] {
-  const all = reaches.flatMap(({ delays = [] }) => delays);
-  const oneWayMs = (from: string, to: string): number =>
-    all.reduce((sum, each) => sum + (each.from === from && each.to === to ? each.delayMs : 0), 0);
-  return all
-    .filter(({ from, to }) => oneWayMs(from, to) + oneWayMs(to, from) >= electionMs)
-    .map(({ from, to }) => [from, to]);
 }

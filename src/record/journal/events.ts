@@ -47,6 +47,10 @@ export const cut = z.object({
 });
 export type Cut = z.infer<typeof cut>;
 
+/** What a fault adds to one direction of a link. */
+const delay = z.object({ from: member, to: member, delayMs: z.number() });
+export type Delay = Readonly<z.infer<typeof delay>>;
+
 /** How a step counts in the measured recovery time. */
 const stepRole = z.discriminatedUnion('kind', [
   /** A whole recovery. Its time counts from `sinceMs`, when the outage began. */
@@ -186,6 +190,7 @@ export const journalEvent = z.discriminatedUnion('type', [
     flaps: cut.optional(),
     /** Links with so much packet loss that they may be unusable. */
     lossy: cut.optional(),
+    delays: z.array(delay).optional(),
   }),
   z.object({ type: z.literal('fault.injected'), ...fault }),
   z.object({ type: z.literal('fault.proved'), ...fault, evidence: z.array(z.string()) }),
