@@ -11,7 +11,7 @@ export interface RunningFiles {
   readonly walFiles: readonly string[];
   /** The log files that do not begin with a record. */
   readonly emptied: readonly string[];
-  /** The files and folders in `walFolder` and `snapFolder` that their owner may not read or write. */
+  /** The files and folders of the member that their owner may not read or write. */
   readonly protectedFiles: readonly string[];
   /** On the fuller one of its disks. */
   readonly freeBytes: number;
@@ -21,6 +21,15 @@ export interface RunningFiles {
 const leastFreeBytes = 32 * 1024 ** 2;
 const deleted = ' (deleted)';
 const isPreallocated = (path: string): boolean => /\/[01]\.tmp(?: \(deleted\))?$/.test(path);
+
+/** etcd writes to each of them when it starts: also to `member`, and to its data folder. */
+export const foldersOf = ({
+  walFolder,
+  snapFolder,
+}: Pick<RunningFiles, 'walFolder' | 'snapFolder'>): string[] => [
+  walFolder,
+  ...['.', '..', '../..'].map((up) => posix.join(snapFolder, up)),
+];
 
 /** What makes a member exit later, or fail to start, although it works; each completes `m1 …`. */
 export function fileProblems(files: RunningFiles): string[] {
@@ -37,7 +46,7 @@ export function fileProblems(files: RunningFiles): string[] {
   if (hasGap(walFiles)) return ['cannot start with a gap between the files of its write-ahead log'];
   if (emptied[0]) return [`cannot start: the log file ${emptied[0]} was emptied`];
   const denied = files.protectedFiles.find((path) =>
-    [...locked, walFolder, snapFolder].includes(path),
+    [...locked, ...foldersOf(files)].includes(path),
   );
   if (denied) return [`lacks the permission to read and write ${denied}`];
   if (freeBytes < leastFreeBytes) return [`has only ${bytes(freeBytes)} of free disk space`];

@@ -4,7 +4,7 @@ import { docker } from '../docker/docker-errors.ts';
 import type { Engine } from '../docker/engine.ts';
 import { quoted } from '../lib/advice.ts';
 import { retryWithin } from '../lib/wait.ts';
-import { fileProblems } from './file-problems.ts';
+import { fileProblems, foldersOf } from './file-problems.ts';
 import { flagValues, type NextStart, type Settings } from './next-start.ts';
 
 /** What the trainee's files say about the next start of a member. */
@@ -109,8 +109,10 @@ async function readFileProblems(shell: Session, member: Member, now: Settings): 
   await retryWithin(settlesWithinMs, async () => {
     const locked = (await session.must(listLockedFiles)).split('\n').filter(Boolean);
     const free = await inLog(`df -B1 --output=avail . ${quoted(root + snap)} | tail -n +2`);
-    const folders = [wal, snap].map((folder) => quoted(root + folder)).join(' ');
-    const denied = await inLog(`find ${folders} -maxdepth 1 ! -perm -u=rw`);
+    const folders = foldersOf({ walFolder: wal, snapFolder: snap }).map((folder) =>
+      quoted(root + folder),
+    );
+    const denied = await inLog(`find ${folders.join(' ')} -maxdepth 1 ! -perm -u=rw`);
     problems = fileProblems({
       locked,
       walFolder: wal,

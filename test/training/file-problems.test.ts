@@ -50,6 +50,7 @@ test('old log files may be purged, but not from the middle', () => {
 test.for([
   [{ emptied: ['1-9.wal'] }, 'cannot start: the log file 1-9.wal was emptied'],
   [{ protectedFiles: [db] }, `lacks the permission to read and write ${db}`],
+  [{ protectedFiles: ['/data'] }, 'lacks the permission to read and write /data'],
   [{ freeBytes: 7 * 1024 ** 2 }, 'has only 7 MiB of free disk space'],
 ] as const)('a member with %j does not last', ([more, problem]) => {
   expect(problems([db, log, next], undefined, more)).toEqual([problem]);
