@@ -839,6 +839,11 @@ const broken: readonly [string, Partial<ClusterState>, RegExp][] = [
     /m2 would start a separate cluster/,
   ],
   [
+    'own-cluster',
+    m2({ settings: { 'initial-cluster': 'm2=https://m2:2380,' } }),
+    /m2 would start a separate cluster/,
+  ],
+  [
     'voters',
     { listed: listed.slice(0, 1), members: [{ ...member('m1'), endpoint: 'https://m1:2379' }] },
     /m1 is alone .* also names m2: .*diagnose --endpoints https:\/\/m2:2379/,

@@ -31,7 +31,9 @@ export const ownCluster: Rule = (state) => {
       flags.some((name) => /discovery.(?:endpoints|config)$/i.test(name));
     // A member with two addresses is there twice.
     const names = new Set(initial.split(',').map((entry) => entry.split('=')[0]?.trim()));
-    return !isManaged && began !== 'existing' && names.size === 1;
+    // etcd skips empty entries.
+    names.delete('');
+    return !isManaged && began !== 'existing' && names.size <= 1;
   });
   return judged(
     alone.map(({ name }) => ({
