@@ -27,3 +27,11 @@ const windowMs = ({ expr }: Rule): number =>
 /** How long drill waits for the range of a rule. */
 export const lookbackMs = ({ expr }: Pick<Rule, 'expr'>): number =>
   Math.min(15 * 60_000, longestRangeMs(expr));
+
+/** A new Prometheus lacks recorded series until their group has run, which rules that notice missing series must not see. */
+export function warmUpMs(rules: readonly Rule[]): number {
+  const needs = rules
+    .filter(({ expr, unfit }) => !unfit && /\b(?:absent|unless\b|vector\s*\()/.test(expr))
+    .map(({ everyMs = 0, keepsMs = 0 }) => everyMs && everyMs + keepsMs);
+  return Math.max(0, ...needs);
+}

@@ -5,6 +5,7 @@ import { allSettled } from '../lib/all-settled.ts';
 import { exitCode, messageOf } from '../lib/errors.ts';
 import { eventually, sleep } from '../lib/wait.ts';
 import { asJson, type JournalEvent } from '../record/journal/events.ts';
+import { warmUpMs } from './hold.ts';
 import {
   type AlertRule,
   alertRules,
@@ -68,6 +69,8 @@ export async function recordAlerts(
       await server.load(rules.groups);
     }),
   );
+  await sleep(warmUpMs(rules.alerts), signal);
+  signal.throwIfAborted();
   const note = noteTo(journal);
   for (const { group, index, unfit: _, keepsMs = 0, ...rule } of rules.alerts)
     note('alert-rule', { rule: `${group}#${index}`, ...rule, keepsMs });
