@@ -711,6 +711,23 @@ describe('members stay connected', () => {
     expect(judge(runOf({ events: [...before, ...slow, ...kill, ...late] })).status).toBe(status);
   });
 
+  describe.for([
+    ['natural', 'inconclusive'],
+    ['fast', 'violated'],
+  ] as const)('after a long cut of m3 with a %s revert', ([heal, status]) => {
+    const times = { injectedMs: 1000, healingMs: 9500 };
+    const earlier = faultEvents({ id: 'f2', cut: isolate(['m3']), heal, ...times });
+    const late = [elected('m2', 3, 19_000), leaderSeen('m2', 3, 19_100), stillRunning(31_000)];
+
+    test.for([
+      ['a late election', membersDown(['m1'])],
+      ['a needless election', isolate(['m2'])],
+    ] as const)(`%s is ${status}`, ([, cut]) => {
+      const events = [...before, ...earlier, ...faultEvents({ cut }), ...late];
+      expect(judge(runOf({ events })).status).toBe(status);
+    });
+  });
+
   test.each([
     [11_800, 20_000, 'inconclusive'],
     [2000, 11_200, 'inconclusive'],

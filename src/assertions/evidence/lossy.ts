@@ -18,7 +18,9 @@ export function noMajority(
 ): string | undefined {
   // Links that served a leader for that long after the revert have recovered.
   const meets = (each: Times) => each.injectingMs < toMs && fromMs < each.revertedMs + limitMs;
-  const lossy = faultsOf(run).flatMap(unsteadyCuts).filter(meets);
+  const lossy = faultsOf(run)
+    .flatMap((fault) => unsteadyCuts(run, fault))
+    .filter(meets);
   // The election after a cut without any quorum is due only after its revert, and clients do not vote.
   const beside = cuts.filter(
     (each) =>
@@ -47,9 +49,22 @@ export function noMajority(
     : undefined;
 }
 
-function unsteadyCuts(fault: Fault) {
+function unsteadyCuts(run: RecordedRun, fault: Fault) {
   const { title, cause, targets, lossy, flaps, spells, injectingMs, revertedMs } = fault;
   if (lossy) return [{ title, cut: lossy, injectingMs, revertedMs }];
+  // A cut that takes the quorum by itself is judged with its backoff.
+  if (fault.cut && fault.cut.scope !== 'client' && fault.naturalRevert)
+    return effectAt(run, injectingMs, fault.cut).leadership.kind === 'impossible'
+      ? []
+      : [
+          {
+            title,
+            cut: fault.cut,
+            injectingMs: fault.endsMs,
+            revertedMs: backoffEndMs(fault),
+            isReset: true,
+          },
+        ];
   // A member that cannot sync cannot vote.
   const stalled: Cut = { links: [], scope: 'peer', down: [...targets], leader: null, term: 0 };
   const cut = cause === 'disk-stall' ? stalled : flaps;
@@ -71,5 +86,5 @@ const joined = (first: Cut, all: readonly Cut[]): Cut => ({
 });
 
 /** After the revert, the backoff of TCP may last as long as the fault did. */
-const backoffEndMs = ({ injectingMs, revertedMs, isReset }: Times): number =>
+export const backoffEndMs = ({ injectingMs, revertedMs, isReset }: Times): number =>
   isReset ? revertedMs : 2 * revertedMs - injectingMs;

@@ -8,6 +8,7 @@ import type { Violation } from '../../record/verdict.ts';
 import { effectAt } from '../../facts/cluster.ts';
 import type { CutWindow } from './cut-windows.ts';
 import { hasPreVote, needless } from './election-bound.ts';
+import { backoffEndMs } from './lossy.ts';
 
 /** A leader that kept a majority during a cut, with its term. */
 export interface Reign {
@@ -74,14 +75,28 @@ function backBy({ injectedMs, revertedMs, naturalRevert }: CutWindow, boundMs: n
 /** The final state is read at the end of the drill, before its members are stopped one by one. */
 const endOfTimeline = (run: RecordedRun): number => observed(run, 'final-state')[0]?.t ?? Infinity;
 
-/** Faults that cut no link, such as a hanging disk, if the leader has no quorum at `t` without their targets. */
-export function hindrances(run: RecordedRun, { cut, effect }: CutWindow, t: number): string[] {
+/**
+ * Faults that cut no link, such as a hanging disk, if the leader has no quorum at `t` without their targets. Also earlier
+ * ones whose links may still have waited for TCP's backoff.
+ */
+export function hindrances(run: RecordedRun, window: CutWindow, t: number): string[] {
+  const { cut, effect, injectingMs } = window;
+  const earlier = faultsOf(run).filter(
+    (fault) =>
+      fault.naturalRevert && fault.overMs <= injectingMs && injectingMs < backoffEndMs(fault),
+  );
+  const links = [cut, ...earlier.flatMap((fault) => fault.cut ?? fault.lossy ?? [])]
+    .filter(({ scope }) => scope !== 'client')
+    .flatMap((each) => each.links);
   const active = faultsOf(run).filter(
     (fault) => fault.cut === undefined && fault.injectingMs <= t && t <= fault.overMs,
   );
   const down = [...effect.down, ...active.flatMap(({ targets }) => targets)];
-  if (effectAt(run, t, { ...cut, scope: 'peer', down }).leadership.kind === 'kept') return [];
-  return active.map(({ title }) => `"${title}" may explain why ${cut.leader} was replaced`);
+  if (effectAt(run, t, { ...cut, scope: 'peer', links, down }).leadership.kind === 'kept')
+    return [];
+  return [...earlier, ...active].map(
+    ({ title }) => `"${title}" may explain why ${cut.leader} was replaced`,
+  );
 }
 
 /** Whether another fault, or members that stopped or started, may have cost the leader its quorum. */
@@ -99,8 +114,10 @@ function disturbed(
   return (
     (changed.length > 0 && effectAt(run, fromMs, without).leadership.kind !== 'kept') ||
     faultsOf(run).some(
-      ({ id, injectingMs, revertedMs }) =>
-        !ids.split('+').includes(id) && injectingMs <= toMs && revertedMs > fromMs,
+      (fault) =>
+        !ids.split('+').includes(fault.id) &&
+        fault.injectingMs <= toMs &&
+        (fault.naturalRevert ? backoffEndMs(fault) : fault.revertedMs) > fromMs,
     )
   );
 }
