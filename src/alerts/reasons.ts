@@ -136,7 +136,8 @@ export function dependenceOf({ expr }: Rule, ageMs: number): string | undefined 
   ].find((name) => !ofWholeCluster.test(name));
   if (label) return `it depends on the label \`${label}\`, which may differ between your members`;
   const bare = expr.replaceAll(/\{[^}]*\}|\[[^\]]*\]/g, '');
-  if (/\b(?:(?:sum|count)_over_time|timestamp|irate)\b/.test(bare))
+  const isShort = rangesOf(expr).some((range) => promSeconds(range) < 2 * everySeconds);
+  if (isShort || /\b(?:(?:sum|count)_over_time|timestamp|irate)\b/.test(bare))
     return 'its numbers may be for another scrape interval';
   const hasNumber = bare.match(/\b\d[\d.]*/g)?.some((text) => ![0, 1].includes(Number(text)));
   if (hasNumber && /\b(?:sum|count|avg)\b/i.test(bare))

@@ -25,6 +25,7 @@ test.for([
   'sum_over_time(up[1m]) < 10',
   'count_over_time(up[1m]) < 10',
   'time() - timestamp(up) > 10',
+  'up unless max_over_time(etcd_server_has_leader[10s]) == 1',
 ])('%s may be for another scrape interval', (expr) => {
   const rule = { ...down, expr };
   expect(resultOf(rule, tested('quiet', rule, fired, { wrong: undefined }))?.state).toBe('open');
