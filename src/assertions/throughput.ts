@@ -18,6 +18,8 @@ const leastSeconds = 0.5;
 const keepsUp = 0.95;
 /** A member that takes this long for an answer counts as not serving. */
 const hangsMs = 1000;
+/** Fewer requests do not show how many of them change a key. */
+const leastSample = 100;
 /** The numbers of clients that are not the load, such as those with leases, begin here. */
 const firstOtherClient = 1_000_000;
 
@@ -77,8 +79,9 @@ function judge(
     const due = (requestsPerSecond ?? writesPerSecond) * keepsUp * loadSeconds;
     if (most < atLeast) return `${most}`;
     // What a cluster without any outage could have made of this load.
-    const best =
-      (acknowledged + puts * unansweredWrites) / loadSeconds + most * Math.max(0, 1 - sent / due);
+    const ofSent = (acknowledged + puts * unansweredWrites) / loadSeconds;
+    const unsent = Math.max(0, 1 - sent / due);
+    const best = sent >= leastSample ? ofSent / (1 - unsent) : ofSent + most * unsent;
     const isKeptUp = unserved.size === 0 && sum([...byMember.values()]) >= due;
     if (isKeptUp || (value > 0 && best < atLeast * keepsUp))
       return `${most}${value < most * keepsUp ? ' on average, and fewer of its requests changed a key' : ''}`;

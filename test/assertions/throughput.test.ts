@@ -264,3 +264,17 @@ test('a load that changes too few keys stays the limit if it is idle for a while
   const run = runOf({ events: [load, ...events, idle], operations: sent });
   expect(judged(19, run).summary).toContain('fewer of its requests changed a key');
 });
+
+test.each([
+  [200, 'inconclusive'],
+  [80, 'violated'],
+])('with an outage, and a load that makes 100 writes, requiring %i is %s', (atLeast, status) => {
+  const rates = { writesPerSecond: 400, requestsPerSecond: 400 };
+  const load = { type: 'load.started', t: 0, clients: 3, ...rates } as JournalEvent;
+  const served = Array.from({ length: 400 }, (_, nth) =>
+    (nth % 4 === 0 ? put : read)('k', nth, { at: 2000 + 2.4 * nth }),
+  );
+  const late = put('k', 999, { at: 1000, tookMs: 1000 });
+  const run = runOf({ events: [load, ...events], operations: [late, ...served] });
+  expect(judged(atLeast, run).status).toBe(status);
+});
