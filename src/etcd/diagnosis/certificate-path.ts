@@ -23,12 +23,15 @@ export function certificatePath(sent: Certificates, trusted: Certificates): Cert
     );
     return signers.length === 0 ? [path] : signers.flatMap((each) => extend([...path, each]));
   };
-  return extend(sent.slice(0, 1))
-    .map((path) => {
-      const verified = path.slice(0, path.findIndex(isTrusted) + 1 || undefined);
-      return { path, verified, isSigned: path.some(isTrusted), flaw: flawOf(verified) };
-    })
-    .reduce((best, each) => (compare(each, best) > 0 ? each : best));
+  const all = extend(sent.slice(0, 1)).map((path) => {
+    const verified = path.slice(0, path.findIndex(isTrusted) + 1 || undefined);
+    return { path, verified, isSigned: path.some(isTrusted), flaw: flawOf(verified) };
+  });
+  const bestAt = (atMs: number) =>
+    all.reduce((best, each) => (compare(each, best, atMs) > 0 ? each : best));
+  // A renewal may be sent before it begins. It counts if it takes over without a gap.
+  const now = bestAt(Date.now());
+  return { ...now, path: bestAt(Math.max(Date.now(), endOf(now))).path };
 }
 
 /** Tools give all their authorities the same name. */
@@ -53,15 +56,16 @@ function pathLengthOf({ raw }: X509Certificate): number {
   return length === undefined ? Infinity : Number.parseInt(length, 16);
 }
 
-const compare = (a: CertificatePath, b: CertificatePath): number =>
+const compare = (a: CertificatePath, b: CertificatePath, atMs: number): number =>
   Number(a.isSigned) - Number(b.isSigned) ||
   Number(!a.flaw) - Number(!b.flaw) ||
-  Number(isValidNow(a)) - Number(isValidNow(b)) ||
+  Number(isValidAt(a, atMs)) - Number(isValidAt(b, atMs)) ||
   endOf(a) - endOf(b);
 
-/** A renewal may be sent before it begins. */
-const isValidNow = ({ path }: CertificatePath): boolean =>
-  path.slice(1).every((each) => each.validFromDate <= new Date() && new Date() < each.validToDate);
+const isValidAt = ({ path }: CertificatePath, atMs: number): boolean =>
+  path
+    .slice(1)
+    .every((each) => each.validFromDate.getTime() <= atMs && atMs <= each.validToDate.getTime());
 
 const endOf = ({ path }: CertificatePath): number =>
   Math.min(...path.slice(1).map(({ validToDate }) => validToDate.getTime()));

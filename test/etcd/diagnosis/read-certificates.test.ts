@@ -409,6 +409,7 @@ test('reads the peer certificate of a member that also has a peer URL without TL
 test.for([
   ['2020-01-01', 'renewed', '2099-06-01'],
   ['2080-01-01', 'future', '2080-01-01'],
+  ['2098-02-01', 'future', '2099-06-01'],
 ] as const)(
   'a port sends an intermediate that ends on %s and a %s one: %s counts',
   async ([end, second, counts]) => {
@@ -418,7 +419,8 @@ test.for([
     await using server = createServer({ cert, key: own.key });
     await once(server.listen(0, '127.0.0.1'), 'listening');
     const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
-    const found = await readCertificates([{ member: 'm1', address, tls: { ca: root.ca } }]);
+    const ca = await renewedUntil(root, new Date('2100-01-01'));
+    const found = await readCertificates([{ member: 'm1', address, tls: { ca } }]);
     expect(found.filter(({ whose }) => whose.includes('intermediate'))).toMatchObject([
       { endsAt: `${counts}T00:00:00.000Z` },
     ]);
