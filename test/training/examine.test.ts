@@ -13,7 +13,7 @@ test('a stall during the first look makes timeouts doubtful', async () => {
   const member = {
     name: 'm1',
     client: { perform: () => Promise.resolve({ status: 'unknown' }) },
-    admin: { memberList: () => timeOut(1200), alarms: () => timeOut(0) },
+    admin: { status: () => timeOut(0), memberList: () => timeOut(1200), alarms: () => timeOut(0) },
   };
   const cluster = { members: [member], view: () => ({ leader: null, term: 1 }) };
   const patient = { cluster, broken: {} } as unknown as Patient;
