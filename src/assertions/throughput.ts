@@ -11,6 +11,7 @@ import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded
 import { defineCheck, type Findings, measurement } from './assertion.ts';
 import { moreClients } from './evidence/rare-writes.ts';
 import { mostOfOthers } from './evidence/stalls.ts';
+import { outOfReach } from './evidence/without-quorum.ts';
 
 /** In a shorter step, one slow write changes the rate too much. */
 const leastSeconds = 0.5;
@@ -97,6 +98,8 @@ function judge(
   const excuseOf = (pace: (typeof paces)[number]): string | undefined => {
     const { name, value, seconds, acknowledged } = pace;
     if (acknowledged >= atLeast * pace.loadSeconds) return `the load was idle in "${name}"`;
+    if (outOfReach(run).some(({ startMs, endMs }) => startMs < pace.endMs && pace.startMs < endMs))
+      return `faults cut the load off from the cluster in "${name}"`;
     const limit = limitOf(pace);
     if (limit) return `the load sends at most ${limit}. Raise \`load.ratePerSecond\``;
     const more = pace.unserved.size > 0 && moreClients(run, pace.startMs, pace.byMember.size);

@@ -3,7 +3,16 @@ import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 import { throughput } from '../../src/assertions/throughput.ts';
 import { loadSpec, mostWrites } from '../../src/load/spec.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
-import { notOk, ok, put, read, runOf, stillRunning } from '../fixtures/run-builder.ts';
+import {
+  faultEvents,
+  isolate,
+  notOk,
+  ok,
+  put,
+  read,
+  runOf,
+  stillRunning,
+} from '../fixtures/run-builder.ts';
 
 const named = { id: 'full-speed', step: 'Write at full speed' };
 const events: JournalEvent[] = [
@@ -277,4 +286,14 @@ test.each([
   const late = put('k', 999, { at: 1000, tookMs: 1000 });
   const run = runOf({ events: [load, ...events], operations: [late, ...served] });
   expect(judged(atLeast, run).status).toBe(status);
+});
+
+test.for([
+  [['m1', 'm2', 'm3'], 'inconclusive'],
+  [['m1', 'm2'], 'violated'],
+] as const)('too few writes while %j are cut off from clients are %s', ([members, status]) => {
+  const links = members.map((member): [string, string] => ['clients', member]);
+  const cut = { ...isolate([], { scope: 'client' }), links };
+  const fault = faultEvents({ cut, injectedMs: 1500, healingMs: 2500 });
+  expect(judged(11, runOf({ events: [...events, ...fault], operations })).status).toBe(status);
 });
