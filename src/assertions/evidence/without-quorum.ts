@@ -1,7 +1,7 @@
 import { type Fault, faultsOf } from '../../facts/faults.ts';
 import type { TimeSpan } from '../../facts/write-gaps.ts';
 import type { JournalEventOf } from '../../record/journal/events.ts';
-import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
+import { eventsOf, memoized, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import { effectAt, votersAt } from '../../facts/cluster.ts';
 import { cutWindows } from './cut-windows.ts';
 import { quorumSpans } from '../../facts/quorum-spans.ts';
@@ -20,8 +20,9 @@ export function quorumCut(run: RecordedRun): TimeSpan[] {
 }
 
 /** The times in which faults cut clients off from every member that could have accepted a write. */
-export const outOfReach = (run: RecordedRun): TimeSpan[] =>
-  momentsOf(withoutStates(run, ['exited']))
+export const outOfReach = memoized((run: RecordedRun): TimeSpan[] => {
+  if (faultsOf(run).every(({ flaps, cut = flaps }) => cut?.scope !== 'client')) return [];
+  return momentsOf(withoutStates(run, ['exited']))
     .filter(({ injectingMs, effect: { isolated, stranded, down }, unreached }) => {
       const useless = [...unreached, ...isolated, ...stranded, ...down];
       return (
@@ -29,6 +30,7 @@ export const outOfReach = (run: RecordedRun): TimeSpan[] =>
       );
     })
     .map(spanOf);
+});
 
 const spanOf = ({ injectingMs, endsMs }: Pick<Fault, 'injectingMs' | 'endsMs'>): TimeSpan => ({
   startMs: injectingMs,
