@@ -28,7 +28,7 @@ const windowMs = ({ expr }: Rule): number =>
 export const lookbackMs = ({ expr }: Pick<Rule, 'expr'>): number =>
   Math.min(15 * 60_000, longestRangeMs(expr));
 
-/** A new Prometheus lacks recorded series until their group has run, which rules that notice missing series must not see. */
+/** A new Prometheus has no recorded series until their group has run. Rules that look for missing series would fire. */
 export function warmUpMs(rules: readonly Rule[]): number {
   const needs = rules
     .filter(({ expr, unfit }) => !unfit && /\b(?:absent|unless\b|vector\s*\()/.test(expr))

@@ -23,7 +23,7 @@ export interface Fault {
   readonly flapsForMs?: number;
   /** From `injectingMs` to `endsMs`, without the times in which a flapping fault certainly had no effect. */
   readonly spells: readonly Pick<Fault, 'injectingMs' | 'endsMs'>[];
-  /** Links on which it drops so many packets, or delays them so long, that they may be unusable. */
+  /** Links that may be unusable because of heavy loss or a long delay. */
   readonly lossy?: Cut;
   /** It may slow down the whole Docker host. */
   readonly loadsHost: boolean;

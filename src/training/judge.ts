@@ -28,7 +28,7 @@ export interface Examination {
 
 export interface ExaminedMember {
   readonly name: string;
-  /** As it tells itself. Names may be listed twice, or change. */
+  /** From its own status. Names can change, and need not be unique. */
   readonly id: string | undefined;
   /** The address and the names by which other members reach it. */
   readonly hosts: readonly string[];

@@ -63,14 +63,9 @@ function electableUnder(
   electionMs = parseClusterSpec({}).electionMs,
 ): readonly string[] {
   const all = reaches.filter(({ scope }) => scope !== 'client');
+  const delays = all.flatMap((reach) => reach.delays ?? []);
   const { electable } = effectOf(members, {
-    links: [
-      ...all.flatMap(({ links = [] }) => links),
-      ...tooSlow(
-        all.flatMap(({ delays = [] }) => delays),
-        electionMs,
-      ),
-    ],
+    links: [...all.flatMap(({ links = [] }) => links), ...tooSlow(delays, electionMs)],
     down: all.flatMap(({ down = [] }) => down),
     scope: 'peer',
     leader: null,

@@ -2,6 +2,7 @@ import { distributionOf } from './distribution.ts';
 import {
   apiServersCompact,
   apiServersMissTurns,
+  compactedTo,
   keptRevisions,
   kubernetesSeconds,
   lastCompaction,
@@ -59,11 +60,10 @@ export function firstRoom(state: ClusterState): number {
 
 /** In the mode `revision`: for how many seconds etcd has no more revisions than it keeps, if clients go on as while drill watched. */
 export function tooFewRevisionsFor(state: ClusterState): number | undefined {
-  const { members, revision } = state;
+  const { revision } = state;
   const kept = keptRevisions(state);
   if (kept === undefined) return undefined;
-  const wanted =
-    kept + Math.max(0, ...members.map(({ compactedRevision = 0 }) => compactedRevision));
+  const wanted = kept + compactedTo(state);
   return revision >= wanted ? 0 : (wanted - revision) / revisionsPerSecond(state);
 }
 
@@ -81,9 +81,7 @@ export function keptSeconds(state: ClusterState): number {
 export function clientsMayCompact(state: ClusterState): boolean {
   const { compactedAtMs, quietMs = Infinity } = lastCompaction(state) ?? {};
   if (!compactedAtMs || quietMs > recentMs) return false;
-  const compacted = Math.max(
-    ...state.members.map(({ compactedRevision = 0 }) => compactedRevision),
-  );
+  const compacted = compactedTo(state);
   const byItself = keptRevisions(state) ?? retentionOf(state) * revisionsPerSecond(state);
   return compacted > 0 && state.revision - compacted < byItself / 2;
 }

@@ -5,6 +5,7 @@ import { revisionsPerSecond } from './usual-growth.ts';
 const hourSeconds = 3600;
 /** Between two compactions by API servers. */
 export const kubernetesSeconds = 300;
+const mostTurnsLate = 3;
 
 /**
  * API servers of Kubernetes do, unless they leave it to etcd. Then they do not write `compact_rev_key`, of which a state has
@@ -22,14 +23,14 @@ export function apiServersCompact(state: ClusterState): boolean {
 /** Their key stays when they stop compacting. A full etcd refuses it. */
 export const apiServersMissTurns = (state: ClusterState): boolean =>
   state.alarms.every(({ alarm }) => alarm !== 'NOSPACE') &&
-  (lastCompaction(state)?.quietMs ?? 0) > 3000 * kubernetesSeconds;
+  (lastCompaction(state)?.quietMs ?? 0) > 1000 * mostTurnsLate * kubernetesSeconds;
+
+export const compactedTo = ({ members }: ClusterState): number =>
+  Math.max(0, ...members.map(({ compactedRevision = 0 }) => compactedRevision));
 
 /** Whether etcd has far more revisions than those of two turns, at the current rate. */
 function keepsMore(state: ClusterState): boolean {
-  const compacted = Math.max(
-    0,
-    ...state.members.map(({ compactedRevision = 0 }) => compactedRevision),
-  );
+  const compacted = compactedTo(state);
   const ofTurn = kubernetesSeconds * revisionsPerSecond(state);
   return compacted > 0 && ofTurn > 0 && state.revision - compacted > 6 * ofTurn;
 }

@@ -5,6 +5,7 @@ import { judged, type Rule } from '../rule.ts';
 import { howToCompact } from '../how-to-compact.ts';
 import {
   apiServersCompact,
+  compactedTo,
   ignoresRetention,
   keptRevisions,
   lastCompaction,
@@ -33,7 +34,7 @@ export const compaction: Rule = (state) => {
         },
       ],
     };
-  const compacted = Math.max(0, ...members.map(({ compactedRevision = 0 }) => compactedRevision));
+  const compacted = compactedTo(state);
   const kept = revision - compacted;
   const tooMany = manyRevisions + (keptRevisions(state) ?? 0);
   const keeps = `etcd keeps ${amount(kept, 'revision')}`;
