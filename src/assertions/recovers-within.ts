@@ -24,7 +24,7 @@ import { unlessRare } from './evidence/rare-writes.ts';
 import { clusterTimes, endpointTimes, otherOutage } from './evidence/recovery-times.ts';
 import { tooLate } from './evidence/stalls.ts';
 import { unseenStops, whileIdle } from './evidence/while-idle.ts';
-import { outOfReach, quorumStopped, withoutStates } from './evidence/without-quorum.ts';
+import { outOfReach, quorumCut, quorumStopped, withoutCrashes } from './evidence/without-quorum.ts';
 
 /**
  * Recovery time (RTO) as clients see it, by acknowledged writes:
@@ -152,7 +152,7 @@ function judgeFault(
   boundMs: number,
 ): FaultRecovery {
   // A crash excuses nothing.
-  const planned = withoutStates(run, ['exited']);
+  const planned = withoutCrashes(run);
   const effect =
     window.cut === undefined ? undefined : effectAt(planned, window.injectingMs, window.cut);
   const afterRevert =
@@ -166,7 +166,10 @@ function judgeFault(
   const told = (span: TimeSpan): string => {
     const took = formatDuration(lengthOf(span));
     const limit = `(limit ${formatDuration(boundMs)})`;
-    if (!afterRevert || span.endMs < window.endsMs) return `Writes resumed after ${took} ${limit}`;
+    if (!afterRevert || span.endMs < window.endsMs)
+      return quorumCut(run).some(({ endMs }) => endMs === span.startMs)
+        ? `Writes resumed ${took} after the quorum returned ${limit}`
+        : `Writes resumed after ${took} ${limit}`;
     return span.startMs >= (cluster.firstAfterRevertMs ?? Infinity)
       ? `Writes stopped again for ${took} after the fault was reverted ${limit}`
       : `Writes resumed ${took} after the fault was reverted ${limit}`;

@@ -777,7 +777,7 @@ describe('two faults take the quorum together, and only the first one ends', () 
   test('passes if writes resume then', () => {
     expect(judged(35_000)).toMatchObject({
       status: 'held',
-      summary: 'Writes resumed after 1 s (limit 5 s) (slowest of 2 faults)',
+      summary: 'Writes resumed 1 s after the quorum returned (limit 5 s) (slowest of 2 faults)',
     });
   });
 
@@ -1081,4 +1081,21 @@ describe.for<[string, Cut]>([
     const operations = [...steady('m3', 8000, 10_000), stuck, ...steady('m3', 18_000, 32_000)];
     expect(judge(runOf({ events, operations })).status).toBe(status);
   });
+});
+
+test.each([
+  ['disk-read-only', 'held', 'Writes resumed 505 ms after the quorum returned'],
+  ['clock-skew', 'violated', 'Writes resumed after 8.6 s'],
+])('an exit under %s, which takes the quorum together with a kill: %s', (name, status, summary) => {
+  const kill = { id: 'f2', cut: membersDown(['m2']), injectedMs: 12_000, healingMs: 20_000 };
+  const events = [
+    ...load({ endMs: 30_000 }),
+    ...faultEvents({ name, healingMs: 25_000 }),
+    memberState('m1', 'exited', 10_500),
+    ...faultEvents(kill),
+    memberState('m1', 'running', 25_050),
+  ];
+  const operations = [...steady('m3', 8000, 12_000), ...steady('m3', 20_500, 30_000)];
+  const verdict = judge(runOf({ events, operations }));
+  expect([verdict.status, verdict.summary]).toEqual([status, expect.stringContaining(summary)]);
 });

@@ -3,26 +3,27 @@ import type { TimeSpan } from '../../facts/write-gaps.ts';
 import type { JournalEventOf } from '../../record/journal/events.ts';
 import { eventsOf, memoized, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import { effectAt, votersAt } from '../../facts/cluster.ts';
+import { wasCaused } from './caused-exits.ts';
 import { cutWindows } from './cut-windows.ts';
 import { quorumSpans } from '../../facts/quorum-spans.ts';
 
 /** The times in which faults, and steps that stopped members, left no member a majority. */
-export function quorumCut(run: RecordedRun): TimeSpan[] {
-  return [
-    ...cutWindows(stoppedAtOnce(withoutStates(run, ['exited']))),
+export const quorumCut = memoized((run: RecordedRun): readonly TimeSpan[] =>
+  [
+    ...cutWindows(stoppedAtOnce(withoutCrashes(run))),
     // Members that a fault takes down are part of its cut.
     ...momentsOf(withoutStates(run, ['exited', 'killed', 'paused'])).filter(
       ({ isOfPeers }) => isOfPeers,
     ),
   ]
     .filter(({ effect }) => effect.leadership.kind === 'impossible')
-    .map(spanOf);
-}
+    .map(spanOf),
+);
 
 /** The times in which faults cut clients off from every member that could have accepted a write. */
 export const outOfReach = memoized((run: RecordedRun): TimeSpan[] => {
   if (faultsOf(run).every(({ flaps, cut = flaps }) => cut?.scope !== 'client')) return [];
-  return momentsOf(withoutStates(run, ['exited']))
+  return momentsOf(withoutCrashes(run))
     .filter(({ injectingMs, effect: { isolated, stranded, down }, unreached }) => {
       const useless = [...unreached, ...isolated, ...stranded, ...down];
       return (
@@ -123,6 +124,14 @@ const stoppedAtOnce = (run: RecordedRun): RecordedRun => ({
     event.type === 'member.state' && event.state === 'stopped'
       ? { ...event, state: 'killed' }
       : event,
+  ),
+});
+
+/** The run as if etcd had only exited where a fault left it no choice. */
+export const withoutCrashes = (run: RecordedRun): RecordedRun => ({
+  ...run,
+  events: run.events.filter(
+    (event) => event.type !== 'member.state' || event.state !== 'exited' || wasCaused(run, event),
   ),
 });
 
