@@ -91,7 +91,8 @@ function faultOf(
   const story = life.reduce(told, { state: 'injecting', proof: 'none', evidence: [] });
   const cause = name === 'flapping' ? (injecting.parameters['fault'] as string) : name;
   const naturalRevert = injecting.parameters['heal'] === 'natural' || cause === 'loss';
-  const pauses = (!naturalRevert && first(life, 'fault.healing')?.pauses) || [];
+  const off = first(life, 'fault.healing')?.pauses ?? [];
+  const pauses = naturalRevert ? afterBackoff(injecting.t, off) : off;
   const lossy = injecting.lossy ?? slowCut(run, injecting);
   const starts = [injecting.t, ...pauses.map(({ endMs }) => endMs)];
   return {
@@ -145,6 +146,19 @@ function cyclesMs({
 }: JournalEventOf<'fault.injecting'>): number {
   const isCounted = name === 'flapping' && typeof cycles === 'number';
   return isCounted ? cycles * (Number(on) + Number(off)) : Infinity;
+}
+
+/** What TCP's backoff leaves of each pause. It may last as long as the links have been unusable. */
+function afterBackoff<T extends Record<'startMs' | 'endMs', number>>(
+  injectingMs: number,
+  pauses: readonly T[],
+): T[] {
+  const left: T[] = [];
+  for (const pause of pauses) {
+    const startMs = 2 * pause.startMs - (left.at(-1)?.endMs ?? injectingMs);
+    if (startMs < pause.endMs) left.push({ ...pause, startMs });
+  }
+  return left;
 }
 
 type Story = Pick<Fault, 'state' | 'proof' | 'evidence'>;

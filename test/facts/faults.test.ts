@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
 import { faultsOf } from '../../src/facts/faults.ts';
+import { flappingEvents, isolate, runOf } from '../fixtures/run-builder.ts';
 import { inMemoryHistory, partitionRun } from '../fixtures/recorded-run.ts';
 
 const run = partitionRun();
@@ -58,4 +59,20 @@ describe('faultsOf', () => {
     ]);
     expect(missed?.doubts).toEqual([expect.stringContaining('its lease expired')]);
   });
+});
+
+test.each([
+  ['fast', [8950, 10_000, 10_500, 12_000, 20_000, 30_000]],
+  // The first pause is too short, so the backoff goes on growing.
+  ['natural', [8950, 15_050, 20_000, 30_000]],
+])('the times in which a flapping fault may have an effect, healed %s', (heal, times) => {
+  const pauses = [
+    { startMs: 10_000, endMs: 10_500 },
+    { startMs: 12_000, endMs: 20_000 },
+  ];
+  const events = flappingEvents(isolate(['m1']), pauses).map((event) =>
+    event.type === 'fault.injecting' ? { ...event, parameters: { heal } } : event,
+  );
+  const { spells } = faultsOf(runOf({ events }))[0]!;
+  expect(spells.flatMap(({ injectingMs, endsMs }) => [injectingMs, endsMs])).toEqual(times);
 });

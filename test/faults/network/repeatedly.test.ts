@@ -5,3 +5,8 @@ test('refuses a cycle without its times in milliseconds', () => {
   const [fault, duty] = [{}, { on: '3s', off: '1s' }] as unknown as Parameters<typeof repeatedly>;
   expect(() => repeatedly(fault, duty)).toThrow('`onMs` of `repeatedly` is missing');
 });
+
+test.each([true, undefined])('loads the host if its fault does: %s', (loadsHost) => {
+  const fault = { loadsHost } as Parameters<typeof repeatedly>[0];
+  expect(repeatedly(fault, { onMs: 1000, offMs: 1000 }).loadsHost).toBe(loadsHost);
+});
