@@ -131,10 +131,13 @@ function faultOf(
   };
 }
 
-function slowCut(
-  run: RecordedRun,
-  { delays = [] }: JournalEventOf<'fault.injecting'>,
-): Cut | undefined {
+/** Delays add up with those of the faults that are active already. */
+function slowCut(run: RecordedRun, own: JournalEventOf<'fault.injecting'>): Cut | undefined {
+  if (own.delays === undefined) return undefined;
+  const healed = eventsOf(run, 'fault.healed').filter(({ t }) => t < own.t);
+  const delays = eventsOf(run, 'fault.injecting')
+    .filter(({ t, fault }) => t <= own.t && !healed.some((each) => each.fault === fault))
+    .flatMap((each) => each.delays ?? []);
   const links = tooSlow(delays, Number(eventsOf(run, 'run.started')[0]?.spec['electionMs']));
   return links.length === 0 ? undefined : { links, scope: 'peer', leader: null, term: 0 };
 }

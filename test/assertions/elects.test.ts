@@ -698,13 +698,16 @@ describe('members stay connected', () => {
   });
 
   test.each([
-    [1000, 'inconclusive'],
-    [200, 'violated'],
-  ])('a late election after a kill, with %i ms between the survivors, is %s', (delayMs, status) => {
-    const slow = faultEvents({ id: 'f2', name: 'delay', injectedMs: 9000 }).map((event) =>
-      event.type === 'fault.injecting'
-        ? { ...event, delays: [{ from: 'm2', to: 'm3', delayMs }] }
-        : event,
+    [[1000], 'inconclusive'],
+    [[600, 600], 'inconclusive'],
+    [[600], 'violated'],
+  ])('a late election after a kill, with %j ms between the survivors, is %s', (delays, status) => {
+    const slow = delays.flatMap((delayMs, nth) =>
+      faultEvents({ id: `d${nth}`, name: 'delay', injectedMs: 9000 + nth }).map((event) =>
+        event.type === 'fault.injecting'
+          ? { ...event, delays: [{ from: 'm2', to: 'm3', delayMs }] }
+          : event,
+      ),
     );
     const kill = faultEvents({ cut: membersDown(['m1']) });
     const late = [elected('m2', 3, 19_000), leaderSeen('m2', 3, 19_100), stillRunning(31_000)];
