@@ -20,6 +20,7 @@ export const reorder = defineFault({
     return {
       title: `Let ${percent}% of the packets ${along(links)} overtake the others by ${formatDuration(delayMs)}`,
       effect: `${percent}% of the packets ${along(links)} were reordered`,
+      atTimes: { delays: links.map(({ from, to }) => ({ from: from.name, to: to.name, delayMs })) },
       ...shapeTraffic(
         links,
         () => ({

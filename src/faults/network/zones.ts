@@ -44,6 +44,9 @@ export function roundTripsBetween(
     effect: `round trips between zones took longer (${listed.join(', ')})`,
     targets: members,
     parameters: roundTrips,
+    atTimes: {
+      delays: links.map(({ from, to, rttMs }) => ({ from: from.name, to: to.name, delayMs: rttMs / 2 })),
+    },
     ...shapeTraffic(
       links,
       ({ rttMs }) =>
