@@ -714,6 +714,21 @@ describe('members stay connected', () => {
     expect(judge(runOf({ events: [...before, ...slow, ...kill, ...late] })).status).toBe(status);
   });
 
+  test.each([
+    ['a light loss', { name: 'loss' }, 'violated'],
+    ['a cut of m3', { cut: isolate(['m3']), heal: 'natural' }, 'held'],
+  ] as const)('an election after a revert, in the backoff of %s', (_, earlier, status) => {
+    const events = [
+      ...before,
+      ...faultEvents({ id: 'f2', injectedMs: 1000, healingMs: 9500, ...earlier }),
+      ...faultEvents({ cut: isolate(['m2']), healingMs: 12_000 }),
+      elected('m2', 3, 13_000),
+      leaderSeen('m2', 3, 13_100),
+      stillRunning(31_000),
+    ];
+    expect(judge(runOf({ events })).status).toBe(status);
+  });
+
   describe.for([
     ['natural', 'inconclusive'],
     ['fast', 'violated'],

@@ -6,7 +6,7 @@ import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts
 import type { Violation } from '../../record/verdict.ts';
 import { atTime } from '../assertion.ts';
 import type { CutWindow } from './cut-windows.ts';
-import { hasPreVote, needless } from './election-bound.ts';
+import { needless } from './election-bound.ts';
 import { electionAfterRestart, isJudgedLater, quorumBack } from './election-start.ts';
 import { hindrances, needlessElections, successor } from './needless-elections.ts';
 import { tooLate } from './stalls.ts';
@@ -77,8 +77,7 @@ function judgeKept(
     );
   const reign = { leader, term, sinceMs: cut.injectedMs };
   if (surprises.length === 0) surprises.push(...needlessElections(run, cut, reign, boundMs));
-  // With pre-vote, it was needless or has another cause.
-  const next = hasPreVote(run) ? undefined : successor(run, cut, reign, boundMs);
+  const next = successor(run, cut, reign, boundMs);
   const { stranded } = cut.effect;
   const without = stranded.length === 0 ? '' : `; ${listed(stranded)} had no leader`;
   return {

@@ -41,7 +41,9 @@ export function needlessElections(
   const settled = eventsOf(run, 'leader').some(
     (seen) => seen.leader === leader && seen.term === term && seen.t < next.t,
   );
-  if (!settled || disturbed(run, cut, leader, sinceMs, next.t)) return [];
+  const isExplained =
+    disturbed(run, cut, leader, sinceMs, next.t) || hindrances(run, cut, next.t).length > 0;
+  if (!settled || isExplained) return [];
   const when =
     next.t < cut.endsMs || cut.continues
       ? `under "${cut.title}"`
@@ -117,7 +119,7 @@ function disturbed(
       (fault) =>
         !ids.split('+').includes(fault.id) &&
         fault.injectingMs <= toMs &&
-        (fault.naturalRevert ? backoffEndMs(fault) : fault.revertedMs) > fromMs,
+        fault.revertedMs > fromMs,
     )
   );
 }
