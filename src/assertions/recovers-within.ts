@@ -24,7 +24,13 @@ import { unlessRare } from './evidence/rare-writes.ts';
 import { clusterTimes, endpointTimes, otherOutage } from './evidence/recovery-times.ts';
 import { tooLate } from './evidence/stalls.ts';
 import { unseenStops, whileIdle } from './evidence/while-idle.ts';
-import { outOfReach, quorumCut, quorumStopped, withoutCrashes } from './evidence/without-quorum.ts';
+import {
+  inReachMs,
+  outOfReach,
+  quorumCut,
+  quorumStopped,
+  withoutCrashes,
+} from './evidence/without-quorum.ts';
 
 /**
  * Recovery time (RTO) as clients see it, by acknowledged writes:
@@ -75,7 +81,10 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
       ...found.flatMap(({ broken }) => broken),
       ...outages.map(({ outage, although }) => noWrite(outage, although, boundMs)),
     ],
-    gaps: found.flatMap((each) => each.gaps),
+    gaps: [
+      ...found.flatMap((each) => each.gaps),
+      ...new Set(gaps.map((gap) => inPieces(run, gap, boundMs))),
+    ],
     counts: { faults: windows.length },
     measurements: worst([...measured, ...otherOutage(otherMs, measured, boundMs)]),
     held: `${heldSummary(found)}${isWorse ? `, and stopped for ${stopped}${withoutFault}` : ''}`,
@@ -129,6 +138,14 @@ const noWrite = (outage: TimeSpan, although: string, boundMs: number): Violation
 
 const tooLong = (message: string, gap: TimeSpan, limitMs: number): Violation =>
   tooLate(message, { sinceMs: gap.startMs, tookMs: lengthOf(gap), limitMs });
+
+/** Cuts from clients may divide a long outage into pieces, each of which is within the limit. */
+function inPieces(run: RecordedRun, { longest, avoidable }: WriteGap, boundMs: number) {
+  const reachedMs = (longest && inReachMs(run, longest)) ?? 0;
+  if (longest === undefined || reachedMs <= boundMs || lengthOf(avoidable) > boundMs)
+    return undefined;
+  return `No write acknowledged for ${formatDuration(lengthOf(longest))} from ${formatDuration(longest.startMs)} on. Clients could reach a majority for ${formatDuration(reachedMs)} of that (limit ${formatDuration(boundMs)}), but were cut off in between`;
+}
 
 /** The slowest recovery speaks for all. */
 function heldSummary(found: readonly FaultRecovery[]): string {

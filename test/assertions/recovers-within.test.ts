@@ -1051,6 +1051,21 @@ describe('clients that reach no member with a quorum', () => {
     });
   });
 
+  test.each([
+    [14_500, 'held'],
+    [17_000, 'inconclusive'],
+  ])('for a moment do not divide an outage until %i ms: %s', (backMs, status) => {
+    const all = {
+      id: 'f2',
+      cut: fromClients('m1', 'm2', 'm3'),
+      injectedMs: 13_000,
+      healingMs: 13_200,
+    };
+    const events = [...faultEvents({ cut: membersDown(['m1']) }), ...faultEvents(all)];
+    const operations = [...steady('m3', 8000, 10_000), ...steady('m3', backMs, 32_000)];
+    expect(judge(runOf({ events, operations })).status).toBe(status);
+  });
+
   test('excuse nothing while one is left', () => {
     expect(judged(isolate(['m2']), 21_000).status).toBe('violated');
   });

@@ -33,6 +33,23 @@ export const outOfReach = memoized((run: RecordedRun): TimeSpan[] => {
     .map(spanOf);
 });
 
+/**
+ * For how long of a pause clients could reach a majority, since the quorum last returned. Undefined unless they were cut
+ * off meanwhile. Such a cut hinders no election, but clients need an unknown time to connect again after each.
+ */
+export function inReachMs(run: RecordedRun, pause: TimeSpan): number | undefined {
+  const returns = [...quorumCut(run), ...quorumStoppedBySteps(run)]
+    .filter(({ startMs }) => startMs < pause.endMs)
+    .map(({ endMs }) => endMs);
+  const fromMs = Math.max(pause.startMs, ...returns);
+  const cutOffMs = outOfReach(run).reduce(
+    (sum, { startMs, endMs }) =>
+      sum + Math.max(0, Math.min(endMs, pause.endMs) - Math.max(startMs, fromMs)),
+    0,
+  );
+  return cutOffMs === 0 ? undefined : pause.endMs - fromMs - cutOffMs;
+}
+
 const spanOf = ({ injectingMs, endsMs }: Pick<Fault, 'injectingMs' | 'endsMs'>): TimeSpan => ({
   startMs: injectingMs,
   endMs: endsMs,

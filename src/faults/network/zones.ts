@@ -45,7 +45,11 @@ export function roundTripsBetween(
     targets: members,
     parameters: roundTrips,
     atTimes: {
-      delays: links.map(({ from, to, rttMs }) => ({ from: from.name, to: to.name, delayMs: rttMs / 2 })),
+      delays: links.map(({ from, to, rttMs }) => ({
+        from: from.name,
+        to: to.name,
+        delayMs: rttMs / 2,
+      })),
     },
     ...shapeTraffic(
       links,
