@@ -56,6 +56,8 @@ interface FaultData extends FaultReach {
   readonly parameters: Readonly<Record<string, string | number | boolean>>;
   /** What it takes away only at times, so that checks cannot expect a reaction. */
   readonly atTimes?: FaultReach;
+  /** It takes that away for certain, in each of its cycles. */
+  readonly flaps?: true;
 }
 
 /** A fault as drill files may define it: also without `effect`, or with phases of earlier versions. */

@@ -157,7 +157,7 @@ function writeInjecting(id: string, fault: GivenFault, context: FaultContext): v
     parameters: { ...parameters },
     ...(fault.links || fault.down ? { cut: cutOf(fault, context) } : {}),
     ...(fault.atTimes?.delays && { delays: [...fault.atTimes.delays] }),
-    ...(name === 'flapping'
+    ...(fault.flaps
       ? fault.atTimes && { flaps: cutOf(fault.atTimes, context) }
       : fault.atTimes?.links && { lossy: cutOf(fault.atTimes, context) }),
   });

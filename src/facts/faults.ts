@@ -105,10 +105,8 @@ function faultOf(
     isLasting: undo !== 'irreversible' && momentary !== true,
     leader: cut?.leader ?? leader,
     ...(cut !== undefined && { cut }),
-    ...(injecting.flaps && {
-      flaps: injecting.flaps,
-      flapsForMs: Number(injecting.parameters['on']),
-    }),
+    ...(injecting.flaps && { flaps: injecting.flaps }),
+    ...(name === 'flapping' && { flapsForMs: Number(injecting.parameters['on']) }),
     ...(lossy && { lossy }),
     loadsHost: injecting.loadsHost === true,
     naturalRevert,
@@ -142,13 +140,14 @@ function slowCut(run: RecordedRun, own: JournalEventOf<'fault.injecting'>): Cut 
   return links.length === 0 ? undefined : { links, scope: 'peer', leader: null, term: 0 };
 }
 
-/** A flapping fault does nothing after its last cycle. */
+/** A flapping fault does nothing after its last cycle, whose pause counts for no longer than the fault before it. */
 function cyclesMs({
   name,
   parameters: { on, off, cycles },
 }: JournalEventOf<'fault.injecting'>): number {
-  const isCounted = name === 'flapping' && typeof cycles === 'number';
-  return isCounted ? cycles * (Number(on) + Number(off)) : Infinity;
+  if (name !== 'flapping' || typeof cycles !== 'number') return Infinity;
+  const [onMs, offMs] = [Number(on), Number(off)];
+  return cycles * (onMs + offMs) - Math.max(0, offMs - onMs);
 }
 
 /** What TCP's backoff leaves of each pause. It may last as long as the links have been unusable. */

@@ -45,7 +45,7 @@ export default scenario(
     assertions: ({ target, on, off }) => [
       triggered(),
       ...(target === 'follower' ? [stableLeader()] : []),
-      ...ridesOut({ within: '10s', writes: 100, hold: on + off }),
+      ...ridesOut({ within: '10s', writes: 100, hold: on + Math.min(on, off) }),
     ],
   },
   async (stage) => {

@@ -277,13 +277,15 @@ test('passes if the fault was shorter only by what people do not see', () => {
 });
 
 test.each([
-  [1, { status: 'inconclusive', summary: expect.stringContaining('lasted only 2 s') as string }],
-  [5, { status: 'held' }],
-])('a flapping fault ends with the last of %i cycles', (cycles, verdict) => {
+  [
+    1,
+    11_000,
+    { status: 'inconclusive', summary: expect.stringContaining('lasted only 2 s') as string },
+  ],
+  [5, 1000, { status: 'held' }],
+])('a flapping fault ends with the last of %i cycles', (cycles, off, verdict) => {
   const flapping = faultEvents({ name: 'flapping' }).map((event) =>
-    event.type === 'fault.injecting'
-      ? { ...event, parameters: { on: 1000, off: 1000, cycles } }
-      : event,
+    event.type === 'fault.injecting' ? { ...event, parameters: { on: 1000, off, cycles } } : event,
   );
   expect(judge(runOf({ events: flapping, operations: writes(500) }))).toMatchObject(verdict);
 });

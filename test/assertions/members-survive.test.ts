@@ -4,6 +4,8 @@ import { membersSurvive } from '../../src/assertions/members-survive.ts';
 import type { JournalEvent, JournalEventOf } from '../../src/record/journal/events.ts';
 import {
   faultEvents,
+  flappingEvents,
+  membersDown,
   load,
   membership,
   memberState,
@@ -314,5 +316,19 @@ test.each([
     event.type === 'fault.injecting' ? { ...event, targets: ['m2'], parameters: { fault } } : event,
   );
   const events = [...restart, ...flaps, state(1500, 'exited', 'exit code 2: ')];
+  expect(judge(runOf({ events })).summary).toContain(summary);
+});
+
+test.each([
+  [12_500, 'No crash'],
+  [19_000, 'crashed: exit code 2'],
+])('an exit at %i ms, under a repeated fault that is off from 12 s on: %s', (atMs, summary) => {
+  const pauses = [{ startMs: 12_000, endMs: 30_000 }];
+  const flaps = flappingEvents(membersDown([]), pauses).map((event) =>
+    event.type === 'fault.injecting'
+      ? { ...event, targets: ['m2'], parameters: { fault: 'disk-full' } }
+      : event,
+  );
+  const events = [...restart, ...flaps, state(atMs, 'exited', 'exit code 2: ')];
   expect(judge(runOf({ events })).summary).toContain(summary);
 });

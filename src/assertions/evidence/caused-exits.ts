@@ -36,6 +36,9 @@ const lateErrors: Readonly<Record<string, RegExp>> = {
   'pool-full': /no space left|input\/output error|read-only file system/i,
 };
 
+/** For an exit at the very end of a cycle of a repeated fault. */
+const noticedWithinMs = 1000;
+
 const exitedBetween = (run: RecordedRun, name: string, fromMs: number, toMs: number): boolean =>
   eventsOf(run, 'member.state').some(
     ({ member, state, t }) => member === name && state === 'exited' && fromMs <= t && t < toMs,
@@ -45,7 +48,7 @@ const exitedBetween = (run: RecordedRun, name: string, fromMs: number, toMs: num
 export const wasCaused = (run: RecordedRun, { member, t, detail = '' }: StateChange): boolean =>
   !isMistake.test(detail) &&
   faultsOf(run).some(
-    ({ cause: name, targets, injectingMs, endsMs, overMs }) =>
+    ({ cause: name, targets, injectingMs, endsMs, overMs, spells }) =>
       faultsThatEndIt.includes(name) &&
       (name !== 'memory-limit' || !isPanic.test(detail)) &&
       (!lostEntries.test(detail) ||
@@ -54,7 +57,13 @@ export const wasCaused = (run: RecordedRun, { member, t, detail = '' }: StateCha
       injectingMs <= t &&
       // A member must not be started without its data.
       (name !== 'data-loss' || t <= endsMs) &&
-      (t <= overMs || lateErrors[name]?.test(detail)),
+      ((t <= overMs &&
+        spells.some(
+          (spell) =>
+            spell.injectingMs <= t &&
+            (spell.endsMs === endsMs || t <= spell.endsMs + noticedWithinMs),
+        )) ||
+        lateErrors[name]?.test(detail)),
   );
 
 /** Whether etcd exited because of a file that a fault had damaged. A member that was added again has new files. */

@@ -20,7 +20,7 @@ const allDepositions = memoized((run: RecordedRun): Deposition[] => [
     spare < 0 ? { startMs: fromMs, endMs: toMs, takesQuorum: true } : [],
   ),
   ...quorumCut(run).map((span) => ({ ...span, takesQuorum: true })),
-  ...faultsOf(run).flatMap(({ flaps, cut = flaps, injectingMs, endsMs }) =>
+  ...faultsOf(run).flatMap(({ flaps, lossy, cut = flaps ?? lossy, injectingMs, endsMs }) =>
     cut && effectAt(run, injectingMs, cut).leadership.kind === 'moves'
       ? { startMs: injectingMs, endMs: endsMs, takesQuorum: false }
       : [],

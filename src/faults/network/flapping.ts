@@ -62,6 +62,7 @@ export function repeatedly(fault: GivenFault<HealableFault>, duty: DutyCycle): H
     ...(fault.loadsHost && { loadsHost: true }),
     targets: fault.targets,
     atTimes: fault.atTimes ?? fault,
+    ...(fault.atTimes === undefined && { flaps: true }),
     parameters: {
       fault: fault.name,
       on: onMs,

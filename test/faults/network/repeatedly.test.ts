@@ -10,3 +10,11 @@ test.each([true, undefined])('loads the host if its fault does: %s', (loadsHost)
   const fault = { loadsHost } as Parameters<typeof repeatedly>[0];
   expect(repeatedly(fault, { onMs: 1000, offMs: 1000 }).loadsHost).toBe(loadsHost);
 });
+
+test.each([
+  [{ down: ['m1'] }, true],
+  [{ atTimes: { down: ['m1'] } }, undefined],
+])('has a certain effect in each cycle only if its fault has: %j', (reach, flaps) => {
+  const fault = reach as unknown as Parameters<typeof repeatedly>[0];
+  expect(repeatedly(fault, { onMs: 1000, offMs: 1000 }).flaps).toBe(flaps);
+});
