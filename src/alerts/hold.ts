@@ -1,6 +1,7 @@
 import { type Rule, testsFor } from './judge-rule.ts';
 import { rangesOf } from './promql.ts';
 import { promDurationMs } from './read-rules.ts';
+import { everySeconds } from './setups.ts';
 import type { AlertTest } from './tests.ts';
 
 /**
@@ -32,6 +33,10 @@ export const lookbackMs = ({ expr }: Pick<Rule, 'expr'>): number =>
 export function warmUpMs(rules: readonly Rule[]): number {
   const needs = rules
     .filter(({ expr, unfit }) => !unfit && /\b(?:absent|unless\b|vector\s*\()/.test(expr))
-    .map(({ everyMs = 0, keepsMs = 0 }) => everyMs && everyMs + keepsMs);
+    .map(({ everyMs = 0, keepsMs = 0, forMs }) => {
+      const turnMs = everySeconds * 1000;
+      const keepsFiring = keepsMs > 0 && forMs <= everyMs + turnMs;
+      return everyMs + (keepsFiring ? keepsMs + turnMs : 0);
+    });
   return Math.max(0, ...needs);
 }
