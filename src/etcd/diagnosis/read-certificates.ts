@@ -83,7 +83,8 @@ export async function readCertificates(
       (each) =>
         each.subject === subject &&
         each.publicKey.equals(publicKey) &&
-        each.validToDate > validToDate,
+        each.validToDate > validToDate &&
+        each.validFromDate.getTime() <= Math.max(Date.now(), validToDate.getTime()),
     );
   const authorities = (used.length === 0 ? trusted : used)
     .filter((each) => !isRenewed(each))

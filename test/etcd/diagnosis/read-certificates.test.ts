@@ -442,3 +442,19 @@ test('an intermediate that a port sends counts, although `--cacert` has a renewe
     { endsAt: '2040-01-01T00:00:00.000Z', isCopy: true },
   ]);
 });
+
+test.each([
+  ['2039-01-01', '2049'],
+  ['2041-01-01', '2040'],
+])('an authority that ends in 2040, with a renewal from %s on, ends in %s', async (from, year) => {
+  const root = await createAuthority('root');
+  await using server = createServer(await root.issue({ commonName: 's', hosts: ['127.0.0.1'] }));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const ca = Buffer.concat([
+    await renewedUntil(root, new Date('2040-01-01')),
+    await renewedUntil(root, new Date('2049-01-01'), undefined, new Date(from)),
+  ]);
+  const [, authority] = await readCertificates([{ member: 'm1', address, tls: { ca } }]);
+  expect(authority?.endsAt).toContain(year);
+});
