@@ -70,13 +70,39 @@ async function follow(
     const reading = await readTwice(ask, context);
     const blindMs = clock.nowMs() - answeredMs;
     answeredMs = clock.nowMs();
-    // Prometheus is asked only about the present.
-    if (blindMs >= blindAfterMs && condition.prometheus && plan.hypothesis.includes(condition))
-      onReading({ state: 'no data', value: `there was no answer for ${duration(blindMs)}` });
+    if (condition.prometheus && plan.hypothesis.includes(condition))
+      for (const each of await missed(condition, blindMs, context)) onReading(each);
     onReading(reading);
     sinceMs = t;
     if (!isLast) await clock.sleep(lookEveryMs, signal);
   }
+}
+
+/** What went wrong between two answers. A reading is only about the present. */
+async function missed(
+  condition: Condition,
+  blindMs: number,
+  { read, clock }: StageContext,
+): Promise<Reading[]> {
+  if (blindMs >= blindAfterMs)
+    return [{ state: 'no data', value: `there was no answer for ${duration(blindMs)}` }];
+  if (blindMs < 3 * lookEveryMs) return [];
+  const past = overTime(condition, Math.floor(blindMs / 1000));
+  const readings = await Promise.all(past.map((each) => read(each, clock.nowMs())));
+  return readings
+    .filter(({ state }) => state === 'broken')
+    .map((each) => (condition.alert ? { ...each, value: 'firing' } : each));
+}
+
+/** Conditions that are broken if this one was in the last seconds. */
+function overTime({ alert, ...condition }: Condition, seconds: number): Condition[] {
+  if (alert === undefined)
+    return ['min', 'max'].map((extreme) => ({
+      ...condition,
+      query: `${extreme}_over_time((${condition.query}\n)[${seconds}s:1s])`,
+    }));
+  const firing = `ALERTS{alertname=${JSON.stringify(alert)},alertstate="firing"}`;
+  return [{ ...condition, query: `max_over_time(${firing}[${seconds}s])`, is: '== 0' }];
 }
 
 /** Asks again before it says that there is no data, because one answer can get lost. */

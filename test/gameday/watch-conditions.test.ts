@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import type { Condition } from '../../src/gameday/plan.ts';
 import type { StageContext } from '../../src/gameday/run-stages.ts';
 import { watchHypothesis } from '../../src/gameday/watch-conditions.ts';
 
@@ -21,4 +22,30 @@ test.for([
     },
   } as unknown as StageContext;
   expect(await watchHypothesis(context, ended.signal, 0)).toEqual(lapses);
+});
+
+test.for([
+  [{ alert: 'Down' }, 'max_over_time(ALERTS{alertname="Down",alertstate="firing"}[9s])', 'firing'],
+  [{ query: 'sum(up)', is: '>= 3' }, 'min_over_time((sum(up)\n)[9s:1s])', '2'],
+] as const)('asks what %j was during a short stall', async ([condition, past, value]) => {
+  const ended = new AbortController();
+  let nowMs = 0;
+  const context = {
+    plan: { hypothesis: [{ prometheus: 'http://p', ...condition }] },
+    day: { hypothesis: [] },
+    read: async ({ query }: Condition) => ({
+      state: query === past ? 'broken' : 'holds',
+      value: '2',
+    }),
+    clock: {
+      nowMs: () => nowMs,
+      async sleep() {
+        nowMs += 9500;
+        ended.abort();
+      },
+    },
+  } as unknown as StageContext;
+  expect(await watchHypothesis(context, ended.signal, 0)).toMatchObject([
+    { state: 'broken', value },
+  ]);
 });
