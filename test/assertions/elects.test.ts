@@ -729,6 +729,16 @@ describe('members stay connected', () => {
     expect(judge(runOf({ events })).status).toBe(status);
   });
 
+  test('an election in the backoff of a repeated cut is inconclusive', () => {
+    const times = { injectedMs: 1000, healingMs: 9500 };
+    const earlier = faultEvents({ id: 'f2', name: 'flapping', heal: 'natural', ...times }).map(
+      (event) => (event.type === 'fault.injecting' ? { ...event, flaps: isolate(['m3']) } : event),
+    );
+    const late = [elected('m2', 3, 19_000), leaderSeen('m2', 3, 19_100), stillRunning(31_000)];
+    const events = [...before, ...earlier, ...faultEvents({ cut: isolate(['m2']) }), ...late];
+    expect(judge(runOf({ events })).status).toBe('inconclusive');
+  });
+
   describe.for([
     ['natural', 'inconclusive'],
     ['fast', 'violated'],

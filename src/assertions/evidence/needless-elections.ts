@@ -87,7 +87,7 @@ export function hindrances(run: RecordedRun, window: CutWindow, t: number): stri
     (fault) =>
       fault.naturalRevert && fault.overMs <= injectingMs && injectingMs < backoffEndMs(fault),
   );
-  const links = [cut, ...earlier.flatMap((fault) => fault.cut ?? fault.lossy ?? [])]
+  const links = [cut, ...earlier.flatMap((fault) => fault.cut ?? fault.flaps ?? fault.lossy ?? [])]
     .filter(({ scope }) => scope !== 'client')
     .flatMap((each) => each.links);
   const active = faultsOf(run).filter(
