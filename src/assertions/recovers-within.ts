@@ -1,3 +1,4 @@
+import { sum } from 'simple-statistics';
 import { z } from 'zod';
 import { faultsOf, type Fault } from '../facts/faults.ts';
 import { wasIdle } from '../facts/idle.ts';
@@ -25,8 +26,8 @@ import { clusterTimes, endpointTimes, otherOutage } from './evidence/recovery-ti
 import { tooLate } from './evidence/stalls.ts';
 import { unseenStops, whileIdle } from './evidence/while-idle.ts';
 import {
-  inReachMs,
   outOfReach,
+  possibleParts,
   quorumCut,
   quorumStopped,
   withoutCrashes,
@@ -139,12 +140,13 @@ const noWrite = (outage: TimeSpan, although: string, boundMs: number): Violation
 const tooLong = (message: string, gap: TimeSpan, limitMs: number): Violation =>
   tooLate(message, { sinceMs: gap.startMs, tookMs: lengthOf(gap), limitMs });
 
-/** Cuts from clients may divide a long outage into pieces, each of which is within the limit. */
-function inPieces(run: RecordedRun, { longest, avoidable }: WriteGap, boundMs: number) {
-  const reachedMs = (longest && inReachMs(run, longest)) ?? 0;
-  if (longest === undefined || reachedMs <= boundMs || lengthOf(avoidable) > boundMs)
-    return undefined;
-  return `No write acknowledged for ${formatDuration(lengthOf(longest))} from ${formatDuration(longest.startMs)} on. Clients could reach a majority for ${formatDuration(reachedMs)} of that (limit ${formatDuration(boundMs)}), but were cut off in between`;
+/** Short cuts may divide a long outage into pieces, each of which is within the limit. */
+function inPieces(run: RecordedRun, { longest }: WriteGap, boundMs: number): string | undefined {
+  if (longest === undefined) return undefined;
+  const pieces = possibleParts(run, longest).map(lengthOf);
+  const sumMs = sum(pieces);
+  if (sumMs <= boundMs || pieces.some((ms) => ms > boundMs)) return undefined;
+  return `No write acknowledged for ${formatDuration(lengthOf(longest))} from ${formatDuration(longest.startMs)} on. Clients could reach a majority for ${formatDuration(sumMs)} of that (limit ${formatDuration(boundMs)}), but with interruptions`;
 }
 
 /** The slowest recovery speaks for all. */

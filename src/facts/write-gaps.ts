@@ -91,18 +91,8 @@ export function writeGaps(
     acknowledged: 0,
     attempted: 0,
   }));
-  /** The parts of a time in which a write was possible; the last one may be empty. */
-  const possibleIn = (fromMs: number, toMs: number, also: readonly TimeSpan[] = []) => {
-    const interrupted: TimeSpan[] = [];
-    let startMs = fromMs;
-    for (const each of [...impossible, ...also]
-      .filter((one) => overlaps(one, fromMs, toMs))
-      .toSorted((one, other) => one.startMs - other.startMs)) {
-      if (each.startMs > startMs) interrupted.push({ startMs, endMs: each.startMs });
-      startMs = Math.max(startMs, each.endMs);
-    }
-    return { interrupted, last: { startMs, endMs: toMs } };
-  };
+  const possibleIn = (fromMs: number, toMs: number, also: readonly TimeSpan[] = []) =>
+    partsOutside([...impossible, ...also], fromMs, toMs);
   const idle = observed(run, 'idle');
   const close = (lastMs: number, nextMs: number, askedMs: number): void => {
     // A gap begins after the scenario has stopped its clients, unless writes had stopped before.
@@ -178,6 +168,19 @@ export function writeGaps(
     const isOut = !isOver && (overlaps(span, sinceMs, triedMs) || follows(span));
     return { ...gap, ...(isOut && { outage }) };
   });
+}
+
+/** The parts of a time that lie in none of the spans; the last one may be empty. */
+export function partsOutside(spans: readonly TimeSpan[], fromMs: number, toMs: number) {
+  const interrupted: TimeSpan[] = [];
+  let startMs = fromMs;
+  for (const each of spans
+    .filter((one) => overlaps(one, fromMs, toMs))
+    .toSorted((one, other) => one.startMs - other.startMs)) {
+    if (each.startMs > startMs) interrupted.push({ startMs, endMs: each.startMs });
+    startMs = Math.max(startMs, each.endMs);
+  }
+  return { interrupted, last: { startMs, endMs: toMs } };
 }
 
 interface Write {

@@ -1052,15 +1052,12 @@ describe('clients that reach no member with a quorum', () => {
   });
 
   test.each([
-    [14_500, 'held'],
-    [17_000, 'inconclusive'],
-  ])('for a moment do not divide an outage until %i ms: %s', (backMs, status) => {
-    const all = {
-      id: 'f2',
-      cut: fromClients('m1', 'm2', 'm3'),
-      injectedMs: 13_000,
-      healingMs: 13_200,
-    };
+    [13_200, 14_500, 'held', fromClients('m1', 'm2', 'm3')],
+    [13_200, 17_000, 'inconclusive', fromClients('m1', 'm2', 'm3')],
+    [13_200, 17_000, 'inconclusive', isolate(['m2'])],
+    [15_000, 19_000, 'held', isolate(['m2'])],
+  ])('from 13 s to %i ms, in an outage until %i ms: %s', (healingMs, backMs, status, cut) => {
+    const all = { id: 'f2', cut, injectedMs: 13_000, healingMs };
     const events = [...faultEvents({ cut: membersDown(['m1']) }), ...faultEvents(all)];
     const operations = [...steady('m3', 8000, 10_000), ...steady('m3', backMs, 32_000)];
     expect(judge(runOf({ events, operations })).status).toBe(status);

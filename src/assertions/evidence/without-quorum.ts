@@ -1,5 +1,5 @@
 import { type Fault, faultsOf } from '../../facts/faults.ts';
-import type { TimeSpan } from '../../facts/write-gaps.ts';
+import { lengthOf, partsOutside, type TimeSpan } from '../../facts/write-gaps.ts';
 import type { JournalEventOf } from '../../record/journal/events.ts';
 import { eventsOf, memoized, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import { effectAt, votersAt } from '../../facts/cluster.ts';
@@ -34,20 +34,20 @@ export const outOfReach = memoized((run: RecordedRun): TimeSpan[] => {
 });
 
 /**
- * For how long of a pause clients could reach a majority, since the quorum last returned. Undefined unless they were cut
- * off meanwhile. Such a cut hinders no election, but clients need an unknown time to connect again after each.
+ * The last parts of a pause in which a write was possible, as far back as the cluster may have gone on with an election:
+ * while clients were cut off, or the quorum was lost for less than an election timeout.
  */
-export function inReachMs(run: RecordedRun, pause: TimeSpan): number | undefined {
-  const returns = [...quorumCut(run), ...quorumStoppedBySteps(run)]
-    .filter(({ startMs }) => startMs < pause.endMs)
-    .map(({ endMs }) => endMs);
-  const fromMs = Math.max(pause.startMs, ...returns);
-  const cutOffMs = outOfReach(run).reduce(
-    (sum, { startMs, endMs }) =>
-      sum + Math.max(0, Math.min(endMs, pause.endMs) - Math.max(startMs, fromMs)),
-    0,
+export function possibleParts(run: RecordedRun, { startMs, endMs }: TimeSpan): TimeSpan[] {
+  const electionMs = Number(eventsOf(run, 'run.started')[0]?.spec['electionMs']);
+  const lost = [...quorumCut(run), ...quorumStoppedBySteps(run)];
+  const partsOf = (spans: readonly TimeSpan[], fromMs: number): TimeSpan[] => {
+    const { interrupted, last } = partsOutside(spans, fromMs, endMs);
+    return [...interrupted, last].filter((part) => lengthOf(part) > 0);
+  };
+  const first = partsOf(lost, startMs).findLast(
+    (part, index, all) => part.startMs - (all[index - 1]?.endMs ?? -Infinity) >= electionMs,
   );
-  return cutOffMs === 0 ? undefined : pause.endMs - fromMs - cutOffMs;
+  return partsOf([...lost, ...outOfReach(run)], first?.startMs ?? startMs);
 }
 
 const spanOf = ({ injectingMs, endsMs }: Pick<Fault, 'injectingMs' | 'endsMs'>): TimeSpan => ({
