@@ -71,6 +71,13 @@ export const faultsOf = memoized((run: RecordedRun): readonly Fault[] => {
   });
 });
 
+/** Whether a fault may have had an effect between two times: not while it was off, but until it was over. */
+export const mayAct = ({ spells, overMs }: Fault, fromMs: number, toMs: number): boolean =>
+  spells.some(
+    ({ injectingMs, endsMs }, index) =>
+      injectingMs <= toMs && fromMs <= (index === spells.length - 1 ? overMs : endsMs),
+  );
+
 function faultOf(
   run: RecordedRun,
   injecting: JournalEventOf<'fault.injecting'>,

@@ -1,5 +1,5 @@
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
-import { type Fault, faultsOf } from './faults.ts';
+import { type Fault, faultsOf, mayAct } from './faults.ts';
 
 /** How long drill or the Docker host was stalled between two times, unless a fault may have caused it. */
 export const stalledMs = (run: RecordedRun, fromMs: number, toMs: number): number =>
@@ -52,10 +52,7 @@ export function stallsOf(run: RecordedRun, fromMs = -Infinity, toMs = Infinity):
     }));
   const isCaused = (stall: (typeof met)[number]): boolean =>
     faultsOf(run).some(
-      (fault) =>
-        mayStall(fault, stall.member) &&
-        fault.injectingMs < stall.toMs &&
-        stall.fromMs < fault.overMs,
+      (fault) => mayStall(fault, stall.member) && mayAct(fault, stall.fromMs, stall.toMs),
     );
   const stalls: Stall[] = [];
   for (const stall of met.toSorted((one, other) => one.fromMs - other.fromMs)) {

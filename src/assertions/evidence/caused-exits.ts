@@ -1,4 +1,4 @@
-import { faultsOf } from '../../facts/faults.ts';
+import { faultsOf, mayAct } from '../../facts/faults.ts';
 import { wasCutShort } from '../../facts/load-end.ts';
 import { wasAbandoned } from '../../facts/steps.ts';
 import type { JournalEventOf } from '../../record/journal/events.ts';
@@ -47,8 +47,9 @@ const exitedBetween = (run: RecordedRun, name: string, fromMs: number, toMs: num
 /** Whether a fault left etcd no choice but to exit. An exit may be noticed after the revert of the fault. */
 export const wasCaused = (run: RecordedRun, { member, t, detail = '' }: StateChange): boolean =>
   !isMistake.test(detail) &&
-  faultsOf(run).some(
-    ({ cause: name, targets, injectingMs, endsMs, overMs, spells }) =>
+  faultsOf(run).some((fault) => {
+    const { cause: name, targets, injectingMs, endsMs, overMs } = fault;
+    return (
       faultsThatEndIt.includes(name) &&
       (name !== 'memory-limit' || !isPanic.test(detail)) &&
       (!lostEntries.test(detail) ||
@@ -57,14 +58,9 @@ export const wasCaused = (run: RecordedRun, { member, t, detail = '' }: StateCha
       injectingMs <= t &&
       // A member must not be started without its data.
       (name !== 'data-loss' || t <= endsMs) &&
-      ((t <= overMs &&
-        spells.some(
-          (spell) =>
-            spell.injectingMs <= t &&
-            (spell.endsMs === endsMs || t <= spell.endsMs + noticedWithinMs),
-        )) ||
-        lateErrors[name]?.test(detail)),
-  );
+      ((t <= overMs && mayAct(fault, t - noticedWithinMs, t)) || lateErrors[name]?.test(detail))
+    );
+  });
 
 /** Whether etcd exited because of a file that a fault had damaged. A member that was added again has new files. */
 export const noticedDamage = (run: RecordedRun, { member, t, detail = '' }: StateChange): boolean =>

@@ -6,6 +6,8 @@ import type { JournalEvent } from '../../../src/record/journal/events.ts';
 import {
   elected,
   faultEvents,
+  flappingEvents,
+  membersDown,
   isolate,
   leaderSeen,
   runOf,
@@ -101,4 +103,12 @@ test('a member that waits for a processor because of its quota does not stall th
   };
   expect(after('m1')).toBe(0);
   expect(after('m2')).toBe(1000);
+});
+
+test('a stall counts while a repeated fault that loads the host is off', () => {
+  const burn = flappingEvents(membersDown([]), [{ startMs: 12_000, endMs: 20_000 }]).map((event) =>
+    event.type === 'fault.injecting' ? { ...event, loadsHost: true as const } : event,
+  );
+  const stalls = [stall(11_000, 500), stall(15_000, 1000), stall(25_000, 2000)];
+  expect(stalledMs(runOf({ events: [...burn, ...stalls] }), 0, 30_000)).toBe(1000);
 });
