@@ -78,11 +78,12 @@ export async function readCertificates(
   const used = trusted.filter((each) =>
     paths.some(({ path }) => path.some(({ raw }) => raw.equals(each.raw))),
   );
-  const isRenewed = ({ subject, publicKey, validToDate }: X509Certificate): boolean =>
+  const isRenewed = ({ subject, publicKey, validToDate, ca }: X509Certificate): boolean =>
     trusted.some(
       (each) =>
         each.subject === subject &&
         each.publicKey.equals(publicKey) &&
+        (each.ca || !ca) &&
         each.validToDate > validToDate &&
         each.validFromDate.getTime() <= Math.max(Date.now(), validToDate.getTime()),
     );
