@@ -32,7 +32,7 @@ export const lookbackMs = ({ expr }: Pick<Rule, 'expr'>): number =>
 /** A new Prometheus has no recorded series until their group has run. Rules that look for missing series would fire. */
 export function warmUpMs(rules: readonly Rule[]): number {
   const needs = rules
-    .filter(({ expr, unfit }) => !unfit && /\b(?:absent|unless\b|vector\s*\()/.test(expr))
+    .filter(({ expr, unfit }) => !unfit && /\b(?:absent|unless\b|vector\s*\()/i.test(expr))
     .map(({ everyMs = 0, keepsMs = 0, forMs }) => {
       const turnMs = everySeconds * 1000;
       const keepsFiring = keepsMs > 0 && forMs <= everyMs + turnMs;

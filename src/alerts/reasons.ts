@@ -37,7 +37,7 @@ export function flawOf(rule: Rule, { values }: RuleTest): string | undefined {
     const sees = really > seen ? `sees ${shown(seen, rule)}, not ${shown(really, rule)}, and ` : '';
     return `without \`rate()\` it ${sees}looks at all time since the start`;
   }
-  const bare = value.replaceAll(/\{[^}]*\}|\b(?:by|without)\s*\([^)]*\)|[\s()]/g, '');
+  const bare = value.replaceAll(/\{[^}]*\}|\b(?:by|without)\s*\([^)]*\)|[\s()]/gi, '');
   const metric = bare.replace(/^(?:sum|max)/, '');
   if (values.get(metric)?.type === 'counter')
     return `the counter \`${metric}\` never decreases; use \`increase()\` or \`rate()\``;
@@ -142,7 +142,8 @@ export function dependenceOf({ expr }: Rule, ageMs: number): string | undefined 
   const hasNumber = bare.match(/\b\d[\d.]*/g)?.some((text) => ![0, 1].includes(Number(text)));
   if (hasNumber && /\b(?:sum|count|avg)\b/i.test(bare))
     return 'its numbers may be for more than three members';
-  return /\boffset\b/i.test(bare) || (isYoung(expr, ageMs) && bare.includes('_over_time'))
+  const weighsRange = /_over_time|\b(?:deriv|predict_linear|holt_winters|double_exponential_)/;
+  return /\boffset\b/i.test(bare) || (isYoung(expr, ageMs) && weighsRange.test(bare))
     ? 'it may look back to before the start of the cluster'
     : undefined;
 }
