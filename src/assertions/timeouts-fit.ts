@@ -5,7 +5,7 @@ import { defineCheck, type Findings, measurement } from './assertion.ts';
 import { assumesTimeouts } from './evidence/election-bound.ts';
 
 /**
- * Compares the timeouts with etcd's advice for the longest round trip that the drill measured between members
+ * Compares the shortest timeouts with etcd's advice for the longest round trip that the drill measured between members
  * (`round-trips` observations), and names the recommended ones.
  * https://etcd.io/docs/latest/tuning/#time-parameters
  */
@@ -17,7 +17,9 @@ export const timeoutsFit = defineCheck(
 
 function judge(run: RecordedRun): Findings {
   const measured = observed(run, 'round-trips').map(({ longestMs }) => longestMs);
-  const { heartbeatMs, electionMs } = eventsOf(run, 'run.started')[0]?.spec ?? {};
+  const spec = eventsOf(run, 'run.started')[0]?.spec ?? {};
+  const heartbeatMs = spec['shortestHeartbeatMs'] ?? spec['heartbeatMs'];
+  const electionMs = spec['shortestElectionMs'] ?? spec['electionMs'];
   if (typeof heartbeatMs !== 'number' || typeof electionMs !== 'number')
     return unknown('The timeouts of this run are unknown');
   if (measured.length === 0) return unknown('No round trip between members was measured');

@@ -27,7 +27,7 @@ import {
   imagesOf,
   membersIn,
   refuseOwnClusters,
-  specFor,
+  specOf,
 } from './shared-cluster.ts';
 import { type SettledCell, type SettledRun, settleRun } from './settle-run.ts';
 import { screen } from './screen.ts';
@@ -97,7 +97,7 @@ async function runOne(
   } = await prepareEngine(process.env, flags, announce, members ? [] : [versions]);
   const [images = imagesOf(members ?? [])] = found;
   const apiServer = cell.kubernetes && (await ensureApiServer({ engine, announce }));
-  const spec = members ? specFor(cell, members) : own;
+  const spec = members ? specOf(members) : own;
   const shared = members && {
     members,
     rules: { allowQuorumLoss: flags['allow-quorum-loss'] },

@@ -12,6 +12,7 @@ import {
   identifyMembers,
   type Place,
 } from '../cluster/attached/identify-members.ts';
+import { timeoutsOf } from '../cluster/attached/member-timeouts.ts';
 import { type SurveyedMember, survey } from '../cluster/attached/survey.ts';
 import { warningsFor, whyNotWrite } from '../cluster/attached/warnings.ts';
 import { type ClusterSpec, parseClusterSpec } from '../cluster/spec.ts';
@@ -23,7 +24,6 @@ import { formatDuration } from '../lib/duration.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import { visible } from '../report/format.ts';
 import { type Cell, etcdSettings, settled } from '../run/cells.ts';
-import { assertionsOf } from '../run/judge.ts';
 import { loginOf } from './diagnose/login.ts';
 import type { Images } from './prepare-engine.ts';
 import type { GuestFlags, RunFlags } from './run-flags.ts';
@@ -130,21 +130,13 @@ export function flagsAbout(
 const votersAmong = <M extends IdentifiedMember>(members: readonly M[]): readonly M[] =>
   members.filter(({ info }) => !info.isLearner);
 
-/**
- * The settings that checks need to know. If the timeouts of voters differ, `choose` decides: by default the longest,
- * because any of them may have to campaign.
- */
-export function specOf(members: readonly SurveyedMember[], choose = Math.max): ClusterSpec {
+/** The settings that checks need to know. The longest timeouts count, because any voter may have to campaign. */
+export function specOf(members: readonly SurveyedMember[]): ClusterSpec {
   const voters = votersAmong(members);
-  const valuesOf = (name: string): (string | undefined)[] =>
-    voters.flatMap(({ invocation }) => (invocation ? [settingOf(invocation, name)] : []));
-  const usual = parseClusterSpec({});
-  const timeout = (name: string, usualMs: number): number => {
-    const known = valuesOf(name).map((value) => Number(value) || usualMs);
-    return known.length === 0 ? usualMs : choose(...known);
-  };
   // One member without pre-vote can depose a leader. Without the setting, the version decides.
-  const preVotes = valuesOf('pre-vote').map((value) => value && isSwitchedOn(value));
+  const preVotes = voters
+    .flatMap(({ invocation }) => (invocation ? [settingOf(invocation, 'pre-vote')] : []))
+    .map((value) => value && isSwitchedOn(value));
   const preVote = preVotes.includes(false)
     ? false
     : preVotes.every(Boolean)
@@ -153,15 +145,8 @@ export function specOf(members: readonly SurveyedMember[], choose = Math.max): C
   return parseClusterSpec({
     members: voters.length,
     ...(typeof preVote === 'boolean' && { preVote }),
-    heartbeatMs: timeout('heartbeat-interval', usual.heartbeatMs),
-    electionMs: timeout('election-timeout', usual.electionMs),
+    ...timeoutsOf(members, Math.max),
   });
-}
-
-/** The same for a drill. Whether timeouts suit a network depends on the shortest. */
-export function specFor(cell: Cell, members: readonly SurveyedMember[]): ClusterSpec {
-  const judgesTimeouts = assertionsOf(cell).some(({ name }) => name === 'timeouts-fit');
-  return specOf(members, judgesTimeouts ? Math.min : Math.max);
 }
 
 /** A notice for each parameter that only changes the cluster that drill would start. */

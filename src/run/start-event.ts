@@ -1,4 +1,5 @@
 import { isBuiltIn } from '../assertions/registry.ts';
+import { timeoutsOf } from '../cluster/attached/member-timeouts.ts';
 import { sizeWarning } from '../cluster/spec.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { nameList } from '../lib/listed.ts';
@@ -16,6 +17,7 @@ export function startEvent(plan: DrillRun, t: number): JournalEvent {
     ({ info, invocation, isEdited }) =>
       !info.isLearner && (invocation === undefined || invocation.isGuess || isEdited),
   );
+  const shortest = plan.shared ? timeoutsOf(plan.shared.members, Math.min) : spec;
   const notices = [
     ...(cell.control
       ? [`This is the control run. It must fail, because ${cell.control.because}.`]
@@ -40,7 +42,12 @@ export function startEvent(plan: DrillRun, t: number): JournalEvent {
     pid: process.pid,
     ...plan.invocation,
     parameters: { ...cell.parameters },
-    spec: asJson({ ...spec, ...(unread.length > 0 && { assumed: ['heartbeatMs', 'electionMs'] }) }),
+    spec: asJson({
+      ...spec,
+      ...(shortest.heartbeatMs < spec.heartbeatMs && { shortestHeartbeatMs: shortest.heartbeatMs }),
+      ...(shortest.electionMs < spec.electionMs && { shortestElectionMs: shortest.electionMs }),
+      ...(unread.length > 0 && { assumed: ['heartbeatMs', 'electionMs'] }),
+    }),
     versions: {
       drill: plan.drillVersion,
       etcd: [...new Set(images.map((image) => image.version))].join(', '),

@@ -59,3 +59,10 @@ describe('timeouts-fit', () => {
     });
   });
 });
+
+test('judges the member with the shortest timeout', () => {
+  const spec = { heartbeatMs: 300, electionMs: 5000 };
+  const judged = (more: object) =>
+    timeoutsFit().judge(runOf({ events: [measured(300)], spec: { ...spec, ...more } })).status;
+  expect([judged({}), judged({ shortestElectionMs: 1000 })]).toEqual(['held', 'violated']);
+});

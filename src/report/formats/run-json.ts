@@ -40,7 +40,7 @@ export const runJson = z
     ...invocation.shape,
     parameters: json,
     spec: json.describe(
-      'The settings of the cluster. Of an external one, drill reads only the size, the timeouts and pre-vote; `assumed` lists the timeouts if it could not read them',
+      'The settings of the cluster. Of an external one, drill reads only the size, the timeouts and pre-vote. If those of members differ, these are the longest, and `shortestHeartbeatMs` and `shortestElectionMs` are added; `assumed` lists the timeouts if it could not read them',
     ),
     versions: z.object({
       drill: z.string(),

@@ -3,6 +3,7 @@ import { statSync, symlinkSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { specOf } from '../../../src/cli/shared-cluster.ts';
+import { timeoutsOf } from '../../../src/cluster/attached/member-timeouts.ts';
 import type { SurveyedMember } from '../../../src/cluster/attached/survey.ts';
 import type { FaultTarget } from '../../../src/cluster/fault.ts';
 import type { ClusterState } from '../../../src/etcd/diagnosis/state.ts';
@@ -302,7 +303,7 @@ const startedWith = (...flags: string[]) =>
 test('the settings of every member count, not only those of the first', () => {
   const timeouts = startedWith('--name=m1', '--election-timeout=5000', '--heartbeat-interval=200');
   expect(specOf(timeouts)).toMatchObject({ electionMs: 5000, heartbeatMs: 200 });
-  expect(specOf(timeouts.toReversed(), Math.min)).toMatchObject({
+  expect(timeoutsOf(timeouts.toReversed(), Math.min)).toMatchObject({
     electionMs: 1000,
     heartbeatMs: 100,
   });
