@@ -1,3 +1,4 @@
+import { sum } from 'simple-statistics';
 import { z } from 'zod';
 import { quorum } from '../facts/quorum.ts';
 import { reducedLoad } from '../facts/external.ts';
@@ -5,6 +6,7 @@ import { faultsOf, type Fault } from '../facts/faults.ts';
 import { idleMs } from '../facts/idle.ts';
 import { sendingEndMs } from '../facts/load-end.ts';
 import { stalledMs } from '../facts/stalled.ts';
+import { lengthOf, partsOutside } from '../facts/write-gaps.ts';
 import { type Duration, durationMs, formatDuration } from '../lib/duration.ts';
 import { acknowledgedWrite } from '../record/history/operation.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
@@ -24,6 +26,9 @@ const leastMs = 100;
 /** The share of the time in slow syncs that explains missing writes. A histogram may show only half of the real share. */
 const slowShare = 0.15;
 
+/** With a quorum for less of its time, a fault may allow few writes. */
+const keptShare = 0.9;
+
 const options = z.strictObject({
   writesDuringFault: z.number().nonnegative().default(500),
   faultLasted: durationOption.default(usualMs),
@@ -32,7 +37,7 @@ const options = z.strictObject({
 /**
  * Guards the other checks: passes only if every fault was verified and stayed active for `faultLasted` under load (or
  * for the run's parameter `hold`, if that is less), and if at least `writesDuringFault` writes were
- * acknowledged meanwhile, unless the quorum was lost. Never fails: otherwise the run is inconclusive.
+ * acknowledged meanwhile, unless the quorum was lost for a tenth of that time. Never fails: otherwise the run is inconclusive.
  */
 export const exercised = defineCheck(
   'exercised',
@@ -55,8 +60,11 @@ function judge(
   const requiredMs = Math.min(faultLasted, askedHoldMs(run) ?? Infinity);
   const { total, during, meanwhile } = acknowledged(run, windows);
   const lost = [...quorumCut(run), ...quorumStopped(run), ...outOfReach(run)];
-  const keepsQuorum = ({ injectedMs, endsMs }: Fault): boolean =>
-    !lost.some(({ startMs, endMs }) => startMs < endsMs && injectedMs < endMs);
+  const keepsQuorum = ({ injectedMs, endsMs }: Fault): boolean => {
+    const { interrupted, last } = partsOutside(lost, injectedMs, endsMs);
+    const keptMs = sum([...interrupted, last].map((part) => Math.max(0, lengthOf(part))));
+    return keptMs >= keptShare * (endsMs - injectedMs);
+  };
   const gaps = windows.flatMap((window, index) =>
     shortcomings(run, window, during[index] ?? 0, keepsQuorum(window), {
       writes,

@@ -4,6 +4,7 @@ import type { JournalEvent } from '../../src/record/journal/events.ts';
 import {
   faultEvents,
   isolate,
+  memberState,
   notOk,
   onlyLinks,
   powerLossEvents,
@@ -297,4 +298,16 @@ test('does not count the time without load, even if no writes are required', () 
     status: 'inconclusive',
     summary: expect.stringContaining('lasted only 2 s under load (10 s required)') as string,
   });
+});
+
+test.each([
+  [15_100, 'inconclusive'],
+  [17_000, 'held'],
+])('few writes under a fault, without a quorum from 15 s to %i ms: %s', (backMs, status) => {
+  const paused = ['m2', 'm3'].flatMap((member) => [
+    memberState(member, 'paused', 15_000),
+    memberState(member, 'running', backMs),
+  ]);
+  const events = [...faultEvents({ name: 'delay' }), ...paused];
+  expect(judge(runOf({ events, operations: writes(50) })).status).toBe(status);
 });
