@@ -44,7 +44,7 @@ export function fileProblems(files: RunningFiles): string[] {
   });
   if (lost.length > 0) return lost;
   if (hasGap(walFiles)) return ['cannot start with a gap between the files of its write-ahead log'];
-  if (emptied[0]) return [`cannot start: the log file ${emptied[0]} was emptied`];
+  if (emptied[0]) return [`cannot start: the log file ${emptied[0]} was truncated`];
   const denied = files.protectedFiles.find((path) =>
     [...locked, ...foldersOf(files)].includes(path),
   );

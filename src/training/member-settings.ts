@@ -88,8 +88,11 @@ async function isWritten(
 
 const listLockedFiles = `pid=$(pgrep -nx etcd) && cd /proc/$pid/fdinfo &&
 for fd in $(grep -ls ^lock: *); do readlink ../fd/$fd || true; done`;
+/** etcd goes on writing where it was, so a file that was truncated has a hole, and less than its preallocated size. */
 const listEmptied = String.raw`for file in *.wal; do
-  [ -e "$file" ] && [ "$(head -c 8 "$file" | tr -d '\0' | wc -c)" = 0 ] && echo "$file"
+  [ -e "$file" ] || continue
+  set -- $(stat -c '%s %b %B' "$file")
+  [ "$(head -c 8 "$file" | tr -d '\0' | wc -c)" = 0 ] || [ $1 -lt 64000000 -a $(($2 * $3)) -lt $1 ] && echo "$file"
 done`;
 /** A healthy member replaces files, too: when it begins a log file, defragments or receives a snapshot. */
 const settlesWithinMs = 3000;

@@ -48,7 +48,7 @@ test('old log files may be purged, but not from the middle', () => {
 });
 
 test.for([
-  [{ emptied: ['1-9.wal'] }, 'cannot start: the log file 1-9.wal was emptied'],
+  [{ emptied: ['1-9.wal'] }, 'cannot start: the log file 1-9.wal was truncated'],
   [{ protectedFiles: [db] }, `lacks the permission to read and write ${db}`],
   [{ protectedFiles: ['/data'] }, 'lacks the permission to read and write /data'],
   [{ freeBytes: 7 * 1024 ** 2 }, 'has only 7 MiB of free disk space'],
