@@ -10,6 +10,7 @@ import { ensureApiServer } from '../docker/images/ensure-api-server.ts';
 import { printSteps } from '../docker/setup/print-steps.ts';
 import { createReporters, defaultReporters } from '../report/formats/create.ts';
 import { drillVersion } from '../lib/version.ts';
+import { warmUpMs } from '../alerts/hold.ts';
 import { readRules } from '../alerts/read-rules.ts';
 import { alertsPlan } from './alerts-plan.ts';
 import { command } from './command.ts';
@@ -117,7 +118,7 @@ async function runOne(
     ...images,
     toolbox,
     ...(apiServer && { apiServer }),
-    timeoutMs,
+    timeoutMs: timeoutMs + warmUpMs(rules?.alerts ?? []),
     operations,
     ...(alerts && { alerts }),
     keep: flags.keep,
