@@ -98,8 +98,8 @@ function faultOf(
   const story = life.reduce(told, { state: 'injecting', proof: 'none', evidence: [] });
   const cause = name === 'flapping' ? (injecting.parameters['fault'] as string) : name;
   const naturalRevert = injecting.parameters['heal'] === 'natural' || cause === 'loss';
-  const off = first(life, 'fault.healing')?.pauses ?? [];
-  const pauses = naturalRevert ? afterBackoff(injecting.t, off) : off;
+  const off = first(life, 'fault.healing')?.pauses;
+  const pauses = naturalRevert ? afterBackoff(injecting.t, off ?? []) : (off ?? []);
   const lossy = injecting.lossy ?? slowCut(run, injecting);
   const starts = [injecting.t, ...pauses.map(({ endMs }) => endMs)];
   return {
@@ -130,7 +130,7 @@ function faultOf(
     endMs:
       story.state === 'heal-failed' || story.state === 'injected'
         ? Infinity
-        : Math.min(endsMs, injectedMs + cyclesMs(injecting)),
+        : Math.min(endsMs, cyclesEndMs(injecting, injectedMs, off)),
     ...story,
     doubts: doubtsOf(title, life),
   };
@@ -147,14 +147,19 @@ function slowCut(run: RecordedRun, own: JournalEventOf<'fault.injecting'>): Cut 
   return links.length === 0 ? undefined : { links, scope: 'peer', leader: null, term: 0 };
 }
 
-/** A flapping fault does nothing after its last cycle, whose pause counts for no longer than the fault before it. */
-function cyclesMs({
-  name,
-  parameters: { on, off, cycles },
-}: JournalEventOf<'fault.injecting'>): number {
+/**
+ * A flapping fault does nothing after its last cycle, whose pause counts for no longer than the fault before it. Phases last
+ * until they are verified, which older journals do not show.
+ */
+function cyclesEndMs(
+  { name, parameters: { on, off, cycles } }: JournalEventOf<'fault.injecting'>,
+  injectedMs: number,
+  pauses: JournalEventOf<'fault.healing'>['pauses'],
+): number {
   if (name !== 'flapping' || typeof cycles !== 'number') return Infinity;
   const [onMs, offMs] = [Number(on), Number(off)];
-  return cycles * (onMs + offMs) - Math.max(0, offMs - onMs);
+  const plannedMs = injectedMs + cycles * (onMs + offMs) - Math.max(0, offMs - onMs);
+  return Math.max(plannedMs, pauses ? (pauses[cycles - 1]?.startMs ?? Infinity) : 0);
 }
 
 /** What TCP's backoff leaves of each pause. It may last as long as the links have been unusable. */

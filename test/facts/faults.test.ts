@@ -76,3 +76,19 @@ test.each([
   const { spells } = faultsOf(runOf({ events }))[0]!;
   expect(spells.flatMap(({ injectingMs, endsMs }) => [injectingMs, endsMs])).toEqual(times);
 });
+
+test.each([
+  [2, 19_000],
+  [3, 30_000],
+])('a fault with %i cycles, which take longer than planned, ends at %i ms', (cycles, endMs) => {
+  const pauses = [
+    { startMs: 12_000, endMs: 15_000 },
+    { startMs: 19_000, endMs: 29_000 },
+  ];
+  const events = flappingEvents(isolate(['m1']), pauses).map((event) =>
+    event.type === 'fault.injecting'
+      ? { ...event, parameters: { on: 100, off: 100, cycles } }
+      : event,
+  );
+  expect(faultsOf(runOf({ events }))[0]?.endMs).toBe(endMs);
+});
