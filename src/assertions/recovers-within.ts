@@ -30,6 +30,7 @@ import {
   possibleParts,
   quorumCut,
   quorumStopped,
+  quorumStoppedBySteps,
   withoutCrashes,
 } from './evidence/without-quorum.ts';
 
@@ -119,7 +120,7 @@ function judgeStops(run: RecordedRun, boundMs: number): Findings {
         .map((span) => tooLong(`${told(span)}: ${event}`, span, boundMs)),
       lengthOf(interrupted) > boundMs && noWrite(interrupted, withMajority, boundMs),
     ],
-    gaps: [...(never?.gaps ?? []), ...unseen],
+    gaps: [...(never?.gaps ?? []), ...unseen, inPieces(run, gap, boundMs)],
     measurements: unseen.length > 0 ? [] : clusterTimes(longestMs, undefined, undefined),
     held: told(avoidable),
   });
@@ -186,7 +187,9 @@ function judgeFault(
     const took = formatDuration(lengthOf(span));
     const limit = `(limit ${formatDuration(boundMs)})`;
     if (!afterRevert || span.endMs < window.endsMs)
-      return quorumCut(run).some(({ endMs }) => endMs === span.startMs)
+      return [...quorumCut(run), ...quorumStoppedBySteps(run)].some(
+        ({ endMs }) => endMs === span.startMs,
+      )
         ? `Writes resumed ${took} after the quorum returned ${limit}`
         : `Writes resumed after ${took} ${limit}`;
     return span.startMs >= (cluster.firstAfterRevertMs ?? Infinity)

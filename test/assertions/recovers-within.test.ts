@@ -1111,3 +1111,40 @@ test.each([
   const verdict = judge(runOf({ events, operations }));
   expect([verdict.status, verdict.summary]).toEqual([status, expect.stringContaining(summary)]);
 });
+
+test.each([
+  ['disk-read-only', 'held'],
+  ['memory-limit', 'violated'],
+])(
+  'a majority that exits under %s, and writes that resume after its revert: %s',
+  (name, status) => {
+    const targets = ['m1', 'm2'];
+    const events = [
+      ...load({ endMs: 30_000 }),
+      ...faultEvents({ name }).map((event) =>
+        event.type === 'fault.injecting' ? { ...event, targets } : event,
+      ),
+      ...targets.flatMap((member) => [
+        memberState(member, 'exited', 10_200),
+        memberState(member, 'starting', 20_050),
+      ]),
+    ];
+    const operations = [...steady('m3', 8000, 10_000), ...steady('m3', 21_000, 30_000)];
+    expect(judge(runOf({ events, operations })).status).toBe(status);
+  },
+);
+
+test('steps that pause a second member for a moment do not divide an outage', () => {
+  const events = [
+    ...load({ endMs: 30_000 }),
+    memberState('m1', 'killed', 10_000),
+    memberState('m2', 'paused', 13_000),
+    memberState('m2', 'running', 13_100),
+  ];
+  const operations = [
+    ...steady('m3', 8000, 10_000),
+    notOk('unknown', aPut, { at: 10_050, tookMs: 6000, member: 'm3' }),
+    ...steady('m3', 17_000, 30_000),
+  ];
+  expect(judge(runOf({ events, operations })).status).toBe('inconclusive');
+});

@@ -3,7 +3,7 @@ import { lengthOf, partsOutside, type TimeSpan } from '../../facts/write-gaps.ts
 import type { JournalEventOf } from '../../record/journal/events.ts';
 import { eventsOf, memoized, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import { effectAt, votersAt } from '../../facts/cluster.ts';
-import { wasCaused } from './caused-exits.ts';
+import { causesOf } from './caused-exits.ts';
 import { cutWindows } from './cut-windows.ts';
 import { quorumSpans } from '../../facts/quorum-spans.ts';
 
@@ -96,16 +96,13 @@ type MemberState = JournalEventOf<'member.state'>['state'];
  * The times in which drill had stopped a majority, by a fault or a step. A crash of etcd explains no outage. Members in
  * an `ignored` state count as running.
  */
-export function quorumStopped(
-  run: RecordedRun,
-  ignored: readonly MemberState[] = ['exited'],
-): TimeSpan[] {
-  return quorumSpans(withoutStates(run, ignored))
+export function quorumStopped(run: RecordedRun, ignored: readonly MemberState[] = []): TimeSpan[] {
+  return quorumSpans(withoutStates(withoutCrashes(run), ignored))
     .filter(({ spare }) => spare < 0)
     .map(({ fromMs, toMs }) => ({ startMs: fromMs, endMs: toMs }));
 }
 
-/** The times in which steps of the scenario had stopped a majority, and faults alone had not. */
+/** The times in which steps of the scenario, or exits that faults forced, had stopped a majority, and faults alone had not. */
 export function quorumStoppedBySteps(run: RecordedRun): TimeSpan[] {
   const isByFault = ({ member, t }: JournalEventOf<'member.state'>): boolean =>
     faultsOf(run).some(
@@ -144,11 +141,14 @@ const stoppedAtOnce = (run: RecordedRun): RecordedRun => ({
   ),
 });
 
-/** The run as if etcd had only exited where a fault left it no choice. */
+/** The run as if etcd had only exited where a fault left it no choice. Whether it fits into a memory limit is for the run to show. */
 export const withoutCrashes = (run: RecordedRun): RecordedRun => ({
   ...run,
   events: run.events.filter(
-    (event) => event.type !== 'member.state' || event.state !== 'exited' || wasCaused(run, event),
+    (event) =>
+      event.type !== 'member.state' ||
+      event.state !== 'exited' ||
+      causesOf(run, event).some(({ cause }) => cause !== 'memory-limit'),
   ),
 });
 
