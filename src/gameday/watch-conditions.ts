@@ -70,7 +70,7 @@ async function follow(
     const reading = await readTwice(ask, context);
     const blindMs = clock.nowMs() - answeredMs;
     answeredMs = clock.nowMs();
-    if (condition.prometheus && plan.hypothesis.includes(condition))
+    if (condition.prometheus)
       for (const each of await missed(condition, blindMs, context)) onReading(each);
     onReading(reading);
     sinceMs = t;
@@ -82,16 +82,18 @@ async function follow(
 async function missed(
   condition: Condition,
   blindMs: number,
-  { read, clock }: StageContext,
+  context: StageContext,
 ): Promise<Reading[]> {
-  if (blindMs >= blindAfterMs)
-    return [{ state: 'no data', value: `there was no answer for ${duration(blindMs)}` }];
   if (blindMs < 3 * lookEveryMs) return [];
-  const past = overTime(condition, Math.floor(blindMs / 1000));
-  const readings = await Promise.all(past.map((each) => read(each, clock.nowMs())));
-  return readings
-    .filter(({ state }) => state === 'broken')
-    .map((each) => (condition.alert ? { ...each, value: 'firing' } : each));
+  const unknown = {
+    state: 'no data',
+    value: `there was no answer for ${duration(blindMs)}`,
+  } as const;
+  if (blindMs >= blindAfterMs) return [unknown];
+  const wrong = await firstWrong(overTime(condition, Math.floor(blindMs / 1000)), context);
+  if (wrong === undefined) return [];
+  const value = condition.alert ? 'firing' : wrong.value;
+  return [wrong.state === 'broken' ? { state: 'broken', value } : unknown];
 }
 
 /** Conditions that are broken if this one was in the last seconds. */
@@ -102,7 +104,9 @@ function overTime({ alert, ...condition }: Condition, seconds: number): Conditio
       query: `${extreme}_over_time((${condition.query}\n)[${seconds}s:1s])`,
     }));
   const firing = `ALERTS{alertname=${JSON.stringify(alert)},alertstate="firing"}`;
-  return [{ ...condition, query: `max_over_time(${firing}[${seconds}s])`, is: '== 0' }];
+  return [
+    { ...condition, query: `max_over_time(${firing}[${seconds}s]) or vector(0)`, is: '== 0' },
+  ];
 }
 
 /** Asks again before it says that there is no data, because one answer can get lost. */

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
+import type { Reading } from '../../src/gameday/conditions.ts';
 import type { Condition } from '../../src/gameday/plan.ts';
 import type { StageContext } from '../../src/gameday/run-stages.ts';
-import { watchHypothesis } from '../../src/gameday/watch-conditions.ts';
+import { watchHypothesis, watchStopConditions } from '../../src/gameday/watch-conditions.ts';
 
 test.for([
   [5000, []],
@@ -24,28 +25,46 @@ test.for([
   expect(await watchHypothesis(context, ended.signal, 0)).toEqual(lapses);
 });
 
-test.for([
-  [{ alert: 'Down' }, 'max_over_time(ALERTS{alertname="Down",alertstate="firing"}[9s])', 'firing'],
-  [{ query: 'sum(up)', is: '>= 3' }, 'min_over_time((sum(up)\n)[9s:1s])', '2'],
-] as const)('asks what %j was during a short stall', async ([condition, past, value]) => {
-  const ended = new AbortController();
+/** Every answer is "holds", except the one to the query `past`. */
+function stalling(plan: object, past: string, answer: Reading) {
+  const [ended, stop] = [new AbortController(), new AbortController()];
   let nowMs = 0;
   const context = {
-    plan: { hypothesis: [{ prometheus: 'http://p', ...condition }] },
+    plan: { hypothesis: [], stopConditions: [], ...plan },
     day: { hypothesis: [] },
-    read: async ({ query }: Condition) => ({
-      state: query === past ? 'broken' : 'holds',
-      value: '2',
-    }),
+    stop,
+    read: async ({ query }: Condition) =>
+      query === past ? answer : { state: 'holds', value: '3' },
     clock: {
       nowMs: () => nowMs,
       async sleep() {
-        nowMs += 9500;
+        if (!ended.signal.aborted) nowMs += 9500;
         ended.abort();
       },
     },
   } as unknown as StageContext;
-  expect(await watchHypothesis(context, ended.signal, 0)).toMatchObject([
-    { state: 'broken', value },
-  ]);
+  return { context, signal: ended.signal };
+}
+
+const down = { prometheus: 'http://p', alert: 'Down' };
+const wasDown = 'max_over_time(ALERTS{alertname="Down",alertstate="firing"}[9s]) or vector(0)';
+const allUp = { prometheus: 'http://p', query: 'sum(up)', is: '>= 3' };
+const leastUp = 'min_over_time((sum(up)\n)[9s:1s])';
+
+test.for([
+  [down, wasDown, 'broken', 'firing'],
+  [allUp, leastUp, 'broken', '2'],
+  [allUp, leastUp, 'no data', 'there was no answer for 9.5 s'],
+] as const)('asks what %j was during a short stall', async ([condition, past, state, value]) => {
+  const { context, signal } = stalling({ hypothesis: [condition] }, past, { state, value: '2' });
+  expect(await watchHypothesis(context, signal, 0)).toMatchObject([{ state, value }]);
+});
+
+test.for([
+  ['broken', true],
+  ['holds', false],
+] as const)('a stop condition that %s during a stall stops the day: %s', async ([state, stops]) => {
+  const { context, signal } = stalling({ stopConditions: [down] }, wasDown, { state, value: '1' });
+  await watchStopConditions(context, signal);
+  expect(context.stop.signal.aborted).toBe(stops);
 });
