@@ -5,7 +5,7 @@ import type { Reading } from './conditions.ts';
 import type { StageEnd } from './judge-day.ts';
 import type { Condition, Stage } from './plan.ts';
 import type { StageContext } from './run-stages.ts';
-import { blindAfterMs } from './watch-conditions.ts';
+import { blindAfterMs, looksBackAfterMs, overTime } from './watch-conditions.ts';
 
 type ExpectedAlert = NonNullable<Stage['expectAlert']>;
 
@@ -41,8 +41,14 @@ export async function expectAlert(
   const withinMs = durationMs(expected.within);
   const ended = new AbortController();
   let ruleProblem: string | undefined;
-  const look = async (): Promise<Reading> => {
+  const look = async (sinceMs: number): Promise<Reading> => {
     const reading = await read(silence(expected), startedMs);
+    const blindMs = clock.nowMs() - sinceMs;
+    if (reading.state === 'holds' && blindMs > looksBackAfterMs)
+      for (const past of overTime(silence(expected), blindMs)) {
+        const was = await read(past, startedMs);
+        if (was.state !== 'holds') return was;
+      }
     if (!reading.isSilent) return reading;
     ruleProblem = reading.value;
     return { ...reading, state: 'holds' };
@@ -60,7 +66,7 @@ export async function expectAlert(
     for (;;) {
       const isLast = ended.signal.aborted;
       const lookMs = clock.nowMs();
-      const seenNow = await look();
+      const seenNow = await look(silentMs);
       // One answer can get lost.
       const {
         state,
@@ -68,7 +74,7 @@ export async function expectAlert(
         isPending = false,
         readsPending,
         readsFiring,
-      } = isLast && seenNow.state === 'no data' ? await look() : seenNow;
+      } = isLast && seenNow.state === 'no data' ? await look(silentMs) : seenNow;
       const nowMs = clock.nowMs();
       if (state === 'no data') blind.set(silentMs, { forMs: nowMs - silentMs, value });
       else if (state === 'holds' && nowMs - silentMs >= blindAfterMs && !blind.has(silentMs))

@@ -65,8 +65,8 @@ export async function performStage(
   }
   let injectedMs: number | undefined;
   const events: JournalEvent[] = [];
-  const end = await runCell(words, process.env, stop, (event) => {
-    injectedMs ??= place.nowMs();
+  const end = await runCell(words, process.env, stop, (event, agoMs) => {
+    injectedMs ??= place.nowMs() - agoMs;
     events.push(event);
   });
   const faults = faultsOf(recordedRun(events, emptyHistory));

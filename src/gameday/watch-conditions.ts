@@ -5,6 +5,8 @@ import { type Condition, conditionTitle } from './plan.ts';
 import type { StageContext } from './run-stages.ts';
 
 export const lookEveryMs = 1000;
+/** After more time without an answer, drill asks about the past. */
+export const looksBackAfterMs = 3000;
 /** The usual interval of Prometheus. Between two answers that are this far apart, an alert may come and go. */
 export const blindAfterMs = 15_000;
 
@@ -84,20 +86,21 @@ async function missed(
   blindMs: number,
   context: StageContext,
 ): Promise<Reading[]> {
-  if (blindMs < 3 * lookEveryMs) return [];
+  if (blindMs <= looksBackAfterMs) return [];
   const unknown = {
     state: 'no data',
     value: `there was no answer for ${duration(blindMs)}`,
   } as const;
   if (blindMs >= blindAfterMs) return [unknown];
-  const wrong = await firstWrong(overTime(condition, Math.floor(blindMs / 1000)), context);
+  const wrong = await firstWrong(overTime(condition, blindMs), context);
   if (wrong === undefined) return [];
   const value = condition.alert ? 'firing' : wrong.value;
   return [wrong.state === 'broken' ? { state: 'broken', value } : unknown];
 }
 
-/** Conditions that are broken if this one was in the last seconds. */
-function overTime({ alert, ...condition }: Condition, seconds: number): Condition[] {
+/** Conditions that are broken if this one was at some moment of the last `backMs`. */
+export function overTime({ alert, ...condition }: Condition, backMs: number): Condition[] {
+  const seconds = Math.floor(backMs / 1000);
   if (alert === undefined)
     return ['min', 'max'].map((extreme) => ({
       ...condition,

@@ -20,14 +20,14 @@ export async function runCell(
   words: readonly string[],
   env: NodeJS.ProcessEnv,
   interrupt: AbortSignal,
-  onFault: (event: JournalEvent) => void = () => undefined,
+  onFault: (event: JournalEvent, agoMs: number) => void = () => undefined,
 ): Promise<CellEnd> {
   const program = process.argv[1] ?? '';
   const child = fork(program, words, { env, detached: true, silent: true });
   let folder: string | undefined;
-  child.on('message', (message: string | JournalEvent) => {
+  child.on('message', (message: string | Told) => {
     if (typeof message === 'string') folder = message;
-    else onFault(message);
+    else onFault(message.event, Date.now() - message.sentAtMs);
   });
   const stop = (): void => void child.kill('SIGTERM');
   interrupt.addEventListener('abort', stop);
@@ -44,7 +44,14 @@ export async function runCell(
   }
 }
 
+/** The process that reads it may have stalled meanwhile. */
+interface Told {
+  readonly event: JournalEvent;
+  readonly sentAtMs: number;
+}
+
 /** Tells the process that called `runCell` what happens to faults. */
 export function tellFaults(event: JournalEvent): void {
-  if ('fault' in event) process.send?.(event, undefined, undefined, () => undefined);
+  const told: Told = { event, sentAtMs: Date.now() };
+  if ('fault' in event) process.send?.(told, undefined, undefined, () => undefined);
 }

@@ -11,7 +11,7 @@ const silent: Reading = { state: 'holds', value: 'silent' };
 const firing: Reading = { state: 'broken', value: 'firing' };
 
 async function stage(
-  readAt: (t: number) => Reading,
+  readAt: (t: number, isAboutPast: boolean) => Reading,
   lastsMs = 10_000,
   injectedMs?: number,
   faultMs = Infinity,
@@ -22,8 +22,8 @@ async function stage(
     expected,
     {
       clock,
-      async read() {
-        const reading = readAt(clock.nowMs());
+      async read({ query }) {
+        const reading = readAt(clock.nowMs(), query !== undefined);
         if (answerMs > 0) await clock.sleep(answerMs, new AbortController().signal);
         return reading;
       },
@@ -261,3 +261,14 @@ test.for([
 test('silence between answers that are far apart proves nothing', async () => {
   expect((await stage(() => silent, 60_000, 0, Infinity, 20_000)).state).toBe('inconclusive');
 });
+
+test.each([
+  [firing, 'inconclusive'],
+  [silent, 'failed'],
+])(
+  'an alert that is silent in answers 7 s apart, and was %j in between: %s',
+  async (past, state) => {
+    const readAt = (_: number, isAboutPast: boolean) => (isAboutPast ? past : silent);
+    expect((await stage(readAt, 10_000, undefined, Infinity, 6000)).state).toBe(state);
+  },
+);

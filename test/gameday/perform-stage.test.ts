@@ -283,6 +283,18 @@ test('a rehearsal with another etcd than that of the backup becomes a follow-up'
   expect(notices.slice(1)).toEqual([expect.stringContaining(used)]);
 });
 
+test('a fault began when its process said so, not when the day heard it', async () => {
+  using folder = temporaryFolder();
+  const { argv } = process;
+  onTestFinished(() => void (process.argv = argv));
+  const told = JSON.stringify({ event: faultEvents()[0], sentAtMs: Date.now() - 9000 });
+  const program = `process.send(${told}, () => process.exit(3))`;
+  process.argv = argv.with(1, written(folder.path, program, 'drill.cjs'));
+  const place = { ...placeIn(folder.path), nowMs: () => 100_000 };
+  const end = await performStage({ drill: 'kill' }, place, new AbortController().signal);
+  expect(end.injectedMs).toBeLessThanOrEqual(91_000);
+});
+
 function withoutDocker(folder: string): void {
   const { argv } = process;
   process.argv = argv.with(1, resolve('src/cli/main.ts'));
