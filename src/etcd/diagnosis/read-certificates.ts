@@ -87,9 +87,9 @@ export async function readCertificates(
         each.validToDate > validToDate &&
         each.validFromDate.getTime() <= Math.max(Date.now(), validToDate.getTime()),
     );
-  const authorities = (used.length === 0 ? trusted : used)
-    .filter((each) => !isRenewed(each))
-    .map((each) => [`the certificate of the ${ofAuthority}`, each] as const);
+  const authorities = (used.length === 0 ? trusted.filter((each) => !isRenewed(each)) : used).map(
+    (each) => [`the certificate of the ${ofAuthority}`, each] as const,
+  );
   const unused = trusted.filter((each) => authorities.every(([, one]) => one !== each));
   // Members and clients send them along with their own.
   const sentAlong = paths.flatMap(({ path }) => path.slice(1));

@@ -458,3 +458,14 @@ test.each([
   const [, authority] = await readCertificates([{ member: 'm1', address, tls: { ca } }]);
   expect(authority?.endsAt).toContain(year);
 });
+
+test('a renewed root does not count if it allows no intermediate authority', async () => {
+  const [root, end] = [await createAuthority('root'), new Date('2049-01-01')];
+  const own = await certificateByIntermediate(root, end, 'SHA-256', [mayIssue]);
+  const ca = [await renewedUntil(root, new Date('2040-01-01')), await renewedUntil(root, end, 0)];
+  const found = await readWithChain(own, [own.intermediate], ca);
+  expect(found.at(-1)).toMatchObject({
+    whose: 'the certificate of the authority',
+    endsAt: '2040-01-01T00:00:00.000Z',
+  });
+});
