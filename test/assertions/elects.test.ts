@@ -729,6 +729,18 @@ describe('members stay connected', () => {
     expect(judge(runOf({ events })).status).toBe(status);
   });
 
+  test.each([
+    ['m2', 'violated'],
+    ['m3', 'held'],
+  ])('an election after a cut of m2, with a slow disk of %s: %s', (member, status) => {
+    const slow = faultEvents({ id: 'f2', name: 'disk-slow', injectedMs: 5000 }).map((event) =>
+      event.type === 'fault.injecting' ? { ...event, targets: [member] } : event,
+    );
+    const cut = faultEvents({ cut: isolate(['m2']), healingMs: 12_000 });
+    const late = [elected('m2', 3, 13_000), leaderSeen('m2', 3, 13_100), stillRunning(31_000)];
+    expect(judge(runOf({ events: [...before, ...slow, ...cut, ...late] })).status).toBe(status);
+  });
+
   test('an election in the backoff of a repeated cut is inconclusive', () => {
     const times = { injectedMs: 1000, healingMs: 9500 };
     const earlier = faultEvents({ id: 'f2', name: 'flapping', heal: 'natural', ...times }).map(

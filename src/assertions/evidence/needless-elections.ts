@@ -112,14 +112,12 @@ function disturbed(
   const changed = eventsOf(run, 'member.state').flatMap(({ t, member }) =>
     t >= fromMs && t <= toMs && (member === leader || !effect.down.includes(member)) ? member : [],
   );
-  const without: Cut = { ...cut, scope: 'peer', leader, down: [...effect.down, ...changed] };
-  return (
-    (changed.length > 0 && effectAt(run, fromMs, without).leadership.kind !== 'kept') ||
-    faultsOf(run).some(
-      (fault) =>
-        !ids.split('+').includes(fault.id) &&
-        fault.injectingMs <= toMs &&
-        fault.revertedMs > fromMs,
-    )
+  const others = faultsOf(run).filter(
+    (fault) =>
+      !ids.split('+').includes(fault.id) && fault.injectingMs <= toMs && fault.revertedMs > fromMs,
   );
+  if (others.some((fault) => fault.cut !== undefined || fault.loadsHost)) return true;
+  const hindered = [...changed, ...others.flatMap(({ targets }) => targets)];
+  const without: Cut = { ...cut, scope: 'peer', leader, down: [...effect.down, ...hindered] };
+  return hindered.length > 0 && effectAt(run, fromMs, without).leadership.kind !== 'kept';
 }
