@@ -101,7 +101,7 @@ function withoutCrash(exits: readonly StateChange[], restarts: readonly string[]
 /** Lines of etcd and of Go, as JSON or as text. */
 const isCrash = ({ detail = '' }: StateChange): boolean =>
   detail.endsWith(outOfMemory) ||
-  /"level":"(?:fatal|d?panic)"|\bpanic: |\bfatal error: | C \| /.test(detail);
+  /"level":"(?:fatal|d?panic)"|\bpanic: |\b(?:fatal error|SIG[A-Z]+): | C \| /.test(detail);
 
 type StateChange = JournalEventOf<'member.state'>;
 

@@ -36,7 +36,10 @@ const capnslog = /^\S+ \S+ ([DINWEC]) \| (.*)$/;
 function parseCapnslog(line: string): Omit<LogLine, 'electedAtTerm'> {
   const match = capnslog.exec(line);
   if (!match)
-    return { level: /^panic:|^fatal error:/.test(line) ? 'fatal' : 'info', message: line };
+    return {
+      level: /^(?:panic|fatal error|SIG(?:ABRT|BUS|FPE|ILL|SEGV)):/.test(line) ? 'fatal' : 'info',
+      message: line,
+    };
   const levels: Record<string, LogLine['level']> = { W: 'warn', E: 'error', C: 'fatal' };
   return { level: levels[match[1] ?? ''] ?? 'info', message: match[2] ?? '' };
 }

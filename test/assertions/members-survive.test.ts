@@ -332,3 +332,15 @@ test.each([
   const events = [...restart, ...flaps, state(atMs, 'exited', 'exit code 2: ')];
   expect(judge(runOf({ events })).summary).toContain(summary);
 });
+
+test.each([
+  ['SIGSEGV: segmentation violation', 'violated'],
+  ['fatal error: concurrent map writes', 'violated'],
+  ['fatal error: fault', 'held'],
+])('an exit with "%s" under disk errors: %s', (said, status) => {
+  const fault = faultEvents({ name: 'disk-errors', injectedMs: 1300, healingMs: 2000 }).map(
+    (event) => (event.type === 'fault.injecting' ? { ...event, targets: ['m2'] } : event),
+  );
+  const events = [...restart, ...fault, state(1500, 'exited', `exit code 2: ${said}`)];
+  expect(judge(runOf({ events })).status).toBe(status);
+});

@@ -102,10 +102,11 @@ describe('capnslog (3.3)', () => {
 });
 
 describe('messages of the Go runtime', () => {
-  test.each(['panic: tocommit(7) is out of range [lastIndex(5)]', 'fatal error: all asleep'])(
-    '%s',
-    (line) => expect(parseLogLine(line)).toEqual({ level: 'fatal', message: line }),
-  );
+  test.each([
+    'panic: tocommit(7) is out of range [lastIndex(5)]',
+    'fatal error: all asleep',
+    'SIGSEGV: segmentation violation',
+  ])('%s', (line) => expect(parseLogLine(line)).toEqual({ level: 'fatal', message: line }));
   test('a stack frame is not an error', () => {
     expect(parseLogLine('\tmain.go:40 +0x1b')).toEqual({
       level: 'info',

@@ -22,7 +22,8 @@ const faultsThatEndIt = [
 const isPanic = /\bpanic: |"level":"d?panic"/;
 
 /** Mistakes in etcd, which no fault explains. */
-const isMistake = /\bruntime error: |should never fail/;
+const isMistake =
+  /\bruntime error: |should never fail|: SIG(?:ABRT|FPE|ILL|SEGV): |fatal error: (?:concurrent map|all goroutines|sync: )/;
 
 /** The member lacks log entries that it had acknowledged. */
 const lostEntries = /tocommit\(\d+\) is out of range/;
