@@ -903,10 +903,15 @@ describe('a load that only reads', () => {
 });
 
 describe('a small load', () => {
-  const judged = (clients: number, writesPerSecond: number, resumedMs: number) => {
+  const judged = (
+    clients: number,
+    writesPerSecond: number,
+    resumedMs: number,
+    cut = isolate(['m1'], { leader: 'm2' }),
+  ) => {
     const events: JournalEvent[] = [
       { type: 'load.started', t: 0, clients, writesPerSecond, description: '1 put' },
-      ...faultEvents({ cut: isolate(['m1'], { leader: 'm2' }) }),
+      ...faultEvents({ cut }),
       { type: 'load.ended', t: 30_000, sentUntilMs: 30_000, counts: {} },
     ];
     const operations = [
@@ -928,6 +933,12 @@ describe('a small load', () => {
     expect(judged(2, 70, 20_000).status).toBe('violated');
     expect(judged(1, 70, Infinity).status).toBe('violated');
     expect(judged(1, 70, 10_500).status).toBe('held');
+  });
+
+  test('needs a client more for each member that they are cut off from', () => {
+    const cut: Cut = { links: [['clients', 'm1']], scope: 'client', leader: 'm2', term: 2 };
+    expect(judged(2, 70, 20_000, cut).summary).toContain('`load.clients` to 3 or more');
+    expect(judged(3, 70, 20_000, cut).status).toBe('violated');
   });
 
   test('shows no outage by a few missing writes', () => {

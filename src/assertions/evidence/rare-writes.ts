@@ -1,3 +1,4 @@
+import { faultsOf, mayAct } from '../../facts/faults.ts';
 import { quorum } from '../../facts/quorum.ts';
 import type { WriteGap } from '../../facts/write-gaps.ts';
 import { formatDuration } from '../../lib/duration.ts';
@@ -46,18 +47,27 @@ function whyUnproven(
   const pause = `a pause of ${formatDuration(toMs - fromMs)}`;
   if ((writesPerSecond * (toMs - fromMs)) / 1000 < fewestMissed)
     return tooRare(` whether ${pause} was an outage`);
-  const more = askedAll ? undefined : moreClients(run, fromMs);
+  const more = askedAll ? undefined : moreClients(run, fromMs, 0, toMs);
   return more && `The load reaches too few members to tell whether ${pause} was an outage. ${more}`;
 }
 
-/** The advice if all clients of the load may wait for a minority. `asked`: to how many members they are known to have sent. */
-export function moreClients(run: RecordedRun, atMs: number, asked = 0): string | undefined {
+/** The advice if all clients of the load may wait for a minority, or for members that they are cut off from. `asked`: to how many members they are known to have sent. */
+export function moreClients(
+  run: RecordedRun,
+  atMs: number,
+  asked = 0,
+  untilMs = atMs,
+): string | undefined {
   const { clients = Infinity } = eventsOf(run, 'load.started')[0] ?? {};
   const { length } = votersAt(run, atMs);
-  const minority = length - quorum(length);
-  return Math.max(clients, asked) > minority
+  const unreached = faultsOf(run).flatMap((fault) => {
+    const cut = fault.cut ?? fault.flaps;
+    return cut?.scope === 'client' && mayAct(fault, atMs, untilMs) ? fault.targets : [];
+  });
+  const useless = Math.min(length - 1, length - quorum(length) + new Set(unreached).size);
+  return Math.max(clients, asked) > useless
     ? undefined
-    : `Set \`load.clients\` to ${minority + 1} or more`;
+    : `Set \`load.clients\` to ${useless + 1} or more`;
 }
 
 const tooRare = (what: string): string =>
