@@ -12,7 +12,10 @@ export default scenario(
       'Every write waits until a majority has synced it to disk, so the disk and the network decide the throughput. etcd puts the writes that arrive meanwhile into the same sync: with more clients at a time the throughput grows, and so does the latency. Compare releases, flags and disks with it on the machine where they will run.',
     matrix: { members: [3, 5, 7] },
     parameters: {
-      hold: duration('10s', 'how long it is measured, or each load step with `p99`'),
+      hold: duration(
+        '10s',
+        'how long it is measured, or each load step with `p99` (at least ten times that)',
+      ),
       p99: duration(
         '0s',
         'raise the load until 1% of all requests take longer, to find the capacity; 0s measures the full speed',

@@ -37,6 +37,7 @@ export async function findCapacity(
   { load, p99Ms, holdMs }: { load: LoadSpecInput; p99Ms: number; holdMs: number },
 ): Promise<void> {
   requireMs('findCapacity', { p99Ms, holdMs });
+  const forMs = stepMs(holdMs, p99Ms);
   const spec = loadSpec(load);
   const [seed, keys] = [stage.random.integer(2 ** 31), keyNames(spec)];
   const newSource = () => requestSource(spec, seed, nextClient++, keys);
@@ -56,14 +57,14 @@ export async function findCapacity(
     for (let pace = nextPace(tried, startAt); pace !== undefined; pace = nextPace(tried, startAt)) {
       const perSecond = pace;
       await stage.step(`Send ${perSecond} requests per second`, async () => {
-        await requireRoom(voters, spec, (perSecond * holdMs) / 1000);
+        await requireRoom(voters, spec, (perSecond * forMs) / 1000);
         const beganMs = stage.nowMs();
         const found = await sendAtPace({
           ...stage,
           clients,
           newSource,
           perSecond,
-          forMs: holdMs,
+          forMs,
         });
         const isSustained = found.p99Ms <= p99Ms;
         tried.push({ perSecond, isSustained });
@@ -86,6 +87,9 @@ export async function findCapacity(
   const capacity = await search(1, firstPace);
   if (capacity > 0) await search(2, Math.round(0.7 * capacity));
 }
+
+/** A queue may drain for `p99Ms` after a step, so a short step would take a burst for a rate. Exported for its test. */
+export const stepMs = (holdMs: number, p99Ms: number): number => Math.max(holdMs, 10 * p99Ms);
 
 const electsWithinMs = 10_000;
 

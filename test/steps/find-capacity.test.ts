@@ -2,7 +2,13 @@ import { expect, test } from 'vitest';
 import type { Member } from '../../src/cluster/member.ts';
 import { seededRandom } from '../../src/lib/random.ts';
 import type { Stage } from '../../src/run/stage.ts';
-import { findCapacity, nextPace, requireRoom, serving } from '../../src/steps/find-capacity.ts';
+import {
+  findCapacity,
+  nextPace,
+  requireRoom,
+  serving,
+  stepMs,
+} from '../../src/steps/find-capacity.ts';
 
 /** Searches a cluster that sustains exactly `limit` requests per second. */
 function search(limit: number, startAt = 100): number[] {
@@ -81,4 +87,8 @@ test.each([
 ])('refuses %j as milliseconds', async (holdMs, message) => {
   const options = { load: {}, p99Ms: 50, holdMs: holdMs as unknown as number };
   await expect(findCapacity({} as Stage, options)).rejects.toThrow(message);
+});
+
+test('a load step lasts much longer than an answer may take', () => {
+  expect([stepMs(500, 900), stepMs(10_000, 50)]).toEqual([9000, 10_000]);
 });
