@@ -1123,27 +1123,21 @@ test.each([
   expect([verdict.status, verdict.summary]).toEqual([status, expect.stringContaining(summary)]);
 });
 
-test.each([
-  ['disk-read-only', 'held'],
-  ['memory-limit', 'violated'],
-])(
-  'a majority that exits under %s, and writes that resume after its revert: %s',
-  (name, status) => {
-    const targets = ['m1', 'm2'];
-    const events = [
-      ...load({ endMs: 30_000 }),
-      ...faultEvents({ name }).map((event) =>
-        event.type === 'fault.injecting' ? { ...event, targets } : event,
-      ),
-      ...targets.flatMap((member) => [
-        memberState(member, 'exited', 10_200),
-        memberState(member, 'starting', 20_050),
-      ]),
-    ];
-    const operations = [...steady('m3', 8000, 10_000), ...steady('m3', 21_000, 30_000)];
-    expect(judge(runOf({ events, operations })).status).toBe(status);
-  },
-);
+test('a majority that exits because of a full disk excuses no outage', () => {
+  const targets = ['m1', 'm2'];
+  const events = [
+    ...load({ endMs: 30_000 }),
+    ...faultEvents({ name: 'disk-full' }).map((event) =>
+      event.type === 'fault.injecting' ? { ...event, targets } : event,
+    ),
+    ...targets.flatMap((member) => [
+      memberState(member, 'exited', 10_200),
+      memberState(member, 'starting', 20_050),
+    ]),
+  ];
+  const operations = [...steady('m3', 8000, 10_000), ...steady('m3', 21_000, 30_000)];
+  expect(judge(runOf({ events, operations })).status).toBe('violated');
+});
 
 test('steps that pause a second member for a moment do not divide an outage', () => {
   const events = [

@@ -1,4 +1,4 @@
-import { type Fault, faultsOf, mayAct } from '../../facts/faults.ts';
+import { faultsOf, mayAct } from '../../facts/faults.ts';
 import { wasCutShort } from '../../facts/load-end.ts';
 import { wasAbandoned } from '../../facts/steps.ts';
 import type { JournalEventOf } from '../../record/journal/events.ts';
@@ -45,16 +45,12 @@ const exitedBetween = (run: RecordedRun, name: string, fromMs: number, toMs: num
     ({ member, state, t }) => member === name && state === 'exited' && fromMs <= t && t < toMs,
   );
 
-/** Whether a fault left etcd no choice but to exit. */
-export const wasCaused = (run: RecordedRun, change: StateChange): boolean =>
-  causesOf(run, change).length > 0;
-
-/** The faults that did. An exit may be noticed after their revert. */
-export const causesOf = (run: RecordedRun, { member, t, detail = '' }: StateChange): Fault[] =>
-  faultsOf(run).filter((fault) => {
+/** Whether a fault left etcd no choice but to exit. An exit may be noticed after the revert of the fault. */
+export const wasCaused = (run: RecordedRun, { member, t, detail = '' }: StateChange): boolean =>
+  !isMistake.test(detail) &&
+  faultsOf(run).some((fault) => {
     const { cause: name, targets, injectingMs, endsMs, overMs } = fault;
     return (
-      !isMistake.test(detail) &&
       faultsThatEndIt.includes(name) &&
       (name !== 'memory-limit' || !isPanic.test(detail)) &&
       (!lostEntries.test(detail) ||

@@ -3,11 +3,14 @@ import { lengthOf, partsOutside, type TimeSpan } from '../../facts/write-gaps.ts
 import type { JournalEventOf } from '../../record/journal/events.ts';
 import { eventsOf, memoized, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import { effectAt, votersAt } from '../../facts/cluster.ts';
-import { causesOf } from './caused-exits.ts';
+import { wasCaused } from './caused-exits.ts';
 import { cutWindows } from './cut-windows.ts';
 import { quorumSpans } from '../../facts/quorum-spans.ts';
 
-/** The times in which faults, and steps that stopped members, left no member a majority. */
+/**
+ * The times in which faults, and steps that stopped members, left no member a majority. Exits that a fault forced count
+ * only beside a cut: without one, whether the cluster stays up is what a run tests.
+ */
 export const quorumCut = memoized((run: RecordedRun): readonly TimeSpan[] =>
   [
     ...cutWindows(stoppedAtOnce(withoutCrashes(run))),
@@ -96,13 +99,16 @@ type MemberState = JournalEventOf<'member.state'>['state'];
  * The times in which drill had stopped a majority, by a fault or a step. A crash of etcd explains no outage. Members in
  * an `ignored` state count as running.
  */
-export function quorumStopped(run: RecordedRun, ignored: readonly MemberState[] = []): TimeSpan[] {
-  return quorumSpans(withoutStates(withoutCrashes(run), ignored))
+export function quorumStopped(
+  run: RecordedRun,
+  ignored: readonly MemberState[] = ['exited'],
+): TimeSpan[] {
+  return quorumSpans(withoutStates(run, ignored))
     .filter(({ spare }) => spare < 0)
     .map(({ fromMs, toMs }) => ({ startMs: fromMs, endMs: toMs }));
 }
 
-/** The times in which steps of the scenario, or exits that faults forced, had stopped a majority, and faults alone had not. */
+/** The times in which steps of the scenario had stopped a majority, and faults alone had not. */
 export function quorumStoppedBySteps(run: RecordedRun): TimeSpan[] {
   const isByFault = ({ member, t }: JournalEventOf<'member.state'>): boolean =>
     faultsOf(run).some(
@@ -141,14 +147,11 @@ const stoppedAtOnce = (run: RecordedRun): RecordedRun => ({
   ),
 });
 
-/** The run as if etcd had only exited where a fault left it no choice. Whether it fits into a memory limit is for the run to show. */
+/** The run as if etcd had only exited where a fault left it no choice. */
 export const withoutCrashes = (run: RecordedRun): RecordedRun => ({
   ...run,
   events: run.events.filter(
-    (event) =>
-      event.type !== 'member.state' ||
-      event.state !== 'exited' ||
-      causesOf(run, event).some(({ cause }) => cause !== 'memory-limit'),
+    (event) => event.type !== 'member.state' || event.state !== 'exited' || wasCaused(run, event),
   ),
 });
 
