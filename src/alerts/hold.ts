@@ -29,14 +29,22 @@ const windowMs = ({ expr }: Rule): number =>
 export const lookbackMs = ({ expr }: Pick<Rule, 'expr'>): number =>
   Math.min(15 * 60_000, longestRangeMs(expr));
 
-/** A new Prometheus has no recorded series until their group has run. Rules that look for missing series would fire. */
+/** All that lets an expression have a result although a series is missing. */
+const noticesMissing = /\b(?:absent|(?:or|unless|scalar)\b)/i;
+
+/**
+ * A new Prometheus has no recorded series until their group has run, so rules that notice missing ones would fire. They
+ * see the series only in their next evaluation.
+ */
 export function warmUpMs(rules: readonly Rule[]): number {
   const needs = rules
-    .filter(({ expr, unfit }) => !unfit && /\b(?:absent|unless\b|vector\s*\()/i.test(expr))
+    .filter(
+      ({ expr, unfit, readsRecorded }) => !unfit && readsRecorded && noticesMissing.test(expr),
+    )
     .map(({ everyMs = 0, keepsMs = 0, forMs }) => {
       const turnMs = everySeconds * 1000;
       const keepsFiring = keepsMs > 0 && forMs <= everyMs + turnMs;
-      return everyMs + (keepsFiring ? keepsMs + turnMs : 0);
+      return 2 * everyMs + (keepsFiring ? keepsMs + turnMs : 0);
     });
   return Math.max(0, ...needs);
 }

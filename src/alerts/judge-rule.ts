@@ -51,7 +51,9 @@ export interface RuleResult {
 }
 
 export type Rule = Pick<RuleActivity, 'name' | 'expr' | 'forMs' | 'severity' | 'annotations'> &
-  Partial<Pick<FileRule, 'everyMs' | 'keepsMs' | 'labels' | 'unfit' | 'isDelayed'>>;
+  Partial<
+    Pick<FileRule, 'everyMs' | 'readsRecorded' | 'keepsMs' | 'labels' | 'unfit' | 'isDelayed'>
+  >;
 
 /** What a rule did, and the reason or what drill suspects. */
 interface Finding extends Omit<RuleResult, 'run'> {

@@ -18,6 +18,7 @@ export interface FileRule {
   readonly forMs: number;
   /** The `interval` of its group, plus that of each group whose recording rules it reads. Without one, drill evaluates often. */
   readonly everyMs: number;
+  readonly readsRecorded?: true;
   /** How long it fires after its condition ended. */
   readonly keepsMs?: number;
   /** Whether its group, or that of a recording rule behind it, has a `query_offset`. */
@@ -120,6 +121,7 @@ export function readRules(path: string): RuleFile {
                 name === group || (whole !== expr && expanded(expr, recordedElsewhere) !== whole),
             )
             .reduce((sum, { everyMs }) => sum + everyMs, 0),
+          ...(whole !== expr && { readsRecorded: true }),
           ...(keepsMs && { keepsMs }),
           ...(severity !== undefined && { severity }),
           annotations: JSON.stringify(one['annotations'] ?? {}),

@@ -72,7 +72,7 @@ export async function recordAlerts(
   await sleep(warmUpMs(rules.alerts), signal);
   signal.throwIfAborted();
   const note = noteTo(journal);
-  for (const { group, index, unfit: _, keepsMs = 0, ...rule } of rules.alerts)
+  for (const { group, index, unfit: _, readsRecorded: __, keepsMs = 0, ...rule } of rules.alerts)
     note('alert-rule', { rule: `${group}#${index}`, ...rule, keepsMs });
 
   const startedMs = journal.nowMs();
