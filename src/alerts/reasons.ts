@@ -79,7 +79,8 @@ export function extrapolatedIn(
   const real = electionsMs.filter((t) => t < ageMs).length - 1;
   const isRounded = /\b(?:round|floor)\b/.test(value);
   const isReached = limit !== undefined && (isRounded ? real > limit : real >= limit);
-  const hasLimit = limit === undefined ? /[<>]=?\s*(?:0\.0*)?[1-9]/.test(expr) : limit > 0;
+  const hasLimit =
+    limit === undefined ? /[<>]=?\s*(?:0\.0*)?[1-9]|[1-9][\d.]*\s*</.test(expr) : limit > 0;
   return !hasLimit || (countsChanges(value) && isReached)
     ? undefined
     : 'Prometheus overestimates the growth of a series that is younger than its range';
@@ -140,7 +141,7 @@ export function dependenceOf({ expr }: Rule, ageMs: number): string | undefined 
   if (isShort || /\b(?:(?:sum|count)_over_time|timestamp|irate)\b/.test(bare))
     return 'its numbers may be for another scrape interval';
   const hasNumber = bare.match(/\b\d[\d.]*/g)?.some((text) => ![0, 1].includes(Number(text)));
-  if (hasNumber && /\b(?:sum|count|avg)\b/i.test(bare))
+  if (hasNumber && /\b(?:sum|count|count_values|avg)\b/i.test(bare))
     return 'its numbers may be for more than three members';
   const weighsRange = /_over_time|\b(?:deriv|predict_linear|holt_winters|double_exponential_)/;
   return /\boffset\b/i.test(bare) || (isYoung(expr, ageMs) && weighsRange.test(bare))

@@ -1,11 +1,27 @@
 import { expect, test } from 'vitest';
-import { dependenceOf } from '../../src/alerts/reasons.ts';
+import { dependenceOf, extrapolatedIn } from '../../src/alerts/reasons.ts';
+
+const ruleWith = (expr: string) => ({ name: 'Rule', expr, forMs: 0, annotations: '{}' });
 
 test.each([
   ['deriv(etcd_server_leader_changes_seen_total[1h]) > 0.01', true],
   ['predict_linear(etcd_server_leader_changes_seen_total[1h], 3600) > 10', true],
   ['deriv(etcd_server_leader_changes_seen_total[1m]) > 0.01', false],
 ])('after 2 minutes, %s may look back to before the start: %s', (expr, looksBack) => {
-  const rule = { name: 'Changes', expr, forMs: 0, annotations: '{}' };
+  const rule = ruleWith(expr);
   expect(dependenceOf(rule, 120_000)?.includes('before the start') ?? false).toBe(looksBack);
+});
+
+test('a rule that counts values may be for more members', () => {
+  const rule = ruleWith('count_values("state", up == 1) < 5');
+  expect(dependenceOf(rule, 120_000)).toContain('more than three members');
+});
+
+test.each([
+  ['2.2', true],
+  ['0', false],
+])('a limit of %s on the left may be reached by extrapolation: %s', (limit, mayBe) => {
+  const rule = ruleWith(`${limit} < increase(etcd_server_leader_changes_seen_total[1h])`);
+  const ran = { electionsMs: [0, 1, 2] } as unknown as Parameters<typeof extrapolatedIn>[1];
+  expect(extrapolatedIn(rule, ran, 120_000) !== undefined).toBe(mayBe);
 });

@@ -308,6 +308,6 @@ test.each([
     memberState(member, 'paused', 15_000),
     memberState(member, 'running', backMs),
   ]);
-  const events = [...faultEvents({ name: 'delay' }), ...paused];
-  expect(judge(runOf({ events, operations: writes(50) })).status).toBe(status);
+  const all = [...faultEvents({ name: 'delay' }), ...paused];
+  expect(judge(runOf({ events: all, operations: writes(50) })).status).toBe(status);
 });
