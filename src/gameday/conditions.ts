@@ -28,11 +28,14 @@ export interface Reading {
   readonly readsFiring?: true;
 }
 
+/** A question about the past of a condition, whose rules were checked already: one request is enough. */
+export type LookBack = Condition & { readonly isLookBack?: true };
+
 const noData = (value: string): Reading => ({ state: 'no data', value });
 
 /** Reads a condition. An alert that cannot fire has no data. `pauses` are those between two writes in the time that counts. */
 export async function read(
-  condition: Condition,
+  condition: LookBack,
   pauses: () => readonly WritePause[],
 ): Promise<Reading> {
   const { check, maxGap = '2s', prometheus = '', query: promql = '', is = '', alert } = condition;
@@ -40,7 +43,7 @@ export async function read(
   try {
     if (alert === undefined) {
       const reading = judgeQuery(await query(prometheus, promql), is);
-      if (reading.state === 'broken') return reading;
+      if (reading.state === 'broken' || condition.isLookBack) return reading;
       const unknown = await selectorWithoutRule(condition);
       if (unknown) return noData(`Prometheus has no rule for ${unknown}, so it can never fire`);
       // The series of a rule that fails keep their last values for 5 minutes.

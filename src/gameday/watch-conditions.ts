@@ -1,5 +1,5 @@
 import { duration } from '../report/format.ts';
-import type { Reading } from './conditions.ts';
+import type { LookBack, Reading } from './conditions.ts';
 import { stopReason, withReading } from './judge-day.ts';
 import { type Condition, conditionTitle } from './plan.ts';
 import type { StageContext } from './run-stages.ts';
@@ -71,10 +71,10 @@ async function follow(
     };
     const reading = await readTwice(ask, context);
     const blindMs = clock.nowMs() - answeredMs;
-    answeredMs = clock.nowMs();
-    if (condition.prometheus)
+    if (condition.prometheus && reading.state !== 'broken')
       for (const each of await missed(condition, blindMs, context)) onReading(each);
     onReading(reading);
+    answeredMs = clock.nowMs();
     sinceMs = t;
     if (!isLast) await clock.sleep(lookEveryMs, signal);
   }
@@ -99,7 +99,8 @@ async function missed(
 }
 
 /** Conditions that are broken if this one was at some moment of the last `backMs`. */
-export function overTime({ alert, ...condition }: Condition, backMs: number): Condition[] {
+export function overTime({ alert, ...present }: Condition, backMs: number): LookBack[] {
+  const condition = { ...present, isLookBack: true } as const;
   const seconds = Math.floor(backMs / 1000);
   if (alert === undefined)
     return ['min', 'max'].map((extreme) => ({

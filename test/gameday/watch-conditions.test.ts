@@ -68,3 +68,19 @@ test.for([
   await watchStopConditions(context, signal);
   expect(context.stop.signal.aborted).toBe(stops);
 });
+
+test('the time for looking back is no time without an answer', async () => {
+  const ended = new AbortController();
+  let nowMs = 0;
+  const context = {
+    plan: { hypothesis: [down] },
+    day: { hypothesis: [] },
+    async read() {
+      nowMs += 8000;
+      if (nowMs > 40_000) ended.abort();
+      return { state: 'holds', value: 'silent' };
+    },
+    clock: { nowMs: () => nowMs, sleep: async () => undefined },
+  } as unknown as StageContext;
+  expect(await watchHypothesis(context, ended.signal, 0)).toEqual([]);
+});
