@@ -85,7 +85,7 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
     ],
     gaps: [
       ...found.flatMap((each) => each.gaps),
-      ...new Set(gaps.map((gap) => inPieces(run, gap, boundMs))),
+      ...new Set(gaps.flatMap((gap) => inPieces(run, gap, boundMs))),
     ],
     counts: { faults: windows.length },
     measurements: worst([...measured, ...otherOutage(otherMs, measured, boundMs)]),
@@ -120,7 +120,7 @@ function judgeStops(run: RecordedRun, boundMs: number): Findings {
         .map((span) => tooLong(`${told(span)}: ${event}`, span, boundMs)),
       lengthOf(interrupted) > boundMs && noWrite(interrupted, withMajority, boundMs),
     ],
-    gaps: [...(never?.gaps ?? []), ...unseen, inPieces(run, gap, boundMs)],
+    gaps: [...(never?.gaps ?? []), ...unseen, ...inPieces(run, gap, boundMs)],
     measurements: unseen.length > 0 ? [] : clusterTimes(longestMs, undefined, undefined),
     held: told(avoidable),
   });
@@ -142,12 +142,14 @@ const tooLong = (message: string, gap: TimeSpan, limitMs: number): Violation =>
   tooLate(message, { sinceMs: gap.startMs, tookMs: lengthOf(gap), limitMs });
 
 /** Short cuts may divide a long outage into pieces, each of which is within the limit. */
-function inPieces(run: RecordedRun, { longest }: WriteGap, boundMs: number): string | undefined {
-  if (longest === undefined) return undefined;
-  const pieces = possibleParts(run, longest).map(lengthOf);
-  const sumMs = sum(pieces);
-  if (sumMs <= boundMs || pieces.some((ms) => ms > boundMs)) return undefined;
-  return `No write acknowledged for ${formatDuration(lengthOf(longest))} from ${formatDuration(longest.startMs)} on. Clients could reach a majority for ${formatDuration(sumMs)} of that (limit ${formatDuration(boundMs)}), but with interruptions`;
+function inPieces(run: RecordedRun, gap: WriteGap, boundMs: number): string[] {
+  if ([gap.avoidable, gap.interrupted].some((piece) => lengthOf(piece) > boundMs)) return [];
+  return gap.excused.flatMap((pause) => {
+    const sumMs = lengthOf(pause) > boundMs ? sum(possibleParts(run, pause).map(lengthOf)) : 0;
+    return sumMs > boundMs
+      ? `No write acknowledged for ${formatDuration(lengthOf(pause))} from ${formatDuration(pause.startMs)} on. Clients could reach a majority for up to ${formatDuration(sumMs)} of that (limit ${formatDuration(boundMs)}), but with interruptions`
+      : [];
+  });
 }
 
 /** The slowest recovery speaks for all. */

@@ -29,6 +29,8 @@ export interface WriteGap {
   readonly unstalledMs: number;
   /** The longest part of a gap in which writes were possible, until they were not for a while. */
   readonly interrupted: TimeSpan;
+  /** Gaps in which no write was possible for a while. Those that are shorter than `unstalled` may be missing. */
+  readonly excused: TimeSpan[];
   /** If writes are rare, the time between two may hide an outage: the longest one that is possible in the span. */
   readonly hiddenMs: number;
   /** Set if writes stopped in or before the span or, if it is the last one, after it, and never resumed. */
@@ -87,6 +89,7 @@ export function writeGaps(
     unstalled: { startMs: 0, endMs: 0 },
     unstalledMs: 0,
     interrupted: { startMs: 0, endMs: 0 },
+    excused: [],
     hiddenMs: 0,
     acknowledged: 0,
     attempted: 0,
@@ -120,6 +123,7 @@ export function writeGaps(
         gap.longestMs = toMs - sinceMs;
       }
       const { interrupted, last: avoidable } = possibleIn(sinceMs, toMs, span?.impossible);
+      if (avoidable.startMs > sinceMs) gap.excused.push({ startMs: sinceMs, endMs: toMs });
       for (const part of interrupted)
         if (lengthOf(part) > lengthOf(gap.interrupted)) gap.interrupted = part;
       if (lengthOf(avoidable) > lengthOf(gap.avoidable)) gap.avoidable = avoidable;

@@ -1153,3 +1153,34 @@ test('steps that pause a second member for a moment do not divide an outage', ()
   ];
   expect(judge(runOf({ events, operations })).status).toBe('inconclusive');
 });
+
+describe('an outage of 7 s after a kill, which cuts from clients divide,', () => {
+  const cut: Cut = {
+    ...isolate([], { scope: 'client' }),
+    links: ['m2', 'm3'].map((member) => ['clients', member]),
+  };
+  const kill = faultEvents({ cut: membersDown(['m1']), healingMs: 40_000 });
+  const early = [...steady('m3', 8000, 10_000), ...steady('m3', 17_000, 20_000)];
+
+  test('is not hidden by a longer pause that a cut explains', () => {
+    const events = [
+      ...kill,
+      ...faultEvents({ id: 'f2', cut, injectedMs: 13_000, healingMs: 13_200 }),
+      ...faultEvents({ id: 'f3', cut, injectedMs: 20_000, healingMs: 35_000 }),
+    ];
+    const operations = [...early, ...steady('m3', 35_100, 42_000)];
+    expect(judge(runOf({ events, operations })).summary).toContain(
+      'No write acknowledged for 7.1 s',
+    );
+  });
+
+  test('is not explained by a backoff that TCP may have had', () => {
+    const pauses = [{ startMs: 15_000, endMs: 18_000 }];
+    const flapping = flappingEvents(cut, pauses).map((event) =>
+      event.type === 'fault.injecting' ? { ...event, parameters: { heal: 'natural' } } : event,
+    );
+    const operations = [...steady('m3', 8000, 9000), ...steady('m3', 17_000, 42_000)];
+    const run = runOf({ events: [...kill, ...flapping], operations });
+    expect(recoversWithin('1500ms').judge(run).status).toBe('inconclusive');
+  });
+});

@@ -40,7 +40,8 @@ export const outOfReach = memoized((run: RecordedRun): TimeSpan[] => {
  * The last parts of a pause in which a write was possible, as far back as the cluster may have gone on with an election:
  * while clients were cut off, or the quorum was lost for less than an election timeout.
  */
-export function possibleParts(run: RecordedRun, { startMs, endMs }: TimeSpan): TimeSpan[] {
+export function possibleParts(whole: RecordedRun, { startMs, endMs }: TimeSpan): TimeSpan[] {
+  const run = withoutBackoff(whole);
   const electionMs = Number(eventsOf(run, 'run.started')[0]?.spec['electionMs']);
   const lost = [...quorumCut(run), ...quorumStoppedBySteps(run)];
   const partsOf = (spans: readonly TimeSpan[], fromMs: number): TimeSpan[] => {
@@ -52,6 +53,16 @@ export function possibleParts(run: RecordedRun, { startMs, endMs }: TimeSpan): T
   );
   return partsOf([...lost, ...outOfReach(run)], first?.startMs ?? startMs);
 }
+
+/** The run as if links had worked at once in each pause of a flapping fault, as they may have. */
+const withoutBackoff = memoized((run: RecordedRun): RecordedRun => ({
+  ...run,
+  events: run.events.map((event) =>
+    event.type === 'fault.injecting' && event.flaps
+      ? { ...event, parameters: { ...event.parameters, heal: 'fast' } }
+      : event,
+  ),
+}));
 
 const spanOf = ({ injectingMs, endsMs }: Pick<Fault, 'injectingMs' | 'endsMs'>): TimeSpan => ({
   startMs: injectingMs,
