@@ -72,10 +72,8 @@ export async function verifyRestore(
   const latest = await sameHash(clients, newest);
   await requireSameState(clients);
   const admin = openAdmin(client);
-  const hash =
-    newest > revision
-      ? (await admin.hashKv(revision, hashedWithinMs).catch(() => undefined))?.hash
-      : latest;
+  // After a compaction, the newest hash leaves out values that were overwritten.
+  const hash = newest > revision ? await sameHash(clients, revision).catch(unhashed) : latest;
   const [{ raftIndex }, alarms] = await answerOf(
     client,
     Promise.all([admin.status(answeredWithinMs), admin.alarms(answeredWithinMs)]),
@@ -100,6 +98,11 @@ export async function verifyRestore(
     alarms,
     ...(await compareAccess(client, summary)),
   };
+}
+
+function unhashed(error: unknown): undefined {
+  if (error instanceof DrillError && error.code === exitCode.inconclusive) return undefined;
+  throw error;
 }
 
 const answeredWithinMs = 10_000;

@@ -41,6 +41,7 @@ async function member(
     reads = true,
     compactions = [4n],
     hash = 7,
+    earlierHash = hash,
     hashesInMs = 0,
     remembers = false,
     latest = 50n,
@@ -65,6 +66,7 @@ async function member(
     /** One value per answer; the last one repeats. */
     readonly compactions?: readonly bigint[];
     readonly hash?: number;
+    readonly earlierHash?: number;
     readonly hashesInMs?: number;
     readonly latest?: bigint;
     readonly raftIndex?: bigint;
@@ -129,7 +131,11 @@ async function member(
       const compactRevision = (left.length > 1 ? left.shift() : left[0]) ?? 0n;
       return setTimeout(
         hashesInMs,
-        answer(HashKVResponseSchema, { header, hash, compactRevision }),
+        answer(HashKVResponseSchema, {
+          header,
+          hash: at > 0n && at < latest ? earlierHash : hash,
+          compactRevision,
+        }),
       );
     }
     if (!reads) return { code: 14, details: 'etcdserver: no leader' };
@@ -158,6 +164,17 @@ function served() {
     version: BigInt(kv.version),
   }));
 }
+
+test('detects members that differed after the restore, and agree only since a write', async () => {
+  const clients = [
+    await member('m1'),
+    await member('m2', { memberId: 2n, earlierHash: 8 }),
+  ] as const;
+  await expect(verifyRestore(snapshot, clients)).rejects.toMatchObject({
+    code: exitCode.violated,
+    message: expect.stringContaining('(hashes 8 and 7)'),
+  });
+});
 
 test('detects members that were restored from different backups of one cluster', async () => {
   const clients = [await member('m1', { latest: 20n }), await member('m2', { memberId: 2n })];
