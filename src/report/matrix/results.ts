@@ -32,8 +32,8 @@ export const repeats = (later: RunResult, run: RunResult): boolean =>
   // All rehearsals have one seed.
   later.json.backup?.snapshot.sha256 === run.json.backup?.snapshot.sha256 &&
   Date.parse(later.json.startedAt) >= Date.parse(run.json.startedAt) + run.json.durationMs &&
-  (!isFinished(run) ||
-    (dirname(later.folder) === dirname(run.folder) && sourceOf(later) === sourceOf(run)));
+  sourceOf(later) === sourceOf(run) &&
+  (!isFinished(run) || dirname(later.folder) === dirname(run.folder));
 
 /** Scenario files in different folders may have one name, and so one cell. */
 const sourceOf = ({ json }: RunResult): string | undefined =>

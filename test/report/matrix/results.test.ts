@@ -6,7 +6,7 @@ import type { SettledCell } from '../../../src/cli/settle-run.ts';
 import { runJsonOf } from '../../../src/report/formats/run-json.ts';
 import { eventsOf } from '../../../src/record/journal/recorded-run.ts';
 import { matrixOf } from '../../../src/report/matrix/matrix.ts';
-import { readPlans, readRuns } from '../../../src/report/matrix/results.ts';
+import { readPlans, readRuns, repeats } from '../../../src/report/matrix/results.ts';
 import { reportModel } from '../../../src/report/model.ts';
 import { drillHere } from '../../fixtures/drill.ts';
 import { rehearsal, rehearsedRun } from '../../fixtures/rehearsal.ts';
@@ -370,4 +370,14 @@ test('a run that ended before it had members has a cell', async () => {
   expect(await readRuns([folder.path])).toMatchObject([
     { cell: expect.stringMatching(/ members=0 /) },
   ]);
+});
+
+test.each([
+  ['a/smoke.mts', true],
+  ['b/smoke.mts', false],
+])('a run of %s repeats an interrupted one of a/smoke.mts: %s', (file, isRepeat) => {
+  const command = 'drill run a/smoke.mts --seed 7';
+  const interrupted = resultOf('smoke', { command, outcome: 'interrupted', durationMs: 1 });
+  const later = resultOf('smoke', { command: `drill run ${file} --seed 7` });
+  expect(repeats(later, interrupted)).toBe(isRepeat);
 });
