@@ -98,8 +98,9 @@ function faultOf(
   const story = life.reduce(told, { state: 'injecting', proof: 'none', evidence: [] });
   const cause = name === 'flapping' ? (injecting.parameters['fault'] as string) : name;
   const naturalRevert = injecting.parameters['heal'] === 'natural' || cause === 'loss';
-  const off = first(life, 'fault.healing')?.pauses;
-  const pauses = naturalRevert ? afterBackoff(injecting.t, off ?? []) : (off ?? []);
+  const healing = first(life, 'fault.healing');
+  const off = healing?.pauses ?? [];
+  const pauses = naturalRevert ? afterBackoff(injecting.t, off) : off;
   const lossy = injecting.lossy ?? slowCut(run, injecting);
   const starts = [injecting.t, ...pauses.map(({ endMs }) => endMs)];
   return {
@@ -130,7 +131,7 @@ function faultOf(
     endMs:
       story.state === 'heal-failed' || story.state === 'injected'
         ? Infinity
-        : Math.min(endsMs, cyclesEndMs(injecting, injectedMs, off)),
+        : Math.min(endsMs, flapsEndMs(injecting, injectedMs, healing)),
     ...story,
     doubts: doubtsOf(title, life),
   };
@@ -147,19 +148,26 @@ function slowCut(run: RecordedRun, own: JournalEventOf<'fault.injecting'>): Cut 
   return links.length === 0 ? undefined : { links, scope: 'peer', leader: null, term: 0 };
 }
 
+/** A cycle that begins so shortly before the revert was not even verified. */
+const verifiedWithinMs = 500;
+
 /**
- * A flapping fault does nothing after its last cycle, whose pause counts for no longer than the fault before it. Phases last
- * until they are verified, which older journals do not show.
+ * When a flapping fault ended: its last pause counts for no longer than the fault before it. Phases last until they are
+ * verified, which older journals do not show.
  */
-function cyclesEndMs(
+function flapsEndMs(
   { name, parameters: { on, off, cycles } }: JournalEventOf<'fault.injecting'>,
   injectedMs: number,
-  pauses: JournalEventOf<'fault.healing'>['pauses'],
+  healing: JournalEventOf<'fault.healing'> | undefined,
 ): number {
-  if (name !== 'flapping' || typeof cycles !== 'number') return Infinity;
+  if (name !== 'flapping') return Infinity;
   const [onMs, offMs] = [Number(on), Number(off)];
-  const plannedMs = injectedMs + cycles * (onMs + offMs) - Math.max(0, offMs - onMs);
-  return Math.max(plannedMs, pauses ? (pauses[cycles - 1]?.startMs ?? Infinity) : 0);
+  const countedMs = Math.min(onMs, offMs);
+  const plannedMs = injectedMs + Number(cycles ?? Infinity) * (onMs + offMs) - offMs + countedMs;
+  if (healing?.pauses === undefined) return plannedMs;
+  const last = healing.pauses.at(-1);
+  if (last === undefined || healing.t - last.endMs >= verifiedWithinMs) return Infinity;
+  return Math.max(last.startMs + countedMs, healing.pauses.length === cycles ? plannedMs : 0);
 }
 
 /** What TCP's backoff leaves of each pause. It may last as long as the links have been unusable. */

@@ -78,17 +78,15 @@ test.each([
 });
 
 test.each([
-  [2, 19_000],
-  [3, 30_000],
-])('a fault with %i cycles, which take longer than planned, ends at %i ms', (cycles, endMs) => {
+  [30_000, 19_100],
+  [29_000, 30_000],
+])('a flapping fault that is off from 19 s to %i ms ends at %i ms', (offUntilMs, endMs) => {
   const pauses = [
     { startMs: 12_000, endMs: 15_000 },
-    { startMs: 19_000, endMs: 29_000 },
+    { startMs: 19_000, endMs: offUntilMs },
   ];
   const events = flappingEvents(isolate(['m1']), pauses).map((event) =>
-    event.type === 'fault.injecting'
-      ? { ...event, parameters: { on: 100, off: 100, cycles } }
-      : event,
+    event.type === 'fault.injecting' ? { ...event, parameters: { on: 100, off: 3000 } } : event,
   );
   expect(faultsOf(runOf({ events }))[0]?.endMs).toBe(endMs);
 });
