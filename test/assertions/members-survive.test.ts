@@ -344,3 +344,14 @@ test.each([
   const events = [...restart, ...fault, state(1500, 'exited', `exit code 2: ${said}`)];
   expect(judge(runOf({ events })).status).toBe(status);
 });
+
+test.each([
+  ['the same process', [], 'held'],
+  ['a new process', [state(5000, 'starting')], 'violated'],
+])('an exit for a missing file, long after data loss, by %s', (_, between, status) => {
+  const loss = faultEvents({ name: 'data-loss', injectedMs: 1300, healingMs: 2000 }).map((event) =>
+    event.type === 'fault.injecting' ? { ...event, targets: ['m2'] } : event,
+  );
+  const exit = state(28_000, 'exited', 'exit code 1: open wal: no such file or directory');
+  expect(judge(runOf({ events: [...restart, ...loss, ...between, exit] })).status).toBe(status);
+});

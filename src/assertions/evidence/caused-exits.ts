@@ -33,6 +33,7 @@ const faultsThatDropWrites = ['disk-errors', 'pool-full'];
 
 /** What etcd may still exit with after the revert. A write to a full pool fails only when it is synced. */
 const lateErrors: Readonly<Record<string, RegExp>> = {
+  'data-loss': /no such file or directory/,
   'disk-full': /no space left/i,
   'pool-full': /no space left|input\/output error|read-only file system/i,
 };
@@ -40,25 +41,26 @@ const lateErrors: Readonly<Record<string, RegExp>> = {
 /** For an exit at the very end of a cycle of a repeated fault. */
 const noticedWithinMs = 1000;
 
-const exitedBetween = (run: RecordedRun, name: string, fromMs: number, toMs: number): boolean =>
-  eventsOf(run, 'member.state').some(
-    ({ member, state, t }) => member === name && state === 'exited' && fromMs <= t && t < toMs,
+const statesBetween = (run: RecordedRun, name: string, fromMs: number, toMs: number) =>
+  eventsOf(run, 'member.state').flatMap(({ member, state, t }) =>
+    member === name && fromMs <= t && t < toMs ? state : [],
   );
 
 /** Whether a fault left etcd no choice but to exit. An exit may be noticed after the revert of the fault. */
 export const wasCaused = (run: RecordedRun, { member, t, detail = '' }: StateChange): boolean =>
   !isMistake.test(detail) &&
   faultsOf(run).some((fault) => {
-    const { cause: name, targets, injectingMs, endsMs, overMs } = fault;
+    const { cause: name, targets, injectingMs, overMs } = fault;
+    const since = statesBetween(run, member, injectingMs, t);
     return (
       faultsThatEndIt.includes(name) &&
       (name !== 'memory-limit' || !isPanic.test(detail)) &&
       (!lostEntries.test(detail) ||
-        (faultsThatDropWrites.includes(name) && exitedBetween(run, member, injectingMs, t))) &&
+        (faultsThatDropWrites.includes(name) && since.includes('exited'))) &&
       targets.includes(member) &&
       injectingMs <= t &&
       // A member must not be started without its data.
-      (name !== 'data-loss' || t <= endsMs) &&
+      (name !== 'data-loss' || !since.includes('starting')) &&
       ((t <= overMs && mayAct(fault, t - noticedWithinMs, t)) || lateErrors[name]?.test(detail))
     );
   });
