@@ -31,6 +31,8 @@ export interface HostEtcd {
   /** The systemd unit that runs it. */
   readonly unit?: string;
   readonly starts?: Pick<Machine, 'startedAtMs' | 'nextStart' | 'unitChangedAtMs'>;
+  /** Its unit runs etcd, and no script. */
+  readonly isStartedDirectly?: true;
   /** Running units that systemd stops whenever this one stops: by `BindsTo=`, and whatever stops with those. */
   readonly boundUnits?: readonly string[];
   /** The manifests of static pods with its command; usually one or none. */
@@ -185,6 +187,7 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
           ...(startedAt && { startedAtMs: 1000 * Number(startedAt) }),
           ...unitStartOf(process, started),
         },
+        ...(process('starts').length > 0 && { isStartedDirectly: true as const }),
         manifests: pods.map(({ name }) => name),
         ...(lost !== undefined && { lost }),
         invocation: { ...started, ...file },

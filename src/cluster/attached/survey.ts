@@ -120,7 +120,8 @@ async function surveyHost({ name, info }: IdentifiedMember, host: string): Promi
       warning: `The unit of ${name} seems to have changed since its start, and a restart applies that. Check that it is as intended.`,
     }),
     // k3s and start scripts may write that file after their own start.
-    ...(etcd.starts?.nextStart && edited(name, etcd.invocation, etcd.starts.startedAtMs)),
+    ...((etcd.isStartedDirectly ?? etcd.starts?.nextStart) &&
+      edited(name, etcd.invocation, etcd.starts?.startedAtMs)),
     traffic,
     lacks: {
       ...(await lacksOfFirewall(session)),
