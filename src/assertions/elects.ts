@@ -1,6 +1,6 @@
 import { mean } from 'simple-statistics';
 import { z } from 'zod';
-import { electionsOf } from '../facts/elections.ts';
+import { electionsOf, wasAskedFor } from '../facts/elections.ts';
 import { type Fault, faultsOf } from '../facts/faults.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { listed } from '../lib/listed.ts';
@@ -105,7 +105,8 @@ function judgeReplacement(
   const isHit = flaps
     ? effectAt(run, injectingMs, flaps).leadership.kind === 'moves'
     : targets.includes(leader ?? '');
-  const elected = electionsOf(run).find(({ t }) => t >= injectingMs && t < endsMs);
+  const first = electionsOf(run).find(({ t }) => t >= injectingMs && t < endsMs);
+  const elected = first && wasAskedFor(run, first) ? undefined : first;
   // A leader whose log is on another disk goes on.
   if (!isHit || (elected === undefined && !flaps)) return undefined;
   if (elected === undefined) {

@@ -29,7 +29,8 @@ export const stableLeader = defineCheck(
 );
 
 /** A fault, or a step. */
-type Span = Pick<Fault, 'title' | 'injectingMs' | 'endsMs' | 'doubts'>;
+type Span = Pick<Fault, 'title' | 'injectingMs' | 'endsMs' | 'doubts'> &
+  Partial<Pick<Fault, 'endMs'>>;
 
 const asSpan = ({ name, startMs, endMs }: Step): Span => ({
   title: name,
@@ -68,12 +69,12 @@ function sinceFirstStop(run: RecordedRun): Span | undefined {
 }
 
 function lossesDuring(run: RecordedRun, window: Span): Violation[] {
-  const { injectingMs, endsMs } = window;
+  const { injectingMs, endsMs, endMs = endsMs } = window;
   // A short fault or step that takes the leader away is over before the election that it causes.
   const untilMs = effectsUntil(run, depositions(run, injectingMs, endsMs), endsMs);
   const elections = electionsOf(run)
     .filter(({ t }) => t >= injectingMs && t < untilMs)
-    .filter((election) => election.t < endsMs || !wasAskedFor(run, election))
+    .filter((election) => election.t < Math.min(endsMs, endMs) || !wasAskedFor(run, election))
     .map(({ t, member, term }) => ({
       ...needless(
         run,

@@ -1567,6 +1567,13 @@ describe('a fault that drill cannot time takes the leader away', () => {
     );
   const stall = faultEvents({ name: 'disk-stall', title: 'stall' });
 
+  test('a transfer is not the election that it requires', () => {
+    const data = { beganMs: 11_100 };
+    const asked = { type: 'observation', t: 11_400, name: 'transfer', member: 'm2', data } as const;
+    const events = [...before, ...flapping('m1'), ...replacedAt(11_150), asked];
+    expect(judge(runOf({ events })).status).toBe('inconclusive');
+  });
+
   test.each([
     ['flap', flapping('m1')],
     ['stall', stall],

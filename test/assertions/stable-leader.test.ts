@@ -262,3 +262,17 @@ describe('after a step', () => {
     expect(statusWith(...events)).toBe('held');
   });
 });
+
+test.each([
+  [1, 'held'],
+  [5, 'violated'],
+])('a transfer 8 s after a fault with %i cycles of 2 s began: %s', (cycles, status) => {
+  const fault = faultEvents({ name: 'flapping' }).map((event) =>
+    event.type === 'fault.injecting'
+      ? { ...event, parameters: { on: 1000, off: 1000, cycles } }
+      : event,
+  );
+  const data = { beganMs: 17_900 };
+  const asked = { type: 'observation', t: 18_100, name: 'transfer', member: 'm2', data } as const;
+  expect(judged([elected('m2', 3, 18_000), asked], { fault }).status).toBe(status);
+});
