@@ -64,7 +64,10 @@ export function unitStartOf(
 export function nextInvocationOf(printed: (kind: string) => string[]): EtcdInvocation {
   const variables = variablesOf(printed);
   return {
-    command: ['etcd', ...flagsIn(expanded(printed('starts')[0] ?? '', variables))],
+    command: [
+      'etcd',
+      ...flagsIn(expanded(printed('starts')[0] ?? printed('shell')[0] ?? '', variables)),
+    ],
     environment: [...forEtcd([...variables])].map((each) => each.join('=')),
   };
 }

@@ -103,6 +103,7 @@ onLinux.for([
   [etcd, 'ETCD_FORCE_NEW_CLUSTER=true', true],
   [etcd, 'ARGS="--name m1 --force-new-cluster"', true],
   [script, 'ETCD_FORCE_NEW_CLUSTER="true"', true],
+  [starts('/bin/sh', '-c exec etcd --force-new-cluster'), '', true],
   [etcd, 'ETCD_FORCE_NEW_CLUSTER=false', false],
   [etcd, '#ETCD_FORCE_NEW_CLUSTER=true', false],
 ] as const)('a restart of %s with %s in its file is refused: %s', ([unit, env, isRefused]) => {
