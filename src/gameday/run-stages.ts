@@ -147,7 +147,9 @@ async function runStage(
   const isLast = isFinal || index === plan.stages.findLastIndex(isBreaking);
   const needsScrape = breaks || isFinal;
   const unscraped = needsScrape ? await awaitScrape(context) : undefined;
-  const gaps = needsScrape && !unscraped ? await awaitTargets(context, startedMs) : [];
+  const mayHaveFault = needsScrape || stage.pause !== undefined;
+  const gaps =
+    mayHaveFault && !unscraped ? await awaitTargets(context, startedMs, !needsScrape) : [];
   const stale = unscraped ?? (isLast ? await awaitPending(context) : undefined);
   const unrecovered = stale ?? (await recover(context));
   const seen = gaps.reduce(withGap, unseen ? withUnseenFault(end, unseen) : end);
@@ -185,8 +187,15 @@ async function awaitScrape(
   return undefined;
 }
 
-/** Waits until the targets that went down in a stage are scraped again, and returns what was missed. */
-async function awaitTargets(context: StageContext, startedMs: number): Promise<Gap[]> {
+/**
+ * Waits until the targets that went down in a stage are scraped again, and returns what was missed. What people stop
+ * in one pause, they may start in a later one: then it `mayStayDown`.
+ */
+async function awaitTargets(
+  context: StageContext,
+  startedMs: number,
+  mayStayDown: boolean,
+): Promise<Gap[]> {
   const { plan, stop, clock, scrapeGap } = context;
   const untilMs = clock.nowMs() + scrapesWithinMs;
   const gaps: Gap[] = [];
@@ -194,6 +203,7 @@ async function awaitTargets(context: StageContext, startedMs: number): Promise<G
     const ask = async () =>
       stop.signal.aborted ? undefined : scrapeGap(condition, clock.nowMs() - startedMs);
     let gap = await ask();
+    if (mayStayDown && gap?.kind === 'ongoing') gap = { ...gap, kind: 'some' };
     const wasDown = gap?.kind === 'ongoing';
     while (gap?.kind === 'ongoing' && clock.nowMs() < untilMs) {
       await clock.sleep(targetsEveryMs, stop.signal);

@@ -371,6 +371,24 @@ test.for([
   },
 );
 
+test.for([
+  ['job', 'inconclusive'],
+  ['ongoing', 'passed'],
+] as const)('a gap of kind %s in a pause that is not the last stage: %s', async ([kind, state]) => {
+  const gaps = [kind];
+  const pause: Stage = { pause: 'Stop m1', for: '5s' };
+  const { day, t } = await hold(
+    () => holds,
+    undefined,
+    undefined,
+    pause,
+    ...([undefined, undefined, undefined] as const),
+    () => gaps.shift(),
+  );
+  expect(day.stages[0]).toMatchObject({ state, result: expect.stringMatching(/: a gap\.$/) });
+  expect(t).toBeLessThan(60_000);
+});
+
 test('a stage is inconclusive if no new sample follows the return of a target', async () => {
   const { day } = await hold(
     () => holds,
