@@ -12,13 +12,14 @@ export const changed = `changed() (
   done
 )`;
 
-/** Shell function that prints the same for the scripts in a command, but not for its certificates or its log. */
-export const scriptsChanged = `scripts_changed() (
+/** Shell functions that print the scripts in a command, without its certificates or its log, and the same for them. */
+export const scriptsChanged = `scripts_changed() { scripts_in "$1" | while read -r word; do changed "$word"; done; }
+scripts_in() (
   before=exec
   printf '%s\\n' "$1" | tr -s ' ;&"' '\\n' | while read -r word; do
     [ ! -f "$word" ] || case "$before $(head -c 4 "$word" | tr -d '\\0')" in
       *' '?ELF) ;;
-      *' #!'* | *sh' '* | '. '* | 'source '* | 'exec '*) changed "$word" ;;
+      *' #!'* | *sh' '* | '. '* | 'source '* | 'exec '*) printf '%s\\n' "$word" ;;
     esac
     case $word in -?) ;; *) before=$word ;; esac
   done

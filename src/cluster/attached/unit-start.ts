@@ -6,6 +6,10 @@ import { changed, changedAtMs, scriptsChanged } from './file-times.ts';
 /** Programs that are installed side by side have their version in the name. */
 export const etcdNames = 'etcd(-v?[0-9][-.0-9A-Za-z_]*)?';
 
+/** The flag or its variable, switched on, outside a comment. */
+const forcesCluster =
+  '^[^#]*(-force-new-cluster($|[^=])|(-force-new-cluster|FORCE_NEW_CLUSTER)=.?(1|[tT]|[tT]rue|TRUE)($|[^[:alnum:]]))';
+
 /**
  * Prints when the files of `$unit` changed, for `unitStartOf`. It also prints its variables, and its command if that
  * runs no script. They show what times miss, such as a removed file.
@@ -32,6 +36,9 @@ if echo "\${program##*/}" | grep -qxE '${etcdNames}' && is_program "$program"; t
   printf 'starts %s\\n' "$words"
 else
   scripts_changed "$words" | grep . || case $program in *sh) printf 'shell %s\\n' "$words" ;; esac
+  scripts_in "$words" | while read -r each; do
+    ! grep -qE '${forcesCluster}' "$each" || changed "$each" | sed 's/^changed/forces/'
+  done
 fi
 { systemctl show-environment; show Environment; } | sed 's/^/sets /'
 for each in $files; do cat "$each"; echo; done | sed 's/^/reads /'
@@ -60,12 +67,17 @@ export function unitStartOf(
   return printed('prepares').length > 0 ? dated : { ...dated, nextStart: 'same' };
 }
 
-/** The flags and variables that the unit names now. A start script may add more. */
+/**
+ * The flags and variables that the unit names now. Of a start script only `--force-new-cluster` counts, and only if the
+ * script was edited since the start: otherwise it has a condition for that flag.
+ */
 export function nextInvocationOf(printed: (kind: string) => string[]): EtcdInvocation {
   const variables = variablesOf(printed);
+  const isForced = printed('forces').some((edited) => Number(edited) > Number(printed('started')[0]));
   return {
     command: [
       'etcd',
+      ...(isForced ? ['--force-new-cluster'] : []),
       ...flagsIn(expanded(printed('starts')[0] ?? printed('shell')[0] ?? '', variables)),
     ],
     environment: [...forEtcd([...variables])].map((each) => each.join('=')),

@@ -11,7 +11,7 @@ import {
 import { temporaryFolder } from '../../fixtures/snapshots.ts';
 
 /** The lines, by their first word, for a unit with these properties, and this text in the file `env`. */
-function printedFor(properties: readonly string[], env = ''): (kind: string) => string[] {
+function printedFor(properties: readonly string[], env = '', first = ':'): (kind: string) => string[] {
   using folder = temporaryFolder();
   writeFileSync(join(folder.path, 'env'), env);
   const script = `mkdir wrapper new; touch new/env; touch -d @1000 new; mv new moved
@@ -20,7 +20,7 @@ ln -s env link; ln -s . current; echo ETCD_NAME=m2 >'m 2'; touch -d @1000 unit e
 systemctl() { cat <<END | grep "^\${3-none}="
 ${properties.join('\n')}
 END
-}; ${printUnitStart}`;
+}; ${first}; ${printUnitStart}`;
   const { stdout } = spawnSync('sh', ['-c', script], { cwd: folder.path, encoding: 'utf8' });
   return (kind) =>
     stdout
@@ -110,4 +110,16 @@ onLinux.for([
   const next = nextInvocationOf(printedFor([unit, reads('env')], env));
   const { stop = '' } = lacksOfSettings({ command: ['etcd'], environment: [] }, 3, next);
   expect(stop.includes('its unit now has `--force-new-cluster`')).toBe(isRefused);
+});
+
+onLinux.for([
+  ['exec etcd --force-new-cluster', 1000, true],
+  ['exec etcd --force-new-cluster=true --name m1', 1000, true],
+  ['export ETCD_FORCE_NEW_CLUSTER="true"', 1000, true],
+  ['exec etcd --force-new-cluster=false', 1000, false],
+  ['exec etcd # --force-new-cluster', 1000, false],
+  ['[ ! -e restored ] || exec etcd --force-new-cluster', 2 ** 32, false],
+] as const)('a script with %s, started at %d, forces a new cluster: %s', ([text, since, is]) => {
+  const printed = printedFor([script], text, `cp env script; echo started ${since}`);
+  expect(nextInvocationOf(printed).command.includes('--force-new-cluster')).toBe(is);
 });
