@@ -55,7 +55,8 @@ export async function conclude(
   if (outcome.outcome === 'violated' || outcome.outcome === 'inconclusive')
     for (const message of bottlenecksIn(recordedRun(events, history)))
       write({ type: 'warning', t: nowMs(), message });
-  write({ type: 'run.ended', t: nowMs(), ...outcome });
+  const counted = failure === undefined && { operations: history.operationCount };
+  write({ type: 'run.ended', t: nowMs(), ...outcome, ...counted });
   await plan.reporter.onEnd?.(recordedRun(events, history), plan.folder);
   return { outcome, recorder, history };
 }

@@ -73,7 +73,9 @@ export function unitStartOf(
  */
 export function nextInvocationOf(printed: (kind: string) => string[]): EtcdInvocation {
   const variables = variablesOf(printed);
-  const isForced = printed('forces').some((edited) => Number(edited) > Number(printed('started')[0]));
+  const isForced = printed('forces').some(
+    (edited) => Number(edited) > Number(printed('started')[0]),
+  );
   return {
     command: [
       'etcd',

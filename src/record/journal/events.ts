@@ -266,6 +266,8 @@ export const journalEvent = z.discriminatedUnion('type', [
     /** Reasons that the verdicts do not contain. */
     reasons: z.array(z.string()),
     apartFromChecks,
+    /** The number of operations in the history, which tells it from that of another run. Older journals lack it. */
+    operations: z.int().optional(),
   }),
 ]);
 export type JournalEvent = z.infer<typeof journalEvent>;

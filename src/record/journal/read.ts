@@ -8,7 +8,7 @@ import { fileHeadBytes } from '../history/block.ts';
 import type { History } from '../history/history.ts';
 import { readHistory } from '../history/read.ts';
 import { type JournalEvent, journalEvent, journalSchema } from './events.ts';
-import { type RecordedRun, recordedRun } from './recorded-run.ts';
+import { eventsOf, type RecordedRun, recordedRun } from './recorded-run.ts';
 
 /**
  * Reads `journal.jsonl` and `history.bin` from the folder of a run. If drill was killed, the history may be missing
@@ -17,8 +17,14 @@ import { type RecordedRun, recordedRun } from './recorded-run.ts';
 export async function readRun(directory: string): Promise<RecordedRun> {
   const events = await readJournal(join(directory, 'journal.jsonl'));
   const history = historyOf(directory);
-  if (history.cut === undefined) return recordedRun(events, history);
-  return recordedRun([...events, warning(events, history.cut)], history);
+  const { cut, operationCount } = history;
+  if (cut !== undefined) return recordedRun([...events, warning(events, cut)], history);
+  const run = recordedRun(events, history);
+  const recorded = eventsOf(run, 'run.ended')[0]?.operations ?? operationCount;
+  if (recorded === operationCount) return run;
+  throw new DrillError(
+    `history.bin in ${directory} belongs to another run: it has ${operationCount} operations, and the journal says ${recorded}. Copy the whole folder of the run again.`,
+  );
 }
 
 /** The history in the folder of a run; empty if drill was killed before it wrote any of `history.bin`. */

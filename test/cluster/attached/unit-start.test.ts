@@ -11,7 +11,11 @@ import {
 import { temporaryFolder } from '../../fixtures/snapshots.ts';
 
 /** The lines, by their first word, for a unit with these properties, and this text in the file `env`. */
-function printedFor(properties: readonly string[], env = '', first = ':'): (kind: string) => string[] {
+function printedFor(
+  properties: readonly string[],
+  env = '',
+  first = ':',
+): (kind: string) => string[] {
   using folder = temporaryFolder();
   writeFileSync(join(folder.path, 'env'), env);
   const script = `mkdir wrapper new; touch new/env; touch -d @1000 new; mv new moved

@@ -93,6 +93,17 @@ describe('readRun', () => {
     expect([...read.history.operations()]).toEqual([...run.history.operations()]);
   });
 
+  test('refuses the history of another run', async () => {
+    await openHistoryWriter(join(folder, 'history.bin')).close();
+    const ended = { type: 'run.ended', t: 1, outcome: 'held', exitCode: 0, reasons: [] };
+    const readWith = (operations: number) => {
+      writeFileSync(path, `${lines[0]}\n${JSON.stringify({ ...ended, operations })}\n`);
+      return readRun(folder);
+    };
+    expect((await readWith(0)).events).toHaveLength(2);
+    await expect(readWith(7)).rejects.toThrow('it has 0 operations, and the journal says 7');
+  });
+
   test('sorts events by time, even if they were written late', async () => {
     const before = { type: 'member.state', t: 1, member: 'm1', state: 'running' };
     const other = { type: 'member.state', t: 900, member: 'm2', state: 'killed' };
