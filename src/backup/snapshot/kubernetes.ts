@@ -15,7 +15,7 @@ export interface Kubernetes {
   readonly needsToken: boolean;
   /** What runs its etcd; absent if it is none of these. */
   readonly distribution?: Distribution;
-  /** What else is known to run its etcd: `service` if kubeadm did not make it, as with Kubespray. */
+  /** What else is known to run its etcd: `service` if it is external, as with Kubespray. */
   readonly otherOwner?: 'OpenShift' | 'Talos' | 'service';
 }
 
@@ -29,12 +29,14 @@ const mostKeys = 20;
 export function kubernetesReader(): {
   add(kv: Pick<StoredKeyValue, 'key' | 'value'>): void;
   /** Undefined if the snapshot has no objects. */
-  read(): Kubernetes | undefined;
+  read(memberNames?: readonly string[]): Kubernetes | undefined;
 } {
   const counters = new Map<string, { objects: number; bytes: number }>();
   const encryptedWith = new Set<string>();
   let hasBootstrap = false;
   let hasObject = false;
+  let isConfigEncrypted = false;
+  const nodes = new Set<string>();
   let distribution: Distribution | undefined;
   let otherOwner: Kubernetes['otherOwner'];
   return {
@@ -50,15 +52,25 @@ export function kubernetesReader(): {
       if (owner === 'kubeadm' && externalEtcd.test(value.toString('latin1')))
         otherOwner = 'service';
       else distribution ??= owner;
+      const isEncrypted = value.subarray(0, encrypted.length).equals(encrypted);
+      isConfigEncrypted ||= owner === 'kubeadm' && isEncrypted;
+      if (path.startsWith('minions/')) nodes.add(path.slice('minions/'.length));
       const named = resourceOf(path);
       const resource = counters.has(named) || counters.size < mostResources ? named : 'others';
       const { objects, bytes } = counters.get(resource) ?? { objects: 0, bytes: 0 };
       counters.set(resource, { objects: objects + 1, bytes: bytes + key.length + value.length });
-      if (encryptedWith.size < mostKeys && value.subarray(0, encrypted.length).equals(encrypted))
-        encryptedWith.add(encryptionOf(value));
+      if (encryptedWith.size < mostKeys && isEncrypted) encryptedWith.add(encryptionOf(value));
     },
-    read() {
+    read(memberNames = []) {
       if (!hasObject && !distribution && !otherOwner) return undefined;
+      // kubeadm names its members after their nodes; k3s and RKE2 add a suffix.
+      const isOwn = (name: string): boolean =>
+        distribution === 'kubeadm'
+          ? !isConfigEncrypted || nodes.has(name)
+          : rancherSuffix.test(name);
+      const names = memberNames.filter(Boolean);
+      if (distribution && names.length > 0 && !names.some(isOwn))
+        [distribution, otherOwner] = [undefined, otherOwner ?? 'service'];
       const resources = Array.from(counters, ([resource, sums]) => ({ resource, ...sums }));
       resources.sort((a, b) => b.bytes - a.bytes);
       return {
@@ -79,6 +91,7 @@ const bootstrap = Buffer.from('/bootstrap/');
 const encrypted = Buffer.from('k8s:enc:');
 /** k3s and RKE2 keep the keys that they generate with their certificates, below `/bootstrap/`. */
 const ofRancher = /^(aescbc|secretbox)key\b/;
+export const rancherSuffix = /-[\da-f]{8}$/;
 const longestHead = 300;
 
 /** As protobuf, encrypted, as JSON or as CBOR. */

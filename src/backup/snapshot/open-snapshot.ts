@@ -41,7 +41,11 @@ export async function openSnapshot(
     );
   const sha256 = await verifyHash(file);
   const state = readClusterState(file);
-  const keyspace = await summarize(file, prefixDepth);
+  const keyspace = await summarize(
+    file,
+    prefixDepth,
+    state.members.map(({ name }) => name),
+  );
   return {
     path,
     sizeBytes: file.sizeBytes,
@@ -54,7 +58,7 @@ export async function openSnapshot(
   };
 }
 
-async function summarize(file: SnapshotFile, prefixDepth: number) {
+async function summarize(file: SnapshotFile, prefixDepth: number, memberNames: readonly string[]) {
   const prefixes = prefixCounter(prefixDepth);
   const kubernetes = kubernetesReader();
   // An empty etcd is at revision 1.
@@ -82,7 +86,7 @@ async function summarize(file: SnapshotFile, prefixDepth: number) {
     }
     if (sums.revisions % revisionsPerTurn === 0) await breathe(); // Lets other work run, such as the renewal of leases.
   }
-  const found = kubernetes.read();
+  const found = kubernetes.read(memberNames);
   return { ...sums, prefixes: prefixes.counts(), ...(found && { kubernetes: found }) };
 }
 

@@ -2,11 +2,11 @@ import { expect, test } from 'vitest';
 import { kubernetesReader } from '../../../src/backup/snapshot/kubernetes.ts';
 import { kubernetesLines } from '../../../src/cli/backup/kubernetes-lines.ts';
 
-function read(stored: Readonly<Record<string, string>>) {
+function read(stored: Readonly<Record<string, string>>, members: readonly string[] = []) {
   const reader = kubernetesReader();
   for (const [key, value] of Object.entries(stored))
     reader.add({ key: Buffer.from(key), value: Buffer.from(value) });
-  return reader.read();
+  return reader.read(members);
 }
 
 test('counts objects by resource, and names what is not in the backup', () => {
@@ -65,6 +65,17 @@ test('tells who runs the etcd of other clusters', () => {
   expect(openShift).toMatchObject({ otherOwner: 'OpenShift' });
   expect(openShift?.resources.map(({ resource }) => resource)).toEqual(['routes', 'pods']);
   expect(read({ '/registry/clusterroles/system:talos-nodes': '' })?.otherOwner).toBe('Talos');
+});
+
+test.for([
+  ['secrets/kube-system/k3s-serving', '', 'cp-1-0a1b2c3d', 'k3s'],
+  ['secrets/kube-system/k3s-serving', '', 'etcd-1', 'service'],
+  ['configmaps/kube-system/kubeadm-config', 'k8s:enc:aescbc:v1:a:', 'cp-1', 'kubeadm'],
+  ['configmaps/kube-system/kubeadm-config', 'k8s:enc:aescbc:v1:a:', 'etcd-1', 'service'],
+  ['configmaps/kube-system/kubeadm-config', 'etcd:\n  local:', 'etcd-1', 'kubeadm'],
+] as const)('with %s as %j, the member %s is run by %s', ([path, value, member, owner]) => {
+  const found = read({ '/registry/minions/cp-1': '', [`/registry/${path}`]: value }, [member, '']);
+  expect([found?.distribution, found?.otherOwner].filter(Boolean)).toEqual([owner]);
 });
 
 test('takes no other application for Kubernetes', () => {

@@ -80,7 +80,7 @@ function ofExternalEtcd(path: string, members: readonly Server[]): DrillError {
   );
   const command = commandLine('restore', restoreFlags, { file: path, member }, 'drill');
   return new DrillError(
-    `kubeadm does not run the etcd of this cluster (\`etcd.external\` in its configuration, as with Kubespray). Stop every API server, by moving \`kube-apiserver.yaml\` out of /etc/kubernetes/manifests, and every etcd. Then run this on the host of ${members[0]?.name}, with its data directory, and follow the plan: \`${command}\``,
+    `Kubernetes does not run the etcd of this cluster (\`etcd.external\` of kubeadm, as with Kubespray, or \`--datastore-endpoint\` of k3s and RKE2). Stop every API server and every etcd: with kubeadm, move \`kube-apiserver.yaml\` out of /etc/kubernetes/manifests. Then run this on the host of ${members[0]?.name}, with its data directory, and follow the plan: \`${command}\``,
   );
 }
 

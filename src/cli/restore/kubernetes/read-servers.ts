@@ -1,5 +1,5 @@
 import type { SnapshotSummary } from '../../../backup/snapshot/open-snapshot.ts';
-import type { Distribution } from '../../../backup/snapshot/kubernetes.ts';
+import { type Distribution, rancherSuffix } from '../../../backup/snapshot/kubernetes.ts';
 import { parseClusterFile } from '../../../cluster/attached/cluster-file.ts';
 import { openHostShell } from '../../../cluster/attached/ssh.ts';
 import { endpointOf } from '../../../etcd/endpoint.ts';
@@ -113,7 +113,7 @@ function hostOf(
   { name, peerUrls }: Pick<Member, 'name' | 'peerUrls'>,
   distribution: Distribution,
 ): string {
-  const node = distribution === 'kubeadm' ? name : name.replace(/-[\da-f]{8}$/, '');
+  const node = distribution === 'kubeadm' ? name : name.replace(rancherSuffix, '');
   return /^\w[\w.-]*$/.test(node) ? node : peerHost({ peerUrls });
 }
 
