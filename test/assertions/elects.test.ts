@@ -730,10 +730,11 @@ describe('members stay connected', () => {
   });
 
   test.each([
-    ['m2', 'violated'],
-    ['m3', 'held'],
-  ])('an election after a cut of m2, with a slow disk of %s: %s', (member, status) => {
-    const slow = faultEvents({ id: 'f2', name: 'disk-slow', injectedMs: 5000 }).map((event) =>
+    ['disk-slow', 'm2', 'violated'],
+    ['disk-slow', 'm3', 'held'],
+    ['clock-skew', 'm1', 'violated'],
+  ])('an election after a cut of m2, with %s of %s: %s', (name, member, status) => {
+    const slow = faultEvents({ id: 'f2', name, injectedMs: 5000 }).map((event) =>
       event.type === 'fault.injecting' ? { ...event, targets: [member] } : event,
     );
     const cut = faultEvents({ cut: isolate(['m2']), healingMs: 12_000 });

@@ -74,6 +74,9 @@ function backBy({ injectedMs, revertedMs, naturalRevert }: CutWindow, boundMs: n
   return revertedMs + boundMs + (naturalRevert ? revertedMs - injectedMs : 0);
 }
 
+/** Raft counts ticks, so no wall clock explains an election. */
+const hindering = (run: RecordedRun) => faultsOf(run).filter(({ cause }) => cause !== 'clock-skew');
+
 /** The final state is read at the end of the drill, before its members are stopped one by one. */
 const endOfTimeline = (run: RecordedRun): number => observed(run, 'final-state')[0]?.t ?? Infinity;
 
@@ -90,7 +93,7 @@ export function hindrances(run: RecordedRun, window: CutWindow, t: number): stri
   const links = [cut, ...earlier.flatMap((fault) => fault.cut ?? fault.flaps ?? fault.lossy ?? [])]
     .filter(({ scope }) => scope !== 'client')
     .flatMap((each) => each.links);
-  const active = faultsOf(run).filter(
+  const active = hindering(run).filter(
     (fault) => fault.cut === undefined && fault.injectingMs <= t && t <= fault.overMs,
   );
   const down = [...effect.down, ...active.flatMap(({ targets }) => targets)];
@@ -112,7 +115,7 @@ function disturbed(
   const changed = eventsOf(run, 'member.state').flatMap(({ t, member }) =>
     t >= fromMs && t <= toMs && (member === leader || !effect.down.includes(member)) ? member : [],
   );
-  const others = faultsOf(run).filter(
+  const others = hindering(run).filter(
     (fault) =>
       !ids.split('+').includes(fault.id) && fault.injectingMs <= toMs && fault.revertedMs > fromMs,
   );
