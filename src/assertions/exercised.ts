@@ -81,11 +81,16 @@ function judge(
   const short = shortest < usualMs ? ` (usually ${formatDuration(usualMs)})` : '';
   const active =
     windows.length === 1 ? 'Fault active for' : `${windows.length} faults active for at least`;
+  const isMomentary = eventsOf(run, 'fault.injecting').every(({ momentary }) => momentary);
+  const time = `${formatDuration(shortest)}${short}`;
+  const told = isMomentary
+    ? `Watched for ${time} after ${windows.length === 1 ? 'the' : 'each'} injection`
+    : `${active} ${time}`;
   return {
     gaps,
     counts: { faults: windows.length, writes: total, writesDuringFaults: meanwhile },
-    measurements: [windows.length > 0 && measurement('fault.lasted', 'Fault active', shortest)],
-    held: `${active} ${formatDuration(shortest)}${short}, ${amount(meanwhile, 'write')} acknowledged meanwhile`,
+    measurements: [!isMomentary && measurement('fault.lasted', 'Fault active', shortest)],
+    held: `${told}, ${amount(meanwhile, 'write')} acknowledged meanwhile`,
   };
 }
 

@@ -36,6 +36,16 @@ test('passes if the fault lasted long enough under enough load', () => {
   });
 });
 
+test('does not call a fault active that is over at once', () => {
+  const once = events.map((event) =>
+    event.type === 'fault.injecting' ? { ...event, momentary: true as const } : event,
+  );
+  expect(judge(runOf({ events: once, operations: writes(500) }))).toMatchObject({
+    summary: 'Watched for 10 s after the injection, 500 writes acknowledged meanwhile',
+    measurements: [],
+  });
+});
+
 describe('with too few writes', () => {
   /** The `slow` members take 128 to 256 ms for each sync during the fault, the others less than 4 ms. */
   const syncs = (slow: string[]) =>
