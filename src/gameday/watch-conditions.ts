@@ -1,3 +1,4 @@
+import { isScalar } from '../alerts/is-scalar.ts';
 import { duration } from '../report/format.ts';
 import type { LookBack, Reading } from './conditions.ts';
 import { stopReason, withReading } from './judge-day.ts';
@@ -102,10 +103,13 @@ async function missed(
 export function overTime({ alert, ...present }: Condition, backMs: number): LookBack[] {
   const condition = { ...present, isLookBack: true } as const;
   const seconds = Math.floor(backMs / 1000);
+  const { query = '' } = condition;
+  // Subqueries take only series.
+  const series = `${isScalar(query) ? 'vector' : ''}(${query}\n)`;
   if (alert === undefined)
     return ['min', 'max'].map((extreme) => ({
       ...condition,
-      query: `${extreme}_over_time((${condition.query}\n)[${seconds}s:1s])`,
+      query: `${extreme}_over_time(${series}[${seconds}s:1s])`,
     }));
   const firing = `ALERTS{alertname=${JSON.stringify(alert)},alertstate="firing"}`;
   return [
