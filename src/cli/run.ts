@@ -6,6 +6,8 @@ import { tellFaults } from '../run/run-cell.ts';
 import { runDrill } from '../run/run-drill.ts';
 import { withLongerElections } from '../run/with-longer-elections.ts';
 import { machineOf } from '../docker/machine.ts';
+import { contentDigest } from '../docker/images/from-directory.ts';
+import { withImports } from '../run/import-file.ts';
 import { ensureApiServer } from '../docker/images/ensure-api-server.ts';
 import { printSteps } from '../docker/setup/print-steps.ts';
 import { createReporters, defaultReporters } from '../report/formats/create.ts';
@@ -89,6 +91,8 @@ async function runOne(
     environment: process.env,
     verbose: flags.verbose,
   });
+  const scenarioSha256 =
+    cell.source !== cell.drill && (await contentDigest(withImports(cell.source)));
   const announce = printSteps(process.stderr);
   const rules = flags.alerts === undefined ? undefined : readRules(flags.alerts);
   const {
@@ -133,6 +137,7 @@ async function runOne(
       seed,
       cell: id,
       machine: machineOf(engine),
+      ...(scenarioSha256 && { scenarioSha256 }),
     },
     notices: members
       ? [

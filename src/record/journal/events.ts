@@ -68,6 +68,7 @@ export const invocation = z.object({
     .optional()
     .describe('Drill, changed parameters, size and etcd version; the same in every release'),
   machine: z.string().optional().describe('Where the members ran: processor, cores and memory'),
+  scenarioSha256: z.string().optional().describe('Of a scenario file, with its imports'),
 });
 
 export type Invocation = z.infer<typeof invocation>;

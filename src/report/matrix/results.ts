@@ -32,7 +32,10 @@ export const repeats = (later: RunResult, run: RunResult): boolean =>
   // All rehearsals have one seed.
   later.json.backup?.snapshot.sha256 === run.json.backup?.snapshot.sha256 &&
   Date.parse(later.json.startedAt) >= Date.parse(run.json.startedAt) + run.json.durationMs &&
-  sourceOf(later) === sourceOf(run) &&
+  (sourceOf(later) === sourceOf(run) ||
+    // Another job may have its checkout in another folder.
+    (run.json.scenarioSha256 !== undefined &&
+      run.json.scenarioSha256 === later.json.scenarioSha256)) &&
   (!isFinished(run) || dirname(later.folder) === dirname(run.folder));
 
 /** Scenario files in different folders may have one name, and so one cell. */

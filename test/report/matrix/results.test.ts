@@ -381,3 +381,13 @@ test.each([
   const later = resultOf('smoke', { command: `drill run ${file} --seed 7` });
   expect(repeats(later, interrupted)).toBe(isRepeat);
 });
+
+test.each([
+  ['same', true],
+  ['other', false],
+])('a job with another checkout and the %s scenario repeats a run: %s', (content, isRepeat) => {
+  const inJob = (job: string, more: object) =>
+    resultOf('smoke', { command: `drill run /${job}/smoke.mts --seed 7`, ...more });
+  const interrupted = inJob('a', { outcome: 'interrupted', durationMs: 1, scenarioSha256: 'same' });
+  expect(repeats(inJob('b', { scenarioSha256: content }), interrupted)).toBe(isRepeat);
+});
