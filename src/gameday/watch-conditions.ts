@@ -61,6 +61,8 @@ async function follow(
   const { plan, clock } = context;
   let sinceMs = firstMs;
   let answeredMs = clock.nowMs();
+  /** The look back takes time, too, which the next one covers. */
+  let coveredMs = answeredMs;
   for (let isLast = false; !isLast;) {
     isLast = signal.aborted;
     const t = clock.nowMs();
@@ -71,9 +73,10 @@ async function follow(
       return reading;
     };
     const reading = await readTwice(ask, context);
-    const blindMs = clock.nowMs() - answeredMs;
+    const [blindMs, backMs] = [clock.nowMs() - answeredMs, clock.nowMs() - coveredMs];
+    coveredMs = clock.nowMs();
     if (condition.prometheus && reading.state !== 'broken')
-      for (const each of await missed(condition, blindMs, context)) onReading(each);
+      for (const each of await missed(condition, blindMs, backMs, context)) onReading(each);
     onReading(reading);
     answeredMs = clock.nowMs();
     sinceMs = t;
@@ -85,15 +88,16 @@ async function follow(
 async function missed(
   condition: Condition,
   blindMs: number,
+  backMs: number,
   context: StageContext,
 ): Promise<Reading[]> {
-  if (blindMs <= looksBackAfterMs) return [];
+  if (backMs <= looksBackAfterMs) return [];
   const unknown = {
     state: 'no data',
     value: `there was no answer for ${duration(blindMs)}`,
   } as const;
   if (blindMs >= blindAfterMs) return [unknown];
-  const wrong = await firstWrong(overTime(condition, blindMs), context);
+  const wrong = await firstWrong(overTime(condition, backMs), context);
   if (wrong === undefined) return [];
   const value = condition.alert ? 'firing' : wrong.value;
   return [wrong.state === 'broken' ? { state: 'broken', value } : unknown];

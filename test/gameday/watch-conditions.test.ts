@@ -69,13 +69,15 @@ test.for([
   expect(context.stop.signal.aborted).toBe(stops);
 });
 
-test('the time for looking back is no time without an answer', async () => {
+test('the time for looking back is no time without an answer, and is looked at, too', async () => {
+  const ranges: string[] = [];
   const ended = new AbortController();
   let nowMs = 0;
   const context = {
     plan: { hypothesis: [down] },
     day: { hypothesis: [] },
-    async read() {
+    async read({ query = '' }) {
+      ranges.push(...(/\[\d+s\]/.exec(query) ?? []));
       nowMs += 8000;
       if (nowMs > 40_000) ended.abort();
       return { state: 'holds', value: 'silent' };
@@ -83,4 +85,5 @@ test('the time for looking back is no time without an answer', async () => {
     clock: { nowMs: () => nowMs, sleep: async () => undefined },
   } as unknown as StageContext;
   expect(await watchHypothesis(context, ended.signal, 0)).toEqual([]);
+  expect(ranges.slice(0, 2)).toEqual(['[8s]', '[16s]']);
 });
