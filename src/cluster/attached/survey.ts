@@ -24,6 +24,7 @@ import {
 import { dataFolderOf, findHostDisk, findOwnDisk } from './own-disk.ts';
 import { type PeerTraffic, peerTrafficOf, peerUrlOf, whyMissPeers } from './peer-address.ts';
 import { readInvocation } from './read-invocation.ts';
+import { mayStartOtherwise } from './unit-start.ts';
 import { openHostShell } from './ssh.ts';
 
 /** A member, how it runs, and what drill can do to it. */
@@ -116,7 +117,7 @@ async function surveyHost({ name, info }: IdentifiedMember, host: string): Promi
     runsAs: `${serviceOf(etcd)?.name ?? etcd.processName} on ${host}`,
     invocation: etcd.invocation,
     nextInvocation: etcd.nextInvocation,
-    ...(etcd.starts?.nextStart === 'other' && {
+    ...(mayStartOtherwise(etcd.starts) && {
       warning: `The unit of ${name} seems to have changed since its start, and a restart applies that. Check that it is as intended.`,
     }),
     // k3s and start scripts may write that file after their own start.

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { isAfterStart } from '../../etcd/diagnosis/edited.ts';
 import type { Machine } from '../../etcd/diagnosis/machine.ts';
 import type { EtcdInvocation } from './etcd-settings.ts';
 import { changed, changedAtMs, scriptsChanged } from './file-times.ts';
@@ -23,7 +24,9 @@ program=$(show ExecStart | sed -n 's/^{ path=\\([^;]*\\) ;.*/\\1/p')
 words_of() { show "$1" | sed -n 's/^{ path=[^;]*; argv\\[\\]=\\(.*\\) ; ignore_errors=.*/\\1/p'; }
 words=$(words_of ExecStart)
 program=$(command -v "$program" || command -v "/proc/$pid/root$program")
-[ -n "$words" ] && [ -n "$program" ] && [ "$(show NeedDaemonReload)" != yes ] || { echo 'next other'; exit; }
+[ -n "$words" ] && [ -n "$program" ] || { echo 'next other'; exit; }
+[ "$(show NeedDaemonReload)" != yes ] || echo 'next other'
+printf 'runs %s\\n' "$words"
 # systemd overlooks a file that was moved into place with an old date.
 for each in $(show FragmentPath) $(show DropInPaths); do changed "$each"; done
 words_of ExecStartPre | while read -r each; do echo 'prepares it'; scripts_changed "$each"; done
@@ -67,22 +70,31 @@ export function unitStartOf(
   return printed('prepares').length > 0 ? dated : { ...dated, nextStart: 'same' };
 }
 
+/** If a script or another program starts etcd, only the times of the files tell. */
+export const mayStartOtherwise = ({
+  nextStart,
+  unitChangedAtMs,
+  startedAtMs,
+}: Pick<Machine, 'nextStart' | 'unitChangedAtMs' | 'startedAtMs'> = {}): boolean =>
+  nextStart === undefined ? isAfterStart(unitChangedAtMs, startedAtMs) : nextStart === 'other';
+
 /**
  * The flags and variables that the unit names now. Of a start script only `--force-new-cluster` counts, and only if the
  * script was edited since the start: otherwise it has a condition for that flag.
  */
 export function nextInvocationOf(printed: (kind: string) => string[]): EtcdInvocation {
   const variables = variablesOf(printed);
-  const isForced = printed('forces').some(
-    (edited) => Number(edited) > Number(printed('started')[0]),
+  const [editedMs, startedMs] = ['forces', 'started'].map((kind) =>
+    changedAtMs(printed(kind).join()),
   );
+  const isForced = isAfterStart(editedMs, startedMs);
+  // `ionice`, `env` or a shell may come before etcd.
+  const words = flagsIn(expanded(printed('runs')[0] ?? '', variables));
   return {
-    command: [
-      'etcd',
-      ...(isForced ? ['--force-new-cluster'] : []),
-      ...flagsIn(expanded(printed('starts')[0] ?? printed('shell')[0] ?? '', variables)),
-    ],
-    environment: [...forEtcd([...variables])].map((each) => each.join('=')),
+    command: ['etcd', ...(isForced ? ['--force-new-cluster'] : []), ...words],
+    environment: [...forEtcd([...variables, ...words.map(nameAndValue)])].map((each) =>
+      each.join('='),
+    ),
   };
 }
 

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { lacksOfSettings } from '../../../src/cluster/attached/limits.ts';
 import {
+  mayStartOtherwise,
   nextInvocationOf,
   printUnitStart,
   unitStartOf,
@@ -108,6 +109,11 @@ onLinux.for([
   [etcd, 'ARGS="--name m1 --force-new-cluster"', true],
   [script, 'ETCD_FORCE_NEW_CLUSTER="true"', true],
   [starts('/bin/sh', '-c exec etcd --force-new-cluster'), '', true],
+  [starts('/bin/true', '-c2 -n0 -- etcd --force-new-cluster'), '', true],
+  [starts('/usr/bin/env', 'ETCD_FORCE_NEW_CLUSTER=true etcd'), '', true],
+  [starts('$PWD/script', '--force-new-cluster'), '', true],
+  [`${etcd}\nNeedDaemonReload=yes`, 'ETCD_FORCE_NEW_CLUSTER=1', true],
+  [starts('/bin/true', '-c2 -n0 etcd'), '', false],
   [etcd, 'ETCD_FORCE_NEW_CLUSTER=false', false],
   [etcd, '#ETCD_FORCE_NEW_CLUSTER=true', false],
 ] as const)('a restart of %s with %s in its file is refused: %s', ([unit, env, isRefused]) => {
@@ -126,4 +132,13 @@ onLinux.for([
 ] as const)('a script with %s, started at %d, forces a new cluster: %s', ([text, since, is]) => {
   const printed = printedFor([script], text, `cp env script; echo started ${since}`);
   expect(nextInvocationOf(printed).command.includes('--force-new-cluster')).toBe(is);
+});
+
+test.for([
+  [{ nextStart: 'other' }, true],
+  [{ nextStart: 'same', unitChangedAtMs: 60_000 }, false],
+  [{ unitChangedAtMs: 60_000 }, true],
+  [{ unitChangedAtMs: 11_000 }, false],
+] as const)('an etcd that started at 10 s, with %j, may start otherwise: %s', ([unit, may]) => {
+  expect(mayStartOtherwise({ ...unit, startedAtMs: 10_000 })).toBe(may);
 });
