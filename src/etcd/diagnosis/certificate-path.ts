@@ -31,7 +31,7 @@ export function certificatePath(sent: Certificates, trusted: Certificates): Cert
     all.reduce((best, each) => (compare(each, best, atMs) > 0 ? each : best));
   // A renewal may be sent before it begins. It counts if it takes over without a gap.
   const now = bestAt(Date.now());
-  return { ...now, path: bestAt(Math.max(Date.now(), endOf(now))).path };
+  return { ...now, path: bestAt(Math.max(Date.now(), endsOf(now)[0] ?? Infinity)).path };
 }
 
 /** Tools give all their authorities the same name. */
@@ -60,12 +60,19 @@ const compare = (a: CertificatePath, b: CertificatePath, atMs: number): number =
   Number(a.isSigned) - Number(b.isSigned) ||
   Number(!a.flaw) - Number(!b.flaw) ||
   Number(isValidAt(a, atMs)) - Number(isValidAt(b, atMs)) ||
-  endOf(a) - endOf(b);
+  compareEnds(endsOf(a), endsOf(b));
 
 const isValidAt = ({ path }: CertificatePath, atMs: number): boolean =>
   path
     .slice(1)
     .every((each) => each.validFromDate.getTime() <= atMs && atMs <= each.validToDate.getTime());
 
-const endOf = ({ path }: CertificatePath): number =>
-  Math.min(...path.slice(1).map(({ validToDate }) => validToDate.getTime()));
+/** Paths may share the certificate that ends first. Then the next one decides. */
+const compareEnds = (a: readonly number[], b: readonly number[]): number =>
+  [...a, Infinity].map((end, nth) => end - (b[nth] ?? Infinity)).find(Boolean) ?? 0;
+
+const endsOf = ({ path }: CertificatePath): number[] =>
+  path
+    .slice(1)
+    .map(({ validToDate }) => validToDate.getTime())
+    .toSorted((one, other) => one - other);

@@ -469,3 +469,13 @@ test('a renewed root does not count if it allows no intermediate authority', asy
     endsAt: '2040-01-01T00:00:00.000Z',
   });
 });
+
+test('the renewed root counts, even if an intermediate authority ends before the old one', async () => {
+  const root = await createAuthority('root');
+  const own = await certificateByIntermediate(root, new Date('2039-01-01'), 'SHA-256', [mayIssue]);
+  const ca = await Promise.all(['2040', '2049'].map((year) => renewedUntil(root, new Date(year))));
+  const found = await readWithChain(own, [own.intermediate], ca);
+  expect(found.filter(({ whose }) => whose === 'the certificate of the authority')).toMatchObject([
+    { endsAt: '2049-01-01T00:00:00.000Z' },
+  ]);
+});
