@@ -49,5 +49,10 @@ export const wasAskedFor = (run: RecordedRun, elected: Election): boolean =>
     if (name !== 'transfer' || member !== elected.member) return false;
     // Older journals record a transfer when it begins.
     const beganMs = Number(data['beganMs'] ?? t);
-    return beganMs >= elected.t - transferMs.before && beganMs <= elected.t + transferMs.after;
+    const follows = ({ t: atMs }: Election): boolean =>
+      beganMs >= atMs - transferMs.before && beganMs <= atMs + transferMs.after;
+    // One transfer explains one election.
+    const isUsedUp = (other: Election): boolean =>
+      other.member === member && other.term < elected.term && follows(other);
+    return follows(elected) && !eventsOf(run, 'elected').some(isUsedUp);
   });

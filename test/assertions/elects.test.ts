@@ -1568,6 +1568,14 @@ describe('a fault that drill cannot time takes the leader away', () => {
     );
   const stall = faultEvents({ name: 'disk-stall', title: 'stall' });
 
+  test('a transfer that had its election does not hide the next one', () => {
+    const data = { beganMs: 9000 };
+    const asked = { type: 'observation', t: 9050, name: 'transfer', member: 'm2', data } as const;
+    const later = [elected('m1', 4, 9500), leaderSeen('m1', 4, 9600), elected('m2', 5, 11_150)];
+    const events = [...before, asked, elected('m2', 3, 9010), ...flapping('m1'), ...later];
+    expect(judge(runOf({ events })).summary).toContain('New leader in 1.');
+  });
+
   test('a transfer is not the election that it requires', () => {
     const data = { beganMs: 11_100 };
     const asked = { type: 'observation', t: 11_400, name: 'transfer', member: 'm2', data } as const;
