@@ -17,6 +17,8 @@ export interface Kubernetes {
   readonly distribution?: Distribution;
   /** What else is known to run its etcd: `service` if it is external, as with Kubespray. */
   readonly otherOwner?: 'OpenShift' | 'Talos' | 'service';
+  /** Nodes of the control plane on which no member runs. */
+  readonly withoutEtcd?: readonly string[];
 }
 
 export type Distribution = 'kubeadm' | 'k3s' | 'rke2';
@@ -36,7 +38,8 @@ export function kubernetesReader(): {
   let hasBootstrap = false;
   let hasObject = false;
   let isConfigEncrypted = false;
-  const nodes = new Set<string>();
+  /** Whether each belongs to the control plane. */
+  const nodes = new Map<string, boolean>();
   let distribution: Distribution | undefined;
   let otherOwner: Kubernetes['otherOwner'];
   return {
@@ -54,7 +57,7 @@ export function kubernetesReader(): {
       else distribution ??= owner;
       const isEncrypted = value.subarray(0, encrypted.length).equals(encrypted);
       isConfigEncrypted ||= owner === 'kubeadm' && isEncrypted;
-      if (path.startsWith('minions/')) nodes.add(path.slice('minions/'.length));
+      if (path.startsWith('minions/')) nodes.set(path.slice('minions/'.length), value.includes(controlPlaneLabel));
       const named = resourceOf(path);
       const resource = counters.has(named) || counters.size < mostResources ? named : 'others';
       const { objects, bytes } = counters.get(resource) ?? { objects: 0, bytes: 0 };
@@ -71,6 +74,9 @@ export function kubernetesReader(): {
       const names = memberNames.filter(Boolean);
       if (distribution && names.length > 0 && !names.some(isOwn))
         [distribution, otherOwner] = [undefined, otherOwner ?? 'service'];
+      const hosts = memberNames.flatMap((name) => [name, name.replace(rancherSuffix, '')]);
+      const isKnown = distribution && hosts.length > 0 && !hosts.includes('');
+      const withoutEtcd = [...nodes.keys()].filter((node) => isKnown && nodes.get(node) && !hosts.includes(node));
       const resources = Array.from(counters, ([resource, sums]) => ({ resource, ...sums }));
       resources.sort((a, b) => b.bytes - a.bytes);
       return {
@@ -79,6 +85,7 @@ export function kubernetesReader(): {
         needsToken: hasBootstrap,
         ...(distribution && { distribution }),
         ...(otherOwner && { otherOwner }),
+        ...(withoutEtcd.length > 0 && { withoutEtcd: withoutEtcd.toSorted() }),
       };
     },
   };
@@ -92,6 +99,7 @@ const encrypted = Buffer.from('k8s:enc:');
 /** k3s and RKE2 keep the keys that they generate with their certificates, below `/bootstrap/`. */
 const ofRancher = /^(aescbc|secretbox)key\b/;
 export const rancherSuffix = /-[\da-f]{8}$/;
+const controlPlaneLabel = 'node-role.kubernetes.io/control-plane';
 const longestHead = 300;
 
 /** As protobuf, encrypted, as JSON or as CBOR. */

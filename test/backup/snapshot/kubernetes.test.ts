@@ -78,6 +78,18 @@ test.for([
   expect([found?.distribution, found?.otherOwner].filter(Boolean)).toEqual([owner]);
 });
 
+test('names the nodes of the control plane that run no member, if all members have names', () => {
+  const server = 'k8s\0node-role.kubernetes.io/control-plane';
+  const stored = {
+    '/registry/secrets/kube-system/rke2-serving': '',
+    '/registry/minions/both': server,
+    '/registry/minions/api': server,
+    '/registry/minions/worker': 'k8s\0',
+  };
+  expect(read(stored, ['both-0a1b2c3d'])?.withoutEtcd).toEqual(['api']);
+  expect(read(stored, ['both-0a1b2c3d', ''])?.withoutEtcd).toBeUndefined();
+});
+
 test('takes no other application for Kubernetes', () => {
   expect(read({ '/registry': '1', '/app/registry/pods/a': '1', '/bootstrap/x': '1' })).toBe(
     undefined,

@@ -12,6 +12,7 @@ import { releaseToChoose } from '../../../etcd/releases/releases.ts';
 import { canBump, usualBump } from '../../../etcd/restore-tool.ts';
 import { quoted } from '../../../lib/advice.ts';
 import { DrillError } from '../../../lib/errors.ts';
+import { listed } from '../../../lib/listed.ts';
 import { visible } from '../../../report/format.ts';
 import { commandLine } from '../../command-line.ts';
 import { inheritedLines, quotaLines, sourceLines, verifyFlags } from '../plan-lines.ts';
@@ -110,7 +111,7 @@ export function procedureLines(procedure: Procedure, flags: RestoreFlags): strin
         ? `see that etcd.yaml on every host has \`--quota-backend-bytes=${bytes}\` or more`
         : `see that config.yaml on every server has \`etcd-arg: quota-backend-bytes=${bytes}\` or more`,
     ),
-    ...warnings.map((warning) => `  WARNING: ${visible(warning)}`),
+    ...[...warnings, ...leftRunning(backup.summary.kubernetes?.withoutEtcd)].map((warning) => `  WARNING: ${visible(warning)}`),
     '',
     `This restores the whole cluster (${distribution}). Paste the commands step by step on this machine. It needs`,
     '`ssh` to every host, and `sudo` there. Old data is moved aside, not deleted.',
@@ -120,6 +121,13 @@ export function procedureLines(procedure: Procedure, flags: RestoreFlags): strin
     ...stepsOf(procedure, flags, bump).flatMap(stepLines),
   ];
 }
+
+const leftRunning = (nodes: readonly string[] | undefined): string[] =>
+  nodes === undefined
+    ? []
+    : [
+        `the steps leave out ${listed(nodes)} of the control plane, where no etcd runs. Stop the API server there before the restore, and start it afterwards: otherwise it serves objects that no longer exist`,
+      ];
 
 const stepLines = ({ title, notes = [], lines }: Step, index: number): string[] => [
   '',
