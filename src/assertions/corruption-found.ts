@@ -33,7 +33,7 @@ function judge(run: RecordedRun): Findings {
   const gaps: string[] = [];
   const unnoticed: Violation[] = [];
   const brokenOff = brokenOffIn(run);
-  const found: { readonly text: string; readonly tookMs: number }[] = [];
+  const found: (Detection & { readonly title: string })[] = [];
   for (const { title, targets, doubts, injectedMs } of injections) {
     if (doubts.length > 0) {
       gaps.push(...doubts);
@@ -41,20 +41,28 @@ function judge(run: RecordedRun): Findings {
     }
     for (const member of targets) {
       // What happens after further damage says nothing about this one, if the member was started in between.
-      const untilMs = injections.find(
+      const nextMs = injections.find(
         (next) =>
           next.targets.includes(member) && wasStarted(run, member, injectedMs, next.injectedMs),
       )?.injectedMs;
+      // A member that is added again has new files.
+      const removedMs = eventsOf(run, 'membership').find(
+        (change) => change.member === member && change.t > injectedMs && change.standing === 'out',
+      )?.t;
+      const untilMs = removedMs === undefined ? nextMs : Math.min(removedMs, nextMs ?? Infinity);
       const notice = firstNotice(run, member, injectedMs, untilMs);
       const unclear = unclearExit(run, member, injectedMs, untilMs);
-      if (notice !== undefined) found.push(notice);
+      const other = found.find((each) => each.event === notice?.event && each.title !== title);
+      if (other !== undefined)
+        gaps.push(`It is unknown whether etcd detected "${other.title}" or "${title}": ${other.text}. Start the member between them`);
+      else if (notice !== undefined) found.push({ ...notice, title });
       else if (unclear !== undefined)
         gaps.push(`${member} exited, but maybe not because of "${title}": ${unclear}`);
       else if (hadAlarm(run, injectedMs, untilMs))
         gaps.push(
           `etcd raised the alarm CORRUPT after "${title}", but maybe not for ${member}. Record it with \`observe('alarm', { alarm: 'CORRUPT' }, member)\``,
         );
-      else if (!upAt(run, injectedMs).has(member) && !wasStarted(run, member, injectedMs))
+      else if (!upAt(run, injectedMs).has(member) && !wasStarted(run, member, injectedMs, removedMs))
         gaps.push(`${member} did not run after "${title}"`);
       else if (wasCutShort(run))
         gaps.push(`etcd had not detected "${title}" when the run was stopped`);
@@ -101,12 +109,18 @@ const wasStarted = (run: RecordedRun, member: string, sinceMs: number, untilMs =
       t >= sinceMs && t < untilMs && one === member && state === 'starting',
   );
 
+interface Detection {
+  readonly event: Notice;
+  readonly text: string;
+  readonly tookMs: number;
+}
+
 function firstNotice(
   run: RecordedRun,
   member: string,
   sinceMs: number,
   untilMs = Infinity,
-): { text: string; tookMs: number } | undefined {
+): Detection | undefined {
   const notice = run.events.find(
     (event): event is Notice => event.t >= sinceMs && event.t < untilMs && tells(event, member),
   );
@@ -118,7 +132,7 @@ function firstNotice(
       event.t >= sinceMs &&
       event.t <= notice.t,
   );
-  return { text: told(notice, member), tookMs: notice.t - (started?.t ?? sinceMs) };
+  return { event: notice, text: told(notice, member), tookMs: notice.t - (started?.t ?? sinceMs) };
 }
 
 type Notice = JournalEventOf<'member.state' | 'log' | 'observation'>;

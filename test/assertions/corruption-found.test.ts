@@ -210,3 +210,18 @@ test('passes if etcd rejects a damaged snapshot file and goes on', () => {
   expect(logged('m1', message).status).toBe('violated');
   expect(logged('m2', 'cluster ID mismatch').status).toBe('violated');
 });
+
+test('one exit does not count for two damaged files', () => {
+  const second = damage('truncate')
+    .slice(0, 3)
+    .map((event) => ({ ...event, t: event.t + 500, fault: 'f2', title: 'cut the log of m2' }));
+  const verdict = judge(runOf({ events: [...damage(), ...second, exited('m2', 2500)] }));
+  expect(verdict.status).toBe('inconclusive');
+  expect(verdict.summary).toContain('"flip a bit in the db of m2" or "cut the log of m2"');
+});
+
+test('is inconclusive if the member was rebuilt before it ran on the damage', () => {
+  const removed = { type: 'membership', t: 1500, member: 'm2', standing: 'out', version: '3.7.3' } as const;
+  const events = [memberState('m2', 'killed', 500), ...damage(), removed];
+  expect(judge(runOf({ events })).summary).toContain('m2 did not run after');
+});
