@@ -54,7 +54,9 @@ function judge(run: RecordedRun): Findings {
       const unclear = unclearExit(run, member, injectedMs, untilMs);
       const other = found.find((each) => each.event === notice?.event && each.title !== title);
       if (other !== undefined)
-        gaps.push(`It is unknown whether etcd detected "${other.title}" or "${title}": ${other.text}. Start the member between them`);
+        gaps.push(
+          `It is unknown whether etcd detected "${other.title}" or "${title}": ${other.text}. Start the member between them`,
+        );
       else if (notice !== undefined) found.push({ ...notice, title });
       else if (unclear !== undefined)
         gaps.push(`${member} exited, but maybe not because of "${title}": ${unclear}`);
@@ -62,7 +64,10 @@ function judge(run: RecordedRun): Findings {
         gaps.push(
           `etcd raised the alarm CORRUPT after "${title}", but maybe not for ${member}. Record it with \`observe('alarm', { alarm: 'CORRUPT' }, member)\``,
         );
-      else if (!upAt(run, injectedMs).has(member) && !wasStarted(run, member, injectedMs, removedMs))
+      else if (
+        !upAt(run, injectedMs).has(member) &&
+        !wasStarted(run, member, injectedMs, removedMs)
+      )
         gaps.push(`${member} did not run after "${title}"`);
       else if (wasCutShort(run))
         gaps.push(`etcd had not detected "${title}" when the run was stopped`);

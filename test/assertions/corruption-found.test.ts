@@ -221,7 +221,13 @@ test('one exit does not count for two damaged files', () => {
 });
 
 test('is inconclusive if the member was rebuilt before it ran on the damage', () => {
-  const removed = { type: 'membership', t: 1500, member: 'm2', standing: 'out', version: '3.7.3' } as const;
+  const removed = {
+    type: 'membership',
+    t: 1500,
+    member: 'm2',
+    standing: 'out',
+    version: '3.7.3',
+  } as const;
   const events = [memberState('m2', 'killed', 500), ...damage(), removed];
   expect(judge(runOf({ events })).summary).toContain('m2 did not run after');
 });

@@ -355,3 +355,14 @@ test.each([
   const exit = state(28_000, 'exited', 'exit code 1: open wal: no such file or directory');
   expect(judge(runOf({ events: [...restart, ...loss, ...between, exit] })).status).toBe(status);
 });
+
+test.each([
+  ['disk-full', 'crashed: it was killed (SIGKILL)'],
+  ['memory-limit', 'No crash'],
+])('an exit by SIGKILL under %s: %s', (name, summary) => {
+  const fault = faultEvents({ name, injectedMs: 1300, healingMs: 2000 }).map((event) =>
+    event.type === 'fault.injecting' ? { ...event, targets: ['m2'] } : event,
+  );
+  const events = [...restart, ...fault, state(1500, 'exited', 'exit code 137: {"msg":"hash"}')];
+  expect(judge(runOf({ events })).summary).toContain(summary);
+});

@@ -21,6 +21,9 @@ const faultsThatEndIt = [
 /** A memory limit lets the kernel kill etcd, which then has no time to panic. */
 const isPanic = /\bpanic: |"level":"d?panic"/;
 
+/** No other of these faults sends SIGKILL. */
+const isKilled = /^exit code 137\b/;
+
 /** Mistakes in etcd, which no fault explains. */
 const isMistake =
   /\bruntime error: |should never fail|: SIG(?:ABRT|FPE|ILL|SEGV): |fatal error: (?:concurrent map|all goroutines|sync: )/;
@@ -54,7 +57,7 @@ export const wasCaused = (run: RecordedRun, { member, t, detail = '' }: StateCha
     const since = statesBetween(run, member, injectingMs, t);
     return (
       faultsThatEndIt.includes(name) &&
-      (name !== 'memory-limit' || !isPanic.test(detail)) &&
+      !(name === 'memory-limit' ? isPanic : isKilled).test(detail) &&
       (!lostEntries.test(detail) ||
         (faultsThatDropWrites.includes(name) && since.includes('exited'))) &&
       targets.includes(member) &&

@@ -1,5 +1,7 @@
 /** A line of etcd's log for people: of a JSON line at the end of `text`, only its message, error and panic. */
 export function exitReason(text = 'reason unknown'): string {
+  // Its last line then has nothing to do with the exit.
+  if (/^exit code 137: \{.*\}$/s.test(text)) return 'it was killed (SIGKILL)';
   const line = text.replace(/^exit code \d+: (?=\S)/, '').replace(/^(exit code \d+): $/, '$1');
   const json = /\{".*$/s.exec(line);
   if (json === null) return line;

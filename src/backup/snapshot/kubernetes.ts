@@ -57,7 +57,8 @@ export function kubernetesReader(): {
       else distribution ??= owner;
       const isEncrypted = value.subarray(0, encrypted.length).equals(encrypted);
       isConfigEncrypted ||= owner === 'kubeadm' && isEncrypted;
-      if (path.startsWith('minions/')) nodes.set(path.slice('minions/'.length), value.includes(controlPlaneLabel));
+      if (path.startsWith('minions/'))
+        nodes.set(path.slice('minions/'.length), value.includes(controlPlaneLabel));
       const named = resourceOf(path);
       const resource = counters.has(named) || counters.size < mostResources ? named : 'others';
       const { objects, bytes } = counters.get(resource) ?? { objects: 0, bytes: 0 };
@@ -76,7 +77,9 @@ export function kubernetesReader(): {
         [distribution, otherOwner] = [undefined, otherOwner ?? 'service'];
       const hosts = memberNames.flatMap((name) => [name, name.replace(rancherSuffix, '')]);
       const isKnown = distribution && hosts.length > 0 && !hosts.includes('');
-      const withoutEtcd = [...nodes.keys()].filter((node) => isKnown && nodes.get(node) && !hosts.includes(node));
+      const withoutEtcd = [...nodes.keys()].filter(
+        (node) => isKnown && nodes.get(node) && !hosts.includes(node),
+      );
       const resources = Array.from(counters, ([resource, sums]) => ({ resource, ...sums }));
       resources.sort((a, b) => b.bytes - a.bytes);
       return {

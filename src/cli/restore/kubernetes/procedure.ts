@@ -111,7 +111,9 @@ export function procedureLines(procedure: Procedure, flags: RestoreFlags): strin
         ? `see that etcd.yaml on every host has \`--quota-backend-bytes=${bytes}\` or more`
         : `see that config.yaml on every server has \`etcd-arg: quota-backend-bytes=${bytes}\` or more`,
     ),
-    ...[...warnings, ...leftRunning(backup.summary.kubernetes?.withoutEtcd)].map((warning) => `  WARNING: ${visible(warning)}`),
+    ...[...warnings, ...leftRunning(backup.summary.kubernetes?.withoutEtcd)].map(
+      (warning) => `  WARNING: ${visible(warning)}`,
+    ),
     '',
     `This restores the whole cluster (${distribution}). Paste the commands step by step on this machine. It needs`,
     '`ssh` to every host, and `sudo` there. Old data is moved aside, not deleted.',
