@@ -60,14 +60,17 @@ function rawSettingOf(
  */
 export function namesIn(invocation: EtcdInvocation): string[] {
   const { environment, file } = invocation;
-  // In a file, etcd ignores the value of the second.
-  const valued = file ? ['logger'] : ['logger', 'v2-deprecation'];
+  // With a file, etcd checks the second only on the command line.
+  const valued = {
+    logger: invocation,
+    'v2-deprecation': file ? { command: wordsOf(invocation), environment: [] } : invocation,
+  };
   return [
     ...wordsOf(invocation).flatMap(
       (word) => /^--?(?!(?:logger|v2-deprecation)(?:=|$))[a-z][\w-]*/.exec(word)?.[0] ?? [],
     ),
-    ...valued.flatMap((name) => {
-      const value = settingOf(invocation, name);
+    ...Object.entries(valued).flatMap(([name, source]) => {
+      const value = settingOf(source, name);
       return value === undefined ? [] : `--${name}=${value}`;
     }),
     ...environment.flatMap((each) => /^ETCD_\w+(?==.)/s.exec(each)?.[0] ?? []),

@@ -852,6 +852,8 @@ test.each([
   [['--config-file', 'experimental-memory-mlock', 'ETCD_MEMORY_MLOCK'], '3.6.16', 0],
   [['--experimental-enable-lease-checkpoint', 'ETCD_FEATURE_GATES'], '3.6.16', 1],
   [['--experimental-initial-corrupt-check', 'ETCD_FEATURE_GATES'], '3.6.16', 0],
+  [['--experimental-initial-corrupt-check', 'ETCD_INITIAL_CORRUPT_CHECK'], '3.6.16', 0],
+  [['ETCD_EXPERIMENTAL_MAX_LEARNERS', 'ETCD_MAX_LEARNERS'], '3.6.16', 0],
   [['--experimental-memory-mlock', 'ETCD_MEMORY_MLOCK'], '3.5.36', 0],
   [['ETCD_EXPERIMENTAL_BACKEND_BBOLT_FREELIST_TYPE', '--backend-bbolt-freelist-type'], '3.6.16', 0],
 ])('%j on 3.5, and a change to %s: %i settings with two names', (flags, to, count) => {
@@ -996,4 +998,14 @@ test.for([
   const facts = factsOf({ command: [], environment: [], file });
   const refusals = preflight(cluster({ members: [member('m1', facts)] }), to);
   expect(refusals.filter(({ rule }) => rule === 'wrong-types')).toHaveLength(count);
+});
+
+test.each([
+  [{ command: ['etcd', '--v2-deprecation=not-yet'] }, 1],
+  [{ environment: ['ETCD_V2_DEPRECATION=not-yet'] }, 0],
+  [{ file: { 'v2-deprecation': 'not-yet' } }, 0],
+])('%j beside a configuration file: %i flags that 3.6 refuses', (given, count) => {
+  const facts = factsOf({ command: ['etcd'], environment: [], file: {}, ...given });
+  const refusals = preflight(alone(of35('3.5.35', facts)), '3.6.16');
+  expect(refusals.filter(({ rule }) => rule === 'removed-flags')).toHaveLength(count);
 });

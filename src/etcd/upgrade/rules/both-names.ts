@@ -15,7 +15,9 @@ export const bothNames: Rule = ({ members }, to) =>
     return names
       .filter((each) => isExperimental(each) && !ignored.includes(each))
       .flatMap((old) => {
-        const twin = names.find((each) => !isExperimental(each) && stemOf(each) === stemOf(old));
+        const twin = (withoutFlag.test(stemOf(old)) ? gates : names).find(
+          (each) => !isExperimental(each) && stemOf(each) === stemOf(old),
+        );
         if (twin === undefined) return [];
         return {
           rule: 'both-names',
@@ -24,6 +26,10 @@ export const bothNames: Rule = ({ members }, to) =>
         };
       });
   });
+
+/** These became feature gates, so 3.6 ignores their names without `experimental`. The last never had that prefix. */
+const withoutFlag =
+  /^(?:compacthashcheck|initialcorruptcheck|leasecheckpoint(?:persist)?|stopgrpcserviceondefrag|txnmodewritewithsharedbuffer|maxlearners)$/;
 
 const isExperimental = (name: string): boolean => /experimental/i.test(name);
 
