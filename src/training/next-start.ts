@@ -55,12 +55,22 @@ export function changesAtNextStart({ now, next, keepsData }: NextStart): string[
   ];
 }
 
+/** An invalid value of these ends etcd, even if a valid one follows. */
+const parsedEachTime = [
+  'force-new-cluster',
+  'initial-advertise-peer-urls',
+  'initial-cluster-state',
+  'snapshot-count',
+];
+
 /** The value of every flag by name, whether written as `--name=value`, `-name=value` or two words. */
 export function flagValues(flags: readonly string[]): Map<string, string> {
   const values = new Map<string, string>();
   let last: string | undefined;
   for (const word of flags) {
     const [, name, value] = /^--?([\w-]+)(?:=(.*))?$/.exec(word) ?? [];
+    const earlier = values.get(name ?? '');
+    if (name && earlier && parsedEachTime.includes(name) && !isHarmless(name, earlier)) continue;
     const isSwitch = name === 'force-new-cluster';
     // No line has a line break, so that is no valid value.
     const bare = isSwitch || !harmlessValues.has(name ?? '') ? 'true' : '\n';

@@ -72,3 +72,11 @@ test('a configuration file replaces the flags', () => {
     'starts from a configuration file, which `check` does not read: use flags',
   ]);
 });
+
+test('a valid value does not mend an invalid one before it', () => {
+  const [wrong, right] = ['--initial-cluster-state="new"', '--initial-cluster-state=new'];
+  expect(changes([...now.flags, right, right])).toEqual([]);
+  expect(changes([...now.flags, wrong, right])).toEqual([
+    'gets other flags than it runs with (`--initial-cluster-state`)',
+  ]);
+});

@@ -8,7 +8,7 @@ import { flagValues } from '../next-start.ts';
 /** Longer than an election takes. */
 const stalledMs = 2500;
 /** Injecting and reverting a stall prolong it. */
-const marginMs = 1000;
+const marginMs = 500;
 const betweenMs = 1500;
 
 export const leaderChanges: Exercise = {
