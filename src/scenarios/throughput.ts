@@ -1,6 +1,9 @@
 import { capacity, duration, flag, integer, scenario, sound, throughput } from '../index.ts';
+import { keyNames } from '../load/requests.ts';
+import { loadSpec } from '../load/spec.ts';
 import type { Stage } from '../run/stage.ts';
 import { findCapacity, requireRoom } from '../steps/find-capacity.ts';
+import { writeEach } from '../steps/write-keys.ts';
 
 const during = 'full-speed';
 
@@ -64,6 +67,7 @@ export default scenario(
   async (stage) => {
     const { step, parameters } = stage;
     const { hold, p99 } = parameters;
+    if (parameters.reads > 0) await step('Write every key', () => fill(stage, parameters));
     if (p99 > 0)
       return findCapacity(stage, { load: requestsOf(parameters), p99Ms: p99, holdMs: hold });
     await step({ title: 'Write at full speed', id: during }, () =>
@@ -71,6 +75,15 @@ export default scenario(
     );
   },
 );
+
+/** Otherwise reads would find nothing, which is cheaper. */
+async function fill({ cluster, client, load }: Stage, { keys, value }: Requests): Promise<void> {
+  const leader = await cluster.leader();
+  await load.whileIdle(async () => {
+    await requireRoom([leader], { mix: { put: 1 }, putsPerTxn: 1, valueBytes: value }, keys);
+    await writeEach(client(leader), keyNames(loadSpec({ keys })), value);
+  });
+}
 
 const lookEveryMs = 250;
 
