@@ -663,6 +663,7 @@ test.each([
   [['FEATURE_GATES=LeaseCheckpointPersist=true'], '3.6.16', 1],
   [['FEATURE_GATES=LeaseCheckpoint=true,LeaseCheckpointPersist=true'], '3.6.16', 0],
   [['FEATURE_GATES=LeaseCheckpointPersist=false'], '3.6.16', 0],
+  [['FEATURE_GATES=LeaseCheckpointPersist=true,LeaseCheckpointPersist=false'], '3.6.16', 0],
   [
     ['FEATURE_GATES=LeaseCheckpointPersist=true', 'EXPERIMENTAL_ENABLE_LEASE_CHECKPOINT=true'],
     '3.6.16',

@@ -19,8 +19,11 @@ export const discoverySettings = ['discovery-token', 'discovery-endpoints'];
 const discovering = (settings: Settings): number =>
   discoverySettings.filter((key) => settings[key]).length;
 
+/** The last value counts. */
 const hasGate = (settings: Settings, gate: string): boolean =>
-  isSwitchedOn(new RegExp(`\\b${gate}\\s*=\\s*(\\w+)`).exec(settings['feature-gates'] ?? '')?.[1]);
+  isSwitchedOn(
+    new RegExp(`.*\\b${gate}\\s*=\\s*(\\w+)`).exec(settings['feature-gates'] ?? '')?.[1],
+  );
 
 const conflicts: readonly Conflict[] = [
   {
