@@ -1,4 +1,4 @@
-import { statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { DrillError, explained } from '../../lib/errors.ts';
@@ -95,12 +95,15 @@ export async function rotate(
       );
     const own = backups.filter((backup) => !others.includes(backup));
     const old = await replaced(own, taken, retention, nowMs, warn);
-    const paths = old.map(({ path }) => path);
-    for (const path of paths) {
+    const removed: string[] = [];
+    for (const { path } of old) {
+      const isThere = existsSync(path);
       await rm(path, { force: true });
       await rm(manifestPath(path));
+      // Somebody may have moved or compressed it.
+      removed.push(isThere ? path : manifestPath(path));
     }
-    return paths;
+    return removed;
   };
   return explained(
     remove,

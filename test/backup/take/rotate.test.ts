@@ -189,6 +189,14 @@ test('a damaged backup does not take the place of the last good one', async () =
   expect(warnings).toEqual([expect.stringContaining(`${damaged.path} is damaged`)]);
 });
 
+test('does not say that it removed a backup that was moved away', async () => {
+  using folder = temporaryFolder();
+  const left = written(folder.path, JSON.stringify(manifest(20)), 'etcd-20-r9.db.json');
+  const taken = { path: join(folder.path, 'etcd-1-r9.db'), manifest: manifest(1) };
+  const removed = await rotate(folder.path, taken, { withinMs: dayMs }, nowMs, expect.fail);
+  expect(removed).toEqual([left]);
+});
+
 test('reports old backups that cannot be removed, and the new backup', async () => {
   using folder = temporaryFolder();
   // A folder in place of the backup file.
