@@ -46,11 +46,14 @@ export default scenario(
       because: 'no cluster acknowledges that many writes',
     },
     load: (parameters) => ({
-      ...requestsOf(parameters),
       ...(parameters.p99 > 0
-        ? // The steady state takes a write in every second, however many requests read.
+        ? // The steady state takes a write in every second. These are not counted, so they are small.
           { clients: 3, ratePerSecond: 15, mix: { put: 1, get: 1 } }
-        : { clients: parameters.clients, ratePerSecond: parameters.rate }),
+        : {
+            ...requestsOf(parameters),
+            clients: parameters.clients,
+            ratePerSecond: parameters.rate,
+          }),
       leases: false,
       lock: false,
       watches: false,
@@ -77,11 +80,12 @@ export default scenario(
 );
 
 /** Otherwise reads would find nothing, which is cheaper. */
-async function fill({ cluster, client, load }: Stage, { keys, value }: Requests): Promise<void> {
+async function fill({ cluster, client, load }: Stage, requests: Requests): Promise<void> {
+  const { keys, value } = requests;
   const leader = await cluster.leader();
   await load.whileIdle(async () => {
     await requireRoom([leader], { mix: { put: 1 }, putsPerTxn: 1, valueBytes: value }, keys);
-    await writeEach(client(leader), keyNames(loadSpec({ keys })), value);
+    await writeEach(client(leader), keyNames(loadSpec(requestsOf(requests))), value);
   });
 }
 
@@ -104,6 +108,7 @@ async function writeWhileRoom(
 }
 
 interface Requests {
+  readonly p99: number;
   readonly reads: number;
   readonly serializable: boolean;
   readonly keys: number;
@@ -111,7 +116,9 @@ interface Requests {
   readonly puts: number;
 }
 
-const requestsOf = ({ reads, serializable, keys, value, puts }: Requests) => ({
+const requestsOf = ({ p99, reads, serializable, keys, value, puts }: Requests) => ({
+  // The small writes beside a search must not replace its values.
+  ...(p99 > 0 && { prefix: `${loadSpec({}).prefix}measured/` }),
   mix: { put: 100 - reads, [serializable ? 'serializable-get' : 'get']: reads },
   keys,
   valueBytes: value,
@@ -119,4 +126,5 @@ const requestsOf = ({ reads, serializable, keys, value, puts }: Requests) => ({
 });
 
 /** No transaction writes a key twice. */
-const keysPerWrite = ({ puts, keys }: Requests): number => Math.min(puts, keys);
+const keysPerWrite = ({ puts, keys }: Pick<Requests, 'puts' | 'keys'>): number =>
+  Math.min(puts, keys);

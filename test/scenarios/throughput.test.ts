@@ -20,9 +20,11 @@ test.each([
 
 test('the cluster can become steady before the capacity for reads is measured', () => {
   const { definition } = throughput;
-  const given = ['reads=100', 'p99=50ms'];
+  const given = ['reads=100', 'p99=50ms', 'value=200000', 'puts=100'];
   const cell = { parameters: readParameters('throughput', definition.parameters ?? {}, given) };
-  expect(hasWrites(loadSpec(settled(definition.load ?? {}, cell)))).toBe(true);
+  const beside = loadSpec(settled(definition.load ?? {}, cell));
+  expect(hasWrites(beside)).toBe(true);
+  expect(beside).toMatchObject({ valueBytes: loadSpec({}).valueBytes, putsPerTxn: 1 });
 });
 
 test.for([
