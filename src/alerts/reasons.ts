@@ -141,7 +141,7 @@ export function dependenceOf({ expr }: Rule, ageMs: number): string | undefined 
   if (isShort || /\b(?:(?:sum|count)_over_time|timestamp|irate)\b/.test(bare))
     return 'its numbers may be for another scrape interval';
   const hasNumber = bare.match(/\b\d[\d.]*/g)?.some((text) => ![0, 1].includes(Number(text)));
-  if (hasNumber && /\b(?:sum|count|count_values|avg)\b/i.test(bare))
+  if (hasNumber && /\b(?:sum|count|count_values|avg|topk|bottomk|limitk)\b/i.test(bare))
     return 'its numbers may be for more than three members';
   const weighsRange = /_over_time|\b(?:deriv|predict_linear|holt_winters|double_exponential_)/;
   return /\boffset\b/i.test(bare) || (isYoung(expr, ageMs) && weighsRange.test(bare))

@@ -12,8 +12,8 @@ test.each([
   expect(dependenceOf(rule, 120_000)?.includes('before the start') ?? false).toBe(looksBack);
 });
 
-test('a rule that counts values may be for more members', () => {
-  const rule = ruleWith('count_values("state", up == 1) < 5');
+test.each(['count_values("state", up == 1) < 5', 'topk(3, up) == 0'])('%s may be for more members', (expr) => {
+  const rule = ruleWith(expr);
   expect(dependenceOf(rule, 120_000)).toContain('more than three members');
 });
 
