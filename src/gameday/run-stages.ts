@@ -42,7 +42,11 @@ export interface StageContext {
   /** How old the data behind a condition is. */
   readonly dataAgeMs: (condition: Condition) => Promise<number>;
   /** What Prometheus did not scrape for a condition in the last `lastedMs`. */
-  readonly scrapeGap: (condition: Condition, lastedMs: number) => Promise<ScrapeGap | undefined>;
+  readonly scrapeGap: (
+    condition: Condition,
+    lastedMs: number,
+    mayStayDown: boolean,
+  ) => Promise<ScrapeGap | undefined>;
   /** When the cluster last acknowledged a write. */
   readonly lastWriteMs: () => number;
   /** Runs a stage that is not a pause. */
@@ -201,9 +205,10 @@ async function awaitTargets(
   const gaps: Gap[] = [];
   for (const condition of [...plan.hypothesis, ...plan.stopConditions]) {
     const ask = async () =>
-      stop.signal.aborted ? undefined : scrapeGap(condition, clock.nowMs() - startedMs);
+      stop.signal.aborted
+        ? undefined
+        : scrapeGap(condition, clock.nowMs() - startedMs, mayStayDown);
     let gap = await ask();
-    if (mayStayDown && gap?.kind === 'ongoing') gap = { ...gap, kind: 'some' };
     const wasDown = gap?.kind === 'ongoing';
     while (gap?.kind === 'ongoing' && clock.nowMs() < untilMs) {
       await clock.sleep(targetsEveryMs, stop.signal);

@@ -18,6 +18,7 @@ const byWeight = ['ongoing', 'job', 'unknown', 'some'] as const;
 export async function scrapeGap(
   condition: Condition,
   lastedMs: number,
+  mayStayDown = false,
 ): Promise<ScrapeGap | undefined> {
   const { prometheus, query: promql = '' } = condition;
   if (prometheus === undefined) return undefined;
@@ -27,7 +28,7 @@ export async function scrapeGap(
   const selectors = new Set(exprs.flatMap((expr) => scrapedSelectors(expr, recorded)));
   const gaps = await Promise.all(
     [...selectors].map((selector) => {
-      const ask = () => gapOf(prometheus, selector, Math.ceil(lastedMs / 1000) || 1);
+      const ask = () => gapOf(prometheus, selector, Math.ceil(lastedMs / 1000) || 1, mayStayDown);
       // One answer can get lost.
       return ask()
         .catch(ask)
@@ -52,6 +53,7 @@ async function gapOf(
   prometheus: string,
   selector: string,
   seconds: number,
+  mayStayDown: boolean,
 ): Promise<ScrapeGap | undefined> {
   const [now = NaN] = (await query(prometheus, 'time()')).values;
   const step = Math.ceil(seconds / 200);
@@ -67,7 +69,7 @@ async function gapOf(
   const counts = await countsOf(scraped('job, instance'));
   const [atStart = 0] = counts;
   const lost = `up == 0 and on (job, instance) ${selector} offset ${seconds}s unless on (job, instance) ${selector}`;
-  const down = (await query(prometheus, lost)).values.length;
+  const down = mayStayDown ? 0 : (await query(prometheus, lost)).values.length;
   const ofTargets = (count: number) => `${count} of ${amount(atStart, 'target')} of ${selector}`;
   if (down > 0)
     return { kind: 'ongoing', text: `Prometheus still cannot scrape ${ofTargets(down)}` };

@@ -12,10 +12,13 @@ test.each([
   expect(dependenceOf(rule, 120_000)?.includes('before the start') ?? false).toBe(looksBack);
 });
 
-test.each(['count_values("state", up == 1) < 5', 'topk(3, up) == 0'])('%s may be for more members', (expr) => {
-  const rule = ruleWith(expr);
-  expect(dependenceOf(rule, 120_000)).toContain('more than three members');
-});
+test.each(['count_values("state", up == 1) < 5', 'topk(3, up) == 0'])(
+  '%s may be for more members',
+  (expr) => {
+    const rule = ruleWith(expr);
+    expect(dependenceOf(rule, 120_000)).toContain('more than three members');
+  },
+);
 
 test.each([
   ['2.2', true],

@@ -53,9 +53,13 @@ async function hold(
     clock,
     read: async (condition: Condition, sinceMs: number) => read(condition, clock.nowMs(), sinceMs),
     dataAgeMs: async (condition: Condition) => clock.nowMs() - scrapedMs(clock.nowMs(), condition),
-    async scrapeGap(condition: Condition) {
+    async scrapeGap(
+      condition: Condition,
+      _: number,
+      mayStayDown: boolean,
+    ): Promise<ScrapeGap | undefined> {
       const kind = gapAt(clock.nowMs(), condition);
-      return kind && { kind, text: 'a gap' };
+      return kind && { kind: mayStayDown && kind === 'ongoing' ? 'some' : kind, text: 'a gap' };
     },
     lastWriteMs: () => lastWriteMs(clock.nowMs()),
     async perform({ backup }: Stage): Promise<StageEnd> {

@@ -18,6 +18,7 @@ async function gapWith(
   down: number,
   condition: Condition = { alert: 'Errors' },
   unscrapedJobs = [0],
+  mayStayDown = false,
 ) {
   await using server = createServer(({ url = '' }, response) => {
     const asked = new URL(url, 'http://localhost').searchParams.get('query') ?? '';
@@ -32,7 +33,11 @@ async function gapWith(
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const { port } = server.address() as AddressInfo;
-  return await scrapeGap({ prometheus: `http://127.0.0.1:${port}`, ...condition }, 3000);
+  return await scrapeGap(
+    { prometheus: `http://127.0.0.1:${port}`, ...condition },
+    3000,
+    mayStayDown,
+  );
 }
 
 test.for([
@@ -62,4 +67,11 @@ test.for([
   [[1, 1, 1], 'some'],
 ] as const)('another job hides no gap: %j jobs without scrapes', async ([jobs, kind]) => {
   expect((await gapWith([4, 1, 4], [4, 1, 4], 0, undefined, [...jobs]))?.kind).toBe(kind);
+});
+
+test.for([
+  [[3, 2, 2], 'some'],
+  [[3, 0, 0], 'job'],
+] as const)('%j targets that may stay down are a gap of kind %s', async ([counts, kind]) => {
+  expect((await gapWith(counts, counts, 1, undefined, undefined, true))?.kind).toBe(kind);
 });
