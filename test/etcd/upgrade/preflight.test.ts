@@ -1010,3 +1010,15 @@ test.each([
   const refusals = preflight(alone(of35('3.5.35', facts)), '3.6.16');
   expect(refusals.filter(({ rule }) => rule === 'removed-flags')).toHaveLength(count);
 });
+
+test.each([
+  ['checkpoint', 'LeaseCheckpointPersist=false', 1],
+  ['checkpoint-persist', 'LeaseCheckpoint=true', 0],
+])('`--experimental-enable-lease-%s` beside the gate %s: %i conflicts', (name, gate, count) => {
+  const facts = {
+    flags: [`--experimental-enable-lease-${name}`],
+    settings: { 'feature-gates': gate },
+  };
+  const refusals = preflight(alone(of35('3.5.35', facts)), '3.6.16');
+  expect(refusals.filter(({ rule }) => rule === 'both-names')).toHaveLength(count);
+});

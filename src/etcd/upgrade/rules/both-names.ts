@@ -15,9 +15,10 @@ export const bothNames: Rule = ({ members }, to) =>
     return names
       .filter((each) => isExperimental(each) && !ignored.includes(each))
       .flatMap((old) => {
-        const twin = (withoutFlag.test(stemOf(old)) ? gates : names).find(
-          (each) => !isExperimental(each) && stemOf(each) === stemOf(old),
-        );
+        // etcd also finds `LeaseCheckpoint` in `LeaseCheckpointPersist`.
+        const twin = withoutFlag.test(stemOf(old))
+          ? gates.find((each) => stemOf(each).startsWith(stemOf(old)))
+          : names.find((each) => !isExperimental(each) && stemOf(each) === stemOf(old));
         if (twin === undefined) return [];
         return {
           rule: 'both-names',
