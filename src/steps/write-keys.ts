@@ -16,7 +16,7 @@ export const writeKeys = (
     Array.from({ length: count }, (_, index) => `${prefix}${index}`),
   );
 
-/** Gives each key a value of its own, of at least `valueBytes`. */
+/** Writes a unique value to each key, padded to `valueBytes`. */
 export async function writeEach(
   client: RecordedClient,
   keys: readonly string[],

@@ -54,3 +54,24 @@ test.for([
     expect([ended.status, nowMs]).toEqual([status, endMs]);
   },
 );
+
+test.for([
+  ['reads=80', ['drill/load/k0', 'drill/load/k1']],
+  ['reads=0', []],
+] as const)('with %s, these keys are written before the load: %j', async ([reads, keys]) => {
+  const written: { key: string; value: string }[] = [];
+  const admin = { status: async () => ({ dbSizeBytes: 0, quotaBytes: 1e9 }) };
+  const given = [reads, 'keys=2', 'value=100', 'hold=0s'];
+  const stage = {
+    cluster: { leader: async () => ({ admin }) },
+    client: () => ({ must: async ({ success = [] }) => written.push(...success) }),
+    load: { whileIdle: (body: () => unknown) => body() },
+    nowMs: () => 0,
+    step: (_: unknown, body: () => unknown) => body(),
+    parameters: readParameters('throughput', throughput.definition.parameters ?? {}, given),
+  };
+  await throughput.timeline(stage as never);
+  expect(written.map(({ key, value }) => [key, value.length])).toEqual(
+    keys.map((key) => [key, 100]),
+  );
+});

@@ -75,11 +75,7 @@ export function kubernetesReader(): {
       const names = memberNames.filter(Boolean);
       if (distribution && names.length > 0 && !names.some(isOwn))
         [distribution, otherOwner] = [undefined, otherOwner ?? 'service'];
-      const hosts = memberNames.flatMap((name) => [name, name.replace(rancherSuffix, '')]);
-      const isKnown = distribution && hosts.length > 0 && !hosts.includes('');
-      const withoutEtcd = [...nodes.keys()].filter(
-        (node) => isKnown && nodes.get(node) && !hosts.includes(node),
-      );
+      const withoutEtcd = distribution ? controlPlaneWithout(memberNames, nodes) : [];
       const resources = Array.from(counters, ([resource, sums]) => ({ resource, ...sums }));
       resources.sort((a, b) => b.bytes - a.bytes);
       return {
@@ -88,10 +84,22 @@ export function kubernetesReader(): {
         needsToken: hasBootstrap,
         ...(distribution && { distribution }),
         ...(otherOwner && { otherOwner }),
-        ...(withoutEtcd.length > 0 && { withoutEtcd: withoutEtcd.toSorted() }),
+        ...(withoutEtcd.length > 0 && { withoutEtcd }),
       };
     },
   };
+}
+
+/** The control-plane nodes that run none of these members. A member without a name may run on any of them. */
+function controlPlaneWithout(
+  memberNames: readonly string[],
+  nodes: ReadonlyMap<string, boolean>,
+): string[] {
+  if (memberNames.length === 0 || memberNames.includes('')) return [];
+  const hosts = memberNames.flatMap((name) => [name, name.replace(rancherSuffix, '')]);
+  return [...nodes]
+    .flatMap(([node, isControlPlane]) => (isControlPlane && !hosts.includes(node) ? node : []))
+    .toSorted();
 }
 
 const registry = Buffer.from('/registry/');

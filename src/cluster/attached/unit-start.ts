@@ -12,8 +12,8 @@ const forcesCluster =
   '^[^#]*(-force-new-cluster($|[^=])|(-force-new-cluster|FORCE_NEW_CLUSTER)=.?(1|[tT]|[tT]rue|TRUE)($|[^[:alnum:]]))';
 
 /**
- * Prints when the files of `$unit` changed, for `unitStartOf`. It also prints its variables, and its command if that
- * runs no script. They show what times miss, such as a removed file.
+ * Prints when the files of `$unit` changed, for `unitStartOf`. It also prints its variables, and its command.
+ * They show what times miss, such as a removed file.
  */
 export const printUnitStart = `(
 ${changed}

@@ -559,3 +559,11 @@ test('a host that was rebuilt at another address is restored there, once that is
   for (const same of [before, 'https://$(POD_IP):2380'])
     expect((await found(same, false)).servers).toMatchObject([{ peerUrls: [before] }]);
 });
+
+test('warns of API servers that the steps leave running', () => {
+  const kubernetes = { resources: [], encryptedWith: [], needsToken: true, withoutEtcd: ['api'] };
+  const backup = { summary: { ...summary, kubernetes }, manifest };
+  const warning = 'WARNING: the steps leave out api of the control plane';
+  expect(procedure('rke2', { backup }).join('\n')).toContain(warning);
+  expect(procedure('rke2').join('\n')).not.toContain('the steps leave out');
+});
