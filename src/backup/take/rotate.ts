@@ -2,7 +2,7 @@ import { existsSync, statSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { DrillError, explained } from '../../lib/errors.ts';
-import { amount } from '../../report/format.ts';
+import { amount, count } from '../../report/format.ts';
 import { openSnapshot } from '../snapshot/open-snapshot.ts';
 import { manifestPath, readManifest, type Manifest } from './manifest.ts';
 import { hasSameOrigin } from './same-origin.ts';
@@ -94,7 +94,7 @@ export async function rotate(
         `Warning: kept ${amount(others.length, 'backup')} with this cluster's id but other data or addresses, such as ${others[0].path}. Check whether it is damaged, and give each cluster its own folder. If this cluster has lost its data or changed its addresses, remove its old backups by hand.`,
       );
     const own = backups.filter((backup) => !others.includes(backup));
-    const old = await replaced(own, taken, retention, nowMs, warn);
+    const old = withoutLastFull(await replaced(own, taken, retention, nowMs, warn), own, warn);
     const removed: string[] = [];
     for (const { path } of old) {
       const isThere = existsSync(path);
@@ -132,6 +132,27 @@ async function replaced(
     const others = backups.filter((backup) => backup !== oldest);
     return await replaced(others, taken, retention, nowMs, warn);
   }
+}
+
+/** So many times the keys of a later backup mean that clients deleted nearly everything, perhaps by mistake. */
+const emptiedFactor = 10;
+
+/** Spares the newest of the `old` backups that has far more keys than each one that stays. */
+function withoutLastFull(
+  old: readonly KeptBackup[],
+  backups: readonly KeptBackup[],
+  warn: (message: string) => void,
+): readonly KeptBackup[] {
+  const staying = backups.filter((backup) => backup.isComplete && !old.includes(backup));
+  const most = Math.max(0, ...staying.map(({ manifest }) => manifest.keys));
+  const full = old.find(
+    ({ isComplete, manifest }) => isComplete && manifest.keys > emptiedFactor * most,
+  );
+  if (full)
+    warn(
+      `Warning: kept ${full.path}, which has ${amount(full.manifest.keys, 'key')}: the newer backups have at most ${count(most)}. If the keys were deleted by mistake, write them back with \`drill recover --from\`. Otherwise remove this backup and its manifest.`,
+    );
+  return old.filter((backup) => backup !== full);
 }
 
 export async function backupsIn(folder: string): Promise<KeptBackup[]> {

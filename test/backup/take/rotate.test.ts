@@ -189,6 +189,38 @@ test('a damaged backup does not take the place of the last good one', async () =
   expect(warnings).toEqual([expect.stringContaining(`${damaged.path} is damaged`)]);
 });
 
+test.each([
+  [[0, 0, 500, 500], [4]],
+  [[49, 0, 500, 9], [4]],
+  [
+    [50, 0, 500, 500],
+    [3, 4],
+  ],
+  [
+    [0, 500, 500, 500],
+    [3, 4],
+  ],
+  [
+    [0, 0, 0, 0],
+    [3, 4],
+  ],
+])('with %j keys, newest first, `--keep-last 2` removes %j', async (keys, gone) => {
+  using folder = temporaryFolder();
+  const bytes = goldenSnapshot();
+  const saved = keys.map((each, index) => {
+    const about = manifest(index + 1, { sizeBytes: bytes.length, keys: each });
+    written(folder.path, JSON.stringify(about), `${about.file}.json`);
+    return { path: written(folder.path, bytes, about.file), manifest: about };
+  });
+  const warnings: string[] = [];
+  const warn = (text: string) => warnings.push(text);
+  const removed = await rotate(folder.path, saved[0] ?? expect.fail(), { last: 2 }, nowMs, warn);
+  expect(removed).toEqual(gone.map((days) => saved[days - 1]?.path));
+  expect(warnings).toEqual(
+    gone.includes(3) ? [] : [expect.stringContaining('etcd-3-r9.db, which has 500 keys')],
+  );
+});
+
 test('does not say that it removed a backup that was moved away', async () => {
   using folder = temporaryFolder();
   const left = written(folder.path, JSON.stringify(manifest(20)), 'etcd-20-r9.db.json');
