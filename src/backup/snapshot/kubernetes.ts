@@ -27,8 +27,18 @@ export type Distribution = 'kubeadm' | 'k3s' | 'rke2';
 const mostResources = 4096;
 const mostKeys = 20;
 
+/** The `--etcd-prefix` of an API server, if this is the namespace that every cluster has. */
+export function prefixIn({
+  key,
+  value,
+}: Pick<StoredKeyValue, 'key' | 'value'>): Buffer | undefined {
+  const length = key.length - systemNamespace.length + 1;
+  const isNamespace = length > 0 && key.subarray(length - 1).equals(systemNamespace);
+  return isNamespace && isObject(value) ? Buffer.from(key.subarray(0, length)) : undefined;
+}
+
 /** Recognizes Kubernetes by its keys, and counts its objects by resource. */
-export function kubernetesReader(): {
+export function kubernetesReader(roots: readonly Buffer[] = usualRoots): {
   add(kv: Pick<StoredKeyValue, 'key' | 'value'>): void;
   /** Undefined if the snapshot has no objects. */
   read(memberNames?: readonly string[]): Kubernetes | undefined;
@@ -47,7 +57,7 @@ export function kubernetesReader(): {
       if (key.subarray(0, bootstrap.length).equals(bootstrap)) hasBootstrap = true;
       const root = roots.find((each) => key.subarray(0, each.length).equals(each));
       if (root === undefined) return;
-      if (root !== registry) otherOwner = 'OpenShift';
+      if (ofOpenShift.includes(root)) otherOwner = 'OpenShift';
       hasObject ||= isKubernetesKey(key.toString()) || isObject(value);
       const path = key.toString('utf8', root.length);
       if (path === 'clusterroles/system:talos-nodes') otherOwner = 'Talos';
@@ -102,9 +112,10 @@ function controlPlaneWithout(
     .toSorted();
 }
 
-const registry = Buffer.from('/registry/');
 /** OpenShift also runs its own API server, which uses other prefixes. */
-const roots = [registry, Buffer.from('/kubernetes.io/'), Buffer.from('/openshift.io/')];
+const ofOpenShift: Buffer[] = [Buffer.from('/kubernetes.io/'), Buffer.from('/openshift.io/')];
+const usualRoots = [Buffer.from('/registry/'), ...ofOpenShift];
+const systemNamespace = Buffer.from('/namespaces/kube-system');
 const bootstrap = Buffer.from('/bootstrap/');
 const encrypted = Buffer.from('k8s:enc:');
 /** k3s and RKE2 keep the keys that they generate with their certificates, below `/bootstrap/`. */

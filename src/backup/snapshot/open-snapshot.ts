@@ -4,9 +4,9 @@ import { readSync } from 'node:fs';
 import { DrillError } from '../../lib/errors.ts';
 import type { Rehearsal } from '../../record/rehearsal.ts';
 import { readClusterState } from './cluster-state.ts';
-import { type Kubernetes, kubernetesReader } from './kubernetes.ts';
+import { type Kubernetes, kubernetesReader, prefixIn } from './kubernetes.ts';
 import { prefixCounter, type PrefixCounts } from './prefixes.ts';
-import { revisions } from './revisions.ts';
+import { liveKeys, revisions } from './revisions.ts';
 import { openSnapshotFile, type SnapshotFile, hashBytes } from './snapshot-file.ts';
 
 /** Facts about a snapshot file. It has no keys or values, only prefixes and counts. */
@@ -61,6 +61,7 @@ export async function openSnapshot(
 async function summarize(file: SnapshotFile, prefixDepth: number, memberNames: readonly string[]) {
   const prefixes = prefixCounter(prefixDepth);
   const kubernetes = kubernetesReader();
+  const roots: Buffer[] = [];
   // An empty etcd is at revision 1.
   const sums = {
     revision: 1,
@@ -83,11 +84,30 @@ async function summarize(file: SnapshotFile, prefixDepth: number, memberNames: r
       if (kv.lease !== 0n) sums.leasedKeys += 1;
       prefixes.add(kv.key, sizeBytes);
       kubernetes.add(kv);
+      const root = prefixIn(kv);
+      if (root) roots.push(root);
     }
     if (sums.revisions % revisionsPerTurn === 0) await breathe(); // Lets other work run, such as the renewal of leases.
   }
-  const found = kubernetes.read(memberNames);
+  const found = kubernetes.read(memberNames) ?? (await kubernetesBelow(roots, file, memberNames));
   return { ...sums, prefixes: prefixes.counts(), ...(found && { kubernetes: found }) };
+}
+
+/** Reads the file again, because API servers have prefixes of their own. */
+async function kubernetesBelow(
+  roots: readonly Buffer[],
+  file: SnapshotFile,
+  memberNames: readonly string[],
+): Promise<Kubernetes | undefined> {
+  if (roots.length === 0) return undefined;
+  const kubernetes = kubernetesReader(roots);
+  let read = 0;
+  for (const kv of liveKeys(file)) {
+    kubernetes.add(kv);
+    read += 1;
+    if (read % revisionsPerTurn === 0) await breathe();
+  }
+  return kubernetes.read(memberNames);
 }
 
 const revisionsPerTurn = 20_000;
