@@ -243,7 +243,8 @@ function bottleneckIn(run: RecordedRun, { fromMs, toMs, machine, isLate }: Busy)
   const disks = majority && Math.max(majority, ...sharesOf(syncSeconds, 1, leading));
   const cpus = typeof limit === 'number' ? (sharesOf(cpuSeconds, limit).at(-1) ?? 0) : 0;
   if (disks === undefined) return 'unknown, because the members reported too few metrics meanwhile';
-  if (cpus >= mostOfIt) return `the CPU limit of a member, of which it uses ${percent(cpus)}`;
+  if (cpus >= mostOfIt)
+    return `the CPU limit of a member, of which it uses ${percent(Math.min(cpus, 1))}`;
   if (machine >= mostOfIt && disks < alwaysSyncing)
     return `the processors of this machine, which are ${percent(machine)} busy`;
   if (disks >= mostlySyncing) return `the disks, which sync ${percent(disks)} of the time`;
