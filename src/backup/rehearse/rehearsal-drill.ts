@@ -4,12 +4,14 @@ import { type EtcdTarget, openClient } from '../../etcd/client.ts';
 import { defaultQuotaBytes } from '../../etcd/quota.ts';
 import { countKeys } from '../../etcd/read-keys.ts';
 import { allSettled } from '../../lib/all-settled.ts';
+import { DrillError } from '../../lib/errors.ts';
 import { type Rehearsal, rehearsalObservation } from '../../record/rehearsal.ts';
 import type { BareStage } from '../../run/bare-stage.ts';
 import type { BareScenario } from '../../run/scenario.ts';
 import type { SnapshotSummary } from '../snapshot/open-snapshot.ts';
 import type { PrefixCounts } from '../snapshot/prefixes.ts';
 import type { Manifest } from '../take/manifest.ts';
+import { hasOtherHistory } from '../take/other-history.ts';
 import { disagreements } from '../take/verify-backup.ts';
 import type { DescribeOptions } from './describe-difference.ts';
 import { found } from './found.ts';
@@ -76,9 +78,7 @@ async function rehearse(plan: RehearsalPlan, stage: BareStage): Promise<void> {
   observe(factsOfFile(plan));
   if (live !== undefined)
     observe({
-      live: await step('ask the live cluster', () =>
-        askLive(live, snapshot.revision, manifest?.clusterId),
-      ),
+      live: await step('ask the live cluster', () => askLive(live, snapshot, manifest?.clusterId)),
     });
 
   const write = await restore(plan, first, stage);
@@ -151,11 +151,11 @@ function prefixRows(
 
 /**
  * Counts the keys of a live cluster at the revision of the backup, at the first endpoint that
- * answers. Sends two reads, each with a limit of one key.
+ * answers. An equal number counts only if a few keys show that it is the cluster of the backup.
  */
 export async function askLive(
   endpoints: readonly EtcdTarget[],
-  backupRevision: number,
+  backup: Pick<SnapshotSummary, 'path' | 'revision' | 'keys'>,
   backupClusterId?: string,
 ): Promise<NonNullable<Rehearsal['live']>> {
   const reasons: string[] = [];
@@ -165,7 +165,12 @@ export async function askLive(
     const answer = await found(async () => {
       const current = await countKeys(client);
       ({ clusterId } = current);
-      const { keys } = await countKeys(client, backupRevision);
+      const { keys } = await countKeys(client, backup.revision);
+      const saved = { path: backup.path, manifest: backup };
+      if (keys === backup.keys && (await hasOtherHistory(saved, [target])))
+        throw new DrillError(
+          `${target.address} had as many keys at revision ${backup.revision}, but other data: it is another cluster, or was rebuilt since`,
+        );
       return { endpoint: target.address, ...current, keys };
     });
     if (answer.kind === 'found') return answer;
@@ -173,7 +178,7 @@ export async function askLive(
     reasons.push(
       isOther
         ? `${target.address} is in cluster ${clusterId}, but the backup is from cluster ${backupClusterId}`
-        : explained(answer.reason, backupRevision),
+        : explained(answer.reason, backup.revision),
     );
   }
   return { kind: 'unknown', reason: reasons.join('; ') };

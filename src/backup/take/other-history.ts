@@ -7,7 +7,7 @@ import { DrillError, messageOf } from '../../lib/errors.ts';
 import { recordOf, storedOf } from '../compare/key-record.ts';
 import { liveKeys } from '../snapshot/revisions.ts';
 import { openSnapshotFile, type SnapshotFile } from '../snapshot/snapshot-file.ts';
-import type { Taken } from './rotate.ts';
+import type { Manifest } from './manifest.ts';
 import { writeIn } from './same-origin.ts';
 
 /** Of the backup, with values, and of the cluster, without. */
@@ -20,7 +20,7 @@ const zero = Buffer.of(0);
  * written later or cannot be read shows nothing, and neither does one member that differs from the others.
  */
 export async function hasOtherHistory(
-  { path, manifest }: Taken,
+  { path, manifest }: { readonly path: string; readonly manifest: Pick<Manifest, 'revision'> },
   targets: readonly EtcdTarget[],
 ): Promise<boolean> {
   let isOther = false;

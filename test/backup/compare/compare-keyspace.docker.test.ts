@@ -12,7 +12,7 @@ import { compareKeyspace } from '../../../src/backup/compare/compare-keyspace.ts
 import { countKeys } from '../../../src/etcd/read-keys.ts';
 import { openSnapshot, type SnapshotSummary } from '../../../src/backup/snapshot/open-snapshot.ts';
 import { startSingleEtcd, type SingleEtcd } from '../../fixtures/docker/single-etcd.ts';
-import { changed, temporaryFolder, written } from '../../fixtures/snapshots.ts';
+import { changed, goldenSnapshot, temporaryFolder, written } from '../../fixtures/snapshots.ts';
 
 const keys = 2500;
 
@@ -96,11 +96,16 @@ describe('compares a snapshot with its etcd', { timeout: 60_000 }, () => {
 
   test('and reads a live cluster at the revision of the snapshot', async () => {
     const target = { member: 'etcd', address: etcd.address };
-    expect(await askLive([target], file.revision)).toMatchObject({
+    expect(await askLive([target], file)).toMatchObject({
       kind: 'found',
       value: { endpoint: etcd.address, keys: file.keys },
     });
-    expect(await askLive([target], file.revision + 1000)).toEqual({
+    const ofAnother = { ...file, path: written(folder.path, goldenSnapshot(), 'other.db') };
+    expect(await askLive([target], ofAnother)).toEqual({
+      kind: 'unknown',
+      reason: expect.stringContaining('had as many keys') as string,
+    });
+    expect(await askLive([target], { ...file, revision: file.revision + 1000 })).toEqual({
       kind: 'unknown',
       reason: `The live cluster has not reached revision ${file.revision + 1000}: it is another cluster, or was restored since (Range on etcd failed: etcdserver: mvcc: required revision is a future revision (gRPC code 11))`,
     });
@@ -110,7 +115,7 @@ describe('compares a snapshot with its etcd', { timeout: 60_000 }, () => {
     await client.perform({ kind: 'compact', revision: file.revision + 1 }, { deadlineMs: 5000 });
     await expect(compareKeyspace(file, client)).rejects.toThrow('has been compacted');
     const target = { member: 'etcd', address: etcd.address };
-    expect(await askLive([target], file.revision)).toMatchObject({
+    expect(await askLive([target], file)).toMatchObject({
       kind: 'unknown',
       reason: expect.stringContaining(
         `The live cluster has compacted revision ${file.revision}`,

@@ -11,13 +11,14 @@ test('names another cluster, even if that has compacted the revision of the back
       ? answer(RangeResponseSchema, { header })
       : { code: 11, details: 'etcdserver: mvcc: required revision has been compacted' },
   );
+  const backup = { path: 'unread.db', revision: 354, keys: 1 };
   const target = { member: 'live', address: other.address };
-  expect(await askLive([target], 354, 'cd')).toEqual({
+  expect(await askLive([target], backup, 'cd')).toEqual({
     kind: 'unknown',
     reason: `${other.address} is in cluster ab, but the backup is from cluster cd`,
   });
   for (const own of ['ab', undefined])
-    expect(await askLive([target], 354, own)).toMatchObject({
+    expect(await askLive([target], backup, own)).toMatchObject({
       reason: expect.stringMatching(/^The live cluster has compacted revision 354/) as string,
     });
 });
