@@ -9,7 +9,7 @@ export const etcdNames = 'etcd(-v?[0-9][-.0-9A-Za-z_]*)?';
 
 /** The flag or its variable, switched on, outside a comment. */
 const forcesCluster =
-  '^[^#]*(-force-new-cluster($|[^=])|(-force-new-cluster|FORCE_NEW_CLUSTER)=.?(1|[tT]|[tT]rue|TRUE)($|[^[:alnum:]]))';
+  '^([^#;][^#]*)?(-force-new-cluster($|[^=])|(-force-new-cluster|FORCE_NEW_CLUSTER)=.?(1|[tT]|[tT]rue|TRUE)($|[^[:alnum:]]))';
 
 /**
  * Prints when the files of `$unit` changed, for `unitStartOf`. It also prints its variables, and its command.
@@ -20,15 +20,25 @@ ${changed}
 ${scriptsChanged}
 show() { systemctl show -p "$1" "$unit" | sed "s/^$1=//"; }
 is_program() { [ "$(head -c 4 "$1" | tail -c 3 | tr -d '\\0')" = ELF ]; }
+forces() {
+  while read -r each; do ! grep -qE '${forcesCluster}' "$each" || changed "$each" | sed 's/^changed/forces/'; done
+}
+loaded=$(show FragmentPath; show DropInPaths | tr ' ' '\\n')
+# systemd does not ask for a reload after the first drop-in of a unit.
+added=$(for folder in $(systemctl show -p UnitPath | sed 's/^UnitPath=//'); do
+  for each in "$folder/$unit.d"/*.conf; do [ ! -s "$each" ] || echo "$loaded" | grep -qF "/\${each##*/}" || echo "$each"; done
+done)
+on_disk() { printf '%s\\n' "$loaded" "$added" | while read -r each; do echo "$each"; sed -n 's/^EnvironmentFile=-\\{0,1\\}//p' <"$each"; echo; done; }
 program=$(show ExecStart | sed -n 's/^{ path=\\([^;]*\\) ;.*/\\1/p')
 words_of() { show "$1" | sed -n 's/^{ path=[^;]*; argv\\[\\]=\\(.*\\) ; ignore_errors=.*/\\1/p'; }
 words=$(words_of ExecStart)
 program=$(command -v "$program" || command -v "/proc/$pid/root$program")
 [ -n "$words" ] && [ -n "$program" ] || { echo 'next other'; exit; }
-[ "$(show NeedDaemonReload)" != yes ] || echo 'next other'
+# systemd forgets a stopped unit that is not enabled, so it starts from the files even without a reload.
+[ "$(show NeedDaemonReload)" != yes ] && [ -z "$added" ] || { echo 'next other'; on_disk | forces; }
 printf 'runs %s\\n' "$words"
 # systemd overlooks a file that was moved into place with an old date.
-for each in $(show FragmentPath) $(show DropInPaths); do changed "$each"; done
+for each in $loaded; do changed "$each"; done
 words_of ExecStartPre | while read -r each; do echo 'prepares it'; scripts_changed "$each"; done
 IFS='
 '
@@ -39,9 +49,7 @@ if echo "\${program##*/}" | grep -qxE '${etcdNames}' && is_program "$program"; t
   printf 'starts %s\\n' "$words"
 else
   scripts_changed "$words" | grep . || case $program in *sh) printf 'shell %s\\n' "$words" ;; esac
-  scripts_in "$words" | while read -r each; do
-    ! grep -qE '${forcesCluster}' "$each" || changed "$each" | sed 's/^changed/forces/'
-  done
+  { scripts_in "$words"; on_disk; printf '%s\\n' "$files"; } | forces
 fi
 { systemctl show-environment; show Environment; } | sed 's/^/sets /'
 for each in $files; do cat "$each"; echo; done | sed 's/^/reads /'
@@ -79,8 +87,8 @@ export const mayStartOtherwise = ({
   nextStart === undefined ? isAfterStart(unitChangedAtMs, startedAtMs) : nextStart === 'other';
 
 /**
- * The flags and variables that the unit names now. Of a start script only `--force-new-cluster` counts, and only if the
- * script was edited since the start: otherwise it has a condition for that flag.
+ * The flags and variables that the unit names now. Where a script or an unloaded edit hides them, only
+ * `--force-new-cluster` counts, in any file that was edited since the start: in an older one, it has a condition.
  */
 export function nextInvocationOf(printed: (kind: string) => string[]): EtcdInvocation {
   const variables = variablesOf(printed);

@@ -39,6 +39,7 @@ const reads = (file: string): string => `EnvironmentFiles=$PWD/${file} (ignore_e
 const etcd = starts('$PWD/etcd', String.raw`\$ARGS`);
 const script = starts('$PWD/script');
 
+const loaded = 'DropInPaths=$PWD/u.d/z.conf';
 const prepared = script.replace('ExecStart', 'ExecStartPre');
 
 const onLinux = test.runIf(process.platform === 'linux');
@@ -131,6 +132,20 @@ onLinux.for([
   ['[ ! -e restored ] || exec etcd --force-new-cluster', 2 ** 32, false],
 ] as const)('a script with %s, started at %d, forces a new cluster: %s', ([text, since, is]) => {
   const printed = printedFor([script], text, `cp env script; echo started ${since}`);
+  expect(nextInvocationOf(printed).command.includes('--force-new-cluster')).toBe(is);
+});
+
+onLinux.for([
+  [[script, reads('env')], 'ARGS=--force-new-cluster', '', true],
+  [[script, loaded], '', 'Environment=ARGS=--force-new-cluster', true],
+  [[etcd, loaded, 'NeedDaemonReload=yes'], '', 'Environment=ARGS=--force-new-cluster', true],
+  [[etcd, loaded], '', 'Environment=UNUSED=--force-new-cluster', false],
+  [[etcd], 'ARGS=--force-new-cluster', 'EnvironmentFile=-$PWD/env', true],
+  [[etcd], '', ';Environment=ARGS=--force-new-cluster', false],
+  [[etcd, reads('env')], 'UNUSED=--force-new-cluster', '', false],
+] as const)('%j with %j and the drop-in %j forces a new cluster: %s', ([unit, env, dropIn, is]) => {
+  const first = `unit=u; mkdir u.d; printf %s "${dropIn}" >u.d/z.conf; echo started 1000`;
+  const printed = printedFor([...unit, 'UnitPath=/none $PWD'], env, first);
   expect(nextInvocationOf(printed).command.includes('--force-new-cluster')).toBe(is);
 });
 
