@@ -7,22 +7,30 @@ const failed = /^\S+: [Mm]ain process exited, code=(exited|killed|dumped), statu
 const stopped = /^\S+: (?:Deactivated successfully|Succeeded)\.$|^Stopped /;
 const started = /^Start(?:ing|ed) /;
 const starved = /^\S+: Failed with result 'oom-kill'/;
+const revived = /^\S+: Scheduled restart job/;
+const signalled = /\breceived (?:\w+ )?signal[;,] shutting down/;
 /** etcd 3.4 writes to the journal without a level. */
 const full = /no space left/i;
 
 /** Whether a line in the journal of a unit is about a start or an exit of etcd. */
 export const isAboutExit = (line: string): boolean =>
-  isFatal(line) || [started, failed, stopped, starved, full].some((pattern) => pattern.test(line));
+  isFatal(line) ||
+  [started, failed, stopped, starved, revived, signalled, full].some((pattern) =>
+    pattern.test(line),
+  );
 
 /** How etcd exited according to these lines, in the same form as for a container: `exit code 2: panic: …`. */
 export function exitOfUnit(lines: readonly string[]): string {
+  const has = (pattern: RegExp): boolean => lines.some((line) => pattern.test(line));
   const failure = lines.findLast((line) => failed.test(line));
   const end = failure ?? lines.find((line) => stopped.test(line));
   const fatal = withoutTrace(lines.find(isFatal) ?? lines.find((line) => full.test(line)));
   if (end === undefined) return fatal ?? 'no log';
+  // A shell, or `ExecStart=-…`, makes a success of any exit.
+  if (failure === undefined && has(revived) && !has(signalled)) return fatal ?? end;
   const [, how = 'exited', status = 0] = failed.exec(end) ?? [];
   const code = Number(status) + (how === 'exited' ? 0 : 128);
-  const said = lines.some((line) => starved.test(line)) ? outOfMemory : (fatal ?? end);
+  const said = has(starved) ? outOfMemory : (fatal ?? end);
   return `exit code ${code}: ${said}`;
 }
 

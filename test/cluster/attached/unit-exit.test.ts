@@ -8,6 +8,7 @@ import {
 const exited = (how: string) => `etcd.service: Main process exited, ${how}`;
 const killed = exited('code=killed, status=9/KILL');
 const clean = 'etcd.service: Deactivated successfully.';
+const revived = 'etcd.service: Scheduled restart job, restart counter is at 1.';
 const restarted = ['Stopped etcd.service - etcd.', '{"level":"info","msg":"starting"}'];
 
 test.for([
@@ -23,6 +24,9 @@ test.for([
     'exit code 1: cannot commit tx (no space left on device)',
   ],
   [[clean], `exit code 0: ${clean}`],
+  [[clean, revived], clean],
+  [['{"msg":"received signal; shutting down"}', clean, revived], `exit code 0: ${clean}`],
+  [['received terminated signal, shutting down...', clean, revived], `exit code 0: ${clean}`],
   [[clean, killed], `exit code 137: ${killed}`],
 ] as const)('reads %j as %s', ([lines, detail]) => {
   expect(exitOfUnit([...lines, ...restarted].filter(isAboutExit))).toBe(detail);
