@@ -1,4 +1,4 @@
-import { sum } from 'simple-statistics';
+import { quantile, sum } from 'simple-statistics';
 import { z } from 'zod';
 import { idleMs } from '../facts/idle.ts';
 import { isServed } from '../facts/is-served.ts';
@@ -130,6 +130,8 @@ function judge(
     counts: { writes: sum(paces.map(({ acknowledged }) => acknowledged)) },
     measurements: [
       !slow.some(limitOf) && measurement('throughput', 'Throughput', slowest.value, 'per-second'),
+      slowest.tookMs.length > 0 &&
+        measurement('throughput.p99', '99th percentile latency', quantile(slowest.tookMs, 0.99)),
     ],
     held: told(slowest.value),
   };
@@ -146,6 +148,7 @@ function answersIn(
   const unserved = new Set<string>();
   /** Beyond the first one of each write. Clients with leases and locks write single keys. */
   let furtherKeys = 0;
+  const tookMs: number[] = [];
   let [sent, unansweredWrites] = [0, 0];
   for (const operation of run.history.operations()) {
     const { member, outcome, invokedMs, returnedMs } = operation;
@@ -154,11 +157,12 @@ function answersIn(
     if (isAnswered) furtherKeys += Math.max(0, Math.min(puts, putsIn(outcome.result)) - 1);
     if (!isPaced(operation)) continue;
     sent += 1;
+    if (outcome.status === 'ok') tookMs.push(returnedMs - invokedMs);
     if (!isAnswered && isWrite(operation.request)) unansweredWrites += 1;
     byMember.set(member, (byMember.get(member) ?? 0) + Number(isAnswered));
     if (!isServed(outcome) || returnedMs - invokedMs >= hangsMs) unserved.add(member);
   }
-  return { byMember, unserved, furtherKeys, sent, unansweredWrites };
+  return { byMember, unserved, furtherKeys, sent, unansweredWrites, tookMs };
 }
 
 const putsIn = (result: Result): number =>

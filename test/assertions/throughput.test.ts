@@ -3,6 +3,8 @@ import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 import { throughput } from '../../src/assertions/throughput.ts';
 import { loadSpec, mostWrites } from '../../src/load/spec.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
+import { figuresOf } from '../../src/report/matrix/figures.ts';
+import { resultOf } from '../fixtures/results.ts';
 import {
   faultEvents,
   isolate,
@@ -28,8 +30,17 @@ test('counts the writes acknowledged in the step', () => {
   expect(judged(10)).toMatchObject({
     status: 'held',
     summary: '10 writes per second (required: 10)',
-    measurements: [{ name: 'throughput', value: 10, unit: 'per-second' }],
+    measurements: [
+      { name: 'throughput', value: 10, unit: 'per-second' },
+      { name: 'throughput.p99', value: 5 },
+    ],
   });
+});
+
+test('its latency is without the requests that prepare the step', () => {
+  const slow = [0, 1, 2].map((nth) => ({ ...put('k', 60 + nth, { at: nth }), returnedMs: 900 }));
+  const verdict = judged(10, runOf({ events, operations: [...slow, ...operations] }));
+  expect(figuresOf(resultOf('', { verdicts: [verdict] }).json)['p99']).toBe(5);
 });
 
 test('rejects a cluster that is too slow', () => {
@@ -123,7 +134,7 @@ test('judges every step on its own', () => {
   expect(judged(5, run)).toMatchObject({
     status: 'violated',
     summary: 'Only 1 writes per second (required: 5)',
-    measurements: [{ value: 1 }],
+    measurements: [{ value: 1 }, { name: 'throughput.p99' }],
   });
 });
 

@@ -75,7 +75,11 @@ export const figureKinds: readonly FigureKind[] = [
     name: 'p99',
     label: '99th percentile latency',
     ...time,
-    of: (run) => (isCalm(run) ? run.operations.latency?.p99Ms : undefined),
+    // A drill that measures a step may prepare it with other requests.
+    of: (run) =>
+      isCalm(run)
+        ? (measured(/^throughput\.p99$/)(run) ?? run.operations.latency?.p99Ms)
+        : undefined,
   },
   {
     name: 'served',
