@@ -1,16 +1,22 @@
-import { readFileSync, realpathSync } from 'node:fs';
+import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { registerHooks } from 'node:module';
 import { extname, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
 const indexUrl = new URL(`../index${extname(import.meta.url)}`, import.meta.url).href;
+const ownUrl = new URL('.', indexUrl).href;
 let hooked = false;
+/** Node caches a module by its URL, so after an edit, the URLs of the user's files get this query. */
+let edition = '';
+/** When each of these files was last changed, at its import. */
+const importedAt = new Map<string, number | undefined>();
 /** By the URL of a module: those of the user's files that it imports. */
 const imports = new Map<string | undefined, Set<string>>();
 
 /**
  * Imports a scenario or configuration of the user, wherever it is. It and the files that it imports can import
- * `etcd-drill` without an installation, and use `import` in a package whose type is `commonjs`.
+ * `etcd-drill` without an installation, and use `import` in a package whose type is `commonjs`. After an edit of
+ * any of them, they are loaded anew.
  */
 export async function importFile(path: string): Promise<{ readonly default?: unknown }> {
   // PowerShell saves UTF-16, which Node cannot read.
@@ -19,8 +25,17 @@ export async function importFile(path: string): Promise<{ readonly default?: unk
   await import(indexUrl);
   if (!hooked) registerHooks({ resolve: resolveAndRecord, load: loadAsModule });
   hooked = true;
-  return (await import(pathToFileURL(resolve(path)).href)) as { default?: unknown };
+  if ([...importedAt].some(([url, ms]) => changedAt(url) !== ms)) {
+    edition = `?edit=${process.hrtime.bigint()}`;
+    importedAt.clear();
+  }
+  const url = pathToFileURL(resolve(path)).href;
+  importedAt.set(url, changedAt(url));
+  return (await import(url + edition)) as { default?: unknown };
 }
+
+const changedAt = (url: string): number | undefined =>
+  statSync(new URL(url), { throwIfNoEntry: false })?.ctimeMs;
 
 /** A file that `importFile` has loaded, and all that it imports, except packages. */
 export function withImports(path: string): string[] {
@@ -34,10 +49,12 @@ type Hooks = Required<Parameters<typeof registerHooks>[0]>;
 const resolveAndRecord: Hooks['resolve'] = (specifier, context, next) => {
   if (specifier === 'etcd-drill') return { url: indexUrl, shortCircuit: true };
   const found = next(specifier, context);
-  const { url } = found;
-  if (url.startsWith('file:') && url !== indexUrl && !url.includes('/node_modules/'))
-    imports.set(context.parentURL, (imports.get(context.parentURL) ?? new Set<string>()).add(url));
-  return found;
+  const [url = '', parent] = [found.url, context.parentURL].map((each) => each?.split('?')[0]);
+  if (!url.startsWith('file:') || url === indexUrl || url.includes('/node_modules/')) return found;
+  imports.set(parent, (imports.get(parent) ?? new Set<string>()).add(url));
+  if (url.startsWith(ownUrl)) return found;
+  if (!importedAt.has(url)) importedAt.set(url, changedAt(url));
+  return edition ? { ...found, url: url + edition } : found;
 };
 
 const loadAsModule: Hooks['load'] = (url, context, next) => {
