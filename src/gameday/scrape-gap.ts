@@ -74,14 +74,20 @@ async function gapOf(
   if (down > 0)
     return { kind: 'ongoing', text: `Prometheus still cannot scrape ${ofTargets(down)}` };
   const least = Math.min(atStart, ...counts);
-  if (least === atStart) return undefined;
-  const blind = least > 0 ? [] : (await countsOf(scraped('job'))).filter((count) => count === 0);
   const during = (steps: number) => `for about ${duration(1000 * step * steps)}`;
-  if (blind.length > 0)
-    return {
-      kind: 'job',
-      text: `Prometheus scraped no target of ${selector} ${during(blind.length)}`,
-    };
+  const blindFor = (steps: number): ScrapeGap | undefined =>
+    steps > 0
+      ? { kind: 'job', text: `Prometheus scraped no target of ${selector} ${during(steps)}` }
+      : undefined;
+  if (atStart === 0) {
+    // The gap may have begun long before, so only the end shows which jobs have the series.
+    const dark = `count_over_time((max by (job) (up) == 0)[${seconds}s:${step}s]) and on (job) ${had}`;
+    return blindFor(Math.max(0, ...(await query(prometheus, dark)).values));
+  }
+  if (least === atStart) return undefined;
+  const ofJobs = least > 0 ? [] : await countsOf(scraped('job'));
+  const blind = blindFor(ofJobs.filter((count) => count === 0).length);
+  if (blind) return blind;
   // Another job may be another cluster. One with a single target may be one member.
   const jobs = `count by (job) (up and on (job) ${had}) > 1`;
   const unscraped = await countsOf(`${jobs} unless on (job) ${scraped('job')}`);

@@ -26,7 +26,9 @@ async function gapWith(
     const counts = asked.includes('ALERTS') ? [0] : asked.includes('on (job) ') ? ofJobs : own;
     const result = url.includes('query_range')
       ? counts && [{ values: counts.map((count, t) => [t, `${count}`]) }]
-      : Array.from({ length: asked === 'time()' ? 1 : down }, () => ({ value: [0, '1000'] }));
+      : asked.startsWith('count_over_time')
+        ? [{ value: [0, `${job.filter((count) => count === 0).length}`] }]
+        : Array.from({ length: asked === 'time()' ? 1 : down }, () => ({ value: [0, '1000'] }));
     response.end(
       JSON.stringify({ data: url.includes('rules') ? { groups: [{ rules }] } : { result } }),
     );
@@ -43,6 +45,7 @@ async function gapWith(
 test.for([
   [[3, 3, 4], [], 0, undefined],
   [[0, 0, 1], [], 0, undefined],
+  [[0, 0, 2], [0, 0, 2], 0, /^job: Prometheus scraped no target of errors for about 2/],
   [[3, 2, 2, 3], [], 0, /^some: .* 1 of 3 targets of errors for about 2/],
   [[1, 0, 1], [3, 2, 3], 0, /^some: .* 1 of 1 target of errors/],
   [[1, 0, 1], [1, 0, 1], 0, /^job: Prometheus scraped no target of errors for about 1/],
