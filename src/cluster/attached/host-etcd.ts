@@ -84,7 +84,12 @@ locate() { # NAME: sets path, as the process would
 differs() { [ -n "$path" ] && ! [ "$root$path" -ef /proc/$pid/exe ] && ! cmp -s "$root$path" /proc/$pid/exe; }
 locate "$(tr '\\0' '\\n' </proc/$pid/cmdline | head -n 1)"
 ! differs || echo "replaced $path"
-for next in $(systemctl show -p ExecStart "$unit" 2>/dev/null | sed -n 's/^ExecStart={ path=\\([^ ]*\\) ;.*/\\1/p' | grep -xE '(.*/)?${etcdNames}'); do
+starts=$(systemctl show -p ExecStart "$unit" 2>/dev/null)
+# A program such as ionice may come before etcd. Later, its name may be that of a user or a folder.
+for next in $({
+  echo "$starts" | sed -n 's/^ExecStart={ path=\\([^ ]*\\) ;.*/\\1/p'
+  echo "$starts" | tr ' ' '\\n' | while read -r word; do case $word in /*) [ ! -f "$root$word" ] || [ ! -x "$root$word" ] || echo "$word" ;; esac; done
+} | grep -xE '(.*/)?${etcdNames}' | head -n 1); do
   locate "$next"
   # A script or launcher may start any program. A launcher lacks the text of \`etcd --version\`.
   ! differs || [ "$(head -c 2 "$root$path")" = '#!' ] || { grep -qs 'etcd Version' "$root$path"; [ $? -eq 1 ]; } || echo "replaced the program in $unit"

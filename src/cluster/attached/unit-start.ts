@@ -7,9 +7,9 @@ import { changed, changedAtMs, scriptsChanged } from './file-times.ts';
 /** Programs that are installed side by side have their version in the name. */
 export const etcdNames = 'etcd(-v?[0-9][-.0-9A-Za-z_]*)?';
 
-/** The flag or its variable, switched on, outside a comment. */
+/** The flag, its variable or its key in YAML, switched on, outside a comment. */
 const forcesCluster =
-  '^([^#;][^#]*)?(-force-new-cluster($|[^=])|(-force-new-cluster|FORCE_NEW_CLUSTER)=.?(1|[tT]|[tT]rue|TRUE)($|[^[:alnum:]]))';
+  '^([^#;][^#]*)?(-force-new-cluster($|[^=])|(force-new-cluster|FORCE_NEW_CLUSTER)(=|.?: *).?(1|[tT]|[tT]rue|TRUE)($|[^[:alnum:]]))';
 
 /**
  * Prints when the files of `$unit` changed, for `unitStartOf`. It also prints its variables, and its command.

@@ -151,7 +151,9 @@ describe.runIf(process.platform === 'linux').each([
   ['a relative path', 'bin/etcd'],
   ['its name', 'PATH=/nowhere:$PWD/bin etcd'],
 ])('a restart of an etcd that was started by %s', (_, start) => {
-  const next = (path: string) => `next() { echo "ExecStart={ path=$PWD/${path} ; argv[]=x }"; }`;
+  const next = (path: string, words = '') =>
+    `next() { echo "ExecStart={ path=$PWD/${path} ; argv[]=x ${words} }"; }`;
+  const newer = 'echo etcd Version >etcd-v4; chmod +x etcd-v4; mkdir etcd';
   test.each([
     ['stays', 'true', undefined],
     ['is installed again', 'rm bin/etcd; cp /bin/sleep bin/etcd', undefined],
@@ -170,6 +172,12 @@ describe.runIf(process.platform === 'linux').each([
       'is not that of its unit',
       `echo etcd Version >etcd-v4; ${next('etcd-v4')}`,
       'in etcd.service',
+    ],
+    ['changes behind ionice', `${newer}; ${next('ionice', '-c2 $PWD/etcd-v4')}`, 'in etcd.service'],
+    [
+      'stays behind ionice',
+      `${newer}; ${next('ionice', '$PWD/etcd $PWD/bin/etcd $PWD/etcd-v4')}`,
+      undefined,
     ],
     ['is missing in its unit', next('etcd-v4'), 'in etcd.service was'],
   ])('whose program %s', async (_what, change, reason) => {

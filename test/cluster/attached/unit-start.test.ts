@@ -127,6 +127,8 @@ onLinux.for([
   ['exec etcd --force-new-cluster', 1000, true],
   ['exec etcd --force-new-cluster=true --name m1', 1000, true],
   ['export ETCD_FORCE_NEW_CLUSTER="true"', 1000, true],
+  ['force-new-cluster: true', 1000, true],
+  ['force-new-cluster: false', 1000, false],
   ['exec etcd --force-new-cluster=false', 1000, false],
   ['exec etcd # --force-new-cluster', 1000, false],
   ['[ ! -e restored ] || exec etcd --force-new-cluster', 2 ** 32, false],
