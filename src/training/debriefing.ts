@@ -72,7 +72,8 @@ export function detours({ commands, lost, outages }: Debriefing, ownPauseMs = 0)
       const more = newlyLost(keys, lost.slice(0, index).findLast((one) => one.keys)?.keys);
       // The loss may be as old as the last time at which the data could be read.
       const before = lost[index - 1];
-      const sinceMs = before !== undefined && before.keys === undefined ? before.t : t;
+      if (before === undefined) return []; // The exercise lost these.
+      const sinceMs = before.keys === undefined ? before.t : t;
       // The text of a command does not tell which files it changed.
       const last = changing(t).at(-1);
       const causes = changing(sinceMs, t).filter((each) => each === last || !startsOrStops(each));

@@ -115,6 +115,7 @@ const debriefing: Debriefing = {
   ],
   hints: [{ t: 7000, text: 'Which members answer?' }],
   lost: [
+    { t: 1, keys: [] },
     { t: 21_000, keys: orders(40) },
     { t: 40_000, keys: [] },
   ],
@@ -162,6 +163,9 @@ test('a few writes do not end the outage of the exercise', () => {
   expect(costsOf({ commands, outages: outages.slice(2), lost: [] })).toHaveLength(1);
 });
 
+test('no command is blamed for what was lost at the first look', () =>
+  expect(costsOf({ lost: [{ t: 21_000, keys: orders(3) }], outages: [] })).toEqual([]));
+
 test('keys that came back do not offset those that were lost', () => {
   const lost = [
     { t: 1, keys: ['config/a', 'config/b'] },
@@ -173,7 +177,10 @@ test('keys that came back do not offset those that were lost', () => {
 });
 
 test('writes are not called lost while a member that may have them cannot be read', () => {
-  const lost = [{ t: 21_000, keys: orders(3), hasUnread: true }];
+  const lost = [
+    { t: 1, keys: [] },
+    { t: 21_000, keys: orders(3), hasUnread: true },
+  ];
   const missing = '3 acknowledged writes are missing on the members that can be read';
   expect(headline({ ...debriefing, lost })).toContain(missing);
   expect(costsOf({ lost, outages: [] })).toEqual([
