@@ -1,6 +1,6 @@
 import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { registerHooks } from 'node:module';
-import { extname, resolve } from 'node:path';
+import { extname } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
 const indexUrl = new URL(`../index${extname(import.meta.url)}`, import.meta.url).href;
@@ -29,7 +29,7 @@ export async function importFile(path: string): Promise<{ readonly default?: unk
     edition = `?edit=${process.hrtime.bigint()}`;
     importedAt.clear();
   }
-  const url = pathToFileURL(resolve(path)).href;
+  const url = pathToFileURL(realpathSync(path)).href;
   importedAt.set(url, changedAt(url));
   return (await import(url + edition)) as { default?: unknown };
 }
@@ -52,7 +52,7 @@ const resolveAndRecord: Hooks['resolve'] = (specifier, context, next) => {
   const [url = '', parent] = [found.url, context.parentURL].map((each) => each?.split('?')[0]);
   if (!url.startsWith('file:') || url === indexUrl || url.includes('/node_modules/')) return found;
   imports.set(parent, (imports.get(parent) ?? new Set<string>()).add(url));
-  if (url.startsWith(ownUrl)) return found;
+  if (url.startsWith(ownUrl) || !importedAt.has(parent ?? '')) return found;
   if (!importedAt.has(url)) importedAt.set(url, changedAt(url));
   return edition ? { ...found, url: url + edition } : found;
 };
@@ -63,3 +63,6 @@ const loadAsModule: Hooks['load'] = (url, context, next) => {
     return next(url, context);
   return next(url, { ...context, format: context.format?.replace('commonjs', 'module') });
 };
+
+/** A stack with the URLs of files as they are. */
+export const withoutEdition = (stack: string): string => stack.replaceAll(/\?edit=\d+/g, '');

@@ -2,6 +2,7 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { z } from 'zod';
 import { DrillError } from '../lib/errors.ts';
+import { withoutEdition } from './import-file.ts';
 
 /**
  * `my-drill.ts:12`: the line of the scenario file `source` that led to `error`, or that sets the invalid
@@ -19,7 +20,7 @@ export function thrownAt(source: string, error: unknown): string | undefined {
   if (!existsSync(source) || !(error instanceof Error)) return undefined;
   const path = realpathSync(source);
   const files = [`${pathToFileURL(path).href}:`, `${path}:`];
-  for (const frame of error.stack?.split('\n') ?? []) {
+  for (const frame of withoutEdition(error.stack ?? '').split('\n')) {
     const file = files.find((each) => /^ +at /.test(frame) && frame.includes(each));
     if (file !== undefined) return `${source}:${frame.split(file)[1]?.split(':')[0]}`;
   }
