@@ -27,7 +27,7 @@ export type Distribution = 'kubeadm' | 'k3s' | 'rke2';
 const mostResources = 4096;
 const mostKeys = 20;
 
-/** The `--etcd-prefix` of an API server, if this is the namespace that every cluster has. */
+/** The prefix of the keys of an API server, if this is the namespace that every cluster has. */
 export function prefixIn({
   key,
   value,
