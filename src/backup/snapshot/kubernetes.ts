@@ -19,6 +19,8 @@ export interface Kubernetes {
   readonly otherOwner?: 'OpenShift' | 'Talos' | 'service';
   /** Nodes of the control plane on which no member runs. */
   readonly withoutEtcd?: readonly string[];
+  /** Of each cluster, if several share this etcd. Only one with a usual prefix tells what runs it. */
+  readonly prefixes?: readonly string[];
 }
 
 export type Distribution = 'kubeadm' | 'k3s' | 'rke2';
@@ -37,12 +39,17 @@ export function prefixIn({
   return isNamespace && isObject(value) ? Buffer.from(key.subarray(0, length)) : undefined;
 }
 
-/** Recognizes Kubernetes by its keys, and counts its objects by resource. */
-export function kubernetesReader(roots: readonly Buffer[] = usualRoots): {
+export const isUsualPrefix = (prefix: Buffer): boolean =>
+  usualRoots.some((root) => root.equals(prefix));
+
+/** Recognizes Kubernetes by its keys, below the usual prefixes and these, and counts its objects by resource. */
+export function kubernetesReader(prefixes: readonly Buffer[] = []): {
   add(kv: Pick<StoredKeyValue, 'key' | 'value'>): void;
   /** Undefined if the snapshot has no objects. */
   read(memberNames?: readonly string[]): Kubernetes | undefined;
 } {
+  const roots = [...usualRoots, ...prefixes].toSorted((a, b) => b.length - a.length);
+  const isShared = prefixes.length > 1;
   const counters = new Map<string, { objects: number; bytes: number }>();
   const encryptedWith = new Set<string>();
   let hasBootstrap = false;
@@ -60,20 +67,21 @@ export function kubernetesReader(roots: readonly Buffer[] = usualRoots): {
       if (ofOpenShift.includes(root)) otherOwner = 'OpenShift';
       hasObject ||= isKubernetesKey(key.toString()) || isObject(value);
       const path = key.toString('utf8', root.length);
-      if (path === 'clusterroles/system:talos-nodes') otherOwner = 'Talos';
-      const owner = ownObjects[path];
-      if (owner === 'kubeadm' && externalEtcd.test(value.toString('latin1')))
-        otherOwner = 'service';
-      else distribution ??= owner;
       const isEncrypted = value.subarray(0, encrypted.length).equals(encrypted);
-      isConfigEncrypted ||= owner === 'kubeadm' && isEncrypted;
-      if (path.startsWith('minions/'))
-        nodes.set(path.slice('minions/'.length), value.includes(controlPlaneLabel));
       const named = resourceOf(path);
       const resource = counters.has(named) || counters.size < mostResources ? named : 'others';
       const { objects, bytes } = counters.get(resource) ?? { objects: 0, bytes: 0 };
       counters.set(resource, { objects: objects + 1, bytes: bytes + key.length + value.length });
       if (encryptedWith.size < mostKeys && isEncrypted) encryptedWith.add(encryptionOf(value));
+      if (isShared && !usualRoots.includes(root)) return;
+      if (path === 'clusterroles/system:talos-nodes') otherOwner = 'Talos';
+      const owner = ownObjects[path];
+      if (owner === 'kubeadm' && externalEtcd.test(value.toString('latin1')))
+        otherOwner = 'service';
+      else distribution ??= owner;
+      isConfigEncrypted ||= owner === 'kubeadm' && isEncrypted;
+      if (path.startsWith('minions/'))
+        nodes.set(path.slice('minions/'.length), value.includes(controlPlaneLabel));
     },
     read(memberNames = []) {
       if (!hasObject && !distribution && !otherOwner) return undefined;
@@ -95,6 +103,7 @@ export function kubernetesReader(roots: readonly Buffer[] = usualRoots): {
         ...(distribution && { distribution }),
         ...(otherOwner && { otherOwner }),
         ...(withoutEtcd.length > 0 && { withoutEtcd }),
+        ...(isShared && { prefixes: prefixes.map(String).toSorted() }),
       };
     },
   };

@@ -4,7 +4,7 @@ import { readSync } from 'node:fs';
 import { DrillError } from '../../lib/errors.ts';
 import type { Rehearsal } from '../../record/rehearsal.ts';
 import { readClusterState } from './cluster-state.ts';
-import { type Kubernetes, kubernetesReader, prefixIn } from './kubernetes.ts';
+import { isUsualPrefix, type Kubernetes, kubernetesReader, prefixIn } from './kubernetes.ts';
 import { prefixCounter, type PrefixCounts } from './prefixes.ts';
 import { liveKeys, revisions } from './revisions.ts';
 import { openSnapshotFile, type SnapshotFile, hashBytes } from './snapshot-file.ts';
@@ -89,17 +89,14 @@ async function summarize(file: SnapshotFile, prefixDepth: number, memberNames: r
     }
     if (sums.revisions % revisionsPerTurn === 0) await breathe(); // Lets other work run, such as the renewal of leases.
   }
-  const found = kubernetes.read(memberNames) ?? (await kubernetesBelow(roots, file, memberNames));
+  const found = (roots.every(isUsualPrefix) ? kubernetes : await readerBelow(roots, file)).read(
+    memberNames,
+  );
   return { ...sums, prefixes: prefixes.counts(), ...(found && { kubernetes: found }) };
 }
 
 /** Reads the file again, because API servers have prefixes of their own. */
-async function kubernetesBelow(
-  roots: readonly Buffer[],
-  file: SnapshotFile,
-  memberNames: readonly string[],
-): Promise<Kubernetes | undefined> {
-  if (roots.length === 0) return undefined;
+async function readerBelow(roots: readonly Buffer[], file: SnapshotFile) {
   const kubernetes = kubernetesReader(roots);
   let read = 0;
   for (const kv of liveKeys(file)) {
@@ -107,7 +104,7 @@ async function kubernetesBelow(
     read += 1;
     if (read % revisionsPerTurn === 0) await breathe();
   }
-  return kubernetes.read(memberNames);
+  return kubernetes;
 }
 
 const revisionsPerTurn = 20_000;

@@ -2,6 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { openSnapshot } from '../../../src/backup/snapshot/open-snapshot.ts';
+import { kubernetesLines } from '../../../src/cli/backup/kubernetes-lines.ts';
 import { openClient } from '../../../src/etcd/client.ts';
 import { snapshot } from '../../../src/etcd/snapshot.ts';
 import { startSingleEtcd } from '../../fixtures/docker/single-etcd.ts';
@@ -22,8 +23,8 @@ test('finds Kubernetes below a prefix of its own', { timeout: 60_000 }, async ()
   await put('/inventory/namespaces/kube-system', 'of another program');
   expect(await found()).toBeUndefined();
 
-  await put('/k8s/prod/namespaces/kube-system', 'k8s\0');
-  await put('/k8s/prod/secrets/default/s', 'k8s:enc:aescbc:v1:key1:');
+  await put('/registry/prod/namespaces/kube-system', 'k8s\0');
+  await put('/registry/prod/secrets/default/s', 'k8s:enc:aescbc:v1:key1:');
   expect(await found()).toMatchObject({
     resources: [
       { resource: 'secrets', objects: 1 },
@@ -31,4 +32,16 @@ test('finds Kubernetes below a prefix of its own', { timeout: 60_000 }, async ()
     ],
     encryptedWith: ['key1 (aescbc)'],
   });
+
+  await put('/registry/prod/secrets/kube-system/k3s-serving', 'k8s\0');
+  await put('/registry/namespaces/kube-system', 'k8s\0');
+  await put('/registry/configmaps/kube-system/kubeadm-config', 'k8s\0');
+  const shared = await found();
+  expect(shared).toMatchObject({ distribution: 'kubeadm', encryptedWith: ['key1 (aescbc)'] });
+  expect(kubernetesLines(shared).slice(0, 2)).toEqual([
+    expect.stringContaining('5 objects of 3 resources'),
+    expect.stringContaining(
+      '2 clusters share this etcd, such as those below /registry/ and /registry/prod/',
+    ),
+  ]);
 });
