@@ -7,7 +7,7 @@ import { DrillError, messageOf } from '../../lib/errors.ts';
 import { recordOf, storedOf } from '../compare/key-record.ts';
 import { liveKeys } from '../snapshot/revisions.ts';
 import { openSnapshotFile, type SnapshotFile } from '../snapshot/snapshot-file.ts';
-import type { Manifest } from './manifest.ts';
+import type { Taken } from './rotate.ts';
 import { writeIn } from './same-origin.ts';
 
 /** Of the backup, with values, and of the cluster, without. */
@@ -20,7 +20,7 @@ const zero = Buffer.of(0);
  * written later or cannot be read shows nothing, and neither does one member that differs from the others.
  */
 export async function hasOtherHistory(
-  { path, manifest }: { readonly path: string; readonly manifest: Pick<Manifest, 'revision'> },
+  { path, manifest }: Taken,
   targets: readonly EtcdTarget[],
 ): Promise<boolean> {
   let isOther = false;
@@ -38,6 +38,21 @@ export async function hasOtherHistory(
     }
   }
   return isOther;
+}
+
+/** Whether a cluster had none of the newest keys of a snapshot at its revision. One that only lost keys has some. Throws `EtcdError`. */
+export async function sharesNoKey(
+  { path, revision }: { readonly path: string; readonly revision: number },
+  client: EtcdClient,
+): Promise<boolean> {
+  using file = openSnapshotFile(path);
+  const newest = liveKeys(file).take(compared.saved).toArray();
+  for (const saved of newest) {
+    const request = { key: saved.key, revision: BigInt(revision) };
+    const { kvs } = await rpc(client, KV.method.range, request, deadlineMs);
+    if (kvs.some((kv) => recordOf(storedOf(kv)) === recordOf(saved))) return false;
+  }
+  return newest.length > 0;
 }
 
 /** The read is linearizable, so a member that only lags catches up first. */

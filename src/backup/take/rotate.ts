@@ -94,7 +94,8 @@ export async function rotate(
         `Warning: kept ${amount(others.length, 'backup')} with this cluster's id but other data or addresses, such as ${others[0].path}. Check whether it is damaged, and give each cluster its own folder. If this cluster has lost its data or changed its addresses, remove its old backups by hand.`,
       );
     const own = backups.filter((backup) => !others.includes(backup));
-    const old = withoutLastFull(await replaced(own, taken, retention, nowMs, warn), own, warn);
+    const due = await replaced(own, taken, retention, nowMs, warn);
+    const old = withoutLastFull(due, earlier(own, taken, nowMs), warn);
     const removed: string[] = [];
     for (const { path } of old) {
       const isThere = existsSync(path);
@@ -137,7 +138,7 @@ async function replaced(
 /** So many times the keys of a later backup mean that clients deleted nearly everything, perhaps by mistake. */
 const emptiedFactor = 10;
 
-/** Spares the newest of the `old` backups that has far more keys than each one that stays. */
+/** Spares the newest of the `old` backups that has far more keys than each of the cluster's `backups` that stays. */
 function withoutLastFull(
   old: readonly KeptBackup[],
   backups: readonly KeptBackup[],

@@ -103,7 +103,7 @@ describe('compares a snapshot with its etcd', { timeout: 60_000 }, () => {
     const ofAnother = { ...file, path: written(folder.path, goldenSnapshot(), 'other.db') };
     expect(await askLive([target], ofAnother)).toEqual({
       kind: 'unknown',
-      reason: expect.stringContaining('had as many keys') as string,
+      reason: expect.stringContaining('had other keys') as string,
     });
     expect(await askLive([target], { ...file, revision: file.revision + 1000 })).toEqual({
       kind: 'unknown',

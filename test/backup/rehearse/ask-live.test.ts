@@ -11,7 +11,7 @@ test('names another cluster, even if that has compacted the revision of the back
       ? answer(RangeResponseSchema, { header })
       : { code: 11, details: 'etcdserver: mvcc: required revision has been compacted' },
   );
-  const backup = { path: 'unread.db', revision: 354, keys: 1 };
+  const backup = { path: 'unread.db', revision: 354 };
   const target = { member: 'live', address: other.address };
   expect(await askLive([target], backup, 'cd')).toEqual({
     kind: 'unknown',

@@ -212,6 +212,10 @@ test.each([
     written(folder.path, JSON.stringify(about), `${about.file}.json`);
     return { path: written(folder.path, bytes, about.file), manifest: about };
   });
+  // From before a restore.
+  const former = manifest(9, { sizeBytes: bytes.length, keys: 500, clusterId: 'c0' });
+  written(folder.path, JSON.stringify(former), `${former.file}.json`);
+  written(folder.path, bytes, former.file);
   const warnings: string[] = [];
   const warn = (text: string) => warnings.push(text);
   const removed = await rotate(folder.path, saved[0] ?? expect.fail(), { last: 2 }, nowMs, warn);
