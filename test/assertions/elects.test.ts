@@ -1164,6 +1164,25 @@ describe('faults overlap for a part of their time', () => {
   });
 });
 
+test.each([
+  [20_900, 'held'],
+  [27_000, 'violated'],
+])('a voter that starts late takes the quorum away; an election at %d is %s', (t, status) => {
+  const events = [
+    ...before,
+    ...faultEvents({ cut: isolate(['m3']), title }),
+    membership('m4', 'voter', 12_000),
+    ...noLeaderReported(three, 13_500),
+    elected('m1', 3, t),
+    leaderSeen('m1', 3, t + 100),
+    memberState('m4', 'starting', 30_000),
+    memberState('m4', 'running', 30_400),
+  ];
+  const verdict = judge(runOf({ events }));
+  expect(verdict.status).toBe(status);
+  expect(verdict.summary).toContain('after quorum returned');
+});
+
 describe('clients are cut off', () => {
   const clients = (...cutOff: readonly string[]): Cut => ({
     links: cutOff.map((member) => ['clients', member]),

@@ -214,16 +214,25 @@ const changesOf = (faults: readonly CutFault[]): Change[] =>
     { fromMs: fault.endsMs, doneMs: reconnectedMs(fault) },
   ]);
 
+/** If a new voter starts later, the time without it is a phase of its own. */
+const addsWithinMs = 2000;
+
 /** When voters joined or left under one of the faults. A new one counts as down until it runs. */
 const voterChanges = (run: RecordedRun, faults: readonly CutFault[]): Change[] =>
   eventsOf(run, 'membership').flatMap(({ t, member, standing }) => {
-    const isMeanwhile = faults.some(({ injectedMs, endsMs }) => injectedMs < t && t < endsMs);
-    if (standing === 'learner' || !isMeanwhile) return [];
+    const isMeanwhile = (atMs: number): boolean =>
+      faults.some(({ injectedMs, endsMs }) => injectedMs < atMs && atMs < endsMs);
+    if (standing === 'learner' || !isMeanwhile(t)) return [];
     const isAwaited = standing === 'voter' && !upAt(run, t).has(member);
-    const runs = eventsOf(run, 'member.state').find(
-      (change) => change.t >= t && change.member === member && change.state === 'running',
+    const [starts, runs] = ['starting', 'running'].map((state) =>
+      eventsOf(run, 'member.state').find(
+        (change) => change.t >= t && change.member === member && change.state === state,
+      ),
     );
-    return { fromMs: t, doneMs: (isAwaited ? runs?.t : undefined) ?? t };
+    const doneMs = (isAwaited ? runs?.t : undefined) ?? t;
+    const fromMs = Math.min(starts?.t ?? t, doneMs);
+    if (fromMs - t < addsWithinMs) return { fromMs: t, doneMs };
+    return [{ fromMs: t, doneMs: t }, ...(isMeanwhile(fromMs) ? [{ fromMs, doneMs }] : [])];
   });
 
 function merged(changes: readonly Change[]): Change[] {
