@@ -96,6 +96,8 @@ function start(
         : [
             `[ "$(${checksumOf(`${stopped}/etcd.yaml`)})" = ${quoted(checksum)} ] || fail 'The paths in etcd.yaml have changed: print the steps again'`,
           ]),
+      `! sed 's/#.*//' ${stopped}/etcd.yaml | grep -i force.new.cluster | grep -qvi =false ||`,
+      `  fail 'Remove --force-new-cluster from ${stopped}/etcd.yaml, and repeat this step: it drops the other members'`,
       `chown -R --reference=. ${incoming}`,
       `[ ! -e member ] || mv member member.before-${id}`,
       `mv ${incoming}/member member`,
