@@ -81,7 +81,10 @@ async function gapOf(
       : undefined;
   if (atStart === 0) {
     // The gap may have begun long before, so only the end shows which jobs have the series.
-    const dark = `count_over_time((max by (job) (up) == 0)[${seconds}s:${step}s]) and on (job) ${had}`;
+    const known = `(max by (job) (last_over_time(up[1h] offset ${seconds}s)) and on (job) ${had})`;
+    const stepsOf = (expr: string): string => `count_over_time((${expr})[${seconds}s:${step}s])`;
+    const seen = `(${stepsOf('max by (job) (up) == 1')} and ${known}) or 0 * ${known}`;
+    const dark = `scalar(${stepsOf('vector(1)')}) - (${seen})`;
     return blindFor(Math.max(0, ...(await query(prometheus, dark)).values));
   }
   if (least === atStart) return undefined;

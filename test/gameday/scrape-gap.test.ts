@@ -26,7 +26,7 @@ async function gapWith(
     const counts = asked.includes('ALERTS') ? [0] : asked.includes('on (job) ') ? ofJobs : own;
     const result = url.includes('query_range')
       ? counts && [{ values: counts.map((count, t) => [t, `${count}`]) }]
-      : asked.startsWith('count_over_time')
+      : asked.includes('count_over_time')
         ? [{ value: [0, `${job.filter((count) => count === 0).length}`] }]
         : Array.from({ length: asked === 'time()' ? 1 : down }, () => ({ value: [0, '1000'] }));
     response.end(
