@@ -1183,6 +1183,20 @@ test.each([
   expect(verdict.summary).toContain('after quorum returned');
 });
 
+test('a voter that starts under a cut returns the quorum', () => {
+  const events = [
+    ...before,
+    membership('m4', 'voter', 9000),
+    ...faultEvents({ cut: isolate(['m3']), title }),
+    ...noLeaderReported(three, 11_500),
+    memberState('m4', 'starting', 14_000),
+    memberState('m4', 'running', 14_200),
+    elected('m1', 3, 15_200),
+    leaderSeen('m1', 3, 15_300),
+  ];
+  expect(judge(runOf({ events }))).toMatchObject({ status: 'held' });
+});
+
 describe('clients are cut off', () => {
   const clients = (...cutOff: readonly string[]): Cut => ({
     links: cutOff.map((member) => ['clients', member]),

@@ -217,12 +217,12 @@ const changesOf = (faults: readonly CutFault[]): Change[] =>
 /** If a new voter starts later, the time without it is a phase of its own. */
 const addsWithinMs = 2000;
 
-/** When voters joined or left under one of the faults. A new one counts as down until it runs. */
+/** When voters joined, first started or left under one of the faults. A new one counts as down until it runs. */
 const voterChanges = (run: RecordedRun, faults: readonly CutFault[]): Change[] =>
   eventsOf(run, 'membership').flatMap(({ t, member, standing }) => {
     const isMeanwhile = (atMs: number): boolean =>
       faults.some(({ injectedMs, endsMs }) => injectedMs < atMs && atMs < endsMs);
-    if (standing === 'learner' || !isMeanwhile(t)) return [];
+    if (standing === 'learner') return [];
     const isAwaited = standing === 'voter' && !upAt(run, t).has(member);
     const [starts, runs] = ['starting', 'running'].map((state) =>
       eventsOf(run, 'member.state').find(
@@ -231,8 +231,11 @@ const voterChanges = (run: RecordedRun, faults: readonly CutFault[]): Change[] =
     );
     const doneMs = (isAwaited ? runs?.t : undefined) ?? t;
     const fromMs = Math.min(starts?.t ?? t, doneMs);
-    if (fromMs - t < addsWithinMs) return { fromMs: t, doneMs };
-    return [{ fromMs: t, doneMs: t }, ...(isMeanwhile(fromMs) ? [{ fromMs, doneMs }] : [])];
+    if (isMeanwhile(t) && fromMs - t < addsWithinMs) return { fromMs: t, doneMs };
+    return [
+      { fromMs: t, doneMs: t },
+      { fromMs, doneMs },
+    ].filter((change) => isMeanwhile(change.fromMs));
   });
 
 function merged(changes: readonly Change[]): Change[] {
