@@ -1197,6 +1197,17 @@ test('a voter that starts under a cut returns the quorum', () => {
   expect(judge(runOf({ events }))).toMatchObject({ status: 'held' });
 });
 
+test('a leader that is discarded under a cut is replaced', () => {
+  const events = [
+    ...before,
+    ...faultEvents({ cut: { ...isolate([]), links: [['clients', 'm3']], scope: 'client' }, title }),
+    memberState('m1', 'removed', 12_000),
+    elected('m2', 3, 13_500),
+    leaderSeen('m2', 3, 13_600),
+  ];
+  expect(judge(runOf({ events })).summary).toContain('New leader in 1.5 s');
+});
+
 describe('clients are cut off', () => {
   const clients = (...cutOff: readonly string[]): Cut => ({
     links: cutOff.map((member) => ['clients', member]),

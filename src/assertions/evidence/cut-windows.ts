@@ -6,7 +6,7 @@ import type { Cut, JournalEventOf } from '../../record/journal/events.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import { sentenceCase } from '../../report/format.ts';
 import { wasCaused } from './caused-exits.ts';
-import { effectAt } from '../../facts/cluster.ts';
+import { effectAt, votersAt } from '../../facts/cluster.ts';
 import { deposedBy, leaderAfter, type Led, rejoinsWithinMs, stillDue } from './phase-leader.ts';
 import { upAt } from '../../facts/quorum-spans.ts';
 
@@ -119,7 +119,9 @@ function otherStops(run: RecordedRun, cuts: readonly CutFault[]): CutFault[] {
     const isByFault = cuts.some(
       (fault) => fault.cut.down?.includes(member) && fault.injectingMs <= t && t <= goneMs(fault),
     );
-    if (!isDown(state) || isByFault) return [];
+    const isDiscarded =
+      state === 'removed' && upAt(run, t).has(member) && votersAt(run, t).includes(member);
+    if (!(isDown(state) || isDiscarded) || isByFault) return [];
     const next = states.slice(index + 1).find((later) => later.member === member);
     const endsMs = next?.t ?? run.events.at(-1)?.t ?? t;
     const back = eventsOf(run, 'view').find(
@@ -151,7 +153,7 @@ function deadMs(
   { t, member, state }: JournalEventOf<'member.state'>,
   endsMs: number,
 ): number {
-  if (state !== 'killed') return state === 'stopped' ? t + stopsWithinMs : t;
+  if (state !== 'killed' && state !== 'removed') return state === 'stopped' ? t + stopsWithinMs : t;
   const gone = eventsOf(run, 'view').find(
     (view) => view.member === member && !view.reachable && t <= view.t && view.t < endsMs,
   );
