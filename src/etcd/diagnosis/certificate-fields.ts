@@ -45,8 +45,11 @@ export function shortLifetimeOf({ validFromDate, validToDate }: X509Certificate)
   return lifetimeMs <= shortMs ? { lifetimeMs } : {};
 }
 
+/** People name their own ones like that, too, but hardly use this curve. */
 export const isAutomatic = (certificate: X509Certificate): boolean =>
-  certificate.subject === 'O=etcd' && isRoot(certificate);
+  certificate.subject === 'O=etcd' &&
+  certificate.publicKey.asymmetricKeyDetails?.namedCurve === 'secp521r1' &&
+  isRoot(certificate);
 
 export const isRoot = (certificate: X509Certificate): boolean =>
   certificate.verify(certificate.publicKey);

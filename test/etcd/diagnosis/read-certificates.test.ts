@@ -135,15 +135,20 @@ test('an intermediate authority counts, and is enough to trust a member', async 
 });
 
 // github.com/etcd-io/etcd/issues/13208
-test('the address in a certificate that etcd made itself does not matter', async () => {
-  await using server = createServer(await automaticCertificate());
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const peerUrls = [`https://127.0.0.1:${(server.address() as AddressInfo).port}`];
-  const peer = { id: '1', name: 'm1', peerUrls, clientUrls: [], isLearner: false };
-  const [found] = await readCertificates([], [peer]);
-  expect(found).toMatchObject({ isAutomatic: true });
-  expect(found).not.toHaveProperty('onlyFor');
-});
+test.for([
+  ['P-521', true],
+  ['P-256', false],
+] as const)(
+  'a certificate of O=etcd with %s is made by etcd, so its address does not matter: %s',
+  async ([curve, is]) => {
+    await using server = createServer(await automaticCertificate(curve));
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const peerUrls = [`https://127.0.0.1:${(server.address() as AddressInfo).port}`];
+    const peer = { id: '1', name: 'm1', peerUrls, clientUrls: [], isLearner: false };
+    const [found] = await readCertificates([], [peer]);
+    expect([found?.isAutomatic === true, found?.onlyFor === undefined]).toEqual([is, is]);
+  },
+);
 
 test('tells authorities with the same name apart', async () => {
   const [ours, other] = [await createAuthority('etcd-ca'), await createAuthority('etcd-ca')];
