@@ -138,22 +138,22 @@ async function replaced(
 /** So many times the keys of a later backup mean that clients deleted nearly everything, perhaps by mistake. */
 const emptiedFactor = 10;
 
-/** Spares the newest of the `old` backups that has far more keys than each of the cluster's `backups` that stays. */
+/** Spares those of the `old` backups, newest first, that have far more keys than each of the cluster's `backups` that stays. */
 function withoutLastFull(
   old: readonly KeptBackup[],
   backups: readonly KeptBackup[],
   warn: (message: string) => void,
 ): readonly KeptBackup[] {
   const staying = backups.filter((backup) => backup.isComplete && !old.includes(backup));
-  const most = Math.max(0, ...staying.map(({ manifest }) => manifest.keys));
-  const full = old.find(
-    ({ isComplete, manifest }) => isComplete && manifest.keys > emptiedFactor * most,
-  );
-  if (full)
+  let most = Math.max(0, ...staying.map(({ manifest }) => manifest.keys));
+  return old.filter(({ path, isComplete, manifest: { keys } }) => {
+    if (!isComplete || keys <= emptiedFactor * most) return true;
     warn(
-      `Warning: kept ${full.path}, which has ${amount(full.manifest.keys, 'key')}: the newer backups have at most ${count(most)}. If the keys were deleted by mistake, write them back with \`drill recover --from\`. Otherwise remove this backup and its manifest.`,
+      `Warning: kept ${path}, which has ${amount(keys, 'key')}: the newer backups have at most ${count(most)}. If the keys were deleted by mistake, write them back with \`drill recover --from\`. Otherwise remove this backup and its manifest.`,
     );
-  return old.filter((backup) => backup !== full);
+    most = keys;
+    return false;
+  });
 }
 
 export async function backupsIn(folder: string): Promise<KeptBackup[]> {

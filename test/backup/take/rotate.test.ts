@@ -189,9 +189,10 @@ test('a damaged backup does not take the place of the last good one', async () =
   expect(warnings).toEqual([expect.stringContaining(`${damaged.path} is damaged`)]);
 });
 
-test.each([
+test.each<[number[], number[]]>([
   [[0, 0, 500, 500], [4]],
   [[49, 0, 500, 9], [4]],
+  [[0, 0, 3, 500], []],
   [
     [50, 0, 500, 500],
     [3, 4],
@@ -221,7 +222,12 @@ test.each([
   const removed = await rotate(folder.path, saved[0] ?? expect.fail(), { last: 2 }, nowMs, warn);
   expect(removed).toEqual(gone.map((days) => saved[days - 1]?.path));
   expect(warnings).toEqual(
-    gone.includes(3) ? [] : [expect.stringContaining('etcd-3-r9.db, which has 500 keys')],
+    [3, 4]
+      .filter((days) => !gone.includes(days))
+      .map(
+        (days) =>
+          expect.stringContaining(`etcd-${days}-r9.db, which has ${keys[days - 1]} keys`) as string,
+      ),
   );
 });
 

@@ -155,12 +155,12 @@ test('the commands for kubeadm run as printed, and keep the old data', () => {
   expect(running).toMatchObject({ status: 1, stderr: expect.stringContaining('still running') });
   expect(readFileSync(join(dataDir, 'member/db'), 'utf8')).toBe('old');
 
-  const manifest = join(root, 'etc/kubernetes/stopped-for-restore/etcd.yaml');
-  const pod = readFileSync(manifest, 'utf8');
-  writeFileSync(manifest, `${pod}\n    - --force-new-cluster\n`);
+  const podFile = join(root, 'etc/kubernetes/stopped-for-restore/etcd.yaml');
+  const pod = readFileSync(podFile, 'utf8');
+  writeFileSync(podFile, `${pod}\n    - --force-new-cluster\n`);
   expect(paste(start, root).stderr).toContain('Remove --force-new-cluster');
   expect(readFileSync(join(dataDir, 'member/db'), 'utf8')).toBe('old');
-  writeFileSync(manifest, `${pod}\n    - --force-new-cluster=false\n  # - --force-new-cluster\n`);
+  writeFileSync(podFile, `${pod}\n    - --force-new-cluster=false\n  # - --force-new-cluster\n`);
 
   expect(paste(start, root)).toMatchObject({
     status: 0,
