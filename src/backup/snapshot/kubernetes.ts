@@ -57,7 +57,7 @@ export function kubernetesReader(prefixes: readonly Buffer[] = []): {
   let isConfigEncrypted = false;
   /** Whether each belongs to the control plane. */
   const nodes = new Map<string, boolean>();
-  let distribution: Distribution | undefined;
+  const owners = new Set<Distribution | 'service'>();
   let otherOwner: Kubernetes['otherOwner'];
   return {
     add({ key, value }) {
@@ -76,15 +76,19 @@ export function kubernetesReader(prefixes: readonly Buffer[] = []): {
       if (isShared && !usualRoots.includes(root)) return;
       if (path === 'clusterroles/system:talos-nodes') otherOwner = 'Talos';
       const owner = ownObjects[path];
-      if (owner === 'kubeadm' && externalEtcd.test(value.toString('latin1')))
-        otherOwner = 'service';
-      else distribution ??= owner;
+      const isExternal = owner === 'kubeadm' && externalEtcd.test(value.toString('latin1'));
+      if (owner) owners.add(isExternal ? 'service' : owner);
       isConfigEncrypted ||= owner === 'kubeadm' && isEncrypted;
       if (path.startsWith('minions/'))
         nodes.set(path.slice('minions/'.length), value.includes(controlPlaneLabel));
     },
     read(memberNames = []) {
-      if (!hasObject && !distribution && !otherOwner) return undefined;
+      if (!hasObject && owners.size === 0 && !otherOwner) return undefined;
+      // A migration may copy the objects of another distribution, but not what is below `/bootstrap/`.
+      const fits = (each: string): boolean => ['k3s', 'rke2'].includes(each) === hasBootstrap;
+      const owner = [...owners].find(fits) ?? [...owners][0];
+      let distribution = owner === 'service' ? undefined : owner;
+      if (owner === 'service') otherOwner ??= owner;
       // kubeadm names its members after their nodes; k3s and RKE2 add a suffix.
       const isOwn = (name: string): boolean =>
         distribution === 'kubeadm'

@@ -117,3 +117,14 @@ test('other programs use /registry/, too', () => {
   expect(read({ '/registry/a.io/orders/x': object })).toBeDefined();
   expect(read({ '/registry/configmaps/a/b': 'k8s\0' })).toBeDefined();
 });
+
+test.each([
+  [{ '/bootstrap/2f5a': '' }, 'k3s'],
+  [{}, 'kubeadm'],
+])('with the objects of two distributions and %j, it is %s', (more, distribution) => {
+  const objects = ['configmaps/kube-system/kubeadm-config', 'secrets/kube-system/k3s-serving'];
+  for (const paths of [objects, objects.toReversed()]) {
+    const stored = Object.fromEntries(paths.map((path) => [`/registry/${path}`, 'k8s\0']));
+    expect(read({ ...stored, ...more })?.distribution).toBe(distribution);
+  }
+});
