@@ -79,14 +79,10 @@ async function gapOf(
     steps > 0
       ? { kind: 'job', text: `Prometheus scraped no target of ${selector} ${during(steps)}` }
       : undefined;
-  if (atStart === 0) {
-    // The gap may have begun long before, so only the end shows which jobs have the series.
-    const known = `(max by (job) (last_over_time(up[1h] offset ${seconds}s)) and on (job) ${had})`;
-    const stepsOf = (expr: string): string => `count_over_time((${expr})[${seconds}s:${step}s])`;
-    const seen = `(${stepsOf('max by (job) (up) == 1')} and ${known}) or 0 * ${known}`;
-    const dark = `scalar(${stepsOf('vector(1)')}) - (${seen})`;
-    return blindFor(Math.max(0, ...(await query(prometheus, dark)).values));
-  }
+  if (atStart === 0)
+    return blindFor(
+      Math.max(0, ...(await query(prometheus, darkSteps(had, seconds, step))).values),
+    );
   if (least === atStart) return undefined;
   const ofJobs = least > 0 ? [] : await countsOf(scraped('job'));
   const blind = blindFor(ofJobs.filter((count) => count === 0).length);
@@ -105,4 +101,15 @@ async function gapOf(
     kind: 'some',
     text: `Prometheus did not scrape ${ofTargets(atStart - least)} ${during(steps)}`,
   };
+}
+
+/**
+ * Counts the steps without a scrape for a gap that may have begun long before, so that only the end shows which jobs
+ * `had` the series: of each job with several targets, and at least how many all jobs shared.
+ */
+function darkSteps(had: string, seconds: number, step: number): string {
+  const stepsOf = (expr: string): string => `count_over_time((${expr})[${seconds}s:${step}s])`;
+  const targets = `(count by (job) (last_over_time(up[1h] offset ${seconds}s)) and on (job) ${had})`;
+  const seen = `((${stepsOf('max by (job) (up) == 1')} and ${targets}) or 0 * ${targets})`;
+  return `scalar(${stepsOf('vector(1)')}) - ((${seen} and ${targets} > 1) or sum(${seen}))`;
 }
