@@ -92,7 +92,8 @@ test('allows a removed member to exit', () => {
   const exit = (detail: string) => [...restart, state(2000, 'exited', detail)];
   const removed = membership('m2', 'out', 2100);
   const asked = 'exit code 2: {"level":"panic","msg":"failed to find local ID in cluster members"}';
-  for (const detail of ['exit code 0: no log', asked]) {
+  const starting = 'exit code 1: {"msg":"listener failed","error":"server is stopping"}';
+  for (const detail of ['exit code 0: no log', asked, starting]) {
     expect(judge(runOf({ events: [...exit(detail), removed] })).status).toBe('held');
     expect(judge(runOf({ events: exit(detail) })).status).toBe('violated');
   }

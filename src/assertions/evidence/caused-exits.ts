@@ -82,6 +82,10 @@ export const noticedDamage = (run: RecordedRun, { member, t, detail = '' }: Stat
       ),
   );
 
+/** The last is of a member that learns of its removal while it starts. */
+const endsAsRemoved =
+  /^exit code 0|failed to find local ID in cluster members|listener failed\W+(?:error\W+)?server is stopping/;
+
 /** How long drill may wait for etcd to acknowledge a removal. */
 const toldWithinMs = 15_000;
 
@@ -90,7 +94,7 @@ const toldWithinMs = 15_000;
  * status just then, it ends with a panic (etcd issue 21966).
  */
 export function wasRemoved(run: RecordedRun, { member, t, detail = '' }: StateChange): boolean {
-  if (!/^exit code 0|failed to find local ID in cluster members/.test(detail)) return false;
+  if (!endsAsRemoved.test(detail)) return false;
   const own = eventsOf(run, 'membership').filter((change) => change.member === member);
   const before = own.findLast((change) => change.t <= t);
   const after = own.find((change) => change.t > t && change.t <= t + toldWithinMs);
