@@ -97,9 +97,13 @@ describe('learners have no vote', () => {
   });
 });
 
-test('a member that was removed is not down beside later cuts', () => {
+test.each([4000, 6000])('a member that left at %d ms is not down beside later cuts', (t) => {
   const cut = isolate(['m1'], { members: ['m1', 'm2'] });
-  const events = [memberState('m3', 'removed', 5000), ...faultEvents({ cut })];
+  const events = [
+    membership('m3', 'out', t),
+    memberState('m3', 'removed', 5000),
+    ...faultEvents({ cut }),
+  ];
   expect(cutWindows(runOf({ events })).map(({ title }) => title)).toEqual(['cut m1 off']);
 });
 

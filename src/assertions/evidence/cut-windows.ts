@@ -123,7 +123,10 @@ function otherStops(run: RecordedRun, cuts: readonly CutFault[]): CutFault[] {
       state === 'removed' && upAt(run, t).has(member) && votersAt(run, t).includes(member);
     if (!(isDown(state) || isDiscarded) || isByFault) return [];
     const next = states.slice(index + 1).find((later) => later.member === member);
-    const endsMs = next?.t ?? run.events.at(-1)?.t ?? t;
+    const out = eventsOf(run, 'membership').find(
+      (later) => isDiscarded && later.member === member && later.t >= t,
+    );
+    const endsMs = (next ?? out)?.t ?? run.events.at(-1)?.t ?? t;
     const back = eventsOf(run, 'view').find(
       (view) => view.member === member && view.t >= endsMs && view.leader !== null,
     );
