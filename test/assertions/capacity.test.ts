@@ -70,6 +70,7 @@ test.each([
     { cpus: 0.2 },
     0.2,
   ],
+  ['the CPU limit of a member, of which it uses 100%', { cpu: 0.25 }, { cpus: 0.2 }, 0.2],
   ['the processors of this machine, which are 97% busy', { syncs: 0.7 }, {}, 0.97],
   ['the disks, which sync 95% of the time', { syncs: 0.95 }, {}, 0.9],
   [

@@ -82,7 +82,7 @@ export const noticedDamage = (run: RecordedRun, { member, t, detail = '' }: Stat
       ),
   );
 
-/** The last is of a member that learns of its removal while it starts. */
+/** A member that learns of its removal during startup exits with `listener failed`. */
 const endsAsRemoved =
   /^exit code 0|failed to find local ID in cluster members|listener failed\W+(?:error\W+)?server is stopping/;
 

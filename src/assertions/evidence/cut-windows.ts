@@ -219,7 +219,7 @@ const changesOf = (faults: readonly CutFault[]): Change[] =>
     { fromMs: fault.endsMs, doneMs: reconnectedMs(fault) },
   ]);
 
-/** If a new voter starts later, the time without it is a phase of its own. */
+/** If a new voter takes longer to start, the wait is judged as a separate phase. */
 const addsWithinMs = 2000;
 
 /** When voters joined, first started or left under one of the faults. A new one counts as down until it runs. */

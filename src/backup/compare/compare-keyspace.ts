@@ -1,4 +1,3 @@
-import { setImmediate as breathe } from 'node:timers/promises';
 import type { EtcdClient } from '../../etcd/client.ts';
 import { readKeys } from '../../etcd/read-keys.ts';
 import type { Rehearsal } from '../../record/rehearsal.ts';
@@ -6,8 +5,7 @@ import { fingerprint, FingerprintSet } from '../snapshot/fingerprints.ts';
 import type { StoredKeyValue } from '../snapshot/key-value.ts';
 import { type SnapshotSummary, usualPrefixDepth } from '../snapshot/open-snapshot.ts';
 import { prefixCounter, type PrefixCounts } from '../snapshot/prefixes.ts';
-import { liveKeys } from '../snapshot/revisions.ts';
-import { openSnapshotFile } from '../snapshot/snapshot-file.ts';
+import { storedKeys } from '../snapshot/stored-keys.ts';
 import { recordOf, storedOf } from './key-record.ts';
 
 export interface Difference {
@@ -62,7 +60,6 @@ export async function compareKeyspace(
 }
 
 const mostDifferences = 20;
-const keysPerTurn = 10_000;
 
 async function differencesOf(
   snapshot: SnapshotSummary,
@@ -105,16 +102,3 @@ const severity = { lost: 0, changed: 1, extra: 2 };
 
 const bySeverity = (a: Difference, b: Difference): number =>
   severity[a.kind] - severity[b.kind] || a.key.compare(b.key);
-
-/** The live keys of a verified snapshot. Reading a file never waits, so it pauses for the timers that renew leases. */
-export async function* storedKeys({
-  path,
-}: Pick<SnapshotSummary, 'path'>): AsyncGenerator<StoredKeyValue, void> {
-  using file = openSnapshotFile(path);
-  let read = 0;
-  for (const kv of liveKeys(file)) {
-    yield kv;
-    read += 1;
-    if (read % keysPerTurn === 0) await breathe();
-  }
-}

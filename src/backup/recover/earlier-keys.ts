@@ -1,6 +1,6 @@
 import type { EtcdClient } from '../../etcd/client.ts';
 import { readKeys } from '../../etcd/read-keys.ts';
-import { storedKeys } from '../compare/compare-keyspace.ts';
+import { storedKeys } from '../snapshot/stored-keys.ts';
 import { storedOf } from '../compare/key-record.ts';
 import type { StoredKeyValue } from '../snapshot/key-value.ts';
 

@@ -6,8 +6,9 @@ import type { Rehearsal } from '../../record/rehearsal.ts';
 import { readClusterState } from './cluster-state.ts';
 import { isUsualPrefix, type Kubernetes, kubernetesReader, prefixIn } from './kubernetes.ts';
 import { prefixCounter, type PrefixCounts } from './prefixes.ts';
-import { liveKeys, revisions } from './revisions.ts';
+import { revisions } from './revisions.ts';
 import { openSnapshotFile, type SnapshotFile, hashBytes } from './snapshot-file.ts';
+import { storedKeys } from './stored-keys.ts';
 
 /** Facts about a snapshot file. It has no keys or values, only prefixes and counts. */
 export type SnapshotSummary = Rehearsal['snapshot'] & {
@@ -43,6 +44,7 @@ export async function openSnapshot(
   const state = readClusterState(file);
   const keyspace = await summarize(
     file,
+    path,
     prefixDepth,
     state.members.map(({ name }) => name),
   );
@@ -58,7 +60,12 @@ export async function openSnapshot(
   };
 }
 
-async function summarize(file: SnapshotFile, prefixDepth: number, memberNames: readonly string[]) {
+async function summarize(
+  file: SnapshotFile,
+  path: string,
+  prefixDepth: number,
+  memberNames: readonly string[],
+) {
   const prefixes = prefixCounter(prefixDepth);
   const kubernetes = kubernetesReader();
   const roots: Buffer[] = [];
@@ -89,21 +96,15 @@ async function summarize(file: SnapshotFile, prefixDepth: number, memberNames: r
     }
     if (sums.revisions % revisionsPerTurn === 0) await breathe(); // Lets other work run, such as the renewal of leases.
   }
-  const found = (roots.every(isUsualPrefix) ? kubernetes : await readerBelow(roots, file)).read(
-    memberNames,
-  );
+  const reader = roots.every(isUsualPrefix) ? kubernetes : await readerBelow(roots, path);
+  const found = reader.read(memberNames);
   return { ...sums, prefixes: prefixes.counts(), ...(found && { kubernetes: found }) };
 }
 
-/** Reads the file again, because API servers have prefixes of their own. */
-async function readerBelow(roots: readonly Buffer[], file: SnapshotFile) {
+/** Reads the file again: custom prefixes of API servers are known only after the first pass. */
+async function readerBelow(roots: readonly Buffer[], path: string) {
   const kubernetes = kubernetesReader(roots);
-  let read = 0;
-  for (const kv of liveKeys(file)) {
-    kubernetes.add(kv);
-    read += 1;
-    if (read % revisionsPerTurn === 0) await breathe();
-  }
+  for await (const kv of storedKeys({ path })) kubernetes.add(kv);
   return kubernetes;
 }
 

@@ -135,7 +135,7 @@ async function replaced(
   }
 }
 
-/** So many times the keys of a later backup mean that clients deleted nearly everything, perhaps by mistake. */
+/** If the number of keys drops by more than this factor, clients may have deleted them by mistake. */
 const emptiedFactor = 10;
 
 /** Spares those of the `old` backups, newest first, that have far more keys than each of the cluster's `backups` that stays. */

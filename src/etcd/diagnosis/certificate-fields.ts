@@ -45,7 +45,7 @@ export function shortLifetimeOf({ validFromDate, validToDate }: X509Certificate)
   return lifetimeMs <= shortMs ? { lifetimeMs } : {};
 }
 
-/** People name their own ones like that, too, but hardly use this curve. */
+/** Hand-made certificates may have the same subject, but rarely use the curve that etcd picks. */
 export const isAutomatic = (certificate: X509Certificate): boolean =>
   certificate.subject === 'O=etcd' &&
   certificate.publicKey.asymmetricKeyDetails?.namedCurve === 'secp521r1' &&

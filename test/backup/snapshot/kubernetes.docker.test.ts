@@ -8,7 +8,7 @@ import { snapshot } from '../../../src/etcd/snapshot.ts';
 import { startSingleEtcd } from '../../fixtures/docker/single-etcd.ts';
 import { temporaryFolder } from '../../fixtures/snapshots.ts';
 
-test('finds Kubernetes below a prefix of its own', { timeout: 60_000 }, async () => {
+test('finds Kubernetes under a custom prefix', { timeout: 60_000 }, async () => {
   await using etcd = await startSingleEtcd();
   await using client = openClient({ member: 'etcd', address: etcd.address });
   using folder = temporaryFolder();
