@@ -70,6 +70,19 @@ export async function query(prometheus: string, promql: string, at?: number): Pr
   };
 }
 
+const jobsAnswer = z.object({
+  data: z.object({
+    result: z.array(z.object({ metric: z.object({ job: z.string().default('') }), value: sample })),
+  }),
+});
+
+/** The values of a query that is aggregated `by (job)`. */
+export async function queryByJob(prometheus: string, promql: string): Promise<Map<string, number>> {
+  const path = `api/v1/query?query=${encodeURIComponent(promql)}`;
+  const { result } = jobsAnswer.parse(await get(prometheus, path)).data;
+  return new Map(result.map(({ metric, value: [, text] }) => [metric.job, numberOf(text)]));
+}
+
 const rangeAnswer = z.object({
   data: z.object({ result: z.array(z.object({ values: z.array(sample) })) }),
 });

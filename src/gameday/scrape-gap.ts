@@ -1,4 +1,4 @@
-import { query, queryRange, type Recorded } from '../alerts/prometheus.ts';
+import { query, queryByJob, queryRange, type Recorded } from '../alerts/prometheus.ts';
 import { rulesBehind, selectorsOf } from '../alerts/promql.ts';
 import { messageOf } from '../lib/errors.ts';
 import { amount, duration } from '../report/format.ts';
@@ -79,13 +79,16 @@ async function gapOf(
     steps > 0
       ? { kind: 'job', text: `Prometheus scraped no target of ${selector} ${during(steps)}` }
       : undefined;
-  if (atStart === 0)
-    return blindFor(
-      Math.max(0, ...(await query(prometheus, darkSteps(had, seconds, step))).values),
-    );
+  if (atStart === 0) {
+    // The gap may have begun long before, so only the end shows which jobs have the series.
+    const targets = `count by (job) (last_over_time(up[1h] offset ${seconds}s)) and on (job) ${had}`;
+    const groups = groupsOf(await queryByJob(prometheus, targets));
+    const ofGroups = await Promise.all(groups.map((up) => countsOf(`(${up}) == 1`)));
+    return blindFor(Math.max(0, ...ofGroups.map(zerosIn)));
+  }
   if (least === atStart) return undefined;
   const ofJobs = least > 0 ? [] : await countsOf(scraped('job'));
-  const blind = blindFor(ofJobs.filter((count) => count === 0).length);
+  const blind = blindFor(zerosIn(ofJobs));
   if (blind) return blind;
   // Another job may be another cluster. One with a single target may be one member.
   const jobs = `count by (job) (up and on (job) ${had}) > 1`;
@@ -103,13 +106,12 @@ async function gapOf(
   };
 }
 
-/**
- * Counts the steps without a scrape for a gap that may have begun long before, so that only the end shows which jobs
- * `had` the series: of each job with several targets, and at least how many all jobs shared.
- */
-function darkSteps(had: string, seconds: number, step: number): string {
-  const stepsOf = (expr: string): string => `count_over_time((${expr})[${seconds}s:${step}s])`;
-  const targets = `(count by (job) (last_over_time(up[1h] offset ${seconds}s)) and on (job) ${had})`;
-  const seen = `((${stepsOf('max by (job) (up) == 1')} and ${targets}) or 0 * ${targets})`;
-  return `scalar(${stepsOf('vector(1)')}) - ((${seen} and ${targets} > 1) or sum(${seen}))`;
+const zerosIn = (counts: readonly number[]): number => counts.filter((count) => count === 0).length;
+
+/** The targets that must not all be down at once: those of each job with several, or else of all jobs. */
+function groupsOf(targetsByJob: ReadonlyMap<string, number>): string[] {
+  const upOf = ([job]: [string, number]): string => `up{job=${JSON.stringify(job)}}`;
+  const jobs = [...targetsByJob];
+  const large = jobs.filter(([, targets]) => targets > 1);
+  return large.length > 0 || jobs.length === 0 ? large.map(upOf) : [jobs.map(upOf).join(' or ')];
 }

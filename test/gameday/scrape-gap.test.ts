@@ -23,11 +23,11 @@ async function gapWith(
   await using server = createServer(({ url = '' }, response) => {
     const asked = new URL(url, 'http://localhost').searchParams.get('query') ?? '';
     const ofJobs = asked.includes('count by (job)') ? unscrapedJobs : job;
-    const counts = asked.includes('ALERTS') ? [0] : asked.includes('on (job) ') ? ofJobs : own;
+    const counts = asked.includes('ALERTS') ? [0] : /on \(job\) |job=/.test(asked) ? ofJobs : own;
     const result = url.includes('query_range')
       ? counts && [{ values: counts.map((count, t) => [t, `${count}`]) }]
-      : asked.includes('count_over_time')
-        ? [{ value: [0, `${job.filter((count) => count === 0).length}`] }]
+      : asked.startsWith('count by (job)')
+        ? [{ metric: { job: 'etcd' }, value: [0, '3'] }]
         : Array.from({ length: asked === 'time()' ? 1 : down }, () => ({ value: [0, '1000'] }));
     response.end(
       JSON.stringify({ data: url.includes('rules') ? { groups: [{ rules }] } : { result } }),
