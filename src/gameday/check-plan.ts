@@ -21,6 +21,7 @@ import { faultNamed } from '../faults/registry.ts';
 import { durationMs, formatDuration } from '../lib/duration.ts';
 import { messageOf } from '../lib/errors.ts';
 import { type Reading, read } from './conditions.ts';
+import { dataAgeMs, nothingScraped } from './data-age.ts';
 import { silence } from './expect-alert.ts';
 import { startHeartbeat } from './heartbeat.ts';
 import { identityOf, requireNewest } from './perform-stage.ts';
@@ -69,8 +70,15 @@ export async function checkPlan(
     what: 'Room for the writes of drill',
     problem: heartbeat.refusal() ?? (await whyNotWrite(members, login)),
   };
-  const conditions = await checkConditions(plan, (condition) => read(condition, now));
+  const conditions = await checkConditions(plan, (condition) => readScraped(condition, now));
   return [...health, room, ...stages, ...conditions];
+}
+
+/** Without scrapes, alerts are silent, and the day would wait for a sample in vain. */
+async function readScraped(...[condition, pauses]: Parameters<typeof read>): Promise<Reading> {
+  const reading = await read(condition, pauses);
+  const isBlind = reading.state === 'holds' && (await dataAgeMs(condition)) === Infinity;
+  return isBlind ? { state: 'no data', value: nothingScraped } : reading;
 }
 
 /** Asks the guard that precedes every fault. */

@@ -22,6 +22,9 @@ interface Read extends Moment {
   readonly selector: string;
 }
 
+/** What an infinite age means. */
+export const nothingScraped = 'Prometheus scrapes nothing for it, or has not evaluated its rule';
+
 /**
  * How old the oldest series behind a query, or behind the last evaluation of an alert, is by the clock of Prometheus.
  * Infinite if nothing is scraped for it; 0 if it is not known.

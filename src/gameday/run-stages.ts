@@ -2,6 +2,7 @@ import { durationMs } from '../lib/duration.ts';
 import { messageOf } from '../lib/errors.ts';
 import { duration } from '../report/format.ts';
 import type { Reading } from './conditions.ts';
+import { nothingScraped } from './data-age.ts';
 import type { Day } from './day.ts';
 import { expectAlert, silence } from './expect-alert.ts';
 import {
@@ -183,7 +184,7 @@ async function awaitScrape(
           state: 'no data',
           value: Number.isFinite(ageMs)
             ? `the newest sample of a series is ${duration(ageMs)} old, as the condition reads it`
-            : 'Prometheus scrapes nothing for it, or has not evaluated its rule',
+            : nothingScraped,
           isStopCondition: !plan.hypothesis.includes(condition),
         };
       await clock.sleep(lookEveryMs, stop.signal);
