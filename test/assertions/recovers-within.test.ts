@@ -313,7 +313,7 @@ describe('without a fault, but with a leader that the scenario killed', () => {
     expect(judge(runOf({ events, operations })).status).toBe('held');
   });
 
-  test.each(['paused', 'stopped'] as const)('judges a member that was %s, too', (state) => {
+  test.each(['paused', 'stopped', 'removed'] as const)('judges a member that was %s, too', (state) => {
     const operations = [...steady('m2', 8000, 10_000), unanswered, ...steady('m2', 18_000, 30_000)];
     const down = [...events.slice(0, -1), memberState('m1', state, 10_000)];
     expect(judge(runOf({ events: down, operations }))).toMatchObject({

@@ -1,12 +1,13 @@
 import type { CutEffect } from '../../facts/quorum.ts';
 import { electionsOf, wasAskedFor } from '../../facts/elections.ts';
 import { faultsOf, type Fault } from '../../facts/faults.ts';
+import { isDiscard } from '../../facts/stops.ts';
 import { epochTitle } from '../../record/history/epoch.ts';
 import type { Cut, JournalEventOf } from '../../record/journal/events.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import { sentenceCase } from '../../report/format.ts';
 import { wasCaused } from './caused-exits.ts';
-import { effectAt, votersAt } from '../../facts/cluster.ts';
+import { effectAt } from '../../facts/cluster.ts';
 import { deposedBy, leaderAfter, type Led, rejoinsWithinMs, stillDue } from './phase-leader.ts';
 import { upAt } from '../../facts/quorum-spans.ts';
 
@@ -119,8 +120,7 @@ function otherStops(run: RecordedRun, cuts: readonly CutFault[]): CutFault[] {
     const isByFault = cuts.some(
       (fault) => fault.cut.down?.includes(member) && fault.injectingMs <= t && t <= goneMs(fault),
     );
-    const isDiscarded =
-      state === 'removed' && upAt(run, t).has(member) && votersAt(run, t).includes(member);
+    const isDiscarded = isDiscard(run, change);
     if (!(isDown(state) || isDiscarded) || isByFault) return [];
     const next = states.slice(index + 1).find((later) => later.member === member);
     const out = eventsOf(run, 'membership').find(
