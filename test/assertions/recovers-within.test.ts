@@ -313,14 +313,21 @@ describe('without a fault, but with a leader that the scenario killed', () => {
     expect(judge(runOf({ events, operations })).status).toBe('held');
   });
 
-  test.each(['paused', 'stopped', 'removed'] as const)('judges a member that was %s, too', (state) => {
-    const operations = [...steady('m2', 8000, 10_000), unanswered, ...steady('m2', 18_000, 30_000)];
-    const down = [...events.slice(0, -1), memberState('m1', state, 10_000)];
-    expect(judge(runOf({ events: down, operations }))).toMatchObject({
-      status: 'violated',
-      summary: `Writes resumed after 8.1 s (limit 5 s): m1 was ${state}`,
-    });
-  });
+  test.each(['paused', 'stopped', 'removed'] as const)(
+    'judges a member that was %s, too',
+    (state) => {
+      const operations = [
+        ...steady('m2', 8000, 10_000),
+        unanswered,
+        ...steady('m2', 18_000, 30_000),
+      ];
+      const down = [...events.slice(0, -1), memberState('m1', state, 10_000)];
+      expect(judge(runOf({ events: down, operations }))).toMatchObject({
+        status: 'violated',
+        summary: `Writes resumed after 8.1 s (limit 5 s): m1 was ${state}`,
+      });
+    },
+  );
 
   test('excuses the time without a majority', () => {
     const back = [memberState('m3', 'killed', 10_000), memberState('m3', 'running', 17_000)];

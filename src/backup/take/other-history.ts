@@ -40,19 +40,20 @@ export async function hasOtherHistory(
   return isOther;
 }
 
-/** Whether a cluster had none of the newest keys of a snapshot at its revision. One that only lost keys has some. Throws `EtcdError`. */
-export async function sharesNoKey(
+/**
+ * Whether a cluster lacked the newest key of a snapshot at its revision. One that was restored from an older backup
+ * shares the others. Throws `EtcdError`.
+ */
+export async function lacksNewestKey(
   { path, revision }: { readonly path: string; readonly revision: number },
   client: EtcdClient,
 ): Promise<boolean> {
   using file = openSnapshotFile(path);
-  const newest = liveKeys(file).take(compared.saved).toArray();
-  for (const saved of newest) {
-    const request = { key: saved.key, revision: BigInt(revision) };
-    const { kvs } = await rpc(client, KV.method.range, request, deadlineMs);
-    if (kvs.some((kv) => recordOf(storedOf(kv)) === recordOf(saved))) return false;
-  }
-  return newest.length > 0;
+  const [newest] = liveKeys(file);
+  if (newest === undefined) return false;
+  const request = { key: newest.key, revision: BigInt(revision) };
+  const { kvs } = await rpc(client, KV.method.range, request, deadlineMs);
+  return !kvs.some((kv) => recordOf(storedOf(kv)) === recordOf(newest));
 }
 
 /** The read is linearizable, so a member that only lags catches up first. */

@@ -100,11 +100,14 @@ describe('compares a snapshot with its etcd', { timeout: 60_000 }, () => {
       kind: 'found',
       value: { endpoint: etcd.address, keys: file.keys },
     });
-    const ofAnother = { ...file, path: written(folder.path, goldenSnapshot(), 'other.db') };
-    expect(await askLive([target], ofAnother)).toEqual({
-      kind: 'unknown',
-      reason: expect.stringContaining('had other keys') as string,
-    });
+    const ofClone = changed((data) => replace(data, 'twice', 'other'), readFileSync(file.path));
+    for (const other of [goldenSnapshot(), ofClone])
+      expect(
+        await askLive([target], { ...file, path: written(folder.path, other, 'other.db') }),
+      ).toEqual({
+        kind: 'unknown',
+        reason: expect.stringContaining('had other keys') as string,
+      });
     expect(await askLive([target], { ...file, revision: file.revision + 1000 })).toEqual({
       kind: 'unknown',
       reason: `The live cluster has not reached revision ${file.revision + 1000}: it is another cluster, or was restored since (Range on etcd failed: etcdserver: mvcc: required revision is a future revision (gRPC code 11))`,
