@@ -28,6 +28,7 @@ test.for<[Stage[], number | undefined]>([
   [[{ backup: 'weekly' }, { fault: 'pause' }], 10_000],
   [[{ drill: 'steady-state' }, { backup: 'backups' }, { drill: 'kill' }], undefined],
   [[{ backup: 'weekly' }, { rehearse: 'weekly' }], undefined],
+  [[{ exercise: 'lost-quorum' }, { fault: 'pause' }], 1_800_000],
   [
     [{ fault: 'stop' }, { pause: 'Talk', for: '1h' }, { drill: 'kill' }, { pause: 'Talk' }],
     3_640_000,
