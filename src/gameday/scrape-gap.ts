@@ -60,58 +60,47 @@ async function gapOf(
   const range = { from: now - seconds, to: now, step };
   // A series may end for good reasons; only a failed scrape, or a target that is gone, is a gap.
   const had = `last_over_time(${selector}[${seconds + 300}s])`;
-  const scraped = (labels: string): string =>
-    `(up and on (job, instance) (${selector} or (up == 1 and on (${labels}) ${had})))`;
   const countsOf = async (series: string): Promise<number[]> => {
     const [counts = []] = await queryRange(prometheus, `count(${series}) or vector(0)`, range);
     return counts.map(([, count]) => count);
   };
-  const counts = await countsOf(scraped('job, instance'));
+  const during = (steps: number) => `for about ${duration(1000 * step * steps)}`;
+  const counts = await countsOf(
+    `up and on (job, instance) (${selector} or (up == 1 and on (job, instance) ${had}))`,
+  );
   const [atStart = 0] = counts;
   const lost = `up == 0 and on (job, instance) ${selector} offset ${seconds}s unless on (job, instance) ${selector}`;
   const down = mayStayDown ? 0 : (await query(prometheus, lost)).values.length;
   const ofTargets = (count: number) => `${count} of ${amount(atStart, 'target')} of ${selector}`;
   if (down > 0)
     return { kind: 'ongoing', text: `Prometheus still cannot scrape ${ofTargets(down)}` };
-  const least = Math.min(atStart, ...counts);
-  const during = (steps: number) => `for about ${duration(1000 * step * steps)}`;
-  const blindFor = (steps: number): ScrapeGap | undefined =>
-    steps > 0
-      ? { kind: 'job', text: `Prometheus scraped no target of ${selector} ${during(steps)}` }
-      : undefined;
-  if (atStart === 0) {
-    // The gap may have begun long before, so only the end shows which jobs have the series.
-    const targets = `count by (job) (last_over_time(up[1h] offset ${seconds}s)) and on (job) ${had}`;
-    const groups = groupsOf(await queryByJob(prometheus, targets));
-    const ofGroups = await Promise.all(groups.map((up) => countsOf(`(${up}) == 1`)));
-    return blindFor(Math.max(0, ...ofGroups.map(zerosIn)));
+  // A gap may have begun long before, so only the end shows which jobs have the series.
+  const returned = `up and on (job) last_over_time(up[1h] offset ${seconds}s)`;
+  const targets = `(count by (job) (up offset ${seconds}s) or count by (job) (${returned})) and on (job) ${had}`;
+  for (const jobs of groupsOf(await queryByJob(prometheus, targets))) {
+    const names = jobs.map((job) => JSON.stringify(job));
+    const up = names.map((name) => `up{job=${name}}`).join(' or ');
+    // A condition on `up` itself sees a failed scrape.
+    const scraped = await countsOf(`(${up}) and on (job, instance) (up == 1 or ${selector})`);
+    const dark = scraped.filter((count) => count === 0).length;
+    const where = names.length === 1 ? ` in the job ${names[0]}` : '';
+    if (dark > 0)
+      return {
+        kind: 'job',
+        text: `Prometheus scraped no target of ${selector}${where} ${during(dark)}`,
+      };
   }
-  if (least === atStart) return undefined;
-  const ofJobs = least > 0 ? [] : await countsOf(scraped('job'));
-  const blind = blindFor(zerosIn(ofJobs));
-  if (blind) return blind;
-  // Another job may be another cluster. One with a single target may be one member.
-  const jobs = `count by (job) (up and on (job) ${had}) > 1`;
-  const unscraped = await countsOf(`${jobs} unless on (job) ${scraped('job')}`);
-  const partly = unscraped.filter((count) => count > (unscraped[0] ?? 0));
-  if (partly.length > 0)
-    return {
-      kind: 'job',
-      text: `Prometheus scraped no target in one of the jobs of ${selector} ${during(partly.length)}`,
-    };
   const steps = counts.filter((count) => count < atStart).length;
+  if (steps === 0) return undefined;
   return {
     kind: 'some',
-    text: `Prometheus did not scrape ${ofTargets(atStart - least)} ${during(steps)}`,
+    text: `Prometheus did not scrape ${ofTargets(atStart - Math.min(...counts))} ${during(steps)}`,
   };
 }
 
-const zerosIn = (counts: readonly number[]): number => counts.filter((count) => count === 0).length;
-
-/** The targets that must not all be down at once: those of each job with several, or else of all jobs. */
-function groupsOf(targetsByJob: ReadonlyMap<string, number>): string[] {
-  const upOf = ([job]: [string, number]): string => `up{job=${JSON.stringify(job)}}`;
-  const jobs = [...targetsByJob];
-  const large = jobs.filter(([, targets]) => targets > 1);
-  return large.length > 0 || jobs.length === 0 ? large.map(upOf) : [jobs.map(upOf).join(' or ')];
+/** The jobs that must not all be down at once. A job may be a cluster, but one with a single target may be one member. */
+function groupsOf(targetsByJob: ReadonlyMap<string, number>): string[][] {
+  const jobs = [...targetsByJob.keys()];
+  const clusters = [...targetsByJob].flatMap(([job, targets]) => (targets > 1 ? [[job]] : []));
+  return clusters.length > 0 || jobs.length === 0 ? clusters : [jobs];
 }

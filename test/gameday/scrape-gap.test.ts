@@ -17,17 +17,17 @@ async function gapWith(
   job: readonly number[],
   down: number,
   condition: Condition = { alert: 'Errors' },
-  unscrapedJobs = [0],
+  otherJob = [2],
   mayStayDown = false,
 ) {
   await using server = createServer(({ url = '' }, response) => {
     const asked = new URL(url, 'http://localhost').searchParams.get('query') ?? '';
-    const ofJobs = asked.includes('count by (job)') ? unscrapedJobs : job;
-    const counts = asked.includes('ALERTS') ? [0] : /on \(job\) |job=/.test(asked) ? ofJobs : own;
+    const ofJob = asked.includes('job="other"') ? otherJob : job;
+    const counts = asked.includes('ALERTS') ? [0] : asked.includes('job=') ? ofJob : own;
     const result = url.includes('query_range')
       ? counts && [{ values: counts.map((count, t) => [t, `${count}`]) }]
-      : asked.startsWith('count by (job)')
-        ? [{ metric: { job: 'etcd' }, value: [0, '3'] }]
+      : asked.includes('count by (job)')
+        ? ['etcd', 'other'].map((name) => ({ metric: { job: name }, value: [0, '3'] }))
         : Array.from({ length: asked === 'time()' ? 1 : down }, () => ({ value: [0, '1000'] }));
     response.end(
       JSON.stringify({ data: url.includes('rules') ? { groups: [{ rules }] } : { result } }),
@@ -45,10 +45,20 @@ async function gapWith(
 test.for([
   [[3, 3, 4], [], 0, undefined],
   [[0, 0, 1], [], 0, undefined],
-  [[0, 0, 2], [0, 0, 2], 0, /^job: Prometheus scraped no target of errors for about 2/],
+  [
+    [0, 0, 2],
+    [0, 0, 2],
+    0,
+    /^job: Prometheus scraped no target of errors in the job "etcd" for about 2/,
+  ],
   [[3, 2, 2, 3], [], 0, /^some: .* 1 of 3 targets of errors for about 2/],
   [[1, 0, 1], [3, 2, 3], 0, /^some: .* 1 of 1 target of errors/],
-  [[1, 0, 1], [1, 0, 1], 0, /^job: Prometheus scraped no target of errors for about 1/],
+  [
+    [1, 0, 1],
+    [1, 0, 1],
+    0,
+    /^job: Prometheus scraped no target of errors in the job "etcd" for about 1/,
+  ],
   [[3, 2, 2], [], 1, /^ongoing: Prometheus still cannot scrape 1 of 3 targets of errors$/],
   [undefined, [], 0, /^unknown: the scrapes of errors could not be checked/],
 ] as const)('scraped targets %j, in the job %j, %d still down', async ([own, job, down, said]) => {
@@ -66,10 +76,16 @@ test('an alert that reads another one has its gaps', async () => {
 });
 
 test.for([
-  [[0, 1, 0], 'job'],
-  [[1, 1, 1], 'some'],
-] as const)('another job hides no gap: %j jobs without scrapes', async ([jobs, kind]) => {
-  expect((await gapWith([4, 1, 4], [4, 1, 4], 0, undefined, [...jobs]))?.kind).toBe(kind);
+  [
+    [5, 3, 5],
+    [2, 0, 2],
+  ],
+  [
+    [3, 3, 5],
+    [0, 0, 2],
+  ],
+])('%j targets hide no gap in a job with %j', async ([own, other]) => {
+  expect((await gapWith(own, [3, 3, 3], 0, undefined, other))?.text).toContain('the job "other"');
 });
 
 test.for([
