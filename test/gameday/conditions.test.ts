@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { judgeQuery, judgeWrites, read } from '../../src/gameday/conditions.ts';
+import { judgeQuery, judgeWrites, type LookBack, read } from '../../src/gameday/conditions.ts';
 import type { Condition } from '../../src/gameday/plan.ts';
 import { numberOf } from '../../src/alerts/prometheus.ts';
 
@@ -303,4 +303,12 @@ test('a lost answer about the rules does not hide a missing rule for the rest of
 test('a silent alert tells that another one which it reads fires', async () => {
   expect((await ask({ alert: 'Late' })).readsFiring).toBe(true);
   expect((await ask({ alert: 'Page' })).readsFiring).toBeUndefined();
+});
+
+test('a value that is broken counts, and so does one of the past, even if a rule fails now', async () => {
+  const failing = { prometheus: address, query: 'job:join or vector(0)' };
+  const stateOf = async (condition: LookBack) => (await read(condition, () => [])).state;
+  expect(await stateOf({ ...failing, is: '< +Inf' })).toBe('no data');
+  expect(await stateOf({ ...failing, is: '== +Inf' })).toBe('broken');
+  expect(await stateOf({ ...failing, is: '< +Inf', isLookBack: true })).toBe('holds');
 });
