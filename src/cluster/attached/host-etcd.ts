@@ -16,6 +16,7 @@ import {
   startsCommand,
 } from './host-service.ts';
 import { hostPrograms, whyDataIsLost } from './limits.ts';
+import { replacedProgram } from './replaced-program.ts';
 import { etcdNames, nextInvocationOf, printUnitStart, unitStartOf } from './unit-start.ts';
 
 /** An etcd process on a host, and what the host offers. */
@@ -69,31 +70,6 @@ export const controls = `controls() {
   main=\${main#MainPID=}
   [ "$main" = "$2" ] || { grep -qxE '(ba|da)?sh' "/proc/$main/comm" 2>/dev/null && [ "$(pgrep -P "$main")" = "$2" ]; }
 }`;
-
-/** Prints what leads to another program than the process `$pid` runs: the name by which it was started, or its `$unit`. */
-export const replacedProgram = `root=/proc/$pid/root
-locate() { # NAME: sets path, as the process would
-  case $1 in
-    /*) path=$1; return ;;
-    */*) folders=$(readlink /proc/$pid/cwd) ;;
-    *) folders=$(tr '\\0' '\\n' </proc/$pid/environ | sed -n 's/^PATH=//p' | tr : ' ') ;;
-  esac
-  for folder in $folders; do path=$folder/\${1#./}; [ ! -x "$root$path" ] || return; done
-  path=$(readlink /proc/$pid/exe | sed -n 's/ (deleted)$//p')
-}
-differs() { [ -n "$path" ] && ! [ "$root$path" -ef /proc/$pid/exe ] && ! cmp -s "$root$path" /proc/$pid/exe; }
-locate "$(tr '\\0' '\\n' </proc/$pid/cmdline | head -n 1)"
-! differs || echo "replaced $path"
-starts=$(systemctl show -p ExecStart "$unit" 2>/dev/null)
-# A program such as ionice may come before etcd. Later, its name may be that of a user or a folder.
-for next in $({
-  echo "$starts" | sed -n 's/^ExecStart={ path=\\([^ ]*\\) ;.*/\\1/p'
-  echo "$starts" | tr ' ' '\\n' | while read -r word; do case $word in /*) [ ! -f "$root$word" ] || [ ! -x "$root$word" ] || echo "$word" ;; esac; done
-} | grep -xE '(.*/)?${etcdNames}' | head -n 1); do
-  locate "$next"
-  # A script or launcher may start any program. A launcher lacks the text of \`etcd --version\`.
-  ! differs || [ "$(head -c 2 "$root$path")" = '#!' ] || { grep -qs 'etcd Version' "$root$path"; [ $? -eq 1 ]; } || echo "replaced the program in $unit"
-done`;
 
 const describe = `
 ${podFolders}

@@ -11,6 +11,14 @@ export const etcdNames = 'etcd(-v?[0-9][-.0-9A-Za-z_]*)?';
 const forcesCluster =
   '^([^#;][^#]*)?(-force-new-cluster($|[^=])|(force-new-cluster|FORCE_NEW_CLUSTER)(=|.?: *).?(1|[tT]|[tT]rue|TRUE)($|[^[:alnum:]]))';
 
+/** Sets `loaded` to the files of `$unit` that systemd has read, and `added` to the others. */
+export const findUnitFiles = `show() { systemctl show -p "$1" "$unit" | sed "s/^$1=//"; }
+loaded=$(show FragmentPath; show DropInPaths | tr ' ' '\\n')
+# systemd does not ask for a reload after the first drop-in of a unit.
+added=$(for folder in $(systemctl show -p UnitPath | sed 's/^UnitPath=//'); do
+  for each in "$folder/$unit.d"/*.conf; do [ ! -s "$each" ] || echo "$loaded" | grep -qF "/\${each##*/}" || echo "$each"; done
+done)`;
+
 /**
  * Prints when the files of `$unit` changed, for `unitStartOf`. It also prints its variables, and its command.
  * They show what times miss, such as a removed file.
@@ -18,16 +26,11 @@ const forcesCluster =
 export const printUnitStart = `(
 ${changed}
 ${scriptsChanged}
-show() { systemctl show -p "$1" "$unit" | sed "s/^$1=//"; }
+${findUnitFiles}
 is_program() { [ "$(head -c 4 "$1" | tail -c 3 | tr -d '\\0')" = ELF ]; }
 forces() {
   while read -r each; do ! grep -qE '${forcesCluster}' "$each" || changed "$each" | sed 's/^changed/forces/'; done
 }
-loaded=$(show FragmentPath; show DropInPaths | tr ' ' '\\n')
-# systemd does not ask for a reload after the first drop-in of a unit.
-added=$(for folder in $(systemctl show -p UnitPath | sed 's/^UnitPath=//'); do
-  for each in "$folder/$unit.d"/*.conf; do [ ! -s "$each" ] || echo "$loaded" | grep -qF "/\${each##*/}" || echo "$each"; done
-done)
 on_disk() { printf '%s\\n' "$loaded" "$added" | while read -r each; do echo "$each"; sed -n 's/^EnvironmentFile=-\\{0,1\\}//p' <"$each"; echo; done; }
 program=$(show ExecStart | sed -n 's/^{ path=\\([^;]*\\) ;.*/\\1/p')
 words_of() { show "$1" | sed -n 's/^{ path=[^;]*; argv\\[\\]=\\(.*\\) ; ignore_errors=.*/\\1/p'; }

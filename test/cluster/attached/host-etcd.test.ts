@@ -8,8 +8,8 @@ import {
   findHostEtcds,
   type HostEtcd,
   pidOf,
-  replacedProgram,
 } from '../../../src/cluster/attached/host-etcd.ts';
+import { replacedProgram } from '../../../src/cluster/attached/replaced-program.ts';
 import { boundUnitsOf, serviceOf } from '../../../src/cluster/attached/host-service.ts';
 import { lacksOfFirewall, lacksOfHost } from '../../../src/cluster/attached/limits.ts';
 import { findOwnDisk } from '../../../src/cluster/attached/own-disk.ts';
@@ -154,6 +154,9 @@ describe.runIf(process.platform === 'linux').each([
   const next = (path: string, words = '') =>
     `next() { echo "ExecStart={ path=$PWD/${path} ; argv[]=x ${words} }"; }`;
   const newer = 'echo etcd Version >etcd-v4; chmod +x etcd-v4; mkdir etcd';
+  const unloaded = (program: string) => `${newer}; mkdir etcd.service.d
+printf 'ExecStart=\\nExecStart=%s --name a' "${program}" >etcd.service.d/z.conf
+systemctl() { case $3 in UnitPath) echo "UnitPath=$PWD" ;; ExecStart) next ;; esac; }`;
   test.each([
     ['stays', 'true', undefined],
     ['is installed again', 'rm bin/etcd; cp /bin/sleep bin/etcd', undefined],
@@ -179,6 +182,9 @@ describe.runIf(process.platform === 'linux').each([
       `${newer}; ${next('ionice', '$PWD/etcd $PWD/bin/etcd $PWD/etcd-v4')}`,
       undefined,
     ],
+    ['changes in a file that systemd has not read', unloaded('-$PWD/etcd-v4'), 'in etcd.service'],
+    ['stays in such a file', unloaded('$PWD/bin/etcd'), undefined],
+    ['has a specifier in such a file', unloaded('$PWD/%i/etcd'), undefined],
     ['is missing in its unit', next('etcd-v4'), 'in etcd.service was'],
   ])('whose program %s', async (_what, change, reason) => {
     using folder = temporaryFolder();
