@@ -182,6 +182,7 @@ test.for([
   ['one fault', fault(1000, 4000), 3000],
   ['faults in turn', [...fault(1000, 3000), ...fault(5000, 8000), ...fault(9000, 9500)], 3000],
   ['faults that overlap', [...fault(1000, 5000), ...fault(2000, 3000), ...fault(4000, 8000)], 7000],
+  ['faults without a break', [...fault(1000, 3000), ...fault(3000, 5000)], 4000],
   ['one cut of a flapping fault', fault(0, 25_000, cuts), 4000],
   ['damage', fault(1000, 2000, { undo: 'irreversible' }), Infinity],
   ['no fault', [], Infinity],
@@ -272,3 +273,15 @@ test.each([
     expect((await stage(readAt, 10_000, undefined, Infinity, 6000)).state).toBe(state);
   },
 );
+
+test('an alert that was still silent at the limit is late', () => {
+  const alert = { ...firing, afterMs: 6000, silentForMs: 5000, isFirst: false };
+  expect(withAlert({ state: 'passed' }, expected, alert).state).toBe('failed');
+});
+
+test('a lost answer does not replace the last one, in which the alert fires', async () => {
+  const atEnd: Reading[] = [firing];
+  const lost: Reading = { state: 'no data', value: 'lost' };
+  const end = await stage((t) => (t < 4500 ? silent : (atEnd.pop() ?? lost)), 4500);
+  expect(end.state).toBe('passed');
+});
