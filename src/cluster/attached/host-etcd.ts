@@ -17,7 +17,13 @@ import {
 } from './host-service.ts';
 import { hostPrograms, whyDataIsLost } from './limits.ts';
 import { replacedProgram } from './replaced-program.ts';
-import { etcdNames, nextInvocationOf, printUnitStart, unitStartOf } from './unit-start.ts';
+import {
+  etcdNames,
+  mayStartOtherwise,
+  nextInvocationOf,
+  printUnitStart,
+  unitStartOf,
+} from './unit-start.ts';
 
 /** An etcd process on a host, and what the host offers. */
 export interface HostEtcd {
@@ -139,18 +145,28 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
       ];
       const [[replaced], [startedAt]] = [process('replaced'), process('started')];
       const started = { command: process('word'), environment: process('variable') };
-      // k3s writes the settings of its etcd to this file.
-      const path = isK3s({ processName }) ? `${folder}/config` : settingOf(started, 'config-file');
-      // Resolved as the process would: from its working directory, and inside its container.
-      const seen = `/proc/${process('pid')[0]}/${path?.startsWith('/') ? 'root' : 'cwd/'}${path}`;
-      const file =
-        path === undefined
-          ? {}
-          : await explained(
-              async () => parseFile(await session.must(printFile(seen))),
-              (reason) =>
-                `Cannot read ${path} on ${host}, the configuration file of etcd: ${reason.split('\n', 1)[0]}. Repair it, or etcd cannot start again.`,
-            );
+      const fileOf = async (invocation: EtcdInvocation) => {
+        // k3s writes the settings of its etcd to this file.
+        const path = isK3s({ processName })
+          ? `${folder}/config`
+          : settingOf(invocation, 'config-file');
+        if (path === undefined) return {};
+        // Resolved as the process would: from its working directory, and inside its container.
+        const seen = `/proc/${process('pid')[0]}/${path.startsWith('/') ? 'root' : 'cwd/'}${path}`;
+        return await explained(
+          async () => parseFile(await session.must(printFile(seen))),
+          (reason) =>
+            `Cannot read ${path} on ${host}, the configuration file of etcd: ${reason.split('\n', 1)[0]}. Repair it, or etcd cannot start again.`,
+        );
+      };
+      const file = await fileOf(started);
+      const starts = {
+        ...(startedAt && { startedAtMs: 1000 * Number(startedAt) }),
+        ...unitStartOf(process, started),
+      };
+      const next = nextInvocationOf(process);
+      // A script may write the next file only then. The survey warns of every changed unit.
+      const nextFile = mayStartOtherwise(starts) ? await fileOf(next).catch(() => ({})) : file;
       const pods = manifests.filter(({ text }) => startsCommand(text, started.command));
       const lost = whyDataIsLost(
         [folder, ...process('wal')],
@@ -164,15 +180,12 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
         cwd: process('cwd')[0] || '/',
         folder,
         ...(unit !== undefined && { unit, boundUnits: process('bound') }),
-        starts: {
-          ...(startedAt && { startedAtMs: 1000 * Number(startedAt) }),
-          ...unitStartOf(process, started),
-        },
+        starts,
         ...(process('starts').length > 0 && { isStartedDirectly: true as const }),
         manifests: pods.map(({ name }) => name),
         ...(lost !== undefined && { lost }),
         invocation: { ...started, ...file },
-        ...(unit !== undefined && { nextInvocation: { ...nextInvocationOf(process), ...file } }),
+        ...(unit !== undefined && { nextInvocation: { ...next, ...nextFile } }),
         ...(replaced !== undefined && { replaced }),
         hasNamesake: processes.filter((each) => each('process')[0] === processName).length > 1,
         missing,

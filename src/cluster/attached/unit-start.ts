@@ -98,11 +98,12 @@ export function nextInvocationOf(printed: (kind: string) => string[]): EtcdInvoc
   const [editedMs, startedMs] = ['forces', 'started'].map((kind) =>
     changedAtMs(printed(kind).join()),
   );
-  const isForced = isAfterStart(editedMs, startedMs);
+  if (isAfterStart(editedMs, startedMs))
+    return { command: ['etcd', '--force-new-cluster'], environment: [] };
   // `ionice`, `env` or a shell may come before etcd.
   const words = flagsIn(expanded(printed('runs')[0] ?? '', variables));
   return {
-    command: ['etcd', ...(isForced ? ['--force-new-cluster'] : []), ...words],
+    command: ['etcd', ...words],
     environment: [...forEtcd([...variables, ...words.map(nameAndValue)])].map((each) =>
       each.join('='),
     ),

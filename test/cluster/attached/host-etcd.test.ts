@@ -11,7 +11,11 @@ import {
 } from '../../../src/cluster/attached/host-etcd.ts';
 import { replacedProgram } from '../../../src/cluster/attached/replaced-program.ts';
 import { boundUnitsOf, serviceOf } from '../../../src/cluster/attached/host-service.ts';
-import { lacksOfFirewall, lacksOfHost } from '../../../src/cluster/attached/limits.ts';
+import {
+  lacksOfFirewall,
+  lacksOfHost,
+  lacksOfSettings,
+} from '../../../src/cluster/attached/limits.ts';
 import { findOwnDisk } from '../../../src/cluster/attached/own-disk.ts';
 import type { Session } from '../../../src/cluster/session.ts';
 import { quoted } from '../../../src/lib/advice.ts';
@@ -76,6 +80,25 @@ test('reads the settings of k3s from the folder that it really uses', async () =
   expect(await findHostEtcds(host, 'h')).toMatchObject([
     { folder, invocation: { file: { name: 'node-1' } } },
   ]);
+});
+
+test.for([
+  ['the flag and no file', ['runs etcd --force-new-cluster'], true],
+  ['another file with the key', ['runs etcd --config-file /forced.yml'], true],
+  ['the flag in an unloaded edit', ['runs etcd --config-file /e.yml', 'forces 90'], true],
+  ['a flag that the file overrides', ['runs etcd --config-file /e.yml --force-new-cluster'], false],
+  ['a file that is no YAML', ['runs etcd --config-file /broken.yml'], false],
+] as const)('etcd runs with a file, and its unit now has %s', async ([, next, isRefused]) => {
+  const running = ['process etcd', 'pid 7', 'folder /d', 'word --config-file=/e.yml', 'started 60'];
+  const host = hostWith([...running, 'unit etcd.service', 'next other', ...next], {
+    '/proc/7/root/e.yml': 'name: m1',
+    '/proc/7/root/forced.yml': 'force-new-cluster: true',
+    '/proc/7/root/broken.yml': 'a: [',
+  });
+  const lacks = (await findHostEtcds(host, 'h')).map(({ invocation, nextInvocation }) =>
+    lacksOfSettings(invocation, 3, nextInvocation),
+  );
+  expect(lacks.map(({ stop }) => stop !== undefined)).toEqual([isRefused]);
 });
 
 test('reads a configuration file from the working directory of etcd', async () => {
