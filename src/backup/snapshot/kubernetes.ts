@@ -36,7 +36,12 @@ export function prefixIn({
 }: Pick<StoredKeyValue, 'key' | 'value'>): Buffer | undefined {
   const length = key.length - systemNamespace.length + 1;
   const isNamespace = length > 0 && key.subarray(length - 1).equals(systemNamespace);
-  return isNamespace && isObject(value) ? Buffer.from(key.subarray(0, length)) : undefined;
+  if (!isNamespace || !isObject(value)) return undefined;
+  // A custom resource may be called `namespaces`, too. It is below the name of its group.
+  const group = key.toString().split('/').at(-3);
+  return value.includes(`"apiVersion":"${group}/`)
+    ? undefined
+    : Buffer.from(key.subarray(0, length));
 }
 
 export const isUsualPrefix = (prefix: Buffer): boolean =>

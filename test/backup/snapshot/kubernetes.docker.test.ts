@@ -23,6 +23,10 @@ test('finds Kubernetes under a custom prefix', { timeout: 60_000 }, async () => 
   await put('/inventory/namespaces/kube-system', 'of another program');
   expect(await found()).toBeUndefined();
 
+  await put(
+    '/custom/example.com/namespaces/kube-system',
+    '{"apiVersion":"example.com/v1","kind":"Namespace","metadata":{}}',
+  );
   await put('/registry/prod/namespaces/kube-system', 'k8s\0');
   await put('/registry/prod/secrets/default/s', 'k8s:enc:aescbc:v1:key1:');
   expect(await found()).toMatchObject({
