@@ -188,7 +188,7 @@ function judgeFault(
   const told = (span: TimeSpan): string => {
     const took = formatDuration(lengthOf(span));
     const limit = `(limit ${formatDuration(boundMs)})`;
-    if (!afterRevert || span.endMs < window.endsMs)
+    if (!afterRevert || span.startMs < window.endsMs)
       return [...quorumCut(run), ...quorumStoppedBySteps(run)].some(
         ({ endMs }) => endMs === span.startMs,
       )

@@ -1191,3 +1191,18 @@ describe('an outage of 7 s after a kill, which cuts from clients divide,', () =>
     expect(recoversWithin('1500ms').judge(run).status).toBe('inconclusive');
   });
 });
+
+test('an outage that outlasts its fault counts from the return of the quorum', () => {
+  const events = [
+    ...load({ endMs: 40_000 }),
+    ...three.map((member) => memberState(member, 'running', 0)),
+    memberState('m1', 'killed', 5000),
+    ...faultEvents({ cut: isolate(['m3'], { leader: 'm2' }), healingMs: 30_000 }),
+    memberState('m1', 'running', 15_000),
+  ];
+  const stuck = notOk('unknown', aPut, { at: 10_050, tookMs: 20_000, member: 'm2' });
+  const operations = [...steady('m2', 4000, 10_000), stuck, ...steady('m2', 31_000, 40_000)];
+  expect(judge(runOf({ events, operations })).summary).toMatch(
+    /^Writes resumed 16\S* s after the quorum/,
+  );
+});
