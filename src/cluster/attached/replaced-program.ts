@@ -18,8 +18,9 @@ starts=$(systemctl show -p ExecStart "$unit" 2>/dev/null)
 # systemd forgets a stopped unit that is not enabled, so it starts from the files even without a reload.
 edited=$({
   ${findUnitFiles}
+  [ "$(show NeedDaemonReload)" = yes ] || [ -n "$added" ] || exit
   printf '%s\\n' "$loaded" "$added" | while read -r each; do cat "$each"; echo; done
-} 2>/dev/null | sed -n 's/^ExecStart=[-@+!:]*\\(.\\)/\\1/p' | tail -n 1 | tr -d "\\"'")
+} 2>/dev/null | tr -d "\\"'" | tr '\\t\\r' '  ' | sed -n 's/^ *ExecStart *= *[-@+!:]*//p' | tail -n 1)
 # A program such as ionice may come before etcd. Later, its name may be that of a user or a folder.
 programs() { tr ' ' '\\n' | while read -r word; do case $word in /*) [ ! -f "$root$word" ] || [ ! -x "$root$word" ] || echo "$word" ;; esac; done; }
 first_etcd() { grep -xE '(.*/)?${etcdNames}' | head -n 1; }

@@ -31,7 +31,7 @@ is_program() { [ "$(head -c 4 "$1" | tail -c 3 | tr -d '\\0')" = ELF ]; }
 forces() {
   while read -r each; do ! grep -qE '${forcesCluster}' "$each" || changed "$each" | sed 's/^changed/forces/'; done
 }
-on_disk() { printf '%s\\n' "$loaded" "$added" | while read -r each; do echo "$each"; sed -n 's/^EnvironmentFile=-\\{0,1\\}//p' <"$each"; echo; done; }
+on_disk() { printf '%s\\n' "$loaded" "$added" | while read -r each; do echo "$each"; sed -n 's/^[[:blank:]]*EnvironmentFile *= *-\\{0,1\\}//p' <"$each"; echo; done; }
 program=$(show ExecStart | sed -n 's/^{ path=\\([^;]*\\) ;.*/\\1/p')
 words_of() { show "$1" | sed -n 's/^{ path=[^;]*; argv\\[\\]=\\(.*\\) ; ignore_errors=.*/\\1/p'; }
 words=$(words_of ExecStart)

@@ -178,7 +178,7 @@ describe.runIf(process.platform === 'linux').each([
     `next() { echo "ExecStart={ path=$PWD/${path} ; argv[]=x ${words} }"; }`;
   const newer = 'echo etcd Version >etcd-v4; chmod +x etcd-v4; mkdir etcd';
   const unloaded = (program: string) => `${newer}; mkdir etcd.service.d
-printf 'ExecStart=\\nExecStart=%s --name a' "${program}" >etcd.service.d/z.conf
+printf 'ExecStart=%s\\nExecStart=\\n\\tExecStart = %s\\r\\n' "$PWD/etcd-v4" "${program}" >etcd.service.d/z.conf
 systemctl() { case $3 in UnitPath) echo "UnitPath=$PWD" ;; ExecStart) next ;; esac; }`;
   test.each([
     ['stays', 'true', undefined],
@@ -207,6 +207,11 @@ systemctl() { case $3 in UnitPath) echo "UnitPath=$PWD" ;; ExecStart) next ;; es
     ],
     ['changes in a file that systemd has not read', unloaded('-$PWD/etcd-v4'), 'in etcd.service'],
     ['stays in such a file', unloaded('$PWD/bin/etcd'), undefined],
+    [
+      'is another one only in a file that systemd has read',
+      `${unloaded('$PWD/etcd-v4')}; systemctl() { case $3 in DropInPaths) echo "$PWD"/*.d/z.conf ;; ExecStart) next ;; esac; }`,
+      undefined,
+    ],
     ['has a specifier in such a file', unloaded('$PWD/%i/etcd'), undefined],
     ['is missing in its unit', next('etcd-v4'), 'in etcd.service was'],
   ])('whose program %s', async (_what, change, reason) => {
