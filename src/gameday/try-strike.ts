@@ -112,7 +112,7 @@ function strikeOf(drill: string | undefined, { external = [], values = {} }: Set
       ...(drill === 'disk-full' ? [`disk=${values['disk']}`] : []),
       ...(isCut && (mode === 'ring' || mode === 'bridge') ? [`shape=${mode}`] : []),
       ...(isCut && scope !== undefined ? [`scope=${scope}`] : []),
-      ...(drill === 'partition' && scope === 'client' ? [`direction=${direction}`] : []),
+      ...(scope === 'client' ? [`direction=${direction}`] : []),
     ],
     isEach: true,
   };
