@@ -145,14 +145,14 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
       ];
       const [[replaced], [startedAt]] = [process('replaced'), process('started')];
       const started = { command: process('word'), environment: process('variable') };
-      const fileOf = async (invocation: EtcdInvocation) => {
+      const fileOf = async (invocation: EtcdInvocation, cwd = 'cwd') => {
         // k3s writes the settings of its etcd to this file.
         const path = isK3s({ processName })
           ? `${folder}/config`
           : settingOf(invocation, 'config-file');
         if (path === undefined) return {};
         // Resolved as the process would: from its working directory, and inside its container.
-        const seen = `/proc/${process('pid')[0]}/${path.startsWith('/') ? 'root' : 'cwd/'}${path}`;
+        const seen = `/proc/${process('pid')[0]}/${path.startsWith('/') ? 'root' : `${cwd}/`}${path}`;
         return await explained(
           async () => parseFile(await session.must(printFile(seen))),
           (reason) =>
@@ -165,8 +165,11 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
         ...unitStartOf(process, started),
       };
       const next = nextInvocationOf(process);
+      const [nextCwd] = process('enters').map((path) => `root${path}`);
       // A script may write the next file only then. The survey warns of every changed unit.
-      const nextFile = mayStartOtherwise(starts) ? await fileOf(next).catch(() => ({})) : file;
+      const nextFile = mayStartOtherwise(starts)
+        ? await fileOf(next, nextCwd).catch(() => ({}))
+        : file;
       const pods = manifests.filter(({ text }) => startsCommand(text, started.command));
       const lost = whyDataIsLost(
         [folder, ...process('wal')],

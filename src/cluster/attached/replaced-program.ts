@@ -20,7 +20,8 @@ edited=$({
   ${findUnitFiles}
   [ "$(show NeedDaemonReload)" = yes ] || [ -n "$added" ] || exit
   printf '%s\\n' "$loaded" "$added" | while read -r each; do cat "$each"; echo; done
-} 2>/dev/null | tr -d "\\"'" | tr '\\t\\r' '  ' | sed -n 's/^ *ExecStart *= *[-@+!:]*//p' | tail -n 1)
+} 2>/dev/null | tr -d "\\"'\\r" | tr '\\t' ' ' | sed -e '/^ *[#;]/d' | sed -e :a -e '/\\\\$/{N;s/\\\\\\n/ /;ba' -e '}' |
+  sed -n 's/^ *ExecStart *= *[-@+!:]*//p' | tail -n 1)
 # A program such as ionice may come before etcd. Later, its name may be that of a user or a folder.
 programs() { tr ' ' '\\n' | while read -r word; do case $word in /*) [ ! -f "$root$word" ] || [ ! -x "$root$word" ] || echo "$word" ;; esac; done; }
 first_etcd() { grep -xE '(.*/)?${etcdNames}' | head -n 1; }

@@ -28,9 +28,13 @@ ${changed}
 ${scriptsChanged}
 ${findUnitFiles}
 is_program() { [ "$(head -c 4 "$1" | tail -c 3 | tr -d '\\0')" = ELF ]; }
+configured_in() { grep -v '^[[:blank:]]*[#;]' "$1" | sed -nE 's/.*(-config-file|ETCD_CONFIG_FILE)[= ]+"?(\\/[^ "]+).*/\\2/p'; }
 forces() {
-  while read -r each; do ! grep -qE '${forcesCluster}' "$each" || changed "$each" | sed 's/^changed/forces/'; done
+  while read -r each; do
+    ! grep -qE '${forcesCluster}' "$each" $(configured_in "$each") || changed "$each" | sed 's/^changed/forces/'
+  done
 }
+show WorkingDirectory | sed -n 's,^!*/,enters /,p'
 on_disk() { printf '%s\\n' "$loaded" "$added" | while read -r each; do echo "$each"; sed -n 's/^[[:blank:]]*EnvironmentFile *= *-\\{0,1\\}//p' <"$each"; echo; done; }
 program=$(show ExecStart | sed -n 's/^{ path=\\([^;]*\\) ;.*/\\1/p')
 words_of() { show "$1" | sed -n 's/^{ path=[^;]*; argv\\[\\]=\\(.*\\) ; ignore_errors=.*/\\1/p'; }

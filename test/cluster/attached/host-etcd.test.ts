@@ -85,6 +85,7 @@ test('reads the settings of k3s from the folder that it really uses', async () =
 test.for([
   ['the flag and no file', ['runs etcd --force-new-cluster'], true],
   ['another file with the key', ['runs etcd --config-file /forced.yml'], true],
+  ['such a file in another folder', ['runs etcd --config-file forced.yml', 'enters /etc'], true],
   ['the flag in an unloaded edit', ['runs etcd --config-file /e.yml', 'forces 90'], true],
   ['a flag that the file overrides', ['runs etcd --config-file /e.yml --force-new-cluster'], false],
   ['a file that is no YAML', ['runs etcd --config-file /broken.yml'], false],
@@ -93,6 +94,7 @@ test.for([
   const host = hostWith([...running, 'unit etcd.service', 'next other', ...next], {
     '/proc/7/root/e.yml': 'name: m1',
     '/proc/7/root/forced.yml': 'force-new-cluster: true',
+    '/proc/7/root/etc/forced.yml': 'force-new-cluster: true',
     '/proc/7/root/broken.yml': 'a: [',
   });
   const lacks = (await findHostEtcds(host, 'h')).map(({ invocation, nextInvocation }) =>
@@ -206,6 +208,11 @@ systemctl() { case $3 in UnitPath) echo "UnitPath=$PWD" ;; ExecStart) next ;; es
       undefined,
     ],
     ['changes in a file that systemd has not read', unloaded('-$PWD/etcd-v4'), 'in etcd.service'],
+    [
+      'changes on its second line',
+      unloaded('ionice \\\\\n# -c2\n $PWD/etcd-v4'),
+      'in etcd.service',
+    ],
     ['stays in such a file', unloaded('$PWD/bin/etcd'), undefined],
     [
       'is another one only in a file that systemd has read',

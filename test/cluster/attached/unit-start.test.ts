@@ -143,12 +143,23 @@ onLinux.for([
   [[etcd, loaded, 'NeedDaemonReload=yes'], '', 'Environment=ARGS=--force-new-cluster', true],
   [[etcd, loaded], '', 'Environment=UNUSED=--force-new-cluster', false],
   [[etcd], 'ARGS=--force-new-cluster', 'EnvironmentFile=-$PWD/env', true],
+  [[etcd], 'force-new-cluster: true', 'ExecStart=etcd --config-file $PWD/env', true],
+  [[etcd], 'force-new-cluster: false', 'ExecStart=etcd --config-file $PWD/env', false],
+  [[etcd], 'force-new-cluster: true', '#ExecStart=etcd --config-file $PWD/env', false],
   [[etcd], '', ';Environment=ARGS=--force-new-cluster', false],
   [[etcd, reads('env')], 'UNUSED=--force-new-cluster', '', false],
 ] as const)('%j with %j and the drop-in %j forces a new cluster: %s', ([unit, env, dropIn, is]) => {
   const first = `unit=u; mkdir u.d; printf %s "${dropIn}" >u.d/z.conf; echo started 1000`;
   const printed = printedFor([...unit, 'UnitPath=/none $PWD'], env, first);
   expect(nextInvocationOf(printed).command.includes('--force-new-cluster')).toBe(is);
+});
+
+onLinux.for([
+  ['/srv/a b', ['/srv/a b']],
+  ['!/srv', ['/srv']],
+  ['', []],
+] as const)('a unit with the working directory %j starts in %j', ([value, folders]) => {
+  expect(printedFor([etcd, `WorkingDirectory=${value}`], '')('enters')).toEqual(folders);
 });
 
 test.for([
