@@ -310,6 +310,7 @@ test.each(['e member add m4', 'bash repair.sh'])('`%s` may have changed the clus
 
 test('a repair is examined again after a later `check`, which may have failed', () => {
   expect(wentOn({ ...debriefing, commands: [command(35_000, 'check')] })).toBe(false);
+  expect(wentOn({ fixedMs: 9000, states: [], commands: [command(9000, 'check')] })).toBe(false);
   expect(wentOn({ ...debriefing, commands: [command(46_000, 'check')] })).toBe(true);
 });
 
@@ -319,7 +320,7 @@ test('a repair is examined again if somebody was editing a file during `check`',
     false,
   );
   expect(wentOn({ ...debriefing, commands: [{ ...open, endedMs: 50_000 }] })).toBe(true);
-  expect(wentOn({ ...debriefing, commands: [open] })).toBe(true);
+  expect(wentOn({ ...debriefing, commands: [command(5000, 'member'), open] })).toBe(true);
 });
 
 test.for(['echo $# >/members/m1/flags', "echo ' #' >/members/m1/flags", '# first\nrm db'])(

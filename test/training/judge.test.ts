@@ -58,6 +58,7 @@ test('a repaired cluster has no problem, and every check says what it saw', () =
 test.each([
   ['http://m3:2380', true],
   ['http://10.0.0.3:2380', true],
+  ['http://localhost:2380,http://m3:2380', true],
   ['http://m3:2379', false],
   ['https://m3:2380', false],
   ['http://localhost:2380', false],
@@ -68,7 +69,7 @@ test.each([
       id: 'id of m3',
       name: 'm3',
       isLearner: false,
-      peerUrls: [url],
+      peerUrls: url.split(','),
       clientUrls: ['http://m3:2379'],
     }),
     nextStart: { now, next: now, keepsData: true, fileProblems: [] },
