@@ -93,9 +93,17 @@ export async function injectByHand(settled: SettledFault): Promise<ExitCode> {
     else {
       const healthy = await healthyOf(cluster.members);
       const ends = AbortSignal.any([interrupt, lost.signal, unobservable.signal]);
-      await hold(cluster, fault, () => injectedMs + settled.holdMs - context.nowMs(), ends);
+      const leftMs = () => injectedMs + settled.holdMs - context.nowMs();
+      const isOver = await hold(cluster, fault, leftMs, ends).then(
+        () => !ends.aborted,
+        (error: unknown) => {
+          if (!(error instanceof FaultNotVerified) || injectedMs === 0) throw error;
+          // A fault without the intended effect may have had another one.
+          return !interrupt.aborted;
+        },
+      );
       unobservable.signal.throwIfAborted();
-      if (fault.undo !== 'irreversible' && !ends.aborted)
+      if (fault.undo !== 'irreversible' && isOver)
         hasRecovered = await awaitRecovery(healthy, fault, say, interrupt);
     }
   } catch (error) {
