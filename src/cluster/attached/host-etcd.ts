@@ -9,11 +9,12 @@ import type { Session } from '../session.ts';
 import { type EtcdInvocation, parseFile, printFile, settingOf } from './etcd-settings.ts';
 import {
   boundUnitsOf,
+  findKubelet,
   isK3s,
+  manifestsOf,
   mountsOfPod,
   mountsOfUnit,
   podFolders,
-  startsCommand,
 } from './host-service.ts';
 import { hostPrograms, whyDataIsLost } from './limits.ts';
 import { replacedProgram } from './replaced-program.ts';
@@ -42,8 +43,10 @@ export interface HostEtcd {
   readonly isStartedDirectly?: true;
   /** Running units that systemd stops whenever this one stops: by `BindsTo=`, and whatever stops with those. */
   readonly boundUnits?: readonly string[];
-  /** The manifests of static pods with its command; usually one or none. */
+  /** The manifests of its static pod; usually one or none. */
   readonly manifests: readonly string[];
+  /** Its static pod has outlived the kubelet. */
+  readonly lacksKubelet?: true;
   readonly invocation: EtcdInvocation;
   /** What its unit would start now. */
   readonly nextInvocation?: EtcdInvocation;
@@ -105,6 +108,7 @@ for pid in $(${findProcesses}); do
   tr '\\0' '\\n' </proc/$pid/environ | sed -n 's/^ETCD_/variable ETCD_/p'
 done
 pod_folders | sort -u | while read -r folder; do grep -l etcd "$folder"/* 2>/dev/null; done | sed 's/^/manifest /'
+${findKubelet} || echo 'no kubelet'
 for tool in pgrep ${hostPrograms.join(' ')}; do command -v $tool >/dev/null || echo "missing $tool"; done`;
 
 /** Prints the id of the process that uses a data folder; `known` is the last one, and may have ended. */
@@ -170,7 +174,7 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
       const nextFile = mayStartOtherwise(starts)
         ? await fileOf(next, nextCwd).catch(() => ({}))
         : file;
-      const pods = manifests.filter(({ text }) => startsCommand(text, started.command));
+      const pods = manifestsOf(manifests, started.command);
       const lost = whyDataIsLost(
         [folder, ...process('wal')],
         unit === undefined
@@ -186,6 +190,9 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
         starts,
         ...(process('starts').length > 0 && { isStartedDirectly: true as const }),
         manifests: pods.map(({ name }) => name),
+        ...(unit === undefined &&
+          pods.length > 0 &&
+          lines.includes('no kubelet') && { lacksKubelet: true as const }),
         ...(lost !== undefined && { lost }),
         invocation: { ...started, ...file },
         ...(unit !== undefined && { nextInvocation: { ...next, ...nextFile } }),

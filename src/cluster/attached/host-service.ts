@@ -92,6 +92,7 @@ const bringBack = (folder: string): string => `for aside in ${folder}/${aside}*;
 done`;
 
 interface Pod {
+  readonly metadata?: { readonly name?: string; readonly namespace?: string };
   readonly spec?: {
     readonly containers?: readonly {
       readonly command?: unknown[];
@@ -108,6 +109,22 @@ export function startsCommand(manifest: string, [, ...words]: readonly string[])
   return (pod?.spec?.containers ?? []).some(({ command = ['etcd'], args = [] }) =>
     isDeepStrictEqual([...command, ...args].slice(1).map(String), words),
   );
+}
+
+interface Manifest {
+  readonly name: string;
+  readonly text: string;
+}
+
+/** The manifests that start this command, and others of the same pod, which a kubelet runs as soon as those are gone. */
+export function manifestsOf(all: readonly Manifest[], command: readonly string[]): Manifest[] {
+  const podOf = ({ name: path, text }: Manifest): string => {
+    const { name = path, namespace = 'default' } =
+      (parseDocument(text).toJS() as Pod | null)?.metadata ?? {};
+    return [dirname(path), namespace, name].join();
+  };
+  const pods = all.filter(({ text }) => startsCommand(text, command)).map(podOf);
+  return all.filter((manifest) => pods.includes(podOf(manifest)));
 }
 
 /** The kubelet deletes the files of a pod that it stops, except those of the host. */
@@ -133,6 +150,9 @@ export function mountsOfUnit(properties: readonly string[]): Mount[] {
     ...(isKept ? [] : valuesOf('RuntimeDirectory').map((name) => `/run/${name}`)),
   ].map((path) => ({ path, lost: `in ${path}, which systemd empties when it stops the unit` }));
 }
+
+/** Succeeds if a kubelet runs: by itself, behind an interpreter, or inside k3s or MicroK8s. */
+export const findKubelet = `pgrep -f '^([^ ]+ )?[^ ]*(kubelet|kubelite|k3s)' >/dev/null`;
 
 /** Shell function that prints where the kubelets of a host look for static pods. */
 export const podFolders = `pod_folders() {

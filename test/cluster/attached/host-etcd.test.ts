@@ -10,7 +10,11 @@ import {
   pidOf,
 } from '../../../src/cluster/attached/host-etcd.ts';
 import { replacedProgram } from '../../../src/cluster/attached/replaced-program.ts';
-import { boundUnitsOf, serviceOf } from '../../../src/cluster/attached/host-service.ts';
+import {
+  boundUnitsOf,
+  findKubelet,
+  serviceOf,
+} from '../../../src/cluster/attached/host-service.ts';
 import {
   lacksOfFirewall,
   lacksOfHost,
@@ -419,4 +423,35 @@ test.each([
     run: (script) => run(`PATH=${folder.path}:$PATH; ${script}`),
   });
   expect('iptables' in lacks).toBe(isRuledOut);
+});
+
+test.for([
+  ['name: etcd', [], 'describe the same static pod'],
+  ['name: etcd-events', [], undefined],
+  ['name: etcd, namespace: other', [], undefined],
+  ['name: etcd-events', ['no kubelet'], 'no kubelet runs'],
+] as const)('a static pod beside one with %s, and %j', async ([metadata, more, reason]) => {
+  const manifestOf = (fields: string, command: string) => `metadata: { ${fields} }
+spec:
+  containers: [{ command: [${command}], volumeMounts: [{ name: data, mountPath: /data }] }]
+  volumes: [{ name: data, hostPath: { path: /data } }]`;
+  const lines = ['process etcd', 'folder /data', 'word etcd', 'manifest /a', 'manifest /b'];
+  const host = hostWith([...lines, ...more], {
+    '/a': manifestOf('name: etcd', 'etcd'),
+    '/b': manifestOf(metadata, 'etcd, --force-new-cluster'),
+  });
+  const [lacks] = (await findHostEtcds(host, 'h')).map((etcd) => lacksOfHost(etcd));
+  expect(lacks?.stop).toEqual(reason && expect.stringContaining(reason));
+});
+
+test.runIf(process.platform === 'linux').for([
+  ['/usr/bin/kubelet', 0],
+  ['k3s server', 0],
+  ['bash /usr/bin/kubelet', 0],
+  ['journalctl -u kubelet', 1],
+] as const)('looks for a kubelet beside %s', ([command, status]) => {
+  const script = `(exec -a ${quoted(command)} sleep 60) >/dev/null 2>&1 & own=$!; trap 'kill $own' EXIT
+until grep -qx sleep /proc/$own/comm; do sleep 0.01; done
+pgrep() { command pgrep -P $$ "$@"; }; ${findKubelet}`;
+  expect(spawnSync('bash', ['-c', script])).toMatchObject({ status });
 });
