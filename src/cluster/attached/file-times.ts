@@ -25,6 +25,18 @@ scripts_in() (
   done
 )`;
 
+/** The flag, its variable or its key in YAML, switched on, outside a comment. */
+const forcesCluster =
+  '^([^#;][^#]*)?(-force-new-cluster($|[^=])|(force-new-cluster|FORCE_NEW_CLUSTER)(=|.?: *).?(1|[tT]|[tT]rue|TRUE)($|[^[:alnum:]]))';
+
+/** Shell function that reads names of files, and prints the same for those that force a new cluster. */
+export const forces = `configured_in() { grep -v '^[[:blank:]]*[#;]' "$1" | sed -nE 's/.*(-config-file|ETCD_CONFIG_FILE)[= ]+"?(\\/[^ "]+).*/\\2/p'; }
+forces() {
+  while read -r each; do
+    ! grep -qE '${forcesCluster}' "$each" $(configured_in "$each") || changed "$each" | sed 's/^changed/forces/'
+  done
+}`;
+
 /** The latest of the times that these functions printed. */
 export function changedAtMs(printed: string): number | undefined {
   const seconds = Math.max(0, ...(printed.match(/\d+/g) ?? []).map(Number));

@@ -81,7 +81,7 @@ export function lacksOfSettings(now: EtcdInvocation, size: number, next = now): 
   if (size === 1 || ![now, next].some(isForced)) return {};
   const why = isForced(now)
     ? 'it runs with `--force-new-cluster`, so a restart would split the cluster. Start it without that setting first'
-    : 'its unit now has `--force-new-cluster`, so a restart would split the cluster. Remove that setting first';
+    : 'its next start has `--force-new-cluster`, so a restart would split the cluster. Remove that setting first';
   return { stop: why, start: why };
 }
 

@@ -13,7 +13,7 @@ import { isK3s } from './host-service.ts';
 import { urlFlags } from '../../etcd/diagnosis/read-command-line.ts';
 import type { Place } from './identify-members.ts';
 import { invocationOf, readInvocation } from './read-invocation.ts';
-import { readScriptTime } from './read-process.ts';
+import { readScriptTimes } from './read-process.ts';
 import { openHostShell } from './ssh.ts';
 
 /** Settings that rules read. No others are kept: they may contain secrets. */
@@ -119,12 +119,12 @@ export async function machineOf(
   // A member without a leader cannot publish a new address.
   if (differences.length > 0) return undefined;
   // Without a shell there is no script. The result says in any case that the next start is not known.
-  const unitChangedAtMs = await readScriptTime(
+  const scripts = await readScriptTimes(
     engine.docker.getContainer(container),
     invocationOf(inspected).command,
   ).catch(() => undefined);
   return {
-    ...(unitChangedAtMs && { unitChangedAtMs }),
+    ...(scripts?.writtenAtMs && { unitChangedAtMs: scripts.writtenAtMs }),
     hasOwnNetwork: inspected.HostConfig.NetworkMode !== 'host',
     startedAtMs: Date.parse(inspected.State.StartedAt),
     ...factsOf(invocation),

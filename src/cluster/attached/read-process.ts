@@ -4,7 +4,7 @@ import { finished } from 'node:stream/promises';
 import type Docker from 'dockerode';
 import { quoted } from '../../lib/advice.ts';
 import { type EtcdInvocation, parseFile, printFile, settingOf } from './etcd-settings.ts';
-import { changed, changedAtMs, scriptsChanged } from './file-times.ts';
+import { changed, changedAtMs, forces, scriptsChanged } from './file-times.ts';
 
 /** Prints the id and the owner of each etcd process. */
 const findEtcds = `for each in /proc/[0-9]*; do
@@ -37,15 +37,19 @@ export async function readProcess(container: Docker.Container): Promise<EtcdInvo
   };
 }
 
-/** When a script in the command of a container was last written. Throws if it has no shell. */
-export async function readScriptTime(
+/**
+ * When a script in the command of a container was last written, and when one that forces a new cluster. Throws if it has
+ * no shell.
+ */
+export async function readScriptTimes(
   container: Docker.Container,
   [program = '', ...words]: readonly string[],
-): Promise<number | undefined> {
+): Promise<{ writtenAtMs?: number | undefined; forcedAtMs?: number | undefined }> {
   const command = `"$(command -v ${quoted(program)}) "${quoted(words.join(' '))}`;
-  return changedAtMs(
-    await outputOf(container, `${changed}; ${scriptsChanged}; scripts_changed ${command}`),
-  );
+  const script = `${changed}; ${scriptsChanged}; ${forces}
+scripts_changed ${command}; echo ,; scripts_in ${command} | forces`;
+  const [writtenAtMs, forcedAtMs] = (await outputOf(container, script)).split(',').map(changedAtMs);
+  return { writtenAtMs, forcedAtMs };
 }
 
 async function outputOf(container: Docker.Container, script: string, user = ''): Promise<string> {

@@ -23,8 +23,9 @@ import {
 } from './limits.ts';
 import { dataFolderOf, findHostDisk, findOwnDisk } from './own-disk.ts';
 import { type PeerTraffic, peerTrafficOf, peerUrlOf, whyMissPeers } from './peer-address.ts';
-import { readInvocation } from './read-invocation.ts';
-import { mayStartOtherwise } from './unit-start.ts';
+import { invocationOf, readInvocation } from './read-invocation.ts';
+import { readScriptTimes } from './read-process.ts';
+import { forcedStart, mayStartOtherwise } from './unit-start.ts';
 import { openHostShell } from './ssh.ts';
 
 /** A member, how it runs, and what drill can do to it. */
@@ -176,11 +177,19 @@ async function surveyContainer(
   const namesake = 'its container shares its processes with another etcd';
   const folders = [folder, settingOf(invocation, 'wal-dir') || folder];
   const lost = whyNotStop(info, folders, unheld) ?? (hasNamesake ? namesake : undefined);
+  const startedAtMs = Date.parse(info.State.StartedAt);
+  // Without a shell there is no script.
+  const scripts = await readScriptTimes(container, invocationOf(info).command).catch(
+    () => undefined,
+  );
   return {
     runsAs: `container ${info.Name.slice(1)}`,
     invocation,
-    ...(namesEtcd([info.Path]) &&
-      edited(info.Name.slice(1), invocation, Date.parse(info.State.StartedAt))),
+    ...(isAfterStart(scripts?.forcedAtMs, startedAtMs) && { nextInvocation: forcedStart }),
+    ...(isAfterStart(scripts?.writtenAtMs, startedAtMs) && {
+      warning: `The start script of ${info.Name.slice(1)} has changed since its start, and a restart applies that. Check that it is as intended.`,
+    }),
+    ...(namesEtcd([info.Path]) && edited(info.Name.slice(1), invocation, startedAtMs)),
     traffic,
     network: { id: info.Id, name: info.Name.slice(1), mode: info.HostConfig.NetworkMode ?? '' },
     ...(invocation.isGuess && {

@@ -2,14 +2,10 @@ import { isDeepStrictEqual } from 'node:util';
 import { isAfterStart } from '../../etcd/diagnosis/edited.ts';
 import type { Machine } from '../../etcd/diagnosis/machine.ts';
 import type { EtcdInvocation } from './etcd-settings.ts';
-import { changed, changedAtMs, scriptsChanged } from './file-times.ts';
+import { changed, changedAtMs, forces, scriptsChanged } from './file-times.ts';
 
 /** Programs that are installed side by side have their version in the name. */
 export const etcdNames = 'etcd(-v?[0-9][-.0-9A-Za-z_]*)?';
-
-/** The flag, its variable or its key in YAML, switched on, outside a comment. */
-const forcesCluster =
-  '^([^#;][^#]*)?(-force-new-cluster($|[^=])|(force-new-cluster|FORCE_NEW_CLUSTER)(=|.?: *).?(1|[tT]|[tT]rue|TRUE)($|[^[:alnum:]]))';
 
 /** Sets `loaded` to the files of `$unit` that systemd has read, and `added` to the others. */
 export const findUnitFiles = `show() { systemctl show -p "$1" "$unit" | sed "s/^$1=//"; }
@@ -28,12 +24,7 @@ ${changed}
 ${scriptsChanged}
 ${findUnitFiles}
 is_program() { [ "$(head -c 4 "$1" | tail -c 3 | tr -d '\\0')" = ELF ]; }
-configured_in() { grep -v '^[[:blank:]]*[#;]' "$1" | sed -nE 's/.*(-config-file|ETCD_CONFIG_FILE)[= ]+"?(\\/[^ "]+).*/\\2/p'; }
-forces() {
-  while read -r each; do
-    ! grep -qE '${forcesCluster}' "$each" $(configured_in "$each") || changed "$each" | sed 's/^changed/forces/'
-  done
-}
+${forces}
 show WorkingDirectory | sed -n 's,^!*/,enters /,p'
 on_disk() { printf '%s\\n' "$loaded" "$added" | while read -r each; do echo "$each"; sed -n 's/^[[:blank:]]*EnvironmentFile *= *-\\{0,1\\}//p' <"$each"; echo; done; }
 program=$(show ExecStart | sed -n 's/^{ path=\\([^;]*\\) ;.*/\\1/p')
@@ -93,6 +84,11 @@ export const mayStartOtherwise = ({
 }: Pick<Machine, 'nextStart' | 'unitChangedAtMs' | 'startedAtMs'> = {}): boolean =>
   nextStart === undefined ? isAfterStart(unitChangedAtMs, startedAtMs) : nextStart === 'other';
 
+export const forcedStart: EtcdInvocation = {
+  command: ['etcd', '--force-new-cluster'],
+  environment: [],
+};
+
 /**
  * The flags and variables that the unit names now. Where a script or an unloaded edit hides them, only
  * `--force-new-cluster` counts, in any file that was edited since the start: in an older one, it has a condition.
@@ -102,8 +98,7 @@ export function nextInvocationOf(printed: (kind: string) => string[]): EtcdInvoc
   const [editedMs, startedMs] = ['forces', 'started'].map((kind) =>
     changedAtMs(printed(kind).join()),
   );
-  if (isAfterStart(editedMs, startedMs))
-    return { command: ['etcd', '--force-new-cluster'], environment: [] };
+  if (isAfterStart(editedMs, startedMs)) return forcedStart;
   // `ionice`, `env` or a shell may come before etcd.
   const words = flagsIn(expanded(printed('runs')[0] ?? '', variables));
   return {

@@ -39,7 +39,7 @@ test('reads the settings of a container from its configuration file', async () =
 });
 
 /** Surveys a container whose script ends with this line. A shell called etcd stands in for it. */
-async function startedBy(line: string) {
+async function startedBy(line: string, before = '') {
   const announce = <T>(_: string, task: () => Promise<T>) => task();
   const image = await ensureToolbox({
     engine: await connectEngine({ env: process.env }),
@@ -47,7 +47,7 @@ async function startedBy(line: string) {
   });
   const script = `cp /bin/sh /tmp/etcd; cd /tmp; wait='touch /tmp/ready; sleep 600; :'; ${line}`;
   // drill would expand `$SCRIPT`, and find the flags without the process.
-  const run = 'eval "$(printenv SCRIPT)"';
+  const run = `${before}eval "$(printenv SCRIPT)"`;
   const start = ['--entrypoint=sh', `--env=SCRIPT=${script}`, image, '-c', run];
   const container = await docker([
     'run',
@@ -86,4 +86,17 @@ test('says that the settings are unknown if it finds no etcd process', async () 
   const { members, machine } = await startedBy('eval "$wait"');
   expect(machine).toBeUndefined();
   expect(members[0]?.warning).toContain('cannot read the settings of etcd');
+});
+
+test.concurrent.for([
+  ['--force-new-cluster', expect.stringContaining('its next start has')],
+  ['--force-new-cluster=false', undefined],
+] as const)('a start script gets %s after the start', async ([flag, reason]) => {
+  const edit = `sleep 7; echo 'exec etcd ${flag}' >/tmp/start.sh`;
+  const { members } = await startedBy(
+    `${edit}; exec ./etcd -c "$wait"`,
+    'true || . /tmp/start.sh; ',
+  );
+  expect(members[0]?.warning).toContain('The start script of');
+  expect(members[0]?.lacks.stop).toEqual(reason);
 });

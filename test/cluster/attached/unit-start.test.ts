@@ -120,7 +120,7 @@ onLinux.for([
 ] as const)('a restart of %s with %s in its file is refused: %s', ([unit, env, isRefused]) => {
   const next = nextInvocationOf(printedFor([unit, reads('env')], env));
   const { stop = '' } = lacksOfSettings({ command: ['etcd'], environment: [] }, 3, next);
-  expect(stop.includes('its unit now has `--force-new-cluster`')).toBe(isRefused);
+  expect(stop.includes('its next start has `--force-new-cluster`')).toBe(isRefused);
 });
 
 onLinux.for([
