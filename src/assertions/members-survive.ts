@@ -20,7 +20,7 @@ function judge(run: RecordedRun): Findings {
   const isElsewhere = isExternal(run);
   const states = eventsOf(run, 'member.state');
   const starts = states.filter(({ state }) => state === 'starting').length;
-  const exits = states.filter(
+  const exits = [...states, ...(isElsewhere ? exitsInLogs(run) : [])].filter(
     (change) =>
       change.state === 'exited' &&
       !wasRemoved(run, change) &&
@@ -62,19 +62,44 @@ function panicWhileStopping(run: RecordedRun): string {
   return panic ? `, except while stopping: ${panic.member} logged "${panic.message}"` : '';
 }
 
-/** Of an endpoint, drill sees only that its counters begin again. */
+/** drill may see the last words or the new counters of a member before its exit. */
+const noticesWithinMs = 5000;
+
+/** A container goes on if a supervisor in it restarts etcd. */
+function exitsInLogs(run: RecordedRun): StateChange[] {
+  const states = eventsOf(run, 'member.state');
+  const found: StateChange[] = [];
+  for (const { level, member, t, message } of eventsOf(run, 'log')) {
+    if (level !== 'fatal') continue;
+    const own = states.filter((change) => change.member === member);
+    const { state = 'running' } = own.findLast((change) => change.t <= t) ?? {};
+    const isKnown = [...own, ...found].some(
+      (exit) =>
+        exit.member === member && exit.state === 'exited' && Math.abs(exit.t - t) < noticesWithinMs,
+    );
+    if (state === 'running' && !isKnown)
+      found.push({ type: 'member.state', t, member, state: 'exited', detail: message });
+  }
+  return found;
+}
+
+/** Of an endpoint, or of an etcd that a supervisor restarts in its container, drill sees only that its counters begin again. */
 function unexplainedRestarts(run: RecordedRun): string[] {
-  const watched = new Set(eventsOf(run, 'member.state').map(({ member }) => member));
-  const commits = new Map<string, number>();
+  const states = eventsOf(run, 'member.state');
+  const commits = new Map<string, { t: number; count: number }>();
   return eventsOf(run, 'metrics').flatMap(({ t, member, values }) => {
-    const now = values['etcd_disk_backend_commit_duration_seconds_count'];
-    if (now === undefined || watched.has(member)) return [];
-    const before = commits.get(member) ?? 0;
-    commits.set(member, now);
+    const count = values['etcd_disk_backend_commit_duration_seconds_count'];
+    if (count === undefined) return [];
+    const before = commits.get(member);
+    commits.set(member, { t, count });
     // Two answers may overtake each other, so a small decrease is no restart.
-    return now < before / 2
-      ? `${member} restarted ${atTime(t)}, and drill cannot tell whether it crashed`
-      : [];
+    if (before === undefined || count >= before.count / 2) return [];
+    const isKnown = states.some(
+      (change) => change.member === member && before.t < change.t && change.t < t + noticesWithinMs,
+    );
+    return isKnown
+      ? []
+      : `${member} restarted ${atTime(t)}, and drill cannot tell whether it crashed`;
   });
 }
 

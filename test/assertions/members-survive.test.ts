@@ -167,6 +167,22 @@ test('is inconclusive if only its metrics show that an external member restarted
   // Two answers may overtake each other.
   expect(judged([2100, 2119, 2118]).status).toBe('not-exercised');
   expect(judged([2100, 10], state(1500, 'exited', 'exit code 0: ')).status).toBe('not-exercised');
+  // A restart by drill explains only itself.
+  const restart = [state(1200, 'killed'), state(1800, 'running')];
+  expect(judged([2100, 10, 90], ...restart).status).toBe('not-exercised');
+  expect(judged([2100, 10, 90, 10], ...restart).status).toBe('inconclusive');
+});
+
+test.for<[string, JournalEvent[], string]>([
+  ['SIGABRT: abort', [], 'violated'],
+  ['cannot listen', [], 'inconclusive'],
+  ['SIGABRT: abort', [state(8000, 'stopped')], 'not-exercised'],
+  ['cannot listen', [state(9500, 'exited', 'exit code 0: ')], 'not-exercised'],
+])('an external member logs %s as fatal, with %j: %s', ([message, more, status]) => {
+  const began = { kind: 'shared', startedMs: 0, restoredRevision: 1, state: () => [] } as const;
+  const line = { type: 'log', t: 9000, member: 'm2', level: 'fatal', message } as const;
+  const { history, events } = runOf({ events: [line, ...more] });
+  expect(judge({ events, history: { ...history, began } }).status).toBe(status);
 });
 
 test('fails if a member of an external cluster crashes, although its host starts it again', () => {
