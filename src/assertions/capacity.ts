@@ -105,7 +105,8 @@ function judgeCall(
   const isOpen =
     tooFast === undefined ||
     (!hasEnded && (differ || (most < atLeast && atLeast < tooFast.perSecond)));
-  const limit = atLimit === undefined ? '' : `. ${limitOf(run, atLimit, wasLate(atLimit))}`;
+  const limit =
+    atLimit === undefined ? '' : `. The limit is ${bottleneckIn(run, atLimit, wasLate(atLimit))}`;
   const without = paces[0]?.without ? `, without ${paces[0].without}, which did not serve` : '';
   const told = `${count(value)} requests per second within ${duration(p99Ms)} (required: ${count(atLeast)})${without}${limit}`;
   return {
@@ -135,13 +136,6 @@ function loadEndMs(run: RecordedRun, paces: readonly Observed<'pace'>[]): number
   const next = stepsOf(run).find(({ startMs }) => startMs >= lastMs);
   const brokeOff = next?.outcome === 'failed' && /^Send \d+ requests per second$/.test(next.name);
   return brokeOff ? next.endMs + noticedWithinMs : lastMs;
-}
-
-function limitOf(run: RecordedRun, pace: Observed<'pace'>, isLate: boolean): string {
-  if (pace.busyBefore >= mostOfOthers)
-    return `The limit is other programs: the processors of this machine were ${percent(pace.busyBefore)} busy before the load began`;
-  const span = { fromMs: pace.beganMs, toMs: pace.t, machine: pace.busy, isLate };
-  return `The limit is ${bottleneckIn(run, span)}`;
 }
 
 /** By how much this load makes the database grow, and when it reaches its quota, if nothing is compacted. */
@@ -204,15 +198,6 @@ function growth(
   ];
 }
 
-interface Busy {
-  readonly fromMs: number;
-  readonly toMs: number;
-  /** Share of the processor time that the machine of the clients used. */
-  readonly machine: number;
-  /** Whether drill sent its requests late. */
-  readonly isLate: boolean;
-}
-
 const syncSeconds = 'etcd_disk_wal_fsync_duration_seconds_sum';
 const isLeader = 'etcd_server_is_leader';
 const cpuSeconds = 'process_cpu_seconds_total';
@@ -222,8 +207,9 @@ const mostlySyncing = 0.6;
 /** A throttled disk is the limit even where other programs use the processors. */
 const alwaysSyncing = 0.9;
 
-/** What kept a cluster from answering faster, by how busy each part was. */
-function bottleneckIn(run: RecordedRun, { fromMs, toMs, machine, isLate }: Busy): string {
+/** What kept a cluster from answering faster, by how busy each part was. `isLate`: drill sent its requests late. */
+function bottleneckIn(run: RecordedRun, pace: Observed<'pace'>, isLate: boolean): string {
+  const { beganMs: fromMs, t: toMs, busy: machine, busyBefore } = pace;
   const samples = eventsOf(run, 'metrics').filter(({ t }) => t >= fromMs && t <= toMs);
   const members = [...Map.groupBy(samples, ({ member }) => member).values()];
   const sharesOf = (name: string, ofSeconds = 1, among = members): number[] => {
@@ -242,9 +228,11 @@ function bottleneckIn(run: RecordedRun, { fromMs, toMs, machine, isLate }: Busy)
   const majority = sharesOf(syncSeconds)[Math.floor(members.length / 2)];
   const disks = majority && Math.max(majority, ...sharesOf(syncSeconds, 1, leading));
   const cpus = typeof limit === 'number' ? (sharesOf(cpuSeconds, limit).at(-1) ?? 0) : 0;
-  if (disks === undefined) return 'unknown, because the members reported too few metrics meanwhile';
   if (cpus >= mostOfIt)
     return `the CPU limit of a member, of which it uses ${percent(Math.min(cpus, 1))}`;
+  if (busyBefore >= mostOfOthers)
+    return `other programs: the processors of this machine were ${percent(busyBefore)} busy before the load began`;
+  if (disks === undefined) return 'unknown, because the members reported too few metrics meanwhile';
   if (machine >= mostOfIt && disks < alwaysSyncing)
     return `the processors of this machine, which are ${percent(machine)} busy`;
   if (disks >= mostlySyncing) return `the disks, which sync ${percent(disks)} of the time`;

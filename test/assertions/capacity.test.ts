@@ -106,6 +106,11 @@ test('does not blame a cluster for other programs on its machine', () => {
   expect(judged([...both(150, 155, { busyBefore: 0.4 }), ...metrics({})]).status).toBe('violated');
 });
 
+test('a member that uses all of its CPU limit is the limit on a busy machine, too', () => {
+  const events = [...both(2000, 2100, { busyBefore: 0.98 }), ...metrics({ cpu: 0.19 })];
+  expect(judged(events, { cpus: 0.2 }).summary).toContain('The limit is the CPU limit of a member');
+});
+
 test('says how fast the database grows, and when it is full', () => {
   const { measurements } = judged([...both(2000, 2100), ...metrics({ syncs: 0.9 })]);
   expect(measurements.map(({ name }) => name)).toEqual([
