@@ -11,7 +11,7 @@ import type { BareScenario } from '../../run/scenario.ts';
 import type { SnapshotSummary } from '../snapshot/open-snapshot.ts';
 import type { PrefixCounts } from '../snapshot/prefixes.ts';
 import type { Manifest } from '../take/manifest.ts';
-import { lacksNewestKey } from '../take/other-history.ts';
+import { hadOtherWrites } from '../take/other-history.ts';
 import { disagreements } from '../take/verify-backup.ts';
 import type { DescribeOptions } from './describe-difference.ts';
 import { found } from './found.ts';
@@ -151,7 +151,7 @@ function prefixRows(
 
 /**
  * Counts the keys of a live cluster at the revision of the backup, at the first endpoint that
- * answers. The number counts only if the newest key shows that it is the cluster of the backup.
+ * answers. The number counts only if the last writes show that it is the cluster of the backup.
  */
 export async function askLive(
   endpoints: readonly EtcdTarget[],
@@ -166,7 +166,7 @@ export async function askLive(
       const current = await countKeys(client);
       ({ clusterId } = current);
       const { keys } = await countKeys(client, backup.revision);
-      if (await lacksNewestKey(backup, client))
+      if (await hadOtherWrites(backup, client))
         throw new DrillError(
           `${target.address} had other keys at revision ${backup.revision}: it is another cluster, was rebuilt or restored since, or has lost writes`,
         );

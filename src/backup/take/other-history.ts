@@ -5,7 +5,8 @@ import { KV, type RangeRequestSchema } from '../../etcd/proto/etcd_pb.js';
 import { rpc } from '../../etcd/rpc.ts';
 import { DrillError, messageOf } from '../../lib/errors.ts';
 import { recordOf, storedOf } from '../compare/key-record.ts';
-import { liveKeys } from '../snapshot/revisions.ts';
+import type { StoredKeyValue } from '../snapshot/key-value.ts';
+import { liveKeys, revisions } from '../snapshot/revisions.ts';
 import { openSnapshotFile, type SnapshotFile } from '../snapshot/snapshot-file.ts';
 import type { Taken } from './rotate.ts';
 import { writeIn } from './same-origin.ts';
@@ -41,19 +42,25 @@ export async function hasOtherHistory(
 }
 
 /**
- * Whether a cluster lacked the newest key of a snapshot at its revision. One that was restored from an older backup
- * shares the others. Throws `EtcdError`.
+ * Whether a cluster contradicted the last writes of a snapshot at its revision, or lacked its newest key. One that only
+ * lost older keys does neither. Throws `EtcdError`.
  */
-export async function lacksNewestKey(
+export async function hadOtherWrites(
   { path, revision }: { readonly path: string; readonly revision: number },
   client: EtcdClient,
 ): Promise<boolean> {
+  const isOther = async (key: Buffer, expected: StoredKeyValue | undefined, mayLack: boolean) => {
+    const request = { key, revision: BigInt(revision) };
+    const { kvs } = await rpc(client, KV.method.range, request, deadlineMs);
+    const [found] = kvs.map(storedOf);
+    return found ? !expected || recordOf(found) !== recordOf(expected) : !mayLack;
+  };
   using file = openSnapshotFile(path);
+  const last = revisions(file).filter(({ isNewest }) => isNewest);
+  for (const { kv, isTombstone } of last.take(compared.saved))
+    if (await isOther(kv.key, isTombstone ? undefined : kv, true)) return true;
   const [newest] = liveKeys(file);
-  if (newest === undefined) return false;
-  const request = { key: newest.key, revision: BigInt(revision) };
-  const { kvs } = await rpc(client, KV.method.range, request, deadlineMs);
-  return !kvs.some((kv) => recordOf(storedOf(kv)) === recordOf(newest));
+  return newest !== undefined && (await isOther(newest.key, newest, false));
 }
 
 /** The read is linearizable, so a member that only lags catches up first. */

@@ -100,8 +100,16 @@ describe('compares a snapshot with its etcd', { timeout: 60_000 }, () => {
       kind: 'found',
       value: { endpoint: etcd.address, keys: file.keys },
     });
-    const ofClone = changed((data) => replace(data, 'twice', 'other'), readFileSync(file.path));
-    for (const other of [goldenSnapshot(), ofClone])
+    // The newest key, one before it, and a key that only the file has deleted.
+    const edits = [
+      ['twice', 'other'],
+      ['value of 2499', 'value of 9999'],
+      ['pods/p00008', 'pods/p00009'],
+    ] as const;
+    const ofClones = edits.map(([from, to]) =>
+      changed((data) => replace(data, from, to), readFileSync(file.path)),
+    );
+    for (const other of [goldenSnapshot(), ...ofClones])
       expect(
         await askLive([target], { ...file, path: written(folder.path, other, 'other.db') }),
       ).toEqual({
