@@ -1,3 +1,5 @@
+import { isIPv6 } from 'node:net';
+import { peerTrafficOf } from '../../cluster/attached/peer-address.ts';
 import { type FaultTarget, FaultNotVerified } from '../../cluster/fault.ts';
 import { retryWithin } from '../../lib/wait.ts';
 import { type CountedRule, readCounters } from './iptables-counters.ts';
@@ -51,6 +53,7 @@ export async function verifyRules(cut: Cut): Promise<void> {
 export async function verifyStillCut(cut: Cut): Promise<void> {
   const before = await readTraffic(cut);
   await verifyUnreachable(cut);
+  await verifyNoBypass(cut);
   const after = await readTraffic(cut);
   // A failed attempt shows only that one of the two directions is cut.
   for (const [link, { attempts }] of after) {
@@ -71,6 +74,27 @@ async function verifyUnreachable(cut: Cut): Promise<void> {
   for (const [{ from, to }, attempt] of await connectAll(links(cut), port, silentAfterMs)) {
     if (attempt !== 'silent')
       throw new FaultNotVerified(`${from.name} still reaches ${to.name}:${port}`);
+  }
+}
+
+/** The rules drop only IPv4. If the name of a peer has both kinds of address, etcd tries the other after a while. */
+export async function verifyNoBypass({ severed }: Pick<Cut, 'severed'>): Promise<void> {
+  const members = new Set(severed.flatMap(({ from, to }) => [from, to]));
+  const traffic = new Map(
+    await Promise.all(
+      [...members].map(async (member) => {
+        const peerUrl = `http://${member.address}:${portOf.peer}`;
+        return [member, await peerTrafficOf(member.session, peerUrl)] as const;
+      }),
+    ),
+  );
+  for (const { from, to } of severed) {
+    const ends = [traffic.get(from)?.to, traffic.get(from)?.from].flat();
+    const bypass = traffic.get(to)?.own.find((own) => isIPv6(own) && ends.includes(own));
+    if (bypass)
+      throw new FaultNotVerified(
+        `${from.name} reaches ${to.name} at ${bypass}, and drill cuts only IPv4. Use IPv4 addresses in the peer URLs`,
+      );
   }
 }
 
