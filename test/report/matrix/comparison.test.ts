@@ -142,7 +142,15 @@ describe('comparisonOf', () => {
     const usual = [100, 100, 100, 100, 100, 100];
     const figure = verdictWith([...usual, 100], [...usual, 5]);
     expect(figure?.verdict).toBe('open');
-    expect(figure?.moreRuns).toBeLessThan(10);
+    expect(figure?.moreRuns).toBe(4);
+  });
+
+  test('an interval that touches zero shows no difference, and one that touches 25% no sameness', () => {
+    const usual = Array.from({ length: 12 }, () => 1);
+    const mostly = usual.map((_, index) => (index < 5 ? 1 : 1.125));
+    expect(verdictWith(usual, mostly)).toMatchObject({ difference: { from: 0 }, verdict: 'same' });
+    const rarely = usual.map((_, index) => (index < 7 ? 1 : 1.25));
+    expect(verdictWith(usual, rarely)).toMatchObject({ difference: { to: 0.25 }, verdict: 'open' });
   });
 
   test('leaves out runs on other machines, and says how many', () => {
