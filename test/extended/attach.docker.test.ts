@@ -6,6 +6,7 @@ import { resolveEtcdImage } from '../../src/docker/images/resolve-etcd-image.ts'
 import { docker } from '../fixtures/docker/docker.ts';
 import { startSingleEtcd } from '../fixtures/docker/single-etcd.ts';
 import { drill } from '../fixtures/drill.ts';
+import { freePort } from '../fixtures/free-port.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
 import { until } from '../fixtures/until.ts';
 
@@ -29,22 +30,39 @@ test('tells a user without the role root that it cannot take backups', async () 
   expect(await attach('root')).not.toContain('role root');
 });
 
-test('containers whose binary is not called etcd, and whose ports change at every start', async () => {
+/** Three containers whose binary is not called etcd. `portOf` gives a port to publish; Docker chooses if it is empty. */
+async function startMembers(
+  stack: AsyncDisposableStack,
+  folder: { path: string },
+  portOf: () => Promise<number | ''>,
+) {
   const engine = await connectEngine({ env: process.env });
   const { reference } = await resolveEtcdImage({ engine, announce: (_, task) => task() });
-  await using stack = new AsyncDisposableStack();
   const network = stack.adopt(
     await docker(['network', 'create', `drill-renamed-${process.pid}`]),
     async (id) => void (await docker(['network', 'rm', id])),
   );
-  using folder = temporaryFolder();
   const link = join(folder.path, 'store');
   symlinkSync('/usr/local/bin/etcd', link);
   const names = ['m1', 'm2', 'm3'];
+  // Its address is free afterwards, and Docker gives it to the next container that starts.
+  const first = stack.adopt(
+    await docker([
+      'run',
+      '--detach',
+      '--network',
+      network,
+      '--entrypoint',
+      'etcd',
+      reference,
+      '--data-dir=/tmp/data',
+    ]),
+    async (id) => void (await docker(['rm', '--force', '--volumes', id])),
+  );
   const members = [];
   for (const name of names) {
     const words = [
-      `create --network ${network} --network-alias ${name} -p 127.0.0.1::2379`,
+      `create --network ${network} --network-alias ${name} -p 127.0.0.1:${await portOf()}:2379`,
       `--entrypoint /store ${reference} --name ${name} --data-dir /tmp/data`,
       `--listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://${name}:2379`,
       `--listen-peer-urls http://0.0.0.0:2380 --initial-advertise-peer-urls http://${name}:2380`,
@@ -62,9 +80,16 @@ test('containers whose binary is not called etcd, and whose ports change at ever
     await until('a healthy member', 30_000, () =>
       docker(['exec', container, 'etcdctl', 'endpoint', 'health']),
     );
+  await docker(['kill', first]);
   const file = join(folder.path, 'cluster.yaml');
   writeFileSync(file, JSON.stringify({ members }));
+  return { file, containers: members.map(({ container }) => container) };
+}
 
+test('containers whose binary is not called etcd, and whose ports change at every start', async () => {
+  using folder = temporaryFolder();
+  await using stack = new AsyncDisposableStack();
+  const { file } = await startMembers(stack, folder, async () => '');
   const words = 'fault inject pause --target m1 --for 2s --yes --without-backup'.split(' ');
   const { exitCode, stdout, stderr } = await drill([...words, '--on', file]);
   expect(stdout, stderr).toContain('m1 answers no request');
@@ -76,4 +101,38 @@ test('containers whose binary is not called etcd, and whose ports change at ever
     /Docker started m\d again at 127\.0\.0\.1:\d+ instead of/,
   );
   expect(killed.exitCode).toBe(2);
+});
+
+test('a partition follows a container that drill started again at another address', async () => {
+  using folder = temporaryFolder();
+  await using stack = new AsyncDisposableStack();
+  const { file, containers } = await startMembers(stack, folder, freePort);
+  const addresses = () =>
+    docker([
+      'inspect',
+      '--format={{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}',
+      ...containers,
+    ]);
+  const scenario = join(folder.path, 'moved.mts');
+  writeFileSync(
+    scenario,
+    `import { kill, partition, scenario, sound } from 'etcd-drill';
+export default scenario(
+  { summary: 'Kill, then cut', external: [kill, partition], assertions: sound() },
+  async ({ cluster, load }) => {
+    const moved = cluster.except(await cluster.leader()).slice(0, 1);
+    for (const fault of [kill(moved), partition(moved, cluster.except(...moved))]) {
+      const active = await cluster.inject(fault);
+      await load.run('3s');
+      await active.heal();
+      await cluster.converges({ within: '30s' });
+    }
+  },
+);`,
+  );
+  const before = await addresses();
+  const flags = ['--on', file, '--yes', '--without-backup', '--output', folder.path];
+  const { exitCode, stdout, stderr } = await drill(['run', scenario, ...flags]);
+  expect(exitCode, stdout + stderr).toBe(0);
+  expect(await addresses()).not.toBe(before);
 });

@@ -50,18 +50,19 @@ export async function attachContainer(
     openMemberLog(name, logFolder, nowMs, write),
   );
   await memberLog.follow(outputOf(etcd));
+  const networks = Object.entries(inspected.NetworkSettings.Networks);
+  let address = await peerAddressOf(sidecar.session, peerUrlOf(info), networks[0]?.[1].IPAddress);
+  const [network = ''] = networks.find(([, { IPAddress }]) => IPAddress === address) ?? [];
   const rejoin = async (): Promise<void> => {
     await sidecar[Symbol.asyncDispose]();
     sidecar = await joinMember(name, etcd, 'net', context);
-    const moved = whyMoved(found, inspected, await inspectMember(engine, id), engine);
+    const now = await inspectMember(engine, id);
+    address = now.NetworkSettings.Networks[network]?.IPAddress || address;
+    const moved = whyMoved(found, inspected, now, engine);
     if (moved) attachment.fail(new DrillError(moved, exitCode.inconclusive));
   };
-  const [usual = ''] = Object.values(inspected.NetworkSettings.Networks).map(
-    ({ IPAddress }) => IPAddress,
-  );
-  const address = await peerAddressOf(sidecar.session, peerUrlOf(info), usual);
   const pod = podOf(found, inspected.Name.slice(1), {
-    address,
+    address: () => address,
     foreign: {
       clientListeners: clientListenersOf(found.invocation ?? invocationOf(inspected)),
       processName: (await sidecar.session.must(findProcessName)).trim(),
@@ -150,10 +151,13 @@ function podOf(
   { name, info, target }: IdentifiedMember,
   etcdName: string,
   {
+    address,
     disk,
     sidecar,
     ...rest
-  }: Pick<Pod, 'address' | 'foreign' | 'tools' | 'rejoin'> & {
+  }: Pick<Pod, 'foreign' | 'tools' | 'rejoin'> & {
+    /** Docker may choose another one at every start. */
+    readonly address: () => string;
     readonly disk: DiskTarget | undefined;
     /** The current one. */
     readonly sidecar: () => JoinedSidecar;
@@ -164,6 +168,9 @@ function podOf(
     name,
     peerUrl: peerUrlOf(info),
     clientAddress: target.address,
+    get address() {
+      return address();
+    },
     get sidecar() {
       return sidecar().container;
     },

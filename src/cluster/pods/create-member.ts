@@ -166,7 +166,9 @@ export async function createMember(
 
   const member: Member = {
     name: pod.name,
-    address: pod.address,
+    get address() {
+      return pod.address;
+    },
     get container() {
       return pod.sidecarName;
     },
