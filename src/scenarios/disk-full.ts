@@ -67,7 +67,7 @@ export default scenario(
       async function watchExits(forMs: number, isEnough = () => false): Promise<void> {
         for (const untilMs = nowMs() + forMs; nowMs() < untilMs && !isEnough();) {
           await load.run('200ms');
-          for (const member of struck) if (member.state === 'exited') exited.add(member);
+          for (const member of struck) if (hasExited(member)) exited.add(member);
         }
       }
       if (disk === 'data') await watchExits(exitsWithinMs, () => exited.size === struck.length);
@@ -84,3 +84,8 @@ export default scenario(
     await recover(stage, '20s');
   },
 );
+
+/** A container goes on if a supervisor in it restarts etcd. */
+const hasExited = (member: Member): boolean =>
+  member.state === 'exited' ||
+  member.logExcerpt().some((line) => /(?:fatal|panic| C \| ).*no space left/i.test(line));

@@ -9,10 +9,13 @@ test.for([
   ['wal', Infinity, [true, 'etcd of m1 went on with a full wal disk']],
   ['data', 30_000, [true, 'etcd of m1 exited with a full data disk']],
   ['data', Infinity, [false, 'etcd of m1 went on with a full data disk']],
-] as const)('with a full %s disk and an exit after %d ms: %j', async ([use, exitsMs, told]) => {
+  ['data', Infinity, [true, 'etcd of m1 exited with a full data disk'], 'fatal'],
+] as const)('with a full %s disk and an exit after %d ms: %j', async (row) => {
+  const [use, exitsMs, told, level = 'warn'] = row;
+  const logExcerpt = () => [`{"level":"${level}","error":"write db: no space left on device"}`];
   let nowMs = 0;
   const disk = { image: 'm1.img' };
-  const member = { name: 'm1', state: 'running', start: nothing, disk, walDisk: disk };
+  const member = { name: 'm1', state: 'running', start: nothing, disk, walDisk: disk, logExcerpt };
   const triggers: unknown[] = [];
   async function run(length: number | string): Promise<void> {
     nowMs += typeof length === 'number' ? length : 200;
