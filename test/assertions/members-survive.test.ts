@@ -168,9 +168,9 @@ test('is inconclusive if only its metrics show that an external member restarted
   expect(judged([2100, 2119, 2118]).status).toBe('not-exercised');
   expect(judged([2100, 10], state(1500, 'exited', 'exit code 0: ')).status).toBe('not-exercised');
   // A restart by drill explains only itself.
-  const restart = [state(1200, 'killed'), state(1800, 'running')];
-  expect(judged([2100, 10, 90], ...restart).status).toBe('not-exercised');
-  expect(judged([2100, 10, 90, 10], ...restart).status).toBe('inconclusive');
+  const byDrill = [state(1200, 'killed'), state(1800, 'running')];
+  expect(judged([2100, 10, 90], ...byDrill).status).toBe('not-exercised');
+  expect(judged([2100, 10, 90, 10], ...byDrill).status).toBe('inconclusive');
 });
 
 test.for<[string, JournalEvent[], string]>([
