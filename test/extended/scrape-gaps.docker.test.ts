@@ -72,6 +72,7 @@ test('a real Prometheus shows the gaps in the scrapes of a stage', async () => {
     .poll(async () => (await query(prometheus, 'sum(up)')).values, { timeout: 60_000 })
     .toEqual([targets.length]);
   beganMs = performance.now() + 1000 * beforeSeconds;
+  // The outages follow the clock, so there is no event to wait for.
   await sleep(1000 * (beforeSeconds + stageSeconds), signal);
 
   for (const [metric, [kind]] of Object.entries(cases)) {

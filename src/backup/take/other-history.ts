@@ -49,18 +49,19 @@ export async function hadOtherWrites(
   { path, revision }: { readonly path: string; readonly revision: number },
   client: EtcdClient,
 ): Promise<boolean> {
-  const isOther = async (key: Buffer, expected: StoredKeyValue | undefined, mayLack: boolean) => {
+  const liveRecordOf = async ({ key }: StoredKeyValue) => {
     const request = { key, revision: BigInt(revision) };
     const { kvs } = await rpc(client, KV.method.range, request, deadlineMs);
-    const [found] = kvs.map(storedOf);
-    return found ? !expected || recordOf(found) !== recordOf(expected) : !mayLack;
+    return kvs.map(storedOf).map(recordOf)[0];
   };
   using file = openSnapshotFile(path);
   const last = revisions(file).filter(({ isNewest }) => isNewest);
-  for (const { kv, isTombstone } of last.take(compared.saved))
-    if (await isOther(kv.key, isTombstone ? undefined : kv, true)) return true;
+  for (const { kv, isTombstone } of last.take(compared.saved)) {
+    const live = await liveRecordOf(kv);
+    if (live !== undefined && (isTombstone || live !== recordOf(kv))) return true;
+  }
   const [newest] = liveKeys(file);
-  return newest !== undefined && (await isOther(newest.key, newest, false));
+  return newest !== undefined && (await liveRecordOf(newest)) !== recordOf(newest);
 }
 
 /** The read is linearizable, so a member that only lags catches up first. */

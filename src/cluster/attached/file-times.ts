@@ -29,7 +29,7 @@ scripts_in() (
 const forcesCluster =
   '^([^#;][^#]*)?(-force-new-cluster($|[^=])|(force-new-cluster|FORCE_NEW_CLUSTER)(=|.?: *).?(1|[tT]|[tT]rue|TRUE)($|[^[:alnum:]]))';
 
-/** Shell function that reads names of files, and prints the same for those that force a new cluster. */
+/** Shell function that reads names of files, and prints the times of those that force a new cluster, also by their `--config-file`. */
 export const forces = `configured_in() { grep -v '^[[:blank:]]*[#;]' "$1" | sed -nE 's/.*(-config-file|ETCD_CONFIG_FILE)[= ]+"?(\\/[^ "]+).*/\\2/p'; }
 forces() {
   while read -r each; do

@@ -38,7 +38,7 @@ export async function readProcess(container: Docker.Container): Promise<EtcdInvo
 }
 
 /**
- * When a script in the command of a container was last written, and when one that forces a new cluster. Throws if it has
+ * When a script in the command of a container was last written: any, and one that forces a new cluster. Throws if it has
  * no shell.
  */
 export async function readScriptTimes(

@@ -143,6 +143,7 @@ onLinux.for([
   [[etcd, loaded, 'NeedDaemonReload=yes'], '', 'Environment=ARGS=--force-new-cluster', true],
   [[etcd, loaded], '', 'Environment=UNUSED=--force-new-cluster', false],
   [[etcd], 'ARGS=--force-new-cluster', 'EnvironmentFile=-$PWD/env', true],
+  [[etcd], 'ARGS=--force-new-cluster', '  EnvironmentFile = $PWD/env', true],
   [[etcd], 'force-new-cluster: true', 'ExecStart=etcd --config-file $PWD/env', true],
   [[etcd], 'force-new-cluster: false', 'ExecStart=etcd --config-file $PWD/env', false],
   [[etcd], 'force-new-cluster: true', '#ExecStart=etcd --config-file $PWD/env', false],
