@@ -1,7 +1,8 @@
-import { basename, dirname } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { parseDocument } from 'yaml';
 import { quoted } from '../../lib/advice.ts';
+import { settingOf } from './etcd-settings.ts';
 import type { HostEtcd } from './host-etcd.ts';
 import type { Mount } from './limits.ts';
 
@@ -97,9 +98,9 @@ interface Pod {
     readonly containers?: readonly {
       readonly command?: unknown[];
       readonly args?: unknown[];
-      readonly volumeMounts?: readonly { readonly name: string; readonly mountPath: string }[];
+      readonly volumeMounts?: readonly { readonly name: string; readonly mountPath: string; readonly subPath?: string }[];
     }[];
-    readonly volumes?: readonly { readonly name: string; readonly hostPath?: object }[];
+    readonly volumes?: readonly { readonly name: string; readonly hostPath?: { readonly path?: string } }[];
   };
 }
 
@@ -116,15 +117,30 @@ interface Manifest {
   readonly text: string;
 }
 
-/** The manifests that start this command, and others of the same pod, which a kubelet runs as soon as those are gone. */
+/** The manifests that start this command, and others of the same pod or data, which take over as soon as those are gone. */
 export function manifestsOf(all: readonly Manifest[], command: readonly string[]): Manifest[] {
-  const podOf = ({ name: path, text }: Manifest): string => {
-    const { name = path, namespace = 'default' } =
-      (parseDocument(text).toJS() as Pod | null)?.metadata ?? {};
-    return [dirname(path), namespace, name].join();
+  const claimsOf = ({ name: path, text }: Manifest): string[] => {
+    const pod = parseDocument(text).toJS() as Pod | null;
+    const { name = path, namespace = 'default' } = pod?.metadata ?? {};
+    return [[dirname(path), namespace, name].join(), ...dataFoldersOf(pod)];
   };
-  const pods = all.filter(({ text }) => startsCommand(text, command)).map(podOf);
-  return all.filter((manifest) => pods.includes(podOf(manifest)));
+  const claims = all.filter(({ text }) => startsCommand(text, command)).flatMap(claimsOf);
+  return all.filter((manifest) => claimsOf(manifest).some((claim) => claims.includes(claim)));
+}
+
+/** Where the `--data-dir` of each container is on the host. */
+function dataFoldersOf(pod: Pod | null): string[] {
+  const { containers = [], volumes } = pod?.spec ?? {};
+  return containers.flatMap(({ command = ['etcd'], args = [], volumeMounts = [] }) => {
+    const words = [...command, ...args].map(String);
+    const folder = settingOf({ command: words, environment: [] }, 'data-dir');
+    return volumeMounts.flatMap(({ name, mountPath, subPath = '' }) => {
+      const onHost = volumes?.find((each) => each.name === name)?.hostPath?.path;
+      const inside = folder && relative(mountPath, folder);
+      if (onHost === undefined || inside === undefined || inside.startsWith('..')) return [];
+      return join(onHost, subPath, inside, '.');
+    });
+  });
 }
 
 /** The kubelet deletes the files of a pod that it stops, except those of the host. */

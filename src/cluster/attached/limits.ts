@@ -167,7 +167,7 @@ export function lacksOfHost(etcd: HostEtcd, diskIsShared?: string): Lacks {
   const namesake = `the host runs another process called ${processName}`;
   const unknown =
     manifests.length > 1
-      ? `${listed(manifests)} describe the same static pod`
+      ? `${listed(manifests)} describe the same static pod, or use the same data folder`
       : 'no permanent systemd unit and no static pod has its command, so drill could not start it again';
   return {
     ...Object.fromEntries(missing.map((tool) => [tool, `the host has no \`${tool}\``])),
