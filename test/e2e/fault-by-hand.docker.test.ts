@@ -61,6 +61,7 @@ test('`drill fault heal` reverts a fault from another terminal, and the command 
   expect(await rules()).toEqual([]);
   const { exitCode, stdout } = await held.ended;
   expect(stdout).toContain('  no effect: ');
+  expect(stdout).toContain('  healthy: m1, m2 and m3');
   expect(exitCode).toBe(2);
 });
 

@@ -94,16 +94,12 @@ export async function injectByHand(settled: SettledFault): Promise<ExitCode> {
       const healthy = await healthyOf(cluster.members);
       const ends = AbortSignal.any([interrupt, lost.signal, unobservable.signal]);
       const leftMs = () => injectedMs + settled.holdMs - context.nowMs();
-      const isOver = await hold(cluster, fault, leftMs, ends).then(
-        () => !ends.aborted,
-        (error: unknown) => {
-          if (!(error instanceof FaultNotVerified) || injectedMs === 0) throw error;
-          // A fault without the intended effect may have had another one.
-          return !interrupt.aborted;
-        },
-      );
+      await hold(cluster, fault, leftMs, ends).catch((error: unknown) => {
+        // A fault without the intended effect may have had another one.
+        if (!(error instanceof FaultNotVerified) || injectedMs === 0) throw error;
+      });
       unobservable.signal.throwIfAborted();
-      if (fault.undo !== 'irreversible' && isOver)
+      if (fault.undo !== 'irreversible' && !interrupt.aborted)
         hasRecovered = await awaitRecovery(healthy, fault, say, interrupt);
     }
   } catch (error) {

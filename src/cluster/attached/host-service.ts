@@ -98,9 +98,16 @@ interface Pod {
     readonly containers?: readonly {
       readonly command?: unknown[];
       readonly args?: unknown[];
-      readonly volumeMounts?: readonly { readonly name: string; readonly mountPath: string; readonly subPath?: string }[];
+      readonly volumeMounts?: readonly {
+        readonly name: string;
+        readonly mountPath: string;
+        readonly subPath?: string;
+      }[];
     }[];
-    readonly volumes?: readonly { readonly name: string; readonly hostPath?: { readonly path?: string } }[];
+    readonly volumes?: readonly {
+      readonly name: string;
+      readonly hostPath?: { readonly path?: string };
+    }[];
   };
 }
 

@@ -451,19 +451,25 @@ test.for([
   ['/data', '/srv/events', false],
   ['/data/events', '/srv/etcd', false],
   ['/elsewhere', '/srv/etcd', false],
-] as const)('another pod with %s on %s rules out a stop: %s', async ([folder, onHost, isRuledOut]) => {
-  const manifestOf = (name: string, flags: string, path: string) => `metadata: { name: ${name} }
+] as const)(
+  'another pod with %s on %s rules out a stop: %s',
+  async ([folder, onHost, isRuledOut]) => {
+    const manifestOf = (name: string, flags: string, path: string) => `metadata: { name: ${name} }
 spec:
   containers: [{ command: [etcd, ${flags}], volumeMounts: [{ name: data, mountPath: /data }] }]
   volumes: [{ name: data, hostPath: { path: ${path} } }]`;
-  const words = ['word etcd', 'word --data-dir=/data'];
-  const host = hostWith(['process etcd', 'folder /data', ...words, 'manifest /a', 'manifest /b'], {
-    '/a': manifestOf('etcd', '--data-dir=/data', '/srv/etcd'),
-    '/b': manifestOf('other', `--force-new-cluster, --data-dir=${folder}`, onHost),
-  });
-  const [lacks] = (await findHostEtcds(host, 'h')).map((etcd) => lacksOfHost(etcd));
-  expect(lacks?.stop?.includes('same data folder') ?? false).toBe(isRuledOut);
-});
+    const words = ['word etcd', 'word --data-dir=/data'];
+    const host = hostWith(
+      ['process etcd', 'folder /data', ...words, 'manifest /a', 'manifest /b'],
+      {
+        '/a': manifestOf('etcd', '--data-dir=/data', '/srv/etcd'),
+        '/b': manifestOf('other', `--force-new-cluster, --data-dir=${folder}`, onHost),
+      },
+    );
+    const [lacks] = (await findHostEtcds(host, 'h')).map((etcd) => lacksOfHost(etcd));
+    expect(lacks?.stop?.includes('same data folder') ?? false).toBe(isRuledOut);
+  },
+);
 
 test.runIf(process.platform === 'linux').for([
   ['/usr/bin/kubelet', 0],
