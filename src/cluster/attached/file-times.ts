@@ -1,3 +1,5 @@
+import { quoted } from '../../lib/advice.ts';
+
 /**
  * Shell function that prints when a file was written, or when it or its folder was moved or linked into place. The two times
  * of a folder differ after it was moved itself. Links in /proc have the time of their first use.
@@ -25,15 +27,16 @@ scripts_in() (
   done
 )`;
 
+/** A `#` begins no comment within a word or in quotes. */
+const code = `([^#;]|[^[:blank:]#;]#+|"[^"]*"|'[^']*')`;
 /** The flag, its variable or its key in YAML, switched on, outside a comment. */
-const forcesCluster =
-  '^([^#;][^#]*)?(-force-new-cluster($|[^=])|(force-new-cluster|FORCE_NEW_CLUSTER)(=|.?: *).?(1|[tT]|[tT]rue|TRUE)($|[^[:alnum:]]))';
+const forcesCluster = `^(${code}(${code}|;)*)?(-force-new-cluster($|[^=])|(force-new-cluster|FORCE_NEW_CLUSTER)(=|.?: *).?(1|[tT]|[tT]rue|TRUE)($|[^[:alnum:]]))`;
 
 /** Shell function that reads names of files, and prints the times of those that force a new cluster, also by their `--config-file`. */
 export const forces = `configured_in() { grep -v '^[[:blank:]]*[#;]' "$1" | sed -nE 's/.*(-config-file|ETCD_CONFIG_FILE)[= ]+"?(\\/[^ "]+).*/\\2/p'; }
 forces() {
   while read -r each; do
-    ! grep -qE '${forcesCluster}' "$each" $(configured_in "$each") || changed "$each" | sed 's/^changed/forces/'
+    ! grep -qE ${quoted(forcesCluster)} "$each" $(configured_in "$each") || changed "$each" | sed 's/^changed/forces/'
   done
 }`;
 

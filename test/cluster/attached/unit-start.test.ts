@@ -130,6 +130,11 @@ onLinux.for([
   ['force-new-cluster: true', 1000, true],
   ['force-new-cluster: false', 1000, false],
   ['exec etcd --force-new-cluster=false', 1000, false],
+  ['exec etcd --name ${POD##*-} --force-new-cluster', 1000, true],
+  ['echo "member #1"; exec etcd --force-new-cluster', 1000, true],
+  ['exec etcd --name "m1" # --force-new-cluster', 1000, false],
+  ['  ## exec etcd --force-new-cluster', 1000, false],
+  ['; ARGS=--force-new-cluster', 1000, false],
   ['exec etcd # --force-new-cluster', 1000, false],
   ['[ ! -e restored ] || exec etcd --force-new-cluster', 2 ** 32, false],
 ] as const)('a script with %s, started at %d, forces a new cluster: %s', ([text, since, is]) => {
