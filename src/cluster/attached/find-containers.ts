@@ -20,19 +20,32 @@ export async function findContainers(engine: Engine, label: string): Promise<Etc
   const listed = await docker(engine, `find containers with the label ${label}`, () =>
     engine.docker.listContainers({ filters: { label: [label] } }),
   );
+  const all = await Promise.all(listed.map(({ Id }) => inspectMember(engine, Id)));
+  const named = all.filter((info) => startsEtcd(invocationOf(info).command));
   const found = await Promise.all(
-    listed.map(async ({ Id }) => {
-      const info = await inspectMember(engine, Id);
-      if (!startsEtcd(invocationOf(info).command)) return [];
-      return [reach(info, engine, await readInvocation(engine, info))];
-    }),
+    (named.length > 0 ? named : await withEtcdProcess(engine, all)).map(async (info) =>
+      reach(info, engine, await readInvocation(engine, info)),
+    ),
   );
-  if (found.flat().length > 0) return found.flat().toSorted((a, b) => (a.name < b.name ? -1 : 1));
+  if (found.length > 0) return found.toSorted((a, b) => (a.name < b.name ? -1 : 1));
   throw new DrillError(
     listed.length === 0
       ? `No running container has the label ${label}. Start the cluster, or see \`docker ps --format '{{.Names}} {{.Labels}}'\`.`
-      : `${listed.length} containers have the label ${label}, but none runs etcd.`,
+      : `${listed.length} containers have the label ${label}, but none runs a program called etcd. Choose another label, or use \`--endpoints\`.`,
   );
+}
+
+/** A script of any name may start etcd. */
+async function withEtcdProcess(engine: Engine, all: readonly Docker.ContainerInspectInfo[]) {
+  const runs = await Promise.all(
+    all.map(async ({ Id, Name }) => {
+      const { Processes } = (await docker(engine, `list the processes of ${Name.slice(1)}`, () =>
+        engine.docker.getContainer(Id).top(),
+      )) as { Processes: string[][] | null };
+      return Processes?.some((columns) => namesEtcd(columns.slice(-1)));
+    }),
+  );
+  return all.filter((_, index) => runs[index]);
 }
 
 /** Inspects a container, with the network of another one if it shares that. */

@@ -37,17 +37,24 @@ export async function readProcess(container: Docker.Container): Promise<EtcdInvo
   };
 }
 
+/** Reads a command, and prints its words with the full path of each file: in the folder of the last `cd`, or on the PATH. */
+const withPaths = `tr -s ' ;&"' '\\n' | while read -r word; do
+  [ "$before" != cd ] || cd "$word"
+  if [ -f "$word" ] && [ "$word" = "\${word#/}" ]; then printf '%s\\n' "\${PWD%/}/\${word#./}"; else command -v -- "$word" || printf '%s\\n' "$word"; fi
+  before=$word
+done`;
+
 /**
  * When a script in the command of a container was last written: any, and one that forces a new cluster. Throws if it has
  * no shell.
  */
 export async function readScriptTimes(
   container: Docker.Container,
-  [program = '', ...words]: readonly string[],
+  words: readonly string[],
 ): Promise<{ writtenAtMs?: number | undefined; forcedAtMs?: number | undefined }> {
-  const command = `"$(command -v ${quoted(program)}) "${quoted(words.join(' '))}`;
   const script = `${changed}; ${scriptsChanged}; ${forces}
-scripts_changed ${command}; echo ,; scripts_in ${command} | forces`;
+words=$(printf '%s\\n' ${quoted(words.join(' '))} | ${withPaths})
+scripts_changed "$words"; echo ,; scripts_in "$words" | forces`;
   const [writtenAtMs, forcedAtMs] = (await outputOf(container, script)).split(',').map(changedAtMs);
   return { writtenAtMs, forcedAtMs };
 }

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { specOf } from '../../../src/cli/shared-cluster.ts';
+import { findContainers } from '../../../src/cluster/attached/find-containers.ts';
 import type { IdentifiedMember } from '../../../src/cluster/attached/identify-members.ts';
 import { machineOf } from '../../../src/cluster/attached/machines.ts';
 import { survey } from '../../../src/cluster/attached/survey.ts';
@@ -89,14 +90,35 @@ test('says that the settings are unknown if it finds no etcd process', async () 
 });
 
 test.concurrent.for([
-  ['--force-new-cluster', expect.stringContaining('its next start has')],
-  ['--force-new-cluster=false', undefined],
-] as const)('a start script gets %s after the start', async ([flag, reason]) => {
-  const edit = `sleep 7; echo 'exec etcd ${flag}' >/tmp/start.sh`;
-  const { members } = await startedBy(
-    `${edit}; exec ./etcd -c "$wait"`,
-    'true || . /tmp/start.sh; ',
-  );
+  ['. /tmp/start.sh', '--force-new-cluster', true],
+  ['. /tmp/start.sh', '--force-new-cluster=false', false],
+  ['cd /tmp && . ./start.sh', '--force-new-cluster', true],
+  ['exec start.sh', '--force-new-cluster', true],
+] as const)('the script of `%s` gets %s after the start', async ([start, flag, isRefused]) => {
+  const edit = `sleep 7; echo 'exec etcd ${flag}' >start.sh; install start.sh /usr/bin`;
+  const { members } = await startedBy(`${edit}; exec ./etcd -c "$wait"`, `true || { ${start}; }; `);
   expect(members[0]?.warning).toContain('The start script of');
-  expect(members[0]?.lacks.stop).toEqual(reason);
+  expect(members[0]?.lacks.stop).toEqual(
+    isRefused ? expect.stringContaining('its next start has') : undefined,
+  );
+});
+
+test.concurrent.for([
+  ['etcd', true],
+  ['shop', false],
+] as const)('a container whose script starts %s is a member: %s', async ([program, isMember]) => {
+  const engine = await connectEngine({ env: process.env });
+  const image = await ensureToolbox({ engine, announce: (_, task) => task() });
+  const label = `test=${program}-${process.pid}`;
+  const script = `cp /bin/sh /usr/bin/${program}; ${program} -c 'touch /ready; sleep 600; :'`;
+  const start = [`--env=SCRIPT=${script}`, '--entrypoint=sh', image, '-c', 'printenv SCRIPT | sh'];
+  const container = await docker(['run', '--detach', `--label=${label}`, ...start]);
+  try {
+    await docker(['exec', container, 'sh', '-c', 'until [ -e /ready ]; do sleep 0.1; done']);
+    expect(await findContainers(engine, label).catch(String)).toEqual(
+      isMember ? [expect.anything()] : expect.stringContaining('none runs a program called etcd'),
+    );
+  } finally {
+    await docker(['rm', '--force', container]);
+  }
 });
