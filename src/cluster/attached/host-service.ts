@@ -174,8 +174,8 @@ export function mountsOfUnit(properties: readonly string[]): Mount[] {
   ].map((path) => ({ path, lost: `in ${path}, which systemd empties when it stops the unit` }));
 }
 
-/** Succeeds if a kubelet runs: by itself, behind an interpreter, or inside k3s or MicroK8s. */
-export const findKubelet = `pgrep -f '^([^ ]+ )?[^ ]*(kubelet|kubelite|k3s)' >/dev/null`;
+/** Succeeds if a kubelet runs: by itself, behind a shell, or inside k3s or MicroK8s. */
+export const findKubelet = `pgrep -f '^([^ ]*sh )?([^ ]*/)?(kubelet|kubelite|k3s)[^ /]*( |$)' >/dev/null`;
 
 /** Shell function that prints where the kubelets of a host look for static pods. */
 export const podFolders = `pod_folders() {

@@ -476,6 +476,9 @@ test.runIf(process.platform === 'linux').for([
   ['k3s server', 0],
   ['bash /usr/bin/kubelet', 0],
   ['journalctl -u kubelet', 1],
+  ['tail kubelet.log', 1],
+  ['/var/lib/kubelet/plugins/driver', 1],
+  ['registrar --kubelet-registration-path=/var/lib/kubelet', 1],
 ] as const)('looks for a kubelet beside %s', ([command, status]) => {
   const script = `(exec -a ${quoted(command)} sleep 60) >/dev/null 2>&1 & own=$!; trap 'kill $own' EXIT
 until grep -qx sleep /proc/$own/comm; do sleep 0.01; done
