@@ -7,7 +7,7 @@ import type { Condition } from './plan.ts';
 
 /** How the targets behind a condition were scraped during a stage. */
 export interface ScrapeGap {
-  /** `job`: for a while, no target of a job was scraped. `ongoing`: a target is still down. */
+  /** `job`: for a while, no target of a job, or none with the series, was scraped. `ongoing`: a target is still down. */
   readonly kind: 'job' | 'ongoing' | 'some' | 'unknown';
   readonly text: string;
 }
@@ -65,9 +65,9 @@ async function gapOf(
     return counts.map(([, count]) => count);
   };
   const during = (steps: number) => `for about ${duration(1000 * step * steps)}`;
-  const counts = await countsOf(
-    `up and on (job, instance) (${selector} or (up == 1 and on (job, instance) ${had}))`,
-  );
+  const behind = `up and on (job, instance) ${had}`;
+  const seen = `up and on (job, instance) (${selector} or (up == 1 and on (job, instance) ${had}))`;
+  const counts = await countsOf(seen);
   const [atStart = 0] = counts;
   const lost = `up == 0 and on (job, instance) ${selector} offset ${seconds}s unless on (job, instance) ${selector}`;
   const down = mayStayDown ? 0 : (await query(prometheus, lost)).values.length;
@@ -90,6 +90,12 @@ async function gapOf(
         text: `Prometheus scraped no target of ${selector}${where} ${during(dark)}`,
       };
   }
+  // One job may also scrape other clusters, or other programs.
+  const blind = (await countsOf(`count(${behind}) > 1 unless on () (${seen})`)).filter(
+    Boolean,
+  ).length;
+  if (blind > 0)
+    return { kind: 'job', text: `Prometheus scraped no target of ${selector} ${during(blind)}` };
   const steps = counts.filter((count) => count < atStart).length;
   if (steps === 0) return undefined;
   return {

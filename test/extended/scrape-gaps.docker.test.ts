@@ -29,6 +29,11 @@ const cases: Record<string, readonly [string | undefined, ...Down[][]]> = {
   one_stays_down: ['ongoing', [forGood, never]],
   job_down: ['job', [within, within]],
   'up{job="job_down-0"}': [undefined],
+  shared_job: ['some', [within, within, never]],
+  'shared_job{at="3"}': ['job'],
+  shared_job_since_before: [undefined, [sinceBefore, sinceBefore, never]],
+  'shared_job_since_before{at="-3"}': ['job'],
+  'one_member_down{at="3"}': ['some'],
   job_down_since_before: ['job', [sinceBefore, sinceBefore]],
   one_of_two_clusters_down: ['job', [within, within], [never, never]],
   one_of_two_clusters_down_since_before: ['job', [sinceBefore, sinceBefore], [never, never]],
@@ -55,9 +60,9 @@ test('a real Prometheus shows the gaps in the scrapes of a stage', async () => {
       .end(`${metric} 1\n`);
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
-  const static_configs = targets.map(({ job }, index) => ({
+  const static_configs = targets.map(({ job, down }, index) => ({
     targets: [`127.0.0.1:${(server.address() as AddressInfo).port}`],
-    labels: { job, instance: `m${index}`, __metrics_path__: `/${index}` },
+    labels: { job, at: `${down[0]}`, instance: `m${index}`, __metrics_path__: `/${index}` },
   }));
   const { signal } = new AbortController();
   await using running = await runPrometheus(

@@ -23,7 +23,9 @@ async function gapWith(
   await using server = createServer(({ url = '' }, response) => {
     const asked = new URL(url, 'http://localhost').searchParams.get('query') ?? '';
     const ofJob = asked.includes('job="other"') ? otherJob : job;
-    const counts = asked.includes('ALERTS') ? [0] : asked.includes('job=') ? ofJob : own;
+    const blind = own?.map((count) => Number(count === 0 && Math.max(...own) > 1));
+    const ofAll = asked.includes('unless on ()') ? blind : own;
+    const counts = asked.includes('ALERTS') ? [0] : asked.includes('job=') ? ofJob : ofAll;
     const result = url.includes('query_range')
       ? counts && [{ values: counts.map((count, t) => [t, `${count}`]) }]
       : asked.includes('count by (job)')
@@ -52,6 +54,7 @@ test.for([
     /^job: Prometheus scraped no target of errors in the job "etcd" for about 2/,
   ],
   [[3, 2, 2, 3], [], 0, /^some: .* 1 of 3 targets of errors for about 2/],
+  [[2, 0, 2], [3, 1, 3], 0, /^job: Prometheus scraped no target of errors for about 1/],
   [[1, 0, 1], [3, 2, 3], 0, /^some: .* 1 of 1 target of errors/],
   [
     [1, 0, 1],
