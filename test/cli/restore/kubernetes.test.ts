@@ -448,6 +448,20 @@ test('a raw copy of a database of Talos needs another flag there', async () => {
   ).rejects.toThrow('A raw copy also needs `--recover-skip-hash-check`');
 });
 
+test('the steps ask the named program only for what it can do', async () => {
+  using temporary = temporaryFolder();
+  const snapshot = gunzipSync(readFileSync('test/golden-snapshots/kubeadm.db.gz'));
+  const etcdutl = join(temporary.path, 'etcdctl');
+  writeFileSync(etcdutl, '#!/bin/sh\necho etcdctl version: 3.4.23', { mode: 0o755 });
+  const named = { ...flags, file: written(temporary.path, snapshot), etcdutl };
+  const text = (await kubernetesProcedure(named))?.join('\n');
+  expect(text).toContain('WARNING: etcd 3.4.23 cannot raise the revision');
+  expect(text).not.toContain('--bump-revision');
+  await expect(
+    kubernetesProcedure({ ...named, 'bump-revision': 1000, 'mark-compacted': true }),
+  ).rejects.toThrow('etcd 3.4.23 cannot bump revisions');
+});
+
 test('k3s needs a complete snapshot, and old versions of etcd cannot raise the revision', () => {
   const raw = { summary: { ...summary, isRaw: true as const } };
   expect(() => procedure('k3s', { backup: raw })).toThrow('k3s restores no raw copy');

@@ -2,12 +2,14 @@ import { randomUUID } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import minorOf from 'semver/functions/minor.js';
 import { mayLackNames } from '../../../backup/restore/added-members.ts';
+import { findTool } from '../../../backup/restore/find-tool.ts';
 import type { Distribution } from '../../../backup/snapshot/kubernetes.ts';
 import {
   membersOf,
   type VerifiedBackup,
   verifyBackup,
 } from '../../../backup/take/verify-backup.ts';
+import { printSteps } from '../../../docker/setup/print-steps.ts';
 import { releaseToChoose } from '../../../etcd/releases/releases.ts';
 import { canBump, usualBump } from '../../../etcd/restore-tool.ts';
 import { quoted } from '../../../lib/advice.ts';
@@ -62,7 +64,17 @@ export async function kubernetesProcedure(flags: RestoreFlags): Promise<string[]
       ? { servers: serversIn(started, distribution), warnings: unnamed.map(assumedStarted) }
       : await findServers(flags.on, started, distribution, undefined, flags['new-addresses']);
   const id = randomUUID().slice(0, 8);
-  return procedureLines({ path, backup, distribution, ...found, id, folder: process.cwd() }, flags);
+  const toolVersion = distribution === 'kubeadm' ? await namedToolVersion(flags) : undefined;
+  const folder = process.cwd();
+  return procedureLines({ path, backup, distribution, ...found, id, folder, toolVersion }, flags);
+}
+
+/** Throws now what the restore would throw when the control plane is already stopped. */
+async function namedToolVersion(flags: RestoreFlags): Promise<string | undefined> {
+  const { etcd, etcdutl } = flags;
+  if (etcd === undefined && etcdutl === undefined) return undefined;
+  const bump = readBump(flags['bump-revision'], flags['mark-compacted']);
+  return (await findTool({ etcd, etcdutl, bump, announce: printSteps(process.stderr) })).version;
 }
 
 const assumedStarted = ({ peerUrls }: Pick<Server, 'peerUrls'>): string =>
@@ -93,17 +105,21 @@ export interface Procedure extends FoundServers {
   readonly id: string;
   /** Of this machine, for restored data. */
   readonly folder: string;
+  /** Of the program or image that the flags name for the restore. */
+  readonly toolVersion?: string | undefined;
 }
 
 export function procedureLines(procedure: Procedure, flags: RestoreFlags): string[] {
-  const { path, backup, distribution, warnings } = procedure;
-  const bump = bumpOf(backup, flags);
+  const { path, backup, distribution, warnings, toolVersion } = procedure;
+  const tooOld = [backup.manifest?.etcdVersion, toolVersion].find((each) => each && !canBump(each));
+  const given = readBump(flags['bump-revision'], flags['mark-compacted']);
+  const bump = given ?? (tooOld === undefined ? usualBump : undefined);
   return [
     ...sourceLines(path, backup),
     ...inheritedLines(backup.summary),
     ...(distribution === 'kubeadm' && bump === undefined
       ? [
-          `  WARNING: etcd ${backup.manifest?.etcdVersion} cannot raise the revision: also restart operators and other pods that watch Kubernetes`,
+          `  WARNING: etcd ${tooOld} cannot raise the revision: also restart operators and other pods that watch Kubernetes`,
         ]
       : []),
     ...quotaLines(backup.summary, (bytes) =>
@@ -163,13 +179,6 @@ function stepsOf(procedure: Procedure, flags: RestoreFlags, bump: number | undef
       flags.on &&
       `${process.env['DRILL_COMMAND'] ?? 'drill'} restore verify ${quoted(path)} --on ${quoted(resolve(flags.on))}${verifyFlags(bump, backup.summary)}`,
   });
-}
-
-/** Absent if the etcd of the cluster cannot raise revisions. */
-function bumpOf({ manifest }: VerifiedBackup, flags: RestoreFlags): number | undefined {
-  const given = readBump(flags['bump-revision'], flags['mark-compacted']);
-  if (given !== undefined) return given;
-  return manifest === undefined || canBump(manifest.etcdVersion) ? usualBump : undefined;
 }
 
 /** The members start with the etcd of their Kubernetes, so its minor version must restore them. */
