@@ -32,17 +32,18 @@ export const leaderChanges: Exercise = {
       }
     });
     return {
-      // The disks of followers matter, too: each of them may lead next.
+      // The disks of followers matter, too: each of them may lead next. Then the shortest timeout decides.
       causeRemains: async () => {
+        let [isSlow, shortestMs] = [false, Infinity];
         for (const { name } of cluster.members) {
           const settings = await settingsFor(shell, name);
-          const isSlow = `${await logFolder(shell, name, settings)}/`.startsWith(
+          isSlow ||= `${await logFolder(shell, name, settings)}/`.startsWith(
             `/members/${name}/wal/`,
           );
           const electionMs = Number(flagValues(settings.flags).get('election-timeout') ?? 0);
-          if (isSlow && electionMs < stalledMs + marginMs) return true;
+          shortestMs = Math.min(shortestMs, electionMs);
         }
-        return false;
+        return isSlow && shortestMs < stalledMs + marginMs;
       },
     };
   },
