@@ -77,10 +77,23 @@ function exitsInLogs(run: RecordedRun): StateChange[] {
       (exit) =>
         exit.member === member && exit.state === 'exited' && Math.abs(exit.t - t) < noticesWithinMs,
     );
-    if (state === 'running' && !isKnown)
+    if (state === 'running' && !isKnown && !countedOn(run, member, t))
       found.push({ type: 'member.state', t, member, state: 'exited', detail: message });
   }
   return found;
+}
+
+const commitCount = 'etcd_disk_backend_commit_duration_seconds_count';
+
+/** Other programs in the container write to the same log. The first answer after an exit may be an old one. */
+function countedOn(run: RecordedRun, member: string, atMs: number): boolean {
+  const own = eventsOf(run, 'metrics').filter((each) => each.member === member);
+  const before = own.findLast(({ t }) => t < atMs)?.values[commitCount] ?? Infinity;
+  const after = own.filter(({ t }) => t >= atMs);
+  return (
+    after.length > 1 &&
+    after.slice(0, 2).every(({ values }) => (values[commitCount] ?? 0) >= before)
+  );
 }
 
 /** Of an endpoint, or of an etcd that a supervisor restarts in its container, drill sees only that its counters begin again. */
@@ -88,7 +101,7 @@ function unexplainedRestarts(run: RecordedRun): string[] {
   const states = eventsOf(run, 'member.state');
   const commits = new Map<string, { t: number; count: number }>();
   return eventsOf(run, 'metrics').flatMap(({ t, member, values }) => {
-    const count = values['etcd_disk_backend_commit_duration_seconds_count'];
+    const count = values[commitCount];
     if (count === undefined) return [];
     const before = commits.get(member);
     commits.set(member, { t, count });

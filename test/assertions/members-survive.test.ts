@@ -185,6 +185,31 @@ test.for<[string, JournalEvent[], string]>([
   expect(judge({ events, history: { ...history, began } }).status).toBe(status);
 });
 
+test.for([
+  [[500, 510, 520], 'not-exercised'],
+  [[500, 10, 520], 'violated'],
+  [[500, 510, 10], 'violated'],
+  [[500, 510], 'violated'],
+] as const)(
+  'a panic in the log after the first of the commit counts %j: %s',
+  ([counts, status]) => {
+    const began = { kind: 'shared', startedMs: 0, restoredRevision: 1, state: () => [] } as const;
+    const [first, ...later] = counts.map((count, index): JournalEvent => {
+      const values = { etcd_disk_backend_commit_duration_seconds_count: count };
+      return { type: 'metrics', t: 8500 + 1000 * index, member: 'm2', values };
+    });
+    const line = {
+      type: 'log',
+      t: 9000,
+      member: 'm2',
+      level: 'fatal',
+      message: 'panic: x',
+    } as const;
+    const { history, events } = runOf({ events: [first ?? line, line, ...later] });
+    expect(judge({ events, history: { ...history, began } }).status).toBe(status);
+  },
+);
+
 test('fails if a member of an external cluster crashes, although its host starts it again', () => {
   const began = { kind: 'shared', startedMs: 0, restoredRevision: 1, state: () => [] } as const;
   const after = (detail: string, ...before: JournalEvent[]) => {
