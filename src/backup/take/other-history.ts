@@ -49,19 +49,26 @@ export async function hadOtherWrites(
   { path, revision }: { readonly path: string; readonly revision: number },
   client: EtcdClient,
 ): Promise<boolean> {
-  const liveRecordOf = async ({ key }: StoredKeyValue) => {
-    const request = { key, revision: BigInt(revision) };
+  const liveRecordOf = async ({ key }: StoredKeyValue, at = revision) => {
+    const request = { key, revision: BigInt(at) };
     const { kvs } = await rpc(client, KV.method.range, request, deadlineMs);
     return kvs.map(storedOf).map(recordOf)[0];
   };
   using file = openSnapshotFile(path);
   const last = revisions(file).filter(({ isNewest }) => isNewest);
-  for (const { kv, isTombstone } of last.take(compared.saved)) {
+  for (const { kv, isTombstone, revision: writtenAt } of last.take(compared.saved)) {
+    // A key cannot be deleted in a cluster that did not have it.
+    const isLacking = () => liveRecordOf(kv, writtenAt - 1).then((live) => !live, ifCompacted);
+    if (isTombstone && (await isLacking())) return true;
     const live = await liveRecordOf(kv);
     if (live !== undefined && (isTombstone || live !== recordOf(kv))) return true;
   }
   const [newest] = liveKeys(file);
   return newest !== undefined && (await liveRecordOf(newest)) !== recordOf(newest);
+}
+
+function ifCompacted(error: unknown): undefined {
+  if (!messageOf(error).includes('has been compacted')) throw error;
 }
 
 /** The read is linearizable, so a member that only lags catches up first. */
@@ -80,9 +87,7 @@ async function differsFrom(
   const range = (request: MessageInitShape<typeof RangeRequestSchema>) =>
     rpc(client, KV.method.range, { ...request, serializable: true }, deadlineMs);
   const first = { key: zero, rangeEnd: zero, limit: BigInt(compared.running), keysOnly: true };
-  const then = await range({ ...first, revision: BigInt(revision) }).catch((error: unknown) => {
-    if (!messageOf(error).includes('has been compacted')) throw error;
-  });
+  const then = await range({ ...first, revision: BigInt(revision) }).catch(ifCompacted);
   const { header, kvs } = then ?? (await range(first));
   if (Number(header?.revision ?? 0) < revision) return undefined;
   // A key that was last written before the backup is in it, whatever was compacted.

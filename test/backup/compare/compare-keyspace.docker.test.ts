@@ -100,11 +100,12 @@ describe('compares a snapshot with its etcd', { timeout: 60_000 }, () => {
       kind: 'found',
       value: { endpoint: etcd.address, keys: file.keys },
     });
-    // The newest key, one before it, and a key that only the file has deleted.
+    // The newest key, one before it, a key that only the file has deleted, and one that only it had.
     const edits = [
       ['twice', 'other'],
       ['value of 2499', 'value of 9999'],
       ['pods/p00008', 'pods/p00009'],
+      ['pods/p00008', 'pods/q00008'],
     ] as const;
     const ofClones = edits.map(([from, to]) =>
       changed((data) => replace(data, from, to), readFileSync(file.path)),
