@@ -75,7 +75,7 @@ async function injectHealable(
   let endWatch = async (): Promise<void> => undefined;
   const checkAndRevert = async (): Promise<void> => {
     // First, so that nothing is reverted automatically during the last check or the heal.
-    const held = holdUndos(id, sessions, context);
+    const held = holdUndos(id, prepared, context);
     await Promise.allSettled([held]);
     await endWatch();
     await revertFault(id, fault, prepared, held, context);
@@ -104,7 +104,7 @@ async function injectHealable(
 }
 
 /** One undo script per container. If several targets share one, a failure does not stop the others. */
-function undosOf({ undoScripts }: PreparedFault): ReadonlyMap<Session, string> {
+function undosOf({ undoScripts }: PreparedFault): Map<Session, string> {
   const groups = Map.groupBy(undoScripts, ([{ session }]) => session);
   return new Map(
     [...groups].map(([session, entries]) => {
@@ -116,14 +116,39 @@ function undosOf({ undoScripts }: PreparedFault): ReadonlyMap<Session, string> {
   );
 }
 
+interface Held {
+  readonly undos: ReadonlyMap<Session, string>;
+  /** Targets that are down, and have lost the fault. */
+  readonly ended: readonly string[];
+}
+
+/** A target that has restarted since the injection has a new session. */
 async function holdUndos(
   id: string,
-  sessions: readonly Session[],
+  prepared: PreparedFault,
   { owner }: FaultContext,
-): Promise<readonly Session[]> {
-  for (const session of sessions) await holdUndo(session, id, owner);
-  return sessions;
+): Promise<Held> {
+  const undos = undosOf(prepared);
+  const ended: string[] = [];
+  for (const { name, session } of prepared.undoScripts.keys())
+    if (await session.isVoid?.()) {
+      undos.delete(session);
+      ended.push(name);
+    }
+  for (const session of undos.keys()) await holdUndo(session, id, owner);
+  return { undos, ended };
 }
+
+/** The fault's own revert ends its background work, but fails on the targets that are down. The undos show what is left. */
+async function undoOnOthers(prepared: PreparedFault, { undos }: Held): Promise<void> {
+  await Promise.allSettled([prepared.heal()]);
+  await allSettled([...undos].map(([session, script]) => session.must(script)));
+}
+
+const endedLines = ({ undos, ended }: Held): string[] => [
+  ...ended.map((name) => `the container of ${name} has stopped, which ended the fault in it`),
+  ...(undos.size > 0 ? ['the undo succeeded on all other members'] : []),
+];
 
 async function injectDamage(
   id: string,
@@ -193,7 +218,7 @@ async function revertFault(
   id: string,
   { title }: GivenFault<HealableFault>,
   prepared: PreparedFault,
-  held: Promise<readonly Session[]>,
+  holding: Promise<Held>,
   { nowMs, write, owner }: FaultContext,
 ): Promise<void> {
   const offsetMs = nowMs() - performance.now();
@@ -202,15 +227,18 @@ async function revertFault(
     .map(([fromMs, toMs]) => ({ startMs: fromMs + offsetMs, endMs: toMs + offsetMs }));
   write({ type: 'fault.healing', t: nowMs(), fault: id, ...(pauses && { pauses }) });
   try {
-    const sessions = await held;
+    const held = await holding;
+    const sessions = [...held.undos.keys()];
     for (const session of sessions) {
       if (await leaseExpired(session, id, owner)) {
         write({ type: 'fault.lease-expired', t: nowMs(), fault: id });
         break;
       }
     }
-    await reverting(id, sessions, () => prepared.heal());
-    const evidence = await prepared.verifyHealed().catch((error: unknown): string[] => {
+    const isWhole = held.ended.length === 0;
+    await reverting(id, sessions, () => (isWhole ? prepared.heal() : undoOnOthers(prepared, held)));
+    const verified = isWhole ? prepared.verifyHealed() : Promise.resolve(endedLines(held));
+    const evidence = await verified.catch((error: unknown): string[] => {
       if (!(error instanceof StateNotRestored)) throw error;
       const message = `"${title}" was reverted, but not everything is as before: ${error.message}`;
       write({ type: 'warning', t: nowMs(), message });

@@ -27,6 +27,8 @@ export interface Session extends AsyncDisposable {
   run(script: string, deadlineMs?: number): Promise<CommandResult>;
   /** Runs `script` and returns its output; throws if it fails. */
   must(script: string, deadlineMs?: number): Promise<string>;
+  /** Whether the network and the processes that it could change have ended, and all faults in them. Default: no. */
+  isVoid?(): Promise<boolean>;
 }
 
 const defaultDeadlineMs = 10_000;

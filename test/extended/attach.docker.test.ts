@@ -5,7 +5,7 @@ import { connectEngine } from '../../src/docker/connect-engine.ts';
 import { resolveEtcdImage } from '../../src/docker/images/resolve-etcd-image.ts';
 import { docker } from '../fixtures/docker/docker.ts';
 import { startSingleEtcd } from '../fixtures/docker/single-etcd.ts';
-import { drill } from '../fixtures/drill.ts';
+import { drill, startDrill } from '../fixtures/drill.ts';
 import { freePort } from '../fixtures/free-port.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
 import { until } from '../fixtures/until.ts';
@@ -135,4 +135,26 @@ export default scenario(
   const { exitCode, stdout, stderr } = await drill(['run', scenario, ...flags]);
   expect(exitCode, stdout + stderr).toBe(0);
   expect(await addresses()).not.toBe(before);
+});
+
+test.for([
+  ['partition', 'restart'],
+  ['partition', 'kill'],
+  ['flapping', 'kill'],
+] as const)('%s is reverted although somebody runs `docker %s`', async ([fault, verb]) => {
+  using folder = temporaryFolder();
+  await using stack = new AsyncDisposableStack();
+  const { file, containers } = await startMembers(stack, folder, freePort);
+  const words = `fault inject ${fault} --target m1 --for 5m --yes --without-backup`;
+  const started = startDrill([...words.split(' '), '--on', file]);
+  await until('a verified fault', 60_000, () => started.says('  verified:') || undefined);
+  await docker([verb, containers[0] ?? '']);
+  if (verb === 'kill') {
+    await until('the revert', 30_000, () => started.says('  reverted:') || undefined);
+    await docker(['start', containers[0] ?? '']);
+  }
+  const { exitCode, stdout, stderr } = await started.ended;
+  expect(stdout, stderr).toMatch(/reverted:.*healthy: m1, m2 and m3/s);
+  expect(stdout).not.toContain('is not as before');
+  expect(exitCode, stdout + stderr).toBe(2);
 });

@@ -73,13 +73,16 @@ export async function joinMember(
     return created;
   });
   const session = await openSession(container, `the sidecar of ${member}`, log);
-  const startedAt = (await etcd.inspect()).State.StartedAt;
+  const before = await etcd.inspect();
+  const hasEnded = ({ State }: Docker.ContainerInspectInfo): boolean =>
+    !State.Running || State.Restarting || State.StartedAt !== before.State.StartedAt;
+  if (what === 'net' && !/^(?:host$|container:)/.test(before.HostConfig.NetworkMode ?? ''))
+    session.isVoid = () => etcd.inspect().then(hasEnded);
   let lease: Lease | undefined;
   const lost = async (reason: unknown): Promise<void> => {
     // The sidecar ends a moment before the engine notices that the member has ended.
     await pause(exitNoticedMs);
-    const { State } = await etcd.inspect().catch(() => ({ State: undefined }));
-    if (State?.Running && State.StartedAt === startedAt) onLost(member, messageOf(reason));
+    if (!(await etcd.inspect().then(hasEnded, () => true))) onLost(member, messageOf(reason));
   };
   lease = await keepLease(
     openSession(container, `the sidecar of ${member}`),
