@@ -104,7 +104,7 @@ async function injectHealable(
 }
 
 /** One undo script per container. If several targets share one, a failure does not stop the others. */
-function undosOf({ undoScripts }: PreparedFault): Map<Session, string> {
+function undosOf({ undoScripts }: PreparedFault): ReadonlyMap<Session, string> {
   const groups = Map.groupBy(undoScripts, ([{ session }]) => session);
   return new Map(
     [...groups].map(([session, entries]) => {
@@ -116,39 +116,16 @@ function undosOf({ undoScripts }: PreparedFault): Map<Session, string> {
   );
 }
 
-interface Held {
-  readonly undos: ReadonlyMap<Session, string>;
-  /** Targets that are down, and have lost the fault. */
-  readonly ended: readonly string[];
-}
-
 /** A target that has restarted since the injection has a new session. */
 async function holdUndos(
   id: string,
   prepared: PreparedFault,
   { owner }: FaultContext,
-): Promise<Held> {
-  const undos = undosOf(prepared);
-  const ended: string[] = [];
-  for (const { name, session } of prepared.undoScripts.keys())
-    if (await session.isVoid?.()) {
-      undos.delete(session);
-      ended.push(name);
-    }
-  for (const session of undos.keys()) await holdUndo(session, id, owner);
-  return { undos, ended };
+): Promise<readonly Session[]> {
+  const sessions = [...undosOf(prepared).keys()];
+  for (const session of sessions) await holdUndo(session, id, owner);
+  return sessions;
 }
-
-/** The fault's own revert ends its background work, but fails on the targets that are down. The undos show what is left. */
-async function undoOnOthers(prepared: PreparedFault, { undos }: Held): Promise<void> {
-  await Promise.allSettled([prepared.heal()]);
-  await allSettled([...undos].map(([session, script]) => session.must(script)));
-}
-
-const endedLines = ({ undos, ended }: Held): string[] => [
-  ...ended.map((name) => `the container of ${name} has stopped, which ended the fault in it`),
-  ...(undos.size > 0 ? ['the undo succeeded on all other members'] : []),
-];
 
 async function injectDamage(
   id: string,
@@ -218,7 +195,7 @@ async function revertFault(
   id: string,
   { title }: GivenFault<HealableFault>,
   prepared: PreparedFault,
-  holding: Promise<Held>,
+  held: Promise<readonly Session[]>,
   { nowMs, write, owner }: FaultContext,
 ): Promise<void> {
   const offsetMs = nowMs() - performance.now();
@@ -226,25 +203,28 @@ async function revertFault(
     .pauses?.()
     .map(([fromMs, toMs]) => ({ startMs: fromMs + offsetMs, endMs: toMs + offsetMs }));
   write({ type: 'fault.healing', t: nowMs(), fault: id, ...(pauses && { pauses }) });
-  try {
-    const held = await holding;
-    const sessions = [...held.undos.keys()];
+  const revertOnAll = async (): Promise<string[]> => {
+    const sessions = await held;
     for (const session of sessions) {
       if (await leaseExpired(session, id, owner)) {
         write({ type: 'fault.lease-expired', t: nowMs(), fault: id });
         break;
       }
     }
-    const isWhole = held.ended.length === 0;
-    await reverting(id, sessions, () => (isWhole ? prepared.heal() : undoOnOthers(prepared, held)));
-    const verified = isWhole ? prepared.verifyHealed() : Promise.resolve(endedLines(held));
-    const evidence = await verified.catch((error: unknown): string[] => {
+    await reverting(id, sessions, () => prepared.heal());
+    const evidence = await prepared.verifyHealed().catch((error: unknown): string[] => {
       if (!(error instanceof StateNotRestored)) throw error;
       const message = `"${title}" was reverted, but not everything is as before: ${error.message}`;
       write({ type: 'warning', t: nowMs(), message });
       return [message];
     });
     await allSettled(sessions.map((session) => unregisterUndo(session, id, owner)));
+    return evidence;
+  };
+  try {
+    const evidence = await revertOnAll().catch((error: unknown) =>
+      revertOnOthers(id, prepared, owner, error),
+    );
     write({ type: 'fault.healed', t: nowMs(), fault: id, evidence });
   } catch (error) {
     const reason = messageOf(error);
@@ -256,6 +236,30 @@ async function revertFault(
       error,
     );
   }
+}
+
+/** Reverts a fault that some targets lost with their containers. Throws `error` if none did. */
+async function revertOnOthers(
+  id: string,
+  prepared: PreparedFault,
+  owner: string | undefined,
+  error: unknown,
+): Promise<string[]> {
+  const undos = new Map(undosOf(prepared));
+  const evidence: string[] = [];
+  for (const { name, session } of prepared.undoScripts.keys())
+    if (await session.isVoid?.().catch(() => false)) {
+      undos.delete(session);
+      evidence.push(`the container of ${name} has stopped, which ended the fault in it`);
+    }
+  if (evidence.length === 0) throw error;
+  await reverting(id, undos.keys(), async () => {
+    // It ends the fault's work in the background, but fails on those targets. The undos show what is left.
+    await Promise.allSettled([prepared.heal()]);
+    await allSettled([...undos].map(([session, script]) => session.must(script)));
+  });
+  await allSettled([...undos.keys()].map((session) => unregisterUndo(session, id, owner)));
+  return undos.size > 0 ? [...evidence, 'the undo succeeded on all other members'] : evidence;
 }
 
 /**

@@ -1,8 +1,10 @@
-import { symlinkSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { globSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { expect, onTestFailed, test } from 'vitest';
 import { connectEngine } from '../../src/docker/connect-engine.ts';
 import { resolveEtcdImage } from '../../src/docker/images/resolve-etcd-image.ts';
+import { eventsOf } from '../../src/record/journal/recorded-run.ts';
+import { readRun } from '../../src/record/journal/read.ts';
 import { docker } from '../fixtures/docker/docker.ts';
 import { startSingleEtcd } from '../fixtures/docker/single-etcd.ts';
 import { drill, startDrill } from '../fixtures/drill.ts';
@@ -141,14 +143,16 @@ test.for([
   ['partition', 'restart'],
   ['partition', 'kill'],
   ['flapping', 'kill'],
+  ['pause', 'restart'],
 ] as const)('%s is reverted although somebody runs `docker %s`', async ([fault, verb]) => {
   using folder = temporaryFolder();
   await using stack = new AsyncDisposableStack();
   const { file, containers } = await startMembers(stack, folder, freePort);
   const words = `fault inject ${fault} --target m1 --for 5m --yes --without-backup`;
-  const started = startDrill([...words.split(' '), '--on', file]);
+  await using started = startDrill([...words.split(' '), '--on', file]);
+  onTestFailed(async () => console.error(await started.ended));
   await until('a verified fault', 60_000, () => started.says('  verified:') || undefined);
-  await docker([verb, containers[0] ?? '']);
+  await docker([verb, '--signal=KILL', containers[0] ?? '']);
   if (verb === 'kill') {
     await until('the revert', 30_000, () => started.says('  reverted:') || undefined);
     await docker(['start', containers[0] ?? '']);
@@ -157,4 +161,20 @@ test.for([
   expect(stdout, stderr).toMatch(/reverted:.*healthy: m1, m2 and m3/s);
   expect(stdout).not.toContain('is not as before');
   expect(exitCode, stdout + stderr).toBe(2);
+});
+
+test('a member that somebody restarts counts as up before it can vote', async () => {
+  using folder = temporaryFolder();
+  await using stack = new AsyncDisposableStack();
+  const { file, containers } = await startMembers(stack, folder, freePort);
+  const words = 'run steady-state --set hold=15s --yes --without-backup'.split(' ');
+  await using started = startDrill([...words, '--on', file, '--output', folder.path]);
+  await until('the load', 60_000, () => started.says('Attach to the cluster') || undefined);
+  await docker(['restart', '--signal=KILL', containers[0] ?? '']);
+  await started.ended;
+  const run = await readRun(dirname(globSync(join(folder.path, '*/journal.jsonl'))[0] ?? ''));
+  const [exit, start] = eventsOf(run, 'member.state').filter(({ detail }) => detail);
+  expect([exit?.state, start?.state]).toEqual(['exited', 'running']);
+  const spoke = eventsOf(run, 'log').find(({ member, t }) => member === 'm1' && t > (exit?.t ?? 0));
+  expect(start?.t).toBeLessThan(spoke?.t ?? 0);
 });

@@ -111,7 +111,8 @@ export async function attachHost(
       if (state === 'running' && (now !== pid || crash() !== undefined)) {
         await (exitRecorded = recordExit(seenMs, t));
       } else if (state === 'exited' && now !== 0) {
-        become('running', 'started again');
+        // It may have voted since the last look.
+        become('running', 'started again', seenMs + 1);
         starts.add(member);
       }
       [pid, seenMs] = [now, t];

@@ -84,7 +84,7 @@ export async function createMember(
   /** Records when etcd exits by itself; `kill` and `stop` record their own state first. */
   const watchExit = async (watched: Docker.Container, ended = exitOf(watched)): Promise<void> => {
     const exit = await ended;
-    const byItself = watched === container && state === 'running' && !released;
+    const byItself = watched === container && ['running', 'paused'].includes(state) && !released;
     if (exit && byItself) exitRecorded = recordExit(exit.StatusCode, nowMs());
   };
   /** Uses the time of the exit, although the log arrives later. */
@@ -92,20 +92,24 @@ export async function createMember(
     const isStarved = pod.rejoin && code === 137 && (await ranOutOfMemory(engine, container.id));
     const said = isStarved ? outOfMemory : await log.lastWords();
     become('exited', `exit code ${code}: ${said ?? 'no log'}`, endedMs);
-    if (pod.rejoin) void awaitReturn(pod.rejoin).catch(() => undefined); // the run has ended
+    if (pod.rejoin) void awaitReturn(pod.rejoin, endedMs).catch(() => undefined); // the run has ended
   };
   const isUp = async (): Promise<boolean> =>
     (await act('inspect', () => container.inspect())).State.Running;
   /** A restart policy or its owner may start a member again that drill did not start. */
-  const awaitReturn = async (rejoin: () => Promise<void>): Promise<void> => {
+  const awaitReturn = async (rejoin: () => Promise<void>, endedMs: number): Promise<void> => {
     const isAwaited = () => state === 'exited' && !released;
     while (isAwaited()) {
       await pause(lookEveryMs);
+      const { State } = await act('inspect', () => container.inspect());
       // drill may have started it meanwhile.
-      if (!(await isUp()) || !isAwaited()) continue;
+      if (!State.Running || !isAwaited()) continue;
+      // It may have voted since then. The clock of the engine may differ.
+      const ageMs = Math.max(0, Date.now() - Date.parse(State.StartedAt));
+      const startedMs = Math.max(endedMs + 1, nowMs() - ageMs);
       await log.follow(outputOf(container));
       await rejoin();
-      become('running', 'started again, without the faults in its network');
+      become('running', 'started again, without the faults in its network', startedMs);
       context.starts?.add(member);
       void watchExit(container);
     }
