@@ -29,3 +29,19 @@ export function firstStopOf(run: RecordedRun): { t: number; text: string } | und
   ].toSorted((one, other) => one.t - other.t);
   return first && { t: first.t, text: `${first.member} was ${first.state}` };
 }
+
+/** A view may be this late. */
+const seenWithinMs = 500;
+/** etcd waits up to 7 s each for its clients and for its successor. */
+const shutdownMs = 20_000;
+
+/** When a regular stop by somebody else began: etcd turns its clients away and hands over its leadership before it exits. */
+export function stoppingSince(
+  run: RecordedRun,
+  { t, member, state, detail = '' }: JournalEventOf<'member.state'>,
+): number {
+  if (state !== 'exited' || !/^exit code (?:0|143)\b/.test(detail)) return t;
+  const views = eventsOf(run, 'view').filter((view) => view.member === member && view.t < t);
+  const gone = views[views.findLastIndex(({ reachable }) => reachable) + 1];
+  return Math.max((gone?.t ?? t) - seenWithinMs, t - shutdownMs);
+}

@@ -1354,6 +1354,28 @@ test('expects an election if drill itself stops the leader during a cut, and no 
   expect(judged(elected('m3', 4, 25_000), leaderSeen('m3', 4, 25_100))).toBe('violated');
 });
 
+test.for([
+  ['exit code 0: ', 14_000, 'held'],
+  ['exit code 0: ', 17_000, 'violated'],
+  ['exit code 2: ', 14_000, 'violated'],
+] as const)(
+  'a leader that ends with "%s" turned clients away at %d ms: its successor is %s',
+  ([detail, goneMs, status]) => {
+    const cut = faultEvents({ cut: isolate(['m5'], { members: five }), healingMs: 40_000 });
+    const stop: JournalEvent[] = [
+      { type: 'view', t: goneMs, member: 'm1', reachable: false, leader: null, term: 2 },
+      elected('m2', 3, 15_300),
+      leaderSeen('m2', 3, 15_400),
+      { type: 'member.state', t: 18_000, member: 'm1', state: 'exited', detail },
+      memberState('m1', 'running', 19_000),
+      view('m1', 'm2', 3, 20_000),
+    ];
+    expect(judge(runOf({ members: five, events: [...before, ...cut, ...stop] })).status).toBe(
+      status,
+    );
+  },
+);
+
 test('a member that is being stopped does not excuse a needless election, unless the leader needs it', () => {
   const judged = (...stopped: string[]) => {
     const events = [

@@ -1,7 +1,7 @@
 import type { CutEffect } from '../../facts/quorum.ts';
 import { electionsOf, wasAskedFor } from '../../facts/elections.ts';
 import { faultsOf, type Fault } from '../../facts/faults.ts';
-import { isDiscard } from '../../facts/stops.ts';
+import { isDiscard, stoppingSince } from '../../facts/stops.ts';
 import { epochTitle } from '../../record/history/epoch.ts';
 import type { Cut, JournalEventOf } from '../../record/journal/events.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
@@ -130,19 +130,20 @@ function otherStops(run: RecordedRun, cuts: readonly CutFault[]): CutFault[] {
     const back = eventsOf(run, 'view').find(
       (view) => view.member === member && view.t >= endsMs && view.leader !== null,
     );
+    const sinceMs = stoppingSince(run, change);
     return {
       id: `${state} ${member} ${t}`,
       title: `${member} ${state}`,
       // A leader that is stopped hands over to another member first.
       isSudden: state === 'exited' ? wasCaused(run, change) : state !== 'stopped',
-      injectingMs: t,
+      injectingMs: sinceMs,
       injectedMs: Math.max(t, Math.min(deadMs(run, change, endsMs), endsMs - 1)),
       endsMs,
       revertedMs:
         next === undefined ? Infinity : Math.min(back?.t ?? Infinity, endsMs + rejoinsWithinMs),
       naturalRevert: false,
       doubts: [],
-      cut: { links: [], down: [member], scope: 'peer', ...leaderAfter(run, t, undefined) },
+      cut: { links: [], down: [member], scope: 'peer', ...leaderAfter(run, sinceMs, undefined) },
     };
   });
 }

@@ -1,5 +1,6 @@
 import { electionsOf, wasAskedFor } from '../../facts/elections.ts';
 import { faultsOf } from '../../facts/faults.ts';
+import { stoppingSince } from '../../facts/stops.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import { epochAt } from '../../record/history/epoch.ts';
 import type { Cut, JournalEventOf } from '../../record/journal/events.ts';
@@ -112,9 +113,9 @@ function disturbed(
   fromMs: number,
   toMs: number,
 ): boolean {
-  const changed = eventsOf(run, 'member.state').flatMap(({ t, member }) =>
-    t >= fromMs && t <= toMs && (member === leader || !effect.down.includes(member)) ? member : [],
-  );
+  const changed = eventsOf(run, 'member.state')
+    .filter((change) => change.t >= fromMs && stoppingSince(run, change) <= toMs)
+    .flatMap(({ member }) => (member === leader || !effect.down.includes(member) ? member : []));
   const others = hindering(run).filter(
     (fault) =>
       !ids.split('+').includes(fault.id) && fault.injectingMs <= toMs && fault.revertedMs > fromMs,
