@@ -565,3 +565,12 @@ test('a run that was interrupted before its start did not run on another machine
   ];
   expect(comparisonOf(runs, '3.6.16', '3.7.3')).toMatchObject({ elsewhere: 0, unjudged: 1 });
 });
+
+test.for([
+  [[], true],
+  [[held()], false],
+] as const)('the headline of a game day says whether it had drills: %#', ([runs, isWithout]) => {
+  const days = [{ kind: 'game-day' as const, id: 'a', progress: 1, problems: [], gaps: [] }];
+  const { headline } = matrixOf({ planned: new Map(), runs, days, isWhole: true });
+  expect(headline.includes('1 game day without drills.')).toBe(isWithout);
+});
