@@ -1,6 +1,7 @@
 import type { JournalEventOf } from '../record/journal/events.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { votersAt } from './cluster.ts';
+import { isExternal } from './external.ts';
 import { upAt } from './quorum-spans.ts';
 
 /** When drill took members down, until the end of the load. */
@@ -40,7 +41,7 @@ export function stoppingSince(
   run: RecordedRun,
   { t, member, state, detail = '' }: JournalEventOf<'member.state'>,
 ): number {
-  if (state !== 'exited' || !/^exit code (?:0|143)\b/.test(detail)) return t;
+  if (state !== 'exited' || !/^exit code (?:0|143)\b/.test(detail) || !isExternal(run)) return t;
   const views = eventsOf(run, 'view').filter((view) => view.member === member && view.t < t);
   const gone = views[views.findLastIndex(({ reachable }) => reachable) + 1];
   return Math.max((gone?.t ?? t) - seenWithinMs, t - shutdownMs);

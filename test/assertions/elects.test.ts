@@ -1370,9 +1370,10 @@ test.for([
       memberState('m1', 'running', 19_000),
       view('m1', 'm2', 3, 20_000),
     ];
-    expect(judge(runOf({ members: five, events: [...before, ...cut, ...stop] })).status).toBe(
-      status,
-    );
+    const { events, history } = runOf({ members: five, events: [...before, ...cut, ...stop] });
+    const began = { kind: 'shared', startedMs: 0, restoredRevision: 1, state: () => [] } as const;
+    expect(judge({ events, history: { ...history, began } }).status).toBe(status);
+    expect(judge({ events, history }).status).toBe('violated');
   },
 );
 
