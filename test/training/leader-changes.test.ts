@@ -3,28 +3,28 @@ import { leaderChanges } from '../../src/training/exercises/leader-changes.ts';
 
 type Scene = Parameters<typeof leaderChanges.break>[0];
 
+const [slow, fast, patient] = ['--wal-dir=/wal', '--wal-dir=/data', '--election-timeout=10000'];
+
 test.for([
-  ['/wal/etcd', 1000, 1000, true],
-  ['/wal', 1000, 1000, true],
-  ['/data', 1000, 1000, false],
-  ['/wal', 10_000, 1000, true],
-  ['/wal', 10_000, 10_000, false],
-] as const)(
-  'with a log in %s, and timeouts of %d and %d ms, the cause remains: %s',
-  async ([folder, ownMs, otherMs, remains]) => {
-    const flagsIn = (line: string) =>
-      line.includes('/m1')
-        ? `--wal-dir=${folder}\n--election-timeout=${ownMs}`
-        : `--wal-dir=/data\n--election-timeout=${otherMs}`;
+  ['3.7.3', [`${slow}/etcd`, fast, fast], true],
+  ['3.7.3', [slow, fast, fast], true],
+  ['3.7.3', [fast, fast, fast], false],
+  ['3.7.3', [`${slow} ${patient}`, fast, fast], true],
+  ['3.7.3', [`${slow} ${patient}`, `${slow} ${patient}`, slow], false],
+  ['3.7.3', [`${slow} ${patient}`, `${slow} ${patient}`, `${slow} --pre-vote=false`], true],
+  ['3.4.23', [`${slow} ${patient}`, `${slow} ${patient}`, slow], true],
+] as const)('on %s with the flags %j, the cause remains: %s', async ([version, flags, remains]) => {
+  const must = async (line: string) => {
     // A shell without links: `realpath` prints its argument.
-    const must = async (line: string) =>
-      line.startsWith('realpath') ? /\/members[^']*/.exec(line)?.[0] : flagsIn(line);
-    const scene = {
-      cluster: { members: [{ name: 'm1' }, { name: 'm2' }] },
-      shell: { must },
-      meanwhile: () => undefined,
-    };
-    const { causeRemains } = await leaderChanges.break(scene as unknown as Scene);
-    expect(await causeRemains?.()).toBe(remains);
-  },
-);
+    if (line.startsWith('realpath')) return /\/members[^']*/.exec(line)?.[0];
+    if (line.endsWith('/version')) return version;
+    return flags[Number(/\/m(\d)/.exec(line)?.[1])]?.replaceAll(' ', '\n');
+  };
+  const scene = {
+    cluster: { members: flags.map((_, index) => ({ name: `m${index}` })) },
+    shell: { must },
+    meanwhile: () => undefined,
+  };
+  const { causeRemains } = await leaderChanges.break(scene as unknown as Scene);
+  expect(await causeRemains?.()).toBe(remains);
+});

@@ -1,4 +1,7 @@
+import type { Session } from '../../cluster/session.ts';
 import { smallestDiskBytes } from '../../cluster/spec.ts';
+import { isSwitchedOn } from '../../etcd/is-switched-on.ts';
+import { quorum } from '../../facts/quorum.ts';
 import { diskStall } from '../../faults/disk/disk-stall.ts';
 import { sleep } from '../../lib/wait.ts';
 import { type Exercise, startOver } from '../exercise.ts';
@@ -32,18 +35,16 @@ export const leaderChanges: Exercise = {
       }
     });
     return {
-      // The disks of followers matter, too: each of them may lead next. Then the shortest timeout decides.
+      // The disks of followers matter, too: each of them may lead next.
       causeRemains: async () => {
-        let [isSlow, shortestMs] = [false, Infinity];
-        for (const { name } of cluster.members) {
-          const settings = await settingsFor(shell, name);
-          isSlow ||= `${await logFolder(shell, name, settings)}/`.startsWith(
-            `/members/${name}/wal/`,
-          );
-          const electionMs = Number(flagValues(settings.flags).get('election-timeout') ?? 0);
-          shortestMs = Math.min(shortestMs, electionMs);
-        }
-        return isSlow && shortestMs < stalledMs + marginMs;
+        const all = [];
+        for (const { name } of cluster.members) all.push(await timingOf(shell, name));
+        return all.some((leader) => {
+          const impatient = all.filter((each) => each !== leader && each.isImpatient);
+          // With pre-vote, a member that still waits for the leader gives no vote.
+          const isDeposed = impatient.length >= quorum(all.length) || impatient.some(({ hasPreVote }) => !hasPreVote);
+          return leader.isSlow && isDeposed;
+        });
       },
     };
   },
@@ -105,3 +106,14 @@ member start $m
     },
   ],
 };
+
+async function timingOf(shell: Session, name: string) {
+  const settings = await settingsFor(shell, name);
+  const flags = flagValues(settings.flags);
+  const byDefault = `${!settings.version.startsWith('3.4.')}`;
+  return {
+    isSlow: `${await logFolder(shell, name, settings)}/`.startsWith(`/members/${name}/wal/`),
+    isImpatient: Number(flags.get('election-timeout') ?? 0) < stalledMs + marginMs,
+    hasPreVote: isSwitchedOn(flags.get('pre-vote') ?? byDefault),
+  };
+}
