@@ -90,10 +90,9 @@ async function gapOf(
         text: `Prometheus scraped no target of ${selector}${where} ${during(dark)}`,
       };
   }
-  // One job may also scrape other clusters, or other programs.
-  const blind = (await countsOf(`count(${behind}) > 1 unless on () (${seen})`)).filter(
-    Boolean,
-  ).length;
+  // One job may also scrape other clusters, or other programs. Targets that left its discovery have no `up`.
+  const failing = await countsOf(`count(${behind}) > 1 unless on () (${seen})`);
+  const blind = counts.filter((count, at) => count === 0 && (atStart > 1 || failing[at])).length;
   if (blind > 0)
     return { kind: 'job', text: `Prometheus scraped no target of ${selector} ${during(blind)}` };
   const steps = counts.filter((count) => count < atStart).length;

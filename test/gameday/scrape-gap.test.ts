@@ -23,7 +23,8 @@ async function gapWith(
   await using server = createServer(({ url = '' }, response) => {
     const asked = new URL(url, 'http://localhost').searchParams.get('query') ?? '';
     const ofJob = asked.includes('job="other"') ? otherJob : job;
-    const blind = own?.map((count) => Number(count === 0 && Math.max(...own) > 1));
+    // Its targets leave the discovery, so none fails.
+    const blind = own?.map(() => 0);
     const ofAll = asked.includes('unless on ()') ? blind : own;
     const counts = asked.includes('ALERTS') ? [0] : asked.includes('job=') ? ofJob : ofAll;
     const result = url.includes('query_range')
