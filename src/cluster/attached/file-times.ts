@@ -28,9 +28,10 @@ scripts_in() (
 )`;
 
 /** A `#` begins no comment within a word or in quotes. */
-const code = `([^#;]|[^[:blank:]#;]#+|"[^"]*"|'[^']*')`;
+const code = `([^#;"']|[^[:blank:]#;"']#+|\\\\.|"[^"]*"|'[^']*')`;
+const openQuote = `("[^"]*|'[^']*)?`;
 /** The flag, its variable or its key in YAML, switched on or set from a variable, outside a comment. */
-const forcesCluster = `^(${code}(${code}|;)*)?(-force-new-cluster($|[^=])|(force-new-cluster|FORCE_NEW_CLUSTER)(=|.?: *).?([$]|(1|[tT]|[tT]rue|TRUE)($|[^[:alnum:]])))`;
+const forcesCluster = `^(${code}(${code}|;)*)?${openQuote}(-force-new-cluster($|[^=])|(force-new-cluster|FORCE_NEW_CLUSTER)(=|.?: *).?([$]|(1|[tT]|[tT]rue|TRUE)($|[^[:alnum:]])))`;
 
 /** Shell function that reads names of files, and prints the times of those that force a new cluster, also by their `--config-file`. */
 export const forces = `configured_in() { grep -v '^[[:blank:]]*[#;]' "$1" | sed -nE 's/.*(-config-file|ETCD_CONFIG_FILE)[= ]+"?(\\/[^ "]+).*/\\2/p'; }

@@ -3,7 +3,7 @@ import { text } from 'node:stream/consumers';
 import { finished } from 'node:stream/promises';
 import type Docker from 'dockerode';
 import { quoted } from '../../lib/advice.ts';
-import { type EtcdInvocation, parseFile, printFile, settingOf } from './etcd-settings.ts';
+import { type EtcdInvocation, parseFile, printFile, settingOf, wordsOf } from './etcd-settings.ts';
 import { changed, changedAtMs, forces, scriptsChanged } from './file-times.ts';
 
 /** Prints the id and the owner of each etcd process. */
@@ -50,10 +50,10 @@ done`;
  */
 export async function readScriptTimes(
   container: Docker.Container,
-  words: readonly string[],
+  invocation: EtcdInvocation,
 ): Promise<{ writtenAtMs?: number | undefined; forcedAtMs?: number | undefined }> {
   const script = `${changed}; ${scriptsChanged}; ${forces}
-words=$(printf '%s\\n' ${quoted(words.join(' '))} | ${withPaths})
+words=$(printf '%s\\n' ${quoted(wordsOf(invocation).join(' '))} | ${withPaths})
 scripts_changed "$words"; echo ,; scripts_in "$words" | forces`;
   const [writtenAtMs, forcedAtMs] = (await outputOf(container, script)).split(',').map(changedAtMs);
   return { writtenAtMs, forcedAtMs };

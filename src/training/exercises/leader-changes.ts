@@ -42,7 +42,9 @@ export const leaderChanges: Exercise = {
         return all.some((leader) => {
           const impatient = all.filter((each) => each !== leader && each.isImpatient);
           // With pre-vote, a member that still waits for the leader gives no vote.
-          const isDeposed = impatient.length >= quorum(all.length) || impatient.some(({ hasPreVote }) => !hasPreVote);
+          const isDeposed =
+            impatient.length >= quorum(all.length) ||
+            impatient.some(({ hasPreVote }) => !hasPreVote);
           return leader.isSlow && isDeposed;
         });
       },

@@ -54,6 +54,7 @@ async function startedBy(line: string, before = '') {
     'run',
     '--detach',
     '--network=none',
+    '--env=APP=/tmp',
     '--tmpfs=/tmp:exec',
     ...start,
   ]);
@@ -93,6 +94,7 @@ test.concurrent.for([
   ['. /tmp/start.sh', '--force-new-cluster', true],
   ['. /tmp/start.sh', '--force-new-cluster=false', false],
   ['cd /tmp && . ./start.sh', '--force-new-cluster', true],
+  ['. $APP/start.sh', '--force-new-cluster', true],
   ['exec start.sh', '--force-new-cluster', true],
 ] as const)('the script of `%s` gets %s after the start', async ([start, flag, isRefused]) => {
   const edit = `sleep 7; echo 'exec etcd ${flag}' >start.sh; install start.sh /usr/bin`;

@@ -136,6 +136,9 @@ onLinux.for([
   ['  ## exec etcd --force-new-cluster', 1000, false],
   ['; ARGS=--force-new-cluster', 1000, false],
   ['exec etcd --force-new-cluster="$FORCE"', 1000, true],
+  ['exec etcd --name "m1" # never add "--force-new-cluster"', 1000, false],
+  ['ARGS="--name m#1 --force-new-cluster"', 1000, true],
+  ['"force-new-cluster": true', 1000, true],
   ['exec etcd # --force-new-cluster', 1000, false],
   ['[ ! -e restored ] || exec etcd --force-new-cluster', 2 ** 32, false],
 ] as const)('a script with %s, started at %d, forces a new cluster: %s', ([text, since, is]) => {
