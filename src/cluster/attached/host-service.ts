@@ -175,7 +175,7 @@ export function mountsOfUnit(properties: readonly string[]): Mount[] {
 }
 
 /** Succeeds if a kubelet runs: by itself, behind a shell, or inside k3s or MicroK8s. */
-export const findKubelet = `pgrep -f '^([^ ]*sh )?([^ ]*/)?(kubelet|kubelite|k3s)[^ /]*( |$)' >/dev/null`;
+export const findKubelet = `pgrep -f '^(([^ ]*/)?(ba|da)?sh )?([^ ]*/)?(kubel(et|ite)(-v?[0-9][^ /]*)?|k3s[- ](server|agent))( |$)' >/dev/null`;
 
 /** Shell function that prints where the kubelets of a host look for static pods. */
 export const podFolders = `pod_folders() {

@@ -477,6 +477,9 @@ test.runIf(process.platform === 'linux').for([
   ['bash /usr/bin/kubelet', 0],
   ['journalctl -u kubelet', 1],
   ['tail kubelet.log', 1],
+  ['/kubelet-csr-approver', 1],
+  ['k3s kubectl get -w', 1],
+  ['/opt/kubelet-v1.34.1', 0],
   ['/var/lib/kubelet/plugins/driver', 1],
   ['registrar --kubelet-registration-path=/var/lib/kubelet', 1],
 ] as const)('looks for a kubelet beside %s', ([command, status]) => {
