@@ -37,8 +37,7 @@ export const leaderChanges: Exercise = {
     return {
       // The disks of followers matter, too: each of them may lead next.
       causeRemains: async () => {
-        const all = [];
-        for (const { name } of cluster.members) all.push(await timingOf(shell, name));
+        const all = await Promise.all(cluster.members.map(({ name }) => timingOf(shell, name)));
         return all.some((leader) => {
           const impatient = all.filter((each) => each !== leader && each.isImpatient);
           // With pre-vote, a member that still waits for the leader gives no vote.
