@@ -14,11 +14,20 @@ export const changed = `changed() (
   done
 )`;
 
-/** Shell functions that print the scripts in a command, without its certificates or its log, and the same for them. */
+/**
+ * Shell functions that print the scripts in a command, without its certificates or its log, and the same for them. A script
+ * may be in the current folder, in that of a `cd`, on the PATH, or behind a variable of the process `$pid`.
+ */
 export const scriptsChanged = `scripts_changed() { scripts_in "$1" | while read -r word; do changed "$word"; done; }
 scripts_in() (
   before=exec
   printf '%s\\n' "$1" | tr -s ' ;&"' '\\n' | while read -r word; do
+    case $word in '$'*/*)
+      variable=$(printf %s "\${word%%/*}" | tr -cd '[:alnum:]_')
+      word=$(tr '\\0' '\\n' </proc/$pid/environ | sed -n "s/^$variable=//p")/\${word#*/}
+    esac
+    [ "$before" != cd ] || cd "$word"
+    case $word in /*) ;; *) [ ! -f "$word" ] && word=$(command -v -- "$word" || printf %s "$word") || word=\${PWD%/}/\${word#./} ;; esac
     [ ! -f "$word" ] || case "$before $(head -c 4 "$word" | tr -d '\\0')" in
       *' '?ELF) ;;
       *' #!'* | *sh' '* | '. '* | 'source '* | 'exec '*) printf '%s\\n' "$word" ;;

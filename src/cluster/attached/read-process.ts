@@ -37,13 +37,6 @@ export async function readProcess(container: Docker.Container): Promise<EtcdInvo
   };
 }
 
-/** Reads a command, and prints its words with the full path of each file: in the folder of the last `cd`, or on the PATH. */
-const withPaths = `tr -s ' ;&"' '\\n' | while read -r word; do
-  [ "$before" != cd ] || cd "$word"
-  if [ -f "$word" ] && [ "$word" = "\${word#/}" ]; then printf '%s\\n' "\${PWD%/}/\${word#./}"; else command -v -- "$word" || printf '%s\\n' "$word"; fi
-  before=$word
-done`;
-
 /**
  * When a script in the command of a container was last written: any, and one that forces a new cluster. Throws if it has
  * no shell.
@@ -53,7 +46,7 @@ export async function readScriptTimes(
   invocation: EtcdInvocation,
 ): Promise<{ writtenAtMs?: number | undefined; forcedAtMs?: number | undefined }> {
   const script = `${changed}; ${scriptsChanged}; ${forces}
-words=$(printf '%s\\n' ${quoted(wordsOf(invocation).join(' '))} | ${withPaths})
+words=${quoted(wordsOf(invocation).join(' '))}
 scripts_changed "$words"; echo ,; scripts_in "$words" | forces`;
   const [writtenAtMs, forcedAtMs] = (await outputOf(container, script)).split(',').map(changedAtMs);
   return { writtenAtMs, forcedAtMs };

@@ -26,6 +26,7 @@ ${findUnitFiles}
 is_program() { [ "$(head -c 4 "$1" | tail -c 3 | tr -d '\\0')" = ELF ]; }
 ${forces}
 show WorkingDirectory | sed -n 's,^!*/,enters /,p'
+cd "$(show WorkingDirectory | sed 's/^!*//')"
 on_disk() { printf '%s\\n' "$loaded" "$added" | while read -r each; do echo "$each"; sed -n 's/^[[:blank:]]*EnvironmentFile *= *-\\{0,1\\}//p' <"$each"; echo; done; }
 program=$(show ExecStart | sed -n 's/^{ path=\\([^;]*\\) ;.*/\\1/p')
 words_of() { show "$1" | sed -n 's/^{ path=[^;]*; argv\\[\\]=\\(.*\\) ; ignore_errors=.*/\\1/p'; }
@@ -37,7 +38,7 @@ program=$(command -v "$program" || command -v "/proc/$pid/root$program")
 printf 'runs %s\\n' "$words"
 # systemd overlooks a file that was moved into place with an old date.
 for each in $loaded; do changed "$each"; done
-words_of ExecStartPre | while read -r each; do echo 'prepares it'; scripts_changed "$each"; done
+words_of ExecStartPre | while read -r each; do echo 'prepares it'; scripts_changed "$each"; scripts_in "$each" | forces; done
 IFS='
 '
 files=$(show EnvironmentFiles | sed 's/ (ignore_errors=[a-z]*)$//')

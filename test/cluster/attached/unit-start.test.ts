@@ -26,7 +26,11 @@ systemctl() { cat <<END | grep "^\${3-none}="
 ${properties.join('\n')}
 END
 }; ${first}; ${printUnitStart}`;
-  const { stdout } = spawnSync('sh', ['-c', script], { cwd: folder.path, encoding: 'utf8' });
+  const { stdout } = spawnSync('sh', ['-c', script], {
+    cwd: folder.path,
+    env: { ...process.env, APP: folder.path },
+    encoding: 'utf8',
+  });
   return (kind) =>
     stdout
       .split('\n')
@@ -52,6 +56,9 @@ onLinux.for([
   [[starts('$PWD/wrapper/etcd')], 1],
   [[starts('/bin/sh', '$PWD/script --data-dir $PWD $PWD/etcd')], 1],
   [[starts('/bin/sh', '-c . $PWD/env; etcd --cert-file $PWD/unit >> $PWD/unit')], 1],
+  [[starts('/bin/sh', 'etcd'), 'WorkingDirectory=$PWD/wrapper'], 1],
+  [[starts('/bin/sh', '-c cd wrapper && ./etcd')], 1],
+  [[starts('/bin/sh', String.raw`-c exec \${APP}/script`)], 1],
   [[script, reads('env')], 2],
   [[script, reads('link')], 3],
   [[script, reads('current/env')], 3],
@@ -179,4 +186,12 @@ test.for([
   [{ unitChangedAtMs: 11_000 }, false],
 ] as const)('an etcd that started at 10 s, with %j, may start otherwise: %s', ([unit, may]) => {
   expect(mayStartOtherwise({ ...unit, startedAtMs: 10_000 })).toBe(may);
+});
+
+onLinux('a script of `ExecStartPre` may force a new cluster', () => {
+  const unit = [etcd, starts('/bin/sh', '$PWD/env').replace('ExecStart', 'ExecStartPre')];
+  const forces = (value: string) =>
+    printedFor(unit, `echo ETCD_FORCE_NEW_CLUSTER=${value} >generated`)('forces');
+  expect(forces('true')).not.toEqual([]);
+  expect(forces('false')).toEqual([]);
 });
