@@ -36,12 +36,16 @@ const seenWithinMs = 500;
 /** etcd waits up to 7 s each for its clients and for its successor. */
 const shutdownMs = 20_000;
 
-/** When a regular stop by somebody else began: etcd turns its clients away and hands over its leadership before it exits. */
-export function stoppingSince(
+/** etcd ends with 0 or SIGTERM only when it is asked to, and drill records its own stops as such. */
+export const isStopByOthers = (
   run: RecordedRun,
-  { t, member, state, detail = '' }: JournalEventOf<'member.state'>,
-): number {
-  if (state !== 'exited' || !/^exit code (?:0|143)\b/.test(detail) || !isExternal(run)) return t;
+  { state, detail = '' }: JournalEventOf<'member.state'>,
+): boolean => state === 'exited' && /^exit code (?:0|143)\b/.test(detail) && isExternal(run);
+
+/** When such a stop began: etcd turns its clients away and hands over its leadership before it exits. */
+export function stoppingSince(run: RecordedRun, change: JournalEventOf<'member.state'>): number {
+  const { t, member } = change;
+  if (!isStopByOthers(run, change)) return t;
   const views = eventsOf(run, 'view').filter((view) => view.member === member && view.t < t);
   const gone = views[views.findLastIndex(({ reachable }) => reachable) + 1];
   return Math.max((gone?.t ?? t) - seenWithinMs, t - shutdownMs);

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { type Assertion, conclude, shorten } from '../assertions/assertion.ts';
 import { excuseAssumed } from '../assertions/evidence/election-bound.ts';
+import { excuseForeignStops } from '../assertions/evidence/foreign-stops.ts';
 import { excuseStalls } from '../assertions/evidence/stalls.ts';
 import { historyChecks } from '../assertions/history-checks.ts';
 import { membersSurvive } from '../assertions/members-survive.ts';
@@ -82,7 +83,7 @@ async function judgeOne(
       cut !== undefined && (wasRead() || lacksStart(run))
         ? provenPart(found.data, cut)
         : found.data;
-    return shorten(excuseAssumed(run, excuseStalls(run, verdict)));
+    return shorten(excuseAssumed(run, excuseStalls(run, excuseForeignStops(run, verdict))));
   } catch (error) {
     return conclude(assertion, { gaps: [`The check itself failed: ${messageOf(error)}`] });
   }

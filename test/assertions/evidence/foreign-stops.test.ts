@@ -1,0 +1,34 @@
+import { expect, test } from 'vitest';
+import { excuseForeignStops } from '../../../src/assertions/evidence/foreign-stops.ts';
+import type { JournalEvent } from '../../../src/record/journal/events.ts';
+import type { Verdict } from '../../../src/record/verdict.ts';
+import { memberState, runOf } from '../../fixtures/run-builder.ts';
+
+const began = { kind: 'shared', startedMs: 0, restoredRevision: 1, state: () => [] } as const;
+
+test.for<[string, (number | undefined)[], string]>([
+  ['exit code 0: ', [19_000], 'inconclusive'],
+  ['exit code 143: ', [12_000, 21_000], 'inconclusive'],
+  ['exit code 2: panic: ', [19_000], 'violated'],
+  ['exit code 0: ', [5000], 'violated'],
+  ['exit code 0: ', [60_000], 'violated'],
+  ['exit code 0: ', [19_000, 5000], 'violated'],
+  ['exit code 0: ', [undefined], 'violated'],
+])('"%s" from 10 s to 21 s, with waits at %j, leaves a check %s', ([detail, times, status]) => {
+  const stop: JournalEvent[] = [
+    { type: 'view', t: 10_000, member: 'm1', reachable: false, leader: null, term: 2 },
+    { type: 'member.state', t: 20_000, member: 'm1', state: 'exited', detail },
+    memberState('m1', 'running', 21_000),
+  ];
+  const violations = times.map((t) => ({
+    message: 'Late',
+    ...(t && { unlessStalled: { fromMs: t, toMs: t + 1000, forMs: 1 } }),
+  }));
+  const verdict = { status: 'violated', summary: 'Late', violations } as Verdict;
+  const { events, history } = runOf({ events: stop });
+  expect(excuseForeignStops({ events, history: { ...history, began } }, verdict)).toMatchObject({
+    status,
+    summary: status === 'violated' ? 'Late' : 'Late, but somebody else stopped m1 at that time',
+  });
+  expect(excuseForeignStops({ events, history }, verdict)).toBe(verdict);
+});
