@@ -146,7 +146,7 @@ async function findAt(named: readonly EtcdTarget[], electionMs: number): Promise
 export async function memberAt(target: EtcdTarget): Promise<string> {
   const asked = await askStatus(target);
   if (isAnswer(asked)) return asked.status.memberId;
-  throw explainSilence([asked]);
+  throw explainSilence([asked], 'A member does not answer');
 }
 
 /** The first address at which a member answers. */
