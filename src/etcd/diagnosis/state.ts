@@ -181,8 +181,8 @@ export const clusterState = z.object({
   /** Whether a member of 3.5 refused to tell that. */
   isDowngradeUnknown: z.boolean().optional(),
   /**
-   * Highest Raft index that members below 3.6 may have written, which 3.7 cannot read. 0 if the cluster
-   * was created with 3.6 or later.
+   * Highest Raft index that members below 3.6 may have written, which 3.7 cannot read. 0 if no member
+   * ever ran such a version.
    */
   oldEntriesUpTo: z.union([z.number(), unknown]),
   members: z.array(memberState).readonly(),

@@ -287,14 +287,14 @@ describe('rejects an upgrade', () => {
       cluster({ members: [member('m1'), member('m2', { snapshotIndex: 499 }), member('m3')] }),
       '3.7.3',
       '3.7.3 panics on log entries from before 3.6, which m2 would replay (up to entry 500)',
-      'Choose 3.7.4 or later. Or, once the cluster version is 3.6.0, restart each member on 3.6 with `--snapshot-count=100`, wait for `saved snapshot to disk` in its log, and confirm with `--snapshots-written`. A cluster that was created with 3.6 has no such entries: confirm it, too.',
+      'Choose 3.7.4 or later. Or, once the cluster version is 3.6.0, restart each member on 3.6 with `--snapshot-count=100`, wait for `saved snapshot to disk` in its log, and confirm with `--snapshots-written`. If no member ever ran 3.5, not even in a canceled downgrade, there are no such entries: confirm it, too.',
     ],
     [
       'old-entries',
       cluster({ oldEntriesUpTo: 'unknown' }, { snapshotIndex: 'unknown' }),
       '3.7.3',
       '3.7.3 panics on log entries from before 3.6, which m1, m2, m3 may replay',
-      'Choose 3.7.4 or later. Or, once the cluster version is 3.6.0, restart each member on 3.6 with `--snapshot-count=100`, wait for `saved snapshot to disk` in its log, and confirm with `--snapshots-written`. A cluster that was created with 3.6 has no such entries: confirm it, too.',
+      'Choose 3.7.4 or later. Or, once the cluster version is 3.6.0, restart each member on 3.6 with `--snapshot-count=100`, wait for `saved snapshot to disk` in its log, and confirm with `--snapshots-written`. If no member ever ran 3.5, not even in a canceled downgrade, there are no such entries: confirm it, too.',
     ],
     [
       'old-entries',
@@ -304,7 +304,7 @@ describe('rejects an upgrade', () => {
       ),
       '3.7.3',
       '3.7.3 panics on log entries from before 3.6, which m1, m2, m3 may replay',
-      'Choose 3.7.4 or later. Or, before the change, restart each member with `--snapshot-count=100`, wait for `saved snapshot to disk` in its log, and confirm with `--snapshots-written`. A cluster that was created with 3.6 has no such entries: confirm it, too.',
+      'Choose 3.7.4 or later. Or, before the change, restart each member with `--snapshot-count=100`, wait for `saved snapshot to disk` in its log, and confirm with `--snapshots-written`. If no member ever ran 3.5, not even in a canceled downgrade, there are no such entries: confirm it, too.',
     ],
     [
       'storage-version',
