@@ -84,7 +84,9 @@ export async function createMember(
   /** Records when etcd exits by itself; `kill` and `stop` record their own state first. */
   const watchExit = async (watched: Docker.Container, ended = exitOf(watched)): Promise<void> => {
     const exit = await ended;
-    const byItself = watched === container && ['running', 'paused'].includes(state) && !released;
+    // Others may restart an external member that is paused. `restart` kills one of drill's own.
+    const wasUp = state === 'running' || (state === 'paused' && pod.rejoin !== undefined);
+    const byItself = watched === container && wasUp && !released;
     if (exit && byItself) exitRecorded = recordExit(exit.StatusCode, nowMs());
   };
   /** Uses the time of the exit, although the log arrives later. */

@@ -84,6 +84,14 @@ test('the manual commands inject and revert a wrong flag', async () => {
   await healthy(m1);
 });
 
+test('the restart of a paused member is no exit', async () => {
+  await m1.pause();
+  const since = pods.events.length;
+  await m1.restart();
+  await healthy(m1);
+  expect(statesSince(since)).toEqual(['starting', 'running']);
+});
+
 test('slow-start rejects a delay that is too long for the revert', () => {
   expect(() => slowStart(m1, { delay: '31s' })).toThrow(
     '`slow-start delay=31s`: expected 0 ms to 30 s.',
