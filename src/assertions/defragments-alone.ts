@@ -13,7 +13,7 @@ const options = z.strictObject({ others: durationOption });
 /**
  * While one member is defragmented, requests to the other members take at most `others`, and each of these members
  * serves 99 in 100. How long clients of the member itself wait is only measured: etcd does not answer there.
- * Inconclusive if another member got no requests meanwhile, or could not be reached.
+ * Inconclusive if another member got no requests meanwhile, could not be reached, or was mostly being defragmented, too.
  */
 export const defragmentsAlone = defineCheck(
   'defragments-alone',
@@ -61,6 +61,9 @@ function judge(run: RecordedRun, { others: boundMs }: z.output<typeof options>):
   const unasked = members.filter(
     ({ requests = 0, unsent }) => requests === 0 || unsent > requests / 100,
   );
+  const busy = members.filter(({ done, member }) =>
+    all.some((own) => own.member === member && coversMost(own, done)),
+  );
   const worstMs = Math.max(0, ...members.map(({ tookMs = 0 }) => tookMs));
   return {
     violations: [
@@ -79,15 +82,22 @@ function judge(run: RecordedRun, { others: boundMs }: z.output<typeof options>):
         unlessStalled: { fromMs: done.startedMs, toMs: done.endedMs, forMs: boundMs },
       })),
     ],
-    gaps: unasked.map(
-      ({ done, member, requests, unsent }) =>
-        `${member} ${requests ? `could not be reached by ${amount(unsent, 'request')}` : 'got no requests'} while ${done.member} was defragmented`,
-    ),
+    gaps: [
+      ...busy.map(({ done, member }) => `${member} was defragmented together with ${done.member}`),
+      ...unasked.map(
+        ({ done, member, requests, unsent }) =>
+          `${member} ${requests ? `could not be reached by ${amount(unsent, 'request')}` : 'got no requests'} while ${done.member} was defragmented`,
+      ),
+    ],
     counts: { defragmented: all.length },
     measurements,
     held: `Other members answered within ${formatDuration(worstMs)} (limit ${formatDuration(boundMs)})`,
   };
 }
+
+const coversMost = (one: Defragmentation, other: Defragmentation): boolean =>
+  Math.min(one.endedMs, other.endedMs) - Math.max(one.startedMs, other.startedMs) >
+  (other.endedMs - other.startedMs) / 2;
 
 const startOf = ({ startedMs, member }: Defragmentation) => ({
   t: startedMs,

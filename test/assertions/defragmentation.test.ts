@@ -116,6 +116,14 @@ describe('defragments-alone', () => {
     });
   });
 
+  test('is inconclusive if members are defragmented together', () => {
+    const together = [defragmented('m1', 1000), defragmented('m2', 1010)];
+    expect(judge(runOf({ events: together, operations: asked }))).toMatchObject({
+      status: 'inconclusive',
+      summary: expect.stringContaining('m2 was defragmented together with m1') as string,
+    });
+  });
+
   test("rejects a wait that starts long before the member's own defragmentation", () => {
     const waits = put('k', 9, { at: 1400, tookMs: 1900, member: 'm2' });
     expect(judge(runOf({ events, operations: [...asked, waits] }))).toMatchObject({
