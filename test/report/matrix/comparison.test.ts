@@ -138,6 +138,34 @@ describe('comparisonOf', () => {
     expect(few?.moreRuns).toBeGreaterThan(0);
   });
 
+  test('the side with fewer runs decides how many more are needed', () => {
+    const spread = (count: number) => Array.from({ length: count }, (_, index) => 2 ** index);
+    expect(verdictWith([1], [1, 1, 1])?.moreRuns).toBe(5);
+    expect(verdictWith(spread(6), spread(6))?.moreRuns).toBeGreaterThan(0);
+  });
+
+  test('a figure is one-sided only if the other side has run', () => {
+    expect(verdictWith([1, 2], [])?.verdict).toBe('open');
+    const third = [...runs('3.6.16', [1, 2]), ...runs('3.5.35', [1, 2])];
+    expect(comparisonOf(third, '3.6.16', '3.7.3').drills[0]?.figures[0]?.verdict).toBe('open');
+  });
+
+  test.for([
+    [1, 0],
+    [2, 1],
+  ] as const)('one verdict beside %d inconclusive runs leaves %d cells open', ([open, cells]) => {
+    const all = [...runs('3.7.3', [1]), ...runs('3.7.3', times(open), 'inconclusive')];
+    expect(comparisonOf(all, '3.6.16', '3.7.3').mostlyOpen).toHaveLength(cells);
+  });
+
+  test('an interval that touches zero from below shows no difference, and one that touches −25% no sameness', () => {
+    const usual = Array.from({ length: 12 }, () => 1);
+    const mostly = usual.map((_, index) => (index < 5 ? 1 : 0.875));
+    expect(verdictWith(usual, mostly)).toMatchObject({ difference: { to: 0 }, verdict: 'same' });
+    const rarely = usual.map((_, index) => (index < 7 ? 1 : 0.75));
+    expect(verdictWith(usual, rarely)).toMatchObject({ difference: { from: -0.25 }, verdict: 'open' });
+  });
+
   test('one outlier among few runs needs few more runs', () => {
     const usual = [100, 100, 100, 100, 100, 100];
     const figure = verdictWith([...usual, 100], [...usual, 5]);
