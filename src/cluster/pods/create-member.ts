@@ -121,6 +121,7 @@ export async function createMember(
 
   const start = async (): Promise<void> => {
     await exitRecorded;
+    if (state === 'running' && (await isUp())) return;
     become('starting');
     await act('start', async () => {
       await log.follow(outputOf(container));
@@ -220,11 +221,11 @@ export async function createMember(
     },
     async pause() {
       await act('pause', () => unlessDone(container.pause()));
-      become('paused');
+      if (await isUp()) become('paused');
     },
     async resume() {
       await act('resume', () => unlessDone(container.unpause()));
-      become('running');
+      if (await isUp()) become('running');
     },
     record: (next) => become(next),
     async ending() {

@@ -92,6 +92,13 @@ test('the restart of a paused member is no exit', async () => {
   expect(statesSince(since)).toEqual(['starting', 'running']);
 });
 
+test('an action without effect records no state', async () => {
+  const since = pods.events.length;
+  for (const action of ['start', 'kill', 'pause', 'resume', 'start'] as const) await m1[action]();
+  await healthy(m1);
+  expect(statesSince(since)).toEqual(['killed', 'starting', 'running']);
+});
+
 test('slow-start rejects a delay that is too long for the revert', () => {
   expect(() => slowStart(m1, { delay: '31s' })).toThrow(
     '`slow-start delay=31s`: expected 0 ms to 30 s.',

@@ -163,7 +163,10 @@ describe('comparisonOf', () => {
     const mostly = usual.map((_, index) => (index < 5 ? 1 : 0.875));
     expect(verdictWith(usual, mostly)).toMatchObject({ difference: { to: 0 }, verdict: 'same' });
     const rarely = usual.map((_, index) => (index < 7 ? 1 : 0.75));
-    expect(verdictWith(usual, rarely)).toMatchObject({ difference: { from: -0.25 }, verdict: 'open' });
+    expect(verdictWith(usual, rarely)).toMatchObject({
+      difference: { from: -0.25 },
+      verdict: 'open',
+    });
   });
 
   test('one outlier among few runs needs few more runs', () => {
