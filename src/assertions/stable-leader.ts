@@ -49,6 +49,7 @@ function judge(run: RecordedRun, { during }: z.output<typeof options>): Findings
   const gaps = windows.flatMap((window) => [
     ...window.doubts,
     ...unseenBefore(run, window),
+    ...unlogged(run, window),
     ...silences(run, window),
   ]);
   const held = stop
@@ -119,6 +120,17 @@ function unseenBefore(run: RecordedRun, { title, injectingMs }: Span): string[] 
     return [`No leader was seen before "${title}", so a change may have been missed`];
   return unwatched(run, named.leader, named.term);
 }
+
+/** A member with `--log-level=warn` does not log its election. */
+const unlogged = (run: RecordedRun, { injectingMs, endsMs }: Span): string[] =>
+  eventsOf(run, 'leader').flatMap(({ t, leader, term }) =>
+    leader !== null &&
+    injectingMs <= t &&
+    t < endsMs &&
+    term > (leaderBefore(run, injectingMs)?.term ?? Infinity)
+      ? unwatched(run, leader, term)
+      : [],
+  );
 
 function silences(run: RecordedRun, window: Span): string[] {
   return leaderlessDuring(run, window)

@@ -41,6 +41,14 @@ describe('stable-leader', () => {
     });
   });
 
+  test('is inconclusive if members report a leader whose election no log has', () => {
+    expect(judged([leaderSeen('m2', 3, 15_000)])).toMatchObject({
+      status: 'inconclusive',
+      summary: expect.stringContaining('No log records the election of m2 at term 3') as string,
+    });
+    expect(judged([leaderSeen('m2', 3, 21_000)]).status).toBe('held');
+  });
+
   test('does not speak of a change if the same member was elected again', () => {
     expect(judged([elected('m1', 3, 15_000)])).toMatchObject({
       status: 'violated',
@@ -98,7 +106,7 @@ describe('stable-leader', () => {
       ];
       expect(judged(back)).toMatchObject({
         status: 'inconclusive',
-        summary: `Too few members answered for 101 ms at 12 s to tell who led during "${title}"`,
+        summary: `No log records the election of m2 at term 3, so others may be missing too. Too few members answered for 101 ms at 12 s to tell who led during "${title}"`,
       });
       expect(judged(silent.slice(0, 3)).status).toBe('inconclusive');
     });
