@@ -140,10 +140,10 @@ export default scenario(
 });
 
 test.for([
-  ['partition', 'restart'],
+  ['partition', 'restart -t 0'],
   ['partition', 'kill'],
   ['flapping', 'kill'],
-  ['pause', 'restart'],
+  ['pause', 'restart -t 1'],
 ] as const)('%s is reverted although somebody runs `docker %s`', async ([fault, verb]) => {
   using folder = temporaryFolder();
   await using stack = new AsyncDisposableStack();
@@ -152,7 +152,7 @@ test.for([
   await using started = startDrill([...words.split(' '), '--on', file]);
   onTestFailed(async () => console.error(await started.ended));
   await until('a verified fault', 60_000, () => started.says('  verified:') || undefined);
-  await docker([verb, '--signal=KILL', containers[0] ?? '']);
+  await docker([...verb.split(' '), containers[0] ?? '']);
   if (verb === 'kill') {
     await until('the revert', 30_000, () => started.says('  reverted:') || undefined);
     await docker(['start', containers[0] ?? '']);

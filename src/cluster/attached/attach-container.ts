@@ -1,6 +1,7 @@
 import type Docker from 'dockerode';
 import { beginDisposable } from '../../lib/begin.ts';
 import { memberAt } from '../../etcd/find-members.ts';
+import { unlessDone } from '../../docker/docker-errors.ts';
 import type { Engine } from '../../docker/engine.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';
 import { warnLost } from '../leases/lease.ts';
@@ -38,8 +39,8 @@ export async function attachContainer(
   // Covers unplanned exits too, such as on a full disk.
   undo.defer(`leave ${name} running`, async () => {
     const { State } = await etcd.inspect();
-    if (State.Paused) await etcd.unpause();
-    if (!State.Running && !State.Restarting) await etcd.start();
+    if (State.Paused) await unlessDone(etcd.unpause());
+    if (!State.Running && !State.Restarting) await unlessDone(etcd.start());
     guardian.release(etcd.id);
   });
   await guardian.hold(etcd.id);

@@ -1,4 +1,9 @@
-import { FaultNotVerified, type PreparedFault, type FaultTarget } from '../../cluster/fault.ts';
+import {
+  FaultNotVerified,
+  StateNotRestored,
+  type PreparedFault,
+  type FaultTarget,
+} from '../../cluster/fault.ts';
 import type { Member } from '../../cluster/member.ts';
 import { nameList } from '../../lib/listed.ts';
 import { choice } from '../../lib/parameters.ts';
@@ -37,6 +42,7 @@ export const pause = defineFault({
 
 function prepare(methods: readonly PauseMethod[]): PreparedFault {
   const members = methods.map(({ member }) => member);
+  const sessions = members.map(({ name, session }) => ({ name, session }));
   const phases = shellPhases(
     ...methods.map(({ target, pause: inject, resume: undo }) => ({ target, inject, undo })),
   );
@@ -56,7 +62,12 @@ function prepare(methods: readonly PauseMethod[]): PreparedFault {
     async verifyHealed() {
       for (const { member, isPaused } of methods)
         if (await isPaused()) throw new Error(`${member.name} is still paused`);
-      return verifyUnlessCrashed(members);
+      return verifyUnlessCrashed(members).catch(async (error: unknown) => {
+        for (const { name, session } of sessions)
+          if (await session.isVoid?.())
+            throw new StateNotRestored(`the container of ${name} has stopped meanwhile`);
+        throw error;
+      });
     },
   };
 }
