@@ -98,7 +98,7 @@ export const namesEtcd = (command: readonly string[]): boolean =>
   /(^|(^|\s)(--|-c|exec)\s+)(\S*\/)?etcd(\s|$)/.test(command.join(' '));
 
 /** A shell may be in between: `sh -c "etcd --name $NAME"`. Variables that only the shell knows stay as they are. */
-export function wordsOf({ command, environment }: EtcdInvocation): string[] {
+function wordsOf({ command, environment }: EtcdInvocation): string[] {
   const expand = (whole: string, plain?: string, braced?: string, otherwise?: string): string =>
     variableIn(environment, plain ?? braced ?? '') ?? otherwise ?? whole;
   return command.flatMap((word) =>

@@ -16,15 +16,16 @@ export const changed = `changed() (
 
 /**
  * Shell functions that print the scripts in a command, without its certificates or its log, and the same for them. A script
- * may be in the current folder, in that of a `cd`, on the PATH, or behind a variable of the process `$pid`.
+ * may be in the current folder, in that of a `cd`, on the PATH, or behind a variable of the process `$pid`. Variables may be
+ * secret, so only the shell expands them.
  */
 export const scriptsChanged = `scripts_changed() { scripts_in "$1" | while read -r word; do changed "$word"; done; }
 scripts_in() (
   before=exec
   printf '%s\\n' "$1" | tr -s ' ;&"' '\\n' | while read -r word; do
-    case $word in '$'*/*)
+    case $word in '$'*)
       variable=$(printf %s "\${word%%/*}" | tr -cd '[:alnum:]_')
-      word=$(tr '\\0' '\\n' </proc/$pid/environ | sed -n "s/^$variable=//p")/\${word#*/}
+      word=$(tr '\\0' '\\n' </proc/$pid/environ | sed -n "s/^$variable=//p")\${word#"\${word%%/*}"}
     esac
     [ "$before" != cd ] || cd "$word"
     case $word in /*) ;; *) [ ! -f "$word" ] && word=$(command -v -- "$word" || printf %s "$word") || word=\${PWD%/}/\${word#./} ;; esac

@@ -121,7 +121,7 @@ export async function machineOf(
   // Without a shell there is no script. The result says in any case that the next start is not known.
   const scripts = await readScriptTimes(
     engine.docker.getContainer(container),
-    invocationOf(inspected),
+    invocationOf(inspected).command,
   ).catch(() => undefined);
   return {
     ...(scripts?.writtenAtMs && { unitChangedAtMs: scripts.writtenAtMs }),

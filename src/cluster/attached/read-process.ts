@@ -3,7 +3,7 @@ import { text } from 'node:stream/consumers';
 import { finished } from 'node:stream/promises';
 import type Docker from 'dockerode';
 import { quoted } from '../../lib/advice.ts';
-import { type EtcdInvocation, parseFile, printFile, settingOf, wordsOf } from './etcd-settings.ts';
+import { type EtcdInvocation, parseFile, printFile, settingOf } from './etcd-settings.ts';
 import { changed, changedAtMs, forces, scriptsChanged } from './file-times.ts';
 
 /** Prints the id and the owner of each etcd process. */
@@ -43,10 +43,10 @@ export async function readProcess(container: Docker.Container): Promise<EtcdInvo
  */
 export async function readScriptTimes(
   container: Docker.Container,
-  invocation: EtcdInvocation,
+  command: readonly string[],
 ): Promise<{ writtenAtMs?: number | undefined; forcedAtMs?: number | undefined }> {
   const script = `${changed}; ${scriptsChanged}; ${forces}
-words=${quoted(wordsOf(invocation).join(' '))}
+pid=$$; words=${quoted(command.join(' '))}
 scripts_changed "$words"; echo ,; scripts_in "$words" | forces`;
   const [writtenAtMs, forcedAtMs] = (await outputOf(container, script)).split(',').map(changedAtMs);
   return { writtenAtMs, forcedAtMs };

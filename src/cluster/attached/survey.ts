@@ -179,7 +179,9 @@ async function surveyContainer(
   const lost = whyNotStop(info, folders, unheld) ?? (hasNamesake ? namesake : undefined);
   const startedAtMs = Date.parse(info.State.StartedAt);
   // Without a shell there is no script.
-  const scripts = await readScriptTimes(container, invocationOf(info)).catch(() => undefined);
+  const scripts = await readScriptTimes(container, invocationOf(info).command).catch(
+    () => undefined,
+  );
   return {
     runsAs: `container ${info.Name.slice(1)}`,
     invocation,

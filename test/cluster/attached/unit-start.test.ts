@@ -59,6 +59,7 @@ onLinux.for([
   [[starts('/bin/sh', 'etcd'), 'WorkingDirectory=$PWD/wrapper'], 1],
   [[starts('/bin/sh', '-c cd wrapper && ./etcd')], 1],
   [[starts('/bin/sh', String.raw`-c exec \${APP}/script`)], 1],
+  [[starts('/bin/sh', String.raw`-c exec \$UNSET`)], 0],
   [[script, reads('env')], 2],
   [[script, reads('link')], 3],
   [[script, reads('current/env')], 3],
