@@ -2,11 +2,14 @@ import { quoted } from '../../lib/advice.ts';
 
 /**
  * Shell function that prints when a file was written, or when it or its folder was moved or linked into place. The two times
- * of a folder differ after it was moved itself. Links in /proc have the time of their first use.
+ * of a folder differ after it was moved itself. Links in /proc have the time of their first use. With a second argument, a
+ * change counts as a move only if the folder above was written, too: `chmod` and `chown` do not count, nor does `cp -p`.
  */
 export const changed = `changed() (
-  [ ! -e "$1" ] || stat -Lc 'changed %Z' "$1"
-  stat -Lc '%Y %Z' "\${1%/*}" 2>/dev/null | { IFS=' ' read -r written moved; [ "$written" = "$moved" ] || echo "changed $moved"; }
+  only_moves=$2
+  counts() { [ -z "$only_moves" ] || [ "$(stat -c %Y "$(dirname "$(readlink -f "$1")")")" -ge "$(stat -Lc %Z "$1")" ]; }
+  [ ! -e "$1" ] || stat -Lc "changed %$(counts "$1" && echo Z || echo Y)" "$1"
+  stat -Lc '%Y %Z' "\${1%/*}" 2>/dev/null | { IFS=' ' read -r written moved; [ "$written" = "$moved" ] || ! counts "\${1%/*}" || echo "changed $moved"; }
   link=$1
   while [ "$link" != "\${link%/*}" ]; do
     case $link in /proc/*/root | /proc/*/cwd) ;; *) [ ! -L "$link" ] || stat -c 'changed %Z' "$link" ;; esac
@@ -43,11 +46,17 @@ const openQuote = `("[^"]*|'[^']*)?`;
 /** The flag, its variable or its key in YAML, switched on or set from a variable, outside a comment. */
 const forcesCluster = `^(${code}(${code}|;)*)?${openQuote}(-force-new-cluster($|[^=])|(force-new-cluster|FORCE_NEW_CLUSTER)(=|.?: *).?([$]|(1|[tT]|[tT]rue|TRUE)($|[^[:alnum:]])))`;
 
-/** Shell function that reads names of files, and prints the times of those that force a new cluster, also by their `--config-file`. */
+const hasCondition = '^([^#]*[[:blank:];])?((if|case) |&&|[|][|])|[$][{][[:alnum:]_]+:?[+]';
+
+/**
+ * Shell function that reads names of files, and prints the times of those that force a new cluster, also by their
+ * `--config-file`. A script with a condition may have had the flag at its last start, so a `chmod` proves no edit.
+ */
 export const forces = `configured_in() { grep -v '^[[:blank:]]*[#;]' "$1" | sed -nE 's/.*(-config-file|ETCD_CONFIG_FILE)[= ]+"?(\\/[^ "]+).*/\\2/p'; }
 forces() {
   while read -r each; do
-    ! grep -qE ${quoted(forcesCluster)} "$each" $(configured_in "$each") || changed "$each" | sed 's/^changed/forces/'
+    ! grep -qE ${quoted(forcesCluster)} "$each" $(configured_in "$each") ||
+      changed "$each" "$(grep -E ${quoted(hasCondition)} "$each")" | sed 's/^changed/forces/'
   done
 }`;
 

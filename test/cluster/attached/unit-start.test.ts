@@ -154,6 +154,24 @@ onLinux.for([
   expect(nextInvocationOf(printed).command.includes('--force-new-cluster')).toBe(is);
 });
 
+const dormant = 'if [ -e restored ]; then exec etcd --force-new-cluster; fi';
+const old = (paths: string): string => `touch -d @1000 ${paths}`;
+
+onLinux.for([
+  [dormant, 'chmod 700 app/script', false],
+  [dormant, 'chmod 700 app', false],
+  ['[ -e restored ] && ARGS=--force-new-cluster', 'chmod 700 app/script', false],
+  ['exec etcd ${RESTORED:+--force-new-cluster}', 'chmod 700 app/script', false],
+  [dormant, 'echo >>app/script; chmod 700 app/script', true],
+  [dormant, 'cp -p app/script next; mv next app/script', true],
+  [dormant, 'mv app next; mv next app', true],
+  ['exec etcd --force-new-cluster # if needed', `cp env app/script; ${old('app/script')}`, true],
+] as const)('a script with `%s` forces a new cluster after `%s`: %s', ([text, change, is]) => {
+  const install = `mkdir app; install env app/script; ${old('app/script app .')}`;
+  const printed = printedFor([starts('$PWD/app/script')], text, `${install}; ${change}; echo started 2000`);
+  expect(nextInvocationOf(printed).command.includes('--force-new-cluster')).toBe(is);
+});
+
 onLinux.for([
   [[script, reads('env')], 'ARGS=--force-new-cluster', '', true],
   [[script, loaded], '', 'Environment=ARGS=--force-new-cluster', true],
