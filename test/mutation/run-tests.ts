@@ -6,7 +6,7 @@ import { createVitest, type TestSpecification } from 'vitest/node';
 
 /** Runs the unit tests that import a file, again and again in one process. */
 export interface RelatedTests extends AsyncDisposable {
-  /** Those beside the file, then the others. Each names the test files that fail with what the file contains. */
+  /** Its own, those beside it, then the others: the first notices most, and is fast. Each names the test files that fail with what the file contains. */
   readonly groups: readonly (() => Promise<string[]>)[];
 }
 
@@ -23,9 +23,9 @@ export async function relatedTests(file: string): Promise<RelatedTests> {
     { stdout: nowhere, stderr: nowhere },
   );
   await vitest.standalone();
-  const folder = dirname(relative('src', file));
-  const isNear = ({ moduleId }: TestSpecification): boolean =>
-    dirname(relative('test', moduleId)) === folder;
+  const own = resolve('test', relative('src', file)).replace(/\.ts$/, '.test.ts');
+  const distanceOf = ({ moduleId }: TestSpecification): number =>
+    Number(moduleId !== own) + Number(dirname(moduleId) !== dirname(own));
   const related = await vitest.getRelevantTestSpecifications();
   const failing = async (some: TestSpecification[]): Promise<string[]> => {
     vitest.invalidateFile(resolve(file));
@@ -41,7 +41,8 @@ export async function relatedTests(file: string): Promise<RelatedTests> {
     ];
   };
   return {
-    groups: [related.filter(isNear), related.filter((each) => !isNear(each))]
+    groups: [0, 1, 2]
+      .map((distance) => related.filter((each) => distanceOf(each) === distance))
       .filter(({ length }) => length > 0)
       .map((some) => () => failing(some)),
     [Symbol.asyncDispose]: () => vitest.close(),
