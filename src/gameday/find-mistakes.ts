@@ -125,6 +125,12 @@ async function mistakesIn(stage: Stage): Promise<Mistake[]> {
       at: ['set', setting.replace(/=.*$/s, '')],
       problem: `\`${setting}\` has no effect: a stage does not change the settings of etcd. Remove it, or use ${advice`run ${drill}`}.`,
     });
+  for (const [name, value] of Object.entries(isOwnDrill(stage) ? {} : (values ?? {})))
+    if (value === 'never')
+      found.push({
+        at: ['set', name],
+        problem: `With \`${name}: never\`, ${drill} keeps its fault and must fail. Remove it.`,
+      });
   return [...found, ...mistakes];
 }
 

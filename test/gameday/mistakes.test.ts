@@ -37,6 +37,8 @@ test.for([
   [{ drill: 'kill', set: { hlod: '1m' } }, ['set', 'hlod'], 'Did you mean `hold`'],
   [{ drill: 'flapping', set: { preVote: 'off' } }, ['set', 'preVote'], 'has no effect'],
   [{ drill: 'latency', set: { election: '3s', rtt: '9ms' } }, ['set', 'election'], 'has no effect'],
+  [{ drill: 'kill', set: { restart: 'never' } }, ['set', 'restart'], 'must fail'],
+  [{ drill: 'partition', set: { heal: 'never' } }, ['set', 'heal'], 'must fail'],
   [{ drill: 'partitoin' }, ['drill'], 'Did you mean `partition`'],
   [{ drill: 'p*' }, ['drill'], 'matches several drills'],
   [{ drill: 'corruption' }, ['drill'], 'needs a cluster of its own'],
