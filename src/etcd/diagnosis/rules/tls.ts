@@ -19,7 +19,7 @@ export const tls: Rule = ({ listed }) => {
             remedy: `Give the members certificates (https://etcd.io/docs/latest/op-guide/security/)${open.includes('other members') ? `. ${inTurn}` : ''}`,
           },
         ],
-    'members announce only https',
+    'no member announces an address with plain http',
   );
 };
 
