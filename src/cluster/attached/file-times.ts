@@ -19,17 +19,31 @@ export const changed = `changed() (
 
 /**
  * Shell functions that print the scripts in a command, without its certificates or its log, and the same for them. A script
- * may be in the current folder, in that of a `cd`, on the PATH, or behind a variable of the process `$pid`. Variables may be
+ * may be in the current folder, in that of a `cd`, on the PATH, or behind a variable of the command or of the process `$pid`. Variables may be
  * secret, so only the shell expands them.
  */
 export const scriptsChanged = `scripts_changed() { scripts_in "$1" | while read -r word; do changed "$word"; done; }
-scripts_in() (
-  before=exec
-  printf '%s\\n' "$1" | tr -s ' ;&"' '\\n' | while read -r word; do
-    case $word in '$'*)
-      variable=$(printf %s "\${word%%/*}" | tr -cd '[:alnum:]_')
-      word=$(tr '\\0' '\\n' </proc/$pid/environ | sed -n "s/^$variable=//p")\${word#"\${word%%/*}"}
+expanded() (
+  rest=$1
+  while [ "$rest" != "\${rest#*[$]}" ]; do
+    printf %s "\${rest%%[$]*}"
+    rest=\${rest#*[$]}
+    case $rest in
+      '{'*) use=\${rest%%\\}*}; use=\${use#?}; rest=\${rest#*\\}} ;;
+      *) use=\${rest%%[!0-9A-Z_a-z]*}; rest=\${rest#"$use"} ;;
     esac
+    value=$({ tr '\\0' '\\n' </proc/$pid/environ; printf %s "$assigned"; } | sed -n "s/^\${use%%[!0-9A-Z_a-z]*}=//p" | tail -n 1)
+    case $use in *[=-]*) value=\${value:-\${use#*[=-]}} ;; esac
+    printf %s "$value"
+  done
+  printf %s "$rest"
+)
+scripts_in() (
+  before=exec assigned=
+  printf '%s\\n' "$1" | tr -d "\\"'" | tr -s ' ;&' '\\n' | while read -r word; do
+    case $word in *[$]*) word=$(expanded "$word") ;; esac
+    case $word in [A-Z_a-z]*=*) assigned="$assigned
+$word" ;; esac
     [ "$before" != cd ] || cd "$word"
     case $word in /*) ;; *) [ ! -f "$word" ] && word=$(command -v -- "$word" || printf %s "$word") || word=\${PWD%/}/\${word#./} ;; esac
     [ ! -f "$word" ] || case "$before $(head -c 4 "$word" | tr -d '\\0')" in
@@ -44,7 +58,7 @@ scripts_in() (
 const code = `([^#;"']|[^[:blank:]#;"']#+|\\\\.|"[^"]*"|'[^']*')`;
 const openQuote = `("[^"]*|'[^']*)?`;
 /** The flag, its variable or its key in YAML, switched on or set from a variable, outside a comment. */
-const forcesCluster = `^(${code}(${code}|;)*)?${openQuote}(-force-new-cluster($|[^=])|(force-new-cluster|FORCE_NEW_CLUSTER)(=|.?: *).?([$]|(1|[tT]|[tT]rue|TRUE)($|[^[:alnum:]])))`;
+const forcesCluster = `^(${code}(${code}|;)*)?${openQuote}(-force-new-cluster($|[^=])|(force-new-cluster|FORCE_NEW_CLUSTER)(=|.?: *).?([$]|([1tTyY]|[tT]rue|TRUE|[yY]es|YES|[oO]n|ON)($|[^[:alnum:]])))`;
 
 const hasCondition = '^([^#]*[[:blank:];])?((if|case) |&&|[|][|])|[$][{][[:alnum:]_]+:?[+]';
 
