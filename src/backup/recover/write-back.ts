@@ -1,3 +1,4 @@
+import { tooLargeToRead } from '../../etcd/classify.ts';
 import type { EtcdClient } from '../../etcd/client.ts';
 import { EtcdError } from '../../etcd/error.ts';
 import { Compare_CompareResult, Compare_CompareTarget, KV } from '../../etcd/proto/etcd_pb.js';
@@ -20,8 +21,10 @@ const sentAtOnceBytes = 2 << 20;
 const sentAtOnce = 64;
 const mostExamples = 10;
 const writeWithinMs = 10_000;
-/** gRPC codes of errors that concern one key: it is too large, or this user may not write it. */
-const ofOneKey = [3, 7];
+
+/** The key is too large, for etcd or even for gRPC, or this user may not write it. */
+const concernsOneKey = ({ code, details }: EtcdError): boolean =>
+  code === 3 || code === 7 || details.startsWith(tooLargeToRead);
 
 /**
  * Restores the values of keys, without their leases. Skips every key that has changed since revision `seen`.
@@ -104,7 +107,7 @@ async function skipReason(
     const { succeeded } = await rpc(client, KV.method.txn, request, writeWithinMs);
     return succeeded ? undefined : 'it has changed meanwhile';
   } catch (error) {
-    if (error instanceof EtcdError && ofOneKey.includes(error.code)) return error.details;
+    if (error instanceof EtcdError && concernsOneKey(error)) return error.details;
     throw error;
   }
 }

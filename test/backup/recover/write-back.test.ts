@@ -39,8 +39,10 @@ test('writes many large values over one connection', async () => {
   });
 });
 
-test('a key that etcd refuses for itself does not keep the others from being written', async () => {
-  const tooLarge = { code: 3, details: 'etcdserver: request is too large' };
+test.for([
+  { code: 3, details: 'etcdserver: request is too large' },
+  { code: 8, details: 'grpc: received message larger than max (2500040 vs. 2097152)' },
+])('a key that gets $details does not keep the others from being written', async (tooLarge) => {
   const changed = answer(TxnResponseSchema, { succeeded: false });
   const answers: Record<string, FakeAnswer> = { large: tooLarge, new: changed };
   const result = await write(['large', 'a', 'new', 'b'], (key) => answers[key] ?? accepted);
