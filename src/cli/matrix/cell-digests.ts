@@ -1,8 +1,9 @@
 import { binariesIn, contentDigest } from '../../docker/images/from-directory.ts';
 import { DrillError } from '../../lib/errors.ts';
 import type { Plan } from '../../record/plan.ts';
-import { flagIn, type RunResult } from '../../report/matrix/results.ts';
+import { flagIn, type RunResult, sourceOf } from '../../report/matrix/results.ts';
 import { withImports } from '../../run/import-file.ts';
+import { builtInNames } from '../../run/load-scenarios.ts';
 import { commandLine } from '../command-line.ts';
 import type { Images } from '../prepare-engine.ts';
 import { guestFlags, type RunFlags, runFlags } from '../run-flags.ts';
@@ -53,7 +54,7 @@ const mayDiffer = new Set([
   ...Object.keys(guestFlags),
 ]);
 
-/** Every other flag that reaches a run must be as in its recorded command. */
+/** Every other flag that reaches a run must be as in its recorded command. A scenario file may have the name of a built-in drill. */
 export function refuseOtherFlags(
   cells: readonly SettledCell[],
   done: readonly RunResult[],
@@ -61,11 +62,14 @@ export function refuseOtherFlags(
 ): void {
   const now = commandLine('run', runFlags, flags);
   const fixed = Object.keys(runFlags).filter((name) => !mayDiffer.has(name));
-  for (const { cell, json } of done) {
-    const changed = fixed.find((name) => flagIn(json.command, name) !== flagIn(now, name));
-    if (changed && cells.some(({ id }) => id === cell))
-      throw cannotResume(cell, `\`--${changed}\``);
-  }
+  const isBuiltIn = (source = ''): boolean => builtInNames().includes(source);
+  for (const { id, cell } of cells)
+    for (const run of done.filter((each) => each.cell === id)) {
+      const changed = fixed.find((name) => flagIn(run.json.command, name) !== flagIn(now, name));
+      if (changed) throw cannotResume(id, `\`--${changed}\``);
+      if (isBuiltIn(sourceOf(run)) !== isBuiltIn(cell.source))
+        throw cannotResume(id, 'its scenario');
+    }
 }
 
 /** With earlier runs of one side and new ones of the other, a machine that got slower would look like a regression. */

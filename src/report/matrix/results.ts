@@ -39,7 +39,7 @@ export const repeats = (later: RunResult, run: RunResult): boolean =>
   (!isFinished(run) || dirname(later.folder) === dirname(run.folder));
 
 /** Scenario files in different folders may have one name, and so one cell. */
-const sourceOf = ({ json }: RunResult): string | undefined =>
+export const sourceOf = ({ json }: RunResult): string | undefined =>
   / run ((?:'[^']*'|\S)+)/.exec(json.command)?.[1];
 
 /** A running drill writes to its journal every second, except while it checks the history. */

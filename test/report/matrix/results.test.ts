@@ -169,6 +169,25 @@ test.for([
   expect(stderr).toContain(flag ? `${flag} changed since` : '');
 });
 
+test.for([
+  ['kill', 'kill.mts', 3],
+  ['/old/kill.mts', 'kill', 3],
+  ['/old/kill.mts', 'kill.mts', 0],
+] as const)('a run of %s is resumed as %s with exit code %d', async ([old, now, code]) => {
+  using folder = temporaryFolder();
+  const [id, own] = ['kill members=3 etcd=3.7.3', join(folder.path, 'kill.mts')];
+  const builtIn = new URL('../../../src/scenarios/kill.ts', import.meta.url).href;
+  writeFileSync(own, `export { default } from ${JSON.stringify(builtIn)};`);
+  const plan = { schema: 1, seed: 7, cells: [{ id, runs: 1 }] };
+  writeFileSync(join(folder.path, 'plan.json'), JSON.stringify(plan));
+  const { json } = resultOf(id, { seed: 7, command: `./drill run ${old} --seed 7` });
+  writeFileSync(join(folder.path, 'run.json'), JSON.stringify(json));
+  const words = ['run', now === 'kill' ? now : own, '--etcd', '3.7.3', '--list'];
+  const { exitCode, stderr } = await drillHere([...words, '--resume', folder.path]);
+  expect(exitCode).toBe(code);
+  expect(stderr.includes('its scenario changed')).toBe(code === 3);
+});
+
 test('a resumed command repeats a run that still counts as interrupted', async () => {
   using folder = temporaryFolder();
   const id = 'kill members=3 etcd=3.7.3';
