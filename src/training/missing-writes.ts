@@ -16,7 +16,7 @@ export interface MissingWrites {
 }
 
 /** What became of the `lost` writes. */
-export const fateText = (hasUnread = false): string =>
+export const fateText = (hasUnread: boolean | undefined): string =>
   hasUnread ? 'missing on the members that can be read' : 'lost';
 
 /** Values by key; undefined if the member could not be read. */

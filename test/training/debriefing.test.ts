@@ -241,6 +241,7 @@ test('a stall of the machine explains timeouts, but neither lost writes nor othe
   expect(headline({ ...debriefing, problems })).toBe(
     'Perhaps repaired: No writes through m3, but the machine was stalled for 4 s. No acknowledged write was lost.',
   );
+  expect(withStall([refused], 1000)).toMatchObject([{ isDoubtful: true }]);
   const alarm = { ok: false, text: 'Alarm: NOSPACE' };
   for (const other of [
     { problems: withStall([refused], 999) },

@@ -126,6 +126,7 @@ test('a member with a new name must be reachable, too', () => {
 test.each([
   ['--listen-peer-urls=http://10.0.0.3:2380', 'm3', []],
   ['--listen-peer-urls=http://[::]:2380', 'm3', []],
+  ['--listen-peer-urls=http://127.0.0.1:2380,http://10.0.0.3:2380', 'm3', []],
   [
     '--listen-peer-urls=http://127.0.0.1:2380',
     'm3',
@@ -322,6 +323,11 @@ test.for([
   const flags = [`--listen-peer-urls=${peers}`, `--listen-client-urls=${clients}`];
   expect(unsafeFlags('m3', flags, true)).toEqual(expected);
   expect(unsafeFlags('m3', flags, false)).toEqual([]);
+});
+
+test('only a cluster that had TLS needs it', () => {
+  expect(problems({ hadTls: false })).toEqual([]);
+  expect(problems({ hadTls: true })).toHaveLength(6);
 });
 
 test('a port for HTTP needs TLS, too, unless it serves no keys', () => {

@@ -14,6 +14,7 @@ test.each<[string, string[]]>([
   ['another way to join', now.flags.with(3, '--initial-cluster=b')],
   ['another state', [...now.flags, '--initial-cluster-state=existing']],
   ['two addresses', [...now.flags, '--initial-advertise-peer-urls=http://a:1,https://[::1]:2380']],
+  ['a later value for an earlier one', ['--quota-backend-bytes=8', ...now.flags]],
   ['no way to join', now.flags.slice(0, 3)],
   ['a flag that is off', [...now.flags, '--force-new-cluster=false']],
   ['another spelling of off', [...now.flags, '--force-new-cluster=0']],

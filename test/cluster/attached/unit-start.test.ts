@@ -174,7 +174,11 @@ onLinux.for([
   ['exec etcd --force-new-cluster # if needed', `cp env app/script; ${old('app/script')}`, true],
 ] as const)('a script with `%s` forces a new cluster after `%s`: %s', ([text, change, is]) => {
   const install = `mkdir app; install env app/script; ${old('app/script app .')}`;
-  const printed = printedFor([starts('$PWD/app/script')], text, `${install}; ${change}; echo started 2000`);
+  const printed = printedFor(
+    [starts('$PWD/app/script')],
+    text,
+    `${install}; ${change}; echo started 2000`,
+  );
   expect(nextInvocationOf(printed).command.includes('--force-new-cluster')).toBe(is);
 });
 
