@@ -34,6 +34,7 @@ export function activityBetween(
   const shareOf = (times: readonly number[]): number =>
     Math.min(1, total(times) / (1000 * seconds));
   const handled = (method: string): number => grown('grpc_server_handled_total', `="${method}"`);
+  const ofClients = (reads: number): number => Math.max(0, reads - answered.length);
   const puts = Math.max(1, grown('etcd_mvcc_put_total'));
   // An event may also contain the previous value.
   const eventBytes = (2 * grown('etcd_debugging_mvcc_total_put_size_in_bytes')) / puts;
@@ -69,11 +70,9 @@ export function activityBetween(
       grown('etcd_server_slow_apply_total') - readsMs.filter((ms) => ms > 100).length,
     ),
     // The store counts reads in transactions, too, but also their comparisons.
-    reads: Math.max(
-      0,
-      (handled('Range') + handled('RangeStream') || grown('etcd_mvcc_range_total')) -
-        answered.length,
-    ),
+    reads:
+      ofClients(handled('Range') + handled('RangeStream')) ||
+      ofClients(grown('etcd_mvcc_range_total')),
     writes: handled('Put') + handled('Txn') + handled('DeleteRange'),
     ...(currentRevision in later && { revisions: grown(currentRevision) }),
     grownBytes: grown('etcd_mvcc_db_total_size_in_use_in_bytes'),

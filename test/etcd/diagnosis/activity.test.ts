@@ -81,3 +81,12 @@ test('does not count its own reads as those of clients', () => {
   const activity = activityBetween(first, { atMs: 1000, metrics }, [1], first, own);
   expect(activity).toMatchObject({ reads: 37, slowRequests: 1, quorumReadMs: 299 / 3 });
 });
+
+test('its own reads do not hide those in transactions', () => {
+  const metrics = {
+    etcd_mvcc_range_total: 40,
+    'grpc_server_handled_total{grpc_method="Range"}': 1,
+  };
+  const [first, own] = [{ atMs: 0, metrics: {} }, [{ ms: 2, isAnswered: true }]];
+  expect(activityBetween(first, { atMs: 1000, metrics }, [1], first, own)?.reads).toBe(39);
+});

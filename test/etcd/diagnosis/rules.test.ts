@@ -2803,3 +2803,13 @@ test.each([
     expect('passed' in growth(state)).toBe(passes);
   },
 );
+
+test.for([
+  [{ slowRequests: 169, cores: 0.87 }, 1],
+  [{ slowRequests: 169, cores: 0.02 }, 0],
+  [{ slowRequests: 4, cores: 0.87 }, 0],
+] as const)('reads with small answers may be large: %j', ([activity, unchecked]) => {
+  const sorted = m2(doing({ sentBytes: 67_000, reads: 174, writes: 0, ...activity }));
+  const { findings, unseen } = diagnose({ ...healthy, ...sorted }, ['heavy-requests']);
+  expect([findings.length, unseen.length]).toEqual([0, unchecked]);
+});

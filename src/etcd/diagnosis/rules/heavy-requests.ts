@@ -14,11 +14,7 @@ export const heavyRequests: Rule = (state) => {
   if (watched.length === 0) return unwatched;
   return judgedTogether(
     state,
-    // No pass if reads may be the cause: the share of watches is an estimate, and a distant peer hides why reads are slow.
-    watched.filter(
-      ({ activity }) =>
-        !isHeavy(activity, activity.sentBytes) || !(works(activity) || activity.cores >= busyCores),
-    ),
+    watched.filter(({ activity }) => !mayBeHeavy(activity)),
     watched
       .map(({ name, activity }) => ({ name, ...activity, readBytes: readBytesOf(activity) }))
       .filter((each) => isHeavy(each, each.readBytes) && works(each))
@@ -41,6 +37,17 @@ function isHeavy({ seconds, reads, writes, slowRequests }: Activity, sentBytes: 
   const isLarge =
     sentBytes > most.bytesPerSecond * seconds || sentBytes > most.bytesPerAnswer * (reads + writes);
   return isLarge && reads > 0 && slowRequests >= most.slowRequests;
+}
+
+/**
+ * The share of watches is an estimate, and a distant peer hides why reads are slow. A read that sorts or filters many keys
+ * has a small answer, and etcd does not tell which requests used its processor.
+ */
+function mayBeHeavy(activity: Activity): boolean {
+  const { sentBytes, cores, reads, slowRequests } = activity;
+  return isHeavy(activity, sentBytes)
+    ? works(activity) || cores >= busyCores
+    : reads > 0 && slowRequests >= most.slowRequests && cores >= busyCores && works(activity);
 }
 
 /** etcd also calls a read slow that only waits, for a far leader or for a disk. Large reads take processor time. */
