@@ -2813,3 +2813,11 @@ test.for([
   const { findings, unseen } = diagnose({ ...healthy, ...sorted }, ['heavy-requests']);
   expect([findings.length, unseen.length]).toEqual([0, unchecked]);
 });
+
+test.for([
+  [1415, 'do not sync'],
+  [0, 'write too little'],
+] as const)('%d writes without a sync leave the disks unchecked: %s', ([applied, why]) => {
+  const unsynced = all(doing({ applied, syncs: { count: 0, p50Ms: 0, p99Ms: 0 } }));
+  expect(diagnose({ ...healthy, ...unsynced }, ['slow-disk']).unseen[0]?.what).toContain(why);
+});

@@ -91,6 +91,8 @@ function alwaysSlow(state: ClusterState, watched: readonly Watched[]): Judgement
   // A member that is cut off writes nothing.
   const synced = watched.filter(({ activity }) => activity.syncs.count > 0);
   const writing = synced.filter(isWriting);
+  if (synced.length === 0 && watched.some(({ activity }) => (activity.applied ?? 0) > 1))
+    return { unseen: 'the disks, because members do not sync writes, as with `--unsafe-no-fsync`' };
   if (writing.length === 0) return { unseen: 'the disks, because clients write too little' };
   const usualMs = median(writing.map(({ activity }) => activity.syncs.p50Ms));
   const stallMs = median(writing.map(longestMs));
