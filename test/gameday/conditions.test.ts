@@ -40,8 +40,16 @@ const prometheus = createServer((request, response) => {
       alerts: [{ state: 'firing', labels: {}, value: '1' }],
     },
     { type: 'alerting', name: 'Twice', health: 'ok' },
+    {
+      type: 'alerting',
+      name: 'Kept',
+      query: 'job:sum > 0',
+      alerts: [{ state: 'firing', labels: {}, value: '1' }],
+    },
     { type: 'alerting', name: 'Twice', health: 'err', lastError: 'duplicate series' },
     { type: 'alerting', name: 'Seldom', alerts: [{ state: 'firing', labels: {}, value: '1' }] },
+    { type: 'alerting', name: 'Seldom' },
+    { type: 'alerting', name: 'Soon' },
     { type: 'alerting', name: 'Soon', alerts: [{ state: 'pending', labels: {}, value: '1' }] },
     {
       type: 'alerting',
@@ -105,6 +113,8 @@ test.for([
   [{ alert: 'Down' }, 'broken'],
   [{ alert: 'Silent' }, 'holds'],
   [{ alert: 'Seldom' }, 'broken'],
+  [{ alert: 'Kept' }, 'broken'],
+  [{ check: 'writes' }, 'holds'],
   [{ alert: 'Soon' }, 'holds'],
   [{ alert: 'Partial' }, 'no data'],
 ] as const)('%j %s', async ([condition, state]) => {
@@ -189,7 +199,10 @@ test('only a failing recording rule that a condition reads takes its data away',
 const pause = (lengthMs: number, stalledMs = 0) => ({ lengthMs, stalledMs });
 
 test('writes may pause for as long as the plan says, at any time', () => {
-  expect(judgeWrites([pause(2000), pause(200)], 2000).state).toBe('holds');
+  expect(judgeWrites([pause(2000), pause(200)], 2000)).toEqual({
+    state: 'holds',
+    value: 'writes paused for 2 s',
+  });
   expect(judgeWrites([pause(2900), pause(200)], 2000)).toEqual({
     state: 'broken',
     value: 'writes paused for 2.9 s',
@@ -202,6 +215,7 @@ test('writes may pause for as long as the plan says, at any time', () => {
 
 test('a pause while this machine stalled says nothing, a longer one does', () => {
   expect(judgeWrites([pause(3000, 2500)], 2000).state).toBe('no data');
+  expect(judgeWrites([pause(3000, 1000)], 2000).state).toBe('no data');
   expect(judgeWrites([pause(3000, 2500), pause(2100)], 2000).state).toBe('broken');
 });
 

@@ -185,6 +185,11 @@ test.for([
   ['faults without a break', [...fault(1000, 3000), ...fault(3000, 5000)], 4000],
   ['one cut of a flapping fault', fault(0, 25_000, cuts), 4000],
   ['damage', fault(1000, 2000, { undo: 'irreversible' }), Infinity],
+  [
+    'damage and a fault',
+    [...fault(0, 500), ...fault(1000, 2000, { undo: 'irreversible' })],
+    Infinity,
+  ],
   ['no fault', [], Infinity],
 ] as const)('measures how long an alert could see %s', ([, events, ms]) => {
   expect(longestFaultMs(faultsOf(runOf({ events })))).toBe(ms);
@@ -284,4 +289,34 @@ test('a lost answer does not replace the last one, in which the alert fires', as
   const lost: Reading = { state: 'no data', value: 'lost' };
   const end = await stage((t) => (t < 4500 ? silent : (atEnd.pop() ?? lost)), 4500);
   expect(end.state).toBe('passed');
+});
+
+test.for([
+  ['fires at the limit', 2000, 5000, 5000, 'passed', 'fired after 1 s to 5 s.'],
+  ['fires late', 2000, 9000, 9000, 'inconclusive', 'there was no answer for 7 s'],
+  ['is silent again, and fires late', 1000, 3000, 9000, 'failed', 'fired after 9 s'],
+] as const)(
+  'after a time without answers, the alert %s',
+  async ([, fromMs, toMs, firesMs, state, text]) => {
+    const lost: Reading = { state: 'no data', value: 'lost' };
+    const end = await stage((t) =>
+      t >= firesMs ? firing : t >= fromMs && t < toMs ? lost : silent,
+    );
+    expect(end).toEqual({ state, result: expect.stringContaining(text) as string });
+  },
+);
+
+test('an alert may become pending at the moment of the injection', async () => {
+  const pending: Reading = { ...silent, isPending: true };
+  const readAt = (t: number): Reading => (t < 2000 ? silent : t < 4000 ? pending : firing);
+  expect((await stage(readAt, undefined, 2000)).state).toBe('passed');
+});
+
+test('looks that are 2 s apart give one time', () => {
+  const alert = { ...firing, afterMs: 4000, silentForMs: 2000, isFirst: false };
+  expect(withAlert({ state: 'passed' }, expected, alert).result).toContain('fired after 4 s');
+});
+
+test('answers that are exactly 15 s apart prove no silence', async () => {
+  expect((await stage(() => silent, 60_000, 0, Infinity, 15_000)).state).toBe('inconclusive');
 });

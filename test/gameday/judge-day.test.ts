@@ -3,6 +3,7 @@ import type { Day } from '../../src/gameday/day.ts';
 import {
   judgeDay,
   codeOfDay,
+  withLapse,
   withLeftCluster,
   stageState,
   stopReason,
@@ -27,6 +28,7 @@ test.for([
 
 test('a backup that cannot be taken or is damaged has failed', () => {
   expect(stageState(3, false, true)).toBe('failed');
+  expect(stageState(2, false, true)).toBe('inconclusive');
 });
 
 const last = (state: 'broken' | 'no data') => ({ title: 'writes', state, value: '9 s' });
@@ -118,4 +120,26 @@ test.for([
   const day = withLeftCluster(end, 'Left.');
   expect(day).toMatchObject({ state, reason });
   expect(codeOfDay({ ...day, stages: [] })).toBe(4);
+});
+
+test.for([
+  ['failed', 'Again: writes (9 s).', false],
+  ['inconclusive', 'Unknown: writes (9 s).', true],
+  ['failed', 'The drill failed.', true],
+] as const)('a stage that is %s with "%s" tells a lapse: %s', ([state, result, isTold]) => {
+  const end = withLapse({ state, result }, last('broken'));
+  expect(end.state).toBe('failed');
+  expect(end.result?.includes('The hypothesis did not hold')).toBe(isTold);
+});
+
+test.for([
+  ['passed', 'passed', 0],
+  ['failed', 'failed', 1],
+  ['stopped', 'stopped', 1],
+  ['inconclusive', 'passed', 2],
+  ['running', 'passed', 2],
+  ['not-started', 'passed', 3],
+  ['failed', 'cleanup-failed', 4],
+] as const)('a day that is %s, with a stage that is %s, exits with %d', ([state, second, code]) => {
+  expect(codeOfDay({ state, stages: [stage('passed'), stage(second)] })).toBe(code);
 });

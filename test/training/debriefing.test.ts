@@ -6,6 +6,7 @@ import {
   downtimeMs,
   foundAtEnd,
   headline,
+  lostFigure,
   repairOf,
   stopped,
   wentOn,
@@ -144,6 +145,20 @@ test('an outage or a loss is blamed on the change just before it', () => {
 const costsOf = (changed: Partial<Debriefing>) =>
   detours({ ...debriefing, ...changed }).map(({ command: { text }, cost }) => [text, cost]);
 
+test.for([
+  [9600, 1],
+  [9601, 0],
+  [4000, 1],
+  [3999, 0],
+] as const)('a command at %d ms gets %d outages that begin at 9.1 s', ([t, outages]) => {
+  expect(costsOf({ commands: [command(t, 'member stop m1')], lost: [] })).toHaveLength(outages);
+});
+
+test('writes that come back cost nothing', () => {
+  const commands = [command(39_000, 'member start m2')];
+  expect(costsOf({ commands, outages: [] })).toEqual([]);
+});
+
 test('each of several commands may have stopped the writes', () => {
   const texts = ['member stop m3', 'cp flags flags.bak'];
   const commands = texts.map((text, index) => command(9000 + 300 * index, text));
@@ -188,11 +203,12 @@ test('writes are not called lost while a member that may have them cannot be rea
   ]);
   const page = renderDebriefing({ ...debriefing, lost }, exerciseOf('missing-member'), {}, '1.0.0');
   expect(page).toContain('up to 3');
+  expect(lostFigure({ lost: [{ t: 1, keys: orders(3) }] })).toBe('3');
 });
 
 test('no command is blamed for pauses that the exercise causes', () => {
   const costsWith = (ownPauseMs: number) => detours(debriefing, ownPauseMs).map(({ cost }) => cost);
-  expect(costsWith(3500)).toEqual(['40 acknowledged writes lost']);
+  expect(costsWith(3000)).toEqual(['40 acknowledged writes lost']);
   expect(costsWith(2500)).toContain('no writes for 3 s');
 });
 

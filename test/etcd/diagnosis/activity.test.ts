@@ -44,18 +44,21 @@ test('estimates what watches and snapshots sent', () => {
 test.for([
   [6, 1200],
   [2, 1200 + 40 * 500],
-] as const)('events that new writes do not explain with %d watchers are of older keys', ([watchers, bytes]) => {
-  const metrics = {
-    etcd_debugging_mvcc_events_total: 60,
-    etcd_debugging_mvcc_total_put_size_in_bytes: 100,
-    etcd_mvcc_put_total: 10,
-    etcd_debugging_mvcc_watcher_total: watchers,
-    etcd_debugging_mvcc_keys_total: 100,
-    etcd_mvcc_db_total_size_in_use_in_bytes: 50_000,
-  };
-  const activity = activityBetween({ atMs: 0, metrics: {} }, { atMs: 1000, metrics }, []);
-  expect(activity?.streamedBytes).toBe(bytes);
-});
+] as const)(
+  'events that new writes do not explain with %d watchers are of older keys',
+  ([watchers, bytes]) => {
+    const metrics = {
+      etcd_debugging_mvcc_events_total: 60,
+      etcd_debugging_mvcc_total_put_size_in_bytes: 100,
+      etcd_mvcc_put_total: 10,
+      etcd_debugging_mvcc_watcher_total: watchers,
+      etcd_debugging_mvcc_keys_total: 100,
+      etcd_mvcc_db_total_size_in_use_in_bytes: 50_000,
+    };
+    const activity = activityBetween({ atMs: 0, metrics: {} }, { atMs: 1000, metrics }, []);
+    expect(activity?.streamedBytes).toBe(bytes);
+  },
+);
 
 test('times the commits of the database', () => {
   const metrics = { 'etcd_disk_backend_commit_duration_seconds_bucket{le="0.2"}': 30 };
