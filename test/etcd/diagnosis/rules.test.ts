@@ -2821,3 +2821,9 @@ test.for([
   const unsynced = all(doing({ applied, syncs: { count: 0, p50Ms: 0, p99Ms: 0 } }));
   expect(diagnose({ ...healthy, ...unsynced }, ['slow-disk']).unseen[0]?.what).toContain(why);
 });
+
+test('a learner that has not started does not vote', () => {
+  const waiting = [...listed, { ...listed[0]!, id: 'm4-id', name: '', isLearner: true }];
+  const { passed } = diagnose({ ...healthy, listed: waiting }, ['learner']);
+  expect(passed).toMatchObject([{ why: 'all started members vote' }]);
+});

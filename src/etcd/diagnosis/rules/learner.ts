@@ -5,7 +5,8 @@ import type { ClusterState, MemberState } from '../state.ts';
 /** It neither votes nor counts for the quorum, so it protects nothing. */
 export const learner: Rule = (state) => {
   const learners = state.members.filter(({ isLearner }) => isLearner);
-  if (learners.length === 0) return { passed: 'all members vote' };
+  const which = state.listed?.some(({ isLearner }) => isLearner) ? 'started members' : 'members';
+  if (learners.length === 0) return { passed: `all ${which} vote` };
   // Another rule says what to do about the rest. Once promoted, a member that is down counts for the quorum.
   const healthy = learners.filter(
     ({ unhealthy, differsFrom = [] }) => unhealthy === undefined && differsFrom.length === 0,
