@@ -44,6 +44,21 @@ test('reads a file that PowerShell saved', () => {
   expect(acceptedBugs(path)).toMatchObject([{ check: 'durable' }]);
 });
 
+test('an entry may take the fields of another one', () => {
+  using folder = temporaryFolder();
+  const path = join(folder.path, 'accepted.yaml');
+  const first = "&first { check: durable, versions: '*', reason: known, expires: 2027-06-30 }";
+  writeFileSync(path, `- ${first}\n- { <<: *first, check: converges }\n`);
+  expect(acceptedBugs(path)[1]).toMatchObject({ check: 'converges', reason: 'known' });
+});
+
+test('names a misspelled field, not the one that it lacks', () => {
+  using folder = temporaryFolder();
+  const path = join(folder.path, 'accepted.yaml');
+  writeFileSync(path, "- { check: durable, version: '*', reason: known, expires: 2027-06-30 }");
+  expect(() => acceptedBugs(path)).toThrow('did you mean `versions`');
+});
+
 test('rejects an entry that would cover everything', () => {
   using folder = temporaryFolder();
   const path = join(folder.path, 'accepted.yaml');

@@ -477,6 +477,7 @@ describe('an accepted bug', () => {
     expect(statusOn(both)).toBe('violated');
     expect(statusOn(both, [bug, { ...bug, versions: '3.6.x' }])).toBe('accepted');
     expect(statusOn(both, [{ ...bug, drills: [run().json.drill] }])).toBe('accepted');
+    expect(statusOn(both, [bug, { ...bug, drills: [run().json.drill] }])).toBe('accepted');
   });
 
   test('is unused only if what it covers passed, and nothing failed because of it', () => {
