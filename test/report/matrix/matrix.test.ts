@@ -4,7 +4,13 @@ import { conclude } from '../../../src/assertions/assertion.ts';
 import { type AcceptedBug, unusedBugs } from '../../../src/report/matrix/accepted.ts';
 import { comparisonOf } from '../../../src/report/matrix/comparison.ts';
 import { matrixJunit } from '../../../src/report/matrix/formats.ts';
-import { endedWell, lookOf, matrixOf, statusOf } from '../../../src/report/matrix/matrix.ts';
+import {
+  endedWell,
+  findingOf,
+  lookOf,
+  matrixOf,
+  statusOf,
+} from '../../../src/report/matrix/matrix.ts';
 import type { RunResult } from '../../../src/report/matrix/results.ts';
 import { resultOf, verdictOf } from '../../fixtures/results.ts';
 
@@ -574,4 +580,21 @@ test.for([
   const days = [{ kind: 'game-day' as const, id: 'a', progress: 1, problems: [], gaps: [] }];
   const { headline } = matrixOf({ planned: new Map(), runs, days, isWhole: true });
   expect(headline.includes('1 game day without drills.')).toBe(isWithout);
+});
+
+test('an empty result does not speak of game days', () => {
+  expect(matrixOf({ planned: new Map(), runs: [], isWhole: true }).headline).not.toContain(
+    'game day',
+  );
+});
+
+test('a run without an accepted bug has no note about its inconclusive checks', () => {
+  const verdicts = [verdictOf('durable', 'violated'), verdictOf('elects', 'inconclusive')];
+  const { cells } = judged([resultOf(cell, { seed: 1, outcome: 'violated', verdicts })]).matrix;
+  expect(cells[0]?.notes).toEqual([]);
+});
+
+test('the finding of a run that passed is that of its first check', () => {
+  const run = resultOf(cell, { verdicts: [verdictOf('durable', 'held')] });
+  expect(findingOf(run)).toBe('durable: held');
 });
