@@ -246,6 +246,8 @@ test.for([
   [{ fault: 'delay', target: 'leader', set: { delay: '900ms' } }, 2, undefined],
   [{ drill: 'leader-transfer' }, 1, 'needs more than one voting member'],
   [{ drill: 'steady-state' }, 1, undefined],
+  [{ drill: 'power-loss', set: { target: 'one' } }, 3, undefined],
+  [{ drill: 'chaos', set: { actions: 'partition' } }, 3, undefined],
   [{ backup: 'b' }, 3, undefined],
 ] as const)('%j on %i voters: %s', async ([stage, voters, problem]) => {
   const found = await problemOfStrike(stage, cluster(voters));

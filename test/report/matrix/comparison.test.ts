@@ -1,6 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { seededRandom } from '../../../src/lib/random.ts';
-import { comparisonOf, compareSamples } from '../../../src/report/matrix/comparison.ts';
+import {
+  comparisonOf,
+  compareSamples,
+  missingForVerdict,
+} from '../../../src/report/matrix/comparison.ts';
 import { openFigures, verdictText } from '../../../src/report/matrix/comparison-text.ts';
 import { matrixOf } from '../../../src/report/matrix/matrix.ts';
 import { figuresOf } from '../../../src/report/matrix/figures.ts';
@@ -14,6 +18,12 @@ describe('compareSamples', () => {
     expect(ratio).toBeCloseTo(0.5, 1);
     expect(from).toBeGreaterThan(0.4);
     expect(to).toBeLessThan(0.6);
+  });
+
+  test('the interval ends at the pairs that the rank-sum test names', () => {
+    // Of 25 pairs, 3 are at or beyond each end.
+    const { from, to } = compareSamples([1, 1.01, 1.02, 1.03, 1.04], [2, 3, 4, 5, 6], 0.95);
+    expect([from, to]).toEqual([expect.closeTo(2 / 1.02 - 1, 6), expect.closeTo(6 / 1.02 - 1, 6)]);
   });
 
   test('says nothing about too few values', () => {
@@ -136,6 +146,35 @@ describe('comparisonOf', () => {
     const few = verdictWith(times(5), times(5));
     expect(few?.verdict).toBe('open');
     expect(few?.moreRuns).toBeGreaterThan(0);
+  });
+
+  test('more figures need more evidence for each, and a drill without any is not compared', () => {
+    const sides = [...runs('3.6.16', times(6)), ...runs('3.7.3', times(6, 3))];
+    const as = (drill: string) =>
+      sides.map((run) => ({ ...run, cell: run.cell.replace('kill', drill) }));
+    const verdictOfKill = (others: typeof sides) =>
+      comparisonOf([...sides, ...others], '3.6.16', '3.7.3').drills[0]?.figures[0]?.verdict;
+    expect(verdictOfKill([])).toBe('worse');
+    expect(verdictOfKill(['a', 'b', 'c'].flatMap(as))).toBe('open');
+    const blank = [resultOf('pause members=3 etcd=3.7.3')];
+    expect(comparisonOf(blank, '3.6.16', '3.7.3')).toMatchObject({
+      drills: [],
+      unmeasured: ['pause members=3'],
+    });
+  });
+
+  test('tells how many runs any verdict takes', () => {
+    expect([5, 6].map((each) => missingForVerdict(each, 1))).toEqual([8, undefined]);
+  });
+
+  test('asks for no more runs than `--runs` allows', () => {
+    const spread = Array.from({ length: 8 }, (_, index) => 10 ** index);
+    expect(
+      verdictWith(
+        spread,
+        spread.map((value) => value ** 0.77),
+      )?.moreRuns,
+    ).toBe(992);
   });
 
   test('the side with fewer runs decides how many more are needed', () => {
