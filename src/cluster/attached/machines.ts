@@ -29,6 +29,7 @@ const read = [
   'discovery-fallback',
   'discovery-srv',
   'election-timeout',
+  'raft-read-timeout',
   'enable-v2',
   'experimental-corrupt-check-time',
   'feature-gates',

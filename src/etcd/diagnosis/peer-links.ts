@@ -1,5 +1,6 @@
 import minorOf from 'semver/functions/minor.js';
 import { effectOf } from '../../facts/quorum.ts';
+import { settingOf } from './retention.ts';
 import type { ClusterState, MemberState } from './state.ts';
 
 /** The connections between two members, whose names are `ends`. */
@@ -13,8 +14,10 @@ export const peerLinks = (members: readonly MemberState[]): PeerLink[] =>
   members.flatMap((one, index) =>
     members.slice(index + 1).map((other): PeerLink => {
       const told = [reachesFrom(one, other, members), reachesFrom(other, one, members)];
-      const isCut = told.every((each) => each === false);
-      const isHeard = one.isLeader === true || other.isLeader === true || !areMixed(members);
+      const hasLeader = one.isLeader === true || other.isLeader === true;
+      const isCounted = hasLeader || haveOnePace(members);
+      const isCut = isCounted && told.every((each) => each === false);
+      const isHeard = isCounted && (hasLeader || !areMixed(members));
       const isConnected = isHeard && told.includes(true) && !told.includes(false);
       return {
         ends: [one.name, other.name],
@@ -22,6 +25,10 @@ export const peerLinks = (members: readonly MemberState[]): PeerLink[] =>
       };
     }),
   );
+
+/** A follower knows only the sum of the heartbeats that it gets, and expects from each member as many as it sends. */
+const haveOnePace = (members: readonly MemberState[]): boolean =>
+  new Set(members.map((each) => settingOf(each, 'raft-read-timeout') ?? '5s')).size === 1;
 
 /** The heartbeats of an older version are larger, so they hide those that a follower misses. */
 const areMixed = (members: readonly MemberState[]): boolean =>

@@ -33,6 +33,7 @@ const valued = [
   'logger',
   'peer-cert-allowed-cn',
   'peer-crl-file',
+  'raft-read-timeout',
   'unsafe-no-fsync',
   'v2-deprecation',
   ...urlFlags,

@@ -2827,3 +2827,38 @@ test('a learner that has not started does not vote', () => {
   const { passed } = diagnose({ ...healthy, listed: waiting }, ['learner']);
   expect(passed).toMatchObject([{ why: 'all started members vote' }]);
 });
+
+test.for([
+  [0.022, 0, 1],
+  [0.06, 1, 0],
+] as const)('a few slow reads of a large key, with %d cores', ([cores, failures, unchecked]) => {
+  const polled = doing({ sentBytes: 3e7, reads: 69, writes: 0, slowRequests: 8, cores });
+  const members = healthy.members.map((each) => ({
+    ...each,
+    ...(each.name === 'm2' ? polled : doing({ cores: 0.016 })),
+  }));
+  const { findings, unseen } = diagnose({ ...healthy, members }, ['heavy-requests']);
+  expect([findings.length, unseen.length]).toEqual([failures, unchecked]);
+});
+
+test.for([
+  [['m1'], 0],
+  [names, 1],
+] as const)('followers miss heartbeats, and %j send them less often', ([slower, cuts]) => {
+  const members = cutFollowers.members!.map((each) => ({
+    ...each,
+    ...(slower.some((name) => name === each.name) && { commandLine: ['--raft-read-timeout=14s'] }),
+  }));
+  const { findings, passed } = diagnose({ ...healthy, members }, ['peer-address']);
+  expect([findings.length, passed.length]).toEqual([cuts, 0]);
+});
+
+test('a member that was down for a while has no wrong address', () => {
+  const members = healthy.members.map((each) =>
+    each.name === 'm2'
+      ? { ...each, hasRestarted: true }
+      : { ...each, reaches: each.reaches?.filter((id) => id !== 'm2-id') },
+  );
+  const { findings, unseen } = diagnose({ ...healthy, members }, ['peer-address']);
+  expect([findings.length, unseen.length]).toEqual([0, 1]);
+});

@@ -16,9 +16,10 @@ export const peerAddress: Rule = (state) => {
   if (listed.length === 1) return { passed: 'no other member has to connect to this one' };
   const known = members.filter(({ reaches }) => reaches !== undefined);
   if (known.length === 0) return { unseen: hiddenLinks };
-  const isAlone = ({ id, unhealthy }: MemberState): boolean => {
+  const isAlone = ({ id, unhealthy, hasRestarted }: MemberState): boolean => {
     const others = known.filter((each) => each.id !== id);
-    if (id === undefined || unhealthy !== undefined || others.length === 0) return false;
+    if (id === undefined || unhealthy !== undefined || hasRestarted || others.length === 0)
+      return false;
     return others.every(({ reaches }) => !reaches?.includes(id));
   };
   const alone = members.filter(isAlone);
