@@ -37,7 +37,7 @@ export async function importFile(path: string): Promise<{ readonly default?: unk
 const changedAt = (url: string): number | undefined =>
   statSync(new URL(url), { throwIfNoEntry: false })?.ctimeMs;
 
-/** A file that `importFile` has loaded, and all that it imports, except packages. */
+/** A file that `importFile` has loaded, and all that it imports, except packages and drill itself. */
 export function withImports(path: string): string[] {
   const urls = new Set([pathToFileURL(realpathSync(path)).href]);
   for (const url of urls) for (const each of imports.get(url) ?? []) urls.add(each);
@@ -50,9 +50,10 @@ const resolveAndRecord: Hooks['resolve'] = (specifier, context, next) => {
   if (specifier === 'etcd-drill') return { url: indexUrl, shortCircuit: true };
   const found = next(specifier, context);
   const [url = '', parent] = [found.url, context.parentURL].map((each) => each?.split('?')[0]);
-  if (!url.startsWith('file:') || url === indexUrl || url.includes('/node_modules/')) return found;
+  if (!url.startsWith('file:') || url.startsWith(ownUrl) || url.includes('/node_modules/'))
+    return found;
   imports.set(parent, (imports.get(parent) ?? new Set<string>()).add(url));
-  if (url.startsWith(ownUrl) || !importedAt.has(parent ?? '')) return found;
+  if (!importedAt.has(parent ?? '')) return found;
   if (!importedAt.has(url)) importedAt.set(url, changedAt(url));
   return edition ? { ...found, url: url + edition } : found;
 };

@@ -46,6 +46,20 @@ export function refuseChanged(before: Plan, done: readonly RunResult[], now: Cel
     );
 }
 
+/** The runs of cells that are not named now count in the result, too. */
+export async function refuseEditedScenario(
+  cells: readonly SettledCell[],
+  done: readonly RunResult[],
+): Promise<void> {
+  for (const { cell } of cells.filter((each) => each.cell.source !== each.cell.drill)) {
+    const digest = await contentDigest(withImports(cell.source));
+    const old = done.find(
+      ({ json }) => json.drill === cell.drill && (json.scenarioSha256 ?? digest) !== digest,
+    );
+    if (old) throw cannotResume(old.cell, 'its scenario or an imported file');
+  }
+}
+
 const mayDiffer = new Set([
   // They choose the cell and the seed.
   ...'set short control power-cuts members etcd cluster tls auth kubernetes seed'.split(' '),

@@ -36,6 +36,7 @@ import {
   type CellDigests,
   cellDigests,
   refuseChanged,
+  refuseEditedScenario,
   refuseOtherFlags,
   refuseOtherSide,
   refuseRetagged,
@@ -62,6 +63,7 @@ export async function runMatrix(
   refuseOtherFlags(settled.cells, done, flags);
   const digests = await cellDigests(settled.cells, flags);
   if (before) refuseChanged(before, done, digests);
+  if (before) await refuseEditedScenario(settled.cells, done);
   if (before && compared) refuseOtherSide(before, settled.cells);
   const bySeed = Map.groupBy(earlier, ({ cell, json }) => `${cell} ${json.seed}`);
   const own = planned.filter((run) => run.shard === shard);

@@ -3,6 +3,8 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { refuseRetagged } from '../../../src/cli/matrix/cell-digests.ts';
 import type { SettledCell } from '../../../src/cli/settle-run.ts';
+import { contentDigest } from '../../../src/docker/images/from-directory.ts';
+import { withImports } from '../../../src/run/import-file.ts';
 import { runJsonOf } from '../../../src/report/formats/run-json.ts';
 import { eventsOf } from '../../../src/record/journal/recorded-run.ts';
 import { matrixOf } from '../../../src/report/matrix/matrix.ts';
@@ -186,6 +188,22 @@ test.for([
   const { exitCode, stderr } = await drillHere([...words, '--resume', folder.path]);
   expect(exitCode).toBe(code);
   expect(stderr.includes('its scenario changed')).toBe(code === 3);
+});
+
+test('an edited scenario is not resumed with another size of cluster', async () => {
+  using folder = temporaryFolder();
+  const [id, own] = ['own members=5 etcd=3.7.3', join(folder.path, 'own.mts')];
+  const builtIn = new URL('../../../src/scenarios/kill.ts', import.meta.url).href;
+  writeFileSync(own, `export { default } from ${JSON.stringify(builtIn)};`);
+  const plan = { schema: 1, seed: 7, cells: [{ id, runs: 1 }] };
+  writeFileSync(join(folder.path, 'plan.json'), JSON.stringify(plan));
+  const scenarioSha256 = await contentDigest(withImports(own));
+  const { json } = resultOf(id, { seed: 7, drill: 'own', scenarioSha256 });
+  writeFileSync(join(folder.path, 'run.json'), JSON.stringify(json));
+  const resume = () => drillHere(['run', own, '--list', '--resume', folder.path]);
+  expect(await resume()).toMatchObject({ exitCode: 0, stderr: '' });
+  writeFileSync(own, '// changed', { flag: 'a' });
+  expect((await resume()).stderr).toContain(`Cannot resume \`${id}\``);
 });
 
 test('a resumed command repeats a run that still counts as interrupted', async () => {
