@@ -14,8 +14,9 @@ import { revisionsPerSecond } from './usual-growth.ts';
 
 /** The longest time between two compactions of etcd itself. */
 const hourSeconds = 3600;
-/** Without a known interval, the last one may have been by hand: only more room than this is enough. */
 const daySeconds = 86_400;
+/** A database that is full later is no concern yet. */
+export const soonSeconds = 30 * daySeconds;
 /** Between two compactions in the mode `revision`. */
 const revisionSeconds = 300;
 /** Clients that compact usually do so every 5 minutes; this allows for one missed turn. */
@@ -29,18 +30,21 @@ export function nextCompaction(state: ClusterState): {
   const { compactedAtMs, quietMs = 0 } = lastCompaction(state) ?? {};
   const quiet = quietMs / 1000;
   const interval = intervalOf(state);
+  // Without a known setting, the last one may have been by hand, and the only one.
+  const unknown =
+    keptRevisions(state) === undefined && !apiServersCompact(state) ? soonSeconds : daySeconds;
   // Only the leader compacts, and after its start it waits for a whole retention.
   const first =
     retentionOf(state) - (leaderUpSeconds(state) ?? (compactedAtMs === 0 ? quiet : Infinity));
   if (first > 0) return { atLeast: first, atMost: first };
   // etcd does not compact without new writes, and 3.4 does not report when it last compacted.
-  if (!compactedAtMs || quiet >= hourSeconds) return { atLeast: 0, atMost: interval ?? daySeconds };
+  if (!compactedAtMs || quiet >= hourSeconds) return { atLeast: 0, atMost: interval ?? unknown };
   if (interval !== undefined && quiet < 2 * interval) {
     const due = Math.max(0, interval - quiet);
     return { atLeast: due, atMost: due };
   }
   // It may be due now. With the flags that drill advises, there is room for half of the interval then.
-  const atMost = interval === undefined ? daySeconds : Math.max(quiet / 4, hourSeconds - quiet);
+  const atMost = interval === undefined ? unknown : Math.max(quiet / 4, hourSeconds - quiet);
   return { atLeast: quiet / 4, atMost };
 }
 

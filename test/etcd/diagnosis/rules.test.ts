@@ -2862,3 +2862,18 @@ test('a member that was down for a while has no wrong address', () => {
   const { findings, unseen } = diagnose({ ...healthy, members }, ['peer-address']);
   expect([findings.length, unseen.length]).toEqual([0, 1]);
 });
+
+test.for([
+  [['--auto-compaction-retention=1h'], 1],
+  [[], 0],
+] as const)('a database with room for some days was compacted once, with %j', ([flags, passes]) => {
+  const compacted = all({
+    ...doing({ grownBytes: 2 ** 19, newKeys: 0 }),
+    commandLine: [...flags],
+    quotaBytes: 2 ** 31,
+    settings: undefined,
+    compactedAtMs: Date.parse(takenAt) - 60_000,
+  });
+  const { passed, unseen } = diagnose({ ...healthy, ...compacted }, ['growth']);
+  expect([passed.length, unseen.length]).toEqual([passes, 1 - passes]);
+});

@@ -10,6 +10,7 @@ import {
   firstRoom,
   keptSeconds,
   nextCompaction,
+  soonSeconds,
   tooFewRevisionsFor,
 } from '../next-compaction.ts';
 import { sampled } from '../read-prefixes.ts';
@@ -21,7 +22,6 @@ import { estimatedBytes, quotaOf } from './space.ts';
 
 const hourSeconds = 3600;
 const daySeconds = 86_400;
-const soonSeconds = 30 * daySeconds;
 /** Less than this may be noise: the database grows by whole pages. */
 const noiseBytes = 64 * 1024;
 /** Less than this may be a few large writes, so it is only a risk. */
