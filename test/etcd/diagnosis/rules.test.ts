@@ -2877,3 +2877,11 @@ test.for([
   const { passed, unseen } = diagnose({ ...healthy, ...compacted }, ['growth']);
   expect([passed.length, unseen.length]).toEqual([passes, 1 - passes]);
 });
+
+test.for([
+  [169, 'reads of many keys'],
+  [0, 'Raise its CPU limit'],
+] as const)('a busy member answers late, and %d requests are slow', ([slowRequests, remedy]) => {
+  const late = m2(doing({ slowRequests, cores: 0.87, answers: slow }));
+  expect(diagnose({ ...healthy, ...late }, ['starved-cpu']).findings[0]?.remedy).toContain(remedy);
+});

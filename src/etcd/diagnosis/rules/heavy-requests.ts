@@ -47,7 +47,7 @@ function isHeavy({ seconds, reads, writes, slowRequests }: Activity, sentBytes: 
  * The share of watches is an estimate, and a distant peer hides why reads are slow. A read that sorts or filters many keys
  * has a small answer, and etcd does not tell which requests used its processor.
  */
-function mayBeHeavy(activity: Activity): boolean {
+export function mayBeHeavy(activity: Activity): boolean {
   const { sentBytes, cores, reads, slowRequests } = activity;
   return isHeavy(activity, sentBytes)
     ? works(activity) || cores >= busyCores

@@ -10,7 +10,7 @@ import {
 } from '../compare-members.ts';
 import type { Rule } from '../rule.ts';
 import { defragmentation } from './defragmentation.ts';
-import { heavyRequests } from './heavy-requests.ts';
+import { heavyRequests, mayBeHeavy } from './heavy-requests.ts';
 
 /** Share of the time slices in which a CPU limit stops a member that is not only busy for a moment. */
 const mostThrottled = 0.2;
@@ -66,10 +66,12 @@ export const alwaysStarved: Rule = (state) => {
   const late = outliers(watched, ({ activity }) => activity.answers.p50Ms, {
     atLeast: usualMs >= slowMs ? lateMs : 20,
     times: 3,
-  }).map(({ name, value, usual }) =>
+  }).map(({ name, value, usual, activity }) =>
     slowMember(state, name, {
       why: `${name} probably lacks CPU time: it answers after ${milliseconds(value)} (others: ${milliseconds(usual)}), without any use of its disk`,
-      remedy: `Raise its CPU limit, or move other programs away from its host`,
+      remedy: mayBeHeavy(activity)
+        ? 'It is busy with slow requests: look for reads of many keys in its log ("took too long"). Otherwise give it more CPU time'
+        : 'Raise its CPU limit, or move other programs away from its host',
     }),
   );
   if (limited.length === 0 && late.length === 0 && usualMs >= slowMs)
