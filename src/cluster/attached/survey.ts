@@ -51,7 +51,7 @@ export async function survey(
   announce: Announce,
 ): Promise<SurveyedMember[]> {
   return withLacksOfPeers(
-    await Promise.all(members.map((each) => surveyMember(each, members, announce))),
+    await allSettled(members.map((each) => surveyMember(each, members, announce))),
   );
 }
 
@@ -154,11 +154,11 @@ async function surveyContainer(
       CapAdd: ['DAC_OVERRIDE'],
       ...(info.State.Running && { NetworkMode: `container:${info.Id}` }),
     };
-    const { status, output } = await runOnce(engine, {
-      image,
-      command: ['sh', '-c', script],
-      hostConfig,
-    });
+    const { status, output } = await docker(
+      engine,
+      `examine the container ${info.Name.slice(1)}`,
+      () => runOnce(engine, { image, command: ['sh', '-c', script], hostConfig }),
+    );
     return { code: status, stdout: output, stderr: output };
   };
   const run = (script: string) => runWith({}, script);

@@ -124,3 +124,27 @@ test.concurrent.for([
     await docker(['rm', '--force', container]);
   }
 });
+
+test('a member that is gone does not cut short the probes of the others, which would be left behind', async () => {
+  const announce = <T>(_: string, task: () => Promise<T>) => task();
+  const image = await ensureToolbox({
+    engine: await connectEngine({ env: process.env }),
+    announce,
+  });
+  const since = `--since=${Math.floor(Date.now() / 1000)}`;
+  const container = await docker(['run', '--detach', '--entrypoint=sleep', image, '600']);
+  try {
+    const info = { id: '1', isLearner: false, peerUrls: ['http://10.0.0.1:2380'] };
+    const members = [container, `gone-${process.pid}`].map(
+      (each) => ({ name: each, container: each, info, listed: [] }) as unknown as IdentifiedMember,
+    );
+    await expect(survey(members, announce)).rejects.toThrow('Could not find the container gone-');
+    const until = `--until=${Date.now() / 1000}`;
+    // Scripts are read after the last probe.
+    expect(await docker(['events', since, until, `--filter=container=${container}`])).toContain(
+      'scripts_changed',
+    );
+  } finally {
+    await docker(['rm', '--force', container]);
+  }
+});
