@@ -125,7 +125,7 @@ async function mistakesIn(stage: Stage): Promise<Mistake[]> {
       at: ['set', setting.replace(/=.*$/s, '')],
       problem: `\`${setting}\` has no effect: a stage does not change the settings of etcd. Remove it, or use ${advice`run ${drill}`}.`,
     });
-  for (const [name, value] of Object.entries(isOwnDrill(stage) ? {} : (values ?? {})))
+  for (const [name, value] of Object.entries(external && !isOwnDrill(stage) ? set : {}))
     if (value === 'never')
       found.push({
         at: ['set', name],

@@ -41,6 +41,11 @@ test.for([
   [{ drill: 'partition', set: { heal: 'never' } }, ['set', 'heal'], 'must fail'],
   [{ drill: 'partitoin' }, ['drill'], 'Did you mean `partition`'],
   [{ drill: 'p*' }, ['drill'], 'matches several drills'],
+  [
+    { drill: 'rolling-upgrade', set: { rollback: 'never' } },
+    ['drill'],
+    'needs a cluster of its own',
+  ],
   [{ drill: 'corruption' }, ['drill'], 'needs a cluster of its own'],
   [
     { drill: 'partition', target: 'majority', set: { mode: 'pair' } },
