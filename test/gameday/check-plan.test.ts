@@ -13,12 +13,14 @@ import {
   backupNeededAtMs,
   checkOwnCluster,
   checkPlan,
+  durationOf,
   expiryProblem,
   lockedOut,
 } from '../../src/gameday/check-plan.ts';
 import { planSchema, type Stage } from '../../src/gameday/plan.ts';
 import { type FakeMember, startFakeMembers } from '../fixtures/fake-members.ts';
-import { temporaryFolder } from '../fixtures/snapshots.ts';
+import { manifest } from '../fixtures/rehearsal.ts';
+import { goldenSnapshot, temporaryFolder, written } from '../fixtures/snapshots.ts';
 
 const planOf = (...stages: Stage[]) =>
   planSchema.parse({ name: 'Day', cluster: {}, hypothesis: [{ check: 'writes' }], stages });
@@ -78,6 +80,8 @@ test.concurrent.for<[string, FakeMember, FakeMember, Stage[]]>([
   ['', root, root, [{ drill: 'leader-transfer' }, { backup }]],
   ['', {}, { leader: 0 }, [{ backup }]],
   ['m3 is unhealthy (it has no leader)', {}, { leader: 0 }, [{ drill: 'steady-state' }]],
+  ['m3 is unhealthy', {}, { leader: 0 }, [{ backup }, { drill: 'steady-state' }]],
+  ['the role root', other, other, [{ backup }]],
   ['kill is not possible', {}, {}, [{ drill: 'leader-transfer', set: { how: 'kill' } }]],
   ['the role root', other, other, [{ drill: 'leader-transfer' }]],
   ['may not write', denied, denied, [{ drill: 'steady-state' }]],
@@ -91,6 +95,39 @@ test.concurrent.for<[string, FakeMember, FakeMember, Stage[]]>([
       .toEqual(problem === '' ? [] : [expect.stringContaining(problem)]);
   },
 );
+
+test('a single voter is compared with nobody, so it needs no root', async () => {
+  const learner = { ...other, isLearner: true };
+  expect(await problemsOn([other, learner, learner], [{ drill: 'steady-state' }])).toEqual([]);
+});
+
+test('the members of a cluster of its own vote', async () => {
+  const [point] = await checkOwnCluster(planOf({ fault: 'kill', target: 'm1,m2' }), 3);
+  expect(point?.problem).toContain('takes the quorum away');
+});
+
+test('the targets of a scenario are not checked, and the plan says so', async () => {
+  const drill = `${import.meta.dirname}/../fixtures/no-faults.ts`;
+  const [point] = await checkOwnCluster(planOf({ drill }), 3);
+  expect(point?.what).toContain('its targets and the quorum are checked when it runs');
+});
+
+test('a drill takes as long as it holds its fault, and some more', async () => {
+  expect(await durationOf(planOf({ drill: 'kill', for: '3m' }))).toBe(200_000);
+});
+
+test('a cluster of its own checks the backup of any cluster', async () => {
+  using folder = temporaryFolder();
+  const [file, bytes] = ['etcd-a-r1.db', goldenSnapshot()];
+  written(folder.path, bytes, file);
+  const described = { ...manifest, file, sizeBytes: bytes.length };
+  written(folder.path, JSON.stringify(described), `${file}.json`);
+  const stage = { rehearse: folder.path, etcd: 'go:3.7.3' };
+  expect((await checkOwnCluster(planOf(stage), 3))[0]?.problem).toContain('has authentication on');
+  expect(await problemsOn([{}, {}, {}], [stage])).toEqual([
+    expect.stringContaining('no complete backup of this cluster'),
+  ]);
+});
 
 test('a rehearsal needs the role root, which compares the restored members', () => {
   const members = [{ target: { credentials: { user: 'reader' } } }] as never;
@@ -109,6 +146,7 @@ const freezer = { means: 'freezer' };
 
 test.concurrent.for<[Stage, Lacks, string]>([
   [{ drill: 'pause' }, host, ''],
+  [{ fault: 'bit-flip' }, {}, 'not supported'],
   [{ drill: 'pause', set: freezer }, host, 'cgroup freezer'],
   [{ fault: 'pause', set: freezer }, host, 'cgroup freezer'],
   [{ drill: 'pause', set: freezer }, {}, ''],
@@ -176,6 +214,7 @@ test.concurrent.for([
 test.for<[Stage, boolean]>([
   [{ fault: 'delay', set: { jitter: '10ms', distribution: 'pareto' } }, true],
   [{ drill: 'packet-loss' }, true],
+  [{ drill: 'chaos', set: { actions: 'delay,pause' } }, true],
   [{ fault: 'kill' }, false],
 ])('%j says that the kernel was not checked: %s', async ([stage, isSaid]) => {
   const [point] = await checkOwnCluster(planOf(stage), 3);
