@@ -32,6 +32,7 @@ const read = [
   'raft-read-timeout',
   'enable-v2',
   'experimental-corrupt-check-time',
+  'experimental-warning-apply-duration',
   'feature-gates',
   'force-new-cluster',
   'heartbeat-interval',
@@ -43,6 +44,7 @@ const read = [
   'peer-client-cert-auth',
   'peer-crl-file',
   'quota-backend-bytes',
+  'warning-apply-duration',
   ...checkedValues,
   ...urlFlags,
 ];

@@ -27,6 +27,7 @@ const valued = [
   'discovery-fallback',
   'election-timeout',
   'experimental-corrupt-check-time',
+  'experimental-warning-apply-duration',
   'feature-gates',
   'log-level',
   'log-outputs',
@@ -36,6 +37,7 @@ const valued = [
   'raft-read-timeout',
   'unsafe-no-fsync',
   'v2-deprecation',
+  'warning-apply-duration',
   ...urlFlags,
 ];
 

@@ -2885,3 +2885,15 @@ test.for([
   const late = m2(doing({ slowRequests, cores: 0.87, answers: slow }));
   expect(diagnose({ ...healthy, ...late }, ['starved-cpu']).findings[0]?.remedy).toContain(remedy);
 });
+
+test.for([
+  ['2s', { sentBytes: 2e9, slowRequests: 0, cores: 0.4 }, 'unseen'],
+  ['2s', { sentBytes: 2e9, slowRequests: 9, cores: 0.4 }, 'found'],
+  ['2s', { slowRequests: 0 }, 'passed'],
+  ['100ms', { sentBytes: 2e9, slowRequests: 0, cores: 0.4 }, 'passed'],
+  ['5ms', { sentBytes: 2e9, slowRequests: 749, cores: 0.4 }, 'unseen'],
+] as const)('requests count as slow from %s on, and a member has %j', ([limit, activity, is]) => {
+  const own = m2({ ...doing(activity), commandLine: [`--warning-apply-duration=${limit}`] });
+  const { findings, unseen } = diagnose({ ...healthy, ...own }, ['heavy-requests']);
+  expect(findings.length > 0 ? 'found' : unseen.length > 0 ? 'unseen' : 'passed').toBe(is);
+});

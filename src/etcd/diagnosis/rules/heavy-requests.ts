@@ -1,7 +1,8 @@
 import { bytes } from '../../../report/format.ts';
 import { judgedTogether, unwatched, watchedIn } from '../compare-members.ts';
+import { settingOf } from '../retention.ts';
 import type { Rule } from '../rule.ts';
-import type { Activity } from '../state.ts';
+import type { Activity, MemberState } from '../state.ts';
 
 const most = { bytesPerSecond: 4 * 1024 ** 2, bytesPerAnswer: 256 * 1024, slowRequests: 5 };
 /** Half of what makes a request slow. */
@@ -16,10 +17,15 @@ export const heavyRequests: Rule = (state) => {
   if (watched.length === 0) return unwatched;
   const idle = Math.min(mostIdleCores, ...watched.map(({ activity }) => activity.cores));
   const idleCores = watched.length > 1 ? idle : 0;
+  const slowFrom = new Map(state.members.map((each) => [each.name, slowFromOf(each)]));
   return judgedTogether(
     state,
-    watched.filter(({ activity }) => !mayBeHeavy(activity)),
+    watched.filter(({ name, activity }) => {
+      const hidden = slowFrom.get(name) === 'later' && { slowRequests: most.slowRequests };
+      return !mayBeHeavy({ ...activity, ...hidden });
+    }),
     watched
+      .filter(({ name }) => slowFrom.get(name) !== 'earlier')
       .map(({ name, activity }) => ({ name, ...activity, readBytes: readBytesOf(activity) }))
       .filter((each) => isHeavy(each, each.readBytes) && works(each, idleCores))
       .toSorted((a, b) => b.readBytes - a.readBytes)
@@ -32,6 +38,15 @@ export const heavyRequests: Rule = (state) => {
     'no member is slow because of large reads',
   );
 };
+
+/** A flag sets from when etcd counts a request as slow. */
+function slowFromOf(member: MemberState): 'earlier' | 'usual' | 'later' {
+  const limit =
+    settingOf(member, 'warning-apply-duration') ??
+    settingOf(member, 'experimental-warning-apply-duration');
+  if (limit === undefined || /^(?:0s?|100ms|0\.1s)$/.test(limit)) return 'usual';
+  return /^(?:\d\d?(?:\.\d+)?ms|\d+[nuµ]s|0\.0\d+s)$/.test(limit) ? 'earlier' : 'later';
+}
 
 /** etcd counts the bytes of reads, watches and snapshots together. */
 const readBytesOf = ({ sentBytes, streamedBytes = 0 }: Activity): number =>
