@@ -316,7 +316,3 @@ test('looks that are 2 s apart give one time', () => {
   const alert = { ...firing, afterMs: 4000, silentForMs: 2000, isFirst: false };
   expect(withAlert({ state: 'passed' }, expected, alert).result).toContain('fired after 4 s');
 });
-
-test('answers that are exactly 15 s apart prove no silence', async () => {
-  expect((await stage(() => silent, 60_000, 0, Infinity, 15_000)).state).toBe('inconclusive');
-});

@@ -36,17 +36,19 @@ export function activityBetween(
   const handled = (method: string): number => grown('grpc_server_handled_total', `="${method}"`);
   const ofClients = (reads: number): number => Math.max(0, reads - answered.length);
   const puts = Math.max(1, grown('etcd_mvcc_put_total'));
-  const events = grown('etcd_debugging_mvcc_events_total');
-  // An event may also contain the previous value.
-  const eventBytes = (2 * grown('etcd_debugging_mvcc_total_put_size_in_bytes')) / puts;
-  // The others are about older keys: deletions, and watches that catch up.
-  const oldEvents = Math.max(0, events - puts * sumOf(later, 'etcd_debugging_mvcc_watcher_total'));
-  const keyBytes =
-    sumOf(later, 'etcd_mvcc_db_total_size_in_use_in_bytes') /
-    Math.max(1, sumOf(later, 'etcd_debugging_mvcc_keys_total'));
+  const now = (name: string): number => sumOf(later, name);
+  const versions =
+    now('etcd_debugging_mvcc_keys_total') +
+    now(currentRevision) -
+    now('etcd_debugging_mvcc_compact_revision');
+  // An event may also contain the previous value. Deletions, and watches that catch up, send stored ones.
+  const eventBytes = Math.max(
+    (2 * grown('etcd_debugging_mvcc_total_put_size_in_bytes')) / puts,
+    now('etcd_mvcc_db_total_size_in_use_in_bytes') / Math.max(1, versions),
+  );
   const syncs = bucketsBetween('etcd_disk_wal_fsync_duration_seconds', earlier, later);
   const commits = bucketsBetween('etcd_disk_backend_commit_duration_seconds', earlier, later);
-  const defragmenting = sumOf(later, 'etcd_disk_defrag_inflight');
+  const defragmenting = now('etcd_disk_defrag_inflight');
   return {
     seconds,
     cores: grown('process_cpu_seconds_total') / seconds,
@@ -69,8 +71,7 @@ export function activityBetween(
     leaderChanges: grown('etcd_server_leader_changes_seen_total'),
     sentBytes: grown('etcd_network_client_grpc_sent_bytes_total'),
     streamedBytes:
-      eventBytes * events +
-      keyBytes * oldEvents +
+      eventBytes * grown('etcd_debugging_mvcc_events_total') +
       chunkBytes * grown('grpc_server_msg_sent_total', '="Snapshot"'),
     slowRequests: Math.max(
       0,

@@ -41,24 +41,19 @@ test('estimates what watches and snapshots sent', () => {
   expect(activity?.streamedBytes).toBe(120_000 + 65_536);
 });
 
-test.for([
-  [6, 1200],
-  [2, 1200 + 40 * 500],
-] as const)(
-  'events that new writes do not explain with %d watchers are of older keys',
-  ([watchers, bytes]) => {
-    const metrics = {
-      etcd_debugging_mvcc_events_total: 60,
-      etcd_debugging_mvcc_total_put_size_in_bytes: 100,
-      etcd_mvcc_put_total: 10,
-      etcd_debugging_mvcc_watcher_total: watchers,
-      etcd_debugging_mvcc_keys_total: 100,
-      etcd_mvcc_db_total_size_in_use_in_bytes: 50_000,
-    };
-    const activity = activityBetween({ atMs: 0, metrics: {} }, { atMs: 1000, metrics }, []);
-    expect(activity?.streamedBytes).toBe(bytes);
-  },
-);
+test('events may be as large as stored values, even if new ones are small', () => {
+  const metrics = {
+    etcd_debugging_mvcc_events_total: 60,
+    etcd_debugging_mvcc_total_put_size_in_bytes: 100,
+    etcd_mvcc_put_total: 10,
+    etcd_debugging_mvcc_keys_total: 40,
+    etcd_debugging_mvcc_current_revision: 1060,
+    etcd_debugging_mvcc_compact_revision: 1000,
+    etcd_mvcc_db_total_size_in_use_in_bytes: 50_000,
+  };
+  const activity = activityBetween({ atMs: 0, metrics: {} }, { atMs: 1000, metrics }, []);
+  expect(activity?.streamedBytes).toBe(60 * 500);
+});
 
 test('times the commits of the database', () => {
   const metrics = { 'etcd_disk_backend_commit_duration_seconds_bucket{le="0.2"}': 30 };

@@ -874,7 +874,7 @@ const broken: readonly [string, Partial<ClusterState>, RegExp][] = [
   ['defragmentation', m2(doing({ defragmentations: 1, answers: slow })), /m2 defragmented/],
   [
     'heavy-requests',
-    m2(doing({ sentBytes: 1e9, slowRequests: 40, answers: slow, syncs: slow })),
+    m2(doing({ cores: 0.4, sentBytes: 1e9, slowRequests: 40, answers: slow, syncs: slow })),
     /read too much at once from m2/,
   ],
   ['starved-cpu', m2(doing({ throttled: 0.8, answers: slow, syncs: slow })), /m2 lacks CPU time/],
@@ -1996,7 +1996,9 @@ test.each([
   ['watch events', 1e9, 'slow-disk'],
   ['reads and some watch events', 1e8, 'heavy-requests'],
 ])('a member that syncs slowly and sends many %s', (_, streamedBytes, rule) => {
-  const busy = m2(doing({ sentBytes: 1e9, streamedBytes, slowRequests: 40, syncs: slow }));
+  const busy = m2(
+    doing({ sentBytes: 1e9, streamedBytes, slowRequests: 40, cores: 0.18, syncs: slow }),
+  );
   const { findings, passed } = diagnose({ ...healthy, ...busy });
   expect(findings).toMatchObject([{ rule, member: 'm2' }]);
   // The share of the events is only an estimate.
@@ -2829,17 +2831,21 @@ test('a learner that has not started does not vote', () => {
 });
 
 test.for([
-  [0.022, 0, 1],
-  [0.06, 1, 0],
-] as const)('a few slow reads of a large key, with %d cores', ([cores, failures, unchecked]) => {
-  const polled = doing({ sentBytes: 3e7, reads: 69, writes: 0, slowRequests: 8, cores });
-  const members = healthy.members.map((each) => ({
-    ...each,
-    ...(each.name === 'm2' ? polled : doing({ cores: 0.016 })),
-  }));
-  const { findings, unseen } = diagnose({ ...healthy, members }, ['heavy-requests']);
-  expect([findings.length, unseen.length]).toEqual([failures, unchecked]);
-});
+  [0.022, 0.016, 0, 1],
+  [0.085, 0.079, 0, 1],
+  [0.06, 0.016, 1, 0],
+] as const)(
+  'a few slow reads of a large key, with %d cores (others: %d)',
+  ([cores, others, failures, unchecked]) => {
+    const polled = doing({ sentBytes: 3e7, reads: 69, writes: 0, slowRequests: 8, cores });
+    const members = healthy.members.map((each) => ({
+      ...each,
+      ...(each.name === 'm2' ? polled : doing({ cores: others })),
+    }));
+    const { findings, unseen } = diagnose({ ...healthy, members }, ['heavy-requests']);
+    expect([findings.length, unseen.length]).toEqual([failures, unchecked]);
+  },
+);
 
 test.for([
   [['m1'], 0],

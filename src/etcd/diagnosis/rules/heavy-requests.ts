@@ -8,15 +8,15 @@ const most = { bytesPerSecond: 4 * 1024 ** 2, bytesPerAnswer: 256 * 1024, slowRe
 /** Half of what makes a request slow. */
 const slowWorkMs = 50;
 const busyCores = 0.2;
-/** Heartbeats take some even without clients. */
-const mostIdleCores = 0.03;
 
 /** Reads of many keys at once keep a member from everything else. */
 export const heavyRequests: Rule = (state) => {
   const watched = watchedIn(state);
   if (watched.length === 0) return unwatched;
-  const idle = Math.min(mostIdleCores, ...watched.map(({ activity }) => activity.cores));
-  const idleCores = watched.length > 1 ? idle : 0;
+  // Heartbeats and writes take processor time on every member.
+  const calm = watched.filter(({ activity }) => !isHeavy(activity, activity.sentBytes));
+  const usualCores =
+    calm.length === 0 ? 0 : Math.min(...calm.map(({ activity }) => activity.cores));
   const slowFrom = new Map(state.members.map((each) => [each.name, slowFromOf(each)]));
   return judgedTogether(
     state,
@@ -27,7 +27,10 @@ export const heavyRequests: Rule = (state) => {
     watched
       .filter(({ name }) => slowFrom.get(name) !== 'earlier')
       .map(({ name, activity }) => ({ name, ...activity, readBytes: readBytesOf(activity) }))
-      .filter((each) => isHeavy(each, each.readBytes) && works(each, idleCores))
+      .filter(
+        (each) =>
+          isHeavy(each, each.readBytes) && works({ ...each, cores: each.cores - usualCores }),
+      )
       .toSorted((a, b) => b.readBytes - a.readBytes)
       .map(({ name, readBytes, seconds, reads, slowRequests }) => ({
         severity: 'failure',
@@ -70,6 +73,6 @@ export function mayBeHeavy(activity: Activity): boolean {
 }
 
 /** etcd also calls a read slow that only waits, for a far leader or for a disk. Large reads take processor time. */
-const works = ({ cores, seconds, slowRequests, roundTripsMs }: Activity, idleCores = 0): boolean =>
-  (1000 * (cores - idleCores) * seconds) / slowRequests >= slowWorkMs ||
+const works = ({ cores, seconds, slowRequests, roundTripsMs }: Activity): boolean =>
+  (1000 * cores * seconds) / slowRequests >= slowWorkMs ||
   (cores >= busyCores && Object.values(roundTripsMs).every((ms) => ms < 100));
