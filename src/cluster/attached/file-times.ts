@@ -3,13 +3,15 @@ import { quoted } from '../../lib/advice.ts';
 /**
  * Shell function that prints when a file was written, or when it or its folder was moved or linked into place. The two times
  * of a folder differ after it was moved itself. Links in /proc have the time of their first use. With a second argument, a
- * change counts as a move only if the folder above was written, too: `chmod` and `chown` do not count, nor does `cp -p`.
+ * move is no later than the last write to the folder above, which `chmod`, `chown` and `cp -p` leave alone.
  */
 export const changed = `changed() (
   only_moves=$2
-  counts() { [ -z "$only_moves" ] || [ "$(stat -c %Y "$(dirname "$(readlink -f "$1")")")" -ge "$(stat -Lc %Z "$1")" ]; }
-  [ ! -e "$1" ] || stat -Lc "changed %$(counts "$1" && echo Z || echo Y)" "$1"
-  stat -Lc '%Y %Z' "\${1%/*}" 2>/dev/null | { IFS=' ' read -r written moved; [ "$written" = "$moved" ] || ! counts "\${1%/*}" || echo "changed $moved"; }
+  moved() {
+    { stat -Lc %Z "$1"; [ -z "$only_moves" ] || stat -c %Y "$(dirname "$(readlink -f "$1")")"; } | sort -n | sed 's/^/changed /;q'
+  }
+  [ ! -e "$1" ] || { moved "$1"; [ -z "$only_moves" ] || stat -Lc 'changed %Y' "$1"; }
+  stat -Lc '%Y %Z' "\${1%/*}" 2>/dev/null | { IFS=' ' read -r written moved; [ "$written" = "$moved" ] || moved "\${1%/*}"; }
   link=$1
   while [ "$link" != "\${link%/*}" ]; do
     case $link in /proc/*/root | /proc/*/cwd) ;; *) [ ! -L "$link" ] || stat -c 'changed %Z' "$link" ;; esac
@@ -19,8 +21,8 @@ export const changed = `changed() (
 
 /**
  * Shell functions that print the scripts in a command, without its certificates or its log, and the same for them. A script
- * may be in the current folder, in that of a `cd`, on the PATH, or behind a variable of the command or of the process `$pid`. Variables may be
- * secret, so only the shell expands them.
+ * may be in the current folder, in that of a `cd`, on the PATH, or behind a variable of the command or of the process
+ * `$pid`. Variables may be secret, so only the shell expands them.
  */
 export const scriptsChanged = `scripts_changed() { scripts_in "$1" | while read -r word; do changed "$word"; done; }
 expanded() (
@@ -40,7 +42,7 @@ expanded() (
 )
 scripts_in() (
   before=exec assigned=
-  printf '%s\\n' "$1" | tr -d "\\"'" | tr -s ' ;&' '\\n' | while read -r word; do
+  printf '%s\\n' "$1" | tr -d "\\"'" | sed 's/[<>|]/ &/g; s, ~/, $HOME/,g' | tr -s ' ;&' '\\n' | while read -r word; do
     case $word in *[$]*) word=$(expanded "$word") ;; esac
     case $word in [A-Z_a-z]*=*) assigned="$assigned
 $word" ;; esac
@@ -50,7 +52,7 @@ $word" ;; esac
       *' '?ELF) ;;
       *' #!'* | *sh' '* | '. '* | 'source '* | 'exec '*) printf '%s\\n' "$word" ;;
     esac
-    case $word in -?) ;; *) before=$word ;; esac
+    case "$before $word" in *.sh' '*) before=$word ;; *' -'[!-]* | *' pipefail') ;; *) before=$word ;; esac
   done
 )`;
 

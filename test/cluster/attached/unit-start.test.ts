@@ -28,7 +28,7 @@ END
 }; ${first}; ${printUnitStart}`;
   const { stdout } = spawnSync('sh', ['-c', script], {
     cwd: folder.path,
-    env: { ...process.env, APP: folder.path },
+    env: { ...process.env, APP: folder.path, HOME: folder.path },
     encoding: 'utf8',
   });
   return (kind) =>
@@ -63,6 +63,9 @@ onLinux.for([
   [[starts('/bin/sh', String.raw`-c exec \${APP:-/opt}/\${UNSET:-wrapper}/etcd`)], 1],
   [[starts('/bin/sh', String.raw`-c DIR=\$APP/wrapper; exec \$DIR/etcd`)], 1],
   [[starts('/bin/sh', String.raw`-c exec \$UNSET \${OPEN \$\$`)], 0],
+  [[starts('/bin/sh', '-euo pipefail $PWD/script')], 1],
+  [[starts('/bin/sh', '-c ~/wrapper/etcd>env 2>&1')], 1],
+  [[starts('/bin/sh', '-c start.sh -log $PWD/env')], 0],
   [[script, reads('env')], 2],
   [[script, reads('link')], 3],
   [[script, reads('current/env')], 3],
@@ -170,6 +173,7 @@ onLinux.for([
   ['exec etcd ${RESTORED:+--force-new-cluster}', 'chmod 700 app/script', false],
   [dormant, 'echo >>app/script; chmod 700 app/script', true],
   [dormant, 'cp -p app/script next; mv next app/script', true],
+  [dormant, 'touch -d @9000 app; chmod 700 app/script', true],
   [dormant, 'mv app next; mv next app', true],
   ['exec etcd --force-new-cluster # if needed', `cp env app/script; ${old('app/script')}`, true],
 ] as const)('a script with `%s` forces a new cluster after `%s`: %s', ([text, change, is]) => {
