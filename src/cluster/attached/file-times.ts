@@ -62,18 +62,20 @@ const openQuote = `("[^"]*|'[^']*)?`;
 /** The flag, its variable or its key in YAML, switched on or set from a variable, outside a comment. */
 const forcesCluster = `^(${code}(${code}|;)*)?${openQuote}(-force-new-cluster($|[^=])|(force-new-cluster|FORCE_NEW_CLUSTER)(=|.?: *).?([$]|([1tTyY]|[tT]rue|TRUE|[yY]es|YES|[oO]n|ON)($|[^[:alnum:]])))`;
 
-const hasCondition = '^([^#]*[[:blank:];])?((if|case) |&&|[|][|])|[$][{][[:alnum:]_]+:?[+]';
+const hasCondition =
+  '^([^#]*[[:blank:];])?((if|case) |&&|[|][|])|[$][{][[:alnum:]_]+:?[+]|(cluster|CLUSTER)(=|.?: *).?[$]';
 
 /**
  * Shell function that reads names of files, and prints the times of those that force a new cluster, also by their
- * `--config-file`. A script with a condition may have had the flag at its last start, so a `chmod` proves no edit.
+ * `--config-file`. A script with a condition may have had the flag at its last start, so a `chmod` proves no edit. For any
+ * other, the times of the arguments count, too: the files that may only now name it.
  */
 export const forces = `configured_in() { grep -v '^[[:blank:]]*[#;]' "$1" | sed -nE 's/.*(-config-file|ETCD_CONFIG_FILE)[= ]+"?(\\/[^ "]+).*/\\2/p'; }
 forces() {
   while read -r each; do
-    ! grep -qE ${quoted(forcesCluster)} "$each" $(configured_in "$each") ||
-      changed "$each" "$(grep -E ${quoted(hasCondition)} "$each")" | sed 's/^changed/forces/'
-  done
+    grep -qE ${quoted(forcesCluster)} "$each" $(configured_in "$each") || continue
+    if grep -qE ${quoted(hasCondition)} "$each"; then changed "$each" moves; else for one in "$each" "$@"; do changed "$one"; done; fi
+  done | sed 's/^changed/forces/'
 }`;
 
 /** The latest of the times that these functions printed. */

@@ -48,7 +48,8 @@ if echo "\${program##*/}" | grep -qxE '${etcdNames}' && is_program "$program"; t
   printf 'starts %s\\n' "$words"
 else
   scripts_changed "$words" | grep . || case $program in *sh) printf 'shell %s\\n' "$words" ;; esac
-  { scripts_in "$words"; on_disk; printf '%s\\n' "$files"; } | forces
+  scripts_in "$words" | forces $loaded
+  { on_disk; printf '%s\\n' "$files"; } | forces
 fi
 { systemctl show-environment; show Environment; } | sed 's/^/sets /'
 for each in $files; do cat "$each"; echo; done | sed 's/^/reads /'

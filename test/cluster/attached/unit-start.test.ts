@@ -187,6 +187,18 @@ onLinux.for([
 });
 
 onLinux.for([
+  ['exec etcd --force-new-cluster', true],
+  ['exec etcd --force-new-cluster=$FORCE', false],
+  [dormant, false],
+] as const)('an edited unit names an older script with `%s`, which forces: %s', ([text, is]) => {
+  const unit = [script, 'FragmentPath=$PWD/unit'];
+  // The clock of the files: no test can set their change time back.
+  const stat = `stat() { case $* in *%Z*unit) echo 9000 ;; *'%Y %Z'*) echo 1000 1000 ;; *) echo 1000 ;; esac; }`;
+  const printed = printedFor(unit, text, `cp env script; ${stat}; echo started 2000`);
+  expect(nextInvocationOf(printed).command.includes('--force-new-cluster')).toBe(is);
+});
+
+onLinux.for([
   [[script, reads('env')], 'ARGS=--force-new-cluster', '', true],
   [[script, loaded], '', 'Environment=ARGS=--force-new-cluster', true],
   [[etcd, loaded, 'NeedDaemonReload=yes'], '', 'Environment=ARGS=--force-new-cluster', true],
