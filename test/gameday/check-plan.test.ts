@@ -146,7 +146,7 @@ const freezer = { means: 'freezer' };
 
 test.concurrent.for<[Stage, Lacks, string]>([
   [{ drill: 'pause' }, host, ''],
-  [{ fault: 'bit-flip' }, {}, 'not supported'],
+  [{ fault: 'kill', target: 'm2' }, { stop: 'no unit' }, 'on m1, m2 and m3: no unit'],
   [{ drill: 'pause', set: freezer }, host, 'cgroup freezer'],
   [{ fault: 'pause', set: freezer }, host, 'cgroup freezer'],
   [{ drill: 'pause', set: freezer }, {}, ''],
