@@ -1,4 +1,5 @@
 import { binariesIn, contentDigest } from '../../docker/images/from-directory.ts';
+import { quoted } from '../../lib/advice.ts';
 import { DrillError } from '../../lib/errors.ts';
 import type { Plan } from '../../record/plan.ts';
 import { flagIn, type RunResult, sourceOf } from '../../report/matrix/results.ts';
@@ -46,7 +47,7 @@ export function refuseChanged(before: Plan, done: readonly RunResult[], now: Cel
     );
 }
 
-/** The runs of cells that are not named now count in the result, too. */
+/** The runs of a scenario count in the result even if other cells of it are named now. */
 export async function refuseEditedScenario(
   cells: readonly SettledCell[],
   done: readonly RunResult[],
@@ -54,7 +55,9 @@ export async function refuseEditedScenario(
   for (const { cell } of cells.filter((each) => each.cell.source !== each.cell.drill)) {
     const digest = await contentDigest(withImports(cell.source));
     const old = done.find(
-      ({ json }) => json.drill === cell.drill && (json.scenarioSha256 ?? digest) !== digest,
+      (run) =>
+        [cell.source, quoted(cell.source)].includes(sourceOf(run) ?? '') &&
+        (run.json.scenarioSha256 ?? digest) !== digest,
     );
     if (old) throw cannotResume(old.cell, 'its scenario or an imported file');
   }

@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { refuseRetagged } from '../../../src/cli/matrix/cell-digests.ts';
 import type { SettledCell } from '../../../src/cli/settle-run.ts';
 import { contentDigest } from '../../../src/docker/images/from-directory.ts';
+import { quoted } from '../../../src/lib/advice.ts';
 import { withImports } from '../../../src/run/import-file.ts';
 import { runJsonOf } from '../../../src/report/formats/run-json.ts';
 import { eventsOf } from '../../../src/record/journal/recorded-run.ts';
@@ -198,8 +199,16 @@ test('an edited scenario is not resumed with another size of cluster', async () 
   const plan = { schema: 1, seed: 7, cells: [{ id, runs: 1 }] };
   writeFileSync(join(folder.path, 'plan.json'), JSON.stringify(plan));
   const scenarioSha256 = await contentDigest(withImports(own));
-  const { json } = resultOf(id, { seed: 7, drill: 'own', scenarioSha256 });
-  writeFileSync(join(folder.path, 'run.json'), JSON.stringify(json));
+  const { json } = resultOf(id, { seed: 7, scenarioSha256, command: `drill run ${quoted(own)}` });
+  const namesake = resultOf(id, {
+    drill: 'own',
+    scenarioSha256: 'other',
+    command: 'drill run b/own.mts',
+  });
+  for (const each of [json, namesake.json]) {
+    mkdirSync(join(folder.path, each.run));
+    writeFileSync(join(folder.path, each.run, 'run.json'), JSON.stringify(each));
+  }
   const resume = () => drillHere(['run', own, '--list', '--resume', folder.path]);
   expect(await resume()).toMatchObject({ exitCode: 0, stderr: '' });
   writeFileSync(own, '// changed', { flag: 'a' });
