@@ -15,9 +15,11 @@ export const peerLinks = (members: readonly MemberState[]): PeerLink[] =>
     members.slice(index + 1).map((other): PeerLink => {
       const told = [reachesFrom(one, other, members), reachesFrom(other, one, members)];
       const hasLeader = one.isLeader === true || other.isLeader === true;
-      const isCounted = hasLeader || haveOnePace(members);
-      const isCut = isCounted && told.every((each) => each === false);
-      const isHeard = isCounted && (hasLeader || !areMixed(members));
+      // A follower knows only the sum of the heartbeats that it gets, and expects from each member as many as it sends.
+      const paces = new Set(members.map((each) => settingOf(each, 'raft-read-timeout') ?? '5s'));
+      const isCounted = paces.size === 1 && paces.has('5s');
+      const isCut = (hasLeader || isCounted) && told.every((each) => each === false);
+      const isHeard = hasLeader || (paces.size === 1 && !areMixed(members));
       const isConnected = isHeard && told.includes(true) && !told.includes(false);
       return {
         ends: [one.name, other.name],
@@ -25,10 +27,6 @@ export const peerLinks = (members: readonly MemberState[]): PeerLink[] =>
       };
     }),
   );
-
-/** A follower knows only the sum of the heartbeats that it gets, and expects from each member as many as it sends. */
-const haveOnePace = (members: readonly MemberState[]): boolean =>
-  new Set(members.map((each) => settingOf(each, 'raft-read-timeout') ?? '5s')).size === 1;
 
 /** The heartbeats of an older version are larger, so they hide those that a follower misses. */
 const areMixed = (members: readonly MemberState[]): boolean =>

@@ -1285,7 +1285,7 @@ test.each([
   [80, 0, 'passed'],
   // The few new keys may be the large ones.
   [2, 0.01, 'unseen'],
-  [0.26, 0.01, 'passed'],
+  [0.26, 0.01, 'unseen'],
   // Full in more than a day.
   [0.26, 1, 'warning'],
   [0.26, 0.2, 'unseen'],
@@ -2849,7 +2849,8 @@ test.for([
 
 test.for([
   [['m1'], 0],
-  [names, 1],
+  [names, 0],
+  [[], 1],
 ] as const)('followers miss heartbeats, and %j send them less often', ([slower, cuts]) => {
   const members = cutFollowers.members!.map((each) => ({
     ...each,
@@ -2870,19 +2871,23 @@ test('a member that was down for a while has no wrong address', () => {
 });
 
 test.for([
-  [['--auto-compaction-retention=1h'], 1],
-  [[], 0],
-] as const)('a database with room for some days was compacted once, with %j', ([flags, passes]) => {
-  const compacted = all({
-    ...doing({ grownBytes: 2 ** 19, newKeys: 0 }),
-    commandLine: [...flags],
-    quotaBytes: 2 ** 31,
-    settings: undefined,
-    compactedAtMs: Date.parse(takenAt) - 60_000,
-  });
-  const { passed, unseen } = diagnose({ ...healthy, ...compacted }, ['growth']);
-  expect([passed.length, unseen.length]).toEqual([passes, 1 - passes]);
-});
+  [['--auto-compaction-retention=1h'], 0, 1],
+  [['--auto-compaction-retention=1h'], 0.02, 0],
+  [[], 0, 0],
+] as const)(
+  'a compacted database has room for some days, with %j and a share of %d new keys',
+  ([flags, newKeys, passes]) => {
+    const compacted = all({
+      ...doing({ grownBytes: 2 ** 19, newKeys }),
+      commandLine: [...flags],
+      quotaBytes: 2 ** 31,
+      settings: undefined,
+      compactedAtMs: Date.parse(takenAt) - 60_000,
+    });
+    const { passed, unseen } = diagnose({ ...healthy, ...compacted }, ['growth']);
+    expect([passed.length, unseen.length]).toEqual([passes, 1 - passes]);
+  },
+);
 
 test.for([
   [169, 'reads of many keys'],

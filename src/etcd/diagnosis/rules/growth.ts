@@ -129,9 +129,9 @@ function forecast(state: ClusterState, currentBytes: number): Judgement {
   const rate = `it grows by ${bytes(Math.max(0, Math.round(perSecond)))} per second`;
   const mayReach = `the database of ${member.name} may reach its quota in about ${about(leftSeconds)}: ${rate}`;
   // No compaction removes new keys. But clients may delete them later, and etcd does not report their share of the bytes.
-  const mayFill = leftSeconds < daySeconds || leftSeconds <= soonSeconds * newKeys;
-  if (isCompacted && newKeys > 0 && mayFill) {
-    const [isNear, isMost] = [leftSeconds <= hourSeconds, newKeys > 0.5];
+  if (isCompacted && newKeys > 0 && leftSeconds <= soonSeconds) {
+    const isNear = leftSeconds <= hourSeconds;
+    const isMost = newKeys > 0.5 && leftSeconds <= soonSeconds * newKeys;
     if (!isReal || !(isNear || isMost))
       return {
         unseen: `whether clients go on adding keys, which may fill the database in about ${about(leftSeconds)}`,
