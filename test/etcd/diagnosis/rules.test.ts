@@ -2262,7 +2262,8 @@ test('a new database that is full in minutes is a risk, because a variable may t
 test.each([
   [240, 64, 'warning'],
   [32, 8, 'unseen'],
-  [240, 2048, 'passed'],
+  [240, 2048, 'unseen'],
+  [60, 2048, 'passed'],
   [8, 64, 'passed'],
   [-8, 64, 'passed'],
 ])('%i KiB of growth without compaction, and %i MiB of quota: %s', (kib, quota, expected) => {

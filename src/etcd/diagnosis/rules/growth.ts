@@ -87,7 +87,8 @@ function forecast(state: ClusterState, currentBytes: number): Judgement {
     const quotaBytes = quotaOf(member);
     if (activity === undefined || quotaBytes === undefined) return [];
     const roomBytes = quotaBytes - inUseBytes;
-    const matters = isReal || (perSecond > 0 && roomBytes < perSecond * daySeconds);
+    const matters =
+      grownBytes >= noiseBytes || (perSecond > 0 && roomBytes < perSecond * daySeconds);
     return {
       member,
       leftSeconds: matters ? roomBytes / perSecond : Infinity,
@@ -148,7 +149,7 @@ function forecast(state: ClusterState, currentBytes: number): Judgement {
     };
   }
   const isSoon = leftSeconds <= soonSeconds && !isCompacted;
-  if (isSoon && grownBytes < noiseBytes) return mayGoOn;
+  if (isSoon && grownBytes < (leftSeconds < daySeconds ? noiseBytes : leastBytes)) return mayGoOn;
   if (isSoon && leftSeconds > hourSeconds && 'unseen' in compactions) return compactions;
   const { isRead, clause } = outlook(state, leftSeconds, { hasCompacted, isKept });
   const { how, commands } = freeSpace(state);
