@@ -67,7 +67,7 @@ function provesNotExecuted(request: Request, code: number, message: string): boo
 }
 
 /** gRPC's answer to a message that it did not read. */
-export const tooLargeToRead = 'grpc: received message larger than max';
+const tooLargeToRead = 'grpc: received message larger than max';
 
 function unavailableBeforeProposal(request: Request, message: string): boolean {
   if (message === 'etcdserver: not capable') return true;

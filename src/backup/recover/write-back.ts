@@ -1,4 +1,3 @@
-import { tooLargeToRead } from '../../etcd/classify.ts';
 import type { EtcdClient } from '../../etcd/client.ts';
 import { EtcdError } from '../../etcd/error.ts';
 import { Compare_CompareResult, Compare_CompareTarget, KV } from '../../etcd/proto/etcd_pb.js';
@@ -22,9 +21,9 @@ const sentAtOnce = 64;
 const mostExamples = 10;
 const writeWithinMs = 10_000;
 
-/** The key is too large, for etcd or even for gRPC, or this user may not write it. */
+/** The key is too large, for etcd, gRPC or a proxy, or this user may not write it. */
 const concernsOneKey = ({ code, details }: EtcdError): boolean =>
-  code === 3 || code === 7 || details.startsWith(tooLargeToRead);
+  code === 3 || code === 7 || details.includes('message larger than max');
 
 /**
  * Restores the values of keys, without their leases. Skips every key that has changed since revision `seen`.

@@ -41,6 +41,7 @@ test('writes many large values over one connection', async () => {
 
 test.for([
   { code: 3, details: 'etcdserver: request is too large' },
+  { code: 8, details: 'trying to send message larger than max (2500040 vs. 2097152)' },
   { code: 8, details: 'grpc: received message larger than max (2500040 vs. 2097152)' },
 ])('a key that gets $details does not keep the others from being written', async (tooLarge) => {
   const changed = answer(TxnResponseSchema, { succeeded: false });
