@@ -875,7 +875,7 @@ const broken: readonly [string, Partial<ClusterState>, RegExp][] = [
   [
     'heavy-requests',
     m2(doing({ cores: 0.4, sentBytes: 1e9, slowRequests: 40, answers: slow, syncs: slow })),
-    /read too much at once from m2/,
+    /read too much at once from m2: about 23.8 MiB per second, and 40 requests/,
   ],
   ['starved-cpu', m2(doing({ throttled: 0.8, answers: slow, syncs: slow })), /m2 lacks CPU time/],
   [

@@ -32,10 +32,10 @@ export const heavyRequests: Rule = (state) => {
           isHeavy(each, each.readBytes) && works({ ...each, cores: each.cores - usualCores }),
       )
       .toSorted((a, b) => b.readBytes - a.readBytes)
-      .map(({ name, readBytes, seconds, reads, slowRequests }) => ({
+      .map(({ name, readBytes, seconds, slowRequests }) => ({
         severity: 'failure',
         member: name,
-        why: `clients read too much at once from ${name}: about ${bytes(readBytes / seconds)} per second in ${reads} reads, and ${slowRequests} requests took over 100 ms`,
+        why: `clients read too much at once from ${name}: about ${bytes(readBytes / seconds)} per second, and ${slowRequests} requests took over 100 ms`,
         remedy: 'Read in pages (`limit`), and watch instead of reading again',
       })),
     'no member is slow because of large reads',
