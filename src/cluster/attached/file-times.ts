@@ -42,17 +42,21 @@ expanded() (
 )
 scripts_in() (
   before=exec assigned=
+  set -f
   printf '%s\\n' "$1" | tr -d "\\"'" | sed 's/[<>|]/ &/g; s, ~/, $HOME/,g' | tr -s ' ;&' '\\n' | while read -r word; do
     case $word in *[$]*) word=$(expanded "$word") ;; esac
     case $word in [A-Z_a-z]*=*) assigned="$assigned
 $word" ;; esac
-    [ "$before" != cd ] || cd "$word"
-    case $word in /*) ;; *) [ ! -f "$word" ] && word=$(command -v -- "$word" || printf %s "$word") || word=\${PWD%/}/\${word#./} ;; esac
-    [ ! -f "$word" ] || case "$before $(head -c 4 "$word" | tr -d '\\0')" in
-      *' '?ELF) ;;
-      *' #!'* | *sh' '* | '. '* | 'source '* | 'exec '*) printf '%s\\n' "$word" ;;
-    esac
-    case "$before $word" in *.sh' '*) before=$word ;; *' -'[!-]* | *' pipefail') ;; *) before=$word ;; esac
+    [ -e "$word" ] && IFS= || IFS=' '
+    for word in $word; do
+      [ "$before" != cd ] || cd "$word"
+      case $word in /*) ;; *) [ ! -f "$word" ] && word=$(command -v -- "$word" || printf %s "$word") || word=\${PWD%/}/\${word#./} ;; esac
+      [ ! -f "$word" ] || case "$before $(head -c 4 "$word" | tr -d '\\0')" in
+        *' '?ELF) ;;
+        *' #!'* | *sh' '* | '. '* | 'source '* | 'exec '*) printf '%s\\n' "$word" ;;
+      esac
+      case "$before $word" in *.sh' '*) before=$word ;; *' -'[!-]* | *' pipefail') ;; *) before=$word ;; esac
+    done
   done
 )`;
 

@@ -28,7 +28,13 @@ END
 }; ${first}; ${printUnitStart}`;
   const { stdout } = spawnSync('sh', ['-c', script], {
     cwd: folder.path,
-    env: { ...process.env, APP: folder.path, HOME: folder.path },
+    env: {
+      ...process.env,
+      APP: folder.path,
+      HOME: folder.path,
+      START: 'sh script *',
+      SPACED: 'm 2',
+    },
     encoding: 'utf8',
   });
   return (kind) =>
@@ -66,6 +72,8 @@ onLinux.for([
   [[starts('/bin/sh', '-euo pipefail $PWD/script')], 1],
   [[starts('/bin/sh', '-c ~/wrapper/etcd>env 2>&1')], 1],
   [[starts('/bin/sh', '-c start.sh -log $PWD/env')], 0],
+  [[starts('/bin/sh', String.raw`-c exec \$START`)], 1],
+  [[starts('/bin/sh', String.raw`-c . "\$SPACED"`)], 1],
   [[script, reads('env')], 2],
   [[script, reads('link')], 3],
   [[script, reads('current/env')], 3],
