@@ -96,12 +96,12 @@ test.concurrent.for<[string, FakeMember, FakeMember, Stage[]]>([
   },
 );
 
-test('a single voter is compared with nobody, so it needs no root', async () => {
+test('a single voter needs no root role, because there is nothing to compare', async () => {
   const learner = { ...other, isLearner: true };
   expect(await problemsOn([other, learner, learner], [{ drill: 'steady-state' }])).toEqual([]);
 });
 
-test('the members of a cluster of its own vote', async () => {
+test('a plan that starts a cluster must not kill its majority', async () => {
   const [point] = await checkOwnCluster(planOf({ fault: 'kill', target: 'm1,m2' }), 3);
   expect(point?.problem).toContain('takes the quorum away');
 });
@@ -116,7 +116,7 @@ test('a drill takes as long as it holds its fault, and some more', async () => {
   expect(await durationOf(planOf({ drill: 'kill', for: '3m' }))).toBe(200_000);
 });
 
-test('a cluster of its own checks the backup of any cluster', async () => {
+test('a plan that starts a cluster may use the backup of another one', async () => {
   using folder = temporaryFolder();
   const [file, bytes] = ['etcd-a-r1.db', goldenSnapshot()];
   written(folder.path, bytes, file);
