@@ -11,6 +11,7 @@ import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { amount, count } from '../report/format.ts';
 import { atTime, defineCheck, durationOption, type Findings } from './assertion.ts';
 import { tooLate } from './evidence/stalls.ts';
+import { butStopped, foreignStops } from './evidence/foreign-stops.ts';
 import { defragmentations } from './evidence/defragmentations.ts';
 
 const options = z.strictObject({ within: durationOption, during: z.string() });
@@ -34,9 +35,10 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
     .filter(({ forMs }) => forMs > boundMs)
     .map((silence) => ({ ...silence, limitMs: boundMs + defragmentedMs(run, silence) }))
     .filter(({ forMs, limitMs }) => forMs > limitMs);
-  const sum = (of: 'requests' | 'unserved' | 'stalled'): number =>
+  const sum = (of: 'requests' | 'unserved' | 'excused'): number =>
     asked.reduce((total, each) => total + each[of], 0);
-  const [requests, unserved, stalled] = [sum('requests'), sum('unserved'), sum('stalled')];
+  const [requests, unserved, excused] = [sum('requests'), sum('unserved'), sum('excused')];
+  const stopped = asked.flatMap((each) => [...each.stopped]);
   const rejected = asked.flatMap((each) => each.rejected);
   const sentence = `${count(requests - unserved - rejected.length)} of ${amount(requests, 'request')} served`;
   // One failure of a small load says little.
@@ -54,13 +56,14 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
         ),
         moments: [{ t: fromMs, member, text: 'stops serving clients' }],
       })),
-      isTooMany(unserved - stalled) && `Only ${sentence} (required: 99%)`,
+      isTooMany(unserved - excused) && `Only ${sentence} (required: 99%)`,
     ],
     gaps: [
       requests === 0 && `No request was sent in a step with the id "${during}"`,
       requests > 0 && unasked.length > 0 && `No request was sent to ${listed(unasked)}`,
       ...(silences.length > 0 ? [] : steps.flatMap((step) => unseenIn(run, step, boundMs))),
-      isTooMany(unserved) && `Only ${sentence}, but the machine was stalled meanwhile`,
+      isTooMany(unserved) &&
+        `Only ${sentence}${stopped.length > 0 ? butStopped(stopped) : ', but the machine was stalled meanwhile'}`,
       !isTooMany(unserved) &&
         isTooMany(unserved + rejected.length) &&
         `Only ${sentence}, because the cluster does not allow this load: ${rejected[0]}`,
@@ -77,7 +80,9 @@ interface Silence {
 }
 
 function askedDuring(run: RecordedRun, { startMs, endMs }: Step) {
-  const found = { requests: 0, unserved: 0, stalled: 0, members: new Set<string>() };
+  const found = { requests: 0, unserved: 0, excused: 0, members: new Set<string>() };
+  const stops = foreignStops(run);
+  const stopped = new Set<{ name: string }>();
   const rejected: string[] = [];
   for (const operation of run.history.operations()) {
     const { member, invokedMs, returnedMs, outcome } = operation;
@@ -88,9 +93,11 @@ function askedDuring(run: RecordedRun, { startMs, endMs }: Step) {
     if (why !== undefined) rejected.push(why);
     if (why !== undefined || isServed(outcome)) continue;
     found.unserved += 1;
-    if (isNearStall(run, invokedMs, returnedMs)) found.stalled += 1;
+    const stop = stops.find(({ fromMs, toMs }) => fromMs <= returnedMs && invokedMs <= toMs);
+    if (stop) stopped.add(stop);
+    if (stop || isNearStall(run, invokedMs, returnedMs)) found.excused += 1;
   }
-  return { ...found, rejected };
+  return { ...found, rejected, stopped };
 }
 
 /** When clients waited for a member or got errors from it, and it served none of them. */

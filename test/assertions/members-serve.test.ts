@@ -190,3 +190,24 @@ test('is inconclusive if a member got no request', () => {
     summary: 'No request was sent to m3',
   });
 });
+
+test.for([
+  [12_000, 'exit code 0: ', 'inconclusive', ', but somebody else stopped m3 at that time'],
+  [12_000, 'exit code 2: panic: ', 'violated', ' (required: 99%)'],
+  [18_000, 'exit code 0: ', 'violated', ' (required: 99%)'],
+] as const)(
+  'errors from 12 s on, with an exit at %i ms with "%s", are %s',
+  ([t, detail, status, why]) => {
+    const operations = requests((member, at) => member === 'm3' && at >= 12_000 && at < 12_600);
+    const stop: JournalEvent = { type: 'member.state', t, member: 'm3', state: 'exited', detail };
+    const events = [...use, stop, memberState('m3', 'running', t + 600)];
+    const { history, ...run } = runOf({ members: three, events, operations });
+    const began = { kind: 'shared', startedMs: 0, restoredRevision: 1, state: () => [] } as const;
+    expect(
+      membersServe({ within: '1s', during: 'use' }).judge({
+        ...run,
+        history: { ...history, began },
+      }),
+    ).toMatchObject({ status, summary: `Only 588 of 600 requests served${why}` });
+  },
+);

@@ -118,3 +118,11 @@ test('rejects an unknown run, and suggests the nearest name', async () => {
   expect(exitCode).toBe(3);
   expect(stderr).toBe(`drill: There is no run \`${run}x\`: did you mean \`${run}\`?`);
 });
+
+test('a fault ends early, with nothing to revert, if its cluster is removed', async () => {
+  await using held = await injectPartition();
+  await drill(['down', run]);
+  const { exitCode, stderr } = await held.ended;
+  expect(stderr).toContain(`Run ${run} was removed. Nothing is left to revert.`);
+  expect(exitCode).toBe(2);
+});

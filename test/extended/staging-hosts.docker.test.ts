@@ -46,7 +46,9 @@ test.for(['partition', 'kill', 'pause', 'disk-full', 'leader-transfer', 'rolling
     const backup = await onHosts('backup', '--on', file, '--to', 'backups');
     expect(backup.exitCode, backup.stderr).toBe(0);
     const other = startOtherApplication(clients);
-    const run = await onHosts('run', name, '--short', '--on', file, '--yes');
+    // A short partition is inconclusive after a split vote, because it ends before the limit of the election.
+    const length = name === 'partition' ? [] : ['--short'];
+    const run = await onHosts('run', name, ...length, '--on', file, '--yes');
     const found = await other.stop();
     expect(run.exitCode, endingWithReasons(run.stdout)).toBe(0);
     expect(run.stdout).not.toContain('not as before');

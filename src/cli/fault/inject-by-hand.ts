@@ -25,13 +25,14 @@ import { tellFaults } from '../../run/run-cell.ts';
 import { unwind } from '../../lib/unwind.ts';
 import { awaitRecovery, healthyOf } from './await-recovery.ts';
 import type { SettledFault } from './settle-fault.ts';
-import { sleep } from '../../lib/wait.ts';
+import { retryWithin, sleep } from '../../lib/wait.ts';
 import { advice } from '../../lib/advice.ts';
 import { print, say } from '../screen.ts';
 import { formatDuration } from '../../lib/duration.ts';
 
 /** Longer than a lease: the container must not revert the fault while this process does. */
 const graceMs = 10_000;
+const removalMs = 10_000;
 
 /**
  * Injects a fault into a running cluster, holds it, and reverts it. The fault has a lease of its own:
@@ -66,6 +67,7 @@ export async function injectByHand(settled: SettledFault): Promise<ExitCode> {
   const owner = `h${randomBytes(3).toString('hex')}`;
   const startedAt = performance.now();
   let hasRecovered = true;
+  let run: string | undefined;
   try {
     const context = {
       log: pino({ level: 'silent' }),
@@ -82,7 +84,7 @@ export async function injectByHand(settled: SettledFault): Promise<ExitCode> {
       : await attachRun({
           ...context,
           engine,
-          run: await liveRun(engine, settled.on),
+          run: (run = await liveRun(engine, settled.on)),
           owner,
           heldAtMostMs: settled.holdMs + graceMs,
           temporary: settled.dryRun,
@@ -108,7 +110,13 @@ export async function injectByHand(settled: SettledFault): Promise<ExitCode> {
     if (!lost.signal.aborted) say(`  no effect: ${error.message}`);
     lost.abort();
   } finally {
-    await unwind(undo);
+    await unwind(undo).catch(async (error: unknown) => {
+      if (run === undefined || !(await isRemoved(engine, run))) throw error;
+      throw new DrillError(
+        `Run ${run} was removed. Nothing is left to revert.`,
+        exitCode.inconclusive,
+      );
+    });
   }
   if (interrupt.aborted) return exitCode.interrupted;
   if (!hasRecovered) return exitCode.violated;
@@ -139,6 +147,13 @@ async function liveRun(engine: Engine, name: string): Promise<string> {
   if (state !== 'dead') return run;
   throw new DrillError(`Run ${run} has crashed. Remove it with ${advice`clean ${run}`}.`);
 }
+
+/** `drill down` may still be at work. An engine that does not answer proves nothing. */
+const isRemoved = (engine: Engine, run: string): Promise<boolean> =>
+  retryWithin(removalMs, async () => {
+    if ((await listRuns(engine)).some((each) => each.run === run)) throw new Error(`${run} exists`);
+    return true;
+  }).catch(() => false);
 
 async function build(
   cluster: Cluster,
