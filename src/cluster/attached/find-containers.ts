@@ -102,7 +102,9 @@ export function reach(
   }
   if (inside && location.kind !== 'remote') return { name, address: `${inside}:${port}`, scheme };
   throw new DrillError(
-    `The client port of ${name} cannot be reached from this machine: publish port ${port}, or name the members with \`--endpoints\`.`,
+    info.State.Running && !info.State.Restarting
+      ? `The client port of ${name} cannot be reached from this machine: publish port ${port}, or name the members with \`--endpoints\`.`
+      : `The container ${name} is not running. Try again when it is.`,
   );
 }
 

@@ -51,3 +51,16 @@ test('reaches a container at the port and with the TLS of its configuration file
     address: '172.18.0.2:4001',
   });
 });
+
+test.for([
+  [{ Running: true }, 'publish port 2379'],
+  [{ Running: false }, 'The container etcd1 is not running'],
+  [{ Running: true, Restarting: true }, 'The container etcd1 is not running'],
+] as const)('says why a container in the state %j has no address', ([State, why]) => {
+  const info = {
+    ...inNetwork('a', 'http://0.0.0.0:2379'),
+    State,
+    NetworkSettings: { Networks: {}, Ports: {} },
+  };
+  expect(() => reach(info as never, { location: { kind: 'local' } } as Engine)).toThrow(why);
+});
