@@ -1,5 +1,5 @@
 import { type Bucket, bucketsBetween, quantile } from '../../lib/histogram.ts';
-import { type Reading, sumOf } from './read-metrics.ts';
+import { type Reading, restartedBetween, sumOf } from './read-metrics.ts';
 import type { Activity } from './state.ts';
 import type { TimedRead } from './time-answers.ts';
 
@@ -24,7 +24,7 @@ export function activityBetween(
   const [earlier, later] = [first.metrics, last.metrics];
   const grown = (name: string, label?: string): number =>
     sumOf(later, name, label) - sumOf(earlier, name, label);
-  if (grown('process_start_time_seconds') !== 0) return undefined;
+  if (restartedBetween(first, last)) return undefined;
   const seconds = (last.atMs - first.atMs) / 1000;
   // The quickest answer only had to travel.
   const wayMs = Math.min(longestWayMs, ...answersMs);

@@ -42,6 +42,19 @@ export function clockAhead(
   return answeredAtMs - askedAtMs < 2000 && Number.isFinite(aheadMs) ? aheadMs : undefined;
 }
 
+/** `Date` and the time of the boot are both cut to the second. */
+const ageErrorMs = 2000;
+
+/** A step of the host's clock moves the start time, too, but leaves the age of the process and its processor time. */
+export function restartedBetween(first: Reading, last: Reading): boolean {
+  const grown = (name: string): number => sumOf(last.metrics, name) - sumOf(first.metrics, name);
+  if (grown('process_start_time_seconds') === 0) return false;
+  if (last.clockAheadMs === undefined || grown('process_cpu_seconds_total') < 0) return true;
+  const readAtMs = Date.now() - (performance.now() - last.atMs) + last.clockAheadMs;
+  const ageMs = readAtMs - 1000 * sumOf(last.metrics, 'process_start_time_seconds');
+  return ageMs < last.atMs - first.atMs + ageErrorMs + answersWithinMs;
+}
+
 function parse(text: string): Metrics {
   const metrics: Record<string, number> = {};
   for (const line of text.split('\n')) {

@@ -3,7 +3,7 @@ import type { EtcdTarget } from '../client.ts';
 import { activityBetween } from './activity.ts';
 import { connectedTo, linksBetween, unreachedSince } from './heard-by.ts';
 import type { CpuPeriods, Machine } from './machine.ts';
-import { type Reading, readMetrics } from './read-metrics.ts';
+import { type Reading, readMetrics, restartedBetween } from './read-metrics.ts';
 import type { MemberState } from './state.ts';
 import { outagesIn, timeAnswers, timeQuorumReads } from './time-answers.ts';
 
@@ -58,9 +58,7 @@ export async function watchMember(
     // A member forgets the time of its last compaction when it restarts.
     ...(compactedAtMs && { compactedAtMs }),
     ...(compactedRevision !== undefined && { compactedRevision }),
-    ...(startedAtMs !== undefined && {
-      hasRestarted: startedAtMs !== known.startedAtMs,
-    }),
+    ...(startedAtMs !== undefined && { hasRestarted: restartedBetween(first, last) }),
     ...(reaches && (activity && recent ? linksBetween(recent, last, reaches) : { reaches })),
     ...(activity && {
       activity: { ...activity, ...(throttled !== undefined && { throttled }) },

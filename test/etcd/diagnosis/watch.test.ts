@@ -5,14 +5,21 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { linksBetween, unreachedSince } from '../../../src/etcd/diagnosis/heard-by.ts';
 import { watchMember } from '../../../src/etcd/diagnosis/watch.ts';
 
-test.each([
-  [0, false],
-  [1, true],
-])('a start time that grows by %s means a restart: %s', async (growth, hasRestarted) => {
-  let started = 100;
+test.for([
+  ['nothing changes', [-3600, -3600], [5, 6], false],
+  ['the clock of its host steps forward', [-3600, -3599], [5, 6], false],
+  ['the clock of its host steps back', [-3600, -3630], [5, 6], false],
+  ['it is new', [-3600, 0], [5, 1], true],
+  ['it is new, and has worked more than the old one', [-2, 0], [1, 2], true],
+  ['it seems old, but has worked less', [-3600, -3500], [5, 1], true],
+] as const)('tells whether a member restarted if %s', async ([, starts, work, hasRestarted]) => {
+  const now = Math.floor(Date.now() / 1000);
+  let nth: 0 | 1 = 0;
   await using server = createServer((_, answer) => {
-    answer.end(`process_start_time_seconds ${started}\n`);
-    started += growth;
+    answer.end(
+      `process_start_time_seconds ${now + starts[nth]}\nprocess_cpu_seconds_total ${work[nth]}\n`,
+    );
+    nth = 1;
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
