@@ -1,5 +1,5 @@
+import { resolve } from 'node:path';
 import { binariesIn, contentDigest } from '../../docker/images/from-directory.ts';
-import { quoted } from '../../lib/advice.ts';
 import { DrillError } from '../../lib/errors.ts';
 import type { Plan } from '../../record/plan.ts';
 import { flagIn, type RunResult, sourceOf } from '../../report/matrix/results.ts';
@@ -56,7 +56,7 @@ export async function refuseEditedScenario(
     const digest = await contentDigest(withImports(cell.source));
     const old = done.find(
       (run) =>
-        [cell.source, quoted(cell.source)].includes(sourceOf(run) ?? '') &&
+        resolve(sourceOf(run) ?? '') === resolve(cell.source) &&
         (run.json.scenarioSha256 ?? digest) !== digest,
     );
     if (old) throw cannotResume(old.cell, 'its scenario or an imported file');

@@ -40,7 +40,7 @@ export const repeats = (later: RunResult, run: RunResult): boolean =>
 
 /** Scenario files in different folders may have one name, and so one cell. */
 export const sourceOf = ({ json }: RunResult): string | undefined =>
-  / run ((?:'[^']*'|\S)+)/.exec(json.command)?.[1];
+  / run ((?:'[^']*'|\\.|\S)+)/.exec(json.command)?.[1]?.replaceAll(/'([^']*)'|\\(.)/g, '$1$2');
 
 /** A running drill writes to its journal every second, except while it checks the history. */
 export const silentMs = 120_000;

@@ -199,7 +199,8 @@ test('an edited scenario is not resumed with another size of cluster', async () 
   const plan = { schema: 1, seed: 7, cells: [{ id, runs: 1 }] };
   writeFileSync(join(folder.path, 'plan.json'), JSON.stringify(plan));
   const scenarioSha256 = await contentDigest(withImports(own));
-  const { json } = resultOf(id, { seed: 7, scenarioSha256, command: `drill run ${quoted(own)}` });
+  const command = `drill run ${quoted(`${folder.path}/it's a/../own.mts`)}`;
+  const { json } = resultOf(id, { seed: 7, scenarioSha256, command });
   const namesake = resultOf(id, {
     drill: 'own',
     scenarioSha256: 'other',
