@@ -1606,6 +1606,18 @@ describe('a leader that restarts at once', () => {
     });
   });
 
+  test.for([
+    ['2s', 'held'],
+    ['500ms', 'inconclusive'],
+  ] as const)('and is replaced just before the next kill: within %s is %s', ([within, status]) => {
+    const restart = (t: number) => crash(t, 0, 0).slice(0, 3);
+    const election = [elected('m2', 3, 11_200), leaderSeen('m2', 3, 11_220)];
+    // It is not seen again before it is killed the second time.
+    const back = view('m1', 'm2', 3, 11_400);
+    const events = [...before, ...loop, ...restart(10_000), ...election, ...restart(11_250), back];
+    expect(elects({ within }).judge(runOf({ events })).status).toBe(status);
+  });
+
   test('is replaced too late', () => {
     const without = noLeaderReported(three, 11_500);
     const events = [...before, ...loop, ...without, ...crash(10_000, 3, 6000)];

@@ -79,6 +79,14 @@ export function isJudgedLater(run: RecordedRun, window: CutWindow): boolean {
   return setbacks.some(({ t }) => endsMs <= t && t <= elected.t);
 }
 
+/** Whether a later phase answers for the election that `cut` made due. None sees one that is late and falls between them. */
+export function isDueLater(run: RecordedRun, window: CutWindow, boundMs: number): boolean {
+  const { cut, continues = false, injectedMs, endsMs, revertedMs } = window;
+  const elected = electionsOf(run).find(({ t, term }) => t >= endsMs && term > cut.term);
+  const isMissed = elected && elected.t > injectedMs + boundMs && elected.t <= revertedMs;
+  return continues && !isMissed;
+}
+
 /** The election in time after a cut that ended with a restart: a leader that restarts needs one, however soon it is back. */
 export function electionAfterRestart(run: RecordedRun, window: CutWindow, boundMs: number) {
   const { cut, effect, injectedMs, endsMs, continues } = window;

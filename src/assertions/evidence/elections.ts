@@ -7,7 +7,7 @@ import type { Violation } from '../../record/verdict.ts';
 import { atTime } from '../assertion.ts';
 import type { CutWindow } from './cut-windows.ts';
 import { needless } from './election-bound.ts';
-import { electionAfterRestart, isJudgedLater, quorumBack } from './election-start.ts';
+import { electionAfterRestart, isJudgedLater, isDueLater, quorumBack } from './election-start.ts';
 import { hindrances, needlessElections, successor } from './needless-elections.ts';
 import { tooLate } from './stalls.ts';
 import { unwatched } from './unwatched.ts';
@@ -103,10 +103,8 @@ function judgeMove(
     elections.find(({ member }) => to.includes(member)) ??
     (lost ? electionAfterRestart(run, cut, boundMs) : undefined);
   const seen = firstLeaderSeen(run, cut, cut.injectingMs);
-  if (elected === undefined && seen !== undefined && seen.t <= cut.endsMs) {
-    const gap = `Most members reported ${seen.leader} as leader at term ${seen.term}, but no log records its election`;
-    return { broken, gaps: [gap], held: '' };
-  }
+  if (elected === undefined && seen !== undefined && seen.t <= cut.endsMs)
+    return { broken, gaps: [neverLogged(seen)], held: '' };
   const reports = reportsFrom(run, cut.injectedMs).filter(({ t }) => t < cut.endsMs);
   const back = from === null ? leaderBack(cut, reports) : undefined;
   if (elected === undefined && back !== undefined)
@@ -119,7 +117,7 @@ function judgeMove(
       return { broken: [...broken, late], gaps: [], held: '' };
     }
     const short = `No election during "${cut.title}", but it lasted ${formatDuration(lastedMs)} and an election may take ${formatDuration(boundMs)}`;
-    return { broken, gaps: cut.continues ? [] : [short], held: short };
+    return { broken, gaps: isDueLater(run, cut, boundMs) ? [] : [short], held: short };
   }
   const time = timeOf(elected, boundMs, {
     fromMs: (from === null ? cut.due?.sinceMs : cut.ledMs) ?? cut.injectedMs,
@@ -190,10 +188,8 @@ function judgeImpossible(run: RecordedRun, cut: CutWindow, boundMs: number): Ele
   if (back !== undefined && (elected === undefined || elected.t > cut.revertedMs + limitMs))
     return judgeBack(back, broken, cut.revertedMs, limitMs);
   const seen = firstLeaderSeen(run, cut, cut.endsMs);
-  if (elected === undefined && seen !== undefined) {
-    const gap = `Most members reported ${seen.leader} as leader at term ${seen.term}, but no log records its election`;
-    return { broken, gaps: [gap], held: '' };
-  }
+  if (elected === undefined && seen !== undefined)
+    return { broken, gaps: [neverLogged(seen)], held: '' };
   if (elected === undefined) {
     const watchedMs = (run.events.at(-1)?.t ?? 0) - cut.revertedMs;
     const none = `No new leader in the ${formatDuration(watchedMs)} after "${cut.title}" was reverted`;
@@ -294,5 +290,8 @@ const replaced = (
 
 const neverReported = ({ member, term }: JournalEventOf<'elected'>): string =>
   `${member} was elected at term ${term}, but most members never reported a new leader`;
+
+const neverLogged = ({ leader, term }: LeaderReport): string =>
+  `Most members reported ${leader} as leader at term ${term}, but no log records its election`;
 
 const since = (fromMs: number, toMs: number): string => formatDuration(Math.max(0, toMs - fromMs));
