@@ -87,12 +87,13 @@ export function lacksOfSettings(now: EtcdInvocation, size: number, next = now): 
 
 /**
  * Why the member in a container, with its data in `folders`, would not come back after it has exited. `unheld` are the
- * volumes in memory that no other container keeps mounted.
+ * volumes in memory that no other container keeps mounted, and `links` tells where the paths of mounts lead.
  */
 export function whyNotStop(
   { Config: { Labels, WorkingDir }, HostConfig, Mounts }: Docker.ContainerInspectInfo,
   folders: readonly string[],
   unheld: readonly string[] = [],
+  links?: ReadonlyMap<string, string>,
 ): string | undefined {
   if (Labels['com.docker.swarm.task.id']) return 'Swarm would replace its container';
   if (Labels['io.kubernetes.pod.name']) return 'Kubernetes would replace its container';
@@ -113,7 +114,7 @@ export function whyNotStop(
   ];
   return whyDataIsLost(
     folders.map((folder) => posix.resolve('/', WorkingDir, folder)),
-    mounts,
+    mounts.map((mount) => ({ ...mount, path: links?.get(mount.path) ?? mount.path })),
   );
 }
 

@@ -18,12 +18,30 @@ done; true`;
 const answersWithinMs = 20_000;
 const done = '\ndrill-done';
 
-/** How the etcd in a container was really started. Throws unless the container runs, and has a shell and one etcd. */
-export async function readProcess(container: Docker.Container): Promise<EtcdInvocation> {
+/** Runs scripts in etcd's folder in /proc. Throws unless the container runs, and has a shell and one etcd. */
+async function besideEtcd(container: Docker.Container) {
   const [, folder, owner] = /^(\S+) (\S+)\n$/.exec(await outputOf(container, findEtcds)) ?? [];
   if (folder === undefined) throw new Error('the container does not run exactly one etcd');
   // In a container, not even root may read the variables of another user.
-  const run = (script: string) => outputOf(container, `cd ${folder} && ${script}`, owner);
+  return (script: string) => outputOf(container, `cd ${folder} && ${script}`, owner);
+}
+
+/** The folders of etcd's open database and log, and where the links in `paths` lead. */
+export async function readRealPaths(container: Docker.Container, paths: readonly string[]) {
+  const run = await besideEtcd(container);
+  const resolve = paths.map((path) => `echo "$(readlink -f ${quoted(path)})"; `).join('');
+  const printed = await run(
+    `{ ${resolve}readlink fd/* | sed -n 's,/member/snap/db$,,p; s,/[^/]*\\.wal$,,p' | sort -u; }`,
+  );
+  const lines = printed.split('\n');
+  const folders = lines.slice(paths.length, -1);
+  if (folders.length === 0) return undefined;
+  return { folders, links: new Map(paths.map((path, index) => [path, lines[index] || path])) };
+}
+
+/** How the etcd in a container was really started. */
+export async function readProcess(container: Docker.Container): Promise<EtcdInvocation> {
+  const run = await besideEtcd(container);
   const [words, variables] = await Promise.all([run('cat cmdline'), run('cat environ')]);
   const started = {
     command: words.split('\0').slice(0, -1),

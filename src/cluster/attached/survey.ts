@@ -24,7 +24,7 @@ import {
 import { dataFolderOf, findHostDisk, findOwnDisk } from './own-disk.ts';
 import { type PeerTraffic, peerTrafficOf, peerUrlOf, whyMissPeers } from './peer-address.ts';
 import { invocationOf, readInvocation } from './read-invocation.ts';
-import { readScriptTimes } from './read-process.ts';
+import { readRealPaths, readScriptTimes } from './read-process.ts';
 import { forcedStart, mayStartOtherwise } from './unit-start.ts';
 import { openHostShell } from './ssh.ts';
 
@@ -175,8 +175,17 @@ async function surveyContainer(
       : Promise.resolve(false),
   ]);
   const namesake = 'its container shares its processes with another etcd';
+  const mounts = [
+    ...Object.keys(info.HostConfig.Tmpfs ?? {}),
+    ...info.Mounts.map(({ Destination }) => Destination),
+  ];
+  // Without a shell, only the flags tell where the data is.
+  const real = await readRealPaths(container, mounts).catch(() => undefined);
   const folders = [folder, settingOf(invocation, 'wal-dir') || folder];
-  const lost = whyNotStop(info, folders, unheld) ?? (hasNamesake ? namesake : undefined);
+  const lost =
+    whyNotStop(info, folders, unheld) ??
+    (real && whyNotStop(info, real.folders, unheld, real.links)) ??
+    (hasNamesake ? namesake : undefined);
   const startedAtMs = Date.parse(info.State.StartedAt);
   // Without a shell there is no script.
   const scripts = await readScriptTimes(container, invocationOf(info).command).catch(

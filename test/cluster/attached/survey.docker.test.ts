@@ -40,7 +40,7 @@ test('reads the settings of a container from its configuration file', async () =
 });
 
 /** Surveys a container whose script ends with this line. A shell called etcd stands in for it. */
-async function startedBy(line: string, before = '') {
+async function startedBy(line: string, before = '', mounts: readonly string[] = []) {
   const announce = <T>(_: string, task: () => Promise<T>) => task();
   const image = await ensureToolbox({
     engine: await connectEngine({ env: process.env }),
@@ -56,6 +56,7 @@ async function startedBy(line: string, before = '') {
     '--network=none',
     '--env=APP=/tmp',
     '--tmpfs=/tmp:exec',
+    ...mounts,
     ...start,
   ]);
   try {
@@ -67,7 +68,7 @@ async function startedBy(line: string, before = '') {
     await using machine = await machineOf(place, member.info);
     return { members: await survey([member], announce), machine };
   } finally {
-    await docker(['rm', '--force', container]);
+    await docker(['rm', '--force', '--volumes', container]);
   }
 }
 
@@ -82,6 +83,19 @@ test.for([
   expect(specOf(members)).toMatchObject({ electionMs: 5000 });
   expect(members[0]?.lacks.stop).toContain('--force-new-cluster');
   expect(machine?.settings).toEqual({ 'election-timeout': '5000', 'force-new-cluster': 'true' });
+});
+
+// In Debian, /sbin is a link to /usr/sbin.
+test.concurrent.for([
+  ['/sbin/e', ['--tmpfs=/usr/sbin'], '/usr/sbin/e is on a tmpfs'],
+  ['/usr/sbin/e', ['--tmpfs=/sbin'], '/usr/sbin/e is on a tmpfs'],
+  ['default.etcd', [], '/tmp/default.etcd is on a tmpfs'],
+  ['/sbin/e', ['--tmpfs=/usr/sbin', '--volume=/sbin/e'], undefined],
+] as const)('follows links and `cd` to the data in %s, with %j', async ([folder, mounts, why]) => {
+  const db = `${folder}/member/snap/db`;
+  const line = `install -D /dev/null ${db}; exec ./etcd -c "$wait" --data-dir=${folder} 9<${db}`;
+  const { members } = await startedBy(line, '', mounts);
+  expect(members[0]?.lacks.stop).toEqual(why && expect.stringContaining(why));
 });
 
 test('says that the settings are unknown if it finds no etcd process', async () => {
