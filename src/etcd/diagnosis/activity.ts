@@ -9,6 +9,8 @@ const longestWayMs = 400;
 const stallMs = 200;
 /** etcd sends a snapshot in messages of this size. */
 const chunkBytes = 32 * 1024;
+/** By default. */
+const largestValueBytes = 1.5 * 1024 ** 2;
 
 /**
  * What a member did between two readings. Undefined if it restarted: then its counters began again. The round trips are
@@ -46,6 +48,12 @@ export function activityBetween(
     (2 * grown('etcd_debugging_mvcc_total_put_size_in_bytes')) / puts,
     now('etcd_mvcc_db_total_size_in_use_in_bytes') / Math.max(1, versions),
   );
+  // A watch that is up to date gets one message for each revision. Any more events are old ones, of unknown size.
+  const events = grown('etcd_debugging_mvcc_events_total');
+  const perRevision =
+    (puts + grown('etcd_mvcc_delete_total')) / Math.max(1, grown(currentRevision));
+  const messages = grown('grpc_server_msg_sent_total', '="Watch"') || Infinity;
+  const oldEvents = Math.max(0, events - messages * Math.max(1, perRevision));
   const syncs = bucketsBetween('etcd_disk_wal_fsync_duration_seconds', earlier, later);
   const commits = bucketsBetween('etcd_disk_backend_commit_duration_seconds', earlier, later);
   const defragmenting = now('etcd_disk_defrag_inflight');
@@ -71,7 +79,8 @@ export function activityBetween(
     leaderChanges: grown('etcd_server_leader_changes_seen_total'),
     sentBytes: grown('etcd_network_client_grpc_sent_bytes_total'),
     streamedBytes:
-      eventBytes * grown('etcd_debugging_mvcc_events_total') +
+      eventBytes * events +
+      largestValueBytes * oldEvents +
       chunkBytes * grown('grpc_server_msg_sent_total', '="Snapshot"'),
     slowRequests: Math.max(
       0,

@@ -205,6 +205,10 @@ export const unwatched = {
   unseen: 'what the members do, which needs metrics on their client ports and no `--quick`',
 } as const;
 
+/** For a rule that has no member left to look at. */
+export const noneLeft = (state: ClusterState): Judgement =>
+  watchedIn(state).length === 0 ? unwatched : judgedTogether(state, [], [], '');
+
 export const withoutFlags =
   'the settings of the members, which need `--on` with hosts or containers';
 

@@ -55,6 +55,21 @@ test('events may be as large as stored values, even if new ones are small', () =
   expect(activity?.streamedBytes).toBe(60 * 500);
 });
 
+test.for([
+  ['one for each revision', 60, 10, 0],
+  ['six for each transaction', 10, 60, 0],
+  ['old ones in few messages', 2, 10, 58 * 1.5 * 1024 ** 2],
+] as const)('events that are %s', ([, messages, puts, bytes]) => {
+  const metrics = {
+    etcd_debugging_mvcc_events_total: 60,
+    etcd_mvcc_put_total: puts,
+    etcd_debugging_mvcc_current_revision: 10,
+    'grpc_server_msg_sent_total{grpc_method="Watch"}': messages,
+  };
+  const activity = activityBetween({ atMs: 0, metrics: {} }, { atMs: 1000, metrics }, []);
+  expect(activity?.streamedBytes).toBe(bytes);
+});
+
 test('times the commits of the database', () => {
   const metrics = { 'etcd_disk_backend_commit_duration_seconds_bucket{le="0.2"}': 30 };
   const activity = activityBetween({ atMs: 0, metrics: {} }, { atMs: 1000, metrics }, []);

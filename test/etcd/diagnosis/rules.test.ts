@@ -106,6 +106,19 @@ const cutFollowers: Partial<ClusterState> = {
   ),
 };
 
+test.for(['starved-cpu', 'slow-disk', 'slow-network'] as const)(
+  '%s says why it has no member to look at',
+  (name) => {
+    const heavy = all(doing({ sentBytes: 5e9, cores: 0.9, slowRequests: 50 }));
+    expect(rules[name]({ ...healthy, ...heavy })).toEqual({
+      unseen: expect.stringContaining('slow for another reason'),
+    });
+    expect(rules[name]({ ...healthy, ...all({ activity: undefined }) })).toEqual({
+      unseen: expect.stringContaining('no `--quick`'),
+    });
+  },
+);
+
 test('tools that add members themselves get no `member add`', () => {
   const down = { ...healthy, ...m2({ id: undefined, unhealthy: 'down' }) };
   const rename = <T extends { readonly name: string }>(each: T): T =>

@@ -5,7 +5,7 @@ import {
   median,
   outliers,
   slowMember,
-  unwatched,
+  noneLeft,
   wasSilent,
   type Watched,
   watchedIn,
@@ -39,7 +39,7 @@ export const slowDisk: Rule = (state) => {
     heavyRequests(state),
     alwaysStarved(state),
   );
-  if (watched.length === 0) return unwatched;
+  if (watched.length === 0) return noneLeft(state);
   const usual = alwaysSlow(state, watched);
   if ('problems' in usual) return usual;
   const problems = watched.flatMap(({ name, activity }) => {

@@ -9,7 +9,7 @@ import {
   outliers,
   slowerThanTold,
   slowMember,
-  unwatched,
+  noneLeft,
   type Watched,
   watchedIn,
 } from '../compare-members.ts';
@@ -33,7 +33,7 @@ export const slowNetwork: Rule = (state) => {
     heavyRequests(state),
     alwaysStarved(state),
   );
-  if (watched.length === 0) return unwatched;
+  if (watched.length === 0) return noneLeft(state);
   const links = linksIn(state);
   const nearest = ({ name }: Watched): number => {
     const own = links.filter(({ ends }) => ends.includes(name)).map((link) => msNow(state, link));

@@ -4,7 +4,7 @@ import {
   median,
   outliers,
   slowMember,
-  unwatched,
+  noneLeft,
   wasSilent,
   watchedIn,
 } from '../compare-members.ts';
@@ -53,7 +53,7 @@ export const starvedCpu: Rule = (state) => {
 /** A member without CPU time answers late even what it knows by heart. Unlike stalls, that also explains slow syncs and round trips. */
 export const alwaysStarved: Rule = (state) => {
   const watched = watchedIn(state, defragmentation(state), heavyRequests(state));
-  if (watched.length === 0) return unwatched;
+  if (watched.length === 0) return noneLeft(state);
   const limited = watched
     .filter(({ activity: { throttled = 0 } }) => throttled > mostThrottled)
     .map(({ name, activity: { throttled = 0 } }) =>
