@@ -94,7 +94,9 @@ test.concurrent.for([
 ] as const)('follows links and `cd` to the data in %s, with %j', async ([folder, mounts, why]) => {
   const db = `${folder}/member/snap/db`;
   const line = `install -D /dev/null ${db}; exec ./etcd -c "$wait" --data-dir=${folder} 9<${db}`;
-  const { members } = await startedBy(line, '', mounts);
+  // As in BusyBox.
+  const oneLink = `echo '[ $# = 1 ] || [ $1 = -f ] && /bin/readlink "$@"' | install -D /dev/stdin /usr/local/bin/readlink && `;
+  const { members } = await startedBy(line, oneLink, mounts);
   expect(members[0]?.lacks.stop).toEqual(why && expect.stringContaining(why));
 });
 
