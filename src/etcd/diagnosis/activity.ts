@@ -48,12 +48,10 @@ export function activityBetween(
     (2 * grown('etcd_debugging_mvcc_total_put_size_in_bytes')) / puts,
     now('etcd_mvcc_db_total_size_in_use_in_bytes') / Math.max(1, versions),
   );
-  // A watch that is up to date gets one message for each revision. Any more events are old ones, of unknown size.
+  // A watch that is up to date gets one message for each revision. Any more events may be old ones, of unknown size.
   const events = grown('etcd_debugging_mvcc_events_total');
-  const perRevision =
-    (puts + grown('etcd_mvcc_delete_total')) / Math.max(1, grown(currentRevision));
   const messages = grown('grpc_server_msg_sent_total', '="Watch"') || Infinity;
-  const oldEvents = Math.max(0, events - messages * Math.max(1, perRevision));
+  const oldEvents = Math.max(0, events - messages);
   const syncs = bucketsBetween('etcd_disk_wal_fsync_duration_seconds', earlier, later);
   const commits = bucketsBetween('etcd_disk_backend_commit_duration_seconds', earlier, later);
   const defragmenting = now('etcd_disk_defrag_inflight');

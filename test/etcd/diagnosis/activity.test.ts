@@ -57,7 +57,7 @@ test('events may be as large as stored values, even if new ones are small', () =
 
 test.for([
   ['one for each revision', 60, 10, 0],
-  ['six for each transaction', 10, 60, 0],
+  ['perhaps old, beside transactions of six', 10, 60, 50 * 1.5 * 1024 ** 2],
   ['old ones in few messages', 2, 10, 58 * 1.5 * 1024 ** 2],
 ] as const)('events that are %s', ([, messages, puts, bytes]) => {
   const metrics = {
