@@ -84,15 +84,16 @@ async function sampleTimes(
 ): Promise<number[]> {
   const reads = withoutBaselines(readsOf(expr, moment), recorded);
   const ofSelectors = reads.map(async (read) => {
-    const { selector, at } = read;
+    const { selector } = read;
     if (isAlerts(selector)) {
       // It may stand for hundreds of rules, so the scrapes of their jobs count, not the series of each.
       const scraped = scrapedReads(read, recorded);
       const oldest = oldestOf(scraped);
       return oldest === -Infinity ? [oldest] : [oldest, await jobsScrapedAt(prometheus, scraped)];
     }
-    const own = await valuesOf(prometheus, `min(timestamp(${selector}))`, at);
     const rules = rulesBehind(selector, recorded);
+    const at = rules.length === 0 ? await storedUntil(prometheus, [read]) : read.at;
+    const own = await valuesOf(prometheus, `min(timestamp(${selector}))`, at);
     if (rules.some(({ isUnevaluated }) => isUnevaluated)) return [-Infinity];
     const others = recorded.filter((rule) => !rules.includes(rule));
     const sources = rules.map((rule) => {
@@ -168,8 +169,19 @@ function lastRun({ evaluatedAt, interval, offset }: Rule, reader: Moment): Momen
   return { ranAt, at: ranAt - offset };
 }
 
+const jobsScrapedAt = async (prometheus: string, reads: readonly Read[]): Promise<number> =>
+  scrapedAt(prometheus, ofJobsIn(reads), await storedUntil(prometheus, reads));
+
+/** A sample has the time at which its scrape began, but a rule that ran before the scrape ended did not see it. */
+async function storedUntil(prometheus: string, reads: readonly Read[]): Promise<number> {
+  const [at, ranAt] = [oldestOf(reads), Math.min(...reads.map((read) => read.ranAt))];
+  const began = 'timestamp(scrape_duration_seconds)';
+  const running = `min(${began} and ${began} + scrape_duration_seconds > ${ranAt}${ofJobsIn(reads)})`;
+  return Math.min(at, ...(await valuesOf(prometheus, running, at)).map((time) => time - 0.001));
+}
+
 /** Any target may have the series of a selector that names no job, or a job that is federated or pushed. */
-function jobsScrapedAt(prometheus: string, reads: readonly Read[]): Promise<number> {
+function ofJobsIn(reads: readonly Read[]): string {
   const jobs = reads.map(({ selector }) =>
     matchersOf(selector)
       .filter(({ label }) => label === 'job')
@@ -177,8 +189,7 @@ function jobsScrapedAt(prometheus: string, reads: readonly Read[]): Promise<numb
       .join(','),
   );
   const targets = [...new Set(jobs)].map((job) => `up{${job}} or (up unless on () up{${job}})`);
-  const ofJobs = jobs.includes('') ? '' : ` and (${targets.join(' or ')})`;
-  return scrapedAt(prometheus, ofJobs, oldestOf(reads));
+  return jobs.includes('') ? '' : ` and (${targets.join(' or ')})`;
 }
 
 /** A range such as `[5m]` still has series that have ended. Only a scrape of their jobs shows that they are not just unreachable. */

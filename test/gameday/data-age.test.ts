@@ -100,6 +100,12 @@ test.for([
 test.for([
   ['has seen the last scrape', { query: 'fresh == 0', ...evaluated(995) }, {}, 10_000],
   ['has not seen the last scrape', { query: 'fresh == 0', ...evaluated(985) }, {}, 70_000],
+  [
+    'ran during the last scrape',
+    { query: 'fresh == 0', ...evaluated(995) },
+    { 'scrape_duration_seconds > 995)': 990 },
+    70_000,
+  ],
   ['has seen a recording rule', { query: 'often:high', ...evaluated(995) }, {}, 30_000],
   ['ran before its recording rule', { query: 'often:high', ...evaluated(965) }, {}, 90_000],
   ['was never evaluated', { query: 'fresh == 0', health: 'unknown' }, {}, Infinity],
