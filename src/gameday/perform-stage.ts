@@ -2,11 +2,12 @@ import { accessSync, constants } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import {
   type Identity,
+  newerWithoutManifest,
   newestBackup,
   newestOf,
   oldestBackupMs,
 } from '../backup/take/newest-backup.ts';
-import { backupsIn, type KeptBackup, withoutManifest } from '../backup/take/rotate.ts';
+import { backupsIn, type KeptBackup } from '../backup/take/rotate.ts';
 import { type IdentifiedMember, identifyMembers } from '../cluster/attached/identify-members.ts';
 import { readHealth } from '../cluster/health.ts';
 import { openClient } from '../etcd/client.ts';
@@ -195,11 +196,13 @@ export async function requireNewest(
 ): Promise<KeptBackup> {
   const backups = await backupsIn(folder).catch(() => []);
   const found = await backupToRehearse(backups, cluster, isOwn);
-  if (found === undefined)
+  if (found === undefined) {
+    await refuseUnknown(folder, backups);
     throw new DrillError(
-      `There is no complete backup of this cluster in ${folder}. Take one, or let an earlier stage do it.`,
+      `There is no complete backup of this cluster in ${folder}. Take one with \`drill backup\`, or let an earlier stage do it.`,
       exitCode.violated,
     );
+  }
   const { clusterId, takenAt } = found.manifest;
   const newer = backups.filter(
     ({ manifest }) =>
@@ -217,14 +220,21 @@ export async function requireNewest(
       `The newest backup, ${unfit.path}, ${unfit.manifest.survivor ? 'is of a survivor and may lack writes. Take a new one' : `has a time that lies in the future (${unfit.manifest.takenAt}). Correct the clock, or move this file away`}.`,
       exitCode.inconclusive,
     );
-  // Names begin with the time.
-  const unknown = (await withoutManifest(folder, backups)).find((path) => path > found.path);
+  await refuseUnknown(folder, backups, found);
+  return found;
+}
+
+async function refuseUnknown(
+  folder: string,
+  backups: readonly KeptBackup[],
+  newest?: KeptBackup,
+): Promise<void> {
+  const unknown = await newerWithoutManifest(folder, backups, newest);
   if (unknown !== undefined)
     throw new DrillError(
-      `${unknown} has no valid manifest, and may be the newest backup of this cluster. Take a new one, or move this file away.`,
+      `${unknown} has no valid manifest, and may be the newest backup of this cluster. Take a new one with \`drill backup\`, or move this file away. \`drill rehearse\` also tries files without a manifest.`,
       exitCode.inconclusive,
     );
-  return found;
 }
 
 /** What tells which backups are of a cluster; without members, none is. */

@@ -1,4 +1,4 @@
-import { rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { rmSync, truncateSync, utimesSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { openSnapshot } from '../../src/backup/snapshot/open-snapshot.ts';
@@ -239,6 +239,35 @@ test.for<[string, string, (folder: string) => unknown]>([
     state,
     result: expect.stringMatching(`20260103.*${why}`) as string,
   });
+});
+
+test.for([
+  ['is the only file', undefined, 'inconclusive'],
+  ['is newer', 1, 'inconclusive'],
+  ['is older', -1, 'rehearsed'],
+  ['is a newer copy of the backup', 1, 'rehearsed'],
+] as const)('a snapshot of etcdctl %s', async ([kind, laterBy, outcome]) => {
+  using folder = temporaryFolder();
+  const bytes = goldenSnapshot();
+  const other = written(
+    folder.path,
+    kind.includes('copy') ? bytes : Buffer.alloc(bytes.length),
+    'snapshot.db',
+  );
+  if (laterBy !== undefined) {
+    const own = keep(folder.path, 2, bytes.length, { sha256: bytes.subarray(-32).toString('hex') });
+    writeFileSync(own, bytes);
+    utimesSync(own, 100, 100);
+    utimesSync(other, 100, 100 + laterBy);
+  }
+  const words = wordsOf({ rehearse: folder.path }, placeIn(folder.path));
+  if (outcome === 'rehearsed')
+    expect(await words).toContainEqual(expect.stringContaining('20260102'));
+  else
+    await expect(words).rejects.toMatchObject({
+      code: 2,
+      message: expect.stringContaining(`${other} has no valid manifest`) as string,
+    });
 });
 
 test('older damage and other clusters do not matter, but the age of the backup does', async () => {

@@ -1,6 +1,9 @@
-import { access, constants } from 'node:fs/promises';
+import { statSync } from 'node:fs';
+import { access, constants, readdir } from 'node:fs/promises';
+import { basename, join } from 'node:path';
 import type { EtcdTarget } from '../../etcd/client.ts';
 import { DrillError } from '../../lib/errors.ts';
+import { openSnapshot } from '../snapshot/open-snapshot.ts';
 import { hasOtherHistory } from './other-history.ts';
 import type { KeptBackup } from './rotate.ts';
 import { verifyBackup } from './verify-backup.ts';
@@ -71,6 +74,36 @@ export async function newestIntactOf(
       cluster,
     );
   }
+}
+
+/** A file that is named like a snapshot, has no valid manifest, and may be newer than `newest`. Copies of that do not count. */
+export async function newerWithoutManifest(
+  folder: string,
+  backups: readonly KeptBackup[],
+  newest: KeptBackup | undefined,
+): Promise<string | undefined> {
+  const names = await readdir(folder).catch(() => []);
+  for (const name of names.filter((each) =>
+    /\.(?:db|snap|snapshot)$|^etcd-snapshot-[\w-]+$/.test(each),
+  )) {
+    const path = join(folder, name);
+    if (backups.every((backup) => backup.path !== path) && (await mayBeNewer(path, newest)))
+      return path;
+  }
+  return undefined;
+}
+
+async function mayBeNewer(path: string, newest: KeptBackup | undefined): Promise<boolean> {
+  const file = statSync(path, { throwIfNoEntry: false });
+  if (!file?.isFile() || newest === undefined) return file?.isFile() ?? false;
+  // The names that drill gives begin with the time.
+  if (/^etcd-\w+-r\d+\.db$/.test(basename(path))) return path > newest.path;
+  if (file.mtimeMs <= statSync(newest.path).mtimeMs) return false;
+  const copy =
+    file.size === newest.manifest.sizeBytes
+      ? await openSnapshot(path).catch(() => undefined)
+      : undefined;
+  return copy?.sha256 !== newest.manifest.sha256;
 }
 
 /** drill breaks no external cluster whose newest backup is older. */

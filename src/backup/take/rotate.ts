@@ -170,16 +170,6 @@ export async function backupsIn(folder: string): Promise<KeptBackup[]> {
   return (await Promise.all(read)).flat();
 }
 
-/** The files in a folder that are named like backups, but are not among its `backups`. */
-export const withoutManifest = async (
-  folder: string,
-  backups: readonly KeptBackup[],
-): Promise<string[]> =>
-  (await readdir(folder))
-    .filter((name) => /^etcd-\w+-r\d+\.db$/.test(name))
-    .map((name) => join(folder, name))
-    .filter((path) => backups.every((backup) => backup.path !== path));
-
 /** A file that is not a manifest is not drill's, so rotation ignores it. */
 async function manifestOrNone(path: string): Promise<Manifest | undefined> {
   try {
