@@ -130,6 +130,7 @@ const rulesAnswer = z.object({
       z.object({
         name: z.string().default(''),
         interval: z.number().catch(0),
+        lastEvaluation: z.string().catch(''),
         rules: z.array(
           z.object({
             name: z.string(),

@@ -20,10 +20,21 @@ export async function queryOffsets(
   ]);
   const groups = all.filter(({ name }) => names.includes(name));
   const measured = await Promise.all(
-    groups.map((group) => measuredOffset(prometheus, group).catch(() => 0)),
+    groups.map(async (group) =>
+      Math.max(global + lagOf(group), await measuredOffset(prometheus, group).catch(() => 0)),
+    ),
   );
   // Groups in different files may have one name.
   return (name) => Math.max(global, ...measured.filter((_, index) => groups[index]?.name === name));
+}
+
+const lastRunOf = (rules: Group['rules']): number =>
+  Math.max(...rules.map(({ lastEvaluation }) => Date.parse(lastEvaluation) / 1000 || 0));
+
+/** Every rule asks about the time at which its group began, however long the rules before it took. */
+function lagOf({ lastEvaluation, rules }: Group): number {
+  const beganAt = Date.parse(lastEvaluation) / 1000;
+  return beganAt > 0 ? Math.max(0, lastRunOf(rules) - beganAt) : 0;
 }
 
 const configAnswer = z.object({ data: z.object({ yaml: z.string() }) });
@@ -53,6 +64,5 @@ async function measuredOffset(prometheus: string, { rules }: Group): Promise<num
     });
   if (written.length === 0) return 0;
   const { values } = await query(prometheus, written.join(' or '));
-  const ranAt = rules.map(({ lastEvaluation }) => Date.parse(lastEvaluation) / 1000 || 0);
-  return values.length === 0 ? 0 : Math.max(...ranAt) - Math.max(...values);
+  return values.length === 0 ? 0 : lastRunOf(rules) - Math.max(...values);
 }

@@ -31,7 +31,7 @@ async function ageOf(
   condition: Condition,
   rule = {},
   others: Record<string, number> = {},
-  { yaml = '', more = [] as object[] } = {},
+  { yaml = '', more = [] as object[], group = {} } = {},
 ) {
   await using server = createServer(({ url = '' }, response) => {
     const { searchParams } = new URL(url, 'http://localhost');
@@ -46,7 +46,11 @@ async function ageOf(
     ];
     const result = values.map((value) => ({ value: [0, `${value}`] }));
     const groups = [
-      { interval: 60, rules: [...recorded, { name: 'Errors', query: 'errors > 0', ...rule }] },
+      {
+        ...group,
+        interval: 60,
+        rules: [...recorded, { name: 'Errors', query: 'errors > 0', ...rule }],
+      },
       { name: 'more', interval: 60, rules: more },
     ];
     response.end(JSON.stringify({ data: url.includes('rules') ? { groups } : { result, yaml } }));
@@ -179,3 +183,14 @@ test.for([
   const scrapes = { [anyJob]: 710, 'up == 1 and (up{job="etcd"}': 995 };
   expect(await ageOf(condition, { query, ...evaluated(999) }, scrapes)).toBe(ageMs);
 });
+
+test.for([
+  [997, 10_000],
+  [989, 70_000],
+] as const)(
+  'a rule sees only what was scraped before its group began, at %d',
+  async ([at, ageMs]) => {
+    const rule = { query: 'fresh == 0', ...evaluated(998) };
+    expect(await ageOf({ alert: 'Errors' }, rule, {}, { group: evaluated(at) })).toBe(ageMs);
+  },
+);
