@@ -101,13 +101,30 @@ async function sampleTimes(
       return sampleTimes(prometheus, rule.expr, others, { ...run, at: Math.min(...own, run.at) });
     });
     const ended = own.length + sources.length === 0 ? await endedAt(prometheus, selector, at) : [];
-    return [...own, ...ended, ...(await Promise.all(sources)).flat()];
+    const young = comparesSamples.test(expr)
+      ? await beforeFirstSample(prometheus, { ...read, at })
+      : [];
+    return [...own, ...ended, ...young, ...(await Promise.all(sources)).flat()];
   });
   const times = (await Promise.all(ofSelectors)).flat();
   if (times.length > 0 || reads.length === 0) return times;
   // A counter of failures may never have existed on a healthy cluster.
   return [await jobsScrapedAt(prometheus, reads)];
 }
+
+const comparesSamples = /\b(?:i?rate|increase|i?delta|deriv|predict_linear|changes|resets)\s*\(/;
+
+/** A counter of errors begins with the first error, and `rate` sees it only from its second sample on. */
+async function beforeFirstSample(prometheus: string, read: Read): Promise<number[]> {
+  const { selector, at } = read;
+  const single = `min(timestamp(${selector}) and count_over_time(${selector}[10m]) == 1)`;
+  const [first] = await valuesOf(prometheus, single, at);
+  return first === undefined
+    ? []
+    : [await jobsScrapedAt(prometheus, [{ ...read, at: justBefore(first) }])];
+}
+
+const justBefore = (seconds: number): number => seconds - 0.001;
 
 /** A read, with those of its rules in place of one of a recorded series. */
 function scrapedReads(read: Read, recorded: readonly Rule[]): Read[] {
@@ -177,7 +194,7 @@ async function storedUntil(prometheus: string, reads: readonly Read[]): Promise<
   const [at, ranAt] = [oldestOf(reads), Math.min(...reads.map((read) => read.ranAt))];
   const began = 'timestamp(scrape_duration_seconds)';
   const running = `min(${began} and ${began} + scrape_duration_seconds > ${ranAt}${ofJobsIn(reads)})`;
-  return Math.min(at, ...(await valuesOf(prometheus, running, at)).map((time) => time - 0.001));
+  return Math.min(at, ...(await valuesOf(prometheus, running, at)).map(justBefore));
 }
 
 /** Any target may have the series of a selector that names no job, or a job that is federated or pushed. */

@@ -37,7 +37,8 @@ async function ageOf(
     const { searchParams } = new URL(url, 'http://localhost');
     const asked = `${searchParams.get('query')}$`;
     const at = Number(searchParams.get('time') ?? now);
-    const [, pick, metric = ''] = /^(min|max)\(timestamp\(([\w:]+)/.exec(asked) ?? [];
+    const [, pick, metric = ''] =
+      /^(min|max)\(timestamp\(([\w:]+)(?!.*count_over_time)/.exec(asked) ?? [];
     const times = (samples[metric] ?? []).flatMap((all) => all.findLast((t) => t <= at) ?? []);
     const values = [
       ...(times.length > 0 ? [Math[pick === 'min' ? 'min' : 'max'](...times)] : []),
@@ -194,3 +195,11 @@ test.for([
     expect(await ageOf({ alert: 'Errors' }, rule, {}, { group: evaluated(at) })).toBe(ageMs);
   },
 );
+
+test.for([
+  ['rate(fresh[1m])', { count_over_time: 990, [anyJob]: 975 }, 25_000],
+  ['rate(fresh[1m])', { [anyJob]: 975 }, 10_000],
+  ['fresh', { count_over_time: 990, [anyJob]: 975 }, 10_000],
+] as const)('%s needs a second sample of a new series: %j', async ([query, others, ageMs]) => {
+  expect(await ageOf({ query }, {}, others)).toBe(ageMs);
+});
