@@ -63,6 +63,7 @@ async function follow(
   let answeredMs = clock.nowMs();
   /** The look back takes time, too, which the next one covers. */
   let coveredMs = answeredMs;
+  let looksAgain = condition.query !== undefined && plan.hypothesis.includes(condition);
   for (let isLast = false; !isLast;) {
     isLast = signal.aborted;
     const t = clock.nowMs();
@@ -75,9 +76,14 @@ async function follow(
     const reading = await readTwice(ask, context);
     const [blindMs, backMs] = [clock.nowMs() - answeredMs, clock.nowMs() - coveredMs];
     coveredMs = clock.nowMs();
-    if (condition.prometheus && reading.state !== 'broken')
-      for (const each of await missed(condition, blindMs, backMs, context)) onReading(each);
-    onReading(reading);
+    const past =
+      condition.prometheus && reading.state !== 'broken'
+        ? await missed(condition, blindMs, backMs, context)
+        : [];
+    looksAgain &&= [...past, reading].every(({ state }) => state !== 'broken');
+    if (isLast && looksAgain)
+      past.push(...(await hidden(condition, clock.nowMs() - firstMs, context)));
+    for (const each of [...past, reading]) onReading(each);
     answeredMs = clock.nowMs();
     sinceMs = t;
     if (!isLast) await clock.sleep(lookEveryMs, signal);
@@ -101,6 +107,17 @@ async function missed(
   if (wrong === undefined) return [];
   const value = condition.alert ? 'firing' : wrong.value;
   return [wrong.state === 'broken' ? { state: 'broken', value } : unknown];
+}
+
+/** A scrape that times out is stored at its end, so the next one may replace its sample before anybody asks. */
+async function hidden(
+  condition: Condition,
+  backMs: number,
+  context: StageContext,
+): Promise<Reading[]> {
+  const past = backMs < lookEveryMs ? [] : overTime(condition, backMs);
+  const readings = await Promise.all(past.map((each) => context.read(each, context.clock.nowMs())));
+  return readings.filter(({ state }) => state === 'broken').slice(0, 1);
 }
 
 /** Conditions that are broken if this one was at some moment of the last `backMs`. */

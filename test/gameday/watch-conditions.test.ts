@@ -26,7 +26,7 @@ test.for([
 });
 
 /** Every answer is "holds", except the one to the query `past`. */
-function stalling(plan: object, past: string, answer: Reading) {
+function stalling(plan: object, past: string, answer: Reading, stalledMs = 9500) {
   const [ended, stop] = [new AbortController(), new AbortController()];
   let nowMs = 0;
   const context = {
@@ -38,7 +38,7 @@ function stalling(plan: object, past: string, answer: Reading) {
     clock: {
       nowMs: () => nowMs,
       async sleep() {
-        if (!ended.signal.aborted) nowMs += 9500;
+        if (!ended.signal.aborted) nowMs += stalledMs;
         ended.abort();
       },
     },
@@ -87,3 +87,21 @@ test('the time for looking back is no time without an answer, and is looked at, 
   expect(await watchHypothesis(context, ended.signal, 0)).toEqual([]);
   expect(ranges.slice(0, 2)).toEqual(['[8s]', '[16s]']);
 });
+
+test.for([
+  ['broken', 1],
+  ['holds', 0],
+  ['no data', 0],
+] as const)(
+  'a last look at the whole stage finds what no answer showed: %s',
+  async ([state, lapses]) => {
+    const past = leastUp.replace('9s', '2s');
+    const { context, signal } = stalling(
+      { hypothesis: [allUp] },
+      past,
+      { state, value: '2' },
+      2000,
+    );
+    expect(await watchHypothesis(context, signal, 0)).toHaveLength(lapses);
+  },
+);
