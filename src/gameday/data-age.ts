@@ -104,7 +104,9 @@ async function sampleTimes(
     const young = comparesSamples.test(expr)
       ? await beforeFirstSample(prometheus, { ...read, at })
       : [];
-    return [...own, ...ended, ...young, ...(await Promise.all(sources)).flat()];
+    const peers =
+      own.length > 0 && rules.length === 0 ? await peersScrapedAt(prometheus, selector, at) : [];
+    return [...own, ...ended, ...young, ...peers, ...(await Promise.all(sources)).flat()];
   });
   const times = (await Promise.all(ofSelectors)).flat();
   if (times.length > 0 || reads.length === 0) return times;
@@ -199,14 +201,26 @@ async function storedUntil(prometheus: string, reads: readonly Read[]): Promise<
 
 /** Any target may have the series of a selector that names no job, or a job that is federated or pushed. */
 function ofJobsIn(reads: readonly Read[]): string {
-  const jobs = reads.map(({ selector }) =>
-    matchersOf(selector)
-      .filter(({ label }) => label === 'job')
-      .map(matcherText)
-      .join(','),
-  );
+  const jobs = reads.map(({ selector }) => jobOf(selector));
   const targets = [...new Set(jobs)].map((job) => `up{${job}} or (up unless on () up{${job}})`);
   return jobs.includes('') ? '' : ` and (${targets.join(' or ')})`;
+}
+
+const jobOf = (selector: string): string =>
+  matchersOf(selector)
+    .filter(({ label }) => label === 'job')
+    .map(matcherText)
+    .join(',');
+
+/** A target that lacks a series of its job may have it at its next scrape. A job that is pushed has no targets. */
+async function peersScrapedAt(prometheus: string, selector: string, at: number): Promise<number[]> {
+  const job = jobOf(selector);
+  const oldest = await scrapedAt(
+    prometheus,
+    job ? ` and up{${job}}` : ` and on (job) ${selector}`,
+    at,
+  );
+  return oldest === -Infinity ? [] : [oldest];
 }
 
 /** A range such as `[5m]` still has series that have ended. Only a scrape of their jobs shows that they are not just unreachable. */

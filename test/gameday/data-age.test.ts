@@ -203,3 +203,14 @@ test.for([
 ] as const)('%s needs a second sample of a new series: %j', async ([query, others, ageMs]) => {
   expect(await ageOf({ query }, {}, others)).toBe(ageMs);
 });
+
+test.for([
+  ['fresh{job="app",code="500"}', 'up == 1 and up{job="app"})', 40_000],
+  ['fresh{code="500"}', 'up == 1 and on (job) fresh{code="500"})', 40_000],
+  ['fresh{job="app"}', anyJob, 10_000],
+] as const)(
+  '%s waits for the targets of its job that lack it: %s',
+  async ([query, asked, ageMs]) => {
+    expect(await ageOf({ query }, {}, { [asked]: 960 })).toBe(ageMs);
+  },
+);
