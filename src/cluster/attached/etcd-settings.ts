@@ -29,6 +29,10 @@ export const printFile = (path: string): string =>
   `ls ${quoted(path)} >/dev/null &&
 { ${changed}; echo $(changed ${quoted(path)} 2>/dev/null) && cat ${quoted(path)}; }`;
 
+/** Prints the paths of the open files in a folder of /proc. The `readlink` of BusyBox takes only one link. */
+export const openFiles = (folder: string): string =>
+  `{ readlink ${folder}/fd/* || for fd in ${folder}/fd/*; do [ ! -f $fd ] || readlink $fd; done; } 2>/dev/null`;
+
 export function parseFile(printed: string): Pick<EtcdInvocation, 'file' | 'fileChangedAtMs'> {
   const [, times = '', text = ''] = /^([^\n]*)\n(.*)$/s.exec(printed) ?? [];
   const fileChangedAtMs = changedAtMs(times);

@@ -6,7 +6,13 @@ import { quoted } from '../../lib/advice.ts';
 import { DrillError, explained } from '../../lib/errors.ts';
 import { hostIn } from '../../lib/own-address.ts';
 import type { Session } from '../session.ts';
-import { type EtcdInvocation, parseFile, printFile, settingOf } from './etcd-settings.ts';
+import {
+  type EtcdInvocation,
+  openFiles,
+  parseFile,
+  printFile,
+  settingOf,
+} from './etcd-settings.ts';
 import {
   boundUnitsOf,
   findKubelet,
@@ -63,7 +69,7 @@ export interface HostEtcd {
 const findProcesses = `pgrep -x '${etcdNames}|k3s-server' 2>/dev/null`;
 
 /** A gateway, a proxy, and k3s without etcd have no database. */
-const folderOf = `readlink /proc/$pid/fd/* 2>/dev/null | sed -n 's,/member/snap/db$,,p' | head -n 1`;
+const folderOf = `${openFiles('/proc/$pid')} | sed -n 's,/member/snap/db$,,p' | head -n 1`;
 
 /** An etcd in a container may have the same path for its data. */
 const hasHostNetwork = '[ "$(readlink /proc/$pid/ns/net)" = "$(readlink /proc/self/ns/net)" ]';
@@ -91,7 +97,7 @@ for pid in $(${findProcesses}); do
   echo "cwd $(readlink /proc/$pid/cwd)"
   data=$(${folderOf})
   [ -z "$data" ] || echo "folder $data"
-  readlink /proc/$pid/fd/* 2>/dev/null | sed -n 's,\\(.*\\)/[^/]*\\.wal$,wal \\1,p' | head -n 1
+  ${openFiles('/proc/$pid')} | sed -n 's,\\(.*\\)/[^/]*\\.wal$,wal \\1,p' | head -n 1
   ${hasHostNetwork} || echo 'network other'
   unit=$(sed -n 's,.*/\\([^/]*\\.service\\)$,\\1,p' /proc/$pid/cgroup | head -n 1)
   if controls "$unit" $pid; then

@@ -3,7 +3,13 @@ import { text } from 'node:stream/consumers';
 import { finished } from 'node:stream/promises';
 import type Docker from 'dockerode';
 import { quoted } from '../../lib/advice.ts';
-import { type EtcdInvocation, parseFile, printFile, settingOf } from './etcd-settings.ts';
+import {
+  type EtcdInvocation,
+  openFiles,
+  parseFile,
+  printFile,
+  settingOf,
+} from './etcd-settings.ts';
 import { changed, changedAtMs, forces, scriptsChanged } from './file-times.ts';
 
 /** Prints the id and the owner of each etcd process. */
@@ -26,15 +32,12 @@ async function besideEtcd(container: Docker.Container) {
   return (script: string) => outputOf(container, `cd ${folder} && ${script}`, owner);
 }
 
-/** The `readlink` of BusyBox takes only one link. */
-const openFiles = 'for fd in fd/*; do [ ! -f $fd ] || readlink $fd; done';
-
 /** The folders of etcd's open database and log, and where the links in `paths` lead. */
 export async function readRealPaths(container: Docker.Container, paths: readonly string[]) {
   const run = await besideEtcd(container);
   const resolve = paths.map((path) => `echo "$(readlink -f ${quoted(path)})"; `).join('');
   const printed = await run(
-    `{ ${resolve}${openFiles} | sed -n 's,/member/snap/db$,,p; s,/[^/]*\\.wal$,,p' | sort -u; }`,
+    `{ ${resolve}${openFiles('.')} | sed -n 's,/member/snap/db$,,p; s,/[^/]*\\.wal$,,p' | sort -u; }`,
   );
   const lines = printed.split('\n');
   const folders = lines.slice(paths.length, -1);

@@ -488,3 +488,12 @@ until grep -qx sleep /proc/$own/comm; do sleep 0.01; done
 pgrep() { command pgrep -P $$ "$@"; }; ${findKubelet}`;
   expect(spawnSync('bash', ['-c', script])).toMatchObject({ status });
 });
+
+test('finds etcd with a `readlink` that takes one link, like that of BusyBox', () => {
+  const script = `folder=$(mktemp -d); trap 'rm -r $folder' EXIT
+mkdir -p $folder/member/snap; exec 9>$folder/member/snap/db; echo $$
+pgrep() { echo $$; }
+readlink() { [ $# = 1 ] && command readlink "$1" | sed "s,^$folder,/data,"; }
+${pidOf({ processName: 'etcd', folder: '/data' } as HostEtcd)}`;
+  expect(spawnSync('sh', ['-c', script], { encoding: 'utf8' }).stdout).toMatch(/^(\d+\n)\1$/);
+});
