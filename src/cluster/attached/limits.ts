@@ -85,24 +85,34 @@ export function lacksOfSettings(now: EtcdInvocation, size: number, next = now): 
   return { stop: why, start: why };
 }
 
-/**
- * Why the member in a container, with its data in `folders`, would not come back after it has exited. `unheld` are the
- * volumes in memory that no other container keeps mounted, and `links` tells where the paths of mounts lead.
- */
-export function whyNotStop(
-  { Config: { Labels, WorkingDir }, HostConfig, Mounts }: Docker.ContainerInspectInfo,
-  folders: readonly string[],
-  unheld: readonly string[] = [],
-  links?: ReadonlyMap<string, string>,
-): string | undefined {
+/** Why a container would not be there any more after it has exited. */
+export function whyRemoved({
+  Config: { Labels },
+  HostConfig,
+}: Docker.ContainerInspectInfo): string | undefined {
   if (Labels['com.docker.swarm.task.id']) return 'Swarm would replace its container';
   if (Labels['io.kubernetes.pod.name']) return 'Kubernetes would replace its container';
   if (HostConfig.AutoRemove)
     return 'Docker would remove its container, because it was started with `docker run --rm`';
+  return undefined;
+}
+
+/**
+ * Why a restart would empty the `folders` of a container. `unheld` are the volumes in memory that no other container keeps
+ * mounted, `links` tells where the paths of mounts lead, and `root` what happens to files outside of all mounts.
+ */
+export function whyEmptied(
+  { Config: { WorkingDir }, HostConfig, Mounts }: Docker.ContainerInspectInfo,
+  folders: readonly string[],
+  unheld: readonly string[] = [],
+  links?: ReadonlyMap<string, string>,
+  root?: string,
+): string | undefined {
   const tmpfs = 'on a tmpfs, which a restart would empty';
   const volume =
     'in a tmpfs volume, which a restart would empty. Keep it mounted in a container that is not a member';
   const mounts = [
+    { path: '/', ...(root && { lost: root }) },
     // Docker does not list its own: `/dev`, with `/dev/shm` unless that is the host's.
     ...['/dev', ...Object.keys(HostConfig.Tmpfs ?? {})].map((path) => ({ path, lost: tmpfs })),
     ...(HostConfig.IpcMode === 'host' ? [{ path: '/dev/shm' }] : []),

@@ -6,6 +6,7 @@ import { checkedValues } from '../../etcd/upgrade/rules/wrong-types.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';
 import { readClusterFile } from './cluster-file.ts';
+import { findData } from './container-data.ts';
 import { type EtcdInvocation, namesIn, settingOf } from './etcd-settings.ts';
 import { inspectMember } from './find-containers.ts';
 import { etcdOf, findHostEtcds, pidOf } from './host-etcd.ts';
@@ -131,6 +132,7 @@ export async function machineOf(
     hasOwnNetwork: inspected.HostConfig.NetworkMode !== 'host',
     startedAtMs: Date.parse(inspected.State.StartedAt),
     ...factsOf(invocation),
+    ...(await findData(engine, inspected, invocation, [{ container }])),
     async readCpu() {
       const stats = await engine.docker
         .getContainer(container)
@@ -169,6 +171,7 @@ async function onHost(host: string, info: MemberInfo): Promise<Machine> {
       host,
       ...factsOf(etcd.invocation),
       ...etcd.starts,
+      ...(etcd.lost !== undefined && { lost: etcd.lost }),
       // The flags of k3s are not for its etcd, whose file it writes after its own start.
       ...(isK3s(etcd) && { flags: [], fileChangedAtMs: 0 }),
       readCpu: async () => periodsIn((await session.run(cpuStatOf(pidOf(etcd)))).stdout),

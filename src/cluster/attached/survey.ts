@@ -1,13 +1,14 @@
 import type Docker from 'dockerode';
 import { connectEngine } from '../../docker/connect-engine.ts';
 import { docker } from '../../docker/docker-errors.ts';
-import { type Announce, type Engine, labels } from '../../docker/engine.ts';
+import type { Announce } from '../../docker/engine.ts';
 import { ensureToolbox } from '../../docker/images/ensure-toolbox.ts';
 import { runOnce } from '../../docker/run-once.ts';
 import { isAfterStart } from '../../etcd/diagnosis/edited.ts';
 import { allSettled } from '../../lib/all-settled.ts';
 import { confined } from '../pods/confined.ts';
-import { type EtcdInvocation, namesEtcd, settingOf } from './etcd-settings.ts';
+import { findData } from './container-data.ts';
+import { type EtcdInvocation, namesEtcd } from './etcd-settings.ts';
 import { etcdOf, findHostEtcds } from './host-etcd.ts';
 import { isK3s, serviceOf } from './host-service.ts';
 import type { IdentifiedMember } from './identify-members.ts';
@@ -18,13 +19,13 @@ import {
   lacksOfFirewall,
   lacksOfHost,
   lacksOfSettings,
-  whyNotStop,
   whyOthersLoseNetwork,
+  whyRemoved,
 } from './limits.ts';
 import { dataFolderOf, findHostDisk, findOwnDisk } from './own-disk.ts';
 import { type PeerTraffic, peerTrafficOf, peerUrlOf, whyMissPeers } from './peer-address.ts';
 import { invocationOf, readInvocation } from './read-invocation.ts';
-import { readRealPaths, readScriptTimes } from './read-process.ts';
+import { readScriptTimes } from './read-process.ts';
 import { forcedStart, mayStartOtherwise } from './unit-start.ts';
 import { openHostShell } from './ssh.ts';
 
@@ -164,10 +165,10 @@ async function surveyContainer(
   const run = (script: string) => runWith({}, script);
   const invocation = await readInvocation(engine, info);
   const folder = dataFolderOf(invocation);
-  const [disk, traffic, unheld, hasNamesake] = await allSettled([
+  const [disk, traffic, data, hasNamesake] = await allSettled([
     findOwnDisk({ run }, folder),
     peerTrafficOf({ run }, peerUrl),
-    docker(engine, `inspect the volumes of ${id}`, () => unheldVolumes(engine, info, members)),
+    findData(engine, info, invocation, members),
     info.State.Running
       ? runWith({ PidMode: `container:${info.Id}` }, ownsEveryEtcd(info)).then(
           ({ code }) => code !== 0,
@@ -175,17 +176,7 @@ async function surveyContainer(
       : Promise.resolve(false),
   ]);
   const namesake = 'its container shares its processes with another etcd';
-  const mounts = [
-    ...Object.keys(info.HostConfig.Tmpfs ?? {}),
-    ...info.Mounts.map(({ Destination }) => Destination),
-  ];
-  // Without a shell, only the flags tell where the data is.
-  const real = await readRealPaths(container, mounts).catch(() => undefined);
-  const folders = [folder, settingOf(invocation, 'wal-dir') || folder];
-  const lost =
-    whyNotStop(info, folders, unheld) ??
-    (real && whyNotStop(info, real.folders, unheld, real.links)) ??
-    (hasNamesake ? namesake : undefined);
+  const lost = whyRemoved(info) ?? data.lost ?? (hasNamesake ? namesake : undefined);
   const startedAtMs = Date.parse(info.State.StartedAt);
   // Without a shell there is no script.
   const scripts = await readScriptTimes(container, invocationOf(info).command).catch(
@@ -217,29 +208,6 @@ async function surveyContainer(
       notice: `drill runs in a container, too: if that is killed, a member that ${info.Name.slice(1)} runs may stay stopped.`,
     }),
   };
-}
-
-/** The volumes in memory that only members and drill keep mounted. Docker empties one when its last container stops. */
-async function unheldVolumes(
-  engine: Engine,
-  { Mounts }: Docker.ContainerInspectInfo,
-  members: readonly IdentifiedMember[],
-): Promise<string[]> {
-  const isHolder = ({ Id, Names, Labels }: Docker.ContainerInfo): boolean =>
-    !['guest', 'probe'].includes(Labels[labels.kind] ?? '') &&
-    !members.some(
-      ({ container }) => container && (Names.includes(`/${container}`) || Id.startsWith(container)),
-    );
-  const unheld = await Promise.all(
-    Mounts.map(async ({ Type, Name = '' }) => {
-      if (Type !== 'volume') return [];
-      const { Options } = await engine.docker.getVolume(Name).inspect();
-      if (!['tmpfs', 'ramfs'].includes(Options?.['type'] ?? '')) return [];
-      const users = await engine.docker.listContainers({ filters: { volume: [Name] } });
-      return users.some(isHolder) ? [] : [Name];
-    }),
-  );
-  return unheld.flat();
 }
 
 /** Fails if a process called etcd, which `pause` would signal, belongs to another container or to the host. */

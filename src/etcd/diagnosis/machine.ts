@@ -3,6 +3,10 @@ export interface Machine extends AsyncDisposable {
   readonly host?: string;
   /** It is a container with its own loopback address. */
   readonly hasOwnNetwork?: boolean;
+  /** Why a restart would empty its data: `its data in … is on a tmpfs, which…` */
+  readonly lost?: string;
+  /** Its data is part of its container. */
+  readonly hasNoVolume?: boolean;
   /** By the names of their flags. */
   readonly settings: Readonly<Record<string, string>>;
   /** Names of the flags and `ETCD_…` variables with which etcd was started. */

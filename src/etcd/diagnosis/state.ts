@@ -143,6 +143,10 @@ const memberState = z.object({
   host: z.string().optional(),
   /** Whether it runs in a container, where a loopback address leads to no other program. */
   hasOwnNetwork: z.boolean().optional(),
+  /** Why a restart would empty its data. */
+  lost: z.string().optional(),
+  /** Whether its data is part of its container. */
+  hasNoVolume: z.boolean().optional(),
   activity: activity.optional(),
   /** Ids of the members that it hears from, read only if one does not answer. */
   peers: texts.optional(),

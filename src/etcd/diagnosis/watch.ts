@@ -26,6 +26,8 @@ export async function watchMember(
     ...(machine.startedAtMs && { startedAtMs: machine.startedAtMs }),
     ...(machine.host && { host: machine.host }),
     ...(machine.hasOwnNetwork && { hasOwnNetwork: true }),
+    ...(machine.lost && { lost: machine.lost }),
+    ...(machine.hasNoVolume && { hasNoVolume: true }),
   };
   const endMs = performance.now() + watchMs;
   // A member that hangs has no metrics either, so nothing waits for them.

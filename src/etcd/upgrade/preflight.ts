@@ -24,10 +24,12 @@ import { skippedMinor } from './rules/skipped-minor.ts';
 import { socketAddresses } from './rules/socket-addresses.ts';
 import { storageVersionPending } from './rules/storage-version.ts';
 import { v2Data } from './rules/v2-data.ts';
+import { volatileData } from './rules/volatile-data.ts';
 import { wrongTypes } from './rules/wrong-types.ts';
 
 /** In the order in which people must act. */
 const rules: readonly Rule[] = [
+  volatileData,
   downgradeNotEnabled,
   downgradeLeftEnabled,
   knownDataLoss,

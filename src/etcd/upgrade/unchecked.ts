@@ -57,6 +57,7 @@ export const uncheckedFacts = (state: ClusterState, to: string): Unchecked[] => 
   ...values(state, to),
   ...editedUnits(state),
   ...editedFiles(state),
+  ...volumes(state),
   ...clientCertificates(state, to),
   ...downgrade(state, to),
   ...hiddenV2Keys(state, to),
@@ -159,6 +160,13 @@ function editedFiles(state: ClusterState): Unchecked[] {
   const edited = editedIn(state, 'fileChangedAtMs');
   const what = `whether ${nameList(edited)} can start with the configuration file, which seems to have changed since the last start`;
   return edited.length === 0 ? [] : [{ name: 'config-file', what, isUsual: false }];
+}
+
+/** The program may also be replaced inside the container. */
+function volumes({ members }: ClusterState): Unchecked[] {
+  const bare = members.filter(({ hasNoVolume }) => hasNoVolume);
+  const what = `whether the data of ${nameList(bare)} survives the change: it is in no volume, so a new container starts without it`;
+  return bare.length === 0 ? [] : [{ name: 'volumes', what, isUsual: true }];
 }
 
 /** 3.3 asks for them only with `--client-cert-auth`. */

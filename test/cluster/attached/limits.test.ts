@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { whyNotStop } from '../../../src/cluster/attached/limits.ts';
+import { whyEmptied, whyRemoved } from '../../../src/cluster/attached/limits.ts';
 
 const volume = { Type: 'volume', Destination: '/srv/etcd' };
 
@@ -17,7 +17,9 @@ test.for([
 ] as const)('a container with %j, %j and data in %s cannot be stopped: %s', (row) => {
   const [HostConfig, Mounts, folder, reason] = row;
   const info = { Config: { Labels: {}, WorkingDir: '/srv' }, HostConfig, Mounts };
-  expect(whyNotStop(info as never, [folder])).toEqual(reason && expect.stringContaining(reason));
+  expect(whyRemoved(info as never) ?? whyEmptied(info as never, [folder])).toEqual(
+    reason && expect.stringContaining(reason),
+  );
 });
 
 const container = {
@@ -27,10 +29,10 @@ const container = {
 } as never;
 
 test('a write-ahead log on a tmpfs does not survive a restart', () => {
-  expect(whyNotStop(container, ['/srv/etcd', '/wal/m1'])).toContain('/wal/m1 is on a tmpfs');
+  expect(whyEmptied(container, ['/srv/etcd', '/wal/m1'])).toContain('/wal/m1 is on a tmpfs');
 });
 
 test('a tmpfs volume that nothing else holds counts only if it has the data', () => {
-  expect(whyNotStop(container, ['/srv/etcd'], ['data'])).toContain('in a tmpfs volume');
-  expect(whyNotStop(container, ['/var/lib/etcd'], ['data'])).toBeUndefined();
+  expect(whyEmptied(container, ['/srv/etcd'], ['data'])).toContain('in a tmpfs volume');
+  expect(whyEmptied(container, ['/var/lib/etcd'], ['data'])).toBeUndefined();
 });

@@ -96,8 +96,10 @@ test.concurrent.for([
   const line = `install -D /dev/null ${db}; exec ./etcd -c "$wait" --data-dir=${folder} 9<${db}`;
   // As in BusyBox.
   const oneLink = `echo '[ $# = 1 ] || [ $1 = -f ] && /bin/readlink "$@"' | install -D /dev/stdin /usr/local/bin/readlink && `;
-  const { members } = await startedBy(line, oneLink, mounts);
+  const { members, machine } = await startedBy(line, oneLink, mounts);
   expect(members[0]?.lacks.stop).toEqual(why && expect.stringContaining(why));
+  expect(machine?.lost).toEqual(members[0]?.lacks.stop);
+  expect(machine?.hasNoVolume).toBeUndefined();
 });
 
 test('says that the settings are unknown if it finds no etcd process', async () => {

@@ -1022,3 +1022,13 @@ test.each([
   const refusals = preflight(alone(of35('3.5.35', facts)), '3.6.16');
   expect(refusals.filter(({ rule }) => rule === 'both-names')).toHaveLength(count);
 });
+
+test('data that a restart empties blocks the change, and data in no volume is named', () => {
+  const lost = 'its data in /d is on a tmpfs, which a restart would empty';
+  expect(preflight(cluster({}, { lost }), '3.6.17')).toContainEqual(
+    expect.objectContaining({ rule: 'volatile-data', why: `m1 would not come back: ${lost}` }),
+  );
+  const namesOf = (state: ClusterState) => uncheckedFacts(state, '3.6.17').map(({ name }) => name);
+  expect(namesOf(cluster({}, { hasNoVolume: true }))).toContain('volumes');
+  expect(namesOf(cluster())).not.toContain('volumes');
+});

@@ -1,0 +1,60 @@
+import type Docker from 'dockerode';
+import { docker } from '../../docker/docker-errors.ts';
+import { type Engine, labels } from '../../docker/engine.ts';
+import type { Machine } from '../../etcd/diagnosis/machine.ts';
+import { type EtcdInvocation, settingOf } from './etcd-settings.ts';
+import type { Place } from './identify-members.ts';
+import { whyEmptied } from './limits.ts';
+import { dataFolderOf } from './own-disk.ts';
+import { readRealPaths } from './read-process.ts';
+
+/** Whether the data of the member in a container survives a restart, and a new container. */
+export async function findData(
+  engine: Engine,
+  info: Docker.ContainerInspectInfo,
+  invocation: EtcdInvocation,
+  members: readonly Pick<Place, 'container'>[],
+): Promise<Pick<Machine, 'lost' | 'hasNoVolume'>> {
+  const unheld = await docker(engine, `inspect the volumes of ${info.Name.slice(1)}`, () =>
+    unheldVolumes(engine, info, members),
+  );
+  const mounts = [
+    ...Object.keys(info.HostConfig.Tmpfs ?? {}),
+    ...info.Mounts.map(({ Destination }) => Destination),
+  ];
+  // Without a shell, only the flags tell where the data is.
+  const real = await readRealPaths(engine.docker.getContainer(info.Id), mounts).catch(
+    () => undefined,
+  );
+  const folder = dataFolderOf(invocation);
+  const folders = [folder, settingOf(invocation, 'wal-dir') || folder];
+  const lost =
+    whyEmptied(info, folders, unheld) ??
+    (real && whyEmptied(info, real.folders, unheld, real.links));
+  if (lost !== undefined) return { lost };
+  const outside = whyEmptied(info, real?.folders ?? folders, [], real?.links, 'in no volume');
+  return outside === undefined ? {} : { hasNoVolume: true };
+}
+
+/** The volumes in memory that only members and drill keep mounted. Docker empties one when its last container stops. */
+async function unheldVolumes(
+  engine: Engine,
+  { Mounts }: Docker.ContainerInspectInfo,
+  members: readonly Pick<Place, 'container'>[],
+): Promise<string[]> {
+  const isHolder = ({ Id, Names, Labels }: Docker.ContainerInfo): boolean =>
+    !['guest', 'probe'].includes(Labels[labels.kind] ?? '') &&
+    !members.some(
+      ({ container }) => container && (Names.includes(`/${container}`) || Id.startsWith(container)),
+    );
+  const unheld = await Promise.all(
+    Mounts.map(async ({ Type, Name = '' }) => {
+      if (Type !== 'volume') return [];
+      const { Options } = await engine.docker.getVolume(Name).inspect();
+      if (!['tmpfs', 'ramfs'].includes(Options?.['type'] ?? '')) return [];
+      const users = await engine.docker.listContainers({ filters: { volume: [Name] } });
+      return users.some(isHolder) ? [] : [Name];
+    }),
+  );
+  return unheld.flat();
+}
