@@ -1,5 +1,5 @@
 import { query, queryByJob, queryRange, type Recorded } from '../alerts/prometheus.ts';
-import { rulesBehind, selectorsOf } from '../alerts/promql.ts';
+import { rangesOf, rulesBehind, selectorsOf } from '../alerts/promql.ts';
 import { messageOf } from '../lib/errors.ts';
 import { amount, duration } from '../report/format.ts';
 import { rulesNamedIn, rulesReadBy } from './alert-rules.ts';
@@ -26,9 +26,13 @@ export async function scrapeGap(
   const { alerts, recorded } = await rulesReadBy(prometheus, own);
   const exprs = [...own, ...alerts.map(({ expr = '' }) => expr)];
   const selectors = new Set(exprs.flatMap((expr) => scrapedSelectors(expr, recorded)));
+  const hasRange = [...exprs, ...recorded.map(({ expr }) => expr)].some(
+    (expr) => rangesOf(expr).length > 0,
+  );
   const gaps = await Promise.all(
     [...selectors].map((selector) => {
-      const ask = () => gapOf(prometheus, selector, Math.ceil(lastedMs / 1000) || 1, mayStayDown);
+      const ask = () =>
+        gapOf(prometheus, selector, Math.ceil(lastedMs / 1000) || 1, { mayStayDown, hasRange });
       // One answer can get lost.
       return ask()
         .catch(ask)
@@ -53,7 +57,7 @@ async function gapOf(
   prometheus: string,
   selector: string,
   seconds: number,
-  mayStayDown: boolean,
+  { mayStayDown, hasRange }: { readonly mayStayDown: boolean; readonly hasRange: boolean },
 ): Promise<ScrapeGap | undefined> {
   const [now = NaN] = (await query(prometheus, 'time()')).values;
   const step = Math.ceil(seconds / 200);
@@ -69,7 +73,12 @@ async function gapOf(
   const seen = `up and on (job, instance) (${selector} or (up == 1 and on (job, instance) ${had}))`;
   const counts = await countsOf(seen);
   const [atStart = 0] = counts;
-  const lost = `up == 0 and on (job, instance) ${selector} offset ${seconds}s unless on (job, instance) ${selector}`;
+  const before = `up == 0 and on (job, instance) ${selector} offset ${seconds}s`;
+  // `up` outlives its target, but a range of it shows the loss only later.
+  const lost =
+    hasRange && /^up(?:$|[\s{])/.test(selector)
+      ? `${before} == 1`
+      : `${before} unless on (job, instance) ${selector}`;
   const down = mayStayDown ? 0 : (await query(prometheus, lost)).values.length;
   const ofTargets = (count: number) => `${count} of ${amount(atStart, 'target')} of ${selector}`;
   if (down > 0)

@@ -22,6 +22,8 @@ async function gapWith(
 ) {
   await using server = createServer(({ url = '' }, response) => {
     const asked = new URL(url, 'http://localhost').searchParams.get('query') ?? '';
+    // Prometheus keeps `up` for a target that is down.
+    const lost = asked.endsWith('unless on (job, instance) up') ? 0 : down;
     const ofJob = asked.includes('job="other"') ? otherJob : job;
     // Its targets leave the discovery, so none fails.
     const blind = own?.map(() => 0);
@@ -31,7 +33,7 @@ async function gapWith(
       ? counts && [{ values: counts.map((count, t) => [t, `${count}`]) }]
       : asked.includes('count by (job)')
         ? ['etcd', 'other'].map((name) => ({ metric: { job: name }, value: [0, '3'] }))
-        : Array.from({ length: asked === 'time()' ? 1 : down }, () => ({ value: [0, '1000'] }));
+        : Array.from({ length: asked === 'time()' ? 1 : lost }, () => ({ value: [0, '1000'] }));
     response.end(
       JSON.stringify({ data: url.includes('rules') ? { groups: [{ rules }] } : { result } }),
     );
@@ -97,4 +99,11 @@ test.for([
   [[3, 0, 0], 'job'],
 ] as const)('%j targets that may stay down are a gap of kind %s', async ([counts, kind]) => {
   expect((await gapWith(counts, counts, 1, undefined, undefined, true))?.kind).toBe(kind);
+});
+
+test.for([
+  ['max_over_time(up[5m])', 'ongoing'],
+  ['sum(up)', undefined],
+] as const)('a target that stays down is a gap for %s: %s', async ([query, kind]) => {
+  expect((await gapWith([3, 3, 3], [3, 3, 3], 1, { query }))?.kind).toBe(kind);
 });
