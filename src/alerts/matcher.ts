@@ -24,6 +24,13 @@ export function accepts({ operator, value }: Matcher, text: string): boolean {
   }
 }
 
+/** Whether a series with at least these labels may satisfy the conditions. */
+export const maySelect = (
+  matchers: readonly Matcher[],
+  labels: Readonly<Record<string, string>>,
+): boolean =>
+  matchers.every((each) => !(each.label in labels) || accepts(each, labels[each.label] ?? ''));
+
 /** Every target has an `instance`. Any other label may be missing. */
 export const acceptsAll = (matcher: Matcher): boolean =>
   /^(?:\w+=~"\.\*"|instance(?:=~"\.\+"|!=""))$/.test(matcherText(matcher));

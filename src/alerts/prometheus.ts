@@ -209,7 +209,9 @@ async function recordingRulesNamed(
   prometheus: string,
   names: readonly string[],
 ): Promise<Recorded[]> {
-  const groups = await ruleGroups(prometheus, 'rule_name', names, 'type=record');
+  // A selector without a name may select any rule by `__name__`.
+  const only = names.includes('') ? [] : names;
+  const groups = await ruleGroups(prometheus, 'rule_name', only, 'type=record');
   return groups.flatMap(({ name: group, interval, rules }) =>
     rules
       .filter(({ type }) => type === 'recording')

@@ -1,5 +1,5 @@
 import { parser } from '@prometheus-io/lezer-promql';
-import { accepts, type Matcher, matcherText } from './matcher.ts';
+import { type Matcher, matcherText, maySelect } from './matcher.ts';
 
 export type Node = ReturnType<typeof parser.parse>['topNode'];
 
@@ -160,10 +160,8 @@ export const rulesBehind = <Rule extends RecordingRule>(
 ): Rule[] =>
   recorded.filter(
     ({ record, labels }) =>
-      record === selector.split(/[\s{]/)[0] &&
-      matchersOf(selector).every(
-        (each) => !(each.label in labels) || accepts(each, labels[each.label] ?? ''),
-      ),
+      (record === selector.split(/[\s{]/)[0] || /^\{.*\b__name__\b/s.test(selector)) &&
+      maySelect(matchersOf(selector), { ...labels, __name__: record }),
   );
 
 /** An expression with the definitions of recording rules in place of their names, for the series that it selects. */
@@ -181,7 +179,7 @@ export function expanded(expr: string, recorded: readonly RecordingRule[]): stri
         matchers.filter(({ label }) => !(label in rule.labels)),
       ),
     );
-    if (parts.length === 0) continue;
+    if (!metric || parts.length === 0) continue;
     const definition = parts.map((part) => (parts.length > 1 ? `(${part})` : part)).join(' or ');
     const others = recorded.filter(({ record }) => record !== name);
     // The range of a metric becomes a subquery: `x[5m]` → `(sum(up))[5m:]`.

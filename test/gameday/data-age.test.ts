@@ -76,6 +76,7 @@ test.for([
   ['often:new', Infinity],
   ['often:by{by="a"}', 5000],
   ['often:by', 50_000],
+  ['{__name__=~"often:hi.*"}', 30_000],
   ['min(two)', 50_000],
   ['fresh / two or missing', 50_000],
   ['fresh:min{job="etcd"}', 70_000],
