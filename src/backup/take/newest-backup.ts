@@ -95,7 +95,8 @@ export async function newerWithoutManifest(
 
 async function mayBeNewer(path: string, newest: KeptBackup | undefined): Promise<boolean> {
   const file = statSync(path, { throwIfNoEntry: false });
-  if (!file?.isFile() || newest === undefined) return file?.isFile() ?? false;
+  if (!file?.isFile()) return false;
+  if (newest === undefined) return true;
   // The names that drill gives begin with the time.
   if (/^etcd-\w+-r\d+\.db$/.test(basename(path))) return path > newest.path;
   if (file.mtimeMs <= statSync(newest.path).mtimeMs) return false;

@@ -102,6 +102,13 @@ test.concurrent.for([
   expect(machine?.hasNoVolume).toBeUndefined();
 });
 
+test('tells data that is in no volume from data that a restart empties', async () => {
+  const db = '/data/member/snap/db';
+  const line = `install -D /dev/null ${db}; exec ./etcd -c "$wait" --data-dir=/data 9<${db}`;
+  const { machine } = await startedBy(line);
+  expect([machine?.hasNoVolume, machine?.lost]).toEqual([true, undefined]);
+});
+
 test('says that the settings are unknown if it finds no etcd process', async () => {
   const { members, machine } = await startedBy('eval "$wait"');
   expect(machine).toBeUndefined();
