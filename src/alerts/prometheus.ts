@@ -1,7 +1,8 @@
 import { z } from 'zod';
 import { messageOf } from '../lib/errors.ts';
 import { fetchWithLogin } from '../lib/fetch-with-login.ts';
-import { type RecordingRule, rulesBehind, selectorsOf } from './promql.ts';
+import { metricOf, selectorsOf } from './promql.ts';
+import { type RecordingRule, rulesBehind } from './recording-rule.ts';
 
 /** The answer to an instant query. */
 export interface Answer {
@@ -190,7 +191,7 @@ export async function recordingRules(
   const asked = new Set<string>();
   const found = new Set<Recorded>();
   for (let selectors = exprs.flatMap(selectorsOf); selectors.length > 0;) {
-    const metrics = new Set(selectors.map((selector) => selector.split(/[\s{]/)[0] ?? ''));
+    const metrics = new Set(selectors.map(metricOf));
     const names = [...metrics].filter((name) => !asked.has(name));
     const rules = names.length > 0 ? await recordingRulesNamed(prometheus, names) : [];
     // Old servers ignore the names.

@@ -1,5 +1,5 @@
 import { parser } from '@prometheus-io/lezer-promql';
-import { type Matcher, matcherText, maySelect } from './matcher.ts';
+import type { Matcher } from './matcher.ts';
 
 export type Node = ReturnType<typeof parser.parse>['topNode'];
 
@@ -120,14 +120,8 @@ const metricsIn = (expr: string, top: Node, without: readonly Node[] = []): stri
   ),
 ];
 
-const selectorsIn = (top: Node): Node[] =>
+export const selectorsIn = (top: Node): Node[] =>
   nodes(top).filter(({ name }) => name === 'VectorSelector');
-
-export interface RecordingRule {
-  readonly record: string;
-  readonly expr: string;
-  readonly labels: Readonly<Record<string, string>>;
-}
 
 export const selectorsOf = (expr: string): string[] => [
   ...new Set(delaysOf(expr).map(({ selector }) => selector)),
@@ -153,70 +147,36 @@ export const delaysOf = (expr: string): { selector: string; delays: Delay[] }[] 
 
 export type Delay = { readonly offset: string } | { readonly step: string };
 
-/** The rules that record the series of a selector. Rules of one name differ by their labels. */
-export const rulesBehind = <Rule extends RecordingRule>(
-  selector: string,
-  recorded: readonly Rule[],
-): Rule[] =>
-  recorded.filter(
-    ({ record, labels }) =>
-      (record === selector.split(/[\s{]/)[0] || /^\{.*\b__name__\b/s.test(selector)) &&
-      maySelect(matchersOf(selector), { ...labels, __name__: record }),
-  );
-
-/** An expression with the definitions of recording rules in place of their names, for the series that it selects. */
-export function expanded(expr: string, recorded: readonly RecordingRule[]): string {
-  let text = expr;
-  for (const selector of selectorsIn(parse(expr)).toReversed()) {
-    const metric = selector.getChild('Identifier');
-    const name = metric ? expr.slice(metric.from, metric.to) : '';
-    const matchers = matchersOf(expr.slice(selector.from, selector.to));
-    const behind = rulesBehind(expr.slice(selector.from, selector.to), recorded);
-    const named = recorded.filter(({ record }) => record === name);
-    const parts = (behind.length > 0 ? behind : named.slice(-1)).map((rule) =>
-      narrowed(
-        withoutComments(rule.expr),
-        matchers.filter(({ label }) => !(label in rule.labels)),
-      ),
-    );
-    if (!metric || parts.length === 0) continue;
-    const definition = parts.map((part) => (parts.length > 1 ? `(${part})` : part)).join(' or ');
-    const others = recorded.filter(({ record }) => record !== name);
-    // The range of a metric becomes a subquery: `x[5m]` → `(sum(up))[5m:]`.
-    const rest = text.slice(selector.to).replace(/^(\s*\[[^\]:]*)\]/, '$1:]');
-    text = `${text.slice(0, selector.from)}(${expanded(definition, others)})${rest}`;
-  }
-  return text;
-}
-
-/** Adds conditions to every selector. */
-function narrowed(expr: string, matchers: readonly Matcher[]): string {
-  if (matchers.length === 0) return expr;
-  const added = matchers.map(matcherText).join(', ');
-  return selectorsIn(parse(expr)).reduceRight((text, selector) => {
-    const own = selector.getChild('LabelMatchers');
-    const [at, more] = own ? [own.from + 1, `${added}, `] : [selector.to, `{${added}}`];
-    return `${text.slice(0, at)}${more}${text.slice(at)}`;
-  }, expr);
-}
-
 /** Without those around the expression: one at its end would hide what follows. */
-function withoutComments(expr: string): string {
+export function withoutComments(expr: string): string {
   const node = children(parse(expr)).find(({ name }) => name !== 'LineComment');
   return node ? expr.slice(node.from, node.to) : expr;
 }
 
-/** The conditions on labels in an expression. */
-export function matchersOf(expr: string): Matcher[] {
-  const textOf = (node: Node | null): string => (node ? expr.slice(node.from, node.to) : '');
-  return nodes(parse(expr))
-    .filter(({ name }) => name === 'UnquotedLabelMatcher')
-    .map((node) => ({
-      metric: textOf(node.parent?.parent?.getChild('Identifier') ?? null),
-      label: textOf(node.getChild('LabelName')),
-      operator: textOf(node.getChild('MatchOp')),
-      value: unquoted(textOf(node.getChild('StringLiteral'))),
-    }));
+/** The conditions on labels in an expression, without those that name a metric. */
+export const matchersOf = (expr: string): Matcher[] =>
+  selectorsIn(parse(expr)).flatMap((selector) => readSelector(expr, selector).matchers);
+
+/** The metric of `x`, `{"x"}` or `{__name__="x"}`. Empty if a selector may have several. */
+export function metricOf(selector: string): string {
+  const [node] = selectorsIn(parse(selector));
+  return node ? readSelector(selector, node).metric : '';
+}
+
+function readSelector(expr: string, selector: Node): { metric: string; matchers: Matcher[] } {
+  const textOf = (node?: Node | null): string => (node ? expr.slice(node.from, node.to) : '');
+  const braces = selector.getChild('LabelMatchers');
+  const all = (braces?.getChildren('UnquotedLabelMatcher') ?? []).map((node) => ({
+    label: textOf(node.getChild('LabelName')),
+    operator: textOf(node.getChild('MatchOp')),
+    value: unquoted(textOf(node.getChild('StringLiteral'))),
+  }));
+  const name = all.find(({ label, operator }) => label + operator === '__name__=');
+  const metric =
+    name?.value ??
+    (textOf(selector.getChild('Identifier')) ||
+      unquoted(textOf(braces?.getChild('QuotedLabelName'))));
+  return { metric, matchers: all.flatMap((each) => (each === name ? [] : { metric, ...each })) };
 }
 
 const unquoted = (literal: string): string =>

@@ -3,7 +3,8 @@ import { z } from 'zod';
 import { durationMs } from '../lib/duration.ts';
 import { DrillError, explained, messageOf } from '../lib/errors.ts';
 import { readText } from '../lib/read-text.ts';
-import { expanded, syntaxError } from './promql.ts';
+import { syntaxError } from './promql.ts';
+import { expanded } from './recording-rule.ts';
 import { unmatchedLabels } from './setups.ts';
 import { whyUnfit } from './unfit.ts';
 

@@ -7,7 +7,8 @@ import {
   type Recorded,
   recordingRules,
 } from '../alerts/prometheus.ts';
-import { matchersOf, type Node, nodes, parse, rulesBehind, selectorsOf } from '../alerts/promql.ts';
+import { matchersOf, metricOf, type Node, nodes, parse, selectorsOf } from '../alerts/promql.ts';
+import { rulesBehind } from '../alerts/recording-rule.ts';
 import type { Condition } from './plan.ts';
 
 /** All rules may be megabytes. Servers without this part of the API can still say which alerts fire. */
@@ -33,7 +34,7 @@ export async function rulesNamedIn({
   return (await Promise.all(rules)).flat();
 }
 
-export const isAlerts = (selector: string): boolean => /^ALERTS\b/.test(selector);
+export const isAlerts = (selector: string): boolean => metricOf(selector) === 'ALERTS';
 
 export function asRecorded({ name, expr = '', labels = {}, ...rule }: AlertRule): Recorded {
   const fixed = Object.entries(labels).filter(([, value]) => !value.includes('{{'));

@@ -1,7 +1,8 @@
 import { matcherText } from '../alerts/matcher.ts';
 import { alertRules, query, type Recorded, recordingRules } from '../alerts/prometheus.ts';
-import { type Delay, delaysOf, matchersOf, rulesBehind, selectorsOf } from '../alerts/promql.ts';
+import { type Delay, delaysOf, matchersOf, selectorsOf } from '../alerts/promql.ts';
 import { promSeconds } from '../alerts/read-rules.ts';
+import { rulesBehind } from '../alerts/recording-rule.ts';
 import { asRecorded, isAlerts, rulesFor } from './alert-rules.ts';
 import type { Condition } from './plan.ts';
 import { queryOffsets } from './query-offsets.ts';

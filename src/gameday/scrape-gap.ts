@@ -1,5 +1,6 @@
 import { query, queryByJob, queryRange, type Recorded } from '../alerts/prometheus.ts';
-import { rangesOf, rulesBehind, selectorsOf } from '../alerts/promql.ts';
+import { metricOf, rangesOf, selectorsOf } from '../alerts/promql.ts';
+import { rulesBehind } from '../alerts/recording-rule.ts';
 import { messageOf } from '../lib/errors.ts';
 import { amount, duration } from '../report/format.ts';
 import { rulesNamedIn, rulesReadBy } from './alert-rules.ts';
@@ -50,7 +51,9 @@ const scrapedSelectors = (expr: string, recorded: readonly Recorded[]): string[]
   selectorsOf(expr).flatMap((selector) => {
     const own = rulesBehind(selector, recorded);
     const others = recorded.filter((rule) => !own.includes(rule));
-    return own.length === 0 ? selector : own.flatMap((rule) => scrapedSelectors(rule.expr, others));
+    // A pattern of names may select scraped series, too.
+    const itself = own.length === 0 || metricOf(selector) === '' ? [selector] : [];
+    return [...itself, ...own.flatMap((rule) => scrapedSelectors(rule.expr, others))];
   });
 
 async function gapOf(
@@ -76,7 +79,7 @@ async function gapOf(
   const before = `up == 0 and on (job, instance) ${selector} offset ${seconds}s`;
   // `up` outlives its target, but a range of it shows the loss only later.
   const lost =
-    hasRange && /^up(?:$|[\s{])/.test(selector)
+    hasRange && metricOf(selector) === 'up'
       ? `${before} == 1`
       : `${before} unless on (job, instance) ${selector}`;
   const down = mayStayDown ? 0 : (await query(prometheus, lost)).values.length;

@@ -77,6 +77,7 @@ test.for([
   ['often:by{by="a"}', 5000],
   ['often:by', 50_000],
   ['{__name__=~"often:hi.*"}', 30_000],
+  ['{"often:high"}', 30_000],
   ['min(two)', 50_000],
   ['fresh / two or missing', 50_000],
   ['fresh:min{job="etcd"}', 70_000],
@@ -127,6 +128,8 @@ test.for([
   ['ALERTS{severity="critical"}', { severity: 'critical' }, 40_000],
   ['ALERTS{severity="critical"}', { severity: '{{ $labels.level }}' }, 40_000],
   ['ALERTS{severity="critical"}', { severity: 'warning' }, 2000],
+  ['{__name__="ALERTS", severity="critical"}', { severity: 'critical' }, 40_000],
+  ['{"ALERTS", severity="critical"}', { severity: 'critical' }, 40_000],
   ['ALERTS{alertname="Other"}', {}, 2000],
   ['errors', {}, 2000],
 ] as const)(

@@ -107,3 +107,8 @@ test.for([
 ] as const)('a target that stays down is a gap for %s: %s', async ([query, kind]) => {
   expect((await gapWith([3, 3, 3], [3, 3, 3], 1, { query }))?.kind).toBe(kind);
 });
+
+test('a pattern of names that selects a recorded series is checked for scraped ones, too', async () => {
+  const query = 'count({__name__=~"errors.*"})';
+  expect((await gapWith([3, 2, 3], [], 0, { query }))?.text).toContain('{__name__=~"errors.*"}');
+});
