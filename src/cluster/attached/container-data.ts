@@ -32,8 +32,11 @@ export async function findData(
     whyEmptied(info, folders, unheld) ??
     (real && whyEmptied(info, real.folders, unheld, real.links));
   if (lost !== undefined) return { lost };
-  const outside = whyEmptied(info, real?.folders ?? folders, [], real?.links, 'in no volume');
-  return outside === undefined ? {} : { hasNoVolume: true };
+  const removed = 'in no named volume, so `docker run --rm` deletes it when the container stops';
+  const outside = whyEmptied(info, real?.folders ?? folders, [], real?.links, removed);
+  if (outside === undefined) return {};
+  const isKnown = real !== undefined || !invocation.isGuess;
+  return info.HostConfig.AutoRemove && isKnown ? { lost: outside } : { hasNoVolume: true };
 }
 
 /** The volumes in memory that only members and drill keep mounted. Docker empties one when its last container stops. */

@@ -99,7 +99,7 @@ export function whyRemoved({
 
 /**
  * Why a restart would empty the `folders` of a container. `unheld` are the volumes in memory that no other container keeps
- * mounted, `links` tells where the paths of mounts lead, and `root` what happens to files outside of all mounts.
+ * mounted, `links` tells where the paths of mounts lead, and `root` what happens to files that only this container has.
  */
 export function whyEmptied(
   { Config: { WorkingDir }, HostConfig, Mounts }: Docker.ContainerInspectInfo,
@@ -111,6 +111,12 @@ export function whyEmptied(
   const tmpfs = 'on a tmpfs, which a restart would empty';
   const volume =
     'in a tmpfs volume, which a restart would empty. Keep it mounted in a container that is not a member';
+  const named = [
+    ...(HostConfig.Binds ?? []).map((bind) => bind.split(':')[0]),
+    ...(HostConfig.Mounts ?? []).map(({ Source }) => Source),
+  ];
+  const isAnonymous = (name: string): boolean =>
+    !named.includes(name) && !HostConfig.VolumesFrom?.length;
   const mounts = [
     { path: '/', ...(root && { lost: root }) },
     // Docker does not list its own: `/dev`, with `/dev/shm` unless that is the host's.
@@ -118,6 +124,7 @@ export function whyEmptied(
     ...(HostConfig.IpcMode === 'host' ? [{ path: '/dev/shm' }] : []),
     ...Mounts.map(({ Destination: path, Type, Name = '' }) => ({
       path,
+      ...(root && Type === 'volume' && isAnonymous(Name) && { lost: root }),
       ...(Type === 'tmpfs' && { lost: tmpfs }),
       ...(unheld.includes(Name) && { lost: volume }),
     })),

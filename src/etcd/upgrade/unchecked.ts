@@ -165,7 +165,7 @@ function editedFiles(state: ClusterState): Unchecked[] {
 /** The program may also be replaced inside the container. */
 function volumes({ members }: ClusterState): Unchecked[] {
   const bare = members.filter(({ hasNoVolume }) => hasNoVolume);
-  const what = `whether the data of ${nameList(bare)} survives the change: it is in no volume, so a new container starts without it`;
+  const what = `whether the data of ${nameList(bare)} survives the change: it is in no named volume, so a new container may start without it`;
   return bare.length === 0 ? [] : [{ name: 'volumes', what, isUsual: true }];
 }
 

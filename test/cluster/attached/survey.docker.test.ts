@@ -99,14 +99,19 @@ test.concurrent.for([
   const { members, machine } = await startedBy(line, oneLink, mounts);
   expect(members[0]?.lacks.stop).toEqual(why && expect.stringContaining(why));
   expect(machine?.lost).toEqual(members[0]?.lacks.stop);
-  expect(machine?.hasNoVolume).toBeUndefined();
 });
 
-test('tells data that is in no volume from data that a restart empties', async () => {
+test.concurrent.for([
+  [[], true, undefined],
+  [['--volume=/data'], true, undefined],
+  [['--rm'], undefined, 'docker run --rm'],
+  [['--rm', '--volume=/data'], undefined, 'docker run --rm'],
+] as const)('data that only a container with %j has', async ([flags, hasNoVolume, lost]) => {
   const db = '/data/member/snap/db';
   const line = `install -D /dev/null ${db}; exec ./etcd -c "$wait" --data-dir=/data 9<${db}`;
-  const { machine } = await startedBy(line);
-  expect([machine?.hasNoVolume, machine?.lost]).toEqual([true, undefined]);
+  const { machine } = await startedBy(line, '', flags);
+  expect(machine?.hasNoVolume).toBe(hasNoVolume);
+  expect(machine?.lost).toEqual(lost && expect.stringContaining(lost));
 });
 
 test('says that the settings are unknown if it finds no etcd process', async () => {
