@@ -91,6 +91,7 @@ export function activityBetween(
     writes: handled('Put') + handled('Txn') + handled('DeleteRange'),
     ...(currentRevision in later && { revisions: grown(currentRevision) }),
     grownBytes: grown('etcd_mvcc_db_total_size_in_use_in_bytes'),
+    fileGrownBytes: grown('etcd_mvcc_db_total_size_in_bytes'),
     newKeys: grown('etcd_debugging_mvcc_keys_total') / puts,
     newLeases:
       grown('etcd_debugging_lease_granted_total') - grown('etcd_debugging_lease_revoked_total'),

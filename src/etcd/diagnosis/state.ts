@@ -54,6 +54,8 @@ const activity = z.object({
   writes: z.number(),
   /** By how much the part of the database in use grew. */
   grownBytes: z.number(),
+  /** By how much its file grew. */
+  fileGrownBytes: z.number().optional(),
   /** Keys that it gained, per put; negative if it lost some. */
   newKeys: z.number().optional(),
   /** How many more leases were granted than ended. */

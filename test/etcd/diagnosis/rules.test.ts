@@ -1311,6 +1311,17 @@ test.each([
   expect(findings[0]?.severity ?? (unseen.length > 0 ? 'unseen' : 'passed')).toBe(expected);
 });
 
+test.each([
+  [0, '3 hours'],
+  [4, '4 minutes'],
+])('free pages are room unless the file grows, here by %i MiB: %s', (size, left) => {
+  const activity = doing({ seconds: 30, grownBytes: 4 * 2 ** 20, fileGrownBytes: size * 2 ** 20 });
+  const sizes = { quotaBytes: 2 ** 31, dbSizeBytes: 2 ** 31 - 2 ** 25, inUseBytes: 2 ** 29 };
+  const state = { ...fullSoon, ...all({ ...filling, ...activity, ...sizes }) };
+  const { findings, unseen } = diagnose(state, ['growth']);
+  expect(JSON.stringify([findings, unseen])).toContain(left);
+});
+
 test('one compaction by hand does not promise another one', () => {
   const slowly = doing({ grownBytes: 4 * 2 ** 20 });
   const members = compactedEvery('', 1).members!.map((each) => ({ ...each, ...slowly }));

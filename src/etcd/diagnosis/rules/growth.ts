@@ -86,7 +86,9 @@ function forecast(state: ClusterState, currentBytes: number): Judgement {
     const { activity, dbSizeBytes, inUseBytes = dbSizeBytes } = member;
     const quotaBytes = quotaOf(member);
     if (activity === undefined || quotaBytes === undefined) return [];
-    const roomBytes = quotaBytes - inUseBytes;
+    // A large value needs free pages in a row. If the file grows instead, the scattered ones are no room.
+    const isAppending = (activity.fileGrownBytes ?? 0) >= Math.max(noiseBytes, grownBytes / 2);
+    const roomBytes = quotaBytes - (isAppending ? dbSizeBytes : inUseBytes);
     const matters =
       grownBytes >= noiseBytes || (perSecond > 0 && roomBytes < perSecond * daySeconds);
     return {
