@@ -90,7 +90,13 @@ async function sampleTimes(
       // It may stand for hundreds of rules, so the scrapes of their jobs count, not the series of each.
       const scraped = scrapedReads(read, recorded);
       const oldest = oldestOf(scraped);
-      return oldest === -Infinity ? [oldest] : [oldest, await jobsScrapedAt(prometheus, scraped)];
+      if (oldest === -Infinity) return [oldest];
+      const last = await jobsScrapedAt(prometheus, scraped);
+      if (last === -Infinity || !recorded.some((rule) => comparesSamples.test(rule.expr)))
+        return [oldest, last];
+      // Any of its counters may have begun with the last scrape.
+      const earlier = scraped.map((each) => ({ ...each, at: justBefore(last) }));
+      return [oldest, await jobsScrapedAt(prometheus, earlier)];
     }
     const rules = rulesBehind(selector, recorded);
     const at = rules.length === 0 ? await storedUntil(prometheus, [read]) : read.at;

@@ -26,11 +26,11 @@ const recorded = [
   { type: 'recording', name: 'fresh:min:max', query: 'max(fresh:min)' },
 ];
 
-/** Asks a Prometheus with these samples. `others` are its answers to queries that contain a text. */
+/** Asks a Prometheus with these samples. `others` are its answers to queries that contain a text; a list is times of samples. */
 async function ageOf(
   condition: Condition,
   rule = {},
-  others: Record<string, number> = {},
+  others: Record<string, number | readonly number[]> = {},
   { yaml = '', more = [] as object[], group = {} } = {},
 ) {
   await using server = createServer(({ url = '' }, response) => {
@@ -43,7 +43,13 @@ async function ageOf(
     const values = [
       ...(times.length > 0 ? [Math[pick === 'min' ? 'min' : 'max'](...times)] : []),
       ...(asked === 'time()$' ? [now] : []),
-      ...Object.entries(others).flatMap(([part, value]) => (asked.includes(part) ? value : [])),
+      ...Object.entries(others).flatMap(([part, value]) =>
+        asked.includes(part)
+          ? typeof value === 'number'
+            ? value
+            : (value.findLast((t) => t <= at) ?? [])
+          : [],
+      ),
     ];
     const result = values.map((value) => ({ value: [0, `${value}`] }));
     const groups = [
@@ -149,6 +155,14 @@ test.for([
   ['often:new', Infinity],
 ] as const)('a query on `ALERTS` follows the rule %s', async ([query, ageMs]) => {
   expect(await ageOf(onAlerts, { query, ...evaluated(995) }, { [anyJob]: 998 })).toBe(ageMs);
+});
+
+test.for([
+  ['errors > 0', 10_000],
+  ['rate(errors[5m]) > 0', 70_000],
+] as const)('a query on `ALERTS` with the rule %s has data of %d ms', async ([query, ageMs]) => {
+  const scrapes = { [anyJob]: [930, 990] };
+  expect(await ageOf(onAlerts, { query, ...evaluated(995) }, scrapes)).toBe(ageMs);
 });
 
 test('an alert on another alert waits for that one', async () => {
