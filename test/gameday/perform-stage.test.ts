@@ -270,6 +270,21 @@ test.for([
     });
 });
 
+test.for([
+  ['etcd-2026-12-31.bak', 'snapshot', true],
+  ['on-demand-cp1.example.com-1798675200.zip', 'PK', true],
+  ['snapshot.db.gz', 'packed', true],
+  ['snapshot.db.part', 'snapshot', false],
+  ['logs.tar.gz', 'packed', false],
+] as const)('a newer file %s that is %s may be a backup: %s', async ([name, content, counts]) => {
+  using folder = temporaryFolder();
+  utimesSync(keep(folder.path, 2), 100, 100);
+  written(folder.path, content === 'snapshot' ? goldenSnapshot() : Buffer.from(content), name);
+  const words = wordsOf({ rehearse: folder.path }, placeIn(folder.path));
+  if (counts) await expect(words).rejects.toThrow(`${name} has no valid manifest`);
+  else expect(await words).toContainEqual(expect.stringContaining('20260102'));
+});
+
 test('older damage and other clusters do not matter, but the age of the backup does', async () => {
   using folder = temporaryFolder();
   keep(folder.path, 1, 4096);

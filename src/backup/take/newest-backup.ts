@@ -1,8 +1,9 @@
 import { statSync } from 'node:fs';
-import { access, constants, readdir } from 'node:fs/promises';
+import { access, constants, open, readdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { EtcdTarget } from '../../etcd/client.ts';
 import { DrillError } from '../../lib/errors.ts';
+import { beginsLikeMeta } from '../snapshot/bolt/meta.ts';
 import { openSnapshot } from '../snapshot/open-snapshot.ts';
 import { hasOtherHistory } from './other-history.ts';
 import type { KeptBackup } from './rotate.ts';
@@ -76,29 +77,40 @@ export async function newestIntactOf(
   }
 }
 
-/** A file that is named like a snapshot, has no valid manifest, and may be newer than `newest`. Copies of that do not count. */
+/** A snapshot that has no valid manifest, and may be newer than `newest`. Copies of that do not count. */
 export async function newerWithoutManifest(
   folder: string,
   backups: readonly KeptBackup[],
   newest: KeptBackup | undefined,
 ): Promise<string | undefined> {
-  const names = await readdir(folder).catch(() => []);
-  for (const name of names.filter((each) =>
-    /\.(?:db|snap|snapshot)$|^etcd-snapshot-[\w-]+$/.test(each),
-  )) {
+  for (const name of await readdir(folder).catch(() => [])) {
     const path = join(folder, name);
-    if (backups.every((backup) => backup.path !== path) && (await mayBeNewer(path, newest)))
-      return path;
+    const isOther =
+      backups.every((backup) => backup.path !== path) &&
+      statSync(path, { throwIfNoEntry: false })?.isFile();
+    if (isOther && (await mayBeSnapshot(path)) && (await mayBeNewer(path, newest))) return path;
   }
   return undefined;
 }
 
+const packed = /\.(?:gz|zip|zst|xz|bz2)$/;
+/** k3s and RKE2 name theirs after the node and the time. */
+const usualName =
+  /\.(?:db|snap|snapshot)$|^etcd-snapshot-[\w-]+$|^(?:etcd-snapshot|on-demand)-.*-\d+$/;
+
+/** Only its name tells if a file is packed, empty or not for this user. One that ends in `.part` is being written. */
+async function mayBeSnapshot(path: string): Promise<boolean> {
+  if (usualName.test(basename(path).replace(packed, ''))) return true;
+  await using file = path.endsWith('.part') ? undefined : await open(path).catch(() => undefined);
+  return file !== undefined && beginsLikeMeta((await file.read()).buffer);
+}
+
 async function mayBeNewer(path: string, newest: KeptBackup | undefined): Promise<boolean> {
-  const file = statSync(path, { throwIfNoEntry: false });
-  if (!file?.isFile()) return false;
   if (newest === undefined) return true;
   // The names that drill gives begin with the time.
-  if (/^etcd-\w+-r\d+\.db$/.test(basename(path))) return path > newest.path;
+  const plain = path.replace(packed, '');
+  if (/^etcd-\w+-r\d+\.db$/.test(basename(plain))) return plain > newest.path;
+  const file = statSync(path);
   if (file.mtimeMs <= statSync(newest.path).mtimeMs) return false;
   const copy =
     file.size === newest.manifest.sizeBytes
