@@ -1,6 +1,6 @@
 import { matcherText } from '../alerts/matcher.ts';
 import { alertRules, query, type Recorded, recordingRules } from '../alerts/prometheus.ts';
-import { type Delay, delaysOf, matchersOf, selectorsOf } from '../alerts/promql.ts';
+import { type Delay, delaysOf, matchersOf, metricOf, selectorsOf } from '../alerts/promql.ts';
 import { promSeconds } from '../alerts/read-rules.ts';
 import { rulesBehind } from '../alerts/recording-rule.ts';
 import { asRecorded, isAlerts, rulesFor } from './alert-rules.ts';
@@ -82,8 +82,10 @@ async function sampleTimes(
   expr: string,
   recorded: readonly Rule[],
   moment: Moment,
+  isCompared = false,
 ): Promise<number[]> {
   const reads = withoutBaselines(readsOf(expr, moment), recorded);
+  const needsTwo = isCompared || comparesSamples.test(expr);
   const ofSelectors = reads.map(async (read) => {
     const { selector } = read;
     if (isAlerts(selector)) {
@@ -105,20 +107,16 @@ async function sampleTimes(
     const others = recorded.filter((rule) => !rules.includes(rule));
     const sources = rules.map((rule) => {
       const run = lastRun(rule, read);
-      return sampleTimes(prometheus, rule.expr, others, { ...run, at: Math.min(...own, run.at) });
+      const seen = { ...run, at: Math.min(...own, run.at) };
+      return sampleTimes(prometheus, rule.expr, others, seen, needsTwo);
     });
-    const ended = own.length + sources.length === 0 ? await endedAt(prometheus, selector, at) : [];
-    const young = comparesSamples.test(expr)
-      ? await beforeFirstSample(prometheus, { ...read, at })
-      : [];
-    const peers =
-      own.length > 0 && rules.length === 0 ? await peersScrapedAt(prometheus, selector, at) : [];
-    return [...own, ...ended, ...young, ...peers, ...(await Promise.all(sources)).flat()];
+    const young = needsTwo ? await beforeFirstSample(prometheus, { ...read, at }) : [];
+    const targets =
+      rules.length > 0 ? [] : await targetsScrapedAt(prometheus, { ...read, at }, own.length > 0);
+    return [...own, ...young, ...targets, ...(await Promise.all(sources)).flat()];
   });
   const times = (await Promise.all(ofSelectors)).flat();
-  if (times.length > 0 || reads.length === 0) return times;
-  // A counter of failures may never have existed on a healthy cluster.
-  return [await jobsScrapedAt(prometheus, reads)];
+  return times.length > 0 || reads.length === 0 ? times : [-Infinity];
 }
 
 const comparesSamples = /\b(?:i?rate|increase|i?delta|deriv|predict_linear|changes|resets)\s*\(/;
@@ -219,22 +217,25 @@ const jobOf = (selector: string): string =>
     .map(matcherText)
     .join(',');
 
-/** A target that lacks a series of its job may have it at its next scrape. A job that is pushed has no targets. */
-async function peersScrapedAt(prometheus: string, selector: string, at: number): Promise<number[]> {
-  const job = jobOf(selector);
-  const oldest = await scrapedAt(
-    prometheus,
-    job ? ` and up{${job}}` : ` and on (job) ${selector}`,
-    at,
-  );
-  return oldest === -Infinity ? [] : [oldest];
-}
-
-/** A range such as `[5m]` still has series that have ended. Only a scrape of their jobs shows that they are not just unreachable. */
-async function endedAt(prometheus: string, selector: string, at: number): Promise<number[]> {
+/** When the targets were scraped that may have a series at their next scrape. A job that is pushed has no targets. */
+async function targetsScrapedAt(
+  prometheus: string,
+  read: Read,
+  hasSeries: boolean,
+): Promise<number[]> {
+  const { selector, at } = read;
+  const [job, metric] = [jobOf(selector), metricOf(selector)];
+  if (hasSeries) {
+    const like = metric ? `{__name__=${JSON.stringify(metric)}}` : selector;
+    const peers = job ? ` and up{${job}}` : ` and on (job) ${like}`;
+    return [await scrapedAt(prometheus, peers, at)].filter(Number.isFinite);
+  }
+  // A range such as `[5m]` still has series that have ended. Only a scrape of their jobs shows that they are not just unreachable.
   const ofJobs = ` and on (job) last_over_time(${selector}[1h])`;
   const had = await valuesOf(prometheus, `count(last_over_time(up[1h])${ofJobs})`, at);
-  return had.length === 0 ? [] : [await scrapedAt(prometheus, ofJobs, at)];
+  // A counter of failures may never have existed on a healthy cluster.
+  const any = [await scrapedAt(prometheus, ofJobsIn([read]), at)].filter(Number.isFinite);
+  return had.length === 0 ? any : [...any, await scrapedAt(prometheus, ofJobs, at)];
 }
 
 /** Since when every target that is up has been scraped. */

@@ -217,6 +217,7 @@ test.for([
 test.for([
   ['rate(fresh[1m])', { count_over_time: 990, [anyJob]: 975 }, 25_000],
   ['rate(fresh[1m])', { [anyJob]: 975 }, 10_000],
+  ['rate(fresh:min[1m])', { 'count_over_time(fresh[': 930, [anyJob]: 900 }, 100_000],
   ['fresh', { count_over_time: 990, [anyJob]: 975 }, 10_000],
 ] as const)('%s needs a second sample of a new series: %j', async ([query, others, ageMs]) => {
   expect(await ageOf({ query }, {}, others)).toBe(ageMs);
@@ -224,7 +225,9 @@ test.for([
 
 test.for([
   ['fresh{job="app",code="500"}', 'up == 1 and up{job="app"})', 40_000],
-  ['fresh{code="500"}', 'up == 1 and on (job) fresh{code="500"})', 40_000],
+  ['fresh{code="500"}', 'up == 1 and on (job) {__name__="fresh"})', 40_000],
+  ['errors{job="app"} > 10 or fresh == 0', 'up == 1 and (up{job="app"}', 40_000],
+  ['errors > 10 or fresh == 0', anyJob, 40_000],
   ['fresh{job="app"}', anyJob, 10_000],
 ] as const)(
   '%s waits for the targets of its job that lack it: %s',
