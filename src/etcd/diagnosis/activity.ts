@@ -51,7 +51,9 @@ export function activityBetween(
   // A watch that is up to date gets one message for each revision. Any more events may be old ones, of unknown size.
   const events = grown('etcd_debugging_mvcc_events_total');
   const messages = grown('grpc_server_msg_sent_total', '="Watch"') || Infinity;
-  const oldEvents = Math.max(0, events - messages);
+  // A new watch gets one message that confirms it, and may get one of old events.
+  const opening = 2 * grown('grpc_server_msg_received_total', '="Watch"');
+  const oldEvents = Math.max(0, events - Math.max(0, messages - opening));
   const syncs = bucketsBetween('etcd_disk_wal_fsync_duration_seconds', earlier, later);
   const commits = bucketsBetween('etcd_disk_backend_commit_duration_seconds', earlier, later);
   const defragmenting = now('etcd_disk_defrag_inflight');

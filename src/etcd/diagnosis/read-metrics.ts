@@ -59,7 +59,7 @@ function parse(text: string): Metrics {
   const metrics: Record<string, number> = {};
   for (const line of text.split('\n')) {
     const space = line.lastIndexOf(' ');
-    if (/^(etcd|process|grpc_server_(handled|msg_sent))_/.test(line))
+    if (/^(etcd|process|grpc_server_(handled|msg_sent|msg_received))_/.test(line))
       metrics[line.slice(0, space)] = Number(line.slice(space + 1));
   }
   return metrics;

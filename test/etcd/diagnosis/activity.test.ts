@@ -56,15 +56,17 @@ test('events may be as large as stored values, even if new ones are small', () =
 });
 
 test.for([
-  ['one for each revision', 60, 10, 0],
-  ['perhaps old, beside transactions of six', 10, 60, 50 * 1.5 * 1024 ** 2],
-  ['old ones in few messages', 2, 10, 58 * 1.5 * 1024 ** 2],
-] as const)('events that are %s', ([, messages, puts, bytes]) => {
+  ['one for each revision', 60, 0, 10, 0],
+  ['perhaps old, beside transactions of six', 10, 0, 60, 50 * 1.5 * 1024 ** 2],
+  ['old ones in few messages', 2, 0, 10, 58 * 1.5 * 1024 ** 2],
+  ['one for each new watch', 120, 60, 10, 60 * 1.5 * 1024 ** 2],
+] as const)('events that are %s', ([, messages, watches, puts, bytes]) => {
   const metrics = {
     etcd_debugging_mvcc_events_total: 60,
     etcd_mvcc_put_total: puts,
     etcd_debugging_mvcc_current_revision: 10,
     'grpc_server_msg_sent_total{grpc_method="Watch"}': messages,
+    'grpc_server_msg_received_total{grpc_method="Watch"}': watches,
   };
   const activity = activityBetween({ atMs: 0, metrics: {} }, { atMs: 1000, metrics }, []);
   expect(activity?.streamedBytes).toBe(bytes);
