@@ -247,10 +247,14 @@ const evaluationOf = ({
   lastError,
   lastEvaluation,
 }: z.infer<typeof rulesAnswer>['data']['groups'][0]['rules'][0]): Evaluation => ({
-  ...(Date.parse(lastEvaluation) > 0 && { evaluatedAt: Date.parse(lastEvaluation) / 1000 }),
+  ...(Date.parse(lastEvaluation) > 0 && { evaluatedAt: secondsOf(lastEvaluation) }),
   ...(health === 'unknown' && { isUnevaluated: true as const }),
   ...(health === 'err' && { problem: lastError ?? 'no reason given' }),
 });
+
+/** `Date` drops what is below a millisecond, but that tells which of two rules of a group ran first. */
+const secondsOf = (time: string): number =>
+  Math.floor(Date.parse(time) / 1000) + Number(/\.\d+/.exec(time)?.[0] ?? 0);
 
 /** Throws an error that says why there is no answer. */
 export async function get(

@@ -165,6 +165,16 @@ test.for([
   expect(await ageOf(onAlerts, { query, ...evaluated(995) }, scrapes)).toBe(ageMs);
 });
 
+test.for([
+  ['before', '.134313Z', 5000],
+  ['after', '.134845Z', 65_000],
+] as const)('a rule that records %s its alert, within a millisecond', async ([, at, ageMs]) => {
+  const second = '1970-01-01T00:16:35';
+  const rule = { query: 'quick', lastEvaluation: `${second}.1345Z` };
+  const more = [{ type: 'recording', name: 'quick', query: 'often', lastEvaluation: second + at }];
+  expect(await ageOf({ alert: 'Errors' }, rule, {}, { more })).toBe(ageMs);
+});
+
 test('an alert on another alert waits for that one', async () => {
   const rule = { query: 'ALERTS{alertname="Other"}', ...evaluated(995) };
   const more = [{ name: 'Other', query: 'often offset 1m', ...evaluated(990) }];
