@@ -1,9 +1,10 @@
+import { matcherText } from '../alerts/matcher.ts';
 import { query, queryByJob, queryRange, type Recorded } from '../alerts/prometheus.ts';
-import { metricOf, rangesOf, selectorsOf } from '../alerts/promql.ts';
+import { matchersOf, metricOf, rangesOf, selectorsOf } from '../alerts/promql.ts';
 import { rulesBehind } from '../alerts/recording-rule.ts';
 import { messageOf } from '../lib/errors.ts';
 import { amount, duration } from '../report/format.ts';
-import { rulesNamedIn, rulesReadBy } from './alert-rules.ts';
+import { isAlerts, rulesNamedIn, rulesReadBy } from './alert-rules.ts';
 import type { Condition } from './plan.ts';
 
 /** How the targets behind a condition were scraped during a stage. */
@@ -32,8 +33,11 @@ export async function scrapeGap(
   );
   const gaps = await Promise.all(
     [...selectors].map((selector) => {
-      const ask = () =>
-        gapOf(prometheus, selector, Math.ceil(lastedMs / 1000) || 1, { mayStayDown, hasRange });
+      const ask = async () =>
+        gapOf(prometheus, await ofTargets(prometheus, selector), Math.ceil(lastedMs / 1000) || 1, {
+          mayStayDown,
+          hasRange,
+        });
       // One answer can get lost.
       return ask()
         .catch(ask)
@@ -55,6 +59,24 @@ const scrapedSelectors = (expr: string, recorded: readonly Recorded[]): string[]
     const itself = own.length === 0 || metricOf(selector) === '' ? [selector] : [];
     return [...itself, ...own.flatMap((rule) => scrapedSelectors(rule.expr, others))];
   });
+
+/** A selector without its conditions on labels that no target has. One that lacks `code="500"` so far may get it. */
+async function ofTargets(prometheus: string, selector: string): Promise<string> {
+  const [metric, matchers] = [metricOf(selector), matchersOf(selector)];
+  if (!/^[\w:]+$/.test(metric) || isAlerts(selector)) return selector;
+  const kept = await Promise.all(
+    matchers.map(async (matcher) => {
+      const { values } = await query(
+        prometheus,
+        `count(last_over_time(up{${matcher.label}!=""}[1h]))`,
+      );
+      return values.length > 0 ? [matcherText(matcher)] : [];
+    }),
+  );
+  const texts = kept.flat();
+  if (texts.length === matchers.length) return selector;
+  return texts.length === 0 ? metric : `${metric}{${texts.join(',')}}`;
+}
 
 async function gapOf(
   prometheus: string,
@@ -83,9 +105,8 @@ async function gapOf(
       ? `${before} == 1`
       : `${before} unless on (job, instance) ${selector}`;
   const down = mayStayDown ? 0 : (await query(prometheus, lost)).values.length;
-  const ofTargets = (count: number) => `${count} of ${amount(atStart, 'target')} of ${selector}`;
-  if (down > 0)
-    return { kind: 'ongoing', text: `Prometheus still cannot scrape ${ofTargets(down)}` };
+  const some = (count: number) => `${count} of ${amount(atStart, 'target')} of ${selector}`;
+  if (down > 0) return { kind: 'ongoing', text: `Prometheus still cannot scrape ${some(down)}` };
   // A gap may have begun long before, so only the end shows which jobs have the series.
   const returned = `up and on (job) last_over_time(up[1h] offset ${seconds}s)`;
   const targets = `(count by (job) (up offset ${seconds}s) or count by (job) (${returned})) and on (job) ${had}`;
@@ -111,7 +132,7 @@ async function gapOf(
   if (steps === 0) return undefined;
   return {
     kind: 'some',
-    text: `Prometheus did not scrape ${ofTargets(atStart - Math.min(...counts))} ${during(steps)}`,
+    text: `Prometheus did not scrape ${some(atStart - Math.min(...counts))} ${during(steps)}`,
   };
 }
 

@@ -23,7 +23,8 @@ async function gapWith(
   await using server = createServer(({ url = '' }, response) => {
     const asked = new URL(url, 'http://localhost').searchParams.get('query') ?? '';
     // Prometheus keeps `up` for a target that is down.
-    const lost = asked.endsWith('unless on (job, instance) up') ? 0 : down;
+    const lost =
+      asked.endsWith('unless on (job, instance) up') || asked.includes('code') ? 0 : down;
     const ofJob = asked.includes('job="other"') ? otherJob : job;
     // Its targets leave the discovery, so none fails.
     const blind = own?.map(() => 0);
@@ -111,4 +112,11 @@ test.for([
 test('a pattern of names that selects a recorded series is checked for scraped ones, too', async () => {
   const query = 'count({__name__=~"errors.*"})';
   expect((await gapWith([3, 2, 3], [], 0, { query }))?.text).toContain('{__name__=~"errors.*"}');
+});
+
+test('a target counts although it lacks the labels of the series so far', async () => {
+  const query = 'sum(errors{job="app", code="500"})';
+  expect((await gapWith([2, 1], [], 1, { query }))?.text).toMatch(
+    /^Prometheus still cannot scrape 1 of .* of errors\{job="app"\}$/,
+  );
 });
