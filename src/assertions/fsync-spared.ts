@@ -65,7 +65,7 @@ function judge(run: RecordedRun, { fault, times }: z.output<typeof options>): Fi
     const weak = `${held}, and ${at(before)} without load: the load is too weak to compare the disks`;
     return { ...found, gaps: [weak], held: '' };
   }
-  if (struck.isLonger) {
+  if (struck.atMostMs === Infinity) {
     const unknown = `${held}, but etcd does not measure how much longer than ${at(struck)} syncs took`;
     return { ...found, gaps: [unknown], held: '' };
   }

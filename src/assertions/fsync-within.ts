@@ -16,7 +16,8 @@ const options = z.strictObject({
 /**
  * During each fault, the p99 of WAL syncs is at most `p99`, by the members' own histogram
  * (`etcd_disk_wal_fsync_duration_seconds`, sampled every second). For `quorum` the slowest member of the
- * fastest majority counts. Every member is measured, also before the fault.
+ * fastest majority counts. Every member is measured, also before the fault. The buckets end at 1, 2, 4 … 8192 ms: any other
+ * limit is inconclusive if the p99 is in its bucket.
  */
 export const fsyncWithin = defineCheck('fsync-within', 'The WAL is synced in time', judge, options);
 
@@ -53,7 +54,7 @@ function judgeFault(
       : byPace.findLast(({ member }) => window.targets.includes(member));
   };
   const slowest = slowestOf(
-    times.map(({ member, during }) => ({ member, p99Ms: Infinity, ...during })),
+    times.map(({ member, during }) => ({ member, ...always(Infinity), ...during })),
   );
   const measurements = times.flatMap(({ member, before, during }) => [
     ...(before ? [measurement(`fsync.p99.${member}.before`, `WAL sync p99 of ${member} before the fault`, before.p99Ms)] : []), // oxfmt-ignore
@@ -61,35 +62,41 @@ function judgeFault(
   ]);
   const syncs = times.reduce((sum, { during }) => sum + (during?.syncs ?? 0), 0);
   const none = slowest === undefined || slowest.p99Ms === Infinity;
-  const isUnknown = slowest?.isLonger && slowest.p99Ms <= boundMs;
+  const isUnknown = !none && slowest.overMs < boundMs && boundMs < slowest.atMostMs;
   const gaps = [
     ...window.doubts,
     ...(none ? [`Too few members reported WAL syncs during "${title}"`] : []),
-    ...(isUnknown
-      ? [
-          `WAL sync p99 of ${slowest.member} over ${formatDuration(slowest.p99Ms)} during "${title}": etcd does not measure how much, so the limit of ${formatDuration(boundMs)} cannot be checked`,
-        ]
-      : []),
+    ...(isUnknown ? [whyUnknown(slowest, title, boundMs)] : []),
   ];
   if (gaps.length > 0 || none) return { broken: [], gaps, held: '', syncs, measurements };
   const whose = of === 'quorum' ? `slowest in the quorum: ${slowest.member}` : slowest.member;
-  const held = `WAL sync p99 ${formatDuration(Math.round(slowest.p99Ms))} (limit ${formatDuration(boundMs)}), ${whose}`;
-  if (slowest.p99Ms <= boundMs) return { broken: [], gaps, held, syncs, measurements };
+  const isWithin = slowest.atMostMs <= boundMs;
+  const p99 = isWithin
+    ? `at most ${formatDuration(slowest.atMostMs)}`
+    : `over ${formatDuration(slowest.overMs)}`;
+  const held = `WAL sync p99 ${p99} (limit ${formatDuration(boundMs)}), ${whose}`;
+  if (isWithin) return { broken: [], gaps, held, syncs, measurements };
   // A stall explains only the syncs near it.
   const calm = slowestOf(
     times.map(({ member, during }) => ({
       member,
-      p99Ms: during === undefined ? Infinity : 0,
+      ...always(during === undefined ? Infinity : 0),
       ...fsyncTimes(run, member, { fromMs: injectedMs, toMs: endsMs, calm: true }),
     })),
   );
   const unlessStalled = { fromMs: injectedMs, toMs: endsMs, forMs: slowest.p99Ms - boundMs };
-  const isSlowAnyway = calm !== undefined && calm.p99Ms > boundMs;
+  const isSlowAnyway = calm !== undefined && calm.overMs >= boundMs;
   const broken = [{ message: held, ...(!isSlowAnyway && { unlessStalled }) }];
   return { broken, gaps, held, syncs, measurements };
 }
 
-interface Pace extends Partial<FsyncTimes> {
-  readonly member: string;
-  readonly p99Ms: number;
+type Pace = Pick<FsyncTimes, 'p99Ms' | 'overMs' | 'atMostMs'> & { readonly member: string };
+
+const always = (ms: number) => ({ p99Ms: ms, overMs: ms, atMostMs: ms });
+
+function whyUnknown({ member, overMs, atMostMs }: Pace, title: string, boundMs: number): string {
+  const unchecked = `so the limit of ${formatDuration(boundMs)} cannot be checked`;
+  return atMostMs === Infinity
+    ? `WAL sync p99 of ${member} over ${formatDuration(overMs)} during "${title}": etcd does not measure how much, ${unchecked}`
+    : `WAL sync p99 of ${member} between ${overMs} and ${atMostMs} ms during "${title}": etcd measures no finer, ${unchecked}. Use one of these as the limit`;
 }

@@ -19,15 +19,21 @@ export function bucketsBetween(name: string, earlier: Metrics, later: Metrics): 
 }
 
 /** As in Prometheus: interpolated within its bucket, and the last bound if it is above that. 0 if nothing was counted. */
-export function quantile(buckets: readonly Bucket[], share: number): number {
+export const quantile = (buckets: readonly Bucket[], share: number): number =>
+  quantileRange(buckets, share).estimateMs;
+
+/** The same with the bounds of its bucket, which are all that is known. */
+export function quantileRange(buckets: readonly Bucket[], share: number) {
   const rank = share * buckets.reduce((sum, { count }) => sum + count, 0);
   let below = 0;
   for (const { fromMs, toMs, count } of buckets) {
-    if (count > 0 && below + count >= rank)
-      return toMs === Infinity ? fromMs : fromMs + ((rank - below) / count) * (toMs - fromMs);
+    if (count > 0 && below + count >= rank) {
+      const withinMs = toMs === Infinity ? 0 : ((rank - below) / count) * (toMs - fromMs);
+      return { estimateMs: fromMs + withinMs, fromMs, toMs };
+    }
     below += count;
   }
-  return 0;
+  return { estimateMs: 0, fromMs: 0, toMs: 0 };
 }
 
 /** In Prometheus a bucket includes all lower ones. */

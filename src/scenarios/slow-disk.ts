@@ -36,7 +36,7 @@ export default scenario(
     cluster: { disks: { data: 400 * 1024 * 1024 } },
     load: { defrag: false },
     assertions: ({ hold }) => [
-      fsyncWithin({ p99: '500ms', of: 'quorum' }),
+      fsyncWithin({ p99: '512ms', of: 'quorum' }),
       ...ridesOut({ within: '5s', writes: 50, hold }),
     ],
   },

@@ -32,7 +32,7 @@ describe('quorum', () => {
     const verdict = judge('quorum', events(['m1'], ['m1']));
     expect(verdict).toMatchObject({
       status: 'held',
-      summary: 'WAL sync p99 4 ms (limit 100 ms), slowest in the quorum: m3',
+      summary: 'WAL sync p99 at most 4 ms (limit 100 ms), slowest in the quorum: m3',
     });
     expect(verdict.measurements).toContainEqual({
       name: 'fsync.p99.m1',
@@ -53,7 +53,7 @@ describe('quorum', () => {
   test('fails if two of three members are slow', () => {
     expect(judge('quorum', events(['m1', 'm2'], ['m1', 'm2']))).toMatchObject({
       status: 'violated',
-      summary: 'WAL sync p99 255 ms (limit 100 ms), slowest in the quorum: m1',
+      summary: 'WAL sync p99 over 128 ms (limit 100 ms), slowest in the quorum: m1',
     });
   });
 });
@@ -79,7 +79,7 @@ test('counts a sync that hangs during the whole fault once it ends, but no later
   // Reported 100 ms after the fault, but longer than that, so it started during the fault.
   expect(judge('targets', [...stalled, sample('m1', 20_100, 1000, 1)])).toMatchObject({
     status: 'violated',
-    summary: 'WAL sync p99 255 ms (limit 100 ms), m1',
+    summary: 'WAL sync p99 over 128 ms (limit 100 ms), m1',
     counts: { syncs: 1 },
   });
   expect(judge('targets', [...stalled, sample('m1', 20_200, 1500, 1)])).toMatchObject({
@@ -148,4 +148,16 @@ test('a learner counts among the targets, but not for the quorum', () => {
   const recorded = [membership('m3', 'learner', 500), ...events(['m2', 'm3'], ['m3'])];
   expect(judge('targets', recorded).status).toBe('violated');
   expect(judge('quorum', recorded).status).toBe('held');
+});
+
+test.for([
+  ['128ms', 'violated', 'over 128 ms'],
+  ['129ms', 'inconclusive', 'between 128 and 256 ms'],
+  ['255ms', 'inconclusive', 'between 128 and 256 ms'],
+  ['256ms', 'held', 'at most 256 ms'],
+] as const)('a limit of %s is %s for a p99 %s', ([p99, status, text]) => {
+  const run = runOf({ events: events(['m1'], ['m1']) });
+  const verdict = fsyncWithin({ p99, of: 'targets' }).judge(run);
+  expect(verdict.status).toBe(status);
+  expect(verdict.summary).toContain(text);
 });

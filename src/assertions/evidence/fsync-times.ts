@@ -1,7 +1,7 @@
 import type { JournalEventOf } from '../../record/journal/events.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import { stalledMs } from '../../facts/stalled.ts';
-import { type Bucket, bucketsBetween, quantile } from '../../lib/histogram.ts';
+import { type Bucket, bucketsBetween, quantileRange } from '../../lib/histogram.ts';
 
 type Sample = JournalEventOf<'metrics'>;
 
@@ -13,8 +13,9 @@ export interface FsyncTimes {
   readonly syncs: number;
   /** Interpolated within its bucket as in Prometheus; the last bound if it is above that. */
   readonly p99Ms: number;
-  /** Above the last bound (8.19 s), where the real value is unknown. */
-  readonly isLonger: boolean;
+  /** The real value is between these. There is no bound above 8.19 s. */
+  readonly overMs: number;
+  readonly atMostMs: number;
   /** At least this much time went to syncs above the p99 that etcd recommends. */
   readonly slowMs: number;
 }
@@ -51,13 +52,11 @@ export function fsyncTimes(
     }),
   );
   const syncs = buckets.reduce((sum, { count }) => sum + count, 0);
-  const longer = buckets.findLast(({ toMs: bound }) => bound === Infinity)?.count ?? 0;
+  const { estimateMs: p99Ms, fromMs: overMs, toMs: atMostMs } = quantileRange(buckets, 0.99);
   const slowMs = buckets
     .filter(({ fromMs: least }) => least >= recommendedMs)
     .reduce((sum, { count, fromMs: least }) => sum + count * least, 0);
-  return syncs === 0
-    ? undefined
-    : { syncs, p99Ms: quantile(buckets, 0.99), isLonger: longer > syncs / 100, slowMs };
+  return syncs === 0 ? undefined : { syncs, p99Ms, overMs, atMostMs, slowMs };
 }
 
 /** Buckets with the same bounds as one, the quickest first. */
