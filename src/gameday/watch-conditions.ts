@@ -20,9 +20,16 @@ export async function watchHypothesis(
   const { plan, day, clock } = context;
   const lapses = plan.hypothesis.map(async (condition, index) => {
     let worst: Reading | undefined;
-    const record = (reading: Reading): void => {
+    const record = (reading: Reading, endedMs?: number): void => {
       const shown = day.hypothesis[index];
-      if (shown) day.hypothesis[index] = withReading(shown, reading, clock.nowMs());
+      if (shown)
+        day.hypothesis[index] =
+          endedMs === undefined
+            ? withReading(shown, reading, clock.nowMs())
+            : {
+                ...shown,
+                broken: [...shown.broken, { fromMs: endedMs - lookEveryMs, toMs: endedMs }],
+              };
       if (reading.state === 'broken' || (reading.state === 'no data' && !worst)) worst = reading;
     };
     await follow(condition, context, signal, sinceMs, record);
@@ -56,7 +63,7 @@ async function follow(
   context: StageContext,
   signal: AbortSignal,
   firstMs: number,
-  onReading: (reading: Reading) => void,
+  onReading: (reading: Reading, endedMs?: number) => void,
 ): Promise<void> {
   const { plan, clock } = context;
   let sinceMs = firstMs;
@@ -81,9 +88,9 @@ async function follow(
         ? await missed(condition, blindMs, backMs, context)
         : [];
     looksAgain &&= [...past, reading].every(({ state }) => state !== 'broken');
-    if (isLast && looksAgain)
-      past.push(...(await hidden(condition, clock.nowMs() - firstMs, context)));
     for (const each of [...past, reading]) onReading(each);
+    const found = isLast && looksAgain ? await hidden(condition, firstMs, context) : undefined;
+    if (found) onReading(found.reading, found.endedMs);
     answeredMs = clock.nowMs();
     sinceMs = t;
     if (!isLast) await clock.sleep(lookEveryMs, signal);
@@ -112,12 +119,25 @@ async function missed(
 /** A scrape that times out is stored at its end, so the next one may replace its sample before anybody asks. */
 async function hidden(
   condition: Condition,
-  backMs: number,
-  context: StageContext,
-): Promise<Reading[]> {
-  const past = backMs < lookEveryMs ? [] : overTime(condition, backMs);
-  const readings = await Promise.all(past.map((each) => context.read(each, context.clock.nowMs())));
-  return readings.filter(({ state }) => state === 'broken').slice(0, 1);
+  firstMs: number,
+  { clock, read }: StageContext,
+): Promise<{ reading: Reading; endedMs: number } | undefined> {
+  const brokenSince = async (sinceMs: number) => {
+    const backMs = clock.nowMs() - sinceMs;
+    const past = backMs < lookEveryMs ? [] : overTime(condition, backMs);
+    const readings = await Promise.all(past.map((each) => read(each, clock.nowMs())));
+    return readings.find(({ state }) => state === 'broken');
+  };
+  let [brokenMs, endedMs] = [firstMs, clock.nowMs()];
+  const reading = await brokenSince(firstMs);
+  if (reading === undefined) return undefined;
+  // Shorter looks tell when it ended.
+  while (endedMs - brokenMs > lookEveryMs) {
+    const middleMs = Math.round((brokenMs + endedMs) / 2);
+    if (await brokenSince(middleMs)) brokenMs = middleMs;
+    else endedMs = middleMs;
+  }
+  return { reading, endedMs };
 }
 
 /** Conditions that are broken if this one was at some moment of the last `backMs`. */

@@ -105,3 +105,25 @@ test.for([
     expect(await watchHypothesis(context, signal, 0)).toHaveLength(lapses);
   },
 );
+
+test('a hidden sample is dated when it ended, not when it was found', async () => {
+  const [ended, hypothesis] = [new AbortController(), [{ broken: [], missing: [] }]];
+  let nowMs = 0;
+  const context = {
+    plan: { hypothesis: [allUp] },
+    day: { hypothesis },
+    async read({ query = '' }: Condition) {
+      const [, seconds = 0] = /\[(\d+)s/.exec(query) ?? [];
+      return { state: Number(seconds) > 56 ? 'broken' : 'holds', value: '' };
+    },
+    clock: {
+      nowMs: () => nowMs,
+      async sleep() {
+        nowMs += 1000;
+        if (nowMs === 64_000) ended.abort();
+      },
+    },
+  } as unknown as StageContext;
+  await watchHypothesis(context, ended.signal, 0);
+  expect(hypothesis[0]?.broken).toEqual([{ fromMs: 7000, toMs: 8000 }]);
+});
