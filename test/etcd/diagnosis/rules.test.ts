@@ -901,7 +901,7 @@ const broken: readonly [string, Partial<ClusterState>, RegExp][] = [
   [
     'slow-disk',
     all(doing({ syncs: { count: 100, p50Ms: 12, p99Ms: 4000 } })),
-    /disks of most members stall: one in 100 syncs takes 4,000 ms/,
+    /disks of most members stall: one in 100 syncs takes 2,048 ms/,
   ],
   [
     'slow-disk',
@@ -963,9 +963,9 @@ test.each([
   [
     'm1',
     'failure',
-    /m1 stalls: one in 100 syncs takes 4,000 ms .* the leader, .*move-leader m2-id/,
+    /m1 stalls: one in 100 syncs takes 2,048 ms .* the leader, .*move-leader m2-id/,
   ],
-  ['m2', 'warning', /m2 stalls: one in 100 syncs takes 4,000 ms/],
+  ['m2', 'warning', /m2 stalls: one in 100 syncs takes 2,048 ms/],
 ])('the disk of %s stalls now and then, a %s', (name, severity, text) => {
   const { findings } = diagnose({ ...healthy, ...onlyOn(name, { syncs: stalls }) });
   expect(findings).toMatchObject([{ rule: 'slow-disk', severity, member: name }]);

@@ -104,7 +104,7 @@ function alwaysSlow(state: ClusterState, watched: readonly Watched[]): Judgement
           severity: 'failure',
           why: isSlow
             ? `the disks of most members are slow: half of their syncs take ${milliseconds(usualMs)}`
-            : `the disks of most members stall: one in 100 syncs takes ${milliseconds(stallMs)} or longer`,
+            : `the disks of most members stall: one in 100 syncs takes ${orLonger(stallMs)}`,
           remedy: `Move etcd to dedicated fast disks${inCloud}`,
         },
       ],
@@ -130,7 +130,7 @@ function alwaysSlow(state: ClusterState, watched: readonly Watched[]): Judgement
       ),
       ...stalling.map(({ name, value }) => ({
         ...slowMember(state, name, {
-          why: `the disk of ${name} stalls: one in 100 syncs takes ${milliseconds(value)} or longer`,
+          why: `the disk of ${name} stalls: one in 100 syncs takes ${orLonger(value)}`,
           remedy,
         }),
         // Most writes do not wait for a follower.
@@ -180,6 +180,10 @@ const isEnough = ({ count, p50Ms }: Activity['syncs']): boolean =>
 /** What one in 100 syncs takes. Of fewer syncs, it would be the slowest one. */
 const longestMs = ({ activity: { syncs } }: Watched): number =>
   syncs.count < 100 ? 0 : syncs.p99Ms;
+
+/** etcd tells only the bucket of a sync, and each is twice as long as the one before. */
+const orLonger = (estimateMs: number): string =>
+  `${milliseconds(2 ** Math.ceil(Math.log2(estimateMs) - 1))} or longer`;
 
 const isLeader = ({ members }: ClusterState, name: string): boolean =>
   members.some((each) => each.name === name && each.isLeader);
