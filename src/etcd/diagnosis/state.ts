@@ -1,8 +1,8 @@
 import { z } from 'zod';
+import { activity } from './activity-schema.ts';
 
 const unknown = z.literal('unknown');
 const texts = z.array(z.string()).readonly();
-const timing = z.object({ count: z.number(), p50Ms: z.number(), p99Ms: z.number() });
 
 const listedMember = z.object({
   id: z.string(),
@@ -12,56 +12,6 @@ const listedMember = z.object({
   isLearner: z.boolean(),
   /** Whether it announces an IPv4 address or a name in brackets, which the URLs here lack. */
   hasBrackets: z.boolean().optional(),
-});
-
-const activity = z.object({
-  seconds: z.number(),
-  /** Processors that etcd used, on average. */
-  cores: z.number(),
-  /** Share of the scheduler's periods in which its CPU limit stopped it. */
-  throttled: z.number().optional(),
-  /** Syncs of the log. */
-  syncs: timing,
-  /** Log entries that it executed. */
-  applied: z.number().optional(),
-  /** What its slowest sync took at least. */
-  longestSyncMs: z.number().optional(),
-  /** Commits of the database, which may be on another disk than the log. */
-  commits: timing.optional(),
-  longestCommitMs: z.number().optional(),
-  /** Answers that need no disk and no other member, without the way to the member and back. */
-  answers: timing,
-  /** Share of the time in which one of these answers was very late. */
-  stalled: z.number().optional(),
-  /** The mean time of drill's linearizable reads, if all were answered. */
-  quorumReadMs: z.number().optional(),
-  /** Share of the time in which one of them waited for a second or more. */
-  readsStalled: z.number().optional(),
-  /** Round trips to other members, by their ids, as etcd measures them every 30 s. */
-  roundTripsMs: z.record(z.string(), z.number()),
-  defragmentations: z.number(),
-  /** What they took together; absent while one is under way. */
-  defragmentedMs: z.number().optional(),
-  /** How often it got another leader. */
-  leaderChanges: z.number().optional(),
-  /** Sent to clients. */
-  sentBytes: z.number(),
-  /** A generous estimate of the part that watches and snapshots sent. */
-  streamedBytes: z.number().optional(),
-  /** Requests that took longer than 100 ms to execute. */
-  slowRequests: z.number(),
-  reads: z.number(),
-  writes: z.number(),
-  /** By how much the part of the database in use grew. */
-  grownBytes: z.number(),
-  /** By how much its file grew. */
-  fileGrownBytes: z.number().optional(),
-  /** Keys that it gained, per put; negative if it lost some. */
-  newKeys: z.number().optional(),
-  /** How many more leases were granted than ended. */
-  newLeases: z.number().optional(),
-  /** By how many the revision rose. Not every write makes one. */
-  revisions: z.number().optional(),
 });
 
 const memberState = z.object({
