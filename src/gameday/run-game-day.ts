@@ -16,6 +16,7 @@ import { type Heartbeat, startHeartbeat } from './heartbeat.ts';
 import { withLeftCluster } from './judge-day.ts';
 import { notify } from './notify.ts';
 import { scrapeGap } from './scrape-gap.ts';
+import type { Sightings } from './scrape-times.ts';
 import { openPage } from './open-page.ts';
 import { identityOf, performStage } from './perform-stage.ts';
 import { conditionTitle, type Plan, slugOf, stageTitle } from './plan.ts';
@@ -136,6 +137,7 @@ export async function runGameDay(
       nowMs,
       note,
     };
+    const sightings: Sightings = new Map();
     await runStages({
       plan,
       day,
@@ -148,7 +150,7 @@ export async function runGameDay(
         day.gaps = refusal ? [] : [...writes.gaps()];
         return read(condition, () => writes.pausesSince(fromMs));
       },
-      dataAgeMs,
+      dataAgeMs: (condition) => dataAgeMs(condition, sightings),
       scrapeGap,
       lastWriteMs: () => writes.lastWriteMs(),
       perform: (stage) => performStage(stage, place, stop.signal),

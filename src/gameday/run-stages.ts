@@ -171,14 +171,16 @@ async function awaitScrape(
   conditions = [...plan.hypothesis, ...plan.stopConditions],
   endedMs = clock.nowMs(),
 ): Promise<(Wrong & { readonly isStopCondition: boolean }) | undefined> {
-  for (const condition of conditions)
-    while (!stop.signal.aborted) {
+  // All are asked from the start, because a rule counts only once it has run after drill saw its samples.
+  const waiting = new Set(conditions);
+  while (!stop.signal.aborted) {
+    for (const condition of waiting) {
       const look = async () => [await dataAgeMs(condition), clock.nowMs() - endedMs] as const;
       let [ageMs, waitedMs] = await look();
       // A lost answer hides a rule or a series, so the rest may look new.
       if (ageMs <= waitedMs) [ageMs, waitedMs] = await look();
-      if (ageMs <= waitedMs) break;
-      if (waitedMs > scrapesWithinMs)
+      if (ageMs <= waitedMs) waiting.delete(condition);
+      else if (waitedMs > scrapesWithinMs)
         return {
           title: conditionTitle(condition),
           state: 'no data',
@@ -187,8 +189,10 @@ async function awaitScrape(
             : nothingScraped,
           isStopCondition: !plan.hypothesis.includes(condition),
         };
-      await clock.sleep(lookEveryMs, stop.signal);
     }
+    if (waiting.size === 0) break;
+    await clock.sleep(lookEveryMs, stop.signal);
+  }
   return undefined;
 }
 

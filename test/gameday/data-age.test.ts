@@ -1,9 +1,10 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { dataAgeMs } from '../../src/gameday/data-age.ts';
 import type { Condition } from '../../src/gameday/plan.ts';
+import type { Sightings } from '../../src/gameday/scrape-times.ts';
 
 const now = 1000;
 /** The times of the samples of each series of a metric, in seconds. */
@@ -31,14 +32,18 @@ async function ageOf(
   condition: Condition,
   rule = {},
   others: Record<string, number | readonly number[]> = {},
-  { yaml = '', more = [] as object[], group = {} } = {},
+  {
+    yaml = '',
+    more = [] as object[],
+    group = {},
+    sightings = undefined as Sightings | undefined,
+  } = {},
 ) {
   await using server = createServer(({ url = '' }, response) => {
     const { searchParams } = new URL(url, 'http://localhost');
     const asked = `${searchParams.get('query')}$`;
     const at = Number(searchParams.get('time') ?? now);
-    const [, pick, metric = ''] =
-      /^(min|max)\(timestamp\(([\w:]+)(?!.*count_over_time)/.exec(asked) ?? [];
+    const [, pick, metric = ''] = /^(min|max)\(timestamp\(([\w:]+)/.exec(asked) ?? [];
     const times = (samples[metric] ?? []).flatMap((all) => all.findLast((t) => t <= at) ?? []);
     const values = [
       ...(times.length > 0 ? [Math[pick === 'min' ? 'min' : 'max'](...times)] : []),
@@ -64,11 +69,11 @@ async function ageOf(
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const { port } = server.address() as AddressInfo;
-  return await dataAgeMs({ prometheus: `http://127.0.0.1:${port}`, ...condition });
+  return await dataAgeMs({ prometheus: `http://127.0.0.1:${port}`, ...condition }, sightings);
 }
 
 test.for([
-  ['max(rate(fresh{job="etcd"}[5m] offset 1m))', 70_000],
+  ['max(max_over_time(fresh{job="etcd"}[5m] offset 1m))', 70_000],
   ['often offset 40', 40_000],
   ['max_over_time((often offset 10s)[5m:1m] offset 20s)', 50_000],
   ['often - often offset 1m', 0],
@@ -106,19 +111,13 @@ test.for([
 ] as const)(
   'series that have ended are as old as the scrapes of their job: %j',
   async ([others, ageMs]) => {
-    expect(await ageOf({ query: 'rate(ended[5m]) / fresh' }, {}, others)).toBe(ageMs);
+    expect(await ageOf({ query: 'sum_over_time(ended[5m]) / fresh' }, {}, others)).toBe(ageMs);
   },
 );
 
 test.for([
   ['has seen the last scrape', { query: 'fresh == 0', ...evaluated(995) }, {}, 10_000],
   ['has not seen the last scrape', { query: 'fresh == 0', ...evaluated(985) }, {}, 70_000],
-  [
-    'ran during the last scrape',
-    { query: 'fresh == 0', ...evaluated(995) },
-    { 'scrape_duration_seconds > 995)': 990 },
-    70_000,
-  ],
   ['has seen a recording rule', { query: 'often:high', ...evaluated(995) }, {}, 30_000],
   ['ran before its recording rule', { query: 'often:high', ...evaluated(965) }, {}, 90_000],
   ['was never evaluated', { query: 'fresh == 0', health: 'unknown' }, {}, Infinity],
@@ -225,12 +224,32 @@ test.for([
 );
 
 test.for([
-  ['rate(fresh[1m])', { count_over_time: 990, [anyJob]: 975 }, 25_000],
-  ['rate(fresh[1m])', { [anyJob]: 975 }, 10_000],
-  ['rate(fresh:min[1m])', { 'count_over_time(fresh[': 930, [anyJob]: 900 }, 100_000],
-  ['fresh', { count_over_time: 990, [anyJob]: 975 }, 10_000],
-] as const)('%s needs a second sample of a new series: %j', async ([query, others, ageMs]) => {
-  expect(await ageOf({ query }, {}, others)).toBe(ageMs);
+  ['fresh', 10_000],
+  ['rate(fresh[1m])', 70_000],
+  // It has no series, so the scrapes count.
+  ['increase(errors[1m])', 60_000],
+  // Two evaluations, and before the first of them two scrapes.
+  ['rate(often:high[1m])', 91_000],
+] as const)('%s needs data of %d ms', async ([query, ageMs]) => {
+  expect(await ageOf({ query }, {}, { [anyJob]: [940, 995] })).toBe(ageMs);
+});
+
+test('a Prometheus that has scraped only once is waited for, but is not blind', async () => {
+  expect(await ageOf({ query: 'rate(errors[1m])' }, {}, { [anyJob]: [995] })).toBe(305_000);
+});
+
+test.for([
+  ['had not asked yet', [], 305_000],
+  ['still saw the sample before', [{ askedAt: 994, sampledAt: 930 }], 70_000],
+  ['saw the last sample only later', [{ askedAt: 996, sampledAt: 990 }], 305_000],
+  ['saw the last sample', [{ askedAt: 994, sampledAt: 990 }], 10_000],
+] as const)('when an alert ran, drill %s', async ([, earlier, ageMs]) => {
+  const sightings: Sightings = new Map();
+  const set = vi.spyOn(sightings, 'set');
+  vi.spyOn(sightings, 'get').mockReturnValue(earlier);
+  const rule = { query: 'fresh == 0', ...evaluated(995) };
+  expect(await ageOf({ alert: 'Errors' }, rule, {}, { sightings })).toBe(ageMs);
+  expect(set.mock.lastCall?.[1]).toEqual([...earlier, { askedAt: now, sampledAt: 990 }]);
 });
 
 test.for([

@@ -435,3 +435,13 @@ test.for([
     expect(day.state).toBe(state);
   },
 );
+
+test('a condition is asked for its data while another one still waits', async () => {
+  const asked: number[] = [];
+  const scrapedMs = (t: number, condition: Condition): number => {
+    if (condition === stopCondition) asked.push(t);
+    return t < 60_000 ? 0 : t;
+  };
+  await hold(() => holds, undefined, undefined, undefined, scrapedMs);
+  expect(asked.slice(0, 2)).toEqual([10_000, 11_000]);
+});
