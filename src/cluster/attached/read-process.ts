@@ -37,12 +37,17 @@ export async function readRealPaths(container: Docker.Container, paths: readonly
   const run = await besideEtcd(container);
   const resolve = paths.map((path) => `echo "$(readlink -f ${quoted(path)})"; `).join('');
   const printed = await run(
-    `{ ${resolve}${openFiles('.')} | sed -n 's,/member/snap/db$,,p; s,/[^/]*\\.wal$,,p' | sort -u; }`,
+    `{ ${resolve}${openFiles('.')} | grep -E '/member/snap/db( .deleted.)?$|[.]wal$' | sort -u; }`,
   );
   const lines = printed.split('\n');
-  const folders = lines.slice(paths.length, -1);
-  if (folders.length === 0) return undefined;
-  return { folders, links: new Map(paths.map((path, index) => [path, lines[index] || path])) };
+  const files = lines.slice(paths.length, -1);
+  if (files.length === 0) return undefined;
+  const databases = files.filter((file) => !file.endsWith('.wal'));
+  return {
+    folders: files.map((file) => file.replace(/\/member\/snap\/db[^/]*$|\/[^/]*\.wal$/, '')),
+    isDeleted: databases.length > 0 && databases.every((file) => file.endsWith(' (deleted)')),
+    links: new Map(paths.map((path, index) => [path, lines[index] || path])),
+  };
 }
 
 /** How the etcd in a container was really started. */

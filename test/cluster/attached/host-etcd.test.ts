@@ -1,13 +1,12 @@
 import { spawnSync } from 'node:child_process';
 import { realpathSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { controls, describeHost, pidOf } from '../../../src/cluster/attached/describe-host.ts';
 import {
   clientFilesOf,
-  controls,
   etcdOf,
   findHostEtcds,
   type HostEtcd,
-  pidOf,
 } from '../../../src/cluster/attached/host-etcd.ts';
 import { replacedProgram } from '../../../src/cluster/attached/replaced-program.ts';
 import {
@@ -380,7 +379,7 @@ readlink() {
     *) echo /var/lib/etcd/member/snap/db;;
   esac
 }
-${pidOf({ processName: 'etcd', folder: '/var/lib/etcd' } as HostEtcd)}`;
+${pidOf({ processName: 'etcd', folder: '/var/lib/etcd' })}`;
   expect(spawnSync('sh', ['-c', script], { encoding: 'utf8' }).stdout).toBe('11\n');
 });
 
@@ -494,6 +493,20 @@ test('finds etcd with a `readlink` that takes one link, like that of BusyBox', (
 mkdir -p $folder/member/snap; exec 9>$folder/member/snap/db; echo $$
 pgrep() { echo $$; }
 readlink() { [ $# = 1 ] && command readlink "$1" | sed "s,^$folder,/data,"; }
-${pidOf({ processName: 'etcd', folder: '/data' } as HostEtcd)}`;
+${pidOf({ processName: 'etcd', folder: '/data' })}`;
   expect(spawnSync('sh', ['-c', script], { encoding: 'utf8' }).stdout).toMatch(/^(\d+\n)\1$/);
+});
+
+test.for([
+  ['', undefined],
+  ['cp db new; mv new db', 'was deleted or replaced'],
+] as const)('finds an etcd that has its database open, after `%s`', async ([change, lost]) => {
+  using folder = temporaryFolder();
+  const script = `mkdir -p member/snap; cd member/snap; exec 9>db; ${change}
+pgrep() { echo $$; }; ${describeHost}`;
+  const { stdout } = spawnSync('sh', ['-c', script], { cwd: folder.path, encoding: 'utf8' });
+  const lines = stdout.split('\n').filter((line) => /^(?:process|folder|database) \S+$/.test(line));
+  const [etcd] = await findHostEtcds(hostWith(lines), 'h');
+  expect(etcd?.folder).toBe(realpathSync(folder.path));
+  expect(etcd?.lost).toEqual(lost && expect.stringContaining(lost));
 });

@@ -1,0 +1,67 @@
+import { quoted } from '../../lib/advice.ts';
+import { openFiles } from './etcd-settings.ts';
+import { boundUnitsOf, findKubelet, podFolders } from './host-service.ts';
+import { hostPrograms } from './limits.ts';
+import { replacedProgram } from './replaced-program.ts';
+import { etcdNames, printUnitStart } from './unit-start.ts';
+
+const findProcesses = `pgrep -x '${etcdNames}|k3s-server' 2>/dev/null`;
+
+/** A gateway, a proxy, and k3s without etcd have no database. */
+const folderOf = `${openFiles('/proc/$pid')} | sed -n 's, (deleted)$,,; s,/member/snap/db$,,p' | head -n 1`;
+
+/** An etcd in a container may have the same path for its data. */
+const hasHostNetwork = '[ "$(readlink /proc/$pid/ns/net)" = "$(readlink /proc/self/ns/net)" ]';
+
+/**
+ * Shell function that checks whether a systemd unit controls a process: `controls etcd.service 123`. It may run in a shell
+ * that runs nothing else. A unit such as cron.service starts processes that it does not control. One that is masked,
+ * deleted or made by `systemd-run` cannot start them again.
+ */
+export const controls = `controls() {
+  ! systemctl show -p Transient -p CanStart "$1" 2>/dev/null | grep -qxE 'Transient=yes|CanStart=no' || return 1
+  main=$(systemctl show -p MainPID "$1" 2>/dev/null)
+  main=\${main#MainPID=}
+  [ "$main" = "$2" ] || { grep -qxE '(ba|da)?sh' "/proc/$main/comm" 2>/dev/null && [ "$(pgrep -P "$main")" = "$2" ]; }
+}`;
+
+/** Prints a line for each fact about the etcd processes of a host, and about its programs. */
+export const describeHost = `
+${podFolders}
+${controls}
+${boundUnitsOf}
+for pid in $(${findProcesses}); do
+  read -r name </proc/$pid/comm
+  echo "process $name"
+  echo "pid $pid"
+  echo "cwd $(readlink /proc/$pid/cwd)"
+  data=$(${folderOf})
+  [ -z "$data" ] || echo "folder $data"
+  ${openFiles('/proc/$pid')} | grep -q '/member/snap/db$' || echo 'database deleted'
+  ${openFiles('/proc/$pid')} | sed -n 's,\\(.*\\)/[^/]*\\.wal$,wal \\1,p' | head -n 1
+  ${hasHostNetwork} || echo 'network other'
+  unit=$(sed -n 's,.*/\\([^/]*\\.service\\)$,\\1,p' /proc/$pid/cgroup | head -n 1)
+  if controls "$unit" $pid; then
+    echo "unit $unit"
+    systemctl show -p PrivateTmp -p RuntimeDirectory -p RuntimeDirectoryPreserve "$unit" | sed 's/^/property /'
+    bound_units "$unit" | sed 's/^/bound /'
+    ${printUnitStart}
+  elif [ "$(systemctl show -p MainPID "$unit" 2>/dev/null)" = MainPID=$pid ]; then
+    systemctl show -p CanStart "$unit" | sed -n 's/^CanStart=no$/next other/p'
+  fi
+  ps -o etimes= -p $pid 2>/dev/null | { ! read -r age || echo "started $(($(date +%s) - age))"; }
+  [ "$name" = k3s-server ] || { ${replacedProgram}; }
+  tr '\\0' '\\n' </proc/$pid/cmdline | sed 's/^/word /'
+  tr '\\0' '\\n' </proc/$pid/environ | sed -n 's/^ETCD_/variable ETCD_/p'
+done
+pod_folders | sort -u | while read -r folder; do grep -l etcd "$folder"/* 2>/dev/null; done | sed 's/^/manifest /'
+${findKubelet} || echo 'no kubelet'
+for tool in pgrep ${hostPrograms.join(' ')}; do command -v $tool >/dev/null || echo "missing $tool"; done`;
+
+/** Prints the id of the process that uses a data folder; `known` is the last one, and may have ended. */
+export const pidOf = (
+  { processName, folder }: Readonly<Record<'processName' | 'folder', string>>,
+  known = 0,
+): string =>
+  `[ "$(cat /proc/${known}/comm 2>/dev/null)" = ${processName} ] && echo ${known} ||
+for pid in $(${findProcesses}); do [ "$(${folderOf})" != ${quoted(folder)} ] || ! ${hasHostNetwork} || echo $pid; done`;
