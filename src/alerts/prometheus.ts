@@ -25,6 +25,7 @@ export interface AlertRule extends Evaluation {
   /** Its group, and its place among the alerts there. */
   readonly group: string;
   readonly index: number;
+  readonly interval?: number;
   readonly expr?: string | undefined;
   readonly labels?: Readonly<Record<string, string>>;
   readonly active: readonly ActiveAlert[];
@@ -164,13 +165,14 @@ export async function alertRules(
   );
   if (!parsed.success) return undefined;
   const { groups } = parsed.data.data;
-  const alerts = groups.flatMap(({ name: group, rules }) =>
+  const alerts = groups.flatMap(({ name: group, interval, rules }) =>
     rules
       .filter(({ type }) => type === 'alerting')
       .map((rule, index) => ({
         name: rule.name,
         group,
         index,
+        interval,
         active: rule.alerts,
         expr: rule.query,
         labels: rule.labels,

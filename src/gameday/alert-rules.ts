@@ -39,7 +39,7 @@ export const isAlerts = (selector: string): boolean => metricOf(selector) === 'A
 export function asRecorded({ name, expr = '', labels = {}, ...rule }: AlertRule): Recorded {
   const fixed = Object.entries(labels).filter(([, value]) => !value.includes('{{'));
   const own = { ...Object.fromEntries(fixed), alertname: name };
-  return { ...rule, record: 'ALERTS', expr, labels: own, interval: 0 };
+  return { interval: 0, ...rule, record: 'ALERTS', expr, labels: own };
 }
 
 /** Conditions whose selectors have rules. Finding out takes all rules, so it is not repeated. */

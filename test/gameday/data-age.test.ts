@@ -174,11 +174,18 @@ test.for([
   expect(await ageOf({ alert: 'Errors' }, rule, {}, { more })).toBe(ageMs);
 });
 
-test('an alert on another alert waits for that one', async () => {
-  const rule = { query: 'ALERTS{alertname="Other"}', ...evaluated(995) };
-  const more = [{ name: 'Other', query: 'often offset 1m', ...evaluated(990) }];
-  expect(await ageOf({ alert: 'Errors' }, rule, { [anyJob]: 998 }, { more })).toBe(70_000);
-});
+test.for([
+  [990, 70_000],
+  // The reader saw the evaluation before.
+  [998, 122_000],
+] as const)(
+  'an alert on another alert waits for that one, which ran at %d',
+  async ([at, ageMs]) => {
+    const rule = { query: 'ALERTS{alertname="Other"}', ...evaluated(995) };
+    const more = [{ name: 'Other', query: 'often offset 1m', ...evaluated(at) }];
+    expect(await ageOf({ alert: 'Errors' }, rule, { [anyJob]: 998 }, { more })).toBe(ageMs);
+  },
+);
 
 test.for([
   [{ alert: 'Errors' }, 'often > 9', 65_000],
