@@ -169,17 +169,14 @@ function scrapedReads(read: Read, recorded: readonly Rule[]): Read[] {
   });
 }
 
-/** The newest time at which an expression reads each selector. */
+/** The times at which an expression reads its selectors. */
 function readsOf(expr: string, { ranAt, at }: Moment): Read[] {
   const all = delaysOf(expr).map(({ selector, delays }) => ({
     selector,
     ranAt,
     at: delays.reduce(delayed, at),
   }));
-  const bySelector = new Map(
-    all.toSorted((a, b) => a.at - b.at).map((read) => [read.selector, read]),
-  );
-  return [...bySelector.values()];
+  return [...new Map(all.map((read) => [`${read.at} ${read.selector}`, read])).values()];
 }
 
 function withoutBaselines(reads: readonly Read[], recorded: readonly Recorded[]): Read[] {
