@@ -121,7 +121,9 @@ async function sampleTimes(
     return [...own, ...(await Promise.all(sources)).flat()];
   });
   const times = (await Promise.all(ofSelectors)).flat();
-  return times.length > 0 || reads.length === 0 ? times : [-Infinity];
+  if (times.length === 0 && reads.length > 0) return [-Infinity];
+  // An offset may reach back to before the first scrape.
+  return [...times, ...reads.map(({ at }) => at)];
 }
 
 const comparesSamples = /\b(?:i?rate|increase|i?delta|deriv|predict_linear|changes|resets)\s*\(/;

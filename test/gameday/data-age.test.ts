@@ -77,6 +77,7 @@ test.for([
   ['often offset 40', 40_000],
   ['max_over_time((often offset 10s)[5m:1m] offset 20s)', 50_000],
   ['often == 0 and often offset 1m == 0', 60_000],
+  ['fresh == 0 and fresh offset 2m == 0', 120_000],
   ['often - often offset 5m', 0],
   ['often offset 1m and fresh', 60_000],
   ['fresh > often offset 10m', 10_000],
