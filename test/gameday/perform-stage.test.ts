@@ -1,5 +1,5 @@
-import { rmSync, truncateSync, utimesSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { mkdirSync, rmSync, truncateSync, utimesSync, writeFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { openSnapshot } from '../../src/backup/snapshot/open-snapshot.ts';
 import type { KeptBackup } from '../../src/backup/take/rotate.ts';
@@ -274,11 +274,14 @@ test.for([
   ['etcd-2026-12-31.bak', 'snapshot', true],
   ['on-demand-cp1.example.com-1798675200.zip', 'PK', true],
   ['snapshot.db.gz', 'packed', true],
+  ['etcd-backup-20261231.tar.gz', 'packed', true],
+  ['2026-12-31/snapshot.db', 'snapshot', true],
   ['snapshot.db.part', 'snapshot', false],
   ['logs.tar.gz', 'packed', false],
 ] as const)('a newer file %s that is %s may be a backup: %s', async ([name, content, counts]) => {
   using folder = temporaryFolder();
   utimesSync(keep(folder.path, 2), 100, 100);
+  mkdirSync(dirname(join(folder.path, name)), { recursive: true });
   written(folder.path, content === 'snapshot' ? goldenSnapshot() : Buffer.from(content), name);
   const words = wordsOf({ rehearse: folder.path }, placeIn(folder.path));
   if (counts) await expect(words).rejects.toThrow(`${name} has no valid manifest`);

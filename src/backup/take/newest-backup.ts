@@ -1,5 +1,5 @@
-import { statSync } from 'node:fs';
-import { access, constants, open, readdir } from 'node:fs/promises';
+import { existsSync, statSync } from 'node:fs';
+import { access, constants, open, readdir, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { EtcdTarget } from '../../etcd/client.ts';
 import { DrillError } from '../../lib/errors.ts';
@@ -83,24 +83,32 @@ export async function newerWithoutManifest(
   backups: readonly KeptBackup[],
   newest: KeptBackup | undefined,
 ): Promise<string | undefined> {
-  for (const name of await readdir(folder).catch(() => [])) {
-    const path = join(folder, name);
+  const own = await pathsIn(folder);
+  // Some tools make a folder for each snapshot. One with a manifest there may be of another cluster.
+  const below = (await Promise.all(own.map(pathsIn))).flat();
+  for (const path of [...own, ...below.filter((each) => !existsSync(`${each}.json`))]) {
     const isOther =
       backups.every((backup) => backup.path !== path) &&
-      statSync(path, { throwIfNoEntry: false })?.isFile();
+      (await stat(path).catch(() => undefined))?.isFile();
     if (isOther && (await mayBeSnapshot(path)) && (await mayBeNewer(path, newest))) return path;
   }
   return undefined;
 }
 
-const packed = /\.(?:gz|zip|zst|xz|bz2)$/;
+/** None in a file, or in a folder that is not for this user, such as `lost+found`. */
+const pathsIn = async (folder: string): Promise<string[]> =>
+  (await readdir(folder).catch(() => [])).map((name) => join(folder, name));
+
+const packed = /(?:\.(?:tar|t?gz|zip|zst|xz|bz2|gpg|age|enc))+$/;
 /** k3s and RKE2 name theirs after the node and the time. */
 const usualName =
   /\.(?:db|snap|snapshot)$|^etcd-snapshot-[\w-]+$|^(?:etcd-snapshot|on-demand)-.*-\d+$/;
 
 /** Only its name tells if a file is packed, empty or not for this user. One that ends in `.part` is being written. */
 async function mayBeSnapshot(path: string): Promise<boolean> {
-  if (usualName.test(basename(path).replace(packed, ''))) return true;
+  const name = basename(path);
+  if (usualName.test(name.replace(packed, ''))) return true;
+  if (packed.test(name)) return /etcd|snap|backup|^\d/i.test(name);
   await using file = path.endsWith('.part') ? undefined : await open(path).catch(() => undefined);
   return file !== undefined && beginsLikeMeta((await file.read()).buffer);
 }
@@ -109,7 +117,7 @@ async function mayBeNewer(path: string, newest: KeptBackup | undefined): Promise
   if (newest === undefined) return true;
   // The names that drill gives begin with the time.
   const plain = path.replace(packed, '');
-  if (/^etcd-\w+-r\d+\.db$/.test(basename(plain))) return plain > newest.path;
+  if (/^etcd-\w+-r\d+\.db$/.test(basename(plain))) return basename(plain) > basename(newest.path);
   const file = statSync(path);
   if (file.mtimeMs <= statSync(newest.path).mtimeMs) return false;
   const copy =
