@@ -140,12 +140,21 @@ export const delaysOf = (expr: string): { selector: string; delays: Delay[] }[] 
       if (outer.name === 'OffsetExpr' && isLast)
         delays.unshift({ offset: textOf(outer.getChild('OffsetDurationExpr')) });
       if (outer.name === 'SubqueryExpr')
-        delays.unshift({ step: textOf(outer.getChildren('DurationExpr')[1]) });
+        delays.unshift({
+          step: textOf(outer.getChildren('DurationExpr')[1]),
+          readBy: textOf(functionAround(outer)),
+        });
     }
     return { selector: textOf(node), delays };
   });
 
-export type Delay = { readonly offset: string } | { readonly step: string };
+/** `readBy` is the function that takes the subquery. */
+export type Delay =
+  | { readonly offset: string }
+  | { readonly step: string; readonly readBy: string };
+
+const functionAround = ({ parent }: Node): Node | null =>
+  parent && (parent.getChild('FunctionIdentifier') ?? functionAround(parent));
 
 /** Without those around the expression: one at its end would hide what follows. */
 export function withoutComments(expr: string): string {

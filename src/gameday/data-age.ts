@@ -194,11 +194,12 @@ function reachOf(read: Read, recorded: readonly Recorded[]): number {
   return reads.length === 0 ? read.at : Math.max(...reads.map((each) => reachOf(each, others)));
 }
 
-/** A subquery runs at multiples of its step, by default once a minute. */
+/** A subquery runs at multiples of its step, by default once a minute. `rate` of it needs two steps. */
 function delayed(at: number, delay: Delay): number {
   const seconds = promSeconds('offset' in delay ? delay.offset : delay.step || '1m');
   if (!(seconds > 0)) return at;
-  return at - ('offset' in delay ? seconds : at % seconds);
+  if ('offset' in delay) return at - seconds;
+  return at - (at % seconds) - (comparesSamples.test(`${delay.readBy}(`) ? seconds : 0);
 }
 
 /** The last evaluation whose result a reader saw. A rule may record nothing, so its series cannot tell. */

@@ -78,6 +78,8 @@ test.for([
   ['max_over_time((often offset 10s)[5m:1m] offset 20s)', 50_000],
   ['often == 0 and often offset 1m == 0', 60_000],
   ['fresh == 0 and fresh offset 2m == 0', 120_000],
+  ['rate(sum(often)[2m:30s])', 41_000],
+  ['max_over_time(rate(often[1m])[2m:30s])', 11_000],
   ['often - often offset 5m', 0],
   ['often offset 1m and fresh', 60_000],
   ['fresh > often offset 10m', 10_000],
