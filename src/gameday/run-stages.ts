@@ -170,7 +170,9 @@ async function awaitScrape(
   { plan, stop, clock, dataAgeMs }: StageContext,
   conditions = [...plan.hypothesis, ...plan.stopConditions],
   endedMs = clock.nowMs(),
-): Promise<(Wrong & { readonly isStopCondition: boolean }) | undefined> {
+): Promise<
+  (Wrong & { readonly condition: Condition; readonly isStopCondition: boolean }) | undefined
+> {
   // All are asked from the start, because a rule counts only once it has run after drill saw its samples.
   const waiting = new Set(conditions);
   while (!stop.signal.aborted) {
@@ -182,6 +184,7 @@ async function awaitScrape(
       if (ageMs <= waitedMs) waiting.delete(condition);
       else if (waitedMs > scrapesWithinMs)
         return {
+          condition,
           title: conditionTitle(condition),
           state: 'no data',
           value: Number.isFinite(ageMs)
@@ -207,25 +210,30 @@ async function awaitTargets(
 ): Promise<Gap[]> {
   const { plan, stop, clock, scrapeGap } = context;
   const untilMs = clock.nowMs() + scrapesWithinMs;
-  const gaps: Gap[] = [];
+  const gaps = new Map<Condition, ScrapeGap>();
+  const disturbed: Condition[] = [];
   for (const condition of [...plan.hypothesis, ...plan.stopConditions]) {
     const ask = async () =>
       stop.signal.aborted
         ? undefined
         : scrapeGap(condition, clock.nowMs() - startedMs, mayStayDown);
     let gap = await ask();
-    const wasDown = gap?.kind === 'ongoing';
+    if (gap && !mayStayDown) disturbed.push(condition);
     while (gap?.kind === 'ongoing' && clock.nowMs() < untilMs) {
       await clock.sleep(targetsEveryMs, stop.signal);
       gap = await ask();
     }
-    // Rules have yet to see the targets that are back.
-    const unscraped = wasDown ? await awaitScrape(context, [condition]) : undefined;
-    if (unscraped && gap?.kind !== 'ongoing') gap = { kind: 'ongoing', text: unscraped.value };
-    const isStopCondition = !plan.hypothesis.includes(condition);
-    if (gap) gaps.push({ ...gap, title: conditionTitle(condition), isStopCondition });
+    if (gap) gaps.set(condition, gap);
   }
-  return gaps;
+  // Rules have yet to see the targets that are back, also those that came back during the first wait.
+  const unscraped = await awaitScrape(context, disturbed);
+  if (unscraped && gaps.get(unscraped.condition)?.kind !== 'ongoing')
+    gaps.set(unscraped.condition, { kind: 'ongoing', text: unscraped.value });
+  return [...gaps].map(([condition, gap]) => ({
+    ...gap,
+    title: conditionTitle(condition),
+    isStopCondition: !plan.hypothesis.includes(condition),
+  }));
 }
 
 /** Waits until no alert of the hypothesis is pending, because it would fire after the day. */

@@ -445,3 +445,24 @@ test('a condition is asked for its data while another one still waits', async ()
   await hold(() => holds, undefined, undefined, undefined, scrapedMs);
   expect(asked.slice(0, 2)).toEqual([10_000, 11_000]);
 });
+
+test.for([
+  [undefined, 'passed'],
+  ['some', 'failed'],
+] as const)(
+  'after the gap %s, a day whose rule fires one evaluation later has %s',
+  async ([gap, state]) => {
+    const everyHalfMinute = (t: number) => t - (t % 30_000) - 1000;
+    const { day } = await hold(
+      (condition, t) => (condition === hypothesis && t >= 90_000 ? broken : holds),
+      undefined,
+      undefined,
+      undefined,
+      everyHalfMinute,
+      undefined,
+      undefined,
+      (t) => (t < 50_000 ? gap : undefined),
+    );
+    expect(day.state).toBe(state);
+  },
+);
