@@ -375,6 +375,9 @@ test('reads the name of a server of k3s, and whether it joins another', async ()
     });
   const found = { name: 'node-1-0a1b2c3d', folder: root };
   expect(await read('--server https://a:6443')).toEqual({ ...found, joins: true });
+  expect(await read('\\nserver: "https://a:6443"')).toEqual({ ...found, joins: true });
+  expect(await read('\\nserver: ""')).toEqual({ ...found, joins: false });
+  expect(await read('\\nK3S_URL=""')).toEqual({ ...found, joins: false });
   expect(await read('\\n# --server https://a:6443')).toEqual({ ...found, joins: false });
 });
 

@@ -25,9 +25,9 @@ const settings = (program: Rancher, file = usualConfig(program)): string => {
   return `systemctl cat ${server} | grep -hsv '^ *#' - ${config} ${config}.d/*.y*ml $(systemctl cat ${server} | sed -n 's/%N/${server}/; s/^EnvironmentFile=-*//p')`;
 };
 
-/** Succeeds on a server that joins another one when it starts without data. */
+/** Succeeds on a server that joins another one when it starts without data. A template may leave the setting empty. */
 export const joins = (program: Rancher, config?: string): string =>
-  `${settings(program, config)} | grep -Eq '^ *"?server"?:|--server|^(K3S|RKE2)_URL=.'`;
+  `${settings(program, config)} | grep -Eq '^( *"?server"?:|(K3S|RKE2)_URL=)[^#]*https?:|--server'`;
 
 /** Ends a step on a server that was not asked for its folder, if a setting may move it. */
 const checkUsualFolder = (program: Rancher, { isRead }: Server): string[] =>
