@@ -22,12 +22,12 @@ export async function findData(
     ...Object.keys(info.HostConfig.Tmpfs ?? {}),
     ...info.Mounts.map(({ Destination }) => Destination),
   ];
+  const folder = dataFolderOf(invocation);
   // Without a shell, only the flags tell where the data is.
-  const real = await readRealPaths(engine.docker.getContainer(info.Id), mounts).catch(
+  const real = await readRealPaths(engine.docker.getContainer(info.Id), folder, mounts).catch(
     () => undefined,
   );
-  if (real?.isDeleted) return { lost: deletedDatabase };
-  const folder = dataFolderOf(invocation);
+  if (real?.isMoved && !invocation.isGuess) return { lost: deletedDatabase };
   const folders = [folder, settingOf(invocation, 'wal-dir') || folder];
   const lost =
     whyEmptied(info, folders, unheld) ??

@@ -33,6 +33,15 @@ export const printFile = (path: string): string =>
 export const openFiles = (folder: string): string =>
   `{ readlink ${folder}/fd/* || for fd in ${folder}/fd/*; do [ ! -f $fd ] || readlink $fd; done; } 2>/dev/null`;
 
+/**
+ * Prints `moved` if the process with this folder in /proc has not opened the database that is in `data` now. Links in
+ * another root cannot be followed from here.
+ */
+export function printIfMoved(folder: string, data: string): string {
+  const file = `${folder}/${data.startsWith('/') ? 'root' : 'cwd/'}${quoted(data)}/member/snap/db`;
+  return `( [ ${folder}/root -ef / ] || exit 0; for fd in ${folder}/fd/*; do [ ! $fd -ef ${file} ] || exit 0; done; echo moved )`;
+}
+
 export function parseFile(printed: string): Pick<EtcdInvocation, 'file' | 'fileChangedAtMs'> {
   const [, times = '', text = ''] = /^([^\n]*)\n(.*)$/s.exec(printed) ?? [];
   const fileChangedAtMs = changedAtMs(times);

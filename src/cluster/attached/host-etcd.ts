@@ -7,9 +7,16 @@ import { DrillError, explained } from '../../lib/errors.ts';
 import { hostIn } from '../../lib/own-address.ts';
 import type { Session } from '../session.ts';
 import { describeHost } from './describe-host.ts';
-import { type EtcdInvocation, parseFile, printFile, settingOf } from './etcd-settings.ts';
+import {
+  type EtcdInvocation,
+  parseFile,
+  printFile,
+  printIfMoved,
+  settingOf,
+} from './etcd-settings.ts';
 import { isK3s, manifestsOf, mountsOfPod, mountsOfUnit } from './host-service.ts';
 import { deletedDatabase, whyDataIsLost } from './limits.ts';
+import { dataFolderOf } from './own-disk.ts';
 import { mayStartOtherwise, nextInvocationOf, unitStartOf } from './unit-start.ts';
 
 /** An etcd process on a host, and what the host offers. */
@@ -104,16 +111,22 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
       const nextFile = mayStartOtherwise(starts)
         ? await fileOf(next, nextCwd).catch(() => ({}))
         : file;
+      const ifMoved = printIfMoved(
+        `/proc/${process('pid')[0]}`,
+        dataFolderOf({ ...started, ...file }),
+      );
+      const isGone =
+        process('database').length > 0 ||
+        (!isK3s({ processName }) && (await session.must(ifMoved)).trim() === 'moved');
       const pods = manifestsOf(manifests, started.command);
-      const lost =
-        process('database').length > 0
-          ? deletedDatabase
-          : whyDataIsLost(
-              [folder, ...process('wal')],
-              unit === undefined
-                ? pods.flatMap(({ text }) => mountsOfPod(text))
-                : mountsOfUnit(process('property')),
-            );
+      const lost = isGone
+        ? deletedDatabase
+        : whyDataIsLost(
+            [folder, ...process('wal')],
+            unit === undefined
+              ? pods.flatMap(({ text }) => mountsOfPod(text))
+              : mountsOfUnit(process('property')),
+          );
       return {
         processName,
         pid: Number(process('pid')[0]),

@@ -156,7 +156,7 @@ export function whyOthersLoseNetwork(
 }
 
 export const deletedDatabase =
-  'its database file was deleted or replaced while it runs, so a restart would lose its data. Replace the member';
+  'its database file was deleted, moved or replaced while it runs, so a restart would lose its data. Replace the member';
 
 /** A folder as etcd sees it. */
 export interface Mount {

@@ -14,7 +14,7 @@ const others = '/ /etc/hosts /var /var/lib /var/log /home /tmp /usr';
 const ownInodes = `ext[234]:*) own=12 ;; xfs:* | f2fs:* | tmpfs:* | btrfs:/) own=3 ;;`;
 
 export const dataFolderOf = (invocation: EtcdInvocation): string =>
-  settingOf(invocation, 'data-dir') ?? `${settingOf(invocation, 'name') ?? 'default'}.etcd`;
+  settingOf(invocation, 'data-dir') || `${settingOf(invocation, 'name') ?? 'default'}.etcd`;
 
 /** Where the file system of etcd's data is mounted, or why it cannot be filled. */
 export async function findOwnDisk(

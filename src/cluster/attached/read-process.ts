@@ -8,6 +8,7 @@ import {
   openFiles,
   parseFile,
   printFile,
+  printIfMoved,
   settingOf,
 } from './etcd-settings.ts';
 import { changed, changedAtMs, forces, scriptsChanged } from './file-times.ts';
@@ -32,20 +33,24 @@ async function besideEtcd(container: Docker.Container) {
   return (script: string) => outputOf(container, `cd ${folder} && ${script}`, owner);
 }
 
-/** The folders of etcd's open database and log, and where the links in `paths` lead. */
-export async function readRealPaths(container: Docker.Container, paths: readonly string[]) {
+/** The folders of etcd's open database and log, whether that database has left `data`, and where the links in `paths` lead. */
+export async function readRealPaths(
+  container: Docker.Container,
+  data: string,
+  paths: readonly string[],
+) {
   const run = await besideEtcd(container);
   const resolve = paths.map((path) => `echo "$(readlink -f ${quoted(path)})"; `).join('');
   const printed = await run(
-    `{ ${resolve}${openFiles('.')} | grep -E '/member/snap/db( .deleted.)?$|[.]wal$' | sort -u; }`,
+    `{ ${resolve}${openFiles('.')} | grep -E '/snap/db( .deleted.)?$|[.]wal$' | sort -u; }`,
   );
   const lines = printed.split('\n');
   const files = lines.slice(paths.length, -1);
   if (files.length === 0) return undefined;
-  const databases = files.filter((file) => !file.endsWith('.wal'));
+  const hasDatabase = files.some((file) => !file.endsWith('.wal'));
   return {
-    folders: files.map((file) => file.replace(/\/member\/snap\/db[^/]*$|\/[^/]*\.wal$/, '')),
-    isDeleted: databases.length > 0 && databases.every((file) => file.endsWith(' (deleted)')),
+    folders: files.map((file) => file.replace(/\/[^/]*\/snap\/db[^/]*$|\/[^/]*\.wal$/, '')),
+    isMoved: hasDatabase && (await run(printIfMoved('.', data))).trim() === 'moved',
     links: new Map(paths.map((path, index) => [path, lines[index] || path])),
   };
 }

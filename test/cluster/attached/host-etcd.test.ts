@@ -1,7 +1,8 @@
-import { spawnSync } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { realpathSync, writeFileSync } from 'node:fs';
-import { describe, expect, test } from 'vitest';
-import { controls, describeHost, pidOf } from '../../../src/cluster/attached/describe-host.ts';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { controls, pidOf } from '../../../src/cluster/attached/describe-host.ts';
 import {
   clientFilesOf,
   etcdOf,
@@ -498,15 +499,21 @@ ${pidOf({ processName: 'etcd', folder: '/data' })}`;
 });
 
 test.for([
-  ['', undefined],
-  ['cp db new; mv new db', 'was deleted or replaced'],
+  ['true', undefined],
+  ['mv "a b" real; ln -s "$PWD/real" "a b"', undefined],
+  ['cp "$db" new; mv new "$db"', 'was deleted, moved or replaced'],
+  ['mv "a b" old; cp -r old "a b"', 'was deleted, moved or replaced'],
+  ['mv "a b/member" "a b/member.bak"', 'was deleted, moved or replaced'],
 ] as const)('finds an etcd that has its database open, after `%s`', async ([change, lost]) => {
   using folder = temporaryFolder();
-  const script = `mkdir -p member/snap; cd member/snap; exec 9>db; ${change}
-pgrep() { echo $$; }; ${describeHost}`;
-  const { stdout } = spawnSync('sh', ['-c', script], { cwd: folder.path, encoding: 'utf8' });
-  const lines = stdout.split('\n').filter((line) => /^(?:process|folder|database) \S+$/.test(line));
-  const [etcd] = await findHostEtcds(hostWith(lines), 'h');
-  expect(etcd?.folder).toBe(realpathSync(folder.path));
+  const start = `db="a b/member/snap/db"; install -D /dev/null "$db"; exec 9<"$db"; ${change}; echo; read -r _`;
+  const standIn = spawn('sh', ['-c', start, '--data-dir=a b'], { cwd: folder.path });
+  onTestFinished(() => void standIn.kill());
+  await once(standIn.stdout, 'data');
+  const mocks = `pgrep() { echo ${standIn.pid}; }; systemctl() { :; }`;
+  const must = async (script: string) =>
+    spawnSync('sh', ['-c', `${mocks}; ${script}`], { encoding: 'utf8' }).stdout;
+  const [etcd] = await findHostEtcds({ must } as Session, 'h');
+  expect(etcd?.folder).toContain(realpathSync(folder.path));
   expect(etcd?.lost).toEqual(lost && expect.stringContaining(lost));
 });

@@ -114,12 +114,15 @@ test.concurrent.for([
   expect(machine?.lost).toEqual(lost && expect.stringContaining(lost));
 });
 
-test('refuses to restart a member whose database was deleted', async () => {
-  const db = '/data/member/snap/db';
-  const line = `install -D /dev/null ${db}; exec 9<${db}; rm ${db}; exec ./etcd -c "$wait"`;
-  const { members } = await startedBy(line);
-  expect(members[0]?.lacks.stop).toContain('was deleted or replaced');
-});
+test.concurrent.for(['rm -r /data/member', 'mv /data /old; cp -r /old /data'])(
+  'refuses to restart a member whose data went by `%s`',
+  async (change) => {
+    const db = '/data/member/snap/db';
+    const line = `install -D /dev/null ${db}; exec 9<${db}; ${change}; exec ./etcd -c "$wait" --data-dir=/data`;
+    const { members } = await startedBy(line);
+    expect(members[0]?.lacks.stop).toContain('was deleted, moved or replaced');
+  },
+);
 
 test('says that the settings are unknown if it finds no etcd process', async () => {
   const { members, machine } = await startedBy('eval "$wait"');
