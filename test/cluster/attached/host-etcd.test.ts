@@ -3,12 +3,7 @@ import { once } from 'node:events';
 import { realpathSync, writeFileSync } from 'node:fs';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { controls, pidOf } from '../../../src/cluster/attached/describe-host.ts';
-import {
-  clientFilesOf,
-  etcdOf,
-  findHostEtcds,
-  type HostEtcd,
-} from '../../../src/cluster/attached/host-etcd.ts';
+import { clientFilesOf, etcdOf, findHostEtcds } from '../../../src/cluster/attached/host-etcd.ts';
 import { replacedProgram } from '../../../src/cluster/attached/replaced-program.ts';
 import {
   boundUnitsOf,
