@@ -1,3 +1,4 @@
+import { randomInt } from 'node:crypto';
 import { fromBinary } from '@bufbuild/protobuf';
 import { call } from './call.ts';
 import type { CallFailure } from './classify.ts';
@@ -31,8 +32,10 @@ export interface Authorization {
 export function openAuthorization(connection: Connection, credentials: Credentials): Authorization {
   let asked: Promise<Authorized> | undefined;
   let last: Authorized | undefined;
+  let renewsAtMs = Infinity;
   return {
     async headers(deadlineMs) {
+      if (Date.now() >= renewsAtMs) void renewEarly();
       asked ??= last === undefined ? authorize(deadlineMs) : renew(last, deadlineMs);
       const authorized = await asked;
       if (authorized.kind === 'refused') asked = undefined;
@@ -49,13 +52,35 @@ export function openAuthorization(connection: Connection, credentials: Credentia
     return authorized.kind === 'refused' ? old : authorized;
   }
 
+  /** Calls go on with the old token meanwhile. If this fails, the first one that is refused logs in and says why. */
+  async function renewEarly(): Promise<void> {
+    renewsAtMs = Infinity;
+    const authorized = await authorize(renewsWithinMs).catch(() => undefined);
+    if (authorized?.kind === 'headers') asked = Promise.resolve((last = authorized));
+  }
+
   async function authorize(deadlineMs: number): Promise<Authorized> {
     const end = await logIn(connection, credentials, deadlineMs);
-    if (typeof end === 'string') return { kind: 'headers', headers: ['token', end] };
+    if (typeof end === 'string') {
+      renewsAtMs = renewalOf(end);
+      return { kind: 'headers', headers: ['token', end] };
+    }
     if (end.message === notEnabled) return { kind: 'headers', headers: [] };
     const message = `could not authenticate as ${credentials.user}: ${end.message}`;
     return { kind: 'refused', message };
   }
+}
+
+const renewsWithinMs = 10_000;
+
+/**
+ * When to replace a token. A JWT expires however much it is used, and if all clients log in only then, their pause looks like
+ * one of the cluster. One that seems to be over is from a member with another time.
+ */
+function renewalOf(token: string): number {
+  const claims = Buffer.from(token.split('.')[1] ?? '', 'base64url').toString();
+  const lifeMs = 1000 * Number(/"exp":(\d+)/.exec(claims)?.[1]) - Date.now();
+  return lifeMs > 1000 ? Date.now() + (lifeMs * randomInt(30, 80)) / 100 : Infinity;
 }
 
 export const learnerRefusal = /not supported for learner/;

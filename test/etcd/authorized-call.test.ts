@@ -1,5 +1,5 @@
 import { text } from 'node:stream/consumers';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { openAdmin } from '../../src/etcd/admin.ts';
 import { openClient } from '../../src/etcd/client.ts';
 import {
@@ -74,4 +74,30 @@ test.each([
   const taken = await text(snapshot(client, { idleMs: 30_000 })).catch(String);
   expect(taken).toContain(expected);
   expect(logins).toBe(2);
+});
+
+test.for([
+  ['a JWT in the background, before it expires', 100, 2],
+  ['no JWT of a member whose clock is behind', -100, 1],
+] as const)('renews %s', async ([, seconds, expected]) => {
+  vi.useFakeTimers({ toFake: ['Date'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const claims = JSON.stringify({ exp: Math.floor(Date.now() / 1000) + seconds });
+  const issued = Promise.withResolvers<void>();
+  let logins = 0;
+  await using etcd = await startFakeEtcd(async (method, _request, token = '') => {
+    if (method !== 'Authenticate')
+      return answer(StatusResponseSchema, { header: {}, version: token.slice(0, 1) });
+    const own = `${++logins}.${Buffer.from(claims).toString('base64url')}.signature`;
+    if (logins > 1) await issued.promise;
+    return answer(AuthenticateResponseSchema, { token: own });
+  });
+  const credentials = { user: 'root', password: () => 'secret' };
+  await using client = openClient({ member: 'm1', address: etcd.address, credentials });
+  const tokenUsed = async () => Number((await openAdmin(client).status()).version);
+  await tokenUsed();
+  vi.setSystemTime(Date.now() + 80_000);
+  expect([await tokenUsed(), await tokenUsed(), logins]).toEqual([1, 1, expected]);
+  issued.resolve();
+  await expect.poll(tokenUsed).toBe(expected);
 });
