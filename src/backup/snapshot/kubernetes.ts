@@ -125,8 +125,10 @@ function controlPlaneWithout(
 ): string[] {
   if (memberNames.length === 0 || memberNames.includes('')) return [];
   const hosts = memberNames.flatMap((name) => [name, name.replace(rancherSuffix, '')]);
+  // Older releases of k3s named a member after its host without the domain.
+  const hasMember = (node: string) => hosts.some((host) => `${node}.`.startsWith(`${host}.`));
   return [...nodes]
-    .flatMap(([node, isControlPlane]) => (isControlPlane && !hosts.includes(node) ? node : []))
+    .flatMap(([node, isControlPlane]) => (isControlPlane && !hasMember(node) ? node : []))
     .toSorted();
 }
 

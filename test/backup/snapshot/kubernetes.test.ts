@@ -84,9 +84,10 @@ test('names the nodes of the control plane that run no member, if all members ha
     '/registry/secrets/kube-system/rke2-serving': '',
     '/registry/minions/both': server,
     '/registry/minions/api': server,
+    '/registry/minions/ap.example.com': server,
     '/registry/minions/worker': 'k8s\0',
   };
-  expect(read(stored, ['both-0a1b2c3d'])?.withoutEtcd).toEqual(['api']);
+  expect(read(stored, ['both-0a1b2c3d', 'ap-0a1b2c3e'])?.withoutEtcd).toEqual(['api']);
   expect(read(stored, ['both-0a1b2c3d', ''])?.withoutEtcd).toBeUndefined();
 });
 
