@@ -890,6 +890,11 @@ const broken: readonly [string, Partial<ClusterState>, RegExp][] = [
     m2(doing({ cores: 0.4, sentBytes: 1e9, slowRequests: 40, answers: slow, syncs: slow })),
     /read too much at once from m2: about 23.8 MiB per second, and 40 requests/,
   ],
+  [
+    'heavy-requests',
+    m2(doing({ cores: 0.4, sentBytes: 1e9, streamedBytes: 1e6, slowRequests: 40 })),
+    /from m2, by large reads or by watches of large values/,
+  ],
   ['starved-cpu', m2(doing({ throttled: 0.8, answers: slow, syncs: slow })), /m2 lacks CPU time/],
   [
     'slow-disk',

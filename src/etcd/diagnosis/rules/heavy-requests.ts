@@ -32,12 +32,19 @@ export const heavyRequests: Rule = (state) => {
           isHeavy(each, each.readBytes) && works({ ...each, cores: each.cores - usualCores }),
       )
       .toSorted((a, b) => b.readBytes - a.readBytes)
-      .map(({ name, readBytes, seconds, slowRequests }) => ({
-        severity: 'failure',
-        member: name,
-        why: `clients read too much at once from ${name}: about ${bytes(readBytes / seconds)} per second, and ${slowRequests} requests took over 100 ms`,
-        remedy: 'Read in pages (`limit`), and watch instead of reading again',
-      })),
+      .map(({ name, readBytes, seconds, slowRequests, streamedBytes }) => {
+        const how = `about ${bytes(readBytes / seconds)} per second, and ${slowRequests} requests took over 100 ms`;
+        const remedy = 'Read in pages (`limit`), and watch instead of reading again';
+        // The share of watches assumes values of average size.
+        return {
+          severity: 'failure',
+          member: name,
+          why: streamedBytes
+            ? `clients take too much at once from ${name}, by large reads or by watches of large values: ${how}`
+            : `clients read too much at once from ${name}: ${how}`,
+          remedy: streamedBytes ? `${remedy}. If many clients watch a large key, split it` : remedy,
+        };
+      }),
     'no member is slow because of large reads',
   );
 };
