@@ -16,6 +16,9 @@ export interface ScrapeGap {
 
 const byWeight = ['ongoing', 'job', 'unknown', 'some'] as const;
 
+const worstOf = (gaps: readonly (ScrapeGap | undefined)[]): ScrapeGap | undefined =>
+  byWeight.flatMap((kind) => gaps.find((gap) => gap?.kind === kind) ?? [])[0];
+
 /** The worst gap in the scrapes of the last `lastedMs`. Ranges, aggregations and alerts all hide missing series. */
 export async function scrapeGap(
   condition: Condition,
@@ -33,11 +36,16 @@ export async function scrapeGap(
   );
   const gaps = await Promise.all(
     [...selectors].map((selector) => {
-      const ask = async () =>
-        gapOf(prometheus, await ofTargets(prometheus, selector), Math.ceil(lastedMs / 1000) || 1, {
-          mayStayDown,
-          hasRange,
-        });
+      const ask = async () => {
+        // The wider one may also select other jobs, which would hide a gap of this one.
+        const both = new Set([selector, await ofTargets(prometheus, selector)]);
+        const seconds = Math.ceil(lastedMs / 1000) || 1;
+        return worstOf(
+          await Promise.all(
+            [...both].map((each) => gapOf(prometheus, each, seconds, { mayStayDown, hasRange })),
+          ),
+        );
+      };
       // One answer can get lost.
       return ask()
         .catch(ask)
@@ -47,7 +55,7 @@ export async function scrapeGap(
         }));
     }),
   );
-  return byWeight.flatMap((kind) => gaps.find((gap) => gap?.kind === kind) ?? [])[0];
+  return worstOf(gaps);
 }
 
 /** The selectors of an expression, with those of their rules in place of recorded series. */

@@ -29,7 +29,13 @@ async function gapWith(
     // Its targets leave the discovery, so none fails.
     const blind = own?.map(() => 0);
     const ofAll = asked.includes('unless on ()') ? blind : own;
-    const counts = asked.includes('ALERTS') ? [0] : asked.includes('job=') ? ofJob : ofAll;
+    const counts = asked.includes('code="own"')
+      ? [0]
+      : asked.includes('ALERTS')
+        ? [0]
+        : asked.includes('job=')
+          ? ofJob
+          : ofAll;
     const result = url.includes('query_range')
       ? counts && [{ values: counts.map((count, t) => [t, `${count}`]) }]
       : asked.includes('count by (job)')
@@ -119,4 +125,9 @@ test('a target counts although it lacks the labels of the series so far', async 
   expect((await gapWith([2, 1], [], 1, { query }))?.text).toMatch(
     /^Prometheus still cannot scrape 1 of .* of errors\{job="app"\}$/,
   );
+});
+
+test('other targets of the metric do not hide a gap of those that the selector has', async () => {
+  const query = 'sum(errors{code="own"})';
+  expect((await gapWith([4, 4], [4, 4], 0, { query }))?.kind).toBe('job');
 });
