@@ -9,7 +9,6 @@ import {
   justBefore,
   ofJobs,
   ofSelector,
-  oneEarlier,
   sightedBefore,
   type Sightings,
   type TimesAt,
@@ -108,7 +107,7 @@ async function sampleTimes(
     if (isAlerts(selector)) return await alertTimes(source, read, recorded);
     const rules = rulesBehind(selector, recorded);
     if (rules.length === 0)
-      return await scrapeTimes(source, read, ofSelector(prometheus, selector), needsTwo);
+      return await scrapeTimes(source, read, ofSelector(prometheus, selector, needsTwo), needsTwo);
     if (rules.some(({ isUnevaluated }) => isUnevaluated)) return [-Infinity];
     const own = await valuesOf(prometheus, `min(timestamp(${selector}))`, read.at);
     const others = recorded.filter((rule) => !rules.includes(rule));
@@ -134,21 +133,18 @@ async function alertTimes(source: Source, read: Read, recorded: readonly Rule[])
   const [at, ranAt] = [scraped.map((each) => each.at), scraped.map((each) => each.ranAt)];
   const oldest = { ...read, at: Math.min(...at), ranAt: Math.min(...ranAt) };
   if (oldest.at === -Infinity) return [oldest.at];
-  const jobs = ofJobs(
-    source.prometheus,
-    scraped.map(({ selector }) => selector),
-  );
   const needsTwo = recorded.some(({ expr }) => comparesSamples.test(expr));
+  const selectors = scraped.map(({ selector }) => selector);
+  const jobs = ofJobs(source.prometheus, selectors, needsTwo);
   return [oldest.at, ...(await scrapeTimes(source, oldest, jobs, needsTwo))];
 }
 
 async function scrapeTimes(
   { prometheus, askedAt, sightings }: Source,
   { selector, at, ranAt }: Read,
-  last: TimesAt,
+  timesAt: TimesAt,
   needsTwo: boolean,
 ): Promise<number[]> {
-  const timesAt = needsTwo ? oneEarlier(last) : last;
   const times = await timesAt(at);
   if (sightings === undefined || ranAt >= askedAt) return times;
   const series = `${selector} ${needsTwo}`;

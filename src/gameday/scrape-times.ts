@@ -12,39 +12,46 @@ export const justBefore = (seconds: number): number => seconds - 0.001;
 
 /** The series of a selector, and the targets that may have one at their next scrape. A job that is pushed has no targets. */
 export const ofSelector =
-  (prometheus: string, selector: string): TimesAt =>
+  (prometheus: string, selector: string, needsTwo: boolean): TimesAt =>
   async (at) => {
     const scrapedAt = (which: string) => targetsScrapedAt(prometheus, which, at);
     const own = await valuesOf(prometheus, `min(timestamp(${selector}))`, at);
+    const [job, metric] = [jobOf(selector), metricOf(selector)];
+    const like = metric ? `{__name__=${JSON.stringify(metric)}}` : selector;
+    const peers = await scrapedAt(job ? ` and up{${job}}` : ` and on (job) ${like}`);
     if (own.length > 0) {
-      const [job, metric] = [jobOf(selector), metricOf(selector)];
-      const like = metric ? `{__name__=${JSON.stringify(metric)}}` : selector;
-      const peers = await scrapedAt(job ? ` and up{${job}}` : ` and on (job) ${like}`);
-      return [...own, peers].filter(Number.isFinite);
+      const times = [...own, peers].filter(Number.isFinite);
+      return needsTwo ? await before(times, ofSelector(prometheus, selector, false)) : times;
     }
     // A counter of failures may never have existed on a healthy cluster.
-    const any = [await scrapedAt(ofJobsIn([selector]))].filter(Number.isFinite);
+    const any = [peers > 0 ? peers : await scrapedAt(ofJobsIn([selector]))].filter(Number.isFinite);
     // A range such as `[5m]` still has series that have ended. Only a scrape of their jobs shows that they are not just unreachable.
     const theirs = ` and on (job) last_over_time(${selector}[1h])`;
     const had = await valuesOf(prometheus, `count(last_over_time(up[1h])${theirs})`, at);
     return had.length === 0 ? any : [...any, await scrapedAt(theirs)];
   };
 
-/** The targets of the jobs that selectors name. */
+/** The targets of the jobs that selectors name. Two scrapes of a slow one would take longer than a day waits. */
 export const ofJobs =
-  (prometheus: string, selectors: readonly string[]): TimesAt =>
-  async (at) => [await targetsScrapedAt(prometheus, ofJobsIn(selectors), at)];
-
-/** The scrapes before those. A counter of errors may begin with any scrape, and `rate` sees it only from the next one on. */
-export const oneEarlier =
-  (timesAt: TimesAt): TimesAt =>
+  (prometheus: string, selectors: readonly string[], needsTwo: boolean): TimesAt =>
   async (at) => {
-    const times = await timesAt(at);
-    const last = Math.min(...times);
-    if (!Number.isFinite(last)) return times;
-    const earlier = await timesAt(justBefore(last));
-    return [Math.max(last - lookbackSeconds, earlier.length > 0 ? Math.min(...earlier) : 0)];
+    const all = ofJobsIn(selectors);
+    const last = await targetsScrapedAt(prometheus, all, at);
+    if (!needsTwo) return [last];
+    const ofFrequent: TimesAt = async (when) =>
+      [await targetsScrapedAt(prometheus, `${all} and count_over_time(up[5m]) > 2`, when)].filter(
+        Number.isFinite,
+      );
+    return [last, ...(await before(await ofFrequent(at), ofFrequent))];
   };
+
+/** The scrapes before those at `times`. A counter of errors may begin with any scrape, and `rate` sees it only from the next one on. */
+async function before(times: readonly number[], timesAt: TimesAt): Promise<number[]> {
+  if (times.length === 0) return [];
+  const last = Math.min(...times);
+  const earlier = await timesAt(justBefore(last));
+  return [Math.max(last - lookbackSeconds, earlier.length > 0 ? Math.min(...earlier) : 0)];
+}
 
 /** By series: how new their samples were each time that drill asked. */
 export type Sightings = Map<string, readonly { askedAt: number; sampledAt: number }[]>;

@@ -164,7 +164,7 @@ test.for([
   ['errors > 0', 10_000],
   ['rate(errors[5m]) > 0', 70_000],
 ] as const)('a query on `ALERTS` with the rule %s has data of %d ms', async ([query, ageMs]) => {
-  const scrapes = { [anyJob]: [930, 990] };
+  const scrapes = { [anyJob]: [690, 990], 'count_over_time(up[5m]) > 2': [930, 990] };
   expect(await ageOf(onAlerts, { query, ...evaluated(995) }, scrapes)).toBe(ageMs);
 });
 
@@ -237,8 +237,8 @@ test.for([
 test.for([
   ['fresh', 10_000],
   ['rate(fresh[1m])', 70_000],
-  // It has no series, so the scrapes count.
-  ['increase(errors[1m])', 60_000],
+  // No counter has begun by the last scrape.
+  ['increase(errors[1m])', 5000],
   // Two evaluations, and before the first of them two scrapes.
   ['rate(often:high[1m])', 91_000],
 ] as const)('%s needs data of %d ms', async ([query, ageMs]) => {
@@ -246,7 +246,12 @@ test.for([
 });
 
 test('a Prometheus that has scraped only once is waited for, but is not blind', async () => {
-  expect(await ageOf({ query: 'rate(errors[1m])' }, {}, { [anyJob]: [995] })).toBe(305_000);
+  expect(await ageOf({ query: 'rate(two[1m])' })).toBe(350_000);
+});
+
+test('a selector without series waits only for the jobs that have its metric', async () => {
+  const scrapes = { [anyJob]: 750, 'on (job) {__name__="requests"}': 995 };
+  expect(await ageOf({ query: 'rate(requests{code="500"}[5m])' }, {}, scrapes)).toBe(5000);
 });
 
 test.for([
