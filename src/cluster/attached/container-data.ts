@@ -15,9 +15,8 @@ export async function findData(
   invocation: EtcdInvocation,
   members: readonly Pick<Place, 'container'>[],
 ): Promise<Pick<Machine, 'lost' | 'hasNoVolume'>> {
-  const unheld = await docker(engine, `inspect the volumes of ${info.Name.slice(1)}`, () =>
-    unheldVolumes(engine, info, members),
-  );
+  const what = `inspect the volumes of ${info.Name.slice(1)}`;
+  const unheld = await docker(engine, what, () => unheldVolumes(engine, info, members));
   const mounts = [
     ...Object.keys(info.HostConfig.Tmpfs ?? {}),
     ...info.Mounts.map(({ Destination }) => Destination),
@@ -34,10 +33,34 @@ export async function findData(
     (real && whyEmptied(info, real.folders, unheld, real.links));
   if (lost !== undefined) return { lost };
   const removed = 'in no named volume, so `docker run --rm` deletes it when the container stops';
-  const outside = whyEmptied(info, real?.folders ?? folders, [], real?.links, removed);
+  const volumes = await docker(engine, what, () => anonymousVolumes(engine, info));
+  const own = { lost: removed, volumes };
+  const outside = whyEmptied(info, real?.folders ?? folders, [], real?.links, own);
   if (outside === undefined) return {};
   const isKnown = real !== undefined || !invocation.isGuess;
   return info.HostConfig.AutoRemove && isKnown ? { lost: outside } : { hasNoVolume: true };
+}
+
+/** The volumes that a container neither names nor takes from another one. */
+async function anonymousVolumes(
+  engine: Engine,
+  { HostConfig, Mounts }: Docker.ContainerInspectInfo,
+): Promise<string[]> {
+  const sourceOf = (text: string): string => text.split(':')[0] ?? '';
+  const donors = (HostConfig.VolumesFrom ?? []).map(sourceOf);
+  const all = donors.length === 0 ? [] : await engine.docker.listContainers({ all: true });
+  const named = [
+    ...(HostConfig.Binds ?? []).map(sourceOf),
+    ...(HostConfig.Mounts ?? []).map(({ Source }) => Source),
+    ...all
+      .filter(({ Id, Names }) =>
+        donors.some((each) => Names.includes(`/${each}`) || Id.startsWith(each)),
+      )
+      .flatMap((donor) => donor.Mounts.map(({ Name }) => Name)),
+  ];
+  return Mounts.flatMap(({ Type, Name = '' }) =>
+    Type === 'volume' && !named.includes(Name) ? Name : [],
+  );
 }
 
 /** The volumes in memory that only members and drill keep mounted. Docker empties one when its last container stops. */

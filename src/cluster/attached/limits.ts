@@ -99,32 +99,26 @@ export function whyRemoved({
 
 /**
  * Why a restart would empty the `folders` of a container. `unheld` are the volumes in memory that no other container keeps
- * mounted, `links` tells where the paths of mounts lead, and `root` what happens to files that only this container has.
+ * mounted, `links` tells where the paths of mounts lead, and `own` what happens to files outside of mounts, and in its `volumes`.
  */
 export function whyEmptied(
   { Config: { WorkingDir }, HostConfig, Mounts }: Docker.ContainerInspectInfo,
   folders: readonly string[],
   unheld: readonly string[] = [],
   links?: ReadonlyMap<string, string>,
-  root?: string,
+  own?: { readonly lost: string; readonly volumes: readonly string[] },
 ): string | undefined {
   const tmpfs = 'on a tmpfs, which a restart would empty';
   const volume =
     'in a tmpfs volume, which a restart would empty. Keep it mounted in a container that is not a member';
-  const named = [
-    ...(HostConfig.Binds ?? []).map((bind) => bind.split(':')[0]),
-    ...(HostConfig.Mounts ?? []).map(({ Source }) => Source),
-  ];
-  const isAnonymous = (name: string): boolean =>
-    !named.includes(name) && !HostConfig.VolumesFrom?.length;
   const mounts = [
-    { path: '/', ...(root && { lost: root }) },
+    { path: '/', ...(own && { lost: own.lost }) },
     // Docker does not list its own: `/dev`, with `/dev/shm` unless that is the host's.
     ...['/dev', ...Object.keys(HostConfig.Tmpfs ?? {})].map((path) => ({ path, lost: tmpfs })),
     ...(HostConfig.IpcMode === 'host' ? [{ path: '/dev/shm' }] : []),
     ...Mounts.map(({ Destination: path, Type, Name = '' }) => ({
       path,
-      ...(root && Type === 'volume' && isAnonymous(Name) && { lost: root }),
+      ...(own?.volumes.includes(Name) && { lost: own.lost }),
       ...(Type === 'tmpfs' && { lost: tmpfs }),
       ...(unheld.includes(Name) && { lost: volume }),
     })),

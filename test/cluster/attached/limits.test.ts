@@ -36,15 +36,3 @@ test('a tmpfs volume that nothing else holds counts only if it has the data', ()
   expect(whyEmptied(container, ['/srv/etcd'], ['data'])).toContain('in a tmpfs volume');
   expect(whyEmptied(container, ['/var/lib/etcd'], ['data'])).toBeUndefined();
 });
-
-test.for([
-  [{}, '/srv/etcd is gone'],
-  [{ Binds: ['data:/srv/etcd:z'] }, undefined],
-  [{ Mounts: [{ Source: 'data' }] }, undefined],
-  [{ VolumesFrom: ['holder'] }, undefined],
-] as const)('a volume goes with its container unless that names it: %j', ([HostConfig, why]) => {
-  const info = { Config: { WorkingDir: '/' }, HostConfig, Mounts: [{ ...volume, Name: 'data' }] };
-  expect(whyEmptied(info as never, ['/srv/etcd'], [], undefined, 'gone')).toEqual(
-    why && expect.stringContaining(why),
-  );
-});

@@ -101,17 +101,36 @@ test.concurrent.for([
   expect(machine?.lost).toEqual(members[0]?.lacks.stop);
 });
 
+const inData = `install -D /dev/null /data/member/snap/db; exec ./etcd -c "$wait" --data-dir=/data 9</data/member/snap/db`;
+
 test.concurrent.for([
   [[], true, undefined],
   [['--volume=/data'], true, undefined],
   [['--rm'], undefined, 'docker run --rm'],
   [['--rm', '--volume=/data'], undefined, 'docker run --rm'],
 ] as const)('data that only a container with %j has', async ([flags, hasNoVolume, lost]) => {
-  const db = '/data/member/snap/db';
-  const line = `install -D /dev/null ${db}; exec ./etcd -c "$wait" --data-dir=/data 9<${db}`;
-  const { machine } = await startedBy(line, '', flags);
+  const { machine } = await startedBy(inData, '', flags);
   expect(machine?.hasNoVolume).toBe(hasNoVolume);
   expect(machine?.lost).toEqual(lost && expect.stringContaining(lost));
+});
+
+test.concurrent.for([
+  ['/data', 'by name', undefined],
+  ['/data', 'from it', undefined],
+  ['/certs', 'from it', 'docker run --rm'],
+] as const)('data beside a container that holds %s, mounted %s', async ([held, how, lost]) => {
+  const engine = await connectEngine({ env: process.env });
+  const image = await ensureToolbox({ engine, announce: (_, task) => task() });
+  const holder = await docker(['create', `--volume=${held}`, image, 'true']);
+  try {
+    const name = await docker(['inspect', '--format={{(index .Mounts 0).Name}}', holder]);
+    const mount = how === 'by name' ? `--volume=${name}:/data` : `--volumes-from=${holder}:rw`;
+    const own = held === '/data' ? [] : ['--volume=/data'];
+    const { machine } = await startedBy(inData, '', ['--rm', mount, ...own]);
+    expect(machine?.lost).toEqual(lost && expect.stringContaining(lost));
+  } finally {
+    await docker(['rm', '--volumes', holder]);
+  }
 });
 
 test.concurrent.for(['rm -r /data/member', 'mv /data /old; cp -r /old /data'])(
