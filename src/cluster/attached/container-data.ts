@@ -47,7 +47,7 @@ async function anonymousVolumes(
   { HostConfig, Mounts }: Docker.ContainerInspectInfo,
 ): Promise<string[]> {
   const sourceOf = (text: string): string => text.split(':')[0] ?? '';
-  const donors = (HostConfig.VolumesFrom ?? []).map(sourceOf);
+  const donors = ((HostConfig.VolumesFrom ?? []) as string[]).map(sourceOf);
   const all = donors.length === 0 ? [] : await engine.docker.listContainers({ all: true });
   const named = [
     ...(HostConfig.Binds ?? []).map(sourceOf),
