@@ -2,7 +2,7 @@ import { basename, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { isOfAnother, newestBackup, oldestBackupMs } from '../backup/take/newest-backup.ts';
 import { hasOtherHistory } from '../backup/take/other-history.ts';
-import { backupsIn } from '../backup/take/rotate.ts';
+import { backupsIfAny } from '../backup/take/rotate.ts';
 import { verifyBackup } from '../backup/take/verify-backup.ts';
 import { readClusterFile } from '../cluster/attached/cluster-file.ts';
 import { settingOf } from '../cluster/attached/etcd-settings.ts';
@@ -166,7 +166,7 @@ export async function requireBackup(
   const [member] = members;
   if (isWaived || member === undefined) return;
   const folder = resolve(backup);
-  const backups = await backupsIn(folder).catch(() => []);
+  const backups = await backupsIfAny(folder);
   const nowMs = Date.now();
   const newest = newestBackup(backups, nowMs, member.status.clusterId);
   const refuse = (what: string): never => {

@@ -7,7 +7,7 @@ import {
   newestOf,
   oldestBackupMs,
 } from '../backup/take/newest-backup.ts';
-import { backupsIn, type KeptBackup } from '../backup/take/rotate.ts';
+import { backupsIfAny, type KeptBackup } from '../backup/take/rotate.ts';
 import { type IdentifiedMember, identifyMembers } from '../cluster/attached/identify-members.ts';
 import { readHealth } from '../cluster/health.ts';
 import { openClient } from '../etcd/client.ts';
@@ -194,7 +194,7 @@ export async function requireNewest(
   cluster: Identity,
   isOwn: boolean,
 ): Promise<KeptBackup> {
-  const backups = await backupsIn(folder).catch(() => []);
+  const backups = await backupsIfAny(folder, exitCode.inconclusive);
   const found = await backupToRehearse(backups, cluster, isOwn);
   if (found === undefined) {
     await refuseUnknown(folder, backups);

@@ -1,4 +1,4 @@
-import { mkdirSync, rmSync, truncateSync, utimesSync, writeFileSync } from 'node:fs';
+import { mkdirSync, rmSync, symlinkSync, truncateSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { openSnapshot } from '../../src/backup/snapshot/open-snapshot.ts';
@@ -286,6 +286,17 @@ test.for([
   const words = wordsOf({ rehearse: folder.path }, placeIn(folder.path));
   if (counts) await expect(words).rejects.toThrow(`${name} has no valid manifest`);
   else expect(await words).toContainEqual(expect.stringContaining('20260102'));
+});
+
+test('a folder that cannot be read may have a backup, but one that is missing has none', async () => {
+  using folder = temporaryFolder();
+  const backups = join(folder.path, 'backups');
+  const words = () => wordsOf({ rehearse: backups }, placeIn(folder.path));
+  await expect(words()).rejects.toMatchObject({ code: 1 });
+  // Unlike permissions, a loop also stops root.
+  symlinkSync(backups, backups);
+  await expect(words()).rejects.toMatchObject({ code: 2 });
+  await expect(words()).rejects.toThrow(`Cannot read the backups in ${backups}`);
 });
 
 test('older damage and other clusters do not matter, but the age of the backup does', async () => {

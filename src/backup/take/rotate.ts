@@ -1,7 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { DrillError, explained } from '../../lib/errors.ts';
+import { codeOf, DrillError, type ExitCode, explained, messageOf } from '../../lib/errors.ts';
 import { amount, count } from '../../report/format.ts';
 import { openSnapshot } from '../snapshot/open-snapshot.ts';
 import { manifestPath, readManifest, type Manifest } from './manifest.ts';
@@ -169,6 +169,17 @@ export async function backupsIn(folder: string): Promise<KeptBackup[]> {
   });
   return (await Promise.all(read)).flat();
 }
+
+/** None if there is no such folder. One that cannot be read may have some, so that is an error with this exit code. */
+export const backupsIfAny = (folder: string, code?: ExitCode): Promise<KeptBackup[]> =>
+  backupsIn(folder).catch((error: unknown) => {
+    if (codeOf(error) === 'ENOENT') return [];
+    throw new DrillError(
+      `Cannot read the backups in ${folder}: ${messageOf(error)}. Check the path and its permissions.`,
+      code,
+      error,
+    );
+  });
 
 /** A file that is not a manifest is not drill's, so rotation ignores it. */
 async function manifestOrNone(path: string): Promise<Manifest | undefined> {
