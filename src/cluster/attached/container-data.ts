@@ -4,7 +4,7 @@ import { type Engine, labels } from '../../docker/engine.ts';
 import type { Machine } from '../../etcd/diagnosis/machine.ts';
 import { type EtcdInvocation, settingOf } from './etcd-settings.ts';
 import type { Place } from './identify-members.ts';
-import { deletedDatabase, whyEmptied } from './limits.ts';
+import { deletedFiles, whyEmptied } from './limits.ts';
 import { dataFolderOf } from './own-disk.ts';
 import { readRealPaths } from './read-process.ts';
 
@@ -26,7 +26,7 @@ export async function findData(
   const real = await readRealPaths(engine.docker.getContainer(info.Id), folder, mounts).catch(
     () => undefined,
   );
-  if (real?.isMoved && !invocation.isGuess) return { lost: deletedDatabase };
+  if (real?.lostLog || (real?.isMoved && !invocation.isGuess)) return { lost: deletedFiles };
   const folders = [folder, settingOf(invocation, 'wal-dir') || folder];
   const lost =
     whyEmptied(info, folders, unheld) ??

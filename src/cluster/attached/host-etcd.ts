@@ -15,7 +15,7 @@ import {
   settingOf,
 } from './etcd-settings.ts';
 import { isK3s, manifestsOf, mountsOfPod, mountsOfUnit } from './host-service.ts';
-import { deletedDatabase, whyDataIsLost } from './limits.ts';
+import { deletedFiles, whyDataIsLost } from './limits.ts';
 import { dataFolderOf } from './own-disk.ts';
 import { mayStartOtherwise, nextInvocationOf, unitStartOf } from './unit-start.ts';
 
@@ -116,11 +116,11 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
         dataFolderOf({ ...started, ...file }),
       );
       const isGone =
-        process('database').length > 0 ||
+        process('deleted').length > 0 ||
         (!isK3s({ processName }) && (await session.must(ifMoved)).trim() === 'moved');
       const pods = manifestsOf(manifests, started.command);
       const lost = isGone
-        ? deletedDatabase
+        ? deletedFiles
         : whyDataIsLost(
             [folder, ...process('wal')],
             unit === undefined

@@ -149,8 +149,8 @@ export function whyOthersLoseNetwork(
   return `a restart of its container would leave ${nameList(guests)} without a network`;
 }
 
-export const deletedDatabase =
-  'its database file was deleted, moved or replaced while it runs, so a restart would lose its data. Replace the member';
+export const deletedFiles =
+  'its database or write-ahead log was deleted, moved or replaced while it runs, so a restart would lose its data. Replace the member';
 
 /** A folder as etcd sees it. */
 export interface Mount {

@@ -42,14 +42,15 @@ export async function readRealPaths(
   const run = await besideEtcd(container);
   const resolve = paths.map((path) => `echo "$(readlink -f ${quoted(path)})"; `).join('');
   const printed = await run(
-    `{ ${resolve}${openFiles('.')} | grep -E '/snap/db( .deleted.)?$|[.]wal$' | sort -u; }`,
+    `{ ${resolve}${openFiles('.')} | grep -E '(/snap/db|[.]wal)( .deleted.)?$' | sort -u; }`,
   );
   const lines = printed.split('\n');
   const files = lines.slice(paths.length, -1);
   if (files.length === 0) return undefined;
-  const hasDatabase = files.some((file) => !file.endsWith('.wal'));
+  const hasDatabase = files.some((file) => /\/snap\/db[^/]*$/.test(file));
   return {
-    folders: files.map((file) => file.replace(/\/[^/]*\/snap\/db[^/]*$|\/[^/]*\.wal$/, '')),
+    folders: files.map((file) => file.replace(/\/[^/]*\/snap\/db[^/]*$|\/[^/]*\.wal[^/]*$/, '')),
+    lostLog: files.some((file) => file.endsWith('.wal (deleted)')),
     isMoved: hasDatabase && (await run(printIfMoved('.', data))).trim() === 'moved',
     links: new Map(paths.map((path, index) => [path, lines[index] || path])),
   };

@@ -498,6 +498,8 @@ test.for([
   ['mv "a b" real; ln -s "$PWD/real" "a b"', undefined],
   ['cp "$db" new; mv new "$db"', 'was deleted, moved or replaced'],
   ['mv "a b" old; cp -r old "a b"', 'was deleted, moved or replaced'],
+  ['exec 8>0-0.wal', undefined],
+  ['exec 8>0-0.wal; rm 0-0.wal', 'was deleted, moved or replaced'],
   ['mv "a b/member" "a b/member.bak"', 'was deleted, moved or replaced'],
 ] as const)('finds an etcd that has its database open, after `%s`', async ([change, lost]) => {
   using folder = temporaryFolder();

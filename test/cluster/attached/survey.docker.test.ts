@@ -133,15 +133,16 @@ test.concurrent.for([
   }
 });
 
-test.concurrent.for(['rm -r /data/member', 'mv /data /old; cp -r /old /data'])(
-  'refuses to restart a member whose data went by `%s`',
-  async (change) => {
-    const db = '/data/member/snap/db';
-    const line = `install -D /dev/null ${db}; exec 9<${db}; ${change}; exec ./etcd -c "$wait" --data-dir=/data`;
-    const { members } = await startedBy(line);
-    expect(members[0]?.lacks.stop).toContain('was deleted, moved or replaced');
-  },
-);
+test.concurrent.for([
+  'rm -r /data/member',
+  'exec 8>/data/0-0.wal; rm /data/0-0.wal',
+  'mv /data /old; cp -r /old /data',
+])('refuses to restart a member whose data went by `%s`', async (change) => {
+  const db = '/data/member/snap/db';
+  const line = `install -D /dev/null ${db}; exec 9<${db}; ${change}; exec ./etcd -c "$wait" --data-dir=/data`;
+  const { members } = await startedBy(line);
+  expect(members[0]?.lacks.stop).toContain('was deleted, moved or replaced');
+});
 
 test('says that the settings are unknown if it finds no etcd process', async () => {
   const { members, machine } = await startedBy('eval "$wait"');
