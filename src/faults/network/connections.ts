@@ -66,6 +66,8 @@ export interface ResetConnections {
   /** Those that were open before. */
   readonly open: readonly string[];
   readonly reset: readonly string[];
+  /** The same as in `openSockets`. */
+  readonly resetSockets: readonly string[];
 }
 
 /**
@@ -77,17 +79,14 @@ export async function resetConnections(
   from: FaultTarget,
   filter: ConnectionFilter,
 ): Promise<ResetConnections> {
-  const printed = await from.session.must(`ss -Htn '${filter}'; echo --; ss -KHtn '${filter}'`);
+  const printed = await from.session.must(`ss -Htn '${filter}'; echo --; ss -KHtn -e '${filter}'`);
   const [open = '', reset = ''] = printed.split('--\n');
-  return { open: endsOf(open), reset: endsOf(reset) };
+  return { open: endsOf(open), reset: endsOf(reset), resetSockets: socketsOf(reset) };
 }
 
-export async function openConnections(
-  from: FaultTarget,
-  filter: ConnectionFilter,
-): Promise<string[]> {
-  return endsOf(await from.session.must(`ss -Htn state established '${filter}'`));
-}
+/** With the kernel's id of each socket: after a reset, the next connection may get the same port. */
+export const openSockets = async (from: FaultTarget, filter: ConnectionFilter): Promise<string[]> =>
+  socketsOf(await from.session.must(`ss -Htn -e state established '${filter}'`));
 
 /** Whether the kernel can reset connections, tested on one that `member` opens to its own `port`. */
 export async function canReset({ address, session }: FaultTarget, port: number): Promise<boolean> {
@@ -100,9 +99,11 @@ export async function canReset({ address, session }: FaultTarget, port: number):
   return false;
 }
 
-/** The last two columns are the addresses; the state may or may not be a column before them. */
-const endsOf = (text: string): string[] =>
-  text
-    .split('\n')
-    .filter((line) => line.trim() !== '')
-    .map((line) => line.trim().split(/\s+/).slice(-2).join(' '));
+/** The state may or may not be a column before the two queues and the addresses. */
+const rowsOf = (text: string) => [
+  ...text.matchAll(/^\D*\d+\s+\d+\s+(\S+)\s+(\S+)(?:.* (sk:\w+))?/gm),
+];
+
+const endsOf = (text: string): string[] => rowsOf(text).map((row) => row.slice(1, 3).join(' '));
+
+const socketsOf = (text: string): string[] => rowsOf(text).map((row) => row.slice(1).join(' '));

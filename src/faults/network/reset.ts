@@ -11,9 +11,10 @@ import { retryWithin } from '../../lib/wait.ts';
 import { defineFault, byHand } from '../define-fault.ts';
 import {
   clientConnections,
-  openConnections,
+  openSockets,
   peerConnections,
   resetConnections,
+  type ResetConnections,
 } from './connections.ts';
 import { portOf } from './iptables-rules.ts';
 import { requireReset } from './revert-cut.ts';
@@ -56,9 +57,9 @@ async function prepare(
 ): Promise<PreparedFault> {
   for (const member of members)
     await requireReset(member, portOf.peer, 'Cut the link with `partition` instead');
-  const resets = new Map<FaultTarget, readonly string[]>();
+  const resets = new Map<FaultTarget, ResetConnections>();
   const verifyReconnected = async (member: FaultTarget): Promise<string> => {
-    const open = await openConnections(member, filterOf(member));
+    const open = await openSockets(member, filterOf(member));
     if (open.length > 0) return `${member.name}: ${open.length} connections are open again`;
     throw new StateNotRestored(
       `${member.name} has not reconnected ${reconnectsWithinMs / 1000} s after the reset`,
@@ -69,7 +70,7 @@ async function prepare(
     async inject() {
       await Promise.all(
         members.map(async (member) => {
-          resets.set(member, (await resetConnections(member, filterOf(member))).reset);
+          resets.set(member, await resetConnections(member, filterOf(member)));
         }),
       );
     },
@@ -77,10 +78,10 @@ async function prepare(
       Promise.all(
         members.map(async (member) => {
           const { name } = member;
-          const closed = resets.get(member) ?? [];
+          const { reset: closed = [], resetSockets = [] } = resets.get(member) ?? {};
           if (closed.length === 0) throw new FaultNotVerified(`no connection of ${name} was reset`);
-          const open = new Set(await openConnections(member, filterOf(member)));
-          const survivor = closed.find((connection) => open.has(connection));
+          const open = new Set(await openSockets(member, filterOf(member)));
+          const survivor = resetSockets.find((socket) => open.has(socket));
           if (survivor !== undefined)
             throw new FaultNotVerified(`the connection ${survivor} of ${name} is still open`);
           return `${name}: ${closed.length} connections reset (${closed.join('; ')})`;
