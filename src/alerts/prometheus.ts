@@ -254,7 +254,7 @@ const evaluationOf = ({
   ...(health === 'err' && { problem: lastError ?? 'no reason given' }),
 });
 
-/** `Date` drops what is below a millisecond, but that tells which of two rules of a group ran first. */
+/** Keeps the microseconds, which `Date` drops: two rules of a group often run within the same millisecond. */
 const secondsOf = (time: string): number =>
   Math.floor(Date.parse(time) / 1000) + Number(/\.\d+/.exec(time)?.[0] ?? 0);
 

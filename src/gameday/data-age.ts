@@ -42,8 +42,8 @@ export const nothingScraped = 'Prometheus scrapes nothing for it, or has not eva
 
 /**
  * How old the oldest series behind a query, or behind the last evaluation of an alert, is by the clock of Prometheus.
- * Infinite if nothing is scraped for it; 0 if it is not known. With the `sightings` of earlier calls, a rule has seen only
- * what these have.
+ * Infinite if nothing is scraped for it; 0 if it is not known. With `sightings`, a rule counts as having seen only the
+ * samples that earlier calls saw before it ran.
  */
 export async function dataAgeMs(
   { prometheus, query: promql = '', alert }: Condition,

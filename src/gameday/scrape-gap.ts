@@ -68,7 +68,7 @@ const scrapedSelectors = (expr: string, recorded: readonly Recorded[]): string[]
     return [...itself, ...own.flatMap((rule) => scrapedSelectors(rule.expr, others))];
   });
 
-/** A selector without its conditions on labels that no target has. One that lacks `code="500"` so far may get it. */
+/** Keeps only the labels of targets in a selector: a target that has no series with `code="500"` yet may get one. */
 async function ofTargets(prometheus: string, selector: string): Promise<string> {
   const [metric, matchers] = [metricOf(selector), matchersOf(selector)];
   if (!/^[\w:]+$/.test(metric) || isAlerts(selector)) return selector;

@@ -288,7 +288,7 @@ test.for([
   else expect(await words).toContainEqual(expect.stringContaining('20260102'));
 });
 
-test('a folder that cannot be read may have a backup, but one that is missing has none', async () => {
+test('a rehearsal fails if the folder is missing, and is inconclusive if it is unreadable', async () => {
   using folder = temporaryFolder();
   const backups = join(folder.path, 'backups');
   const words = () => wordsOf({ rehearse: backups }, placeIn(folder.path));
@@ -297,6 +297,17 @@ test('a folder that cannot be read may have a backup, but one that is missing ha
   symlinkSync(backups, backups);
   await expect(words()).rejects.toMatchObject({ code: 2 });
   await expect(words()).rejects.toThrow(`Cannot read the backups in ${backups}`);
+});
+
+test('a newer backup in a subfolder counts only once it has lost its manifest', async () => {
+  using folder = temporaryFolder();
+  keep(folder.path, 2);
+  mkdirSync(join(folder.path, 'other'));
+  const other = keep(join(folder.path, 'other'), 3, 0, { clusterId: 'other' });
+  const words = () => wordsOf({ rehearse: folder.path }, placeIn(folder.path));
+  expect(await words()).toContainEqual(expect.stringContaining('20260102'));
+  rmSync(`${other}.json`);
+  await expect(words()).rejects.toThrow(`${other} has no valid manifest`);
 });
 
 test('older damage and other clusters do not matter, but the age of the backup does', async () => {

@@ -77,7 +77,7 @@ export async function newestIntactOf(
   }
 }
 
-/** A snapshot that has no valid manifest, and may be newer than `newest`. Copies of that do not count. */
+/** A snapshot that has no valid manifest, and may be newer than `newest`. An unpacked copy of `newest` does not count. */
 export async function newerWithoutManifest(
   folder: string,
   backups: readonly KeptBackup[],
@@ -95,7 +95,7 @@ export async function newerWithoutManifest(
   return undefined;
 }
 
-/** None in a file, or in a folder that is not for this user, such as `lost+found`. */
+/** Empty for a file, or for an unreadable folder such as `lost+found`. */
 const pathsIn = async (folder: string): Promise<string[]> =>
   (await readdir(folder).catch(() => [])).map((name) => join(folder, name));
 
@@ -104,7 +104,7 @@ const packed = /(?:\.(?:tar|t?gz|zip|zst|xz|bz2|gpg|age|enc))+$/;
 const usualName =
   /\.(?:db|snap|snapshot)$|^etcd-snapshot-[\w-]+$|^(?:etcd-snapshot|on-demand)-.*-\d+$/;
 
-/** Only its name tells if a file is packed, empty or not for this user. One that ends in `.part` is being written. */
+/** A packed, empty or unreadable file is judged by its name alone. A `.part` file is still being written. */
 async function mayBeSnapshot(path: string): Promise<boolean> {
   const name = basename(path);
   if (usualName.test(name.replace(packed, ''))) return true;
