@@ -19,7 +19,7 @@ const options = z.strictObject({
 /**
  * Compares two faults of the same kind on one member: the first on another disk, the last on the disk of
  * its WAL. Under the last one, the p99 of WAL syncs must be at least `times` as long. Other load on the
- * machine slows down both, so the difference comes from the disk.
+ * machine slows down both, so the difference comes from the disk. Only the bounds of etcd's buckets decide.
  */
 export const fsyncSpared = defineCheck(
   'fsync-spared',
@@ -55,8 +55,9 @@ function judge(run: RecordedRun, { fault, times }: z.output<typeof options>): Fi
     return { ...found, gaps, held: '' };
   }
   const seen = struck.p99Ms / spared.p99Ms;
-  const held = `WAL syncs ${seen.toFixed(1)}× slower on a busy disk (expected ${times}×): p99 ${at(struck)}, not ${at(spared)}`;
-  if (seen >= times) return { ...found, held };
+  const held = `WAL syncs about ${seen.toFixed(1)}× slower on a busy disk (expected ${times}×): p99 ${at(struck)}, not ${at(spared)}`;
+  const [least, most] = [struck.overMs / spared.atMostMs, struck.atMostMs / spared.overMs];
+  if (least >= times) return { ...found, held };
   if (before !== undefined && before.p99Ms > slowMs) {
     const slow = `${held}, but ${at(before)} even without load: the disk is too slow to compare`;
     return { ...found, gaps: [slow], held: '' };
@@ -68,6 +69,10 @@ function judge(run: RecordedRun, { fault, times }: z.output<typeof options>): Fi
   if (struck.atMostMs === Infinity) {
     const unknown = `${held}, but etcd does not measure how much longer than ${at(struck)} syncs took`;
     return { ...found, gaps: [unknown], held: '' };
+  }
+  if (most > times) {
+    const coarse = `${held}, but etcd measures no finer than between ${least.toFixed(1)}× and ${most.toFixed(1)}×`;
+    return { ...found, gaps: [coarse], held: '' };
   }
   if (wasCutShort(run)) return { ...found, gaps: [`${held}, but the run was stopped`], held: '' };
   return { ...found, violations: [held], held };

@@ -30,8 +30,8 @@ const noise = (fault: string, injectedMs: number, target = 'm1', name = 'disk-no
     event.type === 'fault.injecting' ? { ...event, name, targets: [target] } : event,
   );
 
-const judge = (events: readonly JournalEvent[]) =>
-  fsyncSpared({ fault: 'disk-noisy', times: 5 }).judge(runOf({ events }));
+const judge = (events: readonly JournalEvent[], times = 4) =>
+  fsyncSpared({ fault: 'disk-noisy', times }).judge(runOf({ events }));
 
 const two = [...noise('f1', 10_000), ...noise('f2', 30_000)];
 const quiet = [sample(1000, 0, 0, 0), sample(9000, 100, 0, 0)];
@@ -47,7 +47,7 @@ test('passes if syncs are fast enough with the noise on another disk', () => {
   ]);
   expect(verdict).toMatchObject({
     status: 'held',
-    summary: 'WAL syncs 8.4× slower on a busy disk (expected 5×): p99 2.04 s, not 242 ms',
+    summary: 'WAL syncs about 8.4× slower on a busy disk (expected 4×): p99 2.04 s, not 242 ms',
     counts: { syncsBeside: 110, syncsOn: 10 },
   });
   expect(verdict.measurements.map(({ name, value }) => [name, Math.round(value)])).toEqual([
@@ -68,7 +68,7 @@ test('fails if noise on another disk slows syncs just as much', () => {
     ]),
   ).toMatchObject({
     status: 'violated',
-    summary: 'WAL syncs 1.0× slower on a busy disk (expected 5×): p99 2.04 s, not 2.04 s',
+    summary: 'WAL syncs about 1.0× slower on a busy disk (expected 4×): p99 2.04 s, not 2.04 s',
   });
 });
 
@@ -97,7 +97,7 @@ test('is inconclusive if the disk is slow even without noise', () => {
   expect(judge(events)).toMatchObject({
     status: 'inconclusive',
     summary:
-      'WAL syncs 1.0× slower on a busy disk (expected 5×): p99 255 ms, not 255 ms, but 255 ms even without load: the disk is too slow to compare',
+      'WAL syncs about 1.0× slower on a busy disk (expected 4×): p99 255 ms, not 255 ms, but 255 ms even without load: the disk is too slow to compare',
   });
 });
 
@@ -127,17 +127,20 @@ test('is skipped with fewer than two such faults, or if they target different me
 
 test('is inconclusive if etcd does not measure how slow syncs on the busy disk are', () => {
   const values = { [bucket('1')]: 0, [bucket('2')]: 100, [bucket('8.192')]: 100 };
-  const verdict = judge([
-    ...two,
-    sample(11_000, 0, 0, 0),
-    { type: 'metrics', t: 19_000, member: 'm1', values: { ...values, [bucket('+Inf')]: 100 } },
-    { type: 'metrics', t: 31_000, member: 'm1', values: { ...values, [bucket('+Inf')]: 100 } },
-    { type: 'metrics', t: 39_000, member: 'm1', values: { ...values, [bucket('+Inf')]: 200 } },
-  ]);
+  const verdict = judge(
+    [
+      ...two,
+      sample(11_000, 0, 0, 0),
+      { type: 'metrics', t: 19_000, member: 'm1', values: { ...values, [bucket('+Inf')]: 100 } },
+      { type: 'metrics', t: 31_000, member: 'm1', values: { ...values, [bucket('+Inf')]: 100 } },
+      { type: 'metrics', t: 39_000, member: 'm1', values: { ...values, [bucket('+Inf')]: 200 } },
+    ],
+    5,
+  );
   expect(verdict).toMatchObject({
     status: 'inconclusive',
     summary: expect.stringMatching(
-      /^WAL syncs 4\.1× slower .*, but etcd does not measure how much/,
+      /^WAL syncs about 4\.1× slower .*, but etcd does not measure how much/,
     ),
   });
 });
@@ -153,4 +156,19 @@ test.for([
     sample(39_000, 300, 2 * slow, 0),
   ];
   expect(judge([...two, ...quiet, ...samples]).status).toBe(status);
+});
+
+test.for([
+  [4, 'held'],
+  [5, 'inconclusive'],
+  [15, 'inconclusive'],
+  [16, 'violated'],
+] as const)('syncs of 128 to 256 ms, then of 1 to 2 s: a factor of %d is %s', ([times, status]) => {
+  const samples = [
+    sample(11_000, 0, 0, 0),
+    sample(19_000, 0, 10, 0),
+    sample(31_000, 0, 10, 0),
+    sample(39_000, 0, 10, 10),
+  ];
+  expect(judge([...two, ...samples], times).status).toBe(status);
 });
