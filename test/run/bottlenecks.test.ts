@@ -18,7 +18,7 @@ test('names the disk that was slow before the fault', () => {
       [0, 1000, 2000].map((t) => synced(member, t, member === slow ? 0.128 : 0.008)),
     );
   expect(bottlenecksIn(runOf({ events: events('m2') }))).toEqual([
-    'During the run, the disk of m2 is slow: half of its syncs take 68 ms (others: 4 ms).',
+    'During the run, the disk of m2 is slow: half of its syncs take about 68 ms (others: 4 ms).',
   ]);
   expect(bottlenecksIn(runOf({ events: events('none') }))).toEqual([]);
   // One reading tells nothing about the syncs after it.

@@ -899,7 +899,7 @@ const broken: readonly [string, Partial<ClusterState>, RegExp][] = [
   [
     'slow-disk',
     m2(doing({ syncs: slow })),
-    /disk of m2 is slow: half of its syncs take 120 ms \(others: 5 ms\)/,
+    /disk of m2 is slow: half of its syncs take about 120 ms \(others: 5 ms\)/,
   ],
   ['slow-disk', all(doing({ syncs: slow })), /disks of most members are slow: half .* 120 ms/],
   // github.com/openshift/origin/issues/28640
@@ -911,7 +911,7 @@ const broken: readonly [string, Partial<ClusterState>, RegExp][] = [
   [
     'slow-disk',
     onlyOn('m2', { syncs: { count: 13, p50Ms: 3000, p99Ms: 4000 } }),
-    /disk of m2 is slow: half of its syncs take 3,000 ms/,
+    /disk of m2 is slow: half of its syncs take about 3,000 ms/,
   ],
   [
     'slow-disk',

@@ -103,7 +103,7 @@ function alwaysSlow(state: ClusterState, watched: readonly Watched[]): Judgement
         {
           severity: 'failure',
           why: isSlow
-            ? `the disks of most members are slow: half of their syncs take ${milliseconds(usualMs)}`
+            ? `the disks of most members are slow: half of their syncs take about ${milliseconds(usualMs)}`
             : `the disks of most members stall: one in 100 syncs takes ${orLonger(stallMs)}`,
           remedy: `Move etcd to dedicated fast disks${inCloud}`,
         },
@@ -124,7 +124,7 @@ function alwaysSlow(state: ClusterState, watched: readonly Watched[]): Judgement
     [
       ...slow.map(({ name, value, usual }) =>
         slowMember(state, name, {
-          why: `the disk of ${name} is slow: half of its syncs take ${milliseconds(value)} (others: ${milliseconds(usual)})`,
+          why: `the disk of ${name} is slow: half of its syncs take about ${milliseconds(value)} (others: ${milliseconds(usual)})`,
           remedy,
         }),
       ),
@@ -138,7 +138,7 @@ function alwaysSlow(state: ClusterState, watched: readonly Watched[]): Judgement
       })),
       ...slowDataDisks(state, synced).filter(({ member = '' }) => !named.has(member)),
     ],
-    `half of the syncs take at most ${milliseconds(Math.max(...writing.map(({ activity }) => activity.syncs.p50Ms)))} on each disk`,
+    `half of the syncs take at most ${milliseconds(bucketEndMs(Math.max(...writing.map(({ activity }) => activity.syncs.p50Ms))))} on each disk`,
   );
 }
 
@@ -154,7 +154,7 @@ function slowDataDisks({ members }: ClusterState, synced: readonly Watched[]): P
         ? 'warning'
         : 'failure',
       member: name,
-      why: `the data disk of ${name} is slow: half of its commits take ${milliseconds(value)} (others: ${milliseconds(usual)})`,
+      why: `the data disk of ${name} is slow: half of its commits take about ${milliseconds(value)} (others: ${milliseconds(usual)})`,
       remedy: move,
       commands: [],
     }));
@@ -165,7 +165,7 @@ function slowDataDisks({ members }: ClusterState, synced: readonly Watched[]): P
     ? [
         {
           severity: 'warning',
-          why: `the data disks of most members seem slow: half of their commits take ${milliseconds(usualMs)} (syncs of the log: ${milliseconds(logMs)})`,
+          why: `the data disks of most members seem slow: half of their commits take about ${milliseconds(usualMs)} (syncs of the log: ${milliseconds(logMs)})`,
           remedy: move,
         },
       ]
@@ -182,8 +182,11 @@ const longestMs = ({ activity: { syncs } }: Watched): number =>
   syncs.count < 100 ? 0 : syncs.p99Ms;
 
 /** etcd tells only the bucket of a sync, and each is twice as long as the one before. */
+const bucketEndMs = (estimateMs: number): number =>
+  2 ** Math.ceil(Math.log2(Math.max(1, estimateMs)));
+
 const orLonger = (estimateMs: number): string =>
-  `${milliseconds(2 ** Math.ceil(Math.log2(estimateMs) - 1))} or longer`;
+  `${milliseconds(bucketEndMs(estimateMs) / 2)} or longer`;
 
 const isLeader = ({ members }: ClusterState, name: string): boolean =>
   members.some((each) => each.name === name && each.isLeader);
