@@ -1,6 +1,8 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cron } from 'croner';
+import { parseClusterFile } from '../cluster/attached/cluster-file.ts';
+import { endpointOf } from '../etcd/endpoint.ts';
 import { DrillError, messageOf } from '../lib/errors.ts';
 import { readText } from '../lib/read-text.ts';
 import { sleep } from '../lib/wait.ts';
@@ -18,23 +20,24 @@ interface Planned extends PlanFile {
 
 /**
  * Runs the plans of a folder when they are due, one at a time per cluster, until `signal` aborts. A plan that is saved
- * takes effect at its next time. `run` runs one.
+ * takes effect at its next time. `run` runs one, and `lastStartMs` tells when it last ran, if ever.
  */
 export async function servePlans(
   folder: string,
   {
     run,
+    lastStartMs,
     signal,
     print,
     clock = { nowMs: Date.now, sleep },
   }: {
     readonly run: (plan: Plan, file: PlanFile) => Promise<unknown>;
+    readonly lastStartMs: (plan: Plan) => number | undefined;
     readonly signal: AbortSignal;
     readonly print: (line: string) => void;
     readonly clock?: { readonly nowMs: () => number; readonly sleep: typeof sleep };
   },
 ): Promise<void> {
-  let planned = new Map<string, Planned>();
   const said = new Map<string, string>();
   const busy = new Set<string>();
   const running = new Set<Promise<unknown>>();
@@ -42,27 +45,37 @@ export async function servePlans(
     if (said.get(path) !== line) print(line);
     said.set(path, line);
   };
+  let planned = plansIn(folder, new Map(), clock.nowMs(), say);
+  for (const [path, { plan }] of planned) {
+    const lastMs = lastStartMs(plan);
+    const dueMs = lastMs === undefined ? undefined : nextTimeMs(plan, lastMs);
+    if (dueMs !== undefined && dueMs <= clock.nowMs())
+      print(
+        `Skipped ${plan.name} (${path}): by its schedule it was due on ${new Date(dueMs).toISOString()}, and has not run since.`,
+      );
+  }
   while (!signal.aborted) {
     const t = clock.nowMs();
     for (const [path, file] of planned) {
       const { plan, nextMs } = file;
       if (nextMs > t) continue;
+      const names = namesOfCluster(plan);
       const reason =
         t - nextMs > lateMs
           ? 'this machine was asleep or busy'
-          : busy.has(clusterOf(plan))
+          : names.some((name) => busy.has(name))
             ? whyBusy(plan)
             : undefined;
       if (reason !== undefined) {
         print(`Skipped ${plan.name} (${path}): ${reason}.`);
         continue;
       }
-      busy.add(clusterOf(plan));
+      for (const name of names) busy.add(name);
       print(`${plan.name} begins.`);
       const day = run(plan, file)
         .catch((error: unknown) => print(`${plan.name} ended with an error: ${messageOf(error)}`))
         .finally(() => {
-          busy.delete(clusterOf(plan));
+          for (const name of names) busy.delete(name);
           running.delete(day);
         });
       running.add(day);
@@ -73,8 +86,25 @@ export async function servePlans(
   await Promise.all(running);
 }
 
-/** Plans that start a cluster disturb nobody but each other. */
-const clusterOf = ({ cluster }: Plan): string => (typeof cluster === 'string' ? cluster : '');
+/** Two files may describe one cluster. Plans that start a cluster disturb nobody but each other. */
+function namesOfCluster({ cluster }: Plan): string[] {
+  if (typeof cluster !== 'string') return [''];
+  try {
+    return parseClusterFile(cluster).members.map(
+      ({ endpoint }) => endpointOf(endpoint, 'http').address,
+    );
+  } catch (error) {
+    if (!(error instanceof DrillError)) throw error;
+    // The day itself reports a file that it cannot use.
+    return [cluster];
+  }
+}
+
+const nextTimeMs = ({ schedule }: Plan, afterMs: number): number | undefined =>
+  schedule &&
+  new Cron(schedule.cron, { timezone: schedule.timeZone, paused: true })
+    .nextRun(new Date(afterMs))
+    ?.getTime();
 
 const whyBusy = ({ cluster }: Plan): string =>
   typeof cluster === 'string'
@@ -97,16 +127,15 @@ function plansIn(
       const file = readPlan(path);
       const { plan, placeOf } = file;
       if (plan.schedule === undefined) continue;
-      const { cron, timeZone: timezone } = plan.schedule;
-      const problem = zoneProblem(timezone);
+      const problem = zoneProblem(plan.schedule.timeZone);
       if (problem !== undefined)
         throw new DrillError(`${placeOf(['schedule', 'timeZone'])}: ${problem}`);
-      const next = new Cron(cron, { timezone, paused: true }).nextRun(new Date(nowMs));
-      if (next === null) continue;
+      const next = nextTimeMs(plan, nowMs);
+      if (next === undefined) continue;
       const known = before.get(path);
       const isSame = JSON.stringify(known?.plan.schedule) === JSON.stringify(plan.schedule);
       // What is due is still to be run, unless the schedule has changed.
-      const nextMs = isSame && known && known.nextMs > nowMs ? known.nextMs : next.getTime();
+      const nextMs = isSame && known && known.nextMs > nowMs ? known.nextMs : next;
       found.set(path, { ...file, nextMs });
       say(path, `${plan.name}: next on ${new Date(nextMs).toISOString()}`);
     } catch (error) {

@@ -20,22 +20,22 @@ function write(folder: string, name: string, text: string): void {
   renameSync(part, join(folder, name));
 }
 
-/** Writes the report, which compares it with the last day of the same plan in `output`. */
+/** Writes the report, which compares it with the last finished day of the same plan in `output`. */
 export function writeReport(
   day: Day,
   folder: string,
   output: string,
   print: (line: string) => void,
 ): void {
-  saveDay(day, folder, day.endedMs ?? 0, previousDay(day, output, print));
+  const previous = savedDays(day.plan, output, print).find(
+    ({ startedAt, state }) =>
+      startedAt < day.startedAt && state !== 'running' && state !== 'not-started',
+  );
+  saveDay(day, folder, day.endedMs ?? 0, previous);
 }
 
-/** The last finished day of the same plan. Damaged files are reported and skipped. */
-function previousDay(
-  { plan, startedAt }: Day,
-  output: string,
-  print: (line: string) => void,
-): Day | undefined {
+/** The days of a plan in `output`, the newest first. Damaged files are reported and skipped. */
+export function savedDays(plan: string, output: string, print: (line: string) => void): Day[] {
   const files = readdirSync(output)
     .filter((name) => name.startsWith('gameday-'))
     .map((name) => join(output, name, dayFile))
@@ -50,7 +50,6 @@ function previousDay(
     }
   });
   return days
-    .filter((each) => each.plan === plan && each.startedAt < startedAt)
-    .filter(({ state }) => state !== 'running' && state !== 'not-started')
-    .toSorted((a, b) => (a.startedAt < b.startedAt ? 1 : -1))[0];
+    .filter((each) => each.plan === plan)
+    .toSorted((a, b) => (a.startedAt < b.startedAt ? 1 : -1));
 }

@@ -23,7 +23,12 @@ async function serveFor(
   {
     run,
     at = {},
-  }: { run: (plan: Plan) => Promise<unknown>; at?: Record<number, () => number | void> },
+    last,
+  }: {
+    run: (plan: Plan) => Promise<unknown>;
+    last?: string;
+    at?: Record<number, () => number | void>;
+  },
 ): Promise<string[]> {
   const lines: string[] = [];
   const stopping = new AbortController();
@@ -31,6 +36,7 @@ async function serveFor(
   let passed = 0;
   await servePlans(folder.path, {
     run,
+    lastStartMs: () => (last === undefined ? undefined : Date.parse(last)),
     signal: stopping.signal,
     print: (line) => lines.push(line),
     clock: {
@@ -101,3 +107,38 @@ test.for([
     'a: next on 2026-12-15T08:00:00.000Z',
   ]);
 });
+
+test.for([
+  ['[{ endpoint: "http://10.0.0.2:2379" }, { endpoint: "10.0.0.3:2379" }]', ['a']],
+  ['[{ endpoint: "10.0.0.3:2379" }]', ['a', 'b']],
+] as const)(
+  'beside a day on 10.0.0.1 and 10.0.0.2, with the members %s, %j run',
+  async ([members, names]) => {
+    const files = {
+      a: '[{ endpoint: "10.0.0.1:2379" }, { endpoint: "10.0.0.2:2379" }]',
+      b: members,
+    };
+    for (const [name, list] of Object.entries(files)) {
+      writeFileSync(join(folder.path, `of-${name}.yaml`), `members: ${list}\n`);
+      write(name, '0 9 * * *', `of-${name}.yaml`);
+    }
+    const begun: string[] = [];
+    await serveFor(62, { run: async ({ name }) => begun.push(name) });
+    expect(begun).toEqual(names);
+  },
+);
+
+test.for([
+  [
+    '2026-12-01T08:00:01Z',
+    [expect.stringMatching(/^Skipped a .* due on 2026-12-08T08:00:00.000Z/)],
+  ],
+  ['2026-12-08T08:00:01Z', []],
+] as const)(
+  'at its start, tells whether a weekly day was missed since %s',
+  async ([last, skipped]) => {
+    write('a', '0 9 * * 2', 'a.yaml');
+    const lines = await serveFor(2, { run: async () => undefined, last });
+    expect(lines.slice(1)).toEqual(skipped);
+  },
+);

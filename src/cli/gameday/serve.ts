@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { noticesOf } from '../../gameday/find-mistakes.ts';
 import { runGameDay } from '../../gameday/run-game-day.ts';
 import { servePlans } from '../../gameday/serve-plans.ts';
+import { savedDays } from '../../gameday/write-report.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { command } from '../command.ts';
 import { interruptSignal } from '../interrupt.ts';
@@ -31,6 +32,10 @@ export default command({
         const notices = await noticesOf(file);
         const folder = writableFolder(output);
         await runGameDay(plan, { output: folder, port, listen, notices, interrupt, print });
+      },
+      lastStartMs({ name }) {
+        const [last] = savedDays(name, writableFolder(output), print);
+        return last && Date.parse(last.startedAt);
       },
       signal: interrupt,
       print,
