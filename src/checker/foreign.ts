@@ -110,8 +110,11 @@ export function parseJepsenRegister(text: string): SearchOperation<RegisterCall>
   const lineOf = (content: string, at: number): Line | undefined => {
     const [, client, type, name, value = ''] = pattern.exec(content) ?? [];
     if (type === undefined || name === undefined) return undefined;
-    // An error may follow the value, even that of an answer.
-    const bare = value.trim().replace(/\t.*|\s+:[\w-]+$/, '');
+    // An error may follow the value, even that of an answer. In EDN a comma is white space.
+    const bare = value
+      .trim()
+      .replace(/\t.*|\s+:[\w-]+$/, '')
+      .replace(/^(\[[^\s,]+)[\s,]+/, '$1 ');
     if (!isOnOneRegister(type, name, bare))
       throw new DrillError(
         `line ${at + 1} of the history is not an operation on a single register: expected \`:read nil\`, \`:write 1\` or \`:cas [1 2]\`, received \`${content.trim()}\`. Split a history of several registers into one file for each.`,
