@@ -379,6 +379,18 @@ test('reads the name of a server of k3s, and whether it joins another', async ()
   expect(await read('\\nserver: ""')).toEqual({ ...found, joins: false });
   expect(await read('\\nK3S_URL=""')).toEqual({ ...found, joins: false });
   expect(await read('\\n# --server https://a:6443')).toEqual({ ...found, joins: false });
+  for (const [rest, joins] of [
+    ['\\nserver: https://a:6443\\nserver: ""', false],
+    ['\\nserver:\\nregistry: https://a', false],
+    ['\\ntoken: a # --server https://a:6443', false],
+    ['--server=${JOIN}', false],
+    ['--server=${JOIN}\\nJOIN=https://a:6443', true],
+    ['\\134\\n\\t"--server" \\134\\n\\t"https://a:6443"', true],
+    ['\\nEnvironment="K3S_URL=https://a:6443"', true],
+    ['\\nserver: >-\\r\\n  https://a:6443\\r', true],
+    ['\\n{"server":"https://a:6443"}', true],
+  ] as const)
+    expect(await read(rest), rest).toEqual({ ...found, joins });
 });
 
 test('only a backup of Kubernetes, without members, has these steps', async () => {

@@ -25,9 +25,18 @@ const settings = (program: Rancher, file = usualConfig(program)): string => {
   return `systemctl cat ${server} | grep -hsv '^ *#' - ${config} ${config}.d/*.y*ml $(systemctl cat ${server} | sed -n 's/%N/${server}/; s/^EnvironmentFile=-*//p')`;
 };
 
-/** Succeeds on a server that joins another one when it starts without data. A template may leave the setting empty. */
+/**
+ * Succeeds on a server that joins another one when it starts without data. A template may leave the setting empty. The
+ * flag counts before the last configuration file, and that before the variable.
+ */
 export const joins = (program: Rancher, config?: string): string =>
-  `${settings(program, config)} | grep -Eq '^( *"?server"?:|(K3S|RKE2)_URL=)[^#]*https?:|--server'`;
+  [
+    `${settings(program, config)} |`,
+    String.raw`  sed 's/\s#.*//; s/server"*:/& /' | tr -d '\042\047\134\r{}' | tr -s ' \t=' '\n' | grep -v '^[>|&!]' |`,
+    `  awk '{ of[word] = $0; word = $0 } END { of[word] = ""`,
+    `    url = of["--server" in of ? "--server" : "server:" in of ? "server:" : "${program.toUpperCase()}_URL"]`,
+    `    exit (url ~ /^[$]/ ? of[substr(url, 2)] : url) !~ /^https?:/ }'`,
+  ].join('\n');
 
 /** Ends a step on a server that was not asked for its folder, if a setting may move it. */
 const checkUsualFolder = (program: Rancher, { isRead }: Server): string[] =>
@@ -94,7 +103,8 @@ export function rancherSteps(
       title: `Let ${other.host} join again:`,
       lines: asRoot(quoted(other.host), [
         ...checkUsualFolder(program, other),
-        `${joins(program, other.config)} || { echo 'This server joins no other: restore the backup here instead' >&2; exit 1; }`,
+        ...`${joins(program, other.config)} ||`.split('\n'),
+        `  { echo 'This server joins no other: restore the backup here instead' >&2; exit 1; }`,
         `mv ${quoted(`${other.folder}/server/db`)} ${quoted(`${other.folder}/server/db.before-${id}`)}`,
         `systemctl start ${server}`,
       ]),
