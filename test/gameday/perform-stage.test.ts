@@ -276,6 +276,8 @@ test.for([
   ['snapshot.db.gz', 'packed', true],
   ['etcd-backup-20261231.tar.gz', 'packed', true],
   ['2026-12-31/snapshot.db', 'snapshot', true],
+  ['etcd-snapshot.db.tbz2', 'packed', true],
+  ['prod.db-20261231.gz', 'packed', true],
   ['snapshot.db.part', 'snapshot', false],
   ['logs.tar.gz', 'packed', false],
 ] as const)('a newer file %s that is %s may be a backup: %s', async ([name, content, counts]) => {
@@ -306,7 +308,7 @@ test('a newer backup in a subfolder counts only once it has lost its manifest', 
   const other = keep(join(folder.path, 'other'), 3, 0, { clusterId: 'other' });
   const words = () => wordsOf({ rehearse: folder.path }, placeIn(folder.path));
   expect(await words()).toContainEqual(expect.stringContaining('20260102'));
-  rmSync(`${other}.json`);
+  writeFileSync(`${other}.json`, '{ "hash": 1, "revision": 2 }');
   await expect(words()).rejects.toThrow(`${other} has no valid manifest`);
 });
 

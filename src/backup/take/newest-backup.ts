@@ -1,4 +1,4 @@
-import { existsSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { access, constants, open, readdir, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { EtcdTarget } from '../../etcd/client.ts';
@@ -6,7 +6,7 @@ import { DrillError } from '../../lib/errors.ts';
 import { beginsLikeMeta } from '../snapshot/bolt/meta.ts';
 import { openSnapshot } from '../snapshot/open-snapshot.ts';
 import { hasOtherHistory } from './other-history.ts';
-import type { KeptBackup } from './rotate.ts';
+import { backupsIn, type KeptBackup } from './rotate.ts';
 import { verifyBackup } from './verify-backup.ts';
 
 /**
@@ -86,9 +86,10 @@ export async function newerWithoutManifest(
   const own = await pathsIn(folder);
   // Some tools make a folder for each snapshot. One with a manifest there may be of another cluster.
   const below = (await Promise.all(own.map(pathsIn))).flat();
-  for (const path of [...own, ...below.filter((each) => !existsSync(`${each}.json`))]) {
+  const kept = (await Promise.all(own.map((each) => backupsIn(each).catch(() => [])))).flat();
+  for (const path of [...own, ...below]) {
     const isOther =
-      backups.every((backup) => backup.path !== path) &&
+      [...backups, ...kept].every((backup) => backup.path !== path) &&
       (await stat(path).catch(() => undefined))?.isFile();
     if (isOther && (await mayBeSnapshot(path)) && (await mayBeNewer(path, newest))) return path;
   }
@@ -99,7 +100,8 @@ export async function newerWithoutManifest(
 const pathsIn = async (folder: string): Promise<string[]> =>
   (await readdir(folder).catch(() => [])).map((name) => join(folder, name));
 
-const packed = /(?:\.(?:tar|t?gz|zip|zst|xz|bz2|gpg|age|enc))+$/;
+const packed =
+  /(?:\.(?:tar|t?(?:gz|bz2?|xz|zst)|zstd|lz[4o]?|lzma|br|Z|zip|7z|rar|gpg|pgp|age|enc|aes))+$/;
 /** k3s and RKE2 name theirs after the node and the time. */
 const usualName =
   /\.(?:db|snap|snapshot)$|^etcd-snapshot-[\w-]+$|^(?:etcd-snapshot|on-demand)-.*-\d+$/;
@@ -108,7 +110,7 @@ const usualName =
 async function mayBeSnapshot(path: string): Promise<boolean> {
   const name = basename(path);
   if (usualName.test(name.replace(packed, ''))) return true;
-  if (packed.test(name)) return /etcd|snap|backup|^\d/i.test(name);
+  if (packed.test(name)) return /etcd|snap|backup|\.db|^\d/i.test(name);
   await using file = path.endsWith('.part') ? undefined : await open(path).catch(() => undefined);
   return file !== undefined && beginsLikeMeta((await file.read()).buffer);
 }
