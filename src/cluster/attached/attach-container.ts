@@ -11,13 +11,13 @@ import { openMemberLog, outputOf } from '../member-log.ts';
 import { createMember } from '../pods/create-member.ts';
 import type { Pod } from '../pods/pod.ts';
 import type { Attachment, MemberAttachment } from './attach-cluster.ts';
-import { clientListenersOf } from './etcd-settings.ts';
+import { dataFolderOf, clientListenersOf } from './etcd-settings.ts';
 import { inspectMember, reach } from './find-containers.ts';
 import { guardStop } from './guard-faults.ts';
 import { invocationOf } from './read-invocation.ts';
 import type { IdentifiedMember } from './identify-members.ts';
 import { joinMember, type JoinedSidecar, type SidecarContext } from './joined-sidecar.ts';
-import { dataFolderOf, findOwnDisk } from './own-disk.ts';
+import { findOwnDisk } from './own-disk.ts';
 import { peerAddressOf, peerUrlOf } from './peer-address.ts';
 import type { SurveyedMember } from './survey.ts';
 

@@ -2,10 +2,9 @@ import type Docker from 'dockerode';
 import { docker } from '../../docker/docker-errors.ts';
 import { type Engine, labels } from '../../docker/engine.ts';
 import type { Machine } from '../../etcd/diagnosis/machine.ts';
-import { type EtcdInvocation, settingOf } from './etcd-settings.ts';
+import { dataFolderOf, type EtcdInvocation, settingOf } from './etcd-settings.ts';
 import type { Place } from './identify-members.ts';
 import { deletedFiles, whyEmptied } from './limits.ts';
-import { dataFolderOf } from './own-disk.ts';
 import { readRealPaths } from './read-process.ts';
 
 /** Whether the data of the member in a container survives a restart, and a new container. */
@@ -23,7 +22,7 @@ export async function findData(
   ];
   const folder = dataFolderOf(invocation);
   // Without a shell, only the flags tell where the data is.
-  const real = await readRealPaths(engine.docker.getContainer(info.Id), folder, mounts).catch(
+  const real = await readRealPaths(engine.docker.getContainer(info.Id), invocation, mounts).catch(
     () => undefined,
   );
   if (real?.lostLog || (real?.isMoved && !invocation.isGuess)) return { lost: deletedFiles };

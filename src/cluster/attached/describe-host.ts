@@ -37,7 +37,7 @@ for pid in $(${findProcesses}); do
   echo "cwd $(readlink /proc/$pid/cwd)"
   data=$(${folderOf})
   [ -z "$data" ] || echo "folder $data"
-  ${openFiles('/proc/$pid')} | grep -q '/member/snap/db$' || echo 'deleted database'
+  ${openFiles('/proc/$pid')} | grep -q '/snap/db$' || echo 'deleted database'
   ! ${openFiles('/proc/$pid')} | grep -q '[.]wal (deleted)$' || echo 'deleted log'
   ${openFiles('/proc/$pid')} | sed -n 's,\\(.*\\)/[^/]*\\.wal$,wal \\1,p' | head -n 1
   ${hasHostNetwork} || echo 'network other'

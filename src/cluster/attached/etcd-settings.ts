@@ -15,6 +15,8 @@ export interface EtcdInvocation {
   readonly file?: Readonly<Record<string, unknown>>;
   /** By the clock of its host. etcd reads the file only when it starts. */
   readonly fileChangedAtMs?: number;
+  /** The command is that of the running process, so a `$` in it is no variable. */
+  readonly isLiteral?: true;
   /** A program in between may add settings, and the process cannot be read. */
   readonly isGuess?: boolean;
 }
@@ -33,13 +35,21 @@ export const printFile = (path: string): string =>
 export const openFiles = (folder: string): string =>
   `{ readlink ${folder}/fd/* || for fd in ${folder}/fd/*; do [ ! -f $fd ] || readlink $fd; done; } 2>/dev/null`;
 
+export const dataFolderOf = (invocation: EtcdInvocation): string =>
+  settingOf(invocation, 'data-dir') || `${settingOf(invocation, 'name') ?? 'default'}.etcd`;
+
 /**
- * Prints `moved` if the process with this folder in /proc has not opened the database that is in `data` now. Links in
- * another root cannot be followed from here.
+ * Prints `moved` if the database or the log that the process with this folder in /proc has open is not where its settings
+ * lead now. Links in another root cannot be followed from here.
  */
-export function printIfMoved(folder: string, data: string): string {
-  const file = `${folder}/${data.startsWith('/') ? 'root' : 'cwd/'}${quoted(data)}/member/snap/db`;
-  return `( [ ${folder}/root -ef / ] || exit 0; for fd in ${folder}/fd/*; do [ ! $fd -ef ${file} ] || exit 0; done; echo moved )`;
+export function printIfMoved(folder: string, invocation: EtcdInvocation): string {
+  const seen = (path: string) =>
+    `${folder}/${path.startsWith('/') ? 'root' : 'cwd/'}${quoted(path)}`;
+  const member = `${dataFolderOf(invocation)}/member`;
+  const log = seen(settingOf(invocation, 'wal-dir') || `${member}/wal`);
+  return `( [ ${folder}/root -ef / ] || exit 0
+${openFiles(folder)} | grep '[.]wal$' | while read -r file; do [ "$file" -ef ${log}/"\${file##*/}" ] || [ ! -e "$file" ] || echo moved; done
+for fd in ${folder}/fd/*; do [ ! $fd -ef ${seen(member)}/snap/db ] || exit 0; done; echo moved )`;
 }
 
 export function parseFile(printed: string): Pick<EtcdInvocation, 'file' | 'fileChangedAtMs'> {
@@ -55,12 +65,10 @@ export function settingOf(invocation: EtcdInvocation, name: string): string | un
   return name.endsWith('-urls') ? value?.replaceAll(/\s/g, '') : value;
 }
 
-function rawSettingOf(
-  { command, environment, file }: EtcdInvocation,
-  name: string,
-): string | undefined {
+function rawSettingOf(invocation: EtcdInvocation, name: string): string | undefined {
+  const { environment, file } = invocation;
   if (file) return settingIn(file, name);
-  const words = wordsOf({ command, environment });
+  const words = wordsOf(invocation);
   return (
     flagValue(words, name) ??
     variableIn(environment, `ETCD_${name.toUpperCase().replaceAll('-', '_')}`)
@@ -111,9 +119,9 @@ export const namesEtcd = (command: readonly string[]): boolean =>
   /(^|(^|\s)(--|-c|exec)\s+)(\S*\/)?etcd(\s|$)/.test(command.join(' '));
 
 /** A shell may be in between: `sh -c "etcd --name $NAME"`. Variables that only the shell knows stay as they are. */
-function wordsOf({ command, environment }: EtcdInvocation): string[] {
+function wordsOf({ command, environment, isLiteral }: EtcdInvocation): string[] {
   const expand = (whole: string, plain?: string, braced?: string, otherwise?: string): string =>
-    variableIn(environment, plain ?? braced ?? '') ?? otherwise ?? whole;
+    isLiteral ? whole : (variableIn(environment, plain ?? braced ?? '') ?? otherwise ?? whole);
   return command.flatMap((word) =>
     splitScript(word.replaceAll(/\$(?:(\w+)|\{(\w+)(?::?-([^}]*))?\})/g, expand)),
   );

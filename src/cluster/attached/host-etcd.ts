@@ -16,7 +16,6 @@ import {
 } from './etcd-settings.ts';
 import { isK3s, manifestsOf, mountsOfPod, mountsOfUnit } from './host-service.ts';
 import { deletedFiles, whyDataIsLost } from './limits.ts';
-import { dataFolderOf } from './own-disk.ts';
 import { mayStartOtherwise, nextInvocationOf, unitStartOf } from './unit-start.ts';
 
 /** An etcd process on a host, and what the host offers. */
@@ -85,7 +84,11 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
         process('unit'),
       ];
       const [[replaced], [startedAt]] = [process('replaced'), process('started')];
-      const started = { command: process('word'), environment: process('variable') };
+      const started = {
+        command: process('word'),
+        environment: process('variable'),
+        isLiteral: true,
+      } as const;
       const fileOf = async (invocation: EtcdInvocation, cwd = 'cwd') => {
         // k3s writes the settings of its etcd to this file.
         const path = isK3s({ processName })
@@ -111,13 +114,10 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
       const nextFile = mayStartOtherwise(starts)
         ? await fileOf(next, nextCwd).catch(() => ({}))
         : file;
-      const ifMoved = printIfMoved(
-        `/proc/${process('pid')[0]}`,
-        dataFolderOf({ ...started, ...file }),
-      );
+      const ifMoved = printIfMoved(`/proc/${process('pid')[0]}`, { ...started, ...file });
       const isGone =
         process('deleted').length > 0 ||
-        (!isK3s({ processName }) && (await session.must(ifMoved)).trim() === 'moved');
+        (!isK3s({ processName }) && (await session.must(ifMoved)).includes('moved'));
       const pods = manifestsOf(manifests, started.command);
       const lost = isGone
         ? deletedFiles

@@ -1,6 +1,5 @@
 import { quoted } from '../../lib/advice.ts';
 import type { Session } from '../session.ts';
-import { type EtcdInvocation, settingOf } from './etcd-settings.ts';
 import type { HostEtcd } from './host-etcd.ts';
 import { isK3s } from './host-service.ts';
 
@@ -12,9 +11,6 @@ const others = '/ /etc/hosts /var /var/lib /var/log /home /tmp /usr';
  * from a pool.
  */
 const ownInodes = `ext[234]:*) own=12 ;; xfs:* | f2fs:* | tmpfs:* | btrfs:/) own=3 ;;`;
-
-export const dataFolderOf = (invocation: EtcdInvocation): string =>
-  settingOf(invocation, 'data-dir') || `${settingOf(invocation, 'name') ?? 'default'}.etcd`;
 
 /** Where the file system of etcd's data is mounted, or why it cannot be filled. */
 export async function findOwnDisk(

@@ -33,10 +33,10 @@ async function besideEtcd(container: Docker.Container) {
   return (script: string) => outputOf(container, `cd ${folder} && ${script}`, owner);
 }
 
-/** The folders of etcd's open database and log, whether that database has left `data`, and where the links in `paths` lead. */
+/** The folders of etcd's open database and log, whether they have been moved, and where the links in `paths` lead. */
 export async function readRealPaths(
   container: Docker.Container,
-  data: string,
+  invocation: EtcdInvocation,
   paths: readonly string[],
 ) {
   const run = await besideEtcd(container);
@@ -51,7 +51,7 @@ export async function readRealPaths(
   return {
     folders: files.map((file) => file.replace(/\/[^/]*\/snap\/db[^/]*$|\/[^/]*\.wal[^/]*$/, '')),
     lostLog: files.some((file) => file.endsWith('.wal (deleted)')),
-    isMoved: hasDatabase && (await run(printIfMoved('.', data))).trim() === 'moved',
+    isMoved: hasDatabase && (await run(printIfMoved('.', invocation))).includes('moved'),
     links: new Map(paths.map((path, index) => [path, lines[index] || path])),
   };
 }
@@ -63,7 +63,8 @@ export async function readProcess(container: Docker.Container): Promise<EtcdInvo
   const started = {
     command: words.split('\0').slice(0, -1),
     environment: variables.split('\0').filter((each) => each.startsWith('ETCD_')),
-  };
+    isLiteral: true,
+  } as const;
   const path = settingOf(started, 'config-file');
   if (path === undefined) return started;
   return {

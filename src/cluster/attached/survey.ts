@@ -8,7 +8,7 @@ import { isAfterStart } from '../../etcd/diagnosis/edited.ts';
 import { allSettled } from '../../lib/all-settled.ts';
 import { confined } from '../pods/confined.ts';
 import { findData } from './container-data.ts';
-import { type EtcdInvocation, namesEtcd } from './etcd-settings.ts';
+import { dataFolderOf, type EtcdInvocation, namesEtcd } from './etcd-settings.ts';
 import { etcdOf, findHostEtcds } from './host-etcd.ts';
 import { isK3s, serviceOf } from './host-service.ts';
 import type { IdentifiedMember } from './identify-members.ts';
@@ -22,7 +22,7 @@ import {
   whyOthersLoseNetwork,
   whyRemoved,
 } from './limits.ts';
-import { dataFolderOf, findHostDisk, findOwnDisk } from './own-disk.ts';
+import { findHostDisk, findOwnDisk } from './own-disk.ts';
 import { type PeerTraffic, peerTrafficOf, peerUrlOf, whyMissPeers } from './peer-address.ts';
 import { invocationOf, readInvocation } from './read-invocation.ts';
 import { readScriptTimes } from './read-process.ts';

@@ -1,4 +1,4 @@
-import { spawn, spawnSync } from 'node:child_process';
+import { type ChildProcessWithoutNullStreams, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { realpathSync, writeFileSync } from 'node:fs';
 import { describe, expect, onTestFinished, test } from 'vitest';
@@ -498,19 +498,38 @@ test.for([
   ['mv "a b" real; ln -s "$PWD/real" "a b"', undefined],
   ['cp "$db" new; mv new "$db"', 'was deleted, moved or replaced'],
   ['mv "a b" old; cp -r old "a b"', 'was deleted, moved or replaced'],
-  ['exec 8>0-0.wal', undefined],
-  ['exec 8>0-0.wal; rm 0-0.wal', 'was deleted, moved or replaced'],
+  ['mv "a b/member" ssd; ln -s "$PWD/ssd" "a b/member"', undefined],
+  ['mv "a b/member/wal" ssd; ln -s "$PWD/ssd" "a b/member/wal"', undefined],
+  ['rm "$wal"', 'was deleted, moved or replaced'],
+  ['mv "$wal" .', 'was deleted, moved or replaced'],
+  ['mv "a b/member/wal" .', 'was deleted, moved or replaced'],
   ['mv "a b/member" "a b/member.bak"', 'was deleted, moved or replaced'],
 ] as const)('finds an etcd that has its database open, after `%s`', async ([change, lost]) => {
   using folder = temporaryFolder();
-  const start = `db="a b/member/snap/db"; install -D /dev/null "$db"; exec 9<"$db"; ${change}; echo; read -r _`;
+  const start = `db="a b/member/snap/db" wal="a b/member/wal/0-0.wal"
+install -D /dev/null "$db"; install -D /dev/null "$wal"; exec 8<"$wal" 9<"$db"; ${change}; echo; read -r _`;
   const standIn = spawn('sh', ['-c', start, '--data-dir=a b'], { cwd: folder.path });
+  const etcd = await etcdFoundIn(standIn);
+  expect(etcd?.folder).toContain(realpathSync(folder.path));
+  expect(etcd?.lost).toEqual(lost && expect.stringContaining(lost));
+});
+
+test('takes the flags of a running etcd literally, and follows `--wal-dir`', async () => {
+  using folder = temporaryFolder();
+  const start = `install -D /dev/null '$ETCD_NAME'/member/snap/db; exec 8>0-0.wal 9<'$ETCD_NAME'/member/snap/db; echo; read -r _`;
+  const standIn = spawn('sh', ['-c', 'eval "$START"', '--data-dir=$ETCD_NAME', '--wal-dir=.'], {
+    cwd: folder.path,
+    env: { ...process.env, START: start, ETCD_NAME: 'm1' },
+  });
+  expect(await etcdFoundIn(standIn)).not.toHaveProperty('lost');
+});
+
+async function etcdFoundIn(standIn: ChildProcessWithoutNullStreams) {
   onTestFinished(() => void standIn.kill());
   await once(standIn.stdout, 'data');
   const mocks = `pgrep() { echo ${standIn.pid}; }; systemctl() { :; }`;
   const must = async (script: string) =>
     spawnSync('sh', ['-c', `${mocks}; ${script}`], { encoding: 'utf8' }).stdout;
   const [etcd] = await findHostEtcds({ must } as Session, 'h');
-  expect(etcd?.folder).toContain(realpathSync(folder.path));
-  expect(etcd?.lost).toEqual(lost && expect.stringContaining(lost));
-});
+  return etcd;
+}

@@ -136,6 +136,7 @@ test.concurrent.for([
 test.concurrent.for([
   'rm -r /data/member',
   'exec 8>/data/0-0.wal; rm /data/0-0.wal',
+  'exec 8>/data/0-0.wal',
   'mv /data /old; cp -r /old /data',
 ])('refuses to restart a member whose data went by `%s`', async (change) => {
   const db = '/data/member/snap/db';
