@@ -3,6 +3,7 @@ import { basename, join, relative } from 'node:path';
 import {
   type Identity,
   newerWithoutManifest,
+  withSubfolders,
   newestBackup,
   newestOf,
   oldestBackupMs,
@@ -194,10 +195,13 @@ export async function requireNewest(
   cluster: Identity,
   isOwn: boolean,
 ): Promise<KeptBackup> {
-  const backups = await backupsIfAny(folder, exitCode.inconclusive);
+  const folders = await withSubfolders(folder);
+  const backups = (
+    await Promise.all(folders.map((each) => backupsIfAny(each, exitCode.inconclusive)))
+  ).flat();
   const found = await backupToRehearse(backups, cluster, isOwn);
   if (found === undefined) {
-    await refuseUnknown(folder, backups);
+    await refuseUnknown(folders, backups);
     throw new DrillError(
       `There is no complete backup of this cluster in ${folder}. Take one with \`drill backup\`, or let an earlier stage do it.`,
       exitCode.violated,
@@ -220,16 +224,16 @@ export async function requireNewest(
       `The newest backup, ${unfit.path}, ${unfit.manifest.survivor ? 'is of a survivor and may lack writes. Take a new one' : `has a time that lies in the future (${unfit.manifest.takenAt}). Correct the clock, or move this file away`}.`,
       exitCode.inconclusive,
     );
-  await refuseUnknown(folder, backups, found);
+  await refuseUnknown(folders, backups, found);
   return found;
 }
 
 async function refuseUnknown(
-  folder: string,
+  folders: readonly string[],
   backups: readonly KeptBackup[],
   newest?: KeptBackup,
 ): Promise<void> {
-  const unknown = await newerWithoutManifest(folder, backups, newest);
+  const unknown = await newerWithoutManifest(folders, backups, newest);
   if (unknown !== undefined)
     throw new DrillError(
       `${unknown} has no valid manifest, and may be the newest backup of this cluster. Take a new one with \`drill backup\`, or move this file away. \`drill rehearse\` also tries files without a manifest.`,

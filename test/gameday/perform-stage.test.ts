@@ -312,6 +312,18 @@ test('a newer backup in a subfolder counts only once it has lost its manifest', 
   await expect(words()).rejects.toThrow(`${other} has no valid manifest`);
 });
 
+test('the newest backup of the cluster counts also in a subfolder', async () => {
+  using folder = temporaryFolder();
+  const dated = join(folder.path, '2026-01');
+  mkdirSync(dated);
+  keep(folder.path, 1);
+  const newest = keep(dated, 2);
+  const words = () => wordsOf({ rehearse: folder.path }, placeIn(folder.path));
+  expect(await words()).toContain(newest);
+  keep(dated, 3, 4096);
+  await expect(words()).rejects.toThrow('is incomplete or missing');
+});
+
 test('older damage and other clusters do not matter, but the age of the backup does', async () => {
   using folder = temporaryFolder();
   keep(folder.path, 1, 4096);

@@ -6,7 +6,7 @@ import { DrillError } from '../../lib/errors.ts';
 import { beginsLikeMeta } from '../snapshot/bolt/meta.ts';
 import { openSnapshot } from '../snapshot/open-snapshot.ts';
 import { hasOtherHistory } from './other-history.ts';
-import { backupsIn, type KeptBackup } from './rotate.ts';
+import type { KeptBackup } from './rotate.ts';
 import { verifyBackup } from './verify-backup.ts';
 
 /**
@@ -62,11 +62,7 @@ export async function newestIntactOf(
   const newest = await newestOf(backups, cluster);
   if (newest === undefined) return undefined;
   try {
-    const isReadable = await access(newest.path, constants.R_OK).then(
-      () => true,
-      () => false,
-    );
-    if (isReadable) await verifyBackup(newest.path);
+    if (await isReadable(newest.path)) await verifyBackup(newest.path);
     return newest;
   } catch (error) {
     if (!(error instanceof DrillError)) throw error;
@@ -77,31 +73,43 @@ export async function newestIntactOf(
   }
 }
 
+/** A folder and those in it, because some tools make one for each snapshot. An unreadable one counts only by its name. */
+export async function withSubfolders(folder: string): Promise<string[]> {
+  const inner = (await pathsIn(folder)).map(async (path) => {
+    if (!(await stat(path).catch(() => undefined))?.isDirectory()) return [];
+    return backupName.test(basename(path)) || (await isReadable(path)) ? [path] : [];
+  });
+  return [folder, ...(await Promise.all(inner)).flat()];
+}
+
+const isReadable = (path: string): Promise<boolean> =>
+  access(path, constants.R_OK).then(
+    () => true,
+    () => false,
+  );
+
 /** A snapshot that has no valid manifest, and may be newer than `newest`. An unpacked copy of `newest` does not count. */
 export async function newerWithoutManifest(
-  folder: string,
+  folders: readonly string[],
   backups: readonly KeptBackup[],
   newest: KeptBackup | undefined,
 ): Promise<string | undefined> {
-  const own = await pathsIn(folder);
-  // Some tools make a folder for each snapshot. One with a manifest there may be of another cluster.
-  const below = (await Promise.all(own.map(pathsIn))).flat();
-  const kept = (await Promise.all(own.map((each) => backupsIn(each).catch(() => [])))).flat();
-  for (const path of [...own, ...below]) {
+  for (const path of (await Promise.all(folders.map(pathsIn))).flat()) {
     const isOther =
-      [...backups, ...kept].every((backup) => backup.path !== path) &&
+      backups.every((backup) => backup.path !== path) &&
       (await stat(path).catch(() => undefined))?.isFile();
     if (isOther && (await mayBeSnapshot(path)) && (await mayBeNewer(path, newest))) return path;
   }
   return undefined;
 }
 
-/** Empty for a file, or for an unreadable folder such as `lost+found`. */
+/** Empty for a missing or unreadable folder, which `backupsIfAny` tells apart. */
 const pathsIn = async (folder: string): Promise<string[]> =>
   (await readdir(folder).catch(() => [])).map((name) => join(folder, name));
 
 const packed =
   /(?:\.(?:tar|t?(?:gz|bz2?|xz|zst)|zstd|lz[4o]?|lzma|br|Z|zip|7z|rar|gpg|pgp|age|enc|aes))+$/;
+const backupName = /etcd|snap|backup|\.db|^\d/i;
 /** k3s and RKE2 name theirs after the node and the time. */
 const usualName =
   /\.(?:db|snap|snapshot)$|^etcd-snapshot-[\w-]+$|^(?:etcd-snapshot|on-demand)-.*-\d+$/;
@@ -110,7 +118,7 @@ const usualName =
 async function mayBeSnapshot(path: string): Promise<boolean> {
   const name = basename(path);
   if (usualName.test(name.replace(packed, ''))) return true;
-  if (packed.test(name)) return /etcd|snap|backup|\.db|^\d/i.test(name);
+  if (packed.test(name)) return backupName.test(name);
   await using file = path.endsWith('.part') ? undefined : await open(path).catch(() => undefined);
   return file !== undefined && beginsLikeMeta((await file.read()).buffer);
 }
