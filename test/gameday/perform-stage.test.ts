@@ -279,6 +279,7 @@ test.for([
   ['etcd-snapshot.db.tbz2', 'packed', true],
   ['prod.db-20261231.gz', 'packed', true],
   ['snapshot.db.part', 'snapshot', false],
+  ['backup.log.1.gz', 'packed', false],
   ['logs.tar.gz', 'packed', false],
 ] as const)('a newer file %s that is %s may be a backup: %s', async ([name, content, counts]) => {
   using folder = temporaryFolder();

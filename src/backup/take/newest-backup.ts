@@ -118,7 +118,7 @@ const usualName =
 async function mayBeSnapshot(path: string): Promise<boolean> {
   const name = basename(path);
   if (usualName.test(name.replace(packed, ''))) return true;
-  if (packed.test(name)) return backupName.test(name);
+  if (packed.test(name)) return backupName.test(name) && !/\.log\b/.test(name);
   await using file = path.endsWith('.part') ? undefined : await open(path).catch(() => undefined);
   return file !== undefined && beginsLikeMeta((await file.read()).buffer);
 }
