@@ -143,6 +143,9 @@ export function dependenceOf({ expr }: Rule, ageMs: number): string | undefined 
   const hasNumber = bare.match(/\b\d[\d.]*/g)?.some((text) => ![0, 1].includes(Number(text)));
   if (hasNumber && /\b(?:sum|count|count_values|avg|topk|bottomk|limitk)\b/i.test(bare))
     return 'its numbers may be for more than three members';
+  const countsGroups = /\bcount\b.*\b(?:count|sum|min|max|avg|group)\b/is.test(bare);
+  if (countsGroups && groupedBy(expr).some((name) => name !== 'instance'))
+    return 'it may count clusters, and the test had one';
   const weighsRange = /_over_time|\b(?:deriv|predict_linear|holt_winters|double_exponential_)/;
   return /\boffset\b/i.test(bare) || (isYoung(expr, ageMs) && weighsRange.test(bare))
     ? 'it may look back to before the start of the cluster'

@@ -28,3 +28,11 @@ test.each([
   const ran = { electionsMs: [0, 1, 2] } as unknown as Parameters<typeof extrapolatedIn>[1];
   expect(extrapolatedIn(rule, ran, 120_000) !== undefined).toBe(mayBe);
 });
+
+test.each([
+  ['count(count by (cluster) (up{job="etcd"})) <= 1', true],
+  ['count by (cluster) (up{job="etcd"} == 0) > 0', false],
+  ['count(max by (instance) (up{job="etcd"}) == 0) > 0', false],
+])('%s may count clusters: %s', (expr, mayCount) => {
+  expect(dependenceOf(ruleWith(expr), 120_000)?.includes('count clusters') ?? false).toBe(mayCount);
+});
