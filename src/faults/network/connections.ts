@@ -101,7 +101,7 @@ export async function canReset({ address, session }: FaultTarget, port: number):
 
 /** The state may or may not be a column before the two queues and the addresses. */
 const rowsOf = (text: string) => [
-  ...text.matchAll(/^\D*\d+\s+\d+\s+(\S+)\s+(\S+)(?:.* (sk:\w+))?/gm),
+  ...text.matchAll(/^ *(?:[A-Za-z]\S* +)*\d+\s+\d+\s+(\S+)\s+(\S+)(?:.* (sk:\w+))?/gm),
 ];
 
 const endsOf = (text: string): string[] => rowsOf(text).map((row) => row.slice(1, 3).join(' '));
