@@ -105,6 +105,9 @@ export function rancherSteps(
         ...checkUsualFolder(program, other),
         ...`${joins(program, other.config)} ||`.split('\n'),
         `  { echo 'This server joins no other: restore the backup here instead' >&2; exit 1; }`,
+        // A disk would move along, and come back with the old data after a reboot.
+        `! grep -qF ${quoted(` ${other.folder.replaceAll(' ', String.raw`\040`)}/server/db`)} /proc/mounts ||`,
+        `  { echo 'A disk is mounted at or in server/db: move the files away by hand, then start ${server}' >&2; exit 1; }`,
         `mv ${quoted(`${other.folder}/server/db`)} ${quoted(`${other.folder}/server/db.before-${id}`)}`,
         `systemctl start ${server}`,
       ]),
