@@ -24,7 +24,7 @@ import { type Reading, read } from './conditions.ts';
 import { dataAgeMs, nothingScraped } from './data-age.ts';
 import { silence } from './expect-alert.ts';
 import { startHeartbeat } from './heartbeat.ts';
-import { identityOf, requireNewest } from './perform-stage.ts';
+import { identityOf, requireNewest } from './choose-backup.ts';
 import { conditionTitle, type Plan, type Stage, stageTitle } from './plan.ts';
 import type { Fields } from './read-plan.ts';
 import { requireEtcd } from './require-etcd.ts';

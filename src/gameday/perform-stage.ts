@@ -1,15 +1,7 @@
 import { accessSync, constants } from 'node:fs';
 import { basename, join, relative } from 'node:path';
-import {
-  type Identity,
-  newerWithoutManifest,
-  withSubfolders,
-  newestBackup,
-  newestOf,
-  oldestBackupMs,
-} from '../backup/take/newest-backup.ts';
-import { backupsIfAny, type KeptBackup } from '../backup/take/rotate.ts';
-import { type IdentifiedMember, identifyMembers } from '../cluster/attached/identify-members.ts';
+import { type Identity, oldestBackupMs } from '../backup/take/newest-backup.ts';
+import { identifyMembers } from '../cluster/attached/identify-members.ts';
 import { readHealth } from '../cluster/health.ts';
 import { openClient } from '../etcd/client.ts';
 import { type Fault, faultsOf } from '../facts/faults.ts';
@@ -23,6 +15,7 @@ import { duration, sentenceCase } from '../report/format.ts';
 import { defaultReporterFlags } from '../report/formats/create.ts';
 import { readResult } from '../report/matrix/results.ts';
 import { type CellEnd, runCell } from '../run/run-cell.ts';
+import { requireNewest } from './choose-backup.ts';
 import { longestFaultMs } from './expect-alert.ts';
 import { recoversWithinMs, type StageEnd, stageState } from './judge-day.ts';
 import type { Plan, Stage } from './plan.ts';
@@ -188,80 +181,6 @@ export async function wordsOf(stage: Stage, place: Place): Promise<string[]> {
   const version = etcd === undefined ? [] : [`--etcd=${etcd}`];
   return ['rehearse', found.path, ...login, ...quota, ...version, ...output];
 }
-
-/** The newest backup of the cluster in a folder. Throws if it is unusable, because an older one says nothing about it. */
-export async function requireNewest(
-  folder: string,
-  cluster: Identity,
-  isOwn: boolean,
-): Promise<KeptBackup> {
-  const folders = await withSubfolders(folder);
-  const backups = (
-    await Promise.all(folders.map((each) => backupsIfAny(each, exitCode.inconclusive)))
-  ).flat();
-  const found = await backupToRehearse(backups, cluster, isOwn);
-  if (found === undefined) {
-    await refuseUnknown(folders, backups);
-    throw new DrillError(
-      `There is no complete backup of this cluster in ${folder}. Take one with \`drill backup\`, or let an earlier stage do it.`,
-      exitCode.violated,
-    );
-  }
-  const { clusterId, takenAt } = found.manifest;
-  const newer = backups.filter(
-    ({ manifest }) =>
-      manifest.clusterId === clusterId && Date.parse(manifest.takenAt) > Date.parse(takenAt),
-  );
-  const damaged = newer.find(({ isComplete }) => !isComplete);
-  if (damaged)
-    throw new DrillError(
-      `The backup ${damaged.path} is incomplete or missing, and no newer one is complete. Take a new one.`,
-      exitCode.violated,
-    );
-  const [unfit] = newer;
-  if (unfit)
-    throw new DrillError(
-      `The newest backup, ${unfit.path}, ${unfit.manifest.survivor ? 'is of a survivor and may lack writes. Take a new one' : `has a time that lies in the future (${unfit.manifest.takenAt}). Correct the clock, or move this file away`}.`,
-      exitCode.inconclusive,
-    );
-  await refuseUnknown(folders, backups, found);
-  return found;
-}
-
-async function refuseUnknown(
-  folders: readonly string[],
-  backups: readonly KeptBackup[],
-  newest?: KeptBackup,
-): Promise<void> {
-  const unknown = await newerWithoutManifest(folders, backups, newest);
-  if (unknown !== undefined)
-    throw new DrillError(
-      `${unknown} has no valid manifest, and may be the newest backup of this cluster. Take a new one with \`drill backup\`, or move this file away. \`drill rehearse\` also tries files without a manifest.`,
-      exitCode.inconclusive,
-    );
-}
-
-/** What tells which backups are of a cluster; without members, none is. */
-export const identityOf = (
-  members: readonly Pick<IdentifiedMember, 'status' | 'target'>[],
-): Identity => ({
-  clusterId: members[0]?.status.clusterId ?? '',
-  revision: Math.max(0, ...members.map(({ status }) => status.revision)),
-  askedMs: Date.now(),
-  targets: members.map(({ target }) => target),
-});
-
-/**
- * The newest complete backup of the cluster. On a day that starts its own cluster, teams also rehearse the backups of
- * other ones.
- */
-export const backupToRehearse = async (
-  backups: readonly KeptBackup[],
-  cluster: Identity,
-  isOwn: boolean,
-  nowMs = Date.now(),
-): Promise<KeptBackup | undefined> =>
-  (await newestOf(backups, cluster, nowMs)) ?? (isOwn ? newestBackup(backups, nowMs) : undefined);
 
 const lengthOf = ({ for: length }: Stage, otherwise: string): string =>
   durationText(durationMs(length ?? otherwise));

@@ -5,9 +5,9 @@ import { openSnapshot } from '../../src/backup/snapshot/open-snapshot.ts';
 import type { KeptBackup } from '../../src/backup/take/rotate.ts';
 import { comparisonLines } from '../../src/cli/backup/backup-lines.ts';
 import { faultsOf } from '../../src/facts/faults.ts';
+import { backupToRehearse, requireNewest } from '../../src/gameday/choose-backup.ts';
 import {
   afterFault,
-  backupToRehearse,
   foundDifference,
   performStage,
   type Place,
@@ -323,6 +323,23 @@ test('the newest backup of the cluster counts also in a subfolder', async () => 
   expect(await words()).toContain(newest);
   keep(dated, 3, 4096);
   await expect(words()).rejects.toThrow('is incomplete or missing');
+});
+
+test.for([
+  [{ revision: 1_000_000 }, false],
+  [{ clusterId: 'other' }, true],
+] as const)('a subfolder of another cluster, with %j, is left alone', async ([other, isOwn]) => {
+  using folder = temporaryFolder();
+  mkdirSync(join(folder.path, 'other'));
+  const own = keep(folder.path, 1);
+  keep(join(folder.path, 'other'), 2, 0, other);
+  const cluster = {
+    clusterId: isOwn ? 'new' : 'own',
+    revision: 1,
+    askedMs: Date.now(),
+    targets: [],
+  };
+  expect((await requireNewest(folder.path, cluster, isOwn)).path).toBe(own);
 });
 
 test('older damage and other clusters do not matter, but the age of the backup does', async () => {

@@ -1,7 +1,7 @@
 import { newestOf } from '../../backup/take/newest-backup.ts';
 import { backupsIn } from '../../backup/take/rotate.ts';
 import type { SurveyedMember } from '../../cluster/attached/survey.ts';
-import { identityOf } from '../../gameday/perform-stage.ts';
+import { identityOf } from '../../gameday/choose-backup.ts';
 import {
   backupNeededAtMs,
   checkOwnCluster,

@@ -1,0 +1,91 @@
+import {
+  type Identity,
+  newerWithoutManifest,
+  newestBackup,
+  newestOf,
+  withSubfolders,
+} from '../backup/take/newest-backup.ts';
+import { backupsIfAny, type KeptBackup } from '../backup/take/rotate.ts';
+import type { IdentifiedMember } from '../cluster/attached/identify-members.ts';
+import { DrillError, exitCode } from '../lib/errors.ts';
+
+/** The newest backup of the cluster in a folder. Throws if it is unusable, because an older one says nothing about it. */
+export async function requireNewest(
+  folder: string,
+  cluster: Identity,
+  isOwn: boolean,
+): Promise<KeptBackup> {
+  const folders = await withSubfolders(folder);
+  const [top = [], ...below] = await Promise.all(
+    folders.map((each) => backupsIfAny(each, exitCode.inconclusive)),
+  );
+  const all = [...top, ...below.flat()];
+  // A subfolder may be that of another cluster, even of one with the same id.
+  const inTop = await backupToRehearse(top, cluster, isOwn);
+  const alike = all.filter(
+    ({ manifest }) => !inTop || manifest.clusterId === inTop.manifest.clusterId,
+  );
+  const anywhere = below.length > 0 ? await backupToRehearse(alike, cluster, isOwn) : undefined;
+  const [found, backups] = anywhere ? [anywhere, alike] : [inTop, top];
+  if (found === undefined) {
+    await refuseUnknown(folders, all);
+    throw new DrillError(
+      `There is no complete backup of this cluster in ${folder}. Take one with \`drill backup\`, or let an earlier stage do it.`,
+      exitCode.violated,
+    );
+  }
+  const { clusterId, takenAt } = found.manifest;
+  const newer = backups.filter(
+    ({ manifest }) =>
+      manifest.clusterId === clusterId && Date.parse(manifest.takenAt) > Date.parse(takenAt),
+  );
+  const damaged = newer.find(({ isComplete }) => !isComplete);
+  if (damaged)
+    throw new DrillError(
+      `The backup ${damaged.path} is incomplete or missing, and no newer one is complete. Take a new one.`,
+      exitCode.violated,
+    );
+  const [unfit] = newer;
+  if (unfit)
+    throw new DrillError(
+      `The newest backup, ${unfit.path}, ${unfit.manifest.survivor ? 'is of a survivor and may lack writes. Take a new one' : `has a time that lies in the future (${unfit.manifest.takenAt}). Correct the clock, or move this file away`}.`,
+      exitCode.inconclusive,
+    );
+  await refuseUnknown(folders, all, found);
+  return found;
+}
+
+async function refuseUnknown(
+  folders: readonly string[],
+  backups: readonly KeptBackup[],
+  newest?: KeptBackup,
+): Promise<void> {
+  const unknown = await newerWithoutManifest(folders, backups, newest);
+  if (unknown !== undefined)
+    throw new DrillError(
+      `${unknown} has no valid manifest, and may be the newest backup of this cluster. Take a new one with \`drill backup\`, or move this file away. \`drill rehearse\` also tries files without a manifest.`,
+      exitCode.inconclusive,
+    );
+}
+
+/** What tells which backups are of a cluster; without members, none is. */
+export const identityOf = (
+  members: readonly Pick<IdentifiedMember, 'status' | 'target'>[],
+): Identity => ({
+  clusterId: members[0]?.status.clusterId ?? '',
+  revision: Math.max(0, ...members.map(({ status }) => status.revision)),
+  askedMs: Date.now(),
+  targets: members.map(({ target }) => target),
+});
+
+/**
+ * The newest complete backup of the cluster. On a day that starts its own cluster, teams also rehearse the backups of
+ * other ones.
+ */
+export const backupToRehearse = async (
+  backups: readonly KeptBackup[],
+  cluster: Identity,
+  isOwn: boolean,
+  nowMs = Date.now(),
+): Promise<KeptBackup | undefined> =>
+  (await newestOf(backups, cluster, nowMs)) ?? (isOwn ? newestBackup(backups, nowMs) : undefined);
