@@ -32,9 +32,11 @@ const settings = (program: Rancher, file = usualConfig(program)): string => {
 export const joins = (program: Rancher, config?: string): string =>
   [
     `${settings(program, config)} |`,
-    String.raw`  sed 's/\s#.*//; s/server"*:/& /' | tr -d '\042\047\134\r{}' | tr -s ' \t=' '\n' | grep -v '^[>|&!]' |`,
-    `  awk '{ of[word] = $0; word = $0 } END { of[word] = ""`,
-    `    url = of["--server" in of ? "--server" : "server:" in of ? "server:" : "${program.toUpperCase()}_URL"]`,
+    String.raw`  sed -E ':a; /\\$/ { N; s/\\\n//; ba }; s/\s#.*//; s/(^|[{,]) *"?server"?:/ in-file /' |`,
+    `  awk '/^ExecStart=/ { last = $0 } !/^Exec/; END { print last }' |`,
+    String.raw`  tr -d '\042\047\r{}' | tr -s ' \t=' '\n' | grep -v '^[>|&!]' |`,
+    `  awk '{ of[word == "-s" && /^http/ ? "--server" : word] = $0; word = $0 } END { of[word] = ""`,
+    `    url = of["--server" in of ? "--server" : "in-file" in of ? "in-file" : "${program.toUpperCase()}_URL"]`,
     `    exit (url ~ /^[$]/ ? of[substr(url, 2)] : url) !~ /^https?:/ }'`,
   ].join('\n');
 
