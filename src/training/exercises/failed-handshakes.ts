@@ -116,6 +116,10 @@ member stop m3; member start m3
 `,
     },
     {
+      title: 'Renew the certificates, and add the key of the authority to what one member trusts',
+      commands: `${renewAll}\ncat /root/ca/ca-key.pem >> /members/m2/tls/ca.pem`,
+    },
+    {
       title: 'Restart every member',
       commands: 'for m in m1 m2 m3; do member stop $m; member start $m; done',
     },
@@ -124,12 +128,13 @@ member stop m3; member start m3
 
 /**
  * Whether all members trust each other's certificates for four more weeks, also as clients of their peers. etcd reads the
- * authorities only when it starts.
+ * authorities only when it starts, and unlike openssl refuses a key among them.
  */
 async function staysValid(shell: Session): Promise<boolean> {
   const later = `-attime $(($(date +%s) + ${soonSeconds}))`;
   const verify = async (purpose: string, authority: string, ...own: string[]): Promise<string> =>
     `for by in ${await filesOf(shell, [authority], '/tls/ca.pem')}; do
+  ! grep '^-*BEGIN' "$by" | grep -qv 'BEGIN CERTIFICATE-' || exit 1
   for own in ${await filesOf(shell, own)}; do
     openssl verify ${later} -purpose ${purpose} -CAfile "$by" -untrusted "$own" "$own" || exit 1
   done
