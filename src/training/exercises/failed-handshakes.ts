@@ -50,6 +50,7 @@ export const failedHandshakes: Exercise = {
           (await staysValid(shell)) &&
           (await acceptsNewClients(shell)) &&
           (await namesPeers(shell)) &&
+          (await trustPeers(shell)) &&
           (await reachEachOther(shell))
         ),
     };
@@ -120,6 +121,17 @@ member stop m3; member start m3
       commands: `${renewAll}\ncat /root/ca/ca-key.pem >> /members/m2/tls/ca.pem`,
     },
     {
+      title: 'Renew the certificates, then change the authority without a restart',
+      commands: `${renewAll}
+timeout 60 bash -c 'until etcdctl endpoint health; do sleep 1; done'; sleep 5
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout /tmp/ca-key.pem -subj /CN=new -days 900 -out /tmp/ca.pem
+for m in m1 m2 m3; do
+  cat /tmp/ca.pem >> /members/$m/tls/ca.pem
+  openssl x509 -req -in /tmp/$m.csr -copy_extensions copyall -CA /tmp/ca.pem -CAkey /tmp/ca-key.pem -days 365 -out /members/$m/tls/member.pem
+done
+`,
+    },
+    {
       title: 'Restart every member',
       commands: 'for m in m1 m2 m3; do member stop $m; member start $m; done',
     },
@@ -163,9 +175,7 @@ async function acceptsNewClients(shell: Session): Promise<boolean> {
 
 /** Whether each peer port shows a certificate for its address in the member list. Throws if one shows none. */
 async function namesPeers(shell: Session): Promise<boolean> {
-  const list = await shell.must(`etcdctl member list -w json | jq -r '.members[].peerURLs[]'`);
-  for (const line of list.split('\n').filter((each) => each.startsWith('https:'))) {
-    const { host, hostname } = new URL(line);
+  for (const { host, hostname } of await peerUrls(shell)) {
     const { stdout, stderr } = await shell.run(
       `timeout 5 openssl s_client -connect ${quoted(host)} </dev/null 2>/dev/null | openssl x509 -noout -check${isIP(hostname) ? 'ip' : 'host'} ${quoted(hostname)}`,
     );
@@ -173,6 +183,26 @@ async function namesPeers(shell: Session): Promise<boolean> {
     if (!stdout.includes('does match')) throw new Error(`${host} shows no certificate: ${stderr}`);
   }
   return true;
+}
+
+async function peerUrls(shell: Session): Promise<URL[]> {
+  const list = await shell.must(`etcdctl member list -w json | jq -r '.members[].peerURLs[]'`);
+  return list.split('\n').flatMap((line) => (line.startsWith('https:') ? new URL(line) : []));
+}
+
+/**
+ * Whether the authorities that members read at their start cover today's peer certificates. etcd then also refuses the
+ * address of this shell, but without an alert.
+ */
+async function trustPeers(shell: Session): Promise<boolean> {
+  const urls = (await peerUrls(shell)).map(({ href }) => quoted(href)).join(' ');
+  const { stderr } = await shell.run(
+    `for cert in ${await filesOf(shell, ['peer-client-cert-file', 'peer-cert-file'])}; do
+  for key in ${await filesOf(shell, ['peer-client-key-file', 'peer-key-file'])}; do curl -ksSm 2 --cert "$cert" --key "$key" ${urls}; done
+done`,
+    20_000,
+  );
+  return !/alert (?:unknown ca|bad certificate)/.test(stderr);
 }
 
 const connectsWithinMs = 3000;
