@@ -114,7 +114,7 @@ export function parseJepsenRegister(text: string): SearchOperation<RegisterCall>
     const bare = value
       .trim()
       .replace(/\t.*|\s+:[\w-]+$/, '')
-      .replace(/^(\[[^\s,]+)[\s,]+/, '$1 ');
+      .replace(/^\[[\s,]*([^\s,]+)[\s,]+([^\s,]+?)[\s,]*\]$/, '[$1 $2]');
     if (!isOnOneRegister(type, name, bare))
       throw new DrillError(
         `line ${at + 1} of the history is not an operation on a single register: expected \`:read nil\`, \`:write 1\` or \`:cas [1 2]\`, received \`${content.trim()}\`. Split a history of several registers into one file for each.`,

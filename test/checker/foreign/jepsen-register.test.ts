@@ -146,7 +146,7 @@ test.each([
   expect(() => judge('0 :invoke :read nil', answer)).toThrow('line 2 of the history');
 });
 
-test.each(['[1, 2]', '[1,2]'])('the comma of %s is white space', (pair) => {
+test.each(['[1, 2]', '[1,2]', '[ 1 2,]'])('the comma of %s is white space', (pair) => {
   const begun = ['0 :invoke :write 1', '0 :ok :write 1', `0 :invoke :cas ${pair}`];
   const read = (value: number) => ['0 :invoke :read nil', `0 :ok :read ${value}`];
   expect(judge(...begun, `0 :ok :cas ${pair}`, ...read(2)).state).toBe('legal');
