@@ -22,9 +22,8 @@ export async function requireNewest(
   const all = [...top, ...below.flat()];
   // A subfolder may be that of another cluster, even of one with the same id.
   const inTop = await backupToRehearse(top, cluster, isOwn);
-  const alike = all.filter(
-    ({ manifest }) => !inTop || manifest.clusterId === inTop.manifest.clusterId,
-  );
+  const id = (inTop ?? (isOwn ? top[0] : undefined))?.manifest.clusterId;
+  const alike = all.filter(({ manifest }) => id === undefined || manifest.clusterId === id);
   const anywhere = below.length > 0 ? await backupToRehearse(alike, cluster, isOwn) : undefined;
   const [found, backups] = anywhere ? [anywhere, alike] : [inTop, top];
   if (found === undefined) {

@@ -340,6 +340,8 @@ test.for([
     targets: [],
   };
   expect((await requireNewest(folder.path, cluster, isOwn)).path).toBe(own);
+  keep(folder.path, 1, 4096);
+  await expect(requireNewest(folder.path, cluster, isOwn)).rejects.toMatchObject({ code: 1 });
 });
 
 test('older damage and other clusters do not matter, but the age of the backup does', async () => {
