@@ -182,7 +182,11 @@ async function backupProblem(
 ): Promise<string | undefined> {
   if (rehearse === undefined) return undefined;
   try {
-    if (earlier.some(({ backup }) => backup === rehearse)) {
+    if (
+      earlier.some(
+        ({ backup }) => backup !== undefined && [backup, dirname(backup)].includes(rehearse),
+      )
+    ) {
       const version = running[0]?.status.storageVersion ?? '';
       await requireEtcd(etcd, { path: 'The backup of the day', version });
       return lockedOut(access, running);

@@ -77,6 +77,8 @@ const backup = join(tmpdir(), 'backups');
 
 test.concurrent.for<[string, FakeMember, FakeMember, Stage[]]>([
   ['', {}, {}, [{ drill: 'leader-transfer' }, { backup }, { rehearse: backup }]],
+  ['', {}, {}, [{ backup: join(backup, 'today') }, { rehearse: backup }]],
+  ['no complete backup', {}, {}, [{ backup: join(backup, 'a/b') }, { rehearse: backup }]],
   ['', root, root, [{ drill: 'leader-transfer' }, { backup }]],
   ['', {}, { leader: 0 }, [{ backup }]],
   ['m3 is unhealthy (it has no leader)', {}, { leader: 0 }, [{ drill: 'steady-state' }]],
