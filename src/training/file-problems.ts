@@ -35,7 +35,7 @@ export const foldersOf = ({
 export function fileProblems(files: RunningFiles): string[] {
   const { locked, walFolder, snapFolder, walFiles, emptied, freeBytes } = files;
   const isInPlace = (path: string): boolean =>
-    posix.dirname(path) === snapFolder ||
+    (posix.dirname(path) === snapFolder && locked.includes(`${snapFolder}/db`)) ||
     (posix.dirname(path) === walFolder && (path.endsWith('.wal') || isPreallocated(path)));
   const lost = locked.flatMap((path) => {
     if (path.endsWith(deleted))

@@ -33,9 +33,12 @@ export async function readNextStart(
 ): Promise<NextStart> {
   const now = await settingsOf(engine, member);
   const next = await settingsFor(shell, member.name);
+  const snap = await snapFolder(shell, member.name, next);
+  // The database may be written rarely. In its present folder, the locked files show whether it is still there.
+  const keepsFolder = snap !== undefined && snap === (await snapFolder(shell, member.name, now));
   const keepsData =
     (await isWritten(shell, await logFolder(shell, member.name, next), '*.wal')) &&
-    (await isWritten(shell, await snapFolder(shell, member.name, next), 'db'));
+    (keepsFolder || (await isWritten(shell, snap, 'db')));
   return { now, next, keepsData, fileProblems: await readFileProblems(shell, member, now) };
 }
 

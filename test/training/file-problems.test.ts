@@ -55,3 +55,7 @@ test.for([
 ] as const)('a member with %j does not last', ([more, problem]) => {
   expect(problems([db, log, next], undefined, more)).toEqual([problem]);
 });
+
+test('a database that was renamed in its folder is missing', () => {
+  expect(problems([`${db}.old`, log, next])).toEqual([`needs a file that was moved to ${db}.old`]);
+});
