@@ -237,7 +237,11 @@ test('the commands for k3s run as printed, and a server that joins no other keep
   written(join(root, 'etc/rancher/k3s'), '"server": "https://cp-1:6443"\n', 'config.yaml');
   const mounts = written(root, `/dev/b ${root}/k3s\\040data/server/db/etcd ext4`, 'mounts');
   expect(paste(join2.replace('/proc/mounts', mounts), root).stderr).toContain('A disk is mounted');
-  expect(paste(join2, root)).toMatchObject({ status: 0, stderr: '' });
+  written(root, `/dev/b ${root}/k3s\\040data/server/db-backups ext4`, 'mounts');
+  expect(paste(join2.replace('/proc/mounts', mounts), root)).toMatchObject({
+    status: 0,
+    stderr: '',
+  });
   expect(readdirSync(join(data, 'server'))).toEqual(['db.before-1a2b']);
   expect(paste(agents, root).calls).toContain('systemctl restart k3s-agent');
 });

@@ -108,7 +108,8 @@ export function rancherSteps(
         ...`${joins(program, other.config)} ||`.split('\n'),
         `  { echo 'This server joins no other: restore the backup here instead' >&2; exit 1; }`,
         // A disk would move along, and come back with the old data after a reboot.
-        `! grep -qF ${quoted(` ${other.folder.replaceAll(' ', String.raw`\040`)}/server/db`)} /proc/mounts ||`,
+        `db=$(readlink -f ${quoted(`${other.folder}/server/db`)} | sed 's/ /\\\\040/g')`,
+        '! grep -qF -e " $db " -e " $db/" /proc/mounts ||',
         `  { echo 'A disk is mounted at or in server/db: move the files away by hand, then start ${server}' >&2; exit 1; }`,
         `mv ${quoted(`${other.folder}/server/db`)} ${quoted(`${other.folder}/server/db.before-${id}`)}`,
         `systemctl start ${server}`,
