@@ -90,8 +90,8 @@ export async function servePlans(
 function namesOfCluster({ cluster }: Plan): string[] {
   if (typeof cluster !== 'string') return [''];
   try {
-    return parseClusterFile(cluster).members.map(
-      ({ endpoint }) => endpointOf(endpoint, 'http').address,
+    return parseClusterFile(cluster).members.map(({ endpoint }) =>
+      endpointOf(endpoint, 'http').address.replace(/^localhost:/, '127.0.0.1:'),
     );
   } catch (error) {
     if (!(error instanceof DrillError)) throw error;

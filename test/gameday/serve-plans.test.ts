@@ -110,12 +110,13 @@ test.for([
 
 test.for([
   ['[{ endpoint: "http://10.0.0.2:2379" }, { endpoint: "10.0.0.3:2379" }]', ['a']],
+  ['[{ endpoint: "localhost:2379" }]', ['a']],
   ['[{ endpoint: "10.0.0.3:2379" }]', ['a', 'b']],
 ] as const)(
-  'beside a day on 10.0.0.1 and 10.0.0.2, with the members %s, %j run',
+  'beside a day on 127.0.0.1 and 10.0.0.2, with the members %s, %j run',
   async ([members, names]) => {
     const files = {
-      a: '[{ endpoint: "10.0.0.1:2379" }, { endpoint: "10.0.0.2:2379" }]',
+      a: '[{ endpoint: "127.0.0.1:2379" }, { endpoint: "10.0.0.2:2379" }]',
       b: members,
     };
     for (const [name, list] of Object.entries(files)) {
