@@ -20,7 +20,8 @@ export async function requireNewest(
     folders.map((each) => backupsIfAny(each, exitCode.inconclusive)),
   );
   const all = [...top, ...below.flat()];
-  // A subfolder may be that of another cluster, even of one with the same id.
+  // A subfolder may belong to another cluster, even one with the same id. So the folder itself decides which cluster
+  // is meant, and its own backup is used if the newest one below turns out to be of another.
   const inTop = await backupToRehearse(top, cluster, isOwn);
   const id = (inTop ?? (isOwn ? top[0] : undefined))?.manifest.clusterId;
   const alike = all.filter(({ manifest }) => id === undefined || manifest.clusterId === id);

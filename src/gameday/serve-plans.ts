@@ -86,7 +86,10 @@ export async function servePlans(
   await Promise.all(running);
 }
 
-/** Two files may describe one cluster. Plans that start a cluster disturb nobody but each other. */
+/**
+ * The endpoints of a plan's cluster, because two files may describe the same one.
+ * All plans that start their own cluster share one name, so they take turns.
+ */
 function namesOfCluster({ cluster }: Plan): string[] {
   if (typeof cluster !== 'string') return [''];
   try {

@@ -1,4 +1,12 @@
-import { mkdirSync, rmSync, symlinkSync, truncateSync, utimesSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  mkdirSync,
+  rmSync,
+  symlinkSync,
+  truncateSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { openSnapshot } from '../../src/backup/snapshot/open-snapshot.ts';
@@ -342,6 +350,26 @@ test.for([
   expect((await requireNewest(folder.path, cluster, isOwn)).path).toBe(own);
   keep(folder.path, 1, 4096);
   await expect(requireNewest(folder.path, cluster, isOwn)).rejects.toMatchObject({ code: 1 });
+});
+
+test('an unreadable subfolder with a date makes a rehearsal inconclusive', async () => {
+  using folder = temporaryFolder();
+  const dated = join(folder.path, '2026-01');
+  keep(folder.path, 1);
+  mkdirSync(dated, { mode: 0 });
+  chmodSync(folder.path, 0o755);
+  const place = placeIn(folder.path);
+  const isRoot = process.geteuid?.() === 0;
+  try {
+    if (isRoot) process.seteuid?.(65_534);
+    await expect(requireNewest(folder.path, place, false)).rejects.toMatchObject({
+      code: 2,
+      message: expect.stringContaining(`Cannot read the backups in ${dated}`) as string,
+    });
+  } finally {
+    if (isRoot) process.seteuid?.(0);
+    chmodSync(dated, 0o700);
+  }
 });
 
 test('older damage and other clusters do not matter, but the age of the backup does', async () => {

@@ -73,7 +73,10 @@ export async function newestIntactOf(
   }
 }
 
-/** A folder and those in it, because some tools make one for each snapshot. An unreadable one counts only by its name. */
+/**
+ * A folder and its subfolders: some tools make one for each snapshot. An unreadable subfolder is skipped unless its name
+ * suggests backups.
+ */
 export async function withSubfolders(folder: string): Promise<string[]> {
   const inner = (await pathsIn(folder)).map(async (path) => {
     if (!(await stat(path).catch(() => undefined))?.isDirectory()) return [];

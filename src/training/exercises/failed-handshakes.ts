@@ -140,7 +140,7 @@ done
 
 /**
  * Whether all members trust each other's certificates for four more weeks, also as clients of their peers. etcd reads the
- * authorities only when it starts, and unlike openssl refuses a key among them.
+ * authorities only when it starts. It does not start if their file also has a key, which openssl would skip.
  */
 async function staysValid(shell: Session): Promise<boolean> {
   const later = `-attime $(($(date +%s) + ${soonSeconds}))`;
@@ -191,8 +191,8 @@ async function peerUrls(shell: Session): Promise<URL[]> {
 }
 
 /**
- * Whether the authorities that members read at their start cover today's peer certificates. etcd then also refuses the
- * address of this shell, but without an alert.
+ * Whether the running members accept the current peer certificates: they read their authorities only when they start. etcd
+ * closes these connections anyway, because no certificate names this shell, so only a TLS alert counts as a refusal.
  */
 async function trustPeers(shell: Session): Promise<boolean> {
   const urls = (await peerUrls(shell)).map(({ href }) => quoted(href)).join(' ');

@@ -30,3 +30,9 @@ test.for([
   expect(reset).toEqual(['10.0.0.1:41988 10.0.0.2:2380']);
   expect((await openSockets(member, ''))[0] === resetSockets[0]).toBe(isSame);
 });
+
+test('the digit in a state such as FIN-WAIT-1 is not taken for a queue', async () => {
+  const must = async () => '--\nFIN-WAIT-1 0 1 10.0.0.1:41988 10.0.0.2:2380\n';
+  const { reset } = await resetConnections({ session: { must } } as never, '');
+  expect(reset).toEqual(['10.0.0.1:41988 10.0.0.2:2380']);
+});
