@@ -33,6 +33,8 @@ export interface LoadCounts {
 }
 
 export interface Load {
+  /** The first request waits for this: etcd takes its time over passwords, which would look like a pause of writes. */
+  readonly loggedIn: Promise<unknown>;
   counts(): LoadCounts;
   /** The first error with which the settings or permissions of the cluster rejected a request. */
   rejected(): string | undefined;
@@ -50,6 +52,7 @@ export interface Load {
 /** Delay after a failure, to avoid a busy loop. */
 const afterFailureMs = 50;
 const pollMs = 10;
+const loginWithinMs = 5000;
 
 /**
  * Starts seeded clients, spread evenly over the members. Each has one request pending at a time, and all
@@ -71,6 +74,10 @@ export function startLoad(options: {
     if (first) places = spread(spec.clients, [first, ...others], places);
   };
   moveTo(members);
+  // If a login is refused, the first request tries again and says why.
+  const loggedIn = Promise.all(
+    [...new Set(places)].map(async ({ authorization }) => authorization?.headers(loginWithinMs)),
+  );
   const stopping = new AbortController();
   const counts = {
     operations: 0,
@@ -89,6 +96,7 @@ export function startLoad(options: {
     const source = requestSource(spec, seed, index);
     const intervalMs = (1000 * spec.clients) / spec.ratePerSecond;
     let process = index;
+    await loggedIn;
     // Staggered, so that the clients do not send at the same time.
     let dueMs = nowMs() + (intervalMs * index) / spec.clients;
     while (true) {
@@ -132,6 +140,7 @@ export function startLoad(options: {
     return { ...counts };
   };
   return {
+    loggedIn,
     counts: () => ({ ...counts }),
     rejected: () => rejected,
     moveTo,

@@ -102,6 +102,7 @@ export async function startClients(
   const load = await started('the load', () =>
     startLoad({ members, spec, seed, nowMs, sink, gate }),
   );
+  await load.loggedIn;
   const users =
     spec.users && cluster.hasUsers ? await addTestedUsers(cluster, seed, recorder) : undefined;
   const companions = await started('the other clients', () =>

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { PutResponseSchema } from '../../src/etcd/proto/etcd_pb.js';
+import { AuthenticateResponseSchema, PutResponseSchema } from '../../src/etcd/proto/etcd_pb.js';
 import { startLoad } from '../../src/load/load.ts';
 import { loadSpec } from '../../src/load/spec.ts';
 import type { Operation } from '../../src/record/history/operation.ts';
@@ -32,4 +32,25 @@ test('waits for a write that was sent afterwards, at most for the time it gets',
   await load.nextWrite(300);
   expect(nowMs() - refusedMs).toBeGreaterThanOrEqual(300);
   await load.stop();
+});
+
+test('the time of a login is no part of the first write', async () => {
+  let loggedInMs = Infinity;
+  await using etcd = await startFakeEtcd((method) => {
+    if (method !== 'Authenticate') return answer(PutResponseSchema, { header: { revision: 7n } });
+    loggedInMs = nowMs();
+    return answer(AuthenticateResponseSchema, { token: 'token' });
+  });
+  const operations: Operation[] = [];
+  const credentials = { user: 'drill', password: () => 'secret' };
+  const load = startLoad({
+    members: [{ name: 'm1', address: etcd.address, application: { credentials } }],
+    spec: loadSpec({ mix: { put: 1 }, clients: 1, ratePerSecond: 50 }),
+    seed: 7,
+    nowMs,
+    sink: { operation: (operation) => void operations.push(operation), watch: () => undefined },
+  });
+  await load.nextWrite(30_000);
+  await load.stop();
+  expect(operations[0]?.invokedMs).toBeGreaterThan(loggedInMs);
 });
