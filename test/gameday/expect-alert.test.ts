@@ -316,3 +316,11 @@ test('looks that are 2 s apart give one time', () => {
   const alert = { ...firing, afterMs: 4000, silentForMs: 2000, isFirst: false };
   expect(withAlert({ state: 'passed' }, expected, alert).result).toContain('fired after 4 s');
 });
+
+test.for([
+  [6999, 'failed'],
+  [7000, 'inconclusive'],
+] as const)('silent answers that take %i ms each: %s', async ([answerMs, state]) => {
+  const end = await stage(() => silent, 40_000, 16_000, Infinity, answerMs);
+  expect(end.state).toBe(state);
+});
