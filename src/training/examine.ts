@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Member } from '../cluster/member.ts';
 import type { Session } from '../cluster/session.ts';
@@ -31,6 +32,8 @@ export interface Patient {
   readonly engine: Engine;
   /** The trainee's container. */
   readonly shell: Session;
+  /** Has what the members print. */
+  readonly logFolder: string;
 }
 
 const stableForMs = 10_000;
@@ -77,7 +80,7 @@ async function watch(patient: Patient, signal: AbortSignal): Promise<readonly Ch
 }
 
 async function look(patient: Patient): Promise<Examination> {
-  const { cluster, broken, engine, shell } = patient;
+  const { cluster, broken, engine, shell, logFolder } = patient;
   const { leader } = cluster.view();
   const written = await tryWrites(cluster);
   const data = leader === null ? undefined : await readData(patient);
@@ -92,7 +95,9 @@ async function look(patient: Patient): Promise<Examination> {
       list: await known(admin.memberList({ linearizable: false }, 2000)),
       alarms: (await known(admin.alarms()))?.map(({ alarm }) => alarm),
       data: data?.[index],
-      nextStart: acceptsWrites ? await known(readNextStart(engine, shell, member)) : undefined,
+      nextStart: acceptsWrites
+        ? await known(readNextStart(engine, shell, member, join(logFolder, `${name}.log`)))
+        : undefined,
     };
   });
   return {

@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { supports } from '../etcd/releases/features.ts';
 import { bytes } from '../report/format.ts';
 
 /** The files of a running etcd. All paths are as the member sees them, with links resolved. */
@@ -9,6 +10,11 @@ export interface RunningFiles {
   readonly snapFolder: string;
   /** The names in `walFolder`. */
   readonly walFiles: readonly string[];
+  /** The names in `snapFolder`. */
+  readonly snapFiles: readonly string[];
+  readonly version: string;
+  /** What etcd has printed, in all of its starts. */
+  readonly printed: string;
   /** The log files that do not begin with a record. */
   readonly emptied: readonly string[];
   /** The files and folders of the member that their owner may not read or write. */
@@ -44,6 +50,7 @@ export function fileProblems(files: RunningFiles): string[] {
   });
   if (lost.length > 0) return lost;
   if (hasGap(walFiles)) return ['cannot start with a gap between the files of its write-ahead log'];
+  if (lacksSnapshot(files)) return [`cannot start without a \`*.snap\` file in ${snapFolder}`];
   if (emptied[0]) return [`cannot start: the log file ${emptied[0]} was truncated`];
   const denied = files.protectedFiles.find((path) =>
     [...locked, ...foldersOf(files)].includes(path),
@@ -54,6 +61,17 @@ export function fileProblems(files: RunningFiles): string[] {
   return locked.some(isPreallocated)
     ? []
     : ['could not preallocate the next file of its write-ahead log'];
+}
+
+/** The log lacks entries if its first file was purged, or if the leader has sent a snapshot since the data was created. */
+function lacksSnapshot({ version, snapFiles, walFiles, printed }: RunningFiles): boolean {
+  if (supports(version, 'start without a snapshot file')) return false;
+  if (snapFiles.some((name) => name.endsWith('.snap'))) return false;
+  return (
+    !walFiles.some((name) => /^0+-0+\.wal$/.test(name)) ||
+    printed.lastIndexOf('"applied incoming Raft snapshot"') >
+      printed.lastIndexOf('"starting local member"')
+  );
 }
 
 /** etcd purges the oldest files first, and reads all others when it starts, even those that it has unlocked. */

@@ -1,3 +1,4 @@
+import { readFile } from 'node:fs/promises';
 import type { Member } from '../cluster/member.ts';
 import type { Session } from '../cluster/session.ts';
 import { docker } from '../docker/docker-errors.ts';
@@ -30,6 +31,7 @@ export async function readNextStart(
   engine: Engine,
   shell: Session,
   member: Member,
+  logFile: string,
 ): Promise<NextStart> {
   const now = await settingsOf(engine, member);
   const next = await settingsFor(shell, member.name);
@@ -39,7 +41,12 @@ export async function readNextStart(
   const keepsData =
     (await isWritten(shell, await logFolder(shell, member.name, next), '*.wal')) &&
     (keepsFolder || (await isWritten(shell, snap, 'db')));
-  return { now, next, keepsData, fileProblems: await readFileProblems(shell, member, now) };
+  return {
+    now,
+    next,
+    keepsData,
+    fileProblems: await readFileProblems(shell, member, now, logFile),
+  };
 }
 
 /** The write-ahead log as the trainee's container sees it; undefined if it is not on a disk of the member. */
@@ -100,7 +107,12 @@ done`;
 /** A healthy member replaces files, too: when it begins a log file, defragments or receives a snapshot. */
 const settlesWithinMs = 3000;
 
-async function readFileProblems(shell: Session, member: Member, now: Settings): Promise<string[]> {
+async function readFileProblems(
+  shell: Session,
+  member: Member,
+  now: Settings,
+  logFile: string,
+): Promise<string[]> {
   const { name, session } = member;
   const root = `/members/${name}`;
   const [wal, snap] = [await logFolder(shell, name, now), await snapFolder(shell, name, now)].map(
@@ -124,6 +136,9 @@ async function readFileProblems(shell: Session, member: Member, now: Settings): 
       walFolder: wal,
       snapFolder: snap,
       walFiles: await inLog('ls'),
+      snapFiles: await inLog(`ls ${quoted(root + snap)}`),
+      version: now.version,
+      printed: await readFile(logFile, 'utf8'),
       emptied: await inLog(listEmptied),
       protectedFiles: denied.map((path) => path.replace(root, '')),
       freeBytes: Math.min(...free.map(Number)),

@@ -8,6 +8,9 @@ const problems = (locked: string[], walFiles = ['0.tmp', '1-9.wal'], more = {}):
     walFolder: '/wal/etcd',
     snapFolder: '/data/snap',
     walFiles,
+    snapFiles: ['db', '2-64.snap'],
+    version: '3.6.16',
+    printed: '',
     emptied: [],
     protectedFiles: ['/data/snap/db.copy'],
     freeBytes: 1e9,
@@ -59,3 +62,19 @@ test.for([
 test('a database that was renamed in its folder is missing', () => {
   expect(problems([`${db}.old`, log, next])).toEqual([`needs a file that was moved to ${db}.old`]);
 });
+
+const [created, received] = ['"starting local member"', '"applied incoming Raft snapshot"'];
+test.for([
+  ['3.6.16', '0-0.wal', created, true],
+  ['3.6.16', '0-0.wal', `${created} ${received} "restarting local member"`, false],
+  ['3.6.16', '0-0.wal', `${received} ${created}`, true],
+  ['3.6.16', '1-9.wal', created, false],
+  ['3.7.3', '1-9.wal', received, true],
+] as const)(
+  'without a snapshot file, %s with the log %s, after %s, starts: %s',
+  ([version, first, printed, starts]) => {
+    expect(problems([db, log, next], [first], { version, printed, snapFiles: ['db'] })).toEqual(
+      starts ? [] : ['cannot start without a `*.snap` file in /data/snap'],
+    );
+  },
+);

@@ -24,6 +24,8 @@ export const features = {
   'lists of allowed names': ['3.5.15'],
   /** Earlier releases also read PEM, and version 1. */
   'refusal of old revocation lists': ['3.6.0'],
+  /** Earlier releases read the log from the newest `*.snap` file on, and without one from its beginning. */
+  'start without a snapshot file': ['3.7.0'],
   '--v2-deprecation=write-only-skip-check': ['3.5.32', '3.6.13'],
 } as const satisfies Readonly<Record<string, readonly string[]>>;
 export type Feature = keyof typeof features;
