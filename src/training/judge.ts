@@ -241,7 +241,7 @@ function nextStart(members: readonly ExaminedMember[]): CheckLine[] {
       ? [`the files of ${name} cannot be read`]
       : changesAtNextStart(next).map((change) => `${name} ${change}`),
   );
-  return problems.length === 0
+  return problems.length === 0 && working.flatMap(withoutFiles).length === 0
     ? [good('The next restart changes nothing')]
     : problems.map((problem) => bad(`It may break again at the next restart: ${problem}`));
 }

@@ -304,6 +304,8 @@ test('an upgrade that is half done is no repair', () => {
 test('a member that works without one of its files will break again', () => {
   const nextStart = { now: settings, next: settings, keepsData: true, fileProblems: ['needs x'] };
   expect(problemsWith({ nextStart })).toEqual(['It will break again: m3 needs x']);
+  const lines = judge({ ...repaired, members: members.with(2, { ...working('m3'), nextStart }) });
+  expect(lines.map(({ text }) => text)).not.toContain('The next restart changes nothing');
 });
 
 test.for([
