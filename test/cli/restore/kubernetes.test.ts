@@ -1,6 +1,6 @@
 import type { VerifiedBackup } from '../../../src/backup/take/verify-backup.ts';
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { beforeEach, expect, test, vi } from 'vitest';
@@ -162,7 +162,16 @@ test('the commands for kubeadm run as printed, and keep the old data', () => {
   expect(readFileSync(join(dataDir, 'member/db'), 'utf8')).toBe('old');
   writeFileSync(podFile, `${pod}\n    - --force-new-cluster=false\n  # - --force-new-cluster\n`);
 
-  expect(paste(start, root)).toMatchObject({
+  const mounts = written(
+    root,
+    `/dev/b ${dataDir.replaceAll(' ', '\\040')}/member/wal ext4`,
+    'mounts',
+  );
+  expect(paste(start.replace('/proc/mounts', mounts), root).stderr).toContain('A disk is mounted');
+  expect(readFileSync(join(dataDir, 'member/db'), 'utf8')).toBe('old');
+
+  written(root, `/dev/b ${dataDir.replaceAll(' ', '\\040')} ext4`, 'mounts');
+  expect(paste(start.replace('/proc/mounts', mounts), root)).toMatchObject({
     status: 0,
     stderr: '',
     calls: ['ssh cp-1', 'ssh cp-1', 'systemctl restart kubelet'],
@@ -243,6 +252,12 @@ test('the commands for k3s run as printed, and a server that joins no other keep
     stderr: '',
   });
   expect(readdirSync(join(data, 'server'))).toEqual(['db.before-1a2b']);
+  // A replaced host.
+  rmSync(data, { recursive: true });
+  expect(paste(join2, root)).toMatchObject({
+    status: 0,
+    calls: ['ssh cp-2', 'systemctl start k3s'],
+  });
   expect(paste(agents, root).calls).toContain('systemctl restart k3s-agent');
 });
 

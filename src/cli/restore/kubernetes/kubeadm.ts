@@ -1,5 +1,13 @@
 import { quoted } from '../../../lib/advice.ts';
-import { asRoot, awaitEnd, onEach, onWorkers, type Server, type Step } from './steps.ts';
+import {
+  asRoot,
+  awaitEnd,
+  onEach,
+  onWorkers,
+  refuseMounted,
+  type Server,
+  type Step,
+} from './steps.ts';
 
 export const manifests = '/etc/kubernetes/manifests';
 export const stopped = '/etc/kubernetes/stopped-for-restore';
@@ -98,6 +106,10 @@ function start(
           ]),
       `! sed 's/#.*//' ${stopped}/etcd.yaml | grep -i force.new.cluster | grep -qvi =false ||`,
       `  fail 'Remove --force-new-cluster from ${stopped}/etcd.yaml, and repeat this step: it drops the other members'`,
+      ...refuseMounted(
+        'echo "$(pwd -P)/member"',
+        'A disk is mounted at or in the folder member: unmount it, also in /etc/fstab, and repeat this step',
+      ),
       `chown -R --reference=. ${incoming}`,
       `[ ! -e member ] || mv member member.before-${id}`,
       `mv ${incoming}/member member`,

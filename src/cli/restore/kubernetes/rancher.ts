@@ -4,6 +4,7 @@ import {
   awaitEnd,
   onEach,
   onWorkers,
+  refuseMounted,
   type Server,
   type Step,
   usualFolder,
@@ -107,11 +108,13 @@ export function rancherSteps(
         ...checkUsualFolder(program, other),
         ...`${joins(program, other.config)} ||`.split('\n'),
         `  { echo 'This server joins no other: restore the backup here instead' >&2; exit 1; }`,
-        // A disk would move along, and come back with the old data after a reboot.
-        `db=$(readlink -f ${quoted(`${other.folder}/server/db`)} | sed 's/ /\\\\040/g')`,
-        '! grep -qF -e " $db " -e " $db/" /proc/mounts ||',
-        `  { echo 'A disk is mounted at or in server/db: move the files away by hand, then start ${server}' >&2; exit 1; }`,
-        `mv ${quoted(`${other.folder}/server/db`)} ${quoted(`${other.folder}/server/db.before-${id}`)}`,
+        `db=${quoted(`${other.folder}/server/db`)}`,
+        ...refuseMounted(
+          'readlink -m "$db"',
+          `A disk is mounted at or in server/db: move the files away by hand, then start ${server}`,
+        ),
+        // A replaced host has no data.
+        `[ ! -e "$db" ] || mv "$db" "$db.before-${id}"`,
         `systemctl start ${server}`,
       ]),
     })),

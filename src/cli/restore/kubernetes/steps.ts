@@ -60,3 +60,10 @@ export const onWorkers = (service: string): string[] => [
 
 /** Waits until the API server and etcd have ended. pgrep takes no pattern above 15 characters. */
 export const awaitEnd = `timeout 180 sh -c 'while pgrep -x kube-apiserver || pgrep -x etcd; do sleep 1; done' >/dev/null`;
+
+/** Ends a step if a disk is mounted at or in the path that `printPath` prints: it would move along, and come back after a reboot. */
+export const refuseMounted = (printPath: string, message: string): string[] => [
+  String.raw`old=$(${printPath} | sed 's/ /\\040/g')`,
+  '! grep -qF -e " $old " -e " $old/" /proc/mounts ||',
+  `  { echo ${quoted(message)} >&2; exit 1; }`,
+];
