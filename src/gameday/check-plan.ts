@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { openSnapshot } from '../backup/snapshot/open-snapshot.ts';
 import { needsRoot } from '../backup/take/acknowledged.ts';
 import { oldestBackupMs } from '../backup/take/newest-backup.ts';
-import type { KeptBackup } from '../backup/take/rotate.ts';
+import { backupsIfAny, type KeptBackup } from '../backup/take/rotate.ts';
 import {
   requireExternal,
   requireHealthy,
@@ -182,10 +182,12 @@ async function backupProblem(
 ): Promise<string | undefined> {
   if (rehearse === undefined) return undefined;
   try {
+    const saved = earlier.flatMap(({ backup }) => backup ?? []);
+    // On a day that starts its cluster, the backups in the folder itself count before those below.
+    const looksBelow = running.length > 0 || (await backupsIfAny(rehearse)).length === 0;
     if (
-      earlier.some(
-        ({ backup }) => backup !== undefined && [backup, dirname(backup)].includes(rehearse),
-      )
+      saved.includes(rehearse) ||
+      (looksBelow && saved.map((each) => dirname(each)).includes(rehearse))
     ) {
       const version = running[0]?.status.storageVersion ?? '';
       await requireEtcd(etcd, { path: 'The backup of the day', version });

@@ -16,21 +16,22 @@ export async function requireNewest(
   isOwn: boolean,
 ): Promise<KeptBackup> {
   const folders = await withSubfolders(folder);
-  const [top = [], ...below] = await Promise.all(
+  const byFolder = await Promise.all(
     folders.map((each) => backupsIfAny(each, exitCode.inconclusive)),
   );
-  const all = [...top, ...below.flat()];
-  // A subfolder may belong to another cluster, even one with the same id. So the folder itself decides which cluster
-  // is meant, and its own backup is used if the newest one below turns out to be of another.
-  const inTop = await backupToRehearse(top, cluster, isOwn);
-  const id = (inTop ?? (isOwn ? top[0] : undefined))?.manifest.clusterId;
-  const alike = all.filter(({ manifest }) => id === undefined || manifest.clusterId === id);
-  const anywhere = below.length > 0 ? await backupToRehearse(alike, cluster, isOwn) : undefined;
-  const [found, backups] = anywhere ? [anywhere, alike] : [inTop, top];
+  const all = byFolder.flat();
+  const backups = await (isOwn ? likeFirstFolder : withoutTwins)(byFolder, cluster);
+  const found = await backupToRehearse(backups, cluster, isOwn);
   if (found === undefined) {
     await refuseUnknown(folders, all);
+    const damaged = backups.find(
+      ({ isComplete, manifest }) =>
+        !isComplete && (isOwn || manifest.clusterId === cluster.clusterId),
+    );
     throw new DrillError(
-      `There is no complete backup of this cluster in ${folder}. Take one with \`drill backup\`, or let an earlier stage do it.`,
+      damaged
+        ? `The backup ${damaged.path} is incomplete or missing, and its cluster has no complete one in ${folder}. Take a new one.`
+        : `There is no complete backup of this cluster in ${folder}. Take one with \`drill backup\`, or let an earlier stage do it.`,
       exitCode.violated,
     );
   }
@@ -53,6 +54,24 @@ export async function requireNewest(
     );
   await refuseUnknown(folders, all, found);
   return found;
+}
+
+type ByFolder = readonly (readonly KeptBackup[])[];
+
+/** A day that starts its own cluster may rehearse any backup, so the named folder tells which cluster is meant. */
+async function likeFirstFolder(byFolder: ByFolder, cluster: Identity): Promise<KeptBackup[]> {
+  const [first = []] = byFolder;
+  const id = ((await backupToRehearse(first, cluster, true)) ?? first[0])?.manifest.clusterId;
+  return byFolder.flat().filter(({ manifest }) => id === undefined || manifest.clusterId === id);
+}
+
+/** Leaves out the folder of the newest backup as long as that is of another cluster with the same id. */
+async function withoutTwins(byFolder: ByFolder, cluster: Identity): Promise<KeptBackup[]> {
+  const all = byFolder.flat();
+  const newest = newestBackup(all, Date.now(), cluster.clusterId);
+  if (newest === undefined || (await newestOf([newest], cluster, Date.now()))) return all;
+  const others = byFolder.filter((backups) => !backups.includes(newest));
+  return withoutTwins(others, cluster);
 }
 
 async function refuseUnknown(

@@ -349,7 +349,23 @@ test.for([
   };
   expect((await requireNewest(folder.path, cluster, isOwn)).path).toBe(own);
   keep(folder.path, 1, 4096);
-  await expect(requireNewest(folder.path, cluster, isOwn)).rejects.toMatchObject({ code: 1 });
+  await expect(requireNewest(folder.path, cluster, isOwn)).rejects.toMatchObject({
+    code: 1,
+    message: expect.stringContaining(`${own} is incomplete`) as string,
+  });
+});
+
+test('a newer backup of a cluster with the same id hides no other subfolder', async () => {
+  using folder = temporaryFolder();
+  const [daily, twin] = [join(folder.path, 'daily'), join(folder.path, 'twin')];
+  for (const each of [daily, twin]) mkdirSync(each);
+  const own = keep(daily, 2);
+  keep(twin, 4, 0, { revision: 1_000_000 });
+  const cluster = { clusterId: 'own', revision: 1, askedMs: Date.now(), targets: [] };
+  expect((await requireNewest(folder.path, cluster, false)).path).toBe(own);
+  keep(folder.path, 1);
+  keep(daily, 2, 4096);
+  await expect(requireNewest(folder.path, cluster, false)).rejects.toThrow(`${own} is incomplete`);
 });
 
 test('an unreadable subfolder with a date makes a rehearsal inconclusive', async () => {
