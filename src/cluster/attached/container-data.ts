@@ -1,10 +1,12 @@
 import type Docker from 'dockerode';
 import { docker } from '../../docker/docker-errors.ts';
 import { type Engine, labels } from '../../docker/engine.ts';
+import type { EtcdTarget } from '../../etcd/client.ts';
 import type { Machine } from '../../etcd/diagnosis/machine.ts';
 import { dataFolderOf, type EtcdInvocation, settingOf } from './etcd-settings.ts';
 import type { Place } from './identify-members.ts';
 import { deletedFiles, whyEmptied } from './limits.ts';
+import { whyLacksSnapshot } from './lost-snapshot.ts';
 import { readRealPaths } from './read-process.ts';
 
 /** Whether the data of the member in a container survives a restart, and a new container. */
@@ -13,6 +15,7 @@ export async function findData(
   info: Docker.ContainerInspectInfo,
   invocation: EtcdInvocation,
   members: readonly Pick<Place, 'container'>[],
+  target: EtcdTarget,
 ): Promise<Pick<Machine, 'lost' | 'hasNoVolume'>> {
   const what = `inspect the volumes of ${info.Name.slice(1)}`;
   const unheld = await docker(engine, what, () => unheldVolumes(engine, info, members));
@@ -25,11 +28,13 @@ export async function findData(
   const real = await readRealPaths(engine.docker.getContainer(info.Id), invocation, mounts).catch(
     () => undefined,
   );
-  if (real?.lostLog || (real?.isMoved && !invocation.isGuess)) return { lost: deletedFiles };
+  if (real?.lostLog || (real?.faults.includes('moved') && !invocation.isGuess))
+    return { lost: deletedFiles };
   const folders = [folder, settingOf(invocation, 'wal-dir') || folder];
   const lost =
     whyEmptied(info, folders, unheld) ??
-    (real && whyEmptied(info, real.folders, unheld, real.links));
+    (real && whyEmptied(info, real.folders, unheld, real.links)) ??
+    (await whyLacksSnapshot(real?.faults ?? '', target));
   if (lost !== undefined) return { lost };
   const removed = 'in no named volume, so `docker run --rm` deletes it when the container stops';
   const volumes = await docker(engine, what, () => anonymousVolumes(engine, info));

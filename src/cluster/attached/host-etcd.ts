@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import type { MemberInfo } from '../../etcd/admin-answers.ts';
+import type { EtcdTarget } from '../../etcd/client.ts';
 import type { Machine } from '../../etcd/diagnosis/machine.ts';
 import { endpointOf, isLoopback, isOwnAddress, isWildcard } from '../../etcd/endpoint.ts';
 import { quoted } from '../../lib/advice.ts';
@@ -11,11 +12,12 @@ import {
   type EtcdInvocation,
   parseFile,
   printFile,
-  printIfMoved,
+  printFileFaults,
   settingOf,
 } from './etcd-settings.ts';
 import { isK3s, manifestsOf, mountsOfPod, mountsOfUnit } from './host-service.ts';
 import { deletedFiles, whyDataIsLost } from './limits.ts';
+import { whyLacksSnapshot } from './lost-snapshot.ts';
 import { mayStartOtherwise, nextInvocationOf, unitStartOf } from './unit-start.ts';
 
 /** An etcd process on a host, and what the host offers. */
@@ -46,6 +48,8 @@ export interface HostEtcd {
   readonly replaced?: string;
   /** Why its data would not survive a restart. */
   readonly lost?: string;
+  /** What `printFileFaults` printed. */
+  readonly fileFaults?: string;
   /** Whether the host runs another process of this name, such as `etcd gateway`. */
   readonly hasNamesake: boolean;
   /** Programs that faults need and the host lacks. */
@@ -114,10 +118,9 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
       const nextFile = mayStartOtherwise(starts)
         ? await fileOf(next, nextCwd).catch(() => ({}))
         : file;
-      const ifMoved = printIfMoved(`/proc/${process('pid')[0]}`, { ...started, ...file });
-      const isGone =
-        process('deleted').length > 0 ||
-        (!isK3s({ processName }) && (await session.must(ifMoved)).includes('moved'));
+      const printFaults = printFileFaults(`/proc/${process('pid')[0]}`, { ...started, ...file });
+      const fileFaults = isK3s({ processName }) ? '' : await session.must(printFaults);
+      const isGone = process('deleted').length > 0 || fileFaults.includes('moved');
       const pods = manifestsOf(manifests, started.command);
       const lost = isGone
         ? deletedFiles
@@ -140,6 +143,7 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
           pods.length > 0 &&
           lines.includes('no kubelet') && { lacksKubelet: true as const }),
         ...(lost !== undefined && { lost }),
+        ...(fileFaults.trim() !== '' && { fileFaults }),
         invocation: { ...started, ...file },
         ...(unit !== undefined && { nextInvocation: { ...next, ...nextFile } }),
         ...(replaced !== undefined && { replaced }),
@@ -148,6 +152,18 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
       };
     }),
   );
+}
+
+/** The etcd of a member on its host. Only the member can tell whether it needs a snapshot file. */
+export async function readHostEtcd(
+  session: Session,
+  host: string,
+  info: MemberInfo,
+  target: EtcdTarget,
+): Promise<HostEtcd> {
+  const etcd = etcdOf(info, await findHostEtcds(session, host), host);
+  const lost = etcd.lost ?? (await whyLacksSnapshot(etcd.fileFaults ?? '', target));
+  return { ...etcd, ...(lost !== undefined && { lost }) };
 }
 
 /** A function for each process, which returns its lines of one kind. */

@@ -10,7 +10,7 @@ import { findData } from './container-data.ts';
 import { type EtcdInvocation, namesIn, settingOf } from './etcd-settings.ts';
 import { inspectMember } from './find-containers.ts';
 import { pidOf } from './describe-host.ts';
-import { etcdOf, findHostEtcds } from './host-etcd.ts';
+import { readHostEtcd } from './host-etcd.ts';
 import { isK3s } from './host-service.ts';
 import { urlFlags } from '../../etcd/diagnosis/read-command-line.ts';
 import type { Place } from './identify-members.ts';
@@ -107,10 +107,10 @@ export async function machinesIn(
 
 /** Undefined if only the endpoint of the member is known, or if its settings cannot be read. */
 export async function machineOf(
-  { host, container }: Place,
+  { host, container, target }: Place,
   info: MemberInfo,
 ): Promise<Machine | undefined> {
-  if (host !== undefined) return onHost(host, info);
+  if (host !== undefined) return onHost(host, info, target);
   if (container === undefined) return undefined;
   const engine = await connectEngine({ env: process.env });
   const inspected = await inspectMember(engine, container);
@@ -133,7 +133,7 @@ export async function machineOf(
     hasOwnNetwork: inspected.HostConfig.NetworkMode !== 'host',
     startedAtMs: Date.parse(inspected.State.StartedAt),
     ...factsOf(invocation),
-    ...(await findData(engine, inspected, invocation, [{ container }])),
+    ...(await findData(engine, inspected, invocation, [{ container }], target)),
     async readCpu() {
       const stats = await engine.docker
         .getContainer(container)
@@ -164,10 +164,10 @@ export function differencesFrom(
   );
 }
 
-async function onHost(host: string, info: MemberInfo): Promise<Machine> {
+async function onHost(host: string, info: MemberInfo, target: Place['target']): Promise<Machine> {
   const session = await openHostShell(host);
   try {
-    const etcd = etcdOf(info, await findHostEtcds(session, host), host);
+    const etcd = await readHostEtcd(session, host, info, target);
     return {
       host,
       ...factsOf(etcd.invocation),

@@ -8,7 +8,7 @@ import {
   openFiles,
   parseFile,
   printFile,
-  printIfMoved,
+  printFileFaults,
   settingOf,
 } from './etcd-settings.ts';
 import { changed, changedAtMs, forces, scriptsChanged } from './file-times.ts';
@@ -33,7 +33,7 @@ async function besideEtcd(container: Docker.Container) {
   return (script: string) => outputOf(container, `cd ${folder} && ${script}`, owner);
 }
 
-/** The folders of etcd's open database and log, whether they have been moved, and where the links in `paths` lead. */
+/** The folders of etcd's open database and log, what is wrong with them, and where the links in `paths` lead. */
 export async function readRealPaths(
   container: Docker.Container,
   invocation: EtcdInvocation,
@@ -51,7 +51,7 @@ export async function readRealPaths(
   return {
     folders: files.map((file) => file.replace(/\/[^/]*\/snap\/db[^/]*$|\/[^/]*\.wal[^/]*$/, '')),
     lostLog: files.some((file) => file.endsWith('.wal (deleted)')),
-    isMoved: hasDatabase && (await run(printIfMoved('.', invocation))).includes('moved'),
+    faults: hasDatabase ? await run(printFileFaults('.', invocation)) : '',
     links: new Map(paths.map((path, index) => [path, lines[index] || path])),
   };
 }

@@ -9,7 +9,7 @@ import { allSettled } from '../../lib/all-settled.ts';
 import { confined } from '../pods/confined.ts';
 import { findData } from './container-data.ts';
 import { dataFolderOf, type EtcdInvocation, namesEtcd } from './etcd-settings.ts';
-import { etcdOf, findHostEtcds } from './host-etcd.ts';
+import { readHostEtcd } from './host-etcd.ts';
 import { isK3s, serviceOf } from './host-service.ts';
 import type { IdentifiedMember } from './identify-members.ts';
 import {
@@ -90,7 +90,7 @@ async function surveyMember(
   }
   const surveyed =
     host === undefined
-      ? await surveyContainer(container ?? '', peerUrlOf(info), members, announce)
+      ? await surveyContainer(container ?? '', member, members, announce)
       : await surveyHost(member, host);
   const lacks = {
     ...surveyed.lacks,
@@ -110,9 +110,9 @@ export const edited = (name: string, { fileChangedAtMs }: EtcdInvocation, starte
     warning: `The configuration file of ${name} seems to have changed since its start. drill judges by the timeouts in that file, and a restart applies it. Check that it is as intended.`,
   };
 
-async function surveyHost({ name, info }: IdentifiedMember, host: string): Promise<Survey> {
+async function surveyHost({ name, info, target }: IdentifiedMember, host: string): Promise<Survey> {
   await using session = await openHostShell(host);
-  const etcd = etcdOf(info, await findHostEtcds(session, host), host);
+  const etcd = await readHostEtcd(session, host, info, target);
   const disk = await findHostDisk(session, etcd);
   const traffic = await peerTrafficOf(session, peerUrlOf(info));
   return {
@@ -138,7 +138,7 @@ async function surveyHost({ name, info }: IdentifiedMember, host: string): Promi
 
 async function surveyContainer(
   id: string,
-  peerUrl: string,
+  member: IdentifiedMember,
   members: readonly IdentifiedMember[],
   announce: Announce,
 ): Promise<Survey> {
@@ -167,8 +167,8 @@ async function surveyContainer(
   const folder = dataFolderOf(invocation);
   const [disk, traffic, data, hasNamesake] = await allSettled([
     findOwnDisk({ run }, folder),
-    peerTrafficOf({ run }, peerUrl),
-    findData(engine, info, invocation, members),
+    peerTrafficOf({ run }, peerUrlOf(member.info)),
+    findData(engine, info, invocation, members, member.target),
     info.State.Running
       ? runWith({ PidMode: `container:${info.Id}` }, ownsEveryEtcd(info)).then(
           ({ code }) => code !== 0,

@@ -1,5 +1,7 @@
 import { type ChildProcessWithoutNullStreams, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { realpathSync, writeFileSync } from 'node:fs';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { controls, pidOf } from '../../../src/cluster/attached/describe-host.ts';
@@ -16,6 +18,7 @@ import {
   lacksOfSettings,
 } from '../../../src/cluster/attached/limits.ts';
 import { findOwnDisk } from '../../../src/cluster/attached/own-disk.ts';
+import { whyLacksSnapshot } from '../../../src/cluster/attached/lost-snapshot.ts';
 import type { Session } from '../../../src/cluster/session.ts';
 import { quoted } from '../../../src/lib/advice.ts';
 import { temporaryFolder } from '../../fixtures/snapshots.ts';
@@ -513,6 +516,34 @@ install -D /dev/null "$db"; install -D /dev/null "$wal"; exec 8<"$wal" 9<"$db"; 
   expect(etcd?.folder).toContain(realpathSync(folder.path));
   expect(etcd?.lost).toEqual(lost && expect.stringContaining(lost));
 });
+
+test.for([
+  ['3.6.16', 'db', '00-0.wal', 0, false],
+  ['3.6.16', 'db', '00-0.wal', 1, true],
+  ['3.6.16', 'db', '10-9.wal', 0, true],
+  ['3.6.16', '2-64.snap', '10-9.wal', 1, false],
+  ['3.7.3', 'db', '10-9.wal', 1, false],
+] as const)(
+  'etcd %s with %s, the log %s and %i snapshots from the leader lacks a snapshot file: %s',
+  async ([version, file, log, received, lacks]) => {
+    using folder = temporaryFolder();
+    const start = `mkdir -p d/member/snap d/member/wal; touch d/member/snap/${file}
+exec 8>d/member/wal/${log} 9>d/member/snap/db; echo; read -r _`;
+    const etcd = await etcdFoundIn(
+      spawn('sh', ['-c', start, '--data-dir=d'], { cwd: folder.path }),
+    );
+    await using server = createServer((_, response) =>
+      response.end(
+        `etcd_server_version{server_version="${version}"} 1\netcd_network_snapshot_receive_success{From="a"} ${received}\n`,
+      ),
+    ).listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+    expect(await whyLacksSnapshot(etcd?.fileFaults ?? '', { member: 'm1', address })).toEqual(
+      lacks ? expect.stringContaining('files were deleted') : undefined,
+    );
+  },
+);
 
 test('takes the flags of a running etcd literally, and follows `--wal-dir`', async () => {
   using folder = temporaryFolder();
