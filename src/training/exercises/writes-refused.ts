@@ -61,9 +61,14 @@ export const writesRefused: Exercise = {
         );
         if (old.status !== 'ok' && !old.error.message.includes('compacted'))
           throw new Error(old.error.message);
+        // Keys that were loaded into a new cluster have no past, although the revision exists.
+        const hasPast =
+          old.status === 'ok' &&
+          old.result.kind === 'range' &&
+          old.result.kvs.some(({ version }) => version > 1);
         for (const { name, admin } of cluster.members) {
           const flags = flagValues((await settingsFor(shell, name)).flags);
-          if (old.status === 'ok' && !compactsLater(flags)) return true;
+          if (hasPast && !compactsLater(flags)) return true;
           // etcd 3.5 does not report its quota. Without one in the flags, there is room enough.
           const quota = Number(flags.get('quota-backend-bytes'));
           if (quota > 0 && isNearlyFull(await admin.status(), quota)) return true;
