@@ -103,8 +103,11 @@ export const wentOn = ({
   [...commands.filter(({ text }) => !harmless.test(text)), ...states].some(
     ({ t }) => t > fixedMs,
   ) ||
-  // An editor in another terminal may save its file after `check`.
-  commands.some(({ text, endedMs = Infinity }) => changes(text) && endedMs > fixedMs);
+  // A script may follow `check` on its line, or still run in another terminal.
+  commands.some(
+    ({ text, endedMs = Infinity }) =>
+      endedMs > fixedMs && !harmless.test(text) && text.trim() !== 'check',
+  );
 
 /** What an examination at the end says about the repair. The trainee need not ask `check`: without problems, it is done by then. */
 export function foundAtEnd(

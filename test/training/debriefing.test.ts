@@ -331,6 +331,14 @@ test('a repair is examined again after a later `check`, which may have failed', 
   expect(wentOn({ ...debriefing, commands: [command(46_000, 'check')] })).toBe(true);
 });
 
+test.for([
+  [' check', false],
+  ['check && sh tidy.sh', true],
+] as const)('`%s` ends after the repair, which is examined again: %s', ([text, again]) => {
+  const commands = [{ ...command(35_000, text), endedMs: 46_000 }];
+  expect(wentOn({ ...debriefing, commands })).toBe(again);
+});
+
 test('a repair is examined again if somebody was editing a file during `check`', () => {
   const { endedMs: _, ...open } = command(30_000, 'vim /members/m1/flags');
   expect(wentOn({ ...debriefing, commands: [{ ...open, endedMs: debriefing.fixedMs ?? 0 }] })).toBe(
