@@ -185,24 +185,28 @@ async function namesPeers(shell: Session): Promise<boolean> {
   return true;
 }
 
-async function peerUrls(shell: Session): Promise<URL[]> {
-  const list = await shell.must(`etcdctl member list -w json | jq -r '.members[].peerURLs[]'`);
+/** Without those of the member `except`. */
+async function peerUrls(shell: Session, except = ''): Promise<URL[]> {
+  const list = await shell.must(
+    `etcdctl member list -w json | jq -r '.members[] | select(.name != "${except}") | .peerURLs[]'`,
+  );
   return list.split('\n').flatMap((line) => (line.startsWith('https:') ? new URL(line) : []));
 }
 
 /**
- * Whether the running members accept the current peer certificates: they read their authorities only when they start. etcd
+ * Whether the other members accept the current peer certificate of each: they read their authorities only when they start. etcd
  * closes these connections anyway, because no certificate names this shell, so only a TLS alert counts as a refusal.
  */
 async function trustPeers(shell: Session): Promise<boolean> {
-  const urls = (await peerUrls(shell)).map(({ href }) => quoted(href)).join(' ');
-  const { stderr } = await shell.run(
-    `for cert in ${await filesOf(shell, ['peer-client-cert-file', 'peer-cert-file'])}; do
-  for key in ${await filesOf(shell, ['peer-client-key-file', 'peer-key-file'])}; do curl -ksSm 2 --cert "$cert" --key "$key" ${urls}; done
-done`,
-    20_000,
-  );
-  return !/alert (?:unknown ca|bad certificate)/.test(stderr);
+  for (const name of names) {
+    const urls = (await peerUrls(shell, name)).map(({ href }) => quoted(href)).join(' ');
+    const cert = await fileOf(shell, name, ['peer-client-cert-file', 'peer-cert-file']);
+    const key = await fileOf(shell, name, ['peer-client-key-file', 'peer-key-file']);
+    if (cert === undefined || key === undefined) continue;
+    const { stderr } = await shell.run(`curl -ksSm 2 --cert ${cert} --key ${key} ${urls}`, 20_000);
+    if (/alert (?:unknown ca|bad certificate)/.test(stderr)) return false;
+  }
+  return true;
 }
 
 const connectsWithinMs = 3000;
@@ -223,17 +227,24 @@ async function reachEachOther(shell: Session): Promise<boolean> {
   return true;
 }
 
-/** The files that members name with the first of these flags, or else `usual`, as words for the trainee's shell. */
+/** The file that a member names with the first of these flags, or else `usual`, as a word for the trainee's shell. */
+async function fileOf(
+  shell: Session,
+  name: string,
+  flags: readonly string[],
+  usual?: string,
+): Promise<string | undefined> {
+  const values = flagValues((await settingsFor(shell, name)).flags);
+  const file =
+    flags
+      .map((flag) => values.get(flag))
+      .find(Boolean)
+      ?.replace(accessFolder, '/tls') ?? usual;
+  return file && quoted(`/members/${name}${file}`);
+}
+
+/** The same for all members. */
 async function filesOf(shell: Session, flags: readonly string[], usual?: string): Promise<string> {
-  const files = new Set<string>();
-  for (const name of names) {
-    const values = flagValues((await settingsFor(shell, name)).flags);
-    const file =
-      flags
-        .map((flag) => values.get(flag))
-        .find(Boolean)
-        ?.replace(accessFolder, '/tls') ?? usual;
-    if (file) files.add(quoted(`/members/${name}${file}`));
-  }
-  return [...files].join(' ');
+  const files = await Promise.all(names.map((name) => fileOf(shell, name, flags, usual)));
+  return files.filter(Boolean).join(' ');
 }
