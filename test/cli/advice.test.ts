@@ -105,7 +105,7 @@ test('detects a command and a flag that do not exist', async () => {
 /** Flags of etcd and of other programs, which messages and comments name. */
 const foreign = new Set(
   [
-    'advertise-client-urls auto-compaction-mode auto-compaction-retention auto-tls peer-auto-tls cert-file client-cert-auth',
+    'advertise-client-urls auth-token auto-compaction-mode auto-compaction-retention auto-tls peer-auto-tls cert-file client-cert-auth',
     'client-cert-allowed-hostname client-cert-file client-crl-file config-file data-dir election-timeout feature-gates force-new-cluster heartbeat-interval',
     'initial-advertise-peer-urls initial-cluster initial-cluster-state initial-cluster-token key-file',
     'listen-client-http-urls listen-client-urls listen-metrics-urls listen-peer-urls name peer-crl-file pre-vote',

@@ -58,6 +58,7 @@ export const uncheckedFacts = (state: ClusterState, to: string): Unchecked[] => 
   ...editedUnits(state),
   ...editedFiles(state),
   ...volumes(state),
+  ...tokenKeys(state),
   ...clientCertificates(state, to),
   ...downgrade(state, to),
   ...hiddenV2Keys(state, to),
@@ -167,6 +168,13 @@ function volumes({ members }: ClusterState): Unchecked[] {
   const bare = members.filter(({ hasNoVolume }) => hasNoVolume);
   const what = `whether the data of ${nameList(bare)} survives the change: it is in no named volume, so a new container may start without it`;
   return bare.length === 0 ? [] : [{ name: 'volumes', what, isUsual: true }];
+}
+
+/** etcd reads them only when it starts. */
+function tokenKeys({ members }: ClusterState): Unchecked[] {
+  const signing = members.filter((each) => settingOf(each, 'auth-token')?.includes('-key='));
+  const what = `whether ${nameList(signing)} can still read the key files in \`--auth-token\`: etcd does not start without them`;
+  return signing.length === 0 ? [] : [{ name: 'token-keys', what, isUsual: true }];
 }
 
 /** 3.3 asks for them only with `--client-cert-auth`. */

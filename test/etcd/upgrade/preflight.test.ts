@@ -1032,3 +1032,11 @@ test('data that a restart empties blocks the change, and data in no volume is na
   expect(namesOf(cluster({}, { hasNoVolume: true }))).toContain('volumes');
   expect(namesOf(cluster())).not.toContain('volumes');
 });
+
+test.for([
+  ['jwt,priv-key=/k.pem,sign-method=RS256', true],
+  ['simple', false],
+] as const)('with `--auth-token=%s`, key files are not checked: %s', ([token, isListed]) => {
+  const state = cluster({}, { commandLine: [`--auth-token=${token}`] });
+  expect(uncheckedFacts(state, '3.6.17').some(({ name }) => name === 'token-keys')).toBe(isListed);
+});
