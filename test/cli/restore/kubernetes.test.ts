@@ -155,6 +155,10 @@ test('the commands for kubeadm run as printed, and keep the old data', () => {
   expect(running).toMatchObject({ status: 1, stderr: expect.stringContaining('still running') });
   expect(readFileSync(join(dataDir, 'member/db'), 'utf8')).toBe('old');
 
+  for (const step of [stop, start])
+    expect(paste(step.replaceAll('pgrep ', 'no-pgrep '), root).stderr).toContain('install procps');
+  expect(readFileSync(join(dataDir, 'member/db'), 'utf8')).toBe('old');
+
   const podFile = join(root, 'etc/kubernetes/stopped-for-restore/etcd.yaml');
   const pod = readFileSync(podFile, 'utf8');
   writeFileSync(podFile, `${pod}\n    - --force-new-cluster\n`);

@@ -5,6 +5,7 @@ import {
   onEach,
   onWorkers,
   refuseMounted,
+  requirePgrep,
   type Server,
   type Step,
 } from './steps.ts';
@@ -32,6 +33,7 @@ export const kubeadmSteps = (
   {
     title: 'Stop the control plane. Pods keep running, but the API is down until it starts again:',
     lines: onEach(servers, [
+      requirePgrep,
       `mkdir -p ${stopped}`,
       'for pod in kube-apiserver kube-controller-manager kube-scheduler etcd; do',
       `  [ ! -e ${manifests}/$pod.yaml ] || mv ${manifests}/$pod.yaml ${stopped}/`,
@@ -98,6 +100,7 @@ function start(
       `cd ${quoted(folder)}`,
       `trap 'rm -rf ${incoming}' EXIT`,
       `fail() { echo "$1" >&2; exit 1; }`,
+      requirePgrep,
       `! pgrep -x etcd >/dev/null || fail 'etcd is still running: repeat the first step'`,
       ...(checksum === undefined
         ? checkUsualFolder(folder)

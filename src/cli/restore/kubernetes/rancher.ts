@@ -5,6 +5,7 @@ import {
   onEach,
   onWorkers,
   refuseMounted,
+  requirePgrep,
   type Server,
   type Step,
   usualFolder,
@@ -76,7 +77,7 @@ export function rancherSteps(
           `systemctl stop ${server}`,
           // The service leaves its static pods running, without a kubelet that would start them again.
           ...(program === 'rke2'
-            ? ['pkill -x kube-apiserver || true', 'pkill -x etcd || true', awaitEnd]
+            ? [requirePgrep, 'pkill -x kube-apiserver || true', 'pkill -x etcd || true', awaitEnd]
             : []),
         ],
       ),

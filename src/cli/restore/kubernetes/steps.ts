@@ -58,6 +58,9 @@ export const onWorkers = (service: string): string[] => [
   `  while read -r node; do ssh -n "$node" sudo systemctl restart ${service}; done`,
 ];
 
+/** Without it, every process would seem to have ended. */
+export const requirePgrep = `command -v pgrep >/dev/null || { echo 'This host has no pgrep: install procps, and repeat this step' >&2; exit 1; }`;
+
 /** Waits until the API server and etcd have ended. pgrep takes no pattern above 15 characters. */
 export const awaitEnd = `timeout 180 sh -c 'while pgrep -x kube-apiserver || pgrep -x etcd; do sleep 1; done' >/dev/null`;
 
