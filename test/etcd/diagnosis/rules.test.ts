@@ -2200,6 +2200,14 @@ test.each([
 });
 
 test.each([
+  [4100, []],
+  [300, [{ why: 'the disk of m2 hung: a sync took more than 4 s' }]],
+])('one long sync of a member that answered nothing for %i ms', (silentMs, findings) => {
+  const state = changing({}, { ...doing({ longestSyncMs: 4096 }), silentMs });
+  expect(diagnose(state).findings).toMatchObject(findings);
+});
+
+test.each([
   [4096, [{ severity: 'failure', why: 'the data disk of m2 hung: a commit took more than 4 s' }]],
   [2048, []],
 ])('a separate data disk with one commit of more than %i ms', (longestCommitMs, findings) => {

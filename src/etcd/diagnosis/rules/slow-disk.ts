@@ -6,7 +6,7 @@ import {
   outliers,
   slowMember,
   noneLeft,
-  wasSilent,
+  silentMsOf,
   type Watched,
   watchedIn,
 } from '../compare-members.ts';
@@ -49,7 +49,11 @@ export const slowDisk: Rule = (state) => {
       longestSyncMs >= hangsMs
         ? ['disk', 'sync', longestSyncMs]
         : ['data disk', 'commit', longestCommitMs];
-    return ms < hangsMs || state.members.some((each) => each.name === name && wasSilent(each))
+    // A process that stands still also prolongs its sync, and answers nothing meanwhile.
+    const stoodStill = state.members.some(
+      (each) => each.name === name && silentMsOf(each) >= 0.75 * hangsMs,
+    );
+    return ms < hangsMs || stoodStill
       ? []
       : slowMember(state, name, {
           why: `the ${disk} of ${name} hung: a ${step} took more than ${Math.floor(ms / 1000)} s`,
