@@ -57,7 +57,9 @@ export async function findMistakes(plan: Plan): Promise<Mistake[]> {
 const forbiddenAlert = ({ expectAlert }: Stage, { hypothesis, stopConditions }: Plan): Mistake[] =>
   expectAlert &&
   [...hypothesis, ...stopConditions].some(
-    ({ prometheus, alert }) => prometheus === expectAlert.prometheus && alert === expectAlert.name,
+    ({ prometheus = '', alert }) =>
+      withoutSlash(prometheus) === withoutSlash(expectAlert.prometheus) &&
+      alert === expectAlert.name,
   )
     ? [
         {
@@ -66,6 +68,8 @@ const forbiddenAlert = ({ expectAlert }: Stage, { hypothesis, stopConditions }: 
         },
       ]
     : [];
+
+const withoutSlash = (url: string): string => url.replace(/\/$/, '');
 
 /** The writes that measure a gap are 200 ms apart. */
 const leastGapMs = 500;

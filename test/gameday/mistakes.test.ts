@@ -119,7 +119,7 @@ test('a day that can never pass, or never begin, is a mistake', async () => {
   const prometheus = 'http://p:9090';
   const stages = [{ fault: 'stop', expectAlert: { prometheus, name: 'Down' } }];
   const forbidding = (alert: string) =>
-    findMistakes(plan({ stages, stopConditions: [{ prometheus, alert }] }));
+    findMistakes(plan({ stages, stopConditions: [{ prometheus: `${prometheus}/`, alert }] }));
   expect(await forbidding('Down')).toMatchObject([{ at: ['stages', 0, 'expectAlert', 'name'] }]);
   expect(await forbidding('Other')).toEqual([]);
   expect(await findMistakes(plan({ schedule: { cron: '0 10 31 4 *' } }))).toMatchObject([
