@@ -6,7 +6,7 @@ import type { Machine } from '../../etcd/diagnosis/machine.ts';
 import { dataFolderOf, type EtcdInvocation, settingOf } from './etcd-settings.ts';
 import type { Place } from './identify-members.ts';
 import { deletedFiles, whyEmptied } from './limits.ts';
-import { whyLacksSnapshot } from './lost-snapshot.ts';
+import { whyCannotStart } from './file-faults.ts';
 import { readRealPaths } from './read-process.ts';
 
 /** Whether the data of the member in a container survives a restart, and a new container. */
@@ -34,7 +34,7 @@ export async function findData(
   const lost =
     whyEmptied(info, folders, unheld) ??
     (real && whyEmptied(info, real.folders, unheld, real.links)) ??
-    (await whyLacksSnapshot(real?.faults ?? '', target));
+    (await whyCannotStart(real?.faults ?? '', target));
   if (lost !== undefined) return { lost };
   const removed = 'in no named volume, so `docker run --rm` deletes it when the container stops';
   const volumes = await docker(engine, what, () => anonymousVolumes(engine, info));

@@ -38,22 +38,6 @@ export const openFiles = (folder: string): string =>
 export const dataFolderOf = (invocation: EtcdInvocation): string =>
   settingOf(invocation, 'data-dir') || `${settingOf(invocation, 'name') ?? 'default'}.etcd`;
 
-/**
- * Prints `moved` if the database or the log that the process with this folder in /proc has open is not where its settings
- * lead now; `no snapshot` if it has no snapshot file, and `purged` if its first log file is gone. Links in another root cannot be followed from here.
- */
-export function printFileFaults(folder: string, invocation: EtcdInvocation): string {
-  const seen = (path: string) =>
-    `${folder}/${path.startsWith('/') ? 'root' : 'cwd/'}${quoted(path)}`;
-  const member = `${dataFolderOf(invocation)}/member`;
-  const log = seen(settingOf(invocation, 'wal-dir') || `${member}/wal`);
-  return `( [ ${folder}/root -ef / ] || exit 0
-! ls ${seen(member)}/snap 2>/dev/null | grep -qx db || ls ${seen(member)}/snap | grep -q '[.]snap$' || echo no snapshot
-ls ${log} 2>/dev/null | grep '[.]wal$' | head -n 1 | grep -qv '^0*-' && echo purged
-${openFiles(folder)} | grep '[.]wal$' | while read -r file; do [ "$file" -ef ${log}/"\${file##*/}" ] || [ ! -e "$file" ] || echo moved; done
-for fd in ${folder}/fd/*; do [ ! $fd -ef ${seen(member)}/snap/db ] || exit 0; done; echo moved )`;
-}
-
 export function parseFile(printed: string): Pick<EtcdInvocation, 'file' | 'fileChangedAtMs'> {
   const [, times = '', text = ''] = /^([^\n]*)\n(.*)$/s.exec(printed) ?? [];
   const fileChangedAtMs = changedAtMs(times);

@@ -8,16 +8,10 @@ import { DrillError, explained } from '../../lib/errors.ts';
 import { hostIn } from '../../lib/own-address.ts';
 import type { Session } from '../session.ts';
 import { describeHost } from './describe-host.ts';
-import {
-  type EtcdInvocation,
-  parseFile,
-  printFile,
-  printFileFaults,
-  settingOf,
-} from './etcd-settings.ts';
+import { type EtcdInvocation, parseFile, printFile, settingOf } from './etcd-settings.ts';
+import { printFileFaults, whyCannotStart } from './file-faults.ts';
 import { isK3s, manifestsOf, mountsOfPod, mountsOfUnit } from './host-service.ts';
 import { deletedFiles, whyDataIsLost } from './limits.ts';
-import { whyLacksSnapshot } from './lost-snapshot.ts';
 import { mayStartOtherwise, nextInvocationOf, unitStartOf } from './unit-start.ts';
 
 /** An etcd process on a host, and what the host offers. */
@@ -154,7 +148,7 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
   );
 }
 
-/** The etcd of a member on its host. Only the member can tell whether it needs a snapshot file. */
+/** The etcd of a member on its host. `target` tells whether it needs a snapshot file. */
 export async function readHostEtcd(
   session: Session,
   host: string,
@@ -162,7 +156,7 @@ export async function readHostEtcd(
   target: EtcdTarget,
 ): Promise<HostEtcd> {
   const etcd = etcdOf(info, await findHostEtcds(session, host), host);
-  const lost = etcd.lost ?? (await whyLacksSnapshot(etcd.fileFaults ?? '', target));
+  const lost = etcd.lost ?? (await whyCannotStart(etcd.fileFaults ?? '', target));
   return { ...etcd, ...(lost !== undefined && { lost }) };
 }
 

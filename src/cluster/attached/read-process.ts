@@ -8,9 +8,9 @@ import {
   openFiles,
   parseFile,
   printFile,
-  printFileFaults,
   settingOf,
 } from './etcd-settings.ts';
+import { printFileFaults } from './file-faults.ts';
 import { changed, changedAtMs, forces, scriptsChanged } from './file-times.ts';
 
 /** Prints the id and the owner of each etcd process. */

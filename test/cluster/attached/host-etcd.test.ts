@@ -18,7 +18,7 @@ import {
   lacksOfSettings,
 } from '../../../src/cluster/attached/limits.ts';
 import { findOwnDisk } from '../../../src/cluster/attached/own-disk.ts';
-import { whyLacksSnapshot } from '../../../src/cluster/attached/lost-snapshot.ts';
+import { printFileFaults, whyCannotStart } from '../../../src/cluster/attached/file-faults.ts';
 import type { Session } from '../../../src/cluster/session.ts';
 import { quoted } from '../../../src/lib/advice.ts';
 import { temporaryFolder } from '../../fixtures/snapshots.ts';
@@ -539,8 +539,27 @@ exec 8>d/member/wal/${log} 9>d/member/snap/db; echo; read -r _`;
     ).listen(0, '127.0.0.1');
     await once(server, 'listening');
     const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
-    expect(await whyLacksSnapshot(etcd?.fileFaults ?? '', { member: 'm1', address })).toEqual(
+    expect(await whyCannotStart(etcd?.fileFaults ?? '', { member: 'm1', address })).toEqual(
       lacks ? expect.stringContaining('files were deleted') : undefined,
+    );
+  },
+);
+
+test.for([
+  ['0 0 4096 51200', 0, true],
+  ['5 4096 4096 51200', 0, true],
+  ['0 100000 4096 2000000', 998, true],
+  ['0 100000 4096 2000000', 0, false],
+  ['256 256 4096 51200', 998, false],
+  ['0 0 4096 0', 0, false],
+] as const)(
+  'a disk with the blocks %s is full for the user %i: %s',
+  async ([blocks, user, isFull]) => {
+    const stat = `stat() { [ $1 = -fc ] && echo ${blocks} || echo ${user}; }`;
+    const script = printFileFaults('/proc/self', { command: [], environment: [] });
+    const { stdout } = spawnSync('sh', ['-c', `${stat}; ${script}`], { encoding: 'utf8' });
+    expect(await whyCannotStart(stdout, { member: 'm1', address: '127.0.0.1:1' })).toEqual(
+      isFull ? expect.stringContaining('is full') : undefined,
     );
   },
 );

@@ -8,6 +8,7 @@ export const volatileData: Rule = ({ members }) =>
       : {
           rule: 'volatile-data',
           why: `${name} would not come back: ${lost}`,
-          first: 'Take a backup. Then replace the member by one whose data is on a disk.',
+          first:
+            'Take a backup. Then repair this, or replace the member by one whose data is on a disk.',
         },
   );

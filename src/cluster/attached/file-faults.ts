@@ -1,0 +1,47 @@
+import valid from 'semver/functions/valid.js';
+import type { EtcdTarget } from '../../etcd/client.ts';
+import { readMetrics, sumOf } from '../../etcd/diagnosis/read-metrics.ts';
+import { supports } from '../../etcd/releases/features.ts';
+import { quoted } from '../../lib/advice.ts';
+import { dataFolderOf, type EtcdInvocation, openFiles, settingOf } from './etcd-settings.ts';
+
+/**
+ * Prints what is wrong with the files of the etcd that has this folder in /proc. Links in another root cannot be followed.
+ *
+ * - `no snapshot`: it has no snapshot file.
+ * - `purged`: its first log file is gone.
+ * - `full`: it has no room beside its log. Root may use the reserved blocks.
+ * - `moved`: the database or the log that it has open is not where its settings lead now.
+ */
+export function printFileFaults(folder: string, invocation: EtcdInvocation): string {
+  const seen = (path: string) =>
+    `${folder}/${path.startsWith('/') ? 'root' : 'cwd/'}${quoted(path)}`;
+  const member = `${dataFolderOf(invocation)}/member`;
+  const log = seen(settingOf(invocation, 'wal-dir') || `${member}/wal`);
+  return `( [ ${folder}/root -ef / ] || exit 0
+! ls ${seen(member)}/snap 2>/dev/null | grep -qx db || ls ${seen(member)}/snap | grep -q '[.]snap$' || echo no snapshot
+ls ${log} 2>/dev/null | grep '[.]wal$' | head -n 1 | grep -qv '^0*-' && echo purged
+set -- $(stat -fc '%a %f %S %b' ${log}/. 2>/dev/null) 0 0 0 0
+[ $4 = 0 ] || [ $(($1 * $3)) -ge ${2 ** 20} ] || [ $(($2 * $3)) -ge ${2 ** 25} -a "$(stat -Lc %u ${folder})" = 0 ] || echo full
+${openFiles(folder)} | grep '[.]wal$' | while read -r file; do [ "$file" -ef ${log}/"\${file##*/}" ] || [ ! -e "$file" ] || echo moved; done
+for fd in ${folder}/fd/*; do [ ! $fd -ef ${seen(member)}/snap/db ] || exit 0; done; echo moved )`;
+}
+
+/**
+ * Why a member cannot start again, by what `printFileFaults` printed and its metrics. Without a snapshot file it needs
+ * its whole log, which lacks entries after a purge, or after a snapshot from the leader.
+ */
+export async function whyCannotStart(
+  printed: string,
+  target: EtcdTarget,
+): Promise<string | undefined> {
+  if (printed.includes('full'))
+    return 'the disk of its write-ahead log is full, and etcd needs free space to start. Make room';
+  if (!printed.includes('no snapshot')) return undefined;
+  const { metrics = {} } = (await readMetrics(target)) ?? {};
+  const version = valid(/server_version="([^"]*)/.exec(Object.keys(metrics).join())?.[1]);
+  if (version === null || supports(version, 'start without a snapshot file')) return undefined;
+  return printed.includes('purged') || sumOf(metrics, 'etcd_network_snapshot_receive_success') > 0
+    ? `its \`*.snap\` files were deleted, and etcd ${version} cannot start without one. Wait until it writes the next, or replace the member`
+    : undefined;
+}
