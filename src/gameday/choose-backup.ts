@@ -30,7 +30,7 @@ export async function requireNewest(
     );
     throw new DrillError(
       damaged
-        ? `The backup ${damaged.path} is incomplete or missing, and its cluster has no complete one in ${folder}. Take a new one.`
+        ? `The backup ${damaged.path} is incomplete or missing, and no complete one in ${folder} can stand in for it. Take a new one.`
         : `There is no complete backup of this cluster in ${folder}. Take one with \`drill backup\`, or let an earlier stage do it.`,
       exitCode.violated,
     );
@@ -65,13 +65,23 @@ async function likeFirstFolder(byFolder: ByFolder, cluster: Identity): Promise<K
   return byFolder.flat().filter(({ manifest }) => id === undefined || manifest.clusterId === id);
 }
 
-/** Leaves out the folder of the newest backup as long as that is of another cluster with the same id. */
+/**
+ * Leaves out the subfolder of the newest backup as long as that is of another cluster with the same id. It may also be
+ * from before a restore, so only a backup in the named folder shows that older ones are meant.
+ */
 async function withoutTwins(byFolder: ByFolder, cluster: Identity): Promise<KeptBackup[]> {
+  const [first = []] = byFolder;
   const all = byFolder.flat();
   const newest = newestBackup(all, Date.now(), cluster.clusterId);
-  if (newest === undefined || (await newestOf([newest], cluster, Date.now()))) return all;
+  if (newest === undefined || first.includes(newest)) return all;
+  if (await newestOf([newest], cluster, Date.now())) return all;
   const others = byFolder.filter((backups) => !backups.includes(newest));
-  return withoutTwins(others, cluster);
+  if (await newestOf(first, cluster, Date.now())) return withoutTwins(others, cluster);
+  if (newestBackup(others.flat(), Date.now(), cluster.clusterId) === undefined) return all;
+  throw new DrillError(
+    `The newest backup with the id of this cluster, ${newest.path}, is of another one or from before a restore. Name the folder of this cluster, or take a new backup.`,
+    exitCode.inconclusive,
+  );
 }
 
 async function refuseUnknown(

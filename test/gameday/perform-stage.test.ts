@@ -362,10 +362,24 @@ test('a newer backup of a cluster with the same id hides no other subfolder', as
   const own = keep(daily, 2);
   keep(twin, 4, 0, { revision: 1_000_000 });
   const cluster = { clusterId: 'own', revision: 1, askedMs: Date.now(), targets: [] };
-  expect((await requireNewest(folder.path, cluster, false)).path).toBe(own);
+  // These may also be dated folders of a cluster that was restored.
+  await expect(requireNewest(folder.path, cluster, false)).rejects.toMatchObject({ code: 2 });
   keep(folder.path, 1);
+  expect((await requireNewest(folder.path, cluster, false)).path).toBe(own);
   keep(daily, 2, 4096);
   await expect(requireNewest(folder.path, cluster, false)).rejects.toThrow(`${own} is incomplete`);
+});
+
+test('an older subfolder does not stand in for the named folder', async () => {
+  using folder = temporaryFolder();
+  mkdirSync(join(folder.path, 'archive'));
+  keep(join(folder.path, 'archive'), 1);
+  keep(folder.path, 2, 0, { revision: 1_000_000 });
+  const damaged = keep(folder.path, 3, 4096);
+  const cluster = { clusterId: 'own', revision: 1, askedMs: Date.now(), targets: [] };
+  await expect(requireNewest(folder.path, cluster, false)).rejects.toThrow(
+    `${damaged} is incomplete`,
+  );
 });
 
 test('an unreadable subfolder with a date makes a rehearsal inconclusive', async () => {
