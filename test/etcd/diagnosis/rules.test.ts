@@ -2200,12 +2200,16 @@ test.each([
 });
 
 test.each([
-  [4100, []],
-  [300, [{ why: 'the disk of m2 hung: a sync took more than 4 s' }]],
-])('one long sync of a member that answered nothing for %i ms', (silentMs, findings) => {
-  const state = changing({}, { ...doing({ longestSyncMs: 4096 }), silentMs });
-  expect(diagnose(state).findings).toMatchObject(findings);
-});
+  [4096, 4100, []],
+  [4096, 300, [{ why: 'the disk of m2 hung: a sync took more than 4 s' }]],
+  [16_384, 4100, [{ why: 'the disk of m2 hung: a sync took more than 16 s' }]],
+])(
+  'a sync of %i ms on a member that answered nothing for %i ms',
+  (longestSyncMs, silentMs, findings) => {
+    const state = changing({}, { ...doing({ longestSyncMs }), silentMs });
+    expect(diagnose(state).findings).toMatchObject(findings);
+  },
+);
 
 test.each([
   [4096, [{ severity: 'failure', why: 'the data disk of m2 hung: a commit took more than 4 s' }]],

@@ -3,6 +3,7 @@ import { milliseconds } from '../../../report/format.ts';
 import {
   judgedTogether,
   median,
+  outageMs,
   outliers,
   slowMember,
   noneLeft,
@@ -51,7 +52,7 @@ export const slowDisk: Rule = (state) => {
         : ['data disk', 'commit', longestCommitMs];
     // A process that stands still also prolongs its sync, and answers nothing meanwhile.
     const stoodStill = state.members.some(
-      (each) => each.name === name && silentMsOf(each) >= 0.75 * hangsMs,
+      (each) => each.name === name && silentMsOf(each) >= Math.min(outageMs, 0.75 * ms),
     );
     return ms < hangsMs || stoodStill
       ? []
