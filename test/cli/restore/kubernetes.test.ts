@@ -265,6 +265,14 @@ test('the commands for k3s run as printed, and a server that joins no other keep
   expect(paste(agents, root).calls).toContain('systemctl restart k3s-agent');
 });
 
+test('a server of RKE2 without pgrep does not count as stopped', () => {
+  using temporary = temporaryFolder();
+  const [stop = ''] = blocksOf(procedure('rke2'));
+  expect(paste(stop, temporary.path).stderr).toBe('');
+  const { stderr } = paste(stop.replaceAll('pgrep ', 'no-pgrep '), temporary.path);
+  expect(stderr).toContain('install procps');
+});
+
 // github.com/k3s-io/k3s/issues/13085
 test('a server that replaces a lost one needs the token of the old cluster', () => {
   expect(procedure('k3s').join('\n')).toMatch(

@@ -111,7 +111,7 @@ export function rancherSteps(
         `  { echo 'This server joins no other: restore the backup here instead' >&2; exit 1; }`,
         `db=${quoted(`${other.folder}/server/db`)}`,
         ...refuseMounted(
-          'readlink -m "$db"',
+          '{ readlink -f "$db" || echo "$db"; }',
           `A disk is mounted at or in server/db: move the files away by hand, then start ${server}`,
         ),
         // A replaced host has no data.
