@@ -6,23 +6,25 @@ import { quoted } from '../../lib/advice.ts';
 import { dataFolderOf, type EtcdInvocation, openFiles, settingOf } from './etcd-settings.ts';
 
 /**
- * Prints what is wrong with the files of the etcd that has this folder in /proc. Links in another root cannot be followed.
+ * Prints what is wrong with the files of the etcd that has this folder in /proc.
  *
  * - `no snapshot`: it has no snapshot file.
  * - `purged`: its first log file is gone.
  * - `full`: it has no room beside its log. Root may use the reserved blocks.
- * - `moved`: the database or the log that it has open is not where its settings lead now.
+ * - `moved`: the database or the log that it has open is not where its settings lead now. Only in this root, because
+ *   links in another cannot be followed from here.
  */
 export function printFileFaults(folder: string, invocation: EtcdInvocation): string {
   const seen = (path: string) =>
     `${folder}/${path.startsWith('/') ? 'root' : 'cwd/'}${quoted(path)}`;
   const member = `${dataFolderOf(invocation)}/member`;
   const log = seen(settingOf(invocation, 'wal-dir') || `${member}/wal`);
-  return `( [ ${folder}/root -ef / ] || exit 0
+  return `(
 ! ls ${seen(member)}/snap 2>/dev/null | grep -qx db || ls ${seen(member)}/snap | grep -q '[.]snap$' || echo no snapshot
 ls ${log} 2>/dev/null | grep '[.]wal$' | head -n 1 | grep -qv '^0*-' && echo purged
 set -- $(stat -fc '%a %f %S %b' ${log}/. 2>/dev/null) 0 0 0 0
 [ $4 = 0 ] || [ $(($1 * $3)) -ge ${2 ** 20} ] || [ $(($2 * $3)) -ge ${2 ** 25} -a "$(stat -Lc %u ${folder})" = 0 ] || echo full
+[ ${folder}/root -ef / ] || exit 0
 ${openFiles(folder)} | grep '[.]wal$' | while read -r file; do [ "$file" -ef ${log}/"\${file##*/}" ] || [ ! -e "$file" ] || echo moved; done
 for fd in ${folder}/fd/*; do [ ! $fd -ef ${seen(member)}/snap/db ] || exit 0; done; echo moved )`;
 }
