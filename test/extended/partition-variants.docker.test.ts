@@ -82,11 +82,12 @@ async function expectPass({ words, members, cutOff, elects, etcd }: Variant): Pr
   await using run = await startRun(['partition', ...words.split(' ')]);
   const { exitCode, stdout } = await run.ended;
   const json = run.json();
-  // On a busy machine, 3.4.23 really sends progress notifications too early.
+  // Now and then, 3.4.23 really sends progress notifications too early, or hides a deletion.
+  const violated = json.verdicts.filter(({ status }) => status === 'violated');
   const hasKnownBug =
     etcd === '3.4.23' &&
-    stdout.includes('Known etcd bug 15220') &&
-    json.verdicts.filter(({ status }) => status === 'violated').length === 1;
+    violated.length > 0 &&
+    violated.every((verdict) => /Known etcd bug (?:15220|18089)/.test(JSON.stringify(verdict)));
   expect(exitCode, endingWithReasons(stdout)).toBe(hasKnownBug ? 1 : 0);
   expect(json.members).toHaveLength(members);
   expect(json.members.every(({ version }) => etcd === undefined || version === etcd)).toBe(true);

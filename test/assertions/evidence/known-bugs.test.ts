@@ -279,8 +279,10 @@ test.each([
   ];
   const run = runOf({
     operations,
-    watch: stream('m1', [putEvent('b', 4)], { from: 3, at: 500 }),
+    watch: stream('m1', [putEvent('b', 4)], { from: 3, at: 500, progress: 4 }),
     events: [{ type: 'observation', t: 1, name: 'version', member: 'm1', data: { to } }],
   });
   expect(firstViolation(historyAssertion('watch.reliable').judge(run))).toMatch(cause);
+  const atProgress = firstViolation(historyAssertion('watch.bookmarkable').judge(run));
+  expect(atProgress?.includes('bug 18089')).toBe(cause.source.includes('18089'));
 });

@@ -193,7 +193,10 @@ export function findMissingAt(
       const found = entryAt(byRevision.replay, entry, revision);
       if (pass.deliveredOn[entry] === index + 1) continue;
       if (!wants(stream, found.key, found.value)) continue;
-      tellMissing(pass, found, 'watch.bookmarkable', 'bookmark-ahead', atMs);
+      const kind = isCompactedStart(pass, found, atMs)
+        ? 'compacted-deletion-missing'
+        : 'bookmark-ahead';
+      tellMissing(pass, found, 'watch.bookmarkable', kind, atMs);
     }
   }
 }
