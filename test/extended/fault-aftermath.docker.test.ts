@@ -26,5 +26,6 @@ test('a cluster that is removed during a fault is not accused', async () => {
   await drill(['down', run]);
   const { exitCode, stdout, stderr } = await ended;
   expect(stdout + stderr).not.toContain('waiting up to');
-  expect(exitCode).toBe(4);
+  expect(stderr).toContain('Nothing is left to revert');
+  expect(exitCode).toBe(2);
 }, 300_000);

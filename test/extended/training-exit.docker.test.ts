@@ -34,7 +34,7 @@ test('a member whose database file was moved away is not repaired', async () => 
   const { exitCode, stdout } = await drill(['train', 'members-exit', '--output', folder.path], {
     input: `${repair}\n${move}\ncheck\nexit\n`,
   });
-  expect(stdout).toMatch(/m3 starts with other data/);
+  expect(stdout).toMatch(/break again: m3 needs a file that was moved to \/data\/db\.old/);
   expect(exitCode).toBe(1);
 });
 
