@@ -200,11 +200,15 @@ test.for([
   },
 );
 
-async function remainsFull(flags: string[], { compactedTo = 0, inUse = 20 << 20 }) {
+test('keys that were loaded into a new cluster have left the cause of writes-refused behind', async () => {
+  expect(await remainsFull([], { version: 1, inUse: 1 << 20 })).toBe(false);
+});
+
+async function remainsFull(flags: string[], { compactedTo = 0, inUse = 20 << 20, version = 8 }) {
   let revision = 0;
   const perform = async ({ kind, revision: read = 0 }: { kind: string; revision?: number }) =>
     (kind === 'put' ? ++revision <= 300 : read >= compactedTo)
-      ? { status: 'ok', result: { revision } }
+      ? { status: 'ok', result: { kind, revision, kvs: [{ version }] } }
       : { status: 'failed', error: { message: kind === 'put' ? 'space exceeded' : 'compacted' } };
   const status = async () => ({ dbSizeBytes: 20 << 20, dbSizeInUseBytes: inUse });
   const members = [{ name: 'm1', admin: { status } }];
