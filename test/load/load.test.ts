@@ -34,7 +34,7 @@ test('waits for a write that was sent afterwards, at most for the time it gets',
   await load.stop();
 });
 
-test('the time of a login is no part of the first write', async () => {
+test('logs in before it starts timing the first write', async () => {
   let loggedInMs = Infinity;
   await using etcd = await startFakeEtcd((method) => {
     if (method !== 'Authenticate') return answer(PutResponseSchema, { header: { revision: 7n } });

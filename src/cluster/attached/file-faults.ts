@@ -5,6 +5,10 @@ import { supports } from '../../etcd/releases/features.ts';
 import { quoted } from '../../lib/advice.ts';
 import { dataFolderOf, type EtcdInvocation, openFiles, settingOf } from './etcd-settings.ts';
 
+const leastFreeBytes = 1024 ** 2;
+/** Half a log file. */
+const leastReservedBytes = 32 * 1024 ** 2;
+
 /**
  * Prints what is wrong with the files of the etcd that has this folder in /proc.
  *
@@ -23,7 +27,7 @@ export function printFileFaults(folder: string, invocation: EtcdInvocation): str
 ! ls ${seen(member)}/snap 2>/dev/null | grep -qx db || ls ${seen(member)}/snap | grep -q '[.]snap$' || echo no snapshot
 ls ${log} 2>/dev/null | grep '[.]wal$' | head -n 1 | grep -qv '^0*-' && echo purged
 set -- $(stat -fc '%a %f %S %b' ${log}/. 2>/dev/null) 0 0 0 0
-[ $4 = 0 ] || [ $(($1 * $3)) -ge ${2 ** 20} ] || [ $(($2 * $3)) -ge ${2 ** 25} -a "$(stat -Lc %u ${folder})" = 0 ] || echo full
+[ $4 = 0 ] || [ $(($1 * $3)) -ge ${leastFreeBytes} ] || [ $(($2 * $3)) -ge ${leastReservedBytes} -a "$(stat -Lc %u ${folder})" = 0 ] || echo full
 [ ${folder}/root -ef / ] || exit 0
 ${openFiles(folder)} | grep '[.]wal$' | while read -r file; do [ "$file" -ef ${log}/"\${file##*/}" ] || [ ! -e "$file" ] || echo moved; done
 for fd in ${folder}/fd/*; do [ ! $fd -ef ${seen(member)}/snap/db ] || exit 0; done; echo moved )`;

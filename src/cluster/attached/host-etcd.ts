@@ -40,7 +40,7 @@ export interface HostEtcd {
   readonly nextInvocation?: EtcdInvocation;
   /** Its program, if another one has been installed there since its start. */
   readonly replaced?: string;
-  /** Why its data would not survive a restart. */
+  /** Why it would not come back from a restart. */
   readonly lost?: string;
   /** What `printFileFaults` printed. */
   readonly fileFaults?: string;

@@ -3,7 +3,7 @@ export interface Machine extends AsyncDisposable {
   readonly host?: string;
   /** It is a container with its own loopback address. */
   readonly hasOwnNetwork?: boolean;
-  /** Why a restart would empty its data: `its data in … is on a tmpfs, which…` */
+  /** Why it would not come back from a restart: `its data in … is on a tmpfs, which…` */
   readonly lost?: string;
   /** Its data is part of its container. */
   readonly hasNoVolume?: boolean;

@@ -50,7 +50,7 @@ export const slowDisk: Rule = (state) => {
       longestSyncMs >= hangsMs
         ? ['disk', 'sync', longestSyncMs]
         : ['data disk', 'commit', longestCommitMs];
-    // A process that stands still also prolongs its sync, and answers nothing meanwhile.
+    // Pausing the process also makes a sync look slow. Unlike a hung disk, it stops all answers.
     const stoodStill = state.members.some(
       (each) => each.name === name && silentMsOf(each) >= Math.min(outageMs, 0.75 * ms),
     );
