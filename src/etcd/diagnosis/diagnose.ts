@@ -10,6 +10,7 @@ import { backup } from './rules/backup.ts';
 import { certificates } from './rules/certificates.ts';
 import { clocks } from './rules/clocks.ts';
 import { compaction } from './rules/compaction.ts';
+import { dataFiles } from './rules/data-files.ts';
 import { defragmentation } from './rules/defragmentation.ts';
 import { differentData } from './rules/different-data.ts';
 import { growth } from './rules/growth.ts';
@@ -54,6 +55,7 @@ export const rules = {
   voters,
   learner,
   'own-cluster': ownCluster,
+  'data-files': dataFiles,
   'shared-host': sharedHost,
   timeouts,
   clocks,
@@ -108,7 +110,7 @@ export function diagnose(
 }
 
 /** These rules judge the next start, so an edited file is what they need. */
-const ofNextStart: readonly RuleName[] = ['certificates', 'own-cluster'];
+const ofNextStart: readonly RuleName[] = ['certificates', 'own-cluster', 'data-files'];
 /** These report what is wrong in an edited file, but cannot pass. All other rules do not see that file. */
 const bySettings: readonly RuleName[] = ['authentication', 'compaction', 'timeouts', 'tls'];
 

@@ -840,6 +840,11 @@ const broken: readonly [string, Partial<ClusterState>, RegExp][] = [
     { listed: listed.slice(0, 2).map((each, index) => ({ ...each, isLearner: index === 1 })) },
     /one voter, .*"Use 3 voters"/,
   ],
+  [
+    'data-files',
+    m2({ lost: 'the disk of its write-ahead log is full' }),
+    /m2 would not come back from a restart: the disk .* is full.*do not restart m2/,
+  ],
   ['learner', m2({ isLearner: true }), /m2 is a learner.*refuses to hash.*member promote m2-id/],
   [
     'own-cluster',
