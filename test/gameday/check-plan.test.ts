@@ -126,6 +126,9 @@ test('a plan that starts a cluster may use the backup of another one', async () 
   written(folder.path, JSON.stringify(described), `${file}.json`);
   const stage = { rehearse: folder.path, etcd: 'go:3.7.3' };
   expect((await checkOwnCluster(planOf(stage), 3))[0]?.problem).toContain('has authentication on');
+  const below = { backup: join(folder.path, 'today') };
+  const [, afterOwn] = await checkOwnCluster(planOf(below, stage), 3);
+  expect(afterOwn?.problem).toContain('has authentication on');
   expect(await problemsOn([{}, {}, {}], [stage])).toEqual([
     expect.stringContaining('no complete backup of this cluster'),
   ]);
