@@ -55,5 +55,14 @@ echo "$mount"`);
 }
 
 /** The same on a host. The files that k3s has open beside the data are not those of etcd. */
-export const findHostDisk = (session: Pick<Session, 'run'>, etcd: HostEtcd) =>
-  findOwnDisk(session, etcd.folder, isK3s(etcd) ? 'etcd' : etcd.processName);
+export async function findHostDisk(
+  session: Pick<Session, 'run'>,
+  etcd: Pick<HostEtcd, 'pid' | 'folder' | 'processName'>,
+): ReturnType<typeof findOwnDisk> {
+  const { pid, folder, processName } = etcd;
+  const device = (root: string) => `"$(stat -c %d ${root}${quoted(folder)} 2>/dev/null)"`;
+  const { code } = await session.run(`[ ${device('')} = ${device(`/proc/${pid}/root`)} ]`);
+  if (code !== 0)
+    return { unfit: `its data in ${folder} is on another file system than that path of its host` };
+  return await findOwnDisk(session, folder, isK3s(etcd) ? 'etcd' : processName);
+}

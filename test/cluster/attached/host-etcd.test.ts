@@ -17,7 +17,7 @@ import {
   lacksOfHost,
   lacksOfSettings,
 } from '../../../src/cluster/attached/limits.ts';
-import { findOwnDisk } from '../../../src/cluster/attached/own-disk.ts';
+import { findHostDisk, findOwnDisk } from '../../../src/cluster/attached/own-disk.ts';
 import { printFileFaults, whyCannotStart } from '../../../src/cluster/attached/file-faults.ts';
 import type { Session } from '../../../src/cluster/session.ts';
 import { quoted } from '../../../src/lib/advice.ts';
@@ -338,6 +338,17 @@ read -r _ <${mount}/ready; trap 'echo >${mount}/end' EXIT`;
   });
 });
 
+test.for([
+  ['/proc/7/root/*) echo 2 ;; *) echo 1', 'on another file system than that path of its host'],
+  ['*) echo 1', 'on the same file system as /'],
+])('a unit may mount another disk at the path of its data: %s', async ([devices, where]) => {
+  const stat = `stat() { case $3 in ${devices} ;; esac; }`;
+  const session = { run: (script: string) => run(`${stat}; ${script}`) };
+  expect(await findHostDisk(session, { pid: 7, folder: '/a b', processName: 'etcd' })).toEqual({
+    unfit: `its data in /a b is ${where}`,
+  });
+});
+
 test('data that no volume holds is named as such', async () => {
   expect(await findOwnDisk({ run }, '/nowhere/etcd')).toEqual({
     unfit: 'its data in /nowhere/etcd is not in a volume',
@@ -573,6 +584,20 @@ test('takes the flags of a running etcd literally, and follows `--wal-dir`', asy
   });
   expect(await etcdFoundIn(standIn)).not.toHaveProperty('lost');
 });
+
+test.runIf(spawnSync('unshare', ['-rm', 'true']).status === 0)(
+  'an old copy that a mount of the unit hides is not the data of etcd',
+  async () => {
+    using folder = temporaryFolder();
+    const start = `for file in snap/db wal/0-0.wal; do install -D /dev/null old/member/$file; done; cp -r old new
+mount --bind new old || exit; exec 8<old/member/wal/0-0.wal 9<old/member/snap/db; echo; read -r _`;
+    const standIn = spawn('unshare', ['-rm', 'sh', '-c', 'eval "$START"', '--data-dir=old'], {
+      cwd: folder.path,
+      env: { ...process.env, START: start },
+    });
+    expect(await etcdFoundIn(standIn)).not.toHaveProperty('lost');
+  },
+);
 
 async function etcdFoundIn(standIn: ChildProcessWithoutNullStreams) {
   onTestFinished(() => void standIn.kill());
