@@ -73,8 +73,7 @@ async function withoutTwins(byFolder: ByFolder, cluster: Identity): Promise<Kept
   const [first = []] = byFolder;
   const all = byFolder.flat();
   const newest = newestBackup(all, Date.now(), cluster.clusterId);
-  if (newest === undefined || first.includes(newest)) return all;
-  if (await newestOf([newest], cluster, Date.now())) return all;
+  if (newest === undefined || (await newestOf([newest], cluster, Date.now()))) return all;
   const others = byFolder.filter((backups) => !backups.includes(newest));
   if (await newestOf(first, cluster, Date.now())) return withoutTwins(others, cluster);
   if (newestBackup(others.flat(), Date.now(), cluster.clusterId) === undefined) return all;

@@ -375,11 +375,8 @@ test('an older subfolder does not stand in for the named folder', async () => {
   mkdirSync(join(folder.path, 'archive'));
   keep(join(folder.path, 'archive'), 1);
   keep(folder.path, 2, 0, { revision: 1_000_000 });
-  const damaged = keep(folder.path, 3, 4096);
   const cluster = { clusterId: 'own', revision: 1, askedMs: Date.now(), targets: [] };
-  await expect(requireNewest(folder.path, cluster, false)).rejects.toThrow(
-    `${damaged} is incomplete`,
-  );
+  await expect(requireNewest(folder.path, cluster, false)).rejects.toMatchObject({ code: 2 });
 });
 
 test('an unreadable subfolder with a date makes a rehearsal inconclusive', async () => {
