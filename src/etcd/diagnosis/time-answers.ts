@@ -13,10 +13,18 @@ const options = { deadlineMs: 5000, metadata: ['hasleader', 'true'] };
 export interface Probe {
   readonly askedMs: number;
   readonly endedMs: number;
-  /** When it was asked and when it ended, by a clock that stops while drill's own machine is busy or asleep. */
+  /** When it was asked and when it ended, by `awakeClock`. */
   readonly awakeMs: readonly [asked: number, ended: number];
   /** `hung`: no answer on an open connection. `silent`: no new connection, and no refusal either. */
   readonly outcome: 'answered' | 'leaderless' | 'hung' | 'silent' | 'closed' | 'lost';
+}
+
+/** A clock that stops while drill's own machine is busy or asleep. Exported for its test. */
+export function awakeClock() {
+  let [awakeMs, tickedMs] = [0, performance.now()];
+  const read = (): number => awakeMs + Math.min(2 * askEveryMs, performance.now() - tickedMs);
+  const ticker = setInterval(() => ([awakeMs, tickedMs] = [read(), performance.now()]), askEveryMs);
+  return { read, [Symbol.dispose]: () => clearInterval(ticker) };
 }
 
 /** Asks what a member answers from memory, until `endMs`. */
@@ -24,15 +32,13 @@ export async function timeAnswers(target: EtcdTarget, endMs: number): Promise<Pr
   await using client = openClient(target);
   const nothing = frame(Buffer.alloc(0));
   const probes: Probe[] = [];
-  let awakeMs = 0;
-  const ticker = setInterval(() => (awakeMs += askEveryMs), askEveryMs);
+  using awake = awakeClock();
   while (performance.now() < endMs) {
-    const [askedMs, before] = [performance.now(), awakeMs];
+    const [askedMs, before] = [performance.now(), awake.read()];
     const outcome = outcomeOf(await call(client.connection, fromMemory, nothing, options));
-    probes.push({ askedMs, endedMs: performance.now(), awakeMs: [before, awakeMs], outcome });
+    probes.push({ askedMs, endedMs: performance.now(), awakeMs: [before, awake.read()], outcome });
     await pause(Math.min(askEveryMs, Math.max(0, endMs - performance.now())));
   }
-  clearInterval(ticker);
   return probes;
 }
 
@@ -46,12 +52,13 @@ export async function timeQuorumReads(target: EtcdTarget, endMs: number): Promis
   await using client = openClient(target);
   const { deadlineMs } = options;
   const reads: TimedRead[] = [];
+  using awake = awakeClock();
   while (performance.now() < endMs) {
-    const askedMs = performance.now();
+    const askedMs = awake.read();
     const read = await client.perform({ kind: 'range', key: 'health' }, { deadlineMs });
     // etcd asks the leader before it looks at permissions.
     const isAnswered = read.status === 'ok' || read.error.message.includes('permission denied');
-    reads.push({ ms: performance.now() - askedMs, isAnswered });
+    reads.push({ ms: awake.read() - askedMs, isAnswered });
     await pause(Math.min(askEveryMs, Math.max(0, endMs - performance.now())));
   }
   return reads;
@@ -74,7 +81,7 @@ export function outagesIn(probes: readonly Probe[]) {
   const silences = runsOf(probes, ['hung', 'silent']);
   const downs = runsOf(probes, ['hung', 'silent', 'closed', 'lost']);
   const longest = (runs: readonly Run[]): number =>
-    Math.max(0, ...runs.map(({ first, last }) => last.awakeMs[1] - first.awakeMs[0]));
+    Math.max(0, ...runs.map(({ first, last }) => Math.round(last.awakeMs[1] - first.awakeMs[0])));
   // It waited for the answer that follows a silence, too.
   const waits = (runs: readonly Run[]): number =>
     longest(runs.map((run) => ({ ...run, last: run.next ?? run.last })));

@@ -42,7 +42,7 @@ export async function watchMember(
   ]);
   if (!probed) return { ...told, ...(first && toldBy(first)) };
   // Without an answer it has taken that long, too.
-  const answersMs = probed.map(({ askedMs, endedMs }) => endedMs - askedMs);
+  const answersMs = probed.map(({ awakeMs: [asked, ended] }) => ended - asked);
   const [last, cpuAfter] = await Promise.all([readMetrics(target), machine?.readCpu()]);
   const either = first ?? last;
   const known = { ...told, ...(either && toldBy(either)), ...outagesIn(probed) };

@@ -1,5 +1,5 @@
-import { expect, test } from 'vitest';
-import { outagesIn, type Probe } from '../../../src/etcd/diagnosis/time-answers.ts';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { awakeClock, outagesIn, type Probe } from '../../../src/etcd/diagnosis/time-answers.ts';
 
 /** A probe without an answer takes 5 s, and all others take 1 s. */
 function probes(outcomes: string): Probe[] {
@@ -20,4 +20,17 @@ test.each([
   ['leaderless answered leaderless leaderless answered', { leaderlessMs: 2000, downMs: [] }],
 ])('the outages in: %s', (outcomes, outages) => {
   expect(outagesIn(probes(outcomes))).toMatchObject(outages);
+});
+
+test('a stall of drill itself adds little to the time of an answer', () => {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+  onTestFinished(() => void vi.useRealTimers());
+  using now = vi.spyOn(performance, 'now').mockReturnValue(0);
+  using awake = awakeClock();
+  const readings = [3, 250, 10_250, 10_500].map((ms, index) => {
+    now.mockReturnValue(ms);
+    if (index > 0) vi.advanceTimersToNextTimer();
+    return awake.read();
+  });
+  expect(readings).toEqual([3, 250, 750, 1000]);
 });
