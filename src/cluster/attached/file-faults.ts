@@ -1,5 +1,5 @@
-import valid from 'semver/functions/valid.js';
-import type { EtcdTarget } from '../../etcd/client.ts';
+import { openAdmin } from '../../etcd/admin.ts';
+import { type EtcdTarget, openClient } from '../../etcd/client.ts';
 import { readMetrics, sumOf } from '../../etcd/diagnosis/read-metrics.ts';
 import { supports } from '../../etcd/releases/features.ts';
 import { quoted } from '../../lib/advice.ts';
@@ -45,9 +45,14 @@ export async function whyCannotStart(
     return 'the disk of its write-ahead log is full, and etcd needs free space to start. Make room';
   if (!printed.includes('no snapshot')) return undefined;
   const { metrics = {} } = (await readMetrics(target)) ?? {};
-  const version = valid(/server_version="([^"]*)/.exec(Object.keys(metrics).join())?.[1]);
-  if (version === null || supports(version, 'start without a snapshot file')) return undefined;
-  return printed.includes('purged') || sumOf(metrics, 'etcd_network_snapshot_receive_success') > 0
-    ? `its \`*.snap\` files were deleted, and etcd ${version} cannot start without one. Wait until it writes the next, or replace the member`
-    : undefined;
+  if (!printed.includes('purged') && sumOf(metrics, 'etcd_network_snapshot_receive_success') === 0)
+    return undefined;
+  await using client = openClient(target);
+  // One that does not tell its version may need the file.
+  const status = await openAdmin(client)
+    .status()
+    .catch(() => undefined);
+  return status && supports(status.version, 'start without a snapshot file')
+    ? undefined
+    : 'its `*.snap` files were deleted, and etcd before 3.7 cannot start without one. Wait until it writes the next, or replace the member';
 }

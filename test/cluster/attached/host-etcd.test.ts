@@ -21,6 +21,7 @@ import { findHostDisk, findOwnDisk } from '../../../src/cluster/attached/own-dis
 import { printFileFaults, whyCannotStart } from '../../../src/cluster/attached/file-faults.ts';
 import type { Session } from '../../../src/cluster/session.ts';
 import { quoted } from '../../../src/lib/advice.ts';
+import { startFakeMembers } from '../../fixtures/fake-members.ts';
 import { temporaryFolder } from '../../fixtures/snapshots.ts';
 
 // github.com/etcd-io/etcd/issues/13526
@@ -529,14 +530,13 @@ install -D /dev/null "$db"; install -D /dev/null "$wal"; exec 8<"$wal" 9<"$db"; 
 });
 
 test.for([
-  ['3.6.16', 'db', '00-0.wal', 0, false],
-  ['3.6.16', 'db', '00-0.wal', 1, true],
-  ['3.6.16', 'db', '10-9.wal', 0, true],
-  ['3.6.16', '2-64.snap', '10-9.wal', 1, false],
-  ['3.7.3', 'db', '10-9.wal', 1, false],
+  ['db', '00-0.wal', 0, false],
+  ['db', '00-0.wal', 1, true],
+  ['db', '10-9.wal', 0, true],
+  ['2-64.snap', '10-9.wal', 1, false],
 ] as const)(
-  'etcd %s with %s, the log %s and %i snapshots from the leader lacks a snapshot file: %s',
-  async ([version, file, log, received, lacks]) => {
+  'etcd with %s, the log %s and %i snapshots from the leader lacks a snapshot file: %s',
+  async ([file, log, received, lacks]) => {
     using folder = temporaryFolder();
     const start = `mkdir -p d/member/snap d/member/wal; touch d/member/snap/${file}
 exec 8>d/member/wal/${log} 9>d/member/snap/db; echo; read -r _`;
@@ -544,9 +544,7 @@ exec 8>d/member/wal/${log} 9>d/member/snap/db; echo; read -r _`;
       spawn('sh', ['-c', start, '--data-dir=d'], { cwd: folder.path }),
     );
     await using server = createServer((_, response) =>
-      response.end(
-        `etcd_server_version{server_version="${version}"} 1\netcd_network_snapshot_receive_success{From="a"} ${received}\n`,
-      ),
+      response.end(`etcd_network_snapshot_receive_success{From="a"} ${received}\n`),
     ).listen(0, '127.0.0.1');
     await once(server, 'listening');
     const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -555,6 +553,16 @@ exec 8>d/member/wal/${log} 9>d/member/snap/db; echo; read -r _`;
     );
   },
 );
+
+test.for([
+  ['3.6.16', true],
+  ['3.7.3', false],
+] as const)('etcd %s without metrics needs a snapshot file: %s', async ([version, needs]) => {
+  await using cluster = await startFakeMembers([{ version }]);
+  expect(await whyCannotStart('no snapshot\npurged', cluster.at(1)[0]!)).toEqual(
+    needs ? expect.stringContaining('files were deleted') : undefined,
+  );
+});
 
 test.for([
   ['0 0 4096 51200', 0, true],
