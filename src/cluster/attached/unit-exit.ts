@@ -38,7 +38,13 @@ export function exitOfUnit(lines: readonly string[]): string {
 export function crashAfterStart(lines: readonly string[]): string | undefined {
   const start = lines.findIndex((line) => started.test(line));
   const after = start < 0 ? [] : lines.slice(start);
-  return after.some(isFatal) ? exitOfUnit(after) : undefined;
+  return after.some((line) => isFatal(line) || isError(line)) ? exitOfUnit(after) : undefined;
 }
 
 const isFatal = (line: string): boolean => parseLogLine(line).level === 'fatal';
+
+/** A signal does not count, not even as the status of a shell: drill may have sent it. */
+function isError(line: string): boolean {
+  const [, how, status = 0] = failed.exec(line) ?? [];
+  return how === 'dumped' || (how === 'exited' && Number(status) > 0 && Number(status) < 128);
+}

@@ -45,3 +45,15 @@ test('has no exit code if systemd logged none', () => {
   expect(exitOfUnit([])).toBe('no log');
   expect(exitOfUnit(['panic: x'])).toBe('panic: x');
 });
+
+test.each([
+  ['exited, status=1/FAILURE', 'exit code 1: etcd.service: Main process exited'],
+  ['dumped, status=11/SEGV', 'exit code 139: '],
+  ['exited, status=0/SUCCESS', undefined],
+  ['exited, status=137/n/a', undefined],
+  ['killed, status=9/KILL', undefined],
+])('a start that ends with code=%s and no fatal line is the crash: %s', (end, crash) => {
+  const [start, exit] = ['Starting etcd.service', `etcd.service: Main process exited, code=${end}`];
+  expect(crashAfterStart([start, exit, start])).toEqual(crash && expect.stringContaining(crash));
+  expect(crashAfterStart([exit, start])).toBeUndefined();
+});
