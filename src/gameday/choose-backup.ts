@@ -37,8 +37,10 @@ export async function requireNewest(
   }
   const { clusterId, takenAt } = found.manifest;
   const newer = backups.filter(
-    ({ manifest }) =>
-      manifest.clusterId === clusterId && Date.parse(manifest.takenAt) > Date.parse(takenAt),
+    ({ manifest, isComplete }) =>
+      Date.parse(manifest.takenAt) > Date.parse(takenAt) &&
+      // Any cluster may be meant if it is not that of the day, and a restore changes the id.
+      (manifest.clusterId === clusterId || (clusterId !== cluster.clusterId && !isComplete)),
   );
   const damaged = newer.find(({ isComplete }) => !isComplete);
   if (damaged)
@@ -60,9 +62,10 @@ type ByFolder = readonly (readonly KeptBackup[])[];
 
 /** A day that starts its own cluster may rehearse any backup, so the named folder tells which cluster is meant. */
 async function likeFirstFolder(byFolder: ByFolder, cluster: Identity): Promise<KeptBackup[]> {
-  const [first = []] = byFolder;
+  const [first = [], ...below] = byFolder;
   const id = ((await backupToRehearse(first, cluster, true)) ?? first[0])?.manifest.clusterId;
-  return byFolder.flat().filter(({ manifest }) => id === undefined || manifest.clusterId === id);
+  const isMeant = ({ manifest }: KeptBackup) => id === undefined || manifest.clusterId === id;
+  return [...first, ...below.flat().filter(isMeant)];
 }
 
 /**

@@ -370,6 +370,18 @@ test('a newer backup of a cluster with the same id hides no other subfolder', as
   await expect(requireNewest(folder.path, cluster, false)).rejects.toThrow(`${own} is incomplete`);
 });
 
+test.for(['', 'today'])('an id that changed hides no damaged backup in "%s"', async (below) => {
+  using folder = temporaryFolder();
+  const [before, since] = [join(folder.path, below && 'earlier'), join(folder.path, below)];
+  for (const each of [before, since]) mkdirSync(each, { recursive: true });
+  const old = keep(before, 1);
+  const damaged = keep(since, 2, 4096, { clusterId: 'restored' });
+  const ofDay = { clusterId: 'day', revision: 1, askedMs: Date.now(), targets: [] };
+  await expect(requireNewest(folder.path, ofDay, true)).rejects.toThrow(`${damaged} is incomplete`);
+  const own = { ...ofDay, clusterId: 'own' };
+  expect((await requireNewest(folder.path, own, false)).path).toBe(old);
+});
+
 test('an older subfolder does not stand in for the named folder', async () => {
   using folder = temporaryFolder();
   mkdirSync(join(folder.path, 'archive'));
