@@ -62,6 +62,8 @@ const memberState = z.object({
   silentMs: z.number().optional(),
   /** The same if it began before the watch, or on an open connection: a member that stops closes these first. */
   hungMs: z.number().optional(),
+  /** For how long drill's own machine stood still meanwhile. */
+  blindMs: z.number().optional(),
   /** The longest time in which it answered that it has no leader. */
   leaderlessMs: z.number().optional(),
   /** From when to when it did not answer, by a clock that is the same for all members. */

@@ -19,7 +19,7 @@ export interface Probe {
   readonly outcome: 'answered' | 'leaderless' | 'hung' | 'silent' | 'closed' | 'lost';
 }
 
-/** A clock that stops while drill's own machine is busy or asleep. Exported for its test. */
+/** A clock that stops while drill's own machine is busy or asleep. */
 export function awakeClock() {
   let [awakeMs, tickedMs] = [0, performance.now()];
   const read = (): number => awakeMs + Math.min(2 * askEveryMs, performance.now() - tickedMs);

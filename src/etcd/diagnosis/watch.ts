@@ -5,7 +5,7 @@ import { connectedTo, linksBetween, unreachedSince } from './heard-by.ts';
 import type { CpuPeriods, Machine } from './machine.ts';
 import { type Reading, readMetrics, restartedBetween } from './read-metrics.ts';
 import type { MemberState } from './state.ts';
-import { outagesIn, timeAnswers, timeQuorumReads } from './time-answers.ts';
+import { awakeClock, outagesIn, timeAnswers, timeQuorumReads } from './time-answers.ts';
 
 /** etcd measures them every 30 s. */
 const roundTripsEveryMs = 31_000;
@@ -30,6 +30,7 @@ export async function watchMember(
     ...(machine.hasNoVolume && { hasNoVolume: true }),
   };
   const endMs = performance.now() + watchMs;
+  using awake = awakeClock();
   // A member that hangs has no metrics either, so nothing waits for them.
   const [first, cpuBefore, probed, reads, recent] = await Promise.all([
     readMetrics(target),
@@ -57,6 +58,7 @@ export async function watchMember(
   const { startedAtMs, compactedAtMs, compactedRevision } = toldBy(last);
   return {
     ...known,
+    blindMs: Math.round(performance.now() - (endMs - watchMs) - awake.read()),
     // A member forgets the time of its last compaction when it restarts.
     ...(compactedAtMs && { compactedAtMs }),
     ...(compactedRevision !== undefined && { compactedRevision }),

@@ -2955,3 +2955,11 @@ test.for([
   const { findings, unseen } = diagnose({ ...healthy, ...own }, ['heavy-requests']);
   expect(findings.length > 0 ? 'found' : unseen.length > 0 ? 'unseen' : 'passed').toBe(is);
 });
+
+test.each([
+  [5500, { unseen: expect.stringContaining('or its machine stood still') }],
+  [1000, { problems: [{ why: expect.stringContaining('hung') }] }],
+])('a sync of 4 s while drill itself stood still for %i ms', (blindMs, judgement) => {
+  const state = changing({}, { ...doing({ longestSyncMs: 4096 }), blindMs });
+  expect(rules['slow-disk'](state)).toMatchObject(judgement);
+});

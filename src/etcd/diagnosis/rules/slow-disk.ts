@@ -43,7 +43,7 @@ export const slowDisk: Rule = (state) => {
   if (watched.length === 0) return noneLeft(state);
   const usual = alwaysSlow(state, watched);
   if ('problems' in usual) return usual;
-  const problems = watched.flatMap(({ name, activity }) => {
+  const hung = watched.flatMap(({ name, activity }) => {
     const { longestSyncMs = 0, longestCommitMs = 0 } = activity;
     // With `--wal-dir`, only commits use the data disk.
     const [disk, step, ms] =
@@ -54,14 +54,16 @@ export const slowDisk: Rule = (state) => {
     const stoodStill = state.members.some(
       (each) => each.name === name && silentMsOf(each) >= Math.min(outageMs, 0.75 * ms),
     );
-    return ms < hangsMs || stoodStill
-      ? []
-      : slowMember(state, name, {
-          why: `the ${disk} of ${name} hung: a ${step} took more than ${Math.floor(ms / 1000)} s`,
-          remedy,
-        });
+    const why = `the ${disk} of ${name} hung: a ${step} took more than ${Math.floor(ms / 1000)} s`;
+    return ms < hangsMs || stoodStill ? [] : { name, ms, why };
   });
-  return problems.length > 0 ? { problems } : (frozen(state, watched) ?? usual);
+  if (hung.length === 0) return frozen(state, watched) ?? usual;
+  const blindMs = Math.max(...state.members.map((each) => each.blindMs ?? 0));
+  const problems = hung
+    .filter(({ ms }) => blindMs < 0.75 * ms)
+    .map(({ name, why }) => slowMember(state, name, { why, remedy }));
+  const unseen = `whether the disk of ${nameList(hung)} hung, or its machine stood still: that of drill did for ${milliseconds(blindMs)}`;
+  return problems.length > 0 ? { problems } : { unseen };
 };
 
 /** A frozen disk blocks the write before the sync, which etcd does not time. Reads wait for it. */
