@@ -286,3 +286,36 @@ test.each([
   const atProgress = firstViolation(historyAssertion('watch.bookmarkable').judge(run));
   expect(atProgress?.includes('bug 18089')).toBe(cause.source.includes('18089'));
 });
+
+test.each([
+  ['both events', [deleteEvent('a', 3), putEvent('b', 4)], 15220],
+  ['nothing', [], 15220],
+  ['only the next event', [putEvent('b', 4)], 18089],
+])(
+  'a watch gets a progress notification before its first deletion, and then %s',
+  (_, later, bug) => {
+    const records = stream('m1', later, { from: 3, at: 500, progress: 4 });
+    const [created, ...others] = records;
+    const run = runOf({
+      operations: [
+        acknowledged('a', 2, { at: 100 }),
+        ok({ kind: 'delete', key: 'a' }, { kind: 'delete', revision: 3, deleted: 1 }, { at: 200 }),
+        ok({ kind: 'compact', revision: 3 }, { kind: 'compact', revision: 3 }, { at: 300 }),
+        acknowledged('b', 4, { at: 400 }),
+      ],
+      watch: [
+        created!,
+        ...others.toReversed().map((each, at) => ({ ...each, receivedMs: 510 + at })),
+      ],
+      events: [
+        { type: 'observation', t: 1, name: 'version', member: 'm1', data: { to: '3.4.23' } },
+      ],
+    });
+    const { violations = [] } = historyAssertion('watch.bookmarkable').judge(run) as Partial<
+      Extract<Verdict, { status: 'violated' }>
+    >;
+    expect(violations.find(({ message }) => message.includes('delete of a'))?.message).toContain(
+      `bug ${bug}`,
+    );
+  },
+);

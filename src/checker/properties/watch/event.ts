@@ -193,9 +193,8 @@ export function findMissingAt(
       const found = entryAt(byRevision.replay, entry, revision);
       if (pass.deliveredOn[entry] === index + 1) continue;
       if (!wants(stream, found.key, found.value)) continue;
-      const kind = isCompactedStart(pass, found, atMs)
-        ? 'compacted-deletion-missing'
-        : 'bookmark-ahead';
+      const isHidden = isCompactedStart(pass, found, atMs) && skips(pass, found);
+      const kind = isHidden ? 'compacted-deletion-missing' : 'bookmark-ahead';
       tellMissing(pass, found, 'watch.bookmarkable', kind, atMs);
     }
   }
@@ -233,6 +232,15 @@ function isCompactedStart({ stream, known }: StreamPass, entry: LogEntry, atMs: 
   );
   const isCompacted = sentMs === -Infinity || sentMs < Math.min(laterMs, atMs);
   return value === -1 && revision === stream.startRevision && isCompacted;
+}
+
+/** Whether the watch goes past an entry without it. Otherwise it may only come after a progress notification. */
+function skips({ known, index, overdue }: StreamPass, { revision, key }: LogEntry): boolean {
+  const { events, records } = known.judgement.columns;
+  const [from, to] = [index, index + 1].map((each) => records.firstEvent[records.firstOf[each]!]!);
+  const [revisions, keys] = [events.revision.subarray(from, to), events.key.subarray(from, to)];
+  const isDue = overdue >= revision || revisions.some((each) => each >= revision);
+  return isDue && !revisions.some((each, at) => each === revision && keys[at] === key);
 }
 
 type MissingKind =
