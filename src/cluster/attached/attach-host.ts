@@ -95,7 +95,8 @@ export async function attachHost(
   let exitRecorded = Promise.resolve();
   let takenDownMs = Infinity;
   /** systemd may replace a process that crashes at its start before drill has seen it. */
-  const crash = (): string | undefined => crashAfterStart(linesSince(takenDownMs));
+  const crash = (): string | undefined =>
+    crashAfterStart(linesSince(takenDownMs), etcd.isStartedDirectly);
   /** Ignores lines from before etcd was last seen: they are about earlier exits. */
   const recordExit = async (seenMs: number, endedMs: number): Promise<void> => {
     await pause(loggedWithinMs);

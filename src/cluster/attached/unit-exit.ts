@@ -34,10 +34,14 @@ export function exitOfUnit(lines: readonly string[]): string {
   return `exit code ${code}: ${said}`;
 }
 
-/** The same if etcd crashed after the first start in these lines. */
-export function crashAfterStart(lines: readonly string[]): string | undefined {
+/**
+ * The same if etcd crashed after the first start in these lines. If the unit starts it directly, systemd logs its end, and
+ * without that a fatal line is of another program, such as one in `ExecStartPre`.
+ */
+export function crashAfterStart(lines: readonly string[], isDirect = false): string | undefined {
   const start = lines.findIndex((line) => started.test(line));
   const after = start < 0 ? [] : lines.slice(start);
+  if (isDirect && !after.some((line) => failed.test(line) || stopped.test(line))) return undefined;
   return after.some((line) => isFatal(line) || isError(line)) ? exitOfUnit(after) : undefined;
 }
 

@@ -57,3 +57,11 @@ test.each([
   expect(crashAfterStart([start, exit, start])).toEqual(crash && expect.stringContaining(crash));
   expect(crashAfterStart([exit, start])).toBeUndefined();
 });
+
+test('a panic is not that of etcd if systemd starts it directly, and sees no exit', () => {
+  const lines = ['Starting etcd.service...', 'panic: x'];
+  expect(crashAfterStart(lines, true)).toBeUndefined();
+  expect(crashAfterStart(lines, false)).toBe('panic: x');
+  expect(crashAfterStart([...lines, exited('code=exited, status=2')], true)).toContain('panic: x');
+  expect(crashAfterStart([...lines, clean, revived], true)).toBe('panic: x');
+});
