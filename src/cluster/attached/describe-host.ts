@@ -45,6 +45,8 @@ for pid in $(${findProcesses}); do
   if controls "$unit" $pid; then
     echo "unit $unit"
     systemctl show -p PrivateTmp -p RuntimeDirectory -p RuntimeDirectoryPreserve "$unit" | sed 's/^/property /'
+    # Usually the data is mounted into it from a disk.
+    [ "$(stat -fc %T "/proc/$pid/root$data" 2>/dev/null)" != tmpfs ] || systemctl show -p TemporaryFileSystem "$unit" | sed 's/^/property /'
     bound_units "$unit" | sed 's/^/bound /'
     ${printUnitStart}
   elif [ "$(systemctl show -p MainPID "$unit" 2>/dev/null)" = MainPID=$pid ]; then

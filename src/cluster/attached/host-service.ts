@@ -165,11 +165,14 @@ export function mountsOfPod(manifest: string): Mount[] {
 /** The folders that systemd deletes when it stops a unit with these properties, `Name=value` each. */
 export function mountsOfUnit(properties: readonly string[]): Mount[] {
   const valuesOf = (name: string): string[] =>
-    properties.find((each) => each.startsWith(`${name}=`))?.match(/(?<=[= ])\S+/g) ?? [];
+    properties.flatMap(
+      (each) => (each.startsWith(`${name}=`) && each.match(/(?<=[= ])\S+/g)) || [],
+    );
   const isPrivate = valuesOf('PrivateTmp').some((value) => value !== 'no');
   const isKept = valuesOf('RuntimeDirectoryPreserve').includes('yes');
   return [
     ...(isPrivate ? ['/tmp', '/var/tmp'] : []),
+    ...valuesOf('TemporaryFileSystem').map((value) => value.replace(/:.*/, '')),
     ...(isKept ? [] : valuesOf('RuntimeDirectory').map((name) => `/run/${name}`)),
   ].map((path) => ({ path, lost: `in ${path}, which systemd empties when it stops the unit` }));
 }

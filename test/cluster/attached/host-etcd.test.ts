@@ -398,6 +398,7 @@ test.each([
   ['/var/lib/etcd/wal', ['PrivateTmp=yes', 'RuntimeDirectory=etcd'], false],
   ['/tmp/wal', ['PrivateTmp=no', 'RuntimeDirectory='], false],
   ['/tmp/wal', ['PrivateTmp=yes'], true],
+  ['/ram/wal', ['TemporaryFileSystem=/opt', 'TemporaryFileSystem=/ram:mode=1777'], true],
   ['/run/etcd/wal', ['RuntimeDirectory=other etcd', 'RuntimeDirectoryPreserve=restart'], true],
   ['/run/etcd/wal', ['RuntimeDirectory=etcd', 'RuntimeDirectoryPreserve=yes'], false],
 ])('a unit with its log in %s and %j must not stop: %s', async (wal, properties, isRefused) => {
