@@ -78,7 +78,9 @@ async function withoutTwins(byFolder: ByFolder, cluster: Identity): Promise<Kept
   const newest = newestBackup(all, Date.now(), cluster.clusterId);
   if (newest === undefined || (await newestOf([newest], cluster, Date.now()))) return all;
   const others = byFolder.filter((backups) => !backups.includes(newest));
-  if (await newestOf(first, cluster, Date.now())) return withoutTwins(others, cluster);
+  // Nobody can tell whose a damaged one is.
+  const isWhole = all.every((each) => each.isComplete || others.flat().includes(each));
+  if (isWhole && (await newestOf(first, cluster, Date.now()))) return withoutTwins(others, cluster);
   if (newestBackup(others.flat(), Date.now(), cluster.clusterId) === undefined) return all;
   throw new DrillError(
     `The newest backup with the id of this cluster, ${newest.path}, is of another one or from before a restore. Name the folder of this cluster, or take a new backup.`,

@@ -368,6 +368,9 @@ test('a newer backup of a cluster with the same id hides no other subfolder', as
   expect((await requireNewest(folder.path, cluster, false)).path).toBe(own);
   keep(daily, 2, 4096);
   await expect(requireNewest(folder.path, cluster, false)).rejects.toThrow(`${own} is incomplete`);
+  keep(daily, 2);
+  keep(twin, 3, 4096);
+  await expect(requireNewest(folder.path, cluster, false)).rejects.toMatchObject({ code: 2 });
 });
 
 test.for(['', 'today'])('an id that changed hides no damaged backup in "%s"', async (below) => {
