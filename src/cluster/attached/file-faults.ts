@@ -42,7 +42,7 @@ export async function whyCannotStart(
   target: EtcdTarget,
 ): Promise<string | undefined> {
   if (printed.includes('full'))
-    return 'the disk of its write-ahead log is full, and etcd needs free space to start. Make room';
+    return 'the disk of its write-ahead log is full, and etcd usually needs free space to start. Make room';
   if (!printed.includes('no snapshot')) return undefined;
   const { metrics = {} } = (await readMetrics(target)) ?? {};
   if (!printed.includes('purged') && sumOf(metrics, 'etcd_network_snapshot_receive_success') === 0)
