@@ -20,6 +20,8 @@ export const planSchema = z.object({
       digest: z.string().optional(),
     }),
   ),
+  /** Only `matrix.json` tells what a comparison found. */
+  isComparison: z.boolean().optional(),
   /** What the last command in this folder, which may be one shard, had to run, and when it began. */
   pending: z
     .object({ since: z.iso.datetime(), runs: z.array(z.object({ id: z.string(), seed: z.int() })) })

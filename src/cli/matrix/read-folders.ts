@@ -1,10 +1,11 @@
+import { existsSync } from 'node:fs';
 import { dirname, join, resolve, sep } from 'node:path';
 import { daySchema } from '../../gameday/day.ts';
 import { codeOfDay, judgeDay } from '../../gameday/judge-day.ts';
 import { dayFile } from '../../gameday/write-report.ts';
 import { explained } from '../../lib/errors.ts';
 import { readText } from '../../lib/read-text.ts';
-import { type Plan, planFile, plannedSeeds } from '../../record/plan.ts';
+import { type Plan, planFile, plannedSeeds, readPlan } from '../../record/plan.ts';
 import { amount } from '../../report/format.ts';
 import { type EarlierResult, readEarlier } from '../../report/matrix/earlier-results.ts';
 import type { Finding, MergeInputs, NamedRun } from '../../report/matrix/merge-inputs.ts';
@@ -33,6 +34,7 @@ export async function readFolders(folders: readonly string[], output: string) {
   const all = [
     ...days.map(dayFinding),
     ...folderFindings(folders),
+    ...unfinishedComparisons(folders, found),
     ...earlier.flatMap((each) => each.findings).filter((each) => !isReplaced(each)),
   ];
   const findings = unique(
@@ -139,6 +141,19 @@ function folderFindings(folders: readonly string[]): Finding[] {
     ),
   ];
 }
+
+/** Comparisons without a result. Like one with a result, each is known by its first run. */
+const unfinishedComparisons = (folders: readonly string[], runs: readonly RunResult[]): Finding[] =>
+  filesIn(folders, [planFile])
+    .map((path) => dirname(path))
+    .filter((place) => readPlan(place)?.isComparison && !existsSync(join(place, 'matrix.json')))
+    .flatMap((place) => {
+      const id = runs.find(({ folder }) => folder.startsWith(join(place, sep)))?.json.run;
+      const gap = `The comparison in ${place} has no result. Copy its matrix.json, or continue it with \`drill compare --resume\`.`;
+      return id === undefined
+        ? []
+        : { kind: 'comparison', id, progress: 0, problems: [], gaps: [gap] };
+    });
 
 /** Jobs that ended before runs for which an earlier job, with the same seeds, left results. */
 function notRepeated(plans: readonly Plan[], runs: readonly RunResult[]): string[] {

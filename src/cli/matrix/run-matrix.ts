@@ -88,11 +88,8 @@ export async function runMatrix(
     runs: queue.map((run) => ({ id: run.settled.id, seed: run.seed })),
   };
   // First, so that a shard that fails below is missed.
-  const whole = savePlan(
-    folder,
-    { ...planOf(planned, seed, digests), pending },
-    compared !== undefined,
-  );
+  const kind = compared && { isComparison: true };
+  const whole = savePlan(folder, { ...planOf(planned, seed, digests), ...kind, pending });
   if (own.length === 0) {
     process.stdout.write(
       `Part ${shard} of ${shards} has no runs: there are only ${planned.length}.\n`,
@@ -200,15 +197,16 @@ const planOf = (runs: readonly PlannedRun[], seed: number, digests: CellDigests)
 });
 
 /** A resumed plan keeps the runs that this command does not name, unless they are compared. */
-function savePlan(folder: string, plan: Plan, isCompared: boolean): Plan {
-  const cells = new Map(readPlan(folder)?.cells.map((cell) => [cell.id, cell]));
+function savePlan(folder: string, plan: Plan): Plan {
+  const earlier = readPlan(folder);
+  const cells = new Map(earlier?.cells.map((cell) => [cell.id, cell]));
   for (const { id, runs, digest } of plan.cells) {
     const before = cells.get(id);
-    const most = isCompared ? runs : Math.max(runs, before?.runs ?? 0);
+    const most = plan.isComparison ? runs : Math.max(runs, before?.runs ?? 0);
     cells.set(id, { id, runs: most, digest: digest ?? before?.digest });
   }
   mkdirSync(folder, { recursive: true });
-  const whole = { ...plan, cells: [...cells.values()] };
+  const whole = { ...earlier, ...plan, cells: [...cells.values()] };
   writeFileSync(join(folder, planFile), `${JSON.stringify(whole, null, 2)}\n`);
   return whole;
 }

@@ -59,6 +59,13 @@ const jobs: Readonly<Record<string, readonly [code: number, make: (place: string
   'a failed game day': [1, (place) => day(place, 'failed')],
   'an inconclusive game day': [2, (place) => day(place, 'inconclusive')],
   'a regression': [1, (place) => comparison(place, { problems: ['X got worse in kill'] })],
+  'a comparison without its result': [
+    2,
+    (place) => {
+      run(place);
+      plan(place, { isComparison: true });
+    },
+  ],
   'an open comparison': [2, (place) => comparison(place, { gaps: ['X: not enough runs.'] })],
 };
 
