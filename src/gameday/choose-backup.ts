@@ -35,10 +35,10 @@ export async function requireNewest(
       exitCode.violated,
     );
   }
-  const { clusterId, takenAt } = found.manifest;
+  const { clusterId } = found.manifest;
   const newer = backups.filter(
     ({ manifest, isComplete }) =>
-      Date.parse(manifest.takenAt) > Date.parse(takenAt) &&
+      isNewer({ manifest }, found) &&
       // Any cluster may be meant if it is not that of the day, and a restore changes the id.
       (manifest.clusterId === clusterId || (clusterId !== cluster.clusterId && !isComplete)),
   );
@@ -57,6 +57,9 @@ export async function requireNewest(
   await refuseUnknown(folders, all, found);
   return found;
 }
+
+const isNewer = (one: Pick<KeptBackup, 'manifest'>, other: KeptBackup): boolean =>
+  Date.parse(one.manifest.takenAt) > Date.parse(other.manifest.takenAt);
 
 type ByFolder = readonly (readonly KeptBackup[])[];
 
@@ -78,9 +81,13 @@ async function withoutTwins(byFolder: ByFolder, cluster: Identity): Promise<Kept
   const newest = newestBackup(all, Date.now(), cluster.clusterId);
   if (newest === undefined || (await newestOf([newest], cluster, Date.now()))) return all;
   const others = byFolder.filter((backups) => !backups.includes(newest));
-  // Nobody can tell whose a damaged one is.
-  const isWhole = all.every((each) => each.isComplete || others.flat().includes(each));
-  if (isWhole && (await newestOf(first, cluster, Date.now()))) return withoutTwins(others, cluster);
+  const own = await newestOf(first, cluster, Date.now());
+  const isDamagedAfter = (backup: KeptBackup) => (each: KeptBackup) =>
+    !each.isComplete && each.manifest.clusterId === cluster.clusterId && isNewer(each, backup);
+  // Nobody can tell whose a damaged one in that subfolder is.
+  const left = all.filter((each) => !others.flat().includes(each));
+  if (own && !left.some(isDamagedAfter(own))) return withoutTwins(others, cluster);
+  if (first.some(isDamagedAfter(newest))) return all;
   if (newestBackup(others.flat(), Date.now(), cluster.clusterId) === undefined) return all;
   throw new DrillError(
     `The newest backup with the id of this cluster, ${newest.path}, is of another one or from before a restore. Name the folder of this cluster, or take a new backup.`,

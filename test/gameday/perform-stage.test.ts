@@ -369,6 +369,9 @@ test('a newer backup of a cluster with the same id hides no other subfolder', as
   keep(daily, 2, 4096);
   await expect(requireNewest(folder.path, cluster, false)).rejects.toThrow(`${own} is incomplete`);
   keep(daily, 2);
+  keep(twin, 1, 4096);
+  keep(twin, 3, 4096, { clusterId: 'other' });
+  expect((await requireNewest(folder.path, cluster, false)).path).toBe(own);
   keep(twin, 3, 4096);
   await expect(requireNewest(folder.path, cluster, false)).rejects.toMatchObject({ code: 2 });
 });
@@ -392,6 +395,10 @@ test('an older subfolder does not stand in for the named folder', async () => {
   keep(folder.path, 2, 0, { revision: 1_000_000 });
   const cluster = { clusterId: 'own', revision: 1, askedMs: Date.now(), targets: [] };
   await expect(requireNewest(folder.path, cluster, false)).rejects.toMatchObject({ code: 2 });
+  const damaged = keep(folder.path, 3, 4096);
+  await expect(requireNewest(folder.path, cluster, false)).rejects.toThrow(
+    `${damaged} is incomplete`,
+  );
 });
 
 test('an unreadable subfolder with a date makes a rehearsal inconclusive', async () => {
