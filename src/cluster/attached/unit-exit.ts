@@ -50,5 +50,6 @@ const isFatal = (line: string): boolean => parseLogLine(line).level === 'fatal';
 /** A signal does not count, not even as the status of a shell: drill may have sent it. */
 function isError(line: string): boolean {
   const [, how, status = 0] = failed.exec(line) ?? [];
-  return how === 'dumped' || (how === 'exited' && Number(status) > 0 && Number(status) < 128);
+  const isSignal = how === 'killed' || (Number(status) > 128 && Number(status) <= 192);
+  return starved.test(line) || (Number(status) > 0 && !isSignal);
 }

@@ -49,6 +49,7 @@ test('has no exit code if systemd logged none', () => {
 test.each([
   ['exited, status=1/FAILURE', 'exit code 1: etcd.service: Main process exited'],
   ['dumped, status=11/SEGV', 'exit code 139: '],
+  ['exited, status=203/EXEC', 'exit code 203: '],
   ['exited, status=0/SUCCESS', undefined],
   ['exited, status=137/n/a', undefined],
   ['killed, status=9/KILL', undefined],
@@ -64,4 +65,13 @@ test('a panic is not that of etcd if systemd starts it directly, and sees no exi
   expect(crashAfterStart(lines, false)).toBe('panic: x');
   expect(crashAfterStart([...lines, exited('code=exited, status=2')], true)).toContain('panic: x');
   expect(crashAfterStart([...lines, clean, revived], true)).toBe('panic: x');
+});
+
+test('a start that runs out of memory is a crash', () => {
+  const lines = [
+    'Starting etcd.service...',
+    killed,
+    "etcd.service: Failed with result 'oom-kill'.",
+  ];
+  expect(crashAfterStart(lines, true)).toContain('out of memory');
 });
