@@ -1,4 +1,4 @@
-import { openAdmin } from '../../etcd/admin.ts';
+import { openAdmin, patientMs } from '../../etcd/admin.ts';
 import { type EtcdTarget, openClient } from '../../etcd/client.ts';
 import { readMetrics, sumOf } from '../../etcd/diagnosis/read-metrics.ts';
 import { supports } from '../../etcd/releases/features.ts';
@@ -50,7 +50,7 @@ export async function whyCannotStart(
   await using client = openClient(target);
   // One that does not tell its version may need the file.
   const status = await openAdmin(client)
-    .status()
+    .status(patientMs)
     .catch(() => undefined);
   return status && supports(status.version, 'start without a snapshot file')
     ? undefined
