@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { dirname, join, resolve, sep } from 'node:path';
 import { daySchema } from '../../gameday/day.ts';
 import { codeOfDay, judgeDay } from '../../gameday/judge-day.ts';
@@ -34,7 +33,7 @@ export async function readFolders(folders: readonly string[], output: string) {
   const all = [
     ...days.map(dayFinding),
     ...folderFindings(folders),
-    ...unfinishedComparisons(folders, found),
+    ...(await unfinishedComparisons(folders, earlier)),
     ...earlier.flatMap((each) => each.findings).filter((each) => !isReplaced(each)),
   ];
   const findings = unique(
@@ -143,17 +142,21 @@ function folderFindings(folders: readonly string[]): Finding[] {
 }
 
 /** Comparisons without a result. Like one with a result, each is known by its first run. */
-const unfinishedComparisons = (folders: readonly string[], runs: readonly RunResult[]): Finding[] =>
-  filesIn(folders, [planFile])
+async function unfinishedComparisons(
+  folders: readonly string[],
+  earlier: readonly EarlierResult[],
+): Promise<Finding[]> {
+  const judged = earlier.flatMap(({ path, isComparison }) => (isComparison ? dirname(path) : []));
+  const findings = filesIn(folders, [planFile])
     .map((path) => dirname(path))
-    .filter((place) => readPlan(place)?.isComparison && !existsSync(join(place, 'matrix.json')))
-    .flatMap((place) => {
-      const id = runs.find(({ folder }) => folder.startsWith(join(place, sep)))?.json.run;
+    .filter((place) => readPlan(place)?.isComparison && !judged.includes(place))
+    .map(async (place): Promise<Finding[]> => {
+      const id = (await readRuns([place]))[0]?.json.run;
       const gap = `The comparison in ${place} has no result. Copy its matrix.json, or continue it with \`drill compare --resume\`.`;
-      return id === undefined
-        ? []
-        : { kind: 'comparison', id, progress: 0, problems: [], gaps: [gap] };
+      return id ? [{ kind: 'comparison', id, progress: 0, problems: [], gaps: [gap] }] : [];
     });
+  return (await Promise.all(findings)).flat();
+}
 
 /** Jobs that ended before runs for which an earlier job, with the same seeds, left results. */
 function notRepeated(plans: readonly Plan[], runs: readonly RunResult[]): string[] {

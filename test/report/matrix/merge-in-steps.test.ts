@@ -123,3 +123,13 @@ test('a result that is named and replaced keeps its failures', async () => {
   expect((await merge([at('all'), at('b')], at('all'))).exitCode).toBe(1);
   expect((await merge([at('b')], at('all'))).exitCode).toBe(0);
 });
+
+test('neither a copy of its runs nor a merged result stands in for that of a comparison', async () => {
+  using folder = temporaryFolder();
+  const [compared, copy] = [join(folder.path, 'b'), join(folder.path, 'a')];
+  run(compared);
+  cpSync(compared, copy, { recursive: true });
+  plan(compared, { isComparison: true });
+  for (const folders of [[copy, compared], [compared], [compared]])
+    expect((await merge(folders, compared)).exitCode).toBe(2);
+});
