@@ -16,7 +16,7 @@ export async function findData(
   invocation: EtcdInvocation,
   members: readonly Pick<Place, 'container'>[],
   target: EtcdTarget,
-): Promise<Pick<Machine, 'lost' | 'hasNoVolume'>> {
+): Promise<Pick<Machine, 'lost' | 'hasNoVolume' | 'hidesFiles'>> {
   const what = `inspect the volumes of ${info.Name.slice(1)}`;
   const unheld = await docker(engine, what, () => unheldVolumes(engine, info, members));
   const mounts = [
@@ -40,9 +40,10 @@ export async function findData(
   const volumes = await docker(engine, what, () => anonymousVolumes(engine, info));
   const own = { lost: removed, volumes };
   const outside = whyEmptied(info, real?.folders ?? folders, [], real?.links, own);
-  if (outside === undefined) return {};
+  const seen = real === undefined && { hidesFiles: true };
+  if (outside === undefined) return { ...seen };
   const isKnown = real !== undefined || !invocation.isGuess;
-  return info.HostConfig.AutoRemove && isKnown ? { lost: outside } : { hasNoVolume: true };
+  return info.HostConfig.AutoRemove && isKnown ? { lost: outside } : { ...seen, hasNoVolume: true };
 }
 
 /** The volumes that a container neither names nor takes from another one. */

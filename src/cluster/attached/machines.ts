@@ -174,7 +174,7 @@ async function onHost(host: string, info: MemberInfo, target: Place['target']): 
       ...etcd.starts,
       ...(etcd.lost !== undefined && { lost: etcd.lost }),
       // The flags of k3s are not for its etcd, whose file it writes after its own start.
-      ...(isK3s(etcd) && { flags: [], fileChangedAtMs: 0 }),
+      ...(isK3s(etcd) && { flags: [], fileChangedAtMs: 0, hidesFiles: true }),
       readCpu: async () => periodsIn((await session.run(cpuStatOf(pidOf(etcd)))).stdout),
       [Symbol.asyncDispose]: () => session[Symbol.asyncDispose](),
     };

@@ -5,6 +5,8 @@ export interface Machine extends AsyncDisposable {
   readonly hasOwnNetwork?: boolean;
   /** Why it would not come back from a restart: `its data in … is on a tmpfs, which…` */
   readonly lost?: string;
+  /** drill cannot look at its files: in k3s, or in an image without a shell. */
+  readonly hidesFiles?: boolean;
   /** Its data is part of its container. */
   readonly hasNoVolume?: boolean;
   /** By the names of their flags. */

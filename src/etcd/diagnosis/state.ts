@@ -99,6 +99,8 @@ const memberState = z.object({
   hasOwnNetwork: z.boolean().optional(),
   /** Why a restart would empty its data. */
   lost: z.string().optional(),
+  /** Whether drill could not look at its files, although it knows its machine. */
+  hidesFiles: z.boolean().optional(),
   /** Whether its data is part of its container. */
   hasNoVolume: z.boolean().optional(),
   activity: activity.optional(),

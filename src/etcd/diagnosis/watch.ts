@@ -27,6 +27,7 @@ export async function watchMember(
     ...(machine.host && { host: machine.host }),
     ...(machine.hasOwnNetwork && { hasOwnNetwork: true }),
     ...(machine.lost && { lost: machine.lost }),
+    ...(machine.hidesFiles && { hidesFiles: true }),
     ...(machine.hasNoVolume && { hasNoVolume: true }),
   };
   const endMs = performance.now() + watchMs;

@@ -2963,3 +2963,12 @@ test.each([
   const state = changing({}, { ...doing({ longestSyncMs: 4096 }), blindMs });
   expect(rules['slow-disk'](state)).toMatchObject(judgement);
 });
+
+test.each([{ hidesFiles: true }, { settings: undefined }])(
+  'the files of a member with %j do not pass',
+  (changed) => {
+    expect(rules['data-files']({ ...healthy, ...m2(changed) })).toEqual({
+      unseen: expect.stringContaining('the files of m2, '),
+    });
+  },
+);
