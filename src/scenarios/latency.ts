@@ -26,7 +26,8 @@ export default scenario(
     },
     short: { hold: '4s' },
     control: {
-      set: { rtt: '2400ms' },
+      // Longer than the limit for writes, so the control fails even if the leader stays.
+      set: { rtt: '3200ms' },
       violates: ['stable-leader', 'recovers-within'],
       alongside: ['timeouts-fit', 'timeline'],
       because:
