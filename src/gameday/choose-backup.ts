@@ -85,8 +85,8 @@ async function withoutTwins(byFolder: ByFolder, cluster: Identity): Promise<Kept
   const isDamagedAfter = (backup: KeptBackup) => (each: KeptBackup) =>
     !each.isComplete && each.manifest.clusterId === cluster.clusterId && isNewer(each, backup);
   // Nobody can tell whose a damaged one in that subfolder is.
-  const left = all.filter((each) => !others.flat().includes(each));
-  if (own && !left.some(isDamagedAfter(own))) return withoutTwins(others, cluster);
+  const besideNewest = all.filter((each) => !others.flat().includes(each));
+  if (own && !besideNewest.some(isDamagedAfter(own))) return withoutTwins(others, cluster);
   if (first.some(isDamagedAfter(newest))) return all;
   if (newestBackup(others.flat(), Date.now(), cluster.clusterId) === undefined) return all;
   throw new DrillError(

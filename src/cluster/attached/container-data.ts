@@ -40,10 +40,12 @@ export async function findData(
   const volumes = await docker(engine, what, () => anonymousVolumes(engine, info));
   const own = { lost: removed, volumes };
   const outside = whyEmptied(info, real?.folders ?? folders, [], real?.links, own);
-  const seen = real === undefined && { hidesFiles: true };
-  if (outside === undefined) return { ...seen };
+  const unseen = real === undefined && { hidesFiles: true };
+  if (outside === undefined) return { ...unseen };
   const isKnown = real !== undefined || !invocation.isGuess;
-  return info.HostConfig.AutoRemove && isKnown ? { lost: outside } : { ...seen, hasNoVolume: true };
+  return info.HostConfig.AutoRemove && isKnown
+    ? { lost: outside }
+    : { ...unseen, hasNoVolume: true };
 }
 
 /** The volumes that a container neither names nor takes from another one. */

@@ -97,7 +97,7 @@ const memberState = z.object({
   host: z.string().optional(),
   /** Whether it runs in a container, where a loopback address leads to no other program. */
   hasOwnNetwork: z.boolean().optional(),
-  /** Why a restart would empty its data. */
+  /** Why it would not come back from a restart. */
   lost: z.string().optional(),
   /** Whether drill could not look at its files, although it knows its machine. */
   hidesFiles: z.boolean().optional(),

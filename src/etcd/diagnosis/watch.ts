@@ -30,7 +30,8 @@ export async function watchMember(
     ...(machine.hidesFiles && { hidesFiles: true }),
     ...(machine.hasNoVolume && { hasNoVolume: true }),
   };
-  const endMs = performance.now() + watchMs;
+  const startMs = performance.now();
+  const endMs = startMs + watchMs;
   using awake = awakeClock();
   // A member that hangs has no metrics either, so nothing waits for them.
   const [first, cpuBefore, probed, reads, recent] = await Promise.all([
@@ -59,7 +60,7 @@ export async function watchMember(
   const { startedAtMs, compactedAtMs, compactedRevision } = toldBy(last);
   return {
     ...known,
-    blindMs: Math.round(performance.now() - (endMs - watchMs) - awake.read()),
+    blindMs: Math.round(performance.now() - startMs - awake.read()),
     // A member forgets the time of its last compaction when it restarts.
     ...(compactedAtMs && { compactedAtMs }),
     ...(compactedRevision !== undefined && { compactedRevision }),

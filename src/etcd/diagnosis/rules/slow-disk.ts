@@ -26,6 +26,8 @@ const slowMs = 100;
 const stallsMs = 1000;
 /** A bound of etcd's histogram. Requests time out after 5 to 7 s. */
 const hangsMs = 4096;
+/** Share of a long sync that a pause must cover to explain it. */
+const leastPaused = 0.75;
 /** Share of the time; more than one election takes. */
 const mostReadsStalled = 0.1;
 /** Small disks there are fast only for a while. */
@@ -52,7 +54,7 @@ export const slowDisk: Rule = (state) => {
         : ['data disk', 'commit', longestCommitMs];
     // Pausing the process also makes a sync look slow. Unlike a hung disk, it stops all answers.
     const stoodStill = state.members.some(
-      (each) => each.name === name && silentMsOf(each) >= Math.min(outageMs, 0.75 * ms),
+      (each) => each.name === name && silentMsOf(each) >= Math.min(outageMs, leastPaused * ms),
     );
     const why = `the ${disk} of ${name} hung: a ${step} took more than ${Math.floor(ms / 1000)} s`;
     return ms < hangsMs || stoodStill ? [] : { name, ms, why };
@@ -60,7 +62,7 @@ export const slowDisk: Rule = (state) => {
   if (hung.length === 0) return frozen(state, watched) ?? usual;
   const blindMs = Math.max(...state.members.map((each) => each.blindMs ?? 0));
   const problems = hung
-    .filter(({ ms }) => blindMs < 0.75 * ms)
+    .filter(({ ms }) => blindMs < leastPaused * ms)
     .map(({ name, why }) => slowMember(state, name, { why, remedy }));
   const unseen = `whether the disk of ${nameList(hung)} hung, or its machine stood still: that of drill did for ${milliseconds(blindMs)}`;
   return problems.length > 0 ? { problems } : { unseen };
