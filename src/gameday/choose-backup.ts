@@ -37,10 +37,10 @@ export async function requireNewest(
   }
   const { clusterId } = found.manifest;
   const newer = backups.filter(
-    ({ manifest, isComplete }) =>
-      isNewer({ manifest }, found) &&
+    (each) =>
+      isNewer(each, found) &&
       // Any cluster may be meant if it is not that of the day, and a restore changes the id.
-      (manifest.clusterId === clusterId || (clusterId !== cluster.clusterId && !isComplete)),
+      (each.manifest.clusterId === clusterId || clusterId !== cluster.clusterId),
   );
   const damaged = newer.find(({ isComplete }) => !isComplete);
   if (damaged)
@@ -58,7 +58,7 @@ export async function requireNewest(
   return found;
 }
 
-const isNewer = (one: Pick<KeptBackup, 'manifest'>, other: KeptBackup): boolean =>
+const isNewer = (one: KeptBackup, other: KeptBackup): boolean =>
   Date.parse(one.manifest.takenAt) > Date.parse(other.manifest.takenAt);
 
 type ByFolder = readonly (readonly KeptBackup[])[];
@@ -82,17 +82,26 @@ async function withoutTwins(byFolder: ByFolder, cluster: Identity): Promise<Kept
   if (newest === undefined || (await newestOf([newest], cluster, Date.now()))) return all;
   const others = byFolder.filter((backups) => !backups.includes(newest));
   const own = await newestOf(first, cluster, Date.now());
-  const isDamagedAfter = (backup: KeptBackup) => (each: KeptBackup) =>
-    !each.isComplete && each.manifest.clusterId === cluster.clusterId && isNewer(each, backup);
-  // Nobody can tell whose a damaged one in that subfolder is.
-  const besideNewest = all.filter((each) => !others.flat().includes(each));
-  if (own && !besideNewest.some(isDamagedAfter(own))) return withoutTwins(others, cluster);
-  if (first.some(isDamagedAfter(newest))) return all;
+  const after = (backup: KeptBackup, backups: readonly KeptBackup[]) =>
+    backups.filter(
+      (each) => each.manifest.clusterId === cluster.clusterId && isNewer(each, backup),
+    );
+  const besideNewest = byFolder.find((backups) => backups.includes(newest)) ?? [];
+  if (own && (await areOfOthers(after(own, besideNewest), cluster)))
+    return withoutTwins(others, cluster);
+  if (after(newest, first).some(({ isComplete }) => !isComplete)) return all;
   if (newestBackup(others.flat(), Date.now(), cluster.clusterId) === undefined) return all;
   throw new DrillError(
     `The newest backup with the id of this cluster, ${newest.path}, is of another one or from before a restore. Name the folder of this cluster, or take a new backup.`,
     exitCode.inconclusive,
   );
+}
+
+/** Nobody can tell whose a damaged backup is. */
+async function areOfOthers(backups: readonly KeptBackup[], cluster: Identity): Promise<boolean> {
+  for (const each of backups)
+    if (!each.isComplete || (await newestOf([each], cluster, Date.now()))) return false;
+  return true;
 }
 
 async function refuseUnknown(

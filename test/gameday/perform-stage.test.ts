@@ -374,6 +374,19 @@ test('a newer backup of a cluster with the same id hides no other subfolder', as
   expect((await requireNewest(folder.path, cluster, false)).path).toBe(own);
   keep(twin, 3, 4096);
   await expect(requireNewest(folder.path, cluster, false)).rejects.toMatchObject({ code: 2 });
+  keep(twin, 3);
+  await expect(requireNewest(folder.path, cluster, false)).rejects.toMatchObject({ code: 2 });
+});
+
+test.for([
+  ['is of a survivor', { survivor: true }],
+  ['lies in the future', { takenAt: '2999-01-01T00:00:00Z' }],
+] as const)('an id that changed hides no backup that %s', async ([why, flaw]) => {
+  using folder = temporaryFolder();
+  keep(folder.path, 1);
+  keep(folder.path, 2, 0, { clusterId: 'restored', ...flaw });
+  const ofDay = { clusterId: 'day', revision: 1, askedMs: Date.now(), targets: [] };
+  await expect(requireNewest(folder.path, ofDay, true)).rejects.toThrow(why);
 });
 
 test.for(['', 'today'])('an id that changed hides no damaged backup in "%s"', async (below) => {

@@ -141,19 +141,23 @@ function folderFindings(folders: readonly string[]): Finding[] {
   ];
 }
 
-/** Comparisons without a result. Like one with a result, each is known by its first run. */
+/** Comparisons whose result is missing, or older than a run. Like one with a result, each is known by its first run. */
 async function unfinishedComparisons(
   folders: readonly string[],
   earlier: readonly EarlierResult[],
 ): Promise<Finding[]> {
-  const judged = earlier.flatMap(({ path, isComparison }) => (isComparison ? dirname(path) : []));
   const findings = filesIn(folders, [planFile])
     .map((path) => dirname(path))
-    .filter((place) => readPlan(place)?.isComparison && !judged.includes(place))
+    .filter((place) => readPlan(place)?.isComparison)
     .map(async (place): Promise<Finding[]> => {
-      const id = (await readRuns([place]))[0]?.json.run;
-      const gap = `The comparison in ${place} has no result. Copy its matrix.json, or continue it with \`drill compare --resume\`.`;
-      return id ? [{ kind: 'comparison', id, progress: 0, problems: [], gaps: [gap] }] : [];
+      const ids = (await readRuns([place])).map(({ json }) => json.run);
+      const result = earlier.find((each) => each.isComparison && dirname(each.path) === place);
+      const before = result?.findings.find(({ kind }) => kind === 'comparison');
+      const id = before?.id ?? ids[0];
+      if (!id || ids.every((each) => result?.runs.some(({ run }) => run === each))) return [];
+      const gap = `The comparison in ${place} has no result${before ? ' for its last runs' : ''}. Copy its matrix.json, or continue it with \`drill compare --resume\`.`;
+      const progress = before ? before.progress + 1 : 0;
+      return [{ kind: 'comparison', id, progress, problems: before?.problems ?? [], gaps: [gap] }];
     });
   return (await Promise.all(findings)).flat();
 }

@@ -39,14 +39,15 @@ for pid in $(${findProcesses}); do
   [ -z "$data" ] || echo "folder $data"
   ${openFiles('/proc/$pid')} | grep -q '/snap/db$' || echo 'deleted database'
   ! ${openFiles('/proc/$pid')} | grep -q '[.]wal (deleted)$' || echo 'deleted log'
-  ${openFiles('/proc/$pid')} | sed -n 's,\\(.*\\)/[^/]*\\.wal$,wal \\1,p' | head -n 1
+  wal=$(${openFiles('/proc/$pid')} | sed -n 's,/[^/]*\\.wal$,,p' | head -n 1)
+  [ -z "$wal" ] || echo "wal $wal"
   ${hasHostNetwork} || echo 'network other'
   unit=$(sed -n 's,.*/\\([^/]*\\.service\\)$,\\1,p' /proc/$pid/cgroup | head -n 1)
   if controls "$unit" $pid; then
     echo "unit $unit"
     systemctl show -p PrivateTmp -p RuntimeDirectory -p RuntimeDirectoryPreserve "$unit" | sed 's/^/property /'
     # Usually the data is mounted into it from a disk.
-    [ "$(stat -fc %T "/proc/$pid/root$data" 2>/dev/null)" != tmpfs ] || systemctl show -p TemporaryFileSystem "$unit" | sed 's/^/property /'
+    ! stat -fc %T "/proc/$pid/root$data" "/proc/$pid/root\${wal:-$data}" 2>/dev/null | grep -qx tmpfs || systemctl show -p TemporaryFileSystem "$unit" | sed 's/^/property /'
     bound_units "$unit" | sed 's/^/bound /'
     ${printUnitStart}
   elif [ "$(systemctl show -p MainPID "$unit" 2>/dev/null)" = MainPID=$pid ]; then

@@ -66,6 +66,23 @@ const jobs: Readonly<Record<string, readonly [code: number, make: (place: string
       plan(place, { isComparison: true });
     },
   ],
+  'a comparison that went on after its result': [
+    2,
+    (place) => {
+      comparison(place, {});
+      run(place);
+      plan(place, { isComparison: true });
+    },
+  ],
+  'a finished comparison': [
+    0,
+    (place) => {
+      const { json } = resultOf(cell, { seed: 7 });
+      comparison(place, {}, [{ ...json, folder: 'run' }]);
+      run(place, json);
+      plan(place, { isComparison: true });
+    },
+  ],
   'an open comparison': [2, (place) => comparison(place, { gaps: ['X: not enough runs.'] })],
 };
 
