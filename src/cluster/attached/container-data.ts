@@ -1,5 +1,6 @@
+import { posix } from 'node:path';
 import type Docker from 'dockerode';
-import { docker } from '../../docker/docker-errors.ts';
+import { docker, isGone } from '../../docker/docker-errors.ts';
 import { type Engine, labels } from '../../docker/engine.ts';
 import type { EtcdTarget } from '../../etcd/client.ts';
 import type { Machine } from '../../etcd/diagnosis/machine.ts';
@@ -34,7 +35,7 @@ export async function findData(
   const lost =
     whyEmptied(info, folders, unheld) ??
     (real && whyEmptied(info, real.folders, unheld, real.links)) ??
-    (await whyCannotStart(real?.faults ?? '', target));
+    (await (real ? whyCannotStart(real.faults, target) : whyMissing(engine, info, invocation)));
   if (lost !== undefined) return { lost };
   const removed = 'in no named volume, so `docker run --rm` deletes it when the container stops';
   const volumes = await docker(engine, what, () => anonymousVolumes(engine, info));
@@ -46,6 +47,28 @@ export async function findData(
   return info.HostConfig.AutoRemove && isKnown
     ? { lost: outside }
     : { ...unseen, hasNoVolume: true };
+}
+
+/** Without a shell, the engine still tells whether the next start finds a database and a log. It does not see `/dev`. */
+async function whyMissing(
+  engine: Engine,
+  { Id, State, Path, Config }: Docker.ContainerInspectInfo,
+  invocation: EtcdInvocation,
+): Promise<string | undefined> {
+  // Any other program may give etcd another folder.
+  if (!State.Running || posix.basename(Path) !== 'etcd') return undefined;
+  const member = `${dataFolderOf(invocation)}/member`;
+  const missing = [`${member}/snap/db`, settingOf(invocation, 'wal-dir') || `${member}/wal`]
+    .map((path) => posix.resolve('/', Config.WorkingDir, path))
+    .filter((path) => !path.startsWith('/dev/'))
+    .map((path) =>
+      engine.docker
+        .getContainer(Id)
+        .infoArchive({ path })
+        // After any other error, the files count as unseen.
+        .then(() => false, isGone),
+    );
+  return (await Promise.all(missing)).includes(true) ? deletedFiles : undefined;
 }
 
 /** The volumes that a container neither names nor takes from another one. */

@@ -7,8 +7,11 @@ import { etcdNames, printUnitStart } from './unit-start.ts';
 
 const findProcesses = `pgrep -x '${etcdNames}|k3s-server' 2>/dev/null`;
 
-/** A gateway, a proxy, and k3s without etcd have no database. */
-const folderOf = `${openFiles('/proc/$pid')} | sed -n 's, (deleted)$,,; s,/[^/]*/snap/db$,,p' | head -n 1`;
+const above = (file: string): string =>
+  `${openFiles('/proc/$pid')} | sed -n 's, (deleted)$,,; s,/[^/]*/${file}$,,p'`;
+
+/** A gateway, a proxy, and k3s without etcd have no database. If it was renamed, the log tells the folder. */
+const folderOf = `{ ${above('snap/db')}; ${above('wal/[^/]*[.]wal')}; } | head -n 1`;
 
 /** An etcd in a container may have the same path for its data. */
 const hasHostNetwork = '[ "$(readlink /proc/$pid/ns/net)" = "$(readlink /proc/self/ns/net)" ]';

@@ -47,11 +47,10 @@ export async function readRealPaths(
   const lines = printed.split('\n');
   const files = lines.slice(paths.length, -1);
   if (files.length === 0) return undefined;
-  const hasDatabase = files.some((file) => /\/snap\/db[^/]*$/.test(file));
   return {
     folders: files.map((file) => file.replace(/\/[^/]*\/snap\/db[^/]*$|\/[^/]*\.wal[^/]*$/, '')),
     lostLog: files.some((file) => file.endsWith('.wal (deleted)')),
-    faults: hasDatabase ? await run(printFileFaults('.', invocation)) : '',
+    faults: await run(printFileFaults('.', invocation)),
     links: new Map(paths.map((path, index) => [path, lines[index] || path])),
   };
 }

@@ -58,6 +58,7 @@ export const uncheckedFacts = (state: ClusterState, to: string): Unchecked[] => 
   ...editedUnits(state),
   ...editedFiles(state),
   ...volumes(state),
+  ...dataFiles(state),
   ...tokenKeys(state),
   ...clientCertificates(state, to),
   ...downgrade(state, to),
@@ -168,6 +169,12 @@ function volumes({ members }: ClusterState): Unchecked[] {
   const bare = members.filter(({ hasNoVolume }) => hasNoVolume);
   const what = `whether the data of ${nameList(bare)} survives the change: it is in no named volume, so a new container may start without it`;
   return bare.length === 0 ? [] : [{ name: 'volumes', what, isUsual: true }];
+}
+
+function dataFiles({ members }: ClusterState): Unchecked[] {
+  const hidden = members.filter(({ hidesFiles }) => hidesFiles);
+  const what = `whether ${nameList(hidden)} would find all files and free space at the next start: drill sees only part of that in k3s and in an image without a shell`;
+  return hidden.length === 0 ? [] : [{ name: 'data-files', what, isUsual: true }];
 }
 
 /** etcd reads them only when it starts. */

@@ -516,6 +516,7 @@ test.for([
   ['mv "a b" old; cp -r old "a b"', 'was deleted, moved or replaced'],
   ['mv "a b/member" ssd; ln -s "$PWD/ssd" "a b/member"', undefined],
   ['mv "a b/member/wal" ssd; ln -s "$PWD/ssd" "a b/member/wal"', undefined],
+  ['mv "$db" "$db.bak"', 'was deleted, moved or replaced'],
   ['rm "$wal"', 'was deleted, moved or replaced'],
   ['mv "$wal" .', 'was deleted, moved or replaced'],
   ['mv "a b/member/wal" .', 'was deleted, moved or replaced'],

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { specOf } from '../../../src/cli/shared-cluster.ts';
 import { findContainers } from '../../../src/cluster/attached/find-containers.ts';
 import type { IdentifiedMember } from '../../../src/cluster/attached/identify-members.ts';
+import { findData } from '../../../src/cluster/attached/container-data.ts';
 import { machineOf } from '../../../src/cluster/attached/machines.ts';
 import { survey } from '../../../src/cluster/attached/survey.ts';
 import { connectEngine } from '../../../src/docker/connect-engine.ts';
@@ -138,11 +139,34 @@ test.concurrent.for([
   'exec 8>/data/0-0.wal; rm /data/0-0.wal',
   'exec 8>/data/0-0.wal',
   'mv /data /old; cp -r /old /data',
+  'mkdir /data/member/wal; exec 8>/data/member/wal/0-0.wal; mv /data/member/snap/db /data/db.bak',
 ])('refuses to restart a member whose data went by `%s`', async (change) => {
   const db = '/data/member/snap/db';
   const line = `install -D /dev/null ${db}; exec 9<${db}; ${change}; exec ./etcd -c "$wait" --data-dir=/data`;
   const { members } = await startedBy(line);
   expect(members[0]?.lacks.stop).toContain('was deleted, moved or replaced');
+});
+
+test.concurrent.for([
+  ['true', undefined],
+  ['rm /data/member/snap/db', 'was deleted, moved or replaced'],
+  ['mv /data/member/wal /data/old', 'was deleted, moved or replaced'],
+] as const)('sees through the engine what `%s` leaves, without a shell', async ([change, lost]) => {
+  const engine = await connectEngine({ env: process.env });
+  const image = await ensureToolbox({ engine, announce: (_, task) => task() });
+  const start = ['--volume=/data', '--env=ETCD_DATA_DIR=/data', '--entrypoint=sh', image];
+  const container = await docker(['run', '--detach', ...start, '-c', 'sleep 600; :']);
+  try {
+    const files = 'install -D /dev/null /data/member/snap/db; mkdir /data/member/wal';
+    await docker(['exec', container, 'sh', '-c', `${files}; ${change}; rm /bin/sh`]);
+    const info = { ...(await engine.docker.getContainer(container).inspect()), Path: '/bin/etcd' };
+    const invocation = { command: ['etcd'], environment: info.Config.Env };
+    const data = await findData(engine, info, invocation, [], { member: 'm1', address: '' });
+    expect(data.lost).toEqual(lost && expect.stringContaining(lost));
+    expect(data.hidesFiles).toBe(lost ? undefined : true);
+  } finally {
+    await docker(['rm', '--force', '--volumes', container]);
+  }
 });
 
 test('says that the settings are unknown if it finds no etcd process', async () => {

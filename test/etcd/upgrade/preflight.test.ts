@@ -1031,6 +1031,8 @@ test('data that a restart empties blocks the change, and data in no volume is na
   const namesOf = (state: ClusterState) => uncheckedFacts(state, '3.6.17').map(({ name }) => name);
   expect(namesOf(cluster({}, { hasNoVolume: true }))).toContain('volumes');
   expect(namesOf(cluster())).not.toContain('volumes');
+  expect(namesOf(cluster({}, { hidesFiles: true }))).toContain('data-files');
+  expect(namesOf(cluster())).not.toContain('data-files');
 });
 
 test.for([
