@@ -33,6 +33,8 @@ export function firstStopOf(run: RecordedRun): { t: number; text: string } | und
 
 /** A view may be this late. */
 const seenWithinMs = 500;
+/** On a host, the next process may answer before drill has noticed the exit. */
+const noticedWithinMs = 2000;
 /** etcd waits up to 7 s each for its clients and for its successor. */
 const shutdownMs = 20_000;
 
@@ -46,7 +48,10 @@ export const isStopByOthers = (
 export function stoppingSince(run: RecordedRun, change: JournalEventOf<'member.state'>): number {
   const { t, member } = change;
   if (!isStopByOthers(run, change)) return t;
-  const views = eventsOf(run, 'view').filter((view) => view.member === member && view.t < t);
+  const seen = eventsOf(run, 'view').filter((view) => view.member === member && view.t < t);
+  const lastGone = seen.findLastIndex(({ reachable }) => !reachable);
+  const isNewProcess = (seen[lastGone + 1]?.t ?? t) > t - noticedWithinMs;
+  const views = isNewProcess ? seen.slice(0, lastGone + 1) : seen;
   const gone = views[views.findLastIndex(({ reachable }) => reachable) + 1];
   return Math.max((gone?.t ?? t) - seenWithinMs, t - shutdownMs);
 }

@@ -41,8 +41,19 @@ export function exitOfUnit(lines: readonly string[]): string {
 export function crashAfterStart(lines: readonly string[], isDirect = false): string | undefined {
   const start = lines.findIndex((line) => started.test(line));
   const after = start < 0 ? [] : lines.slice(start);
-  if (isDirect && !after.some((line) => failed.test(line) || stopped.test(line))) return undefined;
-  return after.some((line) => isFatal(line) || isError(line)) ? exitOfUnit(after) : undefined;
+  if (isDirect && !after.some(isEnd)) return undefined;
+  const hasCrashed = after.some((line) => isFatal(line) || isError(line)) || wasRevived(lines);
+  return hasCrashed ? exitOfUnit(after) : undefined;
+}
+
+const isEnd = (line: string): boolean => failed.test(line) || stopped.test(line);
+
+/** Whether systemd replaced a process that began after the first end in these lines. Only that end is drill's doing. */
+function wasRevived(lines: readonly string[]): boolean {
+  const from = (rest: readonly string[], test: (line: string) => boolean) =>
+    rest.some(test) ? rest.slice(rest.findIndex(test)) : [];
+  const next = from(from(lines, isEnd), (line) => started.test(line));
+  return from(next, (line) => failed.test(line)).some((line) => revived.test(line));
 }
 
 const isFatal = (line: string): boolean => parseLogLine(line).level === 'fatal';

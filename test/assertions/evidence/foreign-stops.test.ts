@@ -1,5 +1,8 @@
 import { expect, test } from 'vitest';
-import { excuseForeignStops } from '../../../src/assertions/evidence/foreign-stops.ts';
+import {
+  excuseForeignStops,
+  foreignStops,
+} from '../../../src/assertions/evidence/foreign-stops.ts';
 import type { JournalEvent } from '../../../src/record/journal/events.ts';
 import type { Verdict } from '../../../src/record/verdict.ts';
 import { memberState, runOf } from '../../fixtures/run-builder.ts';
@@ -32,3 +35,21 @@ test.for<[string, (number | undefined)[], string]>([
   });
   expect(excuseForeignStops({ events, history }, verdict)).toBe(verdict);
 });
+
+test.for([
+  [19_870, 9500],
+  [15_000, 19_500],
+])(
+  'a member that answers again at %i ms, and exits at 20 s, stops from %i ms',
+  ([t = 0, fromMs]) => {
+    const view = { type: 'view', member: 'm1', leader: null, term: 2 } as const;
+    const { events, history } = runOf({
+      events: [
+        { ...view, t: 10_000, reachable: false },
+        { ...view, t, reachable: true },
+        { type: 'member.state', t: 20_000, member: 'm1', state: 'exited', detail: 'exit code 0: ' },
+      ],
+    });
+    expect(foreignStops({ events, history: { ...history, began } })).toMatchObject([{ fromMs }]);
+  },
+);

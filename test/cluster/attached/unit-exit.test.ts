@@ -67,6 +67,14 @@ test('a panic is not that of etcd if systemd starts it directly, and sees no exi
   expect(crashAfterStart([...lines, clean, revived], true)).toBe('panic: x');
 });
 
+test('a start that is killed and replaced is a crash, but the kill before it is not', () => {
+  const start = 'Starting etcd.service...';
+  const term = exited('code=killed, status=15/TERM');
+  expect(crashAfterStart([clean, start, killed, revived, start])).toContain('exit code 137');
+  expect(crashAfterStart(['Started etcd.service.', killed, revived, start])).toBeUndefined();
+  expect(crashAfterStart([killed, revived, start, term, start])).toBeUndefined();
+});
+
 test('a start that runs out of memory is a crash', () => {
   const lines = [
     'Starting etcd.service...',
