@@ -11,9 +11,17 @@ export function foreignStops(run: RecordedRun) {
     .filter((change) => isStopByOthers(run, change))
     .map((stop) => {
       const back = states.find(({ member, t }) => member === stop.member && t > stop.t);
-      const toMs = (back?.t ?? Infinity) + rejoinsWithinMs;
+      const toMs = (back ? loadedAtMs(run, back) : Infinity) + rejoinsWithinMs;
       return { name: stop.member, fromMs: stoppingSince(run, stop), toMs };
     });
+}
+
+/** A member with a large database answers long after its start. One that never does has no such excuse. */
+function loadedAtMs(run: RecordedRun, start: { member: string; t: number }): number {
+  const views = eventsOf(run, 'view').filter(({ member }) => member === start.member);
+  const dueMs = start.t + rejoinsWithinMs;
+  if (views.findLast(({ t }) => t <= dueMs)?.reachable !== false) return start.t;
+  return views.find(({ t, reachable }) => t > dueMs && reachable)?.t ?? start.t;
 }
 
 export const butStopped = (members: readonly { readonly name: string }[]): string =>

@@ -27,6 +27,8 @@ import { crashAfterStart, exitOfUnit, isAboutExit } from './unit-exit.ts';
 const lookEveryMs = 500;
 /** How far apart an exit and its lines in the journal may be. */
 const loggedWithinMs = 1500;
+/** A host that does not answer must not hold up the end of a run. */
+const lastLookMs = 4000;
 /** A kubelet may notice a manifest only after 20 s. */
 const startsWithinMs = 60_000;
 const stopWithinMs = 100_000;
@@ -98,27 +100,36 @@ export async function attachHost(
   const crash = (): string | undefined =>
     crashAfterStart(linesSince(takenDownMs), etcd.isStartedDirectly);
   /** Ignores lines from before etcd was last seen: they are about earlier exits. */
-  const recordExit = async (seenMs: number, endedMs: number): Promise<void> => {
+  const recordExit = async (sinceMs: number, endedMs: number): Promise<void> => {
     await pause(loggedWithinMs);
-    become('exited', crash() ?? exitOfUnit(linesSince(seenMs - loggedWithinMs)), endedMs);
+    become('exited', crash() ?? exitOfUnit(linesSince(sinceMs - loggedWithinMs)), endedMs);
     takenDownMs = Infinity;
   };
+  let seenMs = nowMs();
   /** Notices when etcd exits by itself, and when the host starts it again: one look later, so that drills see the exit. */
-  const watch = async (): Promise<void> => {
-    for (let seenMs = nowMs(); !released.signal.aborted; await pause(lookEveryMs)) {
-      const before = state;
-      const now = await readPid();
-      if (state !== before) continue;
-      const t = nowMs();
-      if (state === 'running' && (now !== pid || crash() !== undefined)) {
-        await (exitRecorded = recordExit(seenMs, t));
-      } else if (state === 'exited' && now !== 0) {
-        // It may have voted since the last look.
-        become('running', 'started again', seenMs + 1);
-        starts.add(member);
-      }
-      [pid, seenMs] = [now, t];
+  const look = async (): Promise<void> => {
+    const before = state;
+    const now = await readPid();
+    if (state !== before) return;
+    const t = nowMs();
+    if (state === 'running' && (now !== pid || crash() !== undefined)) {
+      await (exitRecorded = recordExit(seenMs, t));
+    } else if (state === 'exited' && now !== 0) {
+      // It may have voted since the last look.
+      become('running', 'started again', seenMs + 1);
+      starts.add(member);
     }
+    [pid, seenMs] = [now, t];
+  };
+  const watch = async (): Promise<void> => {
+    const { signal } = released;
+    while (!signal.aborted) {
+      await look();
+      await pause(lookEveryMs, undefined, { signal }).catch(() => undefined);
+    }
+    // A drill may end as soon as the next process answers.
+    await look();
+    if (state === 'exited') await look();
   };
 
   const scriptsOf = ({ start, stop }: HostService) => ({
@@ -162,11 +173,13 @@ export async function attachHost(
   };
   const stop = (): Promise<void> => takeDown('stopped', 'stop');
   const image: EtcdImage = { reference: host, version: status.version, source: 'running cluster' };
+  let watching = Promise.resolve();
   undo.defer(`stop watching ${name}`, async () => {
     released.abort();
+    await Promise.race([watching, pause(lastLookMs, undefined, { ref: false })]);
     await exitRecorded;
   });
-  void watch().catch(() => undefined); // the lease tells that the host cannot be reached
+  watching = watch().catch(() => undefined); // the lease tells that the host cannot be reached
 
   const member: Member = {
     name,

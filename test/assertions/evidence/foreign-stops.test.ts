@@ -53,3 +53,24 @@ test.for([
     expect(foreignStops({ events, history: { ...history, began } })).toMatchObject([{ fromMs }]);
   },
 );
+
+test.for([
+  [[22_000], 26_000],
+  [[45_000], 50_000],
+  [[22_000, 30_000, 45_000], 26_000],
+  [[], 26_000],
+] as const)(
+  'a start at 21 s, with answers that change at %j, excuses until %i ms',
+  ([at, toMs]) => {
+    const view = { type: 'view', member: 'm1', leader: null, term: 2 } as const;
+    const { events, history } = runOf({
+      events: [
+        { ...view, t: 10_000, reachable: false },
+        { type: 'member.state', t: 20_000, member: 'm1', state: 'exited', detail: 'exit code 0: ' },
+        memberState('m1', 'running', 21_000),
+        ...at.map((t, index) => ({ ...view, t, reachable: index % 2 === 0 })),
+      ],
+    });
+    expect(foreignStops({ events, history: { ...history, began } })).toMatchObject([{ toMs }]);
+  },
+);
