@@ -82,7 +82,7 @@ interface Silence {
 function askedDuring(run: RecordedRun, { startMs, endMs }: Step) {
   const found = { requests: 0, unserved: 0, excused: 0, members: new Set<string>() };
   const stops = foreignStops(run);
-  const stopped = new Set<{ name: string }>();
+  const stopped = new Set<(typeof stops)[number]>();
   const rejected: string[] = [];
   for (const operation of run.history.operations()) {
     const { member, invokedMs, returnedMs, outcome } = operation;

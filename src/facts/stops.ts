@@ -45,9 +45,14 @@ export const isStopByOthers = (
 ): boolean => state === 'exited' && /^exit code (?:0|143)\b/.test(detail) && isExternal(run);
 
 /** When such a stop began: etcd turns its clients away and hands over its leadership before it exits. */
-export function stoppingSince(run: RecordedRun, change: JournalEventOf<'member.state'>): number {
-  const { t, member } = change;
-  if (!isStopByOthers(run, change)) return t;
+export const stoppingSince = (run: RecordedRun, change: JournalEventOf<'member.state'>): number =>
+  isStopByOthers(run, change) ? silentSince(run, change) : change.t;
+
+/** When a member that exited had stopped answering. */
+export function silentSince(
+  run: RecordedRun,
+  { t, member }: JournalEventOf<'member.state'>,
+): number {
   const seen = eventsOf(run, 'view').filter((view) => view.member === member && view.t < t);
   const lastGone = seen.findLastIndex(({ reachable }) => !reachable);
   const isNewProcess = (seen[lastGone + 1]?.t ?? t) > t - noticedWithinMs;

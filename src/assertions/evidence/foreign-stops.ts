@@ -1,18 +1,25 @@
-import { isStopByOthers, stoppingSince } from '../../facts/stops.ts';
+import { isExternal } from '../../facts/external.ts';
+import { isStopByOthers, silentSince } from '../../facts/stops.ts';
 import { nameList } from '../../lib/listed.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Verdict, Violation } from '../../record/verdict.ts';
+import { wasCaused } from './caused-exits.ts';
 import { rejoinsWithinMs } from './phase-leader.ts';
 
-/** When members were stopped by somebody else, until they could have rejoined. */
+/** When members were stopped by somebody else, until they could have rejoined. A static pod does not tell why it exits. */
 export function foreignStops(run: RecordedRun) {
   const states = eventsOf(run, 'member.state');
   return states
-    .filter((change) => isStopByOthers(run, change))
+    .filter(
+      (change) =>
+        isStopByOthers(run, change) ||
+        (change.detail === 'no log' && isExternal(run) && !wasCaused(run, change)),
+    )
     .map((stop) => {
       const back = states.find(({ member, t }) => member === stop.member && t > stop.t);
       const toMs = (back ? loadedAtMs(run, back) : Infinity) + rejoinsWithinMs;
-      return { name: stop.member, fromMs: stoppingSince(run, stop), toMs };
+      const isCertain = isStopByOthers(run, stop);
+      return { name: stop.member, isCertain, fromMs: silentSince(run, stop), toMs };
     });
 }
 
@@ -24,8 +31,8 @@ function loadedAtMs(run: RecordedRun, start: { member: string; t: number }): num
   return views.find(({ t, reachable }) => t > dueMs && reachable)?.t ?? start.t;
 }
 
-export const butStopped = (members: readonly { readonly name: string }[]): string =>
-  `, but somebody else stopped ${nameList(members)} at that time`;
+export const butStopped = (stops: ReturnType<typeof foreignStops>): string =>
+  `, but somebody else ${stops.every(({ isCertain }) => isCertain) ? '' : 'may have '}stopped ${nameList(stops)} at that time`;
 
 /** A check that failed only by elections and waits is inconclusive if somebody else had stopped a member at each of them. */
 export function excuseForeignStops(run: RecordedRun, verdict: Verdict): Verdict {

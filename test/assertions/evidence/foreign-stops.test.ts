@@ -12,6 +12,8 @@ const began = { kind: 'shared', startedMs: 0, restoredRevision: 1, state: () => 
 test.for<[string, (number | undefined)[], string]>([
   ['exit code 0: ', [19_000], 'inconclusive'],
   ['exit code 143: ', [12_000, 21_000], 'inconclusive'],
+  ['no log', [12_000], 'inconclusive'],
+  ['no log', [5000], 'violated'],
   ['exit code 2: panic: ', [19_000], 'violated'],
   ['exit code 0: ', [5000], 'violated'],
   ['exit code 0: ', [60_000], 'violated'],
@@ -31,7 +33,10 @@ test.for<[string, (number | undefined)[], string]>([
   const { events, history } = runOf({ events: stop });
   expect(excuseForeignStops({ events, history: { ...history, began } }, verdict)).toMatchObject({
     status,
-    summary: status === 'violated' ? 'Late' : 'Late, but somebody else stopped m1 at that time',
+    summary:
+      status === 'violated'
+        ? 'Late'
+        : `Late, but somebody else ${detail === 'no log' ? 'may have ' : ''}stopped m1 at that time`,
   });
   expect(excuseForeignStops({ events, history }, verdict)).toBe(verdict);
 });
