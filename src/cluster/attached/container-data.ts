@@ -1,6 +1,5 @@
-import { posix } from 'node:path';
 import type Docker from 'dockerode';
-import { docker, isGone } from '../../docker/docker-errors.ts';
+import { docker } from '../../docker/docker-errors.ts';
 import { type Engine, labels } from '../../docker/engine.ts';
 import type { EtcdTarget } from '../../etcd/client.ts';
 import type { Machine } from '../../etcd/diagnosis/machine.ts';
@@ -8,6 +7,7 @@ import { dataFolderOf, type EtcdInvocation, settingOf } from './etcd-settings.ts
 import type { Place } from './identify-members.ts';
 import { deletedFiles, whyEmptied } from './limits.ts';
 import { whyCannotStart } from './file-faults.ts';
+import { whyMissing } from './missing-files.ts';
 import { readRealPaths } from './read-process.ts';
 
 /** Whether the data of the member in a container survives a restart, and a new container. */
@@ -47,28 +47,6 @@ export async function findData(
   return info.HostConfig.AutoRemove && isKnown
     ? { lost: outside }
     : { ...unseen, hasNoVolume: true };
-}
-
-/** Without a shell, the engine still tells whether the next start finds a database and a log. It does not see `/dev`. */
-async function whyMissing(
-  engine: Engine,
-  { Id, State, Path, Config }: Docker.ContainerInspectInfo,
-  invocation: EtcdInvocation,
-): Promise<string | undefined> {
-  // Any other program may give etcd another folder.
-  if (!State.Running || posix.basename(Path) !== 'etcd') return undefined;
-  const member = `${dataFolderOf(invocation)}/member`;
-  const missing = [`${member}/snap/db`, settingOf(invocation, 'wal-dir') || `${member}/wal`]
-    .map((path) => posix.resolve('/', Config.WorkingDir, path))
-    .filter((path) => !path.startsWith('/dev/'))
-    .map((path) =>
-      engine.docker
-        .getContainer(Id)
-        .infoArchive({ path })
-        // After any other error, the files count as unseen.
-        .then(() => false, isGone),
-    );
-  return (await Promise.all(missing)).includes(true) ? deletedFiles : undefined;
 }
 
 /** The volumes that a container neither names nor takes from another one. */

@@ -1,5 +1,5 @@
 import { quoted } from '../../lib/advice.ts';
-import { openFiles } from './etcd-settings.ts';
+import { logFile, openFiles } from './etcd-settings.ts';
 import { boundUnitsOf, findKubelet, podFolders } from './host-service.ts';
 import { hostPrograms } from './limits.ts';
 import { replacedProgram } from './replaced-program.ts';
@@ -11,7 +11,7 @@ const above = (file: string): string =>
   `${openFiles('/proc/$pid')} | sed -n 's, (deleted)$,,; s,/[^/]*/${file}$,,p'`;
 
 /** A gateway, a proxy, and k3s without etcd have no database. If it was renamed, the log tells the folder. */
-const folderOf = `{ ${above('snap/db')}; ${above('wal/[^/]*[.]wal')}; } | head -n 1`;
+const folderOf = `{ ${above('snap/db')}; ${above(`wal${logFile}`)}; } | head -n 1`;
 
 /** An etcd in a container may have the same path for its data. */
 const hasHostNetwork = '[ "$(readlink /proc/$pid/ns/net)" = "$(readlink /proc/self/ns/net)" ]';
@@ -41,8 +41,8 @@ for pid in $(${findProcesses}); do
   data=$(${folderOf})
   [ -z "$data" ] || echo "folder $data"
   ${openFiles('/proc/$pid')} | grep -q '/snap/db$' || echo 'deleted database'
-  ! ${openFiles('/proc/$pid')} | grep -q '[.]wal (deleted)$' || echo 'deleted log'
-  wal=$(${openFiles('/proc/$pid')} | sed -n 's,/[^/]*\\.wal$,,p' | head -n 1)
+  ! ${openFiles('/proc/$pid')} | grep -q '${logFile} (deleted)$' || echo 'deleted log'
+  wal=$(${openFiles('/proc/$pid')} | sed -n 's,${logFile}$,,p' | head -n 1)
   [ -z "$wal" ] || echo "wal $wal"
   ${hasHostNetwork} || echo 'network other'
   unit=$(sed -n 's,.*/\\([^/]*\\.service\\)$,\\1,p' /proc/$pid/cgroup | head -n 1)

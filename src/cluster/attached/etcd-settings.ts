@@ -142,3 +142,6 @@ const sectionOf = (
 ): Record<string, unknown> => ({
   ...(file?.[`${side}-transport-security`] as object | undefined),
 });
+
+/** Pattern for the end of the path of a log file. etcd also keeps their folder open, whose name may end in `.wal`. */
+export const logFile = '/0[0-9a-f]*-[0-9a-f]*[.]wal';

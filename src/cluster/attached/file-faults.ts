@@ -3,7 +3,13 @@ import { type EtcdTarget, openClient } from '../../etcd/client.ts';
 import { readMetrics, sumOf } from '../../etcd/diagnosis/read-metrics.ts';
 import { supports } from '../../etcd/releases/features.ts';
 import { quoted } from '../../lib/advice.ts';
-import { dataFolderOf, type EtcdInvocation, openFiles, settingOf } from './etcd-settings.ts';
+import {
+  dataFolderOf,
+  type EtcdInvocation,
+  logFile,
+  openFiles,
+  settingOf,
+} from './etcd-settings.ts';
 
 const leastFreeBytes = 1024 ** 2;
 /** Half a log file. */
@@ -28,9 +34,9 @@ export function printFileFaults(folder: string, invocation: EtcdInvocation): str
 ls ${log} 2>/dev/null | grep '[.]wal$' | head -n 1 | grep -qv '^0*-' && echo purged
 set -- $(stat -fc '%a %f %S %b' ${log}/. 2>/dev/null) 0 0 0 0
 [ $4 = 0 ] || [ $(($1 * $3)) -ge ${leastFreeBytes} ] || [ $(($2 * $3)) -ge ${leastReservedBytes} -a "$(stat -Lc %u ${folder})" = 0 ] || echo full
-! ${openFiles(folder)} | grep -q '/[0-9a-f]*-[0-9a-f]*[.]wal[^/ ][^/]*$' || echo moved
+! ${openFiles(folder)} | grep -q '${logFile}[^/ ][^/]*$' || echo moved
 [ ${folder}/root -ef / ] || exit 0
-${openFiles(folder)} | grep '[.]wal$' | while read -r file; do [ ${folder}/root"$file" -ef ${log}/"\${file##*/}" ] || [ ! -e ${folder}/root"$file" ] || echo moved; done
+${openFiles(folder)} | grep '${logFile}$' | while read -r file; do [ ${folder}/root"$file" -ef ${log}/"\${file##*/}" ] || [ ! -e ${folder}/root"$file" ] || echo moved; done
 for fd in ${folder}/fd/*; do [ ! $fd -ef ${seen(member)}/snap/db ] || exit 0; done; echo moved )`;
 }
 

@@ -1,4 +1,4 @@
-import { resolve } from 'node:path';
+import { posix, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { isDeepStrictEqual } from 'node:util';
 import type Docker from 'dockerode';
@@ -66,4 +66,5 @@ export const invocationOf = ({
 }: Docker.ContainerInspectInfo): EtcdInvocation => ({
   command: [Path, ...Args],
   environment: Config.Env,
+  ...(posix.basename(Path) === 'etcd' && { isLiteral: true }),
 });

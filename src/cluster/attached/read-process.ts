@@ -5,6 +5,7 @@ import type Docker from 'dockerode';
 import { quoted } from '../../lib/advice.ts';
 import {
   type EtcdInvocation,
+  logFile,
   openFiles,
   parseFile,
   printFile,
@@ -42,7 +43,7 @@ export async function readRealPaths(
   const run = await besideEtcd(container);
   const resolve = paths.map((path) => `echo "$(readlink -f ${quoted(path)})"; `).join('');
   const printed = await run(
-    `{ ${resolve}${openFiles('.')} | grep -E '(/snap/db|[.]wal)( .deleted.)?$' | sort -u; }`,
+    `{ ${resolve}${openFiles('.')} | grep -E '(/snap/db|${logFile})( .deleted.)?$' | sort -u; }`,
   );
   const lines = printed.split('\n');
   const files = lines.slice(paths.length, -1);
@@ -86,6 +87,12 @@ scripts_changed "$words"; echo ,; scripts_in "$words" | forces`;
   const [writtenAtMs, forcedAtMs] = (await outputOf(container, script)).split(',').map(changedAtMs);
   return { writtenAtMs, forcedAtMs };
 }
+
+export const hasShell = (container: Docker.Container): Promise<boolean> =>
+  outputOf(container, 'true').then(
+    () => true,
+    () => false,
+  );
 
 async function outputOf(container: Docker.Container, script: string, user = ''): Promise<string> {
   const signal = AbortSignal.timeout(answersWithinMs);

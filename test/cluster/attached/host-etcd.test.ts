@@ -512,6 +512,7 @@ ${pidOf({ processName: 'etcd', folder: '/data' })}`;
 test.for([
   ['true', undefined],
   ['mv "a b" real; ln -s "$PWD/real" "a b"', undefined],
+  ['mkdir m1.wal; exec 7<m1.wal', undefined],
   ['cp "$db" new; mv new "$db"', 'was deleted, moved or replaced'],
   ['mv "a b" old; cp -r old "a b"', 'was deleted, moved or replaced'],
   ['mv "a b/member" ssd; ln -s "$PWD/ssd" "a b/member"', undefined],

@@ -150,24 +150,34 @@ test.concurrent.for([
 test.concurrent.for([
   ['true', undefined],
   ['rm /data/member/snap/db', 'was deleted, moved or replaced'],
+  ['mv /data/member/wal /data/ssd; ln -s /data/ssd /data/member/wal', undefined],
+  ['rm -r /data/member; exit', undefined],
+  ['rm /data/member/wal/*.wal', 'was deleted, moved or replaced'],
   ['mv /data/member/wal /data/old', 'was deleted, moved or replaced'],
-] as const)('sees through the engine what `%s` leaves, without a shell', async ([change, lost]) => {
-  const engine = await connectEngine({ env: process.env });
-  const image = await ensureToolbox({ engine, announce: (_, task) => task() });
-  const start = ['--volume=/data', '--env=ETCD_DATA_DIR=/data', '--entrypoint=sh', image];
-  const container = await docker(['run', '--detach', ...start, '-c', 'sleep 600; :']);
-  try {
-    const files = 'install -D /dev/null /data/member/snap/db; mkdir /data/member/wal';
-    await docker(['exec', container, 'sh', '-c', `${files}; ${change}; rm /bin/sh`]);
-    const info = { ...(await engine.docker.getContainer(container).inspect()), Path: '/bin/etcd' };
-    const invocation = { command: ['etcd'], environment: info.Config.Env };
-    const data = await findData(engine, info, invocation, [], { member: 'm1', address: '' });
-    expect(data.lost).toEqual(lost && expect.stringContaining(lost));
-    expect(data.hidesFiles).toBe(lost ? undefined : true);
-  } finally {
-    await docker(['rm', '--force', '--volumes', container]);
-  }
-});
+] as const)(
+  'sees through the engine what `%s` leaves, unless a shell stays',
+  async ([change, lost]) => {
+    const engine = await connectEngine({ env: process.env });
+    const image = await ensureToolbox({ engine, announce: (_, task) => task() });
+    const start = ['--volume=/data', '--env=ETCD_DATA_DIR=/data', '--entrypoint=sh', image];
+    const container = await docker(['run', '--detach', ...start, '-c', 'sleep 600; :']);
+    try {
+      const files =
+        'for f in snap/db wal/0.tmp wal/0-0.wal; do install -D /bin/ls /data/member/$f; done';
+      await docker(['exec', container, 'sh', '-c', `${files}; ${change}; rm /bin/sh`]);
+      const info = {
+        ...(await engine.docker.getContainer(container).inspect()),
+        Path: '/bin/etcd',
+      };
+      const invocation = { command: ['etcd'], environment: info.Config.Env };
+      const data = await findData(engine, info, invocation, [], { member: 'm1', address: '' });
+      expect(data.lost).toEqual(lost && expect.stringContaining(lost));
+      expect(data.hidesFiles).toBe(lost ? undefined : true);
+    } finally {
+      await docker(['rm', '--force', '--volumes', container]);
+    }
+  },
+);
 
 test('says that the settings are unknown if it finds no etcd process', async () => {
   const { members, machine } = await startedBy('eval "$wait"');

@@ -1,0 +1,54 @@
+import { posix } from 'node:path';
+import type { Readable } from 'node:stream';
+import type Docker from 'dockerode';
+import { extract } from 'tar-stream';
+import { isGone } from '../../docker/docker-errors.ts';
+import type { Engine } from '../../docker/engine.ts';
+import { dataFolderOf, type EtcdInvocation, settingOf } from './etcd-settings.ts';
+import { deletedFiles } from './limits.ts';
+import { hasShell } from './read-process.ts';
+
+const listsWithinMs = 5000;
+
+/**
+ * Without a shell, the engine still tells whether the next start finds a database and a log. It does not see `/dev`, and
+ * after any other error than a missing path, the files count as unseen.
+ */
+export async function whyMissing(
+  engine: Engine,
+  { Id, State, Path, Config }: Docker.ContainerInspectInfo,
+  invocation: EtcdInvocation,
+): Promise<string | undefined> {
+  const container = engine.docker.getContainer(Id);
+  // Another program, or a script called `etcd`, may name another folder.
+  if (State.Status !== 'running' || posix.basename(Path) !== 'etcd' || (await hasShell(container)))
+    return undefined;
+  const isMissing = async (given: string, lacks: (path: string) => Promise<boolean>) => {
+    const path = posix.resolve('/', Config.WorkingDir, given);
+    return !path.startsWith('/dev/') && (await lacks(path).catch(isGone));
+  };
+  const member = `${dataFolderOf(invocation)}/member`;
+  const log = settingOf(invocation, 'wal-dir') || `${member}/wal`;
+  const isLost =
+    (await isMissing(`${member}/snap/db`, (path) =>
+      container.infoArchive({ path }).then(() => false),
+    )) || (await isMissing(log, (path) => lacksLog(container, path)));
+  return isLost ? deletedFiles : undefined;
+}
+
+/** The engine lists a folder only as an archive. This reads it up to the name of the first log file. */
+async function lacksLog(container: Docker.Container, folder: string): Promise<boolean> {
+  const asked = { path: `${folder}/.`, abortSignal: AbortSignal.timeout(listsWithinMs) };
+  const archive = (await container.getArchive(asked)) as Readable;
+  const entries = extract();
+  archive.on('error', (error) => entries.destroy(error)).pipe(entries);
+  try {
+    for await (const entry of entries) {
+      if (entry.header.name.endsWith('.wal') && entry.header.type !== 'directory') return false;
+      entry.resume();
+    }
+    return true;
+  } finally {
+    archive.destroy();
+  }
+}
