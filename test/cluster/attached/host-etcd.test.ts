@@ -519,6 +519,7 @@ test.for([
   ['mv "a b/member/wal" ssd; ln -s "$PWD/ssd" "a b/member/wal"', undefined],
   ['mv "$db" "$db.bak"', 'was deleted, moved or replaced'],
   ['mv "$wal" "$wal.bak"', 'was deleted, moved or replaced'],
+  ['mv "$wal" "${wal%wal}bak"', 'was deleted, moved or replaced'],
   ['rm "$wal"', 'was deleted, moved or replaced'],
   ['mv "$wal" .', 'was deleted, moved or replaced'],
   ['mv "a b/member/wal" .', 'was deleted, moved or replaced'],
