@@ -1,7 +1,7 @@
 import type Docker from 'dockerode';
 import { beginDisposable } from '../../lib/begin.ts';
 import { memberAt } from '../../etcd/find-members.ts';
-import { unlessDone } from '../../docker/docker-errors.ts';
+import { isGone, unlessDone } from '../../docker/docker-errors.ts';
 import type { Engine } from '../../docker/engine.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';
 import { warnLost } from '../leases/lease.ts';
@@ -38,7 +38,13 @@ export async function attachContainer(
   const context = { ...attachment, onLost: warnLost(attachment) };
   // Covers unplanned exits too, such as on a full disk.
   undo.defer(`leave ${name} running`, async () => {
-    const { State } = await etcd.inspect();
+    const { State } = await etcd.inspect().catch(async (error: unknown) => {
+      if (!isGone(error)) throw error;
+      const next = await engine.docker.getContainer(inspected.Name.slice(1)).inspect();
+      const message = `Somebody replaced the container of ${name} during the run. drill did not follow the new one.`;
+      write({ type: 'warning', t: nowMs(), message });
+      return next;
+    });
     if (State.Paused) await unlessDone(etcd.unpause());
     if (!State.Running && !State.Restarting) await unlessDone(etcd.start());
     guardian.release(etcd.id);
