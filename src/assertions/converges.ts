@@ -2,6 +2,7 @@ import { isExternal } from '../facts/external.ts';
 import { faultsOf } from '../facts/faults.ts';
 import { agreeWithinMs, lastWriteWithinMs, wasCutShort } from '../facts/load-end.ts';
 import { brokenOffIn, wasAbandoned } from '../facts/steps.ts';
+import { isStopByOthers } from '../facts/stops.ts';
 import { versionAt } from '../facts/versions.ts';
 import { writeGaps } from '../facts/write-gaps.ts';
 import { formatDuration } from '../lib/duration.ts';
@@ -24,8 +25,8 @@ import { quorumStopped } from './evidence/without-quorum.ts';
 
 /**
  * At the end all voters have the same revision, HashKV, members, alarms, leases and users, by their last
- * `final-state` observations. A voter without one fails the check if the journal says it was down, else the
- * run is inconclusive, and so is one that was stopped before the end. A cluster that accepts no writes at the end fails,
+ * `final-state` observations. A voter without one fails the check if the journal says it was down, unless somebody else
+ * stopped it. Otherwise the run is inconclusive, and so is one that was stopped before the end. A cluster that accepts no writes at the end fails,
  * too, and so does a member that hangs after random faults.
  * Hashes taken after different compactions, or by different versions of etcd, cannot be compared.
  *
@@ -56,8 +57,13 @@ function judge(run: RecordedRun): Findings {
   const hashes = differentHashes(hashed);
   // What drill itself had stopped could not return.
   const isCut = wasCutShort(run);
-  const left = down.filter((last) => isCut || (wasAbandoned(run) && wasBroughtDown(run, last)));
+  const left = down.filter(
+    (last) =>
+      isCut || isStopByOthers(run, last) || (wasAbandoned(run) && wasBroughtDown(run, last)),
+  );
   const tell = (last: StateChange): string => {
+    if (isStopByOthers(run, last))
+      return `${last.member} was not compared: somebody else stopped it`;
     const reason = last.detail === undefined ? '' : `: ${exitReason(last.detail)}`;
     return `${last.member} was down ${left.includes(last) ? 'when the run was stopped' : 'at the end'} (${last.state}${reason})`;
   };

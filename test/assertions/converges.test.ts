@@ -393,3 +393,24 @@ test.each([
   const events = three.map((member) => finalState(member, { ...same, members }));
   expect(judge(runOf({ events })).status).toBe(status);
 });
+
+test.for([
+  ['exit code 0: ', 'inconclusive', 'somebody else stopped it'],
+  ['exit code 2: panic: x', 'violated', 'was down at the end'],
+] as const)(
+  'a member of an external cluster that stays down after "%s" is %s',
+  ([detail, status, why]) => {
+    const { events, history } = runOf({
+      events: [
+        { type: 'member.state', t: 5000, member: 'm3', state: 'exited', detail },
+        ...['m1', 'm2'].map((member) => finalState(member, same)),
+      ],
+    });
+    const began = { kind: 'shared', startedMs: 0, restoredRevision: 1, state: () => [] } as const;
+    expect(judge({ events, history: { ...history, began } })).toMatchObject({
+      status,
+      summary: expect.stringContaining(why) as string,
+    });
+    expect(judge({ events, history }).status).toBe('violated');
+  },
+);
