@@ -7,11 +7,9 @@ import { etcdNames, printUnitStart } from './unit-start.ts';
 
 const findProcesses = `pgrep -x '${etcdNames}|k3s-server' 2>/dev/null`;
 
-const above = (file: string): string =>
-  `${openFiles('/proc/$pid')} | sed -n 's, (deleted)$,,; s,/[^/]*/${file}$,,p'`;
-
-/** A gateway, a proxy, and k3s without etcd have no database. If it was renamed, the log tells the folder. */
-const folderOf = `{ ${above('snap/db')}; ${above(`wal${logFile}`)}; } | head -n 1`;
+/** A gateway, a proxy, and k3s without etcd have no database. If it was renamed, the log stands in. */
+const folderOf = `{ ${openFiles('/proc/$pid')} | sed -n 's, (deleted)$,,; s,/[^/]*/snap/db$,,p'
+${openFiles('/proc/$pid')} | sed -n 's,${logFile}$,,p' | sed 's,/[^/]*/wal$,,'; } | grep . | head -n 1`;
 
 /** An etcd in a container may have the same path for its data. */
 const hasHostNetwork = '[ "$(readlink /proc/$pid/ns/net)" = "$(readlink /proc/self/ns/net)" ]';
@@ -48,7 +46,7 @@ for pid in $(${findProcesses}); do
   unit=$(sed -n 's,.*/\\([^/]*\\.service\\)$,\\1,p' /proc/$pid/cgroup | head -n 1)
   if controls "$unit" $pid; then
     echo "unit $unit"
-    systemctl show -p PrivateTmp -p RuntimeDirectory -p RuntimeDirectoryPreserve "$unit" | sed 's/^/property /'
+    systemctl show -p BindPaths -p PrivateTmp -p RuntimeDirectory -p RuntimeDirectoryPreserve "$unit" | sed 's/^/property /'
     # Usually the data is mounted into it from a disk.
     ! stat -fc %T "/proc/$pid/root$data" "/proc/$pid/root\${wal:-$data}" 2>/dev/null | grep -qx tmpfs || systemctl show -p TemporaryFileSystem "$unit" | sed 's/^/property /'
     bound_units "$unit" | sed 's/^/bound /'

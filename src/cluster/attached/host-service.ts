@@ -162,7 +162,7 @@ export function mountsOfPod(manifest: string): Mount[] {
   return [{ path: '/', lost }, ...mounts];
 }
 
-/** The folders that systemd deletes when it stops a unit with these properties, `Name=value` each. */
+/** The folders that systemd deletes or keeps when it stops a unit with these properties, `Name=value` each. */
 export function mountsOfUnit(properties: readonly string[]): Mount[] {
   const valuesOf = (name: string): string[] =>
     properties.flatMap(
@@ -170,11 +170,14 @@ export function mountsOfUnit(properties: readonly string[]): Mount[] {
     );
   const isPrivate = valuesOf('PrivateTmp').some((value) => value !== 'no');
   const isKept = valuesOf('RuntimeDirectoryPreserve').includes('yes');
-  return [
+  const emptied = [
     ...(isPrivate ? ['/tmp', '/var/tmp'] : []),
     ...valuesOf('TemporaryFileSystem').map((value) => value.replace(/:.*/, '')),
     ...(isKept ? [] : valuesOf('RuntimeDirectory').map((name) => `/run/${name}`)),
   ].map((path) => ({ path, lost: `in ${path}, which systemd empties when it stops the unit` }));
+  // `source:destination:options`
+  const bound = valuesOf('BindPaths').flatMap((value) => value.split(':')[1] ?? []);
+  return [...emptied, ...bound.map((path) => ({ path }))];
 }
 
 /** Succeeds if a kubelet runs: by itself, behind a shell, or inside k3s or MicroK8s. */
