@@ -35,8 +35,9 @@ export function firstStopOf(run: RecordedRun): { t: number; text: string } | und
 const seenWithinMs = 500;
 /** On a host, the next process may answer before drill has noticed the exit. */
 const noticedWithinMs = 2000;
-/** etcd waits up to 7 s each for its clients and for its successor. */
-const shutdownMs = 20_000;
+/** etcd waits up to 5 s and two election timeouts for its successor, and as long for the clients of each of two listeners. */
+const shutdownMs = (run: RecordedRun): number =>
+  3 * (5000 + 2 * Number(eventsOf(run, 'run.started')[0]?.spec['electionMs'] ?? 1000));
 
 /** etcd ends with 0 or SIGTERM only when it is asked to, and drill records its own stops as such. */
 export const isStopByOthers = (
@@ -58,5 +59,5 @@ export function silentSince(
   const isNewProcess = (seen[lastGone + 1]?.t ?? t) > t - noticedWithinMs;
   const views = isNewProcess ? seen.slice(0, lastGone + 1) : seen;
   const gone = views[views.findLastIndex(({ reachable }) => reachable) + 1];
-  return Math.max((gone?.t ?? t) - seenWithinMs, t - shutdownMs);
+  return Math.max((gone?.t ?? t) - seenWithinMs, t - shutdownMs(run));
 }

@@ -1,19 +1,24 @@
 import { isExternal } from '../../facts/external.ts';
 import { isStopByOthers, silentSince } from '../../facts/stops.ts';
 import { nameList } from '../../lib/listed.ts';
-import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
+import type { JournalEventOf } from '../../record/journal/events.ts';
+import { eventsOf, outOfMemory, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Verdict, Violation } from '../../record/verdict.ts';
 import { wasCaused } from './caused-exits.ts';
 import { rejoinsWithinMs } from './phase-leader.ts';
 
-/** When members were stopped by somebody else, until they could have rejoined. A static pod does not tell why it exits. */
+/** A static pod does not tell why it exits, and Docker and systemd end a slow stop with SIGKILL. */
+const isUnexplained = ({ detail = '' }: JournalEventOf<'member.state'>): boolean =>
+  detail === 'no log' || (/^exit code 137\b/.test(detail) && !detail.includes(outOfMemory));
+
+/** When members were stopped by somebody else, until they could have rejoined. */
 export function foreignStops(run: RecordedRun) {
   const states = eventsOf(run, 'member.state');
   return states
     .filter(
       (change) =>
         isStopByOthers(run, change) ||
-        (change.detail === 'no log' && isExternal(run) && !wasCaused(run, change)),
+        (isUnexplained(change) && isExternal(run) && !wasCaused(run, change)),
     )
     .map((stop) => {
       const back = states.find(({ member, t }) => member === stop.member && t > stop.t);

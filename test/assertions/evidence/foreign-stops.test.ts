@@ -4,6 +4,7 @@ import {
   foreignStops,
 } from '../../../src/assertions/evidence/foreign-stops.ts';
 import type { JournalEvent } from '../../../src/record/journal/events.ts';
+import { outOfMemory } from '../../../src/record/journal/recorded-run.ts';
 import type { Verdict } from '../../../src/record/verdict.ts';
 import { memberState, runOf } from '../../fixtures/run-builder.ts';
 
@@ -14,6 +15,8 @@ test.for<[string, (number | undefined)[], string]>([
   ['exit code 143: ', [12_000, 21_000], 'inconclusive'],
   ['no log', [12_000], 'inconclusive'],
   ['no log', [5000], 'violated'],
+  ['exit code 137: ', [12_000], 'inconclusive'],
+  [`exit code 137: ${outOfMemory}`, [12_000], 'violated'],
   ['exit code 2: panic: ', [19_000], 'violated'],
   ['exit code 0: ', [5000], 'violated'],
   ['exit code 0: ', [60_000], 'violated'],
@@ -36,7 +39,7 @@ test.for<[string, (number | undefined)[], string]>([
     summary:
       status === 'violated'
         ? 'Late'
-        : `Late, but somebody else ${detail === 'no log' ? 'may have ' : ''}stopped m1 at that time`,
+        : `Late, but somebody else ${/no log|137/.test(detail) ? 'may have ' : ''}stopped m1 at that time`,
   });
   expect(excuseForeignStops({ events, history }, verdict)).toBe(verdict);
 });
@@ -77,5 +80,28 @@ test.for([
       ],
     });
     expect(foreignStops({ events, history: { ...history, began } })).toMatchObject([{ toMs }]);
+  },
+);
+
+test.for([
+  [1000, 19_000],
+  [10_000, 9500],
+])(
+  'with an election timeout of %i ms, a shutdown until 40 s begins at %i ms',
+  ([electionMs, fromMs]) => {
+    const { events, history } = runOf({
+      events: [
+        { type: 'view', t: 10_000, member: 'm1', reachable: false, leader: null, term: 2 },
+        { type: 'member.state', t: 40_000, member: 'm1', state: 'exited', detail: 'exit code 0: ' },
+      ],
+    });
+    const timed = events.map((each) =>
+      each.type === 'run.started'
+        ? { ...each, spec: { ...each.spec, electionMs: electionMs ?? 0 } }
+        : each,
+    );
+    expect(foreignStops({ events: timed, history: { ...history, began } })).toMatchObject([
+      { fromMs },
+    ]);
   },
 );
