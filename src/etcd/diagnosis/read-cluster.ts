@@ -26,7 +26,7 @@ import { readCommandLine } from './read-command-line.ts';
 import { readState, type Unreported } from './read-state.ts';
 import type { ClusterState } from './state.ts';
 import { revisionToCompact } from './revision-to-compact.ts';
-import { watchMember } from './watch.ts';
+import { watchMember, withoutFalseRestarts } from './watch.ts';
 
 const unreported: Unreported = {
   oldEntriesUpTo: 'unknown',
@@ -144,11 +144,12 @@ export async function readCluster(
       admins.map(({ admin }, index) => (state.members[index]?.id ? admin : undefined)),
       clusterId,
     );
+    const watched = withoutFalseRestarts(seen, first.members, state.members);
     const judged = state.members.map((member, index) => {
       const { hash } = (isComparable && hashes[index]) || {};
       const { id: listedId, isLearner = false } = all[index]?.info ?? {};
       return {
-        ...seen[index],
+        ...watched[index],
         ...member,
         ...(member.id === undefined && { isLearner }),
         ...(forgotten.includes(member.id ?? '') && { isLearner: true, isForgotten: true }),

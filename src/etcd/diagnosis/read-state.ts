@@ -151,6 +151,7 @@ async function ask(target: StateTarget, unreported: Unreported): Promise<Asked> 
         id,
         version: status.version,
         isLeader: leader === id,
+        ...(leader === id && { leadsTerm: status.raftTerm }),
         isLearner,
         raftIndex,
         dbSizeBytes,

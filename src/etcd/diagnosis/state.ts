@@ -33,6 +33,8 @@ const memberState = z.object({
   /** The URL that it announces to clients, if it answers at another one, and its certificate is not for this one. */
   refusedAt: z.string().optional(),
   isLeader: z.boolean().optional(),
+  /** The Raft term in which it leads. */
+  leadsTerm: z.number().optional(),
   isLearner: z.boolean(),
   /** Whether the member list calls this learner a voter. */
   isForgotten: z.boolean().optional(),

@@ -72,6 +72,22 @@ export async function watchMember(
   };
 }
 
+/**
+ * Without metrics, a refused connection counts as a restart. A leader that seems to restart and keeps its term shows that
+ * the way to the members refused instead, for example a tunnel.
+ */
+export function withoutFalseRestarts(
+  seen: readonly Partial<MemberState>[],
+  before: readonly Pick<MemberState, 'leadsTerm'>[],
+  after: readonly Pick<MemberState, 'leadsTerm'>[],
+): readonly Partial<MemberState>[] {
+  const isRefuted = before.some(
+    ({ leadsTerm }, index) =>
+      leadsTerm && leadsTerm === after[index]?.leadsTerm && seen[index]?.hasRestarted,
+  );
+  return isRefuted ? seen.map(({ hasRestarted: _, ...rest }) => rest) : seen;
+}
+
 function toldBy({ metrics, clockAheadMs }: Reading): Partial<MemberState> {
   const compactedAt = metrics['etcd_debugging_mvcc_db_compaction_last'];
   const compactedRevision = metrics['etcd_debugging_mvcc_compact_revision'];

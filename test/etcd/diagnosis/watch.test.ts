@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import { type AddressInfo, createServer as createSocketServer } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { linksBetween, unreachedSince } from '../../../src/etcd/diagnosis/heard-by.ts';
-import { watchMember } from '../../../src/etcd/diagnosis/watch.ts';
+import { watchMember, withoutFalseRestarts } from '../../../src/etcd/diagnosis/watch.ts';
 
 test.for([
   ['nothing changes', [-3600, -3600], [5, 6], false],
@@ -130,4 +130,14 @@ test.each([
   const reaches = ['a', ...followers];
   const found = linksBetween({ atMs: 0, metrics: {} }, { atMs: 31_000, metrics }, reaches);
   expect(found).toEqual({ reaches, ...changed });
+});
+
+test.for([
+  ['the leader seems to restart, and keeps its term', [true, true], 2, [undefined, undefined]],
+  ['the leader restarts, and wins again', [true, true], 3, [true, true]],
+  ['only a follower restarts', [undefined, true], 2, [undefined, true]],
+] as const)('the restarts that count if %s', ([, restarts, leadsTerm, counted]) => {
+  const seen = restarts.map((hasRestarted) => ({ hasRestarted }));
+  const kept = withoutFalseRestarts(seen, [{ leadsTerm: 2 }, {}], [{ leadsTerm }, {}]);
+  expect(kept.map(({ hasRestarted }) => hasRestarted)).toEqual(counted);
 });
