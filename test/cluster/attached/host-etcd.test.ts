@@ -515,6 +515,7 @@ test.for([
   ['true', undefined],
   ['mv "a b" real; ln -s "$PWD/real" "a b"', undefined],
   ['mkdir m1.wal; exec 7<m1.wal', undefined],
+  ['mv "a b/member/snap" ssd; ln -s "$PWD/ssd" "a b/member/snap"', undefined],
   ['cp "$db" new; mv new "$db"', 'was deleted, moved or replaced'],
   ['mv "a b" old; cp -r old "a b"', 'was deleted, moved or replaced'],
   ['mv "a b/member" ssd; ln -s "$PWD/ssd" "a b/member"', undefined],
