@@ -74,18 +74,25 @@ export async function watchMember(
 
 /**
  * Without metrics, a refused connection counts as a restart. A leader that seems to restart and keeps its term shows that
- * the way to the members refused instead, for example a tunnel.
+ * the way to the members refused at that time instead, for example a tunnel.
  */
 export function withoutFalseRestarts(
   seen: readonly Partial<MemberState>[],
   before: readonly Pick<MemberState, 'leadsTerm'>[],
   after: readonly Pick<MemberState, 'leadsTerm'>[],
 ): readonly Partial<MemberState>[] {
-  const isRefuted = before.some(
-    ({ leadsTerm }, index) =>
-      leadsTerm && leadsTerm === after[index]?.leadsTerm && seen[index]?.hasRestarted,
-  );
-  return isRefuted ? seen.map(({ hasRestarted: _, ...rest }) => rest) : seen;
+  const refusedMs = before.flatMap(({ leadsTerm }, index) => {
+    const { hasRestarted, downMs = [] } = seen[index] ?? {};
+    return hasRestarted && leadsTerm && leadsTerm === after[index]?.leadsTerm ? downMs : [];
+  });
+  const isShared = ([fromMs, toMs]: readonly [number, number]): boolean =>
+    refusedMs.some(([sinceMs, untilMs]) => sinceMs <= toMs && fromMs <= untilMs);
+  return seen.map((member) => {
+    // Only a member with metrics at both ends has `blindMs`, and these tell for certain.
+    const { hasRestarted, ...rest } = member;
+    const isGuess = hasRestarted && member.blindMs === undefined;
+    return isGuess && member.downMs?.every(isShared) ? rest : member;
+  });
 }
 
 function toldBy({ metrics, clockAheadMs }: Reading): Partial<MemberState> {

@@ -3,6 +3,7 @@ import { createServer } from 'node:http';
 import { type AddressInfo, createServer as createSocketServer } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { linksBetween, unreachedSince } from '../../../src/etcd/diagnosis/heard-by.ts';
+import type { MemberState } from '../../../src/etcd/diagnosis/state.ts';
 import { watchMember, withoutFalseRestarts } from '../../../src/etcd/diagnosis/watch.ts';
 
 test.for([
@@ -132,12 +133,24 @@ test.each([
   expect(found).toEqual({ reaches, ...changed });
 });
 
-test.for([
-  ['the leader seems to restart, and keeps its term', [true, true], 2, [undefined, undefined]],
-  ['the leader restarts, and wins again', [true, true], 3, [true, true]],
-  ['only a follower restarts', [undefined, true], 2, [undefined, true]],
-] as const)('the restarts that count if %s', ([, restarts, leadsTerm, counted]) => {
-  const seen = restarts.map((hasRestarted) => ({ hasRestarted }));
+const away = (fromMs: number, more = {}): Partial<MemberState> => ({
+  hasRestarted: true,
+  downMs: [[fromMs, fromMs + 2000]],
+  ...more,
+});
+
+test.for<[string, Partial<MemberState>[], number, (true | undefined)[]]>([
+  [
+    'the leader seems to restart, and keeps its term',
+    [away(0), away(90)],
+    2,
+    [undefined, undefined],
+  ],
+  ['the leader restarts, and wins again', [away(0), away(90)], 3, [true, true]],
+  ['only a follower restarts', [{}, away(90)], 2, [undefined, true]],
+  ['a follower restarts at another time', [away(0), away(9000)], 2, [undefined, true]],
+  ['metrics prove a restart', [away(0), away(90, { blindMs: 0 })], 2, [undefined, true]],
+])('the restarts that count if %s', ([, seen, leadsTerm, counted]) => {
   const kept = withoutFalseRestarts(seen, [{ leadsTerm: 2 }, {}], [{ leadsTerm }, {}]);
   expect(kept.map(({ hasRestarted }) => hasRestarted)).toEqual(counted);
 });
