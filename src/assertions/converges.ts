@@ -63,7 +63,7 @@ function judge(run: RecordedRun): Findings {
   );
   const tell = (last: StateChange): string => {
     if (isStopByOthers(run, last))
-      return `${last.member} was not compared: somebody else stopped it`;
+      return `${last.member} was not compared: it exited without an error, as if somebody else had stopped it`;
     const reason = last.detail === undefined ? '' : `: ${exitReason(last.detail)}`;
     return `${last.member} was down ${left.includes(last) ? 'when the run was stopped' : 'at the end'} (${last.state}${reason})`;
   };

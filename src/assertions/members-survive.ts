@@ -1,8 +1,9 @@
 import { isExternal } from '../facts/external.ts';
+import { isCrash } from '../facts/stops.ts';
 import { versionAt } from '../facts/versions.ts';
 import { listed } from '../lib/listed.ts';
 import type { JournalEventOf } from '../record/journal/events.ts';
-import { eventsOf, outOfMemory, type RecordedRun } from '../record/journal/recorded-run.ts';
+import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { amount } from '../report/format.ts';
 import { atTime, defineCheck, type Findings } from './assertion.ts';
 import { noticedDamage, wasCaused, wasRemoved } from './evidence/caused-exits.ts';
@@ -135,11 +136,6 @@ function withoutCrash(exits: readonly StateChange[], restarts: readonly string[]
         : `${listed(exited)} exited during the run, and drill does not know why`,
   };
 }
-
-/** Lines of etcd and of Go, as JSON or as text. */
-const isCrash = ({ detail = '' }: StateChange): boolean =>
-  detail.endsWith(outOfMemory) ||
-  /"level":"(?:fatal|d?panic)"|\bpanic: |\b(?:fatal error|SIG[A-Z]+): | C \| /.test(detail);
 
 type StateChange = JournalEventOf<'member.state'>;
 

@@ -1,5 +1,5 @@
 import type { JournalEventOf } from '../record/journal/events.ts';
-import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
+import { eventsOf, outOfMemory, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { votersAt } from './cluster.ts';
 import { isExternal } from './external.ts';
 import { upAt } from './quorum-spans.ts';
@@ -39,11 +39,17 @@ const noticedWithinMs = 2000;
 const shutdownMs = (run: RecordedRun): number =>
   3 * (5000 + 2 * Number(eventsOf(run, 'run.started')[0]?.spec['electionMs'] ?? 1000));
 
-/** etcd ends with 0 or SIGTERM only when it is asked to, and drill records its own stops as such. */
-export const isStopByOthers = (
-  run: RecordedRun,
-  { state, detail = '' }: JournalEventOf<'member.state'>,
-): boolean => state === 'exited' && /^exit code (?:0|143)\b/.test(detail) && isExternal(run);
+/** Lines of etcd and of Go, as JSON or as text. */
+export const isCrash = ({ detail = '' }: JournalEventOf<'member.state'>): boolean =>
+  detail.endsWith(outOfMemory) ||
+  /"level":"(?:fatal|d?panic)"|\bpanic: |\b(?:fatal error|SIG[A-Z]+): | C \| /.test(detail);
+
+/** etcd ends with 0 or SIGTERM only when it is asked to, and drill records its own stops as such. A shell may hide a crash behind 0. */
+export const isStopByOthers = (run: RecordedRun, change: JournalEventOf<'member.state'>): boolean =>
+  change.state === 'exited' &&
+  /^exit code (?:0|143)\b/.test(change.detail ?? '') &&
+  !isCrash(change) &&
+  isExternal(run);
 
 /** When such a stop began: etcd turns its clients away and hands over its leadership before it exits. */
 export const stoppingSince = (run: RecordedRun, change: JournalEventOf<'member.state'>): number =>

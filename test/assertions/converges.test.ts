@@ -395,7 +395,7 @@ test.each([
 });
 
 test.for([
-  ['exit code 0: ', 'inconclusive', 'somebody else stopped it'],
+  ['exit code 0: ', 'inconclusive', 'somebody else had stopped it'],
   ['exit code 2: panic: x', 'violated', 'was down at the end'],
 ] as const)(
   'a member of an external cluster that stays down after "%s" is %s',

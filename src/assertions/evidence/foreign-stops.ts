@@ -1,15 +1,15 @@
 import { isExternal } from '../../facts/external.ts';
-import { isStopByOthers, silentSince } from '../../facts/stops.ts';
+import { isCrash, isStopByOthers, silentSince } from '../../facts/stops.ts';
 import { nameList } from '../../lib/listed.ts';
 import type { JournalEventOf } from '../../record/journal/events.ts';
-import { eventsOf, outOfMemory, type RecordedRun } from '../../record/journal/recorded-run.ts';
+import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Verdict, Violation } from '../../record/verdict.ts';
 import { wasCaused } from './caused-exits.ts';
 import { rejoinsWithinMs } from './phase-leader.ts';
 
 /** A static pod does not tell why it exits, and Docker and systemd end a slow stop with SIGKILL. */
-const isUnexplained = ({ detail = '' }: JournalEventOf<'member.state'>): boolean =>
-  detail === 'no log' || (/^exit code 137\b/.test(detail) && !detail.includes(outOfMemory));
+const isUnexplained = (change: JournalEventOf<'member.state'>): boolean =>
+  /^no log$|^exit code 137\b/.test(change.detail ?? '') && !isCrash(change);
 
 /** When members were stopped by somebody else, until they could have rejoined. */
 export function foreignStops(run: RecordedRun) {
@@ -22,8 +22,10 @@ export function foreignStops(run: RecordedRun) {
     )
     .map((stop) => {
       const back = states.find(({ member, t }) => member === stop.member && t > stop.t);
-      const toMs = (back ? loadedAtMs(run, back) : Infinity) + rejoinsWithinMs;
       const isCertain = isStopByOthers(run, stop);
+      // One that may have crashed and stays down excuses nothing that comes later.
+      const downUntilMs = isCertain ? Infinity : stop.t;
+      const toMs = (back ? loadedAtMs(run, back) : downUntilMs) + rejoinsWithinMs;
       return { name: stop.member, isCertain, fromMs: silentSince(run, stop), toMs };
     });
 }

@@ -15,6 +15,8 @@ test.for<[string, (number | undefined)[], string]>([
   ['exit code 143: ', [12_000, 21_000], 'inconclusive'],
   ['no log', [12_000], 'inconclusive'],
   ['no log', [5000], 'violated'],
+  ['exit code 0: panic: x', [12_000], 'violated'],
+  ['exit code 137: panic: x', [12_000], 'violated'],
   ['exit code 137: ', [12_000], 'inconclusive'],
   [`exit code 137: ${outOfMemory}`, [12_000], 'violated'],
   ['exit code 2: panic: ', [19_000], 'violated'],
@@ -105,3 +107,13 @@ test.for([
     ]);
   },
 );
+
+test.for([
+  ['exit code 0: ', Infinity],
+  ['exit code 137: ', 25_000],
+] as const)('a member that stays down after "%s" at 20 s excuses until %d ms', ([detail, toMs]) => {
+  const { events, history } = runOf({
+    events: [{ type: 'member.state', t: 20_000, member: 'm1', state: 'exited', detail }],
+  });
+  expect(foreignStops({ events, history: { ...history, began } })).toMatchObject([{ toMs }]);
+});
