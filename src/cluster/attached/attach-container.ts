@@ -38,15 +38,15 @@ export async function attachContainer(
   const context = { ...attachment, onLost: warnLost(attachment) };
   // Covers unplanned exits too, such as on a full disk.
   undo.defer(`leave ${name} running`, async () => {
-    const { State } = await etcd.inspect().catch(async (error: unknown) => {
+    const now = await etcd.inspect().catch(async (error: unknown) => {
       if (!isGone(error)) throw error;
-      const next = await engine.docker.getContainer(inspected.Name.slice(1)).inspect();
+      // Throws unless there is a new one.
+      await engine.docker.getContainer(inspected.Name.slice(1)).inspect();
       const message = `Somebody replaced the container of ${name} during the run. drill did not follow the new one.`;
       write({ type: 'warning', t: nowMs(), message });
-      return next;
     });
-    if (State.Paused) await unlessDone(etcd.unpause());
-    if (!State.Running && !State.Restarting) await unlessDone(etcd.start());
+    if (now?.State.Paused) await unlessDone(etcd.unpause());
+    if (now && !now.State.Running && !now.State.Restarting) await unlessDone(etcd.start());
     guardian.release(etcd.id);
   });
   await guardian.hold(etcd.id);

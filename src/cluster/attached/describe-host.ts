@@ -11,9 +11,9 @@ const findProcesses = `pgrep -x '${etcdNames}|k3s-server' 2>/dev/null`;
 const folderOf = `{ ${openFiles('/proc/$pid')} | sed -n 's, (deleted)$,,; s,/[^/]*/snap/db$,,p'
 ${openFiles('/proc/$pid')} | sed -n 's,${logFile}$,,p' | sed 's,/[^/]*/wal$,,'; } | grep . | head -n 1`;
 
-/** The database may be behind a link, and have another path. */
-const hasLinkedDatabase =
-  '(for fd in /proc/$pid/fd/*; do [ ! $fd -ef "/proc/$pid/root$data/member/snap/db" ] || exit 0; done; exit 1)';
+/** Prints the real folder of a database that is behind a link, or fails. */
+const printLinkedFolder =
+  '(for fd in /proc/$pid/fd/*; do [ ! $fd -ef "/proc/$pid/root$data/member/snap/db" ] || { echo "linked $(dirname "$(readlink $fd)")"; exit 0; }; done; exit 1)';
 
 /** An etcd in a container may have the same path for its data. */
 const hasHostNetwork = '[ "$(readlink /proc/$pid/ns/net)" = "$(readlink /proc/self/ns/net)" ]';
@@ -42,8 +42,8 @@ for pid in $(${findProcesses}); do
   echo "cwd $(readlink /proc/$pid/cwd)"
   data=$(${folderOf})
   [ -z "$data" ] || echo "folder $data"
-  ${openFiles('/proc/$pid')} | grep -q '/snap/db$' || ${hasLinkedDatabase} || echo 'deleted database'
-  ! ${openFiles('/proc/$pid')} | grep -q '${logFile} (deleted)$' || echo 'deleted log'
+  ${openFiles('/proc/$pid')} | grep -q '/snap/db$' || ${printLinkedFolder} || echo 'deleted database'
+  ! ${openFiles('/proc/$pid')} | grep -q '[.]wal (deleted)$' || echo 'deleted log'
   wal=$(${openFiles('/proc/$pid')} | sed -n 's,${logFile}$,,p' | head -n 1)
   [ -z "$wal" ] || echo "wal $wal"
   ${hasHostNetwork} || echo 'network other'

@@ -37,7 +37,7 @@ set -- $(stat -fc '%a %f %S %b' ${log}/. 2>/dev/null) 0 0 0 0
 ! ${openFiles(folder)} | grep -q '${logFile}[^/ ][^/]*$' || echo moved
 [ ${folder}/root -ef / ] || exit 0
 [ ! -d ${log} -o ! -r ${log} ] || ls ${log} | grep -q '[.]wal$' || echo moved
-${openFiles(folder)} | grep '${logFile}$' | while read -r file; do [ ${folder}/root"$file" -ef ${log}/"\${file##*/}" ] || [ ! -e ${folder}/root"$file" ] || echo moved; done
+${openFiles(folder)} | grep '[.]wal$' | while read -r file; do [ ${folder}/root"$file" -ef ${log}/"\${file##*/}" ] || [ ! -f ${folder}/root"$file" ] || echo moved; done
 for fd in ${folder}/fd/*; do [ ! $fd -ef ${seen(member)}/snap/db ] || exit 0; done; echo moved )`;
 }
 

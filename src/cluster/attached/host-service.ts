@@ -175,8 +175,11 @@ export function mountsOfUnit(properties: readonly string[]): Mount[] {
     ...valuesOf('TemporaryFileSystem').map((value) => value.replace(/:.*/, '')),
     ...(isKept ? [] : valuesOf('RuntimeDirectory').map((name) => `/run/${name}`)),
   ].map((path) => ({ path, lost: `in ${path}, which systemd empties when it stops the unit` }));
-  // `source:destination:options`
-  const bound = valuesOf('BindPaths').flatMap((value) => value.split(':')[1] ?? []);
+  const bound = valuesOf('BindPaths').flatMap((value) => {
+    const [source = '', destination = []] = value.split(':');
+    // systemd may delete the source, too.
+    return /^(?:\/var)?\/run\//.test(source) ? [] : destination;
+  });
   return [...emptied, ...bound.map((path) => ({ path }))];
 }
 

@@ -43,7 +43,7 @@ export async function readRealPaths(
   const run = await besideEtcd(container);
   const resolve = paths.map((path) => `echo "$(readlink -f ${quoted(path)})"; `).join('');
   const printed = await run(
-    `{ ${resolve}${openFiles('.')} | grep -E '(/snap/db|${logFile})( .deleted.)?$' | sort -u; }`,
+    `{ ${resolve}${openFiles('.')} | grep -E '(/snap/db|${logFile})( .deleted.)?$|[.]wal .deleted.$' | sort -u; }`,
   );
   const lines = printed.split('\n');
   const files = lines.slice(paths.length, -1);
@@ -88,8 +88,9 @@ scripts_changed "$words"; echo ,; scripts_in "$words" | forces`;
   return { writtenAtMs, forcedAtMs };
 }
 
+/** A shell without the usual programs does not count. */
 export const hasShell = (container: Docker.Container): Promise<boolean> =>
-  outputOf(container, 'true').then(
+  outputOf(container, 'cat /dev/null').then(
     () => true,
     () => false,
   );

@@ -398,6 +398,7 @@ test.each([
   ['/var/lib/etcd/wal', ['PrivateTmp=yes', 'RuntimeDirectory=etcd'], false],
   ['/tmp/wal', ['PrivateTmp=no', 'RuntimeDirectory='], false],
   ['/tmp/wal', ['PrivateTmp=yes'], true],
+  ['/tmp/wal', ['PrivateTmp=yes', 'BindPaths=/run/etcd:/tmp/wal:rbind'], true],
   ['/tmp/wal', ['PrivateTmp=yes', 'BindPaths=/a:/b:rbind /srv/wal:/tmp/wal:rbind'], false],
   ['/tmp/wal', ['PrivateTmp=yes', 'BindPaths=/tmp/wal:/b:rbind'], true],
   ['/ram/wal', ['TemporaryFileSystem=/opt', 'TemporaryFileSystem=/ram:mode=1777'], true],
@@ -408,6 +409,12 @@ test.each([
   const host = hostWith([...lines, ...properties.map((each) => `property ${each}`)]);
   const [lacks] = (await findHostEtcds(host, 'h')).map((etcd) => lacksOfHost(etcd));
   expect(lacks?.stop).toEqual(isRefused ? expect.stringContaining(wal) : undefined);
+});
+
+test('a unit must not stop if its database is behind a link into a folder that goes', async () => {
+  const lines = ['process etcd', 'folder /var/lib/etcd', 'linked /run/x/s', 'unit etcd.service'];
+  const [etcd] = await findHostEtcds(hostWith([...lines, 'property RuntimeDirectory=x']), 'h');
+  expect(etcd?.lost).toContain('/run/x/s');
 });
 
 test.each([
@@ -524,6 +531,7 @@ test.for([
   ['mv "$wal" "$wal.bak"', 'was deleted, moved or replaced'],
   ['mv "$wal" "${wal%wal}bak"', 'was deleted, moved or replaced'],
   ['mv "$db" "$db.bak"; mv "a b/member/wal" log', 'was deleted, moved or replaced'],
+  ['touch "a b/member/wal/0-9.wal"; mv "$wal" broken.wal', 'was deleted, moved or replaced'],
   ['rm "$wal"', 'was deleted, moved or replaced'],
   ['mv "$wal" .', 'was deleted, moved or replaced'],
   ['mv "a b/member/wal" .', 'was deleted, moved or replaced'],
