@@ -26,8 +26,8 @@ import { quorumStopped } from './evidence/without-quorum.ts';
 /**
  * At the end all voters have the same revision, HashKV, members, alarms, leases and users, by their last
  * `final-state` observations. A voter without one fails the check if the journal says it was down, unless somebody else
- * stopped it. Otherwise the run is inconclusive, and so is one that was stopped before the end. A cluster that accepts no writes at the end fails,
- * too, and so does a member that hangs after random faults.
+ * stopped it. Otherwise the run is inconclusive, and so is one that was stopped before the end.
+ * A cluster that accepts no writes at the end fails, too, and so does a member that hangs after random faults.
  * Hashes taken after different compactions, or by different versions of etcd, cannot be compared.
  *
  * The data of a shared cluster changes all the time, so its members are hashed at an earlier revision.

@@ -11,7 +11,7 @@ import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { amount, count } from '../report/format.ts';
 import { atTime, defineCheck, durationOption, type Findings } from './assertion.ts';
 import { tooLate } from './evidence/stalls.ts';
-import { butStopped, foreignStops } from './evidence/foreign-stops.ts';
+import { butStopped, type ForeignStop, foreignStops } from './evidence/foreign-stops.ts';
 import { defragmentations } from './evidence/defragmentations.ts';
 
 const options = z.strictObject({ within: durationOption, during: z.string() });
@@ -82,7 +82,7 @@ interface Silence {
 function askedDuring(run: RecordedRun, { startMs, endMs }: Step) {
   const found = { requests: 0, unserved: 0, excused: 0, members: new Set<string>() };
   const stops = foreignStops(run);
-  const stopped = new Set<(typeof stops)[number]>();
+  const stopped = new Set<ForeignStop>();
   const rejected: string[] = [];
   for (const operation of run.history.operations()) {
     const { member, invokedMs, returnedMs, outcome } = operation;

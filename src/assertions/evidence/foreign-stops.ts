@@ -11,8 +11,16 @@ import { rejoinsWithinMs } from './phase-leader.ts';
 const isUnexplained = (change: JournalEventOf<'member.state'>): boolean =>
   /^no log$|^exit code 137\b/.test(change.detail ?? '') && !isCrash(change);
 
-/** When members were stopped by somebody else, until they could have rejoined. */
-export function foreignStops(run: RecordedRun) {
+export interface ForeignStop {
+  readonly name: string;
+  /** False if the member may also have crashed. */
+  readonly isCertain: boolean;
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/** When members were, or may have been, stopped by somebody else, until they could have rejoined. */
+export function foreignStops(run: RecordedRun): ForeignStop[] {
   const states = eventsOf(run, 'member.state');
   return states
     .filter(
@@ -38,7 +46,7 @@ function loadedAtMs(run: RecordedRun, start: { member: string; t: number }): num
   return views.find(({ t, reachable }) => t > dueMs && reachable)?.t ?? start.t;
 }
 
-export const butStopped = (stops: ReturnType<typeof foreignStops>): string =>
+export const butStopped = (stops: readonly ForeignStop[]): string =>
   `, but somebody else ${stops.every(({ isCertain }) => isCertain) ? '' : 'may have '}stopped ${nameList(stops)} at that time`;
 
 /** A check that failed only by elections and waits is inconclusive if somebody else had stopped a member at each of them. */

@@ -6,7 +6,7 @@ import {
 import type { JournalEvent } from '../../../src/record/journal/events.ts';
 import { outOfMemory } from '../../../src/record/journal/recorded-run.ts';
 import type { Verdict } from '../../../src/record/verdict.ts';
-import { memberState, runOf } from '../../fixtures/run-builder.ts';
+import { faultEvents, memberState, runOf } from '../../fixtures/run-builder.ts';
 
 const began = { kind: 'shared', startedMs: 0, restoredRevision: 1, state: () => [] } as const;
 
@@ -116,4 +116,21 @@ test.for([
     events: [{ type: 'member.state', t: 20_000, member: 'm1', state: 'exited', detail }],
   });
   expect(foreignStops({ events, history: { ...history, began } })).toMatchObject([{ toMs }]);
+});
+
+test.for([
+  ['disk-full', 0],
+  ['delay', 1],
+] as const)('a static pod that exits during %s counts as %i stops by others', ([name, stops]) => {
+  const fault = faultEvents().map((event) =>
+    event.type === 'fault.injecting' ? { ...event, name, targets: ['m1'] } : event,
+  );
+  const t = (fault.find(({ type }) => type === 'fault.injected')?.t ?? 0) + 1000;
+  const { events, history } = runOf({
+    events: [
+      ...fault,
+      { type: 'member.state', t, member: 'm1', state: 'exited', detail: 'no log' },
+    ],
+  });
+  expect(foreignStops({ events, history: { ...history, began } })).toHaveLength(stops);
 });
