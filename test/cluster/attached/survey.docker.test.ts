@@ -11,9 +11,10 @@ import { resolveEtcdImage } from '../../../src/docker/images/resolve-etcd-image.
 import { docker } from '../../fixtures/docker/docker.ts';
 import { temporaryFolder, written } from '../../fixtures/snapshots.ts';
 
+const announce = <T>(_: string, task: () => Promise<T>) => task();
+
 test('reads the settings of a container from its configuration file', async () => {
   using folder = temporaryFolder();
-  const announce = <T>(_: string, task: () => Promise<T>) => task();
   const engine = await connectEngine({ env: process.env });
   const { reference } = await resolveEtcdImage({ engine, announce });
   const command = ['etcd', '--config-file=etcd.yml'];
@@ -40,9 +41,8 @@ test('reads the settings of a container from its configuration file', async () =
   }
 });
 
-/** Surveys a container whose script ends with this line. A shell called etcd stands in for it. */
+/** Starts a container whose script ends with this line. A shell called etcd stands in for it. */
 async function startedBy(line: string, before = '', mounts: readonly string[] = []) {
-  const announce = <T>(_: string, task: () => Promise<T>) => task();
   const image = await ensureToolbox({
     engine: await connectEngine({ env: process.env }),
     announce,
@@ -60,17 +60,17 @@ async function startedBy(line: string, before = '', mounts: readonly string[] = 
     ...mounts,
     ...start,
   ]);
-  try {
-    await docker(['exec', container, 'sh', '-c', 'until [ -e /tmp/ready ]; do sleep 0.1; done']);
-    const info = { id: '1', isLearner: false, peerUrls: ['http://10.0.0.1:2380'] };
-    const listed = [info, info, info];
-    const member = { name: 'm1', container, info, listed } as unknown as IdentifiedMember;
-    const place = { target: { member: 'm1', address: '' }, container };
-    await using machine = await machineOf(place, member.info);
-    return { members: await survey([member], announce), machine };
-  } finally {
-    await docker(['rm', '--force', '--volumes', container]);
-  }
+  await using stack = new AsyncDisposableStack();
+  stack.defer(async () => void (await docker(['rm', '--force', '--volumes', container])));
+  await docker(['exec', container, 'sh', '-c', 'until [ -e /tmp/ready ]; do sleep 0.1; done']);
+  const info = { id: '1', isLearner: false, peerUrls: ['http://10.0.0.1:2380'] };
+  const listed = [info, info, info];
+  const member = { name: 'm1', container, info, listed } as unknown as IdentifiedMember;
+  const place = { target: { member: 'm1', address: '' }, container };
+  return Object.assign(stack.move(), {
+    survey: () => survey([member], announce),
+    machine: () => machineOf(place, member.info),
+  });
 }
 
 const nobody = 'setpriv --reuid=65534 --regid=65534 --clear-groups';
@@ -80,7 +80,9 @@ test.for([
   `ETCD_ELECTION_TIMEOUT=5000 ETCD_FORCE_NEW_CLUSTER=true ${nobody} ./etcd -c "$wait"; :`,
   'echo "{ election-timeout: 5000, force-new-cluster: true }" >c.yml; exec ./etcd -c "$wait" --config-file c.yml',
 ])('reads the settings that a script gives to etcd: %s', async (line) => {
-  const { members, machine } = await startedBy(line);
+  await using started = await startedBy(line);
+  const members = await started.survey();
+  await using machine = await started.machine();
   expect(specOf(members)).toMatchObject({ electionMs: 5000 });
   expect(members[0]?.lacks.stop).toContain('--force-new-cluster');
   expect(machine?.settings).toEqual({ 'election-timeout': '5000', 'force-new-cluster': 'true' });
@@ -97,7 +99,9 @@ test.concurrent.for([
   const line = `install -D /dev/null ${db}; exec ./etcd -c "$wait" --data-dir=${folder} 9<${db}`;
   // As in BusyBox.
   const oneLink = `echo '[ $# = 1 ] || [ $1 = -f ] && /bin/readlink "$@"' | install -D /dev/stdin /usr/local/bin/readlink && `;
-  const { members, machine } = await startedBy(line, oneLink, mounts);
+  await using started = await startedBy(line, oneLink, mounts);
+  const members = await started.survey();
+  await using machine = await started.machine();
   expect(members[0]?.lacks.stop).toEqual(why && expect.stringContaining(why));
   expect(machine?.lost).toEqual(members[0]?.lacks.stop);
 });
@@ -110,7 +114,8 @@ test.concurrent.for([
   [['--rm'], undefined, 'docker run --rm'],
   [['--rm', '--volume=/data'], undefined, 'docker run --rm'],
 ] as const)('data that only a container with %j has', async ([flags, hasNoVolume, lost]) => {
-  const { machine } = await startedBy(inData, '', flags);
+  await using started = await startedBy(inData, '', flags);
+  await using machine = await started.machine();
   expect(machine?.hasNoVolume).toBe(hasNoVolume);
   expect(machine?.lost).toEqual(lost && expect.stringContaining(lost));
 });
@@ -121,13 +126,14 @@ test.concurrent.for([
   ['/certs', 'from it', 'docker run --rm'],
 ] as const)('data beside a container that holds %s, mounted %s', async ([held, how, lost]) => {
   const engine = await connectEngine({ env: process.env });
-  const image = await ensureToolbox({ engine, announce: (_, task) => task() });
+  const image = await ensureToolbox({ engine, announce });
   const holder = await docker(['create', `--volume=${held}`, image, 'true']);
   try {
     const name = await docker(['inspect', '--format={{(index .Mounts 0).Name}}', holder]);
     const mount = how === 'by name' ? `--volume=${name}:/data` : `--volumes-from=${holder}:rw`;
     const own = held === '/data' ? [] : ['--volume=/data'];
-    const { machine } = await startedBy(inData, '', ['--rm', mount, ...own]);
+    await using started = await startedBy(inData, '', ['--rm', mount, ...own]);
+    await using machine = await started.machine();
     expect(machine?.lost).toEqual(lost && expect.stringContaining(lost));
   } finally {
     await docker(['rm', '--volumes', holder]);
@@ -143,7 +149,8 @@ test.concurrent.for([
 ])('refuses to restart a member whose data went by `%s`', async (change) => {
   const db = '/data/member/snap/db';
   const line = `install -D /dev/null ${db}; exec 9<${db}; ${change}; exec ./etcd -c "$wait" --data-dir=/data`;
-  const { members } = await startedBy(line);
+  await using started = await startedBy(line);
+  const members = await started.survey();
   expect(members[0]?.lacks.stop).toContain('was deleted, moved or replaced');
 });
 
@@ -158,7 +165,7 @@ test.concurrent.for([
   'sees through the engine what `%s` leaves, unless a shell stays',
   async ([change, lost]) => {
     const engine = await connectEngine({ env: process.env });
-    const image = await ensureToolbox({ engine, announce: (_, task) => task() });
+    const image = await ensureToolbox({ engine, announce });
     const start = ['--volume=/data', '--env=ETCD_DATA_DIR=/data', '--entrypoint=sh', image];
     const container = await docker(['run', '--detach', ...start, '-c', 'sleep 600; :']);
     try {
@@ -180,7 +187,9 @@ test.concurrent.for([
 );
 
 test('says that the settings are unknown if it finds no etcd process', async () => {
-  const { members, machine } = await startedBy('eval "$wait"');
+  await using started = await startedBy('eval "$wait"');
+  const members = await started.survey();
+  await using machine = await started.machine();
   expect(machine).toBeUndefined();
   expect(members[0]?.warning).toContain('cannot read the settings of etcd');
 });
@@ -193,7 +202,11 @@ test.concurrent.for([
   ['exec start.sh', '--force-new-cluster', true],
 ] as const)('the script of `%s` gets %s after the start', async ([start, flag, isRefused]) => {
   const edit = `sleep 7; echo 'exec etcd ${flag}' >start.sh; install start.sh /usr/bin`;
-  const { members } = await startedBy(`${edit}; exec ./etcd -c "$wait"`, `true || { ${start}; }; `);
+  await using started = await startedBy(
+    `${edit}; exec ./etcd -c "$wait"`,
+    `true || { ${start}; }; `,
+  );
+  const members = await started.survey();
   expect(members[0]?.warning).toContain('The start script of');
   expect(members[0]?.lacks.stop).toEqual(
     isRefused ? expect.stringContaining('its next start has') : undefined,
@@ -205,7 +218,7 @@ test.concurrent.for([
   ['shop', false],
 ] as const)('a container whose script starts %s is a member: %s', async ([program, isMember]) => {
   const engine = await connectEngine({ env: process.env });
-  const image = await ensureToolbox({ engine, announce: (_, task) => task() });
+  const image = await ensureToolbox({ engine, announce });
   const label = `test=${program}-${process.pid}`;
   const script = `cp /bin/sh /usr/bin/${program}; ${program} -c 'touch /ready; sleep 600; :'`;
   const start = [`--env=SCRIPT=${script}`, '--entrypoint=sh', image, '-c', 'printenv SCRIPT | sh'];
@@ -221,7 +234,6 @@ test.concurrent.for([
 });
 
 test('a member that is gone does not cut short the probes of the others, which would be left behind', async () => {
-  const announce = <T>(_: string, task: () => Promise<T>) => task();
   const image = await ensureToolbox({
     engine: await connectEngine({ env: process.env }),
     announce,
