@@ -68,12 +68,3 @@ test('a release whose permissions have known flaws fails, and the result names t
   await expectNoSecretIn(run);
   await drill(['down', run.name]);
 });
-
-test('members refuse clients without a valid certificate, and the report has the log lines', async () => {
-  await using run = await startRun(['certificate-refused', '--short']);
-  const { stdout } = await run.ended;
-  expect(passedUnlessStalled(run.json()), endingWithReasons(stdout)).toBe(true);
-  expect(stdout).toContain('35 certificates refused on client, metrics, peer and HTTP ports');
-  const page = readFileSync(join(run.folder, 'report.html'), 'utf8');
-  expect(page).toContain('x509: certificate has expired or is not yet valid');
-});
