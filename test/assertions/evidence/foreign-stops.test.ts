@@ -75,6 +75,7 @@ test.for([
     const view = { type: 'view', member: 'm1', leader: null, term: 2 } as const;
     const { events, history } = runOf({
       events: [
+        { ...view, t: 0, reachable: true },
         { ...view, t: 10_000, reachable: false },
         { type: 'member.state', t: 20_000, member: 'm1', state: 'exited', detail: 'exit code 0: ' },
         memberState('m1', 'running', 21_000),
