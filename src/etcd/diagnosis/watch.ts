@@ -73,8 +73,8 @@ export async function watchMember(
 }
 
 /**
- * Without metrics, a refused connection counts as a restart. A leader that seems to restart and keeps its term shows that
- * the way to the members refused at that time instead, for example a tunnel.
+ * A refused connection counts as a restart. If the leader refused one and kept its term, the way to the members was down
+ * instead, for example a tunnel. Removes these times from all members.
  */
 export function withoutFalseRestarts(
   seen: readonly Partial<MemberState>[],
@@ -82,16 +82,19 @@ export function withoutFalseRestarts(
   after: readonly Pick<MemberState, 'leadsTerm'>[],
 ): readonly Partial<MemberState>[] {
   const refusedMs = before.flatMap(({ leadsTerm }, index) => {
-    const { hasRestarted, downMs = [] } = seen[index] ?? {};
-    return hasRestarted && leadsTerm && leadsTerm === after[index]?.leadsTerm ? downMs : [];
+    const { starts = 0, downMs = [] } = seen[index] ?? {};
+    return starts > 0 && leadsTerm && leadsTerm === after[index]?.leadsTerm ? downMs : [];
   });
-  const isShared = ([fromMs, toMs]: readonly [number, number]): boolean =>
-    refusedMs.some(([sinceMs, untilMs]) => sinceMs <= toMs && fromMs <= untilMs);
+  const isOwn = ([fromMs, toMs]: readonly [number, number]): boolean =>
+    refusedMs.every(([sinceMs, untilMs]) => toMs < sinceMs || untilMs < fromMs);
   return seen.map((member) => {
+    const { hasRestarted, starts: counted = 0, downMs: all = [], ...rest } = member;
+    const downMs = all.filter(isOwn);
+    if (downMs.length === all.length) return member;
+    const starts = Math.max(0, counted - (all.length - downMs.length));
     // Only a member with metrics at both ends has `blindMs`, and these tell for certain.
-    const { hasRestarted, ...rest } = member;
-    const isGuess = hasRestarted && member.blindMs === undefined;
-    return isGuess && member.downMs?.every(isShared) ? rest : member;
+    const isKept = hasRestarted !== undefined && (starts > 0 || member.blindMs !== undefined);
+    return { ...rest, starts, downMs, ...(isKept && { hasRestarted }) };
   });
 }
 

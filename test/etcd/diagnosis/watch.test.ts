@@ -135,6 +135,7 @@ test.each([
 
 const away = (fromMs: number, more = {}): Partial<MemberState> => ({
   hasRestarted: true,
+  starts: 1,
   downMs: [[fromMs, fromMs + 2000]],
   ...more,
 });
@@ -153,4 +154,12 @@ test.for<[string, Partial<MemberState>[], number, (true | undefined)[]]>([
 ])('the restarts that count if %s', ([, seen, leadsTerm, counted]) => {
   const kept = withoutFalseRestarts(seen, [{ leadsTerm: 2 }, {}], [{ leadsTerm }, {}]);
   expect(kept.map(({ hasRestarted }) => hasRestarted)).toEqual(counted);
+});
+
+test.for([{}, { blindMs: 0 }])('a drop of the tunnel is no second restart, with %j', (metrics) => {
+  const leader = away(0, 'blindMs' in metrics && { ...metrics, hasRestarted: false });
+  const downMs = [away(90), away(9000)].flatMap((each) => each.downMs ?? []);
+  const seen = [leader, away(0, { ...metrics, starts: 2, downMs })];
+  const leads = [{ leadsTerm: 2 }, {}];
+  expect(withoutFalseRestarts(seen, leads, leads)[1]).toEqual(away(9000, metrics));
 });
