@@ -44,10 +44,14 @@ export const writesRefused: Exercise = {
         written.set(key, { value, atMs: nowMs() });
         continue;
       }
+      if (!outcome.error.message.includes('space exceeded'))
+        throw new Error(`the database could not be filled: ${outcome.error.message}`);
       // etcd may execute the write that crosses the quota.
-      written.delete(key);
-      if (outcome.error.message.includes('space exceeded')) break;
-      throw new Error(`the database could not be filled: ${outcome.error.message}`);
+      const read = await client.perform({ kind: 'range', key }, { deadlineMs: 10_000 });
+      if (read.status !== 'ok') throw new Error(`${key} could not be read: ${read.error.message}`);
+      if (read.result.kind === 'range' && read.result.kvs[0]?.value === value)
+        written.set(key, { value, atMs: nowMs() });
+      break;
     }
     // A compaction may keep recent history, but must free half of the space.
     const revision = revisions[Math.floor(revisions.length / 2)];
@@ -107,6 +111,11 @@ export const writesRefused: Exercise = {
     {
       title: 'Delete the oldest orders',
       commands: `etcdctl del orders/ --prefix\n${reclaimSpace}`,
+      losesData: true,
+    },
+    {
+      title: 'Delete the oldest session',
+      commands: `etcdctl del "$(etcdctl get sessions/ --prefix --keys-only --sort-by=MODIFY --limit 1 | head -n 1)"\n${reclaimSpace}`,
       losesData: true,
     },
     { title: 'Only raise the quota', commands: raiseQuota },
