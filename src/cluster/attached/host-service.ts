@@ -170,18 +170,23 @@ export function mountsOfUnit(properties: readonly string[]): Mount[] {
     );
   const isPrivate = valuesOf('PrivateTmp').some((value) => value !== 'no');
   const isKept = valuesOf('RuntimeDirectoryPreserve').includes('yes');
+  const runtime = isKept ? [] : valuesOf('RuntimeDirectory').map((name) => `/run/${name}`);
   const emptied = [
     ...(isPrivate ? ['/tmp', '/var/tmp'] : []),
     ...valuesOf('TemporaryFileSystem').map((value) => value.replace(/:.*/, '')),
-    ...(isKept ? [] : valuesOf('RuntimeDirectory').map((name) => `/run/${name}`)),
-  ].map((path) => ({ path, lost: `in ${path}, which systemd empties when it stops the unit` }));
-  const bound = valuesOf('BindPaths').flatMap((value) => {
-    const [source = '', destination = []] = value.split(':');
-    // systemd may delete the source, too.
-    return /^(?:\/var)?\/run\//.test(source) ? [] : destination;
+    ...runtime,
+  ].map((path) => ({ path, lost: emptiedIn(path) }));
+  const bound = valuesOf('BindPaths').map((value) => {
+    const [source = '', path = source] = value.replace(/^-/, '').split(':');
+    const real = `${source.replace(/^\/var\/run\//, '/run/')}/`;
+    const deleted = runtime.find((folder) => real.startsWith(`${folder}/`));
+    return { path, ...(deleted && { lost: emptiedIn(deleted) }) };
   });
-  return [...emptied, ...bound.map((path) => ({ path }))];
+  return [...emptied, ...bound];
 }
+
+const emptiedIn = (path: string): string =>
+  `in ${path}, which systemd empties when it stops the unit`;
 
 /** Succeeds if a kubelet runs: by itself, behind a shell, or inside k3s or MicroK8s. */
 export const findKubelet = `pgrep -f '^(([^ ]*/)?(ba|da)?sh )?([^ ]*/)?(kubel(et|ite)(-v?[0-9][^ /]*)?|k3s[- ](server|agent))( |$)' >/dev/null`;
