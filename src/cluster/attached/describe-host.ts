@@ -13,7 +13,7 @@ ${openFiles('/proc/$pid')} | sed -n 's,${logFile}$,,p' | sed 's,/[^/]*/wal$,,'; 
 
 /** Prints the real folder of a database that is behind a link, or fails. */
 const printLinkedFolder =
-  '(for fd in /proc/$pid/fd/*; do [ ! $fd -ef "/proc/$pid/root$data/member/snap/db" ] || { echo "linked $(dirname "$(readlink $fd)")"; exit 0; }; done; exit 1)';
+  '(for fd in /proc/$pid/fd/*; do [ ! $fd -ef "/proc/$pid/root$data/member/snap/db" ] || { echo "database $(dirname "$(readlink $fd)")"; exit 0; }; done; exit 1)';
 
 /** An etcd in a container may have the same path for its data. */
 const hasHostNetwork = '[ "$(readlink /proc/$pid/ns/net)" = "$(readlink /proc/self/ns/net)" ]';
@@ -42,7 +42,7 @@ for pid in $(${findProcesses}); do
   echo "cwd $(readlink /proc/$pid/cwd)"
   data=$(${folderOf})
   [ -z "$data" ] || echo "folder $data"
-  ${openFiles('/proc/$pid')} | grep -q '/snap/db$' || ${printLinkedFolder} || echo 'deleted database'
+  ${openFiles('/proc/$pid')} | sed -n 's,^\\(.*/snap\\)/db$,database \\1,p' | grep . || ${printLinkedFolder} || echo 'deleted database'
   ! ${openFiles('/proc/$pid')} | grep -q '[.]wal (deleted)$' || echo 'deleted log'
   wal=$(${openFiles('/proc/$pid')} | sed -n 's,${logFile}$,,p' | head -n 1)
   [ -z "$wal" ] || echo "wal $wal"

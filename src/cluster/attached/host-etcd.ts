@@ -119,7 +119,7 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
       const lost = isGone
         ? deletedFiles
         : whyDataIsLost(
-            [folder, ...process('wal'), ...process('linked')],
+            [folder, ...process('wal'), ...process('database')],
             unit === undefined
               ? pods.flatMap(({ text }) => mountsOfPod(text))
               : mountsOfUnit(process('property')),

@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { realpathSync, writeFileSync } from 'node:fs';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { controls, pidOf } from '../../../src/cluster/attached/describe-host.ts';
+import { describeHost, controls, pidOf } from '../../../src/cluster/attached/describe-host.ts';
 import { clientFilesOf, etcdOf, findHostEtcds } from '../../../src/cluster/attached/host-etcd.ts';
 import { replacedProgram } from '../../../src/cluster/attached/replaced-program.ts';
 import {
@@ -414,8 +414,16 @@ test.each([
   expect(lacks?.stop).toEqual(isRefused ? expect.stringContaining(wal) : undefined);
 });
 
+test.for(['run/snap', 'run/other'])('tells that the database is in %s, behind a link', (real) => {
+  using folder = temporaryFolder();
+  const script = `mkdir -p ${real} d/member/wal; ln -s "$PWD/${real}" d/member/snap
+exec 8>d/member/wal/0-0.wal 9>d/member/snap/db; pgrep() { echo $$; }; systemctl() { :; }; ${describeHost}`;
+  const { stdout } = spawnSync('sh', ['-c', script], { cwd: folder.path, encoding: 'utf8' });
+  expect(stdout).toContain(`\ndatabase ${realpathSync(folder.path)}/${real}\n`);
+});
+
 test('a unit must not stop if its database is behind a link into a folder that goes', async () => {
-  const lines = ['process etcd', 'folder /var/lib/etcd', 'linked /run/x/s', 'unit etcd.service'];
+  const lines = ['process etcd', 'folder /var/lib/etcd', 'database /run/x/s', 'unit etcd.service'];
   const [etcd] = await findHostEtcds(hostWith([...lines, 'property RuntimeDirectory=x']), 'h');
   expect(etcd?.lost).toContain('/run/x/s');
 });
