@@ -78,7 +78,9 @@ function judge(
     gaps.push(
       `A fault of ${formatDuration(requiredMs)} was enough for this check, which shows nothing. Give durations a unit, for example "5s": numbers alone are milliseconds`,
     );
-  const short = shortest < usualMs ? ` (usually ${formatDuration(usualMs)})` : '';
+  const isCutShort = requiredMs < faultLasted && faultLasted !== usualMs;
+  const usually = isCutShort ? faultLasted : usualMs;
+  const short = shortest < usually ? ` (usually ${formatDuration(usually)})` : '';
   const active =
     windows.length === 1 ? 'Fault active for' : `${windows.length} faults active for at least`;
   const isMomentary = eventsOf(run, 'fault.injecting').every(({ momentary }) => momentary);

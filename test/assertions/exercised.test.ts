@@ -127,6 +127,11 @@ test('does not call a long fault short because less was asked for', () => {
   expect(judge(run).summary).toBe('Fault active for 10 s, 500 writes acknowledged meanwhile');
 });
 
+test('names the time that a scenario usually requires, if its parameter `hold` is less', () => {
+  const run = runOf({ events, operations: writes(500), parameters: { hold: 5000 } });
+  expect(exercised({ faultLasted: '30s' }).judge(run).summary).toContain('10 s (usually 30 s)');
+});
+
 test('passes with a shorter `--hold`, and reports it', () => {
   const short = faultEvents({ cut, healingMs: 15_000 });
   const run = runOf({ events: short, operations: writes(500), parameters: { hold: 5000 } });
