@@ -7,7 +7,7 @@ import { finished } from 'node:stream/promises';
 import type Docker from 'dockerode';
 import type { JournalEvent } from '../record/journal/events.ts';
 import { patientTimers } from '../lib/wait.ts';
-import { parseLogLine } from './parse-log.ts';
+import { parseLogLine, signalled } from './parse-log.ts';
 import pTimeout from 'p-timeout';
 
 /** Maximum number of warnings per member in the journal; the log file has all of them. */
@@ -71,6 +71,8 @@ export function openMemberLog(
     const { level, message, electedAtTerm } = parseLogLine(line);
     if (electedAtTerm !== undefined)
       write({ type: 'elected', t: nowMs(), member, term: electedAtTerm });
+    // etcd has outlived an earlier fatal line, so that was of another program in its container.
+    if (signalled.test(message)) fatal = undefined;
     if (level === 'fatal') fatal ??= line;
     if (level === 'info') return;
     journaled += 1;

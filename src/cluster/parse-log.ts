@@ -6,6 +6,9 @@ export interface LogLine {
   readonly electedAtTerm?: number;
 }
 
+/** What etcd logs when it is asked to stop. */
+export const signalled = /\breceived (?:\w+ )?signal[;,] shutting down/;
+
 /** Parses JSON (etcd 3.4 and later) or capnslog (3.3). */
 export function parseLogLine(line: string): LogLine {
   const { level, message } = line.startsWith('{') ? parseJson(line) : parseCapnslog(line);

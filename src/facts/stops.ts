@@ -42,7 +42,9 @@ const shutdownMs = (run: RecordedRun): number =>
 /** Lines of etcd and of Go, as JSON or as text. */
 export const isCrash = ({ detail = '' }: JournalEventOf<'member.state'>): boolean =>
   detail.endsWith(outOfMemory) ||
-  /"level":"(?:fatal|d?panic)"|\bpanic: |\b(?:fatal error|SIG[A-Z]+): | C \| /.test(detail);
+  /"level":"(?:fatal|d?panic)"|\bpanic: |\b(?:fatal error|SIG(?:ABRT|BUS|FPE|ILL|SEGV)): | C \| /.test(
+    detail,
+  );
 
 /** etcd ends with 0 or SIGTERM only when it is asked to, and drill records its own stops as such. A shell may hide a crash behind 0. */
 export const isStopByOthers = (run: RecordedRun, change: JournalEventOf<'member.state'>): boolean =>

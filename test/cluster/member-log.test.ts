@@ -29,3 +29,18 @@ test('the excerpt has no lines of an earlier start', async () => {
   }
   expect(log.excerpt()).toEqual(['failed to verify flags']);
 });
+
+const [fatal, asked] = ['panic: x', '{"level":"info","msg":"received signal; shutting down"}'];
+
+test.for([
+  [[fatal, asked, 'closed'], 'closed'],
+  [[asked, fatal, 'closed'], fatal],
+] as const)('the last words in %j are "%s"', async ([lines, last]) => {
+  const log = openMemberLog('m1', undefined, () => 0, () => undefined); // oxfmt-ignore
+  await log.follow(async (stdout) => {
+    const output = new PassThrough().end(`${lines.join('\n')}\n`);
+    output.pipe(stdout, { end: false });
+    return output;
+  });
+  expect(await log.lastWords()).toBe(last);
+});

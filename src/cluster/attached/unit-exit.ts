@@ -1,6 +1,6 @@
 import { outOfMemory } from '../../record/journal/recorded-run.ts';
 import { withoutTrace } from '../member-log.ts';
-import { parseLogLine } from '../parse-log.ts';
+import { parseLogLine, signalled } from '../parse-log.ts';
 
 /** `systemctl show` forgets the exit code when it restarts a unit, so it is read from the journal. */
 const failed = /^\S+: [Mm]ain process exited, code=(exited|killed|dumped), status=(\d+)/;
@@ -8,7 +8,6 @@ const stopped = /^\S+: (?:Deactivated successfully|Succeeded)\.$|^Stopped /;
 const started = /^Start(?:ing|ed) /;
 const starved = /^\S+: Failed with result 'oom-kill'/;
 const revived = /^\S+: Scheduled restart job/;
-const signalled = /\breceived (?:\w+ )?signal[;,] shutting down/;
 /** etcd 3.4 writes to the journal without a level. */
 const full = /no space left/i;
 

@@ -16,6 +16,8 @@ test.for<[string, (number | undefined)[], string]>([
   ['no log', [12_000], 'inconclusive'],
   ['no log', [5000], 'violated'],
   ['exit code 0: panic: x', [12_000], 'violated'],
+  ['exit code 0: SIGSEGV: segmentation violation', [12_000], 'violated'],
+  ['exit code 0: Handled SIGTERM: etcd has stopped', [12_000], 'inconclusive'],
   ['exit code 137: panic: x', [12_000], 'violated'],
   ['exit code 137: ', [12_000], 'inconclusive'],
   [`exit code 137: ${outOfMemory}`, [12_000], 'violated'],
