@@ -58,6 +58,7 @@ test.for([
     const { events, history } = runOf({
       events: [
         { ...view, t: 10_000, reachable: false },
+        { ...view, t: 12_000, member: 'm2', reachable: true },
         { ...view, t, reachable: true },
         { type: 'member.state', t: 20_000, member: 'm1', state: 'exited', detail: 'exit code 0: ' },
       ],
