@@ -31,7 +31,9 @@ export async function findData(
   );
   if (real?.lostLog || (real?.faults.includes('moved') && !invocation.isGuess))
     return { lost: deletedFiles };
-  const folders = [folder, settingOf(invocation, 'wal-dir') || folder];
+  const log = settingOf(invocation, 'wal-dir') || `${folder}/member/wal`;
+  // A part of the folder may have a mount of its own.
+  const folders = [folder, log, `${folder}/member/snap`];
   const lost =
     whyEmptied(info, folders, unheld) ??
     (real && whyEmptied(info, real.folders, unheld, real.links)) ??

@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { finished } from 'node:stream/promises';
@@ -49,7 +50,10 @@ export async function readRealPaths(
   const files = lines.slice(paths.length, -1);
   if (files.length === 0) return undefined;
   return {
-    folders: files.map((file) => file.replace(/\/[^/]*\/snap\/db[^/]*$|\/[^/]*\.wal[^/]*$/, '')),
+    folders: [
+      ...files.flatMap((file) => /^(.*)\/member\/snap\/db/.exec(file)?.[1] ?? []),
+      ...files.map((file) => posix.dirname(file)),
+    ],
     lostLog: files.some((file) => file.endsWith('.wal (deleted)')),
     faults: await run(printFileFaults('.', invocation)),
     links: new Map(paths.map((path, index) => [path, lines[index] || path])),

@@ -92,6 +92,7 @@ test.for([
 test.concurrent.for([
   ['/sbin/e', ['--tmpfs=/usr/sbin'], '/usr/sbin/e is on a tmpfs'],
   ['/usr/sbin/e', ['--tmpfs=/sbin'], '/usr/sbin/e is on a tmpfs'],
+  ['/d', ['--volume=/d', '--tmpfs=/d/member/snap'], '/d/member/snap is on a tmpfs'],
   ['default.etcd', [], '/tmp/default.etcd is on a tmpfs'],
   ['/sbin/e', ['--tmpfs=/usr/sbin', '--volume=/sbin/e'], undefined],
 ] as const)('follows links and `cd` to the data in %s, with %j', async ([folder, mounts, why]) => {
