@@ -10,6 +10,8 @@ const spans = z.array(z.object({ fromMs: ms, toMs: ms.optional() }));
 /** A game day, finished or not. Times are milliseconds since it began. */
 export const daySchema = z.object({
   plan: z.string(),
+  /** Tells plans with one name apart: see `planOf`. Days of 0.2 have none. */
+  cluster: z.string().optional(),
   startedAt: z.iso.datetime(),
   drillVersion: z.string(),
   state: z.enum(['running', 'passed', 'failed', 'inconclusive', 'stopped', 'not-started']),

@@ -24,7 +24,7 @@ import { conditionTitle, type Plan, slugOf, stageTitle } from './plan.ts';
 import { removePractice, startPractice } from './practice-cluster.ts';
 import { runStages } from './run-stages.ts';
 import type { Action } from './serve-day.ts';
-import { saveDay, writeReport } from './write-report.ts';
+import { planOf, saveDay, writeReport } from './write-report.ts';
 
 export interface GameDayOptions {
   /** Folder of all game days. */
@@ -47,7 +47,7 @@ export async function runGameDay(
   const sinceMs = performance.now();
   const nowMs = (): number => Math.round(performance.now() - sinceMs);
   const { folder, startedAt } = newFolder(plan, output);
-  const day = newDay(plan, startedAt);
+  const day = newDay(plan, output, startedAt);
   const note = (notice: string): void => {
     day.notices.push(notice);
     print(notice);
@@ -199,21 +199,21 @@ function newFolder({ name }: Plan, output: string): { folder: string; startedAt:
   }
 }
 
-const newDay = ({ name, roles, stages, hypothesis }: Plan, startedAt: string): Day => ({
-  plan: name,
+const newDay = (plan: Plan, output: string, startedAt: string): Day => ({
+  ...planOf(plan, output),
   startedAt,
   drillVersion,
   state: 'running',
   roles: Object.fromEntries(
-    Object.entries(roles).flatMap(([role, who]) => (who === undefined ? [] : [[role, who]])),
+    Object.entries(plan.roles).flatMap(([role, who]) => (who === undefined ? [] : [[role, who]])),
   ),
   notices: [],
-  stages: stages.map((stage) => ({
+  stages: plan.stages.map((stage) => ({
     title: stageTitle(stage),
     state: 'planned',
     ...(stage.expect !== undefined && { expected: stage.expect }),
   })),
-  hypothesis: hypothesis.map((condition) => ({
+  hypothesis: plan.hypothesis.map((condition) => ({
     title: conditionTitle(condition),
     state: 'no data',
     value: 'not asked yet',

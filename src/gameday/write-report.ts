@@ -1,8 +1,9 @@
 import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { messageOf } from '../lib/errors.ts';
 import { checklist, type Day, daySchema } from './day.ts';
 import { renderDay } from './page.ts';
+import type { Plan } from './plan.ts';
 
 export const dayFile = 'gameday.json';
 
@@ -27,15 +28,27 @@ export function writeReport(
   output: string,
   print: (line: string) => void,
 ): void {
-  const previous = savedDays(day.plan, output, print).find(
+  const previous = savedDays(day, output, print).find(
     ({ startedAt, state }) =>
       startedAt < day.startedAt && state !== 'running' && state !== 'not-started',
   );
   saveDay(day, folder, day.endedMs ?? 0, previous);
 }
 
+type PlanOfDay = Pick<Day, 'plan' | 'cluster'>;
+
+/** What a saved day tells about its plan. The path of the cluster file is relative, so that a project can move. */
+export const planOf = ({ name, cluster }: Plan, output: string): PlanOfDay => ({
+  plan: name,
+  cluster: typeof cluster === 'string' ? relative(output, cluster) : '',
+});
+
 /** The days of a plan in `output`, the newest first. Damaged files are reported and skipped. */
-export function savedDays(plan: string, output: string, print: (line: string) => void): Day[] {
+export function savedDays(
+  { plan, cluster }: PlanOfDay,
+  output: string,
+  print: (line: string) => void,
+): Day[] {
   const files = readdirSync(output)
     .filter((name) => name.startsWith('gameday-'))
     .map((name) => join(output, name, dayFile))
@@ -50,6 +63,6 @@ export function savedDays(plan: string, output: string, print: (line: string) =>
     }
   });
   return days
-    .filter((each) => each.plan === plan)
+    .filter((each) => each.plan === plan && (each.cluster ?? cluster) === cluster)
     .toSorted((a, b) => (a.startedAt < b.startedAt ? 1 : -1));
 }

@@ -2,7 +2,8 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { Day } from '../../src/gameday/day.ts';
-import { saveDay, writeReport } from '../../src/gameday/write-report.ts';
+import type { Plan } from '../../src/gameday/plan.ts';
+import { planOf, saveDay, writeReport } from '../../src/gameday/write-report.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
 
 const folder = temporaryFolder();
@@ -68,4 +69,18 @@ test('a day that did not start shows no measurements, and is not compared with',
   });
   expect(unstarted).not.toMatch(/Longest pause of writes|Did not hold/);
   expect(reportOf(day)).toContain('Compared with 2026-12-06');
+});
+
+test.for([
+  ['../eu.yaml', false],
+  ['../us.yaml', true],
+  [undefined, true],
+] as const)('a day on us.yaml is compared with one on %s: %s', ([cluster, isCompared]) => {
+  using output = temporaryFolder();
+  const [earlier, own] = [join(output.path, 'gameday-a'), join(output.path, 'gameday-b')];
+  for (const path of [earlier, own]) mkdirSync(path);
+  saveDay({ ...day, cluster, startedAt: '2026-12-13T10:00:00.000Z' }, earlier, 0);
+  const plan = { name: day.plan, cluster: join(output.path, '../us.yaml') } as Plan;
+  writeReport({ ...day, ...planOf(plan, output.path) }, own, output.path, () => undefined);
+  expect(readFileSync(join(own, 'report.html'), 'utf8').includes('Compared with')).toBe(isCompared);
 });

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { noticesOf } from '../../gameday/find-mistakes.ts';
 import { runGameDay } from '../../gameday/run-game-day.ts';
 import { servePlans } from '../../gameday/serve-plans.ts';
-import { savedDays } from '../../gameday/write-report.ts';
+import { planOf, savedDays } from '../../gameday/write-report.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { command } from '../command.ts';
 import { interruptSignal } from '../interrupt.ts';
@@ -33,8 +33,9 @@ export default command({
         const folder = writableFolder(output);
         await runGameDay(plan, { output: folder, port, listen, notices, interrupt, print });
       },
-      lastStartMs({ name }) {
-        const [last] = savedDays(name, writableFolder(output), print);
+      lastStartMs(plan) {
+        const folder = writableFolder(output);
+        const [last] = savedDays(planOf(plan, folder), folder, print);
         return last && Date.parse(last.startedAt);
       },
       signal: interrupt,
