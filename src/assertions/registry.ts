@@ -88,11 +88,11 @@ export const assertionsFrom = (
     );
   });
 
-/** A check of a scenario may have the name of a built-in one by chance, but not its title and options. */
-export function isBuiltIn({ name, title, options }: Assertion): boolean {
+/** A check of a scenario may have the name of a built-in one by chance, or be a copy of one with another `judge`. */
+export function isBuiltIn({ name, title, options, judge }: Assertion): boolean {
   try {
     const made = makers.get(name)?.(options as never);
-    return made !== undefined && made.title === title;
+    return made !== undefined && made.title === title && String(made.judge) === String(judge);
   } catch {
     return false;
   }
