@@ -104,7 +104,7 @@ test('a check of the scenario does not replace the general one that has its name
 test('tells a built-in check from a custom one with the same name', () => {
   expect([durable(), access()].map(isBuiltIn)).toEqual([true, true]);
   expect(['durable', 'throughput', 'mine'].map(holds).filter(isBuiltIn)).toEqual([]);
-  expect(isBuiltIn({ ...durable(), judge: (run) => durable().judge(run) })).toBe(false);
+  expect(isBuiltIn({ ...durable(), judge: (saved) => durable().judge(saved) })).toBe(false);
 });
 
 test('looks for crashes wherever the host starts members again', () => {
