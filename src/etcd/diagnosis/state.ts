@@ -3,6 +3,7 @@ import { activity } from './activity-schema.ts';
 
 const unknown = z.literal('unknown');
 const texts = z.array(z.string()).readonly();
+const spans = z.array(z.tuple([z.number(), z.number()])).readonly();
 
 const listedMember = z.object({
   id: z.string(),
@@ -69,10 +70,9 @@ const memberState = z.object({
   /** The longest time in which it answered that it has no leader. */
   leaderlessMs: z.number().optional(),
   /** From when to when it did not answer, by a clock that is the same for all members. */
-  downMs: z
-    .array(z.tuple([z.number(), z.number()]))
-    .readonly()
-    .optional(),
+  downMs: spans.optional(),
+  /** Those of these times that count as `starts`. */
+  refusedMs: spans.optional(),
   /** Up to which revision it removed old ones, −1 for never. It remembers that. */
   compactedRevision: z.number().optional(),
   /** The flags, `ETCD_…` variables and settings in the file of etcd, if known; some without their values. */

@@ -80,6 +80,7 @@ function outcomeOf(end: CallEnd): Probe['outcome'] {
 export function outagesIn(probes: readonly Probe[]) {
   const silences = runsOf(probes, ['hung', 'silent']);
   const downs = runsOf(probes, ['hung', 'silent', 'closed', 'lost']);
+  const refused = downs.filter(({ wasClosed, next }) => wasClosed && next);
   const longest = (runs: readonly Run[]): number =>
     Math.max(0, ...runs.map(({ first, last }) => Math.round(last.awakeMs[1] - first.awakeMs[0])));
   // It waited for the answer that follows a silence, too.
@@ -89,13 +90,16 @@ export function outagesIn(probes: readonly Probe[]) {
     silentMs: Math.max(waits(silences), longest(probes.map((one) => ({ first: one, last: one })))),
     hungMs: waits(silences.filter(({ first }) => first.outcome === 'hung' || first === probes[0])),
     leaderlessMs: longest(runsOf(probes, ['leaderless'])),
-    starts: downs.filter(({ wasClosed, next }) => wasClosed && next).length,
-    downMs: downs.map(({ first, last, next = last }): [number, number] => [
-      Math.round(first.askedMs),
-      Math.round(next.endedMs),
-    ]),
+    starts: refused.length,
+    refusedMs: refused.map(spanOf),
+    downMs: downs.map(spanOf),
   } satisfies Partial<MemberState>;
 }
+
+const spanOf = ({ first, last, next = last }: Run): [number, number] => [
+  Math.round(first.askedMs),
+  Math.round(next.endedMs),
+];
 
 interface Run {
   readonly first: Probe;

@@ -81,20 +81,26 @@ export function withoutFalseRestarts(
   before: readonly Pick<MemberState, 'leadsTerm'>[],
   after: readonly Pick<MemberState, 'leadsTerm'>[],
 ): readonly Partial<MemberState>[] {
-  const refusedMs = before.flatMap(({ leadsTerm }, index) => {
-    const { starts = 0, downMs = [] } = seen[index] ?? {};
-    return starts > 0 && leadsTerm && leadsTerm === after[index]?.leadsTerm ? downMs : [];
-  });
-  const isOwn = ([fromMs, toMs]: readonly [number, number]): boolean =>
-    refusedMs.every(([sinceMs, untilMs]) => toMs < sinceMs || untilMs < fromMs);
+  const drops = before.flatMap(({ leadsTerm }, index) =>
+    leadsTerm && leadsTerm === after[index]?.leadsTerm ? (seen[index]?.refusedMs ?? []) : [],
+  );
   return seen.map((member) => {
-    const { hasRestarted, starts: counted = 0, downMs: all = [], ...rest } = member;
-    const downMs = all.filter(isOwn);
-    if (downMs.length === all.length) return member;
-    const starts = Math.max(0, counted - (all.length - downMs.length));
+    const { hasRestarted, refusedMs = [], downMs = [], ...rest } = member;
+    const shared = refusedMs.filter(([fromMs, toMs]) =>
+      drops.some(([sinceMs, untilMs]) => sinceMs <= toMs && fromMs <= untilMs),
+    );
+    const starts = refusedMs.length - shared.length;
     // Only a member with metrics at both ends has `blindMs`, and these tell for certain.
-    const isKept = hasRestarted !== undefined && (starts > 0 || member.blindMs !== undefined);
-    return { ...rest, starts, downMs, ...(isKept && { hasRestarted }) };
+    const isCertain = member.blindMs !== undefined;
+    if (shared.length === 0 || (isCertain && starts === 0)) return member;
+    const isOwn = ([atMs]: readonly number[]): boolean => shared.every(([at]) => at !== atMs);
+    return {
+      ...rest,
+      ...(starts > 0 && hasRestarted !== undefined && { hasRestarted }),
+      starts,
+      refusedMs: refusedMs.filter(isOwn),
+      downMs: downMs.filter(isOwn),
+    };
   });
 }
 

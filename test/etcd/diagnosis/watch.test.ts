@@ -136,6 +136,7 @@ test.each([
 const away = (fromMs: number, more = {}): Partial<MemberState> => ({
   hasRestarted: true,
   starts: 1,
+  refusedMs: [[fromMs, fromMs + 2000]],
   downMs: [[fromMs, fromMs + 2000]],
   ...more,
 });
@@ -159,7 +160,15 @@ test.for<[string, Partial<MemberState>[], number, (true | undefined)[]]>([
 test.for([{}, { blindMs: 0 }])('a drop of the tunnel is no second restart, with %j', (metrics) => {
   const leader = away(0, 'blindMs' in metrics && { ...metrics, hasRestarted: false });
   const downMs = [away(90), away(9000)].flatMap((each) => each.downMs ?? []);
-  const seen = [leader, away(0, { ...metrics, starts: 2, downMs })];
+  const seen = [leader, away(0, { ...metrics, starts: 2, downMs, refusedMs: downMs })];
   const leads = [{ leadsTerm: 2 }, {}];
   expect(withoutFalseRestarts(seen, leads, leads)[1]).toEqual(away(9000, metrics));
+});
+
+test.for<[string, Partial<MemberState>, Partial<MemberState>]>([
+  ['the leader only hangs then', away(0, { refusedMs: [[9000, 9500]] }), away(0)],
+  ['it is the only one, and metrics prove it', away(0), away(0, { blindMs: 0 })],
+])('a restart keeps its time if %s', ([, leader, follower]) => {
+  const leads = [{ leadsTerm: 2 }, {}];
+  expect(withoutFalseRestarts([leader, follower], leads, leads)[1]).toEqual(follower);
 });
