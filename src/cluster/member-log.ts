@@ -38,6 +38,8 @@ export const outputOf =
 
 /** Usually the log is complete milliseconds after the process exits. */
 const wholeWithinMs = 1000;
+/** After a crash, a script may still stop other programs. */
+const diesWithinMs = 5000;
 
 export function openMemberLog(
   member: string,
@@ -60,6 +62,7 @@ export function openMemberLog(
   let lines = 0;
   let journaled = 0;
   let fatal: string | undefined;
+  let fatalMs = 0;
   let whole: Promise<unknown> = Promise.resolve();
 
   const onLine = (line: string): void => {
@@ -71,9 +74,9 @@ export function openMemberLog(
     const { level, message, electedAtTerm } = parseLogLine(line);
     if (electedAtTerm !== undefined)
       write({ type: 'elected', t: nowMs(), member, term: electedAtTerm });
-    // etcd has outlived an earlier fatal line, so that was of another program in its container.
-    if (signalled.test(message)) fatal = undefined;
-    if (level === 'fatal') fatal ??= line;
+    // etcd has outlived that line, so it was of another program in its container.
+    if (signalled.test(message) && nowMs() > fatalMs + diesWithinMs) fatal = undefined;
+    if (level === 'fatal' && fatal === undefined) [fatal, fatalMs] = [line, nowMs()];
     if (level === 'info') return;
     journaled += 1;
     if (journaled <= journaledPerMember) write({ type: 'log', t: nowMs(), member, level, message });

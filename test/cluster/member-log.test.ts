@@ -33,10 +33,12 @@ test('the excerpt has no lines of an earlier start', async () => {
 const [fatal, asked] = ['panic: x', '{"level":"info","msg":"received signal; shutting down"}'];
 
 test.for([
-  [[fatal, asked, 'closed'], 'closed'],
-  [[asked, fatal, 'closed'], fatal],
-] as const)('the last words in %j are "%s"', async ([lines, last]) => {
-  const log = openMemberLog('m1', undefined, () => 0, () => undefined); // oxfmt-ignore
+  [[fatal, asked, 'closed'], 8000, 'closed'],
+  [[fatal, asked, 'closed'], 100, fatal],
+  [[asked, fatal, 'closed'], 8000, fatal],
+] as const)('the last words in %j, %i ms apart, are "%s"', async ([lines, apartMs, last]) => {
+  let t = 0;
+  const log = openMemberLog('m1', undefined, () => (t += apartMs), () => undefined); // oxfmt-ignore
   await log.follow(async (stdout) => {
     const output = new PassThrough().end(`${lines.join('\n')}\n`);
     output.pipe(stdout, { end: false });
