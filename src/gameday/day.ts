@@ -11,7 +11,7 @@ const spans = z.array(z.object({ fromMs: ms, toMs: ms.optional() }));
 export const daySchema = z.object({
   plan: z.string(),
   /** Tells plans with one name apart: see `planOf`. Days of 0.2 have none. */
-  cluster: z.string().optional(),
+  cluster: z.array(z.string()).optional(),
   startedAt: z.iso.datetime(),
   drillVersion: z.string(),
   state: z.enum(['running', 'passed', 'failed', 'inconclusive', 'stopped', 'not-started']),

@@ -1,12 +1,11 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cron } from 'croner';
-import { parseClusterFile } from '../cluster/attached/cluster-file.ts';
-import { endpointOf } from '../etcd/endpoint.ts';
 import { DrillError, messageOf } from '../lib/errors.ts';
 import { readText } from '../lib/read-text.ts';
 import { sleep } from '../lib/wait.ts';
 import { zoneProblem } from './find-mistakes.ts';
+import { namesOfCluster } from './names-of-cluster.ts';
 import type { Plan } from './plan.ts';
 import { type PlanFile, readPlan } from './read-plan.ts';
 
@@ -84,23 +83,6 @@ export async function servePlans(
     await clock.sleep(lookEveryMs, signal);
   }
   await Promise.all(running);
-}
-
-/**
- * The endpoints of a plan's cluster, because two files may describe the same one.
- * All plans that start their own cluster share one name, so they take turns.
- */
-function namesOfCluster({ cluster }: Plan): string[] {
-  if (typeof cluster !== 'string') return [''];
-  try {
-    return parseClusterFile(cluster).members.map(({ endpoint }) =>
-      endpointOf(endpoint, 'http').address.replace(/^localhost:/, '127.0.0.1:'),
-    );
-  } catch (error) {
-    if (!(error instanceof DrillError)) throw error;
-    // The day itself reports a file that it cannot use.
-    return [cluster];
-  }
 }
 
 const nextTimeMs = ({ schedule }: Plan, afterMs: number): number | undefined =>

@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from
 import { join, relative } from 'node:path';
 import { messageOf } from '../lib/errors.ts';
 import { checklist, type Day, daySchema } from './day.ts';
+import { namesOfCluster } from './names-of-cluster.ts';
 import { renderDay } from './page.ts';
 import type { Plan } from './plan.ts';
 
@@ -37,11 +38,11 @@ export function writeReport(
 
 type PlanOfDay = Pick<Day, 'plan' | 'cluster'>;
 
-/** What a saved day tells about its plan. The path of the cluster file is relative, so that a project can move. */
-export const planOf = ({ name, cluster }: Plan, output: string): PlanOfDay => ({
-  plan: name,
-  cluster: typeof cluster === 'string' ? relative(output, cluster) : '',
-});
+/** What a saved day tells about its plan. A cluster stays the same if only its file or only its endpoints change. */
+export function planOf(plan: Plan, output: string): PlanOfDay {
+  const file = typeof plan.cluster === 'string' ? [relative(output, plan.cluster)] : [];
+  return { plan: plan.name, cluster: [...file, ...namesOfCluster(plan)] };
+}
 
 /** The days of a plan in `output`, the newest first. Damaged files are reported and skipped. */
 export function savedDays(
@@ -63,6 +64,7 @@ export function savedDays(
     }
   });
   return days
-    .filter((each) => each.plan === plan && (each.cluster ?? cluster) === cluster)
+    .filter((each) => each.plan === plan)
+    .filter((each) => each.cluster?.some((name) => cluster?.includes(name)) ?? true)
     .toSorted((a, b) => (a.startedAt < b.startedAt ? 1 : -1));
 }

@@ -4,7 +4,7 @@ import { afterAll, expect, test } from 'vitest';
 import type { Day } from '../../src/gameday/day.ts';
 import type { Plan } from '../../src/gameday/plan.ts';
 import { planOf, saveDay, writeReport } from '../../src/gameday/write-report.ts';
-import { temporaryFolder } from '../fixtures/snapshots.ts';
+import { temporaryFolder, written } from '../fixtures/snapshots.ts';
 
 const folder = temporaryFolder();
 afterAll(() => folder[Symbol.dispose]());
@@ -72,15 +72,21 @@ test('a day that did not start shows no measurements, and is not compared with',
 });
 
 test.for([
-  ['../eu.yaml', false],
-  ['../us.yaml', true],
+  [['eu.yaml', 'eu:2379'], false],
+  [['us.yaml', 'old:2379'], true],
+  [['old.yaml', 'us:2379'], true],
   [undefined, true],
-] as const)('a day on us.yaml is compared with one on %s: %s', ([cluster, isCompared]) => {
+] as const)('a day on us.yaml is compared with one on %j: %s', ([cluster, isCompared]) => {
   using output = temporaryFolder();
   const [earlier, own] = [join(output.path, 'gameday-a'), join(output.path, 'gameday-b')];
   for (const path of [earlier, own]) mkdirSync(path);
-  saveDay({ ...day, cluster, startedAt: '2026-12-13T10:00:00.000Z' }, earlier, 0);
-  const plan = { name: day.plan, cluster: join(output.path, '../us.yaml') } as Plan;
+  saveDay(
+    { ...day, cluster: cluster && [...cluster], startedAt: '2026-12-13T10:00:00.000Z' },
+    earlier,
+    0,
+  );
+  const file = written(output.path, "members: [{ endpoint: 'us:2379' }]", 'us.yaml');
+  const plan = { name: day.plan, cluster: file } as Plan;
   writeReport({ ...day, ...planOf(plan, output.path) }, own, output.path, () => undefined);
   expect(readFileSync(join(own, 'report.html'), 'utf8').includes('Compared with')).toBe(isCompared);
 });

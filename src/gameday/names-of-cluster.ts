@@ -1,0 +1,21 @@
+import { parseClusterFile } from '../cluster/attached/cluster-file.ts';
+import { endpointOf } from '../etcd/endpoint.ts';
+import { DrillError } from '../lib/errors.ts';
+import type { Plan } from './plan.ts';
+
+/**
+ * The endpoints of a plan's cluster, because two files may describe the same one.
+ * All plans that start their own cluster share one name, so they take turns.
+ */
+export function namesOfCluster({ cluster }: Plan): string[] {
+  if (typeof cluster !== 'string') return [''];
+  try {
+    return parseClusterFile(cluster).members.map(({ endpoint }) =>
+      endpointOf(endpoint, 'http').address.replace(/^localhost:/, '127.0.0.1:'),
+    );
+  } catch (error) {
+    if (!(error instanceof DrillError)) throw error;
+    // The day itself reports a file that it cannot use.
+    return [cluster];
+  }
+}
