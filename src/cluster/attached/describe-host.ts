@@ -52,7 +52,7 @@ for pid in $(${findProcesses}); do
     echo "unit $unit"
     systemctl show -p BindPaths -p PrivateTmp -p RuntimeDirectory -p RuntimeDirectoryPreserve "$unit" | sed 's/^/property /'
     # Usually the data is mounted into it from a disk.
-    ! stat -fc %T "/proc/$pid/root$data" "/proc/$pid/root\${wal:-$data}" 2>/dev/null | grep -qx tmpfs || systemctl show -p TemporaryFileSystem "$unit" | sed 's/^/property /'
+    ! stat -fc %T "/proc/$pid/root$data" "/proc/$pid/root$data/member/snap" "/proc/$pid/root\${wal:-$data}" 2>/dev/null | grep -qx tmpfs || systemctl show -p TemporaryFileSystem "$unit" | sed 's/^/property /'
     bound_units "$unit" | sed 's/^/bound /'
     ${printUnitStart}
   elif [ "$(systemctl show -p MainPID "$unit" 2>/dev/null)" = MainPID=$pid ]; then

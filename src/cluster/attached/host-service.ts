@@ -176,11 +176,14 @@ export function mountsOfUnit(properties: readonly string[]): Mount[] {
     ...valuesOf('TemporaryFileSystem').map((value) => value.replace(/:.*/, '')),
     ...runtime,
   ].map((path) => ({ path, lost: emptiedIn(path) }));
-  const bound = valuesOf('BindPaths').map((value) => {
+  const bound = valuesOf('BindPaths').flatMap((value) => {
     const [source = '', path = source] = value.replace(/^-/, '').split(':');
-    const real = `${source.replace(/^\/var\/run\//, '/run/')}/`;
-    const deleted = runtime.find((folder) => real.startsWith(`${folder}/`));
-    return { path, ...(deleted && { lost: emptiedIn(deleted) }) };
+    const real = `${source}/`.replace(/^\/var\/run\//, '/run/');
+    // The source may be inside a runtime folder, or contain one.
+    const deleted = runtime
+      .filter((folder) => real.startsWith(`${folder}/`) || folder.startsWith(real))
+      .map((folder) => ({ path: `${path}/${folder.slice(real.length)}`, lost: emptiedIn(folder) }));
+    return [{ path }, ...deleted];
   });
   return [...emptied, ...bound];
 }

@@ -400,6 +400,8 @@ test.each([
   ['/tmp/wal', ['PrivateTmp=yes'], true],
   ['/srv/wal', ['RuntimeDirectory=etcd', 'BindPaths=/run/etcd:/srv/wal:rbind'], true],
   ['/srv/wal', ['RuntimeDirectory=etcd', 'BindPaths=-/var/run/etcd/a:/srv:rbind'], true],
+  ['/srv/wal', ['RuntimeDirectory=etcd/wal', 'BindPaths=/run/etcd:/srv:rbind'], true],
+  ['/srv/wal', ['RuntimeDirectory=etcd/pid', 'BindPaths=/run/etcd:/srv:rbind'], false],
   ['/srv/wal', ['RuntimeDirectory=etcd', 'BindPaths=/run/etcd2:/srv/wal:rbind'], false],
   ['/tmp/wal', ['PrivateTmp=yes', 'BindPaths=/run/media/disk:/tmp/wal:rbind'], false],
   ['/tmp/wal', ['PrivateTmp=yes', 'BindPaths=/a:/b:rbind /srv/wal:/tmp/wal:rbind'], false],
