@@ -92,11 +92,11 @@ export function withoutFalseRestarts(
     const starts = refusedMs.length - shared.length;
     // Only a member with metrics at both ends has `blindMs`, and these tell for certain.
     const isCertain = member.blindMs !== undefined;
-    if (shared.length === 0 || (isCertain && starts === 0)) return member;
+    if (shared.length === 0 || (isCertain && refusedMs.length === 1)) return member;
     const isOwn = ([atMs]: readonly number[]): boolean => shared.every(([at]) => at !== atMs);
     return {
       ...rest,
-      ...(starts > 0 && hasRestarted !== undefined && { hasRestarted }),
+      ...((isCertain || starts > 0) && hasRestarted !== undefined && { hasRestarted }),
       starts,
       refusedMs: refusedMs.filter(isOwn),
       downMs: downMs.filter(isOwn),
