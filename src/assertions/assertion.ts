@@ -65,16 +65,23 @@ export function defineCheck<Options = object, Input = object>(
         `The options of assertion "${name}" are wrong (${JSON.stringify(input)}): ${z.prettifyError(parsed.error)}`,
       );
     const options = parsed.data as Options & object;
-    return {
+    return signed({
       name,
       title,
       options: asJson(options),
       judge: (run) => conclude({ name, title }, judge(run, options)),
-    };
+    });
   };
   // As scenario files call it, for messages.
   const called = name.replaceAll(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
   return Object.defineProperty(make, 'name', { value: called });
+}
+
+/** Names `judge` after its check and options, so that a copy with another `judge` can be told apart. */
+export function signed(assertion: Assertion): Assertion {
+  const { name, options, judge } = assertion;
+  Object.defineProperty(judge, 'name', { value: `${name} ${JSON.stringify(options)}` });
+  return assertion;
 }
 
 const noOptions = z.strictObject({});

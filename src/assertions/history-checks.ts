@@ -2,7 +2,7 @@ import type { BareFinding, Finding, PropertyName, PropertyResult } from '../chec
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Violation } from '../record/verdict.ts';
 import { amount, sentenceCase } from '../report/format.ts';
-import { type Assertion, conclude, type Findings } from './assertion.ts';
+import { type Assertion, conclude, type Findings, signed } from './assertion.ts';
 import { knownBugsIn } from './evidence/explained-by.ts';
 import { propertiesOf } from './evidence/properties.ts';
 
@@ -147,7 +147,7 @@ export function historyAssertion(name: PropertyName): Assertion {
   const { title } = historyChecks[name];
   const judge: Assertion['judge'] = (run, properties) =>
     conclude({ name, title }, findingsFor(name, run, properties));
-  return { name, title, options: {}, judge };
+  return signed({ name, title, options: {}, judge });
 }
 
 /**

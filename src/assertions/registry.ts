@@ -92,7 +92,7 @@ export const assertionsFrom = (
 export function isBuiltIn({ name, title, options, judge }: Assertion): boolean {
   try {
     const made = makers.get(name)?.(options as never);
-    return made !== undefined && made.title === title && String(made.judge) === String(judge);
+    return made !== undefined && made.title === title && made.judge.name === judge.name;
   } catch {
     return false;
   }

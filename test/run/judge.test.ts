@@ -3,10 +3,13 @@ import type { JournalEvent } from '../../src/record/journal/events.ts';
 import { access } from '../../src/assertions/access.ts';
 import { type Assertion, conclude } from '../../src/assertions/assertion.ts';
 import { durable } from '../../src/assertions/durable.ts';
+import { recoversWithin } from '../../src/assertions/recovers-within.ts';
 import { isBuiltIn } from '../../src/assertions/registry.ts';
+import { readParameters } from '../../src/lib/parameters.ts';
 import type { RecordedRun } from '../../src/record/journal/recorded-run.ts';
 import type { Cell } from '../../src/run/cells.ts';
 import { assertionsOf, judge } from '../../src/run/judge.ts';
+import { everyBuiltIn, loadScenarios } from '../../src/run/load-scenarios.ts';
 import { scenario } from '../../src/run/scenario.ts';
 import type { Verdict, Violation } from '../../src/record/verdict.ts';
 
@@ -105,6 +108,16 @@ test('tells a built-in check from a custom one with the same name', () => {
   expect([durable(), access()].map(isBuiltIn)).toEqual([true, true]);
   expect(['durable', 'throughput', 'mine'].map(holds).filter(isBuiltIn)).toEqual([]);
   expect(isBuiltIn({ ...durable(), judge: (saved) => durable().judge(saved) })).toBe(false);
+  expect(isBuiltIn({ ...recoversWithin('30s'), judge: recoversWithin('1s').judge })).toBe(false);
+});
+
+test('every check of a built-in drill can be made again from a saved run', async () => {
+  const checks = (await loadScenarios([everyBuiltIn])).flatMap(({ name, scenario: loaded }) => {
+    const parameters = readParameters(name, loaded.definition.parameters ?? {}, []);
+    return assertionsOf({ ...cellOf([]), scenario: loaded, parameters });
+  });
+  expect(checks.length).toBeGreaterThan(100);
+  expect(checks.filter((each) => !isBuiltIn(each))).toEqual([]);
 });
 
 test('looks for crashes wherever the host starts members again', () => {
