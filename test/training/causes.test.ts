@@ -206,7 +206,7 @@ test('keys that were loaded into a new cluster have left the cause of writes-ref
 
 async function remainsFull(flags: string[], { compactedTo = 0, inUse = 20 << 20, version = 8 }) {
   let revision = 0;
-  const perform = async ({ kind, revision: read = 0 }: { kind: string; revision?: number }) =>
+  const perform = async ({ kind, revision: read = 300 }: { kind: string; revision?: number }) =>
     (kind === 'put' ? ++revision <= 300 : read >= compactedTo)
       ? { status: 'ok', result: { kind, revision, kvs: [{ version }] } }
       : { status: 'failed', error: { message: kind === 'put' ? 'space exceeded' : 'compacted' } };

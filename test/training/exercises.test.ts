@@ -24,14 +24,21 @@ test('an unknown exercise is refused with the nearest name', () => {
   expect(() => exerciseOf('lost-qorum')).toThrow('Did you mean `lost-quorum`?');
 });
 
-test('the sessions of writes-refused must stay, except the one whose last write is unknown', async () => {
-  let revision = 0;
-  const perform = async () =>
-    ++revision <= 40
-      ? { status: 'ok', result: { revision } }
-      : { status: 'unknown', error: { message: 'database space exceeded' } };
-  const scene = { cluster: { leader: async () => ({ client: { perform } }) }, nowMs: () => 1 };
-  const { written } = await exerciseOf('writes-refused').break(scene as unknown as Scene);
-  expect(written?.get('sessions/1')?.value).toMatch(/^21\./);
-  expect(written?.has('sessions/0')).toBe(false);
-});
+test.for([
+  ['was executed', '40'],
+  ['was not', '20'],
+] as const)(
+  'every session of writes-refused must stay if the refused write %s',
+  async ([, last]) => {
+    let revision = 0;
+    const value = last.padEnd(64 * 1024, '.');
+    const perform = async ({ kind }: { kind: string }) =>
+      kind === 'range' || ++revision <= 40
+        ? { status: 'ok', result: { kind, revision, kvs: [{ value }] } }
+        : { status: 'unknown', error: { message: 'database space exceeded' } };
+    const scene = { cluster: { leader: async () => ({ client: { perform } }) }, nowMs: () => 1 };
+    const { written } = await exerciseOf('writes-refused').break(scene as unknown as Scene);
+    expect(written?.get('sessions/1')?.value).toMatch(/^21\./);
+    expect(written?.get('sessions/0')?.value).toBe(value);
+  },
+);
