@@ -424,6 +424,21 @@ exec 8>d/member/wal/0-0.wal 9>d/member/snap/db; pgrep() { echo $$; }; systemctl(
   expect(stdout).toContain(`\ndatabase ${realpathSync(folder.path)}/${real}\n`);
 });
 
+test.for([
+  ['tmpfs', true],
+  ['ext2/ext3', false],
+] as const)(
+  'asks for the `TemporaryFileSystem=` if only `snap` is on %s: %s',
+  ([type, isAsked]) => {
+    using folder = temporaryFolder();
+    const script = `mkdir -p d/member/snap; exec 9>d/member/snap/db; pgrep() { echo $$; }
+systemctl() { case $3 in MainPID) echo MainPID=$$ ;; TemporaryFileSystem) echo $3=/ram ;; esac; }
+stat() { case "$1 $*" in -fc*/member/snap*) echo ${type} ;; esac; }; ${describeHost}`;
+    const { stdout } = spawnSync('sh', ['-c', script], { cwd: folder.path, encoding: 'utf8' });
+    expect(stdout.includes('property TemporaryFileSystem=/ram')).toBe(isAsked);
+  },
+);
+
 test('a unit must not stop if its database is behind a link into a folder that goes', async () => {
   const lines = ['process etcd', 'folder /var/lib/etcd', 'database /run/x/s', 'unit etcd.service'];
   const [etcd] = await findHostEtcds(hostWith([...lines, 'property RuntimeDirectory=x']), 'h');

@@ -187,6 +187,20 @@ test.concurrent.for([
   },
 );
 
+test('sees a tmpfs below the data folder without a look at the process', async () => {
+  const engine = await connectEngine({ env: process.env });
+  const image = await ensureToolbox({ engine, announce });
+  const container = await docker(['create', '--tmpfs=/data/member/snap', image, 'true']);
+  try {
+    const info = await engine.docker.getContainer(container).inspect();
+    const invocation = { command: ['etcd', '--data-dir=/data'], environment: [] };
+    const { lost } = await findData(engine, info, invocation, [], { member: 'm1', address: '' });
+    expect(lost).toContain('/data/member/snap is on a tmpfs');
+  } finally {
+    await docker(['rm', '--volumes', container]);
+  }
+});
+
 test('says that the settings are unknown if it finds no etcd process', async () => {
   await using started = await startedBy('eval "$wait"');
   const members = await started.survey();
