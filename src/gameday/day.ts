@@ -10,7 +10,7 @@ const spans = z.array(z.object({ fromMs: ms, toMs: ms.optional() }));
 /** A game day, finished or not. Times are milliseconds since it began. */
 export const daySchema = z.object({
   plan: z.string(),
-  /** Tells plans with one name apart: see `planOf`. Days of 0.2 have none. */
+  /** The cluster's file and endpoints, which tell plans with the same name apart. Missing in days saved by 0.2. */
   cluster: z.array(z.string()).optional(),
   startedAt: z.iso.datetime(),
   drillVersion: z.string(),

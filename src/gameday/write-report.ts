@@ -38,7 +38,7 @@ export function writeReport(
 
 type PlanOfDay = Pick<Day, 'plan' | 'cluster'>;
 
-/** What a saved day tells about its plan. A cluster stays the same if only its file or only its endpoints change. */
+/** Identifies a plan in saved days. A cluster is recognised by its file or by any endpoint, so either may change. */
 export function planOf(plan: Plan, output: string): PlanOfDay {
   const file = typeof plan.cluster === 'string' ? [relative(output, plan.cluster)] : [];
   return { plan: plan.name, cluster: [...file, ...namesOfCluster(plan)] };
@@ -63,8 +63,9 @@ export function savedDays(
       return [];
     }
   });
+  const isSameCluster = (day: Day): boolean =>
+    day.cluster === undefined || day.cluster.some((name) => cluster?.includes(name));
   return days
-    .filter((each) => each.plan === plan)
-    .filter((each) => each.cluster?.some((name) => cluster?.includes(name)) ?? true)
+    .filter((each) => each.plan === plan && isSameCluster(each))
     .toSorted((a, b) => (a.startedAt < b.startedAt ? 1 : -1));
 }

@@ -32,7 +32,7 @@ export async function findData(
   if (real?.lostLog || (real?.faults.includes('moved') && !invocation.isGuess))
     return { lost: deletedFiles };
   const log = settingOf(invocation, 'wal-dir') || `${folder}/member/wal`;
-  // A part of the folder may have a mount of its own.
+  // `wal` and `snap` can be mounted separately.
   const folders = [folder, log, `${folder}/member/snap`];
   const lost =
     whyEmptied(info, folders, unheld) ??
