@@ -89,10 +89,10 @@ export function withoutFalseRestarts(
     const shared = refusedMs.filter(([fromMs, toMs]) =>
       drops.some(([sinceMs, untilMs]) => sinceMs <= toMs && fromMs <= untilMs),
     );
+    if (shared.length === 0) return member;
     const starts = refusedMs.length - shared.length;
     // Only a member with metrics at both ends has `blindMs`, and these tell for certain.
     const isCertain = member.blindMs !== undefined;
-    if (shared.length === 0 || (isCertain && refusedMs.length === 1)) return member;
     const isOwn = ([atMs]: readonly number[]): boolean => shared.every(([at]) => at !== atMs);
     return {
       ...rest,

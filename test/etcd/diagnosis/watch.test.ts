@@ -165,10 +165,14 @@ test.for([{}, { blindMs: 0 }])('a drop of the tunnel is no second restart, with 
   expect(withoutFalseRestarts(seen, leads, leads)[1]).toEqual(away(9000, metrics));
 });
 
-test.for<[string, Partial<MemberState>, Partial<MemberState>]>([
-  ['the leader only hangs then', away(0, { refusedMs: [[9000, 9500]] }), away(0)],
-  ['it is the only one, and metrics prove it', away(0), away(0, { blindMs: 0 })],
-])('a restart keeps its time if %s', ([, leader, follower]) => {
+test('a restart keeps its time if the leader only hangs then', () => {
   const leads = [{ leadsTerm: 2 }, {}];
-  expect(withoutFalseRestarts([leader, follower], leads, leads)[1]).toEqual(follower);
+  const seen = [away(0, { refusedMs: [[9000, 9500]] }), away(0)];
+  expect(withoutFalseRestarts(seen, leads, leads)[1]).toEqual(away(0));
+});
+
+test('a restart behind a tunnel that is down has no time', () => {
+  const leads = [{ leadsTerm: 2 }, {}];
+  const [, follower] = withoutFalseRestarts([away(0), away(0, { blindMs: 0 })], leads, leads);
+  expect(follower).toMatchObject({ hasRestarted: true, downMs: [] });
 });
