@@ -63,6 +63,7 @@ export function openMemberLog(
   let journaled = 0;
   let fatal: string | undefined;
   let fatalMs = 0;
+  let last: string | undefined;
   let whole: Promise<unknown> = Promise.resolve();
 
   const onLine = (line: string): void => {
@@ -77,6 +78,8 @@ export function openMemberLog(
     // etcd has outlived that line, so it was of another program in its container.
     if (signalled.test(message) && nowMs() > fatalMs + diesWithinMs) fatal = undefined;
     if (level === 'fatal' && fatal === undefined) [fatal, fatalMs] = [line, nowMs()];
+    // As JSON, the fatal line of another program would read like a crash.
+    last = level === 'error' ? message : line;
     if (level === 'info') return;
     journaled += 1;
     if (journaled <= journaledPerMember) write({ type: 'log', t: nowMs(), member, level, message });
@@ -85,7 +88,7 @@ export function openMemberLog(
   const streams = new Set<NodeJS.ReadableStream>();
   return {
     async follow(output) {
-      [fatal, head, tail, lines] = [undefined, [], [], 0];
+      [fatal, last, head, tail, lines] = [undefined, undefined, [], [], 0];
       const sinks = [new PassThrough(), new PassThrough()] as const;
       whole = Promise.all(
         sinks.map((input) => once(createInterface({ input }).on('line', onLine), 'close')),
@@ -110,7 +113,7 @@ export function openMemberLog(
     async lastWords() {
       const limit = { milliseconds: wholeWithinMs, customTimers: patientTimers };
       await pTimeout(whole, { ...limit, message: false });
-      return withoutTrace(fatal ?? tail.at(-1) ?? head.at(-1));
+      return withoutTrace(fatal ?? last);
     },
     async [Symbol.asyncDispose]() {
       for (const stream of streams) (stream as unknown as Writable).destroy();

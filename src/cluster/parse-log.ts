@@ -26,12 +26,14 @@ function parseJson(line: string): Omit<LogLine, 'electedAtTerm'> {
   }
   if (typeof fields['msg'] !== 'string') return { level: 'info', message: line };
   const why = [fields['error'], fields['panic']].filter((field) => typeof field === 'string');
-  return { level: levelOf(fields['level']), message: [fields['msg'], ...why].join(': ') };
+  return { level: levelOf(fields), message: [fields['msg'], ...why].join(': ') };
 }
 
-function levelOf(level: unknown): LogLine['level'] {
+function levelOf({ level, stacktrace }: Record<string, unknown>): LogLine['level'] {
   if (level === 'warn' || level === 'error') return level;
-  return level === 'fatal' || level === 'panic' || level === 'dpanic' ? 'fatal' : 'info';
+  if (level !== 'fatal' && level !== 'panic' && level !== 'dpanic') return 'info';
+  // Other programs in the container or the unit write to the same log.
+  return typeof stacktrace === 'string' && stacktrace.includes('go.etcd.io/') ? 'fatal' : 'error';
 }
 
 const capnslog = /^\S+ \S+ ([DINWEC]) \| (.*)$/;

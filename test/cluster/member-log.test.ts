@@ -31,8 +31,13 @@ test('the excerpt has no lines of an earlier start', async () => {
 });
 
 const [fatal, asked] = ['panic: x', '{"level":"info","msg":"received signal; shutting down"}'];
+const ofHelper = '{"level":"fatal","msg":"agent: canceled","stacktrace":"main.main"}';
+const ofEtcd = '{"level":"fatal","msg":"x","stacktrace":"go.etcd.io/etcd/etcdmain.Main"}';
 
 test.for([
+  [[ofHelper, 'closed'], 100, 'closed'],
+  [['closed', ofHelper], 100, 'agent: canceled'],
+  [[ofHelper, ofEtcd, 'closed'], 100, '{"level":"fatal","msg":"x"}'],
   [[fatal, asked, 'closed'], 8000, 'closed'],
   [[fatal, asked, 'closed'], 100, fatal],
   [[asked, fatal, 'closed'], 8000, fatal],

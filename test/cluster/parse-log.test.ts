@@ -34,7 +34,7 @@ describe('zap (3.4 and later)', () => {
 
   test('adds the reason to a panic that etcd caught', () => {
     const line =
-      '{"level":"panic","msg":"execute job failed","job":"server_applyAll","panic":"unmarshal should never fail (proto: cannot parse)"}';
+      '{"level":"panic","msg":"execute job failed","job":"server_applyAll","panic":"unmarshal should never fail (proto: cannot parse)","stacktrace":"go.etcd.io/etcd/pkg/v3/schedule.(*fifo).executeJob.func1"}';
     expect(parseLogLine(line)).toEqual({
       level: 'fatal',
       message: 'execute job failed: unmarshal should never fail (proto: cannot parse)',
@@ -50,7 +50,7 @@ describe('zap (3.4 and later)', () => {
     ['panic', 'fatal'],
     ['dpanic', 'fatal'],
   ])('reads level %s as %s', (level, read) => {
-    expect(parseLogLine(JSON.stringify({ level, msg: 'x' }))).toEqual({
+    expect(parseLogLine(JSON.stringify({ level, msg: 'x', stacktrace: 'go.etcd.io/' }))).toEqual({
       level: read,
       message: 'x',
     });
