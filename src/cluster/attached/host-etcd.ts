@@ -121,7 +121,7 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
         : whyDataIsLost(
             [folder, ...process('wal'), ...process('database')],
             unit === undefined
-              ? pods.flatMap(({ text }) => mountsOfPod(text))
+              ? pods.flatMap(({ text }) => mountsOfPod(text, started.command))
               : mountsOfUnit(process('property')),
           );
       return {

@@ -112,12 +112,13 @@ interface Pod {
 }
 
 /** Whether a manifest is that of a pod which starts this command, wherever its program is. */
-export function startsCommand(manifest: string, [, ...words]: readonly string[]): boolean {
-  const pod = parseDocument(manifest).toJS() as Pod | null;
-  return (pod?.spec?.containers ?? []).some(({ command = ['etcd'], args = [] }) =>
+export const startsCommand = (manifest: string, command: readonly string[]): boolean =>
+  containersWith(parseDocument(manifest).toJS() as Pod | null, command).length > 0;
+
+const containersWith = (pod: Pod | null, [, ...words]: readonly string[]) =>
+  (pod?.spec?.containers ?? []).filter(({ command = ['etcd'], args = [] }) =>
     isDeepStrictEqual([...command, ...args].slice(1).map(String), words),
   );
-}
 
 interface Manifest {
   readonly name: string;
@@ -150,11 +151,12 @@ function dataFoldersOf(pod: Pod | null): string[] {
   });
 }
 
-/** The kubelet deletes the files of a pod that it stops, except those of the host. */
-export function mountsOfPod(manifest: string): Mount[] {
-  const { containers = [], volumes } = (parseDocument(manifest).toJS() as Pod).spec ?? {};
+/** What the container with this command has mounted. The kubelet deletes the files of a pod that it stops, except those of the host. */
+export function mountsOfPod(manifest: string, command: readonly string[]): Mount[] {
+  const pod = parseDocument(manifest).toJS() as Pod;
+  const { volumes } = pod.spec ?? {};
   const lost = 'not in a `hostPath` volume, so a restart would delete it';
-  const mounts = containers
+  const mounts = containersWith(pod, command)
     .flatMap(({ volumeMounts }) => volumeMounts ?? [])
     .map(({ name, mountPath: path }) =>
       volumes?.some((each) => each.name === name && each.hostPath) ? { path } : { path, lost },

@@ -451,8 +451,11 @@ test.each([
   ['/wal', 'hostPath: { path: /mnt/etcd }', true],
 ])('a static pod with its log in %s and %s must not stop: %s', async (wal, volume, isRefused) => {
   const manifest = `spec:
-  containers: [{ command: [etcd], volumeMounts: [{ name: data, mountPath: /data }] }]
-  volumes: [{ name: data, ${volume} }]`;
+  containers:
+    - { args: [backup], volumeMounts: [{ name: scratch, mountPath: /data/wal }] }
+    - { command: [etcd], volumeMounts: [{ name: data, mountPath: /data }] }
+    - { args: [export], volumeMounts: [{ name: host, mountPath: /wal }] }
+  volumes: [{ name: data, ${volume} }, { name: scratch }, { name: host, hostPath: { path: /x } }]`;
   const lines = ['process etcd', 'folder /data', `wal ${wal}`, 'word etcd', 'manifest /etcd.yaml'];
   const host = hostWith(lines, { '/etcd.yaml': manifest });
   const [lacks] = (await findHostEtcds(host, 'h')).map((etcd) => lacksOfHost(etcd));
