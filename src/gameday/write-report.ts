@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { isLoopback } from '../etcd/endpoint.ts';
 import { messageOf } from '../lib/errors.ts';
 import { checklist, type Day, daySchema } from './day.ts';
 import { namesOfCluster } from './names-of-cluster.ts';
@@ -41,7 +42,9 @@ type PlanOfDay = Pick<Day, 'plan' | 'cluster'>;
 /** Identifies a plan in saved days. A cluster is recognised by its file or by any endpoint, so either may change. */
 export function planOf(plan: Plan, output: string): PlanOfDay {
   const file = typeof plan.cluster === 'string' ? [relative(output, plan.cluster)] : [];
-  return { plan: plan.name, cluster: [...file, ...namesOfCluster(plan)] };
+  // A tunnel may lead to another cluster on another day.
+  const endpoints = namesOfCluster(plan).filter((name) => !isLoopback(name));
+  return { plan: plan.name, cluster: [...file, ...endpoints] };
 }
 
 /** The days of a plan in `output`, the newest first. Damaged files are reported and skipped. */
