@@ -1,9 +1,18 @@
-import { expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
+import { connectEngine } from '../../src/docker/connect-engine.ts';
+import { ensureApiServer } from '../../src/docker/images/ensure-api-server.ts';
+import { printSteps } from '../../src/docker/setup/print-steps.ts';
 import { drill, endingWithReasons, startRun } from '../fixtures/drill.ts';
 import { onEngine } from '../fixtures/docker/docker.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
 
 const own = ['objects-kept', 'api-servers-current', 'informers-current'];
+
+// The first build takes longer than a test waits for its run to start.
+beforeAll(async () => {
+  const engine = await connectEngine({ env: process.env });
+  await ensureApiServer({ engine, announce: printSteps(process.stderr) });
+}, 1_800_000);
 
 const run = async (...words: string[]) => {
   await using started = await startRun([...words, '--kubernetes', '--short']);
