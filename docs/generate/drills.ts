@@ -67,7 +67,7 @@ compactions, upgrades and changes of members:
 ./drill run rolling-upgrade --power-cuts 20
 \`\`\`
 
-Each cut adds about half a second. The kernel of the Docker host needs XFS; \`drill doctor\` shows whether it has it.`;
+Cuts with files that the drill itself deleted or corrupted are left out. Each cut adds about half a second. The kernel of the Docker host needs XFS; \`drill doctor\` shows whether it has it.`;
 
 function drillSection(drill: LoadedScenario): string[] {
   const { name, scenario } = drill;

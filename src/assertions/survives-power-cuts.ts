@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { type PowerCut, powerCutsOf } from '../facts/faults.ts';
+import { type PowerCut, powerCutsOf } from '../facts/power-cuts.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { listed } from '../lib/listed.ts';
 import { wrote, type Operation } from '../record/history/operation.ts';

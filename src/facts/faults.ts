@@ -1,5 +1,5 @@
 import type { Cut, JournalEvent, JournalEventOf } from '../record/journal/events.ts';
-import { eventsOf, memoized, type RecordedRun, observed } from '../record/journal/recorded-run.ts';
+import { eventsOf, memoized, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { tooSlow } from './quorum.ts';
 
 /** One fault of a run, in milliseconds since its start. `Infinity`: it did not happen. */
@@ -58,6 +58,8 @@ export interface Evidence {
   readonly about: 'injection' | 'revert' | 'failure';
   readonly text: string;
 }
+
+export const faultsThatDamageData = ['bit-flip', 'data-loss', 'truncate'];
 
 /** Every fault of a run, in the order of injection. */
 export const faultsOf = memoized((run: RecordedRun): readonly Fault[] => {
@@ -242,9 +244,3 @@ function first<T extends JournalEvent['type']>(
 ): JournalEventOf<T> | undefined {
   return events.find((event): event is JournalEventOf<T> => event.type === type);
 }
-
-/** What each cluster had that was started from the disks of a power cut, with the number of the cut from 1. */
-export const powerCutsOf = (run: RecordedRun) =>
-  observed(run, 'power-cut').map((found, index) => ({ ...found, cut: index + 1 }));
-
-export type PowerCut = ReturnType<typeof powerCutsOf>[number];

@@ -1,4 +1,5 @@
-import { powerCutsOf, faultsOf } from '../facts/faults.ts';
+import { faultsOf } from '../facts/faults.ts';
+import { powerCutsOf } from '../facts/power-cuts.ts';
 import { recoveriesOf, stepsOf } from '../facts/steps.ts';
 import { DrillError } from '../lib/errors.ts';
 import { eventsOf, type RecordedRun, observed } from '../record/journal/recorded-run.ts';

@@ -3,7 +3,16 @@ import { durable } from '../../src/assertions/durable.ts';
 import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 import { survivesPowerCuts } from '../../src/assertions/survives-power-cuts.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
-import { finalRead, keyValue, put, putEvent, runOf, stream } from '../fixtures/run-builder.ts';
+import {
+  faultEvents,
+  finalRead,
+  keyValue,
+  memberState,
+  put,
+  putEvent,
+  runOf,
+  stream,
+} from '../fixtures/run-builder.ts';
 
 const { judge } = survivesPowerCuts();
 
@@ -140,4 +149,25 @@ test('cannot tell if the machine kept the cluster from starting', () => {
     status: 'inconclusive',
     summary: `1 power cut could not be checked: ${failure}`,
   });
+});
+
+test.for([
+  ['data-loss', 5000, [], 'violated'],
+  ['data-loss', 9500, [], 'not-exercised'],
+  ['data-loss', 12_000, [], 'not-exercised'],
+  ['data-loss', 12_000, ['m1 paused'], 'not-exercised'],
+  ['data-loss', 12_000, ['m1 killed'], 'violated'],
+  ['data-loss', 12_000, ['m1 killed', 'm2 killed'], 'not-exercised'],
+  ['data-loss', 12_000, ['m1 stopped'], 'violated'],
+  ['data-loss', 12_000, ['m1 starting', 'm1 running'], 'violated'],
+  ['bit-flip', 12_000, ['m1 starting', 'm1 running'], 'not-exercised'],
+  ['bit-flip', 12_000, ['m1 removed', 'm1 running'], 'violated'],
+  ['partition', 12_000, [], 'violated'],
+] as const)('after %s on m1 at 10 s, a bad cut at %i with %j is %s', ([name, atMs, then, is]) => {
+  const changes = then.map((each, nth) => {
+    const [member, state] = each.split(' ') as [string, Parameters<typeof memberState>[1]];
+    return memberState(member, state, 11_000 + nth);
+  });
+  const events = [...faultEvents({ name }), ...changes, cut({ atMs, lost: '9' })];
+  expect(judge(runOf({ events })).status).toBe(is);
 });

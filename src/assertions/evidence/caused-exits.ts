@@ -1,4 +1,4 @@
-import { faultsOf, mayAct } from '../../facts/faults.ts';
+import { faultsOf, faultsThatDamageData, mayAct } from '../../facts/faults.ts';
 import { wasCutShort } from '../../facts/load-end.ts';
 import { wasAbandoned } from '../../facts/steps.ts';
 import type { JournalEventOf } from '../../record/journal/events.ts';
@@ -111,9 +111,7 @@ export const wasBroughtDown = (run: RecordedRun, change: StateChange): boolean =
   wasCaused(run, change) ||
   faultsOf(run).some(
     ({ name, targets, injectedMs }) =>
-      faultsThatDamageIt.includes(name) &&
+      faultsThatDamageData.includes(name) &&
       targets.includes(change.member) &&
       injectedMs <= change.t,
   );
-
-const faultsThatDamageIt = ['bit-flip', 'data-loss', 'truncate'];

@@ -1,5 +1,6 @@
 import { electionsOf, wasAskedFor } from '../../facts/elections.ts';
-import { type Fault, powerCutsOf } from '../../facts/faults.ts';
+import type { Fault } from '../../facts/faults.ts';
+import { powerCutsOf } from '../../facts/power-cuts.ts';
 import { recoveriesOf, recoveryTimeMs, type Step } from '../../facts/steps.ts';
 import { stopsOf } from '../../facts/stops.ts';
 import { versionChanges } from '../../facts/versions.ts';
