@@ -31,16 +31,24 @@ function silenceOf({ members }: ClusterState, member: MemberState): Problem {
   };
 }
 
+/** A silence is the restart only if no connection was refused, as when a host reboots. */
+const restartsOf = ({ refusedMs = [], downMs = [] }: MemberState) =>
+  refusedMs.length > 0 ? refusedMs : downMs;
+
+const lastsFrom = (atMs: number, spans: MemberState['downMs'] = []): boolean =>
+  spans.some(([fromMs, toMs]) => fromMs <= atMs && atMs + leastOverlapMs < toMs);
+
 function restartedTogether({ members }: ClusterState): Problem[] {
   const voters = members.filter(({ isLearner }) => !isLearner);
   const restarted = voters.filter(({ hasRestarted }) => hasRestarted);
+  const steady = voters.filter(({ hasRestarted }) => hasRestarted === false);
+  // If not even these answered, it was the network of this machine. Each is asked at its own moment.
+  const wasCutOff = (atMs: number): boolean =>
+    steady.length > 0 && steady.every(({ downMs }) => lastsFrom(atMs + leastOverlapMs, downMs));
   const [down = []] = restarted
-    .flatMap(({ downMs = [] }) => downMs)
-    .map(([atMs]) =>
-      restarted.filter(({ downMs = [] }) =>
-        downMs.some(([fromMs, toMs]) => fromMs <= atMs && atMs + leastOverlapMs < toMs),
-      ),
-    )
+    .flatMap(restartsOf)
+    .filter(([atMs]) => !wasCutOff(atMs))
+    .map(([atMs]) => restarted.filter((member) => lastsFrom(atMs, restartsOf(member))))
     .toSorted((a, b) => b.length - a.length);
   if (down.length === 0 || voters.length - down.length >= quorum(voters.length)) return [];
   return [

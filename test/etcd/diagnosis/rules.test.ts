@@ -2157,6 +2157,21 @@ test.each<[string, Partial<MemberState>[], RegExp[]]>([
     [/^m2 and m3 restarted at the same time, which leaves the cluster without a quorum$/],
   ],
   ['members restart in turn', [downFor(0, 3200), downFor(3000, 6000), downFor(6000, 9000)], []],
+  [
+    'the network hangs before quick restarts',
+    [{ ...downFor(200, 7000), hasRestarted: false }, downFor(0, 7000), downFor(90, 7000)],
+    [],
+  ],
+  [
+    'a majority restarts together after that',
+    [{ ...downFor(0, 7000), hasRestarted: false }, downFor(9000, 12_000), downFor(9000, 12_000)],
+    [/^m2 and m3 restarted at the same time/],
+  ],
+  [
+    'all restart in turn after that',
+    [9000, 12_000, 15_000].map((ms) => ({ ...downFor(0, 7000), refusedMs: [[ms, ms + 1000]] })),
+    [],
+  ],
   ['a learner restarts', [{}, {}, { ...downFor(0, 9000), isLearner: true }], []],
   ['all restart', [downFor(0, 1300), downFor(90, 1300), downFor(95, 1300)], [/m1, m2 and m3/]],
   [
