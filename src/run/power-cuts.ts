@@ -28,6 +28,8 @@ interface PowerCut {
 }
 
 const betweenMs = 100;
+/** Writes wait while a clone is made, and that takes longer the more has been written. */
+const restsPerClone = 4;
 const readsAgainAfterMs = 100;
 /** How long after a cut the keyspace may still be read, once cutting has ended; also from the cluster that it starts. */
 const readsWithinMs = 10_000;
@@ -82,7 +84,8 @@ export async function startPowerCuts(stage: Stage, times: number): Promise<Power
           .finally(() => waiting.delete(kept));
         waiting.add(kept);
       }
-      await stage.load.run(betweenMs);
+      const tookMs = clone && made >= times ? stage.nowMs() - clone.atMs : 0;
+      await stage.load.run(Math.max(betweenMs, restsPerClone * tookMs));
     }
     await Promise.all(waiting);
     if (failures.length > 0) throw failures[0];
