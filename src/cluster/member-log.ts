@@ -5,6 +5,7 @@ import { createInterface } from 'node:readline';
 import { PassThrough, type Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import type Docker from 'dockerode';
+import { isCrash } from '../facts/stops.ts';
 import type { JournalEvent } from '../record/journal/events.ts';
 import { patientTimers } from '../lib/wait.ts';
 import { parseLogLine, signalled } from './parse-log.ts';
@@ -78,8 +79,8 @@ export function openMemberLog(
     // etcd has outlived that line, so it was of another program in its container.
     if (signalled.test(message) && nowMs() > fatalMs + diesWithinMs) fatal = undefined;
     if (level === 'fatal' && fatal === undefined) [fatal, fatalMs] = [line, nowMs()];
-    // As JSON, the fatal line of another program would read like a crash.
-    last = level === 'error' ? message : line;
+    // Such a line of etcd is in `fatal`. That of another program would read like a crash.
+    if (!(line.startsWith('{') && isCrash({ detail: line }))) last = line;
     if (level === 'info') return;
     journaled += 1;
     if (journaled <= journaledPerMember) write({ type: 'log', t: nowMs(), member, level, message });

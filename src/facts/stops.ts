@@ -40,7 +40,7 @@ const shutdownMs = (run: RecordedRun): number =>
   3 * (5000 + 2 * Number(eventsOf(run, 'run.started')[0]?.spec['electionMs'] ?? 1000));
 
 /** Lines of etcd and of Go, as JSON or as text. */
-export const isCrash = ({ detail = '' }: JournalEventOf<'member.state'>): boolean =>
+export const isCrash = ({ detail = '' }: Pick<JournalEventOf<'member.state'>, 'detail'>): boolean =>
   detail.endsWith(outOfMemory) ||
   /"level":"(?:fatal|d?panic)"|\bpanic: |\b(?:fatal error|SIG(?:ABRT|BUS|FPE|ILL|SEGV)): | C \| /.test(
     detail,

@@ -36,7 +36,8 @@ const ofEtcd = '{"level":"fatal","msg":"x","stacktrace":"go.etcd.io/etcd/etcdmai
 
 test.for([
   [[ofHelper, 'closed'], 100, 'closed'],
-  [['closed', ofHelper], 100, 'agent: canceled'],
+  [['closed', ofHelper], 100, 'closed'],
+  [['closed', '{"level":"fatal","message":"agent: canceled"}'], 100, 'closed'],
   [[ofHelper, ofEtcd, 'closed'], 100, '{"level":"fatal","msg":"x"}'],
   [[fatal, asked, 'closed'], 8000, 'closed'],
   [[fatal, asked, 'closed'], 100, fatal],
