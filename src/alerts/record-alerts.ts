@@ -1,5 +1,4 @@
 import { join } from 'node:path';
-import type { EtcdTarget } from '../etcd/client.ts';
 import { type Setup, setupNames } from '../facts/alerts.ts';
 import { allSettled } from '../lib/all-settled.ts';
 import { exitCode, messageOf } from '../lib/errors.ts';
@@ -19,7 +18,7 @@ import {
 import { partsOf } from './promql.ts';
 import type { RuleFile } from './read-rules.ts';
 import { type RunningPrometheus, runPrometheus } from './run-prometheus.ts';
-import { serveMetrics } from './serve-metrics.ts';
+import { serveMetrics, type Targets } from './serve-metrics.ts';
 import { everySeconds, noticedWithinMs, prometheusConfig } from './setups.ts';
 
 export interface AlertsPlan {
@@ -47,7 +46,7 @@ const everyMs = 3000;
 /** Evaluates alert rules on a cluster, in one Prometheus for each set of labels, and records every change. */
 export async function recordAlerts(
   { rules, prometheus }: AlertsPlan,
-  targets: ReadonlyMap<string, Pick<EtcdTarget, 'address' | 'tls'>>,
+  targets: Targets,
   folder: string,
   journal: Journal,
   signal: AbortSignal,
@@ -55,18 +54,25 @@ export async function recordAlerts(
   await using starting = new AsyncDisposableStack();
   const { address } = starting.use(await serveMetrics(targets));
   const names = [...targets.keys()];
-  const secured = names.filter((name) => targets.get(name)?.tls !== undefined);
+  const secured = () => [...targets].flatMap(([name, { tls }]) => (tls ? name : []));
   const expressions = rules.alerts.map(({ expr }) => expr);
+  const configOf = (setup: Setup): object =>
+    prometheusConfig(setup, expressions, address, [...targets.keys()], secured(), names);
   const servers = new Map<Setup, RunningPrometheus>();
   await allSettled(
     setupNames.map(async (setup) => {
-      const config = prometheusConfig(setup, expressions, address, names, secured);
+      const config = configOf(setup);
       const place = join(folder, `prometheus-${setup}`);
       const server = starting.use(await runPrometheus(prometheus, place, config, [], signal));
       servers.set(setup, server);
       // Members that were not scraped yet would look missing to a rule that counts them.
-      await scraped(server.url, names.length * (setup === 'pods' ? 2 : 1), secured.length, signal);
-      await server.load(rules.groups);
+      await scraped(
+        server.url,
+        names.length * (setup === 'pods' ? 2 : 1),
+        secured().length,
+        signal,
+      );
+      await server.load(config, rules.groups);
     }),
   );
   await sleep(warmUpMs(rules.alerts), signal);
@@ -76,7 +82,14 @@ export async function recordAlerts(
     note('alert-rule', { rule: `${group}#${index}`, ...rule, keepsMs });
 
   const startedMs = journal.nowMs();
-  const watches = [...servers].map(([setup, { url }]) => watchAlerts(setup, url, note));
+  const watches = [...servers].map(([setup, server]) => {
+    let loaded = names.join();
+    return watchAlerts(setup, server.url, note, async () => {
+      const current = [...targets.keys()].join();
+      if (current !== loaded) await server.load(configOf(setup), rules.groups);
+      loaded = current;
+    });
+  });
   for (const watch of watches) starting.defer(() => watch.stop());
   const running = starting.move();
   return {
@@ -136,8 +149,8 @@ interface Watch {
   stop(): Promise<void>;
 }
 
-/** Records each change of each alert. */
-function watchAlerts(setup: Setup, url: string, note: Note): Watch {
+/** Records each change of each alert. `follow` tells Prometheus about members that joined or left. */
+function watchAlerts(setup: Setup, url: string, note: Note, follow: () => Promise<void>): Watch {
   const stopping = new AbortController();
   let known = new Map<string, { rule: string; series: string; state: string }>();
   let problem: string | undefined;
@@ -177,6 +190,7 @@ function watchAlerts(setup: Setup, url: string, note: Note): Watch {
   const loop = (async () => {
     while (!stopping.signal.aborted) {
       try {
+        await follow();
         await look();
         problem = undefined;
       } catch (error) {

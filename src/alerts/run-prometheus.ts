@@ -8,8 +8,8 @@ import { eventually } from '../lib/wait.ts';
 
 export interface RunningPrometheus extends AsyncDisposable {
   readonly url: string;
-  /** Replaces its groups of rules. */
-  load(groups: readonly object[]): Promise<void>;
+  /** Replaces its configuration and its groups of rules. Alerts keep their state. */
+  load(config: object, groups: readonly object[]): Promise<void>;
 }
 
 /**
@@ -55,14 +55,7 @@ async function startPrometheus(
   signal: AbortSignal,
 ): Promise<RunningPrometheus> {
   mkdirSync(folder, { mode: 0o700 });
-  // JSON is YAML.
-  const writeRules = (all: readonly object[]): void =>
-    writeFileSync(join(folder, 'rules.yml'), JSON.stringify({ groups: all }));
-  writeRules(groups);
-  writeFileSync(
-    join(folder, 'prometheus.yml'),
-    JSON.stringify({ ...config, rule_files: [join(folder, 'rules.yml')] }),
-  );
+  writeSettings(folder, config, groups);
   const address = `127.0.0.1:${await freePort()}`;
   const options = [
     `--config.file=${join(folder, 'prometheus.yml')}`,
@@ -110,12 +103,19 @@ async function startPrometheus(
     await stop();
     throw error;
   }
-  const load = async (all: readonly object[]): Promise<void> => {
-    writeRules(all);
+  const load = async (...settings: [object, readonly object[]]): Promise<void> => {
+    writeSettings(folder, ...settings);
     const answer = await fetch(`${url}/-/reload`, { method: 'POST', signal });
     if (!answer.ok) throw new DrillError(`Prometheus refuses the rules: ${await answer.text()}`);
   };
   return { url, load, [Symbol.asyncDispose]: stop };
+}
+
+/** JSON is YAML. */
+function writeSettings(folder: string, config: object, groups: readonly object[]): void {
+  const rules = join(folder, 'rules.yml');
+  writeFileSync(rules, JSON.stringify({ groups }));
+  writeFileSync(join(folder, 'prometheus.yml'), JSON.stringify({ ...config, rule_files: [rules] }));
 }
 
 const mostSaid = 2000;

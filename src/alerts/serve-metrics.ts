@@ -10,6 +10,9 @@ export interface MetricsServer extends AsyncDisposable {
   readonly address: string;
 }
 
+/** The members by name. The map may change while it is served. */
+export type Targets = ReadonlyMap<string, Pick<EtcdTarget, 'address' | 'tls'>>;
+
 const withinMs = 4000;
 
 /**
@@ -17,9 +20,7 @@ const withinMs = 4000;
  * as they are, but with earlier changes of the leader, and `/before/m1` as they were at the first request, which is a
  * healthy neighbour without load. `/certificate/m1` has what blackbox_exporter says about its certificate.
  */
-export async function serveMetrics(
-  targets: ReadonlyMap<string, Pick<EtcdTarget, 'address' | 'tls'>>,
-): Promise<MetricsServer> {
+export async function serveMetrics(targets: Targets): Promise<MetricsServer> {
   const before = new Map<string, string>();
   const members = [...targets.keys()];
   const first = new Map<string, { readonly start: string; readonly changes: number }>();

@@ -18,6 +18,7 @@ export function prometheusConfig(
   address: string,
   members: readonly string[],
   secured: readonly string[],
+  neighbours = members,
 ): object {
   const target = (path: string, instance: string, labels: object): object => ({
     targets: [address],
@@ -37,7 +38,7 @@ export function prometheusConfig(
         job_name: 'etcd',
         static_configs: [
           ...members.map((name) => member(name, drilled)),
-          ...(setup === 'pods' ? members.map((name) => member(name, neighbour)) : []),
+          ...(setup === 'pods' ? neighbours.map((name) => member(name, neighbour)) : []),
         ],
       },
       {

@@ -1,5 +1,8 @@
 import type { AlertsPlan } from '../alerts/record-alerts.ts';
 import { recordAlerts } from '../alerts/record-alerts.ts';
+import type { Targets } from '../alerts/serve-metrics.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { EtcdTarget } from '../etcd/client.ts';
 import { beginDisposable } from '../lib/begin.ts';
 import type { UndoStack } from '../lib/undo-stack.ts';
 import { type LoadSpec, loadSpec } from '../load/spec.ts';
@@ -43,8 +46,7 @@ export function withAlerts(
     kind: 'drill-scenario',
     definition: { ...definition, load },
     async timeline(stage) {
-      const { members } = stage.cluster;
-      const targets = new Map(members.map(({ name, client }) => [name, client.target]));
+      const targets = targetsOf(stage.cluster);
       const recording = await stage.step('Start Prometheus', () =>
         beginDisposable(undo, 'stop Prometheus', () =>
           recordAlerts(alerts, targets, folder, recorder, signal),
@@ -61,6 +63,18 @@ export function withAlerts(
       }
     },
   };
+}
+
+/** Follows the members, as service discovery does. */
+function targetsOf(cluster: Cluster): Targets {
+  const targets = new Map<string, EtcdTarget>();
+  const update = (): void => {
+    targets.clear();
+    for (const { name, client } of cluster.present()) targets.set(name, client.target);
+  };
+  update();
+  cluster.onMembership(update);
+  return targets;
 }
 
 /** With so few requests, several reads in a row would look like a time in which no write was accepted. */

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
+import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -9,6 +9,7 @@ import { readRules } from '../../src/alerts/read-rules.ts';
 import { recordAlerts } from '../../src/alerts/record-alerts.ts';
 import { connectEngine } from '../../src/docker/connect-engine.ts';
 import { sleep } from '../../src/lib/wait.ts';
+import { until } from '../fixtures/until.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
 
@@ -53,3 +54,40 @@ test('no rule is evaluated before Prometheus has scraped every member', async ()
   // An alert that always fires is not waited for.
   await recording.cleared(Infinity);
 });
+
+test('an alert fires for a member that joined, and clears when it has left', async () => {
+  using folder = temporaryFolder();
+  const file = join(folder.path, 'rules.yaml');
+  writeFileSync(file, 'groups: [{ name: etcd, rules: [{ alert: Down, expr: up == 0 }] }]');
+  const prometheus = await findPrometheus(await connectEngine({ env: process.env }), (_, task) =>
+    task(),
+  );
+  await using member = createServer((_, response) =>
+    response.end('etcd_server_has_leader 1\n'),
+  ).listen(0, '127.0.0.1');
+  await using broken = createServer((_, response) => response.writeHead(503).end()).listen(
+    0,
+    '127.0.0.1',
+  );
+  await Promise.all([member, broken].map((server) => once(server, 'listening')));
+  const targetOf = (server: Server) => ({
+    address: `127.0.0.1:${(server.address() as AddressInfo).port}`,
+  });
+  const targets = new Map([['m1', targetOf(member)]]);
+  const states: unknown[] = [];
+  const write = (event: JournalEvent): void => {
+    if (event.type === 'observation' && event.name === 'alert') states.push(event.data['state']);
+  };
+  await using _ = await recordAlerts(
+    { rules: readRules(file), prometheus, clearWithinMs: 0 },
+    targets,
+    folder.path,
+    { nowMs: () => performance.now(), write },
+    new AbortController().signal,
+  );
+  targets.set('m2', targetOf(broken));
+  await until('an alert in each setup', 60_000, () => states.length === 2 || undefined);
+  targets.delete('m2');
+  await until('their end', 90_000, () => states.length === 4 || undefined);
+  expect(states).toEqual(['firing', 'firing', 'inactive', 'inactive']);
+}, 240_000);
