@@ -206,6 +206,11 @@ test.each<[rule: keyof typeof rules, state: Partial<ClusterState>, text: RegExp]
   expect(JSON.stringify(findings).replaceAll('\\"', '"')).toMatch(text);
 });
 
+test('k3s does not tell after a restart whether a server joins another one', () => {
+  const state = { ...healthy, ...rancher, ...all({ settings: {} }) };
+  expect(rules['own-cluster'](state)).toEqual({ unseen: expect.stringContaining('config.yaml') });
+});
+
 test('names that end in a date are not those of k3s', () => {
   const dated = listed.map((each) => ({ ...each, name: `${each.name}-20260110` }));
   const down = m2({ id: undefined, listedId: 'm2-id', unhealthy: 'down' });

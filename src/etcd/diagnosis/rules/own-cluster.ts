@@ -1,3 +1,4 @@
+import { nameList } from '../../../lib/listed.ts';
 import { isSwitchedOn } from '../../is-switched-on.ts';
 import { withoutFlags } from '../compare-members.ts';
 import { distributionOf } from '../distribution.ts';
@@ -24,7 +25,12 @@ export const ownCluster: Rule = (state) => {
       })),
     };
   if (members.some(({ settings }) => settings === undefined)) return { unseen: withoutFlags };
-  const alone = members.filter(({ settings = {}, flags = [] }) => {
+  const rejoin = distributionOf(state)?.rejoin;
+  // k3s writes this setting only at its first start, and later goes by its own.
+  const untold = members.filter(({ settings }) => rejoin && !settings?.['initial-cluster']);
+  const alone = members.filter((member) => {
+    if (untold.includes(member)) return false;
+    const { settings = {}, flags = [] } = member;
     const { 'initial-cluster': initial = '', 'initial-cluster-state': began } = settings;
     const isManaged =
       Boolean(settings['discovery'] || settings['discovery-srv']) ||
@@ -41,10 +47,12 @@ export const ownCluster: Rule = (state) => {
       member: name,
       why: `${name} would start a separate cluster if it lost its disk: its \`--initial-cluster\` names no other member`,
       remedy:
-        distributionOf(state)?.rejoin ??
+        rejoin ??
         `Name all members in \`--initial-cluster\` of ${name}, with \`--initial-cluster-state existing\``,
     })),
     `no member would start a separate cluster${withUnreadStart(state).length > 0 ? ' with the flags that it runs with' : ''}`,
-    hiddenNextStart(state),
+    untold.length > 0
+      ? `whether ${nameList(untold)} would join again without data, which needs \`server\` in config.yaml`
+      : hiddenNextStart(state),
   );
 };
