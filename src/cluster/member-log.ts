@@ -64,6 +64,7 @@ export function openMemberLog(
   let journaled = 0;
   let fatal: string | undefined;
   let fatalMs = 0;
+  let running: 'member' | 'copy' = 'member';
   let last: string | undefined;
   let whole: Promise<unknown> = Promise.resolve();
 
@@ -73,8 +74,9 @@ export function openMemberLog(
     if (head.length < headLines) head.push(line);
     else tail.push(line);
     if (tail.length > tailLines) tail.shift();
-    const { level, message, electedAtTerm } = parseLogLine(line);
-    if (electedAtTerm !== undefined)
+    const { level, message, electedAtTerm, starts } = parseLogLine(line);
+    running = starts ?? running;
+    if (electedAtTerm !== undefined && running === 'member')
       write({ type: 'elected', t: nowMs(), member, term: electedAtTerm });
     // etcd has outlived that line, so it was of another program in its container.
     if (signalled.test(message) && nowMs() > fatalMs + diesWithinMs) fatal = undefined;

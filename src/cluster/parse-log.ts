@@ -4,6 +4,8 @@ export interface LogLine {
   readonly message: string;
   /** Set if the member became leader. */
   readonly electedAtTerm?: number;
+  /** Set if an etcd starts. k3s first runs one on a copy of the data, which elects itself and logs to the same journal. */
+  readonly starts?: 'member' | 'copy';
 }
 
 /** What etcd logs when it is asked to stop. */
@@ -11,9 +13,9 @@ export const signalled = /\breceived (?:\w+ )?signal[;,] shutting down/;
 
 /** Parses JSON (etcd 3.4 and later) or capnslog (3.3). */
 export function parseLogLine(line: string): LogLine {
-  const { level, message } = line.startsWith('{') ? parseJson(line) : parseCapnslog(line);
-  const elected = / became leader at term (\d+)/.exec(message);
-  return { level, message, ...(elected ? { electedAtTerm: Number(elected[1]) } : {}) };
+  const parsed = line.startsWith('{') ? parseJson(line) : parseCapnslog(line);
+  const elected = / became leader at term (\d+)/.exec(parsed.message);
+  return { ...parsed, ...(elected ? { electedAtTerm: Number(elected[1]) } : {}) };
 }
 
 function parseJson(line: string): Omit<LogLine, 'electedAtTerm'> {
@@ -25,6 +27,11 @@ function parseJson(line: string): Omit<LogLine, 'electedAtTerm'> {
     return { level: 'info', message: line };
   }
   if (typeof fields['msg'] !== 'string') return { level: 'info', message: line };
+  if (fields['msg'] === 'starting an etcd server') {
+    const isCopy =
+      fields['force-new-cluster'] === true && String(fields['data-dir']).endsWith('-tmp');
+    return { level: 'info', message: fields['msg'], starts: isCopy ? 'copy' : 'member' };
+  }
   const why = [fields['error'], fields['panic']].filter((field) => typeof field === 'string');
   return { level: levelOf(fields), message: [fields['msg'], ...why].join(': ') };
 }

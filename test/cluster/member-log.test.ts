@@ -1,6 +1,7 @@
 import { PassThrough } from 'node:stream';
 import { expect, test } from 'vitest';
-import { openMemberLog } from '../../src/cluster/member-log.ts';
+import { openMemberLog, type Output } from '../../src/cluster/member-log.ts';
+import type { JournalEvent } from '../../src/record/journal/events.ts';
 
 test('waits for the last words of etcd even if the machine stalls meanwhile', async () => {
   const log = openMemberLog('m1', undefined, () => 0, () => undefined); // oxfmt-ignore
@@ -30,6 +31,14 @@ test('the excerpt has no lines of an earlier start', async () => {
   expect(log.excerpt()).toEqual(['failed to verify flags']);
 });
 
+const printing =
+  (lines: readonly string[]): Output =>
+  async (stdout) => {
+    const output = new PassThrough().end(`${lines.join('\n')}\n`);
+    output.pipe(stdout, { end: false });
+    return output;
+  };
+
 const [fatal, asked] = ['panic: x', '{"level":"info","msg":"received signal; shutting down"}'];
 const ofHelper = '{"level":"fatal","msg":"agent: canceled","stacktrace":"main.main"}';
 const ofEtcd = '{"level":"fatal","msg":"x","stacktrace":"go.etcd.io/etcd/etcdmain.Main"}';
@@ -45,10 +54,33 @@ test.for([
 ] as const)('the last words in %j, %i ms apart, are "%s"', async ([lines, apartMs, last]) => {
   let t = 0;
   const log = openMemberLog('m1', undefined, () => (t += apartMs), () => undefined); // oxfmt-ignore
-  await log.follow(async (stdout) => {
-    const output = new PassThrough().end(`${lines.join('\n')}\n`);
-    output.pipe(stdout, { end: false });
-    return output;
-  });
+  await log.follow(printing(lines));
   expect(await log.lastWords()).toBe(last);
 });
+
+test.for([
+  ['/db/etcd-tmp', true, [7]],
+  ['/db/etcd-tmp', false, [5, 7]],
+  ['/db/etcd', true, [5, 7]],
+] as const)(
+  'after a start in %s, forced: %s, the terms are %j',
+  async ([folder, isForced, terms]) => {
+    const start = (path: string, forced: boolean) =>
+      JSON.stringify({
+        msg: 'starting an etcd server',
+        'data-dir': path,
+        'force-new-cluster': forced,
+      });
+    const lines = [
+      start(folder, isForced),
+      'a became leader at term 5',
+      start('/db/etcd', false),
+      'a became leader at term 7',
+    ];
+    const events: JournalEvent[] = [];
+    const log = openMemberLog('m1', undefined, () => 0, (event) => events.push(event)); // oxfmt-ignore
+    await log.follow(printing(lines));
+    await log.lastWords();
+    expect(events).toMatchObject(terms.map((term) => ({ type: 'elected', term })));
+  },
+);
