@@ -1,6 +1,5 @@
 import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { isLoopback } from '../etcd/endpoint.ts';
 import { messageOf } from '../lib/errors.ts';
 import { checklist, type Day, daySchema } from './day.ts';
 import { namesOfCluster } from './names-of-cluster.ts';
@@ -39,12 +38,10 @@ export function writeReport(
 
 type PlanOfDay = Pick<Day, 'plan' | 'cluster'>;
 
-/** Identifies a plan in saved days. A cluster is recognised by its file or by any endpoint, so either may change. */
+/** Identifies a plan in saved days. The file of its cluster comes first, then the endpoints. */
 export function planOf(plan: Plan, output: string): PlanOfDay {
   const file = typeof plan.cluster === 'string' ? [relative(output, plan.cluster)] : [];
-  // A tunnel may lead to another cluster on another day.
-  const endpoints = namesOfCluster(plan).filter((name) => !isLoopback(name));
-  return { plan: plan.name, cluster: [...file, ...endpoints] };
+  return { plan: plan.name, cluster: [...file, ...namesOfCluster(plan)] };
 }
 
 /** The days of a plan in `output`, the newest first. Damaged files are reported and skipped. */
@@ -66,8 +63,12 @@ export function savedDays(
       return [];
     }
   });
-  const isSameCluster = (day: Day): boolean =>
-    day.cluster === undefined || day.cluster.some((name) => cluster?.includes(name));
+  const isSameCluster = (day: Day): boolean => {
+    const [file, ...endpoints] = day.cluster ?? [];
+    if (file === undefined || file === cluster?.[0]) return true;
+    // Tunnels and Docker give other clusters the same addresses, so these count only if the file may have been renamed.
+    return !existsSync(join(output, file)) && endpoints.some((name) => cluster?.includes(name));
+  };
   return days
     .filter((each) => each.plan === plan && isSameCluster(each))
     .toSorted((a, b) => (a.startedAt < b.startedAt ? 1 : -1));
