@@ -51,10 +51,17 @@ function restartedTogether({ members }: ClusterState): Problem[] {
     .map(([atMs]) => restarted.filter((member) => lastsFrom(atMs, restartsOf(member))))
     .toSorted((a, b) => b.length - a.length);
   if (down.length === 0 || voters.length - down.length >= quorum(voters.length)) return [];
+  // Hosts that reboot together look like a network that hangs during a rolling restart.
+  const isUnseen =
+    down.length > 2 &&
+    down.length === voters.length &&
+    down.every((each) => wasSilent(each) && each.refusedMs?.length === 0);
   return [
     {
-      severity: 'failure',
-      why: `${nameList(down)} restarted${down.length > 1 ? ' at the same time' : ''}, which leaves the cluster without a quorum`,
+      severity: isUnseen ? 'warning' : 'failure',
+      why: isUnseen
+        ? `${nameList(down)} restarted while none of them answered. If that was at the same time, the cluster had no quorum`
+        : `${nameList(down)} restarted${down.length > 1 ? ' at the same time' : ''}, which leaves the cluster without a quorum`,
       remedy:
         voters.length < 3
           ? 'Use 3 voters, so that one can restart'

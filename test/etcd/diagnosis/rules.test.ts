@@ -2177,6 +2177,11 @@ test.each<[string, Partial<MemberState>[], RegExp[]]>([
     [9000, 12_000, 15_000].map((ms) => ({ ...downFor(0, 7000), refusedMs: [[ms, ms + 1000]] })),
     [],
   ],
+  [
+    'all restart while the network hangs',
+    [0, 1, 2].map(() => ({ ...downFor(0, 28_000), hungMs: 28_000, refusedMs: [] })),
+    [],
+  ],
   ['a learner restarts', [{}, {}, { ...downFor(0, 9000), isLearner: true }], []],
   ['all restart', [downFor(0, 1300), downFor(90, 1300), downFor(95, 1300)], [/m1, m2 and m3/]],
   [
