@@ -102,7 +102,7 @@ export function kubernetesReader(prefixes: readonly Buffer[] = []): {
       const names = memberNames.filter(Boolean);
       if (distribution && names.length > 0 && !names.some(isOwn))
         [distribution, otherOwner] = [undefined, otherOwner ?? 'service'];
-      const withoutEtcd = distribution ? controlPlaneWithout(memberNames, nodes) : [];
+      const withoutEtcd = distribution ? controlPlaneWithout(memberNames, nodes, hasBootstrap) : [];
       const resources = Array.from(counters, ([resource, sums]) => ({ resource, ...sums }));
       resources.sort((a, b) => b.bytes - a.bytes);
       return {
@@ -122,11 +122,15 @@ export function kubernetesReader(prefixes: readonly Buffer[] = []): {
 function controlPlaneWithout(
   memberNames: readonly string[],
   nodes: ReadonlyMap<string, boolean>,
+  isRancher: boolean,
 ): string[] {
   if (memberNames.length === 0 || memberNames.includes('')) return [];
   const hosts = memberNames.flatMap((name) => [name, name.replace(rancherSuffix, '')]);
   // Older releases of k3s named a member after its host without the domain.
-  const hasMember = (node: string) => hosts.some((host) => `${node}.`.startsWith(`${host}.`));
+  const isHost = (node: string) => hosts.some((host) => `${node}.`.startsWith(`${host}.`));
+  // k3s and RKE2 can add an id to the name of a node, too.
+  const hasMember = (node: string) =>
+    isHost(node) || (isRancher && isHost(node.replace(rancherSuffix, '')));
   return [...nodes]
     .flatMap(([node, isControlPlane]) => (isControlPlane && !hasMember(node) ? node : []))
     .toSorted();

@@ -82,7 +82,9 @@ test('names the nodes of the control plane that run no member, if all members ha
   const server = 'k8s\0node-role.kubernetes.io/control-plane';
   const stored = {
     '/registry/secrets/kube-system/rke2-serving': '',
+    '/bootstrap/0123456789ab': '',
     '/registry/minions/both': server,
+    '/registry/minions/both-9f8e7d6c': server,
     '/registry/minions/api': server,
     '/registry/minions/ap.example.com': server,
     '/registry/minions/worker': 'k8s\0',
