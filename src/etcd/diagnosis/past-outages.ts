@@ -12,7 +12,8 @@ export function pastOutages(state: ClusterState): Problem[] {
   const together = restartedTogether(state);
   return [
     ...state.members.filter(wasSilent).map((each) => silenceOf(state, each)),
-    ...(together.length > 0 ? together : withoutLeader(state)),
+    ...together,
+    ...(together.some(({ severity }) => severity === 'failure') ? [] : withoutLeader(state)),
   ];
 }
 
@@ -55,7 +56,7 @@ function restartedTogether({ members }: ClusterState): Problem[] {
   const isUnseen =
     down.length > 2 &&
     down.length === voters.length &&
-    down.every((each) => wasSilent(each) && each.refusedMs?.length === 0);
+    members.every((each) => wasSilent(each) && each.refusedMs?.length === 0);
   return [
     {
       severity: isUnseen ? 'warning' : 'failure',

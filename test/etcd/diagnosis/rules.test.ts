@@ -2182,6 +2182,16 @@ test.each<[string, Partial<MemberState>[], RegExp[]]>([
     [0, 1, 2].map(() => ({ ...downFor(0, 28_000), hungMs: 28_000, refusedMs: [] })),
     [],
   ],
+  [
+    'they have no leader after that',
+    [0, 1, 2].map(() => ({
+      ...downFor(0, 9000),
+      hungMs: 9000,
+      refusedMs: [],
+      leaderlessMs: 10_000,
+    })),
+    [/had no leader for 10 s/],
+  ],
   ['a learner restarts', [{}, {}, { ...downFor(0, 9000), isLearner: true }], []],
   ['all restart', [downFor(0, 1300), downFor(90, 1300), downFor(95, 1300)], [/m1, m2 and m3/]],
   [
