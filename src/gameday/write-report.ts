@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { isLoopback } from '../etcd/endpoint.ts';
 import { messageOf } from '../lib/errors.ts';
 import { checklist, type Day, daySchema } from './day.ts';
 import { namesOfCluster } from './names-of-cluster.ts';
@@ -67,7 +68,8 @@ export function savedDays(
     const [file, ...endpoints] = day.cluster ?? [];
     if (file === undefined || file === cluster?.[0]) return true;
     // Tunnels and Docker give other clusters the same addresses, so these count only if the file may have been renamed.
-    return !existsSync(join(output, file)) && endpoints.some((name) => cluster?.includes(name));
+    const isShared = (name: string) => !isLoopback(name) && cluster?.includes(name);
+    return !existsSync(join(output, file)) && endpoints.some(isShared);
   };
   return days
     .filter((each) => each.plan === plan && isSameCluster(each))

@@ -74,6 +74,7 @@ test('a day that did not start shows no measurements, and is not compared with',
 test.for([
   [['eu.yaml', 'eu:2379'], false],
   [['twin.yaml', 'us:2379'], false],
+  [['eu.yaml', '127.0.0.1:12379'], false],
   [['us.yaml', 'old:2379'], true],
   [['old.yaml', 'us:2379'], true],
   [undefined, true],
@@ -86,7 +87,11 @@ test.for([
     earlier,
     0,
   );
-  const file = written(output.path, "members: [{ endpoint: 'us:2379' }]", 'us.yaml');
+  const file = written(
+    output.path,
+    "members: [{ endpoint: 'us:2379' }, { endpoint: 'localhost:12379' }]",
+    'us.yaml',
+  );
   written(output.path, '', 'twin.yaml');
   const plan = { name: day.plan, cluster: file } as Plan;
   writeReport({ ...day, ...planOf(plan, output.path) }, own, output.path, () => undefined);
