@@ -81,8 +81,9 @@ export function openMemberLog(
     // etcd has outlived that line, so it was of another program in its container.
     if (signalled.test(message) && nowMs() > fatalMs + diesWithinMs) fatal = undefined;
     if (level === 'fatal' && fatal === undefined) [fatal, fatalMs] = [line, nowMs()];
-    // Such a line of etcd is in `fatal`. That of another program would read like a crash.
-    if (!(line.startsWith('{') && isCrash({ detail: line }))) last = line;
+    // The fatal line of another program may explain an exit, but must not read like a crash.
+    const isForeign = line.startsWith('{') && !line.includes('go.etcd.io/');
+    last = isForeign ? ([line, message].find((detail) => !isCrash({ detail })) ?? last) : line;
     if (level === 'info') return;
     journaled += 1;
     if (journaled <= journaledPerMember) write({ type: 'log', t: nowMs(), member, level, message });
@@ -91,7 +92,7 @@ export function openMemberLog(
   const streams = new Set<NodeJS.ReadableStream>();
   return {
     async follow(output) {
-      [fatal, last, head, tail, lines] = [undefined, undefined, [], [], 0];
+      [fatal, last, head, tail, lines, running] = [undefined, undefined, [], [], 0, 'member'];
       const sinks = [new PassThrough(), new PassThrough()] as const;
       whole = Promise.all(
         sinks.map((input) => once(createInterface({ input }).on('line', onLine), 'close')),

@@ -45,7 +45,8 @@ const ofEtcd = '{"level":"fatal","msg":"x","stacktrace":"go.etcd.io/etcd/etcdmai
 
 test.for([
   [[ofHelper, 'closed'], 100, 'closed'],
-  [['closed', ofHelper], 100, 'closed'],
+  [['closed', ofHelper], 100, 'agent: canceled'],
+  [['ready', ofEtcd.slice(0, -9)], 100, ofEtcd.slice(0, -9)],
   [['closed', '{"level":"fatal","message":"agent: canceled"}'], 100, 'closed'],
   [[ofHelper, ofEtcd, 'closed'], 100, '{"level":"fatal","msg":"x"}'],
   [[fatal, asked, 'closed'], 8000, 'closed'],
