@@ -84,8 +84,9 @@ export async function startPowerCuts(stage: Stage, times: number): Promise<Power
           .finally(() => waiting.delete(kept));
         waiting.add(kept);
       }
-      const tookMs = clone && made >= times ? stage.nowMs() - clone.atMs : 0;
-      await stage.load.run(Math.max(betweenMs, restsPerClone * tookMs));
+      const nextMs = stage.nowMs() + (clone && made >= times ? restsPerClone * clone.tookMs : 0);
+      do await stage.load.run(betweenMs);
+      while (stage.nowMs() + betweenMs < nextMs && !stopping.signal.aborted);
     }
     await Promise.all(waiting);
     if (failures.length > 0) throw failures[0];
@@ -118,7 +119,7 @@ async function storeOf({ cluster }: Stage): Promise<DiskTarget> {
 const remove = (disk: DiskTarget, name: string): Promise<string> =>
   disk.session.must(`rm ${cloneOf(name)}`);
 
-type Clone = Omit<PowerCut, 'expected'> & { readonly epoch: number };
+type Clone = Omit<PowerCut, 'expected'> & { readonly epoch: number; readonly tookMs: number };
 
 /** Undefined if the cluster is being changed. */
 async function cloneOnce(
@@ -131,7 +132,8 @@ async function cloneOnce(
   const clone = `cut-${randomUUID()}`;
   const atMs = nowMs();
   await disk.session.must(cloneDisks(clone));
-  if ((await cluster.revival?.()) === revive) return { clone, atMs, revive, ...newest };
+  const tookMs = nowMs() - atMs;
+  if ((await cluster.revival?.()) === revive) return { clone, atMs, tookMs, revive, ...newest };
   await remove(disk, clone);
   return undefined;
 }
