@@ -60,6 +60,16 @@ describe('alerts of a run', () => {
   });
 
   test('silent rules are counted', () => {
-    expect(alertLanes(runOf({ events: [rule] }), 90)).toEqual({ lanes: [], silent: 1 });
+    expect(alertLanes(runOf({ events: [rule] }), 90)).toEqual({
+      lanes: [],
+      silent: 1,
+      hasGaps: false,
+    });
+  });
+
+  test('silence is in doubt if Prometheus did not answer', () => {
+    const data = { setup: 'hosts', reason: 'fetch failed' };
+    const lost: JournalEvent = { type: 'observation', t: 5, name: 'alerts-unknown', data };
+    expect(alertLanes(runOf({ events: [rule, lost] }), 90).hasGaps).toBe(true);
   });
 });

@@ -1,5 +1,5 @@
 import { alertsOf, type AlertSpan, type RuleActivity } from '../../facts/alerts.ts';
-import type { RecordedRun } from '../../record/journal/recorded-run.ts';
+import { observed, type RecordedRun } from '../../record/journal/recorded-run.ts';
 
 /** A rule that was active, with one state at a time. */
 export interface AlertLane extends Pick<RuleActivity, 'rule' | 'setup'> {
@@ -21,7 +21,8 @@ export function alertLanes(run: RecordedRun, durationMs: number) {
     usual === undefined ? [] : [usual, ...others.filter((other) => fired(other) !== fired(usual))],
   );
   const active = lanes.filter(({ spans }) => spans.length > 0);
-  return { lanes: active, silent: byRule.length - new Set(active.map(({ rule }) => rule)).size };
+  const silent = byRule.length - new Set(active.map(({ rule }) => rule)).size;
+  return { lanes: active, silent, hasGaps: observed(run, 'alerts-unknown').length > 0 };
 }
 
 const fired = ({ spans }: AlertLane): number =>

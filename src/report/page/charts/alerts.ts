@@ -1,5 +1,5 @@
 import { setups } from '../../../facts/alerts.ts';
-import type { AlertLane } from '../../model/alerts.ts';
+import type { alertLanes } from '../../model/alerts.ts';
 import { html, type Safe } from '../html.ts';
 import { type Canvas, chart, spanTable } from './frame.ts';
 
@@ -13,14 +13,15 @@ const marks = { pending: 'unknown', firing: 'failed' } as const;
 /** When each alert was pending and fired; silent ones are only counted. */
 export function alertsChart(
   canvas: Canvas,
-  { lanes, silent }: { readonly lanes: readonly AlertLane[]; readonly silent: number },
+  { lanes, silent, hasGaps }: ReturnType<typeof alertLanes>,
 ): Safe | null {
   if (lanes.length + silent === 0) return null;
   const { axis } = canvas;
+  const others = silent === 0 ? 'as Prometheus evaluated them' : `${silent} more stayed silent`;
   return chart(canvas, {
     id: 'alerts',
     title: 'Alerts',
-    unit: silent === 0 ? 'as Prometheus evaluated them' : `${silent} more stayed silent`,
+    unit: hasGaps ? 'incomplete, because Prometheus did not always answer' : others,
     legend: [
       { mark: marks.pending, label: 'pending' },
       { mark: marks.firing, label: 'firing' },
