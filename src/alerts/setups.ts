@@ -10,7 +10,7 @@ export const noticedWithinMs = 3 * everySeconds * 1000;
 
 /**
  * The configuration of Prometheus for rules with these expressions; `address` serves the metrics, and `secured` members
- * have certificates.
+ * have certificates. `neighbours` are the members of the healthy second cluster, which stay when `members` change.
  */
 export function prometheusConfig(
   setup: Setup,

@@ -81,9 +81,7 @@ export function openMemberLog(
     // etcd has outlived that line, so it was of another program in its container.
     if (signalled.test(message) && nowMs() > fatalMs + diesWithinMs) fatal = undefined;
     if (level === 'fatal' && fatal === undefined) [fatal, fatalMs] = [line, nowMs()];
-    // The fatal line of another program may explain an exit, but must not read like a crash.
-    const isForeign = line.startsWith('{') && !line.includes('go.etcd.io/');
-    last = isForeign ? ([line, message].find((detail) => !isCrash({ detail })) ?? last) : line;
+    last = asLastWords(line, message) ?? last;
     if (level === 'info') return;
     journaled += 1;
     if (journaled <= journaledPerMember) write({ type: 'log', t: nowMs(), member, level, message });
@@ -131,6 +129,12 @@ export function openMemberLog(
       await finished(file).catch(() => undefined); // reported by the listener above
     },
   };
+}
+
+/** The fatal JSON line of another program may explain an exit, but must not read like a crash of etcd. */
+function asLastWords(line: string, message: string): string | undefined {
+  if (!line.startsWith('{') || line.includes('go.etcd.io/')) return line;
+  return [line, message].find((detail) => !isCrash({ detail }));
 }
 
 export const withoutTrace = (line?: string): string | undefined =>

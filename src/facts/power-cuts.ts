@@ -13,6 +13,7 @@ export const powerCutsOf = (run: RecordedRun) =>
 
 export type PowerCut = ReturnType<typeof powerCutsOf>[number];
 
+/** Damage that begins this soon after a cut may still get into its clone. */
 const clonesWithinMs = 1000;
 
 function includesDamage(run: RecordedRun, atMs: number): boolean {

@@ -26,7 +26,7 @@ export const ownCluster: Rule = (state) => {
     };
   if (members.some(({ settings }) => settings === undefined)) return { unseen: withoutFlags };
   const rejoin = distributionOf(state)?.rejoin;
-  // k3s writes this setting only at its first start, and later goes by its own.
+  // k3s writes this setting only at its first start. Whether it would join again depends on its config.yaml.
   const untold = members.filter(({ settings }) => rejoin && !settings?.['initial-cluster']);
   const alone = members.filter((member) => {
     if (untold.includes(member)) return false;
