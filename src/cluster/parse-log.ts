@@ -36,11 +36,19 @@ function parseJson(line: string): Omit<LogLine, 'electedAtTerm'> {
   return { level: levelOf(fields), message: [fields['msg'], ...why].join(': ') };
 }
 
-function levelOf({ level, stacktrace }: Record<string, unknown>): LogLine['level'] {
+/** With `--log-outputs=systemd/journal`, a line has no stack trace, only the folder and file that logged it. */
+const etcdCaller =
+  /^(?:etcdmain|etcdserver|embed|api|apply|txn|auth|lease|storage|schema|backend|mvcc|wal|snap|membership|rafthttp|raft|schedule|verify|v[23]\w*)(?:@\S+)?\//;
+
+function levelOf({ level, stacktrace, caller }: Record<string, unknown>): LogLine['level'] {
   if (level === 'warn' || level === 'error') return level;
   if (level !== 'fatal' && level !== 'panic' && level !== 'dpanic') return 'info';
   // Other programs in the container or the unit write to the same log.
-  return typeof stacktrace === 'string' && stacktrace.includes('go.etcd.io/') ? 'fatal' : 'error';
+  const isOfEtcd =
+    typeof stacktrace === 'string'
+      ? stacktrace.includes('go.etcd.io/')
+      : etcdCaller.test(String(caller));
+  return isOfEtcd ? 'fatal' : 'error';
 }
 
 const capnslog = /^\S+ \S+ ([DINWEC]) \| (.*)$/;

@@ -56,6 +56,16 @@ describe('zap (3.4 and later)', () => {
     });
   });
 
+  test.each([
+    [{ caller: 'etcdserver/raft.go:259' }, 'fatal'],
+    [{ caller: 'v3@v3.6.0/log.go:322' }, 'fatal'],
+    [{ caller: 'agent/main.go:12' }, 'error'],
+    [{ caller: 'storage/s3.go:12', stacktrace: 'main.main' }, 'error'],
+    [{}, 'error'],
+  ])('reads a fatal line with %j as %s', (fields, read) => {
+    expect(parseLogLine(JSON.stringify({ level: 'fatal', msg: 'x', ...fields })).level).toBe(read);
+  });
+
   test('keeps a truncated line as it is', () => {
     const line = '{"level":"fatal","msg":"8e9e05c52164694d became lea';
     expect(parseLogLine(line)).toEqual({ level: 'info', message: line });
