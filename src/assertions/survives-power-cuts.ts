@@ -3,7 +3,7 @@ import { type PowerCut, powerCutsOf } from '../facts/power-cuts.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { listed } from '../lib/listed.ts';
 import { wrote, type Operation } from '../record/history/operation.ts';
-import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
+import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Violation } from '../record/verdict.ts';
 import { amount } from '../report/format.ts';
 import { describeOperation, defineCheck, type Findings } from './assertion.ts';
@@ -39,7 +39,12 @@ function judge(run: RecordedRun, { expected }: z.output<typeof options>): Findin
   if (cuts.length === 0)
     return expected
       ? { gaps: ['The power was never cut at a moment that can be checked'] }
-      : { skipped: 'The power was not cut' };
+      : {
+          skipped:
+            observed(run, 'power-cut').length > 0
+              ? 'Every power cut had files that the scenario had damaged'
+              : 'The power was not cut',
+        };
   const revisions = new Set(cuts.flatMap(({ lost }) => lost.map(Number)));
   const writes = revisions.size === 0 ? [] : writesAt(run, revisions);
   const violations = cuts.flatMap((cut) => violationsOf(cut, writes));

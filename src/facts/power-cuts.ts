@@ -25,9 +25,12 @@ function includesDamage(run: RecordedRun, atMs: number): boolean {
   return damages.some(({ name, targets, injectingMs }) =>
     targets.some((member) => {
       const own = states.filter((change) => change.member === member);
-      // A start replaces deleted files, but not corrupt ones.
-      const replaces = name === 'data-loss' ? 'starting' : 'removed';
-      if (own.some(({ t, state }) => t >= injectingMs && state === replaces)) return false;
+      const since = (state: string) =>
+        own.find((each) => each.t >= injectingMs && each.state === state);
+      if (since('removed')) return false;
+      // A start replaces deleted files, if it succeeds, but not corrupt ones.
+      const start = name === 'data-loss' && since('starting');
+      if (start && hasAnswered(run, member, start.t, atMs)) return false;
       const { state = 'running' } = own.at(-1) ?? {};
       // A killed member is part of a cut only if the quorum needs it.
       if (state === 'killed') return lacksQuorum(run, atMs);
@@ -36,5 +39,17 @@ function includesDamage(run: RecordedRun, atMs: number): boolean {
   );
 }
 
-const lacksQuorum = (run: RecordedRun, atMs: number): boolean =>
-  quorumSpans(run).some(({ fromMs, toMs, spare }) => fromMs <= atMs && atMs <= toMs && spare < 0);
+const hasAnswered = (run: RecordedRun, name: string, fromMs: number, toMs: number): boolean =>
+  eventsOf(run, 'view').some(
+    ({ t, member, reachable }) => member === name && reachable && fromMs < t && t <= toMs,
+  );
+
+/** A member that starts is not part of a cut. */
+function lacksQuorum(run: RecordedRun, atMs: number): boolean {
+  const changes = eventsOf(run, 'member.state').filter(({ t }) => t <= atMs);
+  const states = new Map(changes.map(({ member, state }) => [member, state]));
+  const starting = [...states.values()].filter((state) => state === 'starting').length;
+  return quorumSpans(run).some(
+    ({ fromMs, toMs, spare }) => fromMs <= atMs && atMs <= toMs && spare < starting,
+  );
+}

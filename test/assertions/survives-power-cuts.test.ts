@@ -12,6 +12,7 @@ import {
   putEvent,
   runOf,
   stream,
+  view,
 } from '../fixtures/run-builder.ts';
 
 const { judge } = survivesPowerCuts();
@@ -159,14 +160,21 @@ test.for([
   ['data-loss', 12_000, ['m1 killed'], 'violated'],
   ['data-loss', 12_000, ['m1 killed', 'm2 killed'], 'not-exercised'],
   ['data-loss', 12_000, ['m1 stopped'], 'violated'],
-  ['data-loss', 12_000, ['m1 starting', 'm1 running'], 'violated'],
+  ['data-loss', 12_000, ['m1 killed', 'm2 starting'], 'not-exercised'],
+  ['data-loss', 12_000, ['m1 starting', 'm1 running'], 'not-exercised'],
+  ['data-loss', 12_000, ['m1 starting', 'm1 running', 'm1 answers'], 'violated'],
   ['bit-flip', 12_000, ['m1 starting', 'm1 running'], 'not-exercised'],
   ['bit-flip', 12_000, ['m1 removed', 'm1 running'], 'violated'],
   ['partition', 12_000, [], 'violated'],
 ] as const)('after %s on m1 at 10 s, a bad cut at %i with %j is %s', ([name, atMs, then, is]) => {
   const changes = then.map((each, nth) => {
-    const [member, state] = each.split(' ') as [string, Parameters<typeof memberState>[1]];
-    return memberState(member, state, 11_000 + nth);
+    const [member, state] = each.split(' ') as [
+      string,
+      Parameters<typeof memberState>[1] | 'answers',
+    ];
+    return state === 'answers'
+      ? view(member, 'm2', 2, 11_000 + nth)
+      : memberState(member, state, 11_000 + nth);
   });
   const events = [...faultEvents({ name }), ...changes, cut({ atMs, lost: '9' })];
   expect(judge(runOf({ events })).status).toBe(is);
