@@ -43,20 +43,30 @@ function restartedTogether({ members }: ClusterState): Problem[] {
   const voters = members.filter(({ isLearner }) => !isLearner);
   const restarted = voters.filter(({ hasRestarted }) => hasRestarted);
   const steady = voters.filter(({ hasRestarted }) => hasRestarted === false);
-  // If not even these answered, it was the network of this machine. Each is asked at its own moment.
-  const wasCutOff = (atMs: number): boolean =>
-    steady.length > 0 && steady.every(({ downMs }) => lastsFrom(atMs + leastOverlapMs, downMs));
-  const [down = []] = restarted
-    .flatMap(restartsOf)
-    .filter(([atMs]) => !wasCutOff(atMs))
-    .map(([atMs]) => restarted.filter((member) => lastsFrom(atMs, restartsOf(member))))
-    .toSorted((a, b) => b.length - a.length);
-  if (down.length === 0 || voters.length - down.length >= quorum(voters.length)) return [];
-  // Hosts that reboot together look like a network that hangs during a rolling restart.
-  const isUnseen =
-    down.length > 2 &&
-    down.length === voters.length &&
-    members.every((each) => wasSilent(each) && each.refusedMs?.length === 0);
+  const moments = restarted.flatMap(restartsOf).map(([atMs]) => {
+    const down = restarted.filter((member) => lastsFrom(atMs, restartsOf(member)));
+    // Each is asked at its own moment.
+    const isIn = (spans: MemberState['downMs']) => lastsFrom(atMs + leastOverlapMs, spans);
+    // Refusals come through a network that works, unless a tunnel refuses for every member.
+    const isRefusal =
+      down.filter(({ refusedMs }) => lastsFrom(atMs, refusedMs)).length > 1 &&
+      !steady.some(({ refusedMs }) => isIn(refusedMs));
+    // If not even these answered, it was the network of this machine.
+    const isCutOff = !isRefusal && steady.length > 0 && steady.every(({ downMs }) => isIn(downMs));
+    // Hosts that reboot together look like a network that hangs during a rolling restart.
+    const isUnseen =
+      !isRefusal &&
+      voters.length > 2 &&
+      members.every((each) => wasSilent(each) && isIn(each.downMs));
+    return { down, isCutOff, isUnseen };
+  });
+  const [worst] = moments
+    .filter(
+      ({ down, isCutOff }) => !isCutOff && voters.length - down.length < quorum(voters.length),
+    )
+    .toSorted((a, b) => Number(a.isUnseen) - Number(b.isUnseen) || b.down.length - a.down.length);
+  if (worst === undefined) return [];
+  const { down, isUnseen } = worst;
   return [
     {
       severity: isUnseen ? 'warning' : 'failure',
