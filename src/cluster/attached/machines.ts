@@ -10,10 +10,11 @@ import { findData } from './container-data.ts';
 import { type EtcdInvocation, namesIn, settingOf } from './etcd-settings.ts';
 import { inspectMember } from './find-containers.ts';
 import { pidOf } from './describe-host.ts';
-import { readHostEtcd } from './host-etcd.ts';
+import { type HostEtcd, readHostEtcd } from './host-etcd.ts';
 import { isK3s } from './host-service.ts';
 import { urlFlags } from '../../etcd/diagnosis/read-command-line.ts';
 import type { Place } from './identify-members.ts';
+import { readRancher } from './rancher.ts';
 import { invocationOf, readInvocation } from './read-invocation.ts';
 import { readScriptTimes } from './read-process.ts';
 import { openHostShell } from './ssh.ts';
@@ -173,6 +174,7 @@ async function onHost(host: string, info: MemberInfo, target: Place['target']): 
       ...factsOf(etcd.invocation),
       ...etcd.starts,
       ...(etcd.lost !== undefined && { lost: etcd.lost }),
+      ...(await joiningOf(etcd, info, (script) => session.must(script))),
       // The flags of k3s are not for its etcd, whose file it writes after its own start.
       ...(isK3s(etcd) && { flags: [], fileChangedAtMs: 0, hidesFiles: true }),
       readCpu: async () => periodsIn((await session.run(cpuStatOf(pidOf(etcd)))).stdout),
@@ -182,6 +184,18 @@ async function onHost(host: string, info: MemberInfo, target: Place['target']): 
     await session[Symbol.asyncDispose]();
     throw error;
   }
+}
+
+/** k3s and RKE2 write `initial-cluster` themselves, so only their own settings tell what they would do without data. */
+async function joiningOf(
+  etcd: HostEtcd,
+  { name }: MemberInfo,
+  run: (script: string) => Promise<string>,
+): Promise<Pick<Machine, 'joins'>> {
+  if (!settingOf(etcd.invocation, 'data-dir')?.endsWith('/server/db/etcd')) return {};
+  const server = await readRancher(isK3s(etcd) ? 'k3s' : 'rke2', run);
+  if (server.doubt !== undefined || server.name !== name) return { joins: 'unknown' };
+  return { joins: server.joins ? 'yes' : 'no' };
 }
 
 /** Of control groups of either version. */

@@ -7,8 +7,6 @@ export interface Distribution {
   readonly join: string;
   /** How to raise the quota. */
   readonly raiseQuota: string;
-  /** How to let a host join again that lost its disk, if flags of etcd do not tell. */
-  readonly rejoin?: string;
   /** What contains etcd, which cannot be upgraded alone. */
   readonly bundle?: string;
 }
@@ -23,8 +21,6 @@ const rancher: Distribution = {
   join: 'join its host again: move `server/db` there away, and start k3s or RKE2 with the address of another server in `--server`',
   raiseQuota:
     'set a larger `etcd-arg: quota-backend-bytes=…` in config.yaml of all servers, and restart them one by one',
-  rejoin:
-    'In config.yaml on its host, set `server` to the address of another server, and remove `cluster-init`',
   bundle: 'k3s or RKE2',
 };
 

@@ -9,6 +9,8 @@ export interface Machine extends AsyncDisposable {
   readonly hidesFiles?: boolean;
   /** Its data is part of its container. */
   readonly hasNoVolume?: boolean;
+  /** Only for k3s and RKE2: whether it would join another server if it had no data. */
+  readonly joins?: 'yes' | 'no' | 'unknown';
   /** By the names of their flags. */
   readonly settings: Readonly<Record<string, string>>;
   /** Names of the flags and `ETCD_…` variables with which etcd was started. */

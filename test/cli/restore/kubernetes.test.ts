@@ -9,7 +9,7 @@ import {
   kubernetesProcedure,
   procedureLines,
 } from '../../../src/cli/restore/kubernetes/procedure.ts';
-import { readRancher } from '../../../src/cli/restore/kubernetes/read-folders.ts';
+import { readRancher } from '../../../src/cluster/attached/rancher.ts';
 import { readKubeadm } from '../../../src/cli/restore/kubernetes/read-folders.ts';
 import { findServers, serversIn } from '../../../src/cli/restore/kubernetes/read-servers.ts';
 import type { RestoreFlags } from '../../../src/cli/restore/restore-flags.ts';
@@ -262,7 +262,14 @@ test('the commands for k3s run as printed, and a server that joins no other keep
     status: 0,
     calls: ['ssh cp-2', 'systemctl start k3s'],
   });
+  expect(paste(restore, root)).toMatchObject({ status: 0, stderr: '' });
   expect(paste(agents, root).calls).toContain('systemctl restart k3s-agent');
+  // A server that runs only etcd has no agent.
+  expect(agents).toContain(',!node-role.kubernetes.io/etcd');
+});
+
+test('RKE2 is also looked for in /opt', () => {
+  expect(blocksOf(procedure('rke2'))[1]).toMatch(/^PATH=.*:\/opt\/rke2\/bin$/m);
 });
 
 test('a server of RKE2 without pgrep does not count as stopped', () => {

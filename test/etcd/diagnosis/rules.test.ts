@@ -182,7 +182,7 @@ test.each<[rule: keyof typeof rules, state: Partial<ClusterState>, text: RegExp]
   // github.com/k3s-io/k3s/issues/13623
   [
     'own-cluster',
-    { ...rancher, ...m2({ settings: { 'initial-cluster': 'm2-1a2b3c4d=https://m2:2380' } }) },
+    { ...rancher, ...m2({ joins: 'no' }) },
     /set `server` to the address of another server/,
   ],
   // github.com/lablabs/ansible-role-rke2/issues/371
@@ -206,9 +206,12 @@ test.each<[rule: keyof typeof rules, state: Partial<ClusterState>, text: RegExp]
   expect(JSON.stringify(findings).replaceAll('\\"', '"')).toMatch(text);
 });
 
-test('k3s does not tell after a restart whether a server joins another one', () => {
-  const state = { ...healthy, ...rancher, ...all({ settings: {} }) };
-  expect(rules['own-cluster'](state)).toEqual({ unseen: expect.stringContaining('config.yaml') });
+test.each([
+  ['unknown', { unseen: expect.stringContaining('config.yaml') as string }],
+  ['yes', { passed: expect.stringContaining('no member would start') as string }],
+] as const)('the flags that k3s or RKE2 wrote do not count if joining is %s', (joins, result) => {
+  const settings = { 'initial-cluster': 'm1=https://m1:2380' };
+  expect(rules['own-cluster']({ ...healthy, ...all({ settings, joins }) })).toEqual(result);
 });
 
 test('names that end in a date are not those of k3s', () => {
@@ -2180,6 +2183,35 @@ test.each<[string, Partial<MemberState>[], RegExp[]]>([
   [
     'all restart while the network hangs',
     [0, 1, 2].map(() => ({ ...downFor(0, 28_000), hungMs: 28_000, refusedMs: [] })),
+    [],
+  ],
+  [
+    'the last restart outlasts the hang',
+    [[], [], [[0, 22_000] as [number, number]]].map((refusedMs) => ({
+      ...downFor(0, 22_000),
+      hungMs: 20_000,
+      refusedMs,
+    })),
+    [],
+  ],
+  [
+    'two refuse connections while the third hangs',
+    [
+      { ...downFor(4000, 8000), hasRestarted: false },
+      ...[1, 2].map(() => ({
+        ...downFor(5000, 7500),
+        refusedMs: [[5000, 7500] as [number, number]],
+      })),
+    ],
+    [/^m2 and m3 restarted at the same time/],
+  ],
+  [
+    'a tunnel refuses connections before quick restarts',
+    [false, true, true].map((hasRestarted) => ({
+      ...downFor(0, 4000),
+      refusedMs: [[0, 4000]],
+      hasRestarted,
+    })),
     [],
   ],
   [

@@ -1,3 +1,4 @@
+import { joins, printSettings, type Rancher, services } from '../../../cluster/attached/rancher.ts';
 import { quoted } from '../../../lib/advice.ts';
 import {
   asRoot,
@@ -11,43 +12,12 @@ import {
   usualFolder,
 } from './steps.ts';
 
-export type Rancher = 'k3s' | 'rke2';
-
-export const services = {
-  k3s: { server: 'k3s', agent: 'k3s-agent' },
-  rke2: { server: 'rke2-server', agent: 'rke2-agent' },
-};
-
-export const usualConfig = (program: Rancher): string => `/etc/rancher/${program}/config.yaml`;
-
-/** Prints everything that configures a server, without comments. */
-const settings = (program: Rancher, file = usualConfig(program)): string => {
-  const { server } = services[program];
-  const config = quoted(file);
-  return `systemctl cat ${server} | grep -hsv '^ *#' - ${config} ${config}.d/*.y*ml $(systemctl cat ${server} | sed -n 's/%N/${server}/; s/^EnvironmentFile=-*//p')`;
-};
-
-/**
- * Succeeds on a server that joins another one when it starts without data. A template may leave the setting empty. The
- * flag counts before the last configuration file, and that before the variable.
- */
-export const joins = (program: Rancher, config?: string): string =>
-  [
-    `${settings(program, config)} |`,
-    String.raw`  sed -E ':a; /\\$/ { N; s/\\\n//; ba }; s/\s#.*//; s/(^|[{,]) *"?server"?:/ in-file /' |`,
-    `  awk '/^ExecStart=/ { last = $0 } !/^Exec/; END { print last }' |`,
-    String.raw`  tr -d '\042\047\r{}' | tr -s ' \t=' '\n' | grep -v '^[>|&!]' |`,
-    `  awk '{ of[word == "-s" && /^http/ ? "--server" : word] = $0; word = $0 } END { of[word] = ""`,
-    `    url = of["--server" in of ? "--server" : "in-file" in of ? "in-file" : "${program.toUpperCase()}_URL"]`,
-    `    exit (url ~ /^[$]/ ? of[substr(url, 2)] : url) !~ /^https?:/ }'`,
-  ].join('\n');
-
 /** Ends a step on a server that was not asked for its folder, if a setting may move it. */
 const checkUsualFolder = (program: Rancher, { isRead }: Server): string[] =>
   isRead
     ? []
     : [
-        `! ${settings(program)} |`,
+        `! ${printSettings(program)} |`,
         `  tr -d ",\\"'" | sed -E '/^Exec(StartP|Stop)/d; s,(data-dir|DATA_DIR)[=: ]+${usualFolder[program]}/?( |$),,' |`,
         `  grep -qE '(data|wal)-dir|DATA_DIR|CONFIG_FILE|(^|\\s)(-d|-c|--config)([= ]|$)' ||`,
         `  { echo 'This server may keep its data elsewhere: print the steps with --on, or restore as the ${program} manual says' >&2; exit 1; }`,
@@ -92,9 +62,10 @@ export function rancherSteps(
         `into ${file}: \`token: …\`.`,
       ],
       lines: [
-        `ssh ${ssh} sudo install -m 600 /dev/stdin ${quoted(quoted(copy))} <${quoted(backup)} &&`,
+        `ssh ${ssh} sudo install -D -m 600 /dev/stdin ${quoted(quoted(copy))} <${quoted(backup)} &&`,
         ...asRoot(ssh, [
-          'PATH=$PATH:/usr/local/bin',
+          // RKE2 installs itself there if /usr/local is mounted or read-only.
+          `PATH=$PATH:/usr/local/bin${program === 'rke2' ? ':/opt/rke2/bin' : ''}`,
           `copy=${quoted(copy)}`,
           `trap 'rm "$copy"' EXIT`,
           ...checkUsualFolder(program, first),
@@ -125,7 +96,7 @@ export function rancherSteps(
         `${program} does not raise the revision. Also restart your operators and other pods that watch`,
         'Kubernetes: they remember later revisions, and miss changes without an error.',
       ],
-      lines: onWorkers(agent),
+      lines: onWorkers(agent, ['control-plane', 'etcd']),
     },
   ];
 }

@@ -3,9 +3,7 @@ import { parseDocument } from 'yaml';
 import { z } from 'zod';
 import { flagValue } from '../../../etcd/flag-value.ts';
 import { checksumOf, manifests, stopped } from './kubeadm.ts';
-import { joins, type Rancher, services, usualConfig } from './rancher.ts';
-import { quoted } from '../../../lib/advice.ts';
-import { type Server, usualFolder } from './steps.ts';
+import type { Server } from './steps.ts';
 
 /** What a host says about its server. */
 export interface Settings extends Partial<
@@ -81,79 +79,4 @@ export async function readKubeadm(run: Run): Promise<Settings> {
     return { ...known, doubt: `${data} in its pod is not in a single, fixed hostPath` };
   const below = posix.relative(mount.mountPath, data);
   return { ...known, folder: posix.resolve(hostPath.path, mount.subPath ?? '', below), checksum };
-}
-
-/** Splits at spaces outside of quotes, as systemd does. */
-const wordsOf = (text: string): string[] =>
-  (text.match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? []).map((word) =>
-    word.replaceAll(/"([^"]*)"|'([^']*)'/g, '$1$2'),
-  );
-
-/** The values of a directive in a unit and its drop-ins. An empty value discards those before it. */
-function directive(unit: string, name: string): string[] {
-  const values = [
-    ...unit
-      .replaceAll(/^\s*[#;].*\n?/gm, (comment) => (/^\s*\n/.test(comment) ? '\n' : ''))
-      .replaceAll(/\\(\n|$)/g, ' ')
-      .matchAll(new RegExp(String.raw`^[ \t]*${name} *=(.*)`, 'gm')),
-  ].map(([, value = '']) => value.trim());
-  return values.slice(values.lastIndexOf('') + 1);
-}
-
-/** Reads the unit, its variables and the configuration files. Flags override files, and the last file wins. */
-export async function readRancher(program: Rancher, run: Run): Promise<Settings> {
-  const { server } = services[program];
-  const each = (files: string): Promise<string> =>
-    run(`for file in ${files}; do [ ! -f "$file" ] || { cat "$file"; printf '\\n---\\n'; }; done`);
-  const unit = await run(`systemctl cat ${server} 2>/dev/null || true`);
-  const files = directive(unit, 'EnvironmentFile').map((file) =>
-    quoted(file.replace(/^-/, '').replace('%N', server)),
-  );
-  const variables = new Map(
-    [
-      ...directive(unit, 'Environment').flatMap(wordsOf),
-      ...(await each(files.join(' '))).split('\n'),
-    ]
-      .map((line) => /^\s*(\w+)=(["']?)(.*)\2\s*$/.exec(line) ?? [])
-      .map(([, name, , value]) => [name, value]),
-  );
-  const start = (directive(unit, 'ExecStart').at(-1) ?? '').replaceAll(
-    /\$\{?(\w+)\}?/g,
-    (_, name: string) => variables.get(name) ?? '',
-  );
-  const words = wordsOf(start);
-  const variable = (name: string) => variables.get(`${program.toUpperCase()}_${name}`) || undefined;
-  // Unlike other variables, this one overrides its flag.
-  const config =
-    variable('CONFIG_FILE') ??
-    flagValue(words, 'config') ??
-    flagValue(words, 'c') ??
-    usualConfig(program);
-  const configs = await each(`${quoted(config)} ${quoted(config)}.d/*.y*ml`);
-  const inFile = [
-    ...configs.matchAll(/^ *["']?data-dir["']?: +(?:"(.*?)"|'(.*?)'|(.*?)),?\s*(?: #.*)?$/gm),
-  ]
-    .at(-1)
-    ?.slice(1)
-    .join('');
-  const given = flagValue(words, 'data-dir') ?? flagValue(words, 'd') ?? inFile;
-  const folder = given ?? variable('DATA_DIR') ?? usualFolder[program];
-  const active = configs.replaceAll(/(^|\s)#.*/gm, '');
-  const doubts = {
-    [`systemd does not start \`${program} server\` in a unit ${server}`]: !words.includes('server'),
-    [`its settings are at ${config}, which drill cannot read`]: !config.startsWith('/'),
-    'its settings name two folders': folder !== (variable('DATA_DIR') ?? folder),
-    'drill cannot read its data-dir':
-      !folder.startsWith('/') || (!given && /data-dir/.test(active)),
-    'etcd-arg moves a folder of etcd':
-      /wal-dir=|etcd-arg\W+data-dir=/.test(start) || /(data|wal)-dir=/.test(active),
-  };
-  const doubt = Object.keys(doubts).find((reason) => doubts[reason]);
-  const [name, joining] = (
-    await run(
-      `echo "$(cat ${quoted(folder)}/server/db/etcd/name 2>/dev/null)"; ${joins(program, config)} && echo yes || true`,
-    )
-  ).split('\n');
-  const found = { folder, ...(config !== usualConfig(program) && { config }) };
-  return { ...(name && { name }), ...(doubt ? { doubt } : found), joins: joining === 'yes' };
 }

@@ -4,7 +4,8 @@ import { parseClusterFile } from '../../../cluster/attached/cluster-file.ts';
 import { openHostShell } from '../../../cluster/attached/ssh.ts';
 import { endpointOf } from '../../../etcd/endpoint.ts';
 import { DrillError } from '../../../lib/errors.ts';
-import { readKubeadm, readRancher, type Settings } from './read-folders.ts';
+import { readRancher } from '../../../cluster/attached/rancher.ts';
+import { readKubeadm, type Settings } from './read-folders.ts';
 import { type Server, usualFolder } from './steps.ts';
 
 type Member = SnapshotSummary['members'][number];

@@ -1,4 +1,5 @@
 import type { Distribution } from '../../../backup/snapshot/kubernetes.ts';
+import { rancherFolder } from '../../../cluster/attached/rancher.ts';
 import { quoted } from '../../../lib/advice.ts';
 
 /** A host that runs a member of etcd and an API server. */
@@ -20,8 +21,8 @@ export interface Server {
 
 export const usualFolder: Readonly<Record<Distribution, string>> = {
   kubeadm: '/var/lib/etcd',
-  k3s: '/var/lib/rancher/k3s',
-  rke2: '/var/lib/rancher/rke2',
+  k3s: rancherFolder('k3s'),
+  rke2: rancherFolder('rke2'),
 };
 
 /** One step of a restore by hand; its lines run when they are pasted into a shell. */
@@ -52,9 +53,9 @@ export const onEach = (servers: readonly Server[], script: readonly string[]): s
   ];
 };
 
-/** Restarts a service on all nodes that are no servers, as soon as Kubernetes can list them. */
-export const onWorkers = (service: string): string[] => [
-  `kubectl get nodes -l '!node-role.kubernetes.io/control-plane' -o name | sed 's,^node/,,' |`,
+/** Restarts a service on all nodes without one of these roles, as soon as Kubernetes can list them. */
+export const onWorkers = (service: string, roles = ['control-plane']): string[] => [
+  `kubectl get nodes -l '${roles.map((role) => `!node-role.kubernetes.io/${role}`).join()}' -o name | sed 's,^node/,,' |`,
   `  while read -r node; do ssh -n "$node" sudo systemctl restart ${service}; done`,
 ];
 

@@ -1,7 +1,6 @@
 import { nameList } from '../../../lib/listed.ts';
 import { isSwitchedOn } from '../../is-switched-on.ts';
 import { withoutFlags } from '../compare-members.ts';
-import { distributionOf } from '../distribution.ts';
 import { hiddenNextStart, withUnreadStart } from '../edited.ts';
 import { judged, type Rule } from '../rule.ts';
 
@@ -25,11 +24,9 @@ export const ownCluster: Rule = (state) => {
       })),
     };
   if (members.some(({ settings }) => settings === undefined)) return { unseen: withoutFlags };
-  const rejoin = distributionOf(state)?.rejoin;
-  // k3s writes this setting only at its first start. Whether it would join again depends on its config.yaml.
-  const untold = members.filter(({ settings }) => rejoin && !settings?.['initial-cluster']);
+  const untold = members.filter(({ joins }) => joins === 'unknown');
   const alone = members.filter((member) => {
-    if (untold.includes(member)) return false;
+    if (member.joins !== undefined) return member.joins === 'no';
     const { settings = {}, flags = [] } = member;
     const { 'initial-cluster': initial = '', 'initial-cluster-state': began } = settings;
     const isManaged =
@@ -42,13 +39,13 @@ export const ownCluster: Rule = (state) => {
     return !isManaged && began !== 'existing' && names.size <= 1;
   });
   return judged(
-    alone.map(({ name }) => ({
+    alone.map(({ name, joins }) => ({
       severity: 'warning',
       member: name,
-      why: `${name} would start a separate cluster if it lost its disk: its \`--initial-cluster\` names no other member`,
-      remedy:
-        rejoin ??
-        `Name all members in \`--initial-cluster\` of ${name}, with \`--initial-cluster-state existing\``,
+      why: `${name} would start a separate cluster if it lost its disk: ${joins ? 'its settings name no `server` to join' : 'its `--initial-cluster` names no other member'}`,
+      remedy: joins
+        ? 'In config.yaml on its host, set `server` to the address of another server, and remove `cluster-init` if it is there'
+        : `Name all members in \`--initial-cluster\` of ${name}, with \`--initial-cluster-state existing\``,
     })),
     `no member would start a separate cluster${withUnreadStart(state).length > 0 ? ' with the flags that it runs with' : ''}`,
     untold.length > 0

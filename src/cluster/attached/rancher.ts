@@ -1,0 +1,126 @@
+import { flagValue } from '../../etcd/flag-value.ts';
+import { quoted } from '../../lib/advice.ts';
+
+export type Rancher = 'k3s' | 'rke2';
+
+export const services = {
+  k3s: { server: 'k3s', agent: 'k3s-agent' },
+  rke2: { server: 'rke2-server', agent: 'rke2-agent' },
+};
+
+export const rancherFolder = (program: Rancher): string => `/var/lib/rancher/${program}`;
+
+const usualConfig = (program: Rancher): string => `/etc/rancher/${program}/config.yaml`;
+
+/** Prints everything that configures a server, without comments. */
+export const printSettings = (program: Rancher, file = usualConfig(program)): string => {
+  const { server } = services[program];
+  const config = quoted(file);
+  return `systemctl cat ${server} | grep -hsv '^ *#' - ${config} ${config}.d/*.y*ml $(systemctl cat ${server} | sed -n 's/%N/${server}/; s/^EnvironmentFile=-*//p')`;
+};
+
+/**
+ * Succeeds on a server that joins another one when it starts without data. A template may leave the setting empty. The
+ * flag counts before the last configuration file, and that before the variable.
+ */
+export const joins = (program: Rancher, config?: string): string =>
+  [
+    `${printSettings(program, config)} |`,
+    String.raw`  sed -E ':a; /\\$/ { N; s/\\\n//; ba }; s/\s#.*//; s/(^|[{,]) *"?server"?:/ in-file /' |`,
+    `  awk '/^ExecStart=/ { last = $0 } !/^Exec/; END { print last }' |`,
+    String.raw`  tr -d '\042\047\r{}' | tr -s ' \t=' '\n' | grep -v '^[>|&!]' |`,
+    `  awk '{ of[word == "-s" && /^http/ ? "--server" : word] = $0; word = $0 } END { of[word] = ""`,
+    `    url = of["--server" in of ? "--server" : "in-file" in of ? "in-file" : "${program.toUpperCase()}_URL"]`,
+    `    exit (url ~ /^[$]/ ? of[substr(url, 2)] : url) !~ /^https?:/ }'`,
+  ].join('\n');
+
+/** Splits at spaces outside of quotes, as systemd does. */
+const wordsOf = (text: string): string[] =>
+  (text.match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? []).map((word) =>
+    word.replaceAll(/"([^"]*)"|'([^']*)'/g, '$1$2'),
+  );
+
+/** The values of a directive in a unit and its drop-ins. An empty value discards those before it. */
+function directive(unit: string, name: string): string[] {
+  const values = [
+    ...unit
+      .replaceAll(/^\s*[#;].*\n?/gm, (comment) => (/^\s*\n/.test(comment) ? '\n' : ''))
+      .replaceAll(/\\(\n|$)/g, ' ')
+      .matchAll(new RegExp(String.raw`^[ \t]*${name} *=(.*)`, 'gm')),
+  ].map(([, value = '']) => value.trim());
+  return values.slice(values.lastIndexOf('') + 1);
+}
+
+/** What a host says about its server of k3s or RKE2. */
+interface RancherServer {
+  /** Of its member. */
+  readonly name?: string;
+  readonly folder?: string;
+  /** Its configuration file, if it is not the usual one. */
+  readonly config?: string;
+  /** Why there is no folder. */
+  readonly doubt?: string;
+  /** It joins another server if it has no data. */
+  readonly joins: boolean;
+}
+
+/** Reads the unit, its variables and the configuration files. Flags override files, and the last file wins. */
+export async function readRancher(
+  program: Rancher,
+  run: (script: string) => Promise<string>,
+): Promise<RancherServer> {
+  const { server } = services[program];
+  const each = (files: string): Promise<string> =>
+    run(`for file in ${files}; do [ ! -f "$file" ] || { cat "$file"; printf '\\n---\\n'; }; done`);
+  const unit = await run(`systemctl cat ${server} 2>/dev/null || true`);
+  const files = directive(unit, 'EnvironmentFile').map((file) =>
+    quoted(file.replace(/^-/, '').replace('%N', server)),
+  );
+  const variables = new Map(
+    [
+      ...directive(unit, 'Environment').flatMap(wordsOf),
+      ...(await each(files.join(' '))).split('\n'),
+    ]
+      .map((line) => /^\s*(\w+)=(["']?)(.*)\2\s*$/.exec(line) ?? [])
+      .map(([, name, , value]) => [name, value]),
+  );
+  const start = (directive(unit, 'ExecStart').at(-1) ?? '').replaceAll(
+    /\$\{?(\w+)\}?/g,
+    (_, name: string) => variables.get(name) ?? '',
+  );
+  const words = wordsOf(start);
+  const variable = (name: string) => variables.get(`${program.toUpperCase()}_${name}`) || undefined;
+  // Unlike other variables, this one overrides its flag.
+  const config =
+    variable('CONFIG_FILE') ??
+    flagValue(words, 'config') ??
+    flagValue(words, 'c') ??
+    usualConfig(program);
+  const configs = await each(`${quoted(config)} ${quoted(config)}.d/*.y*ml`);
+  const inFile = [
+    ...configs.matchAll(/^ *["']?data-dir["']?: +(?:"(.*?)"|'(.*?)'|(.*?)),?\s*(?: #.*)?$/gm),
+  ]
+    .at(-1)
+    ?.slice(1)
+    .join('');
+  const given = flagValue(words, 'data-dir') ?? flagValue(words, 'd') ?? inFile;
+  const folder = given ?? variable('DATA_DIR') ?? rancherFolder(program);
+  const active = configs.replaceAll(/(^|\s)#.*/gm, '');
+  const doubts = {
+    [`systemd does not start \`${program} server\` in a unit ${server}`]: !words.includes('server'),
+    [`its settings are at ${config}, which drill cannot read`]: !config.startsWith('/'),
+    'its settings name two folders': folder !== (variable('DATA_DIR') ?? folder),
+    'drill cannot read its data-dir':
+      !folder.startsWith('/') || (!given && /data-dir/.test(active)),
+    'etcd-arg moves a folder of etcd':
+      /wal-dir=|etcd-arg\W+data-dir=/.test(start) || /(data|wal)-dir=/.test(active),
+  };
+  const doubt = Object.keys(doubts).find((reason) => doubts[reason]);
+  const [name, joining] = (
+    await run(
+      `echo "$(cat ${quoted(folder)}/server/db/etcd/name 2>/dev/null)"; ${joins(program, config)} && echo yes || true`,
+    )
+  ).split('\n');
+  const found = { folder, ...(config !== usualConfig(program) && { config }) };
+  return { ...(name && { name }), ...(doubt ? { doubt } : found), joins: joining === 'yes' };
+}
