@@ -28,7 +28,8 @@ export async function installPackages(
       `Cannot install ${packages.join(', ')}: ${refusal}. Install by hand: \`sudo apt-get install ${packages.join(' ')}\`.`,
     );
   const env = { DEBIAN_FRONTEND: 'noninteractive' };
-  const install = ['install', '-q', '-y', '--no-install-recommends', ...packages];
+  // docker.io would replace the container runtime of a Kubernetes node.
+  const install = ['install', '-q', '-y', '--no-remove', '--no-install-recommends', ...packages];
   await announce(`Installing ${packages.join(', ')} (apt-get)`, () =>
     // apt-get fails while another one is running.
     withLock('apt-get', async () => {
