@@ -151,7 +151,7 @@ test('the commands for kubeadm run as printed, and keep the old data', () => {
   mkdirSync(join(folder, 'restored-1a2b/cp-1/member'), { recursive: true });
   writeFileSync(join(folder, 'restored-1a2b/cp-1/member/db'), 'new');
 
-  const running = paste(start, root, { pgrep: 'exit 0' });
+  const running = paste(start.replace('/proc/1/', '/proc/self/'), root, { pgrep: 'echo self' });
   expect(running).toMatchObject({ status: 1, stderr: expect.stringContaining('still running') });
   expect(readFileSync(join(dataDir, 'member/db'), 'utf8')).toBe('old');
 
@@ -175,10 +175,11 @@ test('the commands for kubeadm run as printed, and keep the old data', () => {
   expect(readFileSync(join(dataDir, 'member/db'), 'utf8')).toBe('old');
 
   written(root, `/dev/b ${dataDir.replaceAll(' ', '\\040')} ext4`, 'mounts');
-  expect(paste(start.replace('/proc/mounts', mounts), root)).toMatchObject({
+  // The etcd of an application has another network.
+  expect(paste(start.replace('/proc/mounts', mounts), root, { pgrep: 'echo 0' })).toMatchObject({
     status: 0,
     stderr: '',
-    calls: ['ssh cp-1', 'ssh cp-1', 'systemctl restart kubelet'],
+    calls: ['ssh cp-1', 'ssh cp-1', 'ssh cp-1', 'systemctl restart kubelet'],
   });
   expect(readFileSync(join(dataDir, 'member/db'), 'utf8')).toBe('new');
   expect(readFileSync(join(dataDir, 'member.before-1a2b/db'), 'utf8')).toBe('old');
@@ -207,7 +208,7 @@ test('the commands for kubeadm change nothing if etcd uses another folder', () =
   expect(paste(start, root)).toMatchObject({
     status: 1,
     stderr: expect.stringContaining('names another --data-dir'),
-    calls: ['ssh cp-1', 'ssh cp-1'],
+    calls: ['ssh cp-1', 'ssh cp-1', 'ssh cp-1'],
   });
   expect(readdirSync(join(root, 'etc/kubernetes/manifests'))).toEqual(['other.yaml']);
 });
@@ -444,8 +445,9 @@ test('only a backup of Kubernetes, without members, has these steps', async () =
   const file = written(temporary.path, snapshot);
   const lines = await kubernetesProcedure({ ...flags, file });
   expect(blocksOf(lines ?? [])[0]).toContain('for host in kubehelper1 kubehelper2 kubehelper3;');
-  // Without a manifest, the version of the cluster is in the file.
-  expect(blocksOf(lines ?? [])[1]).toContain(' --etcd 3.4.');
+  // That would need Docker, even if PATH has the tool.
+  expect(blocksOf(lines ?? [])[1]).not.toContain(' --etcd ');
+  expect(lines).toContainEqual(expect.stringMatching(/^Step 2 needs `etcdutl` in PATH, or Docker/));
   expect(await kubernetesProcedure({ ...flags, file, yes: true })).toBeUndefined();
   await expect(
     kubernetesProcedure({ ...flags, file, on: 'x.yaml', member: ['m1=http://a:2380=/x'] }),

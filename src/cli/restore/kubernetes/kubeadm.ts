@@ -2,6 +2,7 @@ import { quoted } from '../../../lib/advice.ts';
 import {
   asRoot,
   awaitEnd,
+  hostEtcd,
   onEach,
   onWorkers,
   refuseMounted,
@@ -95,13 +96,14 @@ function start(
   // The path passes through two shells.
   const target = quoted(quoted(`${folder}/${incoming}`));
   return [
-    `tar -C ${quoted(`${restored}/${name}`)} -c member | ssh ${ssh} sudo tar -x --no-same-owner --one-top-level=${target} &&`,
+    `ssh -n ${ssh} sudo mkdir -p ${target} &&`,
+    `tar -C ${quoted(`${restored}/${name}`)} -c member | ssh ${ssh} sudo tar -x --no-same-owner -C ${target} &&`,
     ...asRoot(ssh, [
       `cd ${quoted(folder)}`,
       `trap 'rm -rf ${incoming}' EXIT`,
       `fail() { echo "$1" >&2; exit 1; }`,
       requirePgrep,
-      `! pgrep -x etcd >/dev/null || fail 'etcd is still running: repeat the first step'`,
+      `[ -z "$(${hostEtcd})" ] || fail 'etcd is still running: repeat the first step'`,
       ...(checksum === undefined
         ? checkUsualFolder(folder)
         : [

@@ -1,6 +1,5 @@
 import { randomUUID } from 'node:crypto';
 import { join, resolve } from 'node:path';
-import minorOf from 'semver/functions/minor.js';
 import { mayLackNames } from '../../../backup/restore/added-members.ts';
 import { findTool } from '../../../backup/restore/find-tool.ts';
 import type { Distribution } from '../../../backup/snapshot/kubernetes.ts';
@@ -10,7 +9,6 @@ import {
   verifyBackup,
 } from '../../../backup/take/verify-backup.ts';
 import { printSteps } from '../../../docker/setup/print-steps.ts';
-import { releaseToChoose } from '../../../etcd/releases/releases.ts';
 import { canBump, usualBump } from '../../../etcd/restore-tool.ts';
 import { quoted } from '../../../lib/advice.ts';
 import { DrillError } from '../../../lib/errors.ts';
@@ -133,6 +131,11 @@ export function procedureLines(procedure: Procedure, flags: RestoreFlags): strin
     '',
     `This restores the whole cluster (${distribution}). Paste the commands step by step on this machine. It needs`,
     '`ssh` to every host, and `sudo` there. Old data is moved aside, not deleted.',
+    ...(distribution === 'kubeadm' && toolVersion === undefined
+      ? [
+          'Step 2 needs `etcdutl` in PATH, or Docker. `--etcdutl PROGRAM` checks that before anything stops.',
+        ]
+      : []),
     ...(flags.on === undefined
       ? ['Hosts and folders are the usual ones; `--on FILE` asks the hosts in a cluster file.']
       : []),
@@ -170,23 +173,12 @@ function stepsOf(procedure: Procedure, flags: RestoreFlags, bump: number | undef
     dataDir: join(restored, name),
   }));
   const plan = { snapshot: path, members, token: `drill-${id}`, ...(bump && { bump }) };
-  const etcd = etcdOf(procedure, flags);
   return kubeadmSteps(servers, {
     id,
     restored,
-    restore: restoreCommand(plan, { ...flags, ...(etcd && { etcd }) }),
+    restore: restoreCommand(plan, flags),
     verify:
       flags.on &&
       `${process.env['DRILL_COMMAND'] ?? 'drill'} restore verify ${quoted(path)} --on ${quoted(resolve(flags.on))}${verifyFlags(bump, backup.summary)}`,
   });
-}
-
-/** The members start with the etcd of their Kubernetes, so its minor version must restore them. */
-function etcdOf(
-  { backup: { summary, manifest }, servers }: Procedure,
-  { etcd, etcdutl }: RestoreFlags,
-): string | undefined {
-  const isKnown = [etcd, etcdutl, manifest].some((each) => each !== undefined);
-  if (isKnown || summary.clusterVersion === '') return etcd;
-  return releaseToChoose(minorOf(summary.clusterVersion), { members: servers });
 }

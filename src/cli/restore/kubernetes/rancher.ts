@@ -3,6 +3,7 @@ import { quoted } from '../../../lib/advice.ts';
 import {
   asRoot,
   awaitEnd,
+  hostEtcd,
   onEach,
   onWorkers,
   refuseMounted,
@@ -47,7 +48,12 @@ export function rancherSteps(
           `systemctl stop ${server}`,
           // The service leaves its static pods running, without a kubelet that would start them again.
           ...(program === 'rke2'
-            ? [requirePgrep, 'pkill -x kube-apiserver || true', 'pkill -x etcd || true', awaitEnd]
+            ? [
+                requirePgrep,
+                'pkill -x kube-apiserver || true',
+                `${hostEtcd} | xargs -r kill || true`,
+                awaitEnd,
+              ]
             : []),
         ],
       ),
