@@ -27,8 +27,11 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
   const failed = recoveries.flatMap(({ failure, ...recovery }) =>
     failure === undefined ? [] : [{ recovery, ...failure }],
   );
-  const late = ended.filter((recovery) => recoveryTimeMs(recovery) > boundMs);
   const excusedUntilMs = (recovery: Recovery): number => boundMs + injectionMs(run, recovery);
+  const late = [
+    ...ended.filter((recovery) => recoveryTimeMs(recovery) > boundMs),
+    ...recoveries.filter((each) => each.isUnserved && recoveryTimeMs(each) > excusedUntilMs(each)),
+  ];
   const delayed = late.filter((recovery) => recoveryTimeMs(recovery) <= excusedUntilMs(recovery));
   const unseen = ended.filter(({ isUnseen }) => isUnseen);
   const bound = formatDuration(boundMs);
@@ -45,11 +48,14 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
       ...late
         .filter((recovery) => !delayed.includes(recovery))
         .map((recovery) =>
-          tooLate(`Full service after ${told(recovery, bound)}`, {
-            sinceMs: recovery.sinceMs,
-            tookMs: recoveryTimeMs(recovery),
-            limitMs: excusedUntilMs(recovery),
-          }),
+          tooLate(
+            `${recovery.isUnserved ? 'No write was acknowledged' : 'Full service'} after ${told(recovery, bound)}`,
+            {
+              sinceMs: recovery.sinceMs,
+              tookMs: recoveryTimeMs(recovery),
+              limitMs: excusedUntilMs(recovery),
+            },
+          ),
         ),
     ],
     gaps:
@@ -65,7 +71,7 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
                 `"${title}" ended without a write while the load was idle. End it with \`firstWrite\``,
             ),
             ...recoveries
-              .filter(({ outcome }) => outcome === 'running')
+              .filter((recovery) => recovery.outcome === 'running' && !late.includes(recovery))
               .map(({ title }) => `The run ended during "${title}"`),
             ...failed
               .filter(({ violated }) => !violated)

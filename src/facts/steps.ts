@@ -101,6 +101,8 @@ export interface Recovery extends Part {
   readonly failure?: { readonly violated: boolean; readonly error: string };
   /** It ended while the load was idle, and no write shows that the cluster served again. */
   readonly isUnseen?: true;
+  /** The scenario ended it, but every later write failed. It is still running at the last one. */
+  readonly isUnserved?: true;
   /** In order of their start. */
   readonly phases: readonly (Part & { readonly name: string })[];
 }
@@ -129,6 +131,7 @@ function untilServed(run: RecordedRun, recovery: Recovery): Recovery {
   const changes = [...eventsOf(run, 'member.state'), ...eventsOf(run, 'fault.injected')];
   const fromMs = Math.max(startMs, ...changes.map(({ t }) => t).filter((t) => t <= endMs));
   let hasWaited = false;
+  let failedMs: number | undefined;
   for (const { request, outcome, invokedMs, returnedMs } of run.history.operations()) {
     if (returnedMs < fromMs || !isWrite(request)) continue;
     const isDone = outcome.status === 'ok';
@@ -137,11 +140,16 @@ function untilServed(run: RecordedRun, recovery: Recovery): Recovery {
       continue;
     }
     hasWaited ||= invokedMs <= endMs || !isDone;
-    if (!isDone) continue;
+    if (!isDone) {
+      failedMs = returnedMs;
+      continue;
+    }
     if (!hasWaited) break;
     const last = { name: 'first write', startMs: endMs, endMs: returnedMs, outcome: ending };
     return { ...recovery, endMs: returnedMs, phases: [...phases, last] };
   }
+  if (failedMs !== undefined)
+    return { ...recovery, endMs: failedMs, outcome: 'running', isUnserved: true };
   return wasIdle(run, endMs) ? { ...recovery, isUnseen: true } : recovery;
 }
 

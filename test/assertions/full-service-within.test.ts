@@ -150,6 +150,15 @@ describe('a recovery that ends without waiting for a write', () => {
     expect(withWrite(10_560).status).toBe('held');
   });
 
+  test.each([
+    [12_000, 'inconclusive', /^The run ended during "start"/],
+    [30_000, 'violated', /^No write was acknowledged after 20 s/],
+  ])('has no end if all writes fail until %i ms', (at, status, summary) => {
+    const verdict = judged(notOk('unknown', { kind: 'put', key: 'k', value: 'v' }, { at }));
+    expect(verdict).toMatchObject({ status, measurements: [] });
+    expect(verdict.summary).toMatch(summary);
+  });
+
   test('does not if one was acknowledged already, or if no client waited', () => {
     const later = put('k', 3, { at: 14_000 });
     expect(judged(put('k', 2, { at: 10_560 }), refused, later).status).toBe('held');
