@@ -16,7 +16,7 @@ const options = z.strictObject({
 /**
  * During each fault, the p99 of WAL syncs is at most `p99`, by the members' own histogram
  * (`etcd_disk_wal_fsync_duration_seconds`, sampled every second). For `quorum` the slowest member of the
- * fastest majority counts. Every member is measured, also before the fault. The buckets end at 1, 2, 4 … 8192 ms: any other
+ * fastest majority counts. Every member is measured, also before the first fault. The buckets end at 1, 2, 4 … 8192 ms: any other
  * limit is inconclusive if the p99 is in its bucket.
  */
 export const fsyncWithin = defineCheck('fsync-within', 'The WAL is synced in time', judge, options);
@@ -41,9 +41,10 @@ function judgeFault(
 ) {
   const { title, injectingMs, injectedMs, endsMs } = window;
   const members = (of === 'quorum' ? votersAt : membersAt)(run, injectingMs);
+  const firstMs = Math.min(...faultsOf(run).map((fault) => fault.injectingMs));
   const times = members.map((member) => ({
     member,
-    before: fsyncTimes(run, member, { fromMs: 0, toMs: injectingMs }),
+    before: fsyncTimes(run, member, { fromMs: 0, toMs: firstMs }),
     during: fsyncTimes(run, member, { fromMs: injectedMs, toMs: endsMs }),
   }));
   // A member that could sync nothing, or did not answer, is slower than any that did.

@@ -142,7 +142,7 @@ function unseenIn(run: RecordedRun, step: Step, boundMs: number): string[] {
       if (by === member && returnedMs > lastMs && returnedMs < endMs)
         [lastMs, longestMs] = [returnedMs, Math.max(longestMs, returnedMs - lastMs)];
     longestMs = Math.max(longestMs, endMs - lastMs);
-    return longestMs > boundMs && votersAt(run, fromMs).includes(member)
+    return longestMs > boundMs && votersAt(run, Math.max(fromMs, step.startMs)).includes(member)
       ? `${member} was not seen to serve for ${formatDuration(longestMs)} (limit ${formatDuration(boundMs)}) after a stop or fault: too few requests were sent`
       : [];
   });

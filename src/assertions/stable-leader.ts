@@ -96,7 +96,25 @@ function lossesDuring(run: RecordedRun, window: Span): Violation[] {
     }));
   const firstAt = ({ moments }: { readonly moments: readonly { readonly t: number }[] }): number =>
     moments[0]?.t ?? 0;
-  return [...elections, ...leaderless].toSorted((one, other) => firstAt(one) - firstAt(other));
+  const losses = [...elections, ...leaderless].toSorted(
+    (one, other) => firstAt(one) - firstAt(other),
+  );
+  return losses.length > 0 ? losses : resignations(run, window);
+}
+
+/** Followers that hang still name their leader, and can elect another one only after the fault. */
+function resignations(run: RecordedRun, { title, injectingMs, endsMs }: Span): Violation[] {
+  const { leader } = leaderBefore(run, injectingMs) ?? {};
+  const views = eventsOf(run, 'view').filter(({ member }) => member === leader);
+  return views
+    .filter(
+      (view, nth) => view.reachable && view.leader === null && views[nth - 1]?.leader === leader,
+    )
+    .filter(({ t }) => injectingMs <= t && t < endsMs)
+    .map(({ t, member }) => ({
+      ...needless(run, `${member} gave up its leadership ${atTime(t)} during "${title}"`, t),
+      moments: [{ t, member, text: 'gave up its leadership' }],
+    }));
 }
 
 /** The parts of the times without a leader during which a fault was active. A leader notices a lost quorum later. */

@@ -1720,3 +1720,22 @@ test('names the fault during which there was no leader', () => {
     /^No leader for .* on, during "Stall m1 and m2"$/,
   );
 });
+
+test.each([
+  [22_600, 'inconclusive'],
+  [28_000, 'violated'],
+])('an election at %i ms, after a slow disk took the quorum until 20 s, is %s', (t, status) => {
+  const slow = faultEvents({ id: 'f2', name: 'disk-latency', injectedMs: 17_000 }).map((event) =>
+    event.type === 'fault.injecting' ? { ...event, targets: ['m2'] } : event,
+  );
+  const events = [
+    ...before,
+    ...faultEvents({ cut: isolate(['m3']), healingMs: 35_000 }),
+    ...slow,
+    view('m3', null, 2, 11_500),
+    elected('m1', 3, t),
+    leaderSeen('m1', 3, t + 50),
+    stillRunning(50_000),
+  ];
+  expect(judge(runOf({ events })).status).toBe(status);
+});

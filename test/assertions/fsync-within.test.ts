@@ -161,3 +161,11 @@ test.for([
   expect(verdict.status).toBe(status);
   expect(verdict.summary).toContain(text);
 });
+
+test('"before the fault" has no syncs of an earlier fault', () => {
+  const second = faultEvents({ id: 'f2', injectedMs: 31_000, healingMs: 40_000 });
+  const before = (recorded: JournalEvent[]) =>
+    judge('targets', recorded).measurements.find(({ name }) => name === 'fsync.p99.m1.before');
+  const first = events(['m1'], ['m1']);
+  expect(before([...first, ...second])?.value).toBe(before(first)?.value ?? NaN);
+});

@@ -3,7 +3,15 @@ import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 import { membersServe } from '../../src/assertions/members-serve.ts';
 import type { Operation } from '../../src/record/history/operation.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
-import { faultEvents, memberState, notOk, put, runOf, three } from '../fixtures/run-builder.ts';
+import {
+  faultEvents,
+  membership,
+  memberState,
+  notOk,
+  put,
+  runOf,
+  three,
+} from '../fixtures/run-builder.ts';
 
 const step = { step: 'Use the cluster', id: 'use' };
 const use: JournalEvent[] = [
@@ -211,3 +219,10 @@ test.for([
     ).toMatchObject({ status, summary: `Only 588 of 600 requests served${why}` });
   },
 );
+
+test('does not wait for a killed member that was removed before the step', () => {
+  const operations = requests(() => false).filter(({ member }) => member !== 'm3');
+  const killed = memberState('m3', 'killed', 3000);
+  expect(judged(operations, killed, membership('m3', 'out', 5000)).status).toBe('held');
+  expect(judged(operations, killed).status).toBe('inconclusive');
+});

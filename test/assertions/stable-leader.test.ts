@@ -202,7 +202,7 @@ test('members that were paused do not vouch for a leader that has stepped down',
     leaderSeen('m1', 2, 20_100),
   ];
   expect(judged([...paused, ...thawed]).status).toBe('held');
-  expect(judged([...paused, view('m1', null, 2, 11_500), ...thawed]).status).toBe('inconclusive');
+  expect(judged([...paused, view('m1', null, 2, 11_500), ...thawed]).status).toBe('violated');
 });
 
 test.each([
@@ -283,4 +283,12 @@ test.each([
   const data = { beganMs: 17_900 };
   const asked = { type: 'observation', t: 18_100, name: 'transfer', member: 'm2', data } as const;
   expect(judged([elected('m2', 3, 18_000), asked], { fault }).status).toBe(status);
+});
+
+test('a leader that resigns counts, even if its followers notice only after the fault', () => {
+  expect(judged([view('m1', null, 2, 12_000)]).summary).toMatch(
+    /^m1 gave up its leadership at 12 s/,
+  );
+  expect(judged([view('m2', null, 2, 12_000)]).status).toBe('held');
+  expect(judged([view('m1', null, 2, 25_000)]).status).toBe('held');
 });

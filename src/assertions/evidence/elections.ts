@@ -56,7 +56,7 @@ function judgeKept(
     const held = `Leadership was transferred to ${first.member}, term ${first.term}`;
     return { broken: replaced(run, cut, first, boundMs), gaps: [], held };
   }
-  const hindered = first === undefined ? [] : hindrances(run, cut, first.t);
+  const hindered = first === undefined ? [] : hindrances(run, cut, first.t, boundMs);
   if (hindered.length > 0) return { broken: [], gaps: hindered, held: '' };
   const { term } = cut.cut;
   const surprises = electionsDuring(run, cut).map((elected) =>

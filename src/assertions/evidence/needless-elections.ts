@@ -43,7 +43,8 @@ export function needlessElections(
     (seen) => seen.leader === leader && seen.term === term && seen.t < next.t,
   );
   const isExplained =
-    disturbed(run, cut, leader, sinceMs, next.t) || hindrances(run, cut, next.t).length > 0;
+    disturbed(run, cut, leader, sinceMs, next.t) ||
+    hindrances(run, cut, next.t, boundMs).length > 0;
   if (!settled || isExplained) return [];
   const when =
     next.t < cut.endsMs || cut.continues
@@ -82,10 +83,15 @@ const hindering = (run: RecordedRun) => faultsOf(run).filter(({ cause }) => caus
 const endOfTimeline = (run: RecordedRun): number => observed(run, 'final-state')[0]?.t ?? Infinity;
 
 /**
- * Faults that cut no link, such as a hanging disk, if the leader has no quorum at `t` without their targets. Also earlier
- * ones whose links may still have waited for TCP's backoff.
+ * Faults that cut no link, such as a hanging disk, if the leader has no quorum at `t` without their targets. An election
+ * may follow their end by `boundMs`. Also earlier ones whose links may still have waited for TCP's backoff.
  */
-export function hindrances(run: RecordedRun, window: CutWindow, t: number): string[] {
+export function hindrances(
+  run: RecordedRun,
+  window: CutWindow,
+  t: number,
+  boundMs: number,
+): string[] {
   const { cut, effect, injectingMs } = window;
   const earlier = faultsOf(run).filter(
     (fault) =>
@@ -95,7 +101,11 @@ export function hindrances(run: RecordedRun, window: CutWindow, t: number): stri
     .filter(({ scope }) => scope !== 'client')
     .flatMap((each) => each.links);
   const active = hindering(run).filter(
-    (fault) => fault.cut === undefined && fault.injectingMs <= t && t <= fault.overMs,
+    (fault) =>
+      fault.cut === undefined &&
+      fault.injectingMs <= t &&
+      injectingMs < fault.overMs &&
+      t <= fault.overMs + boundMs,
   );
   const down = [...effect.down, ...active.flatMap(({ targets }) => targets)];
   if (effectAt(run, t, { ...cut, scope: 'peer', links, down }).leadership.kind === 'kept')
