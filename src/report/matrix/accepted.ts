@@ -60,6 +60,8 @@ export const readAccepted = (path: string): readonly AcceptedBug[] =>
 /** What accepted bugs explain of a failed run, and what is left. */
 export interface Explanation {
   readonly bugs: readonly AcceptedBug[];
+  /** Also those that explain only a part of a failed check. */
+  readonly seen: readonly AcceptedBug[];
   /** Names of checks, and reasons that no check gives. */
   readonly open: readonly string[];
   /** Names of checks that are inconclusive for another reason. */
@@ -91,6 +93,7 @@ export function explain(run: RunJson, bugs: readonly AcceptedBug[]): Explanation
   );
   return {
     bugs: [...used],
+    seen: found.flatMap(({ causes }) => causes.flat()),
     unknown: isWhole ? [] : inconclusiveIn(run),
     open: [...left.map(({ failure }) => failure.assertion), ...reasons],
     finding: findings[0] ?? reasons[0],
@@ -159,7 +162,7 @@ export function judgeAccepted({
 
 /** Entries that no run needed, although what they cover passed with their versions. */
 export function unusedBugs(bugs: readonly AcceptedBug[], runs: readonly RunResult[]): string[] {
-  const used = new Set(runs.flatMap(({ json }) => explain(json, bugs).bugs));
+  const used = new Set(runs.flatMap(({ json }) => explain(json, bugs).seen));
   return bugs
     .filter(
       (bug) => !used.has(bug) && !bug.intermittent && runs.some(({ json }) => passed(bug, json)),

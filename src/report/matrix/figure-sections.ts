@@ -85,6 +85,12 @@ export function releasesSection(
   </section>`;
 }
 
+/** A patched build reports the version of its release: `3.7.3 (dir:./bin)`. */
+function buildOf({ etcd, cell }: RecordedFigures): string {
+  const [, source] = / etcd=(\w+:\S+)/.exec(cell) ?? [];
+  return source === undefined ? etcd : `${etcd} (${source})`;
+}
+
 function figureTable(
   kind: FigureKind,
   entries: readonly RecordedFigures[],
@@ -96,7 +102,7 @@ function figureTable(
   });
   if (measured.length === 0) return null;
   const largest = Math.max(...measured.map(({ value }) => value));
-  const rows = [...Map.groupBy(measured, ({ etcd }) => etcd)].map(([etcd, points]) => {
+  const rows = [...Map.groupBy(measured, buildOf)].map(([etcd, points]) => {
     const compared = points.filter(({ aside }) => !aside).map(({ value }) => value);
     const middle =
       compared.length === 0 ? 'another machine' : quantity(median(compared), kind.unit);

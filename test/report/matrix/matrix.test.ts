@@ -430,6 +430,13 @@ describe('an accepted bug', () => {
       expect(cells[0]?.notes).toEqual(['fixed in 3.7.4', 'Inconclusive: kv.revision-integrity']);
     });
 
+    test('is still needed if it was found beside a new violation', () => {
+      const both = found('pause', known, 'lease 2 expired early');
+      const fixed = { ...both.json, outcome: 'held' as const, verdicts: [] };
+      const runs = [both, resultOf(cell, { ...fixed, drill: 'regression/15247' })];
+      expect(unusedBugs([{ ...any, issue: '15247' }], runs)).toEqual([]);
+    });
+
     test('is out of date once the drill that reproduces it passes', () => {
       const fixed = { ...found('regression/15247').json, outcome: 'held' as const, verdicts: [] };
       const unused = (drill: string) =>
