@@ -48,7 +48,7 @@ export default command({
     const interrupt = interruptSignal({ doing: 'removing the cluster' });
     // Preparing the cluster does not count, also after `restart`.
     let leftMs = limitMs;
-    for (;;) {
+    for (let restarts = 0; ; restarts += 1) {
       const plan = { ...prepared({ seed, output: folder }), interrupt };
       const end = await withTraining(plan, async (training, signal) => {
         const page = isJoined ? training.page : '';
@@ -72,7 +72,10 @@ export default command({
           : runInteractively(container, ['bash', '-i'], { input, output: stdout, errors }, ends));
         return {
           isAgain: restarted.aborted,
-          debriefing: await training.debriefing((line) => screen.write(`${line}\n`)),
+          debriefing: {
+            ...(await training.debriefing((line) => screen.write(`${line}\n`))),
+            restarts,
+          },
           names: training.names,
         };
       });

@@ -17,6 +17,8 @@ export interface Debriefing extends TrainingRecord {
   readonly outages: readonly Span[];
   /** What is wrong at the end, if the cluster was examined then. */
   readonly problems?: readonly CheckLine[];
+  /** Attempts that `restart` discarded. */
+  readonly restarts?: number;
 }
 
 /** Writes that were missing but came back are not lost. Undefined if no member could be read. */
@@ -132,7 +134,7 @@ export function repairOf(debriefing: Pick<Debriefing, 'fixedMs' | 'lost' | 'prob
 }
 
 export function headline(debriefing: Debriefing): string {
-  const { fixedMs, problems = [] } = debriefing;
+  const { fixedMs, problems = [], restarts = 0 } = debriefing;
   const lost = lostAtEnd(debriefing);
   const { allowed = 0, hasUnread } = debriefing.lost.at(-1) ?? {};
   const data =
@@ -148,7 +150,9 @@ export function headline(debriefing: Debriefing): string {
     fixedMs === undefined || repair === 'Perhaps repaired'
       ? repair
       : `Repaired after ${duration(fixedMs)}${why && ', but broken again'}`;
-  return `${result}${why}. ${data}${apart}.`;
+  const attempt =
+    restarts === 0 ? '' : ` This counts only attempt ${restarts + 1}, after \`restart\`.`;
+  return `${result}${why}. ${data}${apart}.${attempt}`;
 }
 
 /** Names of the members that did not run, with the times. */

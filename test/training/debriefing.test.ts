@@ -352,3 +352,9 @@ test.for(['echo $# >/members/m1/flags', "echo ' #' >/members/m1/flags", '# first
   'a `#` does not hide the change in %j',
   (line) => expect(changes(line)).toBe(true),
 );
+
+test('the headline says that earlier attempts are left out', () => {
+  expect(headline({ ...debriefing, restarts: 1 })).toMatch(
+    / This counts only attempt 2, after `restart`\.$/,
+  );
+});
