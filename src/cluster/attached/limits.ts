@@ -97,6 +97,19 @@ export function whyRemoved({
   return undefined;
 }
 
+/** Why a container must not start on a full disk. */
+export function whyWipedIfFull({
+  Path,
+  Args,
+  HostConfig,
+}: Docker.ContainerInspectInfo): string | undefined {
+  const isBitnami = [Path, ...Args].some((word) => word.includes('/opt/bitnami/scripts/etcd/'));
+  const restarts = !['', 'no'].includes(HostConfig.RestartPolicy?.Name ?? '');
+  return isBitnami && restarts
+    ? "Docker would restart it on the full disk, and Bitnami's image deletes the data if etcd fails at its start"
+    : undefined;
+}
+
 /**
  * Why a restart would empty the `folders` of a container. `unheld` are the volumes in memory that no other container keeps
  * mounted, `links` tells where the paths of mounts lead, and `own` what happens to files outside of mounts, and in its `volumes`.

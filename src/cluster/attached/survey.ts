@@ -21,6 +21,7 @@ import {
   lacksOfSettings,
   whyOthersLoseNetwork,
   whyRemoved,
+  whyWipedIfFull,
 } from './limits.ts';
 import { findHostDisk, findOwnDisk } from './own-disk.ts';
 import { type PeerTraffic, peerTrafficOf, peerUrlOf, whyMissPeers } from './peer-address.ts';
@@ -177,6 +178,7 @@ async function surveyContainer(
   ]);
   const namesake = 'its container shares its processes with another etcd';
   const lost = whyRemoved(info) ?? data.lost ?? (hasNamesake ? namesake : undefined);
+  const unfit = 'unfit' in disk ? disk.unfit : whyWipedIfFull(info);
   const startedAtMs = Date.parse(info.State.StartedAt);
   // Without a shell there is no script.
   const scripts = await readScriptTimes(container, invocationOf(info).command).catch(
@@ -201,7 +203,7 @@ async function surveyContainer(
         network: 'it uses the network of its host, where the fault could outlive it',
       }),
       ...(hasNamesake && { name: namesake }),
-      ...('unfit' in disk && { disk: disk.unfit }),
+      ...(unfit !== undefined && { disk: unfit }),
       ...(lost !== undefined && { stop: lost, start: lost }),
     },
     ...(engine.location.kind === 'beside' && {

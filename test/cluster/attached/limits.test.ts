@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { whyEmptied, whyRemoved } from '../../../src/cluster/attached/limits.ts';
+import { whyEmptied, whyRemoved, whyWipedIfFull } from '../../../src/cluster/attached/limits.ts';
 
 const volume = { Type: 'volume', Destination: '/srv/etcd' };
 
@@ -35,4 +35,13 @@ test('a write-ahead log on a tmpfs does not survive a restart', () => {
 test('a tmpfs volume that nothing else holds counts only if it has the data', () => {
   expect(whyEmptied(container, ['/srv/etcd'], ['data'])).toContain('in a tmpfs volume');
   expect(whyEmptied(container, ['/var/lib/etcd'], ['data'])).toBeUndefined();
+});
+
+test.each([
+  ['/opt/bitnami/scripts/etcd/entrypoint.sh', 'unless-stopped', true],
+  ['/opt/bitnami/scripts/etcd/entrypoint.sh', 'no', false],
+  ['etcd', 'always', false],
+])('%s with the restart policy %s may lose its data on a full disk: %s', (Path, Name, loses) => {
+  const info = { Path, Args: [], HostConfig: { RestartPolicy: { Name } } };
+  expect(whyWipedIfFull(info as never) !== undefined).toBe(loses);
 });
