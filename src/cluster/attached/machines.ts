@@ -192,6 +192,8 @@ async function joiningOf(
   { name }: MemberInfo,
   run: (script: string) => Promise<string>,
 ): Promise<Pick<Machine, 'joins'>> {
+  // k0s joins with a token, and passes that flag only once.
+  if (etcd.invocation.command[0]?.endsWith('/k0s/bin/etcd')) return { joins: 'unknown' };
   if (!settingOf(etcd.invocation, 'data-dir')?.endsWith('/server/db/etcd')) return {};
   const server = await readRancher(isK3s(etcd) ? 'k3s' : 'rke2', run);
   if (server.doubt !== undefined || server.name !== name) return { joins: 'unknown' };

@@ -11,8 +11,9 @@ export interface Distribution {
   readonly bundle?: string;
 }
 
-/** With such a file, etcd ignores all flags and variables. */
-export const inConfigFile = '(inside their `--config-file`, if they have one)';
+/** With such a file, etcd ignores all flags and variables. It does not start with both a flag and its variable. */
+export const inConfigFile =
+  '(inside their `--config-file` or as `ETCD_…` variables, if they are set up that way)';
 
 const raiseQuota = `restart all members with a larger \`--quota-backend-bytes\` ${inConfigFile}`;
 

@@ -9,7 +9,7 @@ export interface Machine extends AsyncDisposable {
   readonly hidesFiles?: boolean;
   /** Its data is part of its container. */
   readonly hasNoVolume?: boolean;
-  /** Only for k3s and RKE2: whether it would join another server if it had no data. */
+  /** Only for k3s, RKE2 and k0s: whether it would join another server if it had no data. */
   readonly joins?: 'yes' | 'no' | 'unknown';
   /** By the names of their flags. */
   readonly settings: Readonly<Record<string, string>>;

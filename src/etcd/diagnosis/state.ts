@@ -105,7 +105,7 @@ const memberState = z.object({
   hidesFiles: z.boolean().optional(),
   /** Whether its data is part of its container. */
   hasNoVolume: z.boolean().optional(),
-  /** Only for k3s and RKE2: whether it would join another server if it had no data. */
+  /** Only for k3s, RKE2 and k0s: whether it would join another server if it had no data. */
   joins: z.enum(['yes', 'no', 'unknown']).optional(),
   activity: activity.optional(),
   /** Ids of the members that it hears from, read only if one does not answer. */

@@ -153,7 +153,7 @@ describe('rejects an upgrade', () => {
       { ...of35('3.5.35'), v2Keys: 'some' },
       '3.6.16',
       'the store of the v2 API has keys, with which 3.6.16 does not start',
-      'Let programs that use them, such as Patroni with `etcd:`, use the API v3 (`etcd3:`). Only then delete them with `ETCDCTL_API=2 etcdctl rm --recursive KEY`, restart each member with `--snapshot-count=100` until it has written a snapshot, and look with `etcdutl check v2store --data-dir DIR` of etcd 3.5.32 or later on each host. Then confirm with `--v2store-checked`, which has no effect while a member serves keys.',
+      'Let programs that use them, such as Patroni with `etcd:`, use the API v3 (`etcd3:`). Only then delete them with `ETCDCTL_API=2 etcdctl rm --recursive KEY`, restart each member with `--snapshot-count=100` (in place of `ETCD_SNAPSHOT_COUNT`, if that is set) until it has written a snapshot, and look with `etcdutl check v2store --data-dir DIR` of etcd 3.5.32 or later on each host. Then confirm with `--v2store-checked`, which has no effect while a member serves keys.',
     ],
     // github.com/patroni/patroni/issues/3279
     [
@@ -175,7 +175,7 @@ describe('rejects an upgrade', () => {
       { ...of35('3.5.35'), v2Keys: 'unknown' },
       '3.6.16',
       'the store of the v2 API may have data, with which 3.6.16 does not start',
-      'Run `etcdutl check v2store --data-dir DIR` of etcd 3.5.32 or later on the host of each member. If it finds data in WAL records, restart the member without `--enable-v2`, but with `--snapshot-count=100` until it has written a snapshot. If it finds keys in the store, start all members with `--enable-v2`, and run this command again: it says how to remove them. Then confirm with `--v2store-checked`.',
+      'Run `etcdutl check v2store --data-dir DIR` of etcd 3.5.32 or later on the host of each member. If it finds data in WAL records, restart the member without `--enable-v2`, but with `--snapshot-count=100` (in place of `ETCD_SNAPSHOT_COUNT`, if that is set) until it has written a snapshot. If it finds keys in the store, start all members with `--enable-v2`, and run this command again: it says how to remove them. Then confirm with `--v2store-checked`.',
     ],
     [
       'skipped-minor',
@@ -287,14 +287,14 @@ describe('rejects an upgrade', () => {
       cluster({ members: [member('m1'), member('m2', { snapshotIndex: 499 }), member('m3')] }),
       '3.7.3',
       '3.7.3 panics on log entries from before 3.6, which m2 would replay (up to entry 500)',
-      'Choose 3.7.4 or later. Or, once the cluster version is 3.6.0, restart each member on 3.6 with `--snapshot-count=100`, wait for `saved snapshot to disk` in its log, and confirm with `--snapshots-written`. If no member ever ran 3.5, not even in a canceled downgrade, there are no such entries: confirm it, too.',
+      'Choose 3.7.4 or later. Or, once the cluster version is 3.6.0, restart each member on 3.6 with `--snapshot-count=100` (in place of `ETCD_SNAPSHOT_COUNT`, if that is set), wait for `saved snapshot to disk` in its log, and confirm with `--snapshots-written`. If no member ever ran 3.5, not even in a canceled downgrade, there are no such entries: confirm it, too.',
     ],
     [
       'old-entries',
       cluster({ oldEntriesUpTo: 'unknown' }, { snapshotIndex: 'unknown' }),
       '3.7.3',
       '3.7.3 panics on log entries from before 3.6, which m1, m2, m3 may replay',
-      'Choose 3.7.4 or later. Or, once the cluster version is 3.6.0, restart each member on 3.6 with `--snapshot-count=100`, wait for `saved snapshot to disk` in its log, and confirm with `--snapshots-written`. If no member ever ran 3.5, not even in a canceled downgrade, there are no such entries: confirm it, too.',
+      'Choose 3.7.4 or later. Or, once the cluster version is 3.6.0, restart each member on 3.6 with `--snapshot-count=100` (in place of `ETCD_SNAPSHOT_COUNT`, if that is set), wait for `saved snapshot to disk` in its log, and confirm with `--snapshots-written`. If no member ever ran 3.5, not even in a canceled downgrade, there are no such entries: confirm it, too.',
     ],
     [
       'old-entries',
@@ -304,7 +304,7 @@ describe('rejects an upgrade', () => {
       ),
       '3.7.3',
       '3.7.3 panics on log entries from before 3.6, which m1, m2, m3 may replay',
-      'Choose 3.7.4 or later. Or, before the change, restart each member with `--snapshot-count=100`, wait for `saved snapshot to disk` in its log, and confirm with `--snapshots-written`. If no member ever ran 3.5, not even in a canceled downgrade, there are no such entries: confirm it, too.',
+      'Choose 3.7.4 or later. Or, before the change, restart each member with `--snapshot-count=100` (in place of `ETCD_SNAPSHOT_COUNT`, if that is set), wait for `saved snapshot to disk` in its log, and confirm with `--snapshots-written`. If no member ever ran 3.5, not even in a canceled downgrade, there are no such entries: confirm it, too.',
     ],
     [
       'storage-version',
@@ -339,7 +339,7 @@ describe('rejects an upgrade', () => {
       cluster({ members: [member('m1', { dbSizeBytes: 9000, id: 'ab' })] }),
       '3.6.17',
       'the database of m1 uses 90% of its quota of 9.8 KiB: nobody can write once it is full',
-      'Free space in this order, or restart all members with a larger `--quota-backend-bytes` (inside their `--config-file`, if they have one): `etcdctl compact 8122 --physical --command-timeout 10m`, `etcdctl defrag --command-timeout 10m`.',
+      'Free space in this order, or restart all members with a larger `--quota-backend-bytes` (inside their `--config-file` or as `ETCD_…` variables, if they are set up that way): `etcdctl compact 8122 --physical --command-timeout 10m`, `etcdctl defrag --command-timeout 10m`.',
     ],
     [
       'certificates',

@@ -49,7 +49,7 @@ export const ownCluster: Rule = (state) => {
     })),
     `no member would start a separate cluster${withUnreadStart(state).length > 0 ? ' with the flags that it runs with' : ''}`,
     untold.length > 0
-      ? `whether ${nameList(untold)} would join again without data, which needs \`server\` in config.yaml`
+      ? `whether ${nameList(untold)} would join again without data, which needs \`server\` in config.yaml, or a join token in k0s`
       : hiddenNextStart(state),
   );
 };
