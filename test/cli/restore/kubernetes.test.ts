@@ -151,7 +151,7 @@ test('the commands for kubeadm run as printed, and keep the old data', () => {
   mkdirSync(join(folder, 'restored-1a2b/cp-1/member'), { recursive: true });
   writeFileSync(join(folder, 'restored-1a2b/cp-1/member/db'), 'new');
 
-  const running = paste(start.replace('/proc/1/', '/proc/self/'), root, { pgrep: 'echo self' });
+  const running = paste(start, root, { pgrep: 'echo 1' });
   expect(running).toMatchObject({ status: 1, stderr: expect.stringContaining('still running') });
   expect(readFileSync(join(dataDir, 'member/db'), 'utf8')).toBe('old');
 
@@ -176,7 +176,10 @@ test('the commands for kubeadm run as printed, and keep the old data', () => {
 
   written(root, `/dev/b ${dataDir.replaceAll(' ', '\\040')} ext4`, 'mounts');
   // The etcd of an application has another network.
-  expect(paste(start.replace('/proc/mounts', mounts), root, { pgrep: 'echo 0' })).toMatchObject({
+  const inPod = start
+    .replace('/proc/mounts', mounts)
+    .replaceAll('/proc/1/ns/net', '/proc/self/ns/uts');
+  expect(paste(inPod, root, { pgrep: 'echo self' })).toMatchObject({
     status: 0,
     stderr: '',
     calls: ['ssh cp-1', 'ssh cp-1', 'ssh cp-1', 'systemctl restart kubelet'],
