@@ -148,7 +148,9 @@ test('the commands for kubeadm run as printed, and keep the old data', () => {
   expect(calls).toEqual([
     `drill restore /backups/x.db --member cp-1=https://10.0.0.1:2380=${folder}/restored-1a2b/cp-1 --bump-revision 1000000000 --mark-compacted --token drill-1a2b --yes`,
   ]);
-  mkdirSync(join(folder, 'restored-1a2b/cp-1/member'), { recursive: true });
+  mkdirSync(join(folder, 'restored-1a2b/cp-1'), { recursive: true });
+  expect(paste(start, root).stderr).toContain('No restored data has arrived');
+  mkdirSync(join(folder, 'restored-1a2b/cp-1/member'));
   writeFileSync(join(folder, 'restored-1a2b/cp-1/member/db'), 'new');
 
   const running = paste(start, root, { pgrep: 'echo 1' });
@@ -450,7 +452,9 @@ test('only a backup of Kubernetes, without members, has these steps', async () =
   expect(blocksOf(lines ?? [])[0]).toContain('for host in kubehelper1 kubehelper2 kubehelper3;');
   // That would need Docker, even if PATH has the tool.
   expect(blocksOf(lines ?? [])[1]).not.toContain(' --etcd ');
-  expect(lines).toContainEqual(expect.stringMatching(/^Step 2 needs `etcdutl` in PATH, or Docker/));
+  expect(lines).toContainEqual(
+    expect.stringMatching(/^Step 2 needs Docker, or `etcdutl` 3\.4 in PATH/),
+  );
   expect(await kubernetesProcedure({ ...flags, file, yes: true })).toBeUndefined();
   await expect(
     kubernetesProcedure({ ...flags, file, on: 'x.yaml', member: ['m1=http://a:2380=/x'] }),

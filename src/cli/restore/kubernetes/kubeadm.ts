@@ -102,6 +102,7 @@ function start(
       `cd ${quoted(folder)}`,
       `trap 'rm -rf ${incoming}' EXIT`,
       `fail() { echo "$1" >&2; exit 1; }`,
+      `[ -d ${incoming}/member ] || fail 'No restored data has arrived: repeat the second step'`,
       requirePgrep,
       `[ -z "$(${hostEtcd})" ] || fail 'etcd is still running: repeat the first step'`,
       ...(checksum === undefined

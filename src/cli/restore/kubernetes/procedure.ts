@@ -133,7 +133,7 @@ export function procedureLines(procedure: Procedure, flags: RestoreFlags): strin
     '`ssh` to every host, and `sudo` there. Old data is moved aside, not deleted.',
     ...(distribution === 'kubeadm' && toolVersion === undefined
       ? [
-          'Step 2 needs `etcdutl` in PATH, or Docker. `--etcdutl PROGRAM` checks that before anything stops.',
+          `Step 2 needs Docker, or \`etcdutl\` ${backup.summary.clusterVersion.replace(/\.0$/, '') || 'of the cluster'} in PATH. \`--etcdutl PROGRAM\` checks it before anything stops.`,
         ]
       : []),
     ...(flags.on === undefined
