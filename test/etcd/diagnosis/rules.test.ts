@@ -214,6 +214,11 @@ test.each([
   expect(rules['own-cluster']({ ...healthy, ...all({ settings, joins }) })).toEqual(result);
 });
 
+test('a saved state of k3s does not tell whether a server joins another one', () => {
+  const state = { ...healthy, ...rancher, ...all({ settings: {} }) };
+  expect(rules['own-cluster'](state)).toEqual({ unseen: expect.stringContaining('config.yaml') });
+});
+
 test('names that end in a date are not those of k3s', () => {
   const dated = listed.map((each) => ({ ...each, name: `${each.name}-20260110` }));
   const down = m2({ id: undefined, listedId: 'm2-id', unhealthy: 'down' });

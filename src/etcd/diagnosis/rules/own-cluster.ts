@@ -1,6 +1,7 @@
 import { nameList } from '../../../lib/listed.ts';
 import { isSwitchedOn } from '../../is-switched-on.ts';
 import { withoutFlags } from '../compare-members.ts';
+import { distributionOf } from '../distribution.ts';
 import { hiddenNextStart, withUnreadStart } from '../edited.ts';
 import { judged, type Rule } from '../rule.ts';
 
@@ -24,8 +25,13 @@ export const ownCluster: Rule = (state) => {
       })),
     };
   if (members.some(({ settings }) => settings === undefined)) return { unseen: withoutFlags };
-  const untold = members.filter(({ joins }) => joins === 'unknown');
+  const isRancher = distributionOf(state)?.bundle?.includes('RKE2') === true;
+  const untold = members.filter(
+    ({ joins, settings }) =>
+      joins === 'unknown' || (!joins && isRancher && !settings?.['initial-cluster']),
+  );
   const alone = members.filter((member) => {
+    if (untold.includes(member)) return false;
     if (member.joins !== undefined) return member.joins === 'no';
     const { settings = {}, flags = [] } = member;
     const { 'initial-cluster': initial = '', 'initial-cluster-state': began } = settings;
