@@ -95,7 +95,10 @@ export async function rotate(
       );
     const own = backups.filter((backup) => !others.includes(backup));
     const due = await replaced(own, taken, retention, nowMs, warn);
-    const old = withoutLastFull(due, earlier(own, taken, nowMs), warn);
+    const all = earlier(own, taken, nowMs);
+    const damaged = due.length === 0 ? [] : await damagedFull(all, taken, warn);
+    const isIntact = (backup: KeptBackup): boolean => !damaged.includes(backup);
+    const old = withoutLastFull(due.filter(isIntact), all.filter(isIntact), warn);
     const removed: string[] = [];
     for (const { path } of old) {
       const isThere = existsSync(path);
@@ -124,19 +127,40 @@ async function replaced(
   const old = expired(backups, taken, retention, nowMs);
   const oldest = counted(backups, taken, retention, nowMs).at(-1);
   if (old.length === 0 || oldest === undefined || oldest.path === taken.path) return old;
+  if (await opens(oldest, warn)) return old;
+  const others = backups.filter((backup) => backup !== oldest);
+  return await replaced(others, taken, retention, nowMs, warn);
+}
+
+async function opens({ path }: KeptBackup, warn: (message: string) => void): Promise<boolean> {
   try {
-    await openSnapshot(oldest.path);
-    return old;
+    await openSnapshot(path);
+    return true;
   } catch (error) {
     if (!(error instanceof DrillError)) throw error;
     warn(`Warning: an older backup does not count as kept. ${error.message}`);
-    const others = backups.filter((backup) => backup !== oldest);
-    return await replaced(others, taken, retention, nowMs, warn);
+    return false;
   }
 }
 
 /** If the number of keys drops by more than this factor, clients may have deleted them by mistake. */
 const emptiedFactor = 10;
+
+/** The damaged ones among the `backups`, newest first, that have far more keys than each newer one that is intact. */
+async function damagedFull(
+  backups: readonly KeptBackup[],
+  taken: Taken,
+  warn: (message: string) => void,
+): Promise<KeptBackup[]> {
+  const damaged = [];
+  let most = taken.manifest.keys;
+  for (const backup of backups) {
+    if (!backup.isComplete || backup.manifest.keys <= emptiedFactor * most) continue;
+    if (await opens(backup, warn)) most = backup.manifest.keys;
+    else damaged.push(backup);
+  }
+  return damaged;
+}
 
 /** Spares those of the `old` backups, newest first, that have far more keys than each of the cluster's `backups` that stays. */
 function withoutLastFull(

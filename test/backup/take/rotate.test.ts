@@ -269,3 +269,27 @@ test.each([
 ])('rejects --keep %s, --keep-last %s', (keep, last, message) => {
   expect(() => readRetention(keep, last)).toThrow(message);
 });
+
+test('after a wipe, a damaged full backup does not replace the last intact one', async () => {
+  using folder = temporaryFolder();
+  const good = goldenSnapshot();
+  const save = (days: number, keys: number, bytes = good) => {
+    const about = manifest(days, { sizeBytes: bytes.length, keys });
+    written(folder.path, JSON.stringify(about), `${about.file}.json`);
+    return { path: written(folder.path, bytes, about.file), manifest: about };
+  };
+  const bad = Buffer.from(good).fill(0, good.length - 1);
+  const [taken, , , intact, oldest] = [
+    save(1, 1),
+    save(2, 1),
+    save(3, 41, bad),
+    save(4, 41),
+    save(5, 41),
+  ];
+  const warnings: string[] = [];
+  const removed = await rotate(folder.path, taken, { last: 2 }, nowMs, (text) =>
+    warnings.push(text),
+  );
+  expect(removed).toEqual([oldest.path]);
+  expect(warnings.at(-1)).toContain(`kept ${intact.path}`);
+});
