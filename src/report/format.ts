@@ -44,8 +44,9 @@ export const milliseconds = (ms: number): string =>
 /** A moment of the run, as on its time axis: `12.345 s`, `1:02:03.4` beyond a minute. */
 export function moment(ms: number): string {
   if (ms < 60_000) return `${(ms / 1000).toFixed(3)} s`;
-  const seconds = (ms % 60_000) / 1000;
-  const minutes = Math.floor(ms / 60_000);
+  const tenths = Math.round(ms / 100);
+  const seconds = (tenths % 600) / 10;
+  const minutes = Math.floor(tenths / 600);
   const clock = `${twoDigits(minutes % 60)}:${seconds < 10 ? '0' : ''}${seconds.toFixed(1)}`;
   return minutes < 60 ? clock : `${Math.floor(minutes / 60)}:${clock}`;
 }

@@ -20,6 +20,7 @@ describe('format', () => {
 
   test('formats times within the run and absolute times', () => {
     expect(moment(12_345.4)).toBe('12.345 s');
+    expect(moment(119_970)).toBe('02:00.0');
     expect(moment(3_723_400)).toBe('1:02:03.4');
     expect(instant('2026-01-14T09:30:00.000Z')).toBe('2026-01-14 09:30:00 UTC');
   });

@@ -29,7 +29,7 @@ export function sortedChecks(
   };
 }
 
-export const lostWrites = (verdict: Verdict | undefined): number =>
+const lostWrites = (verdict: Verdict | undefined): number =>
   verdict?.measurements.find(({ name }) => name === 'rpo.writes')?.value ?? 0;
 
 /** `etcd's guarantees: 19 checks passed, 1 skipped`. */

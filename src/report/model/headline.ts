@@ -11,7 +11,7 @@ import type { Rehearsal } from '../../record/rehearsal.ts';
 import type { Verdict } from '../../record/verdict.ts';
 import { amount, bytes, count, duration, sentenceCase } from '../format.ts';
 import type { Activity } from './activity.ts';
-import { type Checks, lostWrites, failuresOf } from './checks.ts';
+import { type Checks, failuresOf } from './checks.ts';
 import { byName } from './leadership.ts';
 import { membershipOf } from './membership.ts';
 import { lostByKill, type RunOutcome } from './outcome.ts';
@@ -52,7 +52,10 @@ function consequences({ run, faults, checks, activity }: HeadlineFacts): string 
   const active = faults.filter((fault) => fault.state !== 'injecting');
   if (active[0]?.proof === 'unproved') return undefined;
   // The result of such a run begins with it.
-  const lost = lostWrites(checks.open[0]) > 0 ? undefined : loss(verdicts);
+  const isTold = /\d acknowledged writes? (?:was|were|is|are) (?:lost|missing)/.test(
+    checks.open[0]?.summary ?? '',
+  );
+  const lost = isTold ? undefined : loss(verdicts);
   const parts = [
     elections(run, active, verdicts),
     ...fullService(run),
@@ -90,8 +93,10 @@ function elections(
   if (wasAskedFor(run, election)) return `leadership was transferred to ${member}`;
   const verb = member === fault.leader ? 'was elected again' : 'took over as leader';
   if (tookMs === undefined) return `${member} ${verb}`;
-  const hadNoQuorum = verdicts.some(({ summary }) => summary.includes('after quorum returned'));
-  return `${member} ${verb} ${hadNoQuorum ? `${duration(tookMs)} after the quorum returned` : `in ${duration(tookMs)}`}`;
+  const said = verdicts.map(({ summary }) => summary).join();
+  const took = `${/New leader (?:in )?(at (?:most|least) )/.exec(said)?.[1] ?? ''}${duration(tookMs)}`;
+  const hadNoQuorum = said.includes('after quorum returned');
+  return `${member} ${verb} ${hadNoQuorum ? `${took} after the quorum returned` : `in ${took}`}`;
 }
 
 /** Includes the longest phases, which show where the time went. */

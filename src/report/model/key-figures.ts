@@ -16,6 +16,8 @@ const first = [
   'rto.cluster.after-heal',
   'kubernetes.write-gap',
   'rpo.writes',
+  // Only if it missed its limit.
+  'rpo.time',
   'quota.used',
   'throughput',
   'capacity',
@@ -30,7 +32,9 @@ export function keyFigures(
   faults: readonly Fault[],
 ): KeyFigure[] {
   const measured = verdicts.flatMap((verdict) => verdict.measurements);
-  const sought = first.flatMap((name) => measured.find((figure) => figure.name === name) ?? []);
+  const sought = first
+    .flatMap((name) => measured.find((figure) => figure.name === name) ?? [])
+    .filter(({ name, value, bound = Infinity }) => name !== 'rpo.time' || value > bound);
   const figures: Omit<Measurement, 'name'>[] = [
     ...sought.map((measurement) => {
       const { name: _, ...figure } = measurement;

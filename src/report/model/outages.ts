@@ -25,7 +25,7 @@ export function outagesOf(
     {
       who: 'Clients that switch members at once',
       lengthMs: clusterMs,
-      why: 'The outage of the cluster itself: until any member acknowledged a write again.',
+      why: 'Until any member acknowledged a write again. With enough clients and writes, this is the outage of the cluster itself.',
     },
   ];
   const slowest = slowestMember(verdicts);

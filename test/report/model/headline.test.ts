@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { recoversWithin } from '../../../src/assertions/recovers-within.ts';
 import { formatDuration } from '../../../src/lib/duration.ts';
 import type { JournalEvent } from '../../../src/record/journal/events.ts';
+import type { Measurement } from '../../../src/record/verdict.ts';
 import { reportModel } from '../../../src/report/model.ts';
 import { inMemoryHistory, partitionRun } from '../../fixtures/recorded-run.ts';
 import {
@@ -253,5 +254,31 @@ test.each([
 ])('tells what took down %s beside a fault', (_, stop, more) => {
   expect(headline(...faultEvents({ effect: 'm1 was hit' }), stop)).toBe(
     `m1 was hit for 10 s${more}. No check ran.`,
+  );
+});
+
+test('tells how many writes were lost if the failure names only the first', () => {
+  const summary = 'Lost put #897: not in the restored cluster (and 20 more)';
+  const measurements: Measurement[] = [
+    { name: 'rpo.writes', label: 'RPO', value: 595, unit: 'count' },
+    { name: 'rpo.time', label: 'RPO in time', value: 11_000, unit: 'ms', bound: 10_000 },
+  ];
+  const model = reportModel(
+    partitionRun({ verdicts: [{ ...violatedVerdict, summary, measurements }] }),
+  );
+  expect(model.headline).toContain('595 acknowledged writes were lost');
+  expect(model.keyFigures.filter(({ missedBound }) => missedBound)).toMatchObject([
+    { value: 11_000 },
+  ]);
+});
+
+test('says that the time of an election is only an upper bound', () => {
+  const summary = 'New leader in at most 2.1 s (limit 4.2 s): m3, term 3';
+  const measurements: Measurement[] = [
+    { name: 'election.time', label: 'Election', value: 2100, unit: 'ms' },
+  ];
+  const verdict = { ...violatedVerdict, status: 'held', summary, measurements } as const;
+  expect(reportModel(partitionRun({ verdicts: [verdict] })).headline).toContain(
+    'as leader in at most 2.1 s',
   );
 });
