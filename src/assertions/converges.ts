@@ -27,6 +27,7 @@ import { quorumStopped } from './evidence/without-quorum.ts';
  * At the end all voters have the same revision, HashKV, members, alarms, leases and users, by their last
  * `final-state` observations. A voter without one fails the check if the journal says it was down, unless somebody else
  * stopped it. Otherwise the run is inconclusive, and so is one that was stopped before the end.
+ * A learner fails it only if it exited by itself.
  * A cluster that accepts no writes at the end fails, too, and so does a member that hangs after random faults.
  * Hashes taken after different compactions, or by different versions of etcd, cannot be compared.
  *
@@ -80,6 +81,11 @@ function judge(run: RecordedRun): Findings {
   const others = membersAt(run, Infinity)
     .filter((name) => !members.includes(name))
     .map((name) => `${name} (${absent.includes(name) ? 'never started' : 'learner'})`);
+  // Elsewhere, `members-survive` looks at learners.
+  const crashed = membersAt(run, Infinity).flatMap((name) => {
+    const last = members.includes(name) || isExternal(run) ? undefined : states.get(name);
+    return last?.state === 'exited' && !wasBroughtDown(run, last) ? last : [];
+  });
   const omitted = [
     ...others,
     ...(finals.some(({ notListed }) => notListed) ? ['users', 'leases'] : []),
@@ -89,7 +95,7 @@ function judge(run: RecordedRun): Findings {
   const known = members.length + absent.length;
   const findings = {
     violations: [
-      ...down.filter((last) => !left.includes(last)).map(tell),
+      ...[...down, ...crashed].filter((last) => !left.includes(last)).map(tell),
       ...(first === undefined && !isCut ? refusedWrites(run) : []),
       ...(down.length === 0 ? neverRecovered(run, unasked) : []),
       ...revisions.map(apartAtOnce),

@@ -45,10 +45,7 @@ function judge(run: RecordedRun): Findings {
         (next) =>
           next.targets.includes(member) && wasStarted(run, member, injectedMs, next.injectedMs),
       )?.injectedMs;
-      // A member that is added again has new files.
-      const removedMs = eventsOf(run, 'membership').find(
-        (change) => change.member === member && change.t > injectedMs && change.standing === 'out',
-      )?.t;
+      const removedMs = replacedMs(run, member, injectedMs);
       const untilMs = removedMs === undefined ? nextMs : Math.min(removedMs, nextMs ?? Infinity);
       const notice = firstNotice(run, member, injectedMs, untilMs);
       const unclear = unclearExit(run, member, injectedMs, untilMs);
@@ -88,6 +85,19 @@ function judge(run: RecordedRun): Findings {
       .join('. '),
   };
 }
+
+/** A member that is added again, or restored, has new files. */
+const replacedMs = (run: RecordedRun, member: string, sinceMs: number): number | undefined =>
+  [
+    ...eventsOf(run, 'membership').flatMap((change) =>
+      change.member === member && change.standing === 'out' ? change.t : [],
+    ),
+    ...(run.history.epochStarts ?? []).flatMap(({ kind, startedMs }) =>
+      kind === 'restore' ? startedMs : [],
+    ),
+  ]
+    .toSorted((one, other) => one - other)
+    .find((t) => t > sinceMs);
 
 /** A machine that was stalled for half of the step that `waited` for it may have left etcd no time. */
 function neverDetected(title: string, waited: Step | undefined): Violation {

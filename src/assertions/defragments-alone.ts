@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { formatDuration } from '../lib/duration.ts';
-import type { RecordedRun } from '../record/journal/recorded-run.ts';
+import { observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Measurement } from '../record/verdict.ts';
 import { amount } from '../report/format.ts';
 import { defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
@@ -40,11 +40,23 @@ interface Asked {
 
 function judge(run: RecordedRun, { others: boundMs }: z.output<typeof options>): Findings {
   const all = defragmentations(run);
-  if (all.length === 0) return { skipped: 'No member was defragmented' };
+  // etcd goes on after its client has given up.
+  const unended = observed(run, 'defragmented').filter(
+    ({ error, durationMs }) => error !== undefined && durationMs > boundMs,
+  );
+  const unknown = unended.map(
+    ({ member, durationMs, error }) =>
+      `The defragmentation of ${member} had not ended after ${formatDuration(durationMs)}: ${error}`,
+  );
+  if (all.length === 0)
+    return unknown.length > 0 ? { gaps: unknown } : { skipped: 'No member was defragmented' };
   const looked = askedDuring(run, all);
   const members = looked.flatMap(({ done, byMember, unsent }) =>
     votersAt(run, done.startedMs)
       .filter((member) => member !== done.member)
+      .filter(
+        (member) => !unended.some((own) => own.member === member && own.startedMs < done.endedMs),
+      )
       .map((member) => ({
         done,
         member,
@@ -53,7 +65,8 @@ function judge(run: RecordedRun, { others: boundMs }: z.output<typeof options>):
       })),
   );
   const measurements = looked.flatMap(costs);
-  if (members.length === 0) return { skipped: 'The cluster has only one member', measurements };
+  if (members.length + unknown.length === 0)
+    return { skipped: 'The cluster has only one member', measurements };
   const slow = members.filter(({ tookMs = 0 }) => tookMs > boundMs);
   const refusing = members.filter(
     ({ tookMs = 0, refused = 0, requests = 0 }) => tookMs <= boundMs && refused > requests / 100,
@@ -83,6 +96,7 @@ function judge(run: RecordedRun, { others: boundMs }: z.output<typeof options>):
       })),
     ],
     gaps: [
+      ...unknown,
       ...busy.map(({ done, member }) => `${member} was defragmented together with ${done.member}`),
       ...unasked.map(
         ({ done, member, requests, unsent }) =>

@@ -6,7 +6,7 @@ import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Measurement } from '../record/verdict.ts';
 import { amount } from '../report/format.ts';
 import { defineCheck, type Findings, measurement } from './assertion.ts';
-import { rpoMs } from './evidence/left-behind.ts';
+import { isAbandoned, rpoMs } from './evidence/left-behind.ts';
 import { startsForObjects } from './evidence/reused-revisions.ts';
 import { surveyWrites } from './evidence/survey-writes.ts';
 
@@ -18,6 +18,11 @@ export const survivorKeepsMore = defineCheck(
 );
 
 function judge(run: RecordedRun): Findings {
+  // Then what the backup lacks cannot be told from what the survivor lacked.
+  if (epochsOf(run.history).some(isAbandoned))
+    return {
+      gaps: ['The backup is older than an earlier recovery. Take a new one between the recoveries'],
+    };
   const starts = startsForObjects(run);
   const ways = epochsOf(run.history).flatMap((epoch): Way[] => {
     const { next, number } = epoch;

@@ -1,13 +1,7 @@
 import { z } from 'zod';
 import { idleMs } from '../facts/idle.ts';
 import { stepsWithId, type Step } from '../facts/steps.ts';
-import {
-  gapsOver,
-  lengthOf,
-  type TimeSpan,
-  type WriteGap,
-  writeGaps,
-} from '../facts/write-gaps.ts';
+import { gapsOver, lengthOf, type WriteGap, writeGaps } from '../facts/write-gaps.ts';
 import { formatDuration, type Duration } from '../lib/duration.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import { amount } from '../report/format.ts';
@@ -102,10 +96,14 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
 /** Writes that were under way when the leader was lost may still be acknowledged for this long. */
 const underWayMs = 100;
 
-/** The gap that the last action of a step causes may begin just after its end. */
-function withEffects(run: RecordedRun, { startMs, endMs }: Step): TimeSpan {
+/** The gap that the last action of a step causes may begin just after its end. An earlier time without a quorum does not count. */
+function withEffects(run: RecordedRun, { startMs, endMs }: Step) {
   const effectsMs = depositions(run, startMs, endMs).map((each) => each.startMs + underWayMs);
-  return { startMs, endMs: Math.max(endMs, ...effectsMs) };
+  const losses = depositions(run, 0, startMs).filter(
+    (each) => each.takesQuorum && each.endMs <= startMs,
+  );
+  const earliestMs = Math.max(0, ...losses.map((loss) => loss.endMs));
+  return { startMs, endMs: Math.max(endMs, ...effectsMs), earliestMs };
 }
 
 /** Without write attempts, a gap cannot be seen. */

@@ -414,3 +414,16 @@ test.for([
     expect(judge({ events, history }).status).toBe('violated');
   },
 );
+
+test.each([
+  ['exited', 'violated'],
+  ['killed', 'held'],
+] as const)('a learner that is %s at the end: %s', (state, status) => {
+  const events = [
+    membership('m4', 'learner', 1000),
+    memberState('m4', 'running', 2000),
+    memberState('m4', state, 5000),
+    ...three.map((member) => finalState(member, same)),
+  ];
+  expect(judge(runOf({ events })).status).toBe(status);
+});

@@ -231,3 +231,14 @@ test('is inconclusive if the member was rebuilt before it ran on the damage', ()
   const events = [memberState('m2', 'killed', 500), ...damage(), removed];
   expect(judge(runOf({ events })).summary).toContain('m2 did not run after');
 });
+
+test('cannot tell if a restore replaced the files before the member started', () => {
+  const events = [memberState('m2', 'killed', 500), ...damage()];
+  const restore = {
+    kind: 'restore',
+    startedMs: 2000,
+    restoredRevision: 1,
+    state: () => [],
+  } as const;
+  expect(judge(runOf({ events, epochStarts: [restore] })).summary).toMatch(/^m2 did not run after/);
+});

@@ -83,6 +83,24 @@ describe('defragments-alone', () => {
     put('k', 20 + nth, { at: 3100, member }),
   ]);
 
+  test('cannot tell what a defragmentation did that timed out, and blames no other one for it', () => {
+    const data = { startedMs: 1500, durationMs: 1000, error: 'timed out' };
+    const unended = {
+      type: 'observation',
+      t: 2500,
+      name: 'defragmented',
+      member: 'm3',
+      data,
+    } as const;
+    const waits = put('k', 9, { at: 3000, tookMs: 900, member: 'm3' });
+    expect(
+      judge(runOf({ events: [...events, unended], operations: [...asked, waits] })),
+    ).toMatchObject({
+      status: 'inconclusive',
+      summary: 'The defragmentation of m3 had not ended after 1 s: timed out',
+    });
+  });
+
   test('passes if only clients of the defragmented member wait, and measures the wait', () => {
     const waits = put('k', 9, { at: 1050, tookMs: 450, member: 'm1' });
     expect(judge(runOf({ events, operations: [...asked, waits] }))).toMatchObject({

@@ -77,3 +77,17 @@ describe('both recoveries from a lost quorum', () => {
     });
   });
 });
+
+test('cannot compare with a backup from before the forced cluster', () => {
+  const verdict = judge(
+    runOf({
+      operations: [...writes(2, 9, 100), ...writes(10, 11, 1100)],
+      epochStarts: [
+        start('force-new-cluster', 1000, 9),
+        { ...start('restore', 2000, 4), takenMs: 130 },
+      ],
+    }),
+  );
+  expect(verdict.status).toBe('inconclusive');
+  expect(verdict.summary).toContain('Take a new one between the recoveries');
+});

@@ -180,7 +180,16 @@ function writesDuringSteps(truth: Simulation): Allowed {
       (isLast && toMs - fromMs > 4900) ||
       steps.some((step) => step.fromMs < toMs && fromMs < step.toMs),
   );
-  return judgeTimes(truth, times, 200, ['held', 'inconclusive']);
+  // A lost quorum before a step counts only if drill still caused it then.
+  const beganWithout = times.some(({ fromMs, toMs }) =>
+    truth.moments.some(
+      ({ t, electable }) =>
+        electable.length === 0 &&
+        fromMs <= t &&
+        steps.some((step) => t < step.fromMs && step.fromMs < toMs),
+    ),
+  );
+  return beganWithout ? any : judgeTimes(truth, times, 200, ['held', 'inconclusive']);
 }
 
 function leaderInTime(truth: Simulation): Allowed {

@@ -213,3 +213,22 @@ test('counts a gap that the last action of a step causes, although a write ends 
   expect(statusWith(expelled('m1', 2001))).toBe('held');
   expect(statusWith(expelled('m3', 1999), memberState('m1', 'killed', 2001))).toBe('held');
 });
+
+test.each([
+  [3100, 'held'],
+  [3900, 'violated'],
+])('after a lost quorum until 3 s, a step in which writes resume at %i ms is %s', (ms, status) => {
+  const lost = ['m2', 'm3'].flatMap((member) => [
+    memberState(member, 'killed', 1000),
+    memberState(member, 'running', 3000),
+  ]);
+  const run = runOf({
+    events: [...lost, ...step('m1', 3050, 6000), ...load({ endMs: 6900 })],
+    operations: [
+      ...steady(0, 1000),
+      notOk('unknown', aPut, { at: 1000, tookMs: 2000 }),
+      ...steady(ms, 6900),
+    ],
+  });
+  expect(assertion.judge(run).status).toBe(status);
+});
