@@ -47,12 +47,14 @@ function interruption({ members }: ClusterState): string[] {
 }
 
 /** A downgrade to 3.4 has no command: its members need a flag instead. */
-function requiredFlag({ clusterVersion }: ClusterState, to: string): string[] {
+function requiredFlag({ members }: ClusterState, to: string): string[] {
   const downgrade = minorVersions[minorOf(to)]?.downgrade;
   if (downgrade === undefined || lt(to, downgrade.least)) return [];
-  if (minorOf(clusterVersion) !== minorOf(to) + 1) return [];
+  // The version of the cluster drops with the first member.
+  const newer = minorOf(to) + 1;
+  if (!members.some(({ version }) => version.startsWith(`3.${newer}.`))) return [];
   return [
-    `Start every member on ${to} with \`${downgrade.flag}\`: without it, ${to} does not join members of 3.${minorOf(clusterVersion)}.`,
+    `Start every member on ${to} with \`${downgrade.flag}\`: without it, ${to} does not join members of 3.${newer}.`,
   ];
 }
 

@@ -35,6 +35,19 @@ export function judged(
   return unseen ? { unseen } : { passed };
 }
 
+/** The first judgement if it has problems, else the second. A warning does not hide a failure. */
+export function worseOf(first: Judgement, second: Judgement): Judgement {
+  if (!('problems' in first)) return second;
+  const failures = 'problems' in second ? second.problems.filter(isFailure) : [];
+  if (first.problems.some(isFailure) || failures.length === 0) return first;
+  const others = first.problems.filter(({ member }) =>
+    failures.every((each) => each.member !== member),
+  );
+  return { problems: [...failures, ...others] };
+}
+
+const isFailure = ({ severity }: Problem): boolean => severity === 'failure';
+
 /** The remedy with its commands, as one sentence. */
 export const remedyText = ({ remedy, commands = [] }: Problem): string =>
   `${[remedy, commands.map((each) => `\`${each}\``).join(', ')].filter(Boolean).join(': ')}.`;

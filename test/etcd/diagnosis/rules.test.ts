@@ -3044,3 +3044,40 @@ test.each([{ hidesFiles: true }, { settings: undefined }])(
     });
   },
 );
+
+const stalling = doing({ syncs: { count: 400, p50Ms: 5, p99Ms: 1500 } });
+const throttledLearner = { ...doing({ throttled: 0.3 }), isLearner: true };
+
+test.each<[Partial<MemberState>[], RegExp]>([
+  [[doing({ longestSyncMs: 8192 }), stalling], /^the disk of m1 hung/],
+  [[{}, doing({ ...stalling.activity, longestSyncMs: 8192 })], /^the disk of m2 hung/],
+  [[{}, stalling, stalling, { isLearner: true }], /^the disks of most members stall/],
+  [
+    [doing({ answers: { count: 100, p50Ms: 200, p99Ms: 400 } }), {}, {}, throttledLearner],
+    /^m1 probably lacks/,
+  ],
+  [[doing({ stalled: 0.5 }), {}, {}, throttledLearner], /^m1 stalls/],
+])('a warning or a learner hides no failure: %#', (changes, why) => {
+  const members = [...names, 'm4']
+    .slice(0, Math.max(3, changes.length))
+    .map((name, nth) => ({ ...member(name), ...changes[nth] }));
+  const { findings } = diagnose({ ...healthy, members }, ['slow-disk', 'starved-cpu']);
+  expect(findings.filter(({ severity }) => severity === 'failure')).toMatchObject([
+    { why: expect.stringMatching(why) as string },
+  ]);
+});
+
+test('a member alone at its site does not hide that the links between all sites are slow', () => {
+  const sites = Object.entries({ m1: 'a', m2: 'a', m3: 'b', m4: 'b', m5: 'c' });
+  const members = sites.map(([name, site]) => {
+    const trips = sites.map(([to, other]) => [`${to}-id`, site === other ? 2 : 600] as const);
+    return {
+      ...member(name),
+      ...doing({ roundTripsMs: Object.fromEntries(trips), quorumReadMs: 620 }),
+    };
+  });
+  expect(diagnose({ ...healthy, members }, ['slow-network']).findings[0]).toMatchObject({
+    severity: 'failure',
+    why: expect.stringMatching(/^the network between the members is slow/) as string,
+  });
+});

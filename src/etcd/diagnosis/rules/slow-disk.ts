@@ -11,7 +11,7 @@ import {
   type Watched,
   watchedIn,
 } from '../compare-members.ts';
-import type { Judgement, Problem, Rule } from '../rule.ts';
+import { type Judgement, type Problem, type Rule, worseOf } from '../rule.ts';
 import type { Activity, ClusterState } from '../state.ts';
 import { defragmentation } from './defragmentation.ts';
 import { heavyRequests } from './heavy-requests.ts';
@@ -34,7 +34,6 @@ const mostReadsStalled = 0.1;
 const inCloud = ' (in a cloud, with guaranteed IOPS)';
 const remedy = `Move etcd to a dedicated fast disk${inCloud}`;
 
-/** A disk that hangs once is one sync among hundreds, so no percentile shows it. */
 export const slowDisk: Rule = (state) => {
   const watched = watchedIn(
     state,
@@ -44,7 +43,11 @@ export const slowDisk: Rule = (state) => {
   );
   if (watched.length === 0) return noneLeft(state);
   const usual = alwaysSlow(state, watched);
-  if ('problems' in usual) return usual;
+  return worseOf(usual, hangs(state, watched) ?? usual);
+};
+
+/** A disk that hangs once is one sync among hundreds, so no percentile shows it. */
+function hangs(state: ClusterState, watched: readonly Watched[]): Judgement | undefined {
   const hung = watched.flatMap(({ name, activity }) => {
     const { longestSyncMs = 0, longestCommitMs = 0 } = activity;
     // With `--wal-dir`, only commits use the data disk.
@@ -59,14 +62,14 @@ export const slowDisk: Rule = (state) => {
     const why = `the ${disk} of ${name} hung: a ${step} took more than ${Math.floor(ms / 1000)} s`;
     return ms < hangsMs || stoodStill ? [] : { name, ms, why };
   });
-  if (hung.length === 0) return frozen(state, watched) ?? usual;
+  if (hung.length === 0) return frozen(state, watched);
   const blindMs = Math.max(...state.members.map((each) => each.blindMs ?? 0));
   const problems = hung
     .filter(({ ms }) => blindMs < leastPaused * ms)
     .map(({ name, why }) => slowMember(state, name, { why, remedy }));
   const unseen = `whether the disk of ${nameList(hung)} hung, or its machine stood still: that of drill did for ${milliseconds(blindMs)}`;
   return problems.length > 0 ? { problems } : { unseen };
-};
+}
 
 /** A frozen disk blocks the write before the sync, which etcd does not time. Reads wait for it. */
 function frozen(state: ClusterState, watched: readonly Watched[]): Judgement | undefined {
@@ -103,10 +106,12 @@ function alwaysSlow(state: ClusterState, watched: readonly Watched[]): Judgement
   if (synced.length === 0 && watched.some(({ activity }) => (activity.applied ?? 0) > 1))
     return { unseen: 'the disks, because members do not sync writes, as with `--unsafe-no-fsync`' };
   if (writing.length === 0) return { unseen: 'the disks, because clients write too little' };
-  const usualMs = median(writing.map(({ activity }) => activity.syncs.p50Ms));
-  const stallMs = median(writing.map(longestMs));
+  const voters = state.members.filter(({ isLearner }) => !isLearner);
+  const voting = writing.filter(({ name }) => voters.some((each) => each.name === name));
+  const usualMs = median(voting.map(({ activity }) => activity.syncs.p50Ms));
+  const stallMs = median(voting.map(longestMs));
   const isSlow = usualMs >= slowMs;
-  if ((isSlow || stallMs >= stallsMs) && writing.length > state.members.length / 2)
+  if ((isSlow || stallMs >= stallsMs) && voting.length > voters.length / 2)
     return {
       problems: [
         {

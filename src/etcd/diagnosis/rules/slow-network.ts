@@ -46,36 +46,39 @@ export const slowNetwork: Rule = (state) => {
     links,
     watched.map(({ name }) => name),
   );
-  const tooLong = links.filter(({ ms }) => ms >= beyondDistanceMs).toSorted((a, b) => b.ms - a.ms);
+  const tooLong = links
+    .filter(({ ms }) => ms >= beyondDistanceMs)
+    .filter(
+      ({ ends }) =>
+        !found.some(({ name }) => ends.includes(name)) && !slow.some((link) => link.ends === ends),
+    )
+    .toSorted((a, b) => b.ms - a.ms);
   // etcd's probes include handshakes, and a read through the leader does not.
   const leader = state.members.find(({ isLeader }) => isLeader);
   const isConfirmed = (leader?.activity?.quorumReadMs ?? Infinity) >= beyondDistanceMs;
-  if (found.length + slow.length === 0 && isConfirmed && tooLong[0])
-    return {
-      problems: [
-        {
-          severity: tooLong.every((link) => breaksNothing(state, link)) ? 'warning' : 'failure',
-          why: `the network between the members is slow: round trips take up to ${milliseconds(tooLong[0].ms)}, which no distance explains`,
-          remedy: 'Check their links for congestion and lost packets',
-        },
-      ],
-    };
+  const general = tooLong.slice(0, isConfirmed ? 1 : 0).map(({ ms }): Problem => ({
+    severity: tooLong.every((link) => breaksNothing(state, link)) ? 'warning' : 'failure',
+    why: `the network between the members is slow: round trips take up to ${milliseconds(ms)}, which no distance explains`,
+    remedy: 'Check their links for congestion and lost packets',
+  }));
+  const isQuiet = general.length + found.length + slow.length === 0;
   const outdated = fasterThanTold(state);
-  if (found.length + slow.length === 0 && outdated.length > 0)
+  if (isQuiet && outdated.length > 0)
     return {
       unseen: `the round trips of ${nameList(outdated)}: etcd's average of the last minutes is long, but the way to the leader no longer is. Run again in 5 min`,
     };
   const lagging = slowerThanTold(state);
-  if (found.length + slow.length === 0 && lagging.length > 0)
+  if (isQuiet && lagging.length > 0)
     return {
       unseen: `the round trips of ${nameList(lagging)}: the way to the leader takes much longer than etcd's average of the last minutes. Run again in 5 min`,
     };
-  if (found.length + slow.length === 0 && watched.length > 1 && unmeasured.length > 0)
+  if (isQuiet && watched.length > 1 && unmeasured.length > 0)
     return { unseen: `the round trips of ${nameList(unmeasured)}, which etcd measures every 30 s` };
   return judgedTogether(
     state,
     watched,
     [
+      ...general,
       ...found.map(({ name, value, usual }) => ({
         ...slowMember(state, name, {
           why: `the network of ${name} is slow: a round trip to the nearest member takes ${milliseconds(value)} (others: ${milliseconds(usual)})`,

@@ -8,7 +8,7 @@ import {
   wasSilent,
   watchedIn,
 } from '../compare-members.ts';
-import type { Rule } from '../rule.ts';
+import { type Rule, worseOf } from '../rule.ts';
 import { defragmentation } from './defragmentation.ts';
 import { heavyRequests, mayBeHeavy } from './heavy-requests.ts';
 
@@ -26,7 +26,6 @@ const mostStalled = 0.2;
 /** A stall is one answer, however long it lasts, so the median misses a member that stalls every few seconds. */
 export const starvedCpu: Rule = (state) => {
   const steady = alwaysStarved(state);
-  if ('problems' in steady) return steady;
   // Another rule reports a member that hangs.
   const silent = state.members.filter(wasSilent).map(({ name }) => name);
   const watched = watchedIn(state, defragmentation(state), heavyRequests(state));
@@ -41,7 +40,7 @@ export const starvedCpu: Rule = (state) => {
         remedy: 'Check its host for steal time, swapping and lost packets',
       }),
     );
-  if (problems.length > 0) return { problems };
+  if (problems.length > 0) return worseOf(steady, { problems });
   const most = Math.max(0, ...watched.map(({ activity }) => activity.stalled ?? 0));
   return 'passed' in steady && most >= mostStalled
     ? {
@@ -80,10 +79,11 @@ export const alwaysStarved: Rule = (state) => {
     };
   // A long silence is only a few of its answers, so the median misses it.
   const silent = state.members.filter(wasSilent).map(({ name }) => name);
+  if (limited.length > 0) return worseOf({ problems: limited }, { problems: late });
   return judgedTogether(
     state,
     watched.filter(({ name }) => !silent.includes(name)),
-    limited.length > 0 ? limited : late,
+    late,
     `half of the answers take at most ${milliseconds(Math.max(...watched.map(({ activity }) => activity.answers.p50Ms)))} on each member`,
   );
 };
