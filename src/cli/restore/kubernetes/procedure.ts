@@ -9,7 +9,7 @@ import {
   verifyBackup,
 } from '../../../backup/take/verify-backup.ts';
 import { printSteps } from '../../../docker/setup/print-steps.ts';
-import { canBump, usualBump } from '../../../etcd/restore-tool.ts';
+import { canBump, restoreTool, usualBump } from '../../../etcd/restore-tool.ts';
 import { quoted } from '../../../lib/advice.ts';
 import { DrillError } from '../../../lib/errors.ts';
 import { listed } from '../../../lib/listed.ts';
@@ -133,7 +133,7 @@ export function procedureLines(procedure: Procedure, flags: RestoreFlags): strin
     '`ssh` to every host, and `sudo` there. Old data is moved aside, not deleted.',
     ...(distribution === 'kubeadm' && toolVersion === undefined
       ? [
-          `Step 2 needs Docker, or \`etcdutl\` ${backup.summary.clusterVersion.replace(/\.0$/, '') || 'of the cluster'} in PATH. \`--etcdutl PROGRAM\` checks it before anything stops.`,
+          `Step 2 needs Docker, or ${toolOf(backup.summary.clusterVersion)} in PATH. \`--etcdutl PROGRAM\` checks it before anything stops.`,
         ]
       : []),
     ...(flags.on === undefined
@@ -142,6 +142,11 @@ export function procedureLines(procedure: Procedure, flags: RestoreFlags): strin
     ...stepsOf(procedure, flags, bump).flatMap(stepLines),
   ];
 }
+
+const toolOf = (version: string): string =>
+  version === ''
+    ? '`etcdutl`'
+    : `\`${restoreTool(version, {}).program}\` ${version.replace(/\.0$/, '')}`;
 
 const leftRunning = (nodes: readonly string[] | undefined): string[] =>
   nodes === undefined

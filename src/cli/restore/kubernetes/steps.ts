@@ -62,8 +62,8 @@ export const onWorkers = (service: string, roles = ['control-plane']): string[] 
 /** Without it, every process would seem to have ended. */
 export const requirePgrep = `command -v pgrep >/dev/null || { echo 'This host has no pgrep: install procps, and repeat this step' >&2; exit 1; }`;
 
-/** Prints the ids of the etcd processes, except those that are seen to have another network: pods of applications. */
-export const hostEtcd = `for pid in $(pgrep -x etcd); do net=/proc/$pid/ns/net; [ -e $net ] && [ -e /proc/1/ns/net ] && ! [ $net -ef /proc/1/ns/net ] || echo $pid; done`;
+/** Prints the ids of the etcd processes, except zombies and those that are seen to have another network: pods of applications. */
+export const hostEtcd = `for pid in $(pgrep -x etcd); do ! grep -qs ^State:.Z /proc/$pid/status || continue; net=/proc/$pid/ns/net; [ -e $net ] && [ -e /proc/1/ns/net ] && ! [ $net -ef /proc/1/ns/net ] || echo $pid; done`;
 
 /** Waits until the API server and etcd have ended. pgrep takes no pattern above 15 characters. */
 export const awaitEnd = `timeout 180 sh -c 'while pgrep -x kube-apiserver || ${hostEtcd} | grep .; do sleep 1; done' >/dev/null`;
