@@ -42,7 +42,8 @@ function judge(run: RecordedRun, { others: boundMs }: z.output<typeof options>):
   const all = defragmentations(run);
   // etcd goes on after its client has given up.
   const unended = observed(run, 'defragmented').filter(
-    ({ error, durationMs }) => error !== undefined && durationMs > boundMs,
+    ({ error, durationMs }) =>
+      error !== undefined && (durationMs > boundMs || /no answer within|deadline/i.test(error)),
   );
   const unknown = unended.map(
     ({ member, durationMs, error }) =>
@@ -50,13 +51,18 @@ function judge(run: RecordedRun, { others: boundMs }: z.output<typeof options>):
   );
   if (all.length === 0)
     return unknown.length > 0 ? { gaps: unknown } : { skipped: 'No member was defragmented' };
+  // Until one of its later defragmentations has ended.
+  const mayBeBusy = (member: string, { endedMs }: Defragmentation): boolean =>
+    [...unended, ...all]
+      .filter((own) => own.member === member && own.startedMs < endedMs)
+      .toSorted((one, other) => one.startedMs - other.startedMs)
+      .slice(-1)
+      .some((last) => !('endedMs' in last));
   const looked = askedDuring(run, all);
   const members = looked.flatMap(({ done, byMember, unsent }) =>
     votersAt(run, done.startedMs)
       .filter((member) => member !== done.member)
-      .filter(
-        (member) => !unended.some((own) => own.member === member && own.startedMs < done.endedMs),
-      )
+      .filter((member) => !mayBeBusy(member, done))
       .map((member) => ({
         done,
         member,

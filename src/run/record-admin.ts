@@ -3,6 +3,7 @@ import type { Member } from '../cluster/member.ts';
 import { patientMs } from '../etcd/admin.ts';
 import { EtcdError } from '../etcd/error.ts';
 import type { Recorder } from './recorder.ts';
+import { messageOf } from '../lib/errors.ts';
 import type { Stage } from './stage.ts';
 
 /**
@@ -46,7 +47,11 @@ export function recordAdmin(
       member.admin.defragment = async (deadlineMs) => {
         const before = await sizeOf(member, 'beforeBytes');
         const startedMs = nowMs();
-        await defragment(deadlineMs);
+        await defragment(deadlineMs).catch((error: unknown) => {
+          const failed = { startedMs, durationMs: nowMs() - startedMs, error: messageOf(error) };
+          observe('defragmented', failed, member);
+          throw error;
+        });
         const times = { startedMs, durationMs: nowMs() - startedMs };
         const after = await sizeOf(member, 'afterBytes');
         observe('defragmented', { ...times, ...before, ...after }, member);

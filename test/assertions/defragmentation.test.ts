@@ -99,6 +99,8 @@ describe('defragments-alone', () => {
       status: 'inconclusive',
       summary: 'The defragmentation of m3 had not ended after 1 s: timed out',
     });
+    const again = [...events, unended, defragmented('m3', 2400)];
+    expect(judge(runOf({ events: again, operations: [...asked, waits] })).status).toBe('violated');
   });
 
   test('passes if only clients of the defragmented member wait, and measures the wait', () => {

@@ -112,6 +112,20 @@ test.each([
   expect(recorded).toEqual([['defragmented', { startedMs: 100, durationMs: 50, ...sizes }, m1]]);
 });
 
+test('records a defragmentation that fails, which may go on', async () => {
+  const admin = { defragment: () => Promise.reject(new Error('no answer')) };
+  const m1 = { name: 'm1', state: 'paused', admin } as unknown as Member;
+  const recorded: unknown[] = [];
+  const cluster = { members: [m1], onMembership: () => undefined };
+  recordAdmin(cluster as never, { nowMs: () => 0, write: () => undefined }, (...seen) =>
+    recorded.push(seen),
+  );
+  await expect(m1.admin.defragment()).rejects.toThrow('no answer');
+  expect(recorded).toEqual([
+    ['defragmented', { startedMs: 0, durationMs: 0, error: 'no answer' }, m1],
+  ]);
+});
+
 test('records a voter that a scenario adds and removes through etcd', async () => {
   const added = { id: '4f', peerUrls: ['http://m4'], isLearner: false };
   const admin = {
