@@ -13,6 +13,7 @@ import {
   type RunValues,
   tooYoungFor,
   unplannedElection,
+  tooLateIn,
   unratedIn,
   whatItSaw,
   withoutQuota,
@@ -205,7 +206,7 @@ function mustFire(rule: Rule, one: RuleTest, wrong: During, all: readonly RuleTe
   if (unreadable !== undefined)
     return { state: 'part', text: `${text}, but the template of its \`${unreadable}\` fails` };
   // A series that drill lacks may silence it elsewhere.
-  const why = missingIn(rule, all) ?? unratedIn(rule);
+  const why = missingIn(rule, all) ?? unratedIn(rule) ?? tooLateIn(rule);
   return { state: why === undefined ? 'right' : 'open', text, why };
 }
 

@@ -57,8 +57,8 @@ export function partsOf(expr: string): Part[] {
     const operator = children(node).find(({ name }) => [...comparisons, ...sets].includes(name));
     if (left === null || right === null || operator === undefined) return [];
     if (sets.includes(operator.name))
-      return [left, right]
-        .filter((side) => !isDefault(side) && !(operator.name === 'Unless' && side === right))
+      return (operator.name === 'Or' ? alternativesOf(node) : [left, right])
+        .filter((side) => !isDefault(expr, side) && !(operator.name === 'Unless' && side === right))
         .map((side) => ({
           kind: 'condition',
           expr: `${expr.slice(0, node.from)}(${textOf(side)})${expr.slice(node.to)}`,
@@ -75,6 +75,24 @@ export function partsOf(expr: string): Part[] {
   const keyOf = (part: Part): string => `${part.kind} ${part.expr} ${part.operator ?? ''}`;
   return [...new Map(parts.map((part) => [keyOf(part), part])).values()];
 }
+
+const isOr = (node: Node | null): boolean =>
+  node?.name === 'BinaryExpr' && node.getChild('Or') !== null;
+
+/** All operands of `a or b or c`, which parses as `(a or b) or c`. None for an inner part of such a chain. */
+function alternativesOf(or: Node): Node[] {
+  const leaves = (node: Node | null): Node[] => {
+    const inner = node && unwrapped(node);
+    if (!inner || !isOr(inner)) return node ? [node] : [];
+    return [inner.firstChild, inner.lastChild].flatMap(leaves);
+  };
+  let outer = or.parent;
+  while (outer?.name === 'ParenExpr') outer = outer.parent;
+  return isOr(outer) ? [] : leaves(or);
+}
+
+const unwrapped = (node: Node): Node =>
+  node.name === 'ParenExpr' && node.firstChild ? unwrapped(node.firstChild) : node;
 
 /** The sides of an expression that is one comparison with a number: `x > 100 * 1024`. */
 export function comparisonOf(expr: string) {
@@ -196,9 +214,14 @@ const isInAbsent = ({ parent }: Node): boolean =>
   (parent.getChild('FunctionIdentifier')?.firstChild?.name.startsWith('Absent') === true ||
     isInAbsent(parent));
 
-/** `0 * absent(x)` and `vector(0)` stand in for missing series; they are no condition. */
-const isDefault = (node: Node): boolean =>
-  nodes(node).some(({ name }) => name === 'Absent' || name === 'Vector');
+/** `absent(x)`, `vector(0)` and `0 * x` stand in for missing series; they are no condition. */
+function isDefault(expr: string, node: Node): boolean {
+  const factors = unwrapped(node).getChild('Mul') ? children(unwrapped(node)) : [];
+  return (
+    factors.some(({ from, to }) => expr.slice(from, to) === '0') ||
+    nodes(node).some(({ name }) => name === 'Absent' || name === 'Vector')
+  );
+}
 
 const ranges: readonly string[] = ['MatrixSelector', 'SubqueryExpr'];
 

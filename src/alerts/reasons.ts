@@ -249,3 +249,15 @@ const shown = (value: number, { expr }: Rule): string =>
   /^histogram_quantile\([^*/]*_seconds_bucket[^*/]*$/.test(expr.replaceAll(/\{[^}]*\}/g, ''))
     ? formatDuration(value * 1000)
     : String(Number(value.toPrecision(3)));
+
+/** The certificates of the test last only minutes, so a limit in the wrong unit fires there, too. */
+export function tooLateIn({ expr, forMs }: Rule): string | undefined {
+  const { value = '', operator = '', limit = 0 } = comparisonOf(expr) ?? {};
+  const isLeft =
+    /^[\s(]*\w*cert\w*expir[^/*]*-\s*time\(\)[\s)]*$/.test(value) && operator.startsWith('<');
+  return isLeft && 1000 * limit - forMs < hourMs
+    ? `its limit is in seconds, so it fires at most ${formatDuration(Math.max(0, 1000 * limit - forMs))} before the expiry`
+    : undefined;
+}
+
+const hourMs = 3_600_000;

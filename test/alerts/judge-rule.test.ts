@@ -320,3 +320,14 @@ test('every leader of the transfer test stays long enough to be scraped', () => 
   const pace = set.find((each) => each.startsWith('pace='))?.slice('pace='.length);
   expect(durationMs(pace ?? 0)).toBeGreaterThan(everySeconds * 1000);
 });
+
+test.each([
+  ['- time() < 30', 'open'],
+  ['- time() < 30 * 86400', 'right'],
+  ['/ 86400 - time() / 86400 < 30', 'right'],
+])('a rule for certificates that expire `%s` is %s', (rest, state) => {
+  const rule = { ...down, expr: `probe_ssl_earliest_cert_expiry ${rest}`, forMs: 0 };
+  const wrong = { startMs: 66_000, endMs: 125_000 };
+  const one = tested('certificates', rule, [firing(100_000, 145_000)], { wrong });
+  expect(judgeRule(rule, [one, ...silentTests(rule)])[0]?.state).toBe(state);
+});

@@ -14,7 +14,16 @@ describe('the parts of an expression', () => {
     ]);
   });
 
+  test.each(['a or b or c', 'a or (b or c)', 'absent(x) or a or b or c'])(
+    '%s has three conditions',
+    (expr) => {
+      expect(expressions(expr, 'condition')).toEqual(['(a)', '(b)', '(c)']);
+    },
+  );
+
   test('a replacement for missing series is no condition', () => {
+    for (const zero of ['0 * b', '(b * 0)'])
+      expect(expressions(`a or ${zero}`, 'condition')).toEqual(['(a)']);
     expect(expressions('(a or 0 * absent(a)) > 0', 'condition')).toEqual(['((a)) > 0']);
   });
 
