@@ -1,9 +1,9 @@
 import { exitCode } from '../lib/errors.ts';
 import type { JournalEventOf } from '../record/journal/events.ts';
-import { isWrite } from '../record/history/operation.ts';
 import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { wasIdle } from './idle.ts';
 import { stalledMs } from './stalled.ts';
+import { writesOf } from './write-gaps.ts';
 
 /** One step of the drill. `running`: drill was killed during it, so it lasts until the end of the run. */
 export interface Step
@@ -132,9 +132,9 @@ function untilServed(run: RecordedRun, recovery: Recovery): Recovery {
   const fromMs = Math.max(startMs, ...changes.map(({ t }) => t).filter((t) => t <= endMs));
   let hasWaited = false;
   let failedMs: number | undefined;
-  for (const { request, outcome, invokedMs, returnedMs } of run.history.operations()) {
-    if (returnedMs < fromMs || !isWrite(request)) continue;
-    const isDone = outcome.status === 'ok';
+  for (const { failed, invokedMs, returnedMs } of writesOf(run)) {
+    if (returnedMs < fromMs) continue;
+    const isDone = !failed;
     if (returnedMs <= endMs) {
       if (isDone && invokedMs >= fromMs) return recovery;
       continue;

@@ -192,6 +192,8 @@ interface Write {
   readonly invokedMs: number;
   readonly returnedMs: number;
   readonly acknowledged: boolean;
+  /** Or it succeeded while the database was full, as a delete does. */
+  readonly failed: boolean;
 }
 
 /** While the database is full, deletes do not show that the cluster accepts writes. */
@@ -206,7 +208,8 @@ export function writesOf(run: RecordedRun): Write[] {
     // A delete needs a majority even if it finds no key.
     const isDone =
       acknowledgedWrite(operation) || (outcome.status === 'ok' && outcome.result.kind === 'delete');
-    writes.push({ member, invokedMs, returnedMs, acknowledged: !isFull && isDone });
+    const failed = isFull || outcome.status !== 'ok';
+    writes.push({ member, invokedMs, returnedMs, acknowledged: !isFull && isDone, failed });
   }
   return writes;
 }

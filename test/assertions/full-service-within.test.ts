@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { fullServiceWithin } from '../../src/assertions/full-service-within.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
 import { recoveryEvents } from '../fixtures/recovery-events.ts';
-import { faultEvents, memberState, notOk, put, runOf } from '../fixtures/run-builder.ts';
+import { faultEvents, memberState, notOk, ok, put, runOf } from '../fixtures/run-builder.ts';
 
 const judge = (events: readonly JournalEvent[]) => fullServiceWithin('3s').judge(runOf({ events }));
 const restored = recoveryEvents('restore', 10_000, [
@@ -157,6 +157,17 @@ describe('a recovery that ends without waiting for a write', () => {
     const verdict = judged(notOk('unknown', { kind: 'put', key: 'k', value: 'v' }, { at }));
     expect(verdict).toMatchObject({ status, measurements: [] });
     expect(verdict.summary).toMatch(summary);
+  });
+
+  test('lasts while the database is full, although deletes succeed', () => {
+    const error = { code: 8, message: 'etcdserver: mvcc: database space exceeded' };
+    const full = notOk('failed', { kind: 'put', key: 'k', value: 'v' }, { at: 10_000 }, error);
+    const deleted = ok(
+      { kind: 'delete', key: 'k' },
+      { kind: 'delete', revision: 2, deleted: 1 },
+      { at: 10_560 },
+    );
+    expect(judged(full, deleted, refused, put('k', 3, { at: 14_000 })).status).toBe('violated');
   });
 
   test('does not if one was acknowledged already, or if no client waited', () => {
