@@ -2,7 +2,8 @@ import { z } from 'zod';
 import { quorum } from '../facts/quorum.ts';
 import { faultsOf, type Fault } from '../facts/faults.ts';
 import { formatDuration } from '../lib/duration.ts';
-import type { RecordedRun } from '../record/journal/recorded-run.ts';
+import { listed } from '../lib/listed.ts';
+import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { defineCheck, durationOption, type Findings, measurement, worst } from './assertion.ts';
 import { membersAt, votersAt } from '../facts/cluster.ts';
 import { type FsyncTimes, fsyncTimes } from './evidence/fsync-times.ts';
@@ -64,8 +65,27 @@ function judgeFault(
   const syncs = times.reduce((sum, { during }) => sum + (during?.syncs ?? 0), 0);
   const none = slowest === undefined || slowest.p99Ms === Infinity;
   const isUnknown = !none && slowest.overMs < boundMs && boundMs < slowest.atMostMs;
+  const away = of === 'quorum' ? awayDuring(run, window) : [];
+  const needed = slowestOf(
+    times.map(({ member, during }) => ({
+      member,
+      ...always(Infinity),
+      ...(!away.includes(member) && during),
+    })),
+  );
+  const isPartial =
+    !none &&
+    slowest.atMostMs <= boundMs &&
+    needed !== undefined &&
+    needed.p99Ms < Infinity &&
+    needed.atMostMs > boundMs;
   const gaps = [
     ...window.doubts,
+    ...(isPartial
+      ? [
+          `Without ${listed(away)} for a part of "${title}", the quorum needed the slow disk of ${needed.member}`,
+        ]
+      : []),
     ...(none ? [`Too few members reported WAL syncs during "${title}"`] : []),
     ...(isUnknown ? [whyUnknown(slowest, title, boundMs)] : []),
   ];
@@ -89,6 +109,20 @@ function judgeFault(
   const isSlowAnyway = calm !== undefined && calm.overMs >= boundMs;
   const broken = [{ message: held, ...(!isSlowAnyway && { unlessStalled }) }];
   return { broken, gaps, held, syncs, measurements };
+}
+
+/** Members that were down or cut off for some of the time. */
+function awayDuring(run: RecordedRun, { injectedMs, endsMs }: Fault): string[] {
+  const isMeanwhile = (fromMs: number, toMs = fromMs): boolean =>
+    fromMs < endsMs && injectedMs < toMs;
+  const changed = eventsOf(run, 'member.state').filter(({ t }) => isMeanwhile(t));
+  const cuts = faultsOf(run).filter(
+    (fault) =>
+      fault.cut && fault.cut.scope !== 'client' && isMeanwhile(fault.injectedMs, fault.endsMs),
+  );
+  return [
+    ...new Set([...changed.map(({ member }) => member), ...cuts.flatMap(({ targets }) => targets)]),
+  ];
 }
 
 type Pace = Pick<FsyncTimes, 'p99Ms' | 'overMs' | 'atMostMs'> & { readonly member: string };

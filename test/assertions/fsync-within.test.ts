@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { fsyncWithin } from '../../src/assertions/fsync-within.ts';
 import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
-import { faultEvents, membership, runOf } from '../fixtures/run-builder.ts';
+import { faultEvents, membership, memberState, runOf } from '../fixtures/run-builder.ts';
 import { bucket, syncSample as sample } from '../fixtures/sync-sample.ts';
 
 /**
@@ -168,4 +168,13 @@ test('"before the fault" has no syncs of an earlier fault', () => {
     judge('targets', recorded).measurements.find(({ name }) => name === 'fsync.p99.m1.before');
   const first = events(['m1'], ['m1']);
   expect(before([...first, ...second])?.value).toBe(before(first)?.value ?? NaN);
+});
+
+test('the syncs of a member that was stopped meanwhile do not vouch for the quorum', () => {
+  const stopped = memberState('m2', 'stopped', 19_500);
+  expect(judge('quorum', [...events(['m1'], ['m1']), stopped])).toMatchObject({
+    status: 'inconclusive',
+    summary: 'Without m2 for a part of "slow", the quorum needed the slow disk of m1',
+  });
+  expect(judge('quorum', [...events(['m1'], []), stopped]).status).toBe('held');
 });
