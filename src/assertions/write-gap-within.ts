@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { faultsOf } from '../facts/faults.ts';
 import { idleMs } from '../facts/idle.ts';
 import { stepsWithId, type Step } from '../facts/steps.ts';
 import { gapsOver, lengthOf, type WriteGap, writeGaps } from '../facts/write-gaps.ts';
@@ -96,13 +97,14 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
 /** Writes that were under way when the leader was lost may still be acknowledged for this long. */
 const underWayMs = 100;
 
-/** The gap that the last action of a step causes may begin just after its end. An earlier time without a quorum does not count. */
+/** The gap that the last action of a step causes may begin just after its end. The time under an earlier fault, or without a quorum, does not count. */
 function withEffects(run: RecordedRun, { startMs, endMs }: Step) {
   const effectsMs = depositions(run, startMs, endMs).map((each) => each.startMs + underWayMs);
-  const losses = depositions(run, 0, startMs).filter(
-    (each) => each.takesQuorum && each.endMs <= startMs,
-  );
-  const earliestMs = Math.max(0, ...losses.map((loss) => loss.endMs));
+  const earlierEnds = [
+    ...depositions(run, 0, startMs).flatMap((each) => (each.takesQuorum ? each.endMs : [])),
+    ...faultsOf(run).flatMap((fault) => (fault.isLasting ? fault.endsMs : [])),
+  ];
+  const earliestMs = Math.max(0, ...earlierEnds.filter((t) => t <= startMs));
   return { startMs, endMs: Math.max(endMs, ...effectsMs), earliestMs };
 }
 

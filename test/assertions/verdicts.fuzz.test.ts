@@ -180,16 +180,17 @@ function writesDuringSteps(truth: Simulation): Allowed {
       (isLast && toMs - fromMs > 4900) ||
       steps.some((step) => step.fromMs < toMs && fromMs < step.toMs),
   );
-  // A lost quorum before a step counts only if drill still caused it then.
-  const beganWithout = times.some(({ fromMs, toMs }) =>
-    truth.moments.some(
-      ({ t, electable }) =>
-        electable.length === 0 &&
-        fromMs <= t &&
-        steps.some((step) => t < step.fromMs && step.fromMs < toMs),
+  // The time under an earlier fault, or without a quorum, does not count.
+  const earlier = [
+    ...truth.faults.map(({ endsMs }) => endsMs),
+    ...truth.moments.flatMap(({ t, electable }) => (electable.length === 0 ? t : [])),
+  ];
+  const beganEarlier = times.some(({ fromMs, toMs }) =>
+    steps.some(
+      (step) => step.fromMs < toMs && earlier.some((t) => fromMs <= t && t <= step.fromMs),
     ),
   );
-  return beganWithout ? any : judgeTimes(truth, times, 200, ['held', 'inconclusive']);
+  return beganEarlier ? any : judgeTimes(truth, times, 200, ['held', 'inconclusive']);
 }
 
 function leaderInTime(truth: Simulation): Allowed {

@@ -2,7 +2,15 @@ import { expect, test } from 'vitest';
 import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 import { writeGapWithin } from '../../src/assertions/write-gap-within.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
-import { leaderSeen, notOk, put, runOf, load, memberState } from '../fixtures/run-builder.ts';
+import {
+  faultEvents,
+  leaderSeen,
+  notOk,
+  put,
+  runOf,
+  load,
+  memberState,
+} from '../fixtures/run-builder.ts';
 
 const assertion = writeGapWithin('500ms', { during: 'defragment' });
 const aPut = { kind: 'put', key: 'k', value: 'v' } as const;
@@ -231,4 +239,17 @@ test.each([
     ],
   });
   expect(assertion.judge(run).status).toBe(status);
+});
+
+test('the time under an earlier disk stall does not count for a step', () => {
+  const stall = faultEvents({ name: 'disk-stall', injectedMs: 1000, healingMs: 3000 });
+  const run = runOf({
+    events: [...stall, ...step('m1', 3200, 6000), ...load({ endMs: 6900 })],
+    operations: [
+      ...steady(0, 1000),
+      notOk('unknown', aPut, { at: 1000, tookMs: 2000 }),
+      ...steady(3300, 6900),
+    ],
+  });
+  expect(assertion.judge(run).status).toBe('held');
 });
