@@ -47,7 +47,9 @@ async function verifyListening(member: Member): Promise<string> {
 async function ask(member: Member): Promise<void> {
   if (await answersClients(member, 1000)) return;
   throw new StateNotRestored(
-    `${member.name} runs, but answered no client in ${answersWithinMs / 1000} s: does the cluster have a leader?`,
+    member.state === 'exited'
+      ? `${member.name} exited soon after its start: see its log`
+      : `${member.name} runs, but answered no client in ${answersWithinMs / 1000} s: does the cluster have a leader?`,
   );
 }
 
