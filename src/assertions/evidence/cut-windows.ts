@@ -122,9 +122,11 @@ function otherStops(run: RecordedRun, cuts: readonly CutFault[]): CutFault[] {
     );
     const isDiscarded = isDiscard(run, change);
     if (!(isDown(state) || isDiscarded) || isByFault) return [];
-    const next = states.slice(index + 1).find((later) => later.member === member);
+    const later = states.slice(index + 1).filter((each) => each.member === member);
+    const [next] = later;
+    const againMs = later.find((each) => isDown(each.state))?.t ?? Infinity;
     const out = eventsOf(run, 'membership').find(
-      (later) => isDiscarded && later.member === member && later.t >= t,
+      (each) => isDiscarded && each.member === member && each.t >= t,
     );
     const endsMs = (next ?? out)?.t ?? run.events.at(-1)?.t ?? t;
     const back = eventsOf(run, 'view').find(
@@ -140,7 +142,9 @@ function otherStops(run: RecordedRun, cuts: readonly CutFault[]): CutFault[] {
       injectedMs: Math.max(t, Math.min(deadMs(run, change, endsMs), endsMs - 1)),
       endsMs,
       revertedMs:
-        next === undefined ? Infinity : Math.min(back?.t ?? Infinity, endsMs + rejoinsWithinMs),
+        next === undefined
+          ? Infinity
+          : Math.min(back?.t ?? Infinity, endsMs + rejoinsWithinMs, againMs),
       naturalRevert: false,
       doubts: [],
       cut: { links: [], down: [member], scope: 'peer', ...leaderAfter(run, sinceMs, undefined) },
