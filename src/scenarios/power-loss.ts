@@ -69,7 +69,7 @@ export default scenario(
       membersSurvive(),
       // Without a quorum no write is acknowledged while the power is off. With one member down, the writes of
       // the remaining majority count, after its election.
-      ...ridesOut({ within: hold + 15_000, writes: 20, hold }),
+      ...ridesOut({ within: '15s', writes: 20, hold }),
     ],
   },
   async (stage) => {

@@ -700,6 +700,27 @@ test('the restart of a forced cluster does not split the outage after a loss of 
   });
 });
 
+test.each([
+  [16_000, 'held'],
+  [21_000, 'violated'],
+])('if a majority has power again at 15 s, writes from %i ms on: %s', (fromMs, status) => {
+  const events = [...load({ endMs: 40_000 }), ...powerLossEvents(['m1', 'm3'], 30_000)];
+  const operations = [...steady('m2', 8000, 10_000), ...steady('m2', fromMs, 40_000)];
+  expect(judge(runOf({ events, operations })).status).toBe(status);
+});
+
+test('a member that is paused and then killed beside a cut leaves no quorum until it starts', () => {
+  const events = [
+    ...load({ endMs: 40_000 }),
+    ...faultEvents({ cut: isolate(['m2']), healingMs: 30_000 }),
+    memberState('m3', 'paused', 13_000),
+    memberState('m3', 'killed', 13_100),
+    memberState('m3', 'starting', 17_000),
+  ];
+  const operations = [...steady('m1', 8000, 13_000), ...steady('m1', 19_000, 40_000)];
+  expect(judge(runOf({ events, operations })).status).toBe('held');
+});
+
 test('a step that stops a member excuses an outage at once, a crash never', () => {
   const cut = faultEvents({ cut: isolate(['m2']), injectedMs: 32_600, healingMs: 37_600 });
   const operations = [put('k', 0, { at: 32_000 }), put('k', 1, { at: 34_300 })];

@@ -121,9 +121,12 @@ export function quorumStopped(
 
 /** The times in which steps of the scenario had stopped a majority, and faults alone had not. */
 export function quorumStoppedBySteps(run: RecordedRun): TimeSpan[] {
+  const epochs = eventsOf(run, 'observation').filter(({ name }) => name === 'epoch');
   const isByFault = ({ member, t }: JournalEventOf<'member.state'>): boolean =>
     faultsOf(run).some(
       ({ name, cut, targets, injectingMs, injectedMs, overMs }) =>
+        // The scenario decides when the power returns, unless it builds a new cluster instead.
+        (name !== 'power-loss' || epochs.some((epoch) => epoch.t > t)) &&
         targets.includes(member) &&
         injectingMs <= t &&
         t <= (cut?.down || name === 'crash-loop' ? overMs : injectedMs),
@@ -135,7 +138,6 @@ export function quorumStoppedBySteps(run: RecordedRun): TimeSpan[] {
       isByFault(event),
   );
   const anyway = quorumStopped({ ...run, events }, ['exited', 'stopped']);
-  const epochs = eventsOf(run, 'observation').filter(({ name }) => name === 'epoch');
   let lostUntilMs = -Infinity;
   return quorumStopped(run).filter((span) => {
     // Steps also repair what faults did, and the quorum does not return in between.
