@@ -3081,3 +3081,24 @@ test('a member alone at its site does not hide that the links between all sites 
     why: expect.stringMatching(/^the network between the members is slow/) as string,
   });
 });
+
+test.each([2, 60])(
+  'two members behind a slow link are a risk, with %i ms between the others',
+  (nearMs) => {
+    const four = ['m1', 'm2', 'm3', 'm4'];
+    const members = four.map((name, nth) => {
+      const trips = four.map(
+        (to, other) =>
+          [`${to}-id`, nth < 2 !== other < 2 ? 600 : nth + other === 1 ? nearMs : 2] as const,
+      );
+      const activity = { roundTripsMs: Object.fromEntries(trips), quorumReadMs: nth < 2 ? 3 : 620 };
+      return { ...member(name), ...doing(activity), isLearner: name === 'm4' };
+    });
+    expect(diagnose({ ...healthy, members }, ['slow-network']).findings).toMatchObject([
+      {
+        severity: 'warning',
+        why: expect.stringMatching(/^the network to m3 and m4 is slow/) as string,
+      },
+    ]);
+  },
+);

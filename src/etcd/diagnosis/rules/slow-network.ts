@@ -35,8 +35,13 @@ export const slowNetwork: Rule = (state) => {
   );
   if (watched.length === 0) return noneLeft(state);
   const links = linksIn(state);
+  const leader = state.members.find(({ isLeader }) => isLeader);
+  const outdated = fasterThanTold(state);
   const nearest = ({ name }: Watched): number => {
     const own = links.filter(({ ends }) => ends.includes(name)).map((link) => msNow(state, link));
+    // Their reads show how near they are.
+    if (name === leader?.name)
+      own.push(...outdated.flatMap(({ activity }) => activity?.quorumReadMs ?? []));
     return own.length === 0 ? 0 : Math.min(...own);
   };
   const measured = watched.filter((each) => nearest(each) > 0);
@@ -46,23 +51,12 @@ export const slowNetwork: Rule = (state) => {
     links,
     watched.map(({ name }) => name),
   );
-  const tooLong = links
-    .filter(({ ms }) => ms >= beyondDistanceMs)
-    .filter(
-      ({ ends }) =>
-        !found.some(({ name }) => ends.includes(name)) && !slow.some((link) => link.ends === ends),
-    )
-    .toSorted((a, b) => b.ms - a.ms);
-  // etcd's probes include handshakes, and a read through the leader does not.
-  const leader = state.members.find(({ isLeader }) => isLeader);
-  const isConfirmed = (leader?.activity?.quorumReadMs ?? Infinity) >= beyondDistanceMs;
-  const general = tooLong.slice(0, isConfirmed ? 1 : 0).map(({ ms }): Problem => ({
-    severity: tooLong.every((link) => breaksNothing(state, link)) ? 'warning' : 'failure',
-    why: `the network between the members is slow: round trips take up to ${milliseconds(ms)}, which no distance explains`,
-    remedy: 'Check their links for congestion and lost packets',
-  }));
+  const unexplained = links.filter(
+    ({ ends }) =>
+      !found.some(({ name }) => ends.includes(name)) && !slow.some((link) => link.ends === ends),
+  );
+  const general = beyondDistance(state, unexplained);
   const isQuiet = general.length + found.length + slow.length === 0;
-  const outdated = fasterThanTold(state);
   if (isQuiet && outdated.length > 0)
     return {
       unseen: `the round trips of ${nameList(outdated)}: etcd's average of the last minutes is long, but the way to the leader no longer is. Run again in 5 min`,
@@ -97,6 +91,29 @@ export const slowNetwork: Rule = (state) => {
       : `round trips between members take at most ${milliseconds(Math.max(...links.map(({ ms }) => ms)))}`,
   );
 };
+
+/** etcd's probes include handshakes, so a read must confirm them. One through the leader shows that writes wait. */
+function beyondDistance(state: ClusterState, links: readonly Link[]): Problem[] {
+  const tooLong = links.filter(({ ms }) => ms >= beyondDistanceMs);
+  if (tooLong.length === 0) return [];
+  const leader = state.members.find(({ isLeader }) => isLeader);
+  const doWritesWait = (leader?.activity?.quorumReadMs ?? Infinity) >= beyondDistanceMs;
+  const far = state.members.filter(
+    ({ name, activity }) =>
+      (activity?.quorumReadMs ?? 0) >= beyondDistanceMs &&
+      tooLong.some(({ ends }) => ends.includes(name) && ends.includes(leader?.name ?? '')),
+  );
+  if (!doWritesWait && far.length === 0) return [];
+  const isHarmless = !doWritesWait || tooLong.every((link) => breaksNothing(state, link));
+  const longestMs = Math.max(...tooLong.map(({ ms }) => ms));
+  return [
+    {
+      severity: isHarmless ? 'warning' : 'failure',
+      why: `the network ${doWritesWait ? 'between the members' : `to ${nameList(far)}`} is slow: round trips take up to ${milliseconds(longestMs)}, which no distance explains`,
+      remedy: 'Check their links for congestion and lost packets',
+    },
+  ];
+}
 
 /** etcd's average may be outdated: the way to the leader takes no longer than a read through the leader. */
 function msNow({ members }: ClusterState, { ends, ms }: Link): number {
