@@ -84,7 +84,11 @@ function judge(run: RecordedRun): Findings {
   // Elsewhere, `members-survive` looks at learners.
   const crashed = membersAt(run, Infinity).flatMap((name) => {
     const last = members.includes(name) || isExternal(run) ? undefined : states.get(name);
-    return last?.state === 'exited' && !wasBroughtDown(run, last) ? last : [];
+    // One that never answered may have found no peer to join.
+    const hasJoined = eventsOf(run, 'view').some(
+      ({ member, reachable }) => member === name && reachable,
+    );
+    return last?.state === 'exited' && hasJoined && !wasBroughtDown(run, last) ? last : [];
   });
   const omitted = [
     ...others,

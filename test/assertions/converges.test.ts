@@ -12,6 +12,7 @@ import {
   runOf,
   three,
   load,
+  view,
 } from '../fixtures/run-builder.ts';
 
 const judge = converges().judge;
@@ -416,14 +417,19 @@ test.for([
 );
 
 test.each([
-  ['exited', 'violated'],
-  ['killed', 'held'],
-] as const)('a learner that is %s at the end: %s', (state, status) => {
-  const events = [
-    membership('m4', 'learner', 1000),
-    memberState('m4', 'running', 2000),
-    memberState('m4', state, 5000),
-    ...three.map((member) => finalState(member, same)),
-  ];
-  expect(judge(runOf({ events })).status).toBe(status);
-});
+  ['exited', true, 'violated'],
+  ['exited', false, 'held'],
+  ['killed', true, 'held'],
+] as const)(
+  'a learner that is %s at the end, and had answered (%s): %s',
+  (state, answered, status) => {
+    const events = [
+      membership('m4', 'learner', 1000),
+      memberState('m4', 'running', 2000),
+      ...(answered ? [view('m4', 'm2', 3, 3000)] : []),
+      memberState('m4', state, 5000),
+      ...three.map((member) => finalState(member, same)),
+    ];
+    expect(judge(runOf({ events })).status).toBe(status);
+  },
+);
