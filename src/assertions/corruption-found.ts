@@ -92,6 +92,9 @@ const replacedMs = (run: RecordedRun, member: string, sinceMs: number): number |
     ...eventsOf(run, 'membership').flatMap((change) =>
       change.member === member && change.standing === 'out' ? change.t : [],
     ),
+    ...eventsOf(run, 'observation').flatMap((each) =>
+      each.member === member && each.name === 'restored-alone' ? each.t : [],
+    ),
     ...(run.history.epochStarts ?? []).flatMap(({ kind, startedMs }) =>
       kind === 'restore' ? startedMs : [],
     ),

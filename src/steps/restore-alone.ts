@@ -22,7 +22,7 @@ const answerWithinMs = 1000;
  * new token it belongs to another cluster. Throws (inconclusive) if nothing shows.
  */
 export async function restoreAlone(
-  { cluster }: Pick<Stage, 'cluster'>,
+  { cluster, observe }: Pick<Stage, 'cluster'> & Partial<Pick<Stage, 'observe'>>,
   member: Member,
   snapshot: string,
   token: 'own' | 'new',
@@ -31,6 +31,7 @@ export async function restoreAlone(
   const [other = member] = cluster.except(member);
   const named = token === 'own' ? await tokenOf(other) : `drill-${randomUUID()}`;
   await restoreFiles([member], { snapshot }, { members, token: named });
+  observe?.('restored-alone', {}, member);
   await member.start();
   const subject = `an effect of restoring only ${member.name}`;
   return eventually({ subject, withinMs: showsWithinMs, code: exitCode.inconclusive }, async () => {

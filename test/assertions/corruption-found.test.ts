@@ -242,3 +242,15 @@ test('cannot tell if a restore replaced the files before the member started', ()
   } as const;
   expect(judge(runOf({ events, epochStarts: [restore] })).summary).toMatch(/^m2 did not run after/);
 });
+
+test('takes no exit after the member was restored alone for a detection', () => {
+  const restored = {
+    type: 'observation',
+    t: 1500,
+    name: 'restored-alone',
+    member: 'm2',
+    data: {},
+  } as const;
+  const events = [memberState('m2', 'killed', 500), ...damage(), restored, exited('m2', 3000)];
+  expect(judge(runOf({ events })).summary).toMatch(/^m2 did not run after/);
+});
