@@ -1,6 +1,7 @@
 import { isExternal } from '../facts/external.ts';
 import { faultsOf } from '../facts/faults.ts';
 import { agreeWithinMs, lastWriteWithinMs, wasCutShort } from '../facts/load-end.ts';
+import { upAt } from '../facts/quorum-spans.ts';
 import { brokenOffIn, wasAbandoned } from '../facts/steps.ts';
 import { isStopByOthers } from '../facts/stops.ts';
 import { versionAt } from '../facts/versions.ts';
@@ -84,11 +85,9 @@ function judge(run: RecordedRun): Findings {
   // Elsewhere, `members-survive` looks at learners.
   const crashed = membersAt(run, Infinity).flatMap((name) => {
     const last = members.includes(name) || isExternal(run) ? undefined : states.get(name);
-    // One that never answered may have found no peer to join.
-    const hasJoined = eventsOf(run, 'view').some(
-      ({ member, reachable }) => member === name && reachable,
-    );
-    return last?.state === 'exited' && hasJoined && !wasBroughtDown(run, last) ? last : [];
+    return last?.state === 'exited' && !wasBroughtDown(run, last) && !couldNotJoin(run, last)
+      ? last
+      : [];
   });
   const omitted = [
     ...others,
@@ -130,6 +129,12 @@ function judge(run: RecordedRun): Findings {
 }
 
 type StateChange = JournalEventOf<'member.state'>;
+
+/** A new member exits if it finds no peer. */
+const couldNotJoin = (run: RecordedRun, { member, t }: StateChange): boolean =>
+  !eventsOf(run, 'view').some((view) => view.member === member && view.reachable) &&
+  (votersAt(run, t).some((voter) => !upAt(run, t).has(voter)) ||
+    faultsOf(run).some(({ injectingMs, overMs }) => injectingMs <= t && t <= overMs));
 
 /** The last state of each member when the final state was read. Later changes come from the run's own cleanup. */
 function statesWhenAsked(run: RecordedRun): ReadonlyMap<string, StateChange> {

@@ -416,20 +416,20 @@ test.for([
   },
 );
 
+const peerless = three.map((member) => memberState(member, 'killed', 1500));
+
 test.each([
-  ['exited', true, 'violated'],
-  ['exited', false, 'held'],
-  ['killed', true, 'held'],
-] as const)(
-  'a learner that is %s at the end, and had answered (%s): %s',
-  (state, answered, status) => {
-    const events = [
-      membership('m4', 'learner', 1000),
-      memberState('m4', 'running', 2000),
-      ...(answered ? [view('m4', 'm2', 3, 3000)] : []),
-      memberState('m4', state, 5000),
-      ...three.map((member) => finalState(member, same)),
-    ];
-    expect(judge(runOf({ events })).status).toBe(status);
-  },
-);
+  ['exited', [], 'violated'],
+  ['exited', peerless, 'held'],
+  ['exited', [view('m4', 'm2', 3, 1400), ...peerless], 'violated'],
+  ['killed', [], 'held'],
+] as const)('a learner that is %s at the end: %#', (state, before, status) => {
+  const events = [
+    membership('m4', 'learner', 1000),
+    memberState('m4', 'running', 1200),
+    ...before,
+    memberState('m4', state, 5000),
+    ...three.flatMap((member) => [memberState(member, 'running', 6000), finalState(member, same)]),
+  ];
+  expect(judge(runOf({ events })).status).toBe(status);
+});
