@@ -3102,3 +3102,15 @@ test.each([2, 60])(
     ]);
   },
 );
+
+test('a follower without CPU time has no slow network', () => {
+  const { members = [] } = links({ m3: 600 });
+  const starved = members.map((each) => ({
+    ...each,
+    ...doing({
+      ...each.activity,
+      ...(each.name === 'm3' ? { throttled: 0.95, quorumReadMs: 900 } : { quorumReadMs: 3 }),
+    }),
+  }));
+  expect(diagnose({ ...healthy, members: starved }, ['slow-network']).findings).toEqual([]);
+});

@@ -55,7 +55,7 @@ export const slowNetwork: Rule = (state) => {
     ({ ends }) =>
       !found.some(({ name }) => ends.includes(name)) && !slow.some((link) => link.ends === ends),
   );
-  const general = beyondDistance(state, unexplained);
+  const general = beyondDistance(state, watched, unexplained);
   const isQuiet = general.length + found.length + slow.length === 0;
   if (isQuiet && outdated.length > 0)
     return {
@@ -93,14 +93,18 @@ export const slowNetwork: Rule = (state) => {
 };
 
 /** etcd's probes include handshakes, so a read must confirm them. One through the leader shows that writes wait. */
-function beyondDistance(state: ClusterState, links: readonly Link[]): Problem[] {
+function beyondDistance(
+  state: ClusterState,
+  watched: readonly Watched[],
+  links: readonly Link[],
+): Problem[] {
   const tooLong = links.filter(({ ms }) => ms >= beyondDistanceMs);
   if (tooLong.length === 0) return [];
   const leader = state.members.find(({ isLeader }) => isLeader);
   const doWritesWait = (leader?.activity?.quorumReadMs ?? Infinity) >= beyondDistanceMs;
-  const far = state.members.filter(
+  const far = watched.filter(
     ({ name, activity }) =>
-      (activity?.quorumReadMs ?? 0) >= beyondDistanceMs &&
+      (activity.quorumReadMs ?? 0) >= beyondDistanceMs &&
       tooLong.some(({ ends }) => ends.includes(name) && ends.includes(leader?.name ?? '')),
   );
   if (!doWritesWait && far.length === 0) return [];
