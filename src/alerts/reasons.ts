@@ -253,9 +253,9 @@ const shown = (value: number, { expr }: Rule): string =>
 /** The certificates of the test last only minutes, so a limit in the wrong unit fires there, too. */
 export function tooLateIn({ expr, forMs }: Rule): string | undefined {
   const { value = '', operator = '', limit = 0 } = comparisonOf(expr) ?? {};
-  const isLeft =
+  const isTimeLeft =
     /^[\s(]*\w*cert\w*expir[^/*]*-\s*time\(\)[\s)]*$/.test(value) && operator.startsWith('<');
-  return isLeft && 1000 * limit - forMs < hourMs
+  return isTimeLeft && 1000 * limit - forMs < hourMs
     ? `its limit is in seconds, so it fires at most ${formatDuration(Math.max(0, 1000 * limit - forMs))} before the expiry`
     : undefined;
 }

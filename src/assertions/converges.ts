@@ -82,7 +82,7 @@ function judge(run: RecordedRun): Findings {
   const others = membersAt(run, Infinity)
     .filter((name) => !members.includes(name))
     .map((name) => `${name} (${absent.includes(name) ? 'never started' : 'learner'})`);
-  // Elsewhere, `members-survive` looks at learners.
+  // On an external cluster, `members-survive` looks at learners.
   const crashed = membersAt(run, Infinity).flatMap((name) => {
     const last = members.includes(name) || isExternal(run) ? undefined : states.get(name);
     return last?.state === 'exited' && !wasBroughtDown(run, last) && !couldNotJoin(run, last)

@@ -45,8 +45,8 @@ function judge(run: RecordedRun): Findings {
         (next) =>
           next.targets.includes(member) && wasStarted(run, member, injectedMs, next.injectedMs),
       )?.injectedMs;
-      const removedMs = replacedMs(run, member, injectedMs);
-      const untilMs = removedMs === undefined ? nextMs : Math.min(removedMs, nextMs ?? Infinity);
+      const replacedMs = whenReplaced(run, member, injectedMs);
+      const untilMs = replacedMs === undefined ? nextMs : Math.min(replacedMs, nextMs ?? Infinity);
       const notice = firstNotice(run, member, injectedMs, untilMs);
       const unclear = unclearExit(run, member, injectedMs, untilMs);
       const other = found.find((each) => each.event === notice?.event && each.title !== title);
@@ -63,7 +63,7 @@ function judge(run: RecordedRun): Findings {
         );
       else if (
         !upAt(run, injectedMs).has(member) &&
-        !wasStarted(run, member, injectedMs, removedMs)
+        !wasStarted(run, member, injectedMs, replacedMs)
       )
         gaps.push(`${member} did not run after "${title}"`);
       else if (wasCutShort(run))
@@ -87,7 +87,7 @@ function judge(run: RecordedRun): Findings {
 }
 
 /** A member that is added again, or restored, has new files. */
-const replacedMs = (run: RecordedRun, member: string, sinceMs: number): number | undefined =>
+const whenReplaced = (run: RecordedRun, member: string, sinceMs: number): number | undefined =>
   [
     ...eventsOf(run, 'membership').flatMap((change) =>
       change.member === member && change.standing === 'out' ? change.t : [],

@@ -52,12 +52,15 @@ function judge(run: RecordedRun, { others: boundMs }: z.output<typeof options>):
   if (all.length === 0)
     return unknown.length > 0 ? { gaps: unknown } : { skipped: 'No member was defragmented' };
   // Until one of its later defragmentations has ended.
-  const mayBeBusy = (member: string, { endedMs }: Defragmentation): boolean =>
-    [...unended, ...all]
-      .filter((own) => own.member === member && own.startedMs < endedMs)
-      .toSorted((one, other) => one.startedMs - other.startedMs)
-      .slice(-1)
-      .some((last) => !('endedMs' in last));
+  const mayBeBusy = (member: string, { endedMs }: Defragmentation): boolean => {
+    const lastStartOf = (some: readonly Pick<Defragmentation, 'member' | 'startedMs'>[]): number =>
+      Math.max(
+        ...some.flatMap((own) =>
+          own.member === member && own.startedMs < endedMs ? own.startedMs : [],
+        ),
+      );
+    return lastStartOf(unended) > lastStartOf(all);
+  };
   const looked = askedDuring(run, all);
   const members = looked.flatMap(({ done, byMember, unsent }) =>
     votersAt(run, done.startedMs)

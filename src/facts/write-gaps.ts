@@ -192,7 +192,7 @@ interface Write {
   readonly invokedMs: number;
   readonly returnedMs: number;
   readonly acknowledged: boolean;
-  /** Or it succeeded while the database was full, as a delete does. */
+  /** Also if it succeeded while the database was full. A transaction that changes nothing is neither this nor acknowledged. */
   readonly failed: boolean;
 }
 

@@ -1,6 +1,14 @@
 import type { VerifiedBackup } from '../../../src/backup/take/verify-backup.ts';
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { beforeEach, expect, test, vi } from 'vitest';
@@ -12,6 +20,7 @@ import {
 import { readRancher } from '../../../src/cluster/attached/rancher.ts';
 import { readKubeadm } from '../../../src/cli/restore/kubernetes/read-folders.ts';
 import { findServers, serversIn } from '../../../src/cli/restore/kubernetes/read-servers.ts';
+import { hostEtcd } from '../../../src/cli/restore/kubernetes/steps.ts';
 import type { RestoreFlags } from '../../../src/cli/restore/restore-flags.ts';
 import { DrillError } from '../../../src/lib/errors.ts';
 import { manifest, summary } from '../../fixtures/rehearsal.ts';
@@ -655,4 +664,21 @@ test('warns of API servers that the steps leave running', () => {
   const warning = 'WARNING: the steps leave out api of the control plane';
   expect(procedure('rke2', { backup }).join('\n')).toContain(warning);
   expect(procedure('rke2').join('\n')).not.toContain('the steps leave out');
+});
+
+test.each([
+  ['in the network of the host', 'S', '1', '7\n'],
+  ['whose network cannot be seen', 'S', undefined, '7\n'],
+  ['in another network', 'S', '8', ''],
+  ['that is a zombie', 'Z', undefined, ''],
+])('whether an etcd %s holds up a restore', (_, state, sharesWith, printed) => {
+  using proc = temporaryFolder();
+  for (const pid of ['1', '7', '8']) mkdirSync(join(proc.path, pid, 'ns'), { recursive: true });
+  for (const pid of ['1', '8']) written(proc.path, '', `${pid}/ns/net`);
+  written(proc.path, `State:\t${state}\n`, '7/status');
+  if (sharesWith) symlinkSync(`../../${sharesWith}/ns/net`, join(proc.path, '7/ns/net'));
+  const script = `pgrep() { echo 7; }; ${hostEtcd.replaceAll('/proc/', './')}`;
+  expect(spawnSync('sh', ['-c', script], { cwd: proc.path, encoding: 'utf8' }).stdout).toBe(
+    printed,
+  );
 });
