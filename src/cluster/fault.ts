@@ -105,6 +105,8 @@ export interface FaultCommands {
 export interface FaultTarget {
   readonly name: string;
   readonly address: string;
+  /** Of a member. */
+  readonly state?: string;
   /** `host:port` of the member's client port as seen from this machine. */
   readonly clientAddress?: string;
   /** Whether that port expects TLS. */

@@ -21,6 +21,7 @@ import {
   leaseExpired,
   registerUndo,
 } from './leases/lease.ts';
+import { isMoot, revertOnOthers, undosOf } from './revert-on-others.ts';
 import type { Session } from './session.ts';
 
 export interface FaultContext {
@@ -95,25 +96,12 @@ async function injectHealable(
     await injectAndVerify(id, { inject, verify: () => prepared.verify() }, context);
     if (heldAtMostMs !== undefined)
       for (const session of sessions) await revertAfter(session, id, heldAtMostMs / 1000, owner);
-    endWatch = watchFault(id, prepared, context);
+    endWatch = watchFault(id, prepared, context, () => isMoot(fault));
   } catch (error) {
     await end();
     throw error;
   }
   return { id, heal: end, [Symbol.asyncDispose]: end };
-}
-
-/** One undo script per container. If several targets share one, a failure does not stop the others. */
-function undosOf({ undoScripts }: PreparedFault): ReadonlyMap<Session, string> {
-  const groups = Map.groupBy(undoScripts, ([{ session }]) => session);
-  return new Map(
-    [...groups].map(([session, entries]) => {
-      const [first, ...more] = entries;
-      if (first && more.length === 0) return [session, first[1]];
-      const each = entries.map(([, script]) => `(\n${script}\n) || failed=1`);
-      return [session, ['failed=0', ...each, 'exit $failed'].join('\n')];
-    }),
-  );
 }
 
 /** A target that has restarted since the injection has a new session. */
@@ -193,11 +181,12 @@ async function injectAndVerify(
 
 async function revertFault(
   id: string,
-  { title }: GivenFault<HealableFault>,
+  fault: GivenFault<HealableFault>,
   prepared: PreparedFault,
   held: Promise<readonly Session[]>,
   { nowMs, write, owner }: FaultContext,
 ): Promise<void> {
+  const { title } = fault;
   const offsetMs = nowMs() - performance.now();
   const pauses = prepared
     .pauses?.()
@@ -223,7 +212,7 @@ async function revertFault(
   };
   try {
     const evidence = await revertOnAll().catch((error: unknown) =>
-      revertOnOthers(id, prepared, owner, error),
+      revertOnOthers(id, prepared, owner, error, isMoot(fault)),
     );
     write({ type: 'fault.healed', t: nowMs(), fault: id, evidence });
   } catch (error) {
@@ -238,30 +227,6 @@ async function revertFault(
   }
 }
 
-/** Reverts a fault that some targets lost with their containers. Throws `error` if none did. */
-async function revertOnOthers(
-  id: string,
-  prepared: PreparedFault,
-  owner: string | undefined,
-  error: unknown,
-): Promise<string[]> {
-  const undos = new Map(undosOf(prepared));
-  const evidence: string[] = [];
-  for (const { name, session } of prepared.undoScripts.keys())
-    if (await session.isVoid?.().catch(() => false)) {
-      undos.delete(session);
-      evidence.push(`the container of ${name} has stopped, which ended the fault in it`);
-    }
-  if (evidence.length === 0) throw error;
-  await reverting(id, undos.keys(), async () => {
-    // It ends the fault's work in the background, but fails on those targets. The undos show what is left.
-    await Promise.allSettled([prepared.heal()]);
-    await allSettled([...undos].map(([session, script]) => session.must(script)));
-  });
-  await allSettled([...undos.keys()].map((session) => unregisterUndo(session, id, owner)));
-  return undos.size > 0 ? [...evidence, 'the undo succeeded on all other members'] : evidence;
-}
-
 /**
  * Checks once a second whether a fault is still active, and reports once if it is not. The returned function
  * checks one last time, so that a fault that ended in the last second is noticed.
@@ -270,6 +235,7 @@ function watchFault(
   id: string,
   prepared: PreparedFault,
   { nowMs, write }: FaultContext,
+  isOver: () => boolean,
 ): () => Promise<void> {
   let isActive = true;
   const check = async (kind: 'cheap' | 'last'): Promise<void> => {
@@ -278,7 +244,8 @@ function watchFault(
       await prepared.verifyActive(kind);
     } catch (error) {
       isActive = false;
-      write({ type: 'fault.unproved', t: nowMs(), fault: id, reason: messageOf(error) });
+      if (!isOver())
+        write({ type: 'fault.unproved', t: nowMs(), fault: id, reason: messageOf(error) });
     }
   };
   let checking: Promise<void> = Promise.resolve();

@@ -119,8 +119,13 @@ export async function createMember(
   const act = <T>(verb: string, call: () => Promise<T>): Promise<T> =>
     docker(engine, `${verb} ${pod.name}`, call);
 
+  const refuseIfRemoved = (): void => {
+    if (state === 'removed')
+      throw new DrillError(`${pod.name} cannot start, because it was removed. Add a new member.`);
+  };
   const start = async (): Promise<void> => {
     await exitRecorded;
+    refuseIfRemoved();
     if (state === 'running' && (await isUp())) return;
     become('starting');
     await act('start', async () => {
@@ -145,6 +150,7 @@ export async function createMember(
   };
   const stop = async (): Promise<void> => {
     await exitRecorded;
+    if (state === 'removed') return;
     await context.guardian?.hold(container.id);
     become('stopped');
     await act('stop', () => unlessDone(container.stop({ t: stopGraceS })));
@@ -214,6 +220,7 @@ export async function createMember(
     stop,
     async kill() {
       await exitRecorded;
+      if (state === 'removed') return;
       await context.guardian?.hold(container.id);
       become('killed');
       await act('kill', () => unlessDone(container.kill({ signal: 'SIGKILL' })));
@@ -246,6 +253,7 @@ export async function createMember(
     files: (use) => withMemberFiles(engine, pod, use),
     tool: (run) => runTool(engine, pod, current, run),
     async restart({ image: next = current, ...change } = {}) {
+      refuseIfRemoved();
       const create = await context.plan(next, change);
       await exitRecorded;
       if (state === 'running') await stop();

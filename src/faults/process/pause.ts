@@ -62,7 +62,9 @@ function prepare(methods: readonly PauseMethod[]): PreparedFault {
     async verifyHealed() {
       for (const { member, isPaused } of methods)
         if (await isPaused()) throw new Error(`${member.name} is still paused`);
-      return verifyUnlessCrashed(members).catch(async (error: unknown) => {
+      // The scenario may have ended a member that hung, as a watchdog does.
+      const left = members.filter(({ state }) => state !== 'killed' && state !== 'stopped');
+      return verifyUnlessCrashed(left).catch(async (error: unknown) => {
         for (const { name, session } of sessions)
           if (await session.isVoid?.())
             throw new StateNotRestored(`the container of ${name} has stopped meanwhile`);

@@ -1,5 +1,6 @@
 import { FaultNotVerified, type PreparedFault } from '../../cluster/fault.ts';
 import type { Member } from '../../cluster/member.ts';
+import { DrillError } from '../../lib/errors.ts';
 import { integer } from '../../lib/parameters.ts';
 import { defineFault } from '../define-fault.ts';
 import { readProcess } from '../process/etcd-process.ts';
@@ -23,9 +24,14 @@ export const fileDescriptors = defineFault({
   }),
 });
 
+/** The revert restarts a member without any limit, which would end an earlier one, too. */
+const limited = new WeakSet<Member>();
+
 async function prepare(member: Member, most: number): Promise<PreparedFault> {
   const { name, etcdContainer } = member;
   requireRunning(member);
+  if (limited.has(member))
+    throw new DrillError(`${name} already has a limit of open files: heal it first.`);
   const before = await readLimit(member);
   const verifyActive = async (): Promise<void> => {
     const now = await readLimit(member);
@@ -34,7 +40,10 @@ async function prepare(member: Member, most: number): Promise<PreparedFault> {
   };
   return {
     undoScripts: new Map(),
-    inject: () => member.restart({ openFiles: most }),
+    async inject() {
+      limited.add(member);
+      await member.restart({ openFiles: most });
+    },
     async verify() {
       const evidence = await verifyRecovered([member]).catch((error: Error) => {
         throw new FaultNotVerified(error.message);
@@ -43,7 +52,10 @@ async function prepare(member: Member, most: number): Promise<PreparedFault> {
       return [...evidence, `${name} may open ${most} files (before: ${before})`];
     },
     verifyActive,
-    heal: () => member.restart(),
+    async heal() {
+      limited.delete(member);
+      await member.restart();
+    },
     async verifyHealed() {
       const evidence = await verifyRecovered([member]);
       const now = await readLimit(member);

@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises';
-import { FaultNotVerified, type PreparedFault } from '../../cluster/fault.ts';
+import { FaultNotVerified, type PreparedFault, StateNotRestored } from '../../cluster/fault.ts';
 import type { Member } from '../../cluster/member.ts';
 import { getHttp } from '../../etcd/get-http.ts';
 import { formatDuration } from '../../lib/duration.ts';
-import { DrillError } from '../../lib/errors.ts';
+import { DrillError, messageOf } from '../../lib/errors.ts';
 import { choice, duration } from '../../lib/parameters.ts';
 import { defineFault, shellPhases } from '../define-fault.ts';
 import { requireRunning } from '../process/require-running.ts';
@@ -101,7 +101,10 @@ async function prepare(id: string, member: Member, offsetS: number): Promise<Pre
       const state = await readState();
       if (state.endsWith('is gone')) return [`the etcd process of ${name} has ended`];
       if (state !== 'plain') throw new Error(`the clock of ${name} is still skewed: ${state}`);
-      const byS = (await readOffset(member)) - beforeS;
+      const nowS = await readOffset(member).catch((error: unknown) => {
+        throw new StateNotRestored(`${name} does not tell its time: ${messageOf(error)}`);
+      });
+      const byS = nowS - beforeS;
       if (Math.abs(byS) > toleranceS)
         throw new Error(`HTTP responses of ${name} are still dated ${byS} s off`);
       return [`HTTP responses of ${name} are dated as before`];
