@@ -3103,13 +3103,14 @@ test.each([2, 60])(
   },
 );
 
-test('a follower without CPU time has no slow network', () => {
-  const { members = [] } = links({ m3: 600 });
+test.each(['m3', 'm1'])('%s without CPU time has no slow network', (name) => {
+  const { members = [] } = links({ [name]: 600 });
   const starved = members.map((each) => ({
     ...each,
     ...doing({
       ...each.activity,
-      ...(each.name === 'm3' ? { throttled: 0.95, quorumReadMs: 900 } : { quorumReadMs: 3 }),
+      throttled: each.name === name ? 0.95 : 0,
+      quorumReadMs: [each.name, 'm1'].includes(name) ? 900 : 3,
     }),
   }));
   expect(diagnose({ ...healthy, members: starved }, ['slow-network']).findings).toEqual([]);

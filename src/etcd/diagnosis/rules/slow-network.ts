@@ -98,7 +98,12 @@ function beyondDistance(
   watched: readonly Watched[],
   links: readonly Link[],
 ): Problem[] {
-  const tooLong = links.filter(({ ms }) => ms >= beyondDistanceMs);
+  const explained = state.members.filter(
+    ({ name, activity }) => activity && !watched.some((each) => each.name === name),
+  );
+  const tooLong = links.filter(
+    ({ ends, ms }) => ms >= beyondDistanceMs && !explained.some(({ name }) => ends.includes(name)),
+  );
   if (tooLong.length === 0) return [];
   const leader = state.members.find(({ isLeader }) => isLeader);
   const doWritesWait = (leader?.activity?.quorumReadMs ?? Infinity) >= beyondDistanceMs;
