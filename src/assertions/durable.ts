@@ -31,7 +31,7 @@ const options = z.strictObject({ allowedLoss: allowedLoss.optional() });
  * last event of each key matches the final reads through every member or, before a restore, the state that
  * the next epoch starts with, including leases and versions. A write that was refused or never sent must not appear; one of unknown
  * outcome may. Passes only if watchers cover every revision, and the last read started after the last
- * acknowledgement.
+ * acknowledgement. Writes are puts, deletes and transactions; a restore also undoes grants and revokes of leases, which are not counted.
  */
 export const durable = defineCheck('durable', 'No acknowledged write is lost', judge, options);
 

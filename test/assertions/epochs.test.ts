@@ -5,6 +5,7 @@ import { historyAssertion } from '../../src/assertions/history-checks.ts';
 import type { EpochStart, RecordedEpochStart } from '../../src/record/history/epoch.ts';
 import type { KeyValue, Operation, WatchEvent } from '../../src/record/history/operation.ts';
 import {
+  deleteEvent,
   finalRead,
   keyValue,
   notOk,
@@ -596,4 +597,66 @@ test.each([
     summary: expect.stringContaining(`has key "k/2" with ${told}`),
     counts: { lost: 0 },
   });
+});
+
+test('a watch that replays a part of the restored history contradicts nothing', () => {
+  const kept = [keyValue('k/4', 4)];
+  const run = runOf({
+    operations: [put('k/4', 4, { at: 40 }), afterwards[0]!, finalRead([...kept, newKey(5)], 5)],
+    watch: [
+      ...stream('m1', [putEvent('k/2', 2), deleteEvent('k/2', 3), putEvent('k/4', 4)]),
+      ...watchedAfterwards,
+      ...stream('m2', [putEvent('k/2', 2)], { from: 2, at: 1200 }),
+    ],
+    epochStarts: [startOf(kept)],
+  });
+  expect(durable().judge(run).status).toBe('held');
+});
+
+test('an old backup also undoes the writes that an epoch in between had kept', () => {
+  const forced = startOf([...upTo4, newKey(5)], {
+    kind: 'force-new-cluster',
+    startedMs: 2000,
+    restoredRevision: 5,
+  });
+  const run = runOf({
+    operations: [...before, afterwards[0]!, finalRead(upTo4, 4)],
+    watch: [...watchedBefore, ...watchedAfterwards],
+    epochStarts: [startOf(), forced, startOf(upTo4, { startedMs: 3000, takenMs: 48 })],
+  });
+  expect(durable().judge(run).summary).toBe('3 acknowledged writes were lost');
+});
+
+test('a backup from before the run keeps none of its writes', () => {
+  const old = [keyValue('other', 4)];
+  const run = restoredRun({
+    start: startOf(old, { takenMs: -86_400_000 }),
+    afterwards: [afterwards[0]!, finalRead([newKey(5), ...old], 5)],
+  });
+  expect(durableAllowing('after-restore')(run)).toMatchObject({
+    status: 'held',
+    counts: { leftBehind: 5 },
+  });
+});
+
+test.each([
+  [1100, 'held'],
+  [9100, 'violated'],
+])('a restored lease whose id is granted again at 9 s, with a key from %d ms', (at, status) => {
+  const [lease, ttlSeconds] = ['7', 5];
+  const kv = { ...newKey(5), lease };
+  const granted = { kind: 'lease-grant', lease, ttlSeconds } as const;
+  const run = restoredRun({
+    afterwards: [
+      ok(
+        { kind: 'put', key: kv.key, value: kv.value, lease },
+        { kind: 'put', revision: 5 },
+        { at },
+      ),
+      ok(granted, { ...granted, revision: at < 9000 ? 6 : 4 }, { at: 9000 }),
+      finalRead(upTo4, 6),
+    ],
+    watch: stream('m1', [{ type: 'put', kv }, deleteEvent(kv.key, 6)], { from: 5, at: at + 1000 }),
+  });
+  expect(historyAssertion('lease.no-early-expiry').judge(run).status).toBe(status);
 });

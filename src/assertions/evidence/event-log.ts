@@ -20,13 +20,17 @@ export interface Interval {
 }
 
 /** Merges the watch records of one epoch in one pass. */
-export function eventLog(epoch: Pick<Epoch, 'watchRecords' | 'operations' | 'isShared'>): EventLog {
+export function eventLog(
+  epoch: Pick<Epoch, 'watchRecords' | 'operations' | 'isShared' | 'start'>,
+): EventLog {
   const events = new Map<number, WatchEvent[]>();
   const contradictions: string[] = [];
   const streams = new Map<string, { from: number; through: number }>();
   for (const record of epoch.watchRecords()) {
     if (record.kind === 'created') open(streams, record);
     for (const event of record.events) {
+      // A watch may replay a part of what led to the initial state.
+      if (revisionOf(event) <= (epoch.start?.restoredRevision ?? 0)) continue;
       const contradiction = add(events, event, record);
       if (contradiction !== undefined) contradictions.push(contradiction);
     }

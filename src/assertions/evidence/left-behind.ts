@@ -50,11 +50,11 @@ const knownStarts = ({ keptBy, next }: Epoch, reused: number) =>
     }));
 
 export function leftBehind(epoch: Epoch, reused = 0): LeftBehind {
-  const { number, start, next } = epoch;
+  const { start, undoneBy } = epoch;
   const gone = { writes: 0, first: [], goneFromMs: Infinity };
-  if (next && isAbandoned(epoch)) {
-    const { takenMs = 0 } = next;
-    const title = epochTitle(number + 1, next);
+  if (undoneBy) {
+    const { takenMs = 0 } = undoneBy.start;
+    const title = epochTitle(undoneBy.number, undoneBy.start);
     return { ...gone, aboveRevision: 0, next: title, keptUntilMs: takenMs, goneUntilMs: takenMs };
   }
   const startedMs = start?.startedMs ?? 0;
@@ -71,8 +71,8 @@ export function leftBehind(epoch: Epoch, reused = 0): LeftBehind {
 }
 
 /** Whether nothing of the epoch was kept, because the next one was restored from an older backup. */
-export const isAbandoned = ({ number, next, keptBy }: Epoch): boolean =>
-  next !== undefined && keptBy[0]?.number !== number + 1;
+export const isAbandoned = ({ number, undoneBy }: Epoch): boolean =>
+  undoneBy?.number === number + 1;
 
 /** Records an acknowledged write, and returns whether the next epoch lacks it. */
 export function noteLeftBehind(

@@ -34,9 +34,11 @@ export const firstRevision = ({ bumpedTo, restoredRevision }: EpochStart): numbe
 export const epochAt = (starts: readonly EpochStart[], atMs: number): number =>
   1 + starts.filter(({ startedMs }) => startedMs <= atMs).length;
 
-/** Number of the epoch from which `starts[index]` has its data: the one before, unless its backup is older. */
-export const originOf = (starts: readonly EpochStart[], index: number): number =>
-  epochAt(starts.slice(0, index), starts[index]?.takenMs ?? Infinity);
+/** Number of the epoch from which `starts[index]` has its data: the one before, unless its backup is older. 0: from before the run. */
+export function originOf(starts: readonly EpochStart[], index: number): number {
+  const takenMs = starts[index]?.takenMs ?? Infinity;
+  return takenMs < 0 ? 0 : epochAt(starts.slice(0, index), takenMs);
+}
 
 /** `epoch 2 (restored at revision 118)`, for a sentence. */
 export function epochTitle(number: number, start: EpochStart | undefined): string {
@@ -63,11 +65,18 @@ export interface Epoch {
   /** The start of the next epoch. */
   readonly next?: RecordedEpochStart;
   /** The starts of later epochs that have their data from this one. */
-  readonly keptBy: readonly { readonly number: number; readonly start: RecordedEpochStart }[];
+  readonly keptBy: readonly LaterStart[];
+  /** The first later one that has its data from before this one. */
+  readonly undoneBy?: LaterStart | undefined;
   operations(): Iterable<Operation>;
   watchRecords(): Iterable<WatchRecord>;
   /** The position of each operation in the whole history. */
   positions(): Iterable<number>;
+}
+
+interface LaterStart {
+  readonly number: number;
+  readonly start: RecordedEpochStart;
 }
 
 /** The epochs of a history, in order. */
@@ -77,6 +86,7 @@ export function epochsOf(history: History): readonly Epoch[] {
   const isShared = history.began !== undefined;
   return [history.began, ...starts].map((start, index) => {
     const next = starts[index];
+    const later = starts.map((each, nth) => ({ number: nth + 2, start: each })).slice(index);
     const span = {
       fromMs: index === 0 ? -Infinity : (start?.startedMs ?? -Infinity),
       untilMs: next?.startedMs ?? Infinity,
@@ -86,9 +96,8 @@ export function epochsOf(history: History): readonly Epoch[] {
       isShared,
       ...(start === undefined ? {} : { start }),
       ...(next === undefined ? {} : { next }),
-      keptBy: starts.flatMap((later, nth) =>
-        originOf(starts, nth) === index + 1 ? { number: nth + 2, start: later } : [],
-      ),
+      keptBy: later.filter(({ number }) => originOf(starts, number - 2) === index + 1),
+      undoneBy: later.find(({ number }) => originOf(starts, number - 2) <= index),
       *operations() {
         for (const { operation } of operationsWithin(history, span)) yield operation;
       },

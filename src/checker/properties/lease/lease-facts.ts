@@ -40,8 +40,14 @@ export const isWhole = ({ initial, baseRevision }: Columns): boolean =>
   initial.length === 0 && baseRevision === 0;
 
 /** Clients may choose the id of a lease, and use one again that was granted before the history. */
-function noteEarlierGrants({ initial }: Columns, facts: readonly LeaseFacts[]): void {
+function noteEarlierGrants(columns: Columns, facts: readonly LeaseFacts[]): void {
+  const { initial, kind, status, words, offset, returnedMs } = columns;
   const attached = new Set(initial.filter((_, at) => at % kvWords === 5));
+  for (let op = 0; op < columns.count; op += 1) {
+    if (kind[op] !== opKind.put || status[op] !== opStatus.ok) continue;
+    const id = words[offset[op]! + 4]!;
+    if (returnedMs[op]! < (facts[id]?.grantSentMs ?? 0)) attached.add(id);
+  }
   for (const [id, lease] of facts.entries()) {
     if (lease.grants === 0 || !(attached.has(id) || lease.revokeSentMs < lease.grantSentMs))
       continue;
