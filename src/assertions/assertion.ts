@@ -113,7 +113,7 @@ export function conclude(
   { name, title = name }: Pick<Assertion, 'name' | 'title'>,
   { held, skipped, consequence, counts = {}, ...findings }: Findings,
 ): Verdict {
-  const gaps = present(findings.gaps);
+  const gaps = [...new Set(present(findings.gaps))];
   const violations = present(findings.violations).map((each) =>
     typeof each === 'string' ? { message: each } : each,
   );

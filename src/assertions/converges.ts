@@ -134,7 +134,12 @@ type StateChange = JournalEventOf<'member.state'>;
 const couldNotJoin = (run: RecordedRun, { member, t }: StateChange): boolean =>
   !eventsOf(run, 'view').some((view) => view.member === member && view.reachable) &&
   (votersAt(run, t).some((voter) => !upAt(run, t).has(voter)) ||
-    faultsOf(run).some(({ injectingMs, overMs }) => injectingMs <= t && t <= overMs));
+    faultsOf(run).some(
+      ({ cut, flaps, lossy, cause, targets, injectingMs, overMs }) =>
+        (cut || flaps || lossy || cause === 'disk-stall' || targets.includes(member)) &&
+        injectingMs <= t &&
+        t <= overMs,
+    ));
 
 /** The last state of each member when the final state was read. Later changes come from the run's own cleanup. */
 function statesWhenAsked(run: RecordedRun): ReadonlyMap<string, StateChange> {

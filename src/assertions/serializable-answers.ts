@@ -1,3 +1,4 @@
+import { faultsOf, mayAct } from '../facts/faults.ts';
 import { isServed } from '../facts/is-served.ts';
 import { isExplained } from '../facts/stalled.ts';
 import { formatDuration } from '../lib/duration.ts';
@@ -10,6 +11,8 @@ import { type IsolatedOperation, whileIsolated } from './evidence/isolation.ts';
 
 /** Clients wait at least this long for an answer. */
 const timeoutMs = 1000;
+/** They delay reads, whether or not the member is isolated. */
+const faultsThatHinderReads = ['cpu-quota', 'disk-stall', 'file-descriptors'];
 
 /**
  * A member answers serializable reads on its own, so it must answer each one while it is isolated. Passes
@@ -30,6 +33,7 @@ function judge(
   const unanswered = new Map<string, IsolatedOperation[]>();
   /** Members whose last read found no connection. */
   const unconnected = new Set<string>();
+  const hindrances = faultsOf(run).filter(({ cause }) => faultsThatHinderReads.includes(cause));
   for (const asked of operations) {
     if (asked.ending === 'pending' || !isSerializableRead(asked.operation.request)) continue;
     const { member, invokedMs, returnedMs } = asked.operation;
@@ -45,7 +49,10 @@ function judge(
       isExplained(run, { fromMs: invokedMs, toMs: returnedMs, forMs: tookMs / 2 });
     // A user without permission gets an answer, too.
     const isFailed = !isServed(asked.operation.outcome);
-    if (isFailed && isUnheard) continue;
+    const isHindered = hindrances.some(
+      (fault) => fault.targets.includes(member) && mayAct(fault, invokedMs, returnedMs),
+    );
+    if (isFailed && (isUnheard || isHindered)) continue;
     tries.set(member, (tries.get(member) ?? 0) + 1);
     if (isFailed) unanswered.set(member, [...(unanswered.get(member) ?? []), asked]);
   }

@@ -5,6 +5,7 @@ import type { JournalEvent } from '../../src/record/journal/events.ts';
 import {
   faultEvents,
   finalState,
+  isolate,
   membership,
   memberState,
   notOk,
@@ -421,6 +422,8 @@ const peerless = three.map((member) => memberState(member, 'killed', 1500));
 test.each([
   ['exited', [], 'violated'],
   ['exited', peerless, 'held'],
+  ['exited', faultEvents({ injectedMs: 1100, cut: isolate(['m4']) }), 'held'],
+  ['exited', faultEvents({ injectedMs: 1100, name: 'clock-skew' }), 'violated'],
   ['exited', [view('m4', 'm2', 3, 1400), ...peerless], 'violated'],
   ['killed', [], 'held'],
 ] as const)('a learner that is %s at the end: %#', (state, before, status) => {

@@ -1739,3 +1739,16 @@ test.each([
   ];
   expect(judge(runOf({ events })).status).toBe(status);
 });
+
+test('a leader that is frozen and then killed, as by a power loss, is down once', () => {
+  const events = [
+    ...before,
+    memberState('m1', 'paused', 10_000),
+    memberState('m1', 'killed', 10_040),
+    elected('m2', 3, 11_150),
+    leaderSeen('m2', 3, 11_200),
+    memberState('m1', 'running', 15_000),
+    stillRunning(25_000),
+  ];
+  expect(judge(runOf({ events })).summary).toBe('New leader in 1.15 s (limit 4.2 s): m2, term 3');
+});

@@ -1227,3 +1227,20 @@ test('an outage that outlasts its fault counts from the return of the quorum', (
     /^Writes resumed 16\S* s after the quorum/,
   );
 });
+
+test.each([
+  ['disk-read-only', 'held'],
+  ['clock-skew', 'violated'],
+])('an exit under %s while a step has stopped another member: %s', (name, status) => {
+  const events = [
+    ...load({ endMs: 30_000 }),
+    memberState('m2', 'killed', 6000),
+    ...faultEvents({ name }),
+    memberState('m1', 'exited', 10_100),
+    memberState('m1', 'running', 20_050),
+    memberState('m2', 'running', 22_000),
+  ];
+  const stuck = notOk('unknown', aPut, { at: 10_050, tookMs: 10_000, member: 'm3' });
+  const operations = [...steady('m3', 4000, 10_000), stuck, ...steady('m3', 21_000, 30_000)];
+  expect(judge(runOf({ events, operations })).status).toBe(status);
+});

@@ -121,3 +121,12 @@ test('is inconclusive if a running member stopped accepting connections', () => 
   const operations = [unconnected, read('k/1', 4, { at: 17_000 }, true)];
   expect(judge(runOf({ events, operations })).status).toBe('held');
 });
+
+test.each([
+  ['disk-stall', 'held'],
+  ['clock-skew', 'violated'],
+])('a read that fails under %s on the same member: %s', (name, status) => {
+  const other = faultEvents({ id: 'f2', name, injectedMs: 12_500, healingMs: 15_000 });
+  const operations = [...answered, notOk('unknown', request, { at: 13_000, tookMs: 1000 })];
+  expect(judge(runOf({ events: [...events, ...other], operations })).status).toBe(status);
+});

@@ -110,21 +110,24 @@ export const isDown = (state: string): boolean =>
 
 /**
  * The times in which a member was down by a step or a crash, and not by one of `cuts`. Until a stopped process has ended,
- * it may still vote and answer.
+ * it may still vote and answer. A member that is paused and then killed, as by a power loss, is down once.
  */
 function otherStops(run: RecordedRun, cuts: readonly CutFault[]): CutFault[] {
   const loadEndMs = eventsOf(run, 'load.ended').at(-1)?.t ?? Infinity;
   const states = eventsOf(run, 'member.state').filter(({ t }) => t < loadEndMs);
-  return states.flatMap((change, index) => {
-    const { t, member, state } = change;
-    const isByFault = cuts.some(
+  const isOther = ({ t, member, state }: JournalEventOf<'member.state'>): boolean =>
+    isDown(state) &&
+    !cuts.some(
       (fault) => fault.cut.down?.includes(member) && fault.injectingMs <= t && t <= goneMs(fault),
     );
+  return states.flatMap((change) => {
+    const { t, member, state } = change;
+    const own = states.filter((each) => each.member === member);
+    const [before, later] = [own[own.indexOf(change) - 1], own.slice(own.indexOf(change) + 1)];
     const isDiscarded = isDiscard(run, change);
-    if (!(isDown(state) || isDiscarded) || isByFault) return [];
-    const later = states.slice(index + 1).filter((each) => each.member === member);
-    const [next] = later;
-    const againMs = later.find((each) => isDown(each.state))?.t ?? Infinity;
+    if (!(isOther(change) || isDiscarded) || (before && isOther(before))) return [];
+    const next = later.find((each) => !isOther(each));
+    const againMs = later.find((each) => each.t >= (next?.t ?? t) && isDown(each.state))?.t;
     const out = eventsOf(run, 'membership').find(
       (each) => isDiscarded && each.member === member && each.t >= t,
     );
@@ -144,7 +147,7 @@ function otherStops(run: RecordedRun, cuts: readonly CutFault[]): CutFault[] {
       revertedMs:
         next === undefined
           ? Infinity
-          : Math.min(back?.t ?? Infinity, endsMs + rejoinsWithinMs, againMs),
+          : Math.min(back?.t ?? Infinity, endsMs + rejoinsWithinMs, againMs ?? Infinity),
       naturalRevert: false,
       doubts: [],
       cut: { links: [], down: [member], scope: 'peer', ...leaderAfter(run, sinceMs, undefined) },

@@ -119,8 +119,9 @@ export function quorumStopped(
     .map(({ fromMs, toMs }) => ({ startMs: fromMs, endMs: toMs }));
 }
 
-/** The times in which steps of the scenario had stopped a majority, and faults alone had not. */
-export function quorumStoppedBySteps(run: RecordedRun): TimeSpan[] {
+/** The times in which steps of the scenario had stopped a majority, or the rest of one, and faults alone had not. */
+export function quorumStoppedBySteps(whole: RecordedRun): TimeSpan[] {
+  const run = withoutCrashes(whole);
   const epochs = eventsOf(run, 'observation').filter(({ name }) => name === 'epoch');
   const isByFault = ({ member, t }: JournalEventOf<'member.state'>): boolean =>
     faultsOf(run).some(
@@ -137,9 +138,9 @@ export function quorumStoppedBySteps(run: RecordedRun): TimeSpan[] {
       !['killed', 'paused'].includes(event.state) ||
       isByFault(event),
   );
-  const anyway = quorumStopped({ ...run, events }, ['exited', 'stopped']);
+  const anyway = quorumStopped({ ...run, events }, ['stopped']);
   let lostUntilMs = -Infinity;
-  return quorumStopped(run).filter((span) => {
+  return quorumStopped(run, []).filter((span) => {
     // Steps also repair what faults did, and the quorum does not return in between.
     const isByFaults =
       span.startMs === lostUntilMs ||
