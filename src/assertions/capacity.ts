@@ -102,18 +102,20 @@ function judgeCall(
   const isShared = tooFast !== undefined && tooFast.busyBefore >= mostOfOthers;
   const differ = most > value * (1 + mostNoise) || (value < atLeast && atLeast <= most);
   // A second search that broke off has found less than it would have.
-  const isOpen =
-    tooFast === undefined ||
-    (!hasEnded && (differ || (most < atLeast && atLeast < tooFast.perSecond)));
+  const isUntried = most < atLeast && atLeast < (missedAbove(most)?.perSecond ?? 0);
+  const isOpen = tooFast === undefined || (!hasEnded && (differ || isUntried));
   const limit =
     atLimit === undefined ? '' : `. The limit is ${bottleneckIn(run, atLimit, wasLate(atLimit))}`;
   const without = paces[0]?.without ? `, without ${paces[0].without}, which did not serve` : '';
   const told = `${count(value)} requests per second within ${duration(p99Ms)} (required: ${count(atLeast)})${without}${limit}`;
   return {
     value,
-    violations: [most < atLeast && !isLate && !isShared && !isOpen && `Only ${told}`],
+    violations: [most < atLeast && !isLate && !isShared && !isOpen && !isUntried && `Only ${told}`],
     gaps: [
       isOpen && 'The run ended before the limit was found',
+      isUntried &&
+        !isOpen &&
+        `The limit lies between ${count(most)} and ${count(atLimit?.perSecond ?? 0)} requests per second, as does the required rate (${count(atLeast)})`,
       isLate &&
         value < atLeast &&
         `drill sends no more than ${count(value)} requests per second in time on this machine`,

@@ -275,7 +275,15 @@ test('does not fail a search that broke off, although the load went on', () => {
     status: 'inconclusive',
     summary: 'The run ended before the limit was found',
   });
-  expect(judged(events.slice(0, -2)).status).toBe('violated');
+});
+
+test('does not fail a rate that lies between the two closest that were tried', () => {
+  expect(judged(both(196, 205))).toMatchObject({
+    status: 'inconclusive',
+    summary:
+      'The limit lies between 196 and 205 requests per second, as does the required rate (200)',
+  });
+  expect(judged(both(190, 199)).status).toBe('violated');
 });
 
 test('judges each call of findCapacity, not the best of all', () => {

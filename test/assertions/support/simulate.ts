@@ -11,7 +11,7 @@ interface Moment {
   readonly up: readonly string[];
   /** Those that reach a majority. */
   readonly electable: readonly string[];
-  /** Those that would if no member had crashed. */
+  /** Those that would if no member had crashed, and that a request of a client can reach. */
   readonly possible: readonly string[];
   /** Running members that reach none of them. */
   readonly isolated: readonly string[];
@@ -102,7 +102,11 @@ export function simulate(random: Random) {
         (one) => running.filter((other) => joined(one, other)).length > voters.length / 2,
       );
     const electable = electableOf(up);
-    const possible = electableOf(without(struck('kill', 'pause', 'stop')));
+    const silent = struck('clients');
+    const uncrashed = without(struck('kill', 'pause', 'stop'));
+    const possible = electableOf(uncrashed).filter((one) =>
+      uncrashed.some((asked) => !silent.includes(asked) && joined(one, asked)),
+    );
     const isolated = up.filter((one) => !electable.some((other) => linked(one, other)));
 
     // A leader steps down after an election timeout without a majority. Then the next one is elected.
@@ -126,7 +130,6 @@ export function simulate(random: Random) {
     moments.push({ t, voters, up, electable, possible, isolated, leader: led });
 
     // What members report. They forget a leader after an election timeout of silence.
-    const silent = struck('clients');
     const reports = voters.map((member) => {
       const last = views.get(member) ?? { isHeard: false, leader: null, term: 0, t };
       const known = t - last.t < 1000 ? last : { ...last, leader: null };

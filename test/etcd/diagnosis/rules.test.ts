@@ -3115,3 +3115,15 @@ test.each(['m3', 'm1'])('%s without CPU time has no slow network', (name) => {
   }));
   expect(diagnose({ ...healthy, members: starved }, ['slow-network']).findings).toEqual([]);
 });
+
+test.each([
+  [5, 4],
+  [25, 0],
+])('beside a disk that syncs in %d ms, %d of those that need 60 ms are slow', (ms, found) => {
+  const five = [...names, 'm4', 'm5'];
+  const members = five.map((name) => ({
+    ...member(name),
+    ...doing({ syncs: { count: 1000, p50Ms: name === 'm5' ? ms : 60, p99Ms: 90 } }),
+  }));
+  expect(diagnose({ ...healthy, members }, ['slow-disk']).findings).toHaveLength(found);
+});

@@ -124,10 +124,16 @@ function alwaysSlow(state: ClusterState, watched: readonly Watched[]): Judgement
       ],
     };
   // If the leader is that slow, the others have little to write.
-  const slow = outliers(synced, ({ activity }) => activity.syncs.p50Ms, {
-    atLeast: 20,
-    times: 3,
-  }).filter(isWriting);
+  const syncMs = ({ activity }: Watched): number => activity.syncs.p50Ms;
+  const slower = (than: readonly Watched[]) => outliers(than, syncMs, { atLeast: 20, times: 3 });
+  const [fastest] = voting.toSorted((one, other) => syncMs(one) - syncMs(other));
+  const slow = [
+    ...slower(synced),
+    // Most of the others may be just as slow.
+    ...(fastest && slower(synced).length === 0
+      ? voting.flatMap((each) => slower([each, fastest]))
+      : []),
+  ].filter(isWriting);
   const stalling = outliers(writing, longestMs, { atLeast: stallsMs, times: 3 }).filter(
     ({ name }) => slow.every((each) => each.name !== name),
   );
