@@ -143,7 +143,7 @@ function firstNotice(
     (event): event is Notice => event.t >= sinceMs && event.t < untilMs && tells(event, member),
   );
   if (notice === undefined) return undefined;
-  const started = eventsOf(run, 'member.state').findLast(
+  const started = eventsOf(run, 'member.state').find(
     (event) =>
       event.member === member &&
       event.state === 'starting' &&

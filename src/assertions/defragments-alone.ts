@@ -5,6 +5,8 @@ import type { Measurement } from '../record/verdict.ts';
 import { amount } from '../report/format.ts';
 import { defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
 import { votersAt } from '../facts/cluster.ts';
+import { faultsOf } from '../facts/faults.ts';
+import { cutWindows } from './evidence/cut-windows.ts';
 import { type Defragmentation, defragmentations } from './evidence/defragmentations.ts';
 import { isServed } from '../facts/is-served.ts';
 
@@ -13,7 +15,8 @@ const options = z.strictObject({ others: durationOption });
 /**
  * While one member is defragmented, requests to the other members take at most `others`, and each of these members
  * serves 99 in 100. How long clients of the member itself wait is only measured: etcd does not answer there.
- * Inconclusive if another member got no requests meanwhile, could not be reached, or was mostly being defragmented, too.
+ * Inconclusive if another member got no requests meanwhile, could not be reached, or was mostly being defragmented, too,
+ * and if a cut or a stopped member may explain a slow answer.
  */
 export const defragmentsAlone = defineCheck(
   'defragments-alone',
@@ -76,10 +79,17 @@ function judge(run: RecordedRun, { others: boundMs }: z.output<typeof options>):
   const measurements = looked.flatMap(costs);
   if (members.length + unknown.length === 0)
     return { skipped: 'The cluster has only one member', measurements };
-  const slow = members.filter(({ tookMs = 0 }) => tookMs > boundMs);
-  const refusing = members.filter(
-    ({ tookMs = 0, refused = 0, requests = 0 }) => tookMs <= boundMs && refused > requests / 100,
-  );
+  const troubled = members
+    .filter(
+      ({ tookMs = 0, refused = 0, requests = 0 }) => tookMs > boundMs || refused > requests / 100,
+    )
+    .map((each) => {
+      const { done, tookMs = 0 } = each;
+      return { ...each, cause: disturbance(run, done.startedMs - tookMs, done.endedMs + tookMs) };
+    });
+  const blamed = troubled.filter(({ cause }) => cause === undefined);
+  const slow = blamed.filter(({ tookMs = 0 }) => tookMs > boundMs);
+  const refusing = blamed.filter((each) => !slow.includes(each));
   const unasked = members.filter(
     ({ requests = 0, unsent }) => requests === 0 || unsent > requests / 100,
   );
@@ -106,6 +116,11 @@ function judge(run: RecordedRun, { others: boundMs }: z.output<typeof options>):
     ],
     gaps: [
       ...unknown,
+      ...troubled.map(
+        ({ done, member, cause }) =>
+          cause !== undefined &&
+          `${member} served badly while ${done.member} was defragmented, but "${cause}" may explain that`,
+      ),
       ...busy.map(({ done, member }) => `${member} was defragmented together with ${done.member}`),
       ...unasked.map(
         ({ done, member, requests, unsent }) =>
@@ -117,6 +132,13 @@ function judge(run: RecordedRun, { others: boundMs }: z.output<typeof options>):
     held: `Other members answered within ${formatDuration(worstMs)} (limit ${formatDuration(boundMs)})`,
   };
 }
+
+/** A fault or step that cut off or stopped members in this time. */
+const disturbance = (run: RecordedRun, fromMs: number, toMs: number): string | undefined =>
+  [
+    ...cutWindows(run, { withStops: true }),
+    ...faultsOf(run).filter(({ flaps, lossy, cause }) => flaps ?? lossy ?? cause === 'disk-stall'),
+  ].find(({ injectingMs, revertedMs }) => injectingMs <= toMs && fromMs <= revertedMs)?.title;
 
 const coversMost = (one: Defragmentation, other: Defragmentation): boolean =>
   Math.min(one.endedMs, other.endedMs) - Math.max(one.startedMs, other.startedMs) >

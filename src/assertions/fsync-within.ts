@@ -66,26 +66,22 @@ function judgeFault(
   const none = slowest === undefined || slowest.p99Ms === Infinity;
   const isUnknown = !none && slowest.overMs < boundMs && boundMs < slowest.atMostMs;
   const away = of === 'quorum' ? awayDuring(run, window) : [];
-  const needed = slowestOf(
-    times.map(({ member, during }) => ({
-      member,
-      ...always(Infinity),
-      ...(!away.includes(member) && during),
-    })),
-  );
-  const isPartial =
-    !none &&
-    slowest.atMostMs <= boundMs &&
-    needed !== undefined &&
-    needed.p99Ms < Infinity &&
-    needed.atMostMs > boundMs;
+  // They may have been away at once, or in turn.
+  const partial = [away, ...away.map((member) => [member])].flatMap((gone) => {
+    const needed = slowestOf(
+      times.map(({ member, during }) => ({
+        member,
+        ...always(Infinity),
+        ...(!gone.includes(member) && during),
+      })),
+    );
+    return needed && needed.p99Ms < Infinity && needed.atMostMs > boundMs
+      ? `Without ${listed(gone)} for a part of "${title}", the quorum needed the slow disk of ${needed.member}`
+      : [];
+  });
   const gaps = [
     ...window.doubts,
-    ...(isPartial
-      ? [
-          `Without ${listed(away)} for a part of "${title}", the quorum needed the slow disk of ${needed.member}`,
-        ]
-      : []),
+    ...(!none && slowest.atMostMs <= boundMs ? partial.slice(0, 1) : []),
     ...(none ? [`Too few members reported WAL syncs during "${title}"`] : []),
     ...(isUnknown ? [whyUnknown(slowest, title, boundMs)] : []),
   ];

@@ -56,6 +56,8 @@ export async function injectFault(fault: GivenFault, context: FaultContext): Pro
     throw new DrillError(
       `The fault \`${fault.name}\` got no member to act on. Start a larger cluster with \`--members\`.`,
     );
+  if (fault.targets.every(({ state }) => state === 'removed'))
+    throw new DrillError(`"${fault.title}" names a member that was removed. Choose another one.`);
   const id = context.nextId();
   return fault.undo === 'irreversible'
     ? injectDamage(id, fault, context)

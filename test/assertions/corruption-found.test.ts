@@ -254,3 +254,15 @@ test('takes no exit after the member was restored alone for a detection', () => 
   const events = [memberState('m2', 'killed', 500), ...damage(), restored, exited('m2', 3000)];
   expect(judge(runOf({ events })).summary).toMatch(/^m2 did not run after/);
 });
+
+test('a further restart does not shorten the time to detect', () => {
+  const events = [
+    memberState('m2', 'killed', 500),
+    ...damage(),
+    memberState('m2', 'starting', 2000),
+    memberState('m2', 'killed', 30_000),
+    memberState('m2', 'starting', 31_000),
+    exited('m2', 32_000),
+  ];
+  expect(judge(runOf({ events })).summary).toMatch(/^Detected after 30 s/);
+});

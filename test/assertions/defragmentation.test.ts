@@ -2,7 +2,15 @@ import { describe, expect, test } from 'vitest';
 import { defragmentsAlone } from '../../src/assertions/defragments-alone.ts';
 import { spaceReclaimed } from '../../src/assertions/space-reclaimed.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
-import { membership, notOk, put, runOf, three } from '../fixtures/run-builder.ts';
+import {
+  faultEvents,
+  isolate,
+  membership,
+  notOk,
+  put,
+  runOf,
+  three,
+} from '../fixtures/run-builder.ts';
 
 const mebibyte = 1024 ** 2;
 
@@ -194,4 +202,17 @@ test('defragments-alone cannot tell if clients lose their connection to another 
     status: 'inconclusive',
     summary: 'm3 could not be reached by 1 request while m1 was defragmented',
   });
+});
+
+test.each([
+  [900, 'inconclusive'],
+  [10_000, 'violated'],
+])('defragments-alone with a timeout, and a cut from %d ms on, is %s', (injectedMs, status) => {
+  const operations = [
+    ...three.map((member) => put('k', 2, { at: 1001, member })),
+    notOk('unknown', { kind: 'put', key: 'k', value: 'v' }, { at: 1100, member: 'm3' }),
+  ];
+  const cut = faultEvents({ cut: isolate(['m3']), injectedMs });
+  const run = runOf({ events: [defragmented('m1', 1000), ...cut], operations });
+  expect(defragmentsAlone({ others: '2s' }).judge(run).status).toBe(status);
 });

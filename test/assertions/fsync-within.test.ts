@@ -178,3 +178,9 @@ test('the syncs of a member that was stopped meanwhile do not vouch for the quor
   });
   expect(judge('quorum', [...events(['m1'], []), stopped]).status).toBe('held');
 });
+
+test('nor do those of members that were stopped in turn', () => {
+  const stops = [memberState('m2', 'stopped', 19_000), memberState('m3', 'stopped', 19_500)];
+  expect(judge('quorum', [...events(['m1'], ['m1']), ...stops]).status).toBe('inconclusive');
+  expect(judge('quorum', [...events(['m1'], []), ...stops]).status).toBe('held');
+});

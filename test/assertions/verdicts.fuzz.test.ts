@@ -154,6 +154,12 @@ function writesInTime(truth: Simulation): Allowed {
   );
   const times = pausesOf(truth, 5000)
     .filter(({ toMs }) => toMs > sinceMs)
+    // A pause that ends before the first fault counts from the stop that may have caused it.
+    .map((pause) =>
+      first && pause.toMs < first.injectingMs
+        ? { ...pause, fromMs: Math.max(pause.fromMs, sinceMs) }
+        : pause,
+    )
     .flatMap(({ fromMs, toMs, limitMs }) => {
       const within = excused.filter(({ t }) => t + tickMs > fromMs && t < toMs);
       // The parts in which a write was possible.

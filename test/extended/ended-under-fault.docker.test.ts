@@ -57,3 +57,19 @@ test('a second limit of open files is refused, and the first is reverted', async
   expect(said).toContain('already has a limit of open files');
   expect(exitCode, said).toBe(3);
 });
+
+test('a member is cut off from one that is stopped, too', async () => {
+  const { exitCode, said } = await ran(
+    `await m.stop(); const [other] = cluster.except(await cluster.leader(), m);
+    { await using _ = await cluster.inject(drill.partition([other], cluster.except(other))); await m.start(); await load.run('3s'); }`,
+  );
+  expect(exitCode, said).toBe(0);
+});
+
+test('a fault on a removed member is refused', async () => {
+  const { exitCode, said } = await ran(
+    `await cluster.remove(m); await cluster.inject(drill.kill([m]));`,
+  );
+  expect(said).toContain('names a member that was removed');
+  expect(exitCode, said).toBe(3);
+});

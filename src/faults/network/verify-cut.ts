@@ -25,7 +25,12 @@ const verifiedWithinMs = 5000;
  */
 export async function verifyCut(cut: Cut, reachableBefore: readonly Link[]): Promise<string[]> {
   const port = portOf[cut.scope];
-  const unreachable = links(cut).find((link) => !reachableBefore.includes(link));
+  // A member that is down refuses connections. Silence and the counters show the cut all the same.
+  const unreachable = links(cut).find(
+    (link) =>
+      !reachableBefore.includes(link) &&
+      !['killed', 'stopped', 'exited'].includes(link.to.state ?? ''),
+  );
   if (unreachable) {
     const { from, to } = unreachable;
     throw new FaultNotVerified(
@@ -35,7 +40,7 @@ export async function verifyCut(cut: Cut, reachableBefore: readonly Link[]): Pro
   await verifyUnreachable(cut);
   const traffic = await retryWithin(verifiedWithinMs, () => readTrafficOfAll(cut));
   const describe = (link: Link, packets: string): string =>
-    `${link.from.name} → ${link.to.name}: ${traffic.get(link)?.packets} ${packets}, connection to ${link.to.name}:${port} fails (before: succeeded)`;
+    `${link.from.name} → ${link.to.name}: ${traffic.get(link)?.packets} ${packets}, connection to ${link.to.name}:${port} fails (before: ${reachableBefore.includes(link) ? 'succeeded' : 'etcd was down'})`;
   return [
     ...cut.severed.map((link) => describe(link, `packets dropped at ${link.to.name}`)),
     ...cut.open.map((link) =>
