@@ -38,6 +38,8 @@ export async function verifyCut(cut: Cut, reachableBefore: readonly Link[]): Pro
     );
   }
   await verifyUnreachable(cut);
+  // Packets may be late, but a rule that is missing or overridden stays so.
+  await verifyRules(cut);
   const traffic = await retryWithin(verifiedWithinMs, () => readTrafficOfAll(cut));
   const describe = (link: Link, packets: string): string =>
     `${link.from.name} → ${link.to.name}: ${traffic.get(link)?.packets} ${packets}, connection to ${link.to.name}:${port} fails (before: ${reachableBefore.includes(link) ? 'succeeded' : 'etcd was down'})`;

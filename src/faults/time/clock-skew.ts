@@ -102,7 +102,7 @@ async function prepare(id: string, member: Member, offsetS: number): Promise<Pre
       if (state.endsWith('is gone')) return [`the etcd process of ${name} has ended`];
       if (state !== 'plain') throw new Error(`the clock of ${name} is still skewed: ${state}`);
       const nowS = await readOffset(member).catch((error: unknown) => {
-        throw new StateNotRestored(`${name} does not tell its time: ${messageOf(error)}`);
+        throw new StateNotRestored(messageOf(error));
       });
       const byS = nowS - beforeS;
       if (Math.abs(byS) > toleranceS)
@@ -120,7 +120,9 @@ const mostAttempts = 5;
 async function readOffset({ name, client }: Member): Promise<number> {
   for (let attempt = 1; ; attempt += 1) {
     const askedMs = Date.now();
-    const { headers } = await getHttp(client.target, '/version', 3000);
+    const { headers } = await getHttp(client.target, '/version', 3000).catch((error: unknown) => {
+      throw new FaultNotVerified(`${name} does not tell its time: ${messageOf(error)}`);
+    });
     const nowMs = Date.now();
     const date = Date.parse(headers.date ?? '');
     if (Number.isNaN(date)) throw new FaultNotVerified(`${name} sends no date in HTTP responses`);
