@@ -54,7 +54,11 @@ export function startObserver(
     [...ids].find(([, known]) => known === id)?.[0] ?? null;
 
   const look = async (member: Member): Promise<void> => {
-    const view = await askStatus(member, ids, nameOfId);
+    // A kill is recorded before its signal arrives, so only a missing answer shows that the member is dead.
+    const mayAnswer =
+      member.state === 'running' ||
+      (member.state === 'killed' && views.get(member.name)?.reachable);
+    const view = mayAnswer ? await askStatus(member, ids, nameOfId) : unknown;
     const before = views.get(member.name) ?? unknown;
     // An unreachable member keeps its last term.
     const next = view.reachable ? view : { ...before, reachable: false, leader: null };
@@ -99,7 +103,6 @@ async function askStatus(
   ids: Map<string, string>,
   nameOfId: (id: string | undefined) => string | null,
 ): Promise<MemberView> {
-  if (member.state !== 'running') return unknown;
   try {
     const status = await member.admin.status(answerWithinMs);
     ids.set(member.name, status.memberId);

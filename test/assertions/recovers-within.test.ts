@@ -805,7 +805,7 @@ describe('two faults take the quorum together, and only the first one ends', () 
   test('passes if writes resume then', () => {
     expect(judged(35_000)).toMatchObject({
       status: 'held',
-      summary: 'Writes resumed 1 s after the quorum returned (limit 5 s) (slowest of 2 faults)',
+      summary: 'Writes resumed 955 ms after the quorum returned (limit 5 s) (slowest of 2 faults)',
     });
   });
 
@@ -1243,4 +1243,28 @@ test.each([
   const stuck = notOk('unknown', aPut, { at: 10_050, tookMs: 10_000, member: 'm3' });
   const operations = [...steady('m3', 4000, 10_000), stuck, ...steady('m3', 21_000, 30_000)];
   expect(judge(runOf({ events, operations })).status).toBe(status);
+});
+
+describe('no write from 10 s to 21 s, while m1 is hindered until 20 s,', () => {
+  const pauses = [{ startMs: 20_000, endMs: 30_000 }];
+  const faults = {
+    'a flapping cut': flappingEvents(isolate(['m1']), pauses),
+    'a stalled disk': faultEvents({ name: 'disk-stall' }),
+  };
+  const stuck = notOk('unknown', aPut, { at: 10_050, tookMs: 10_000, member: 'm3' });
+  const operations = [...steady('m3', 4000, 10_000), stuck, ...steady('m3', 21_000, 35_000)];
+  const judged = (...events: JournalEvent[]) =>
+    judge(runOf({ events: [...load({ endMs: 35_000 }), ...events], operations })).status;
+
+  test.each(Object.entries(faults))('is explained by %s only beside a stop', (_, fault) => {
+    expect(judged(...fault, memberState('m2', 'killed', 6000))).toBe('held');
+    expect(judged(...fault)).toBe('violated');
+  });
+
+  test('fails if the disks of a majority are stalled', () => {
+    const both = faults['a stalled disk'].map((event) =>
+      event.type === 'fault.injecting' ? { ...event, targets: ['m1', 'm2'] } : event,
+    );
+    expect(judged(...both)).toBe('violated');
+  });
 });

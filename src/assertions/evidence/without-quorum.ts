@@ -4,24 +4,26 @@ import type { JournalEventOf } from '../../record/journal/events.ts';
 import { eventsOf, memoized, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import { effectAt, votersAt } from '../../facts/cluster.ts';
 import { wasCaused } from './caused-exits.ts';
-import { cutWindows } from './cut-windows.ts';
 import { quorumSpans } from '../../facts/quorum-spans.ts';
 
 /**
- * The times in which faults, and steps that stopped members, left no member a majority. Exits that a fault forced count
- * only beside a cut: without one, whether the cluster stays up is what a run tests.
+ * The times in which faults, with or without steps that stopped members, left no member a majority. Forced exits and
+ * stalled disks count only beside something else: whether the cluster stays up under them alone is what a run tests.
  */
 export const quorumCut = memoized((run: RecordedRun): readonly TimeSpan[] =>
-  [
-    ...cutWindows(stoppedAtOnce(withoutCrashes(run))),
-    // Members that a fault takes down are part of its cut.
-    ...momentsOf(withoutStates(run, ['exited', 'killed', 'paused'])).filter(
-      ({ isOfPeers }) => isOfPeers,
-    ),
-  ]
-    .filter(({ effect }) => effect.leadership.kind === 'impossible')
-    .map(spanOf),
+  joined(
+    momentsOf(withoutCrashes(run))
+      .filter(({ effect, isCut }) => isCut && effect.leadership.kind === 'impossible')
+      .map(spanOf),
+  ),
 );
+
+function joined(spans: readonly TimeSpan[]): TimeSpan[] {
+  const all: TimeSpan[] = [];
+  for (const { startMs, endMs } of spans)
+    all.push({ startMs: all.at(-1)?.endMs === startMs ? all.pop()!.startMs : startMs, endMs });
+  return all;
+}
 
 /** The times in which faults cut clients off from every member that could have accepted a write. */
 export const outOfReach = memoized((run: RecordedRun): TimeSpan[] => {
@@ -74,8 +76,10 @@ const spanOf = ({ injectingMs, endsMs }: Pick<Fault, 'injectingMs' | 'endsMs'>):
  * the others may suffice.
  */
 function momentsOf(run: RecordedRun) {
-  const faults = faultsOf(run).flatMap(({ flaps, cut = flaps, spells }) =>
-    cut ? spells.map((spell) => ({ ...spell, cut })) : [],
+  const faults = faultsOf(run).flatMap(({ flaps, cut = flaps, cause, targets, spells }) =>
+    cut || cause === 'disk-stall'
+      ? spells.map((spell) => ({ ...spell, cut, stalled: cut ? [] : targets }))
+      : [],
   );
   const changes = [...eventsOf(run, 'member.state'), ...eventsOf(run, 'membership')];
   const times = new Set([
@@ -85,22 +89,27 @@ function momentsOf(run: RecordedRun) {
   const sorted = [...times].toSorted((one, other) => one - other);
   return sorted.slice(1).flatMap((endsMs, index) => {
     const injectingMs = sorted[index] ?? 0;
-    const cuts = faults.flatMap((fault) =>
-      fault.injectingMs <= injectingMs && endsMs <= fault.endsMs ? fault.cut : [],
+    const active = faults.filter(
+      (fault) => fault.injectingMs <= injectingMs && endsMs <= fault.endsMs,
     );
+    if (active.length === 0) return [];
+    const cuts = active.flatMap(({ cut }) => cut ?? []);
     const ofPeers = cuts.filter(({ scope }) => scope !== 'client');
-    const first = ofPeers[0] ?? cuts[0];
-    if (first === undefined) return [];
-    const effect = effectAt(run, (injectingMs + endsMs) / 2, {
-      ...first,
+    const stalled = active.flatMap((fault) => fault.stalled);
+    const t = (injectingMs + endsMs) / 2;
+    const effect = effectAt(run, t, {
+      leader: null,
+      term: 0,
       scope: 'peer',
       links: ofPeers.flatMap(({ links }) => links),
-      down: ofPeers.flatMap(({ down = [] }) => down),
+      down: [...stalled, ...ofPeers.flatMap(({ down = [] }) => down)],
     });
+    const unstalled = votersAt(run, t).filter((voter) => !stalled.includes(voter));
+    const isCut = ofPeers.length > 0 || (stalled.length > 0 && unstalled.length >= effect.quorum);
     const unreached = cuts.flatMap(({ scope, links }) =>
       scope === 'client' ? links.map(([, member]) => member) : [],
     );
-    return { injectingMs, endsMs, effect, unreached, isOfPeers: ofPeers.length > 0 };
+    return { injectingMs, endsMs, effect, unreached, isCut };
   });
 }
 
@@ -150,16 +159,6 @@ export function quorumStoppedBySteps(whole: RecordedRun): TimeSpan[] {
     return !isByFaults;
   });
 }
-
-/** The run as if no member that is asked to end had gone on for a while: from then on an outage is excused. */
-const stoppedAtOnce = (run: RecordedRun): RecordedRun => ({
-  ...run,
-  events: run.events.map((event) =>
-    event.type === 'member.state' && event.state === 'stopped'
-      ? { ...event, state: 'killed' }
-      : event,
-  ),
-});
 
 /** The run as if etcd had only exited where a fault left it no choice. */
 export const withoutCrashes = (run: RecordedRun): RecordedRun => ({
