@@ -6,7 +6,8 @@ import { amount } from '../report/format.ts';
 import { defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
 import { votersAt } from '../facts/cluster.ts';
 import { faultsOf } from '../facts/faults.ts';
-import { cutWindows } from './evidence/cut-windows.ts';
+import { otherStops } from './evidence/other-stops.ts';
+import { withoutCrashes } from './evidence/without-quorum.ts';
 import { type Defragmentation, defragmentations } from './evidence/defragmentations.ts';
 import { isServed } from '../facts/is-served.ts';
 
@@ -136,8 +137,10 @@ function judge(run: RecordedRun, { others: boundMs }: z.output<typeof options>):
 /** A fault or step that cut off or stopped members in this time. */
 const disturbance = (run: RecordedRun, fromMs: number, toMs: number): string | undefined =>
   [
-    ...cutWindows(run, { withStops: true }),
-    ...faultsOf(run).filter(({ flaps, lossy, cause }) => flaps ?? lossy ?? cause === 'disk-stall'),
+    ...faultsOf(run).filter(
+      ({ cut, flaps, lossy, cause }) => cut ?? flaps ?? lossy ?? cause === 'disk-stall',
+    ),
+    ...otherStops(withoutCrashes(run), []),
   ].find(({ injectingMs, revertedMs }) => injectingMs <= toMs && fromMs <= revertedMs)?.title;
 
 const coversMost = (one: Defragmentation, other: Defragmentation): boolean =>

@@ -177,8 +177,12 @@ function judgeFault(
   const planned = withoutCrashes(run);
   const effect =
     window.cut === undefined ? undefined : effectAt(planned, window.injectingMs, window.cut);
+  const lost = [...quorumCut(run), ...quorumStoppedBySteps(run)];
+  const staysLost = lost.some(
+    ({ startMs, endMs }) => startMs <= window.endsMs && endMs > window.endsMs + notableMs,
+  );
   const afterRevert =
-    effect?.leadership.kind === 'impossible' ||
+    (effect?.leadership.kind === 'impossible' && !staysLost) ||
     outOfReach(run).some(({ endMs }) => endMs === window.endsMs);
   const gaps = [...window.doubts, ...missing(window, recovery.cluster)];
   const measurements = endpointTimes(window, recovery, effect);
@@ -189,9 +193,7 @@ function judgeFault(
     const took = formatDuration(lengthOf(span));
     const limit = `(limit ${formatDuration(boundMs)})`;
     if (!afterRevert || span.startMs < window.endsMs)
-      return [...quorumCut(run), ...quorumStoppedBySteps(run)].some(
-        ({ endMs }) => endMs === span.startMs,
-      )
+      return lost.some(({ endMs }) => endMs === span.startMs)
         ? `Writes resumed ${took} after the quorum returned ${limit}`
         : `Writes resumed after ${took} ${limit}`;
     return span.startMs >= (cluster.firstAfterRevertMs ?? Infinity)

@@ -6,6 +6,7 @@ import {
   faultEvents,
   isolate,
   membership,
+  memberState,
   notOk,
   put,
   runOf,
@@ -205,14 +206,14 @@ test('defragments-alone cannot tell if clients lose their connection to another 
 });
 
 test.each([
-  [900, 'inconclusive'],
-  [10_000, 'violated'],
-])('defragments-alone with a timeout, and a cut from %d ms on, is %s', (injectedMs, status) => {
+  ['a cut', 'inconclusive', faultEvents({ cut: isolate(['m3']), injectedMs: 900 })],
+  ['a stop', 'inconclusive', [memberState('m3', 'stopped', 1050)]],
+  ['a later cut', 'violated', faultEvents({ cut: isolate(['m3']) })],
+])('defragments-alone with a timeout and %s is %s', (_, status, other) => {
   const operations = [
     ...three.map((member) => put('k', 2, { at: 1001, member })),
     notOk('unknown', { kind: 'put', key: 'k', value: 'v' }, { at: 1100, member: 'm3' }),
   ];
-  const cut = faultEvents({ cut: isolate(['m3']), injectedMs });
-  const run = runOf({ events: [defragmented('m1', 1000), ...cut], operations });
+  const run = runOf({ events: [defragmented('m1', 1000), ...other], operations });
   expect(defragmentsAlone({ others: '2s' }).judge(run).status).toBe(status);
 });

@@ -1752,3 +1752,15 @@ test('a leader that is frozen and then killed, as by a power loss, is down once'
   ];
   expect(judge(runOf({ events })).summary).toBe('New leader in 1.15 s (limit 4.2 s): m2, term 3');
 });
+
+test('a leader that is stopped and then killed must be replaced in time', () => {
+  const events = [
+    ...before,
+    memberState('m1', 'stopped', 10_000),
+    memberState('m1', 'killed', 10_500),
+    elected('m2', 3, 16_000),
+    leaderSeen('m2', 3, 16_050),
+    stillRunning(25_000),
+  ];
+  expect(judge(runOf({ events })).status).toBe('violated');
+});

@@ -1268,3 +1268,38 @@ describe('no write from 10 s to 21 s, while m1 is hindered until 20 s,', () => {
     expect(judged(...both)).toBe('violated');
   });
 });
+
+describe('no write from 10 s to 29 s is explained if', () => {
+  const stuck = notOk('unknown', aPut, { at: 10_050, tookMs: 18_000, member: 'm3' });
+  const operations = [...steady('m3', 4000, 10_000), stuck, ...steady('m3', 29_000, 40_000)];
+  const pair = ['m1', 'm2'];
+  const judged = (fault: JournalEvent[], ...states: JournalEvent[]) => {
+    const events = [
+      ...load({ endMs: 40_000 }),
+      ...fault.map((event) =>
+        event.type === 'fault.injecting' ? { ...event, targets: pair } : event,
+      ),
+      ...states,
+      ...pair.map((member) => memberState(member, 'running', 28_000)),
+    ];
+    return judge(runOf({ events, operations }));
+  };
+
+  test('a step killed a paused majority, and started it late', () => {
+    const pause = faultEvents({ name: 'pause', cut: membersDown(pair) });
+    const paused = pair.map((member) => memberState(member, 'paused', 9990));
+    const killed = pair.map((member) => memberState(member, 'killed', 15_000));
+    expect(judged(pause, ...paused, ...killed)).toMatchObject({
+      status: 'held',
+      summary: 'Writes resumed 1 s after the quorum returned (limit 5 s)',
+    });
+    expect(judged(pause, ...paused).status).toBe('violated');
+  });
+
+  test('a member was stopped before the others had to exit', () => {
+    const full = faultEvents({ name: 'disk-full', healingMs: 27_900 });
+    const exits = [memberState('m1', 'exited', 10_100), memberState('m2', 'exited', 10_200)];
+    expect(judged(full, memberState('m3', 'stopped', 6000), ...exits).status).toBe('held');
+    expect(judged(full, ...exits).status).toBe('violated');
+  });
+});

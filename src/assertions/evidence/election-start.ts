@@ -2,7 +2,8 @@ import { electionsOf } from '../../facts/elections.ts';
 import { acknowledgedWrite } from '../../record/history/operation.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import { votersAt } from '../../facts/cluster.ts';
-import { type CutWindow, isDown } from './cut-windows.ts';
+import type { CutWindow } from './cut-windows.ts';
+import { isDown } from './other-stops.ts';
 import { rejoinsWithinMs } from './phase-leader.ts';
 
 /**

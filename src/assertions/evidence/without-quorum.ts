@@ -4,6 +4,7 @@ import type { JournalEventOf } from '../../record/journal/events.ts';
 import { eventsOf, memoized, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import { effectAt, votersAt } from '../../facts/cluster.ts';
 import { wasCaused } from './caused-exits.ts';
+import { stopsOf } from '../../facts/stops.ts';
 import { quorumSpans } from '../../facts/quorum-spans.ts';
 
 /**
@@ -132,11 +133,17 @@ export function quorumStopped(
 export function quorumStoppedBySteps(whole: RecordedRun): TimeSpan[] {
   const run = withoutCrashes(whole);
   const epochs = eventsOf(run, 'observation').filter(({ name }) => name === 'epoch');
+  // The revert of a pause does not start a member that a step has killed meanwhile.
+  const wasKilled = (name: string, fromMs: number, toMs: number): boolean =>
+    stopsOf(run).some(
+      ({ member, state, t }) => member === name && state === 'killed' && fromMs <= t && t <= toMs,
+    );
   const isByFault = ({ member, t }: JournalEventOf<'member.state'>): boolean =>
     faultsOf(run).some(
       ({ name, cut, targets, injectingMs, injectedMs, overMs }) =>
         // The scenario decides when the power returns, unless it builds a new cluster instead.
         (name !== 'power-loss' || epochs.some((epoch) => epoch.t > t)) &&
+        (name !== 'pause' || !wasKilled(member, injectingMs, overMs)) &&
         targets.includes(member) &&
         injectingMs <= t &&
         t <= (cut?.down || name === 'crash-loop' ? overMs : injectedMs),
@@ -149,12 +156,11 @@ export function quorumStoppedBySteps(whole: RecordedRun): TimeSpan[] {
   );
   const anyway = quorumStopped({ ...run, events }, ['stopped']);
   let lostUntilMs = -Infinity;
-  return quorumStopped(run, []).filter((span) => {
+  return joined(quorumStopped(run, [])).filter((span) => {
     // Steps also repair what faults did, and the quorum does not return in between.
     const isByFaults =
-      span.startMs === lostUntilMs ||
       epochs.some(({ data, t }) => Number(data['startedMs']) <= lostUntilMs && span.startMs < t) ||
-      anyway.some(({ startMs, endMs }) => startMs < span.endMs && span.startMs < endMs);
+      anyway.some(({ startMs, endMs }) => startMs <= span.startMs && span.startMs < endMs);
     if (isByFaults) lostUntilMs = span.endMs;
     return !isByFaults;
   });
