@@ -948,7 +948,8 @@ describe('two faults overlap', () => {
   test('passes if a leader returns as soon as one is possible', () => {
     expect(judged(elected('m3', 4, 23_400), leaderSeen('m3', 4, 23_500))).toMatchObject({
       status: 'held',
-      summary: 'New leader in 1.3 s (limit 4.2 s): m3, term 4 (slowest of 3 phases)',
+      summary:
+        'New leader 1.3 s after quorum returned (limit 4.2 s): m3, term 4 (slowest of 3 phases)',
     });
   });
 

@@ -29,6 +29,8 @@ export interface CutWindow extends Pick<
   readonly continues?: boolean;
   /** The leader that has lacked a quorum since an earlier phase. */
   readonly due?: { readonly leader: string; readonly sinceMs: number } | undefined;
+  /** No member had a quorum in the phase before. */
+  readonly followsLoss?: boolean;
   /** When the next phase ends. */
   readonly nextEndsMs?: number | undefined;
   /** The scenario itself took the members down, and no cut met that time. */
@@ -142,6 +144,7 @@ function cutPhases(
       doubts: faults.flatMap(({ doubts }) => doubts),
       continues: index < changes.length - 2,
       due: stillDue(run, change.doneMs, cut, last),
+      followsLoss: last?.effect.leadership.kind === 'impossible',
       nextEndsMs: changes[index + 2]?.fromMs,
     });
   }

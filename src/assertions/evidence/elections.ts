@@ -122,7 +122,7 @@ function judgeMove(
   const time = timeOf(elected, boundMs, {
     fromMs: (from === null ? cut.due?.sinceMs : cut.ledMs) ?? cut.injectedMs,
     byMs: cut.injectedMs,
-    say: (took) => `New leader in ${took}`,
+    say: cut.followsLoss && from === null ? afterQuorum : (took) => `New leader in ${took}`,
     doubt: cut.due
       ? 'the faults changed meanwhile'
       : `it is unknown when "${cut.title}" took effect`,
@@ -137,6 +137,8 @@ function judgeMove(
     ...seenAfter(time.sinceMs, seen),
   };
 }
+
+const afterQuorum = (took: string): string => `New leader ${took} after quorum returned`;
 
 interface ElectionStart {
   /** The election began between these times. */
@@ -205,7 +207,7 @@ function judgeImpossible(run: RecordedRun, cut: CutWindow, boundMs: number): Ele
   }
   const time = timeOf(elected, limitMs, {
     ...quorumBack(run, cut),
-    say: (took) => `New leader ${took} after quorum returned`,
+    say: afterQuorum,
     doubt: 'it is unknown how long the members took to start',
   });
   const gaps = seen === undefined ? [neverReported(elected)] : [];
