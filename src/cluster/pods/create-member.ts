@@ -72,6 +72,7 @@ export async function createMember(
   let exitRecorded: Promise<void> = Promise.resolve();
 
   const become = (next: MemberState, detail?: string, t = nowMs()): void => {
+    if (state === 'removed') return; // a start may have been under way
     state = next;
     write({
       type: 'member.state',
