@@ -1765,3 +1765,17 @@ test('a leader that is stopped and then killed must be replaced in time', () => 
   ];
   expect(judge(runOf({ events })).status).toBe('violated');
 });
+
+test('an election after a natural revert beside another fault counts from that revert', () => {
+  const events = [
+    ...before,
+    ...faultEvents({ id: 'f0', cut: membersDown(['m2']), injectedMs: 5000, healingMs: 40_000 }),
+    ...faultEvents({ cut: isolate(['m1']), heal: 'natural' }),
+    leaderSeen(null, 2, 12_000),
+    elected('m3', 3, 26_100),
+    leaderSeen('m3', 3, 26_200),
+  ];
+  expect(judge(runOf({ events })).summary).toMatch(
+    /^New leader 6 s after quorum returned \(limit 14.3 s\)/,
+  );
+});

@@ -1293,7 +1293,26 @@ describe('no write from 10 s to 29 s is explained if', () => {
       status: 'held',
       summary: 'Writes resumed 1 s after the quorum returned (limit 5 s)',
     });
+    const stopped = pair.map((member) => memberState(member, 'stopped', 15_000));
+    expect(judged(pause, ...paused, ...stopped).status).toBe('held');
     expect(judged(pause, ...paused).status).toBe('violated');
+  });
+
+  test('a member was stopped, but not if a new cluster repairs the loss of the others', () => {
+    const states = [
+      memberState('m3', 'stopped', 6000),
+      memberState('m1', 'killed', 9960),
+      memberState('m2', 'killed', 9970),
+    ];
+    const epoch = {
+      type: 'observation',
+      t: 28_500,
+      name: 'epoch',
+      data: { startedMs: 28_000 },
+    } as const;
+    const loss = faultEvents({ name: 'data-loss' });
+    expect(judged(loss, ...states).status).toBe('held');
+    expect(judged(loss, ...states, epoch).status).toBe('violated');
   });
 
   test('a member was stopped before the others had to exit', () => {

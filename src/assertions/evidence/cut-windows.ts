@@ -29,6 +29,8 @@ export interface CutWindow extends Pick<
   readonly continues?: boolean;
   /** The leader that has lacked a quorum since an earlier phase. */
   readonly due?: { readonly leader: string; readonly sinceMs: number } | undefined;
+  /** The last part of the time until `revertedMs`, in which only TCP's backoff was left. */
+  readonly backoffMs?: number;
   /** No member had a quorum in the phase before. */
   readonly followsLoss?: boolean;
   /** When the next phase ends. */
@@ -141,6 +143,7 @@ function cutPhases(
       endsMs: next.fromMs,
       revertedMs: next.doneMs,
       naturalRevert: false, // part of the change
+      backoffMs: backoffIn(next, faults),
       doubts: faults.flatMap(({ doubts }) => doubts),
       continues: index < changes.length - 2,
       due: stillDue(run, change.doneMs, cut, last),
@@ -200,6 +203,12 @@ function merged(changes: readonly Change[]): Change[] {
 /** When a fault has no effect any more. TCP's backoff doubles with every retry, so it can be as long as the cut. */
 const reconnectedMs = (fault: CutFault): number =>
   goneMs(fault) + (fault.naturalRevert ? goneMs(fault) - fault.injectedMs : 0);
+
+function backoffIn({ doneMs }: Change, faults: readonly CutFault[]): number {
+  const last = faults.find((fault) => fault.naturalRevert && reconnectedMs(fault) === doneMs);
+  if (last === undefined) return 0;
+  return doneMs - Math.max(...faults.map(goneMs).filter((t) => t <= doneMs));
+}
 
 /** The first fault knows the leader best, if no other began before it took effect: it asked when it was injected. */
 function combined(active: readonly CutFault[], first: Led | undefined, then: Led): Cut {

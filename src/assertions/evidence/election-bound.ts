@@ -3,6 +3,7 @@ import { electionsOf } from '../../facts/elections.ts';
 import { faultsOf } from '../../facts/faults.ts';
 import type { Verdict, Violation } from '../../record/verdict.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
+import type { CutWindow } from './cut-windows.ts';
 
 /**
  * How long an election may take, in milliseconds: 2 election timeouts per round of campaigns, and 2
@@ -60,4 +61,12 @@ export function hasPreVote(run: RecordedRun): boolean {
   return typeof asked === 'boolean'
     ? asked
     : !/(?:^|, )3\.[34]\./.test(started?.versions.etcd ?? '');
+}
+
+/** A cut until its revert, and how much longer links may stay dead: TCP's backoff doubles with every retry. */
+export function apartFromBackoff(cut: CutWindow): { cut: CutWindow; backoffMs: number } {
+  const { naturalRevert, injectedMs, revertedMs, backoffMs = 0 } = cut;
+  return naturalRevert
+    ? { cut, backoffMs: revertedMs - injectedMs }
+    : { cut: { ...cut, revertedMs: revertedMs - backoffMs }, backoffMs };
 }

@@ -6,7 +6,7 @@ import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts
 import type { Violation } from '../../record/verdict.ts';
 import { atTime } from '../assertion.ts';
 import type { CutWindow } from './cut-windows.ts';
-import { needless } from './election-bound.ts';
+import { apartFromBackoff, needless } from './election-bound.ts';
 import { electionAfterRestart, isJudgedLater, isDueLater, quorumBack } from './election-start.ts';
 import { hindrances, needlessElections, successor } from './needless-elections.ts';
 import { tooLate } from './stalls.ts';
@@ -175,14 +175,13 @@ function timeOf(
   };
 }
 
-function judgeImpossible(run: RecordedRun, cut: CutWindow, boundMs: number): ElectionFinding {
+function judgeImpossible(run: RecordedRun, whole: CutWindow, boundMs: number): ElectionFinding {
+  const { cut, backoffMs } = apartFromBackoff(whole);
   const broken = outsiders(run, cut);
-  if (isJudgedLater(run, cut))
+  if (isJudgedLater(run, whole))
     return { broken, gaps: [], held: `No leader possible during "${cut.title}"` };
   const never = `"${cut.title}" was never reverted, so no election could follow`;
   if (cut.revertedMs === Infinity) return { broken, gaps: [never], held: '' };
-  // TCP's backoff doubles with every retry, so it can be as long as the cut.
-  const backoffMs = cut.naturalRevert ? cut.revertedMs - cut.injectedMs : 0;
   const limitMs = boundMs + backoffMs;
   const elected = electionsFrom(run, cut, cut.endsMs)[0];
   // A leader that was paused, or that lacked its quorum for less than an election timeout, goes on.

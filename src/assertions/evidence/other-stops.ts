@@ -28,7 +28,7 @@ export function otherStops(run: RecordedRun, cuts: readonly CutFault[]): CutFaul
     !cuts.some(
       (fault) =>
         fault.cut.down?.includes(member) &&
-        (fault.name !== 'pause' || state !== 'killed') &&
+        (fault.name !== 'pause' || state === 'paused') &&
         fault.injectingMs <= t &&
         t <= goneMs(fault),
     );

@@ -133,17 +133,17 @@ export function quorumStopped(
 export function quorumStoppedBySteps(whole: RecordedRun): TimeSpan[] {
   const run = withoutCrashes(whole);
   const epochs = eventsOf(run, 'observation').filter(({ name }) => name === 'epoch');
-  // The revert of a pause does not start a member that a step has killed meanwhile.
-  const wasKilled = (name: string, fromMs: number, toMs: number): boolean =>
+  // The revert of a pause does not start a member that a step has ended meanwhile.
+  const wasEnded = (name: string, fromMs: number, toMs: number): boolean =>
     stopsOf(run).some(
-      ({ member, state, t }) => member === name && state === 'killed' && fromMs <= t && t <= toMs,
+      ({ member, state, t }) => member === name && state !== 'paused' && fromMs <= t && t <= toMs,
     );
   const isByFault = ({ member, t }: JournalEventOf<'member.state'>): boolean =>
     faultsOf(run).some(
       ({ name, cut, targets, injectingMs, injectedMs, overMs }) =>
         // The scenario decides when the power returns, unless it builds a new cluster instead.
         (name !== 'power-loss' || epochs.some((epoch) => epoch.t > t)) &&
-        (name !== 'pause' || !wasKilled(member, injectingMs, overMs)) &&
+        (name !== 'pause' || !wasEnded(member, injectingMs, overMs)) &&
         targets.includes(member) &&
         injectingMs <= t &&
         t <= (cut?.down || name === 'crash-loop' ? overMs : injectedMs),
@@ -155,10 +155,16 @@ export function quorumStoppedBySteps(whole: RecordedRun): TimeSpan[] {
       isByFault(event),
   );
   const anyway = quorumStopped({ ...run, events }, ['stopped']);
+  // A loss that a new cluster repairs counts in full, even if a member was down before.
+  const losses = faultsOf(run).filter(
+    ({ name, injectingMs }) =>
+      ['data-loss', 'power-loss'].includes(name) && epochs.some(({ t }) => t > injectingMs),
+  );
   let lostUntilMs = -Infinity;
   return joined(quorumStopped(run, [])).filter((span) => {
     // Steps also repair what faults did, and the quorum does not return in between.
     const isByFaults =
+      losses.some((loss) => loss.injectingMs < span.endMs && span.startMs <= loss.injectedMs) ||
       epochs.some(({ data, t }) => Number(data['startedMs']) <= lostUntilMs && span.startMs < t) ||
       anyway.some(({ startMs, endMs }) => startMs <= span.startMs && span.startMs < endMs);
     if (isByFaults) lostUntilMs = span.endMs;
