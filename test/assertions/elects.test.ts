@@ -1779,3 +1779,25 @@ test('an election after a natural revert beside another fault counts from that r
     /^New leader 6 s after quorum returned \(limit 14.3 s\)/,
   );
 });
+
+test('a fault within the backoff after a natural revert is not passed over', () => {
+  const members = five;
+  const events = [
+    ...before,
+    ...faultEvents({ id: 'f0', cut: membersDown(['m5']), injectedMs: 5000, healingMs: 40_000 }),
+    ...faultEvents({ cut: isolate(['m5'], { members }), heal: 'natural', title: 'Cut' }),
+    ...faultEvents({
+      id: 'f2',
+      title: 'Kill',
+      cut: membersDown(['m1']),
+      injectedMs: 21_000,
+      healingMs: 28_000,
+    }),
+    elected('m3', 3, 27_000),
+    leaderSeen('m3', 3, 27_100),
+  ];
+  expect(judge(runOf({ members, events }))).toMatchObject({
+    status: 'inconclusive',
+    summary: '"Kill" cannot be checked so soon after the natural revert of "Cut"',
+  });
+});

@@ -1315,6 +1315,17 @@ describe('no write from 10 s to 29 s is explained if', () => {
     expect(judged(loss, ...states, epoch).status).toBe('violated');
   });
 
+  test('steps kept a majority down that a fault had killed first', () => {
+    const kill = faultEvents({ name: 'kill', cut: membersDown(pair) });
+    const killed = [
+      ...pair.map((member) => memberState(member, 'killed', 9990)),
+      memberState('m3', 'killed', 15_000),
+      memberState('m1', 'running', 20_050),
+      memberState('m1', 'killed', 20_200),
+    ];
+    expect(judged(kill, ...killed, memberState('m3', 'running', 28_000)).status).toBe('held');
+  });
+
   test('a member was stopped before the others had to exit', () => {
     const full = faultEvents({ name: 'disk-full', healingMs: 27_900 });
     const exits = [memberState('m1', 'exited', 10_100), memberState('m2', 'exited', 10_200)];

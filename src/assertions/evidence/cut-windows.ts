@@ -144,7 +144,7 @@ function cutPhases(
       revertedMs: next.doneMs,
       naturalRevert: false, // part of the change
       backoffMs: backoffIn(next, faults),
-      doubts: faults.flatMap(({ doubts }) => doubts),
+      doubts: faults.flatMap((fault) => [...fault.doubts, ...hiddenByBackoff(fault, faults)]),
       continues: index < changes.length - 2,
       due: stillDue(run, change.doneMs, cut, last),
       followsLoss: last?.effect.leadership.kind === 'impossible',
@@ -203,6 +203,15 @@ function merged(changes: readonly Change[]): Change[] {
 /** When a fault has no effect any more. TCP's backoff doubles with every retry, so it can be as long as the cut. */
 const reconnectedMs = (fault: CutFault): number =>
   goneMs(fault) + (fault.naturalRevert ? goneMs(fault) - fault.injectedMs : 0);
+
+/** No phase judges a fault that came and went while links may still have been dead. */
+const hiddenByBackoff = (fault: CutFault, faults: readonly CutFault[]): string[] =>
+  faults
+    .filter((other) => goneMs(other) <= fault.injectingMs && fault.endsMs < reconnectedMs(other))
+    .map(
+      ({ title }) =>
+        `"${fault.title}" cannot be checked so soon after the natural revert of "${title}"`,
+    );
 
 function backoffIn({ doneMs }: Change, faults: readonly CutFault[]): number {
   const last = faults.find((fault) => fault.naturalRevert && reconnectedMs(fault) === doneMs);

@@ -148,20 +148,27 @@ export function quorumStoppedBySteps(whole: RecordedRun): TimeSpan[] {
         injectingMs <= t &&
         t <= (cut?.down || name === 'crash-loop' ? overMs : injectedMs),
     );
-  const events = run.events.filter(
-    (event) =>
-      event.type !== 'member.state' ||
-      !['killed', 'paused'].includes(event.state) ||
-      isByFault(event),
+  const only = (byFaults: boolean): RecordedRun => ({
+    ...run,
+    events: run.events.filter(
+      (event) =>
+        event.type !== 'member.state' ||
+        !['killed', 'paused'].includes(event.state) ||
+        isByFault(event) === byFaults,
+    ),
+  });
+  const anyway = quorumStopped(only(true), ['stopped']);
+  // Steps that kill or pause a majority by themselves repair nothing.
+  const prolonged = quorumStopped(only(false), ['stopped', 'exited']).filter(({ startMs }) =>
+    epochs.every(({ t }) => t < startMs),
   );
-  const anyway = quorumStopped({ ...run, events }, ['stopped']);
   // A loss that a new cluster repairs counts in full, even if a member was down before.
   const losses = faultsOf(run).filter(
     ({ name, injectingMs }) =>
       ['data-loss', 'power-loss'].includes(name) && epochs.some(({ t }) => t > injectingMs),
   );
   let lostUntilMs = -Infinity;
-  return joined(quorumStopped(run, [])).filter((span) => {
+  const begun = joined(quorumStopped(run, [])).filter((span) => {
     // Steps also repair what faults did, and the quorum does not return in between.
     const isByFaults =
       losses.some((loss) => loss.injectingMs < span.endMs && span.startMs <= loss.injectedMs) ||
@@ -170,6 +177,7 @@ export function quorumStoppedBySteps(whole: RecordedRun): TimeSpan[] {
     if (isByFaults) lostUntilMs = span.endMs;
     return !isByFaults;
   });
+  return [...begun, ...joined(prolonged)];
 }
 
 /** The run as if etcd had only exited where a fault left it no choice. */
