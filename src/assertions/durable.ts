@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { undoneWrites } from '../facts/objects.ts';
+import { mayHaveUndoneMore, undoneWrites } from '../facts/objects.ts';
 import { lengthOf } from '../facts/write-gaps.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { epochTitle, epochsOf, type Epoch } from '../record/history/epoch.ts';
@@ -71,7 +71,7 @@ function judge(
       ...titled(epochs, surveys, (survey) => survey.wrong),
     ],
     ...(missing > 0 && {
-      consequence: `${amount(missing, 'acknowledged write was', 'acknowledged writes were')} lost`,
+      consequence: `${mayHaveUndoneMore(run) ? 'At least ' : ''}${amount(missing, 'acknowledged write was', 'acknowledged writes were')} lost`,
     }),
     gaps: [...gaps, ...(cuts.gaps ?? [])],
     counts: epochs.length === 1 ? counts : { ...counts, ...countsByEpoch(surveys) },
@@ -162,7 +162,8 @@ function rpo(
   // With evidence missing, or writes lost in power cuts, the number would be a lower bound, which reads like a result.
   if (writes === 0 && mayBeMore) return [];
   const none = allowed === 'none' ? 0 : undefined;
-  const total = measurement('rpo.writes', 'RPO: acknowledged writes lost', writes, 'count', none);
+  const lost = `RPO: acknowledged writes lost${longest ? ', at least' : ''}`;
+  const total = measurement('rpo.writes', lost, writes, 'count', none);
   if (surveys.length === 1) return [total];
   const label = 'RPO: time from the last write kept to the last write lost';
   const bound = typeof allowed === 'object' ? allowed.within : none;

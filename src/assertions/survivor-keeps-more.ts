@@ -1,4 +1,4 @@
-import { undoneWrites } from '../facts/objects.ts';
+import { mayHaveUndoneMore, undoneWrites } from '../facts/objects.ts';
 import { lengthOf } from '../facts/write-gaps.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { type EpochStart, epochsOf } from '../record/history/epoch.ts';
@@ -38,7 +38,8 @@ function judge(run: RecordedRun): Findings {
     const missing = forced === undefined ? 'No new cluster was forced' : 'No backup was restored';
     return { gaps: [`${missing}, so there is nothing to compare`] };
   }
-  const told = `Lost with \`--force-new-cluster\`: ${lost(forced)}; with the backup: ${lost(restored)}`;
+  const uncounted = mayHaveUndoneMore(run) ? '. Deletions of objects are not counted' : '';
+  const told = `Lost with \`--force-new-cluster\`: ${lost(forced)}; with the backup: ${lost(restored)}${uncounted}`;
   return {
     violations:
       forced.writes === 0 || forced.writes < restored.writes

@@ -77,6 +77,10 @@ export function undoneWrites(
   return { writes: undone.length, ...(longest && { longest }) };
 }
 
+/** Whether a restore may have undone deletions of objects, which cannot be counted. */
+export const mayHaveUndoneMore = (run: RecordedRun): boolean =>
+  observed(run, 'api-server').length > 0 && (run.history.epochStarts ?? []).length > 0;
+
 /** The last revision of each epoch that the cluster still has at the end. Others were undone by a restore. */
 function keptRevisions(starts: readonly EpochStart[]): ReadonlyMap<number, number> {
   const kept = new Map<number, number>();
@@ -92,7 +96,13 @@ function keptRevisions(starts: readonly EpochStart[]): ReadonlyMap<number, numbe
 
 /** The times in which no API server accepted a write, from the first one until clients stopped. */
 export function objectGaps(writes: readonly SentWrite[]): TimeSpan[] {
-  const accepted = writes.filter(({ outcome }) => outcome === 'acknowledged');
+  // A full database still accepts deletions.
+  let isFull = false;
+  const accepted = writes.filter(({ verb, outcome, error = '' }) => {
+    if (outcome !== 'acknowledged') isFull ||= error.includes('database space exceeded');
+    else if (verb !== 'delete') isFull = false;
+    return outcome === 'acknowledged' && !isFull;
+  });
   const endMs = writes.reduce((latest, { invokedMs }) => Math.max(latest, invokedMs), 0);
   const gaps = accepted.map(({ returnedMs }, index) => ({
     startMs: returnedMs,

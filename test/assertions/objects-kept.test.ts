@@ -146,9 +146,30 @@ test.for([
   },
 );
 
+test('the number of lost writes is a lower bound, because deletions have no revision', () => {
+  const events = [apiServer('m1', {}, { writes: written })];
+  expect(durable().judge(runOf({ events, epochStarts: [restoreAt(5)] })).summary).toBe(
+    'At least 2 acknowledged writes were lost',
+  );
+});
+
 test('a forced cluster that was never read undid no known write', () => {
   const forced = { ...restoreAt(0), kind: 'force-new-cluster', unknownBecause: 'stopped' } as const;
   const events = [apiServer('m1', {}, { writes: written })];
   const { status, measurements } = durable().judge(runOf({ events, epochStarts: [forced] }));
   expect({ status, measurements }).toEqual({ status: 'inconclusive', measurements: [] });
+});
+
+test.each([
+  ['etcdserver: mvcc: database space exceeded', 6000],
+  ['etcdserver: request timed out', 3000],
+])('with deletions after "%s", the longest pause is %d ms', (error, value) => {
+  const writes = [
+    objectWrite('create', 'a', 1000, { revision: 5 }),
+    objectWrite('create', 'b', 1200, { ...unknown, error }),
+    objectWrite('delete', 'a', 4000),
+    objectWrite('create', 'c', 7000, { revision: 7 }),
+    objectWrite('create', 'd', 7200, { revision: 8 }),
+  ];
+  expect(judge({ c: 7, d: 8 }, writes).measurements).toMatchObject([{ value }]);
 });

@@ -1,5 +1,6 @@
 import { electionsOf, wasAskedFor } from '../../facts/elections.ts';
 import type { Fault } from '../../facts/faults.ts';
+import { mayHaveUndoneMore } from '../../facts/objects.ts';
 import { powerCutsOf } from '../../facts/power-cuts.ts';
 import { recoveriesOf, recoveryTimeMs, type Step } from '../../facts/steps.ts';
 import { stopsOf } from '../../facts/stops.ts';
@@ -55,7 +56,7 @@ function consequences({ run, faults, checks, activity }: HeadlineFacts): string 
   const isTold = /\d acknowledged writes? (?:was|were|is|are) (?:lost|missing)/.test(
     checks.open[0]?.summary ?? '',
   );
-  const lost = isTold ? undefined : loss(verdicts);
+  const lost = isTold ? undefined : loss(run, verdicts);
   const parts = [
     elections(run, active, verdicts),
     ...fullService(run),
@@ -131,11 +132,11 @@ function recovery(
   return `writes stopped for at most ${duration(longestMs)}`;
 }
 
-function loss(verdicts: readonly Verdict[]): string | undefined {
+function loss(run: RecordedRun, verdicts: readonly Verdict[]): string | undefined {
   const lost = measurement(verdicts, 'rpo.writes');
   if (lost === undefined) return undefined;
   if (lost === 0) return 'no acknowledged write was lost';
-  return `${count(lost)} acknowledged ${lost === 1 ? 'write was' : 'writes were'} lost`;
+  return `${mayHaveUndoneMore(run) ? 'at least ' : ''}${count(lost)} acknowledged ${lost === 1 ? 'write was' : 'writes were'} lost`;
 }
 
 const measurementOf = (verdicts: readonly Verdict[], name: string) =>
