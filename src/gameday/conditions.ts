@@ -18,6 +18,8 @@ export interface Reading {
   readonly state: 'holds' | 'broken' | 'no data';
   /** The value, or why there is none. */
   readonly value: string;
+  /** When it was broken, if that is over already. */
+  readonly over?: { readonly fromMs: number; readonly toMs: number };
   /** An alert does not fire because a rule fails, which says nothing about the cluster. */
   readonly isSilent?: true;
   /** An alert does not fire yet, but will if nothing changes. */
@@ -97,9 +99,11 @@ export function judgeWrites(pauses: readonly WritePause[], maxGapMs: number): Re
   const working = (pause: WritePause): number => pause.lengthMs - pause.stalledMs;
   const tooLong = pauses.filter(({ lengthMs }) => lengthMs > maxGapMs);
   const broken = tooLong.find((pause) => working(pause) > maxGapMs);
+  const toMs = tooLong.at(-1)?.endedMs;
   if (broken !== undefined)
     return {
       state: 'broken',
+      ...(toMs !== undefined && { over: { fromMs: toMs - broken.lengthMs + maxGapMs, toMs } }),
       value: Number.isFinite(broken.lengthMs)
         ? `writes paused for ${duration(broken.lengthMs)}`
         : 'no write was acknowledged',

@@ -25,6 +25,8 @@ export interface WritePause {
   readonly lengthMs: number;
   /** How much of it this machine stalled. */
   readonly stalledMs: number;
+  /** Absent while it lasts. */
+  readonly endedMs?: number;
 }
 
 /** Writes to a cluster all day, through every member, to see whether it works for its clients. */
@@ -96,6 +98,7 @@ export async function startHeartbeat(
       return [...ended, current].map((span) => ({
         lengthMs: span.toMs - span.fromMs,
         stalledMs: stalls.reduce((sum, stall) => sum + overlapMs(span, stall), 0),
+        ...(span !== current && { endedMs: span.toMs }),
       }));
     },
     lastWriteMs: () => nowMs() - gaps.sinceLastMs(),

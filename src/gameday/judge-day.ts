@@ -99,7 +99,7 @@ export function withGap(end: StageEnd, { kind, text, title, isStopCondition }: G
 /** Adds what a part of the hypothesis says at `t`. */
 export function withReading(
   shown: Day['hypothesis'][number],
-  { state, value }: Reading,
+  { state, value, over }: Reading,
   t: number,
 ): Day['hypothesis'][number] {
   const spans = (all: typeof shown.broken, isOpen: boolean): typeof shown.broken => {
@@ -110,11 +110,20 @@ export function withReading(
       ? [...all, { fromMs: t }]
       : [...all.slice(0, -1), { ...last, fromMs: last?.fromMs ?? t, toMs: t }];
   };
+  // An earlier look may have seen the same time.
+  const [last] = shown.broken
+    .slice(-1)
+    .filter(({ toMs = Infinity }) => toMs >= (over?.fromMs ?? 0));
   return {
     ...shown,
     state,
     value,
-    broken: spans(shown.broken, state === 'broken'),
+    broken: over
+      ? [
+          ...shown.broken.filter((span) => span !== last),
+          { fromMs: Math.min(over.fromMs, last?.fromMs ?? Infinity), toMs: over.toMs },
+        ]
+      : spans(shown.broken, state === 'broken'),
     missing: spans(shown.missing, state === 'no data'),
   };
 }

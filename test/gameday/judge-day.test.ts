@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { judgeWrites } from '../../src/gameday/conditions.ts';
 import type { Day } from '../../src/gameday/day.ts';
 import {
   judgeDay,
@@ -143,3 +144,14 @@ test.for([
 ] as const)('a day that is %s, with a stage that is %s, exits with %d', ([state, second, code]) => {
   expect(codeOfDay({ state, stages: [stage('passed'), stage(second)] })).toBe(code);
 });
+
+test.for([[[]], [[{ fromMs: 2500 }]], [[{ fromMs: 2000, toMs: 3000 }]]])(
+  'a pause of writes that is over ends with its last write, after %j',
+  ([broken = []]) => {
+    const reading = judgeWrites([{ lengthMs: 1700, stalledMs: 0, endedMs: 3000 }], 700);
+    const shown = withReading({ ...part, broken }, reading, 3900);
+    expect(withReading(shown, { state: 'holds', value: '' }, 4900).broken).toEqual([
+      { fromMs: 2000, toMs: 3000 },
+    ]);
+  },
+);
