@@ -1798,6 +1798,24 @@ test('a fault within the backoff after a natural revert is not passed over', () 
   ];
   expect(judge(runOf({ members, events }))).toMatchObject({
     status: 'inconclusive',
-    summary: '"Kill" cannot be checked so soon after the natural revert of "Cut"',
+    summary:
+      '"Kill" cannot be checked, because the effect of another fault or step was unknown then',
   });
+});
+
+test.each([
+  [[{ type: 'observation', t: 9500, name: 'ended', member: 'm5', data: {} } as const], 'violated'],
+  [[], 'inconclusive'],
+])('a leader that is killed soon after a stop is not passed over: %#', (ended, status) => {
+  const events = [
+    ...before,
+    memberState('m5', 'stopped', 9000),
+    ...ended,
+    ...faultEvents({ cut: membersDown(['m1']), healingMs: 17_000 }),
+    elected('m3', 3, 16_000),
+    leaderSeen('m3', 3, 16_100),
+    memberState('m5', 'running', 25_000),
+    stillRunning(35_000),
+  ];
+  expect(judge(runOf({ members: five, events })).status).toBe(status);
 });

@@ -144,7 +144,7 @@ function cutPhases(
       revertedMs: next.doneMs,
       naturalRevert: false, // part of the change
       backoffMs: backoffIn(next, faults),
-      doubts: faults.flatMap((fault) => [...fault.doubts, ...hiddenByBackoff(fault, faults)]),
+      doubts: faults.flatMap((fault) => [...fault.doubts, ...hiddenIn(changes, fault)]),
       continues: index < changes.length - 2,
       due: stillDue(run, change.doneMs, cut, last),
       followsLoss: last?.effect.leadership.kind === 'impossible',
@@ -204,14 +204,15 @@ function merged(changes: readonly Change[]): Change[] {
 const reconnectedMs = (fault: CutFault): number =>
   goneMs(fault) + (fault.naturalRevert ? goneMs(fault) - fault.injectedMs : 0);
 
-/** No phase judges a fault that came and went while links may still have been dead. */
-const hiddenByBackoff = (fault: CutFault, faults: readonly CutFault[]): string[] =>
-  faults
-    .filter((other) => goneMs(other) <= fault.injectingMs && fault.endsMs < reconnectedMs(other))
-    .map(
-      ({ title }) =>
-        `"${fault.title}" cannot be checked so soon after the natural revert of "${title}"`,
-    );
+/** A shorter fault causes no election. */
+const harmlessMs = 1000;
+
+/** No phase judges a fault that came and went while another one was still taking or losing its effect. */
+const hiddenIn = (changes: readonly Change[], { title, injectedMs, endsMs }: CutFault): string[] =>
+  endsMs - injectedMs > harmlessMs &&
+  changes.some(({ fromMs, doneMs }) => fromMs <= injectedMs && endsMs <= doneMs)
+    ? [`"${title}" cannot be checked, because the effect of another fault or step was unknown then`]
+    : [];
 
 function backoffIn({ doneMs }: Change, faults: readonly CutFault[]): number {
   const last = faults.find((fault) => fault.naturalRevert && reconnectedMs(fault) === doneMs);

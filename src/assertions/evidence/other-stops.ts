@@ -10,7 +10,7 @@ export const goneMs = ({ endsMs, revertedMs }: CutFault): number =>
 
 type StateChange = JournalEventOf<'member.state'>;
 
-/** After this time Docker kills a process that is asked to end. */
+/** After this time Docker kills a process that is asked to end. Older journals do not tell when it ended. */
 const stopsWithinMs = 10_000;
 
 export const isDown = (state: string): boolean =>
@@ -74,7 +74,13 @@ const killsWithinMs = 1000;
 
 /** When a member certainly answered no more. drill records a stop or kill before it sends the signal. */
 function deadMs(run: RecordedRun, { t, member, state }: StateChange, endsMs: number): number {
-  if (state !== 'killed' && state !== 'removed') return state === 'stopped' ? t + stopsWithinMs : t;
+  if (state === 'stopped') {
+    const ended = eventsOf(run, 'observation').find(
+      (each) => each.name === 'ended' && each.member === member && t <= each.t && each.t <= endsMs,
+    );
+    return ended?.t ?? t + stopsWithinMs;
+  }
+  if (state !== 'killed' && state !== 'removed') return t;
   const gone = eventsOf(run, 'view').find(
     (view) => view.member === member && !view.reachable && t <= view.t && view.t < endsMs,
   );

@@ -148,6 +148,7 @@ export async function attachHost(
     await session.must(scriptsOf(service)[verb], stopWithinMs);
     const wait = { subject: `${name} to stop`, withinMs: stopWithinMs, code: exitCode.couldNotRun };
     await eventually(wait, async () => (await readPid()) === 0 || undefined);
+    write({ type: 'observation', t: nowMs(), name: 'ended', member: name, data: {} });
   };
   const refuse = (): Promise<never> =>
     Promise.reject(

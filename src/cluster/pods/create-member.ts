@@ -155,6 +155,7 @@ export async function createMember(
     await context.guardian?.hold(container.id);
     become('stopped');
     await act('stop', () => unlessDone(container.stop({ t: stopGraceS })));
+    write({ type: 'observation', t: nowMs(), name: 'ended', member: pod.name, data: {} });
   };
 
   const addAccess = (folder: string, files: AccessFiles): Promise<void> =>
