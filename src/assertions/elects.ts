@@ -78,6 +78,12 @@ function judge(run: RecordedRun, { within }: z.output<typeof options>): Findings
     gaps: [
       ...timed.map(({ message }) => message + butAssumed),
       ...cuts.flatMap(({ doubts }) => doubts),
+      ...cuts
+        .flatMap(({ hidden = [] }) => hidden)
+        .map(
+          (title) =>
+            `"${title}" cannot be checked, because the effect of another fault or step was unknown then`,
+        ),
       ...findings.flatMap(({ gaps }) => gaps),
       ...judgedSpans.map(({ gap }) => gap),
       ...unknown.map((span) => noAnswer(span, boundMs)),

@@ -103,7 +103,9 @@ export function judgeWrites(pauses: readonly WritePause[], maxGapMs: number): Re
   if (broken !== undefined)
     return {
       state: 'broken',
-      ...(toMs !== undefined && { over: { fromMs: toMs - broken.lengthMs + maxGapMs, toMs } }),
+      ...(toMs !== undefined && {
+        over: { fromMs: (broken.endedMs ?? toMs) - broken.lengthMs + maxGapMs, toMs },
+      }),
       value: Number.isFinite(broken.lengthMs)
         ? `writes paused for ${duration(broken.lengthMs)}`
         : 'no write was acknowledged',

@@ -1819,3 +1819,14 @@ test.each([
   ];
   expect(judge(runOf({ members: five, events })).status).toBe(status);
 });
+
+test('a follower that is down during the backoff after a natural revert needs no election', () => {
+  const members = five;
+  const events = [
+    ...before,
+    ...faultEvents({ id: 'f0', cut: membersDown(['m5']), injectedMs: 5000, healingMs: 40_000 }),
+    ...faultEvents({ cut: isolate(['m5'], { members }), heal: 'natural' }),
+    ...faultEvents({ id: 'f2', cut: membersDown(['m4']), injectedMs: 21_000, healingMs: 28_000 }),
+  ];
+  expect(judge(runOf({ members, events })).status).toBe('held');
+});

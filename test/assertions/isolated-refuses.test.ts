@@ -227,3 +227,14 @@ test.for([
   const { status } = judge(runOf({ events: all, operations: [put('k', 2, { at, tookMs: 5 })] }));
   expect(status === 'violated').toBe(isWrong);
 });
+
+test('asks for no evidence from a member that the restart of another isolated for a moment', () => {
+  const restart = [
+    memberState('m2', 'stopped', 15_000),
+    { type: 'observation', t: 15_300, name: 'ended', member: 'm2', data: {} } as const,
+    memberState('m2', 'starting', 15_340),
+  ];
+  expect(judge(runOf({ events: [...events, ...restart], operations: refused })).status).toBe(
+    'held',
+  );
+});

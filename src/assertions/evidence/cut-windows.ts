@@ -31,6 +31,8 @@ export interface CutWindow extends Pick<
   readonly due?: { readonly leader: string; readonly sinceMs: number } | undefined;
   /** The last part of the time until `revertedMs`, in which only TCP's backoff was left. */
   readonly backoffMs?: number;
+  /** Titles of faults just before or after it that took the leader away, but belong to no phase. */
+  readonly hidden?: readonly string[];
   /** No member had a quorum in the phase before. */
   readonly followsLoss?: boolean;
   /** When the next phase ends. */
@@ -144,7 +146,10 @@ function cutPhases(
       revertedMs: next.doneMs,
       naturalRevert: false, // part of the change
       backoffMs: backoffIn(next, faults),
-      doubts: faults.flatMap((fault) => [...fault.doubts, ...hiddenIn(changes, fault)]),
+      doubts: faults.flatMap(({ doubts }) => doubts),
+      hidden: faults
+        .filter((fault) => isHidden(run, change, fault) || isHidden(run, next, fault))
+        .map(({ title }) => title),
       continues: index < changes.length - 2,
       due: stillDue(run, change.doneMs, cut, last),
       followsLoss: last?.effect.leadership.kind === 'impossible',
@@ -208,11 +213,11 @@ const reconnectedMs = (fault: CutFault): number =>
 const harmlessMs = 1000;
 
 /** No phase judges a fault that came and went while another one was still taking or losing its effect. */
-const hiddenIn = (changes: readonly Change[], { title, injectedMs, endsMs }: CutFault): string[] =>
+const isHidden = (run: RecordedRun, change: Change, { cut, injectedMs, endsMs }: CutFault) =>
   endsMs - injectedMs > harmlessMs &&
-  changes.some(({ fromMs, doneMs }) => fromMs <= injectedMs && endsMs <= doneMs)
-    ? [`"${title}" cannot be checked, because the effect of another fault or step was unknown then`]
-    : [];
+  change.fromMs <= injectedMs &&
+  endsMs <= change.doneMs &&
+  ['moves', 'impossible'].includes(effectAt(run, injectedMs, cut).leadership.kind);
 
 function backoffIn({ doneMs }: Change, faults: readonly CutFault[]): number {
   const last = faults.find((fault) => fault.naturalRevert && reconnectedMs(fault) === doneMs);

@@ -96,10 +96,18 @@ function endingOf(operation: Operation, cut: CutWindow): IsolatedOperation['endi
   return operation.outcome.status === 'ok' ? 'ok' : 'refused';
 }
 
-/** Nobody could ask a member whose isolation, by a restart of another one, was over at once. */
-const isolatedMembers = (cuts: readonly CutWindow[]): string[] => {
-  const lasting = cuts.filter(
-    ({ continues, injectedMs, endsMs }) => !continues || endsMs - injectedMs > 1,
-  );
-  return [...new Set(lasting.flatMap(({ effect }) => effect.isolated))].toSorted();
-};
+/** Clients may ask no member that the restart of another one isolates for less. */
+const askedWithinMs = 2000;
+
+/** Those of short phases count only if there are no others. */
+function isolatedMembers(cuts: readonly CutWindow[]): string[] {
+  const isolatedFor = (leastMs: number): string[] =>
+    cuts
+      .filter(
+        ({ continues, injectedMs, endsMs }) =>
+          continues === undefined || endsMs - injectedMs > leastMs,
+      )
+      .flatMap(({ effect }) => effect.isolated);
+  const lasting = isolatedFor(askedWithinMs);
+  return [...new Set(lasting.length > 0 ? lasting : isolatedFor(1))].toSorted();
+}
