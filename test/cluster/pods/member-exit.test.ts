@@ -49,7 +49,7 @@ async function running() {
     },
     say: (words: string) => log.resolve(words),
     states: () =>
-      events.map((event) => (event.type === 'member.state' ? [event.t, event.state] : [])),
+      events.flatMap((event) => (event.type === 'member.state' ? [[event.t, event.state]] : [])),
     details: () => events.flatMap((event) => ('detail' in event ? [event.detail] : [])),
   };
 }
