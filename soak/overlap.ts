@@ -24,8 +24,9 @@ const step =
     return () => member[up]();
   };
 
-/** Two of them would cut the same link, which the second one cannot verify. */
-const cuts = [
+/** A cut cannot be verified on a link that another one of these has taken away. */
+const exclusive = [
+  fault((member) => drill.crashLoop(member)),
   fault((member, others) => drill.partition([member], others)),
   fault((member, others) => drill.partition([member], others, { direction: 'inbound' })),
   fault((member, others) => drill.partition([member], others, { heal: 'natural' })),
@@ -40,7 +41,7 @@ const rest = [
   ...[drill.kill, drill.stop, drill.pause, drill.powerLoss].map((make) =>
     fault((member) => make([member])),
   ),
-  ...[drill.diskStall, drill.diskReadOnly, drill.crashLoop, drill.wrongFlag].map((make) =>
+  ...[drill.diskStall, drill.diskReadOnly, drill.wrongFlag].map((make) =>
     fault((member) => make(member)),
   ),
   step('kill', 'start'),
@@ -67,7 +68,7 @@ export default drill.scenario(
     const pick = <T>(items: readonly T[]): T => items[random.integer(items.length)]!;
     const inAnyOrder = <T>(two: T[]): T[] => pick([two, two.toReversed()]);
     const members = inAnyOrder(random.sample(cluster.members, 2));
-    const actions = inAnyOrder([pick([...cuts, ...rest]), pick(rest)]);
+    const actions = inAnyOrder([pick([...exclusive, ...rest]), pick(rest)]);
     await stage.step('Break two members', async () => {
       const undos = [];
       for (const [index, action] of actions.entries()) {
