@@ -68,7 +68,9 @@ export default drill.scenario(
     const pick = <T>(items: readonly T[]): T => items[random.integer(items.length)]!;
     const inAnyOrder = <T>(two: T[]): T[] => pick([two, two.toReversed()]);
     const members = inAnyOrder(random.sample(cluster.members, 2));
-    const actions = inAnyOrder([pick([...exclusive, ...rest]), pick(rest)]);
+    const one = pick([...exclusive, ...rest]);
+    // An outage by two stalls or two forced exits counts in full.
+    const actions = inAnyOrder([one, pick(rest.filter((other) => other !== one))]);
     await stage.step('Break two members', async () => {
       const undos = [];
       for (const [index, action] of actions.entries()) {
