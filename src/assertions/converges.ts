@@ -1,5 +1,5 @@
 import { isExternal } from '../facts/external.ts';
-import { faultsOf } from '../facts/faults.ts';
+import { faultsOf, maySeparate } from '../facts/faults.ts';
 import { agreeWithinMs, lastWriteWithinMs, wasCutShort } from '../facts/load-end.ts';
 import { upAt } from '../facts/quorum-spans.ts';
 import { brokenOffIn, wasAbandoned } from '../facts/steps.ts';
@@ -135,10 +135,10 @@ const couldNotJoin = (run: RecordedRun, { member, t }: StateChange): boolean =>
   !eventsOf(run, 'view').some((view) => view.member === member && view.reachable) &&
   (votersAt(run, t).some((voter) => !upAt(run, t).has(voter)) ||
     faultsOf(run).some(
-      ({ cut, flaps, lossy, cause, targets, injectingMs, overMs }) =>
-        (cut || flaps || lossy || cause === 'disk-stall' || targets.includes(member)) &&
-        injectingMs <= t &&
-        t <= overMs,
+      (fault) =>
+        (maySeparate(fault) || fault.targets.includes(member)) &&
+        fault.injectingMs <= t &&
+        t <= fault.overMs,
     ));
 
 /** The last state of each member when the final state was read. Later changes come from the run's own cleanup. */

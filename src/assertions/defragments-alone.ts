@@ -5,7 +5,7 @@ import type { Measurement } from '../record/verdict.ts';
 import { amount } from '../report/format.ts';
 import { defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
 import { votersAt } from '../facts/cluster.ts';
-import { faultsOf } from '../facts/faults.ts';
+import { faultsOf, maySeparate } from '../facts/faults.ts';
 import { otherStops } from './evidence/other-stops.ts';
 import { withoutCrashes } from './evidence/without-quorum.ts';
 import { type Defragmentation, defragmentations } from './evidence/defragmentations.ts';
@@ -136,12 +136,9 @@ function judge(run: RecordedRun, { others: boundMs }: z.output<typeof options>):
 
 /** A fault or step that cut off or stopped members in this time. */
 const disturbance = (run: RecordedRun, fromMs: number, toMs: number): string | undefined =>
-  [
-    ...faultsOf(run).filter(
-      ({ cut, flaps, lossy, cause }) => cut ?? flaps ?? lossy ?? cause === 'disk-stall',
-    ),
-    ...otherStops(withoutCrashes(run), []),
-  ].find(({ injectingMs, revertedMs }) => injectingMs <= toMs && fromMs <= revertedMs)?.title;
+  [...faultsOf(run).filter(maySeparate), ...otherStops(withoutCrashes(run), [])].find(
+    ({ injectingMs, revertedMs }) => injectingMs <= toMs && fromMs <= revertedMs,
+  )?.title;
 
 const coversMost = (one: Defragmentation, other: Defragmentation): boolean =>
   Math.min(one.endedMs, other.endedMs) - Math.max(one.startedMs, other.startedMs) >

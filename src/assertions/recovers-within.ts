@@ -85,7 +85,7 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
     ],
     gaps: [
       ...found.flatMap((each) => each.gaps),
-      ...new Set(gaps.flatMap((gap) => inPieces(run, gap, boundMs))),
+      ...gaps.flatMap((gap) => inPieces(run, gap, boundMs)),
     ],
     counts: { faults: windows.length },
     measurements: worst([...measured, ...otherOutage(otherMs, measured, boundMs)]),

@@ -57,7 +57,7 @@ function judge(run: RecordedRun, { during }: z.output<typeof options>): Findings
     : `Leader unchanged during ${amount(windows.length, during === undefined ? 'fault' : 'step')}`;
   return {
     violations: lost,
-    gaps: [...new Set(gaps)],
+    gaps,
     counts: { [during === undefined ? 'faults' : 'steps']: spans.length, losses: lost.length },
     held,
   };

@@ -73,6 +73,10 @@ export const faultsOf = memoized((run: RecordedRun): readonly Fault[] => {
   });
 });
 
+/** Whether a fault may keep members from each other or from their clients. */
+export const maySeparate = ({ cut, flaps, lossy, cause }: Fault): boolean =>
+  (cut ?? flaps ?? lossy) !== undefined || cause === 'disk-stall';
+
 /** Whether a fault may have had an effect between two times: not while it was off, but until it was over. */
 export const mayAct = ({ spells, overMs }: Fault, fromMs: number, toMs: number): boolean =>
   spells.some(

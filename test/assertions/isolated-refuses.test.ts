@@ -238,3 +238,13 @@ test('asks for no evidence from a member that the restart of another isolated fo
     'held',
   );
 });
+
+test('fails for a write that a member acknowledged during such a moment', () => {
+  const restart = [
+    memberState('m2', 'stopped', 15_000),
+    { type: 'observation', t: 15_300, name: 'ended', member: 'm2', data: {} } as const,
+    memberState('m2', 'starting', 15_340),
+  ];
+  const operations = [...refused, put('k', 2, { at: 15_310, member: 'm3' })];
+  expect(judge(runOf({ events: [...events, ...restart], operations })).status).toBe('violated');
+});

@@ -32,15 +32,16 @@ export function otherStops(run: RecordedRun, cuts: readonly CutFault[]): CutFaul
         fault.injectingMs <= t &&
         t <= goneMs(fault),
     );
-  const isOne = (one?: StateChange, next?: StateChange) =>
+  const isPauseThenKill = (one?: StateChange, next?: StateChange) =>
     one?.state === 'paused' && next?.state === 'killed' && isOther(one) && isOther(next);
   return states.flatMap((change) => {
     const { t, member, state } = change;
     const own = states.filter((each) => each.member === member);
-    const [before, later] = [own[own.indexOf(change) - 1], own.slice(own.indexOf(change) + 1)];
+    const index = own.indexOf(change);
+    const [before, later] = [own[index - 1], own.slice(index + 1)];
     const isDiscarded = isDiscard(run, change);
-    if (!(isOther(change) || isDiscarded) || isOne(before, change)) return [];
-    const next = later[isOne(change, later[0]) ? 1 : 0];
+    if (!(isOther(change) || isDiscarded) || isPauseThenKill(before, change)) return [];
+    const next = later[isPauseThenKill(change, later[0]) ? 1 : 0];
     const againMs = later.find((each) => each.t >= (next?.t ?? t) && isDown(each.state))?.t;
     const out = eventsOf(run, 'membership').find(
       (each) => isDiscarded && each.member === member && each.t >= t,
