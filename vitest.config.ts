@@ -6,8 +6,10 @@ import SlowestFirst from './test/fixtures/slowest-first.ts';
 const needsDocker = 'test/**/*.docker.test.ts';
 const nothingLeft = 'test/fixtures/docker/nothing-left.ts';
 const everyImage = 'test/fixtures/docker/every-image.ts';
+const mainDrill = 'test/e2e/partition.docker.test.ts';
+const tags = [{ name: 'long', description: 'A slow variant, which only `npm run test:all` runs.' }];
 
-/** `npm run test:fast` runs `unit`, `npm test` also `e2e`, and `npm run test:all` everything. */
+/** `npm run test:fast` runs `unit`, `npm test` also `main` and `e2e`, and `npm run test:all` everything. */
 export default defineConfig({
   test: {
     // Node loads the sources itself, as in a real run, which takes a fifth less time than through Vite.
@@ -33,10 +35,24 @@ export default defineConfig({
         },
       },
       {
-        // The main paths: the real command on real clusters, two at a time.
+        // Alone: beside another cluster, two processors may not manage the writes that the full drill requires.
+        test: {
+          name: 'main',
+          include: [mainDrill],
+          globalSetup: [nothingLeft],
+          pool: 'forks',
+          testTimeout: 180_000,
+          hookTimeout: 120_000,
+          sequence: { groupOrder: 4 },
+        },
+      },
+      {
+        // The other main paths: the real command on real clusters, two at a time.
         test: {
           name: 'e2e',
           include: ['test/e2e/**/*.docker.test.ts'],
+          exclude: [mainDrill],
+          tags,
           globalSetup: [nothingLeft],
           pool: 'forks',
           maxWorkers: 2,
@@ -57,6 +73,7 @@ export default defineConfig({
             'test/kubernetes/**',
             'test/table/**',
           ],
+          tags,
           globalSetup: [everyImage, nothingLeft],
           pool: 'forks',
           maxWorkers: 2,

@@ -89,7 +89,7 @@ test(
   },
 );
 
-test('asks every member that the cluster lists', { timeout: 60_000 }, async () => {
+test('asks every member that the cluster lists', { timeout: 60_000, tags: ['long'] }, async () => {
   const { stdout: started } = await drill(['up', '--members', '2']);
   const [, run = ''] = /down (\S+)/.exec(started) ?? [];
   const [, first = ''] = /--endpoints ([^,]+),/.exec(started) ?? [];

@@ -147,42 +147,43 @@ hypothesis: [{ check: writes, maxGap: 5s }]
 stages: [{ fault: stop, target: follower, for: 60s, expect: Nothing }]
 `;
 
-test.for(['drill gameday stop', 'Ctrl-C', 'a dead runner', 'a stop condition without data'])(
-  'a game day ends by %s, and the fault is reverted',
-  async (way) => {
-    const path = join(folder.path, 'plan.yaml');
-    const output = join(folder.path, 'gamedays', way.replaceAll(/\W/g, ''));
-    const hasNoData = way.startsWith('a stop condition');
-    let status = 200;
-    const noAlert = '{"data":{"result":[]}}';
-    const alerts = createServer((_, response) => response.writeHead(status).end(noAlert));
-    await once(alerts.listen(0, '127.0.0.1'), 'listening');
-    await using _ = alerts;
-    const { port } = alerts.address() as AddressInfo;
-    const condition = `stopConditions: [{ prometheus: "http://127.0.0.1:${port}", alert: Down }]\n`;
-    writeFileSync(path, `${plan}${hasNoData ? condition : ''}`);
-    await using day = startDrill(['gameday', 'run', path, '--output', output]);
-    // The lock of a day that was killed lasts for 10 s.
-    await until('a member to stop', 90_000, async () => {
-      if (!day.running()) throw new Error(JSON.stringify(await day.ended));
-      return (await running()) === 2 || undefined;
-    });
-    if (way === 'drill gameday stop')
-      expect((await drill(['gameday', 'stop', '--output', output])).exitCode).toBe(0);
-    else if (hasNoData) status = 500;
-    else day.signal(way === 'Ctrl-C' ? 'SIGINT' : 'SIGKILL');
-    await until(
-      'all members to run',
-      healsWithinMs,
-      async () => (await running()) === 3 || undefined,
-    );
-    const { exitCode, stdout, stderr } = await day.ended;
-    if (way === 'a dead runner') return;
-    expect(exitCode, stdout + stderr).toBe(1);
-    expect(stdout).toMatch(hasNoData ? /STOPPED: Stop condition: no alert Down/ : /STOPPED: /);
-    const folderName = readdirSync(output).find((name) => name !== '.gitignore') ?? '';
-    const report = readFileSync(join(output, folderName, 'report.html'), 'utf8');
-    expect(report).toContain('A follower is down');
-    expect(await running()).toBe(3);
-  },
-);
+const ends = 'a game day ends by %s, and the fault is reverted';
+test.for(['drill gameday stop', 'a dead runner'])(ends, endsBy);
+test.for(['Ctrl-C', 'a stop condition without data'])(ends, { tags: ['long'] }, endsBy);
+
+async function endsBy(way: string): Promise<void> {
+  const path = join(folder.path, 'plan.yaml');
+  const output = join(folder.path, 'gamedays', way.replaceAll(/\W/g, ''));
+  const hasNoData = way.startsWith('a stop condition');
+  let status = 200;
+  const noAlert = '{"data":{"result":[]}}';
+  const alerts = createServer((_, response) => response.writeHead(status).end(noAlert));
+  await once(alerts.listen(0, '127.0.0.1'), 'listening');
+  await using _ = alerts;
+  const { port } = alerts.address() as AddressInfo;
+  const condition = `stopConditions: [{ prometheus: "http://127.0.0.1:${port}", alert: Down }]\n`;
+  writeFileSync(path, `${plan}${hasNoData ? condition : ''}`);
+  await using day = startDrill(['gameday', 'run', path, '--output', output]);
+  // The lock of a day that was killed lasts for 10 s.
+  await until('a member to stop', 90_000, async () => {
+    if (!day.running()) throw new Error(JSON.stringify(await day.ended));
+    return (await running()) === 2 || undefined;
+  });
+  if (way === 'drill gameday stop')
+    expect((await drill(['gameday', 'stop', '--output', output])).exitCode).toBe(0);
+  else if (hasNoData) status = 500;
+  else day.signal(way === 'Ctrl-C' ? 'SIGINT' : 'SIGKILL');
+  await until(
+    'all members to run',
+    healsWithinMs,
+    async () => (await running()) === 3 || undefined,
+  );
+  const { exitCode, stdout, stderr } = await day.ended;
+  if (way === 'a dead runner') return;
+  expect(exitCode, stdout + stderr).toBe(1);
+  expect(stdout).toMatch(hasNoData ? /STOPPED: Stop condition: no alert Down/ : /STOPPED: /);
+  const folderName = readdirSync(output).find((name) => name !== '.gitignore') ?? '';
+  const report = readFileSync(join(output, folderName, 'report.html'), 'utf8');
+  expect(report).toContain('A follower is down');
+  expect(await running()).toBe(3);
+}

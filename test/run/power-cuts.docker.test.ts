@@ -37,6 +37,7 @@ test.for([
   },
 ])(
   'power cuts during any drill, with etcd flags "$flags"',
+  { tags: ['long'] },
   async ({ flags, members, exitCode, says }) => {
     await using file = await scenarioFile('kills', kills(flags));
     await using run = await startRun([file.path, '--power-cuts', '3', '--members', `${members}`]);

@@ -56,15 +56,19 @@ test('a drill with --tls --auth passes, and its secrets stay in the containers',
   await drill(['down', run.name]);
 });
 
-test('a release whose permissions have known flaws fails, and the result names them', async () => {
-  const old = ['--auth', '--etcd', '3.4.23'];
-  await using run = await startRun(['kill', '--short', '--keep', ...old]);
-  const { exitCode, stdout } = await run.ended;
-  expect(exitCode, endingWithReasons(stdout)).toBe(1);
-  // This release has other bugs too, which some runs find.
-  expect(stdout).toContain('✗ Users can do what their roles grant, and nothing else');
-  expect(stdout).toMatch(/m\d executed .* for drill-.* \(known etcd flaw: GHSA-/);
-  // Without TLS, the password is the only secret.
-  await expectNoSecretIn(run);
-  await drill(['down', run.name]);
-});
+test(
+  'a release whose permissions have known flaws fails, and the result names them',
+  { tags: ['long'] },
+  async () => {
+    const old = ['--auth', '--etcd', '3.4.23'];
+    await using run = await startRun(['kill', '--short', '--keep', ...old]);
+    const { exitCode, stdout } = await run.ended;
+    expect(exitCode, endingWithReasons(stdout)).toBe(1);
+    // This release has other bugs too, which some runs find.
+    expect(stdout).toContain('✗ Users can do what their roles grant, and nothing else');
+    expect(stdout).toMatch(/m\d executed .* for drill-.* \(known etcd flaw: GHSA-/);
+    // Without TLS, the password is the only secret.
+    await expectNoSecretIn(run);
+    await drill(['down', run.name]);
+  },
+);
