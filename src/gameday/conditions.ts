@@ -20,6 +20,8 @@ export interface Reading {
   readonly value: string;
   /** When it was broken, if that is over already. */
   readonly over?: { readonly fromMs: number; readonly toMs: number };
+  /** The longest pause of writes, if it was too long. */
+  readonly pausedMs?: number;
   /** An alert does not fire because a rule fails, which says nothing about the cluster. */
   readonly isSilent?: true;
   /** An alert does not fire yet, but will if nothing changes. */
@@ -98,16 +100,19 @@ function failingIn({ alerts, recorded }: Behind): Reading | undefined {
 export function judgeWrites(pauses: readonly WritePause[], maxGapMs: number): Reading {
   const working = (pause: WritePause): number => pause.lengthMs - pause.stalledMs;
   const tooLong = pauses.filter(({ lengthMs }) => lengthMs > maxGapMs);
-  const broken = tooLong.find((pause) => working(pause) > maxGapMs);
+  const broken = tooLong.filter((pause) => working(pause) > maxGapMs);
+  const [first] = broken;
+  const pausedMs = Math.max(...broken.map(({ lengthMs }) => lengthMs));
   const toMs = tooLong.at(-1)?.endedMs;
-  if (broken !== undefined)
+  if (first !== undefined)
     return {
       state: 'broken',
       ...(toMs !== undefined && {
-        over: { fromMs: (broken.endedMs ?? toMs) - broken.lengthMs + maxGapMs, toMs },
+        over: { fromMs: (first.endedMs ?? toMs) - first.lengthMs + maxGapMs, toMs },
       }),
-      value: Number.isFinite(broken.lengthMs)
-        ? `writes paused for ${duration(broken.lengthMs)}`
+      pausedMs,
+      value: Number.isFinite(pausedMs)
+        ? `writes paused for ${duration(pausedMs)}`
         : 'no write was acknowledged',
     };
   const [unclear] = tooLong;

@@ -30,7 +30,9 @@ export async function watchHypothesis(
                 ...shown,
                 broken: [...shown.broken, { fromMs: endedMs - lookEveryMs, toMs: endedMs }],
               };
-      if (reading.state === 'broken' || (reading.state === 'no data' && !worst)) worst = reading;
+      const isShorter = (reading.pausedMs ?? 0) < (worst?.pausedMs ?? 0);
+      if (reading.state === 'broken' ? !isShorter : reading.state === 'no data' && !worst)
+        worst = reading;
     };
     await follow(condition, context, signal, sinceMs, record);
     // The last look also covers a pause of writes that has just ended.

@@ -203,12 +203,14 @@ test('writes may pause for as long as the plan says, at any time', () => {
     state: 'holds',
     value: 'writes paused for 2 s',
   });
-  expect(judgeWrites([pause(2900), pause(200)], 2000)).toEqual({
+  expect(judgeWrites([pause(2100), pause(2900), pause(200)], 2000)).toEqual({
     state: 'broken',
+    pausedMs: 2900,
     value: 'writes paused for 2.9 s',
   });
   expect(judgeWrites([pause(Infinity)], 3_600_000)).toEqual({
     state: 'broken',
+    pausedMs: Infinity,
     value: 'no write was acknowledged',
   });
 });

@@ -127,3 +127,11 @@ test('a hidden sample is dated when it ended, not when it was found', async () =
   await watchHypothesis(context, ended.signal, 0);
   expect(hypothesis[0]?.broken).toEqual([{ fromMs: 7000, toMs: 8000 }]);
 });
+
+test('a stage names its longest pause of writes, not its last', async () => {
+  const { context, signal } = stalling({ hypothesis: [{ check: 'writes' }] }, '', {} as Reading);
+  const pauses = [9000, 2100, 2200];
+  const read = async () => ({ state: 'broken', value: '', pausedMs: pauses.shift() }) as const;
+  const lapses = await watchHypothesis({ ...context, read } as StageContext, signal, 0);
+  expect({ lapses, pauses }).toMatchObject({ lapses: [{ pausedMs: 9000 }], pauses: [] });
+});
