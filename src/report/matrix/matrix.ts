@@ -180,6 +180,7 @@ function cellOf(
   const gravest = settled.toSorted((a, b) => severity(a) - severity(b))[0];
   const { status, decisive } = gravest ?? { status: 'missing', decisive: undefined };
   const missing = settled.filter((one) => one.status === 'missing').length;
+  const which = status === 'held' && seeds.length > 1 ? ' (first run)' : '';
   const repeated = runs.filter((run) => run !== decisive && run.json.outcome !== 'held');
   return {
     id,
@@ -196,7 +197,7 @@ function cellOf(
     finding:
       decisive === undefined
         ? `${missing} of ${seeds.length} runs without a result`
-        : findingOf(decisive, bugs),
+        : findingOf(decisive, bugs) + which,
     /** What a reader must know about the runs, e.g. that one was repeated. */
     notes: [
       ...(decisive ? excusesOf(decisive.json, bugs) : []),

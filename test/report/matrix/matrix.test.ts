@@ -92,6 +92,13 @@ describe('a cell', () => {
     },
   );
 
+  test('says that it quotes one of several runs that passed', () => {
+    const finding = judged([held()]).matrix.cells[0]?.finding;
+    expect(judged([held(1), held(2)], [1, 2]).matrix.cells[0]?.finding).toBe(
+      `${finding} (first run)`,
+    );
+  });
+
   test('does not take a run on another external cluster for a retry', () => {
     const on = (file: string, ids: readonly string[], run: RunResult): RunResult => {
       const members = ids.map((id) => ({ id, name: 'm1', version: '3.7.3', image: '' }));
