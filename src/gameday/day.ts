@@ -39,6 +39,8 @@ export const daySchema = z.object({
       startedMs: ms.optional(),
       /** Of its first fault. Older days lack it, and so do stages without a fault. */
       injectedMs: ms.optional(),
+      /** When the next fault began, after the first one was over. */
+      againMs: ms.optional(),
       /** The longest time for which some fault was active without a break, if that is known. */
       faultMs: ms.optional(),
       endedMs: ms.optional(),
@@ -70,12 +72,13 @@ export const daySchema = z.object({
 export type Day = z.infer<typeof daySchema>;
 
 /** How long people took after the first fault of the day, by the kind of their first note before the next fault. */
-export function reactions({ stages, notes, hypothesis }: Day): Record<string, number> {
-  const injections = stages.flatMap(({ injectedMs }) => injectedMs ?? []);
-  const begun = stages.flatMap(({ title, startedMs }) =>
-    startedMs !== undefined && /^(Drill|Fault)/.test(title) ? startedMs : [],
+export function reactions({ stages, notes, hypothesis, cluster }: Day): Record<string, number> {
+  const struck = stages.find(({ injectedMs }) => injectedMs !== undefined);
+  // Days of 0.2 know only when their stages began.
+  const begun = stages.find(
+    ({ title }) => !cluster && /^(?:Drill(?! steady-state)|Fault)/.test(title),
   );
-  const [sinceMs] = injections.length > 0 ? injections : begun;
+  const sinceMs = struck?.injectedMs ?? begun?.startedMs;
   if (sinceMs === undefined) return {};
   // A rolling restart or a transfer injects nothing, but disturbs the cluster, too.
   const nextMs = Math.min(
@@ -87,8 +90,9 @@ export function reactions({ stages, notes, hypothesis }: Day): Record<string, nu
   );
   const first = (kind: NoteKind): number | undefined =>
     notes.find((note) => note.kind === kind && note.t >= sinceMs && note.t < nextMs)?.t;
-  // The next stage waits for the recovery, so what breaks later has another cause.
-  const goesOnMs = stages.find(({ startedMs = 0 }) => startedMs > sinceMs)?.startedMs ?? Infinity;
+  // The next fault or stage waits for the recovery, so what breaks later has another cause.
+  const following = stages.find(({ startedMs = 0 }) => startedMs > sinceMs);
+  const goesOnMs = struck?.againMs ?? following?.startedMs ?? Infinity;
   // A span is no recovery if it is still open, or if it only closed because the data stopped.
   const ends = hypothesis.flatMap(({ broken, missing }) =>
     broken

@@ -35,7 +35,7 @@ export interface Heartbeat extends AsyncDisposable {
   pausesSince(sinceMs: number): WritePause[];
   lastWriteMs(): number;
   longestGapMs(): number;
-  /** Pauses of a second or more. */
+  /** Pauses of a second or more, with the current one. */
   gaps(): WriteGaps['long'];
   writesPerSecond(): number;
   /** Undefined if no member has led in the last 3 s. */
@@ -87,14 +87,14 @@ export async function startHeartbeat(
       await pause(everyMs);
     }
   };
+  const currentPause = (): Span => ({ fromMs: nowMs() - gaps.sinceLastMs(), toMs: nowMs() });
   const beating = clients.map(beat);
   await Promise.race([first.promise, pause(beginsWithinMs, undefined, { ref: false })]);
   return {
     pausesSince(sinceMs) {
       if (!isAlive) return [{ lengthMs: Number.POSITIVE_INFINITY, stalledMs: 0 }];
-      const t = nowMs();
       const ended = gaps.long.slice(gaps.long.findLastIndex(({ toMs }) => toMs <= sinceMs) + 1);
-      const current = { fromMs: t - gaps.sinceLastMs(), toMs: t };
+      const current = currentPause();
       return [...ended, current].map((span) => ({
         lengthMs: span.toMs - span.fromMs,
         stalledMs: stalls.reduce((sum, stall) => sum + overlapMs(span, stall), 0),
@@ -103,7 +103,8 @@ export async function startHeartbeat(
     },
     lastWriteMs: () => nowMs() - gaps.sinceLastMs(),
     longestGapMs: gaps.longestMs,
-    gaps: () => gaps.long.filter(({ fromMs, toMs }) => toMs - fromMs >= shownMs),
+    gaps: () =>
+      [...gaps.long, currentPause()].filter(({ fromMs, toMs }) => toMs - fromMs >= shownMs),
     writesPerSecond: () => recent.filter((t) => nowMs() - t < 1000).length,
     leader: () => (leader && nowMs() - leader.seenMs < leadsWithinMs ? leader.name : undefined),
     refusal: () =>

@@ -5,7 +5,10 @@ import type { Day } from './day.ts';
 import type { ScrapeGap } from './scrape-gap.ts';
 
 type Stage = Day['stages'][number];
-export type StageEnd = Pick<Stage, 'state' | 'result' | 'report' | 'injectedMs' | 'faultMs'>;
+export type StageEnd = Pick<
+  Stage,
+  'state' | 'result' | 'report' | 'injectedMs' | 'againMs' | 'faultMs'
+>;
 
 /** How long the cluster may take to recover after a stage. */
 export const recoversWithinMs = 60_000;

@@ -66,8 +66,14 @@ export async function performStage(
   });
   const faults = faultsOf(recordedRun(events, emptyHistory));
   const faultMs = longestFaultMs(faults);
+  const [first] = faults;
+  const next = faults.find(({ injectingMs }) => first && injectingMs > first.endsMs);
+  const laterMs = first && next && next.injectingMs - first.injectingMs;
   const injected = {
-    ...(injectedMs !== undefined && { injectedMs }),
+    ...(injectedMs !== undefined && {
+      injectedMs,
+      ...(laterMs && { againMs: injectedMs + laterMs }),
+    }),
     ...(faultMs < Infinity && { faultMs }),
   };
   if (stage.fault !== undefined && end.code === exitCode.held)

@@ -180,3 +180,20 @@ test('the end of the data is no recovery', () => {
   expect(until({ fromMs: 20_000, toMs: 50_000 })).toBeUndefined();
   expect(until({ fromMs: 25_000 })).toBe(10_000);
 });
+
+test('the second fault of a stage does not prolong the recovery from the first', () => {
+  const stages = day.stages
+    .slice(1)
+    .map((each) => ({ ...each, injectedMs: 11_000, againMs: 25_000 }));
+  const hypothesis = day.hypothesis.map((each) => ({
+    ...each,
+    broken: [...each.broken, { fromMs: 27_000, toMs: 30_000 }],
+  }));
+  expect(reactions({ ...day, stages, hypothesis })['Time until recovered']).toBe(9000);
+});
+
+test('a day without a fault has no times', () => {
+  expect(reactions({ ...day, cluster: [] })).toEqual({});
+  const stages = day.stages.map((each) => ({ ...each, title: 'Drill steady-state' }));
+  expect(reactions({ ...day, stages })).toEqual({});
+});

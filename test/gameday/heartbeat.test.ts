@@ -19,8 +19,11 @@ test('a cluster that has never acknowledged a write does not fulfil the hypothes
   const patient = { check: 'writes', maxGap: '1h' } as const;
   expect(await read(patient, () => heartbeat.pausesSince(0))).toEqual({
     state: 'broken',
+    pausedMs: Infinity,
     value: 'no write was acknowledged',
   });
+  // The timeline shows the pause, although it has not ended.
+  expect(heartbeat.gaps()).toHaveLength(1);
 });
 
 test('a write that takes longer than a second counts', async () => {

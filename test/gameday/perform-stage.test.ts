@@ -488,6 +488,24 @@ test('a fault began when its process said so, not when the day heard it', async 
   expect(end.injectedMs).toBeLessThanOrEqual(91_000);
 });
 
+test.for([
+  [15_000, undefined],
+  [30_000, 20_000],
+] as const)('a stage whose second fault comes at %i ms', async ([injectedMs, laterMs]) => {
+  using folder = temporaryFolder();
+  const { argv } = process;
+  onTestFinished(() => void (process.argv = argv));
+  const events = [...faultEvents(), ...faultEvents({ id: 'f2', injectedMs, healingMs: 40_000 })];
+  const program = `for (const event of ${JSON.stringify(events)}) process.send({ event, sentAtMs: Date.now() })`;
+  process.argv = argv.with(1, written(folder.path, program, 'drill.cjs'));
+  const end = await performStage(
+    { drill: 'kill' },
+    placeIn(folder.path),
+    new AbortController().signal,
+  );
+  expect(end.againMs).toBe(laterMs && (end.injectedMs ?? NaN) + laterMs);
+});
+
 function withoutDocker(folder: string): void {
   const { argv } = process;
   process.argv = argv.with(1, resolve('src/cli/main.ts'));
