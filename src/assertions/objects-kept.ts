@@ -37,10 +37,10 @@ function judge(run: RecordedRun): Findings {
   const pauses = objectGaps(writes).map(lengthOf);
   const longestMs = pauses.reduce((one, other) => Math.max(one, other), 0);
   const without = `${formatDuration(longestMs)} without a write`;
-  const pause =
-    (pauses.at(-1) ?? 0) > outageMs
-      ? `at least ${without}; clients stopped before writes resumed`
-      : `at most ${without}`;
+  const isOpen = (pauses.at(-1) ?? 0) > outageMs;
+  const pause = isOpen
+    ? `at least ${without}; clients stopped before writes resumed`
+    : `at most ${without}`;
   const undone = undoneWrites(run, starts).writes;
   const kept =
     undone === 0
@@ -58,7 +58,7 @@ function judge(run: RecordedRun): Findings {
       pauses.length > 0 &&
         measurement(
           'kubernetes.write-gap',
-          'Longest time without a write to Kubernetes',
+          `Longest time without a write to Kubernetes${isOpen ? ', at least' : ''}`,
           longestMs,
         ),
     ],

@@ -51,21 +51,24 @@ export function expectedObjects(run: RecordedRun, starts: readonly EpochStart[])
 }
 
 /**
- * How many acknowledged creations and updates restores undid, and the longest time that those of one epoch span. Both are lower
- * bounds, because deletions have no revision.
+ * How many acknowledged writes restores undid, and the longest time that those of one epoch span. Both are lower bounds:
+ * a deletion has no revision, so it counts only if its object is there at the end, and not for a single epoch.
  */
 export function undoneWrites(
   run: RecordedRun,
   starts: readonly EpochStart[],
-  fromEpoch = 1,
+  fromEpoch?: number,
 ): {
   readonly writes: number;
   readonly longest?: TimeSpan;
 } {
   const kept = keptRevisions(starts);
-  const undone = objectWritesOf(run).filter(({ outcome, revision = 0, invokedMs, returnedMs }) => {
+  const stored = fromEpoch === undefined ? observed(run, 'stored-objects').at(-1)?.objects : {};
+  const undone = objectWritesOf(run).filter((write) => {
+    const { name, outcome, invokedMs, returnedMs } = write;
+    const { revision = stored?.[name] === undefined ? 0 : Infinity } = write;
     const epoch = epochAt(starts, invokedMs);
-    const isWithin = epochAt(starts, returnedMs) === epoch && epoch >= fromEpoch;
+    const isWithin = epochAt(starts, returnedMs) === epoch && epoch >= (fromEpoch ?? 1);
     const through = kept.get(epoch);
     // 0: the new cluster was never read.
     return outcome === 'acknowledged' && isWithin && through !== 0 && revision > (through ?? 0);

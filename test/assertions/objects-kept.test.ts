@@ -37,7 +37,9 @@ test('passes if etcd has what was acknowledged, and measures the longest pause',
 
 test('counts an outage that lasts until clients stop', () => {
   const failing = [objectWrite('create', 'c', 9210, unknown)];
-  expect(judge({ a: 9 }, [...written, ...failing]).measurements).toMatchObject([{ value: 5000 }]);
+  expect(judge({ a: 9 }, [...written, ...failing]).measurements).toMatchObject([
+    { value: 5000, label: 'Longest time without a write to Kubernetes, at least' },
+  ]);
   const late = objectWrite('create', 'c', 4300, { returnedMs: 9000, revision: 10 });
   expect(judge({ a: 9, c: 10 }, [...written, late]).measurements).toMatchObject([{ value: 2800 }]);
 });
@@ -172,4 +174,10 @@ test.each([
     objectWrite('create', 'd', 7200, { revision: 8 }),
   ];
   expect(judge({ c: 7, d: 8 }, writes).measurements).toMatchObject([{ value }]);
+});
+
+test('a deletion counts as undone if its object is back', () => {
+  const restored = restoreAt(9);
+  expect(judge({ a: 9 }, written, [restored]).summary).toMatch(/^No acknowledged object lost/);
+  expect(judge({ a: 9, b: 6 }, written, [restored]).summary).toContain('undid at least 1 write:');
 });
