@@ -16,6 +16,7 @@ import { withLastLed } from './evidence/election-start.ts';
 import { leaderlessSpans, type LeaderlessSpan } from './evidence/leaderless.ts';
 import { noMajority } from './evidence/lossy.ts';
 import { tooLate } from './evidence/stalls.ts';
+import { quorumStopped } from './evidence/without-quorum.ts';
 
 const options = z.strictObject({ within: durationOption.optional() });
 
@@ -133,7 +134,7 @@ function canBeJudged(run: RecordedRun, cut: CutWindow, boundMs: number): boolean
   return broken.length > 0 || gaps.length === 0;
 }
 
-/** No member had a quorum, and the next cut began before an election was due. What follows is judged with that one. */
+/** No member had a quorum, and the next cut or stop began before an election was due. What follows is judged with that one. */
 const isCutAgain = (
   run: RecordedRun,
   { effect, endsMs, revertedMs }: CutWindow,
@@ -141,12 +142,14 @@ const isCutAgain = (
   boundMs: number,
 ): boolean =>
   effect.leadership.kind === 'impossible' &&
-  cuts.some(
-    ({ cut, injectingMs }) =>
-      cut.scope !== 'client' &&
-      injectingMs > endsMs &&
-      injectingMs < revertedMs + boundMs &&
-      !electionsOf(run).some(({ t }) => t >= endsMs && t < injectingMs),
+  [
+    ...cuts.flatMap(({ cut, injectingMs }) => (cut.scope === 'client' ? [] : injectingMs)),
+    ...quorumStopped(run).map(({ startMs }) => startMs),
+  ].some(
+    (againMs) =>
+      againMs > endsMs &&
+      againMs < revertedMs + boundMs &&
+      !electionsOf(run).some(({ t }) => t >= endsMs && t < againMs),
   );
 
 function noLeader(

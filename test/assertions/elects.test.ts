@@ -1829,4 +1829,50 @@ test('a follower that is down during the backoff after a natural revert needs no
     ...faultEvents({ id: 'f2', cut: membersDown(['m4']), injectedMs: 21_000, healingMs: 28_000 }),
   ];
   expect(judge(runOf({ members, events })).status).toBe('held');
+  const needless = [...events, elected('m2', 3, 25_000), leaderSeen('m2', 3, 25_050)];
+  expect(judge(runOf({ members, events: needless })).status).toBe('inconclusive');
+});
+
+test.for([
+  [31_500, 'held'],
+  [45_000, 'violated'],
+] as const)('a majority is stopped right after a revert, and elects at %i ms', ([atMs, status]) => {
+  const events = [
+    ...before,
+    ...faultEvents({ cut: onlyLinks([]) }),
+    ...noLeaderReported(three, 12_000),
+    ...['m2', 'm3'].flatMap((member) => [
+      memberState(member, 'stopped', 20_150),
+      noAnswer(member, 20_400),
+      memberState(member, 'starting', 30_000),
+      memberState(member, 'running', 30_300),
+      ...noLeaderReported([member], 30_400),
+    ]),
+    elected('m2', 3, atMs),
+    ...three.map((member) => view(member, 'm2', 3, atMs + 50)),
+    leaderSeen('m2', 3, atMs + 60),
+    stillRunning(60_000),
+  ];
+  expect(judge(runOf({ events })).status).toBe(status);
+});
+
+test('the backoff after a natural revert may cost the majority beside a fault that no phase has', () => {
+  const members = five;
+  const events = [
+    ...before,
+    ...faultEvents({
+      id: 'f0',
+      cut: isolate(['m5'], { members }),
+      injectedMs: 5000,
+      healingMs: 50_000,
+    }),
+    ...faultEvents({ cut: isolate(['m4'], { members }), heal: 'natural' }),
+    ...faultEvents({ id: 'f2', cut: membersDown(['m2']), injectedMs: 20_500, healingMs: 29_000 }),
+    ...noLeaderReported(['m1', 'm3', 'm4', 'm5'], 22_000),
+    elected('m3', 3, 28_000),
+    ...members.map((member) => view(member, 'm3', 3, 28_050)),
+    leaderSeen('m3', 3, 28_060),
+    stillRunning(60_000),
+  ];
+  expect(judge(runOf({ members, events })).summary).toContain('may have left no member a majority');
 });

@@ -7,6 +7,7 @@ import {
   faultEvents,
   flappingEvents,
   isolate,
+  leaderSeen,
   learnerFromStart,
   notOk,
   ok,
@@ -1333,3 +1334,28 @@ describe('no write from 10 s to 29 s is explained if', () => {
     expect(judged(full, ...exits).status).toBe('violated');
   });
 });
+
+test.for([
+  ['m1', 'held'],
+  ['m2', 'violated'],
+] as const)(
+  'clients reach only m3, which is cut off from m1, while %s leads',
+  ([leader, status]) => {
+    const links = ['m1', 'm2'].map((member): [string, string] => ['clients', member]);
+    const bridge = onlyLinks([
+      ['m1', 'm2'],
+      ['m2', 'm3'],
+    ]);
+    const events = [
+      leaderSeen(leader, 2, 1100),
+      ...load({ endMs: 35_000 }),
+      ...faultEvents({ id: 'f0', cut: { ...bridge, leader }, healingMs: 25_000 }),
+      ...faultEvents({ cut: { links, scope: 'client', leader, term: 2 }, injectedMs: 12_000 }),
+    ];
+    const refused = Array.from({ length: 8 }, (_, index) =>
+      notOk('unknown', aPut, { at: 12_000 + 1000 * index, tookMs: 990, member: 'm3' }),
+    );
+    const operations = [...steady('m1', 2000, 12_000), ...refused, ...steady('m1', 20_100, 35_000)];
+    expect(judge(runOf({ events, operations })).status).toBe(status);
+  },
+);

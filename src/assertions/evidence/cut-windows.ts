@@ -217,7 +217,10 @@ const isHidden = (run: RecordedRun, change: Change, { cut, injectedMs, endsMs }:
   endsMs - injectedMs > harmlessMs &&
   change.fromMs <= injectedMs &&
   endsMs <= change.doneMs &&
-  ['moves', 'impossible'].includes(effectAt(run, injectedMs, cut).leadership.kind);
+  (['moves', 'impossible'].includes(effectAt(run, injectedMs, cut).leadership.kind) ||
+    electionsOf(run).some(
+      (won) => injectedMs <= won.t && won.t <= endsMs && !wasAskedFor(run, won),
+    ));
 
 function backoffIn({ doneMs }: Change, faults: readonly CutFault[]): number {
   const last = faults.find((fault) => fault.naturalRevert && reconnectedMs(fault) === doneMs);

@@ -22,7 +22,12 @@ export function noMajority(
     .flatMap((fault) => unsteadyCuts(run, fault))
     .filter(meets);
   // The election after a cut without any quorum is due only after its revert, and clients do not vote.
-  const beside = cuts.filter(
+  const unphased = faultsOf(run).flatMap(({ cut, injectingMs, revertedMs }) =>
+    cut
+      ? { cut, injectingMs, revertedMs, isReset: true, effect: effectAt(run, injectingMs, cut) }
+      : [],
+  );
+  const beside = [...cuts, ...unphased].filter(
     (each) =>
       meets(each) && each.effect.leadership.kind !== 'impossible' && each.cut.scope !== 'client',
   );

@@ -4,6 +4,7 @@ import type { JournalEventOf } from '../../record/journal/events.ts';
 import { eventsOf, memoized, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import { effectAt, votersAt } from '../../facts/cluster.ts';
 import { wasCaused } from './caused-exits.ts';
+import { leaderAfter } from './phase-leader.ts';
 import { stopsOf } from '../../facts/stops.ts';
 import { quorumSpans } from '../../facts/quorum-spans.ts';
 
@@ -99,8 +100,7 @@ function momentsOf(run: RecordedRun) {
     const stalled = active.flatMap((fault) => fault.stalled);
     const t = (injectingMs + endsMs) / 2;
     const effect = effectAt(run, t, {
-      leader: null,
-      term: 0,
+      ...leaderAfter(run, t, undefined),
       scope: 'peer',
       links: ofPeers.flatMap(({ links }) => links),
       down: [...stalled, ...ofPeers.flatMap(({ down = [] }) => down)],
