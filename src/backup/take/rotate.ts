@@ -103,7 +103,8 @@ export async function rotate(
     for (const { path } of old) {
       const isThere = existsSync(path);
       await rm(path, { force: true });
-      await rm(manifestPath(path));
+      // Another backup job may rotate the same folder.
+      await rm(manifestPath(path), { force: true });
       // Somebody may have moved or compressed it.
       removed.push(isThere ? path : manifestPath(path));
     }

@@ -293,3 +293,17 @@ test('after a wipe, a damaged full backup does not replace the last intact one',
   expect(removed).toEqual([oldest.path]);
   expect(warnings.at(-1)).toContain(`kept ${intact.path}`);
 });
+
+test('two jobs may rotate one folder at once', async () => {
+  using folder = temporaryFolder();
+  const snapshot = goldenSnapshot('3.7.3');
+  for (const days of [1, 10]) {
+    const path = written(folder.path, snapshot, `etcd-${days}-r9.db`);
+    writeFileSync(`${path}.json`, JSON.stringify(manifest(days, { sizeBytes: snapshot.length })));
+  }
+  const taken = { path: join(folder.path, 'etcd-1-r9.db'), manifest: manifest(1) };
+  await Promise.all(
+    [1, 2].map(() => rotate(folder.path, taken, { last: 1 }, nowMs, () => undefined)),
+  );
+  expect(readdirSync(folder.path)).toEqual(['etcd-1-r9.db', 'etcd-1-r9.db.json']);
+});
