@@ -69,7 +69,7 @@ export function timesWithin(ms: number, sequence: Sequence): number {
     return alone === 'membership' || needs === 'newer-version';
   };
   if (sequence.some(isLasting)) return 1;
-  const groups = sequence.filter(({ at }) => at === 'recovery').length;
+  const groups = sequence.filter(({ at }, index) => index === 0 || at === 'recovery').length;
   return Math.max(1, Math.floor(ms / groups / expectedMs(sequence)));
 }
 

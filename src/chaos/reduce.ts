@@ -36,7 +36,8 @@ function without(sequence: Sequence, from: number, to: number): Sequence {
   const removed = sequence.slice(from, to);
   const [next, ...rest] = sequence.slice(to);
   if (next === undefined) return sequence.slice(0, from);
-  const on = next.on === 'same' ? removed.findLast((each) => each.on !== 'same')?.on : undefined;
+  const named = next.on === 'same' ? removed.findLast((each) => each.on !== 'same') : undefined;
+  const on = named && (named.on ?? 'leader');
   const recovers = from === 0 || removed.some(({ at }) => at === 'recovery');
   return [
     ...sequence.slice(0, from),

@@ -95,6 +95,7 @@ test('repeats a short sequence, but not what changes the cluster for good', () =
   expect(timesWithin(30_000, [kill])).toBe(5);
   expect(timesWithin(30_000, [kill, kill])).toBe(2);
   expect(timesWithin(1000, [kill])).toBe(1);
+  expect(timesWithin(30_000, [{ ...kill, at: '0ms' }])).toBe(5);
   expect(timesWithin(30_000, [kill, { at: '1s', do: 'add-member' }])).toBe(1);
   expect(timesWithin(30_000, [kill, { at: '1s', do: 'upgrade', on: 'leader' }])).toBe(1);
 });

@@ -50,3 +50,13 @@ test('tries the last groups first, and everything in the end', () => {
   ]);
   expect([...endsOf(found.slice(0, 2))]).toEqual([found.slice(0, 2)]);
 });
+
+test('an action on the same member keeps the leader as its target', () => {
+  const sequence = [
+    { at: 'recovery', do: 'kill' },
+    { at: 'revert', do: 'defragment', on: 'same' },
+  ] as const;
+  expect([...smaller(sequence)]).toContainEqual([
+    { at: 'recovery', do: 'defragment', on: 'leader' },
+  ]);
+});
