@@ -2,7 +2,7 @@ import { exitCode } from '../lib/errors.ts';
 import type { JournalEventOf } from '../record/journal/events.ts';
 import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { wasIdle } from './idle.ts';
-import { stalledMs } from './stalled.ts';
+import { isExplained } from './stalled.ts';
 import { writesOf } from './write-gaps.ts';
 
 /** One step of the drill. `running`: drill was killed during it, so it lasts until the end of the run. */
@@ -73,10 +73,9 @@ export function failedOutsideSteps(run: RecordedRun): Step | undefined {
   return { name: 'the scenario', startMs: last?.t ?? 0, endMs, ...ended };
 }
 
-/** What did not happen in time says nothing about etcd if the machine was stalled for half of that time. */
+/** What did not happen in time says nothing about etcd if stalls of the machine explain half of that time. */
 export function wasStalled(run: RecordedRun, { startMs, endMs }: Step): boolean {
-  const stoodMs = stalledMs(run, startMs, endMs);
-  return stoodMs > 0 && stoodMs >= (endMs - startMs) / 2;
+  return isExplained(run, { fromMs: startMs, toMs: endMs, forMs: (endMs - startMs) / 2 });
 }
 
 /** The steps with this id, in the order they began. */

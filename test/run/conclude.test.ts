@@ -43,11 +43,16 @@ test('containers that cannot be removed are reported last, in every report, and 
     expect(readFileSync(join(folder, report), 'utf8')).toContain(reason);
 });
 
+const stall = (t: number, lastedMs: number) =>
+  ({ type: 'stall', t, where: 'Docker host', lastedMs }) as const;
+
 test.each([
   ['fails the run', [], 1],
+  ['is inconclusive if the host was stalled for most of that time', [stall(14_000, 12_000)], 2],
+  ['fails despite one stall of 3 s', [stall(9000, 3000)], 1],
   [
-    'is inconclusive if the host was stalled for most of that time',
-    [{ type: 'stall', t: 14_000, where: 'Docker host', lastedMs: 12_000 } as const],
+    'is inconclusive if the host lacked processors',
+    [5000, 9000, 13_000].map((t) => stall(t, 1000)),
     2,
   ],
 ])('a step that did not end in time %s', async (_, stalls, exitCode) => {
