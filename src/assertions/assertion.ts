@@ -127,7 +127,7 @@ export function conclude(
   if (first !== undefined) {
     const more = violations.length === 1 ? '' : ` (and ${violations.length - 1} more)`;
     const summary = consequence ?? `${first.message}${more}`;
-    return { ...shared, status: 'violated', summary, violations };
+    return { ...shared, status: 'violated', summary, violations, ...(gaps.length > 0 && { gaps }) };
   }
   if (gaps.length > 0) return { ...shared, status: 'inconclusive', summary: gaps.join('. ') };
   if (skipped) return { ...shared, status: 'not-exercised', summary: skipped };

@@ -51,7 +51,13 @@ const judged = {
 /** `inconclusive`: evidence is missing; `not-exercised`: the check did not apply to the run. */
 export const verdict = z.discriminatedUnion('status', [
   z.object({ status: z.literal('held'), ...judged }),
-  z.object({ status: z.literal('violated'), ...judged, violations: z.array(violation).min(1) }),
+  z.object({
+    status: z.literal('violated'),
+    ...judged,
+    violations: z.array(violation).min(1),
+    /** What else it could not judge. It counts if the violations are excused. */
+    gaps: z.array(z.string()).optional(),
+  }),
   z.object({ status: z.literal('inconclusive'), ...judged }),
   z.object({ status: z.literal('not-exercised'), ...judged }),
 ]);

@@ -28,7 +28,7 @@ export function excuseStalls(run: RecordedRun, verdict: Verdict): Verdict {
     if (!isExplained(run, unlessStalled)) return verdict;
     longestMs = Math.max(longestMs, stalledMs(run, unlessStalled.fromMs, unlessStalled.toMs));
   }
-  const { violations: _, ...rest } = verdict;
+  const { violations: _, gaps: _gaps, ...rest } = verdict;
   return { ...rest, status: 'inconclusive', summary: verdict.summary + butStalled(longestMs) };
 }
 

@@ -82,9 +82,11 @@ export function matrixOf(merged: Merged): Matrix {
     .toSorted(
       (one, other) => byNumber.compare(one.etcd, other.etcd) || one.members - other.members,
     );
-  const isComplete = cells.every(
-    ({ status }) => status !== 'inconclusive' && codeOf[status] !== exitCode.couldNotRun,
-  );
+  const isComplete =
+    (merged.gaps ?? []).length === 0 &&
+    cells.every(
+      ({ status }) => status !== 'inconclusive' && codeOf[status] !== exitCode.couldNotRun,
+    );
   const outdated = merged.isWhole && isComplete ? unusedBugs(bugs, runs) : [];
   const regressions = comparison ? regressionsIn(comparison) : (merged.regressions ?? []);
   const failures = [...regressions, ...failedDays, ...problems, ...outdated];

@@ -36,7 +36,10 @@ export const repeats = (later: RunResult, run: RunResult): boolean =>
     // Another job may have its checkout in another folder.
     (run.json.scenarioSha256 !== undefined &&
       run.json.scenarioSha256 === later.json.scenarioSha256)) &&
-  (!isFinished(run) || dirname(later.folder) === dirname(run.folder));
+  (!isFinished(run) || brokeOff(run.json) || dirname(later.folder) === dirname(run.folder));
+
+const brokeOff = ({ apartFromChecks }: RunJson): boolean =>
+  apartFromChecks === 'error' || apartFromChecks === 'interrupted';
 
 /** Scenario files in different folders may have one name, and so one cell. */
 export const sourceOf = ({ json }: RunResult): string | undefined =>
@@ -57,8 +60,11 @@ function isSameCluster(one: RunJson, other: RunJson): boolean {
   return one.members.some(({ id }) => other.members.some((each) => each.id === id));
 }
 
+/** The checks that lack evidence, even if they also failed. */
 export const inconclusiveIn = ({ verdicts }: RunJson): string[] =>
-  verdicts.filter(({ status }) => status === 'inconclusive').map(({ assertion }) => assertion);
+  verdicts
+    .filter((each) => each.status === 'inconclusive' || (each.status === 'violated' && each.gaps))
+    .map(({ assertion }) => assertion);
 
 /** Whether a run went on to its end, with enough evidence. Its outcome does not tell if a check failed, too. */
 export const isConclusive = (run: RunJson): boolean =>

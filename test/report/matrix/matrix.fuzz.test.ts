@@ -48,10 +48,8 @@ test(`the exit code follows from the verdicts of ${cases} merged results`, () =>
 });
 
 /** A failure always counts. What was inconclusive is repeated by the same job, what did not end by any. */
-const replaces = (later: Truth, { code, isUnfinished, job, seed }: Truth): boolean =>
-  later.seed === seed &&
-  !later.isUnfinished &&
-  (isUnfinished ? code === 3 : [2, 3].includes(code) && later.job === job);
+const replaces = (later: Truth, { code, job, seed }: Truth): boolean =>
+  later.seed === seed && !later.isUnfinished && (code === 3 || (code === 2 && later.job === job));
 
 function randomRun(random: Random): { readonly run: RunResult; readonly truth: Truth } {
   const cell = random.pick([...cells, cells[0]!, cells[0]!]);

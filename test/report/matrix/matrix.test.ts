@@ -468,6 +468,29 @@ describe('an accepted bug', () => {
     expect(judged([passed()], [1], [{ ...bug, intermittent: true }]).exitCode).toBe(0);
   });
 
+  test('does not excuse what the same check could not judge', () => {
+    const verdicts = [conclude({ name: 'durable' }, { violations: ['Lost'], gaps: ['No read'] })];
+    const { status, matrix } = judged([resultOf(cell, { ...run().json, verdicts })], [1], [bug]);
+    expect([status, matrix.exitCode]).toEqual(['inconclusive', 2]);
+  });
+
+  test('may be in a job that left no results', () => {
+    const merged = { planned: new Map(), runs: [passed()], accepted: [bug], isWhole: true, today };
+    expect(matrixOf({ ...merged, gaps: ['job b has no results'] })).toMatchObject({
+      exitCode: 2,
+      problems: [],
+    });
+  });
+
+  test('does not keep another job from repeating a run that broke off', () => {
+    const first = resultOf(cell, { ...run().json, apartFromChecks: 'error', durationMs: 0 });
+    const jobs = [
+      { ...first, folder: '/one/a' },
+      { ...run(), folder: '/two/a' },
+    ];
+    expect(judged(jobs, [1], [bug]).status).toBe('accepted');
+  });
+
   test('may be hidden in a run that is inconclusive', () => {
     const { exitCode, matrix } = judged([passed(), inconclusive(2)], [1, 2], [bug]);
     expect([exitCode, matrix.problems]).toEqual([2, []]);
