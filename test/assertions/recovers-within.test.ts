@@ -1314,6 +1314,9 @@ describe('no write from 10 s to 29 s is explained if', () => {
     const loss = faultEvents({ name: 'data-loss' });
     expect(judged(loss, ...states).status).toBe('held');
     expect(judged(loss, ...states, epoch).status).toBe('violated');
+    // Members without files run until the restore ends them.
+    const later = pair.map((member) => memberState(member, 'killed', 10_200));
+    expect(judged(loss, ...later, epoch).status).toBe('violated');
   });
 
   test('steps kept a majority down that a fault had killed first', () => {

@@ -171,7 +171,7 @@ export function quorumStoppedBySteps(whole: RecordedRun): TimeSpan[] {
   const begun = joined(quorumStopped(run, [])).filter((span) => {
     // Steps also repair what faults did, and the quorum does not return in between.
     const isByFaults =
-      losses.some((loss) => loss.injectingMs < span.endMs && span.startMs <= loss.injectedMs) ||
+      losses.some((loss) => loss.injectingMs < span.endMs && span.startMs <= loss.endsMs) ||
       epochs.some(({ data, t }) => Number(data['startedMs']) <= lostUntilMs && span.startMs < t) ||
       anyway.some(({ startMs, endMs }) => startMs <= span.startMs && span.startMs < endMs);
     if (isByFaults) lostUntilMs = span.endMs;
