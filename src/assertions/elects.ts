@@ -122,8 +122,9 @@ function judgeReplacement(
   }
   const electionMs = elected.t - injectingMs;
   const [took, limit] = [formatDuration(electionMs), `(limit ${formatDuration(limitMs)})`];
-  const held = `New leader in ${took} ${limit}: ${elected.member}, term ${elected.term}`;
-  if (electionMs <= limitMs) return { broken: [], gaps: [], held, electionMs, limitMs };
+  const held = `New leader in at most ${took} ${limit}: ${elected.member}, term ${elected.term}`;
+  if (electionMs <= limitMs)
+    return { broken: [], gaps: [], held, electionMs, limitMs, about: 'at most' };
   const gap = `New leader ${took} after "${title}" began ${limit}, but it is unknown from when ${leader} could not lead`;
   return { broken: [], gaps: [gap], held: '' };
 }
@@ -197,14 +198,15 @@ const noAnswer = ({ fromMs, lastedMs }: LeaderlessSpan, boundMs: number): string
 
 function measure(findings: readonly ElectionFinding[]): Measurement[] {
   const longest = (name: string, label: string, time: 'electionMs' | 'seenMs') => {
-    const known = findings.flatMap(({ [time]: ms, limitMs }) =>
-      ms === undefined ? [] : [{ ms, limitMs }],
+    const known = findings.flatMap(({ [time]: ms, limitMs, about }) =>
+      ms === undefined ? [] : [{ ms, limitMs, about }],
     );
     const [slowest] = known.toSorted((one, other) => other.ms - one.ms);
     if (slowest === undefined) return [];
     // Only the election itself has a limit.
     const limitMs = time === 'electionMs' ? slowest.limitMs : undefined;
-    const figure = measurement(name, label, slowest.ms, 'ms', limitMs);
+    const told = slowest.about ? `${label}, ${slowest.about}` : label;
+    const figure = measurement(name, told, slowest.ms, 'ms', limitMs);
     return [known.length === 1 ? figure : { ...figure, mean: mean(known.map(({ ms }) => ms)) }];
   };
   return [

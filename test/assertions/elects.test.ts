@@ -1653,7 +1653,7 @@ describe('a fault that drill cannot time takes the leader away', () => {
     const asked = { type: 'observation', t: 9050, name: 'transfer', member: 'm2', data } as const;
     const later = [elected('m1', 4, 9500), leaderSeen('m1', 4, 9600), elected('m2', 5, 11_150)];
     const events = [...before, asked, elected('m2', 3, 9010), ...flapping('m1'), ...later];
-    expect(judge(runOf({ events })).summary).toContain('New leader in 1.');
+    expect(judge(runOf({ events })).summary).toContain('New leader in at most 1.');
   });
 
   test('a transfer is not the election that it requires', () => {
@@ -1670,7 +1670,8 @@ describe('a fault that drill cannot time takes the leader away', () => {
     const judged = (t: number) => judge(runOf({ events: [...before, ...fault, ...replacedAt(t)] }));
     expect(judged(11_150)).toMatchObject({
       status: 'held',
-      summary: 'New leader in 1.2 s (limit 4.2 s): m2, term 3',
+      summary: 'New leader in at most 1.2 s (limit 4.2 s): m2, term 3',
+      measurements: [{ label: 'Time to elect, at most' }],
     });
     expect(judged(15_950)).toMatchObject({
       status: 'inconclusive',
@@ -1875,4 +1876,15 @@ test('the backoff after a natural revert may cost the majority beside a fault th
     stillRunning(60_000),
   ];
   expect(judge(runOf({ members, events })).summary).toContain('may have left no member a majority');
+});
+
+test('an election before a slow revert was verified counts from the start of the revert', () => {
+  const slow = faultEvents({ cut: onlyLinks([]) }).map((event) =>
+    event.type === 'fault.healed' ? { ...event, t: 21_600 } : event,
+  );
+  const events = [...before, ...slow, elected('m2', 3, 21_350), leaderSeen('m2', 3, 21_400)];
+  expect(judge(runOf({ events })).measurements[0]).toMatchObject({
+    label: 'Time to elect, at most',
+    value: 1350,
+  });
 });

@@ -48,6 +48,13 @@ describe('reportModel', () => {
     ]);
   });
 
+  test('has no figure for a fault that was not verified', () => {
+    const run = partitionRun();
+    const events = run.events.filter(({ type }) => type !== 'fault.proved');
+    const labels = reportModel({ ...run, events }).keyFigures.map(({ label }) => label);
+    expect(labels).not.toContain('Fault active');
+  });
+
   test('sorts the key figures by importance, and marks a missed limit', () => {
     const { keyFigures } = reportModel(partitionRun());
     expect(keyFigures.map(({ label }) => label)).toEqual([

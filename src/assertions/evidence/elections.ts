@@ -8,6 +8,7 @@ import { atTime } from '../assertion.ts';
 import type { CutWindow } from './cut-windows.ts';
 import { apartFromBackoff, needless } from './election-bound.ts';
 import { electionAfterRestart, isJudgedLater, isDueLater, quorumBack } from './election-start.ts';
+import { since, timeOf } from './election-time.ts';
 import { hindrances, needlessElections, successor } from './needless-elections.ts';
 import { tooLate } from './stalls.ts';
 import { unwatched } from './unwatched.ts';
@@ -19,6 +20,8 @@ export interface ElectionFinding {
   readonly held: string;
   /** From the cut, or the end of its heal, to the election that it required. */
   readonly electionMs?: number;
+  /** That time is only a bound. */
+  readonly about?: 'at most' | 'at least';
   /** How long it may take. */
   readonly limitMs?: number;
   /** From the same moment until a majority reported the new leader. */
@@ -140,41 +143,6 @@ function judgeMove(
 
 const afterQuorum = (took: string): string => `New leader ${took} after quorum returned`;
 
-interface ElectionStart {
-  /** The election began between these times. */
-  readonly fromMs: number;
-  readonly byMs: number;
-  readonly say: (took: string) => string;
-  /** Why it is not known better. */
-  readonly doubt: string;
-}
-
-/** Less doubt than that is not worth a word. */
-const doubtfulMs = 500;
-
-/** Judges how long an election took: it is late only if it certainly exceeded the limit, and in time only if it certainly did not. */
-function timeOf(
-  { member, term, t }: JournalEventOf<'elected'>,
-  limitMs: number,
-  { fromMs, byMs, say, doubt }: ElectionStart,
-) {
-  const isLate = t - byMs > limitMs;
-  const sinceMs = isLate ? byMs : fromMs;
-  const electionMs = Math.max(0, t - sinceMs);
-  const limit = `(limit ${formatDuration(limitMs)})`;
-  const about = isLate ? 'at least ' : 'at most ';
-  const took = `${byMs - fromMs < doubtfulMs ? '' : about}${formatDuration(electionMs)}`;
-  const held = `${say(took)} ${limit}: ${member}, term ${term}`;
-  const range = `${since(byMs, t)} to ${formatDuration(electionMs)}`;
-  const isOpen = !isLate && electionMs > limitMs;
-  return {
-    sinceMs,
-    late: isLate ? [tooLate(held, { sinceMs, tookMs: electionMs, limitMs })] : [],
-    gaps: isOpen ? [`${say(range)} ${limit}: ${doubt}`] : [],
-    finding: isOpen ? { held: '' } : { held, electionMs, limitMs },
-  };
-}
-
 function judgeImpossible(run: RecordedRun, whole: CutWindow, boundMs: number): ElectionFinding {
   const { cut, backoffMs } = apartFromBackoff(whole);
   const broken = outsiders(run, cut);
@@ -204,8 +172,11 @@ function judgeImpossible(run: RecordedRun, whole: CutWindow, boundMs: number): E
           held: '',
         };
   }
+  const { fromMs, byMs } = quorumBack(run, cut);
   const time = timeOf(elected, limitMs, {
-    ...quorumBack(run, cut),
+    // Links work again before drill has verified that.
+    fromMs: elected.t < fromMs ? cut.endsMs : fromMs,
+    byMs,
     say: afterQuorum,
     doubt: 'it is unknown how long the members took to start',
   });
@@ -294,5 +265,3 @@ const neverReported = ({ member, term }: JournalEventOf<'elected'>): string =>
 
 const neverLogged = ({ leader, term }: LeaderReport): string =>
   `Most members reported ${leader} as leader at term ${term}, but no log records its election`;
-
-const since = (fromMs: number, toMs: number): string => formatDuration(Math.max(0, toMs - fromMs));

@@ -94,8 +94,9 @@ function elections(
   if (wasAskedFor(run, election)) return `leadership was transferred to ${member}`;
   const verb = member === fault.leader ? 'was elected again' : 'took over as leader';
   if (tookMs === undefined) return `${member} ${verb}`;
+  const [, about] = measured?.label.split(', ') ?? [];
   const said = verdicts.map(({ summary }) => summary).join();
-  const took = `${/New leader (?:in )?(at (?:most|least) )/.exec(said)?.[1] ?? ''}${duration(tookMs)}`;
+  const took = `${about ? `${about} ` : ''}${duration(tookMs)}`;
   const hadNoQuorum = said.includes('after quorum returned');
   return `${member} ${verb} ${hadNoQuorum ? `${took} after the quorum returned` : `in ${took}`}`;
 }

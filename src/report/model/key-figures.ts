@@ -40,7 +40,10 @@ export function keyFigures(
       const { name: _, ...figure } = measurement;
       return figure;
     }),
-    ...longest('Fault active', faults),
+    ...longest(
+      'Fault active',
+      faults.filter(({ proof }) => proof === 'proved'),
+    ),
     ...(activity === null ? [] : seenByClients(activity, measured)),
   ];
   return figures

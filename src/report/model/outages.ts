@@ -31,9 +31,9 @@ export function outagesOf(
   const slowest = slowestMember(verdicts);
   if (slowest !== undefined && slowest.value > clusterMs)
     outages.push({
-      who: `Clients that know only ${slowest.member}, during a fault`,
+      who: `Clients that know only ${slowest.member}`,
       lengthMs: slowest.value,
-      why: `They wait until ${slowest.member} itself acknowledges writes again. Only faults count here, not steps such as a restart.`,
+      why: `They wait until ${slowest.member} itself acknowledges writes again. An outage counts here if a fault was active during some of it.`,
     });
   if (application !== null) {
     const feltMs = lengthMs(application.longestGap);

@@ -275,7 +275,7 @@ test('tells how many writes were lost if the failure names only the first', () =
 test('says that the time of an election is only an upper bound', () => {
   const summary = 'New leader in at most 2.1 s (limit 4.2 s): m3, term 3';
   const measurements: Measurement[] = [
-    { name: 'election.time', label: 'Election', value: 2100, unit: 'ms' },
+    { name: 'election.time', label: 'Time to elect, at most', value: 2100, unit: 'ms' },
   ];
   const verdict = { ...violatedVerdict, status: 'held', summary, measurements } as const;
   expect(reportModel(partitionRun({ verdicts: [verdict] })).headline).toContain(

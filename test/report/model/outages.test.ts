@@ -22,7 +22,7 @@ test('each kind of client has its own outage, with a reason', () => {
   const outages = outagesOf([cutOff], gap, application);
   expect(outages.map(({ who, lengthMs }) => [who, lengthMs])).toEqual([
     ['Clients that switch members at once', 1262],
-    ['Clients that know only m1, during a fault', 12_262],
+    ['Clients that know only m1', 12_262],
     ['An application with the npm package `etcd3`', 7000],
   ]);
   expect(outages[2]?.why).toContain('It waits for a member that does not answer');
