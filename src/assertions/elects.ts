@@ -47,16 +47,16 @@ function judge(run: RecordedRun, { within }: z.output<typeof options>): Findings
   const boundMs = within ?? electionBound(run);
   if (boundMs === undefined)
     return { gaps: ['The election and heartbeat timeouts of this run are unknown'], counts };
+  const untimed = faultsOf(run).filter(
+    ({ cause, flaps }) => cause === 'disk-stall' || isCut(flaps),
+  );
   // Beside faults, steps mostly prepare or repair, so only those count that can be judged.
-  const hasFaults = found.some(({ isStep }) => !isStep);
+  const hasFaults = untimed.length > 0 || found.some(({ isStep }) => !isStep);
   const cuts = withLastLed(run, found)
     .map((cut) => (isCutAgain(run, cut, found, boundMs) ? { ...cut, continues: true } : cut))
     .filter((cut) => !hasFaults || !cut.isStep || canBeJudged(run, cut, boundMs));
   const { proven: leaderless, unknown } = leaderlessSpans(run, cuts, boundMs);
   const judgedSpans = leaderless.map((span) => noLeader(run, span, cuts, boundMs));
-  const untimed = faultsOf(run).filter(
-    ({ cause, flaps }) => cause === 'disk-stall' || isCut(flaps),
-  );
   const replaced = untimed.map((fault) => judgeReplacement(run, fault, boundMs));
   const unchecked = listed(
     untimed.flatMap(({ title }, index) => (replaced[index] ? [] : `"${title}"`)),

@@ -1648,6 +1648,12 @@ describe('a fault that drill cannot time takes the leader away', () => {
     );
   const stall = faultEvents({ name: 'disk-stall', title: 'stall' });
 
+  test('a step afterwards that cannot be judged changes nothing', () => {
+    const killed = three.map((member) => memberState(member, 'killed', 25_000));
+    const events = [...before, ...flapping('m1'), ...replacedAt(11_150), ...killed];
+    expect(judge(runOf({ events })).status).toBe('held');
+  });
+
   test('a transfer that had its election does not hide the next one', () => {
     const data = { beganMs: 9000 };
     const asked = { type: 'observation', t: 9050, name: 'transfer', member: 'm2', data } as const;
