@@ -16,7 +16,7 @@ import { withLastLed } from './evidence/election-start.ts';
 import { leaderlessSpans, type LeaderlessSpan } from './evidence/leaderless.ts';
 import { noMajority } from './evidence/lossy.ts';
 import { tooLate } from './evidence/stalls.ts';
-import { quorumStopped } from './evidence/without-quorum.ts';
+import { joined, quorumStopped } from './evidence/without-quorum.ts';
 
 const options = z.strictObject({ within: durationOption.optional() });
 
@@ -145,7 +145,7 @@ const isCutAgain = (
   effect.leadership.kind === 'impossible' &&
   [
     ...cuts.flatMap(({ cut, injectingMs }) => (cut.scope === 'client' ? [] : injectingMs)),
-    ...quorumStopped(run).map(({ startMs }) => startMs),
+    ...joined(quorumStopped(run)).map(({ startMs }) => startMs),
   ].some(
     (againMs) =>
       againMs > endsMs &&

@@ -1894,3 +1894,29 @@ test('an election before a slow revert was verified counts from the start of the
     value: 1350,
   });
 });
+
+test.for([
+  [21_500, 'held'],
+  [35_000, 'violated'],
+] as const)('all members were killed, start one by one, and elect at %i ms', ([atMs, status]) => {
+  const kill = faultEvents({ name: 'kill', cut: membersDown(three) }).map((event) =>
+    event.type === 'fault.healed' ? { ...event, t: atMs + 200 } : event,
+  );
+  const events = [
+    ...before,
+    ...kill,
+    ...three.flatMap((member, index) => [
+      memberState(member, 'running', 100),
+      memberState(member, 'killed', 9990),
+      memberState(member, 'starting', 20_010 + index),
+      memberState(member, 'running', 20_300 + 10 * index),
+    ]),
+    elected('m2', 3, atMs),
+    leaderSeen('m2', 3, atMs + 60),
+    stillRunning(60_000),
+  ];
+  expect(judge(runOf({ events }))).toMatchObject({
+    status,
+    measurements: [{ name: 'election.time' }, { name: 'election.seen' }],
+  });
+});

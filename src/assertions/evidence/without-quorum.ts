@@ -20,7 +20,8 @@ export const quorumCut = memoized((run: RecordedRun): readonly TimeSpan[] =>
   ),
 );
 
-function joined(spans: readonly TimeSpan[]): TimeSpan[] {
+/** Spans that follow each other without a break, as one. */
+export function joined(spans: readonly TimeSpan[]): TimeSpan[] {
   const all: TimeSpan[] = [];
   for (const { startMs, endMs } of spans)
     all.push({ startMs: all.at(-1)?.endMs === startMs ? all.pop()!.startMs : startMs, endMs });
