@@ -64,7 +64,7 @@ test.each([
   );
   const error = 'Timed out after 15 s waiting for all members to catch up';
   recorder.write({ type: 'step.started', t: 1000, step: 'Recover' });
-  for (const stall of stalls) recorder.write(stall);
+  for (const event of stalls) recorder.write(event);
   recorder.write({ type: 'step.ended', t: 16_000, step: 'Recover', outcome: 'failed', error });
   const plan = { folder: own.path, reporter: {}, cell: { scenario: {} } } as unknown as DrillRun;
   const end = { kind: 'failed', error: new DrillError(error, 1) } as const;
