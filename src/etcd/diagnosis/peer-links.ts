@@ -39,10 +39,12 @@ function reachesFrom(
   members: readonly MemberState[],
 ): boolean | undefined {
   if (!doubts.includes(id)) return reaches?.includes(id);
-  const mutual = members.filter(
-    (each) => doubts.includes(each.id ?? '') && each.doubts?.includes(own),
-  );
-  return mutual.length === 1 ? mutual[0]?.id !== id : undefined;
+  // One that hangs cannot tell.
+  const suspects = doubts.filter((doubted) => {
+    const other = members.find((each) => each.id === doubted);
+    return !other?.reaches?.includes(own) || other.doubts?.includes(own);
+  });
+  return suspects.length === 1 ? suspects[0] !== id : undefined;
 }
 
 /** Voters without which the others have no quorum, because links between these are cut. */

@@ -2319,10 +2319,13 @@ test.each([
 });
 
 test('two followers that each miss somebody miss each other', () => {
-  const state = changing({}, { doubts: ['m3-id', 'm4-id'] }, { doubts: ['m2-id', 'm4-id'] });
-  expect(diagnose(state).findings).toMatchObject([
+  const missing = (third: string) =>
+    diagnose(changing({}, { doubts: ['m3-id', third] }, { doubts: ['m2-id', third] })).findings;
+  expect(missing('m1-id')).toMatchObject([
     { why: 'm2 and m3 cannot connect to each other: if m1 fails, nobody can write' },
   ]);
+  // Unless both may miss one that does not answer.
+  expect(missing('m4-id')).toEqual([]);
 });
 
 test.each<[string, Partial<MemberState>, minutes: number, ClusterState['prefixes'], string[]]>([
