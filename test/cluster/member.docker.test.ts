@@ -106,7 +106,9 @@ describe('a member', () => {
     const states = await keepsAddressAndData(async (m1) => {
       await m1.pause();
       expect(await m1.health()).toMatchObject({ healthy: false });
-      await m1.resume();
+      const resumed = m1.resume();
+      expect(m1.state).toBe('running'); // before it can answer
+      await resumed;
     });
     expect(states).toEqual(['paused', 'running']);
   });

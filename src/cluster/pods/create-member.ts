@@ -233,8 +233,9 @@ export async function createMember(
       if (await isUp()) become('paused');
     },
     async resume() {
+      // It answers before Docker does.
+      if (state === 'paused') become('running');
       await act('resume', () => unlessDone(container.unpause()));
-      if (await isUp()) become('running');
     },
     record: (next) => become(next),
     async ending() {
