@@ -26,7 +26,7 @@ import { readCommandLine } from './read-command-line.ts';
 import { readState, type Unreported } from './read-state.ts';
 import type { ClusterState } from './state.ts';
 import { revisionToCompact } from './revision-to-compact.ts';
-import { watchMember, withoutFalseRestarts } from './watch.ts';
+import { watchMember, withoutFalseElections, withoutFalseRestarts } from './watch.ts';
 
 const unreported: Unreported = {
   oldEntriesUpTo: 'unknown',
@@ -144,7 +144,8 @@ export async function readCluster(
       admins.map(({ admin }, index) => (state.members[index]?.id ? admin : undefined)),
       clusterId,
     );
-    const watched = withoutFalseRestarts(seen, first.members, state.members);
+    const looks = [first.members, state.members] as const;
+    const watched = withoutFalseElections(withoutFalseRestarts(seen, ...looks), ...looks);
     const judged = state.members.map((member, index) => {
       const { hash } = (isComparable && hashes[index]) || {};
       const { id: listedId, isLearner = false } = all[index]?.info ?? {};

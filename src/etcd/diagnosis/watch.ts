@@ -105,6 +105,22 @@ export function withoutFalseRestarts(
   });
 }
 
+/** A follower also counts it as a change if it finds the same leader again. A real one needs a new term. */
+export function withoutFalseElections(
+  seen: readonly Partial<MemberState>[],
+  before: readonly Pick<MemberState, 'leadsTerm'>[],
+  after: readonly Pick<MemberState, 'leadsTerm'>[],
+): readonly Partial<MemberState>[] {
+  const termsIn = (members: typeof before) => members.flatMap(({ leadsTerm }) => leadsTerm ?? []);
+  // Negative if a look found no leader.
+  const most = Math.max(...termsIn(after)) - Math.min(...termsIn(before));
+  return seen.map((member) =>
+    member.activity && most >= 0 && most < (member.activity.leaderChanges ?? 0)
+      ? { ...member, activity: { ...member.activity, leaderChanges: most } }
+      : member,
+  );
+}
+
 function toldBy({ metrics, clockAheadMs }: Reading): Partial<MemberState> {
   const compactedAt = metrics['etcd_debugging_mvcc_db_compaction_last'];
   const compactedRevision = metrics['etcd_debugging_mvcc_compact_revision'];

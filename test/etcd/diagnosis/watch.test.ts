@@ -4,7 +4,11 @@ import { type AddressInfo, createServer as createSocketServer } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { linksBetween, unreachedSince } from '../../../src/etcd/diagnosis/heard-by.ts';
 import type { MemberState } from '../../../src/etcd/diagnosis/state.ts';
-import { watchMember, withoutFalseRestarts } from '../../../src/etcd/diagnosis/watch.ts';
+import {
+  watchMember,
+  withoutFalseElections,
+  withoutFalseRestarts,
+} from '../../../src/etcd/diagnosis/watch.ts';
 
 test.for([
   ['nothing changes', [-3600, -3600], [5, 6], false],
@@ -176,3 +180,18 @@ test('a restart behind a tunnel that is down has no time', () => {
   const [, follower] = withoutFalseRestarts([away(0), away(0, { blindMs: 0 })], leads, leads);
   expect(follower).toMatchObject({ hasRestarted: true, downMs: [] });
 });
+
+test.for([
+  [2, 2, 0],
+  [2, 3, 1],
+  [2, 9, 2],
+  [2, undefined, 2],
+  [undefined, 2, 2],
+])(
+  'a member counts 2 changes of the leader from term %s to %s: %i are real',
+  ([from, to, real]) => {
+    const seen = [{ activity: { leaderChanges: 2 } } as MemberState];
+    const [member] = withoutFalseElections(seen, [{ leadsTerm: from }], [{}, { leadsTerm: to }]);
+    expect(member?.activity?.leaderChanges).toBe(real);
+  },
+);
