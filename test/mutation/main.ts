@@ -15,7 +15,9 @@ const judges = [
     (name) => `gameday/${name}`,
   ),
   ...['debriefing', 'judge', 'missing-writes', 'next-start'].map((name) => `training/${name}`),
-  ...['accepted', 'comparison', 'comparison-text', 'matrix'].map((name) => `report/matrix/${name}`),
+  ...['accepted', 'comparison', 'comparison-text', 'matrix', 'run-status'].map(
+    (name) => `report/matrix/${name}`,
+  ),
 ].map((name) => `src/${name}.ts`);
 
 /**

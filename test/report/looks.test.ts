@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { RecordedRun } from '../../src/record/journal/recorded-run.ts';
 import { junitXml } from '../../src/report/formats/junit.ts';
 import { runJsonOf } from '../../src/report/formats/run-json.ts';
-import { statusOf } from '../../src/report/matrix/matrix.ts';
+import { statusOf } from '../../src/report/matrix/run-status.ts';
 import { reportModel } from '../../src/report/model.ts';
 import { renderReport } from '../../src/report/page/render.ts';
 import { partitionRun } from '../fixtures/recorded-run.ts';

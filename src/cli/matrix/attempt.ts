@@ -1,5 +1,5 @@
 import type { AcceptedBug } from '../../report/matrix/accepted.ts';
-import { statusOf } from '../../report/matrix/matrix.ts';
+import { statusOf } from '../../report/matrix/run-status.ts';
 import { type RunResult, readResult } from '../../report/matrix/results.ts';
 import { changedSettings } from '../../run/cells.ts';
 import { wordsFor } from '../command-line.ts';

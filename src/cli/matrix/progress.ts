@@ -3,7 +3,7 @@ import type { ReporterContext } from '../../report/formats/reporter.ts';
 import { layoutOf, toneStyle } from '../../report/formats/terminal/layout.ts';
 import { liveScreen } from '../../report/formats/terminal/live.ts';
 import { lookOfOutcome } from '../../report/looks.ts';
-import { findingOf } from '../../report/matrix/matrix.ts';
+import { findingOf } from '../../report/matrix/run-status.ts';
 import type { RunResult } from '../../report/matrix/results.ts';
 
 export type Progress = ReturnType<typeof matrixProgress>;

@@ -12,7 +12,8 @@ import { setImmediate } from 'node:timers/promises';
 import { explained, messageOf } from '../../lib/errors.ts';
 import { lookOfOutcome } from '../../report/looks.ts';
 import type { ListedRun } from '../../report/live/list-page.ts';
-import { findingOf, lookOf } from '../../report/matrix/matrix.ts';
+import { lookOf } from '../../report/matrix/matrix.ts';
+import { findingOf } from '../../report/matrix/run-status.ts';
 import { matrixJson } from '../../report/matrix/matrix-json.ts';
 import { readResult, silentMs } from '../../report/matrix/results.ts';
 

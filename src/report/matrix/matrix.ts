@@ -4,13 +4,13 @@ import type { PlannedSeeds } from '../../record/plan.ts';
 import { amount, count } from '../format.ts';
 import type { RunJson } from '../formats/run-json.ts';
 import { type Look, outcomeLook } from '../looks.ts';
-import { failuresOf } from '../model/checks.ts';
 import { type AcceptedBug, explain, judgeAccepted, unusedBugs } from './accepted.ts';
 import { comparisonHeadline, leftOut, openFigures, regressionsIn } from './comparison-text.ts';
 import type { Comparison } from './comparison.ts';
 import type { Finding } from './merge-inputs.ts';
 import type { RecordedFigures } from './releases.ts';
 import { inconclusiveIn, isControl, repeats, type RunResult } from './results.ts';
+import { findingOf, statusOf } from './run-status.ts';
 
 /** `accepted`: it failed, but only because of known bugs; `missing`: planned, without a result. */
 export type CellStatus = keyof typeof cellLook;
@@ -82,12 +82,10 @@ export function matrixOf(merged: Merged): Matrix {
     .toSorted(
       (one, other) => byNumber.compare(one.etcd, other.etcd) || one.members - other.members,
     );
-  const isComplete =
-    (merged.gaps ?? []).length === 0 &&
-    cells.every(
-      ({ status }) => status !== 'inconclusive' && codeOf[status] !== exitCode.couldNotRun,
-    );
-  const outdated = merged.isWhole && isComplete ? unusedBugs(bugs, runs) : [];
+  const isJudged = ({ status }: { readonly status: CellStatus }): boolean =>
+    status !== 'inconclusive' && codeOf[status] !== exitCode.couldNotRun;
+  const isComplete = merged.isWhole && !merged.gaps?.length && cells.every(isJudged);
+  const outdated = isComplete ? unusedBugs(bugs, runs) : [];
   const regressions = comparison ? regressionsIn(comparison) : (merged.regressions ?? []);
   const failures = [...regressions, ...failedDays, ...problems, ...outdated];
   const gaps = [
@@ -255,39 +253,6 @@ export const isSettled = (runs: readonly RunResult[], bugs: readonly AcceptedBug
   codeOf[settle(runs, bugs).status] !== exitCode.couldNotRun;
 
 const alwaysCounted: readonly CellStatus[] = ['unhealed', 'violated', 'accepted', 'held'];
-
-/** The outcome of one run, given the accepted bugs. They excuse failed checks, but nothing else that went wrong. */
-export function statusOf(run: RunJson, bugs: readonly AcceptedBug[]): CellStatus {
-  const { outcome, apartFromChecks } = run;
-  // It is about the checks, not about bugs.
-  if (outcome === 'unhealed' || isControl(run)) return outcome;
-  const { bugs: found, open, unknown } = explain(run, bugs);
-  if (open.length > 0) return 'violated';
-  if (outcome !== 'violated' || found.length === 0) return outcome;
-  return apartFromChecks ?? (unknown.length > 0 ? 'inconclusive' : 'accepted');
-}
-
-/** Whether a run passed, or failed as a control run must. */
-export function endedWell(run: RunJson, bugs: readonly AcceptedBug[]): boolean {
-  const status = statusOf(run, bugs);
-  return isControl(run) ? status === 'violated' : status === 'held' || status === 'accepted';
-}
-
-/** Why a run did not pass, else what its first check found. */
-export function findingOf({ json }: RunResult, bugs: readonly AcceptedBug[] = []): string {
-  const status = statusOf(json, bugs);
-  const { finding } = explain(json, bugs);
-  if (status === 'violated' && finding !== undefined) return finding;
-  const { verdicts, reasons, headline } = json;
-  const [reason] = reasons;
-  // What ended a run early is also why checks lack evidence, and what was not removed needs action first.
-  if (reason !== undefined && ['inconclusive', 'error', 'unhealed'].includes(status)) return reason;
-  const sought =
-    status === 'held' || status === 'inconclusive'
-      ? verdicts.find((verdict) => verdict.status === status)
-      : failuresOf(verdicts)[0];
-  return sought?.summary ?? reason ?? headline;
-}
 
 /** `12 cells: 2 failed, 1 missing and 9 passed.` */
 function headlineOf(cells: readonly MatrixCell[]): string {

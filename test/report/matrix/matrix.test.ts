@@ -4,13 +4,8 @@ import { conclude } from '../../../src/assertions/assertion.ts';
 import { type AcceptedBug, unusedBugs } from '../../../src/report/matrix/accepted.ts';
 import { comparisonOf } from '../../../src/report/matrix/comparison.ts';
 import { matrixJunit } from '../../../src/report/matrix/formats.ts';
-import {
-  endedWell,
-  findingOf,
-  lookOf,
-  matrixOf,
-  statusOf,
-} from '../../../src/report/matrix/matrix.ts';
+import { lookOf, matrixOf } from '../../../src/report/matrix/matrix.ts';
+import { endedWell, findingOf, statusOf } from '../../../src/report/matrix/run-status.ts';
 import type { RunResult } from '../../../src/report/matrix/results.ts';
 import { resultOf, verdictOf } from '../../fixtures/results.ts';
 
