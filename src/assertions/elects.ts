@@ -13,6 +13,7 @@ import { type CutWindow, cutWindows } from './evidence/cut-windows.ts';
 import { assumesTimeouts, butAssumed, electionBound } from './evidence/election-bound.ts';
 import { judgeElections, type ElectionFinding } from './evidence/elections.ts';
 import { withLastLed } from './evidence/election-start.ts';
+import { betweenPhases } from './evidence/election-time.ts';
 import { leaderlessSpans, type LeaderlessSpan } from './evidence/leaderless.ts';
 import { noMajority } from './evidence/lossy.ts';
 import { tooLate } from './evidence/stalls.ts';
@@ -62,8 +63,10 @@ function judge(run: RecordedRun, { within }: z.output<typeof options>): Findings
     untimed.flatMap(({ title }, index) => (replaced[index] ? [] : `"${title}"`)),
   );
   const proven = cuts.filter(({ doubts }) => doubts.length === 0);
+  const ofCuts = proven.map((cut) => unlessLossy(run, cuts, judgeElections(run, cut, boundMs)));
   const findings = [
-    ...proven.map((cut) => unlessLossy(run, cuts, judgeElections(run, cut, boundMs))),
+    ...ofCuts,
+    ...betweenPhases(run, proven, ofCuts, boundMs),
     ...replaced.filter((finding) => finding !== undefined),
   ];
   const broken = findings.flatMap((finding) => finding.broken);

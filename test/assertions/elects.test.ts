@@ -1920,3 +1920,25 @@ test.for([
     measurements: [{ name: 'election.time' }, { name: 'election.seen' }],
   });
 });
+
+test.for([
+  ['1s', 'held', 'New leader at most 600 ms after quorum returned'],
+  ['300ms', 'inconclusive', 'New leader 0 ms to 600 ms after quorum returned'],
+] as const)('an election between two phases, with a limit of %s', ([within, status, summary]) => {
+  const events = [
+    ...before,
+    ...faultEvents({ cut: isolate(['m3']) }),
+    memberState('m1', 'killed', 12_000),
+    noAnswer('m1', 12_050),
+    memberState('m1', 'starting', 12_400),
+    memberState('m1', 'running', 12_700),
+    memberState('m2', 'paused', 12_750),
+    memberState('m2', 'running', 13_650),
+    elected('m1', 3, 14_250),
+    ...['m1', 'm2'].map((member) => view(member, 'm1', 3, 14_300)),
+    leaderSeen('m1', 3, 14_310),
+    stillRunning(40_000),
+  ];
+  const verdict = elects({ within }).judge(runOf({ events }));
+  expect(verdict).toMatchObject({ status, summary: expect.stringContaining(summary) });
+});

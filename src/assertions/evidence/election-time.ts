@@ -1,9 +1,16 @@
+import { electionsOf, wasAskedFor } from '../../facts/elections.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import type { JournalEventOf } from '../../record/journal/events.ts';
+import type { RecordedRun } from '../../record/journal/recorded-run.ts';
+import type { CutWindow } from './cut-windows.ts';
+import type { ElectionFinding } from './elections.ts';
 import { tooLate } from './stalls.ts';
+import { quorumCut, quorumStopped } from './without-quorum.ts';
 
 export const since = (fromMs: number, toMs: number): string =>
   formatDuration(Math.max(0, toMs - fromMs));
+
+export const afterQuorum = (took: string): string => `New leader ${took} after quorum returned`;
 
 interface ElectionStart {
   /** The election began between these times. */
@@ -37,6 +44,32 @@ export function timeOf(
     sinceMs,
     late: isLate ? [tooLate(held, { sinceMs, tookMs: electionMs, limitMs })] : [],
     gaps: isOpen ? [`${say(range)} ${limit}: ${doubt}`] : [],
-    finding: isOpen ? { held: '' } : { held, electionMs, limitMs, ...(isBound && { about }) },
+    finding: isOpen
+      ? { term, held: '' }
+      : { term, held, electionMs, limitMs, ...(isBound && { about }) },
   };
+}
+
+/** Elections after a loss of the quorum that came between two phases, so that none of `timed` has them. */
+export function betweenPhases(
+  run: RecordedRun,
+  cuts: readonly CutWindow[],
+  timed: readonly ElectionFinding[],
+  limitMs: number,
+): ElectionFinding[] {
+  const returns = [...quorumCut(run), ...quorumStopped(run)].map(({ endMs }) => endMs);
+  return electionsOf(run).flatMap((elected, index, all) => {
+    const { t, term } = elected;
+    const fromMs = Math.max(...returns.filter((backMs) => backMs <= t));
+    const isMissed =
+      fromMs > (all[index - 1]?.t ?? Infinity) &&
+      cuts.some(
+        ({ continues, endsMs, revertedMs }) => continues && endsMs <= t && t <= revertedMs,
+      ) &&
+      !timed.some((finding) => finding.term === term);
+    if (!isMissed || wasAskedFor(run, elected)) return [];
+    const start = { fromMs, byMs: t, say: afterQuorum, doubt: 'the faults changed meanwhile' };
+    const { finding, gaps } = timeOf(elected, limitMs, start);
+    return { ...finding, broken: [], gaps };
+  });
 }

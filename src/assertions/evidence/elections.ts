@@ -8,7 +8,7 @@ import { atTime } from '../assertion.ts';
 import type { CutWindow } from './cut-windows.ts';
 import { apartFromBackoff, needless } from './election-bound.ts';
 import { electionAfterRestart, isJudgedLater, isDueLater, quorumBack } from './election-start.ts';
-import { since, timeOf } from './election-time.ts';
+import { afterQuorum, since, timeOf } from './election-time.ts';
 import { hindrances, needlessElections, successor } from './needless-elections.ts';
 import { tooLate } from './stalls.ts';
 import { unwatched } from './unwatched.ts';
@@ -18,6 +18,8 @@ export interface ElectionFinding {
   readonly gaps: readonly string[];
   /** The summary if everything is as expected. */
   readonly held: string;
+  /** Of the election that it has timed. */
+  readonly term?: number;
   /** From the cut, or the end of its heal, to the election that it required. */
   readonly electionMs?: number;
   /** That time is only a bound. */
@@ -140,8 +142,6 @@ function judgeMove(
     ...seenAfter(time.sinceMs, seen),
   };
 }
-
-const afterQuorum = (took: string): string => `New leader ${took} after quorum returned`;
 
 function judgeImpossible(run: RecordedRun, whole: CutWindow, boundMs: number): ElectionFinding {
   const { cut, backoffMs } = apartFromBackoff(whole);
