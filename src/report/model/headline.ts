@@ -77,8 +77,10 @@ function elections(
   const loadMs = eventsOf(run, 'load.started')[0]?.t ?? 0;
   const isOnlyOne = electionsOf(run).filter(({ t }) => t >= loadMs).length === 1;
   const tookMs = isOnlyOne ? measured?.value : undefined;
-  // Some come between two faults, or with a revert.
-  const all = electionsOf(run).filter(({ t }) => t >= (faults[0]?.injectingMs ?? Infinity));
+  // Some come between two faults, with a revert, or after a kill that the headline also names.
+  const [stop] = stopsBeside(run, faults);
+  const sinceMs = Math.min(faults[0]?.injectingMs ?? Infinity, stop?.t ?? Infinity);
+  const all = electionsOf(run).filter(({ t }) => t >= sinceMs);
   const under = all.flatMap((election) => {
     const { t } = election;
     const active = faults.filter(({ injectingMs, endMs }) => injectingMs <= t && t <= endMs);

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { recoversWithin } from '../../../src/assertions/recovers-within.ts';
+import { faultsOf } from '../../../src/facts/faults.ts';
 import { formatDuration } from '../../../src/lib/duration.ts';
 import type { JournalEvent } from '../../../src/record/journal/events.ts';
 import type { Measurement } from '../../../src/record/verdict.ts';
@@ -280,5 +281,15 @@ test('says that the time of an election is only an upper bound', () => {
   const verdict = { ...violatedVerdict, status: 'held', summary, measurements } as const;
   expect(reportModel(partitionRun({ verdicts: [verdict] })).headline).toContain(
     'as leader in at most 2.1 s',
+  );
+});
+
+test('counts the election after a kill that came before the first fault', () => {
+  const run = partitionRun();
+  const t = (faultsOf(run)[0]?.injectingMs ?? NaN) - 1000;
+  const kill = [memberState('m2', 'killed', t), elected('m1', 3, t + 500)];
+  const events = [...run.events, ...kill].toSorted((one, other) => one.t - other.t);
+  expect(reportModel({ ...run, events }).headline).toContain(
+    'm2 was killed. There were 2 elections',
   );
 });
