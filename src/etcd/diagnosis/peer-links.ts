@@ -10,10 +10,11 @@ export interface PeerLink {
   readonly state: 'connected' | 'cut' | 'unknown';
 }
 
-export const peerLinks = (members: readonly MemberState[]): PeerLink[] =>
+/** The links between `members`. What the others of `all` tell clears up doubts. */
+export const peerLinks = (members: readonly MemberState[], all = members): PeerLink[] =>
   members.flatMap((one, index) =>
     members.slice(index + 1).map((other): PeerLink => {
-      const told = [reachesFrom(one, other, members), reachesFrom(other, one, members)];
+      const told = [reachesFrom(one, other, all), reachesFrom(other, one, all)];
       const hasLeader = one.isLeader === true || other.isLeader === true;
       // A follower knows only the sum of the heartbeats that it gets, and expects from each member as many as it sends.
       const paces = new Set(members.map((each) => settingOf(each, 'raft-read-timeout') ?? '5s'));
@@ -51,7 +52,7 @@ function reachesFrom(
 export function bridges({ members }: Pick<ClusterState, 'members'>): string[] {
   const voters = members.filter(({ isLearner }) => !isLearner);
   const names = voters.map(({ name }) => name);
-  const cut = peerLinks(voters).filter(({ state }) => state === 'cut');
+  const cut = peerLinks(voters, members).filter(({ state }) => state === 'cut');
   const links = cut.map(({ ends: [one, other] }): [string, string] => [one, other]);
   return cut.length === 0
     ? []

@@ -6,6 +6,7 @@ import {
   type RuleName,
   rules,
 } from '../../../src/etcd/diagnosis/diagnose.ts';
+import { bridges } from '../../../src/etcd/diagnosis/peer-links.ts';
 import { retentionOf } from '../../../src/etcd/diagnosis/retention.ts';
 import { growth } from '../../../src/etcd/diagnosis/rules/growth.ts';
 import type { Activity, ClusterState, MemberState } from '../../../src/etcd/diagnosis/state.ts';
@@ -2326,6 +2327,10 @@ test('two followers that each miss somebody miss each other', () => {
   ]);
   // Unless both may miss one that does not answer.
   expect(missing('m4-id')).toEqual([]);
+  // A learner answers.
+  const { members } = changing({}, { doubts: ['m3-id', 'm4-id'] }, { doubts: ['m2-id', 'm4-id'] });
+  const learner = { ...member('m4'), isLearner: true };
+  expect(bridges({ members: [...members, learner] })).toEqual(['m1']);
 });
 
 test.each<[string, Partial<MemberState>, minutes: number, ClusterState['prefixes'], string[]]>([

@@ -31,7 +31,10 @@ export const peerAddress: Rule = (state) => {
         ({ whose, isForServersOnly }) => isForServersOnly && whose === peerCertificateOf(name),
       ),
   );
-  const links = peerLinks(members.filter(({ unhealthy }) => unhealthy === undefined));
+  const links = peerLinks(
+    members.filter(({ unhealthy }) => unhealthy === undefined),
+    members,
+  );
   const unknown = links.filter((link) => link.state === 'unknown');
   const problems = [
     ...alone.map((member) => problemOf(state, member)),

@@ -49,9 +49,10 @@ export const unhealthyMember: Rule = (state) => {
   // Followers do not miss each other until the leader fails.
   const isLinked =
     members.some(({ activity }) => activity) &&
-    peerLinks(members.filter(({ isLearner }) => !isLearner)).every(
-      (link) => link.state !== 'unknown',
-    );
+    peerLinks(
+      members.filter(({ isLearner }) => !isLearner),
+      members,
+    ).every((link) => link.state !== 'unknown');
   const unless =
     spare === 0 || needed.length > 0 || isLinked ? '' : ', if the others reach each other';
   const health = voters === 1 ? 'one voter, healthy' : `${who}, all healthy`;
