@@ -106,9 +106,9 @@ describe('a member', () => {
     const states = await keepsAddressAndData(async (m1) => {
       await m1.pause();
       expect(await m1.health()).toMatchObject({ healthy: false });
-      const resumed = m1.resume();
-      expect(m1.state).toBe('running'); // before it can answer
-      await resumed;
+      const stateAtAnswer = m1.admin.status(20_000).then(() => m1.state);
+      await m1.resume();
+      expect(await stateAtAnswer).toBe('running');
     });
     expect(states).toEqual(['paused', 'running']);
   });

@@ -234,7 +234,7 @@ export async function createMember(
     },
     async resume() {
       // It answers before Docker does.
-      if (state === 'paused') become('running');
+      if (state === 'paused' && (await isUp())) become('running');
       await act('resume', () => unlessDone(container.unpause()));
     },
     record: (next) => become(next),
