@@ -1941,4 +1941,7 @@ test.for([
   ];
   const verdict = elects({ within }).judge(runOf({ events }));
   expect(verdict).toMatchObject({ status, summary: expect.stringContaining(summary) });
+  // After this write, the lost quorum cannot be the cause.
+  const operations = [put('k', 2, { at: 13_700, tookMs: 5 })];
+  expect(elects({ within }).judge(runOf({ events, operations })).summary).not.toContain('600 ms');
 });

@@ -1,5 +1,6 @@
 import { electionsOf, wasAskedFor } from '../../facts/elections.ts';
 import { formatDuration } from '../../lib/duration.ts';
+import { acknowledgedWrite } from '../../record/history/operation.ts';
 import type { JournalEventOf } from '../../record/journal/events.ts';
 import type { RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { CutWindow } from './cut-windows.ts';
@@ -67,9 +68,17 @@ export function betweenPhases(
         ({ continues, endsMs, revertedMs }) => continues && endsMs <= t && t <= revertedMs,
       ) &&
       !timed.some((finding) => finding.term === term);
-    if (!isMissed || wasAskedFor(run, elected)) return [];
+    if (!isMissed || wasAskedFor(run, elected) || wasLed(run, fromMs, t)) return [];
     const start = { fromMs, byMs: t, say: afterQuorum, doubt: 'the faults changed meanwhile' };
     const { finding, gaps } = timeOf(elected, limitMs, start);
     return { ...finding, broken: [], gaps };
   });
+}
+
+/** A leader may outlast a short loss of the quorum. Then a later election has another cause. */
+function wasLed({ history }: RecordedRun, fromMs: number, toMs: number): boolean {
+  for (const operation of history.operations())
+    if (operation.invokedMs > fromMs && operation.returnedMs < toMs && acknowledgedWrite(operation))
+      return true;
+  return false;
 }
