@@ -48,7 +48,7 @@ let clients: EtcdClient[] = [];
 beforeAll(async () => {
   await startStaging();
   await until('the cluster to be found', 30_000, async () => {
-    const { exitCode } = await drill(['attach', `compose:${project}`]);
+    const { exitCode } = await drill(['attach', `compose:${project}`, '--save', file]);
     return exitCode === 0 || undefined;
   });
   const ports = await Promise.all(containers.map((name) => docker(['port', name, '2379/tcp'])));
@@ -75,7 +75,7 @@ const running = async (): Promise<number> => {
 };
 
 test('drills break a running cluster, while another application loses nothing', async () => {
-  const found = await drill(['attach', `compose:${project}`, '--save', file]);
+  const found = await drill(['attach', `compose:${project}`]);
   expect(found.stdout).toMatch(
     /etcd 1.* [\d.]+:2379 +etcd 3\.7\.3 +container drill-staging-\d+-etcd1-1/,
   );
