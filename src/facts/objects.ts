@@ -66,7 +66,9 @@ export function undoneWrites(
   const stored = fromEpoch === undefined ? observed(run, 'stored-objects').at(-1)?.objects : {};
   const undone = objectWritesOf(run).filter((write) => {
     const { name, outcome, invokedMs, returnedMs } = write;
-    const { revision = stored?.[name] === undefined ? 0 : Infinity } = write;
+    // A deletion whose object is back came after the backup.
+    const isBack = stored?.[name] !== undefined;
+    const revision = write.revision ?? (isBack ? Infinity : 0);
     const epoch = epochAt(starts, invokedMs);
     const isWithin = epochAt(starts, returnedMs) === epoch && epoch >= (fromEpoch ?? 1);
     const through = kept.get(epoch);

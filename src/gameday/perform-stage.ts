@@ -66,13 +66,11 @@ export async function performStage(
   });
   const faults = faultsOf(recordedRun(events, emptyHistory));
   const faultMs = longestFaultMs(faults);
-  const [first] = faults;
-  const next = faults.find(({ injectingMs }) => first && injectingMs > first.endsMs);
-  const laterMs = first && next && next.injectingMs - first.injectingMs;
+  const laterMs = untilNextFaultMs(faults);
   const injected = {
     ...(injectedMs !== undefined && {
       injectedMs,
-      ...(laterMs && { againMs: injectedMs + laterMs }),
+      ...(laterMs !== undefined && { againMs: injectedMs + laterMs }),
     }),
     ...(faultMs < Infinity && { faultMs }),
   };
@@ -91,6 +89,13 @@ export async function performStage(
     ...(report && { report }),
     ...injected,
   };
+}
+
+/** From the first fault to the next one that began after its end. */
+function untilNextFaultMs([first, ...others]: readonly Fault[]): number | undefined {
+  if (first === undefined) return undefined;
+  const next = others.find(({ injectingMs }) => injectingMs > first.endsMs);
+  return next && next.injectingMs - first.injectingMs;
 }
 
 /** `rehearse` goes on with another version if that of the backup is not available. */

@@ -21,12 +21,13 @@ export function noMajority(
   const lossy = faultsOf(run)
     .flatMap((fault) => unsteadyCuts(run, fault))
     .filter(meets);
-  // The election after a cut without any quorum is due only after its revert, and clients do not vote.
+  // A fault that came and went between two phases is in none of `cuts`.
   const unphased = faultsOf(run).flatMap(({ cut, injectingMs, revertedMs }) =>
     cut
       ? { cut, injectingMs, revertedMs, isReset: true, effect: effectAt(run, injectingMs, cut) }
       : [],
   );
+  // The election after a cut without any quorum is due only after its revert, and clients do not vote.
   const beside = [...cuts, ...unphased].filter(
     (each) =>
       meets(each) && each.effect.leadership.kind !== 'impossible' && each.cut.scope !== 'client',
