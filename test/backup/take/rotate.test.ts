@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { Manifest } from '../../../src/backup/take/manifest.ts';
@@ -294,16 +294,22 @@ test('after a wipe, a damaged full backup does not replace the last intact one',
   expect(warnings.at(-1)).toContain(`kept ${intact.path}`);
 });
 
-test('two jobs may rotate one folder at once', async () => {
+test('another job may remove an expired backup first', async () => {
   using folder = temporaryFolder();
   const snapshot = goldenSnapshot('3.7.3');
-  for (const days of [1, 10]) {
-    const path = written(folder.path, snapshot, `etcd-${days}-r9.db`);
-    writeFileSync(`${path}.json`, JSON.stringify(manifest(days, { sizeBytes: snapshot.length })));
+  const pathOf = (days: number): string => join(folder.path, `etcd-${days}-r9.db`);
+  for (const days of [1, 5, 10, 20]) {
+    writeFileSync(pathOf(days), days === 5 ? Buffer.alloc(snapshot.length) : snapshot);
+    writeFileSync(
+      `${pathOf(days)}.json`,
+      JSON.stringify(manifest(days, { sizeBytes: snapshot.length })),
+    );
   }
-  const taken = { path: join(folder.path, 'etcd-1-r9.db'), manifest: manifest(1) };
-  await Promise.all(
-    [1, 2].map(() => rotate(folder.path, taken, { last: 1 }, nowMs, () => undefined)),
-  );
-  expect(readdirSync(folder.path)).toEqual(['etcd-1-r9.db', 'etcd-1-r9.db.json']);
+  // The warning about the damaged backup comes between the listing and the removal.
+  const asOtherJob = (): void => {
+    for (const path of [pathOf(20), `${pathOf(20)}.json`]) rmSync(path, { force: true });
+  };
+  const taken = { path: pathOf(1), manifest: manifest(1) };
+  const removed = await rotate(folder.path, taken, { last: 2 }, nowMs, asOtherJob);
+  expect(removed).toEqual([`${pathOf(20)}.json`]);
 });

@@ -478,7 +478,7 @@ describe('an accepted bug', () => {
   });
 
   test('does not keep another job from repeating a run that broke off', () => {
-    const first = resultOf(cell, { ...run().json, apartFromChecks: 'error', durationMs: 0 });
+    const first = resultOf(cell, { ...run().json, apartFromChecks: 'error', durationMs: 1000 });
     const jobs = [
       { ...first, folder: '/one/a' },
       { ...run(), folder: '/two/a' },
