@@ -2,6 +2,7 @@ import { alertRules, type Recorded, recordingRules } from '../alerts/prometheus.
 import { type Delay, delaysOf, selectorsOf } from '../alerts/promql.ts';
 import { promSeconds } from '../alerts/read-rules.ts';
 import { rulesBehind } from '../alerts/recording-rule.ts';
+import { duration } from '../report/format.ts';
 import { asRecorded, isAlerts, rulesFor } from './alert-rules.ts';
 import type { Condition } from './plan.ts';
 import { queryOffsets } from './query-offsets.ts';
@@ -40,10 +41,17 @@ interface Source {
 /** What an infinite age means. */
 export const nothingScraped = 'Prometheus scrapes nothing for it, or has not evaluated its rule';
 
+/** Why data of this age says nothing about the present. */
+export function tooOld(ageMs: number): string {
+  if (Number.isNaN(ageMs)) return 'Prometheus does not answer';
+  if (ageMs === Infinity) return nothingScraped;
+  return `the newest sample of a series is ${duration(ageMs)} old, as the condition reads it`;
+}
+
 /**
  * How old the oldest series behind a query, or behind the last evaluation of an alert, is by the clock of Prometheus.
- * Infinite if nothing is scraped for it; 0 if it is not known. With `sightings`, a rule counts as having seen only the
- * samples that earlier calls saw before it ran.
+ * Infinite if nothing is scraped for it; NaN if Prometheus does not answer. With `sightings`, a rule counts as having
+ * seen only the samples that earlier calls saw before it ran.
  */
 export async function dataAgeMs(
   { prometheus, query: promql = '', alert }: Condition,
@@ -53,7 +61,7 @@ export async function dataAgeMs(
   const asked = alert === undefined ? promql : `ALERTS{alertname=${JSON.stringify(alert)}}`;
   const rules = await rulesOf(prometheus, [asked], alert);
   const [askedAt] = await valuesOf(prometheus, 'time()');
-  if (askedAt === undefined) return 0;
+  if (askedAt === undefined) return NaN;
   const moment = { ranAt: askedAt, at: askedAt };
   const source = { prometheus, askedAt, sightings };
   const own = alert === undefined ? [] : rulesBehind(asked, rules);
@@ -65,8 +73,8 @@ export async function dataAgeMs(
       return [run.at, ...(await sampleTimes(source, rule.expr, rules, run))];
     }),
   ]);
-  const [now] = await valuesOf(prometheus, 'time()');
-  return now === undefined ? 0 : 1000 * (now - Math.min(now, ...times.flat()));
+  const [now = NaN] = await valuesOf(prometheus, 'time()');
+  return 1000 * (now - Math.min(now, ...times.flat()));
 }
 
 /** The rules behind expressions. An alert rule counts as one that records `ALERTS`. */

@@ -1,8 +1,7 @@
 import { durationMs } from '../lib/duration.ts';
 import { messageOf } from '../lib/errors.ts';
-import { duration } from '../report/format.ts';
 import type { Reading } from './conditions.ts';
-import { nothingScraped } from './data-age.ts';
+import { tooOld } from './data-age.ts';
 import type { Day } from './day.ts';
 import { expectAlert, silence } from './expect-alert.ts';
 import {
@@ -187,9 +186,7 @@ async function awaitScrape(
           condition,
           title: conditionTitle(condition),
           state: 'no data',
-          value: Number.isFinite(ageMs)
-            ? `the newest sample of a series is ${duration(ageMs)} old, as the condition reads it`
-            : nothingScraped,
+          value: tooOld(ageMs),
           isStopCondition: !plan.hypothesis.includes(condition),
         };
     }

@@ -280,3 +280,10 @@ test.for([
     expect(await ageOf({ query }, {}, { [asked]: 960 })).toBe(ageMs);
   },
 );
+
+test('data has no age while Prometheus does not answer', async () => {
+  await using server = createServer((_, response) => response.writeHead(502).end());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { port } = server.address() as AddressInfo;
+  expect(await dataAgeMs({ prometheus: `http://127.0.0.1:${port}`, query: 'up' })).toBeNaN();
+});

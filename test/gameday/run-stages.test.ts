@@ -148,6 +148,12 @@ test('one lost answer does not end the wait for a scrape', async () => {
   expect(t).toBeGreaterThanOrEqual(60_000);
 });
 
+test('nor does a Prometheus that is away for a moment', async () => {
+  const scrapedMs = (t: number) => (t < 11_000 ? NaN : t < 60_000 ? 0 : t);
+  const { t } = await hold(() => holds, undefined, undefined, undefined, scrapedMs, []);
+  expect(t).toBeGreaterThanOrEqual(60_000);
+});
+
 test('every moment is looked at, until the last one', async () => {
   const seen: [number, number][] = [];
   const { day, t: end } = await hold((condition, t, sinceMs) => {
