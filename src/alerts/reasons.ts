@@ -170,24 +170,27 @@ export function missedRestarts(
   { test, values }: RuleTest,
   tests: readonly RuleTest[],
 ): string | undefined {
-  if (test.id !== 'restart' || forMs > everySeconds * 1000) return undefined;
+  // A range keeps a failed scrape in view.
+  const inViewMs = 1000 * (everySeconds + Math.max(0, ...rangesOf(expr).map(promSeconds)));
+  if (test.id !== 'restart' || !(forMs <= inViewMs)) return undefined;
   const selectors = partsOf(expr).flatMap((part) => (part.kind === 'selector' ? part.expr : []));
   const ups = selectors.filter((each) => /^up\b/.test(each));
-  if (ups.some((each) => extreme(values, each, '<') === 0)) return undefined;
+  if (everyMs <= inViewMs && ups.some((each) => extreme(values, each, '<') === 0)) return undefined;
   // Without the test with one member down, nothing shows that the rule waits for more.
   const ids = ['member-down', 'quorum-lost'];
   // That test stops a follower, but a restart also meets the leader.
   if (ups.length === 0 && expr.includes('_leader')) ids.reverse();
   const [down] = ids.flatMap((id) => tests.filter((each) => each.test.id === id));
-  // One scrape, one evaluation, and a `for` of one more interval.
-  const quickMs = everySeconds * 1000 + 2 * Math.max(everySeconds * 1000, everyMs);
+  // One scrape, one evaluation, and a `for` of at least one more interval.
+  const stepMs = Math.max(everySeconds * 1000, everyMs);
+  const quickMs = everySeconds * 1000 + stepMs + Math.max(stepMs, forMs);
   const isQuick = down?.activity
     .flatMap(({ spans }) => spans)
     .some(
       ({ state, startMs }) => state === 'firing' && startMs - (down.wrong?.startMs ?? 0) <= quickMs,
     );
   return isQuick && (ups.length > 0 || selectors.every((each) => ofState.test(each)))
-    ? 'one scrape during a restart may be enough for it to fire, and none is known to have met one. Give it a longer `for`'
+    ? 'one scrape during a restart may be enough for it to fire, and it is not known to have seen such a scrape. Give it a longer `for`'
     : undefined;
 }
 
@@ -244,9 +247,11 @@ function extreme(values: RunValues, expr = '', operator = ''): number | undefine
   return operator.startsWith('>') ? Math.max(...seen) : Math.min(...seen);
 }
 
+const withoutLabels = (expr: string): string => expr.replaceAll(/\{[^}]*\}/g, '');
+
 /** Only a quantile is certainly in seconds: other rules convert units, or count requests. */
 const shown = (value: number, { expr }: Rule): string =>
-  /^histogram_quantile\([^*/]*_seconds_bucket[^*/]*$/.test(expr.replaceAll(/\{[^}]*\}/g, ''))
+  /^histogram_quantile\([^*/]*_seconds_bucket[^*/]*$/.test(withoutLabels(expr))
     ? formatDuration(value * 1000)
     : String(Number(value.toPrecision(3)));
 
@@ -254,7 +259,8 @@ const shown = (value: number, { expr }: Rule): string =>
 export function tooLateIn({ expr, forMs }: Rule): string | undefined {
   const { value = '', operator = '', limit = 0 } = comparisonOf(expr) ?? {};
   const isTimeLeft =
-    /^[\s(]*\w*cert\w*expir[^/*]*-\s*time\(\)[\s)]*$/.test(value) && operator.startsWith('<');
+    /^[^/*]*cert\w*expir[^/*]*-\s*time\(\)[\s)]*$/.test(withoutLabels(value)) &&
+    operator.startsWith('<');
   return isTimeLeft && 1000 * limit - forMs < hourMs
     ? `its limit is in seconds, so it fires at most ${formatDuration(Math.max(0, 1000 * limit - forMs))} before the expiry`
     : undefined;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { judgeRule, type Rule, type RuleTest } from '../../src/alerts/judge-rule.ts';
-import { down, firing, minute, silentTests, tested, valuesOf } from '../fixtures/alert-tests.ts';
+import { down, firing, minute, tested, valuesOf } from '../fixtures/alert-tests.ts';
 
 const fired = [firing(2 * minute, 12 * minute)];
 const changes = 'increase(etcd_server_leader_changes_seen_total[1h])';
@@ -102,7 +102,7 @@ test('an alert that clears during the outage is not right because the recovery f
   const rule = { ...down, expr: 'changes(up[5m]) > 0' };
   const resultWith = (againMs: number) => {
     const spans = [firing(2 * minute, 6 * minute), firing(againMs, 16 * minute)];
-    return judgeRule(rule, [tested('member-down', rule, spans), ...silentTests(rule)])[0];
+    return resultOf(rule, tested('member-down', rule, spans));
   };
   expect(resultWith(12 * minute)).toMatchObject({
     state: 'part',

@@ -112,20 +112,20 @@ test.for([
 });
 
 test.for([
-  [0, 1, 'open'],
-  [0, 0, 'right'],
-  [60_000, 1, 'right'],
-] as const)(
-  'silence in restarts with a `for` of %d ms, if `up` fell to %d, is %s',
-  ([forMs, up, state]) => {
-    const rule = { ...down, forMs };
-    const restart = tested('restart', rule, [], { values: valuesOf(rule, up) });
-    const oneDown = tested('member-down', rule, [firing(minute + 20_000 + forMs, 11 * minute)]);
-    expect(judgeRule(rule, [oneDown, restart]).find(({ run }) => run === 'restart')?.state).toBe(
-      state,
-    );
-  },
-);
+  [{ forMs: 0 }, 1, 'open'],
+  [{ forMs: 0 }, 0, 'right'],
+  [{ forMs: 0, everyMs: minute }, 0, 'open'],
+  [{ forMs: minute }, 1, 'right'],
+  [{ forMs: minute, expr: 'min_over_time(up[2m]) == 0' }, 1, 'open'],
+  [{ forMs: 3 * minute, expr: 'min_over_time(up[2m]) == 0' }, 1, 'right'],
+] as const)('silence in restarts with %o, if `up` fell to %d, is %s', ([fields, up, state]) => {
+  const [rule, { forMs }] = [{ ...down, ...fields }, fields];
+  const restart = tested('restart', rule, [], { values: valuesOf(rule, up) });
+  const oneDown = tested('member-down', rule, [firing(minute + 20_000 + forMs, 11 * minute)]);
+  expect(judgeRule(rule, [oneDown, restart]).find(({ run }) => run === 'restart')?.state).toBe(
+    state,
+  );
+});
 
 test.for([
   [{ severity: 'page' }, 'open'],

@@ -322,11 +322,13 @@ test('every leader of the transfer test stays long enough to be scraped', () => 
 });
 
 test.each([
-  ['- time() < 30', 'open'],
-  ['- time() < 30 * 86400', 'right'],
-  ['/ 86400 - time() / 86400 < 30', 'right'],
-])('a rule for certificates that expire `%s` is %s', (rest, state) => {
-  const rule = { ...down, expr: `probe_ssl_earliest_cert_expiry ${rest}`, forMs: 0 };
+  ['END - time() < 30', 'open'],
+  ['END{job=~".*etcd.*"} - time() < 30', 'open'],
+  ['min(END) - time() < 30', 'open'],
+  ['END - time() < 30 * 86400', 'right'],
+  ['END / 86400 - time() / 86400 < 30', 'right'],
+])('the rule for certificates `%s` is %s', (expr, state) => {
+  const rule = { ...down, expr: expr.replace('END', 'probe_ssl_earliest_cert_expiry'), forMs: 0 };
   const wrong = { startMs: 66_000, endMs: 125_000 };
   const one = tested('certificates', rule, [firing(100_000, 145_000)], { wrong });
   expect(judgeRule(rule, [one, ...silentTests(rule)])[0]?.state).toBe(state);
