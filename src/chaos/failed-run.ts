@@ -61,6 +61,7 @@ function sourcesOf(
   members: readonly string[],
 ): string {
   const [known = [], sources = []] = [etcd, etcdSource].map((text) => text.split(', '));
+  if (sources.length > known.length && sources.length === members.length) return sources.join(',');
   const isKnown = known.length === sources.length && sources.every((each) => each.includes(':'));
   const all = members.map((version) => (isKnown && sources[known.indexOf(version)]) || version);
   return new Set(all).size === 1 ? (all[0] ?? '') : all.join(',');

@@ -29,7 +29,7 @@ export const rehearseFlags = {
     quota: {
       kind: 'size',
       help: 'Set the space quota; use that of your cluster',
-      otherwise: '2GiB',
+      otherwise: '2GiB, or what fits',
     },
     publish: runFlags.publish,
     subnet: runFlags.subnet,

@@ -31,6 +31,9 @@ export function startEvent(plan: DrillRun, t: number): JournalEvent {
     ...new Set(images.flatMap(({ notice }) => notice?.replaceAll(/:?\n\s*/g, '; ') ?? [])),
     ...(warning ? [warning] : []),
   ];
+  const versions = new Set(images.map(({ version }) => version));
+  const sources = images.map(({ source }) => source);
+  const distinct = [...new Set(sources)];
   return {
     type: 'run.started',
     t,
@@ -50,8 +53,9 @@ export function startEvent(plan: DrillRun, t: number): JournalEvent {
     }),
     versions: {
       drill: plan.drillVersion,
-      etcd: [...new Set(images.map((image) => image.version))].join(', '),
-      etcdSource: [...new Set(images.map((image) => image.source))].join(', '),
+      etcd: [...versions].join(', '),
+      // One for each version, or for each member if two builds have the same version.
+      etcdSource: (distinct.length > versions.size ? sources : distinct).join(', '),
       engine: `Docker ${engine.version}`,
       kernel: engine.kernel,
     },

@@ -76,6 +76,7 @@ test('replays with the etcd of the run, or with its version if drill did not sta
     flagsOf({ versions: { ...versions, etcd, etcdSource } })[3];
   expect(etcdOf('3.7.3', 'dir:/build')).toBe('dir:/build');
   expect(etcdOf('3.7.3, 3.6.16', 'dir:/build, go:3.6.16')).toBe('dir:/build');
+  expect(etcdOf('3.7.3', 'dir:/a, go:3.7.3, go:3.7.3')).toBe('dir:/a,go:3.7.3,go:3.7.3');
   expect(etcdOf('3.7.3', 'running cluster')).toBe('3.7.3');
 });
 
