@@ -145,7 +145,8 @@ function* watchAttempts(run: RecordedRun): Generator<Attempt> {
 /** Calls that the history does not have, such as `member list`. */
 const otherAttempts = (run: RecordedRun): Attempt[] =>
   observed(run, 'call').map(({ t, member, user, call, needs, error }) => {
-    const end = error === undefined ? 'executed' : endOf(error);
+    // `member remove` names no real member, which etcd notices after it has checked the permission.
+    const end = error === undefined || /member not found/.test(error) ? 'executed' : endOf(error);
     return { user, member, t, what: `\`${call}\``, needs: [{ kind: needs }], end };
   });
 

@@ -24,6 +24,9 @@ function judge(run: RecordedRun): Findings {
       ([port, serial]) => ({ port: `the ${port} port of ${member}`, serial, expected, t }),
     ),
   );
+  const kept = shown.some(({ wasKept }) => wasKept)
+    ? '. Not checked: clients and peers that reconnect, because this kernel cannot reset connections'
+    : '';
   return {
     violations: compared
       .filter(({ serial, expected }) => serial !== expected)
@@ -37,6 +40,6 @@ function judge(run: RecordedRun): Findings {
         ? ['No certificate was replaced']
         : unreached.map(({ member }) => `The peer port of ${member} could not be reached`),
     counts: { compared: compared.length },
-    held: `${compared.length} ports showed the new certificate to whoever reconnected`,
+    held: `${compared.length} ports showed the new certificate to whoever reconnected${kept}`,
   };
 }

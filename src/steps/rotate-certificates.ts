@@ -3,7 +3,7 @@ import { DrillError } from '../lib/errors.ts';
 import type { CertificateAuthority } from '../cluster/certificate-authority.ts';
 import type { Member } from '../cluster/member.ts';
 import { tlsTo } from '../etcd/connection.ts';
-import { resetConnections } from '../faults/network/connections.ts';
+import { type ResetConnections, resetConnections } from '../faults/network/connections.ts';
 import type { Stage } from '../run/stage.ts';
 
 const answersWithinMs = 3000;
@@ -28,18 +28,19 @@ export async function rotateCertificates(
     await requireAuthority(stage).renewClients();
     for (const member of cluster.members) {
       const expected = await member.renewCertificates();
-      await reconnect(member);
+      const { open, reset } = await reconnect(member);
+      const wasKept = open.length > 0 && reset.length === 0;
       const [client, peer] = await Promise.all([
         shownAt(member, member.clientAddress),
         shownAt(member, `${member.address}:2380`),
       ]);
-      observe('certificate', { expected, client, peer }, member);
+      observe('certificate', { expected, client, peer, ...(wasKept && { wasKept }) }, member);
     }
   });
 }
 
 /** Resets all connections of a member, so that clients and peers show their certificates again. */
-export const reconnect = (member: Member): Promise<unknown> =>
+export const reconnect = (member: Member): Promise<ResetConnections> =>
   resetConnections(member, '( sport = 2379 or sport = 2380 or dport = 2380 )');
 
 /** The serial number of the certificate that a port shows; empty if the port cannot be reached. */

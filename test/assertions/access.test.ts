@@ -232,3 +232,8 @@ test('puts a call that needs root down to the same flaw', () => {
   expect(access().judge(runOf({ events, operations })).summary).toContain('#22386');
   expect(access().judge(runOf({ events })).summary).toMatch(/requires the role root$/);
 });
+
+test('rejects a removal that only failed because the member is unknown', () => {
+  const events = [call('reader', 'root', 'etcdserver: member not found')];
+  expect(judged([], { events }).status).toBe('violated');
+});

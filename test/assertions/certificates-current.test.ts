@@ -3,7 +3,7 @@ import { certificatesCurrent } from '../../src/assertions/certificates-current.t
 import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 import { runOf } from '../fixtures/run-builder.ts';
 
-const judged = (...shown: readonly { client: string; peer: string }[]) =>
+const judged = (...shown: readonly { client: string; peer: string; wasKept?: true }[]) =>
   certificatesCurrent().judge(
     runOf({
       events: shown.map((ports, t) => ({
@@ -51,4 +51,9 @@ test('a stall of the machine explains a missing certificate, but no old one', ()
   const statusOf = (client: string) => excuseStalls(stalled, judged({ client, peer: 'B2' })).status;
   expect(statusOf('no certificate')).toBe('inconclusive');
   expect(statusOf('A1')).toBe('violated');
+});
+
+test('says if no connection could be reset', () => {
+  expect(judged({ client: 'B2', peer: 'B2' }).summary).not.toContain('Not checked');
+  expect(judged({ client: 'B2', peer: 'B2', wasKept: true }).summary).toContain('Not checked');
 });

@@ -196,7 +196,13 @@ const schemas = {
     error: z.string().optional(),
   }),
   /** Serial numbers after a rotation: the new one, and what each port showed. */
-  certificate: z.object({ expected: z.string(), client: z.string(), peer: z.string() }),
+  certificate: z.object({
+    expected: z.string(),
+    client: z.string(),
+    peer: z.string(),
+    /** Its connections could not be reset. */
+    wasKept: z.boolean().optional(),
+  }),
   'certificate-shown': certificateShown,
   defragmented: z.object({
     startedMs: ms,
