@@ -1,5 +1,6 @@
 import minorOf from 'semver/functions/minor.js';
 import { effectOf } from '../../facts/quorum.ts';
+import { wasSilent } from './compare-members.ts';
 import { settingOf } from './retention.ts';
 import type { ClusterState, MemberState } from './state.ts';
 
@@ -33,6 +34,9 @@ export const peerLinks = (members: readonly MemberState[], all = members): PeerL
 const areMixed = (members: readonly MemberState[]): boolean =>
   new Set(members.flatMap(({ version }) => (version === '' ? [] : minorOf(version)))).size > 1;
 
+const hasHung = (member: MemberState): boolean =>
+  wasSilent(member) || (member.activity?.stalled ?? 0) >= 0.2;
+
 /** A member that another one does not hear misses that one, too. */
 function reachesFrom(
   { id: own = '', reaches, doubts = [] }: MemberState,
@@ -40,10 +44,10 @@ function reachesFrom(
   members: readonly MemberState[],
 ): boolean | undefined {
   if (!doubts.includes(id)) return reaches?.includes(id);
-  // One that hangs cannot tell.
+  // One that hangs cannot tell, and one that hung has sent as few heartbeats as it got.
   const suspects = doubts.filter((doubted) => {
     const other = members.find((each) => each.id === doubted);
-    return !other?.reaches?.includes(own) || other.doubts?.includes(own);
+    return !other?.reaches?.includes(own) || other.doubts?.includes(own) || hasHung(other);
   });
   return suspects.length === 1 ? suspects[0] !== id : undefined;
 }

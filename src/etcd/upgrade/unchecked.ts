@@ -5,15 +5,18 @@ import { nameList } from '../../lib/listed.ts';
 import { hiddenLinks, hiddenQuota } from '../diagnosis/compare-members.ts';
 import { diagnose } from '../diagnosis/diagnose.ts';
 import { editedIn, hiddenNextStart, withUnreadStart } from '../diagnosis/edited.ts';
-import { peerLinks } from '../diagnosis/peer-links.ts';
 import {
-  hasRevocationList,
   hiddenAuthority,
   hiddenClientAuthority,
   hiddenClientFile,
   hiddenGatewayFile,
+  hiddenRenewal,
   hiddenRevocations,
   hiddenServerAuthority,
+} from '../diagnosis/hidden-certificates.ts';
+import { peerLinks } from '../diagnosis/peer-links.ts';
+import {
+  hasRevocationList,
   peersIn,
   uncheckedCertificates,
 } from '../diagnosis/rules/certificates.ts';
@@ -44,6 +47,7 @@ const usual = [
   hiddenClientAuthority,
   hiddenClientFile,
   hiddenGatewayFile,
+  hiddenRenewal,
   hiddenRevocations,
   hiddenServerAuthority,
   hiddenLinks,

@@ -2331,6 +2331,8 @@ test('two followers that each miss somebody miss each other', () => {
   const { members } = changing({}, { doubts: ['m3-id', 'm4-id'] }, { doubts: ['m2-id', 'm4-id'] });
   const learner = { ...member('m4'), isLearner: true };
   expect(bridges({ members: [...members, learner] })).toEqual(['m1']);
+  // Unless it hung, and so sent as few heartbeats as it got.
+  expect(bridges({ members: [...members, { ...learner, silentMs: 23_000 }] })).toEqual([]);
 });
 
 test.each<[string, Partial<MemberState>, minutes: number, ClusterState['prefixes'], string[]]>([
@@ -3134,4 +3136,27 @@ test.each([
     ...doing({ syncs: { count: 1000, p50Ms: name === 'm5' ? ms : 60, p99Ms: 90 } }),
   }));
   expect(diagnose({ ...healthy, members }, ['slow-disk']).findings).toHaveLength(found);
+});
+
+test.each([
+  ['http://localhost:2380', []],
+  ['http://10.0.0.1:2380', ['tls']],
+])('a single member with the peer address %s', (url, found) => {
+  const alone = listed.slice(0, 1).map((each) => ({ ...each, peerUrls: [url] }));
+  const { findings } = diagnose({ ...healthy, listed: alone }, ['tls']);
+  expect(findings.map(({ rule }) => rule)).toEqual(found);
+});
+
+test('a peer certificate may have been renewed since a start of which the time is unknown', () => {
+  const certificates = [
+    {
+      whose: 'the peer certificate of m2',
+      beginsAt: startedAt,
+      endsAt: '2099-01-01T00:00:00.000Z',
+    },
+  ];
+  const unseenIn = (state: ClusterState) =>
+    diagnose({ ...state, certificates }, ['certificates']).unseen[0]?.what ?? '';
+  expect(unseenIn(changing({}, { startedAtMs: undefined }))).toContain('were renewed since');
+  expect(unseenIn(healthy)).not.toContain('were renewed since');
 });

@@ -4,6 +4,16 @@ import { howToRenew } from '../../explain-silence.ts';
 import { supports } from '../../releases/features.ts';
 import { hasKubernetesKeys } from '../distribution.ts';
 import {
+  addAuthority,
+  hiddenAuthority,
+  hiddenClientAuthority,
+  hiddenClientFile,
+  hiddenGatewayFile,
+  hiddenRenewal,
+  hiddenRevocations,
+  hiddenServerAuthority,
+} from '../hidden-certificates.ts';
+import {
   clientCertificate,
   ofAuthority,
   peerCertificateOf,
@@ -118,6 +128,7 @@ export function uncheckedCertificates(state: ClusterState): { name: string; what
     'renewed-certificates':
       renewed.length > 0 &&
       `whether members accept the renewed peer certificates of ${nameList(renewed)}: only a restart shows that. Restart one at a time, and see that it joins again`,
+    'certificate-starts': peers.some(isUndated) && hiddenRenewal,
     'doubtful-certificates': doubts.join('; '),
     'peer-client-certificates': peers.some(({ has }) => has(clientFile)) && hiddenClientFile,
     'gateway-certificates':
@@ -127,22 +138,6 @@ export function uncheckedCertificates(state: ClusterState): { name: string; what
     'revoked-certificates': state.members.some(hasRevocationList) && hiddenRevocations,
   }).flatMap(([name, what]) => (what ? { name, what } : []));
 }
-
-const addAuthority =
-  'when the authority of the peer certificates expires: add it to the file in `--cacert`';
-/** drill refuses `--cacert` for client ports without TLS. */
-export const hiddenAuthority =
-  'when the authority of the peer certificates expires, which no port shows';
-export const hiddenServerAuthority =
-  'when the authority of the server certificates expires: name the ports with TLS, and add `--cacert`';
-export const hiddenClientAuthority =
-  'when the authority of the client certificate expires: add it to the file in `--cacert`';
-export const hiddenClientFile =
-  'the certificates in `--peer-client-cert-file`, which no port shows';
-export const hiddenGatewayFile =
-  'the certificates in `--client-cert-file`, which the HTTP gateway uses and no port shows';
-export const hiddenRevocations =
-  'whether a certificate in use is revoked: drill does not read the lists in `--peer-crl-file` and `--client-crl-file`';
 
 export const hasRevocationList = (member: MemberState): boolean =>
   ['client-crl-file', 'peer-crl-file'].some((name) => settingOf(member, name));
@@ -190,6 +185,9 @@ export const peersIn = ({ members, certificates: all = [] }: ClusterState) =>
   });
 
 type Peer = ReturnType<typeof peersIn>[number];
+
+const isUndated = ({ own, startedAtMs }: Peer): boolean =>
+  startedAtMs === undefined && own.beginsAt !== undefined && !own.isAutomatic;
 
 /** Whether its chain leads to the authority at which the other one ends. Undefined if one of them does not tell. */
 function leadsTo({ issuers }: Certificate, other: Certificate): boolean | undefined {

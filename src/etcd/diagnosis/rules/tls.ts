@@ -1,13 +1,17 @@
 import { listed as list } from '../../../lib/listed.ts';
+import { isLoopback } from '../../endpoint.ts';
 import { judged, type Rule } from '../rule.ts';
 
 /** Without TLS, everybody in the network can read and change the data. */
 export const tls: Rule = ({ listed }) => {
   if (listed === undefined) return { unseen: 'the member list' };
   const isOpen = (urls: readonly string[]): boolean => urls.some((url) => /^http:/i.test(url));
+  // A single member keeps etcd's default, `http://localhost:2380`, and never uses it.
+  const isUsed = (url: string): boolean =>
+    listed.length > 1 || !isLoopback(url.replace(/^\w+:\/\//, ''));
   const open = [
     ...(listed.some(({ clientUrls }) => isOpen(clientUrls)) ? ['clients'] : []),
-    ...(listed.some(({ peerUrls }) => isOpen(peerUrls)) ? ['other members'] : []),
+    ...(listed.some(({ peerUrls }) => isOpen(peerUrls.filter(isUsed))) ? ['other members'] : []),
   ];
   return judged(
     open.length === 0
@@ -19,7 +23,7 @@ export const tls: Rule = ({ listed }) => {
             remedy: `Give the members certificates (https://etcd.io/docs/latest/op-guide/security/)${open.includes('other members') ? `. ${inTurn}` : ''}`,
           },
         ],
-    'no member announces an address with plain http',
+    'no member announces an address with plain http to clients or other members',
   );
 };
 
