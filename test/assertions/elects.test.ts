@@ -1944,4 +1944,7 @@ test.for([
   // After this write, the lost quorum cannot be the cause.
   const operations = [put('k', 2, { at: 13_700, tookMs: 5 })];
   expect(elects({ within }).judge(runOf({ events, operations })).summary).not.toContain('600 ms');
+  // This one may be the first of the new leader.
+  const late = [put('k', 2, { at: 14_240, tookMs: 5 })];
+  expect(elects({ within }).judge(runOf({ events, operations: late })).status).toBe(status);
 });

@@ -68,7 +68,8 @@ export function betweenPhases(
         ({ continues, endsMs, revertedMs }) => continues && endsMs <= t && t <= revertedMs,
       ) &&
       !timed.some((finding) => finding.term === term);
-    if (!isMissed || wasAskedFor(run, elected) || wasLed(run, fromMs, t)) return [];
+    // The new leader may answer before drill learns of its election.
+    if (!isMissed || wasAskedFor(run, elected) || wasLed(run, fromMs, t - doubtfulMs)) return [];
     const start = { fromMs, byMs: t, say: afterQuorum, doubt: 'the faults changed meanwhile' };
     const { finding, gaps } = timeOf(elected, limitMs, start);
     return { ...finding, broken: [], gaps };
