@@ -7,6 +7,7 @@ import { defineCheck, durationOption, type Findings, measurement } from './asser
 import { votersAt } from '../facts/cluster.ts';
 import { faultsOf, maySeparate } from '../facts/faults.ts';
 import { otherStops } from './evidence/other-stops.ts';
+import { leaderAfter } from './evidence/phase-leader.ts';
 import { withoutCrashes } from './evidence/without-quorum.ts';
 import { type Defragmentation, defragmentations } from './evidence/defragmentations.ts';
 import { isServed } from '../facts/is-served.ts';
@@ -16,6 +17,7 @@ const options = z.strictObject({ others: durationOption });
 /**
  * While one member is defragmented, requests to the other members take at most `others`, and each of these members
  * serves 99 in 100. How long clients of the member itself wait is only measured: etcd does not answer there.
+ * Requests that renew a lease or ask for its time count for the leader, to which members forward them.
  * Inconclusive if another member got no requests meanwhile, could not be reached, or was mostly being defragmented, too,
  * and if a cut or a stopped member may explain a slow answer.
  */
@@ -150,16 +152,25 @@ const startOf = ({ startedMs, member }: Defragmentation) => ({
   text: 'defragmentation starts',
 });
 
+/** Only the leader knows how long a lease lasts. */
+const forwarded: readonly string[] = ['lease-keepalive', 'lease-timetolive'];
+
 function askedDuring(run: RecordedRun, all: readonly Defragmentation[]): Meanwhile[] {
   const looked = all.map((done) => ({
     done,
     byMember: new Map<string, Asked>(),
     unsent: new Map<string, number>(),
   }));
-  for (const { member, invokedMs, returnedMs, outcome } of run.history.operations()) {
+  const leaders = all.filter(
+    ({ member, startedMs }) => leaderAfter(run, startedMs, undefined).leader === member,
+  );
+  for (const operation of run.history.operations()) {
+    const { request, invokedMs, returnedMs, outcome } = operation;
     const met = looked.filter(
       ({ done }) => invokedMs < done.endedMs && returnedMs > done.startedMs,
     );
+    const leader = met.find(({ done }) => leaders.includes(done))?.done.member;
+    const member = (forwarded.includes(request.kind) ? leader : undefined) ?? operation.member;
     // A request that was never sent has no response time.
     if (outcome.status === 'never-sent') {
       for (const { unsent } of met) unsent.set(member, (unsent.get(member) ?? 0) + 1);

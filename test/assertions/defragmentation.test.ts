@@ -5,6 +5,7 @@ import type { JournalEvent } from '../../src/record/journal/events.ts';
 import {
   faultEvents,
   isolate,
+  leaderSeen,
   membership,
   memberState,
   notOk,
@@ -110,6 +111,19 @@ describe('defragments-alone', () => {
     });
     const again = [...events, unended, defragmented('m3', 2400)];
     expect(judge(runOf({ events: again, operations: [...asked, waits] })).status).toBe('violated');
+  });
+
+  test.each([
+    ['m1', 'held'],
+    ['m2', 'violated'],
+  ])('a lease that waits while m1 is defragmented and %s leads: %s', (leader, status) => {
+    const request = { kind: 'lease-keepalive', lease: 'a' } as const;
+    const waits = notOk('unknown', request, { at: 1050, tookMs: 450, member: 'm3' });
+    const run = runOf({
+      events: [leaderSeen(leader, 2, 100), ...events],
+      operations: [...asked, waits],
+    });
+    expect(judge(run).status).toBe(status);
   });
 
   test('passes if only clients of the defragmented member wait, and measures the wait', () => {
