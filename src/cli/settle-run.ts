@@ -82,8 +82,8 @@ function distinct(cells: readonly SettledCell[]): SettledCell[] {
   return [...byId.values()];
 }
 
-/** For drills that need no disks of their own; sparse. */
-const diskBytes = 2 ** 30;
+/** For drills that need no disks of their own; sparse. 1 GiB of writes needs about three times as much. */
+const diskBytes = 4 * 2 ** 30;
 
 const whyWithoutCuts = ({ kind, definition }: Cell['scenario']): string | undefined =>
   kind === 'bare-scenario' ? 'the drill has no load' : definition.withoutPowerCuts;
