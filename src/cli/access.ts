@@ -2,6 +2,7 @@ import { resolveSrv } from 'node:dns/promises';
 import { readFileSync } from 'node:fs';
 import { readClusterFile } from '../cluster/attached/cluster-file.ts';
 import type { EtcdTarget } from '../etcd/client.ts';
+import { unixPrefix } from '../etcd/connection.ts';
 import { endpointOf, endpointPattern } from '../etcd/endpoint.ts';
 import { requireUsableTls } from '../etcd/require-usable-tls.ts';
 import { DrillError, explained, messageOf } from '../lib/errors.ts';
@@ -93,7 +94,7 @@ export function readEndpoints(
       );
     const { scheme, address } = endpointOf(endpoint.trim(), tls === undefined ? 'http' : 'https');
     const isGiven = [flags.cacert, flags.cert, flags.key].some((file) => file !== undefined);
-    if (scheme === 'http' && isGiven)
+    if (scheme === 'http' && isGiven && !address.startsWith(unixPrefix))
       throw new DrillError(
         `\`${named}${endpoint}\` has no TLS, but certificates are given. Write https://, or remove \`--cacert\`, \`--cert\` and \`--key\`.`,
       );

@@ -9,7 +9,7 @@ export interface Endpoint {
 
 /** `host:port`, a URL, or `unix:///path`. */
 export const endpointPattern =
-  /^((https?|HTTPS?):\/\/)?([^\s/:,@[\]]+|\[[\da-fA-F:.]+(%[\w.-]+)?\]):\d+\/?$|^unix:(\/\/)?\/.+$/;
+  /^((https?|HTTPS?):\/\/)?([^\s/:,@[\]]+|\[[\da-fA-F:.]+(%[\w.-]+)?\]):\d+\/?$|^unix:\/*[^/].*$/;
 
 /** Reads an endpoint that matches `endpointPattern`. */
 export function endpointOf(text: string, usual: Endpoint['scheme']): Endpoint {

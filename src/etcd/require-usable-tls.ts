@@ -25,4 +25,5 @@ export function requireUsableTls<T extends Tls>(
   return tls;
 }
 
-const certificate = /^-----BEGIN (TRUSTED |X509 )?CERTIFICATE-----/m;
+/** Windows writes a byte order mark, which OpenSSL skips. */
+const certificate = /^(\xEF\xBB\xBF)?-----BEGIN (TRUSTED |X509 )?CERTIFICATE-----/m;

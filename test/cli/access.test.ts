@@ -25,6 +25,16 @@ test('uses https for endpoints without a scheme if certificates are given', () =
   );
 });
 
+test.each(['unix:///run/etcd.sock', 'unix:etcd.sock'])(
+  '%s needs no certificates, but takes them',
+  (socket) => {
+    using folder = temporaryFolder();
+    const cacert = written(folder.path, authority, 'ca.pem');
+    const address = socket.replace('//', '');
+    expect(read(socket, { cacert })).toEqual([{ member: address, address }]);
+  },
+);
+
 test('reads the password from the environment or a file, and never prints it', () => {
   using folder = temporaryFolder();
   const file = written(folder.path, 'from a file\n', 'password');

@@ -13,8 +13,8 @@ const contextOf = () => ({
   leader: () => ({ leader: 'm1', term: 2 }),
 });
 
-test('refuses a fault without a member to act on, which would seem to have no effect', async () => {
-  await expect(injectFault(dataLoss([]), contextOf())).rejects.toThrow(
+test('refuses a fault without a member to act on, which would seem to have no effect', () => {
+  expect(() => dataLoss([])).toThrow(
     'The fault `data-loss` got no member to act on. Start a larger cluster with `--members`.',
   );
 });
@@ -46,4 +46,16 @@ test.for([
   expect(await active.heal().then(() => 'reverted', String)).toEqual(
     said === 'reverted' ? said : expect.stringContaining(said),
   );
+});
+
+test("a fault of one's own may act on no member", async () => {
+  const prepare = async () => ({
+    ...shellPhases(),
+    verify: async () => ['stopped'],
+    verifyActive: async () => undefined,
+    verifyHealed: async () => ['started'],
+  });
+  const fault = { name: 'own', title: 'Stop the app', undo: 'leased', parameters: {} } as const;
+  const active = await injectFault({ ...fault, targets: [], prepare }, contextOf());
+  await expect(active.heal().then(() => 'reverted')).resolves.toBe('reverted');
 });

@@ -9,6 +9,8 @@ test('accepts files that belong together, and rejects all others before a connec
   const [own, other] = [await issue({ commonName: 'a' }), await issue({ commonName: 'b' })];
   const usable = { ca: Buffer.concat([Buffer.from('# production\n'), ca]), ...own };
   expect(requireUsableTls(usable, nameOf)).toBe(usable);
+  const marked = { ca: Buffer.concat([Buffer.from('\uFEFF'), ca]) };
+  expect(requireUsableTls(marked, nameOf)).toBe(marked);
   expect(requireUsableTls({}, nameOf)).toEqual({});
   expect(() => requireUsableTls({ ca: own.key }, nameOf)).toThrow(
     '--ca has no certificate in PEM format. Are two files mixed up?',
