@@ -1,5 +1,7 @@
 import type { Member } from '../cluster/member.ts';
+import { supports } from '../etcd/releases/features.ts';
 import {
+  DrillError,
   addLearner,
   choice,
   duration,
@@ -47,6 +49,11 @@ export default scenario(
   async (stage) => {
     const { cluster, load, step, random, parameters } = stage;
     const { by, as, hold } = parameters;
+    if (
+      as === 'learners' &&
+      !cluster.voters().every(({ image }) => supports(image.version, 'learners'))
+    )
+      throw new DrillError('etcd 3.3 has no learners. Choose 3.4 or later with `--etcd`.');
     const size = cluster.members.length;
     const leader = await cluster.leader();
     const stopped = random.sample(cluster.except(leader), size - quorum(size));

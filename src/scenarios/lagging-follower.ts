@@ -36,7 +36,8 @@ export default scenario(
       because: 'at 1 Mbit/s the snapshot does not arrive in time',
     },
     cluster: { snapshotCount: 100 },
-    load: { defrag: false },
+    // Later writes would reuse the space of compacted ones.
+    load: { compaction: false, defrag: false },
     assertions: [
       triggered(),
       othersSpared({ by: '1s' }),

@@ -62,10 +62,11 @@ export default scenario(
     cluster: ({ order }) =>
       order === 'add-first' ? { extraFlags: ['--strict-reconfig-check=false'] } : {},
     load: { defrag: false },
-    assertions: ({ state }) => [
+    assertions: ({ state, startsAfter }) => [
       keepsQuorum(),
       writeGapWithin('4200ms', { during: 'replace' }),
-      fullServiceWithin('90s'),
+      // Up to three members are replaced in turn.
+      fullServiceWithin(75_000 + 3 * Math.max(5000, startsAfter)),
       membersSurvive(),
       ...sound(),
       ...(state === 'dead'

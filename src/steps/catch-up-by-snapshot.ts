@@ -1,5 +1,6 @@
 import type { Member } from '../cluster/member.ts';
 import { readCounter } from '../cluster/metrics.ts';
+import { patientMs } from '../etcd/admin.ts';
 import { exitCode } from '../lib/errors.ts';
 import { partition } from '../faults/network/partition.ts';
 import type { Stage } from '../run/stage.ts';
@@ -11,6 +12,8 @@ import { writeVersions } from './write-versions.ts';
 /** More than the 5,000 entries that a leader keeps for slow followers. */
 const entries = 8000;
 const withinMs = 30_000;
+/** A large database gets more time. */
+const leastBytesPerSecond = 10 * 1024 ** 2;
 const flood = { prefix: 'drill/ahead/', keys: 500, valueBytes: 32, atATime: 64 };
 
 /**
@@ -26,6 +29,7 @@ export async function catchUpBySnapshot(
 ): Promise<{ readonly fromMs: number; readonly toMs: number }> {
   requireMajorityWithoutOne(cluster);
   const before = await snapshotsReceived(follower);
+  const { dbSizeBytes } = await follower.admin.status(patientMs);
   const { target, fromMs } = await step(
     `Isolate ${follower.name} while the other members write`,
     async () => {
@@ -43,7 +47,10 @@ export async function catchUpBySnapshot(
     },
   );
   return step({ id: 'catch-up', title: `Let ${follower.name} catch up` }, async () => {
-    await reachRevision(follower, target, { withinMs, code: exitCode.violated });
+    await reachRevision(follower, target, {
+      withinMs: withinMs + 1000 * Math.floor(dbSizeBytes / leastBytesPerSecond),
+      code: exitCode.violated,
+    });
     const toMs = nowMs();
     const received = (await snapshotsReceived(follower)) - before;
     const how = `${follower.name} reached revision ${target}`;
