@@ -59,16 +59,18 @@ export const solution =
 
 /** Records which acknowledged writes are lost, if that has changed. */
 export async function countLost({ patient, record, nowMs }: Case): Promise<void> {
+  const beganMs = nowMs();
   const missing = await readMissing(patient);
   const now = {
     t: nowMs(),
+    readMs: nowMs() - beganMs,
     keys: missing?.lost,
     hasUnread: missing?.unread.length !== 0,
     allowed: missing?.allowed,
   };
   const { lost } = record;
   const last = lost.at(-1);
-  if (!isDeepStrictEqual({ ...last, t: now.t }, now)) lost.push(now);
+  if (!isDeepStrictEqual({ ...last, t: now.t, readMs: now.readMs }, now)) lost.push(now);
 }
 
 async function situationOf(cluster: Cluster): Promise<Situation> {

@@ -70,12 +70,12 @@ export function detours({ commands, lost, outages }: Debriefing, ownPauseMs = 0)
         const cost = `${causes.length > 1 ? 'may be why there were ' : ''}no writes for ${duration(toMs - fromMs)}`;
         return causes.map((cause) => ({ t: fromMs, cause, cost }));
       }),
-    ...lost.flatMap(({ t, keys, hasUnread }, index) => {
+    ...lost.flatMap(({ t, readMs = 0, keys, hasUnread }, index) => {
       const more = newlyLost(keys, lost.slice(0, index).findLast((one) => one.keys)?.keys);
-      // The loss may be as old as the last time at which the data could be read.
+      // The loss may be as old as the last time at which the data could be read, or the start of the read before.
       const before = lost[index - 1];
       if (before === undefined) return []; // The exercise lost these.
-      const sinceMs = before.keys === undefined ? before.t : t;
+      const sinceMs = before.keys === undefined ? before.t : t - 2 * readMs;
       // The text of a command does not tell which files it changed.
       const last = changing(t).at(-1);
       const causes = changing(sinceMs, t).filter((each) => each === last || !startsOrStops(each));

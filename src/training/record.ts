@@ -8,6 +8,8 @@ export interface TrainingRecord {
   /** The keys of lost writes, whenever they changed; undefined while no member can be read. */
   readonly lost: {
     readonly t: number;
+    /** How long the read took that ended at `t`. */
+    readonly readMs?: number;
     readonly keys: readonly string[] | undefined;
     /** A member that could not be read may have them. */
     readonly hasUnread?: boolean;

@@ -358,3 +358,12 @@ test('the headline says that earlier attempts are left out', () => {
     / This counts only attempt 2, after `restart`\.$/,
   );
 });
+
+test('a loss may have begun during the read before the one that saw it', () => {
+  const commands = [command(60_000, 'etcdctl del a --prefix')];
+  const lost = [
+    { t: 100, keys: [] },
+    { t: 66_000, readMs: 600, keys: ['a1', 'a2'] },
+  ];
+  expect(costsOf({ commands, lost, outages: [] })).toHaveLength(1);
+});
