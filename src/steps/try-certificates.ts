@@ -66,7 +66,7 @@ export async function tryCertificates(
       const before = new Set(member.logExcerpt());
       const tls = await authority.clientWith([own, clientName], flaw);
       const error = await port.ask(tls).then(() => undefined, alertOf);
-      const logged = error === undefined ? undefined : await newLogLine(member, own, before);
+      const logged = error === undefined ? undefined : await newLogLine(member, before);
       stage.observe(
         'certificate-shown',
         {
@@ -115,16 +115,16 @@ async function ready(authority: CertificateAuthority, port: Port, own: string): 
 const alertOf = (error: unknown): string =>
   /[\w/]+ alert [a-z ]+/.exec(messageOf(error))?.[0] ?? messageOf(error);
 
-/** The first warning that the member logs about a certificate from `own`. Its own gateway is refused, too. */
+/** The first warning that the member logs about a certificate. It also refuses its own gateway, and logs that from both ends. */
 async function newLogLine(
   member: Member,
-  own: string,
   before: ReadonlySet<string>,
 ): Promise<string | undefined> {
+  const ofGateway = ['createTransport', '"127.0.0.1:', '"[::1]:', `"${member.address}:`];
   for (let waitedMs = 0; waitedMs <= loggedWithinMs; waitedMs += 20) {
     const found = member
       .logExcerpt()
-      .filter((line) => !before.has(line) && line.includes(`${own}:`))
+      .filter((line) => !before.has(line) && !ofGateway.some((part) => line.includes(part)))
       .map(parseLogLine)
       .find(({ message }) => /tls|TLS|certificate/.test(message));
     if (found !== undefined) return found.message;
