@@ -170,7 +170,9 @@ function askedDuring(run: RecordedRun, all: readonly Defragmentation[]): Meanwhi
       ({ done }) => invokedMs < done.endedMs && returnedMs > done.startedMs,
     );
     const leader = met.find(({ done }) => leaders.includes(done))?.done.member;
-    const member = (forwarded.includes(request.kind) ? leader : undefined) ?? operation.member;
+    const isForwarded =
+      forwarded.includes(request.kind) && !met.some(({ done }) => done.member === operation.member);
+    const member = (isForwarded ? leader : undefined) ?? operation.member;
     // A request that was never sent has no response time.
     if (outcome.status === 'never-sent') {
       for (const { unsent } of met) unsent.set(member, (unsent.get(member) ?? 0) + 1);

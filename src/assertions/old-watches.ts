@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { firstRevision } from '../record/history/epoch.ts';
 import { observed, type Observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { defineCheck, type Findings } from './assertion.ts';
 
@@ -23,10 +24,26 @@ function judge(run: RecordedRun, { expected }: z.output<typeof options>): Findin
   const wrong = looks.filter((look) => (expected === 'told' ? !look.compacted : !look.silent));
   const lost = wrong.filter(({ endedBy }) => endedBy !== '' && !isOfEtcd(endedBy));
   const broken = wrong.filter((look) => !lost.includes(look));
+  // The load compacts, too, but a client that reconnects at once is not saved by that.
+  const byChance = looks.filter(({ t, compacted, startRevision }) => {
+    const start = run.history.epochStarts?.findLast(({ startedMs }) => startedMs <= t);
+    return (
+      expected === 'told' &&
+      compacted &&
+      start !== undefined &&
+      firstRevision(start) < startRevision
+    );
+  });
   const none = looks.length === 0 ? ['The run ended before an old watch was resumed'] : [];
   return {
     violations: expected === 'told' ? broken.map((look) => ({ message: tell(look) })) : [],
-    gaps: [...none, ...(expected === 'told' ? lost : wrong).map(tell)],
+    gaps: [
+      ...none,
+      ...(expected === 'told' ? lost : wrong).map(tell),
+      ...byChance.map(
+        (look) => `${tell(look)}, but only because of a compaction after the restore`,
+      ),
+    ],
     counts: { watches: looks.length, silent: looks.filter(({ silent }) => silent).length },
     held: `${looks.map(tell).join('. ')}${expected === 'told' ? '' : `. ${remedy}`}`,
   };

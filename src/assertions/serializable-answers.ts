@@ -4,7 +4,7 @@ import { isExplained } from '../facts/stalled.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { listed } from '../lib/listed.ts';
 import { isSerializableRead } from '../record/history/operation.ts';
-import type { RecordedRun } from '../record/journal/recorded-run.ts';
+import { observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { amount } from '../report/format.ts';
 import { describeOperation, defineCheck, type Findings } from './assertion.ts';
 import { type IsolatedOperation, whileIsolated } from './evidence/isolation.ts';
@@ -34,6 +34,7 @@ function judge(
   /** Members whose last read found no connection. */
   const unconnected = new Set<string>();
   const hindrances = faultsOf(run).filter(({ cause }) => faultsThatHinderReads.includes(cause));
+  const defragmented = observed(run, 'defragmented');
   for (const asked of operations) {
     if (asked.ending === 'pending' || !isSerializableRead(asked.operation.request)) continue;
     const { member, invokedMs, returnedMs } = asked.operation;
@@ -52,7 +53,13 @@ function judge(
     const isHindered = hindrances.some(
       (fault) => fault.targets.includes(member) && mayAct(fault, invokedMs, returnedMs),
     );
-    if (isFailed && (isUnheard || isHindered)) continue;
+    const isDefragmented = defragmented.some(
+      (each) =>
+        each.member === member &&
+        each.startedMs < returnedMs &&
+        invokedMs < each.startedMs + each.durationMs,
+    );
+    if (isFailed && (isUnheard || isHindered || isDefragmented)) continue;
     tries.set(member, (tries.get(member) ?? 0) + 1);
     if (isFailed) unanswered.set(member, [...(unanswered.get(member) ?? []), asked]);
   }

@@ -14,6 +14,7 @@ import {
   measurement,
 } from './assertion.ts';
 import { depositions } from './evidence/depositions.ts';
+import { rejoinsWithinMs } from './evidence/phase-leader.ts';
 import { unlessRare } from './evidence/rare-writes.ts';
 import { neverResumed } from './evidence/recovery.ts';
 import { unseenStops } from './evidence/while-idle.ts';
@@ -50,6 +51,15 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
   const over = looked.flatMap(({ step, gap }) =>
     gapsOver(gap, boundMs).map((span) => ({ step, span })),
   );
+  // Clients may still wait for the answers of the old leader.
+  const inherited = over.filter(
+    ({ step, span }) =>
+      span.startMs === step.startMs &&
+      lostLeader(run, Math.max(step.startMs, span.endMs - boundMs), step) &&
+      depositions(run, span.startMs, span.endMs).length === 0,
+  );
+  const tell = ({ step, span }: (typeof over)[number]): string =>
+    `No write acknowledged for ${formatDuration(lengthOf(span))} (limit ${formatDuration(boundMs)}) during "${step.name}"`;
   const stopped = looked.flatMap(({ step, gap: { longest, longestMs, outage } }) =>
     outage === undefined || (longestMs > boundMs && longest?.startMs === outage.startMs)
       ? []
@@ -62,21 +72,24 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
   return unlessRare(run, gaps, boundMs, {
     violations: [
       ...stopped.flatMap(({ violations }) => violations),
-      ...over.map(({ step, span }) => ({
-        message: `No write acknowledged for ${formatDuration(lengthOf(span))} (limit ${formatDuration(boundMs)}) during "${step.name}"`,
-        moments: [{ t: step.startMs, text: step.name }],
-        unlessStalled: {
-          fromMs: span.startMs,
-          toMs: span.endMs,
-          forMs: lengthOf(span) - boundMs,
-        },
-      })),
+      ...over
+        .filter((each) => !inherited.includes(each))
+        .map(({ step, span }) => ({
+          message: tell({ step, span }),
+          moments: [{ t: step.startMs, text: step.name }],
+          unlessStalled: {
+            fromMs: span.startMs,
+            toMs: span.endMs,
+            forMs: lengthOf(span) - boundMs,
+          },
+        })),
     ],
     gaps:
       steps.length === 0
         ? [`The run has no step with the id "${during}"`]
         : [
             ...stopped.flatMap(({ gaps: unknown }) => unknown),
+            ...inherited.map((each) => `${tell(each)}, but the leader was lost just before it`),
             ...steps.flatMap((step) => unseenStops(run, step)),
             ...looked.flatMap(({ step, gap }) => unseen(step, gap, boundMs)),
           ],
@@ -97,12 +110,21 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
 /** Writes that were under way when the leader was lost may still be acknowledged for this long. */
 const underWayMs = 100;
 
-/** The gap that the last action of a step causes may begin just after its end. The time under an earlier fault, or without a quorum, does not count. */
-function withEffects(run: RecordedRun, { startMs, endMs }: Step) {
+/** Whether the leader was lost before a step, so recently that writes may not have resumed at `t`. */
+const lostLeader = (run: RecordedRun, t: number, { startMs }: Step): boolean =>
+  depositions(run, t - rejoinsWithinMs, startMs).some(({ takesQuorum }) => !takesQuorum);
+
+/**
+ * The gap that the last action of a step causes may begin just after its end. The time before the step does not count if
+ * an earlier fault, or the loss of the quorum or the leader, explains it.
+ */
+function withEffects(run: RecordedRun, step: Step) {
+  const { startMs, endMs } = step;
   const effectsMs = depositions(run, startMs, endMs).map((each) => each.startMs + underWayMs);
   const earlierEnds = [
     ...depositions(run, 0, startMs).flatMap((each) => (each.takesQuorum ? each.endMs : [])),
     ...faultsOf(run).flatMap((fault) => (fault.isLasting ? fault.endsMs : [])),
+    ...(lostLeader(run, startMs, step) ? [startMs] : []),
   ];
   const earliestMs = Math.max(0, ...earlierEnds.filter((t) => t <= startMs));
   return { startMs, endMs: Math.max(endMs, ...effectsMs), earliestMs };

@@ -2,8 +2,11 @@ import { describe, expect, test } from 'vitest';
 import { oldWatches } from '../../src/assertions/old-watches.ts';
 import { runOf } from '../fixtures/run-builder.ts';
 
-const look = (seenRevision: number, endedBy: string) =>
+const look = (seenRevision: number, endedBy: string, bumpedTo = 1000) =>
   runOf({
+    epochStarts: [
+      { kind: 'restore', startedMs: 500, restoredRevision: 30, bumpedTo, state: () => [] },
+    ],
     events: [
       {
         type: 'observation',
@@ -33,6 +36,10 @@ describe('with a revision bump', () => {
     expect(judge(look(45, ''))).toMatchObject({ status: 'violated' });
     expect(judge(look(0, 'etcdserver: no leader')).status).toBe('violated');
     expect(judge(look(0, 'canceled by etcd')).status).toBe('violated');
+  });
+
+  test('is inconclusive if only a later compaction ended the watch', () => {
+    expect(judge(look(0, compacted, 31)).status).toBe('inconclusive');
   });
 
   test('is inconclusive if the connection was lost', () => {

@@ -130,3 +130,13 @@ test.each([
   const operations = [...answered, notOk('unknown', request, { at: 13_000, tookMs: 1000 })];
   expect(judge(runOf({ events: [...events, ...other], operations })).status).toBe(status);
 });
+
+test.each([
+  ['m1', 'held'],
+  ['m2', 'violated'],
+])('a read that fails while %s is defragmented: %s', (member, status) => {
+  const data = { startedMs: 12_900, durationMs: 2000 };
+  const other = { type: 'observation', t: 14_900, name: 'defragmented', member, data } as const;
+  const operations = [...answered, notOk('unknown', request, { at: 13_000, tookMs: 1000 })];
+  expect(judge(runOf({ events: [...events, other], operations })).status).toBe(status);
+});

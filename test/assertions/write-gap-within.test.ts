@@ -253,3 +253,20 @@ test('the time under an earlier disk stall does not count for a step', () => {
   });
   expect(assertion.judge(run).status).toBe('held');
 });
+
+test.each([
+  [2520, 'held'],
+  [4100, 'inconclusive'],
+  [9000, 'violated'],
+])('a step after the leader was killed, if writes resume at %i ms: %s', (resumedMs, status) => {
+  const killed = [leaderSeen('m1', 2, 10), memberState('m1', 'killed', 1000)];
+  const run = runOf({
+    events: [...killed, ...step('m2', 2500, 10_000), ...load({ endMs: 11_000 })],
+    operations: [
+      ...steady(0, 1000),
+      notOk('unknown', aPut, { at: 1000, tookMs: resumedMs - 1000 }),
+      ...steady(resumedMs, 11_000),
+    ],
+  });
+  expect(assertion.judge(run).status).toBe(status);
+});
