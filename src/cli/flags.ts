@@ -108,7 +108,7 @@ const valueNames: Readonly<Partial<Record<Flag['kind'], string>>> = {
   version: 'VERSION',
 };
 
-/** The values given for each name; a switch has an empty one. */
+/** The values given for each name; a switch that is on has an empty one. */
 function givenWords(
   command: string,
   table: FlagTable,
@@ -121,9 +121,11 @@ function givenWords(
   // There are no short flags, so `-a.yaml` after `--on` is its value.
   const isValue = (word: string, before = ''): boolean =>
     /^-[^-]/.test(word) && flags.some((name) => before === `--${name}` && !isSwitch(name));
-  const marked = words.map((word, index) =>
-    isText(word) || isValue(word, words[index - 1]) ? `${textMark}${word}` : word,
-  );
+  const marked = words.map((word, index) => {
+    if (isText(word) || isValue(word, words[index - 1])) return `${textMark}${word}`;
+    const negated = /^--no-(.+)/.exec(word)?.[1] ?? '';
+    return isSwitch(negated) ? `--${negated}=false` : word;
+  });
   const {
     _,
     $0: _program,
@@ -144,9 +146,13 @@ function givenWords(
   for (const [name, value] of Object.entries(found)) {
     if (!flags.includes(name)) throw unknownFlag(name, flags, see);
     const texts = isSwitch(name) ? [''] : textsOf(value);
-    const withValue = words.find((word) => isSwitch(name) && word.startsWith(`--${name}=`));
+    const withValue = words.find(
+      (word) =>
+        isSwitch(name) && word.startsWith(`--${name}=`) && !/^[^=]+=(true|false)$/.test(word),
+    );
     if (withValue !== undefined)
-      throw new DrillError(`\`--${name}\` takes no value, but got \`${withValue}\`.`);
+      throw new DrillError(`\`--${name}\` takes only true or false, but got \`${withValue}\`.`);
+    if (isSwitch(name) && value === false) continue;
     const isEmpty = words.some(
       (word, index) => word === `--${name}=` || (word === '' && words[index - 1] === `--${name}`),
     );

@@ -77,9 +77,11 @@ export function isOldNumber(
   );
 }
 
-/** The words of a command line with the current name of the command. */
+/** The words of a command line with the current name of the command. 0.1 also took the flags of `restore` there. */
 export const currentCommand = (words: readonly string[]): readonly string[] =>
-  words[0] === 'restore' && words[1] === 'prove' ? ['restore', 'verify', ...words.slice(2)] : words;
+  words[0] === 'restore' && words[1] === 'prove'
+    ? ['restore', 'verify', ...words.slice(2).filter((word) => word !== '--mark-compacted')]
+    : words;
 
 /** The options of a fault under their current names. */
 export function currentOptions(

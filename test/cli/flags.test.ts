@@ -87,7 +87,7 @@ test.each([
   ['--membrs 3', 'There is no flag `--membrs`: did you mean `--members`? See `drill try --help`.'],
   ['-x', 'There is no flag `-x`: did you mean `--to`? See `drill try --help`.'],
   ['--name', '`--name` needs a value. See `drill try --help`.'],
-  ['--keep=no', '`--keep` takes no value, but got `--keep=no`.'],
+  ['--keep=no', '`--keep` takes only true or false, but got `--keep=no`.'],
   ['--name a --name b', '`--name` is given 2 times: give one value.'],
   ['--members 10', '`--members 10`: expected a whole number from 1 to 9.'],
   ['--mode fats', '`--mode fats`: expected one of fast, slow; the nearest is `fast`.'],
@@ -121,4 +121,16 @@ test('a value may begin with one dash, as in the commands that drill prints', ()
     set: ['-b'],
   });
   expect(() => readFlags('try', table, ['--keep', '-a'])).toThrow(/no flag/);
+});
+
+test.each([
+  ['--keep', true],
+  ['--keep=true', true],
+  ['--keep false --keep', true],
+  ['--keep false', false],
+  ['--keep=false', false],
+  ['--no-keep', false],
+  ['--keep --no-keep', false],
+])('`%s` means %s', (line, keep) => {
+  expect(read(line).keep).toBe(keep);
 });
