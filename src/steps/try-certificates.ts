@@ -115,16 +115,17 @@ async function ready(authority: CertificateAuthority, port: Port, own: string): 
 const alertOf = (error: unknown): string =>
   /[\w/]+ alert [a-z ]+/.exec(messageOf(error))?.[0] ?? messageOf(error);
 
-/** The first warning that the member logs about a certificate. It also refuses its own gateway, and logs that from both ends. */
+/** The first warning that the member logs about a certificate. */
 async function newLogLine(
   member: Member,
   before: ReadonlySet<string>,
 ): Promise<string | undefined> {
-  const ofGateway = ['createTransport', '"127.0.0.1:', '"[::1]:', `"${member.address}:`];
+  // It also refuses its own gateway, which it logs from both ends, and clients of locks, which keep their certificate.
+  const ofOthers = ['createTransport', '"127.0.0.1:', `"${member.address}:`, '"localhost"'];
   for (let waitedMs = 0; waitedMs <= loggedWithinMs; waitedMs += 20) {
     const found = member
       .logExcerpt()
-      .filter((line) => !before.has(line) && !ofGateway.some((part) => line.includes(part)))
+      .filter((line) => !before.has(line) && !ofOthers.some((part) => line.includes(part)))
       .map(parseLogLine)
       .find(({ message }) => /tls|TLS|certificate/.test(message));
     if (found !== undefined) return found.message;
