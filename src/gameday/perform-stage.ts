@@ -15,7 +15,7 @@ import { duration, sentenceCase } from '../report/format.ts';
 import { defaultReporterFlags } from '../report/formats/create.ts';
 import { readResult } from '../report/matrix/results.ts';
 import { type CellEnd, runCell } from '../run/run-cell.ts';
-import { requireNewest } from './choose-backup.ts';
+import { identityOf, requireNewest } from './choose-backup.ts';
 import { longestFaultMs } from './expect-alert.ts';
 import { recoversWithinMs, type StageEnd, stageState } from './judge-day.ts';
 import type { Plan, Stage } from './plan.ts';
@@ -173,7 +173,10 @@ export async function wordsOf(stage: Stage, place: Place): Promise<string[]> {
   if (exercise !== undefined)
     return ['train', exercise, '--without-shell', '--for', lengthOf(stage, '30m'), ...output];
   if (backup !== undefined) return ['backup', '--on', cluster, '--to', backup];
-  const found = await requireNewest(rehearse ?? '', place, isOwn);
+  // A restore during the day changes the id. While members are missing, the first one is the best guess.
+  const places = place.targets.map((target) => ({ target }));
+  const identity = await identifyMembers(places).then(identityOf, () => place);
+  const found = await requireNewest(rehearse ?? '', identity.clusterId ? identity : place, isOwn);
   const ageMs = Date.now() - Date.parse(found.manifest.takenAt);
   if (ageMs > oldestBackupMs)
     place.note(

@@ -560,3 +560,12 @@ test(
     });
   },
 );
+
+test('after a restore during the day, rehearses the backup of the new cluster', async () => {
+  using folder = temporaryFolder();
+  await using cluster = await startFakeMembers([{}]);
+  keep(folder.path, 1);
+  const restored = keep(folder.path, 2, 0, { clusterId: '7', takenAt: new Date().toISOString() });
+  const place = { ...placeIn(folder.path), targets: cluster.at(1) };
+  expect((await wordsOf({ rehearse: folder.path }, place)).join(' ')).toContain(restored);
+});
