@@ -49,6 +49,8 @@ async function healMember(
   const member = docker.getContainer(container);
   const { State } = await member.inspect();
   if (State.Paused) return member.unpause().then(() => `${container}: resumed`);
+  if (State.Restarting)
+    return `${container}: it keeps restarting. See \`docker logs ${container}\``;
   if (State.Running) return `${container}: it runs`;
   await member.start();
   return `${container}: started`;

@@ -77,7 +77,13 @@ async function revertLasting(engine: Engine, run: string): Promise<string[]> {
     );
   } catch (error) {
     if (error instanceof DrillError && error.code === exitCode.notRemoved) throw error;
-    return [messageOf(error)];
+    const { containers: left } = await resourcesOf(engine, run);
+    if (!left.some(({ kind, state }) => kind === 'guest' && state === 'running'))
+      return [messageOf(error)];
+    throw new DrillError(
+      `Run ${run} may have faults left: ${messageOf(error)}. Its containers stay. Run ${advice`clean ${run}`} later.`,
+      exitCode.notRemoved,
+    );
   }
 }
 

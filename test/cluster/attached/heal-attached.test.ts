@@ -50,3 +50,35 @@ test('a member that cannot be reached does not keep the faults of the others act
   );
   expect(state.Paused).toBe(false);
 });
+
+test('a container in a crash loop does not run', async () => {
+  const state = { Running: true, Paused: false, Restarting: true };
+  const engine = engineWith({}, state);
+  expect(await healAttached(places, async () => engine)).toEqual([
+    'etcd-1: it keeps restarting. See `docker logs etcd-1`',
+  ]);
+});
+
+test('a sidecar that could not be told to revert stays', async () => {
+  const Labels = { [labels.kind]: 'guest', [labels.run]: 'a' };
+  const HostConfig = { NetworkMode: 'container:id-etcd-1' };
+  const removed: string[] = [];
+  const docker = {
+    listContainers: async () =>
+      removed.length > 0 ? [] : [{ Id: 'a', Names: ['/a'], State: 'running', Labels }],
+    listVolumes: async () => ({ Volumes: [] }),
+    listNetworks: async () => [],
+    getContainer: (name: string) => ({
+      inspect: async () => ({ Id: `id-${name}`, State: { Running: true }, HostConfig }),
+      exec: () => Promise.reject(new Error('no space left on device')),
+      remove: async () => void removed.push(name),
+    }),
+  };
+  await expect(
+    healAttached(places, async () => ({ docker }) as unknown as Engine),
+  ).rejects.toMatchObject({
+    code: 4,
+    message: expect.stringContaining('may have faults left') as string,
+  });
+  expect(removed).toEqual([]);
+});
