@@ -12,7 +12,7 @@ import { asJson } from '../record/journal/events.ts';
 import { seededRandom } from '../lib/random.ts';
 import type { WatchRequest } from '../record/history/operation.ts';
 import { ownKeysClient, ownKeysWatch, ownWatches } from './own-keys.ts';
-import { checkingRequests } from './require-request.ts';
+import { checkingRequests, requireWatch } from './require-request.ts';
 import { unrecorded } from './record-direct-writes.ts';
 import { recordAdmin } from './record-admin.ts';
 import type { Stage, StageWatch } from './stage.ts';
@@ -70,7 +70,8 @@ export function createStage(
     watch(member, request): StageWatch {
       let stream: WatchStream | undefined;
       undo.defer(`close a watch at ${member.name}`, async () => stream?.[Symbol.dispose]());
-      const own = (asked: WatchRequest) => (hasOthers ? ownKeysWatch(asked) : asked);
+      const own = (asked: WatchRequest) =>
+        hasOthers ? ownKeysWatch(requireWatch(asked)) : requireWatch(asked);
       const options = { nowMs, sink: hasOthers ? ownWatches(sink) : sink, label: 'timeline' };
       const opened = openWatchStream(member.client, own(request), options);
       stream = opened;

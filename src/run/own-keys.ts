@@ -66,7 +66,10 @@ export function ownWatches(sink: HistorySink): HistorySink {
 }
 
 export const writesOwnKeys = (request: Request): boolean =>
-  needsOf(request).some((need) => need.kind === 'write' && isOwn(need.range));
+  needsOf(request).some((need) => need.kind === 'write' && meetsOwn(need.range));
+
+const meetsOwn = ({ key, end }: KeyRange): boolean =>
+  end === undefined ? isOwn({ key }) : key < ownKeys.end && (end === '\0' || end > ownKeys.key);
 
 export function requireOwnPrefix({ prefix }: Pick<LoadSpec, 'prefix'>): void {
   if (!isOwn({ key: `${prefix}k` })) throw new ScenarioError(`load.prefix is "${prefix}". ${rule}`);

@@ -2,11 +2,15 @@ import { z } from 'zod';
 import { DrillError } from '../lib/errors.ts';
 import { describeIssue } from '../lib/schema-issue.ts';
 import type { RecordedClient } from '../load/recorded-client.ts';
-import type { Request } from '../record/history/operation.ts';
+import type { Request, WatchRequest } from '../record/history/operation.ts';
 
 /** Scenarios run without a type check. A write that etcd executes but the history cannot store would be blamed on etcd. */
-export function requireRequest<R extends Request>(request: R): R {
-  const [issue] = anyRequest.safeParse(request).error?.issues ?? [];
+export const requireRequest = <R extends Request>(request: R): R => checked(anyRequest, request);
+
+export const requireWatch = (request: WatchRequest): WatchRequest => checked(anyWatch, request);
+
+function checked<R>(schema: z.ZodType, request: R): R {
+  const [issue] = schema.safeParse(request).error?.issues ?? [];
   if (issue === undefined) return request;
   const wrong = describeIssue(issue, 'request', () => [], request);
   throw new DrillError(`${wrong}. The request was not sent.`);
@@ -52,3 +56,5 @@ const anyRequest = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('lease-grant'), ttlSeconds: z.int(), lease: lease.optional() }),
   z.object({ kind: z.enum(['lease-revoke', 'lease-keepalive', 'lease-timetolive']), lease }),
 ]);
+
+const anyWatch = z.object({ ...keys, startRevision: z.int().optional() });

@@ -71,6 +71,8 @@ export async function performTimeline(context: TimelineContext): Promise<Timelin
   const steadyMs = progress && !hasOthers && !hasDisks ? 1000 : 2000;
   let end: TimelineEnd = { kind: 'done' };
   let cuts: PowerCuts | undefined;
+  // A writer that the scenario has not stopped goes on during the final read.
+  using recording = new DisposableStack();
   try {
     await stage.step('Wait for a steady state', () =>
       allSettled([
@@ -85,11 +87,8 @@ export async function performTimeline(context: TimelineContext): Promise<Timelin
       ]),
     );
     if (cell.powerCuts !== undefined) cuts = await startPowerCuts(stage, cell.powerCuts);
-    using _ = recordDirectWrites(
-      cluster,
-      { nowMs: recorder.nowMs, sink: recorder.history },
-      hasOthers,
-    );
+    const into = { nowMs: recorder.nowMs, sink: recorder.history };
+    recording.use(recordDirectWrites(cluster, into, hasOthers));
     await cell.scenario.timeline(stage);
     const mistake = forgotten();
     if (mistake !== undefined) throw new ScenarioError(mistake);

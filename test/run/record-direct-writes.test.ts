@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import type { Member } from '../../src/cluster/member.ts';
-import type { Operation, Request } from '../../src/record/history/operation.ts';
+import type { Operation, Request, WatchRequest } from '../../src/record/history/operation.ts';
 import { recordDirectWrites, unrecorded } from '../../src/run/record-direct-writes.ts';
+import { requireWatch } from '../../src/run/require-request.ts';
 
 const put: Request = { kind: 'put', key: 'drill/a', value: '1' };
 const call = { deadlineMs: 1000 };
@@ -85,4 +86,17 @@ test('refuses a write to a key of drill that it cannot record', async () => {
     'A txn names the key "app/a".',
   );
   expect(await m1.client.perform(txn('drill/a', 'app/a'), call)).toEqual({ status: 'ok' });
+});
+
+test('beside other writers, refuses a delete that also meets keys of drill', async () => {
+  const { client } = start(true).m1;
+  const deleting = (key: string, end: string) => client.perform({ kind: 'delete', key, end }, call);
+  await expect(deleting('drill/', 'drill0')).rejects.toThrow('A delete names the key "drill/"');
+  await expect(deleting('a', '\0')).rejects.toThrow('A delete names the key "a"');
+  expect(await deleting('app/', 'app0')).toEqual({ status: 'ok' });
+});
+
+test('does not send a watch with a wrong type', () => {
+  const request = { key: 'a', startRevision: '3' } as unknown as WatchRequest;
+  expect(() => requireWatch(request)).toThrow('request.startRevision is "3"');
 });
