@@ -2,6 +2,7 @@ import type { JournalEventOf } from '../record/journal/events.ts';
 import { eventsOf, outOfMemory, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { votersAt } from './cluster.ts';
 import { isExternal } from './external.ts';
+import type { Fault } from './faults.ts';
 import { upAt } from './quorum-spans.ts';
 
 /** When drill took members down, until the end of the load. */
@@ -13,6 +14,26 @@ export function stopsOf(run: RecordedRun): JournalEventOf<'member.state'>[] {
       (['killed', 'paused', 'stopped'].includes(change.state) || isDiscard(run, change)),
   );
 }
+
+/** Stops that none of the faults accounts for. A member that stops gracefully is mostly being repaired, unless a fault follows. */
+export const stopsBeside = (run: RecordedRun, faults: readonly Fault[]) =>
+  stopsOf(run).filter(({ t, member, state }) => {
+    if (faults.some((fault) => fault.targets.includes(member) && mayStop(fault, t))) return false;
+    const next = eventsOf(run, 'member.state').find((each) => each.member === member && each.t > t);
+    return (
+      state !== 'stopped' ||
+      faults.some(({ injectingMs }) => t < injectingMs && injectingMs < (next?.t ?? Infinity))
+    );
+  });
+
+/** Most faults take a member down only while they are injected or reverted. */
+const mayStop = ({ name, flaps, injectingMs, injectedMs, endsMs, overMs }: Fault, t: number) =>
+  injectingMs <= t &&
+  t <= overMs &&
+  (t <= injectedMs ||
+    t >= endsMs ||
+    name === 'crash-loop' ||
+    (name === 'flapping' && !flaps?.links.length));
 
 /** A running voter lost its containers, but is still in the member list. */
 export const isDiscard = (

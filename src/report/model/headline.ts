@@ -3,7 +3,7 @@ import type { Fault } from '../../facts/faults.ts';
 import { mayHaveUndoneMore } from '../../facts/objects.ts';
 import { powerCutsOf } from '../../facts/power-cuts.ts';
 import { recoveriesOf, recoveryTimeMs, type Step } from '../../facts/steps.ts';
-import { stopsOf } from '../../facts/stops.ts';
+import { stopsBeside, stopsOf } from '../../facts/stops.ts';
 import { versionChanges } from '../../facts/versions.ts';
 import { lengthOf } from '../../facts/write-gaps.ts';
 import { listed } from '../../lib/listed.ts';
@@ -168,17 +168,6 @@ function withoutEffects(run: RecordedRun): string {
 const stopsText = (stops: ReturnType<typeof stopsOf>): string[] =>
   [...Map.groupBy(stops, ({ state }) => state)].map(([state, same]) => happenedTo(same, state));
 
-/** Kills and pauses that no fault accounts for. A member that stops gracefully is mostly being repaired. */
-const stopsBeside = (run: RecordedRun, faults: readonly Fault[]) =>
-  stopsOf(run).filter(
-    ({ t, member, state }) =>
-      state !== 'stopped' &&
-      !faults.some(
-        ({ targets, injectingMs, overMs }) =>
-          targets.includes(member) && injectingMs <= t && t <= overMs,
-      ),
-  );
-
 function happenedTo(events: readonly { readonly member: string }[], what: string): string {
   const names = [...new Set(events.map(({ member }) => member))].toSorted(byName);
   return `${listed(names)} ${names.length === 1 ? 'was' : 'were'} ${what}`;
@@ -209,7 +198,7 @@ function faultsText(faults: readonly Fault[]): string {
     .map(([effect, { length, 0: first }]) =>
       length > 1 || first === undefined ? `${effect} ${length} times` : effect + lasting(first),
     );
-  const more = same.length - told.length;
+  const more = same.slice(mostEffects).flatMap(([, untold]) => untold).length;
   if (more > 0) told.push(`${more} more ${more === 1 ? 'fault was' : 'faults were'} injected`);
   return told.join('; ');
 }

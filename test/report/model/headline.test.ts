@@ -9,6 +9,7 @@ import { inMemoryHistory, partitionRun } from '../../fixtures/recorded-run.ts';
 import {
   elected,
   faultEvents,
+  isolate,
   leaderSeen,
   load,
   memberState,
@@ -292,4 +293,26 @@ test('counts the election after a kill that came before the first fault', () => 
   expect(reportModel({ ...run, events }).headline).toContain(
     'm2 was killed. There were 2 elections',
   );
+});
+
+test('names a kill during a cut, and a stop that lasts into it', () => {
+  const cut = faultEvents({ effect: 'm2 was cut off', cut: isolate(['m2']) }).map((event) =>
+    event.type === 'fault.injecting' ? { ...event, targets: ['m1', 'm2', 'm3'] } : event,
+  );
+  const stop = memberState('m3', 'stopped', 5000);
+  expect(headline(...cut, memberState('m1', 'killed', 12_000))).toContain('m1 was killed');
+  expect(headline(...cut, stop)).toContain('m3 was stopped');
+  expect(headline(...cut, stop, memberState('m3', 'running', 6000))).not.toContain('stopped');
+});
+
+test('counts each of the faults that it does not name', () => {
+  const faults = ['a', 'b', 'c', 'd', 'd'].flatMap((effect, nth) =>
+    faultEvents({
+      id: `f${nth}`,
+      injectedMs: 5000 * (nth + 1),
+      healingMs: 5000 * nth + 6000,
+      effect,
+    }),
+  );
+  expect(headline(...faults)).toContain('2 more faults were injected');
 });
