@@ -71,7 +71,8 @@ function judge(
   const [slowest] = paces.toSorted((one, other) => one.value - other.value);
   if (slowest === undefined)
     return { gaps: [`The run has no step with the id "${during}"`], held: '' };
-  const told = (value: number): string => `${value} writes per second (required: ${atLeast})`;
+  const told = (value: number): string =>
+    `${value} ${puts > 1 ? 'keys written' : 'writes'} per second (required: ${atLeast})`;
   const done = paces.filter(({ attempted, outcome }) => attempted > 0 && outcome === 'done');
   const slow = done.filter(({ value }) => value < atLeast);
   /** Set if the load held the cluster back. */

@@ -1,10 +1,10 @@
-import { type ClusterSpecInput, parseClusterSpec } from '../cluster/spec.ts';
+import { type ClusterSpecInput, flagName, parseClusterSpec } from '../cluster/spec.ts';
 import { DrillError } from '../lib/errors.ts';
 
 /** Fields of a drill's `cluster`, as far as they are given. */
 export type ClusterFields = Partial<ClusterSpecInput>;
 
-/** Reads the values of `--set FIELD=VALUE` or `--cluster FIELD=VALUE`. A value is JSON, or else text. */
+/** Reads the values of `--set FIELD=VALUE` or `--cluster FIELD=VALUE`. A value is JSON, or else text. `extraFlags` add up. */
 export function readClusterFields(flag: string, settings: readonly string[]): ClusterFields {
   const fields = settings.map((setting) => {
     const [, name, text] = /^(\w+)=(.+)$/s.exec(setting) ?? [];
@@ -15,7 +15,8 @@ export function readClusterFields(flag: string, settings: readonly string[]): Cl
   });
   const given: ClusterFields = Object.fromEntries(fields);
   parseClusterSpec(given);
-  return given;
+  const extraFlags = fields.flatMap(([name, value]) => (name === 'extraFlags' ? value : []));
+  return { ...given, ...(given.extraFlags && { extraFlags: extraFlags.map(String) }) };
 }
 
 /** The fields that `--cluster` may set; the others have a flag, which also names the cell. */
@@ -35,6 +36,9 @@ export function applyFields(
   given: ClusterFields,
 ): { readonly cluster: ClusterFields; readonly applied: string[]; readonly ignored: string[] } {
   const flags = [...(given.extraFlags ?? []), ...(own.extraFlags ?? [])];
+  const overruled = (given.extraFlags ?? []).filter((flag) =>
+    own.extraFlags?.some((each) => each !== flag && flagName(each) === flagName(flag)),
+  );
   const names = Object.keys(given) as (keyof ClusterFields)[];
   const isOwn = (name: keyof ClusterFields): boolean =>
     name !== 'extraFlags' && own[name] !== undefined;
@@ -42,7 +46,10 @@ export function applyFields(
   return {
     cluster: { ...given, ...own, ...(flags.length > 0 && { extraFlags: flags }) },
     applied: names.filter((name) => !isOwn(name)).map(written),
-    ignored: names.filter(isOwn).map(written),
+    ignored: [
+      ...names.filter(isOwn).map(written),
+      ...overruled.map((flag) => `extraFlags=${JSON.stringify([flag])}`),
+    ],
   };
 }
 

@@ -123,11 +123,12 @@ export function specOf({
   tls,
   auth,
 }: FlagValues<typeof upFlags>): ClusterSpec {
+  const fields = readClusterFields('set', set);
   return parseClusterSpec({
     members,
-    ...(disks && { disks: { data: diskBytes, cloneable: true } }),
     ...(tls && { tls }),
     ...(auth && { auth }),
-    ...readClusterFields('set', set),
+    ...fields,
+    ...(disks && { disks: { data: diskBytes, cloneable: true, ...fields.disks } }),
   });
 }

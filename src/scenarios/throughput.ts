@@ -1,4 +1,13 @@
-import { capacity, duration, flag, integer, scenario, sound, throughput } from '../index.ts';
+import {
+  capacity,
+  DrillError,
+  duration,
+  flag,
+  integer,
+  scenario,
+  sound,
+  throughput,
+} from '../index.ts';
 import { keyNames } from '../load/requests.ts';
 import { loadSpec } from '../load/spec.ts';
 import type { Stage } from '../run/stage.ts';
@@ -6,6 +15,8 @@ import { findCapacity, requireRoom } from '../steps/find-capacity.ts';
 import { writeEach } from '../steps/write-keys.ts';
 
 const during = 'full-speed';
+const usualClients = 50;
+const unlimited = 1_000_000;
 
 export default scenario(
   {
@@ -31,12 +42,20 @@ export default scenario(
       keys: integer({ min: 1, max: 1_000_000 }, 1000, 'number of keys'),
       value: integer({ min: 1, max: 1_000_000 }, 32, 'size of each value in bytes'),
       puts: integer({ min: 1, max: 128 }, 1, 'keys that each write changes, in one transaction'),
-      clients: integer({ min: 1, max: 1000 }, 50, 'number of clients, each with one pending write'),
-      rate: integer({ min: 1, max: 1_000_000 }, 1_000_000, 'most writes per second that are sent'),
+      clients: integer(
+        { min: 1, max: 1000 },
+        usualClients,
+        'number of clients, each with one pending request; not with `p99`',
+      ),
+      rate: integer(
+        { min: 1, max: 1_000_000 },
+        unlimited,
+        'most requests per second that are sent; not with `p99`',
+      ),
       required: integer(
         { min: 1, max: 1_000_000 },
         200,
-        'writes per second that must be acknowledged, or requests with `p99`',
+        'keys that must be written per second, or requests per second with `p99`',
       ),
     },
     short: { hold: '5s' },
@@ -69,7 +88,11 @@ export default scenario(
   },
   async (stage) => {
     const { step, parameters } = stage;
-    const { hold, p99 } = parameters;
+    const { hold, p99, clients, rate } = parameters;
+    if (p99 > 0 && (clients !== usualClients || rate !== unlimited))
+      throw new DrillError(
+        'With `p99`, drill chooses the rate and the clients. Leave out `rate` and `clients`, or `p99`.',
+      );
     if (parameters.reads > 0) await step('Write every key', () => fill(stage, parameters));
     if (p99 > 0)
       return findCapacity(stage, { load: requestsOf(parameters), p99Ms: p99, holdMs: hold });

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { applyFields } from '../../src/cli/cluster-fields.ts';
 import { readFlags } from '../../src/cli/flags.ts';
 import { type RunFlags, runFlags } from '../../src/cli/run-flags.ts';
 import { seedOfPipeline, settleRun } from '../../src/cli/settle-run.ts';
@@ -261,6 +262,15 @@ describe('`--cluster`', () => {
         '`--cluster snapshotCount=5000` is ignored: lagging-follower sets this field itself.',
       ],
     });
+  });
+
+  test('adds up repeated flags of etcd, and names one that the drill overrules', async () => {
+    const flags = ['--log-level=debug', '--corrupt-check-time=1h'];
+    const given = flags.map((flag) => `extraFlags=["${flag}"]`);
+    const cell = await settled('kill', ...given);
+    expect(cell?.spec.extraFlags).toEqual(flags);
+    const own = { extraFlags: ['--corrupt-check-time=2s'] };
+    expect(applyFields(own, { extraFlags: flags }).ignored).toEqual(given.slice(1));
   });
 
   test('adds flags of etcd to those of the drill', async () => {
