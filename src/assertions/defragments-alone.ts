@@ -169,10 +169,10 @@ function askedDuring(run: RecordedRun, all: readonly Defragmentation[]): Meanwhi
     const met = looked.filter(
       ({ done }) => invokedMs < done.endedMs && returnedMs > done.startedMs,
     );
-    const leader = met.find(({ done }) => leaders.includes(done))?.done.member;
-    const isForwarded =
-      forwarded.includes(request.kind) && !met.some(({ done }) => done.member === operation.member);
-    const member = (isForwarded ? leader : undefined) ?? operation.member;
+    const firstWait = met.find(
+      ({ done }) => done.member === operation.member || leaders.includes(done),
+    );
+    const member = (forwarded.includes(request.kind) && firstWait?.done.member) || operation.member;
     // A request that was never sent has no response time.
     if (outcome.status === 'never-sent') {
       for (const { unsent } of met) unsent.set(member, (unsent.get(member) ?? 0) + 1);

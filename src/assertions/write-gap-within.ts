@@ -13,8 +13,7 @@ import {
   type Findings,
   measurement,
 } from './assertion.ts';
-import { depositions } from './evidence/depositions.ts';
-import { rejoinsWithinMs } from './evidence/phase-leader.ts';
+import { depositions, settlesWithinMs } from './evidence/depositions.ts';
 import { unlessRare } from './evidence/rare-writes.ts';
 import { neverResumed } from './evidence/recovery.ts';
 import { unseenStops } from './evidence/while-idle.ts';
@@ -112,7 +111,7 @@ const underWayMs = 100;
 
 /** Whether the leader was lost before a step, so recently that writes may not have resumed at `t`. */
 const lostLeader = (run: RecordedRun, t: number, { startMs }: Step): boolean =>
-  depositions(run, t - rejoinsWithinMs, startMs).some(({ takesQuorum }) => !takesQuorum);
+  depositions(run, t - settlesWithinMs(run), startMs).some(({ takesQuorum }) => !takesQuorum);
 
 /**
  * The gap that the last action of a step causes may begin just after its end. The time before the step does not count if

@@ -126,15 +126,21 @@ describe('defragments-alone', () => {
     expect(judge(run).status).toBe(status);
   });
 
-  test('a lease that waits for its own member does not count for the leader that follows', () => {
-    const request = { kind: 'lease-keepalive', lease: 'a' } as const;
-    const waits = notOk('unknown', request, { at: 1050, tookMs: 2000, member: 'm1' });
-    const run = runOf({
-      events: [leaderSeen('m2', 2, 100), ...events],
-      operations: [...asked, waits],
-    });
-    expect(judge(run).summary).not.toContain('m2 took');
-  });
+  test.each([
+    ['m1', 'm2'],
+    ['m2', 'm1'],
+  ])(
+    'a lease on %s under the leader %s counts for the one that it waited for first',
+    (member, leader) => {
+      const request = { kind: 'lease-keepalive', lease: 'a' } as const;
+      const waits = notOk('unknown', request, { at: 1050, tookMs: 2000, member });
+      const run = runOf({
+        events: [leaderSeen(leader, 2, 100), ...events],
+        operations: [...asked, waits],
+      });
+      expect(judge(run).summary).not.toContain('m2 took');
+    },
+  );
 
   test('passes if only clients of the defragmented member wait, and measures the wait', () => {
     const waits = put('k', 9, { at: 1050, tookMs: 450, member: 'm1' });

@@ -270,3 +270,17 @@ test.each([
   });
   expect(assertion.judge(run).status).toBe(status);
 });
+
+test('a long election timeout makes room for a long election before the step', () => {
+  const killed = [leaderSeen('m1', 2, 10), memberState('m1', 'killed', 1000)];
+  const run = runOf({
+    spec: { electionMs: 5000, heartbeatMs: 500 },
+    events: [...killed, ...step('m2', 8000, 10_000), ...load({ endMs: 11_000 })],
+    operations: [
+      ...steady(0, 1000),
+      notOk('unknown', aPut, { at: 1000, tookMs: 7000 }),
+      ...steady(8020, 11_000),
+    ],
+  });
+  expect(assertion.judge(run).status).toBe('held');
+});

@@ -47,9 +47,13 @@ function resumedMs(run: RecordedRun, member: string, fromMs: number): number {
 export const depositions = (run: RecordedRun, fromMs: number, toMs: number): Deposition[] =>
   allDepositions(run).filter(({ startMs }) => fromMs <= startMs && startMs < toMs);
 
+/** How long the effects of a deposition may last. */
+export const settlesWithinMs = (run: RecordedRun): number =>
+  Math.max(rejoinsWithinMs, electionBound(run) ?? 0);
+
 /** Until when the effects of these depositions may show, `toMs` at least. One that is over yields to the next one, and to any fault. */
 export function effectsUntil(run: RecordedRun, own: readonly Deposition[], toMs: number): number {
-  const withinMs = Math.max(rejoinsWithinMs, electionBound(run) ?? 0);
+  const withinMs = settlesWithinMs(run);
   const nextMs = Math.min(
     ...depositions(run, toMs, Infinity).map(({ startMs }) => startMs),
     ...faultsOf(run).flatMap(({ injectingMs }) => (injectingMs >= toMs ? injectingMs : [])),
