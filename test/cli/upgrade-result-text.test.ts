@@ -189,7 +189,7 @@ test('says that a cluster without a spare member stops while one restarts', () =
     return /No client can write .*/.exec(resultText({ ...facts('3.6.0'), members }, '3.6.17', []));
   };
   expect(stops('m1', 'm2', 'learner')?.[0]).toContain('while a member restarts');
-  expect(stops('m1')?.[0]).toContain('while the only member restarts');
+  expect(stops('m1')?.[0]).toContain('while the only voter restarts');
   expect(stops('m1', 'm2', 'm3')).toBeNull();
 });
 

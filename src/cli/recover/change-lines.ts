@@ -34,7 +34,7 @@ export function changeLines(
     `${where}, between revision ${from} and ${to}${olderText}:`,
     ...shown.map((change) => `  ${changeText(change)}${timeText(change.revision, backups)}`),
     ...(log.expired() > 0
-      ? [`  expired or deleted: ${amount(log.expired(), 'key')} with a lease`]
+      ? [`  expired or deleted: keys with a lease, ${amount(log.expired(), 'time')}`]
       : []),
     ...(older > 0 ? [`  and ${count(older)} older changes`] : []),
     ...(first === undefined

@@ -40,7 +40,7 @@ function uncheckedText({ name, what, isUsual }: Unchecked, checked: readonly str
 /** Every member restarts once, and only three or more can spare one. */
 function interruption({ members }: ClusterState): string[] {
   const voters = members.filter(({ isLearner }) => !isLearner);
-  if (voters.length === 1) return ['No client can write while the only member restarts.'];
+  if (voters.length === 1) return ['No client can write while the only voter restarts.'];
   return voters.length === 2
     ? ['No client can write while a member restarts: two members need each other for a quorum.']
     : [];

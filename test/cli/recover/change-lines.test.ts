@@ -48,7 +48,7 @@ test('does not say that nothing was deleted if keys with a lease were', () => {
   const changes = { clusterId: 'aa', from: 1, to: 9, isCompacted: false, log };
   expect(changeLines(changes, { prefix: '/a/' }, { backups: [], commandAt: String })).toEqual([
     'Below /a/, between revision 1 and 9:',
-    '  expired or deleted: 1 key with a lease',
+    '  expired or deleted: keys with a lease, 1 time',
     '  no other key was deleted or overwritten',
   ]);
 });

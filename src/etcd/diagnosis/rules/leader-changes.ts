@@ -29,7 +29,7 @@ export const leaderChanges: Rule = (state) => {
             severity: 'failure',
             why: `the leader changed ${changes} times in ${seconds} s, and writes wait during each election`,
             remedy:
-              'Read in the logs of the members why they called elections, and check their disks, their processors and the network between them',
+              'Unless somebody moved the leadership, read in the logs of the members why they called elections, and check their disks, their processors and the network between them',
           },
         ],
     ['the leader stayed', 'the leader changed once'][changes] ??
