@@ -52,6 +52,8 @@ interface FaultData extends FaultReach {
   /** It uses CPU or disks of the Docker host, so stalls of the host are no excuse for etcd. */
   readonly loadsHost?: true;
   readonly targets: readonly FaultTarget[];
+  /** A fault of one's own may act on no member, for example on an application. */
+  readonly needsTarget?: true;
   /** Its settings, for the journal and the report. */
   readonly parameters: Readonly<Record<string, string | number | boolean>>;
   /** What it takes away only at times, so that checks cannot expect a reaction. */

@@ -51,7 +51,11 @@ const checkEveryMs = 1000;
  * it is still active, heal, verify that it is gone. Each phase is recorded in the journal.
  */
 export async function injectFault(fault: GivenFault, context: FaultContext): Promise<ActiveFault> {
-  // A fault of one's own may act on no member.
+  // Otherwise it would only seem to have no effect.
+  if (fault.targets.length === 0 && fault.needsTarget)
+    throw new DrillError(
+      `The fault \`${fault.name}\` got no member to act on. Start a larger cluster with \`--members\`.`,
+    );
   if (fault.targets.length > 0 && fault.targets.every(({ state }) => state === 'removed'))
     throw new DrillError(`"${fault.title}" names a member that was removed. Choose another one.`);
   const id = context.nextId();

@@ -96,13 +96,9 @@ export function defineFault<
   const { name, undo, external, on, parameters } = description;
   const make = (place: Places[O], values: ParameterValues<P>): FaultWith<U> => {
     const targets = [place[0]].flat();
-    const made = { name, undo, external, targets, parameters: values, ...create(...place, values) };
-    // Otherwise it would only seem to have no effect.
-    if (made.targets.length === 0)
-      throw new DrillError(
-        `The fault \`${name}\` got no member to act on. Start a larger cluster with \`--members\`.`,
-      );
-    return made as unknown as FaultWith<U>;
+    const created = create(...place, values);
+    const known = { name, undo, external, targets, needsTarget: true, parameters: values };
+    return { ...known, ...created } as unknown as FaultWith<U>;
   };
   const fault = (...given: [...Places[O], options?: OptionsOf<P>]): FaultWith<U> => {
     const places = on === 'links' ? 2 : 1;

@@ -13,8 +13,8 @@ const contextOf = () => ({
   leader: () => ({ leader: 'm1', term: 2 }),
 });
 
-test('refuses a fault without a member to act on, which would seem to have no effect', () => {
-  expect(() => dataLoss([])).toThrow(
+test('refuses a fault without a member to act on, which would seem to have no effect', async () => {
+  await expect(injectFault(dataLoss([]), contextOf())).rejects.toThrow(
     'The fault `data-loss` got no member to act on. Start a larger cluster with `--members`.',
   );
 });
