@@ -11,10 +11,33 @@ import { matchersOf, metricOf, type Node, nodes, parse, selectorsOf } from '../a
 import { rulesBehind } from '../alerts/recording-rule.ts';
 import type { Condition } from './plan.ts';
 
+/** Servers that have listed rules, by the kind of rule. */
+const listsRules = new Set<string>();
+
+/** Gateways refuse this part of the API in many ways, so an error counts only on a server that has answered before. */
+async function ifListed<T>(server: string, asked: Promise<T>): Promise<T | undefined> {
+  try {
+    const answer = await asked;
+    listsRules.add(server);
+    return answer;
+  } catch (error) {
+    if (listsRules.has(server)) throw error;
+    return undefined;
+  }
+}
+
+export const recordedBehind = async (
+  prometheus: string,
+  exprs: readonly string[],
+): Promise<Recorded[]> =>
+  exprs.flatMap(selectorsOf).length === 0
+    ? []
+    : ((await ifListed(`record ${prometheus}`, recordingRules(prometheus, exprs))) ?? []);
+
 /** All rules may be megabytes. Servers without this part of the API can still say which alerts fire. */
 export async function rulesFor(name: string, prometheus: string): Promise<AlertRule[] | undefined> {
-  const ask = (only?: string) => alertRules(prometheus, undefined, only).catch(() => undefined);
-  return (await ask(name)) ?? ask();
+  const named = await ifListed(`alert ${prometheus}`, alertRules(prometheus, undefined, name));
+  return named ?? alertRules(prometheus).catch(() => undefined);
 }
 
 /** The rules of an `alert`, or of the alerts that a query names. A wider query also selects rules that have nothing to do with etcd. */
@@ -89,7 +112,7 @@ export async function rulesReadBy(
   exprs: readonly string[],
   seen: readonly string[] = [],
 ): Promise<Behind> {
-  const recorded = await recordingRules(prometheus, exprs).catch(() => []);
+  const recorded = await recordedBehind(prometheus, exprs);
   const all = [...exprs, ...recorded.map(({ expr }) => expr)];
   const named = await Promise.all(all.map((each) => rulesNamedIn({ prometheus, query: each })));
   const [alerts, known] = [named.flat(), [...seen, ...all]];

@@ -72,7 +72,7 @@ export async function read(
       incomplete(firing.warnings) ??
       byRules ?? {
         state: 'holds',
-        value: 'silent',
+        value: rules ? 'silent' : 'silent, but its rule cannot be read',
         ...((await reads('pending')) && { readsPending: true }),
         ...((await reads('firing')) && { readsFiring: true }),
       }

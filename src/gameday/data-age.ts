@@ -1,9 +1,9 @@
-import { alertRules, type Recorded, recordingRules } from '../alerts/prometheus.ts';
+import { alertRules, type Recorded } from '../alerts/prometheus.ts';
 import { type Delay, delaysOf, selectorsOf } from '../alerts/promql.ts';
 import { promSeconds } from '../alerts/read-rules.ts';
 import { rulesBehind } from '../alerts/recording-rule.ts';
 import { duration } from '../report/format.ts';
-import { asRecorded, isAlerts, rulesFor } from './alert-rules.ts';
+import { asRecorded, isAlerts, recordedBehind, rulesFor } from './alert-rules.ts';
 import type { Condition } from './plan.ts';
 import { queryOffsets } from './query-offsets.ts';
 import {
@@ -59,9 +59,9 @@ export async function dataAgeMs(
 ): Promise<number> {
   if (prometheus === undefined) return 0;
   const asked = alert === undefined ? promql : `ALERTS{alertname=${JSON.stringify(alert)}}`;
-  const rules = await rulesOf(prometheus, [asked], alert);
+  const rules = await rulesOf(prometheus, [asked], alert).catch(() => undefined);
   const [askedAt] = await valuesOf(prometheus, 'time()');
-  if (askedAt === undefined) return NaN;
+  if (askedAt === undefined || rules === undefined) return NaN;
   const moment = { ranAt: askedAt, at: askedAt };
   const source = { prometheus, askedAt, sightings };
   const own = alert === undefined ? [] : rulesBehind(asked, rules);
@@ -86,7 +86,7 @@ async function rulesOf(prometheus: string, asked: string[], alert?: string): Pro
   const known = (all || []).map(asRecorded);
   const alerts = [...new Set(selectors.flatMap((selector) => rulesBehind(selector, known)))];
   const exprs = [...asked, ...alerts.map(({ expr }) => expr)];
-  const rules = [...alerts, ...(await recordingRules(prometheus, exprs).catch(() => []))];
+  const rules = [...alerts, ...(await recordedBehind(prometheus, exprs))];
   // A rule may read other alerts.
   const more = rules
     .flatMap(({ expr }) => selectorsOf(expr))

@@ -1,8 +1,10 @@
 import { accessSync, constants } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import { type Identity, oldestBackupMs } from '../backup/take/newest-backup.ts';
-import { identifyMembers } from '../cluster/attached/identify-members.ts';
+import { readClusterFile } from '../cluster/attached/cluster-file.ts';
+import { type IdentifiedMember, identifyMembers } from '../cluster/attached/identify-members.ts';
 import { readHealth } from '../cluster/health.ts';
+import { readQuota } from '../cluster/metrics.ts';
 import { openClient } from '../etcd/client.ts';
 import { type Fault, faultsOf } from '../facts/faults.ts';
 import { durationMs, durationText, formatDuration } from '../lib/duration.ts';
@@ -45,12 +47,28 @@ export interface Place extends Identity {
 /** For everything in a drill besides waiting. */
 const aroundMs = 600_000;
 
+/** The facts about a cluster that may change during a day. */
+export async function factsOf(members: readonly IdentifiedMember[], isOwn: boolean) {
+  const target = members[0]?.target;
+  const quotaBytes = isOwn ? undefined : target && (await readQuota(target));
+  return { ...identityOf(members), user: target?.credentials?.user, quotaBytes };
+}
+
+/** People replace members and restore clusters during a day. While members are missing, the old facts are the best guess. */
+export async function current(place: Place): Promise<Place> {
+  const members = await readClusterFile(place.cluster, process.env)
+    .then(identifyMembers)
+    .catch(() => undefined);
+  return members ? { ...place, ...(await factsOf(members, place.isOwn)) } : place;
+}
+
 /** Runs a stage in a process of its own. */
 export async function performStage(
   stage: Stage,
-  place: Place,
+  atStart: Place,
   stop: AbortSignal,
 ): Promise<StageEnd> {
+  const place = (stage.fault ?? stage.rehearse) === undefined ? atStart : await current(atStart);
   let words: string[];
   try {
     words = await wordsOf(stage, place);
@@ -173,10 +191,7 @@ export async function wordsOf(stage: Stage, place: Place): Promise<string[]> {
   if (exercise !== undefined)
     return ['train', exercise, '--without-shell', '--for', lengthOf(stage, '30m'), ...output];
   if (backup !== undefined) return ['backup', '--on', cluster, '--to', backup];
-  // A restore during the day changes the id. While members are missing, the first one is the best guess.
-  const places = place.targets.map((target) => ({ target }));
-  const identity = await identifyMembers(places).then(identityOf, () => place);
-  const found = await requireNewest(rehearse ?? '', identity.clusterId ? identity : place, isOwn);
+  const found = await requireNewest(rehearse ?? '', place, isOwn);
   const ageMs = Date.now() - Date.parse(found.manifest.takenAt);
   if (ageMs > oldestBackupMs)
     place.note(

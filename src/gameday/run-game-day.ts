@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { readClusterFile } from '../cluster/attached/cluster-file.ts';
 import { identifyMembers } from '../cluster/attached/identify-members.ts';
-import { readQuota } from '../cluster/metrics.ts';
 import { advice } from '../lib/advice.ts';
 import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
 import { drillVersion } from '../lib/version.ts';
@@ -18,8 +17,7 @@ import { notify } from './notify.ts';
 import { scrapeGap } from './scrape-gap.ts';
 import type { Sightings } from './scrape-times.ts';
 import { openPage } from './open-page.ts';
-import { identityOf } from './choose-backup.ts';
-import { performStage } from './perform-stage.ts';
+import { factsOf, performStage } from './perform-stage.ts';
 import { conditionTitle, type Plan, slugOf, stageTitle } from './plan.ts';
 import { removePractice, startPractice } from './practice-cluster.ts';
 import { runStages } from './run-stages.ts';
@@ -127,11 +125,9 @@ export async function runGameDay(
     tell('start', 'begins.');
     const place = {
       cluster: path,
-      ...identityOf(members),
-      user: targets[0]?.credentials?.user,
+      ...(await factsOf(members, isOwn)),
       isOwn,
       etcd: isOwn ? cluster.etcd : undefined,
-      quotaBytes: isOwn ? undefined : targets[0] && (await readQuota(targets[0])),
       // A cluster that has just started has no backup.
       backup: !isOwn && plan.backup,
       folder,

@@ -25,37 +25,40 @@ export async function scrapeGap(
   lastedMs: number,
   mayStayDown = false,
 ): Promise<ScrapeGap | undefined> {
-  const { prometheus, query: promql = '' } = condition;
+  const { prometheus } = condition;
   if (prometheus === undefined) return undefined;
+  const seconds = Math.ceil(lastedMs / 1000) || 1;
+  const ask = () => gapBehind({ ...condition, prometheus }, seconds, mayStayDown);
+  // One answer can get lost.
+  return await ask()
+    .catch(ask)
+    .catch((error: unknown) => ({
+      kind: 'unknown' as const,
+      text: `the scrapes could not be checked: ${messageOf(error)}`,
+    }));
+}
+
+async function gapBehind(
+  condition: Condition & { readonly prometheus: string },
+  seconds: number,
+  mayStayDown: boolean,
+): Promise<ScrapeGap | undefined> {
+  const { prometheus, query: promql = '' } = condition;
   const own = [promql, ...(await rulesNamedIn(condition)).map(({ expr = '' }) => expr)];
   const { alerts, recorded } = await rulesReadBy(prometheus, own);
   const exprs = [...own, ...alerts.map(({ expr = '' }) => expr)];
-  const selectors = new Set(exprs.flatMap((expr) => scrapedSelectors(expr, recorded)));
+  const selectors = exprs.flatMap((expr) => scrapedSelectors(expr, recorded));
   const hasRange = [...exprs, ...recorded.map(({ expr }) => expr)].some(
     (expr) => rangesOf(expr).length > 0,
   );
-  const gaps = await Promise.all(
-    [...selectors].map((selector) => {
-      const ask = async () => {
-        // The wider one may also select other jobs, which would hide a gap of this one.
-        const both = new Set([selector, await ofTargets(prometheus, selector)]);
-        const seconds = Math.ceil(lastedMs / 1000) || 1;
-        return worstOf(
-          await Promise.all(
-            [...both].map((each) => gapOf(prometheus, each, seconds, { mayStayDown, hasRange })),
-          ),
-        );
-      };
-      // One answer can get lost.
-      return ask()
-        .catch(ask)
-        .catch((error: unknown) => ({
-          kind: 'unknown' as const,
-          text: `the scrapes of ${selector} could not be checked: ${messageOf(error)}`,
-        }));
-    }),
+  // The wider ones may also select other jobs, which would hide a gap.
+  const wider = await Promise.all(
+    [...new Set(selectors)].map((each) => ofTargets(prometheus, each)),
   );
-  return worstOf(gaps);
+  const gaps = [...new Set([...selectors, ...wider])].map((each) =>
+    gapOf(prometheus, each, seconds, { mayStayDown, hasRange }),
+  );
+  return worstOf(await Promise.all(gaps));
 }
 
 /** The selectors of an expression, with those of their rules in place of recorded series. */

@@ -328,3 +328,22 @@ test('a value that is broken counts, and so does one of the past, even if a rule
   expect(await stateOf({ ...failing, is: '== +Inf' })).toBe('broken');
   expect(await stateOf({ ...failing, is: '< +Inf', isLookBack: true })).toBe('holds');
 });
+
+test('an alert says if its rule cannot be read, and has no data once it could be', async () => {
+  let isListing = false;
+  const rules = [
+    { type: 'alerting', name: 'Down', query: 'vector(0) > 1', alerts: [], health: 'ok' },
+  ];
+  await using gateway = createServer(({ url = '' }, response) => {
+    if (url.includes('rules') && !isListing) response.writeHead(503).end();
+    else response.end(JSON.stringify({ data: { result: [], groups: [{ name: 'a', rules }] } }));
+  });
+  await once(gateway.listen(0, '127.0.0.1'), 'listening');
+  const { port } = gateway.address() as AddressInfo;
+  const reading = () => read({ prometheus: `http://127.0.0.1:${port}`, alert: 'Down' }, () => []);
+  expect(await reading()).toEqual({ state: 'holds', value: 'silent, but its rule cannot be read' });
+  isListing = true;
+  expect(await reading()).toEqual({ state: 'holds', value: 'silent' });
+  isListing = false;
+  expect((await reading()).state).toBe('no data');
+});

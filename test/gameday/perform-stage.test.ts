@@ -16,6 +16,7 @@ import { faultsOf } from '../../src/facts/faults.ts';
 import { backupToRehearse, requireNewest } from '../../src/gameday/choose-backup.ts';
 import {
   afterFault,
+  current,
   foundDifference,
   performStage,
   type Place,
@@ -566,6 +567,11 @@ test('after a restore during the day, rehearses the backup of the new cluster', 
   await using cluster = await startFakeMembers([{}]);
   keep(folder.path, 1);
   const restored = keep(folder.path, 2, 0, { clusterId: '7', takenAt: new Date().toISOString() });
-  const place = { ...placeIn(folder.path), targets: cluster.at(1) };
+  const atStart = placeIn(folder.path);
+  expect(await current(atStart)).toBe(atStart);
+  const members = cluster.at(1).map(({ address }) => ({ endpoint: address }));
+  writeFileSync(atStart.cluster, JSON.stringify({ members }));
+  const place = await current(atStart);
+  expect(place.targets).toMatchObject([{ address: members[0]?.endpoint }]);
   expect((await wordsOf({ rehearse: folder.path }, place)).join(' ')).toContain(restored);
 });
