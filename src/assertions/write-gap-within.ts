@@ -13,7 +13,8 @@ import {
   type Findings,
   measurement,
 } from './assertion.ts';
-import { depositions, settlesWithinMs } from './evidence/depositions.ts';
+import { depositions } from './evidence/depositions.ts';
+import { settlesWithinMs } from './evidence/phase-leader.ts';
 import { unlessRare } from './evidence/rare-writes.ts';
 import { neverResumed } from './evidence/recovery.ts';
 import { unseenStops } from './evidence/while-idle.ts';

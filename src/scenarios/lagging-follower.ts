@@ -35,7 +35,8 @@ export default scenario(
       violates: ['timeline', 'converges'],
       because: 'at 1 Mbit/s the snapshot does not arrive in time',
     },
-    cluster: { snapshotCount: 100 },
+    // Without pre-vote, the follower would depose the leader when it returns.
+    cluster: { snapshotCount: 100, preVote: true },
     // Later writes would reuse the space of compacted ones.
     load: { compaction: false, defrag: false },
     assertions: [

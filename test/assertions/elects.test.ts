@@ -1948,3 +1948,49 @@ test.for([
   const late = [put('k', 2, { at: 14_240, tookMs: 5 })];
   expect(elects({ within }).judge(runOf({ events, operations: late })).status).toBe(status);
 });
+
+describe('five members with overlapping cuts', () => {
+  const start = [
+    elected('m1', 2, 1000),
+    ...five.flatMap((member) => [memberState(member, 'running', 10), view(member, 'm1', 2, 1050)]),
+    leaderSeen('m1', 2, 1100),
+    stillRunning(70_000),
+  ];
+  const cutOff = (member: string, injectedMs: number, healingMs: number) =>
+    faultEvents({
+      id: member,
+      title: member,
+      cut: isolate([member], { members: five }),
+      injectedMs,
+      healingMs,
+    });
+  const judgedWith = (spec: Record<string, number | boolean>, ...faults: JournalEvent[][]) => {
+    const events = [
+      ...start,
+      ...faults.flat(),
+      elected('m2', 3, 17_000),
+      leaderSeen('m2', 3, 17_050),
+    ];
+    return elects().judge(runOf({ members: five, spec, events }));
+  };
+
+  test.each([
+    [true, 'violated'],
+    [false, 'inconclusive'],
+  ])('an election after one member has returned, with pre-vote %s: %s', (preVote, status) => {
+    const spec = { electionMs: 1000, heartbeatMs: 100, preVote };
+    expect(judgedWith(spec, cutOff('m5', 5000, 50_000), cutOff('m4', 10_000, 15_000)).status).toBe(
+      status,
+    );
+  });
+
+  test('with long timeouts, members report a lost leader for more than 5 s', () => {
+    const spec = { electionMs: 5000, heartbeatMs: 500 };
+    const { summary } = judgedWith(
+      spec,
+      cutOff('m1', 10_000, 50_000),
+      cutOff('m5', 16_050, 40_000),
+    );
+    expect(summary).toContain('7 s');
+  });
+});

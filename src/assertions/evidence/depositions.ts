@@ -3,8 +3,7 @@ import { faultsOf } from '../../facts/faults.ts';
 import { quorumSpans } from '../../facts/quorum-spans.ts';
 import type { TimeSpan } from '../../facts/write-gaps.ts';
 import { eventsOf, memoized, type RecordedRun } from '../../record/journal/recorded-run.ts';
-import { electionBound } from './election-bound.ts';
-import { rejoinsWithinMs } from './phase-leader.ts';
+import { settlesWithinMs } from './phase-leader.ts';
 import { quorumCut } from './without-quorum.ts';
 
 export const leaderBefore = (run: RecordedRun, untilMs: number) =>
@@ -46,10 +45,6 @@ function resumedMs(run: RecordedRun, member: string, fromMs: number): number {
 /** Those that begin in this span. The election comes later. */
 export const depositions = (run: RecordedRun, fromMs: number, toMs: number): Deposition[] =>
   allDepositions(run).filter(({ startMs }) => fromMs <= startMs && startMs < toMs);
-
-/** How long the effects of a deposition may last. */
-export const settlesWithinMs = (run: RecordedRun): number =>
-  Math.max(rejoinsWithinMs, electionBound(run) ?? 0);
 
 /** Until when the effects of these depositions may show, `toMs` at least. One that is over yields to the next one, and to any fault. */
 export function effectsUntil(run: RecordedRun, own: readonly Deposition[], toMs: number): number {

@@ -71,7 +71,14 @@ export function successor(
 }
 
 /** The time by which the isolated members have had a chance to campaign, including TCP's backoff. */
-function backBy({ injectedMs, revertedMs, naturalRevert }: CutWindow, boundMs: number): number {
+function backBy(
+  {
+    injectedMs,
+    revertedMs,
+    naturalRevert,
+  }: Pick<CutWindow, 'injectedMs' | 'revertedMs' | 'naturalRevert'>,
+  boundMs: number,
+): number {
   if (revertedMs === Infinity) return revertedMs;
   return revertedMs + boundMs + (naturalRevert ? revertedMs - injectedMs : 0);
 }
@@ -84,7 +91,8 @@ const endOfTimeline = (run: RecordedRun): number => observed(run, 'final-state')
 
 /**
  * Faults that cut no link, such as a hanging disk, if the leader has no quorum at `t` without their targets. An election
- * may follow their end by `boundMs`. Also earlier ones whose links may still have waited for TCP's backoff.
+ * may follow their end by `boundMs`. Also earlier ones whose links may still have waited for TCP's backoff,
+ * and without pre-vote a cut whose members have just returned.
  */
 export function hindrances(
   run: RecordedRun,
@@ -93,6 +101,17 @@ export function hindrances(
   boundMs: number,
 ): string[] {
   const { cut, effect, injectingMs } = window;
+  const returned = faultsOf(run).find(
+    (fault) =>
+      fault.cut?.links.length &&
+      fault.cut.scope !== 'client' &&
+      fault.endsMs <= t &&
+      t <= backBy(fault, boundMs),
+  );
+  if (returned && !hasPreVote(run))
+    return [
+      `Without pre-vote, the end of "${returned.title}" may explain why ${cut.leader} was replaced`,
+    ];
   const earlier = faultsOf(run).filter(
     (fault) =>
       fault.naturalRevert && fault.overMs <= injectingMs && injectingMs < backoffEndMs(fault),

@@ -3,10 +3,15 @@ import type { Cut } from '../../record/journal/events.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import { effectAt } from '../../facts/cluster.ts';
 import type { Change, CutWindow } from './cut-windows.ts';
+import { electionBound } from './election-bound.ts';
 import { timesWithoutLeader } from './leader-view.ts';
 
 /** A member counts for the majority again once it has a leader or, if there is none, after this time. */
 export const rejoinsWithinMs = 5000;
+
+/** How long the effects of a lost leader may last. */
+export const settlesWithinMs = (run: RecordedRun): number =>
+  Math.max(rejoinsWithinMs, electionBound(run) ?? 0);
 
 export type Led = Pick<Cut, 'leader' | 'term'>;
 
@@ -76,7 +81,7 @@ const mustMove = (run: RecordedRun, t: number, cut: Cut): boolean =>
 function ledAgain(run: RecordedRun, { injectedMs, endsMs }: CutWindow, led: Led): boolean {
   const last = eventsOf(run, 'leader').findLast(({ t }) => t < endsMs);
   if (last === undefined || last.leader !== led.leader || last.term !== led.term) return false;
-  return last.t >= injectedMs || endsMs - injectedMs > rejoinsWithinMs;
+  return last.t >= injectedMs || endsMs - injectedMs > settlesWithinMs(run);
 }
 
 const isLeaderless = (run: RecordedRun, t: number): boolean =>
