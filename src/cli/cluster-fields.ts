@@ -1,4 +1,5 @@
-import { type ClusterSpecInput, flagName, parseClusterSpec } from '../cluster/spec.ts';
+import { namesOf } from '../cluster/pods/flags.ts';
+import { type ClusterSpecInput, parseClusterSpec } from '../cluster/spec.ts';
 import { DrillError } from '../lib/errors.ts';
 
 /** Fields of a drill's `cluster`, as far as they are given. */
@@ -37,7 +38,7 @@ export function applyFields(
 ): { readonly cluster: ClusterFields; readonly applied: string[]; readonly ignored: string[] } {
   const flags = [...(given.extraFlags ?? []), ...(own.extraFlags ?? [])];
   const overruled = (given.extraFlags ?? []).filter((flag) =>
-    own.extraFlags?.some((each) => each !== flag && flagName(each) === flagName(flag)),
+    own.extraFlags?.some((each) => each !== flag && overrules(each, flag)),
   );
   const names = Object.keys(given) as (keyof ClusterFields)[];
   const isOwn = (name: keyof ClusterFields): boolean =>
@@ -51,6 +52,12 @@ export function applyFields(
       ...overruled.map((flag) => `extraFlags=${JSON.stringify([flag])}`),
     ],
   };
+}
+
+/** Feature gates add up. */
+function overrules(own: string, given: string): boolean {
+  const [name] = namesOf(own);
+  return name === namesOf(given)[0] && name !== 'feature-gates';
 }
 
 function valueOf(text: string): unknown {

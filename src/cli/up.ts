@@ -129,6 +129,6 @@ export function specOf({
     ...(tls && { tls }),
     ...(auth && { auth }),
     ...fields,
-    ...(disks && { disks: { data: diskBytes, cloneable: true, ...fields.disks } }),
+    ...(disks && { disks: { data: diskBytes, cloneable: !fields.disks?.mapper, ...fields.disks } }),
   });
 }

@@ -4,6 +4,7 @@ import { votersAt } from './cluster.ts';
 import { isExternal } from './external.ts';
 import type { Fault } from './faults.ts';
 import { upAt } from './quorum-spans.ts';
+import { recoveriesOf } from './steps.ts';
 
 /** When drill took members down, until the end of the load. */
 export function stopsOf(run: RecordedRun): JournalEventOf<'member.state'>[] {
@@ -15,10 +16,11 @@ export function stopsOf(run: RecordedRun): JournalEventOf<'member.state'>[] {
   );
 }
 
-/** Stops that none of the faults accounts for. A member that stops gracefully is mostly being repaired, unless a fault follows. */
+/** Stops that no fault or recovery accounts for. A member that stops gracefully is mostly being repaired, unless a fault follows. */
 export const stopsBeside = (run: RecordedRun, faults: readonly Fault[]) =>
   stopsOf(run).filter(({ t, member, state }) => {
     if (faults.some((fault) => fault.targets.includes(member) && mayStop(fault, t))) return false;
+    if (recoveriesOf(run).some(({ startMs, endMs }) => startMs <= t && t <= endMs)) return false;
     const next = eventsOf(run, 'member.state').find((each) => each.member === member && each.t > t);
     return (
       state !== 'stopped' ||

@@ -131,6 +131,6 @@ test.each([
   ['--keep=false', false],
   ['--no-keep', false],
   ['--keep --no-keep', false],
-])('`%s` means %s', (line, keep) => {
-  expect(read(line).keep).toBe(keep);
+])('`%s` means %s', (typed, keep) => {
+  expect(read(typed).keep).toBe(keep);
 });

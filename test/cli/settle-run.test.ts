@@ -265,12 +265,14 @@ describe('`--cluster`', () => {
   });
 
   test('adds up repeated flags of etcd, and names one that the drill overrules', async () => {
-    const flags = ['--log-level=debug', '--corrupt-check-time=1h'];
-    const given = flags.map((flag) => `extraFlags=["${flag}"]`);
+    const extraFlags = ['--log-level=debug', '--corrupt-check-time=1h'];
+    const given = extraFlags.map((flag) => `extraFlags=["${flag}"]`);
     const cell = await settled('kill', ...given);
-    expect(cell?.spec.extraFlags).toEqual(flags);
+    expect(cell?.spec.extraFlags).toEqual(extraFlags);
     const own = { extraFlags: ['--corrupt-check-time=2s'] };
-    expect(applyFields(own, { extraFlags: flags }).ignored).toEqual(given.slice(1));
+    expect(applyFields(own, { extraFlags }).ignored).toEqual(given.slice(1));
+    const gate = (name: string) => ({ extraFlags: [`--feature-gates=${name}=true`] });
+    expect(applyFields(gate('A'), gate('B')).ignored).toEqual([]);
   });
 
   test('adds flags of etcd to those of the drill', async () => {
