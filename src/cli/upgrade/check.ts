@@ -5,6 +5,7 @@ import { findingText } from '../../etcd/diagnosis/diagnose.ts';
 import { readLinks } from '../../etcd/diagnosis/heard-by.ts';
 import { readCluster } from '../../etcd/diagnosis/read-cluster.ts';
 import { readPrefixes } from '../../etcd/diagnosis/read-prefixes.ts';
+import { healthNow } from '../../etcd/diagnosis/read-state.ts';
 import type { ClusterState } from '../../etcd/diagnosis/state.ts';
 import { preflight, preflightWarnings } from '../../etcd/upgrade/preflight.ts';
 import { readDowngrade } from '../../etcd/upgrade/read-downgrade.ts';
@@ -97,9 +98,12 @@ async function stateOf(given: FlagValues<typeof flags>): Promise<ClusterState> {
   const prefixes = voter && (await readPrefixes(voter));
   const state = { ...read, ...(prefixes && { prefixes }) };
   const v2Keys = await readV2Keys(answering);
-  const members = state.members.map(async (each) => {
-    const target = answering.find(({ member }) => member === each.name);
-    return { ...each, ...(target && (await readLinks(target))) };
+  const targets = state.members.map(({ name }) => answering.find(({ member }) => member === name));
+  // This takes up to 15 s.
+  const links = await Promise.all(targets.map(async (target) => target && readLinks(target)));
+  const members = state.members.map(async (each, index) => {
+    const target = targets[index];
+    return { ...(target && (await healthNow(target))), ...each, ...links[index] };
   });
   return {
     ...state,

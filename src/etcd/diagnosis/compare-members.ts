@@ -139,8 +139,11 @@ export function standstillOf(
 export const outageMs = 5000;
 
 /** The longest time in which it answered nothing. A member that starts may take its time. */
-export const silentMsOf = ({ silentMs = 0, hungMs = 0, hasRestarted }: MemberState): number =>
-  hasRestarted ? hungMs : silentMs;
+export const silentMsOf = ({
+  silentMs = 0,
+  hungMs = 0,
+  hasRestarted,
+}: Partial<MemberState>): number => (hasRestarted ? hungMs : silentMs);
 
 export const wasSilent = (member: MemberState): boolean => silentMsOf(member) >= outageMs;
 

@@ -20,6 +20,7 @@ import { findNamedCluster } from './find-named-cluster.ts';
 import { forgottenLearners } from './forgotten-learners.ts';
 import { heardBy } from './heard-by.ts';
 import type { Machine } from './machine.ts';
+import { withEarlierOutage } from './past-outages.ts';
 import { askAsStranger, askForAccess, askV2Api } from './read-access.ts';
 import { readCertificates, refusedAt } from './read-certificates.ts';
 import { readCommandLine } from './read-command-line.ts';
@@ -124,12 +125,14 @@ export async function readCluster(
     ]);
     // Otherwise a member that was removed meanwhile would count as down.
     const witness = watchMs > 0 && (await withOtherMembers(voters, told));
-    if (witness)
-      return await readCluster(
-        [...named, witness],
-        { machineOf, comparesValues, watchMs: mayRepeat ? watchMs : 0 },
-        false,
+    if (witness) {
+      const options = { machineOf, comparesValues, watchMs: mayRepeat ? watchMs : 0 };
+      const again = await readCluster([...named, witness], options, false);
+      const kept = again.state.members.map((member) =>
+        withEarlierOutage(member, seen[all.findIndex(({ info }) => info.id === member.id)]),
       );
+      return { ...again, state: { ...again.state, members: kept } };
+    }
     // A member that only restarted is back by now, and another one may have failed.
     const state = watchMs > 0 ? await look() : first;
     const known = { takenAt: new Date().toISOString(), ...(clusterId && { clusterId }) };

@@ -1,10 +1,10 @@
 import minorOf from 'semver/functions/minor.js';
-import { type EtcdAdmin, patientMs } from '../admin.ts';
+import { type EtcdAdmin, openAdmin, patientMs } from '../admin.ts';
 import type { Alarm } from '../admin-answers.ts';
 import { DrillError, messageOf } from '../../lib/errors.ts';
 import { ownAddress } from '../../lib/own-address.ts';
 import type { ClusterState, MemberState } from './state.ts';
-import type { EtcdTarget } from '../client.ts';
+import { type EtcdTarget, openClient } from '../client.ts';
 import { BrokenCluster } from '../broken-cluster.ts';
 import { inAnotherCluster } from '../by-cluster.ts';
 import { endpointText } from '../endpoint.ts';
@@ -186,4 +186,15 @@ async function alarmsOf(admin: EtcdAdmin, term: number): Promise<readonly Alarm[
     if (now?.leader === undefined || now.raftTerm === term) throw error;
     return await admin.alarms(patientMs);
   }
+}
+
+/** Asks a member once more, because it may have failed while others were read. */
+export async function healthNow(target: EtcdTarget): Promise<Pick<MemberState, 'unhealthy'>> {
+  await using client = openClient(target);
+  return await openAdmin(client)
+    .status(patientMs)
+    .then(
+      ({ leader }) => (leader === undefined ? { unhealthy: 'no leader' } : {}),
+      (error: unknown) => ({ unhealthy: messageOf(error) }),
+    );
 }

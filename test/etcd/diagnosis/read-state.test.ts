@@ -9,8 +9,9 @@ import {
   AlarmType,
   StatusResponseSchema,
 } from '../../../src/etcd/proto/etcd_pb.js';
-import { readState, type Unreported } from '../../../src/etcd/diagnosis/read-state.ts';
+import { healthNow, readState, type Unreported } from '../../../src/etcd/diagnosis/read-state.ts';
 import { answer, type FakeAnswer, startFakeEtcd } from '../../fixtures/fake-etcd.ts';
+import { startFakeMembers } from '../../fixtures/fake-members.ts';
 
 const answers: Readonly<Record<string, FakeAnswer>> = {
   Status: answer(StatusResponseSchema, {
@@ -179,4 +180,17 @@ test('an election that drops a request does not make a member unhealthy', async 
   await using client = openClient({ member: 'm1', address });
   const targets = [{ name: 'm1', address, admin: openAdmin(client) }];
   expect((await readState(targets, unreported)).members[0]).not.toHaveProperty('unhealthy');
+});
+
+test('a second look finds members that have failed meanwhile', async () => {
+  await using cluster = await startFakeMembers([
+    {},
+    { leader: 0 },
+    { fails: { Status: 'stopped' } },
+  ]);
+  expect(await Promise.all(cluster.at(1, 2, 3).map(healthNow))).toEqual([
+    {},
+    { unhealthy: 'no leader' },
+    { unhealthy: expect.stringContaining('stopped') as string },
+  ]);
 });

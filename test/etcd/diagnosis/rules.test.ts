@@ -6,6 +6,7 @@ import {
   type RuleName,
   rules,
 } from '../../../src/etcd/diagnosis/diagnose.ts';
+import { withEarlierOutage } from '../../../src/etcd/diagnosis/past-outages.ts';
 import { bridges } from '../../../src/etcd/diagnosis/peer-links.ts';
 import { retentionOf } from '../../../src/etcd/diagnosis/retention.ts';
 import { growth } from '../../../src/etcd/diagnosis/rules/growth.ts';
@@ -3159,4 +3160,21 @@ test('a peer certificate may have been renewed since a start of which the time i
     diagnose({ ...state, certificates }, ['certificates']).unseen[0]?.what ?? '';
   expect(unseenIn(changing({}, { startedAtMs: undefined }))).toContain('were renewed since');
   expect(unseenIn(healthy)).not.toContain('were renewed since');
+});
+
+test('a far member that loses a leader who stays is cut off', () => {
+  const { members = [] } = links({ m1: 2, m2: 60, m3: 2 });
+  const flapping = members.map((each) =>
+    each.name === 'm2' ? { ...each, leaderlessMs: 2800 } : each,
+  );
+  const { findings } = diagnose({ ...healthy, members: flapping }, ['slow-network']);
+  expect(findings).toMatchObject([{ severity: 'failure', member: 'm2' }]);
+});
+
+test('an outage of the first watch counts after a second one', () => {
+  const m3 = { ...member('m3'), silentMs: 100 };
+  expect(withEarlierOutage(m3, { silentMs: 10_000 })).toMatchObject({ silentMs: 10_000 });
+  // A member that starts may take its time.
+  expect(withEarlierOutage(m3, { silentMs: 10_000, hasRestarted: true })).toEqual(m3);
+  expect(withEarlierOutage(m3)).toEqual(m3);
 });

@@ -157,5 +157,8 @@ function mayBeFar({ members }: ClusterState, name: string, ms: number): boolean 
   // A variable or a file may set a longer timeout.
   const unset = member?.settings ? 1000 : Infinity;
   const electionMs = Number((member && settingOf(member, 'election-timeout')) ?? unset);
-  return member?.isLeader !== true && 10 * ms <= electionMs;
+  const hasLostLeader =
+    (member?.leaderlessMs ?? 0) > 0 &&
+    members.some(({ isLeader, activity }) => isLeader && activity?.leaderChanges === 0);
+  return member?.isLeader !== true && !hasLostLeader && 10 * ms <= electionMs;
 }
