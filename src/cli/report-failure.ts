@@ -21,8 +21,12 @@ import { settleRun } from './settle-run.ts';
 import { writableFolder } from './writable-folder.ts';
 import { screen, warnings } from './screen.ts';
 
+/** Errors that some run has in its report. */
+export const reported = new Set<unknown>();
+
 /** Writes the reports of a `drill run` that ended before its journal began. */
 export async function reportFailure(flags: RunFlags, error: unknown): Promise<void> {
+  reported.add(error);
   // What fails here again is the error to report, so that less is known of the run.
   const config = await loadConfig(process.cwd()).catch((): DrillConfig => ({}));
   const reporter = flags.reporter.length > 0 ? flags.reporter : config.reporters;

@@ -57,7 +57,8 @@ export default command({
     try {
       return await beforeInterruptSignal(() => run(flags));
     } catch (error) {
-      if (!flags.list) await (await import('./report-failure.ts')).reportFailure(flags, error);
+      const { reported, reportFailure } = await import('./report-failure.ts');
+      if (!flags.list && !reported.has(error)) await reportFailure(flags, error);
       throw error;
     }
   },

@@ -89,3 +89,13 @@ test('a scenario that ends the process does not pass', async () => {
     stderr: 'drill: A scenario or the configuration ended the process.',
   });
 });
+
+test('a shard without Docker reports its own cells, which a later run can replace', async () => {
+  using output = temporaryFolder();
+  const sizes = ['--members', '3', '--members', '5', '--shard', '2/2', '--reporter', 'json'];
+  vi.stubEnv('DOCKER_HOST', 'unix:///nowhere.sock');
+  await drillHere(['run', 'partition', ...sizes, '--output', output.path]);
+  expect(await readRuns([output.path])).toMatchObject([
+    { cell: 'partition members=5 etcd=3.7.3', json: { outcome: 'error', seed: 1 } },
+  ]);
+});

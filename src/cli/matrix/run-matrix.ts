@@ -97,13 +97,18 @@ export async function runMatrix(
     );
     return exitCode.held;
   }
-  const { places, failures } = await prepareHosts(flags, queue);
+  // With its own cell and seed, so that a later run replaces the record.
+  const fail = (run: PlannedRun, error: unknown) =>
+    reportFailure(readFlags('run', runFlags, wordsOf(run, flags, { folder, settled })), error);
+  const { places, failures } = await prepareHosts(flags, queue).catch(async (error: unknown) => {
+    for (const run of compared ? [] : queue) await fail(run, error);
+    throw error;
+  });
   for (const [run, error] of failures) {
     // There is nothing to compare with.
     if (compared) throw error;
     queue.splice(queue.indexOf(run), 1);
-    const words = wordsOf(run, flags, { folder, settled });
-    await reportFailure(readFlags('run', runFlags, words), error);
+    await fail(run, error);
   }
 
   const interrupt = interruptSignal({
