@@ -57,9 +57,11 @@ export async function factsOf(members: readonly IdentifiedMember[], isOwn: boole
 /** People replace members and restore clusters during a day. While members are missing, the old facts are the best guess. */
 export async function current(place: Place): Promise<Place> {
   const members = await readClusterFile(place.cluster, process.env)
-    .then(identifyMembers)
+    .then((places) => identifyMembers(places.map(({ target }) => ({ target }))))
     .catch(() => undefined);
-  return members ? { ...place, ...(await factsOf(members, place.isOwn)) } : place;
+  if (members === undefined) return place;
+  const facts = await factsOf(members, place.isOwn);
+  return { ...place, ...facts, quotaBytes: facts.quotaBytes ?? place.quotaBytes };
 }
 
 /** Runs a stage in a process of its own. */

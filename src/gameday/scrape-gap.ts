@@ -28,15 +28,22 @@ export async function scrapeGap(
   const { prometheus } = condition;
   if (prometheus === undefined) return undefined;
   const seconds = Math.ceil(lastedMs / 1000) || 1;
-  const ask = () => gapBehind({ ...condition, prometheus }, seconds, mayStayDown);
-  // One answer can get lost.
-  return await ask()
+  return await orUnknown('the scrapes', () =>
+    gapBehind({ ...condition, prometheus }, seconds, mayStayDown),
+  );
+}
+
+/** One answer can get lost. */
+const orUnknown = (
+  what: string,
+  ask: () => Promise<ScrapeGap | undefined>,
+): Promise<ScrapeGap | undefined> =>
+  ask()
     .catch(ask)
     .catch((error: unknown) => ({
-      kind: 'unknown' as const,
-      text: `the scrapes could not be checked: ${messageOf(error)}`,
+      kind: 'unknown',
+      text: `${what} could not be checked: ${messageOf(error)}`,
     }));
-}
 
 async function gapBehind(
   condition: Condition & { readonly prometheus: string },
@@ -51,12 +58,15 @@ async function gapBehind(
   const hasRange = [...exprs, ...recorded.map(({ expr }) => expr)].some(
     (expr) => rangesOf(expr).length > 0,
   );
-  // The wider ones may also select other jobs, which would hide a gap.
-  const wider = await Promise.all(
-    [...new Set(selectors)].map((each) => ofTargets(prometheus, each)),
-  );
-  const gaps = [...new Set([...selectors, ...wider])].map((each) =>
-    gapOf(prometheus, each, seconds, { mayStayDown, hasRange }),
+  const gaps = [...new Set(selectors)].map((selector) =>
+    orUnknown(`the scrapes of ${selector}`, async () => {
+      // The wider one may also select other jobs, which would hide a gap of this one.
+      const both = new Set([selector, await ofTargets(prometheus, selector)]);
+      const found = [...both].map((each) =>
+        gapOf(prometheus, each, seconds, { mayStayDown, hasRange }),
+      );
+      return worstOf(await Promise.all(found));
+    }),
   );
   return worstOf(await Promise.all(gaps));
 }

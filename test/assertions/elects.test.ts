@@ -1984,6 +1984,14 @@ describe('five members with overlapping cuts', () => {
     );
   });
 
+  test('without pre-vote, a flapping link may explain an election', () => {
+    const spec = { electionMs: 1000, heartbeatMs: 100, preVote: false };
+    const flapping = cutOff('m4', 10_000, 30_000).map((event) =>
+      event.type === 'fault.injecting' ? { ...event, cut: undefined, flaps: event.cut } : event,
+    );
+    expect(judgedWith(spec, cutOff('m5', 5000, 50_000), flapping).status).toBe('inconclusive');
+  });
+
   test('with long timeouts, members report a lost leader for more than 5 s', () => {
     const spec = { electionMs: 5000, heartbeatMs: 500 };
     const { summary } = judgedWith(

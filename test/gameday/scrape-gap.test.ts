@@ -73,7 +73,7 @@ test.for([
     /^job: Prometheus scraped no target of errors in the job "etcd" for about 1/,
   ],
   [[3, 2, 2], [], 1, /^ongoing: Prometheus still cannot scrape 1 of 3 targets of errors$/],
-  [undefined, [], 0, /^unknown: the scrapes could not be checked/],
+  [undefined, [], 0, /^unknown: the scrapes of errors could not be checked/],
 ] as const)('scraped targets %j, in the job %j, %d still down', async ([own, job, down, said]) => {
   const gap = await gapWith(own, job, down);
   expect(gap && `${gap.kind}: ${gap.text}`).toEqual(said && expect.stringMatching(said));

@@ -101,16 +101,14 @@ export function hindrances(
   boundMs: number,
 ): string[] {
   const { cut, effect, injectingMs } = window;
-  const returned = faultsOf(run).find(
-    (fault) =>
-      fault.cut?.links.length &&
-      fault.cut.scope !== 'client' &&
-      fault.endsMs <= t &&
-      t <= backBy(fault, boundMs),
-  );
+  const returned = faultsOf(run).find((fault) => {
+    const { links = [], scope } = fault.cut ?? fault.flaps ?? {};
+    const fromMs = fault.flaps ? fault.injectingMs : fault.endsMs;
+    return links.length > 0 && scope !== 'client' && fromMs <= t && t <= backBy(fault, boundMs);
+  });
   if (returned && !hasPreVote(run))
     return [
-      `Without pre-vote, the end of "${returned.title}" may explain why ${cut.leader} was replaced`,
+      `Without pre-vote, a member that returns from "${returned.title}" may explain why ${cut.leader} was replaced`,
     ];
   const earlier = faultsOf(run).filter(
     (fault) =>
