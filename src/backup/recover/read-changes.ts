@@ -43,13 +43,18 @@ export async function readChanges(
   const span = { prefix, to, isTold };
   let fragment = false;
   let isCompacted = false;
+  let repeatedFrom: number | undefined;
   let from = since ?? Math.max(1, to - usualRevisions);
   // The first revision has no event.
   if (to <= 1) return { clusterId, from: 2, to, isCompacted, log: changeLog() };
   while (from <= to) {
     const end = await watchUntil(client, { ...span, from, fragment });
-    if ('log' in end) return { clusterId, from, to, isCompacted, log: end.log };
-    if ('compacted' in end) {
+    if ('log' in end) {
+      // A compaction during the watch takes the previous values away, and only the next watch is told.
+      if (!end.lacksPrevious || from === repeatedFrom)
+        return { clusterId, from, to, isCompacted, log: end.log };
+      repeatedFrom = from;
+    } else if ('compacted' in end) {
       from = end.compacted + 1;
       isCompacted = true;
     } else fragment = true;
@@ -92,7 +97,7 @@ interface Span {
 
 /** `compacted`: the watch has to begin after this revision. */
 type WatchResult =
-  | { readonly log: ChangeLog }
+  | { readonly log: ChangeLog; readonly lacksPrevious: boolean }
   | { readonly compacted: number }
   | { readonly tooLarge: true };
 
@@ -104,6 +109,7 @@ function watchUntil(
   const log = changeLog();
   const { promise, resolve, reject } = Promise.withResolvers<WatchResult>();
   let newest = 0;
+  let lacksPrevious = false;
   // Every revision has an event in the whole keyspace, so there the last one tells the end.
   const watched = Buffer.from(isTold ? prefix : '');
   const value = {
@@ -130,7 +136,9 @@ function watchUntil(
       onEvent(sent) {
         const event = eventOf(sent);
         newest = revisionOf(event);
-        if (newest >= from && newest <= to && keyOf(event).startsWith(prefix)) log.add(event);
+        if (newest < from || newest > to || !keyOf(event).startsWith(prefix)) return;
+        log.add(event);
+        lacksPrevious ||= event.type === 'delete' && event.prev === undefined;
       },
       onAnswer(answer, hadEvents) {
         silent.refresh();
@@ -139,7 +147,7 @@ function watchUntil(
           : newest >= to && !answer.fragment;
         if (answer.compactRevision > 0n) resolve({ compacted: Number(answer.compactRevision) });
         else if (answer.canceled) reject(refused(member, answer.cancelReason, isTold));
-        else if (isEnd) resolve({ log });
+        else if (isEnd) resolve({ log, lacksPrevious });
       },
       onEnd: (failure) =>
         failure?.message.startsWith(tooLarge)

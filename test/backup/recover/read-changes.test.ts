@@ -18,6 +18,7 @@ const newest = 9n;
 const deletion = (key: string, modRevision: bigint) => ({
   type: Event_EventType.DELETE,
   kv: { key: Buffer.from(key), modRevision },
+  prevKv: { key: Buffer.from(key), modRevision: 2n },
 });
 
 /** What a member reports if it announces progress before the events, as etcd did before 3.4.25 and 3.5.8. */
@@ -155,3 +156,25 @@ test.for([
     expect(changes.log.newest('deleted').map(({ revision }) => revision)).toEqual(listed);
   },
 );
+
+test('a compaction during the watch does not turn an expiry into a deletion', async () => {
+  const header = { revision: newest };
+  const response = (content: MessageInitShape<typeof WatchResponseSchema>) =>
+    toBinary(WatchResponseSchema, create(WatchResponseSchema, Object.assign(content, { header })));
+  const expiry = { ...deletion('/lease', 4n), prevKv: undefined };
+  const watches = [
+    { events: [expiry, deletion('/a', newest)] },
+    { compactRevision: 6n },
+    { events: [deletion('/a', newest)] },
+  ];
+  await using etcd = await startFakeEtcd(
+    (method) =>
+      method === 'Status'
+        ? answer(StatusResponseSchema, { header, version: '3.5.7' })
+        : answer(RangeResponseSchema, { header }),
+    () => [response({ created: true }), response(watches.shift() ?? {})],
+  );
+  await using client = openClient({ member: 'm1', address: etcd.address });
+  const { log, isCompacted } = await readChanges(client, '/');
+  expect([isCompacted, log.newest('deleted').map(({ first }) => first)]).toEqual([true, ['/a']]);
+});
