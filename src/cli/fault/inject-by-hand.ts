@@ -93,7 +93,8 @@ export async function injectByHand(settled: SettledFault): Promise<ExitCode> {
     const fault = await build(cluster, settled);
     if (settled.dryRun) await printCommands(fault, owner);
     else {
-      const healthy = await healthyOf(cluster.members);
+      // An external cluster takes a fault only while all its members are healthy.
+      const healthy = members ? cluster.members : await healthyOf(cluster.members);
       const ends = AbortSignal.any([interrupt, lost.signal, unobservable.signal]);
       const leftMs = () => injectedMs + settled.holdMs - context.nowMs();
       await hold(cluster, fault, leftMs, ends).catch((error: unknown) => {

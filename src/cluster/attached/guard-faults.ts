@@ -1,3 +1,4 @@
+import { patientMs } from '../../etcd/admin.ts';
 import { DrillError, messageOf } from '../../lib/errors.ts';
 import { retryWithin } from '../../lib/wait.ts';
 import type { Cluster } from '../cluster.ts';
@@ -27,6 +28,7 @@ export function guarded(
       // An earlier fault may have left an election under way.
       const waitMs = isFirst || injected.size > 0 ? 0 : recoversWithinMs;
       await requireHealthy(cluster.members, waitMs, injected);
+      if (injected.size === 0) await requireNoNewVoter(cluster.members, members);
       isFirst = false;
       const reach = fault.atTimes ?? fault;
       quorum.breaks(fault.title, reach);
@@ -45,6 +47,24 @@ export function guarded(
       }
     },
   };
+}
+
+/** The guard knows the voters from before the confirmation, and one more raises the quorum. */
+async function requireNoNewVoter(
+  members: readonly Member[],
+  surveyed: readonly SurveyedMember[],
+): Promise<void> {
+  // Learners refuse to list the members.
+  const voter = surveyed.find(({ info }) => !info.isLearner);
+  const asked = members.find(({ name }) => name === voter?.name);
+  const now = (await asked?.admin.memberList({ linearizable: false }, patientMs)) ?? [];
+  const added = now.find(
+    ({ id, isLearner }) => !isLearner && !voter?.listed.some((each) => each.id === id),
+  );
+  if (added)
+    throw new DrillError(
+      `The cluster has got the voter ${added.name || added.id} since drill looked at it. Run this again when all members have started.`,
+    );
 }
 
 /** `hold` throws unless the member may be stopped. Scenarios can do that without a fault, as in `member.restart()`. */

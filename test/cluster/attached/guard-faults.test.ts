@@ -46,3 +46,17 @@ test('a scenario cannot stop a member that no fault may stop', async () => {
   await guardOf('m2').hold();
   await expect(guardOf('m3').hold()).rejects.toThrow('takes the quorum away');
 });
+
+test.each([
+  [true, { status: 'fulfilled' }],
+  [false, { reason: { message: expect.stringContaining('has got the voter b2') } }],
+])('a fault after somebody has added a member, as a learner: %s', async (isLearner, end) => {
+  const info = { id: 'a1', name: 'm1', isLearner: false };
+  const admin = { memberList: async () => [info, { id: 'b2', name: '', isLearner }] };
+  const members = [{ name: 'm1', admin, health: async () => ({ healthy: true }) }];
+  const cluster = { members, inject: async () => ({ id: 'f1' }) };
+  const surveyed = [{ name: 'm1', info, listed: [info] }] as never;
+  const fault = { name: 'delay', title: 'Delay', external: [], targets: [] } as never;
+  const { inject } = guarded(cluster as never, surveyed, quorumGuard(['m1'], false));
+  expect(await Promise.allSettled([inject(fault)])).toMatchObject([end]);
+});
