@@ -1989,7 +1989,9 @@ describe('five members with overlapping cuts', () => {
     const flapping = cutOff('m4', 10_000, 30_000).map((event) =>
       event.type === 'fault.injecting' ? { ...event, cut: undefined, flaps: event.cut } : event,
     );
-    expect(judgedWith(spec, cutOff('m5', 5000, 50_000), flapping).status).toBe('inconclusive');
+    expect(judgedWith(spec, cutOff('m5', 5000, 50_000), flapping).summary).toContain(
+      'Without pre-vote',
+    );
   });
 
   test('with long timeouts, members report a lost leader for more than 5 s', () => {

@@ -316,3 +316,13 @@ test('counts each of the faults that it does not name', () => {
   );
   expect(headline(...faults)).toContain('2 more faults were injected');
 });
+
+test('a kill that belongs to a recovery is not part of the damage', () => {
+  const step = { step: 'Restore', role: { kind: 'recovery', sinceMs: 10_000 } } as const;
+  const recovery: JournalEvent[] = [
+    { type: 'step.started', t: 12_000, ...step },
+    memberState('m1', 'killed', 12_100),
+    { type: 'step.ended', t: 13_000, step: 'Restore', outcome: 'done' },
+  ];
+  expect(headline(...faultEvents(), ...recovery)).not.toContain('killed');
+});
