@@ -1,4 +1,4 @@
-// What no port shows about certificates. `upgrade check` recognises these texts as usual.
+// What no port shows about certificates.
 
 export const addAuthority =
   'when the authority of the peer certificates expires: add it to the file in `--cacert`';
@@ -17,3 +17,14 @@ export const hiddenGatewayFile =
   'the certificates in `--client-cert-file`, which the HTTP gateway uses and no port shows';
 export const hiddenRevocations =
   'whether a certificate in use is revoked: drill does not read the lists in `--peer-crl-file` and `--client-crl-file`';
+
+/** Out of reach in healthy clusters, too. */
+export const usuallyHidden = [
+  hiddenAuthority,
+  hiddenClientAuthority,
+  hiddenClientFile,
+  hiddenGatewayFile,
+  hiddenRenewal,
+  hiddenRevocations,
+  hiddenServerAuthority,
+];

@@ -5,15 +5,7 @@ import { nameList } from '../../lib/listed.ts';
 import { hiddenLinks, hiddenQuota } from '../diagnosis/compare-members.ts';
 import { diagnose } from '../diagnosis/diagnose.ts';
 import { editedIn, hiddenNextStart, withUnreadStart } from '../diagnosis/edited.ts';
-import {
-  hiddenAuthority,
-  hiddenClientAuthority,
-  hiddenClientFile,
-  hiddenGatewayFile,
-  hiddenRenewal,
-  hiddenRevocations,
-  hiddenServerAuthority,
-} from '../diagnosis/hidden-certificates.ts';
+import { usuallyHidden } from '../diagnosis/hidden-certificates.ts';
 import { peerLinks } from '../diagnosis/peer-links.ts';
 import {
   hasRevocationList,
@@ -42,18 +34,7 @@ export interface Unchecked {
   readonly isUsual: boolean;
 }
 
-const usual = [
-  hiddenAuthority,
-  hiddenClientAuthority,
-  hiddenClientFile,
-  hiddenGatewayFile,
-  hiddenRenewal,
-  hiddenRevocations,
-  hiddenServerAuthority,
-  hiddenLinks,
-  hiddenQuota,
-  untoldProgress,
-];
+const usual = [...usuallyHidden, hiddenLinks, hiddenQuota, untoldProgress];
 
 export const uncheckedFacts = (state: ClusterState, to: string): Unchecked[] => [
   ...unknownReleases(state, to),
