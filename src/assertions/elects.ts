@@ -13,7 +13,7 @@ import { type CutWindow, cutWindows } from './evidence/cut-windows.ts';
 import { assumesTimeouts, butAssumed, electionBound } from './evidence/election-bound.ts';
 import { judgeElections, type ElectionFinding } from './evidence/elections.ts';
 import { withLastLed } from './evidence/election-start.ts';
-import { betweenPhases } from './evidence/election-time.ts';
+import { betweenPhases, wasLed } from './evidence/election-time.ts';
 import { leaderlessSpans, type LeaderlessSpan } from './evidence/leaderless.ts';
 import { noMajority } from './evidence/lossy.ts';
 import { tooLate } from './evidence/stalls.ts';
@@ -58,7 +58,7 @@ function judge(run: RecordedRun, { within }: z.output<typeof options>): Findings
     .filter((cut) => !hasFaults || !cut.isStep || canBeJudged(run, cut, boundMs));
   const { proven: leaderless, unknown } = leaderlessSpans(run, cuts, boundMs);
   const judgedSpans = leaderless.map((span) => noLeader(run, span, cuts, boundMs));
-  const replaced = untimed.map((fault) => judgeReplacement(run, fault, boundMs));
+  const replaced = untimed.map((fault) => judgeReplacement(run, fault, cuts, boundMs));
   const unchecked = listed(
     untimed.flatMap(({ title }, index) => (replaced[index] ? [] : `"${title}"`)),
   );
@@ -109,7 +109,8 @@ const isCut = (cut: Cut | undefined): boolean =>
 /** For a fault that hinders the leader at unknown moments. Undefined if no election was due. */
 function judgeReplacement(
   run: RecordedRun,
-  { title, leader, targets, flaps, injectingMs, endsMs }: Fault,
+  { title, leader, targets, flaps, injectingMs, injectedMs, endsMs }: Fault,
+  cuts: readonly CutWindow[],
   limitMs: number,
 ): ElectionFinding | undefined {
   const isHit = flaps
@@ -117,8 +118,16 @@ function judgeReplacement(
     : targets.includes(leader ?? '');
   const first = electionsOf(run).find(({ t }) => t >= injectingMs && t < endsMs);
   const elected = first && wasAskedFor(run, first) ? undefined : first;
-  // A leader whose log is on another disk goes on.
-  if (!isHit || (elected === undefined && !flaps)) return undefined;
+  if (!isHit) return undefined;
+  if (first === undefined && !flaps) {
+    // A leader whose log is on another disk goes on.
+    const stalledMs = endsMs - injectedMs;
+    const lacksMajority = noMajority(run, { fromMs: injectedMs, toMs: endsMs, limitMs }, cuts);
+    if (stalledMs <= limitMs || lacksMajority || wasLed(run, injectedMs, endsMs)) return undefined;
+    const gap = `No write and no new leader in ${formatDuration(stalledMs)} (limit ${formatDuration(limitMs)}) during "${title}"`;
+    return { broken: [], gaps: [gap], held: '' };
+  }
+  if (elected === undefined && !flaps) return undefined;
   if (elected === undefined) {
     const gap = `No election during "${title}", but its cuts may have been too short. Inject the partition in a loop instead`;
     return { broken: [], gaps: [gap], held: '' };

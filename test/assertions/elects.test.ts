@@ -1662,6 +1662,22 @@ describe('a fault that drill cannot time takes the leader away', () => {
     expect(judge(runOf({ events })).summary).toContain('New leader in at most 1.');
   });
 
+  test('no election at all is inconclusive, unless the stall was short or writes went on', () => {
+    const events = [...before, ...stall];
+    expect(judge(runOf({ events }))).toMatchObject({
+      status: 'inconclusive',
+      summary: 'No write and no new leader in 10 s (limit 4.2 s) during "stall"',
+    });
+    expect(elects({ within: '11s' }).judge(runOf({ events })).status).toBe('not-exercised');
+    const operations = [put('k', 2, { at: 15_000 })];
+    expect(judge(runOf({ events, operations })).status).toBe('not-exercised');
+    // Nobody can take over.
+    const both = events.map((each) =>
+      each.type === 'fault.injecting' ? { ...each, targets: ['m1', 'm2'] } : each,
+    );
+    expect(judge(runOf({ events: both })).status).toBe('not-exercised');
+  });
+
   test('a transfer is not the election that it requires', () => {
     const data = { beganMs: 11_100 };
     const asked = { type: 'observation', t: 11_400, name: 'transfer', member: 'm2', data } as const;

@@ -77,7 +77,7 @@ export function betweenPhases(
 }
 
 /** A leader may outlast a short loss of the quorum. Then a later election has another cause. */
-function wasLed({ history }: RecordedRun, fromMs: number, toMs: number): boolean {
+export function wasLed({ history }: RecordedRun, fromMs: number, toMs: number): boolean {
   for (const operation of history.operations())
     if (operation.invokedMs > fromMs && operation.returnedMs < toMs && acknowledgedWrite(operation))
       return true;
