@@ -158,6 +158,9 @@ export async function readCluster(
         ...(member.id === undefined && { isLearner }),
         ...(forgotten.includes(member.id ?? '') && { isLearner: true, isForgotten: true }),
         ...(listedId && { listedId }),
+        ...(/^Status on .*no answer within/.test(first.members[index]?.unhealthy ?? '') && {
+          heldStatus: true as const,
+        }),
         ...(hash !== undefined && { hash }),
         ...heard[index],
         ...differences[index],

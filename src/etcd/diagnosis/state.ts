@@ -112,6 +112,8 @@ const memberState = z.object({
   peers: texts.optional(),
   /** Ids of the members to which it has a connection, which one that hangs keeps; read with `peers`. */
   connected: texts.optional(),
+  /** When the watch began, it took the request for its status, which reads the database, and did not answer. */
+  heldStatus: z.literal(true).optional(),
   /** Ids of the members to which it could connect at some time while it was watched. */
   reaches: texts.optional(),
   /** Ids of members among which it did not hear from at least one, although their connections look open. */

@@ -3178,3 +3178,11 @@ test('an outage of the first watch counts after a second one', () => {
   expect(withEarlierOutage(m3, { silentMs: 10_000, hasRestarted: true })).toEqual(m3);
   expect(withEarlierOutage(m3)).toEqual(m3);
 });
+
+test('a data disk that hangs until just after the watch has timed no commit', () => {
+  const waiting = doing({ readsStalled: 0.96 });
+  const found = (more: Partial<MemberState>) =>
+    diagnose(changing({}, {}, { ...waiting, ...more }), ['slow-disk']).findings;
+  expect(found({ heldStatus: true })).toMatchObject([{ severity: 'failure', member: 'm3' }]);
+  expect(found({})).toEqual([]);
+});

@@ -91,8 +91,20 @@ function frozen(state: ClusterState, watched: readonly Watched[]): Judgement | u
         remedy,
       }),
     );
-  return problems.length > 0
-    ? { problems }
+  if (problems.length > 0) return { problems };
+  // etcd times a commit only when it ends.
+  const held = waiting
+    .filter(({ name }) =>
+      state.members.some((each) => each.name === name && each.heldStatus && !each.unhealthy),
+    )
+    .map((each) =>
+      slowMember(state, each.name, {
+        why: `the data disk of ${each.name} seems to have hung: it did not tell its status, and reads waited for ${percent(shareOf(each))}`,
+        remedy,
+      }),
+    );
+  return held.length > 0
+    ? { problems: held }
     : {
         unseen: `whether a disk freezes, which etcd does not measure: reads through ${nameList(waiting)} waited for up to ${percent(Math.max(...waiting.map(shareOf)))}`,
       };
