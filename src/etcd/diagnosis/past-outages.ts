@@ -17,20 +17,6 @@ export function pastOutages(state: ClusterState): Problem[] {
   ];
 }
 
-/** Keeps the outage of a member from a first watch, which a change of the members cut short. */
-export function withEarlierOutage(
-  member: MemberState,
-  earlier: Partial<MemberState> = {},
-): MemberState {
-  const { leaderlessMs = 0 } = earlier;
-  const silentMs = silentMsOf(earlier);
-  return {
-    ...member,
-    ...(silentMs > silentMsOf(member) && { silentMs, hungMs: silentMs }),
-    ...(leaderlessMs > (member.leaderlessMs ?? 0) && { leaderlessMs }),
-  };
-}
-
 /** Only a member that answered meanwhile shows that the network of this machine worked. */
 function silenceOf({ members }: ClusterState, member: MemberState): Problem {
   const { name, isLearner } = member;

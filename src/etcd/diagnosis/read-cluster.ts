@@ -14,13 +14,13 @@ import {
 import { hashInTurn } from '../hash-in-turn.ts';
 import { answersWithinMs } from '../locate-member.ts';
 import type { MemberInfo } from '../admin-answers.ts';
+import { withFirstWatch } from './both-watches.ts';
 import { compareHashes } from './compare-hashes.ts';
 import { compareUsersAndLeases, findDifferences } from './find-differences.ts';
 import { findNamedCluster } from './find-named-cluster.ts';
 import { forgottenLearners } from './forgotten-learners.ts';
 import { heardBy } from './heard-by.ts';
 import type { Machine } from './machine.ts';
-import { withEarlierOutage } from './past-outages.ts';
 import { askAsStranger, askForAccess, askV2Api } from './read-access.ts';
 import { readCertificates, refusedAt } from './read-certificates.ts';
 import { readCommandLine } from './read-command-line.ts';
@@ -129,7 +129,10 @@ export async function readCluster(
       const options = { machineOf, comparesValues, watchMs: mayRepeat ? watchMs : 0 };
       const again = await readCluster([...named, witness], options, false);
       const kept = again.state.members.map((member) =>
-        withEarlierOutage(member, seen[all.findIndex(({ info }) => info.id === member.id)]),
+        withFirstWatch(
+          member,
+          seen[all.findIndex(({ info }) => info.id === member.id && !neverStarted(info))],
+        ),
       );
       return { ...again, state: { ...again.state, members: kept } };
     }

@@ -6,7 +6,7 @@ import {
   type RuleName,
   rules,
 } from '../../../src/etcd/diagnosis/diagnose.ts';
-import { withEarlierOutage } from '../../../src/etcd/diagnosis/past-outages.ts';
+import { withFirstWatch } from '../../../src/etcd/diagnosis/both-watches.ts';
 import { bridges } from '../../../src/etcd/diagnosis/peer-links.ts';
 import { retentionOf } from '../../../src/etcd/diagnosis/retention.ts';
 import { growth } from '../../../src/etcd/diagnosis/rules/growth.ts';
@@ -3173,10 +3173,13 @@ test('a far member that loses a leader who stays is cut off', () => {
 
 test('an outage of the first watch counts after a second one', () => {
   const m3 = { ...member('m3'), silentMs: 100 };
-  expect(withEarlierOutage(m3, { silentMs: 10_000 })).toMatchObject({ silentMs: 10_000 });
+  expect(withFirstWatch(m3, { silentMs: 10_000 })).toMatchObject({ silentMs: 10_000 });
   // A member that starts may take its time.
-  expect(withEarlierOutage(m3, { silentMs: 10_000, hasRestarted: true })).toEqual(m3);
-  expect(withEarlierOutage(m3)).toEqual(m3);
+  const restarted = withFirstWatch(m3, { silentMs: 10_000, hasRestarted: true, starts: 3 });
+  expect(restarted).toMatchObject({ silentMs: 100, hasRestarted: true, starts: 3 });
+  const hung = withFirstWatch(m3, doing({ longestSyncMs: 8192, writes: 1 }));
+  expect(hung.activity).toEqual({ ...idle, longestSyncMs: 8192 });
+  expect(withFirstWatch(m3)).toMatchObject(m3);
 });
 
 test('a data disk that hangs until just after the watch has timed no commit', () => {

@@ -1,0 +1,34 @@
+import { silentMsOf } from './compare-members.ts';
+import type { Activity, MemberState } from './state.ts';
+
+/**
+ * Adds what happened to a member in a first watch, after which the members had changed. Rates and averages are those of
+ * the second one alone: the change distorts them.
+ */
+export function withFirstWatch(member: MemberState, first: Partial<MemberState> = {}): MemberState {
+  const { leaderlessMs = 0, refusedMs = [], downMs = [] } = first;
+  const silentMs = Math.max(silentMsOf(first), silentMsOf(member));
+  return {
+    ...member,
+    ...(silentMs > 0 && { silentMs, hungMs: silentMs }),
+    ...(leaderlessMs > (member.leaderlessMs ?? 0) && { leaderlessMs }),
+    ...(first.hasRestarted && {
+      hasRestarted: true,
+      starts: startsOf(first) + startsOf(member),
+      refusedMs: [...refusedMs, ...(member.refusedMs ?? [])],
+      downMs: [...downMs, ...(member.downMs ?? [])],
+    }),
+    ...(member.activity &&
+      first.activity && { activity: withWorst(member.activity, first.activity) }),
+  };
+}
+
+const startsOf = ({ hasRestarted, starts = 1 }: Partial<MemberState>): number =>
+  hasRestarted ? Math.max(1, starts) : 0;
+
+function withWorst(second: Activity, first: Activity): Activity {
+  const worst = (['longestSyncMs', 'longestCommitMs'] as const)
+    .filter((name) => (first[name] ?? 0) > (second[name] ?? 0))
+    .map((name) => [name, first[name]]);
+  return { ...second, ...Object.fromEntries(worst) };
+}
