@@ -1,4 +1,4 @@
-import { faultsOf } from '../facts/faults.ts';
+import { faultsOf, repairedWal } from '../facts/faults.ts';
 import { wasCutShort } from '../facts/load-end.ts';
 import { brokenOffIn, type Step } from '../facts/steps.ts';
 import { formatDuration } from '../lib/duration.ts';
@@ -12,12 +12,13 @@ import { upAt } from '../facts/quorum-spans.ts';
 import { tooLate } from './evidence/stalls.ts';
 
 /** etcd goes on with an older snapshot file. */
-const rejectsSnapshot = /^failed to read a snap file|corrupted snapshot file/;
+const rejectsSnapshot =
+  /^failed to read a snap file|corrupted snapshot file|unexpected empty snapshot/;
 
 const damages = ['bit-flip', 'truncate'];
 
 /**
- * After each verified damage to a member's files, etcd must exit because of it, reject the file, or raise the alarm
+ * After each verified damage to a member's files, etcd must exit because of it, reject or repair the file, or raise the alarm
  * CORRUPT (`alarm` observations of that member). The time counts from the member's next start or, if it kept running,
  * from the damage.
  */
@@ -39,6 +40,8 @@ function judge(run: RecordedRun): Findings {
       gaps.push(...doubts);
       continue;
     }
+    // A kill can tear the log, too, so its repair says nothing about other files.
+    const rejects = title.includes(' wal file ') ? repairedWal : rejectsSnapshot;
     for (const member of targets) {
       // What happens after further damage says nothing about this one, if the member was started in between.
       const nextMs = injections.find(
@@ -47,7 +50,7 @@ function judge(run: RecordedRun): Findings {
       )?.injectedMs;
       const replacedMs = whenReplaced(run, member, injectedMs);
       const untilMs = replacedMs === undefined ? nextMs : Math.min(replacedMs, nextMs ?? Infinity);
-      const notice = firstNotice(run, member, injectedMs, untilMs);
+      const notice = firstNotice(run, member, rejects, injectedMs, untilMs);
       const unclear = unclearExit(run, member, injectedMs, untilMs);
       const other = found.find((each) => each.event === notice?.event && each.title !== title);
       if (other !== undefined)
@@ -136,11 +139,13 @@ interface Detection {
 function firstNotice(
   run: RecordedRun,
   member: string,
+  rejects: RegExp,
   sinceMs: number,
   untilMs = Infinity,
 ): Detection | undefined {
   const notice = run.events.find(
-    (event): event is Notice => event.t >= sinceMs && event.t < untilMs && tells(event, member),
+    (event): event is Notice =>
+      event.t >= sinceMs && event.t < untilMs && tells(event, member, rejects),
   );
   if (notice === undefined) return undefined;
   const started = eventsOf(run, 'member.state').find(
@@ -189,8 +194,12 @@ function unclearExit(
 const hasExited = (event: JournalEventOf<'member.state'>, member: string): boolean =>
   event.member === member && event.state === 'exited';
 
-function tells(event: RecordedRun['events'][number], member: string): event is Notice {
-  if (event.type === 'log') return event.member === member && rejectsSnapshot.test(event.message);
+function tells(
+  event: RecordedRun['events'][number],
+  member: string,
+  rejects: RegExp,
+): event is Notice {
+  if (event.type === 'log') return event.member === member && rejects.test(event.message);
   if (event.type === 'member.state') return hasExited(event, member) && isAboutDamage(event.detail);
   if (event.type !== 'observation' || event.name !== 'alarm') return false;
   return event.member === member && event.data['alarm'] === 'CORRUPT';

@@ -1,3 +1,5 @@
+import { repairedWal } from '../facts/faults.ts';
+
 /** What drill reads from a line of an etcd log. */
 export interface LogLine {
   readonly level: 'info' | 'warn' | 'error' | 'fatal';
@@ -15,6 +17,8 @@ export const signalled = /\breceived (?:\w+ )?signal[;,] shutting down/;
 export function parseLogLine(line: string): LogLine {
   const parsed = line.startsWith('{') ? parseJson(line) : parseCapnslog(line);
   const elected = / became leader at term (\d+)/.exec(parsed.message);
+  // Only warnings reach the journal, and etcd mentions this only in passing.
+  if (repairedWal.test(parsed.message)) return { ...parsed, level: 'warn' };
   return { ...parsed, ...(elected ? { electedAtTerm: Number(elected[1]) } : {}) };
 }
 

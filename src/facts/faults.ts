@@ -61,6 +61,9 @@ export interface Evidence {
 
 export const faultsThatDamageData = ['bit-flip', 'data-loss', 'truncate'];
 
+/** What etcd logs when it has cut off the damaged end of its write-ahead log. */
+export const repairedWal = /^(?:etcdserver: )?repaired WAL\b/;
+
 /** Every fault of a run, in the order of injection. */
 export const faultsOf = memoized((run: RecordedRun): readonly Fault[] => {
   const lives = new Map<string, JournalEvent[]>();

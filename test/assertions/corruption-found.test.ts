@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { corruptionFound } from '../../src/assertions/corruption-found.ts';
+import { parseLogLine } from '../../src/cluster/parse-log.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
 import { memberState, notOk, runOf, load } from '../fixtures/run-builder.ts';
 import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
@@ -265,4 +266,18 @@ test('a further restart does not shorten the time to detect', () => {
     exited('m2', 32_000),
   ];
   expect(judge(runOf({ events })).summary).toMatch(/^Detected after 30 s/);
+});
+
+test.each([
+  ['wal', 'held'],
+  ['db', 'violated'],
+])('a repaired log after damage to the %s file: %s', (file, status) => {
+  const title = `Truncate the ${file} file of m2`;
+  const faults = damage('truncate').map((each) => ('title' in each ? { ...each, title } : each));
+  const { level, message } = parseLogLine(
+    '{"level":"info","msg":"repaired WAL","error":"unexpected EOF"}',
+  );
+  expect(level).toBe('warn');
+  const logged = { type: 'log', t: 2300, member: 'm2', level: 'warn', message } as const;
+  expect(judge(runOf({ events: [...faults, logged] })).status).toBe(status);
 });
