@@ -37,7 +37,10 @@ export function activityBetween(
     Math.min(1, total(times) / (1000 * seconds));
   const handled = (method: string): number => grown('grpc_server_handled_total', `="${method}"`);
   const ofClients = (reads: number): number => Math.max(0, reads - answered.length);
-  const puts = Math.max(1, grown('etcd_mvcc_put_total'));
+  // 3.3 has only the second name.
+  const stored = (name: string): number =>
+    grown(`etcd_mvcc_${name}`) || grown(`etcd_debugging_mvcc_${name}`);
+  const puts = Math.max(1, stored('put_total'));
   const now = (name: string): number => sumOf(later, name);
   const versions =
     now('etcd_debugging_mvcc_keys_total') +
@@ -87,9 +90,7 @@ export function activityBetween(
       grown('etcd_server_slow_apply_total') - readsMs.filter((ms) => ms > 100).length,
     ),
     // The store counts reads in transactions, too, but also their comparisons.
-    reads:
-      ofClients(handled('Range') + handled('RangeStream')) ||
-      ofClients(grown('etcd_mvcc_range_total')),
+    reads: ofClients(handled('Range') + handled('RangeStream')) || ofClients(stored('range_total')),
     writes: handled('Put') + handled('Txn') + handled('DeleteRange'),
     ...(currentRevision in later && { revisions: grown(currentRevision) }),
     grownBytes: grown('etcd_mvcc_db_total_size_in_use_in_bytes'),

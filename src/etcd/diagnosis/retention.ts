@@ -111,14 +111,13 @@ export function lastCompaction({
   | { readonly compactedAtMs: number; readonly quietMs: number }
   | undefined {
   const seen = members
-    .flatMap(({ compactedAtMs, startedAtMs, clockAheadMs = 0 }) =>
-      compactedAtMs === undefined || startedAtMs === undefined
-        ? []
-        : {
-            compactedAtMs,
-            quietMs: Date.parse(takenAt) + clockAheadMs - (compactedAtMs || startedAtMs),
-          },
-    )
+    .flatMap(({ startedAtMs, clockAheadMs = 0, compactedRevision = 1, ...member }) => {
+      // Before 3.5, etcd tells only whether it has ever compacted.
+      const compactedAtMs = member.compactedAtMs ?? (compactedRevision > 0 ? undefined : 0);
+      if (compactedAtMs === undefined || startedAtMs === undefined) return [];
+      const quietMs = Date.parse(takenAt) + clockAheadMs - (compactedAtMs || startedAtMs);
+      return { compactedAtMs, quietMs };
+    })
     .toSorted((a, b) => a.quietMs - b.quietMs);
   // A member forgets compactions when it restarts, so without any, the oldest one knows most.
   return seen.find(({ compactedAtMs }) => compactedAtMs > 0) ?? seen.at(-1);

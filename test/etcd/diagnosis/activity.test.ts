@@ -11,11 +11,14 @@ test.each([
   expect(activity?.answers).toMatchObject({ count: 3, p50Ms });
 });
 
-test('tells the share of puts that added a key', () => {
-  const metrics = { etcd_debugging_mvcc_keys_total: 30, etcd_mvcc_put_total: 40 };
-  const activity = activityBetween({ atMs: 0, metrics: {} }, { atMs: 1000, metrics }, []);
-  expect(activity?.newKeys).toBe(0.75);
-});
+test.each(['etcd_mvcc_put_total', 'etcd_debugging_mvcc_put_total'])(
+  'tells the share of %s that added a key',
+  (puts) => {
+    const metrics = { etcd_debugging_mvcc_keys_total: 30, [puts]: 40 };
+    const activity = activityBetween({ atMs: 0, metrics: {} }, { atMs: 1000, metrics }, []);
+    expect(activity?.newKeys).toBe(0.75);
+  },
+);
 
 test('has no round trip to a member that was never reached', () => {
   const trip = 'etcd_network_peer_round_trip_time_seconds';

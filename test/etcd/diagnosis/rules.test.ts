@@ -7,6 +7,7 @@ import {
   rules,
 } from '../../../src/etcd/diagnosis/diagnose.ts';
 import { withFirstWatch } from '../../../src/etcd/diagnosis/both-watches.ts';
+import { firstRoom } from '../../../src/etcd/diagnosis/next-compaction.ts';
 import { bridges } from '../../../src/etcd/diagnosis/peer-links.ts';
 import { retentionOf } from '../../../src/etcd/diagnosis/retention.ts';
 import { growth } from '../../../src/etcd/diagnosis/rules/growth.ts';
@@ -3188,4 +3189,12 @@ test('a data disk that hangs until just after the watch has timed no commit', ()
     diagnose(changing({}, {}, { ...waiting, ...more }), ['slow-disk']).findings;
   expect(found({ heldStatus: true })).toMatchObject([{ severity: 'failure', member: 'm3' }]);
   expect(found({})).toEqual([]);
+});
+
+test('etcd 3.4, which reports no time of a compaction, awaits its first one like later releases', () => {
+  const commandLine = ['--auto-compaction-mode=periodic', '--auto-compaction-retention=30m'];
+  const young = { settings: undefined, commandLine, compactedAtMs: undefined };
+  const roomIn = (compactedRevision: number) =>
+    firstRoom({ ...healthy, ...all({ ...young, compactedRevision }) });
+  expect([roomIn(-1), roomIn(5)]).toEqual([expect.closeTo(1800, -1), Infinity]);
 });
