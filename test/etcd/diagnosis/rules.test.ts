@@ -3198,3 +3198,10 @@ test('etcd 3.4, which reports no time of a compaction, awaits its first one like
     firstRoom({ ...healthy, ...all({ ...young, compactedRevision }) });
   expect([roomIn(-1), roomIn(5)]).toEqual([expect.closeTo(1800, -1), Infinity]);
 });
+
+test('a busy etcd 3.4 with a retention that has compacted is not about to fill up', () => {
+  const settings = { 'auto-compaction-mode': 'periodic', 'auto-compaction-retention': '5m' };
+  const old = { settings, compactedAtMs: undefined, compactedRevision: 5, quotaBytes: 200_000_000 };
+  const state = { ...healthy, ...all({ ...old, ...doing({ grownBytes: 4_000_000 }) }) };
+  expect(diagnose(state, ['compaction', 'growth']).findings).toEqual([]);
+});

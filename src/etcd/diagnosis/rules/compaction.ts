@@ -41,9 +41,9 @@ export const compaction: Rule = (state) => {
   // While nobody writes, there is nothing to compact, either.
   if (compacted > 0 && kept < tooMany) return { passed: keeps };
   const since = lastCompaction(state);
-  if (since === undefined) return { unseen: 'when etcd last compacted' };
   // Periodic compaction pauses while all new revisions are within the retention.
-  if (since.compactedAtMs > 0 && retentionOf(state) > 0) return { passed: keeps };
+  if ((since?.compactedAtMs ?? compacted) > 0 && retentionOf(state) > 0) return { passed: keeps };
+  if (since === undefined) return { unseen: 'when etcd last compacted' };
   const { how, commands } = freeSpace(state);
   const hours = Math.floor(since.quietMs / hourMs);
   if (since.compactedAtMs === 0 && hours < 1 && revision >= tooMany)
