@@ -94,7 +94,17 @@ test('a shard without Docker reports its own cells, which a later run can replac
   using output = temporaryFolder();
   const sizes = ['--members', '3', '--members', '5', '--shard', '2/2', '--reporter', 'json'];
   vi.stubEnv('DOCKER_HOST', 'unix:///nowhere.sock');
-  await drillHere(['run', 'partition', ...sizes, '--output', output.path]);
+  vi.stubEnv('GITHUB_ACTIONS', 'true');
+  const { stdout } = await drillHere([
+    'run',
+    'partition',
+    ...sizes,
+    '--reporter',
+    'github',
+    '--output',
+    output.path,
+  ]);
+  expect(stdout).toContain('::error title=');
   expect(await readRuns([output.path])).toMatchObject([
     { cell: 'partition members=5 etcd=3.7.3', json: { outcome: 'error', seed: 1 } },
   ]);

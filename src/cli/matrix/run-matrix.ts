@@ -98,10 +98,15 @@ export async function runMatrix(
     return exitCode.held;
   }
   // With its own cell and seed, so that a later run replaces the record.
-  const fail = (run: PlannedRun, error: unknown) =>
-    reportFailure(readFlags('run', runFlags, wordsOf(run, flags, { folder, settled })), error);
+  const fail = (run: PlannedRun, error: unknown, more: readonly string[] = []) =>
+    reportFailure(
+      readFlags('run', runFlags, [...wordsOf(run, flags, { folder, settled }), ...more]),
+      error,
+    );
   const { places, failures } = await prepareHosts(flags, queue).catch(async (error: unknown) => {
-    for (const run of compared ? [] : queue) await fail(run, error);
+    const annotation = flags.reporter.includes('github') ? ['--reporter', 'github'] : [];
+    for (const [index, run] of (compared ? [] : queue).entries())
+      await fail(run, error, index === 0 ? annotation : []);
     throw error;
   });
   for (const [run, error] of failures) {
