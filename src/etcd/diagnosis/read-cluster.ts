@@ -128,10 +128,14 @@ export async function readCluster(
     if (witness) {
       const options = { machineOf, comparesValues, watchMs: mayRepeat ? watchMs : 0 };
       const again = await readCluster([...named, witness], options, false);
+      const later = all.map(
+        ({ info }) => again.state.members.find(({ id }) => id === info.id) ?? {},
+      );
+      const earlier = withoutFalseRestarts(seen, first.members, later);
       const kept = again.state.members.map((member) =>
         withFirstWatch(
           member,
-          seen[all.findIndex(({ info }) => info.id === member.id && !neverStarted(info))],
+          earlier[all.findIndex(({ info }) => info.id === member.id && !neverStarted(info))],
         ),
       );
       return { ...again, state: { ...again.state, members: kept } };
@@ -161,7 +165,9 @@ export async function readCluster(
         ...(member.id === undefined && { isLearner }),
         ...(forgotten.includes(member.id ?? '') && { isLearner: true, isForgotten: true }),
         ...(listedId && { listedId }),
-        ...(/^Status on .*no answer within/.test(first.members[index]?.unhealthy ?? '') && {
+        ...(/^Status on \S+ failed: no answer within/.test(
+          first.members[index]?.unhealthy ?? '',
+        ) && {
           heldStatus: true as const,
         }),
         ...(hash !== undefined && { hash }),

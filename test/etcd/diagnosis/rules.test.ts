@@ -3204,4 +3204,9 @@ test('a busy etcd 3.4 with a retention that has compacted is not about to fill u
   const old = { settings, compactedAtMs: undefined, compactedRevision: 5, quotaBytes: 200_000_000 };
   const state = { ...healthy, ...all({ ...old, ...doing({ grownBytes: 4_000_000 }) }) };
   expect(diagnose(state, ['compaction', 'growth']).findings).toEqual([]);
+  // Leases look the same on 3.3.
+  const members = state.members.map((each) => ({ ...each, version: '3.3.25' }));
+  expect(growth({ ...state, members })).toEqual({
+    unseen: expect.stringContaining('leases') as string,
+  });
 });

@@ -150,6 +150,10 @@ function forecast(state: ClusterState, currentBytes: number): Judgement {
       ],
     };
   }
+  if (isCompacted && leftSeconds <= soonSeconds && member.version.startsWith('3.3.'))
+    return {
+      unseen: `whether leases fill the database in about ${about(leftSeconds)}: etcd 3.3 does not count them`,
+    };
   const isSoon = leftSeconds <= soonSeconds && !isCompacted;
   if (isSoon && grownBytes < (leftSeconds < daySeconds ? noiseBytes : leastBytes)) return mayGoOn;
   if (isSoon && leftSeconds > hourSeconds && 'unseen' in compactions) return compactions;
