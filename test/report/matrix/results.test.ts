@@ -1,4 +1,12 @@
-import { chmodSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  globSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { refuseRetagged } from '../../../src/cli/matrix/cell-digests.ts';
@@ -260,7 +268,12 @@ test('an older result does not stand in for a job that ended before its first ru
   using folder = temporaryFolder();
   const words = ['run', 'kill', '--etcd', '3.7.3', '--seed', '7', '--shard', '1/1'];
   expect((await drillHere([...words, '--output', folder.path])).exitCode).toBe(3);
-  const older = await mergedWithRun(folder.path, { startedAt: '2020-01-01T00:00:00.000Z' });
+  const startedBefore = { startedAt: '2020-01-01T00:00:00.000Z' };
+  expect((await mergedWithRun(folder.path, startedBefore)).exitCode).toBe(3);
+  // A job that is killed leaves only its plan.
+  for (const run of globSync(join(folder.path, 'matrix-*/kill-*')))
+    rmSync(run, { recursive: true });
+  const older = await mergedWithRun(folder.path, startedBefore);
   expect(older.exitCode).toBe(2);
   expect(older.text).toContain('has only older results');
   const startedAt = new Date().toISOString();
