@@ -119,15 +119,16 @@ function judgeReplacement(
   const first = electionsOf(run).find(({ t }) => t >= injectingMs && t < endsMs);
   const elected = first && wasAskedFor(run, first) ? undefined : first;
   if (!isHit) return undefined;
-  if (first === undefined && !flaps) {
-    // A leader whose log is on another disk goes on.
+  if (elected === undefined && !flaps) {
+    const wasTransferred = first !== undefined;
+    if (wasTransferred) return undefined;
     const stalledMs = endsMs - injectedMs;
     const lacksMajority = noMajority(run, { fromMs: injectedMs, toMs: endsMs, limitMs }, cuts);
+    // A leader whose log is on another disk goes on.
     if (stalledMs <= limitMs || lacksMajority || wasLed(run, injectedMs, endsMs)) return undefined;
     const gap = `No write and no new leader in ${formatDuration(stalledMs)} (limit ${formatDuration(limitMs)}) during "${title}"`;
     return { broken: [], gaps: [gap], held: '' };
   }
-  if (elected === undefined && !flaps) return undefined;
   if (elected === undefined) {
     const gap = `No election during "${title}", but its cuts may have been too short. Inject the partition in a loop instead`;
     return { broken: [], gaps: [gap], held: '' };

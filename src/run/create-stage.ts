@@ -70,8 +70,10 @@ export function createStage(
     watch(member, request): StageWatch {
       let stream: WatchStream | undefined;
       undo.defer(`close a watch at ${member.name}`, async () => stream?.[Symbol.dispose]());
-      const own = (asked: WatchRequest) =>
-        hasOthers ? ownKeysWatch(requireWatch(asked)) : requireWatch(asked);
+      const own = (asked: WatchRequest) => {
+        const checked = requireWatch(asked);
+        return hasOthers ? ownKeysWatch(checked) : checked;
+      };
       const options = { nowMs, sink: hasOthers ? ownWatches(sink) : sink, label: 'timeline' };
       const opened = openWatchStream(member.client, own(request), options);
       stream = opened;

@@ -24,7 +24,7 @@ import type { Machine } from './machine.ts';
 import { askAsStranger, askForAccess, askV2Api } from './read-access.ts';
 import { readCertificates, refusedAt } from './read-certificates.ts';
 import { readCommandLine } from './read-command-line.ts';
-import { readState, type Unreported } from './read-state.ts';
+import { heldStatus, readState, type Unreported } from './read-state.ts';
 import type { ClusterState } from './state.ts';
 import { revisionToCompact } from './revision-to-compact.ts';
 import { watchMember, withoutFalseElections, withoutFalseRestarts } from './watch.ts';
@@ -165,11 +165,7 @@ export async function readCluster(
         ...(member.id === undefined && { isLearner }),
         ...(forgotten.includes(member.id ?? '') && { isLearner: true, isForgotten: true }),
         ...(listedId && { listedId }),
-        ...(/^Status on \S+ failed: no answer within/.test(
-          first.members[index]?.unhealthy ?? '',
-        ) && {
-          heldStatus: true as const,
-        }),
+        ...(heldStatus(first.members[index]) && { heldStatus: true as const }),
         ...(hash !== undefined && { hash }),
         ...heard[index],
         ...differences[index],

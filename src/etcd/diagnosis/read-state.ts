@@ -198,3 +198,7 @@ export async function healthNow(target: EtcdTarget): Promise<Pick<MemberState, '
       (error: unknown) => ({ unhealthy: messageOf(error) }),
     );
 }
+
+/** Whether the request for the status itself got no answer. A login that waits needs a quorum, not the disk. */
+export const heldStatus = ({ unhealthy = '' }: Pick<MemberState, 'unhealthy'> = {}): boolean =>
+  /^Status on \S+ failed: no answer within/.test(unhealthy);

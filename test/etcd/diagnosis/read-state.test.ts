@@ -9,7 +9,12 @@ import {
   AlarmType,
   StatusResponseSchema,
 } from '../../../src/etcd/proto/etcd_pb.js';
-import { healthNow, readState, type Unreported } from '../../../src/etcd/diagnosis/read-state.ts';
+import {
+  healthNow,
+  heldStatus,
+  readState,
+  type Unreported,
+} from '../../../src/etcd/diagnosis/read-state.ts';
 import { answer, type FakeAnswer, startFakeEtcd } from '../../fixtures/fake-etcd.ts';
 import { startFakeMembers } from '../../fixtures/fake-members.ts';
 
@@ -193,4 +198,12 @@ test('a second look finds members that have failed meanwhile', async () => {
     { unhealthy: 'no leader' },
     { unhealthy: expect.stringContaining('stopped') as string },
   ]);
+});
+
+test.each([
+  ['no answer within 10000 ms', true],
+  ['could not authenticate as root: no answer within 10000 ms', false],
+  ['connect ECONNREFUSED', false],
+])('a status that fails with "%s" waited for the database: %s', (reason, isHeld) => {
+  expect(heldStatus({ unhealthy: `Status on m3 failed: ${reason}` })).toBe(isHeld);
 });
