@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
 import { commandLine } from '../../src/cli/command-line.ts';
 import { type FlagTable, readFlags } from '../../src/cli/flags.ts';
+import { rehearseFlags } from '../../src/cli/settle-rehearsal.ts';
+import { currentCommand } from '../../src/released/names.ts';
 
 const table = {
   files: { kind: 'arguments', help: 'Files' },
@@ -133,4 +135,17 @@ test.each([
   ['--keep --no-keep', false],
 ])('`%s` means %s', (typed, keep) => {
   expect(read(typed).keep).toBe(keep);
+});
+
+test('`restore prove` of 0.1 also took `--mark-compacted`', () => {
+  expect(currentCommand(['restore', 'prove', 'a.db', '--mark-compacted'])).toEqual([
+    'restore',
+    'verify',
+    'a.db',
+  ]);
+});
+
+test('the command of a rehearsal keeps a quota that equals the usual one', () => {
+  const values = readFlags('rehearse', rehearseFlags, ['a.db', '--quota', '2GiB']);
+  expect(commandLine('rehearse', rehearseFlags, values, 'drill')).toContain('--quota 2GiB');
 });

@@ -53,3 +53,9 @@ test('`drill down` removes named clusters, or all those of `drill up` but no oth
   expect(choose(runs, ['partition-20261218-163002-1a2b'])).toEqual(runs.slice(1, 2));
   expect(() => choose(runs, ['up-date-2'])).toThrow('did you mean `up-date-1`?');
 });
+
+test('`--set disks` adds to the disks of `--disks`', () => {
+  const disksWith = (json: string) => settled('--disks', '--set', `disks=${json}`).disks;
+  expect(disksWith('{"wal":419430400}')).toMatchObject({ data: 419_430_400, cloneable: true });
+  expect(disksWith('{"mapper":true}')).toMatchObject({ mapper: true, cloneable: false });
+});
