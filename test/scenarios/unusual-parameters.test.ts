@@ -21,7 +21,6 @@ test.each([
   [30_000, 165_000],
 ])('with a start after %i ms, `member-replace` allows %i ms', (startsAfter, within) => {
   const { assertions } = memberReplace.definition;
-  const checks =
-    typeof assertions === 'function' ? assertions({ startsAfter } as never) : assertions;
+  const checks = typeof assertions === 'function' ? assertions({ startsAfter }) : assertions;
   expect(checks.find(({ name }) => name === 'full-service-within')?.options).toEqual({ within });
 });
