@@ -46,6 +46,17 @@ export async function readCounters(
     });
 }
 
+/** The addresses of the peers whose packets a cut other than `fault` drops at `target`. */
+export async function sourcesCutByOthers(target: FaultTarget, fault: string): Promise<string[]> {
+  const rules = await readFilterRules(target);
+  const chains = rules.flatMap((rule) => (rule.chain === 'INPUT' ? rule.target : []));
+  const others = chains.filter((chain) => chain.startsWith('DRILL_') && chain !== chainOf(fault));
+  // A cut from clients drops no packets by their source.
+  return rules.flatMap(({ chain, source, target: verdict }) =>
+    others.includes(chain) && verdict === 'DROP' && source ? source.replace('/32', '') : [],
+  );
+}
+
 /** The member's firewall rules that do not belong to a fault, without counters. */
 export const foreignRules = async (target: FaultTarget): Promise<string[]> =>
   (await readRules(target)).filter((rule) => !/\bDRILL_\w+/.test(rule));

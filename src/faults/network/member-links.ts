@@ -34,5 +34,5 @@ export async function connectAll(
   return new Map(attempts.flat());
 }
 
-export const linksWith = (attempts: ReadonlyMap<Link, Attempt>, result: Attempt): Link[] =>
-  [...attempts].filter(([, attempt]) => attempt === result).map(([link]) => link);
+export const linksWith = <R>(attempts: ReadonlyMap<Link, R>, ...results: NoInfer<R>[]): Link[] =>
+  [...attempts].filter(([, attempt]) => results.includes(attempt)).map(([link]) => link);

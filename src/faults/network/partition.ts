@@ -13,9 +13,9 @@ import {
   twoSides,
 } from './cut-shapes.ts';
 import { addChain, countRules, dropRules, portOf, removeChain } from './iptables-rules.ts';
-import type { Link } from './member-links.ts';
+import { type Link, linksWith } from './member-links.ts';
+import { tryLinks } from './other-cuts.ts';
 import {
-  reachableLinks,
   readRulesBefore,
   requireReset,
   resetPeers,
@@ -132,8 +132,8 @@ async function prepare(cut: Cut, heal: 'fast' | 'natural'): Promise<PreparedFaul
   const receivers = receiversOf(cut);
   const rulesBefore = await readRulesBefore([...receivers.keys()]);
   const links = [...severed, ...open];
-  const reachableBefore = await reachableLinks(links, port);
-  const [reachable] = reachableBefore;
+  const before = await tryLinks(id, links, port);
+  const [reachable] = linksWith(before, 'open');
   if (heal === 'fast' && reachable) await requireReset(reachable.to, port);
 
   const rulesFor = (incoming: readonly Link[]): string[] => {
@@ -149,12 +149,13 @@ async function prepare(cut: Cut, heal: 'fast' | 'natural'): Promise<PreparedFaul
         undo: removeChain(id),
       })),
     ),
-    verify: () => verifyCut(cut, reachableBefore),
+    verify: () => verifyCut(cut, before),
     verifyActive: (check) => (check === 'last' ? verifyStillCut(cut) : verifyRules(cut)),
     async verifyHealed() {
       const evidence = await verifyRulesRestored(id, rulesBefore);
-      if (heal === 'fast') evidence.push(...(await resetPeers(links)));
-      return [...evidence, ...(await verifyReconnected(reachableBefore, port))];
+      if (heal === 'fast') evidence.push(...(await resetPeers(id, links)));
+      const passed = linksWith(before, 'open', 'cut');
+      return [...evidence, ...(await verifyReconnected(id, passed, port))];
     },
   };
 }

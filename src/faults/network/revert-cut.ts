@@ -9,10 +9,10 @@ import {
   resetConnections,
 } from './connections.ts';
 import { foreignRules, hasRulesOf } from './iptables-counters.ts';
-import { type Link, connectAll, forEachMember, linksWith } from './member-links.ts';
+import { type Link, forEachMember, linksWith } from './member-links.ts';
+import { cutByOthers, tryLinks } from './other-cuts.ts';
 
 const reconnectsWithinMs = 5000;
-const answersWithinMs = 3000;
 
 /** The firewall rules of each member that do not belong to a fault. */
 export type RulesBefore = ReadonlyMap<FaultTarget, readonly string[]>;
@@ -55,13 +55,18 @@ export async function requireReset(
   );
 }
 
-/** Resets the connections that the cut has left hanging, at both ends. */
-export const resetPeers = (links: readonly Link[]): Promise<string[]> =>
-  forEachMember(
-    Map.groupBy(links, ({ from }) => from),
+/** Resets the connections that the cut has left hanging, at both ends. On a shared link, the last cut does that. */
+export async function resetPeers(id: string, links: readonly Link[]): Promise<string[]> {
+  const shared = await cutByOthers(id, links);
+  return forEachMember(
+    Map.groupBy(
+      links.filter((link) => !shared.includes(link)),
+      ({ from }) => from,
+    ),
     (from, outgoing) =>
       resetStale(from, peerConnections(outgoing.map(({ to }) => to.address)), 'peer'),
   );
+}
 
 export async function resetStale(
   from: FaultTarget,
@@ -74,13 +79,17 @@ export async function resetStale(
   return `${from.name}: ${reset.length} of ${all} stale ${kind} connections reset`;
 }
 
-export const reachableLinks = async (links: readonly Link[], port: number): Promise<Link[]> =>
-  linksWith(await connectAll(links, port, answersWithinMs), 'open');
-
-/** Verifies that packets pass on every link again. A refused connection is enough: etcd may be down. */
-export async function verifyReconnected(links: readonly Link[], port: number): Promise<string[]> {
+/**
+ * Verifies that packets pass on every link again, unless another cut severs it. A refused connection is enough: etcd
+ * may be down.
+ */
+export async function verifyReconnected(
+  id: string,
+  links: readonly Link[],
+  port: number,
+): Promise<string[]> {
   const attempts = await retryWithin(reconnectsWithinMs, async () => {
-    const tried = await connectAll(links, port, answersWithinMs);
+    const tried = await tryLinks(id, links, port);
     const [silent] = linksWith(tried, 'silent');
     if (!silent) return tried;
     throw new StateNotRestored(
@@ -96,6 +105,9 @@ export async function verifyReconnected(links: readonly Link[], port: number): P
     ),
     ...[...refusing].map(
       (name) => `${name} is reachable again, but does not listen on port ${port}`,
+    ),
+    ...linksWith(attempts, 'cut').map(
+      ({ from, to }) => `${from.name} → ${to.name}: another fault still cuts this link`,
     ),
   ];
 }

@@ -4,7 +4,8 @@ import { type FaultTarget, FaultNotVerified } from '../../cluster/fault.ts';
 import { retryWithin } from '../../lib/wait.ts';
 import { type CountedRule, readCounters } from './iptables-counters.ts';
 import { type PortScope, portOf, rulesPerSource } from './iptables-rules.ts';
-import { type Link, connectAll, forEachMember } from './member-links.ts';
+import { type Link, connectAll, forEachMember, linksWith } from './member-links.ts';
+import { type Reach, severedByOthers } from './other-cuts.ts';
 
 /** A cut as the firewall rules implement it. */
 export interface Cut {
@@ -18,18 +19,22 @@ export interface Cut {
 /** Connecting takes less than a millisecond, and the counters show that the attempt was dropped. */
 const silentAfterMs = 200;
 const verifiedWithinMs = 5000;
+const said = {
+  open: 'succeeded',
+  cut: 'cut by another fault',
+  refused: 'etcd was down',
+  silent: 'etcd was down',
+};
 
 /**
  * Verifies for each severed direction that packets are dropped, for each open one that they arrive, and
  * for both that no connection succeeds that did before.
  */
-export async function verifyCut(cut: Cut, reachableBefore: readonly Link[]): Promise<string[]> {
+export async function verifyCut(cut: Cut, before: Reach): Promise<string[]> {
   const port = portOf[cut.scope];
   // A member that is down refuses connections. Silence and the counters show the cut all the same.
-  const unreachable = links(cut).find(
-    (link) =>
-      !reachableBefore.includes(link) &&
-      !['killed', 'stopped', 'exited'].includes(link.to.state ?? ''),
+  const unreachable = linksWith(before, 'refused', 'silent').find(
+    ({ to }) => !['killed', 'stopped', 'exited'].includes(to.state ?? ''),
   );
   if (unreachable) {
     const { from, to } = unreachable;
@@ -42,7 +47,7 @@ export async function verifyCut(cut: Cut, reachableBefore: readonly Link[]): Pro
   await verifyRules(cut);
   const traffic = await retryWithin(verifiedWithinMs, () => readTrafficOfAll(cut));
   const describe = (link: Link, packets: string): string =>
-    `${link.from.name} → ${link.to.name}: ${traffic.get(link)?.packets} ${packets}, connection to ${link.to.name}:${port} fails (before: ${reachableBefore.includes(link) ? 'succeeded' : 'etcd was down'})`;
+    `${link.from.name} → ${link.to.name}: ${traffic.get(link)?.packets} ${packets}, connection to ${link.to.name}:${port} fails (before: ${said[before.get(link) ?? 'silent']})`;
   return [
     ...cut.severed.map((link) => describe(link, `packets dropped at ${link.to.name}`)),
     ...cut.open.map((link) =>
@@ -63,15 +68,24 @@ export async function verifyStillCut(cut: Cut): Promise<void> {
   await verifyNoBypass(cut);
   const after = await readTraffic(cut);
   // A failed attempt shows only that one of the two directions is cut.
-  for (const [link, { attempts }] of after) {
-    if (attempts > (before.get(link)?.attempts ?? 0)) continue;
-    const { from, to } = link;
-    throw new FaultNotVerified(
-      cut.severed.includes(link)
-        ? `the rules on ${to.name} did not see the connection attempt of ${from.name}`
-        : `the connection attempt of ${from.name} did not arrive at ${to.name}, although only the other direction is cut`,
-    );
-  }
+  const unseen = await unexplained(
+    cut,
+    (link) => (after.get(link)?.attempts ?? 0) <= (before.get(link)?.attempts ?? 0),
+  );
+  if (!unseen) return;
+  const { from, to } = unseen;
+  throw new FaultNotVerified(
+    cut.severed.includes(unseen)
+      ? `the rules on ${to.name} did not see the connection attempt of ${from.name}`
+      : `the connection attempt of ${from.name} did not arrive at ${to.name}, although only the other direction is cut`,
+  );
+}
+
+/** The first link whose rules counted nothing, although no other cut drops its packets before them. */
+async function unexplained(cut: Cut, isQuiet: (link: Link) => boolean): Promise<Link | undefined> {
+  const quiet = links(cut).filter(isQuiet);
+  const shared = await severedByOthers(cut.id, quiet);
+  return quiet.find((link) => !shared.includes(link));
 }
 
 const links = ({ severed, open }: Cut): Link[] => [...severed, ...open];
@@ -134,7 +148,7 @@ function trafficOf({ from, to }: Link, rules: readonly CountedRule[], { scope }:
 
 async function readTrafficOfAll(cut: Cut): Promise<Map<Link, Traffic>> {
   const traffic = await readTraffic(cut);
-  const quiet = links(cut).find((link) => !traffic.get(link)?.packets);
+  const quiet = await unexplained(cut, (link) => !traffic.get(link)?.packets);
   if (!quiet) return traffic;
   const { from, to } = quiet;
   throw new FaultNotVerified(

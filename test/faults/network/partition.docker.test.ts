@@ -211,6 +211,36 @@ describe('a partition', () => {
     expect(await rulesEverywhere()).toEqual(before);
   });
 
+  test.for([
+    ['first', 'both'],
+    ['last', 'both'],
+    ['first', 'inbound'],
+  ] as const)(
+    'that shares a link with a later one can be reverted %s (%s)',
+    async ([order, direction]) => {
+      const before = await rulesEverywhere();
+      await whileInjected(partition([m1], [m2, m3], { direction }), async (older) => {
+        await whileInjected(partition([m2], [m1, m3]), async (newer) => {
+          expect(await newer.verify()).toContainEqual(
+            expect.stringMatching(
+              /^m2 → m1: [1-9]\d* packets dropped .*before: cut by another fault/,
+            ),
+          );
+          const [one, other] = order === 'first' ? [older, newer] : [newer, older];
+          await one.verifyActive('last');
+          await one.heal();
+          expect(await one.verifyHealed()).toContain('m1 → m2: another fault still cuts this link');
+          await other.verifyActive('last');
+          await other.heal();
+          expect((await other.verifyHealed()).join()).toMatch(
+            /m2 reaches m1( and m3)? on port 2380 again/,
+          );
+        });
+      });
+      expect(await rulesEverywhere()).toEqual(before);
+    },
+  );
+
   test('can be reverted by hand, and then again by drill', async () => {
     const before = await rulesEverywhere();
     await whileInjected(partition([m1], [m2, m3]), async (prepared) => {
