@@ -1,4 +1,4 @@
-import type { BareFinding } from '../../checker/result.ts';
+import type { BareFinding, Finding } from '../../checker/result.ts';
 import { type FlawId, knownFlaws } from '../../etcd/releases/known-flaws.ts';
 import { fixesOf, hasFlaw } from '../../etcd/releases/releases.ts';
 import { electionsOf } from '../../facts/elections.ts';
@@ -35,7 +35,7 @@ const wrongEvents = ['event-missing', 'compacted-deletion-missing', 'event-not-i
 export function knownBugsIn(
   run: RecordedRun,
   findings: readonly BareFinding[],
-): (finding: BareFinding) => string | undefined {
+): (finding: BareFinding & Partial<Pick<Finding, 'operations'>>) => string | undefined {
   const expiries = findings
     .flatMap(({ kind, atMs }) => (kind === 'early-expiry' ? atMs : []))
     .toSorted((one, other) => one - other);
@@ -54,7 +54,8 @@ export function knownBugsIn(
   // Events that a member lacks or skips are missing at its progress notifications, too.
   const lacksEvents = findings.some(({ kind }) => wrongEvents.includes(kind));
   const starts = run.history.epochStarts ?? [];
-  return ({ kind, atMs }) => {
+  const renewals = renewalsOnWaking(run, expiries.length > 0 ? pauses : []);
+  return ({ kind, atMs, operations = [] }) => {
     if (kind === 'previous-missing-at-start') return 'known race in etcd';
     const someHave = (id: FlawId): boolean => versionsAt(atMs).some((each) => hasFlaw(each, id));
     const isBookmark = (kind === 'bookmark-ahead' && !lacksEvents) || kind === 'after-bookmark';
@@ -70,12 +71,12 @@ export function knownBugsIn(
         ? knownBug(20055, knownFlaws.data[20055])
         : undefined;
     }
-    // It revokes leases by its old clock before it hears of the new leader.
+    // Before it hears of the new leader, it revokes leases by its old clock, and renews others only in its own memory.
     const resumed = pauses.some(
-      ({ leader, endsMs, untilMs }) =>
-        hasFlaw(versionAt(run, leader ?? '', atMs) ?? '', '15247') &&
-        endsMs <= atMs &&
-        atMs <= untilMs,
+      (pause) =>
+        hasFlaw(versionAt(run, pause.leader ?? '', atMs) ?? '', '15247') &&
+        ((pause.endsMs <= atMs && atMs <= pause.untilMs) ||
+          operations.some((position) => renewals.get(position) === pause)),
     );
     return resumed ? knownBug(15247, knownFlaws.data[15247]) : undefined;
   };
@@ -86,7 +87,10 @@ type Freeze = Pick<Fault, 'name' | 'leader' | 'endsMs' | 'revertedMs'>;
 /** A member runs again for up to this long before that is recorded. */
 const recordedWithinMs = 1000;
 
-/** The times in which a fault, or the scenario itself, froze the leader. */
+/** A leader that wakes up hears of the next one with its next heartbeat. */
+const hearsWithinMs = 200;
+
+/** The times in which a fault, the scenario itself or a busy machine froze the leader. */
 function frozenLeaders(run: RecordedRun): Freeze[] {
   const byFaults = faultsOf(run).filter(
     ({ name, cut, leader, targets }) =>
@@ -103,7 +107,32 @@ function frozenLeaders(run: RecordedRun): Freeze[] {
     if (leader !== member || next?.state !== 'running' || isByFault) return [];
     return [{ name: 'pause', leader, endsMs: next.t - recordedWithinMs, revertedMs: next.t }];
   });
-  return [...byFaults, ...bySteps];
+  const byMachine = eventsOf(run, 'stall').flatMap(({ t, member, lastedMs }): Freeze[] => {
+    const [before, after] = [t - lastedMs, t + recordedWithinMs].map(
+      (atMs) => electionsOf(run).findLast((elected) => elected.t <= atMs)?.member,
+    );
+    if (member === undefined || before !== member || after === member) return [];
+    return [{ name: 'pause', leader: member, endsMs: t - recordedWithinMs, revertedMs: t }];
+  });
+  return [...byFaults, ...bySteps, ...byMachine];
+}
+
+/** The keep-alives that were answered as a frozen leader woke up, by their positions in the history. */
+function renewalsOnWaking(run: RecordedRun, pauses: readonly Freeze[]): Map<number, Freeze> {
+  const renewals = new Map<number, Freeze>();
+  let position = 0;
+  for (const { request, invokedMs, returnedMs } of pauses.length > 0
+    ? run.history.operations()
+    : []) {
+    const pause =
+      request.kind === 'lease-keepalive' &&
+      pauses.find(
+        ({ endsMs, revertedMs }) => endsMs <= returnedMs && invokedMs <= revertedMs + hearsWithinMs,
+      );
+    if (pause) renewals.set(position, pause);
+    position += 1;
+  }
+  return renewals;
 }
 
 /** Until when a leader that was frozen went on revoking leases. */

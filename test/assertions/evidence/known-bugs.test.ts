@@ -30,12 +30,17 @@ function violationOn({
   down = 'm1',
   leader = 'm1',
   deletedMs = 20_200,
+  renewedMs = 19_000,
   etcd = '3.7.3',
 }) {
   const operations = [
     ok({ kind: 'lease-grant', ttlSeconds: 4 }, { kind: 'lease-grant', ...granted }, { at: 9000 }),
     ok({ kind: 'put', key: 'a', value: '1', lease }, { kind: 'put', revision: 2 }, { at: 9100 }),
-    ok({ kind: 'lease-keepalive', lease }, { kind: 'lease-keepalive', ...granted }, { at: 19_000 }),
+    ok(
+      { kind: 'lease-keepalive', lease },
+      { kind: 'lease-keepalive', ...granted },
+      { at: renewedMs },
+    ),
   ];
   const attached = { type: 'put', kv: { ...keyValue('a', 2, '1'), lease } } as const;
   const watch = stream('m2', [attached, deleteEvent('a', 3)], { at: deletedMs - 1 });
@@ -54,6 +59,27 @@ test('names the etcd bug if a leader resumes and leases end that were kept alive
   expect(violationOn({})).toMatch(
     /^Known etcd bug 15247, which can delete the keys of leases that were kept alive, after the leader was paused: the keys of lease 7 were deleted at revision 3, at least 2800 ms early/,
   );
+});
+
+test.each([
+  [20_000, /^Known etcd bug 15247/],
+  [21_000, /^Early expiry/],
+])('the leader wakes up at 20 s, and a keep-alive at %i ms has no effect', (renewedMs, cause) => {
+  expect(violationOn({ renewedMs, deletedMs: 23_000 })).toMatch(cause);
+});
+
+test.each([
+  ['m1', 'm2', true],
+  ['m1', 'm1', false],
+  ['m3', 'm2', false],
+])('a busy machine freezes %s, and %s leads afterwards: bug 15247 is %s', (member, next, is) => {
+  const events: JournalEvent[] = [
+    elected('m1', 2, 5000),
+    elected(next, 3, 18_000),
+    { type: 'stall', t: 20_000, where: 'Docker host', member, lastedMs: 4000 },
+  ];
+  const finding = { kind: 'early-expiry', atMs: 20_200 };
+  expect(knownBugsIn(runOf({ events }), [finding])(finding) !== undefined).toBe(is);
 });
 
 test('names it after a stall of the disk of the leader, too', () => {
