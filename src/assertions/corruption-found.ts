@@ -1,19 +1,17 @@
-import { faultsOf, repairedWal } from '../facts/faults.ts';
+import satisfies from 'semver/functions/satisfies.js';
+import { faultsOf, rejectsSnapshot, repairedWal } from '../facts/faults.ts';
 import { wasCutShort } from '../facts/load-end.ts';
 import { brokenOffIn, type Step } from '../facts/steps.ts';
+import { versionAt } from '../facts/versions.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { exitCode } from '../lib/errors.ts';
 import type { JournalEventOf } from '../record/journal/events.ts';
-import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
+import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Violation } from '../record/verdict.ts';
 import { defineCheck, type Findings, measurement } from './assertion.ts';
 import { exitReason, isAboutDamage, isAboutSystem } from './evidence/exit-reason.ts';
 import { upAt } from '../facts/quorum-spans.ts';
 import { tooLate } from './evidence/stalls.ts';
-
-/** etcd goes on with an older snapshot file. */
-const rejectsSnapshot =
-  /^failed to read a snap file|corrupted snapshot file|unexpected empty snapshot/;
 
 const damages = ['bit-flip', 'truncate'];
 
@@ -52,6 +50,7 @@ function judge(run: RecordedRun): Findings {
       const untilMs = replacedMs === undefined ? nextMs : Math.min(replacedMs, nextMs ?? Infinity);
       const notice = firstNotice(run, member, rejects, injectedMs, untilMs);
       const unclear = unclearExit(run, member, injectedMs, untilMs);
+      const blind = whyUntold(run, member, title, injectedMs);
       const other = found.find((each) => each.event === notice?.event && each.title !== title);
       if (other !== undefined)
         gaps.push(
@@ -69,6 +68,7 @@ function judge(run: RecordedRun): Findings {
         !wasStarted(run, member, injectedMs, replacedMs)
       )
         gaps.push(`${member} did not run after "${title}"`);
+      else if (blind !== undefined) gaps.push(`"${title}" cannot be judged: ${blind}`);
       else if (wasCutShort(run))
         gaps.push(`etcd had not detected "${title}" when the run was stopped`);
       else if (brokenOff && untilMs === undefined && brokenOff.exitCode !== exitCode.violated)
@@ -87,6 +87,16 @@ function judge(run: RecordedRun): Findings {
       .map(({ text, tookMs }) => `Detected after ${formatDuration(tookMs)}: ${text}`)
       .join('. '),
   };
+}
+
+/** Why a member says nothing about a damaged file, although it copes with it. */
+function whyUntold(run: RecordedRun, member: string, title: string, t: number): string | undefined {
+  if (title.includes(' snapshot file ') && satisfies(versionAt(run, member, t) ?? '', '>=3.7.0-0'))
+    return 'from 3.7 on, etcd starts without reading that file';
+  const isQuiet = eventsOf(run, 'leader').length > 0 && eventsOf(run, 'elected').length === 0;
+  return title.includes(' wal file ') && isQuiet
+    ? 'etcd logs a repair only with `--log-level=info`'
+    : undefined;
 }
 
 /** A member that is added again, or restored, has new files. */
@@ -113,11 +123,13 @@ function neverDetected(title: string, waited: Step | undefined): Violation {
   return tooLate(message, { sinceMs: waited.startMs, tookMs, limitMs: tookMs / 2 });
 }
 
-/** Whether clients were refused because of an alarm that the scenario did not record. */
+/** Whether there was an alarm for which the scenario recorded no member. */
 function hadAlarm(run: RecordedRun, sinceMs: number, untilMs = Infinity): boolean {
   const isMeanwhile = (t: number): boolean => t >= sinceMs && t < untilMs;
-  if (observed(run, 'alarm').some(({ t, alarm }) => alarm === 'CORRUPT' && isMeanwhile(t)))
-    return false;
+  const recorded = eventsOf(run, 'observation').filter(
+    ({ t, name, data }) => name === 'alarm' && data['alarm'] === 'CORRUPT' && isMeanwhile(t),
+  );
+  if (recorded.length > 0) return recorded.some(({ member }) => member === undefined);
   for (const { invokedMs, outcome } of run.history.operations())
     if (outcome.status !== 'ok' && isMeanwhile(invokedMs))
       if (outcome.error.message.includes('corrupt cluster')) return true;

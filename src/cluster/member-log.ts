@@ -5,6 +5,7 @@ import { createInterface } from 'node:readline';
 import { PassThrough, type Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import type Docker from 'dockerode';
+import { rejectsSnapshot, repairedWal } from '../facts/faults.ts';
 import { isCrash } from '../facts/stops.ts';
 import type { JournalEvent } from '../record/journal/events.ts';
 import { patientTimers } from '../lib/wait.ts';
@@ -83,8 +84,11 @@ export function openMemberLog(
     if (level === 'fatal' && fatal === undefined) [fatal, fatalMs] = [line, nowMs()];
     last = asLastWords(line, message) ?? last;
     if (level === 'info') return;
-    journaled += 1;
-    if (journaled <= journaledPerMember) write({ type: 'log', t: nowMs(), member, level, message });
+    // Checks need the lines about damaged files.
+    const isNeeded = repairedWal.test(message) || rejectsSnapshot.test(message);
+    if (!isNeeded) journaled += 1;
+    if (isNeeded || journaled <= journaledPerMember)
+      write({ type: 'log', t: nowMs(), member, level, message });
   };
 
   const streams = new Set<NodeJS.ReadableStream>();

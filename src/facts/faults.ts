@@ -64,6 +64,10 @@ export const faultsThatDamageData = ['bit-flip', 'data-loss', 'truncate'];
 /** What etcd logs when it has cut off the damaged end of its write-ahead log. */
 export const repairedWal = /^(?:etcdserver: )?repaired WAL\b/;
 
+/** etcd goes on with an older snapshot file. */
+export const rejectsSnapshot =
+  /^failed to read a snap file|corrupted snapshot file|unexpected empty snapshot/;
+
 /** Every fault of a run, in the order of injection. */
 export const faultsOf = memoized((run: RecordedRun): readonly Fault[] => {
   const lives = new Map<string, JournalEvent[]>();

@@ -281,3 +281,37 @@ test.each([
   const logged = { type: 'log', t: 2300, member: 'm2', level: 'warn', message } as const;
   expect(judge(runOf({ events: [...faults, logged] })).status).toBe(status);
 });
+
+test.each(["snap: snapshot file doesn't exist", 'file size too small'])(
+  'takes "%s" for a detection',
+  (error) => {
+    const events = [...damage('truncate'), exited('m2', 2400, error)];
+    expect(judge(runOf({ events })).status).toBe('held');
+  },
+);
+
+test('is inconclusive if the scenario recorded the alarm without a member', () => {
+  const unnamed = {
+    type: 'observation',
+    t: 3000,
+    name: 'alarm',
+    data: { alarm: 'CORRUPT' },
+  } as const;
+  expect(judge(runOf({ events: [...damage(), unnamed] })).status).toBe('inconclusive');
+});
+
+test.each([
+  ['snapshot', '3.7.3', true, 'inconclusive'],
+  ['snapshot', '3.6.16', true, 'violated'],
+  ['wal', '3.7.3', false, 'inconclusive'],
+  ['wal', '3.7.3', true, 'violated'],
+])('silence about the %s file on %s; etcd logs its elections: %s', (file, to, logs, status) => {
+  const title = `Truncate the ${file} file of m2`;
+  const events: JournalEvent[] = [
+    { type: 'observation', t: 1, name: 'version', member: 'm2', data: { to } },
+    { type: 'leader', t: 500, leader: 'm1', term: 2 },
+    ...(logs ? [{ type: 'elected', t: 400, member: 'm1', term: 2 } as const] : []),
+    ...damage('truncate').map((each) => ('title' in each ? { ...each, title } : each)),
+  ];
+  expect(judge(runOf({ events })).status).toBe(status);
+});

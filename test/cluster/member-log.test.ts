@@ -85,3 +85,20 @@ test.for([
     expect(events).toMatchObject(terms.map((term) => ({ type: 'elected', term })));
   },
 );
+
+test('a repair reaches the journal after any number of warnings', async () => {
+  const messages: string[] = [];
+  const log = openMemberLog(
+    'm1',
+    undefined,
+    () => 0,
+    (event) => messages.push('message' in event ? event.message : ''),
+  );
+  const output = new PassThrough();
+  await log.follow(async (stdout) => output.on('data', (chunk) => stdout.write(chunk)));
+  output.end(
+    `${'{"level":"warn","msg":"slow"}\n'.repeat(201)}{"level":"info","msg":"repaired WAL"}\n`,
+  );
+  await log.lastWords();
+  expect(messages).toEqual([...Array<string>(200).fill('slow'), 'repaired WAL']);
+});

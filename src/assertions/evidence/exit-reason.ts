@@ -21,7 +21,7 @@ export const isAboutSystem = (detail = ''): boolean =>
 /** How etcd, its database and the Go runtime name damaged data. */
 export const isAboutDamage = (detail = ''): boolean =>
   !isAboutSystem(detail) &&
-  /corrupt|inconsisten|mismatch|checksum|out of range|unmarshal|wire[ -]?(type|format)|unexpected (EOF|fault)|cannot be repaired|invalid (database|page)|freelist|freepages|already freed|SIGBUS|SIGSEGV|fatal error: fault/i.test(
+  /corrupt|inconsisten|mismatch|checksum|out of range|unmarshal|wire[ -]?(type|format)|unexpected (EOF|fault)|cannot be repaired|snapshot file doesn't exist|file size too small|cannot use none as id|invalid (database|page)|freelist|freepages|already freed|SIGBUS|SIGSEGV|fatal error: fault/i.test(
     detail,
   );
 
