@@ -27,7 +27,8 @@ export function withFirstWatch(member: MemberState, first: Partial<MemberState> 
 const startsOf = ({ hasRestarted, starts = 1 }: Partial<MemberState>): number =>
   hasRestarted ? Math.max(1, starts) : 0;
 
-function withWorst(second: Activity, first: Activity): Activity {
+/** `second`, but with the longest waits for the disk of both. */
+export function withWorst(second: Activity, first: Activity): Activity {
   const worst = (['longestSyncMs', 'longestCommitMs'] as const)
     .filter((name) => (first[name] ?? 0) > (second[name] ?? 0))
     .map((name) => [name, first[name]]);

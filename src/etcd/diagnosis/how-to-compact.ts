@@ -1,5 +1,5 @@
 import { inConfigFile } from './distribution.ts';
-import { apiServersCompact } from './retention.ts';
+import { apiServersCompact, kubernetesSeconds, lastCompaction } from './retention.ts';
 import { estimatedBytes, quotaOf } from './rules/space.ts';
 import type { ClusterState } from './state.ts';
 import { usualGrowth } from './usual-growth.ts';
@@ -11,10 +11,14 @@ const reserve = 0.8;
 const leastSeconds = 10;
 
 /** A sentence without its end. */
-export const howToCompact = (state: ClusterState): string =>
-  apiServersCompact(state)
-    ? `Find out why the API servers do not compact, as they do every 5 minutes unless \`--etcd-compaction-interval\` is 0${state.hasAuth === true ? ', or their user lacks the role `root`' : ''}`
-    : `Start all members with ${compactingFlags(state)} ${inConfigFile}`;
+export function howToCompact(state: ClusterState): string {
+  if (!apiServersCompact(state))
+    return `Start all members with ${compactingFlags(state)} ${inConfigFile}`;
+  const { compactedAtMs, quietMs = Infinity } = lastCompaction(state) ?? {};
+  return compactedAtMs && quietMs < 2000 * kubernetesSeconds
+    ? 'Find the client that writes so much, or shorten `--etcd-compaction-interval` of the API servers'
+    : `Find out why the API servers do not compact, as they do every 5 minutes unless \`--etcd-compaction-interval\` is 0${state.hasAuth === true ? ', or their user lacks the role `root`' : ''}`;
+}
 
 /**
  * The flags for compactions that make room before the database is full. With the mode `revision`, etcd reads a time as a

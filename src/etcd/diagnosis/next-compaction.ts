@@ -62,6 +62,24 @@ export function firstRoom(state: ClusterState): number {
   return compactedAtMs === 0 && retention > 0 && due > 0 ? due : Infinity;
 }
 
+/** Whether the first compaction comes in time, and may remove revisions from before etcd's start, which exceed what it has gained since. */
+export function mayFreeOlderHistory(state: ClusterState, withinSeconds: number): boolean {
+  const sinceStart = revisionsPerSecond(state) * (leaderUpSeconds(state) ?? Infinity);
+  return (
+    retentionOf(state) > 0 &&
+    nextCompaction(state).atMost < withinSeconds &&
+    state.revision > 2 * sinceStart
+  );
+}
+
+/** Whether the last compaction may be that of a daily job. */
+export function jobMayCompact(state: ClusterState): boolean {
+  const { compactedAtMs = 0, quietMs = Infinity } = lastCompaction(state) ?? {};
+  return (
+    compactedAtMs > 0 && !apiServersCompact(state) && quietMs < 1000 * (daySeconds + hourSeconds)
+  );
+}
+
 /** In the mode `revision`: for how many seconds etcd has no more revisions than it keeps, if clients go on as while drill watched. */
 export function tooFewRevisionsFor(state: ClusterState): number | undefined {
   const { revision } = state;

@@ -1,5 +1,6 @@
 import { nameList } from '../../lib/listed.ts';
 import { quorum } from '../../facts/quorum.ts';
+import { amount } from '../../report/format.ts';
 import { outageMs, silentMsOf, wasSilent } from './compare-members.ts';
 import type { Problem } from './rule.ts';
 import type { ClusterState, MemberState } from './state.ts';
@@ -39,7 +40,7 @@ const restartsOf = ({ refusedMs = [], downMs = [] }: MemberState) =>
 const lastsFrom = (atMs: number, spans: MemberState['downMs'] = []): boolean =>
   spans.some(([fromMs, toMs]) => fromMs <= atMs && atMs + leastOverlapMs < toMs);
 
-function restartedTogether({ members }: ClusterState): Problem[] {
+function restartedTogether({ members, firstWatch }: ClusterState): Problem[] {
   const voters = members.filter(({ isLearner }) => !isLearner);
   const restarted = voters.filter(({ hasRestarted }) => hasRestarted);
   const steady = voters.filter(({ hasRestarted }) => hasRestarted === false);
@@ -58,21 +59,30 @@ function restartedTogether({ members }: ClusterState): Problem[] {
       !isRefusal &&
       voters.length > 2 &&
       members.every((each) => wasSilent(each) && isIn(each.downMs));
-    return { down, isCutOff, isUnseen };
+    const sizes = [
+      voters.length,
+      ...(firstWatch && atMs < firstWatch.untilMs ? [firstWatch.voters] : []),
+    ];
+    const tooSmall = sizes.filter((size) => size - down.length < quorum(size));
+    return {
+      down,
+      isCutOff,
+      isUnseen,
+      tooSmall,
+      isSure: !isUnseen && tooSmall.length === sizes.length,
+    };
   });
   const [worst] = moments
-    .filter(
-      ({ down, isCutOff }) => !isCutOff && voters.length - down.length < quorum(voters.length),
-    )
-    .toSorted((a, b) => Number(a.isUnseen) - Number(b.isUnseen) || b.down.length - a.down.length);
+    .filter(({ isCutOff, tooSmall }) => !isCutOff && tooSmall.length > 0)
+    .toSorted((a, b) => Number(b.isSure) - Number(a.isSure) || b.down.length - a.down.length);
   if (worst === undefined) return [];
-  const { down, isUnseen } = worst;
+  const { down, isUnseen, isSure, tooSmall } = worst;
   return [
     {
-      severity: isUnseen ? 'warning' : 'failure',
+      severity: isSure ? 'failure' : 'warning',
       why: isUnseen
         ? `${nameList(down)} restarted while none of them answered. If that was at the same time, the cluster had no quorum`
-        : `${nameList(down)} restarted${down.length > 1 ? ' at the same time' : ''}, which leaves the cluster without a quorum`,
+        : `${nameList(down)} restarted${down.length > 1 ? ' at the same time' : ''}, which leaves the cluster without a quorum${isSure ? '' : ` if it had ${amount(tooSmall[0] ?? 0, 'voter')} then`}`,
       remedy:
         voters.length < 3
           ? 'Use 3 voters, so that one can restart'

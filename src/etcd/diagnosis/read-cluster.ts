@@ -19,11 +19,12 @@ import { compareHashes } from './compare-hashes.ts';
 import { compareUsersAndLeases, findDifferences } from './find-differences.ts';
 import { findNamedCluster } from './find-named-cluster.ts';
 import { forgottenLearners } from './forgotten-learners.ts';
-import { heardBy } from './heard-by.ts';
+import { lastLook, withHeard, withLateEnds } from './last-look.ts';
 import type { Machine } from './machine.ts';
 import { askAsStranger, askForAccess, askV2Api } from './read-access.ts';
 import { readCertificates, refusedAt } from './read-certificates.ts';
 import { readCommandLine } from './read-command-line.ts';
+import { readMetrics } from './read-metrics.ts';
 import { heldStatus, readState, type Unreported } from './read-state.ts';
 import type { ClusterState } from './state.ts';
 import { revisionToCompact } from './revision-to-compact.ts';
@@ -105,7 +106,7 @@ export async function readCluster(
         }),
         unreported,
       );
-    const [first, certificates, access, admitted, seen] = await Promise.all([
+    const [first, certificates, access, admitted, seen, readings] = await Promise.all([
       look(),
       readCertificates(
         targets,
@@ -122,40 +123,53 @@ export async function readCluster(
       ),
       askAsStranger(members.map(({ target }) => target)),
       Promise.all(targets.map(watch)),
+      Promise.all(watchMs > 0 ? targets.map(readMetrics) : []),
     ]);
     // Otherwise a member that was removed meanwhile would count as down.
     const witness = watchMs > 0 && (await withOtherMembers(voters, told));
     if (witness) {
       const options = { machineOf, comparesValues, watchMs: mayRepeat ? watchMs : 0 };
+      const firstWatch = {
+        voters: listed.filter(({ isLearner }) => !isLearner).length,
+        untilMs: Math.round(performance.now()),
+      };
       const again = await readCluster([...named, witness], options, false);
       const later = all.map(
         ({ info }) => again.state.members.find(({ id }) => id === info.id) ?? {},
       );
       const earlier = withoutFalseRestarts(seen, first.members, later);
-      const kept = again.state.members.map((member) =>
-        withFirstWatch(
-          member,
-          earlier[all.findIndex(({ info }) => info.id === member.id && !neverStarted(info))],
-        ),
-      );
-      return { ...again, state: { ...again.state, members: kept } };
+      // A restore gives the members new ids.
+      const isRestored = again.state.clusterId !== clusterId;
+      const kept = again.state.members.map((member) => {
+        const index = all.findIndex(({ info, target }) =>
+          isRestored ? target.member === member.name : info.id === member.id && !neverStarted(info),
+        );
+        return withFirstWatch(member, earlier[index]);
+      });
+      return { ...again, state: { ...again.state, members: kept, firstWatch } };
     }
     // A member that only restarted is back by now, and another one may have failed.
-    const state = watchMs > 0 ? await look() : first;
+    const { state, heard } = await (watchMs > 0
+      ? lastLook(targets, first, look)
+      : withHeard(targets, first));
+    const since = await Promise.all(
+      targets.map(async (target, index) => {
+        const before = state.members[index]?.id === undefined ? undefined : readings[index];
+        return withLateEnds(target, before, seen[index] ?? {});
+      }),
+    );
     const known = { takenAt: new Date().toISOString(), ...(clusterId && { clusterId }) };
     const isCorrupt = state.alarms.some(({ alarm }) => alarm === 'CORRUPT');
     const admins = clients.map((client) => ({ admin: openAdmin(client) }));
     const hashes = isCorrupt ? await hashInTurn(admins) : [];
     const compactions = hashes.flatMap(({ compactRevision }) => compactRevision ?? []);
     const isComparable = new Set(compactions).size === 1;
-    const isSilent = state.members.some(({ id }) => id === undefined);
-    const heard = isSilent ? await Promise.all(targets.map(heardBy)) : [];
     const differences = await findDifferences(
       admins.map(({ admin }, index) => (state.members[index]?.id ? admin : undefined)),
       clusterId,
     );
     const looks = [first.members, state.members] as const;
-    const watched = withoutFalseElections(withoutFalseRestarts(seen, ...looks), ...looks);
+    const watched = withoutFalseElections(withoutFalseRestarts(since, ...looks), ...looks);
     const judged = state.members.map((member, index) => {
       const { hash } = (isComparable && hashes[index]) || {};
       const { id: listedId, isLearner = false } = all[index]?.info ?? {};

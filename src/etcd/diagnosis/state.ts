@@ -114,7 +114,7 @@ const memberState = z.object({
   connected: texts.optional(),
   /** When the watch began, it took the request for its status, which reads the database, and did not answer. */
   heldStatus: z.literal(true).optional(),
-  /** Ids of the members to which it could connect at some time while it was watched. */
+  /** Ids of the members to which it could connect when it was last asked. */
   reaches: texts.optional(),
   /** Ids of members among which it did not hear from at least one, although their connections look open. */
   doubts: texts.optional(),
@@ -154,6 +154,8 @@ export const clusterState = z.object({
   members: z.array(memberState).readonly(),
   /** Everybody in the member list, also members that have never started. */
   listed: z.array(listedMember).readonly().optional(),
+  /** If members joined or left while drill watched: how many voters there were before, and until when at most. */
+  firstWatch: z.object({ voters: z.number(), untilMs: z.number() }).optional(),
   /** Named addresses that do not answer, and that belong to no member in the list. */
   strangers: texts.optional(),
   /** Named addresses at which a member answers that is not in the list. */

@@ -9,6 +9,7 @@ import { awakeClock, outagesIn, timeAnswers, timeQuorumReads } from './time-answ
 
 /** etcd measures them every 30 s. */
 const roundTripsEveryMs = 31_000;
+const reconnectsWithinMs = 2000;
 
 /** What only a member's metrics tell, and what it does for `watchMs`, if that is not 0. */
 export async function watchMember(
@@ -53,15 +54,14 @@ export async function watchMember(
   if (!first || !last) return { ...known, ...(known.starts > 0 && { hasRestarted: true }) };
   const activity = activityBetween(first, last, answersMs, recent, reads);
   const throttled = cpuBefore && cpuAfter && shareThrottled(cpuBefore, cpuAfter);
-  // A member that restarts is not connected for a moment.
-  const later = connectedTo(last.metrics);
+  const blindMs = Math.round(performance.now() - startMs - awake.read());
   const unreached = unreachedSince(first, last);
-  const open = known.reaches && later && [...new Set([...known.reaches, ...later])];
+  const open = known.reaches && (await stillConnected(target, known.reaches, last));
   const reaches = open?.filter((id) => !unreached.includes(id));
   const { startedAtMs, compactedAtMs, compactedRevision } = toldBy(last);
   return {
     ...known,
-    blindMs: Math.round(performance.now() - startMs - awake.read()),
+    blindMs,
     // A member forgets the time of its last compaction when it restarts.
     ...(compactedAtMs && { compactedAtMs }),
     ...(compactedRevision !== undefined && { compactedRevision }),
@@ -71,6 +71,18 @@ export async function watchMember(
       activity: { ...activity, ...(throttled !== undefined && { throttled }) },
     }),
   };
+}
+
+/** A member that restarts is not connected for a moment, so a connection that is lost gets time to return. */
+async function stillConnected(
+  target: EtcdTarget,
+  before: readonly string[],
+  last: Reading,
+): Promise<string[] | undefined> {
+  const now = connectedTo(last.metrics);
+  if (now === undefined || before.every((id) => now.includes(id))) return now;
+  const later = await pause(reconnectsWithinMs).then(() => readMetrics(target));
+  return [...new Set([...now, ...((later && connectedTo(later.metrics)) ?? before)])];
 }
 
 /**

@@ -3210,3 +3210,74 @@ test('a busy etcd 3.4 with a retention that has compacted is not about to fill u
     unseen: expect.stringContaining('leases') as string,
   });
 });
+
+const firstOf = (rule: keyof typeof rules, change: Partial<ClusterState>) =>
+  diagnose({ ...healthy, ...change }, [rule]).findings[0];
+
+test.each([
+  [1, /^Find the client that adds them, .*\. Only a compaction frees deleted keys\. Start all/],
+  [0, /^Start all members/],
+])('without compaction, %i of each write adds a key', (newKeys, remedy) => {
+  const adding = all({ ...filling, compactedAtMs: 0, ...doing({ grownBytes: 2 ** 25, newKeys }) });
+  expect(firstOf('growth', { ...adding, revision: 900 })?.remedy).toMatch(remedy);
+});
+
+test.each([
+  [2065, 'in about 6 days: it gains 52 leases per second'],
+  [500, undefined],
+])('%i new leases are the smaller part of the growth', (newLeases, why) => {
+  const members = compactedEvery('1h', 30).members!.map((each) => ({
+    ...each,
+    inUseBytes: 2 ** 20,
+    ...doing({ grownBytes: 550_000, newLeases }),
+  }));
+  expect(firstOf('growth', { members })?.why).toEqual(why && expect.stringContaining(why));
+});
+
+test.each([
+  [10, 'unless a job compacts it again'],
+  [30, 'and nothing is compacted'],
+])('the last compaction was %i hours ago, and etcd has no retention', (hours, clause) => {
+  const compactedAtMs = Date.parse(takenAt) - hours * 3_600_000;
+  const change = all({ ...growing, startedAtMs: longAgo, compactedAtMs });
+  expect(firstOf('growth', change)?.why).toContain(clause);
+  expect(firstOf('compaction', change)?.why.includes('unless a job')).toBe(hours === 10);
+});
+
+test('API servers that compact are not blamed for a burst of writes', () => {
+  const change = { ...compactedEvery('', 0.1), prefixes: rancher.prefixes };
+  const members = change.members!.map((each) => ({ ...each, inUseBytes: 1.9 * 2 ** 30 }));
+  expect(firstOf('growth', { ...change, members })?.remedy).toMatch(/^Find the client that writes/);
+});
+
+test.each([
+  [1_000_000, 'warning'],
+  [40_000, 'failure'],
+])('compaction was just turned on, with %i revisions', (revision, severity) => {
+  const members = compactedEvery('1h', 0).members!.map((each) => ({
+    ...each,
+    compactedAtMs: 0,
+    inUseBytes: 1.5 * 2 ** 30,
+    ...doing({ grownBytes: 193 * 1024 * 40, revisions: 1000 }),
+  }));
+  expect(firstOf('growth', { members, revision })?.severity).toBe(severity);
+});
+
+test.each([
+  [5000, 'warning', /quorum if it had 2 voters then$/],
+  [500, 'failure', /quorum$/],
+])('one of 3 voters leaves before %i ms, and another restarts at 1 s', (untilMs, severity, why) => {
+  const members = [member('m1'), { ...member('m2'), ...downFor(1000, 3000) }];
+  const change = { members, listed: listed.slice(0, 2), firstWatch: { voters: 3, untilMs } };
+  expect(firstOf('unhealthy-member', change)).toMatchObject({
+    severity,
+    why: expect.stringMatching(why) as string,
+  });
+});
+
+test('no forecast rests on a compaction whose time 3.4 does not tell', () => {
+  const members = bySomeRevision.members!.map((each) => ({ ...each, compactedRevision: 5000 }));
+  expect(growth({ ...fullSoon, members, prefixes: rancher.prefixes })).toEqual({
+    unseen: 'when etcd last compacted',
+  });
+});

@@ -195,3 +195,17 @@ test.for([
     expect(member?.activity?.leaderChanges).toBe(real);
   },
 );
+
+test.each([
+  ['stays lost', [1, 0, 0], ['a']],
+  ['returns', [1, 0, 1], ['a', 'b']],
+])('a connection breaks during the watch, and %s', async (_, active, reaches) => {
+  await using server = createServer((__, answer) => {
+    const peer = (id: string, value = 1) =>
+      `etcd_network_active_peers{Local="c",Remote="${id}"} ${value}\n`;
+    answer.end(peer('a') + peer('b', active.shift()));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  expect(await watchMember({ member: 'm1', address }, 100)).toMatchObject({ reaches });
+});

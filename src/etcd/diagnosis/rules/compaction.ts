@@ -3,6 +3,7 @@ import { amount } from '../../../report/format.ts';
 import { freeSpace } from '../free-space.ts';
 import { judged, type Rule } from '../rule.ts';
 import { howToCompact } from '../how-to-compact.ts';
+import { jobMayCompact } from '../next-compaction.ts';
 import {
   apiServersCompact,
   compactedTo,
@@ -60,7 +61,7 @@ export const compaction: Rule = (state) => {
       : [
           {
             severity: 'warning',
-            why: `nothing was compacted for ${hours} hours: ${mayHideRetention(state) ? unless : ''}etcd keeps every old revision of every key, and its database only grows`,
+            why: `nothing was compacted for ${hours} hours: ${mayHideRetention(state) ? unless : jobMayCompact(state) ? 'unless a job compacts it again, ' : ''}etcd keeps every old revision of every key, and its database only grows`,
             remedy: `${howToCompact(state)}, and ${how}`,
             commands,
           },

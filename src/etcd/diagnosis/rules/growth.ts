@@ -8,7 +8,9 @@ import {
   apiServersMayBegin,
   clientsMayCompact,
   firstRoom,
+  jobMayCompact,
   keptSeconds,
+  mayFreeOlderHistory,
   nextCompaction,
   soonSeconds,
   tooFewRevisionsFor,
@@ -28,15 +30,20 @@ const noiseBytes = 64 * 1024;
 const leastBytes = 256 * 1024;
 
 /** When the database will be full, if it goes on growing as while drill watched. */
-export const growth: Rule = (state) => byLeases(state) ?? byWrites(state);
+export const growth: Rule = (state) => {
+  const { perSecond, leasesPerSecond } = usualGrowth(state);
+  const ofLeases = leaseBytes * leasesPerSecond;
+  const judgement = (ofLeases >= perSecond / 2 && byLeases(state, perSecond)) || byWrites(state);
+  return ('passed' in judgement && byLeases(state, ofLeases)) || judgement;
+};
 
 /** Measured, with the unused parts of pages. */
 const leaseBytes = 75;
 
-/** Set if most of the growth is leases, which no compaction removes. They may yet expire. */
-function byLeases(state: ClusterState): Judgement | undefined {
-  const { grownBytes, perSecond, leasesPerSecond } = usualGrowth(state);
-  if (grownBytes < noiseBytes || leaseBytes * leasesPerSecond < perSecond / 2) return undefined;
+/** Set if leases, which no compaction removes, fill the database at this rate. They may yet expire. */
+function byLeases(state: ClusterState, perSecond: number): Judgement | undefined {
+  const { grownBytes, perSecond: inAll, leasesPerSecond } = usualGrowth(state);
+  if (inAll <= 0 || (grownBytes * perSecond) / inAll < noiseBytes) return undefined;
   const rooms = state.members.map(
     (each) => (quotaOf(each) ?? Infinity) - (each.inUseBytes ?? each.dbSizeBytes),
   );
@@ -131,6 +138,7 @@ function forecast(state: ClusterState, currentBytes: number): Judgement {
     };
   const rate = `it grows by ${bytes(Math.max(0, Math.round(perSecond)))} per second`;
   const mayReach = `the database of ${member.name} may reach its quota in about ${about(leftSeconds)}: ${rate}`;
+  const fewerKeys = `Find the client that adds them, and delete keys you no longer need, or ${howToRaiseQuota(state)}`;
   // No compaction removes new keys. But clients may delete them later, and etcd does not report their share of the bytes.
   if (isCompacted && newKeys > 0 && leftSeconds <= soonSeconds) {
     const isNear = leftSeconds <= hourSeconds;
@@ -145,7 +153,7 @@ function forecast(state: ClusterState, currentBytes: number): Judgement {
           severity: 'warning',
           member: member.name,
           why: `${mayReach}, and ${isMost ? 'most' : 'some'} writes add keys, which no compaction removes`,
-          remedy: `Find the client that adds them, and delete keys you no longer need, or ${howToRaiseQuota(state)}`,
+          remedy: fewerKeys,
         },
       ],
     };
@@ -156,7 +164,9 @@ function forecast(state: ClusterState, currentBytes: number): Judgement {
     };
   const isSoon = leftSeconds <= soonSeconds && !isCompacted;
   if (isSoon && grownBytes < (leftSeconds < daySeconds ? noiseBytes : leastBytes)) return mayGoOn;
-  if (isSoon && leftSeconds > hourSeconds && 'unseen' in compactions) return compactions;
+  const hasCompactor = hasCompacted && retention > 0;
+  if (isSoon && (leftSeconds > hourSeconds || hasCompactor) && 'unseen' in compactions)
+    return compactions;
   const { isRead, clause } = outlook(state, leftSeconds, { hasCompacted, isKept });
   const { how, commands } = freeSpace(state);
   return judged(
@@ -166,8 +176,8 @@ function forecast(state: ClusterState, currentBytes: number): Judgement {
           {
             severity: leftSeconds < daySeconds && isReal && isRead ? 'failure' : 'warning',
             member: member.name,
-            why: `${mayReach}, ${clause}`,
-            remedy: `${howToCompact(state)}, and ${how}`,
+            why: `${mayReach}, ${clause}${newKeys > 0.5 ? '. Most writes add keys, which no compaction removes' : ''}`,
+            remedy: `${newKeys > 0.5 ? `${fewerKeys}. Only a compaction frees deleted keys. ` : ''}${howToCompact(state)}, and ${how}`,
             commands,
           },
         ],
@@ -201,7 +211,11 @@ function outlook(
   if (isKept || firstSeconds < leftSeconds)
     return { isRead, clause: `and compactions keep everything for up to ${about(retention)}` };
   if (firstSeconds < Infinity)
-    return { isRead, clause: 'and the first compaction that makes room comes later' };
+    return mayFreeOlderHistory(state, leftSeconds)
+      ? { isRead: false, clause: 'unless the first compaction frees enough old revisions' }
+      : { isRead, clause: 'and the first compaction that makes room comes later' };
+  if (jobMayCompact(state) && 'problems' in compaction(state))
+    return { isRead: false, clause: 'unless a job compacts it again' };
   if (!isExpected || 'problems' in compaction(state))
     return { isRead: true, clause: 'and nothing is compacted' };
   return { isRead, clause: unless };

@@ -1,0 +1,44 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import type { EtcdTarget } from '../client.ts';
+import { activityBetween } from './activity.ts';
+import { withWorst } from './both-watches.ts';
+import { heardBy } from './heard-by.ts';
+import { type Reading, readMetrics } from './read-metrics.ts';
+import type { ClusterState, MemberState } from './state.ts';
+
+/** etcd closes its client port first, and waits 7 s for open watches before it leaves Raft. */
+const stopsWithinMs = 8000;
+
+/** If a member is silent: what each of the others hears. */
+export async function withHeard(targets: readonly EtcdTarget[], state: ClusterState) {
+  const isSilent = state.members.some(({ id }) => id === undefined);
+  return { state, heard: isSilent ? await Promise.all(targets.map(heardBy)) : [] };
+}
+
+/** The state after a watch. A member that stops or starts runs only for its peers, so it gets time to finish. */
+export async function lastLook(
+  targets: readonly EtcdTarget[],
+  first: ClusterState,
+  look: () => Promise<ClusterState>,
+): ReturnType<typeof withHeard> {
+  const last = await withHeard(targets, await look());
+  const running = last.heard.flatMap(({ peers, connected }) => [...peers, ...connected]);
+  const mayChange = first.members.some(({ id }, index) => {
+    const now = last.state.members[index];
+    return id !== undefined && running.includes(id) && now?.id === undefined && !now?.isReached;
+  });
+  return mayChange ? withHeard(targets, await pause(stopsWithinMs).then(look)) : last;
+}
+
+/** Adds what ended only after the watch, and so is missing from its metrics: a restart, or a wait for the disk. */
+export async function withLateEnds(
+  target: EtcdTarget,
+  before: Reading | undefined,
+  seen: Partial<MemberState>,
+): Promise<Partial<MemberState>> {
+  const now = before && !seen.hasRestarted && (await readMetrics(target));
+  if (!now) return seen;
+  const whole = activityBetween(before, now, []);
+  if (whole === undefined) return { ...seen, hasRestarted: true, starts: (seen.starts ?? 0) + 1 };
+  return seen.activity ? { ...seen, activity: withWorst(seen.activity, whole) } : seen;
+}

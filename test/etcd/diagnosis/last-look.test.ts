@@ -1,0 +1,58 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { expect, test } from 'vitest';
+import { activityBetween } from '../../../src/etcd/diagnosis/activity.ts';
+import { lastLook, withLateEnds } from '../../../src/etcd/diagnosis/last-look.ts';
+import { readMetrics } from '../../../src/etcd/diagnosis/read-metrics.ts';
+import type { ClusterState } from '../../../src/etcd/diagnosis/state.ts';
+
+async function serving(metrics: () => string) {
+  const server = createServer((_, answer) => answer.end(metrics()));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  return Object.assign(server, { target: { member: 'm1', address } });
+}
+
+const commits = 'etcd_disk_backend_commit_duration_seconds_bucket';
+const metricsOf = (startedAt: number, longCommits: number): string =>
+  `process_start_time_seconds ${startedAt}\n${commits}{le="8.192"} 5\n${commits}{le="+Inf"} ${5 + longCommits}\n`;
+
+test.each([
+  ['nothing', metricsOf(100, 0), { hasRestarted: false, activity: { longestCommitMs: 0 } }],
+  [
+    'a long commit',
+    metricsOf(100, 1),
+    { hasRestarted: false, activity: { longestCommitMs: 8192 } },
+  ],
+  ['a restart', metricsOf(Date.now() / 1000 + 3600, 0), { hasRestarted: true, starts: 1 }],
+])('%s ends after the watch', async (_, later, expected) => {
+  const answers = [metricsOf(100, 0), later];
+  await using server = await serving(() => answers.shift() ?? '');
+  const before = (await readMetrics(server.target))!;
+  const seen = { hasRestarted: false, activity: activityBetween(before, before, [])! };
+  expect(await withLateEnds(server.target, before, seen)).toMatchObject(expected);
+});
+
+const stateOf = (...ids: (string | undefined)[]) =>
+  ({ members: ids.map((id) => ({ id })) }) as unknown as ClusterState;
+
+test.concurrent.for([
+  ['answered before', 'b', 1, 2],
+  ['is gone for its peers, too', 'b', 0, 1],
+  ['never answered', undefined, 1, 1],
+] as const)(
+  'looks at a silent member that %s',
+  { timeout: 30_000 },
+  async ([, id, active, looks]) => {
+    await using server = await serving(
+      () => `etcd_network_active_peers{Local="a",Remote="b"} ${active}\n`,
+    );
+    let looked = 0;
+    await lastLook([server.target], stateOf('a', id), async () => {
+      looked += 1;
+      return stateOf('a', looked === 1 ? undefined : 'b');
+    });
+    expect(looked).toBe(looks);
+  },
+);
