@@ -185,7 +185,7 @@ function judgeFault(
     (effect?.leadership.kind === 'impossible' && !staysLost) ||
     outOfReach(run).some(({ endMs }) => endMs === window.endsMs);
   const gaps = [...window.doubts, ...missing(window, recovery.cluster)];
-  const measurements = endpointTimes(window, recovery, effect);
+  const measurements = endpointTimes(run, window, recovery, effect);
   const { cluster, gap } = recovery;
   const unresolved = { held: '', tookMs: 0, measurements };
   if (gaps.length > 0) return { ...unresolved, broken: downWithout(window, gap, boundMs), gaps };

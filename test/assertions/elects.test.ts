@@ -2020,3 +2020,24 @@ describe('five members with overlapping cuts', () => {
     expect(summary).toContain('7 s');
   });
 });
+
+test.each([
+  [31_600, 'held'],
+  [36_000, 'inconclusive'],
+])(
+  'two members are cut off in turn and healed one after the other; election at %i',
+  (t, status) => {
+    const second = { ...isolate(['m2']), leader: 'm2', term: 3 };
+    const events = [
+      ...before,
+      ...faultEvents({ cut: isolate(['m1']), healingMs: 30_000 }),
+      elected('m2', 3, 11_500),
+      leaderSeen('m2', 3, 11_600),
+      ...faultEvents({ id: 'f2', cut: second, injectedMs: 20_000, healingMs: 30_700 }),
+      leaderSeen(null, 3, 22_000),
+      elected('m3', 4, t),
+      leaderSeen('m3', 4, t + 100),
+    ];
+    expect(judge(runOf({ events })).status).toBe(status);
+  },
+);

@@ -1362,3 +1362,17 @@ test.for([
     expect(judge(runOf({ events, operations })).status).toBe(status);
   },
 );
+
+test('a member that is cut off twice recovers after the second revert', () => {
+  const cut = isolate(['m3']);
+  const later = { id: 'f2', injectedMs: 15_000, healingMs: 30_000 };
+  const events = [...faultEvents({ cut }), ...faultEvents({ cut, ...later })];
+  const operations = [
+    ...steady('m2', 8000, 32_000),
+    ...steady('m3', 8000, 9900),
+    ...steady('m3', 31_000, 32_000),
+  ];
+  expect(judge(runOf({ events, operations })).measurements).toContainEqual(
+    expect.objectContaining({ name: 'rto.endpoint.m3.after-heal', value: 1005 }),
+  );
+});

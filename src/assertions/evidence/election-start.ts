@@ -88,8 +88,11 @@ export function isDueLater(run: RecordedRun, window: CutWindow, boundMs: number)
   return continues && !isMissed;
 }
 
-/** The election in time after a cut that ended with a restart: a leader that restarts needs one, however soon it is back. */
-export function electionAfterRestart(run: RecordedRun, window: CutWindow, boundMs: number) {
+/**
+ * The election in time after a cut that needs one however soon it ends: the leader restarts, or the members had no quorum
+ * and so no leader just before.
+ */
+export function electionAfterEnd(run: RecordedRun, window: CutWindow, boundMs: number) {
   const { cut, effect, injectedMs, endsMs, continues } = window;
   const elected = electionsOf(run).find(({ t, term }) => t >= endsMs && term > cut.term);
   if (continues || elected === undefined || elected.t > injectedMs + boundMs) return undefined;
@@ -97,5 +100,5 @@ export function electionAfterRestart(run: RecordedRun, window: CutWindow, boundM
     ({ t, member, state }) =>
       state === 'starting' && effect.down.includes(member) && endsMs <= t && t <= elected.t,
   );
-  return wasRestarted ? elected : undefined;
+  return wasRestarted || (window.followsLoss && cut.leader === null) ? elected : undefined;
 }

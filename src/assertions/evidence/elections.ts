@@ -7,7 +7,7 @@ import type { Violation } from '../../record/verdict.ts';
 import { atTime } from '../assertion.ts';
 import type { CutWindow } from './cut-windows.ts';
 import { apartFromBackoff, needless } from './election-bound.ts';
-import { electionAfterRestart, isJudgedLater, isDueLater, quorumBack } from './election-start.ts';
+import { electionAfterEnd, isJudgedLater, isDueLater, quorumBack } from './election-start.ts';
 import { afterQuorum, since, timeOf } from './election-time.ts';
 import { hindrances, needlessElections, successor } from './needless-elections.ts';
 import { tooLate } from './stalls.ts';
@@ -106,7 +106,7 @@ function judgeMove(
   const broken = outsiders(run, cut);
   const elected =
     elections.find(({ member }) => to.includes(member)) ??
-    (lost ? electionAfterRestart(run, cut, boundMs) : undefined);
+    (lost ? electionAfterEnd(run, cut, boundMs) : undefined);
   const seen = firstLeaderSeen(run, cut, cut.injectingMs);
   if (elected === undefined && seen !== undefined && seen.t <= cut.endsMs)
     return { broken, gaps: [neverLogged(seen)], held: '' };

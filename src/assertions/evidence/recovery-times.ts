@@ -1,7 +1,9 @@
 import type { CutEffect } from '../../facts/quorum.ts';
 import type { Fault } from '../../facts/faults.ts';
+import type { RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Measurement } from '../../record/verdict.ts';
 import { measurement } from '../assertion.ts';
+import { cutWindows } from './cut-windows.ts';
 import type { Recovery } from './recovery.ts';
 
 /** If the quorum was lost, the limit applies after the revert, because an outage before it is expected. */
@@ -31,22 +33,35 @@ export function otherOutage(
     : clusterTimes(tookMs, undefined, boundMs);
 }
 
+const isCutOff = (member: string, { isolated, stranded, down }: CutEffect): boolean =>
+  [...isolated, ...stranded, ...down].includes(member);
+
+/** The time until a member is back says nothing about `window` if another fault goes on keeping it away. */
+const staysCutOff = (run: RecordedRun, window: Fault, member: string, untilMs: number): boolean =>
+  cutWindows(run).some(
+    ({ injectingMs, endsMs, effect }) =>
+      injectingMs < untilMs && endsMs > window.endsMs && isCutOff(member, effect),
+  );
+
 export const endpointTimes = (
+  run: RecordedRun,
   window: Fault,
   { endpoints, gapsAt }: Recovery,
   effect: CutEffect | undefined,
 ): Measurement[] =>
   [...endpoints].toSorted(byName).flatMap(([member, seen]) => {
     const name = `rto.endpoint.${member}`;
-    const cutOff =
-      effect !== undefined &&
-      [...effect.isolated, ...effect.stranded, ...effect.down].includes(member);
+    const cutOff = effect !== undefined && isCutOff(member, effect);
     const { lastBeforeMs, firstAfterMs, firstAfterRevertMs } = seen;
     const times: Measurement[] = [];
     const gap = gapsAt.get(member);
     if (lastBeforeMs !== undefined && firstAfterMs !== undefined && gap && !gap.outage)
       times.push(measurement(name, `RTO of ${member}`, gap.longestMs));
-    if (cutOff && firstAfterRevertMs !== undefined) {
+    if (
+      cutOff &&
+      firstAfterRevertMs !== undefined &&
+      !staysCutOff(run, window, member, firstAfterRevertMs)
+    ) {
       const label = `Recovery of ${member} after the revert`;
       times.push(measurement(`${name}.after-heal`, label, firstAfterRevertMs - window.endsMs));
     }

@@ -17,7 +17,7 @@ export async function severedByOthers(id: string, links: readonly Link[]): Promi
 }
 
 /** The links on which another cut lets no connection succeed. Each link must come with its opposite. */
-export async function cutByOthers(id: string, links: readonly Link[]): Promise<Link[]> {
+async function cutByOthers(id: string, links: readonly Link[]): Promise<Link[]> {
   const severed = await severedByOthers(id, links);
   return links.filter((link) => severed.some((other) => joinSameMembers(link, other)));
 }

@@ -153,7 +153,7 @@ async function prepare(cut: Cut, heal: 'fast' | 'natural'): Promise<PreparedFaul
     verifyActive: (check) => (check === 'last' ? verifyStillCut(cut) : verifyRules(cut)),
     async verifyHealed() {
       const evidence = await verifyRulesRestored(id, rulesBefore);
-      if (heal === 'fast') evidence.push(...(await resetPeers(id, links)));
+      if (heal === 'fast') evidence.push(...(await resetPeers(links)));
       const passed = linksWith(before, 'open', 'cut');
       return [...evidence, ...(await verifyReconnected(id, passed, port))];
     },

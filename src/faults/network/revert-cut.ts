@@ -10,7 +10,7 @@ import {
 } from './connections.ts';
 import { foreignRules, hasRulesOf } from './iptables-counters.ts';
 import { type Link, forEachMember, linksWith } from './member-links.ts';
-import { cutByOthers, tryLinks } from './other-cuts.ts';
+import { tryLinks } from './other-cuts.ts';
 
 const reconnectsWithinMs = 5000;
 
@@ -55,18 +55,13 @@ export async function requireReset(
   );
 }
 
-/** Resets the connections that the cut has left hanging, at both ends. On a shared link, the last cut does that. */
-export async function resetPeers(id: string, links: readonly Link[]): Promise<string[]> {
-  const shared = await cutByOthers(id, links);
-  return forEachMember(
-    Map.groupBy(
-      links.filter((link) => !shared.includes(link)),
-      ({ from }) => from,
-    ),
+/** Resets the connections that the cut has left hanging, at both ends. */
+export const resetPeers = (links: readonly Link[]): Promise<string[]> =>
+  forEachMember(
+    Map.groupBy(links, ({ from }) => from),
     (from, outgoing) =>
       resetStale(from, peerConnections(outgoing.map(({ to }) => to.address)), 'peer'),
   );
-}
 
 export async function resetStale(
   from: FaultTarget,

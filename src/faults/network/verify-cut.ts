@@ -48,10 +48,14 @@ export async function verifyCut(cut: Cut, before: Reach): Promise<string[]> {
   const traffic = await retryWithin(verifiedWithinMs, () => readTrafficOfAll(cut));
   const describe = (link: Link, packets: string): string =>
     `${link.from.name} → ${link.to.name}: ${traffic.get(link)?.packets} ${packets}, connection to ${link.to.name}:${port} fails (before: ${said[before.get(link) ?? 'silent']})`;
+  const shared = await severedByOthers(cut.id, cut.open);
   return [
     ...cut.severed.map((link) => describe(link, `packets dropped at ${link.to.name}`)),
     ...cut.open.map((link) =>
-      describe(link, `packets arrived at ${link.to.name} in the open direction`),
+      describe(
+        link,
+        `packets arrived at ${link.to.name}${shared.includes(link) ? ', where another fault drops them' : ' in the open direction'}`,
+      ),
     ),
   ];
 }
@@ -63,14 +67,19 @@ export async function verifyRules(cut: Cut): Promise<void> {
 
 /** Tries every link, and throws if a connection succeeds or a rule does not count the attempt. */
 export async function verifyStillCut(cut: Cut): Promise<void> {
-  const before = await readTraffic(cut);
+  const [before, shared] = await Promise.all([
+    readTraffic(cut),
+    severedByOthers(cut.id, links(cut)),
+  ]);
   await verifyUnreachable(cut);
   await verifyNoBypass(cut);
   const after = await readTraffic(cut);
   // A failed attempt shows only that one of the two directions is cut.
   const unseen = await unexplained(
     cut,
-    (link) => (after.get(link)?.attempts ?? 0) <= (before.get(link)?.attempts ?? 0),
+    (link) =>
+      !shared.includes(link) &&
+      (after.get(link)?.attempts ?? 0) <= (before.get(link)?.attempts ?? 0),
   );
   if (!unseen) return;
   const { from, to } = unseen;
