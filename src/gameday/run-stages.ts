@@ -1,11 +1,17 @@
 import { durationMs } from '../lib/duration.ts';
 import { messageOf } from '../lib/errors.ts';
+import {
+  awaitPending,
+  awaitScrape,
+  awaitTargets,
+  type NotingContext,
+  notingPending,
+  scrapesWithinMs,
+} from './await-prometheus.ts';
 import type { Reading } from './conditions.ts';
-import { tooOld } from './data-age.ts';
 import type { Day } from './day.ts';
 import { expectAlert, silence } from './expect-alert.ts';
 import {
-  type Gap,
   judgeDay,
   leftBy,
   recoversWithinMs,
@@ -16,12 +22,11 @@ import {
   withStop,
   withUnseenFault,
 } from './judge-day.ts';
-import { type Condition, conditionTitle, type Plan, type Stage } from './plan.ts';
+import { type Condition, type Plan, type Stage } from './plan.ts';
 import type { ScrapeGap } from './scrape-gap.ts';
 import {
   firstWrong,
   lookEveryMs,
-  readTwice,
   watchHypothesis,
   watchStopConditions,
   type Wrong,
@@ -56,17 +61,18 @@ export interface StageContext {
   readonly print: (line: string) => void;
 }
 
-/** These queries cover a whole stage, so they cost more. */
-const targetsEveryMs = 5000;
 const pauseMs = 600_000;
-/** A series that has ended stays in answers for 5 minutes, and rules usually run once a minute. */
-const scrapesWithinMs = 370_000;
 
 /** Runs every stage, unless the day is stopped. The day's state says how it ended. */
 export async function runStages(given: StageContext): Promise<void> {
   const context = notingPending(given);
   const { plan, day, stop, clock, print } = context;
-  const wrong = await firstWrong([...plan.hypothesis, ...plan.stopConditions], context);
+  // An alert that is about to fire would be blamed on the first fault.
+  const conditions = [...plan.hypothesis, ...plan.stopConditions];
+  const wrong =
+    (await firstWrong(conditions, context)) ??
+    (await awaitPending(context)) ??
+    (await firstWrong(conditions, context));
   if (wrong) {
     day.state = 'not-started';
     const what = wrong.state === 'broken' ? 'did not hold' : 'had no data';
@@ -103,21 +109,6 @@ export async function runStages(given: StageContext): Promise<void> {
   Object.assign(day, judgeDay(day, aborted ? String(reason) : undefined));
 }
 
-interface NotingContext extends StageContext {
-  /** When a condition last depended on a pending alert. */
-  readonly pendingMs: Map<Condition, number>;
-}
-
-function notingPending(context: StageContext): NotingContext {
-  const pendingMs = new Map<Condition, number>();
-  const read: StageContext['read'] = async (condition, sinceMs) => {
-    const reading = await context.read(condition, sinceMs);
-    if (reading.readsPending) pendingMs.set(condition, context.clock.nowMs());
-    return reading;
-  };
-  return { ...context, read, pendingMs };
-}
-
 /** Runs a stage, and waits for its effects. Undefined if the day is stopped before it begins. */
 async function runStage(
   context: NotingContext,
@@ -126,7 +117,7 @@ async function runStage(
 ): Promise<StageEnd | undefined> {
   const { plan, day, stop, clock, print } = context;
   const index = day.stages.indexOf(shown);
-  const earlier = day.stages[plan.stages.slice(0, index).findLastIndex(isBreaking)];
+  const earlier = day.stages[plan.stages.slice(0, index).findLastIndex(mayHaveFault)];
   // An earlier fault that Prometheus has not seen yet would raise the alert during this stage.
   const unseen =
     stage.expectAlert &&
@@ -151,10 +142,12 @@ async function runStage(
   const isLast = isFinal || index === plan.stages.findLastIndex(isBreaking);
   const needsScrape = breaks || isFinal;
   const unscraped = needsScrape ? await awaitScrape(context) : undefined;
-  const mayHaveFault = needsScrape || stage.pause !== undefined;
   const gaps =
-    mayHaveFault && !unscraped ? await awaitTargets(context, startedMs, !needsScrape) : [];
-  const stale = unscraped ?? (isLast ? await awaitPending(context) : undefined);
+    (isFinal || mayHaveFault(stage)) && !unscraped
+      ? await awaitTargets(context, startedMs, !needsScrape)
+      : [];
+  const pending = needsScrape && !unscraped ? await awaitPending(context) : undefined;
+  const stale = unscraped ?? (isLast ? pending : undefined);
   const unrecovered = stale ?? (await recover(context));
   const seen = gaps.reduce(withGap, unseen ? withUnseenFault(end, unseen) : end);
   if (unrecovered)
@@ -163,97 +156,7 @@ async function runStage(
 }
 
 const isBreaking = ({ drill, fault }: Stage): boolean => (drill ?? fault) !== undefined;
-
-/** Waits for a new sample behind every condition: Prometheus answers with old ones for 5 minutes, and without any, alerts are silent. */
-async function awaitScrape(
-  { plan, stop, clock, dataAgeMs }: StageContext,
-  conditions = [...plan.hypothesis, ...plan.stopConditions],
-  endedMs = clock.nowMs(),
-): Promise<
-  (Wrong & { readonly condition: Condition; readonly isStopCondition: boolean }) | undefined
-> {
-  // All are asked from the start, because a rule counts only once it has run after drill saw its samples.
-  const waiting = new Set(conditions);
-  while (!stop.signal.aborted) {
-    for (const condition of waiting) {
-      const look = async () => [await dataAgeMs(condition), clock.nowMs() - endedMs] as const;
-      let [ageMs, waitedMs] = await look();
-      // A lost answer hides a rule or a series, so the rest may look new.
-      if (ageMs <= waitedMs) [ageMs, waitedMs] = await look();
-      if (ageMs <= waitedMs) waiting.delete(condition);
-      else if (waitedMs > scrapesWithinMs)
-        return {
-          condition,
-          title: conditionTitle(condition),
-          state: 'no data',
-          value: tooOld(ageMs),
-          isStopCondition: !plan.hypothesis.includes(condition),
-        };
-    }
-    if (waiting.size === 0) break;
-    await clock.sleep(lookEveryMs, stop.signal);
-  }
-  return undefined;
-}
-
-/**
- * Waits until the targets that went down in a stage are scraped again, and returns what was missed. What people stop
- * in one pause, they may start in a later one: then it `mayStayDown`.
- */
-async function awaitTargets(
-  context: StageContext,
-  startedMs: number,
-  mayStayDown: boolean,
-): Promise<Gap[]> {
-  const { plan, stop, clock, scrapeGap } = context;
-  const untilMs = clock.nowMs() + scrapesWithinMs;
-  const gaps = new Map<Condition, ScrapeGap>();
-  const disturbed: Condition[] = [];
-  for (const condition of [...plan.hypothesis, ...plan.stopConditions]) {
-    const ask = async () =>
-      stop.signal.aborted
-        ? undefined
-        : scrapeGap(condition, clock.nowMs() - startedMs, mayStayDown);
-    let gap = await ask();
-    if (gap && !mayStayDown) disturbed.push(condition);
-    while (gap?.kind === 'ongoing' && clock.nowMs() < untilMs) {
-      await clock.sleep(targetsEveryMs, stop.signal);
-      gap = await ask();
-    }
-    if (gap) gaps.set(condition, gap);
-  }
-  // Rules have yet to see the targets that are back, also those that came back during the first wait.
-  const unscraped = await awaitScrape(context, disturbed);
-  if (unscraped && gaps.get(unscraped.condition)?.kind !== 'ongoing')
-    gaps.set(unscraped.condition, { kind: 'ongoing', text: unscraped.value });
-  return [...gaps].map(([condition, gap]) => ({
-    ...gap,
-    title: conditionTitle(condition),
-    isStopCondition: !plan.hypothesis.includes(condition),
-  }));
-}
-
-/** Waits until no alert of the hypothesis is pending, because it would fire after the day. */
-async function awaitPending(context: NotingContext): Promise<Wrong | undefined> {
-  const { plan, stop, clock, pendingMs } = context;
-  const read = (condition: Condition) =>
-    readTwice(() => context.read(condition, clock.nowMs()), context);
-  const untilMs = clock.nowMs() + scrapesWithinMs;
-  for (const condition of plan.hypothesis.filter(({ check }) => check === undefined))
-    while (!stop.signal.aborted) {
-      if (!mayBreak(await read(condition))) {
-        const sinceMs = pendingMs.get(condition);
-        if (sinceMs === undefined) break;
-        pendingMs.delete(condition);
-        // A rule that reads an alert learns that it fires at its own next evaluation.
-        const unscraped = await awaitScrape(context, [condition], sinceMs);
-        if (unscraped) return unscraped;
-      } else if (clock.nowMs() > untilMs)
-        return { title: conditionTitle(condition), state: 'no data', value: 'still pending' };
-      await clock.sleep(lookEveryMs, stop.signal);
-    }
-  return undefined;
-}
+const mayHaveFault = (stage: Stage): boolean => isBreaking(stage) || stage.pause !== undefined;
 
 /** Waits until the hypothesis holds, or the day is stopped; returns what still does not hold after a minute. */
 async function recover(context: StageContext): Promise<Wrong | undefined> {
@@ -281,6 +184,3 @@ async function pause({ for: length }: Stage, context: StageContext): Promise<Sta
   if (stop.signal.aborted) return { state: 'stopped' };
   return { state: 'passed', result: ended.signal.aborted ? 'Somebody continued.' : 'Time was up.' };
 }
-
-const mayBreak = ({ isPending, readsPending }: Reading): boolean =>
-  isPending ?? readsPending ?? false;

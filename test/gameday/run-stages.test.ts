@@ -472,3 +472,60 @@ test.for([
     expect(day.state).toBe(state);
   },
 );
+
+const slowAlert = { alert: 'Slow' };
+/** The alert is pending from the first time, and fires from the second to the third. */
+const alerting =
+  (pendingMs: number, firesMs: number, endsMs: number) =>
+  (condition: Condition, t: number): Reading => {
+    if (condition !== slowAlert || t < pendingMs || t >= endsMs) return holds;
+    return t < firesMs ? { ...holds, isPending: true } : broken;
+  };
+const usualDay = [undefined, undefined, undefined, undefined] as const;
+
+test('an alert that one fault leaves pending is not blamed on the next', async () => {
+  const { day } = await hold(alerting(5000, 15_000, 30_000), ...usualDay, [slowAlert], {
+    fault: 'delay',
+  });
+  expect(day.stages.map(({ state }) => state)).toEqual(['failed', 'passed']);
+});
+
+test.for([
+  [2000, 30_000, 'not-started'],
+  [2000, 2000, 'passed'],
+] as const)(
+  'an alert is pending before the day, and fires from %i to %i: %s',
+  async ([firesMs, endsMs, state]) => {
+    const { day } = await hold(alerting(0, firesMs, endsMs), ...usualDay, [slowAlert]);
+    expect(day.state).toBe(state);
+  },
+);
+
+test('a lost answer does not end the wait for a target that is down', async () => {
+  const { day } = await hold(
+    () => holds,
+    ...usualDay,
+    undefined,
+    undefined,
+    (t) => (t === 15_000 ? 'unknown' : t < 400_000 ? 'ongoing' : undefined),
+  );
+  expect(day.stages[0]).toMatchObject({
+    state: 'inconclusive',
+    result: expect.not.stringContaining('incomplete'),
+  });
+});
+
+test('a stage that expects an alert waits for the samples of a pause before it', async () => {
+  const next = { fault: 'delay', expectAlert: { prometheus: 'p', name: 'Slow', within: '1m' } };
+  const scrapedMs = (t: number): number => t - (t % 60_000);
+  const { day } = await hold(
+    () => holds,
+    undefined,
+    undefined,
+    { pause: 'Restart m1', for: '5s' },
+    scrapedMs,
+    undefined,
+    next,
+  );
+  expect(day.stages[1]?.startedMs).toBeGreaterThanOrEqual(60_000);
+});
