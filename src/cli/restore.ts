@@ -78,7 +78,9 @@ export default command({
       doing: 'removing the incomplete restore',
       left: 'the next `drill restore` removes the incomplete one',
     });
-    await announce('restore', () => restoreFiles(settled.plan, signal));
+    await announce('restore', () =>
+      restoreFiles({ ...settled.plan, sha256: settled.summary.sha256 }, signal),
+    );
     print(doneLines(settled, ownerOf));
   },
 });

@@ -3,7 +3,11 @@ import { readKeys } from '../../etcd/read-keys.ts';
 import type { Rehearsal } from '../../record/rehearsal.ts';
 import { fingerprint, FingerprintSet } from '../snapshot/fingerprints.ts';
 import type { StoredKeyValue } from '../snapshot/key-value.ts';
-import { type SnapshotSummary, usualPrefixDepth } from '../snapshot/open-snapshot.ts';
+import {
+  requireUnchanged,
+  type SnapshotSummary,
+  usualPrefixDepth,
+} from '../snapshot/open-snapshot.ts';
 import { prefixCounter, type PrefixCounts } from '../snapshot/prefixes.ts';
 import { storedKeys } from '../snapshot/stored-keys.ts';
 import { recordOf, storedOf } from './key-record.ts';
@@ -56,6 +60,7 @@ export async function compareKeyspace(
   const counts = { served, matched, prefixes: prefixes.counts() };
   if (matched === snapshot.keys && matched === served)
     return { ...counts, lost: 0, changed: 0, extra: 0, differences: [] };
+  await requireUnchanged(snapshot);
   return { ...counts, ...(await differencesOf(snapshot, client, revision)) };
 }
 

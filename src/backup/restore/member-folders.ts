@@ -62,14 +62,24 @@ export async function fillFolders(
       );
     }
     await fill();
+    for (const folder of folders) refuseStarted(folder);
     for (const folder of folders) await inFolder(folder, () => putInPlace(folder));
   } catch (error) {
     // An interrupted tool may still be writing.
     const patiently = { recursive: true, force: true, maxRetries: 5 };
     for (const { path } of folders) await rm(join(path, unfinished), patiently);
-    for (const path of made) await rmdir(path);
+    for (const path of made) if (readdirSync(path).length === 0) await rmdir(path);
     throw error;
   }
+}
+
+function refuseStarted(folder: Folder): void {
+  const { owner, what, path } = folder;
+  const found = entriesOf(folder).filter((entry) => !harmless.has(entry));
+  if (found.length > 0)
+    throw new DrillError(
+      `Files appeared in the ${what} ${path} of ${owner} during the restore: its etcd was probably started, and serves no keys. Nothing was put in place. Stop it so that it stays down, move the files away (\`${moveAway(path, found)}\`), and run the command again.`,
+    );
 }
 
 /** The log comes first: etcd takes a data directory without a log for a new member. */

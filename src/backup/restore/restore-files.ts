@@ -3,6 +3,7 @@ import { runOnce } from '../../docker/run-once.ts';
 import { restoreArguments } from '../../etcd/restore-tool.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { runProgram } from '../../docker/setup/run-program.ts';
+import { requireUnchanged } from '../snapshot/open-snapshot.ts';
 import type { Tool } from './find-tool.ts';
 import { fillFolders, refuseOccupied, unfinished } from './member-folders.ts';
 import {
@@ -14,6 +15,8 @@ import {
 
 export interface RestorePlan {
   readonly snapshot: string;
+  /** Of the snapshot, when it was verified. */
+  readonly sha256?: string;
   readonly members: readonly PlannedMember[];
   /** Unique per restore, because the ids of cluster and members depend on it. */
   readonly token: string;
@@ -32,6 +35,7 @@ export async function restoreFiles(plan: RestorePlan, signal?: AbortSignal): Pro
   refuseOccupied(members);
   await fillFolders(members, async () => {
     for (const member of members) await runTool(plan, member, signal);
+    if (plan.sha256) await requireUnchanged({ path: plan.snapshot, sha256: plan.sha256 });
   });
 }
 

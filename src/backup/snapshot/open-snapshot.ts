@@ -60,6 +60,18 @@ export async function openSnapshot(
   };
 }
 
+/** Throws a `DrillError` if the path leads to another file by now, as when a job replaces `latest.db`. */
+export async function requireUnchanged({
+  path,
+  sha256,
+}: Pick<SnapshotSummary, 'path' | 'sha256'>): Promise<void> {
+  using file = openSnapshotFile(path);
+  if ((await verifyHash(file)) !== sha256)
+    throw new DrillError(
+      `The snapshot ${path} was replaced while drill used it. Copy it to a name that no job writes to, and run the command again.`,
+    );
+}
+
 async function summarize(
   file: SnapshotFile,
   path: string,

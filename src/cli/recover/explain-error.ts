@@ -22,7 +22,9 @@ export function explainError(
   target: EtcdTarget,
 ): DrillError {
   const advice = /compacted/.test(error.details)
-    ? 'etcd has removed that revision: take the keys from a backup with `--from FILE`.'
+    ? revision === undefined
+      ? 'Somebody compacted the cluster while drill read its keys: run the command again.'
+      : 'etcd has removed that revision: take the keys from a backup with `--from FILE`.'
     : /future revision/.test(error.details)
       ? 'The cluster has not reached that revision: name an older one.'
       : isFull(error)
