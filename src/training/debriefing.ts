@@ -63,13 +63,13 @@ export function detours({ commands, lost, outages }: Debriefing, ownPauseMs = 0)
         typedMs - beforeMs <= toMs && fromMs <= endedMs + effectWithinMs && changes(text),
     );
   const costs = [
-    ...afterWorking(outages)
-      .filter(({ fromMs, toMs }) => toMs - fromMs > ownPauseMs)
-      .flatMap(({ fromMs, toMs }) => {
+    ...afterWorking(outages.filter(({ fromMs, toMs }) => toMs - fromMs > ownPauseMs)).flatMap(
+      ({ fromMs, toMs }) => {
         const causes = changing(fromMs);
         const cost = `${causes.length > 1 ? 'may be why there were ' : ''}no writes for ${duration(toMs - fromMs)}`;
         return causes.map((cause) => ({ t: fromMs, cause, cost }));
-      }),
+      },
+    ),
     ...lost.flatMap(({ t, readMs = 0, keys, hasUnread }, index) => {
       const more = newlyLost(keys, lost.slice(0, index).findLast((one) => one.keys)?.keys);
       // The loss may be as old as the last time at which the data could be read, or the start of the read before.
@@ -133,6 +133,10 @@ export function repairOf(debriefing: Pick<Debriefing, 'fixedMs' | 'lost' | 'prob
   return fixedMs !== undefined && lost === 0 && problems.length === 0 ? 'Repaired' : 'Not repaired';
 }
 
+/** Without `check`, the repair is found only at the end. */
+export const boundOf = ({ fixedMs, endMs }: Pick<Debriefing, 'fixedMs' | 'endMs'>): string =>
+  fixedMs === endMs ? 'at most ' : '';
+
 export function headline(debriefing: Debriefing): string {
   const { fixedMs, problems = [], restarts = 0 } = debriefing;
   const lost = lostAtEnd(debriefing);
@@ -149,7 +153,7 @@ export function headline(debriefing: Debriefing): string {
   const result =
     fixedMs === undefined || repair === 'Perhaps repaired'
       ? repair
-      : `Repaired after ${duration(fixedMs)}${why && ', but broken again'}`;
+      : `Repaired after ${boundOf(debriefing)}${duration(fixedMs)}${why && ', but broken again'}`;
   const attempt =
     restarts === 0 ? '' : ` This counts only attempt ${restarts + 1}, after \`restart\`.`;
   return `${result}${why}. ${data}${apart}.${attempt}`;

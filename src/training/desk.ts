@@ -54,9 +54,12 @@ export async function openDesk(
     const [, from = '', name = '', rest = ''] = /^(\d+) (\w+) ?(.*)$/.exec(line) ?? [];
     const asked = askedCommands.find((each) => each === name);
     const t = nowMs();
-    if (name === 'typed') commands.push({ t, text: rest.trim(), terminal: from });
-    else if (name === 'ended') {
-      const open = commands.findLast(({ terminal }) => terminal === from);
+    const open = commands.findLast(({ terminal }) => terminal === from);
+    if (name === 'typed') {
+      // The shell shows no prompt between pasted commands.
+      if (open && open.endedMs === undefined) Object.assign(open, { endedMs: t });
+      commands.push({ t, text: rest.trim(), terminal: from });
+    } else if (name === 'ended') {
       if (open && open.code === undefined) Object.assign(open, { endedMs: t, code: Number(rest) });
     } else if (asked) void answer(from, asked, rest.split(' ').filter(Boolean));
   });

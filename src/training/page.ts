@@ -12,6 +12,7 @@ import {
   table,
 } from '../report/page/html.ts';
 import {
+  boundOf,
   type Debriefing,
   detours,
   diagnosedMs,
@@ -87,7 +88,9 @@ function hero(debriefing: Debriefing, { title, topic, level }: Exercise): Safe {
       'Without writes': duration(downtimeMs(debriefing)),
       'Until the first change': diagnosed === undefined ? 'none' : duration(diagnosed),
       'From there to the repair':
-        fixedMs === undefined || diagnosed === undefined ? 'none' : duration(fixedMs - diagnosed),
+        fixedMs === undefined || diagnosed === undefined
+          ? 'none'
+          : `${boundOf(debriefing)}${duration(fixedMs - diagnosed)}`,
       Hints: `${new Set(hints.map(({ text }) => text)).size}${solutionMs === undefined ? '' : ', and the solution'}`,
     })}
   </header>`;

@@ -367,3 +367,17 @@ test('a loss may have begun during the read before the one that saw it', () => {
   ];
   expect(costsOf({ commands, lost, outages: [] })).toHaveLength(1);
 });
+
+test('a repair that was found only at the end may be older', () => {
+  expect(headline({ ...debriefing, fixedMs: debriefing.endMs })).toMatch(
+    /^Repaired after at most /,
+  );
+});
+
+test('a command is blamed for an outage among the pauses of the exercise', () => {
+  const commands = [{ t: 8000, text: 'member stop m1 m2 m3', terminal: '1' }];
+  const outages = [0, 4000].map((fromMs) => ({ fromMs, toMs: fromMs + 1500 }));
+  outages.push({ fromMs: 8000, toMs: 68_000 });
+  const found = detours({ ...debriefing, commands, lost: [], outages }, 5000);
+  expect(found.map(({ cost }) => cost)).toEqual(['no writes for 1 min']);
+});
