@@ -66,13 +66,14 @@ export function outliers(
     .toSorted((a, b) => b.value - a.value);
 }
 
-/** A slow member, and how to take the load of the leadership off it. */
+/** A slow member, and how to take the load of the leadership off it. A data disk delays only the member's own clients. */
 export function slowMember(
   state: ClusterState,
   name: string,
   { why, remedy }: Pick<Problem, 'why' | 'remedy'>,
+  delaysRaft = true,
 ): Problem {
-  const commands = relieve(state, name, successorOf(state, name));
+  const commands = delaysRaft ? relieve(state, name, successorOf(state, name)) : [];
   const isLeader = commands.length > 0;
   const isLearner = state.members.some((each) => each.name === name && each.isLearner);
   return {
@@ -91,10 +92,9 @@ function successorOf(state: ClusterState, name: string): string | undefined {
     const { name: other, activity, isLearner } = member;
     const isHealthy = (member.unhealthy ?? standstillOf(state, member)) === undefined;
     return activity && !isLearner && isHealthy && other !== name
-      ? // One that writes nothing may be cut off.
-        {
+      ? {
           other,
-          isIdle: Number(activity.syncs.count === 0),
+          isDoubtful: Number(isDoubtful(activity)),
           ms:
             activity.syncs.p50Ms +
             activity.answers.p50Ms +
@@ -102,7 +102,22 @@ function successorOf(state: ClusterState, name: string): string | undefined {
         }
       : [];
   });
-  return able.toSorted((a, b) => a.isIdle - b.isIdle || a.ms - b.ms)[0]?.other;
+  return able.toSorted((a, b) => a.isDoubtful - b.isDoubtful || a.ms - b.ms)[0]?.other;
+}
+
+/** One that writes nothing may be cut off, and medians hide stalls. */
+function isDoubtful({
+  syncs,
+  throttled = 0,
+  stalled = 0,
+  longestSyncMs = 0,
+  longestCommitMs = 0,
+}: Activity): boolean {
+  return (
+    syncs.count === 0 ||
+    Math.max(throttled, stalled) >= 0.1 ||
+    Math.max(longestSyncMs, longestCommitMs) >= 1000
+  );
 }
 
 const manySyncs = 100;

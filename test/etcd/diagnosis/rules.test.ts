@@ -3281,3 +3281,41 @@ test('no forecast rests on a compaction whose time 3.4 does not tell', () => {
     unseen: 'when etcd last compacted',
   });
 });
+
+const changed3 = (...changes: readonly Partial<Activity>[]): Partial<ClusterState> => ({
+  members: healthy.members.map((each, index) => ({ ...each, ...doing(changes[index] ?? {}) })),
+});
+
+test('a stall that makes a few of many small reads slow is not blamed on them', () => {
+  const reading = { sentBytes: 2.2e8, reads: 3800, slowRequests: 7, cores: 0.15 };
+  const { findings } = diagnose({
+    ...healthy,
+    ...changed3({}, { ...reading, longestSyncMs: 4096 }),
+  });
+  expect(findings.map(({ why }) => why)).toEqual([
+    'the disk of m2 hung: a sync took more than 4 s',
+  ]);
+});
+
+test.each([
+  [{ longestCommitMs: 8192 }, 0],
+  [{ longestSyncMs: 8192 }, 1],
+])('the leader has %j: %i commands move the leadership', (hang, count) => {
+  expect(firstOf('slow-disk', changed3(hang))?.commands).toHaveLength(count);
+});
+
+test('the leadership does not move to a member whose disk hung, which is named, too', () => {
+  const hung = { longestCommitMs: 8192, syncs: { ...quick, p50Ms: 1 } };
+  const { findings } = diagnose({ ...healthy, ...changed3({ syncs: slow }, hung) }, ['slow-disk']);
+  expect(findings).toMatchObject([
+    { member: 'm1', commands: [expect.stringContaining('m3-id')] },
+    { member: 'm2' },
+  ]);
+});
+
+test('timeouts are not to be fitted to a member that lacks CPU time', () => {
+  const far = { roundTripsMs: { 'm1-id': 130, 'm2-id': 130, 'm3-id': 130 } };
+  const near = { roundTripsMs: { ...idle.roundTripsMs, 'm2-id': 130 } };
+  const state = { ...healthy, ...changed3(near, { ...far, throttled: 0.9, answers: slow }, near) };
+  expect(diagnose(state).findings.map(({ rule }) => rule)).toEqual(['starved-cpu']);
+});

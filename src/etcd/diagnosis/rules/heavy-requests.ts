@@ -4,7 +4,12 @@ import { settingOf } from '../retention.ts';
 import type { Rule } from '../rule.ts';
 import type { Activity, MemberState } from '../state.ts';
 
-const most = { bytesPerSecond: 4 * 1024 ** 2, bytesPerAnswer: 256 * 1024, slowRequests: 5 };
+const most = {
+  bytesPerSecond: 4 * 1024 ** 2,
+  bytesPerAnswer: 256 * 1024,
+  slowRequests: 5,
+  slowShare: 0.05,
+};
 /** Half of what makes a request slow. */
 const slowWorkMs = 50;
 const busyCores = 0.2;
@@ -29,7 +34,9 @@ export const heavyRequests: Rule = (state) => {
       .map(({ name, activity }) => ({ name, ...activity, readBytes: readBytesOf(activity) }))
       .filter(
         (each) =>
-          isHeavy(each, each.readBytes) && works({ ...each, cores: each.cores - usualCores }),
+          isHeavy(each, each.readBytes) &&
+          !mayBeStall(each, each.readBytes) &&
+          works({ ...each, cores: each.cores - usualCores }),
       )
       .toSorted((a, b) => b.readBytes - a.readBytes)
       .map(({ name, readBytes, seconds, slowRequests, streamedBytes }) => {
@@ -67,6 +74,10 @@ function isHeavy({ seconds, reads, writes, slowRequests }: Activity, sentBytes: 
     sentBytes > most.bytesPerSecond * seconds || sentBytes > most.bytesPerAnswer * (reads + writes);
   return isLarge && reads > 0 && slowRequests >= most.slowRequests;
 }
+
+/** Any short stall makes a few of many small reads slow. A few large ones among them look the same. */
+const mayBeStall = ({ reads, slowRequests }: Activity, readBytes: number): boolean =>
+  readBytes < most.bytesPerAnswer * reads && slowRequests < most.slowShare * reads;
 
 /**
  * The share of watches is an estimate, and a distant peer hides why reads are slow. A read that sorts or filters many keys

@@ -43,7 +43,14 @@ export const slowDisk: Rule = (state) => {
   );
   if (watched.length === 0) return noneLeft(state);
   const usual = alwaysSlow(state, watched);
-  return worseOf(usual, hangs(state, watched) ?? usual);
+  const hung = hangs(state, watched);
+  const worse = worseOf(usual, hung ?? usual);
+  if (!('problems' in worse) || !hung || !('problems' in hung)) return worse;
+  // A cause of all members explains that of each.
+  const others = hung.problems.filter((one) =>
+    worse.problems.every(({ member = one.member }) => member !== one.member),
+  );
+  return { ...worse, problems: [...worse.problems, ...others] };
 };
 
 /** A disk that hangs once is one sync among hundreds, so no percentile shows it. */
@@ -60,13 +67,13 @@ function hangs(state: ClusterState, watched: readonly Watched[]): Judgement | un
       (each) => each.name === name && silentMsOf(each) >= Math.min(outageMs, leastPaused * ms),
     );
     const why = `the ${disk} of ${name} hung: a ${step} took more than ${Math.floor(ms / 1000)} s`;
-    return ms < hangsMs || stoodStill ? [] : { name, ms, why };
+    return ms < hangsMs || stoodStill ? [] : { name, ms, why, isOfLog: step === 'sync' };
   });
   if (hung.length === 0) return frozen(state, watched);
   const blindMs = Math.max(...state.members.map((each) => each.blindMs ?? 0));
   const problems = hung
     .filter(({ ms }) => blindMs < leastPaused * ms)
-    .map(({ name, why }) => slowMember(state, name, { why, remedy }));
+    .map(({ name, why, isOfLog }) => slowMember(state, name, { why, remedy }, isOfLog));
   const unseen = `whether the disk of ${nameList(hung)} hung, or its machine stood still: that of drill did for ${milliseconds(blindMs)}`;
   return problems.length > 0 ? { problems } : { unseen };
 }
@@ -98,10 +105,15 @@ function frozen(state: ClusterState, watched: readonly Watched[]): Judgement | u
       state.members.some((each) => each.name === name && each.heldStatus && !each.unhealthy),
     )
     .map((each) =>
-      slowMember(state, each.name, {
-        why: `the data disk of ${each.name} seems to have hung: it did not tell its status, and reads waited for ${percent(shareOf(each))}`,
-        remedy,
-      }),
+      slowMember(
+        state,
+        each.name,
+        {
+          why: `the data disk of ${each.name} seems to have hung: it did not tell its status, and reads waited for ${percent(shareOf(each))}`,
+          remedy,
+        },
+        false,
+      ),
     );
   return held.length > 0
     ? { problems: held }

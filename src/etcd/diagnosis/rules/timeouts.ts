@@ -1,7 +1,10 @@
 import { fits, timeoutsFor } from '../../timeouts.ts';
-import { linksIn, withoutFlags } from '../compare-members.ts';
+import { linksIn, slowerThanTold, withoutFlags } from '../compare-members.ts';
 import { judged, type Rule } from '../rule.ts';
+import { defragmentation } from './defragmentation.ts';
+import { heavyRequests } from './heavy-requests.ts';
 import { slowNetwork } from './slow-network.ts';
+import { starvedCpu } from './starved-cpu.ts';
 
 /** Too short for the network, they cause elections; if they differ, one member calls them again and again. */
 export const timeouts: Rule = (state) => {
@@ -40,6 +43,11 @@ export const timeouts: Rule = (state) => {
   // Then its network is to be repaired, and not the timeouts.
   if ('problems' in slowNetwork(state))
     return { unseen: 'the usual round trips, because the network is slow' };
+  const isBusy = [defragmentation, heavyRequests, starvedCpu].some(
+    (rule) => 'problems' in rule(state),
+  );
+  if (isBusy || slowerThanTold(state).length > 0)
+    return { unseen: 'the usual round trips, because a member answers late' };
   const rttMs = Math.max(0, ...trips);
   return judged(
     fits(first, rttMs)
