@@ -22,7 +22,13 @@ import {
   type Recovery,
 } from './evidence/recovery.ts';
 import { unlessRare } from './evidence/rare-writes.ts';
-import { clusterTimes, endpointTimes, otherOutage } from './evidence/recovery-times.ts';
+import {
+  clusterTimes,
+  endpointTimes,
+  hiddenMs,
+  notableMs,
+  otherOutage,
+} from './evidence/recovery-times.ts';
 import { tooLate } from './evidence/stalls.ts';
 import { unseenStops, whileIdle } from './evidence/while-idle.ts';
 import {
@@ -77,7 +83,11 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
   );
   const stopped = `${formatDuration(laterMs)} ${isBack ? 'after a majority ran again, ' : ''}`;
   const measured = found.flatMap(({ measurements }) => measurements);
-  const otherMs = Math.max(isWorse ? laterMs : 0, ...outages.map(({ outage }) => lengthOf(outage)));
+  const otherMs = Math.max(
+    isWorse ? laterMs : 0,
+    hiddenMs(found),
+    ...outages.map(({ outage }) => lengthOf(outage)),
+  );
   return unlessRare(run, gaps, boundMs, {
     violations: [
       ...found.flatMap(({ broken }) => broken),
@@ -126,8 +136,6 @@ function judgeStops(run: RecordedRun, boundMs: number): Findings {
   });
 }
 
-/** Smaller differences are noise on a busy machine. */
-const notableMs = 500;
 const withoutFault = 'while no fault was active';
 const withMajority = 'although a majority could accept one';
 

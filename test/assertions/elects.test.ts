@@ -2041,3 +2041,15 @@ test.each([
     expect(judge(runOf({ events })).status).toBe(status);
   },
 );
+
+test('an election that was under way before the fault took at least the time since', () => {
+  const events = [
+    ...before,
+    leaderSeen(null, 2, 9000),
+    ...faultEvents({ cut: { ...isolate(['m3']), leader: null } }),
+    elected('m2', 3, 11_000),
+    leaderSeen('m2', 3, 11_100),
+  ];
+  const time = judge(runOf({ events })).measurements.find(({ name }) => name === 'election.time');
+  expect(time).toMatchObject({ value: 1000, label: expect.stringContaining('at least') });
+});

@@ -1376,3 +1376,18 @@ test('a member that is cut off twice recovers after the second revert', () => {
     expect.objectContaining({ name: 'rto.endpoint.m3.after-heal', value: 1005 }),
   );
 });
+
+test('a lost quorum does not hide the recovery from another fault', () => {
+  const later = { id: 'f2', cut: isolate(['m1']), injectedMs: 30_000, healingMs: 45_000 };
+  const events = [...faultEvents({ cut: onlyLinks([]) }), ...faultEvents(later)];
+  const operations = [
+    ...steady('m2', 8000, 10_000),
+    notOk('unknown', aPut, { at: 9950, tookMs: 7000, member: 'm2' }),
+    ...steady('m2', 21_000, 30_000),
+    notOk('unknown', aPut, { at: 29_950, tookMs: 7000, member: 'm2' }),
+    ...steady('m2', 38_000, 47_000),
+  ];
+  expect(judge(runOf({ events, operations })).measurements).toContainEqual(
+    expect.objectContaining({ name: 'outage', value: 8100, bound: 5000 }),
+  );
+});

@@ -135,8 +135,11 @@ function judgeMove(
   broken.push(...time.late);
   if (broken.length === 0) broken.push(...replaced(run, cut, elected, boundMs));
   const gaps = seen === undefined ? [neverReported(elected)] : [];
+  // The members were already electing when the fault began.
+  const isUnderWay = from === null && !cut.due && !cut.followsLoss && time.finding.held !== '';
   return {
     ...time.finding,
+    ...(isUnderWay && { about: 'at least' }),
     broken,
     gaps: [...gaps, ...time.gaps],
     ...seenAfter(time.sinceMs, seen),

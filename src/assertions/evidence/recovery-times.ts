@@ -2,7 +2,7 @@ import type { CutEffect } from '../../facts/quorum.ts';
 import type { Fault } from '../../facts/faults.ts';
 import type { RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Measurement } from '../../record/verdict.ts';
-import { measurement } from '../assertion.ts';
+import { measurement, worst } from '../assertion.ts';
 import { cutWindows } from './cut-windows.ts';
 import type { Recovery } from './recovery.ts';
 
@@ -19,6 +19,22 @@ export function clusterTimes(
     measurement(...rto),
     measurement('rto.cluster.after-heal', label, afterRevertMs, 'ms', bound),
   ];
+}
+
+/** Smaller differences are noise on a busy machine. */
+export const notableMs = 500;
+
+/** The slowest recovery, if the figures of a lost quorum would hide it: its RTO is longer, and its recovery shorter. */
+export function hiddenMs(
+  found: readonly { readonly tookMs: number; readonly measurements: readonly Measurement[] }[],
+): number {
+  const limited = worst(found.flatMap(({ measurements }) => measurements)).filter(
+    ({ bound }) => bound !== undefined,
+  );
+  const slowestMs = Math.max(...found.map(({ tookMs }) => tookMs));
+  return limited.length > 0 && limited.every(({ value }) => value + notableMs < slowestMs)
+    ? slowestMs
+    : 0;
 }
 
 /** It counts as the RTO only if it is the longest: a shorter one would lower the mean, which `drill compare` uses. */

@@ -127,7 +127,9 @@ function recovery(
   const failures = verdicts.flatMap((one) => (one.status === 'violated' ? one.violations : []));
   if (failures.some(({ message }) => message.startsWith('Writes never resumed'))) return undefined;
   const afterRevert = measurement(verdicts, 'rto.cluster.after-heal');
-  if (afterRevert !== undefined) return `writes resumed ${duration(afterRevert)} after the revert`;
+  const otherMs = measurement(verdicts, 'outage') ?? 0;
+  if (afterRevert !== undefined)
+    return `writes resumed ${duration(afterRevert)} after the revert${otherMs > afterRevert ? `, but stopped for ${duration(otherMs)} at another time` : ''}`;
   const rto = measurement(verdicts, 'rto.cluster');
   if (rto === undefined) return undefined;
   // Planned steps beside the fault may stop them for longer.

@@ -14,6 +14,7 @@ const first = [
   'rto.full-service',
   'rto.cluster',
   'rto.cluster.after-heal',
+  'outage',
   'kubernetes.write-gap',
   'rpo.writes',
   // Only if it missed its limit.
