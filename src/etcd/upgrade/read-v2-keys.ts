@@ -15,9 +15,8 @@ export async function readV2Keys(
   // All members have the keys, but only those with `--enable-v2` show them.
   const shown = await Promise.all(members.map(askForKeys));
   if (shown.includes('keys')) return 'some';
-  return (shown.includes('error') || shown.includes('locked')) && !shown.includes('empty')
-    ? 'unread'
-    : 'unknown';
+  if (shown.includes('empty')) return 'served';
+  return shown.includes('error') || shown.includes('locked') ? 'unread' : 'unknown';
 }
 
 /** etcd lists no name that begins with `_`. These are the folders of fleet and of the discovery service. */

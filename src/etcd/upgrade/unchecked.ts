@@ -191,7 +191,7 @@ const downgrade = (state: ClusterState, to: string): Unchecked[] =>
 
 function hiddenV2Keys({ v2Keys, clusterVersion }: ClusterState, to: string): Unchecked[] {
   const what = `keys of the v2 API whose names begin with \`_\`, which etcd does not list. ${to} serves them only with \`--enable-v2\``;
-  return v2Keys === 'unknown' && turnsV2Off(clusterVersion, to)
+  return (v2Keys === 'unknown' || v2Keys === 'served') && turnsV2Off(clusterVersion, to)
     ? [{ name: 'v2-data', what, isUsual: true }]
     : [];
 }

@@ -2,12 +2,15 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, test } from 'vitest';
+import type { ClusterState } from '../../../src/etcd/diagnosis/state.ts';
 import { readV2Keys } from '../../../src/etcd/upgrade/read-v2-keys.ts';
-import { confirmedV2Keys } from '../../../src/etcd/upgrade/rules/v2-data.ts';
+import { confirmedV2Keys, v2Data } from '../../../src/etcd/upgrade/rules/v2-data.ts';
 
 test.each([
   ['some', '3.6.16', 'some'],
   ['unknown', '3.6.16', 'none'],
+  ['served', '3.6.16', 'served'],
+  ['served', '3.5.35', 'none'],
   ['some', '3.4.45', 'none'],
   ['unread', '3.4.45', 'none'],
 ] as const)('with `--v2store-checked`, %s keys before %s count as %s', (seen, to, counted) => {
@@ -15,7 +18,7 @@ test.each([
 });
 
 test.each([
-  [200, 'unknown'],
+  [200, 'served'],
   [404, 'unknown'],
   [401, 'unread'],
 ])('a v2 API that answers %i without keys leaves them %s', async (status, keys) => {
@@ -32,4 +35,12 @@ test('finds the keys of fleet, which the v2 API does not list', async () => {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const { port } = server.address() as AddressInfo;
   expect(await readV2Keys([{ member: 'm1', address: `127.0.0.1:${port}` }])).toBe('some');
+});
+
+test('an empty v2 API blocks the change to 3.6 while a member serves it', () => {
+  const state = { clusterVersion: '3.5.0', v2Keys: 'served' } as ClusterState;
+  expect(v2Data(state, '3.6.16')).toMatchObject([
+    { first: expect.stringContaining('ETCD_ENABLE_V2') },
+  ]);
+  expect(v2Data(state, '3.5.35')).toEqual([]);
 });

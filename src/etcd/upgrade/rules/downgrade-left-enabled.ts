@@ -12,7 +12,7 @@ export const downgradeLeftEnabled: Rule = (state, to) => {
     {
       rule: 'downgrade-left-enabled',
       why: `a downgrade to ${downgradesTo} is still enabled`,
-      first: `Run \`${etcdctl(state, ['downgrade', 'cancel'])}\`, with \`etcdctl\` 3.6 or later.`,
+      first: `Run \`${etcdctl(state, ['downgrade', 'cancel'])}\`, with \`etcdctl\` 3.6 or later. It may time out although it worked, so check again.`,
     },
   ];
 };

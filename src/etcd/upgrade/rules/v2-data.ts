@@ -4,7 +4,7 @@ import { features } from '../../releases/features.ts';
 import type { Rule } from '../rule.ts';
 
 const [checksLog] = features['check for v2 data in the log'];
-const check = `\`etcdutl check v2store --data-dir DIR\` of etcd ${checksLog} or later`;
+const check = `\`etcdutl check v2store --data-dir DIR\` of etcd 3.5 (${checksLog} or later)`;
 
 /** The first minor version that serves the v2 API only if it is told to, and the first without it. */
 const [optionalIn, removedIn] = [4, 6];
@@ -29,6 +29,11 @@ export const v2Data: Rule = ({ clusterVersion, v2Keys = 'none' }, to) => {
       `${moveClients}, or start every member on ${to} with this flag. Then confirm with \`--v2store-checked\`.`,
     );
   if (v2Keys === 'none' || next < removedIn || now >= removedIn) return [];
+  if (v2Keys === 'served')
+    return refuse(
+      `is in use: even \`/health\` of a member that serves it writes to the log, and crashes every member on ${to}`,
+      'Restart each member without `--enable-v2`, also as `ETCD_ENABLE_V2` or in its configuration file. Then run this command again.',
+    );
   return v2Keys === 'some'
     ? refuse(
         `has keys, with which ${to} does not start`,
@@ -42,6 +47,6 @@ export const v2Data: Rule = ({ clusterVersion, v2Keys = 'none' }, to) => {
 
 type V2Keys = NonNullable<ClusterState['v2Keys']>;
 
-/** What counts after `--v2store-checked`: keys that a member serves may stay only if `to` has the v2 API. */
+/** What counts after `--v2store-checked`: a member may go on serving the v2 API only if `to` has it. */
 export const confirmedV2Keys = (seen: V2Keys, to: string): V2Keys =>
-  seen === 'some' && minorOf(to) >= removedIn ? 'some' : 'none';
+  (seen === 'some' || seen === 'served') && minorOf(to) >= removedIn ? seen : 'none';
