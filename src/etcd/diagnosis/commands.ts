@@ -1,3 +1,4 @@
+import { quorum } from '../../facts/quorum.ts';
 import { quoted } from '../../lib/advice.ts';
 import { listed as list } from '../../lib/listed.ts';
 import { hasFlaw } from '../releases/releases.ts';
@@ -86,16 +87,22 @@ export function replacement(
   others = answering(state).filter((member) => member.name !== name),
 ): { readonly how: string; readonly commands: readonly string[] } {
   const info = listedAs(state, name);
-  const at = others.slice(0, 1);
+  const at = answering({ members: others }).slice(0, 1);
   const remove = info ? [etcdctl(state, ['member', 'remove', info.id], at)] : [];
   const { listed = [] } = state;
   const down = listed
     .filter((each) => each !== info && each.name !== name && isMissed(state, each))
     .map((each) => each.name || each.id);
+  const voters = listed.filter(({ isLearner }) => !isLearner).length;
+  const isNeeded =
+    answering(state).some((each) => each.name === name && each.unhealthy !== noLeader) &&
+    voters - down.length - 1 < quorum(voters);
   const first =
     down.length === 0
       ? ''
-      : `. First start or remove ${list(down)}, too: many releases add no member while a voter is down (\`unhealthy cluster\`)`;
+      : isNeeded
+        ? `. But first repair ${list(down)}: without ${name}, the cluster has no quorum now`
+        : `. First start or remove ${list(down)}, too: many releases add no member while a voter is down (\`unhealthy cluster\`)`;
   const distribution = distributionOf(state);
   // They add the member themselves, and fail if it is there already.
   if (distribution)
@@ -113,9 +120,14 @@ export function replacement(
   };
 }
 
-/** A voter that does not answer, and that no other member hears from. */
+const noLeader = 'no leader';
+
+/** A voter that does not answer or is cut off, and that no other member hears from. */
 const isMissed = ({ members }: Shell, { id, isLearner }: Listed): boolean =>
-  !isLearner && members.every((each) => each.id !== id && !each.peers?.includes(id));
+  !isLearner &&
+  members.every(
+    (each) => (each.id !== id || each.unhealthy === noLeader) && !each.peers?.includes(id),
+  );
 
 /** A lost learner that comes back as a voter could cost the quorum. */
 const addAgain = ({ name, peerUrls, isLearner }: Listed): string[] => [

@@ -135,9 +135,9 @@ export function standstillOf(
   const others = members.flatMap((other) =>
     other.activity && other.name !== name ? other.activity : [],
   );
-  // `unsafe-no-fsync` may be in a variable or a file. A member that hangs executes nothing.
-  if (syncs.count === 0 && applied > median(others.map((each) => each.applied ?? 0)) / 2)
-    return undefined;
+  // A member that hangs executes nothing. One that catches up needs few syncs, and none with a hidden `unsafe-no-fsync`.
+  const share = syncs.count === 0 ? 0.5 : 0.9;
+  if (applied > share * median(others.map((each) => each.applied ?? 0))) return undefined;
   const usual = Math.round(
     median(others.map((each) => (each.syncs.count * seconds) / each.seconds)),
   );
@@ -204,7 +204,10 @@ export function slowerThanTold({ members }: ClusterState): MemberState[] {
 /** Round trips between members, without outdated ones. */
 export function linksIn(state: ClusterState): Link[] {
   const outdated = fasterThanTold(state);
-  return linksOf(state.members.filter((member) => !outdated.includes(member)));
+  // Probes wait for a member that starts.
+  return linksOf(
+    state.members.filter((member) => !outdated.includes(member) && !member.hasRestarted),
+  );
 }
 
 /** If the two ends of a link disagree, one of them was only busy. */

@@ -72,11 +72,14 @@ export function mayFreeOlderHistory(state: ClusterState, withinSeconds: number):
   );
 }
 
-/** Whether the last compaction may be that of a daily job. */
-export function jobMayCompact(state: ClusterState): boolean {
+/** Whether the last compaction may be that of a job that runs daily or more often, and so again within this time. */
+export function jobMayCompact(state: ClusterState, withinSeconds = Infinity): boolean {
   const { compactedAtMs = 0, quietMs = Infinity } = lastCompaction(state) ?? {};
   return (
-    compactedAtMs > 0 && !apiServersCompact(state) && quietMs < 1000 * (daySeconds + hourSeconds)
+    withinSeconds > hourSeconds &&
+    compactedAtMs > 0 &&
+    !apiServersCompact(state) &&
+    quietMs < 1000 * (daySeconds + hourSeconds)
   );
 }
 

@@ -3319,3 +3319,87 @@ test('timeouts are not to be fitted to a member that lacks CPU time', () => {
   const state = { ...healthy, ...changed3(near, { ...far, throttled: 0.9, answers: slow }, near) };
   expect(diagnose(state).findings.map(({ rule }) => rule)).toEqual(['starved-cpu']);
 });
+
+test('large reads among many small ones are named if they fill the processor', () => {
+  const storm = { sentBytes: 2e9, reads: 12_000, slowRequests: 300, cores: 1.2, stalled: 0.3 };
+  const { findings } = diagnose({ ...healthy, ...changed3({}, storm) });
+  expect(findings.map(({ rule }) => rule)).toEqual(['heavy-requests']);
+});
+
+test('no job is expected in the minutes before a database is full', () => {
+  expect(firstOf('growth', compactedEvery('', 120))?.severity).toBe('failure');
+});
+
+test('timeouts are not to be fitted to a member that starts', () => {
+  const members = links({ m2: 180 }).members!.map((each) =>
+    each.name === 'm2' ? { ...each, activity: undefined, hasRestarted: true } : each,
+  );
+  const { findings } = diagnose({ ...healthy, members }, ['timeouts', 'slow-network']);
+  expect(findings).toEqual([]);
+});
+
+test('the space that a mass deletion takes is no growth', () => {
+  const deleting = all({
+    ...filling,
+    compactedAtMs: 0,
+    ...doing({ grownBytes: 2 ** 25, newKeys: -40_000 }),
+  });
+  expect(growth({ ...healthy, ...deleting, revision: 900 })).toHaveProperty('unseen');
+});
+
+test.each([
+  [1000, 0],
+  [500, 1],
+])('a follower syncs 5 times, and executes %i of 1000 entries: %i findings', (applied, count) => {
+  const change = changed3(
+    { applied: 1000 },
+    { applied, syncs: { ...quick, count: 5 } },
+    { applied: 1000 },
+  );
+  expect(diagnose({ ...healthy, ...change }, ['unhealthy-member']).findings).toHaveLength(count);
+});
+
+test('a member with other data is not to be stopped while another one is cut off', () => {
+  const members = [
+    { ...member('m1'), isLeader: false, unhealthy: 'no leader', differsFrom: ['m3-id'] },
+    { ...member('m2'), isLeader: true, differsFrom: ['m3-id'] },
+    { ...member('m3'), differsFrom: ['m1-id', 'm2-id'] },
+  ];
+  const { remedy, commands = [] } = firstOf('different-data', { members }) ?? {};
+  expect(remedy).toContain('But first repair m1: without m3, the cluster has no quorum now');
+  expect(commands.join()).not.toContain('10.0.0.1');
+});
+
+test('the members do not differ while the replacement of a corrupt one has yet to start', () => {
+  const members = healthy.members.slice(0, 2).map((each) => ({ ...each, hash: 7 }));
+  const alarms = [{ alarm: 'CORRUPT', memberId: 'm3-id' }] as ClusterState['alarms'];
+  const waiting = [...listed.slice(0, 2), { ...joining, isLearner: false }];
+  expect(firstOf('active-alarm', { members, alarms, listed: waiting })?.why).toContain(
+    'all members have the same data',
+  );
+});
+
+test('with cut links, two of five members may fail only if the others reach each other', () => {
+  const five = [...names, 'm4', 'm5'];
+  const isCut = (...ends: string[]) => ['m3,m5', 'm4,m5'].includes(ends.toSorted().join());
+  const members = five.map((name) => ({
+    ...member(name),
+    reaches: five
+      .filter((other) => other !== name && !isCut(name, other))
+      .map((other) => `${other}-id`),
+  }));
+  expect(rules['unhealthy-member']({ ...healthy, members, listed: undefined })).toEqual({
+    passed: '2 members may fail, if the others reach each other: 5 voters, all healthy',
+  });
+});
+
+test('a member that is down still shares the host of its address', () => {
+  const own = listed.map((each, i) => ({
+    ...each,
+    peerUrls: [`https://10.0.0.${i < 2 ? 1 : 3}:2380`],
+  }));
+  const members = healthy.members.map((each) =>
+    each.name === 'm2' ? each : { ...each, host: `host-${each.name}` },
+  );
+  expect(firstOf('shared-host', { members, listed: own })?.why).toMatch(/^m1 and m2 /);
+});

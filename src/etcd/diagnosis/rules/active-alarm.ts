@@ -1,7 +1,8 @@
 import { listed, nameList } from '../../../lib/listed.ts';
 import { sentenceCase } from '../../../report/format.ts';
-import { etcdctl, patiently, replacement } from '../commands.ts';
+import { answering, etcdctl, patiently, replacement } from '../commands.ts';
 import { freeSpace } from '../free-space.ts';
+import { neverStarted } from '../../find-members.ts';
 import { howToCompact } from '../how-to-compact.ts';
 import { judged, type Problem, type Rule } from '../rule.ts';
 import type { ClusterState } from '../state.ts';
@@ -97,7 +98,7 @@ function corrupt(state: ClusterState): Problem {
   const wrong = most.length > 0 ? hashed.filter((member) => !most.includes(member)) : [];
   const names = wrong.map(({ name }) => name);
   const steps = names.map((name) => replacement(state, name, most));
-  const disarm = etcdctl(state, ['alarm', 'disarm'], most.slice(0, 1));
+  const disarm = etcdctl(state, ['alarm', 'disarm'], answering({ members: most }).slice(0, 1));
   // Hashes are of the oldest revision among the members, so they miss what only some have.
   const areAlike =
     most.length > 0 && wrong.length === 0 && most.every((each) => each.differsFrom?.length === 0);
@@ -110,12 +111,12 @@ function corrupt(state: ClusterState): Problem {
       remedy: `Unless you have already replaced the member that differed, replace ${nameList(unhashed)}. Then end the alarm`,
       commands: [disarm],
     };
-  if (areAlike && most.length === everybody.length)
+  const started = state.listed?.filter((info) => !neverStarted(info)) ?? members;
+  if (areAlike && most.length === started.length)
     return {
       severity: 'failure',
       why: `the alarm CORRUPT is still active, and etcd refuses writes, although ${most.length === 1 ? 'no other member is left to differ' : 'all members have the same data'}`,
-      remedy:
-        'It stays after a member is replaced, and returns with a restored backup. Such a backup may have the wrong data: check that, or restore an older one. Then end the alarm',
+      remedy: `It stays after a member is replaced, and returns with a restored backup. Such a backup may have the wrong data: check that, or restore an older one. Then end the alarm${started.length < everybody.length ? ', once all members run' : ''}`,
       commands: [disarm],
     };
   return wrong.length > 0

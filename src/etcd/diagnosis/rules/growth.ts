@@ -113,6 +113,11 @@ function forecast(state: ClusterState, currentBytes: number): Judgement {
       unseen: 'the growth of the database, because it freed pages meanwhile, as in a compaction',
     };
   const { member, leftSeconds, fillsInSeconds } = first;
+  // Each deleted key takes space until the next compaction.
+  if (newKeys < -1 && leftSeconds <= soonSeconds)
+    return {
+      unseen: 'the usual growth of the database, because clients deleted many keys meanwhile',
+    };
   const mayGoOn = {
     unseen: `whether the database grows this fast for ${about(leftSeconds)}, until it is full`,
   };
@@ -214,7 +219,7 @@ function outlook(
     return mayFreeOlderHistory(state, leftSeconds)
       ? { isRead: false, clause: 'unless the first compaction frees enough old revisions' }
       : { isRead, clause: 'and the first compaction that makes room comes later' };
-  if (jobMayCompact(state) && 'problems' in compaction(state))
+  if (jobMayCompact(state, leftSeconds) && 'problems' in compaction(state))
     return { isRead: false, clause: 'unless a job compacts it again' };
   if (!isExpected || 'problems' in compaction(state))
     return { isRead: true, clause: 'and nothing is compacted' };

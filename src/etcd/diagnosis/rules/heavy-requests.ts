@@ -8,7 +8,6 @@ const most = {
   bytesPerSecond: 4 * 1024 ** 2,
   bytesPerAnswer: 256 * 1024,
   slowRequests: 5,
-  slowShare: 0.05,
 };
 /** Half of what makes a request slow. */
 const slowWorkMs = 50;
@@ -35,7 +34,7 @@ export const heavyRequests: Rule = (state) => {
       .filter(
         (each) =>
           isHeavy(each, each.readBytes) &&
-          !mayBeStall(each, each.readBytes) &&
+          !mayBeStall({ ...each, cores: each.cores - usualCores }, each.readBytes) &&
           works({ ...each, cores: each.cores - usualCores }),
       )
       .toSorted((a, b) => b.readBytes - a.readBytes)
@@ -75,9 +74,9 @@ function isHeavy({ seconds, reads, writes, slowRequests }: Activity, sentBytes: 
   return isLarge && reads > 0 && slowRequests >= most.slowRequests;
 }
 
-/** Any short stall makes a few of many small reads slow. A few large ones among them look the same. */
-const mayBeStall = ({ reads, slowRequests }: Activity, readBytes: number): boolean =>
-  readBytes < most.bytesPerAnswer * reads && slowRequests < most.slowShare * reads;
+/** Any short stall makes a few of many small reads slow. A few large ones among them look the same, unless they fill the processor. */
+const mayBeStall = ({ reads, slowRequests, cores }: Activity, readBytes: number): boolean =>
+  readBytes < most.bytesPerAnswer * reads && slowRequests < (cores < 0.5 ? 0.05 : 0.01) * reads;
 
 /**
  * The share of watches is an estimate, and a distant peer hides why reads are slow. A read that sorts or filters many keys

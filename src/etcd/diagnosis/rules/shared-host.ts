@@ -11,10 +11,16 @@ export const sharedHost: Rule = ({ members, listed }) => {
     return {
       name: found?.name ?? (name || url),
       host: found?.host ?? (isLoopback(`${hostname}:0`) ? 'localhost' : hostname),
+      address: hostname,
       isKnown: found?.host !== undefined,
     };
   });
-  const groups = [...Map.groupBy(places, ({ host }) => host)].filter(([, all]) => all.length > 1);
+  // Members that do not run have only an address.
+  const hostOf = ({ host, address, isKnown }: (typeof places)[number]): string =>
+    isKnown
+      ? host
+      : (places.find((each) => each.isKnown && each.address === address)?.host ?? host);
+  const groups = [...Map.groupBy(places, hostOf)].filter(([, all]) => all.length > 1);
   return judged(
     groups.map(([host, all]) => ({
       severity: 'warning',

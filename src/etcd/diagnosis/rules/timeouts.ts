@@ -46,8 +46,8 @@ export const timeouts: Rule = (state) => {
   const isBusy = [defragmentation, heavyRequests, starvedCpu].some(
     (rule) => 'problems' in rule(state),
   );
-  if (isBusy || slowerThanTold(state).length > 0)
-    return { unseen: 'the usual round trips, because a member answers late' };
+  if (isBusy || voters.some(({ hasRestarted }) => hasRestarted) || slowerThanTold(state).length > 0)
+    return { unseen: 'the usual round trips, because a member answered late or restarted' };
   const rttMs = Math.max(0, ...trips);
   return judged(
     fits(first, rttMs)

@@ -47,12 +47,14 @@ export const unhealthyMember: Rule = (state) => {
       ? `${listed(needed)} must not fail`
       : (['no member may fail', 'one member may fail'][spare] ?? `${spare} members may fail`);
   // Followers do not miss each other until the leader fails.
+  const links = peerLinks(
+    members.filter(({ isLearner }) => !isLearner),
+    members,
+  );
+  // `bridges` tries only single failures.
   const isLinked =
     members.some(({ activity }) => activity) &&
-    peerLinks(
-      members.filter(({ isLearner }) => !isLearner),
-      members,
-    ).every((link) => link.state !== 'unknown');
+    links.every((link) => link.state === 'connected' || (link.state === 'cut' && spare === 1));
   const unless =
     spare === 0 || needed.length > 0 || isLinked ? '' : ', if the others reach each other';
   const health = voters === 1 ? 'one voter, healthy' : `${who}, all healthy`;
