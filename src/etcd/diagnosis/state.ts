@@ -192,8 +192,8 @@ export const clusterState = z.object({
   openMembers: texts.optional(),
   /** Whether users exist, although authentication is off. */
   hasUsers: z.union([z.boolean(), unknown]).optional(),
-  /** Whether the store of the v2 API has keys; 3.6 does not start with them. `unread`: the API may be on, but did not tell. `served`: it is on, and lists none. */
-  v2Keys: z.enum(['none', 'some', 'unknown', 'unread', 'served']).optional(),
+  /** Whether the store of the v2 API has keys; 3.6 does not start with them. `unread`: the API may be on, but did not tell. `served`: it is on, and lists none. `locked`: it is on, and needs a login. */
+  v2Keys: z.enum(['none', 'some', 'unknown', 'unread', 'served', 'locked']).optional(),
   /** Of members and clients; none without TLS. `endsAt` is absent if a port could not be reached. */
   certificates: z
     .array(

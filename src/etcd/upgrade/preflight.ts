@@ -13,6 +13,7 @@ import { corsOrigins } from './rules/cors-origins.ts';
 import { downgradeLeftEnabled } from './rules/downgrade-left-enabled.ts';
 import { downgradeNotEnabled } from './rules/downgrade-not-enabled.ts';
 import { emptySettings } from './rules/empty-settings.ts';
+import { fileDefaults } from './rules/file-defaults.ts';
 import { knownDataLoss } from './rules/known-data-loss.ts';
 import { minimumRelease } from './rules/minimum-release.ts';
 import { oldEntries } from './rules/old-entries.ts';
@@ -41,6 +42,7 @@ const rules: readonly Rule[] = [
   removedFlags,
   bothNames,
   emptySettings,
+  fileDefaults,
   wrongTypes,
   conflictingSettings,
   bracketedAddresses,

@@ -16,7 +16,8 @@ export async function readV2Keys(
   const shown = await Promise.all(members.map(askForKeys));
   if (shown.includes('keys')) return 'some';
   if (shown.includes('empty')) return 'served';
-  return shown.includes('error') || shown.includes('locked') ? 'unread' : 'unknown';
+  if (shown.includes('locked')) return 'locked';
+  return shown.includes('error') ? 'unread' : 'unknown';
 }
 
 /** etcd lists no name that begins with `_`. These are the folders of fleet and of the discovery service. */

@@ -1042,3 +1042,29 @@ test.for([
   const state = cluster({}, { commandLine: [`--auth-token=${token}`] });
   expect(uncheckedFacts(state, '3.6.17').some(({ name }) => name === 'token-keys')).toBe(isListed);
 });
+
+const checksPeers = {
+  'listen-peer-urls': 'https://10.0.0.1:2380',
+  'peer-transport-security': { 'trusted-ca-file': 'ca.pem' },
+};
+test.for([
+  ['3.3.25', {}, '3.4.45', 1],
+  ['3.3.25', { 'enable-grpc-gateway': false }, '3.4.45', 0],
+  ['3.4.23', {}, '3.4.45', 0],
+  ['3.6.16', { 'auto-compaction-retention': '1' }, '3.5.35', 1],
+  ['3.6.16', { 'auto-compaction-retention': '1h' }, '3.5.35', 0],
+  [
+    '3.6.16',
+    { ...checksPeers, 'experimental-peer-skip-client-san-verification': true },
+    '3.5.35',
+    1,
+  ],
+  ['3.6.16', checksPeers, '3.5.35', 0],
+] as const)(
+  '%s has a file with %j, which %s may read differently',
+  ([version, file, to, count]) => {
+    const members = [member('m1', { version, ...factsOf({ command: [], environment: [], file }) })];
+    const refusals = preflight(cluster({ members }), to);
+    expect(refusals.filter(({ rule }) => rule === 'file-defaults')).toHaveLength(count);
+  },
+);

@@ -20,7 +20,8 @@ test.each([
 test.each([
   [200, 'served'],
   [404, 'unknown'],
-  [401, 'unread'],
+  [401, 'locked'],
+  [500, 'unread'],
 ])('a v2 API that answers %i without keys leaves them %s', async (status, keys) => {
   await using server = createServer((_, response) => response.writeHead(status).end('{"node":{}}'));
   await once(server.listen(0, '127.0.0.1'), 'listening');

@@ -42,7 +42,7 @@ export const isPlain = (member: MemberState, side: 'client' | 'peer'): boolean =
   !/s:/.test(settingOf(member, `listen-${side}-urls`)?.replaceAll(/\/\/[^,]*/g, '') ?? 'https:');
 
 /** What breaks if a member loses this setting, and what to do; undefined if nothing does. */
-function withoutSetting(flag: string, member: MemberState): [string, string] | undefined {
+export function withoutSetting(flag: string, member: MemberState): [string, string] | undefined {
   const side = /^--(?:experimental-)?peer-/.test(flag) ? 'peer-' : '';
   const has = (name: string): boolean => hasSetting(member, side + name);
   if (isPlain(member, side ? 'peer' : 'client')) return undefined;
@@ -54,7 +54,9 @@ function withoutSetting(flag: string, member: MemberState): [string, string] | u
   )
     return [
       'it then refuses members whose certificates lack the address from which they connect',
-      'Rename it: 3.5 needs the name with `experimental`, 3.7 needs the one without, and 3.6 accepts either. If it is `false`, remove it.',
+      member.keyTypes
+        ? 'From 3.6 on, use `skip-client-san-verification` in the section `peer-transport-security`. 3.5 has it only as a flag or variable, and reads neither beside a file. If it is `false`, remove it.'
+        : 'Rename it: 3.5 needs the name with `experimental`, 3.7 needs the one without, and 3.6 accepts either. If it is `false`, remove it.',
     ];
   if (!has('cert-file')) return undefined;
   if (flag === `--${side}ca-file` && !has('trusted-ca-file'))

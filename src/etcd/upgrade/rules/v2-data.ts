@@ -23,13 +23,13 @@ export const v2Data: Rule = ({ clusterVersion, v2Keys = 'none' }, to) => {
   const refuse = (why: string, first: string) => [
     { rule: 'v2-data', why: `the store of the v2 API ${why}`, first },
   ];
-  if (turnsV2Off(clusterVersion, to) && (v2Keys === 'some' || v2Keys === 'unread'))
+  if (turnsV2Off(clusterVersion, to) && ['some', 'unread', 'locked'].includes(v2Keys))
     return refuse(
       `${v2Keys === 'some' ? 'has' : 'could not be read. It may have'} keys, and ${to} serves that API only with \`--enable-v2\``,
       `${moveClients}, or start every member on ${to} with this flag. Then confirm with \`--v2store-checked\`.`,
     );
   if (v2Keys === 'none' || next < removedIn || now >= removedIn) return [];
-  if (v2Keys === 'served')
+  if (v2Keys === 'served' || v2Keys === 'locked')
     return refuse(
       `is in use: even \`/health\` of a member that serves it writes to the log, and crashes every member on ${to}`,
       'Restart each member without `--enable-v2`, also as `ETCD_ENABLE_V2` or in its configuration file. Then run this command again.',
@@ -49,4 +49,4 @@ type V2Keys = NonNullable<ClusterState['v2Keys']>;
 
 /** What counts after `--v2store-checked`: a member may go on serving the v2 API only if `to` has it. */
 export const confirmedV2Keys = (seen: V2Keys, to: string): V2Keys =>
-  (seen === 'some' || seen === 'served') && minorOf(to) >= removedIn ? seen : 'none';
+  ['some', 'served', 'locked'].includes(seen) && minorOf(to) >= removedIn ? seen : 'none';
