@@ -26,6 +26,7 @@ export function eventLog(
   const events = new Map<number, WatchEvent[]>();
   const contradictions: string[] = [];
   const streams = new Map<string, { from: number; through: number }>();
+  const fed = new Set<string>();
   for (const record of epoch.watchRecords()) {
     if (record.kind === 'created') open(streams, record);
     for (const event of record.events) {
@@ -35,6 +36,9 @@ export function eventLog(
       if (contradiction !== undefined) contradictions.push(contradiction);
     }
     advance(streams, record);
+    if (record.events.length > 0) fed.add(record.stream);
+    // With bug 15220, progress comes before old events, which a compaction may then remove.
+    if (record.compactRevision && !fed.has(record.stream)) streams.delete(record.stream);
   }
   const all = [...streams.values()];
   const partial = partialStarts(epoch, events, all);

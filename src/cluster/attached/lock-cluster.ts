@@ -37,7 +37,9 @@ export async function lockCluster(
     });
   });
   const renewing = setInterval(() => {
-    askAny(clients, { kind: 'lease-keepalive', lease }).catch(() => undefined); // tried again
+    // In turn, a few members that hang would use up the TTL.
+    for (const client of clients)
+      askAny([client], { kind: 'lease-keepalive', lease }).catch(() => undefined); // tried again
   }, renewMs);
   let holder: string | undefined;
   const taken = async (): Promise<true | undefined> => {

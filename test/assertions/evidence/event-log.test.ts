@@ -75,3 +75,10 @@ test('an incomplete response does not cover its last revision', () => {
   );
   expect(logOf(cut).covered).toEqual([{ from: 1, through: 2 }]);
 });
+
+test('progress covers nothing if the watch is then canceled before its first event', () => {
+  const records = stream('m1', [], { progress: 5 });
+  const canceled = { ...records.at(-1)!, kind: 'canceled', compactRevision: 4 } as const;
+  expect(covers(logOf(records), 3)).toBe(true);
+  expect(covers(logOf([...records, canceled]), 3)).toBe(false);
+});
