@@ -85,7 +85,7 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
   const measured = found.flatMap(({ measurements }) => measurements);
   const otherMs = Math.max(
     isWorse ? laterMs : 0,
-    hiddenMs(found),
+    hiddenMs(found.filter(({ isBound }) => !isBound)),
     ...outages.map(({ outage }) => lengthOf(outage)),
   );
   return unlessRare(run, gaps, boundMs, {
@@ -172,6 +172,7 @@ interface FaultRecovery {
   readonly gaps: readonly string[];
   readonly held: string;
   readonly tookMs: number;
+  readonly isBound?: true;
   readonly measurements: readonly Measurement[];
 }
 
@@ -244,6 +245,7 @@ function judgeFault(
       gaps: mostMs > boundMs ? [unknown] : [],
       held,
       tookMs: mostMs,
+      isBound: true,
       measurements: [...clusterTimes(gap.longestMs, undefined, undefined), ...measurements],
     };
   }

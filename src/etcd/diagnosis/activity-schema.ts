@@ -47,6 +47,8 @@ export const activity = z.object({
   fileGrownBytes: z.number().optional(),
   /** Keys that it gained, per put; negative if it lost some. */
   newKeys: z.number().optional(),
+  /** By how many the keys became fewer. */
+  lostKeys: z.number().optional(),
   /** How many more leases were granted than ended. */
   newLeases: z.number().optional(),
   /** By how many the revision rose. Not every write makes one. */

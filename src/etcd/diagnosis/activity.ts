@@ -96,6 +96,7 @@ export function activityBetween(
     grownBytes: grown('etcd_mvcc_db_total_size_in_use_in_bytes'),
     fileGrownBytes: grown('etcd_mvcc_db_total_size_in_bytes'),
     newKeys: grown('etcd_debugging_mvcc_keys_total') / puts,
+    lostKeys: Math.max(0, -grown('etcd_debugging_mvcc_keys_total')),
     newLeases:
       grown('etcd_debugging_lease_granted_total') - grown('etcd_debugging_lease_revoked_total'),
   };

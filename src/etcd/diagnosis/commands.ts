@@ -123,11 +123,11 @@ export function replacement(
 const noLeader = 'no leader';
 
 /** A voter that does not answer or is cut off, and that no other member hears from. */
-const isMissed = ({ members }: Shell, { id, isLearner }: Listed): boolean =>
-  !isLearner &&
-  members.every(
-    (each) => (each.id !== id || each.unhealthy === noLeader) && !each.peers?.includes(id),
-  );
+function isMissed({ members }: Shell, { id, isLearner }: Listed): boolean {
+  const isLed = members.some(({ isLeader }) => isLeader);
+  const isThere = members.some((each) => each.id === id && !(isLed && each.unhealthy === noLeader));
+  return !isLearner && !isThere && members.every(({ peers }) => !peers?.includes(id));
+}
 
 /** A lost learner that comes back as a voter could cost the quorum. */
 const addAgain = ({ name, peerUrls, isLearner }: Listed): string[] => [

@@ -204,9 +204,18 @@ export function slowerThanTold({ members }: ClusterState): MemberState[] {
 /** Round trips between members, without outdated ones. */
 export function linksIn(state: ClusterState): Link[] {
   const outdated = fasterThanTold(state);
-  // Probes wait for a member that starts.
-  return linksOf(
-    state.members.filter((member) => !outdated.includes(member) && !member.hasRestarted),
+  const started = state.members.flatMap(({ name, hasRestarted }) => (hasRestarted ? name : []));
+  const links = linksOf(state.members.filter((member) => !outdated.includes(member)));
+  // Probes wait for a member that starts. That explains no link of a member whose other links are long, too.
+  const isFar = (name: string): boolean => {
+    const others = links.filter(
+      ({ ends }) => ends.includes(name) && !ends.some((end) => started.includes(end)),
+    );
+    return others.length > 0 && others.every(({ ms }) => ms >= longTripMs);
+  };
+  return links.filter(
+    ({ ends, ms }) =>
+      ms < longTripMs || !ends.some((end) => started.includes(end)) || ends.some(isFar),
   );
 }
 

@@ -40,7 +40,10 @@ export function freeSpace(
     how: `free space in this order${notes.length > 0 ? ` (${notes.join('; ')})` : ''}`,
     commands: [
       ...(isNeeded ? compactSafely : []),
-      etcdctl(state, order.length === 0 ? [...defragment, '--cluster'] : defragment, order),
+      ...(order.length > 0 && state.login?.includes('--user')
+        ? // A member may not know yet the token of the one before.
+          order.map((member) => etcdctl(state, defragment, [member]))
+        : [etcdctl(state, order.length === 0 ? [...defragment, '--cluster'] : defragment, order)]),
       // Disarmed earlier, it returns with the next write.
       ...(alarm ? [etcdctl(state, ['alarm', 'disarm'])] : []),
     ],

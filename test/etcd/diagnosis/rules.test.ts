@@ -1558,7 +1558,7 @@ test('a learner may write nothing while it receives its first snapshot', () => {
 
 test('no command goes to a learner, which would refuse it', () => {
   const learner = { ...member('m0'), isLearner: true };
-  const members = [learner, ...healthy.members.map((each) => ({ ...each, dbSizeBytes: 9500 }))];
+  const members = [learner, ...all({ dbSizeBytes: 9500, reaches: undefined }).members];
   const { findings } = diagnose({ ...healthy, members }, ['learner', 'space']);
   const commands = findings.flatMap((each) => each.commands ?? []);
   expect(commands).toContain('etcdctl member promote m0-id --endpoints 10.0.0.1:2379');
@@ -3342,7 +3342,7 @@ test('the space that a mass deletion takes is no growth', () => {
   const deleting = all({
     ...filling,
     compactedAtMs: 0,
-    ...doing({ grownBytes: 2 ** 25, newKeys: -40_000 }),
+    ...doing({ grownBytes: 2 ** 25, lostKeys: 300_000 }),
   });
   expect(growth({ ...healthy, ...deleting, revision: 900 })).toHaveProperty('unseen');
 });
@@ -3402,4 +3402,61 @@ test('a member that is down still shares the host of its address', () => {
     each.name === 'm2' ? each : { ...each, host: `host-${each.name}` },
   );
   expect(firstOf('shared-host', { members, listed: own })?.why).toMatch(/^m1 and m2 /);
+});
+
+test('a few deletions do not explain much growth', () => {
+  const writing = all({
+    ...filling,
+    compactedAtMs: 0,
+    ...doing({ grownBytes: 2 ** 25, lostKeys: 25 }),
+  });
+  expect(growth({ ...healthy, ...writing, revision: 900 })).toHaveProperty('problems');
+});
+
+test('a busy member is not blamed for small reads that waited', () => {
+  const busy = { sentBytes: 2e8, reads: 200_000, slowRequests: 2500, cores: 0.7 };
+  expect(firstOf('heavy-requests', changed3({}, busy))).toBeUndefined();
+});
+
+test('the restart of one member does not hide the slow network of another', () => {
+  const members = links({ m1: 2, m2: 200 }).members!.map((each) =>
+    each.name === 'm3' ? { ...each, activity: undefined, hasRestarted: true } : each,
+  );
+  expect(firstOf('slow-network', { members })).toMatchObject({ member: 'm2', severity: 'failure' });
+});
+
+test('the last member that runs is not to be started or removed', () => {
+  const members = healthy.members.map((each) =>
+    each.name === 'm1'
+      ? { ...each, isLeader: false, unhealthy: 'no leader' }
+      : { ...each, id: undefined, listedId: each.id, unhealthy: 'refused' },
+  );
+  const { findings } = diagnose({ ...healthy, members }, ['unhealthy-member']);
+  expect(findings[1]?.remedy).toContain('First start or remove m3, too');
+});
+
+const noSpace = [{ alarm: 'NOSPACE', memberId: 'm1-id' }] as ClusterState['alarms'];
+
+test.each([
+  [9800, /^The newest values fill it/],
+  [900, /^Free space/],
+])('a full database is compacted to the end, and uses %i of 10,000 bytes', (inUseBytes, remedy) => {
+  const full = all({ dbSizeBytes: 9900, inUseBytes, compactedRevision: healthy.revision });
+  expect(firstOf('active-alarm', { ...full, alarms: noSpace })?.remedy).toMatch(remedy);
+});
+
+test('with a login, each member gets its own command to defragment', () => {
+  const full = { ...all({ dbSizeBytes: 9900 }), alarms: noSpace, login: ['--user', 'root'] };
+  const { commands = [] } = firstOf('active-alarm', full) ?? {};
+  expect(commands.filter((each) => each.includes(' defrag '))).toHaveLength(3);
+});
+
+test('a learner that nobody reaches is not to be promoted', () => {
+  const members = healthy.members.map((each) =>
+    each.name === 'm2'
+      ? { ...each, isLearner: true }
+      : { ...each, reaches: each.reaches!.filter((id) => id !== 'm2-id') },
+  );
+  expect(firstOf('learner', { members })).toBeUndefined();
+  expect(firstOf('peer-address', { members })?.member).toBe('m2');
 });

@@ -39,6 +39,8 @@ export const growth: Rule = (state) => {
 
 /** Measured, with the unused parts of pages. */
 const leaseBytes = 75;
+/** What the deletion of a key takes until the next compaction, measured the same way. */
+const deletionBytes = 125;
 
 /** Set if leases, which no compaction removes, fill the database at this rate. They may yet expire. */
 function byLeases(state: ClusterState, perSecond: number): Judgement | undefined {
@@ -113,8 +115,10 @@ function forecast(state: ClusterState, currentBytes: number): Judgement {
       unseen: 'the growth of the database, because it freed pages meanwhile, as in a compaction',
     };
   const { member, leftSeconds, fillsInSeconds } = first;
-  // Each deleted key takes space until the next compaction.
-  if (newKeys < -1 && leftSeconds <= soonSeconds)
+  if (
+    deletionBytes * (member.activity?.lostKeys ?? 0) > grownBytes / 2 &&
+    leftSeconds <= soonSeconds
+  )
     return {
       unseen: 'the usual growth of the database, because clients deleted many keys meanwhile',
     };

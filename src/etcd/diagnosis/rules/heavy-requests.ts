@@ -75,8 +75,10 @@ function isHeavy({ seconds, reads, writes, slowRequests }: Activity, sentBytes: 
 }
 
 /** Any short stall makes a few of many small reads slow. A few large ones among them look the same, unless they fill the processor. */
-const mayBeStall = ({ reads, slowRequests, cores }: Activity, readBytes: number): boolean =>
-  readBytes < most.bytesPerAnswer * reads && slowRequests < (cores < 0.5 ? 0.05 : 0.01) * reads;
+function mayBeStall({ reads, slowRequests, cores, seconds }: Activity, readBytes: number): boolean {
+  const isFilled = cores >= 0.5 && (1000 * cores * seconds) / slowRequests >= slowWorkMs;
+  return readBytes < most.bytesPerAnswer * reads && slowRequests < (isFilled ? 0.01 : 0.05) * reads;
+}
 
 /**
  * The share of watches is an estimate, and a distant peer hides why reads are slow. A read that sorts or filters many keys

@@ -1,6 +1,7 @@
 import { etcdctl, replacement } from '../commands.ts';
 import type { Problem, Rule } from '../rule.ts';
 import type { ClusterState, MemberState } from '../state.ts';
+import { peerAddress } from './peer-address.ts';
 
 /** It neither votes nor counts for the quorum, so it protects nothing. */
 export const learner: Rule = (state) => {
@@ -8,8 +9,11 @@ export const learner: Rule = (state) => {
   const which = state.listed?.some(({ isLearner }) => isLearner) ? 'started members' : 'members';
   if (learners.length === 0) return { passed: `all ${which} vote` };
   // Another rule says what to do about the rest. Once promoted, a member that is down counts for the quorum.
+  const links = peerAddress(state);
+  const unreached = 'problems' in links ? links.problems.map(({ member }) => member) : [];
   const healthy = learners.filter(
-    ({ unhealthy, differsFrom = [] }) => unhealthy === undefined && differsFrom.length === 0,
+    ({ name, unhealthy, differsFrom = [] }) =>
+      unhealthy === undefined && differsFrom.length === 0 && !unreached.includes(name),
   );
   return { problems: healthy.map((each) => problemOf(state, each)) };
 };
