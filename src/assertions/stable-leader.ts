@@ -30,7 +30,7 @@ export const stableLeader = defineCheck(
 
 /** A fault, or a step. */
 type Span = Pick<Fault, 'title' | 'injectingMs' | 'endsMs' | 'doubts'> &
-  Partial<Pick<Fault, 'endMs'>>;
+  Partial<Pick<Fault, 'endMs' | 'name' | 'leader' | 'targets'>>;
 
 const asSpan = ({ name, startMs, endMs }: Step): Span => ({
   title: name,
@@ -72,7 +72,10 @@ function sinceFirstStop(run: RecordedRun): Span | undefined {
 function lossesDuring(run: RecordedRun, window: Span): Violation[] {
   const { injectingMs, endsMs, endMs = endsMs } = window;
   // A short fault or step that takes the leader away is over before the election that it causes.
-  const untilMs = effectsUntil(run, depositions(run, injectingMs, endsMs), endsMs);
+  const stallsLeader =
+    window.name === 'disk-stall' && window.targets?.includes(window.leader ?? '');
+  const stall = stallsLeader ? [{ startMs: injectingMs, endMs: endsMs, takesQuorum: false }] : [];
+  const untilMs = effectsUntil(run, [...depositions(run, injectingMs, endsMs), ...stall], endsMs);
   const elections = electionsOf(run)
     .filter(({ t }) => t >= injectingMs && t < untilMs)
     .filter((election) => election.t < Math.min(endsMs, endMs) || !wasAskedFor(run, election))

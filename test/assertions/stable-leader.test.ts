@@ -292,3 +292,11 @@ test('a leader that resigns counts, even if its followers notice only after the 
   expect(judged([view('m2', null, 2, 12_000)]).status).toBe('held');
   expect(judged([view('m1', null, 2, 25_000)]).status).toBe('held');
 });
+
+test.each([
+  ['disk-stall', 'violated'],
+  ['delay', 'held'],
+])('an election follows the revert of a short %s of the leader: %s', (name, status) => {
+  const fault = faultEvents({ name, healingMs: 11_000 });
+  expect(judged([elected('m2', 3, 11_150)], { fault }).status).toBe(status);
+});

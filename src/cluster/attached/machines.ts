@@ -43,6 +43,7 @@ const read = [
   'initial-cluster-state',
   'log-level',
   'log-outputs',
+  'max-request-bytes',
   'peer-cert-allowed-cn',
   'peer-client-cert-auth',
   'peer-crl-file',

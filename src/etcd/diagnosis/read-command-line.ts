@@ -32,6 +32,7 @@ const valued = [
   'log-level',
   'log-outputs',
   'logger',
+  'max-request-bytes',
   'peer-cert-allowed-cn',
   'peer-crl-file',
   'raft-read-timeout',

@@ -214,7 +214,7 @@ export const knownFlaws = {
     },
     15090: {
       what: 'may not start after a power cut (`max entry size limit exceeded`)',
-      affects: '3.5.0 - 3.5.6',
+      affects: '3.5.5 - 3.5.6',
     },
     19557: {
       what: 'turns promoted learners back into learners when it is upgraded to 3.6',

@@ -102,12 +102,15 @@ export const preflightWarnings = (state: ClusterState, to: string): RatedProblem
 
 function blocks(
   { rule, severity, member, why }: RatedProblem,
-  { clusterVersion }: ClusterState,
+  { clusterVersion, members }: ClusterState,
   to: string,
 ): boolean {
   // Members do not need it to restart.
   if (why.startsWith(clientCertificate)) return false;
   if (severity === 'failure' || !urgent.includes(rule)) return true;
+  // Every learner blocks, but `learner` leaves this one to the other rule.
+  if (rule === 'peer-address' && members.some((each) => each.name === member && each.isLearner))
+    return true;
   // The cluster version changes only once the leader has asked every member at its peer port.
   return rule === 'peer-address' && member !== undefined && minorOf(to) !== minorOf(clusterVersion);
 }

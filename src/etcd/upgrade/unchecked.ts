@@ -48,6 +48,8 @@ export const uncheckedFacts = (state: ClusterState, to: string): Unchecked[] => 
   ...clientCertificates(state, to),
   ...downgrade(state, to),
   ...hiddenV2Keys(state, to),
+  ...largeEntries(state, to),
+  ...oldClients(state, to),
   ...oldPromotions(state, to),
   ...revocationLists(state, to),
   ...unusedAuthorities(state, to),
@@ -195,6 +197,29 @@ function hiddenV2Keys({ v2Keys, clusterVersion }: ClusterState, to: string): Unc
     ? [{ name: 'v2-data', what, isUsual: true }]
     : [];
 }
+
+/** Before 3.5.5, etcd writes entries that it cannot read at its next start. */
+function largeEntries({ members }: ClusterState, to: string): Unchecked[] {
+  const allowing = members.filter(
+    (each) => Number(settingOf(each, 'max-request-bytes')) >= 10 * 1024 ** 2,
+  );
+  const what = `whether the write-ahead log has a request of 10 MiB or more, which \`--max-request-bytes\` allows: ${to} does not start with one`;
+  return allowing.length > 0 && !gte(to, '3.5.5')
+    ? [{ name: 'large-requests', what, isUsual: false }]
+    : [];
+}
+
+/** What clients may rely on, by the minor version that ends it. */
+const endedIn = { 4: 'the path `/v3alpha`', 6: 'a peer port' };
+
+const oldClients = ({ clusterVersion }: ClusterState, to: string): Unchecked[] =>
+  Object.entries(endedIn)
+    .filter(([minor]) => minorOf(clusterVersion) < Number(minor) && Number(minor) <= minorOf(to))
+    .map(([, way]) => ({
+      name: 'old-clients',
+      what: `whether clients use ${way}, where ${to} no longer serves them`,
+      isUsual: true,
+    }));
 
 /** A promoted member repairs its record when it starts, but only on members that have the fix by then. */
 function oldPromotions(state: ClusterState, to: string): Unchecked[] {

@@ -3460,3 +3460,12 @@ test('a learner that nobody reaches is not to be promoted', () => {
   expect(firstOf('learner', { members })).toBeUndefined();
   expect(firstOf('peer-address', { members })?.member).toBe('m2');
 });
+
+test('keys that were deleted from a full database are to be compacted', () => {
+  const full = all({
+    dbSizeBytes: 9900,
+    inUseBytes: 9800,
+    compactedRevision: healthy.revision - 1,
+  });
+  expect(firstOf('active-alarm', { ...full, alarms: noSpace })?.commands?.[0]).toContain('compact');
+});

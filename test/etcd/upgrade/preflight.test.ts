@@ -1068,3 +1068,23 @@ test.for([
     expect(refusals.filter(({ rule }) => rule === 'file-defaults')).toHaveLength(count);
   },
 );
+
+test.for([
+  ['33554432', '3.4.45', true],
+  ['33554432', '3.5.35', false],
+  ['8388608', '3.4.45', false],
+] as const)('requests of up to %s bytes may keep %s from starting: %s', ([size, to, may]) => {
+  const members = [member('m1', { commandLine: [`--max-request-bytes=${size}`] })];
+  const names = uncheckedFacts(cluster({ members }), to).map(({ name }) => name);
+  expect(names.includes('large-requests')).toBe(may);
+});
+
+test.for([
+  ['http://:2379', 1],
+  ['http://10.0.0.1:2379', 0],
+] as const)('3.3 announces %s before a change to 3.4', ([url, count]) => {
+  const members = [member('m1', { version: '3.3.25', id: '1' })];
+  const info = { id: '1', name: 'm1', peerUrls: [], clientUrls: [url], isLearner: false };
+  const refusals = preflight(cluster({ members, listed: [info] }), '3.4.45');
+  expect(refusals.filter(({ rule }) => rule === 'socket-addresses')).toHaveLength(count);
+});

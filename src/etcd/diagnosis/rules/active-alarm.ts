@@ -5,7 +5,6 @@ import { howToRaiseQuota } from '../distribution.ts';
 import { freeSpace } from '../free-space.ts';
 import { neverStarted } from '../../find-members.ts';
 import { howToCompact } from '../how-to-compact.ts';
-import { compactedTo } from '../retention.ts';
 import { judged, type Problem, type Rule } from '../rule.ts';
 import type { ClusterState } from '../state.ts';
 import {
@@ -78,15 +77,13 @@ function full(state: ClusterState): Problem {
       ({ compactedAtMs, compactedRevision = 0 }) => compactedAtMs === 0 && compactedRevision <= 0,
     );
   const { how, commands } = freeSpace(state, 'NOSPACE');
-  // A few writes may have passed since the last compaction.
   const isAllCurrent =
-    state.revision - compactedTo(state) <= 10 &&
-    compactedTo(state) > 0 &&
+    !commands.some((each) => each.includes(' compact ')) &&
     known.some((each) => (each.inUseBytes ?? 0) >= warnFrom * (quotaOf(each) ?? Infinity));
   if (isAllCurrent)
     return {
       ...problem,
-      remedy: `The newest values fill it, and no compaction frees them. Delete keys you no longer need and run this again, or ${howToRaiseQuota(state)}`,
+      remedy: `The newest values fill it, and no compaction frees them. Delete keys you no longer need, or ${howToRaiseQuota(state)}. Then run this again`,
     };
   const remedy = isNeverCompacted
     ? `Nothing was compacted. ${howToCompact(state)}, or it fills up again. First ${how}`

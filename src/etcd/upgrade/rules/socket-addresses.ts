@@ -3,7 +3,24 @@ import { listedAs } from '../../diagnosis/commands.ts';
 import type { Rule } from '../rule.ts';
 
 /** Before 3.7, every announced URL needs a host and a port. */
-export const socketAddresses: Rule = (state, to) =>
+export const socketAddresses: Rule = (state, to) => [
+  ...sockets(state, to),
+  ...withoutHost(state, to),
+];
+
+/** Only 3.3 accepts such a URL, which a template makes of an empty variable. */
+const withoutHost: Rule = (state, to) =>
+  (minorOf(to) > 3 ? state.members : []).flatMap(({ name, version }) => {
+    const url = listedAs(state, name)?.clientUrls.find((each) => /^https?:\/\/:/.test(each));
+    if (url === undefined || !version.startsWith('3.3.')) return [];
+    return {
+      rule: 'socket-addresses',
+      why: `${name} announces ${url}, without a host, which ${to} refuses`,
+      first: 'Add its address in `--advertise-client-urls`, and restart the member.',
+    };
+  });
+
+const sockets: Rule = (state, to) =>
   (minorOf(to) < 7 ? state.members : []).flatMap(({ name }) => {
     const { clientUrls = [], peerUrls = [] } = listedAs(state, name) ?? {};
     const url = [...clientUrls, ...peerUrls].find((each) => /^unixs?:(?!\/\/[^/]+:)/.test(each));
