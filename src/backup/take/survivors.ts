@@ -70,7 +70,7 @@ function refuseLeader(answers: readonly Answer[]): void {
 export const noPassword =
   'Without a quorum etcd accepts no password. Give the certificate of a user such as root with `--cert` and `--key`, or stop the member and copy its `member/snap/db`.';
 
-/** Voters that answer at the addresses in the member list. */
+/** Members that answer at the addresses in the member list. */
 async function otherMembers(answers: readonly Answer[]): Promise<Answer[]> {
   const first = answers.find(({ status }) => !status.isLearner) ?? answers[0];
   if (first === undefined) return [];
@@ -79,7 +79,7 @@ async function otherMembers(answers: readonly Answer[]): Promise<Answer[]> {
   const known = answers.map(({ status }) => status.memberId);
   const found = await Promise.all(
     listed
-      .filter(({ id, isLearner }) => !isLearner && !known.includes(id))
+      .filter(({ id }) => !known.includes(id))
       .map(async (info) => ({ info, answer: await locate(info, first, listed) })),
   );
   return found.flatMap(({ info, answer }) =>

@@ -150,6 +150,17 @@ export function standstillOf(
     : `it wrote to its disk ${syncs.count} times in ${Math.round(seconds)} s, other members ${usual} times`;
 }
 
+/** By how many log entries a member is behind the leader, if that is more than those of the last seconds. */
+export function entriesBehind({ members }: ClusterState, name: string): number | undefined {
+  const { raftIndex: newest = 0, activity } = members.find(({ isLeader }) => isLeader) ?? {};
+  const behind = newest - (members.find((each) => each.name === name)?.raftIndex ?? newest);
+  const ofLastSeconds =
+    activity?.applied === undefined
+      ? 10_000
+      : (activity.applied * outageMs) / (1000 * activity.seconds);
+  return behind > Math.max(20, ofLastSeconds) ? behind : undefined;
+}
+
 /** Longer than a few lost packets or an election explain. */
 export const outageMs = 5000;
 

@@ -3469,3 +3469,16 @@ test('keys that were deleted from a full database are to be compacted', () => {
   });
   expect(firstOf('active-alarm', { ...full, alarms: noSpace })?.commands?.[0]).toContain('compact');
 });
+
+test.each([
+  [90, 0],
+  [285, 1],
+])('a learner has %i of 289 entries: %i commands promote it', (index, count) => {
+  const members = healthy.members.map((each) => ({
+    ...each,
+    ...doing({ applied: 264 }),
+    ...(each.name === 'm2' ? { isLearner: true, raftIndex: index } : { raftIndex: 289 }),
+  }));
+  expect(firstOf('learner', { members })?.commands ?? []).toHaveLength(count);
+  expect('passed' in rules['slow-disk']({ ...healthy, members })).toBe(count === 1);
+});

@@ -1,4 +1,6 @@
+import { count } from '../../../report/format.ts';
 import { etcdctl, replacement } from '../commands.ts';
+import { entriesBehind } from '../compare-members.ts';
 import type { Problem, Rule } from '../rule.ts';
 import type { ClusterState, MemberState } from '../state.ts';
 import { peerAddress } from './peer-address.ts';
@@ -21,6 +23,13 @@ export const learner: Rule = (state) => {
 function problemOf(state: ClusterState, member: MemberState): Problem {
   const { name, listedId = '', id = listedId, isForgotten } = member;
   const problem = { severity: 'warning', member: name } as const;
+  const behind = entriesBehind(state, name);
+  if (!isForgotten && behind !== undefined)
+    return {
+      ...problem,
+      why: `${name} is a learner, and lacks the last ${count(behind)} log entries: it hangs, or is catching up`,
+      remedy: 'Do not promote it yet. If it stays behind, read its log and check its disk',
+    };
   if (!isForgotten)
     return {
       ...problem,

@@ -1,6 +1,7 @@
 import { nameList } from '../../../lib/listed.ts';
 import { milliseconds } from '../../../report/format.ts';
 import {
+  entriesBehind,
   judgedTogether,
   median,
   outageMs,
@@ -164,7 +165,8 @@ function alwaysSlow(state: ClusterState, watched: readonly Watched[]): Judgement
   const named = new Set([...slow, ...stalling].map(({ name }) => name));
   return judgedTogether(
     state,
-    writing,
+    // A sync that hangs is in no statistics yet.
+    writing.filter(({ name }) => entriesBehind(state, name) === undefined),
     [
       ...slow.map(({ name, value, usual }) =>
         slowMember(state, name, {
