@@ -3287,10 +3287,10 @@ const changed3 = (...changes: readonly Partial<Activity>[]): Partial<ClusterStat
 });
 
 test('a stall that makes a few of many small reads slow is not blamed on them', () => {
-  const reading = { sentBytes: 2.2e8, reads: 3800, slowRequests: 7, cores: 0.15 };
+  const polled = { sentBytes: 2.2e8, reads: 3800, slowRequests: 7, cores: 0.15 };
   const { findings } = diagnose({
     ...healthy,
-    ...changed3({}, { ...reading, longestSyncMs: 4096 }),
+    ...changed3({}, { ...polled, longestSyncMs: 4096 }),
   });
   expect(findings.map(({ why }) => why)).toEqual([
     'the disk of m2 hung: a sync took more than 4 s',
