@@ -31,6 +31,7 @@ async function order(members: readonly Survivor[], list?: FakeAnswer, user?: Cre
       addresses.map((address, at) => ({
         ID: BigInt(at + 1),
         name: `m${at + 1}`,
+        isLearner: members[at]?.isLearner ?? false,
         clientURLs: [`http://${address}`],
       }));
     const server = await startFakeEtcd((method) =>
