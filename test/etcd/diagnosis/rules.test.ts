@@ -3438,11 +3438,13 @@ test('the last member that runs is not to be started or removed', () => {
 const noSpace = [{ alarm: 'NOSPACE', memberId: 'm1-id' }] as ClusterState['alarms'];
 
 test.each([
-  [9800, /^The newest values fill it/],
+  [9800, /^It is compacted already. If a defragmentation leaves it full, .* delete keys/],
   [900, /^Free space/],
 ])('a full database is compacted to the end, and uses %i of 10,000 bytes', (inUseBytes, remedy) => {
   const full = all({ dbSizeBytes: 9900, inUseBytes, compactedRevision: healthy.revision });
-  expect(firstOf('active-alarm', { ...full, alarms: noSpace })?.remedy).toMatch(remedy);
+  const found = firstOf('active-alarm', { ...full, alarms: noSpace });
+  expect(found?.remedy).toMatch(remedy);
+  expect(found?.commands?.[0]).toContain('defrag');
 });
 
 test('with a login, each member gets its own command to defragment', () => {

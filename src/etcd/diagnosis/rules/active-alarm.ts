@@ -77,17 +77,15 @@ function full(state: ClusterState): Problem {
       ({ compactedAtMs, compactedRevision = 0 }) => compactedAtMs === 0 && compactedRevision <= 0,
     );
   const { how, commands } = freeSpace(state, 'NOSPACE');
-  const isAllCurrent =
+  // What etcd calls in use includes pages of the last compaction, so only a defragmentation tells.
+  const mayBeCurrent =
     !commands.some((each) => each.includes(' compact ')) &&
     known.some((each) => (each.inUseBytes ?? 0) >= warnFrom * (quotaOf(each) ?? Infinity));
-  if (isAllCurrent)
-    return {
-      ...problem,
-      remedy: `The newest values fill it, and no compaction frees them. Delete keys you no longer need, or ${howToRaiseQuota(state)}. Then run this again`,
-    };
-  const remedy = isNeverCompacted
-    ? `Nothing was compacted. ${howToCompact(state)}, or it fills up again. First ${how}`
-    : sentenceCase(how);
+  const remedy = mayBeCurrent
+    ? `It is compacted already. If a defragmentation leaves it full, the newest values fill it: then delete keys you no longer need and run this again, or ${howToRaiseQuota(state)}. To find out, ${how}`
+    : isNeverCompacted
+      ? `Nothing was compacted. ${howToCompact(state)}, or it fills up again. First ${how}`
+      : sentenceCase(how);
   return {
     ...problem,
     remedy: current === undefined ? remedy : littleToFree(state, current, how),
