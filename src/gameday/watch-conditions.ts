@@ -20,12 +20,12 @@ export async function watchHypothesis(
   const { plan, day, clock } = context;
   const lapses = plan.hypothesis.map(async (condition, index) => {
     let worst: Reading | undefined;
-    const record = (reading: Reading, endedMs?: number): void => {
+    const record: OnReading = (reading, { atMs = clock.nowMs(), endedMs } = {}) => {
       const shown = day.hypothesis[index];
       if (shown)
         day.hypothesis[index] =
           endedMs === undefined
-            ? withReading(shown, reading, clock.nowMs())
+            ? withReading(shown, reading, atMs)
             : {
                 ...shown,
                 broken: [...shown.broken, { fromMs: endedMs - lookEveryMs, toMs: endedMs }],
@@ -56,6 +56,12 @@ export async function watchStopConditions(
   await Promise.all(watched);
 }
 
+/** By default, a reading holds from now on. With `endedMs`, it is a short break in the past. */
+type OnReading = (
+  reading: Reading,
+  when?: { readonly atMs?: number; readonly endedMs?: number },
+) => void;
+
 /**
  * Reads a condition every second, by itself, so that none waits for a slow one. The last look covers the rest. Where
  * there was no data, a second look covers all of the time again; for a stop condition, only the present matters.
@@ -65,7 +71,7 @@ async function follow(
   context: StageContext,
   signal: AbortSignal,
   firstMs: number,
-  onReading: (reading: Reading, endedMs?: number) => void,
+  onReading: OnReading,
 ): Promise<void> {
   const { plan, clock } = context;
   let sinceMs = firstMs;
@@ -90,9 +96,10 @@ async function follow(
         ? await missed(condition, blindMs, backMs, context)
         : [];
     looksAgain &&= [...past, reading].every(({ state }) => state !== 'broken');
-    for (const each of [...past, reading]) onReading(each);
+    for (const each of past) onReading(each, { atMs: answeredMs });
+    onReading(reading);
     const found = isLast && looksAgain ? await hidden(condition, firstMs, context) : undefined;
-    if (found) onReading(found.reading, found.endedMs);
+    if (found) onReading(found.reading, found);
     answeredMs = clock.nowMs();
     sinceMs = t;
     if (!isLast) await clock.sleep(lookEveryMs, signal);

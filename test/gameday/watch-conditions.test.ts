@@ -135,3 +135,21 @@ test('a stage names its longest pause of writes, not its last', async () => {
   const lapses = await watchHypothesis({ ...context, read } as StageContext, signal, 0);
   expect({ lapses, pauses }).toMatchObject({ lapses: [{ pausedMs: 9000 }], pauses: [] });
 });
+
+test('the time without an answer is shown from the last one', async () => {
+  const { context, signal } = stalling(
+    { hypothesis: [down] },
+    '',
+    { state: 'holds', value: '' },
+    22_000,
+  );
+  context.day.hypothesis.push({
+    title: 'Down',
+    state: 'holds',
+    value: '',
+    broken: [],
+    missing: [],
+  });
+  await watchHypothesis(context, signal, 0);
+  expect(context.day.hypothesis[0]?.missing).toEqual([{ fromMs: 0, toMs: 22_000 }]);
+});
