@@ -86,6 +86,11 @@ export function replacement(
   name: string,
   others = answering(state).filter((member) => member.name !== name),
 ): { readonly how: string; readonly commands: readonly string[] } {
+  if (others.length > 0 && answering(state).every(({ unhealthy }) => unhealthy === noLeader))
+    return {
+      how: 'run `drill diagnose` again for the steps: without a quorum, etcd replaces no member',
+      commands: [],
+    };
   const info = listedAs(state, name);
   const at = answering({ members: others }).slice(0, 1);
   const remove = info ? [etcdctl(state, ['member', 'remove', info.id], at)] : [];
@@ -124,8 +129,7 @@ const noLeader = 'no leader';
 
 /** A voter that does not answer or is cut off, and that no other member hears from. */
 function isMissed({ members }: Shell, { id, isLearner }: Listed): boolean {
-  const isLed = members.some(({ isLeader }) => isLeader);
-  const isThere = members.some((each) => each.id === id && !(isLed && each.unhealthy === noLeader));
+  const isThere = members.some((each) => each.id === id && each.unhealthy !== noLeader);
   return !isLearner && !isThere && members.every(({ peers }) => !peers?.includes(id));
 }
 

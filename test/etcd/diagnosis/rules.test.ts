@@ -3425,14 +3425,17 @@ test('the restart of one member does not hide the slow network of another', () =
   expect(firstOf('slow-network', { members })).toMatchObject({ member: 'm2', severity: 'failure' });
 });
 
-test('the last member that runs is not to be started or removed', () => {
+test('no member is to be replaced if the quorum was lost during the watch', () => {
   const members = healthy.members.map((each) =>
     each.name === 'm1'
       ? { ...each, isLeader: false, unhealthy: 'no leader' }
       : { ...each, id: undefined, listedId: each.id, unhealthy: 'refused' },
   );
   const { findings } = diagnose({ ...healthy, members }, ['unhealthy-member']);
-  expect(findings[1]?.remedy).toContain('First start or remove m3, too');
+  expect(findings[1]).toMatchObject({
+    remedy: expect.stringContaining('without a quorum'),
+    commands: [],
+  });
 });
 
 const noSpace = [{ alarm: 'NOSPACE', memberId: 'm1-id' }] as ClusterState['alarms'];
