@@ -55,9 +55,13 @@ export async function read(
       const readsPending = await readsAlert('pending', condition, [promql], behind);
       return failingIn(behind) ?? { ...reading, ...(readsPending && { readsPending }) };
     }
-    const name = JSON.stringify(alert);
-    const firing = await query(prometheus, `ALERTS{alertname=${name},alertstate="firing"}`);
-    if (firing.values.length > 0) return { state: 'broken', value: 'firing' };
+    const series = `ALERTS{alertname=${JSON.stringify(alert)},alertstate="firing"}`;
+    const firing = await query(prometheus, series);
+    if (
+      firing.values.length > 0 &&
+      !(await isLeftOver(prometheus, alert, series).catch(() => false))
+    )
+      return { state: 'broken', value: 'firing' };
     const rules = await rulesFor(alert, prometheus);
     const byRules = judgeRules(alert, rules);
     if (byRules && byRules.state !== 'holds') return byRules;
@@ -80,6 +84,18 @@ export async function read(
   } catch (error) {
     return noData(messageOf(error));
   }
+}
+
+/** An alert that ends while Prometheus restarts stays in answers for 5 minutes. A new sample may be that of a replica. */
+async function isLeftOver(prometheus: string, alert: string, series: string): Promise<boolean> {
+  const own = (await rulesFor(alert, prometheus))?.filter(({ name }) => name === alert) ?? [];
+  if (
+    own.length === 0 ||
+    own.some(({ active, isUnevaluated }) => active.length > 0 || isUnevaluated)
+  )
+    return false;
+  const [ageSeconds = 0] = (await query(prometheus, `min(time() - timestamp(${series}))`)).values;
+  return own.every(({ interval }) => ageSeconds > 1.5 * (interval || 60));
 }
 
 function failingAlert(rules: readonly AlertRule[]): Reading | undefined {

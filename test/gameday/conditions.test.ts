@@ -19,16 +19,19 @@ const prometheus = createServer((request, response) => {
     response.end(JSON.stringify({ data: { result: [{ value: [0, value] }] } }));
     return;
   }
-  const values = /alertname="Down"|"Soon", ?alertstate="pending"/.test(query)
-    ? ['1']
-    : /^[\d,]+$/.test(query)
-      ? query.split(',')
-      : query.endsWith('vector(0)')
-        ? ['0']
-        : [];
+  const values = query.includes('"Ended"')
+    ? [query.startsWith('min(time()') ? '200' : '1']
+    : /alertname="Down"|"Soon", ?alertstate="pending"/.test(query)
+      ? ['1']
+      : /^[\d,]+$/.test(query)
+        ? query.split(',')
+        : query.endsWith('vector(0)')
+          ? ['0']
+          : [];
   const only = url.searchParams.getAll('rule_name[]');
   const rules = [
     { type: 'alerting', name: 'Down', health: 'ok' },
+    { type: 'alerting', name: 'Ended', health: 'ok' },
     { type: 'alerting', name: 'Silent', health: 'ok', labels: { severity: 'ticket' } },
     { type: 'alerting', name: 'Partial', health: 'ok' },
     // Prometheus keeps the alerts of the last evaluation that worked.
@@ -346,4 +349,9 @@ test('an alert says if its rule cannot be read, and has no data once it could be
   expect(await reading()).toEqual({ state: 'holds', value: 'silent' });
   isListing = false;
   expect((await reading()).state).toBe('no data');
+});
+
+test('an old sample of an alert that its rule calls inactive is left over from a restart', async () => {
+  expect((await ask({ alert: 'Ended' })).state).toBe('holds');
+  expect((await ask({ alert: 'Down' })).state).toBe('broken');
 });
