@@ -19,7 +19,11 @@ export const peerLinks = (members: readonly MemberState[], all = members): PeerL
       const hasLeader = one.isLeader === true || other.isLeader === true;
       // A follower knows only the sum of the heartbeats that it gets, and expects from each member as many as it sends.
       const paces = new Set(members.map((each) => settingOf(each, 'raft-read-timeout') ?? '5s'));
-      const isCounted = paces.size === 1 && paces.has('5s');
+      // Those that a former leader did not send while it was away look like those of a follower.
+      const wasAway = all.some(
+        (each) => each !== one && each !== other && (each.hasRestarted === true || hasHung(each)),
+      );
+      const isCounted = paces.size === 1 && paces.has('5s') && !wasAway;
       const isCut = (hasLeader || isCounted) && told.every((each) => each === false);
       const isHeard = hasLeader || (paces.size === 1 && !areMixed(members));
       const isConnected = isHeard && told.includes(true) && !told.includes(false);

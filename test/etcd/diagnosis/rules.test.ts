@@ -3487,3 +3487,13 @@ test.each([
   expect(firstOf('learner', { members })?.commands ?? []).toHaveLength(count);
   expect('passed' in rules['slow-disk']({ ...healthy, members })).toBe(count === 1);
 });
+
+test.each([
+  [false, 'problems'],
+  [true, 'unseen'],
+])('two followers miss heartbeats, and the third member restarted: %s', (hasRestarted, result) => {
+  const members = cutFollowers.members!.map((each) =>
+    each.name === 'm1' ? { ...each, hasRestarted } : each,
+  );
+  expect(Object.keys(rules['peer-address']({ ...healthy, members }))).toEqual([result]);
+});
