@@ -65,19 +65,21 @@ export function asRecorded({ name, expr = '', labels = {}, ...rule }: AlertRule)
   return { interval: 0, ...rule, record: 'ALERTS', expr, labels: own };
 }
 
-/** Conditions whose selectors have rules. Finding out takes all rules, so it is not repeated. */
-const hasRules = new WeakSet<Condition>();
+/** Until when the selectors of a condition count as having rules. Finding out takes all rules, but a reload may remove one. */
+const hasRulesUntil = new WeakMap<Condition, number>();
+const trustedMs = 5000;
 
 /** A selector of `ALERTS` that no rule can satisfy, as after a typing error. */
 export async function selectorWithoutRule(condition: Condition): Promise<string | undefined> {
   const { prometheus = '', query: promql = '' } = condition;
   const selectors = selectorsOf(promql).filter(isAlerts);
-  if (selectors.length === 0 || hasRules.has(condition)) return undefined;
+  if (selectors.length === 0 || performance.now() < (hasRulesUntil.get(condition) ?? 0))
+    return undefined;
   const rules = (await alertRules(prometheus).catch(() => undefined))?.map(asRecorded);
   if (rules === undefined) return undefined;
   const unknown = selectors.find((selector) => rulesBehind(selector, rules).length === 0);
   if (unknown && !(await importsSeries(prometheus))) return unknown;
-  hasRules.add(condition);
+  hasRulesUntil.set(condition, performance.now() + trustedMs);
   return undefined;
 }
 

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { judgeQuery, judgeWrites, type LookBack, read } from '../../src/gameday/conditions.ts';
 import type { Condition } from '../../src/gameday/plan.ts';
 import { numberOf } from '../../src/alerts/prometheus.ts';
@@ -354,4 +354,24 @@ test('an alert says if its rule cannot be read, and has no data once it could be
 test('an old sample of an alert that its rule calls inactive is left over from a restart', async () => {
   expect((await ask({ alert: 'Ended' })).state).toBe('holds');
   expect((await ask({ alert: 'Down' })).state).toBe('broken');
+});
+
+test('a query has no data once a reload has removed the alert that it selects', async () => {
+  let name = 'Down';
+  await using server = createServer(({ url = '' }, response) => {
+    const groups = [{ name: 'Group', rules: [{ type: 'alerting', name }] }];
+    const data = url.includes('rules') ? { groups } : { result: [{ value: [0, '0'] }] };
+    response.end(JSON.stringify({ status: 'success', data }));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const condition = {
+    prometheus: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    query: 'count(ALERTS{alertname="Down"}) or vector(0)',
+    is: '== 0',
+  };
+  expect((await read(condition, () => [])).state).toBe('holds');
+  name = 'EtcdDown';
+  const now = vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 5000);
+  onTestFinished(() => now.mockRestore());
+  expect((await read(condition, () => [])).value).toContain('no rule for');
 });
