@@ -1052,7 +1052,13 @@ test.for([
   ['3.3.25', { 'enable-grpc-gateway': false }, '3.4.45', 0],
   ['3.4.23', {}, '3.4.45', 0],
   ['3.6.16', { 'auto-compaction-retention': '1' }, '3.5.35', 1],
-  ['3.6.16', { 'auto-compaction-retention': '1h' }, '3.5.35', 0],
+  ['3.6.16', { 'auto-compaction-retention': '5m' }, '3.5.35', 1],
+  [
+    '3.6.16',
+    { 'auto-compaction-retention': '5m', 'auto-compaction-mode': 'periodic' },
+    '3.5.35',
+    0,
+  ],
   [
     '3.6.16',
     { ...checksPeers, 'experimental-peer-skip-client-san-verification': true },

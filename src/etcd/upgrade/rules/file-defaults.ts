@@ -1,5 +1,5 @@
 import minorOf from 'semver/functions/minor.js';
-import { ignoresRetention } from '../../diagnosis/retention.ts';
+import { settingOf } from '../../diagnosis/retention.ts';
 import type { Rule } from '../rule.ts';
 import { withoutSetting } from './removed-flags.ts';
 
@@ -16,9 +16,14 @@ export const fileDefaults: Rule = ({ members }, to) =>
         'serves the API v3 only over gRPC, and no longer over HTTP, as Patroni and APISIX use it',
         'Add `enable-grpc-gateway: true`, or `false` if no program needs it.',
       ]);
-    if (!ignoresRetention(member) && ignoresRetention({ ...member, version: to }))
-      found.push(['never compacts', 'Add `auto-compaction-mode: periodic`.']);
-    const isLost = minorOf(version) === 6 && minorOf(to) < 6 && skipsAddress in keyTypes;
+    const isDowngrade = minorOf(version) === 6 && minorOf(to) < 6;
+    const retention = settingOf(member, 'auto-compaction-retention') ?? '';
+    if (isDowngrade && /[1-9]/.test(retention) && !settingOf(member, 'auto-compaction-mode'))
+      found.push([
+        /^\d+$/.test(retention) ? 'never compacts' : 'does not start',
+        'Add `auto-compaction-mode: periodic`.',
+      ]);
+    const isLost = isDowngrade && skipsAddress in keyTypes;
     const [effect, remedy] = (isLost && withoutSetting(`--${skipsAddress}`, member)) || [];
     if (remedy) found.push([`ignores \`${skipsAddress}\`: ${effect}`, remedy]);
     return found.map(([what, first]) => ({
