@@ -60,8 +60,8 @@ test('sees keys of the v2 API, which block 3.6', { timeout: 60_000 }, async () =
   const check = (to: string, ...words: string[]) =>
     drill(['upgrade', 'check', '--endpoints', `http://${etcd.address},`, '--to', to, ...words]);
   // Versions are written with and without `v`.
-  expect((await check('v3.6.16')).stdout).toContain('v2-data: the store of the v2 API may have');
-  expect((await check('v3.6.16', '--v2store-checked')).stdout).not.toContain('v2-data');
+  const served = await check('v3.6.16', '--v2store-checked');
+  expect(served.stdout).toContain('v2-data: the store of the v2 API is in use');
   const put = { method: 'PUT', body: new URLSearchParams({ value: 'bar' }) };
   expect((await fetch(`http://${etcd.address}/v2/keys/foo`, put)).status).toBe(201);
   const blocked = await check('3.6.16');

@@ -86,9 +86,10 @@ export function replacement(
   name: string,
   others = answering(state).filter((member) => member.name !== name),
 ): { readonly how: string; readonly commands: readonly string[] } {
+  const runs = answering(state).some((each) => each.name === name);
   if (others.length > 0 && answering(state).every(({ unhealthy }) => unhealthy === noLeader))
     return {
-      how: 'run `drill diagnose` again for the steps: without a quorum, etcd replaces no member',
+      how: `${runs ? 'but only once the cluster has a quorum. Then ' : ''}run \`drill diagnose\` again for the steps: without a quorum, etcd replaces no member`,
       commands: [],
     };
   const info = listedAs(state, name);

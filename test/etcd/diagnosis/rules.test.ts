@@ -3497,3 +3497,15 @@ test.each([
   );
   expect(Object.keys(rules['peer-address']({ ...healthy, members }))).toEqual([result]);
 });
+
+test('without a quorum, a member with other data is not to be stopped yet', () => {
+  const members = healthy.members.map((each) => ({
+    ...each,
+    isLeader: false,
+    unhealthy: 'no leader',
+    differsFrom: each.name === 'm3' ? ['m1-id', 'm2-id'] : ['m3-id'],
+  }));
+  expect(firstOf('different-data', { members })?.remedy).toContain(
+    'stop it, but only once the cluster has a quorum',
+  );
+});
