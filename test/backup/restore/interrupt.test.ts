@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { readMembers } from '../../../src/backup/restore/planned-member.ts';
 import { restoreFiles } from '../../../src/backup/restore/restore-files.ts';
 import { eventually } from '../../../src/lib/wait.ts';
-import { temporaryFolder, written } from '../../fixtures/snapshots.ts';
+import { goldenSnapshot, temporaryFolder, written } from '../../fixtures/snapshots.ts';
 
 /** Creates a data directory, then hangs. */
 const endless = `#!/bin/sh
@@ -33,4 +33,19 @@ test('an interrupt stops the tool and restores every directory', async () => {
   void begun.then(() => interrupt.abort(new Error('interrupted by SIGINT')));
   await expect(work).rejects.toThrow('interrupted by SIGINT');
   expect(readdirSync(folder.path)).toEqual(['etcdutl']);
+});
+
+test('puts nothing in place if the snapshot is no longer the one that was verified', async () => {
+  using folder = temporaryFolder();
+  const path = written(folder.path, endless.replace('exec sleep 600', ''), 'etcdutl');
+  chmodSync(path, 0o700);
+  const work = restoreFiles({
+    snapshot: written(folder.path, goldenSnapshot('3.7.3'), 'latest.db'),
+    sha256: '0'.repeat(64),
+    members: readMembers([`m1=http://127.0.0.1:1=${join(folder.path, 'm1')}`]),
+    token: 'drill-test',
+    tool: { kind: 'host', path, program: 'etcdutl', version: '3.7.3', environment: [] },
+  });
+  await expect(work).rejects.toThrow('was replaced while drill used it');
+  expect(readdirSync(folder.path)).toEqual(['etcdutl', 'latest.db']);
 });

@@ -121,7 +121,7 @@ test.for([0n, 2n])(
   },
 );
 
-test('prefers a learner with newer data, although nobody named it', async () => {
+test('prefers a learner with newer data, even if it is not among the endpoints', async () => {
   const { found } = await order([{ revision: 6n }, { revision: 26n, isLearner: true }]);
   expect(found.indexOf('named')).toBe(1);
 });

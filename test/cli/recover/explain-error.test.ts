@@ -131,3 +131,16 @@ test.for([
   const { stderr } = await drillHere(['recover', '--prefix', '/', '--endpoints', endpoints]);
   expect(stderr).toMatch(warning);
 });
+
+test.for([
+  [292, 'take the keys from a backup'],
+  [undefined, 'run the command again'],
+] as const)('a compaction interrupts a recovery from revision %s', ([revision, advice]) => {
+  const failure = {
+    kind: 'status',
+    code: 11,
+    message: 'required revision has been compacted',
+  } as const;
+  const error = new EtcdError('Range', 'm1', failure);
+  expect(explainError(error, revision, {}, target).message).toContain(advice);
+});

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { lockCluster } from '../../../src/cluster/attached/lock-cluster.ts';
 import type { Member } from '../../../src/cluster/member.ts';
 import { openClient } from '../../../src/etcd/client.ts';
@@ -74,4 +74,22 @@ test('a lock whose confirmation was lost is no lock of another drill', async () 
   const lost = { code: 14, details: 'etcdserver: request timed out' };
   const { failures } = await released(answer(LeaseRevokeResponseSchema, {}), lost, held);
   expect(failures).toEqual([]);
+});
+
+test('the lock is renewed through a member that answers, while the first one hangs', async () => {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const renewedBy: string[] = [];
+  const memberNamed = (name: string) => {
+    const perform = async ({ kind }: { readonly kind: string }) => {
+      if (kind !== 'lease-keepalive')
+        return { status: 'ok', result: { kind, lease: '7', succeeded: true } };
+      renewedBy.push(name);
+      return await new Promise<never>(() => undefined);
+    };
+    return { client: { perform } } as unknown as Member;
+  };
+  await lockCluster(['m1', 'm2'].map(memberNamed), 'a-run', new UndoStack(), () => undefined);
+  vi.advanceTimersByTime(3000);
+  expect(renewedBy).toEqual(['m1', 'm2']);
 });

@@ -3456,7 +3456,7 @@ test('with a login, each member gets its own command to defragment', () => {
   expect(commands.filter((each) => each.includes(' defrag '))).toHaveLength(3);
 });
 
-test('a learner that nobody reaches is not to be promoted', () => {
+test('does not offer to promote an unreachable learner', () => {
   const members = healthy.members.map((each) =>
     each.name === 'm2'
       ? { ...each, isLearner: true }

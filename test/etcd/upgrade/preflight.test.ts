@@ -1094,3 +1094,35 @@ test.for([
   const refusals = preflight(cluster({ members, listed: [info] }), '3.4.45');
   expect(refusals.filter(({ rule }) => rule === 'socket-addresses')).toHaveLength(count);
 });
+
+test.for([
+  [true, ['peer-address']],
+  [false, []],
+] as const)(
+  'an unreachable member before a patch release; it is a learner: %s',
+  ([isLearner, rules]) => {
+    const members = [
+      member('m1', { id: 'm1', reaches: ['m2'] }),
+      member('m2', { id: 'm2', reaches: ['m1'] }),
+      member('m3', { id: 'm3', isLearner }),
+    ];
+    const listed = members.map(({ name, ...each }) => ({
+      id: name,
+      name,
+      isLearner: each.isLearner,
+      peerUrls: [`https://${name}:2380`],
+      clientUrls: [`https://${name}:2379`],
+    }));
+    expect(preflight(cluster({ members, listed }), '3.6.17').map(({ rule }) => rule)).toEqual(
+      rules,
+    );
+  },
+);
+
+test.for([
+  ['3.6.16', 1],
+  ['3.5.36', 0],
+] as const)('says if clients of 3.5 may lose their port with %s', ([to, count]) => {
+  const unchecked = uncheckedFacts(of35('3.5.35'), to);
+  expect(unchecked.filter(({ name }) => name === 'old-clients')).toHaveLength(count);
+});
