@@ -57,11 +57,9 @@ export async function read(
     }
     const series = `ALERTS{alertname=${JSON.stringify(alert)},alertstate="firing"}`;
     const firing = await query(prometheus, series);
-    if (
-      firing.values.length > 0 &&
-      !(await isLeftOver(prometheus, alert, series).catch(() => false))
-    )
-      return { state: 'broken', value: 'firing' };
+    // If Prometheus does not answer this, the alert counts as firing.
+    const isOver = () => isLeftOver(prometheus, alert, series).catch(() => false);
+    if (firing.values.length > 0 && !(await isOver())) return { state: 'broken', value: 'firing' };
     const rules = await rulesFor(alert, prometheus);
     const byRules = judgeRules(alert, rules);
     if (byRules && byRules.state !== 'holds') return byRules;

@@ -120,10 +120,9 @@ function frozenLeaders(run: RecordedRun): Freeze[] {
 /** The keep-alives that were answered as a frozen leader woke up, by their positions in the history. */
 function renewalsOnWaking(run: RecordedRun, pauses: readonly Freeze[]): Map<number, Freeze> {
   const renewals = new Map<number, Freeze>();
+  if (pauses.length === 0) return renewals;
   let position = 0;
-  for (const { request, invokedMs, returnedMs } of pauses.length > 0
-    ? run.history.operations()
-    : []) {
+  for (const { request, invokedMs, returnedMs } of run.history.operations()) {
     const pause =
       request.kind === 'lease-keepalive' &&
       pauses.find(

@@ -20,7 +20,7 @@ interface Folder {
 export function refuseOccupied(members: readonly LocalMember[]): void {
   for (const { owner, what, path } of members.flatMap(foldersOf)) {
     refuseForeign({ owner, what, path });
-    const found = entriesOf({ owner, what, path }).filter((entry) => !harmless.has(entry));
+    const found = filesIn({ owner, what, path });
     if (found.length > 0)
       throw new DrillError(
         `The ${what} ${path} of ${owner} is not empty (it has ${found[0]}), and a restore never overwrites files: stop its etcd and move them away (\`${moveAway(path, found)}\`), or name another.`,
@@ -75,7 +75,7 @@ export async function fillFolders(
 
 function refuseStarted(folder: Folder): void {
   const { owner, what, path } = folder;
-  const found = entriesOf(folder).filter((entry) => !harmless.has(entry));
+  const found = filesIn(folder);
   if (found.length > 0)
     throw new DrillError(
       `Files appeared in the ${what} ${path} of ${owner} during the restore: its etcd was probably started, and serves no keys. Nothing was put in place. Stop it so that it stays down, move the files away (\`${moveAway(path, found)}\`), and run the command again.`,
@@ -105,6 +105,9 @@ const inFolder = <T>(
     (reason) =>
       `The ${what} ${path} of ${owner} cannot be made: ${reason}. Name one below a folder that is there, and that this user may write to.`,
   );
+
+const filesIn = (folder: Folder): string[] =>
+  entriesOf(folder).filter((entry) => !harmless.has(entry));
 
 const entriesOf = ({ owner, what, path }: Folder): string[] =>
   explained(

@@ -47,7 +47,7 @@ export const activity = z.object({
   fileGrownBytes: z.number().optional(),
   /** Keys that it gained, per put; negative if it lost some. */
   newKeys: z.number().optional(),
-  /** By how many the keys became fewer. */
+  /** How many fewer keys it has than before. */
   lostKeys: z.number().optional(),
   /** How many more leases were granted than ended. */
   newLeases: z.number().optional(),

@@ -70,8 +70,11 @@ export function outliers(
 export function slowMember(
   state: ClusterState,
   name: string,
-  { why, remedy }: Pick<Problem, 'why' | 'remedy'>,
-  delaysRaft = true,
+  {
+    why,
+    remedy,
+    delaysRaft = true,
+  }: Pick<Problem, 'why' | 'remedy'> & { readonly delaysRaft?: boolean },
 ): Problem {
   const commands = delaysRaft ? relieve(state, name, successorOf(state, name)) : [];
   const isLeader = commands.length > 0;

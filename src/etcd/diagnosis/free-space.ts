@@ -41,7 +41,7 @@ export function freeSpace(
     commands: [
       ...(isNeeded ? compactSafely : []),
       ...(order.length > 0 && state.login?.includes('--user')
-        ? // A member may not know yet the token of the one before.
+        ? // The next member may not know the login token yet.
           order.map((member) => etcdctl(state, defragment, [member]))
         : [etcdctl(state, order.length === 0 ? [...defragment, '--cluster'] : defragment, order)]),
       // Disarmed earlier, it returns with the next write.

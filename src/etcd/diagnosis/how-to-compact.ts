@@ -15,7 +15,8 @@ export function howToCompact(state: ClusterState): string {
   if (!apiServersCompact(state))
     return `Start all members with ${compactingFlags(state)} ${inConfigFile}`;
   const { compactedAtMs, quietMs = Infinity } = lastCompaction(state) ?? {};
-  return compactedAtMs && quietMs < 2000 * kubernetesSeconds
+  const isOnSchedule = compactedAtMs && quietMs / 1000 < 2 * kubernetesSeconds;
+  return isOnSchedule
     ? 'Find the client that writes so much, or shorten `--etcd-compaction-interval` of the API servers'
     : `Find out why the API servers do not compact, as they do every 5 minutes unless \`--etcd-compaction-interval\` is 0${state.hasAuth === true ? ', or their user lacks the role `root`' : ''}`;
 }

@@ -4,11 +4,7 @@ import { settingOf } from '../retention.ts';
 import type { Rule } from '../rule.ts';
 import type { Activity, MemberState } from '../state.ts';
 
-const most = {
-  bytesPerSecond: 4 * 1024 ** 2,
-  bytesPerAnswer: 256 * 1024,
-  slowRequests: 5,
-};
+const most = { bytesPerSecond: 4 * 1024 ** 2, bytesPerAnswer: 256 * 1024, slowRequests: 5 };
 /** Half of what makes a request slow. */
 const slowWorkMs = 50;
 const busyCores = 0.2;
@@ -30,12 +26,14 @@ export const heavyRequests: Rule = (state) => {
     }),
     watched
       .filter(({ name }) => slowFrom.get(name) !== 'earlier')
-      .map(({ name, activity }) => ({ name, ...activity, readBytes: readBytesOf(activity) }))
+      .map(({ name, activity }) => ({
+        name,
+        ...activity,
+        cores: activity.cores - usualCores,
+        readBytes: readBytesOf(activity),
+      }))
       .filter(
-        (each) =>
-          isHeavy(each, each.readBytes) &&
-          !mayBeStall({ ...each, cores: each.cores - usualCores }, each.readBytes) &&
-          works({ ...each, cores: each.cores - usualCores }),
+        (each) => isHeavy(each, each.readBytes) && !mayBeStall(each, each.readBytes) && works(each),
       )
       .toSorted((a, b) => b.readBytes - a.readBytes)
       .map(({ name, readBytes, seconds, slowRequests, streamedBytes }) => {

@@ -68,13 +68,13 @@ function hangs(state: ClusterState, watched: readonly Watched[]): Judgement | un
       (each) => each.name === name && silentMsOf(each) >= Math.min(outageMs, leastPaused * ms),
     );
     const why = `the ${disk} of ${name} hung: a ${step} took more than ${Math.floor(ms / 1000)} s`;
-    return ms < hangsMs || stoodStill ? [] : { name, ms, why, isOfLog: step === 'sync' };
+    return ms < hangsMs || stoodStill ? [] : { name, ms, why, delaysRaft: step === 'sync' };
   });
   if (hung.length === 0) return frozen(state, watched);
   const blindMs = Math.max(...state.members.map((each) => each.blindMs ?? 0));
   const problems = hung
     .filter(({ ms }) => blindMs < leastPaused * ms)
-    .map(({ name, why, isOfLog }) => slowMember(state, name, { why, remedy }, isOfLog));
+    .map(({ name, why, delaysRaft }) => slowMember(state, name, { why, remedy, delaysRaft }));
   const unseen = `whether the disk of ${nameList(hung)} hung, or its machine stood still: that of drill did for ${milliseconds(blindMs)}`;
   return problems.length > 0 ? { problems } : { unseen };
 }
@@ -106,15 +106,11 @@ function frozen(state: ClusterState, watched: readonly Watched[]): Judgement | u
       state.members.some((each) => each.name === name && each.heldStatus && !each.unhealthy),
     )
     .map((each) =>
-      slowMember(
-        state,
-        each.name,
-        {
-          why: `the data disk of ${each.name} seems to have hung: it did not tell its status, and reads waited for ${percent(shareOf(each))}`,
-          remedy,
-        },
-        false,
-      ),
+      slowMember(state, each.name, {
+        why: `the data disk of ${each.name} seems to have hung: it did not tell its status, and reads waited for ${percent(shareOf(each))}`,
+        remedy,
+        delaysRaft: false,
+      }),
     );
   return held.length > 0
     ? { problems: held }
