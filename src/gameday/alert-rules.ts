@@ -1,3 +1,4 @@
+import { z } from 'zod';
 import { accepts, matcherText } from '../alerts/matcher.ts';
 import {
   type AlertRule,
@@ -83,6 +84,32 @@ export async function selectorWithoutRule(condition: Condition): Promise<string 
   return undefined;
 }
 
+const runtimeInfo = z.object({ data: z.object({ startTime: z.string() }) });
+
+/** In seconds since 1970. */
+async function startedAt(prometheus: string): Promise<number> {
+  const { data } = runtimeInfo.parse(await get(prometheus, 'api/v1/status/runtimeinfo'));
+  return Date.parse(data.startTime) / 1000;
+}
+
+/**
+ * An alert that ends while Prometheus restarts stays in answers for 5 minutes. Whether all alerts that an expression
+ * selects are that old; false if Prometheus does not say.
+ */
+export async function isLeftOver(prometheus: string, expr: string): Promise<boolean> {
+  const times = selectorsOf(expr)
+    .filter(isAlerts)
+    .map((selector) => query(prometheus, `max(timestamp(${selector}))`));
+  if (times.length === 0) return false;
+  return await Promise.all([startedAt(prometheus), Promise.all(times)]).then(
+    ([start, answers]) => {
+      const all = answers.flatMap(({ values }) => values);
+      return all.length > 0 && Math.max(...all) < start;
+    },
+    () => false,
+  );
+}
+
 /** By federation, remote read or remote write, a server may have the alerts of others. */
 async function importsSeries(prometheus: string): Promise<boolean> {
   const status = await Promise.all(
@@ -108,14 +135,30 @@ export interface Behind {
   readonly recorded: readonly Recorded[];
 }
 
+/** The selectors that have had a recording rule, after the address of their server. */
+const wasRecorded = new Set<string>();
+
+/** The recording rules that a reload has taken from under the expressions, as rules that fail. */
+function removedRules(prometheus: string, exprs: readonly string[], recorded: readonly Recorded[]) {
+  return exprs.flatMap(selectorsOf).flatMap((selector): Recorded[] => {
+    const key = `${prometheus} ${selector}`;
+    const isRecorded = rulesBehind(selector, recorded).length > 0;
+    if (isRecorded) wasRecorded.add(key);
+    if (isRecorded || !wasRecorded.has(key)) return [];
+    const problem = 'it was removed';
+    return [{ record: metricOf(selector), expr: '', labels: {}, group: '', interval: 0, problem }];
+  });
+}
+
 /** The rules that expressions read, also through other rules. None on a server without this part of the API. */
 export async function rulesReadBy(
   prometheus: string,
   exprs: readonly string[],
   seen: readonly string[] = [],
 ): Promise<Behind> {
-  const recorded = await recordedBehind(prometheus, exprs);
-  const all = [...exprs, ...recorded.map(({ expr }) => expr)];
+  const listed = await recordedBehind(prometheus, exprs);
+  const all = [...exprs, ...listed.map(({ expr }) => expr)];
+  const recorded = [...listed, ...removedRules(prometheus, all, listed)];
   const named = await Promise.all(all.map((each) => rulesNamedIn({ prometheus, query: each })));
   const [alerts, known] = [named.flat(), [...seen, ...all]];
   const more = alerts.map(({ expr = '' }) => expr).filter((expr) => !known.includes(expr));

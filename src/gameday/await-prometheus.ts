@@ -97,13 +97,16 @@ export async function awaitTargets(
   }));
 }
 
-/** Waits until no alert of the hypothesis is pending, because it would fire in the next stage, or after the day. */
-export async function awaitPending(context: NotingContext): Promise<Wrong | undefined> {
-  const { plan, stop, clock, pendingMs } = context;
+/** Waits until no alert of these conditions is pending, because it would fire in the next stage, or after the day. */
+export async function awaitPending(
+  context: NotingContext,
+  conditions = context.plan.hypothesis,
+): Promise<Wrong | undefined> {
+  const { stop, clock, pendingMs } = context;
   const read = (condition: Condition) =>
     readTwice(() => context.read(condition, clock.nowMs()), context);
   const untilMs = clock.nowMs() + scrapesWithinMs;
-  for (const condition of plan.hypothesis.filter(({ check }) => check === undefined))
+  for (const condition of conditions.filter(({ check }) => check === undefined))
     for (let round = 0; !stop.signal.aborted; round += 1) {
       if (!mayBreak(await read(condition))) {
         const sinceMs = pendingMs.get(condition);

@@ -4,6 +4,7 @@ import { duration } from '../report/format.ts';
 import {
   type Behind,
   causeOf,
+  isLeftOver,
   readsAlert,
   rulesFor,
   rulesReadBy,
@@ -24,7 +25,7 @@ export interface Reading {
   readonly pausedMs?: number;
   /** An alert does not fire because a rule fails, which says nothing about the cluster. */
   readonly isSilent?: true;
-  /** An alert does not fire yet, but will if nothing changes. */
+  /** An alert does not fire yet, but may if nothing changes: it is pending, or its rule has yet to run. */
   readonly isPending?: true;
   /** It depends on another alert that is pending. */
   readonly readsPending?: true;
@@ -47,19 +48,26 @@ export async function read(
   try {
     if (alert === undefined) {
       const reading = judgeQuery(await query(prometheus, promql), is);
-      if (reading.state === 'broken' || condition.isLookBack) return reading;
+      if (condition.isLookBack) return reading;
+      if (reading.state === 'broken')
+        return (await isLeftOver(prometheus, promql))
+          ? noData(
+              'for 5 minutes after its restart, Prometheus answers with the alerts from before',
+            )
+          : reading;
       const unknown = await selectorWithoutRule(condition);
       if (unknown) return noData(`Prometheus has no rule for ${unknown}, so it can never fire`);
       // The series of a rule that fails keep their last values for 5 minutes.
       const behind = await rulesReadBy(prometheus, [promql]);
-      const readsPending = await readsAlert('pending', condition, [promql], behind);
+      const readsPending =
+        behind.alerts.some(({ isUnevaluated }) => isUnevaluated) ||
+        (await readsAlert('pending', condition, [promql], behind));
       return failingIn(behind) ?? { ...reading, ...(readsPending && { readsPending }) };
     }
     const series = `ALERTS{alertname=${JSON.stringify(alert)},alertstate="firing"}`;
     const firing = await query(prometheus, series);
-    // If Prometheus does not answer this, the alert counts as firing.
-    const isOver = () => isLeftOver(prometheus, alert, series).catch(() => false);
-    if (firing.values.length > 0 && !(await isOver())) return { state: 'broken', value: 'firing' };
+    if (firing.values.length > 0 && !(await isLeftOver(prometheus, series)))
+      return { state: 'broken', value: 'firing' };
     const rules = await rulesFor(alert, prometheus);
     const byRules = judgeRules(alert, rules);
     if (byRules && byRules.state !== 'holds') return byRules;
@@ -82,18 +90,6 @@ export async function read(
   } catch (error) {
     return noData(messageOf(error));
   }
-}
-
-/** An alert that ends while Prometheus restarts stays in answers for 5 minutes. A new sample may be that of a replica. */
-async function isLeftOver(prometheus: string, alert: string, series: string): Promise<boolean> {
-  const own = (await rulesFor(alert, prometheus))?.filter(({ name }) => name === alert) ?? [];
-  if (
-    own.length === 0 ||
-    own.some(({ active, isUnevaluated }) => active.length > 0 || isUnevaluated)
-  )
-    return false;
-  const [ageSeconds = 0] = (await query(prometheus, `min(time() - timestamp(${series}))`)).values;
-  return own.every(({ interval }) => ageSeconds > 1.5 * (interval || 60));
 }
 
 function failingAlert(rules: readonly AlertRule[]): Reading | undefined {
@@ -162,10 +158,13 @@ function judgeRules(alert: string, rules: readonly AlertRule[] | undefined): Rea
   // A rule that fails keeps its last alerts.
   if (own.some(({ active, problem }) => !problem && active.some(({ state }) => state === 'firing')))
     return { state: 'broken', value: 'firing' };
+  const working = own.filter(({ problem }) => !problem);
+  const isNew = working.some(({ isUnevaluated }) => isUnevaluated);
+  const isPending = isNew || working.some(({ active }) => active.length > 0);
   const failing = failingAlert(own);
-  if (failing) return { ...failing, isSilent: true };
-  const isPending = own.some(({ active }) => active.length > 0);
-  return isPending ? { state: 'holds', value: 'pending', isPending } : undefined;
+  if (failing) return { ...failing, isSilent: true, ...(isPending && { isPending }) };
+  const value = isNew ? 'not evaluated yet' : 'pending';
+  return isPending ? { state: 'holds', value, isPending } : undefined;
 }
 
 function satisfies(value: number, is: string): boolean {

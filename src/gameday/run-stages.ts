@@ -67,12 +67,7 @@ const pauseMs = 600_000;
 export async function runStages(given: StageContext): Promise<void> {
   const context = notingPending(given);
   const { plan, day, stop, clock, print } = context;
-  // An alert that is about to fire would be blamed on the first fault.
-  const conditions = [...plan.hypothesis, ...plan.stopConditions];
-  const wrong =
-    (await firstWrong(conditions, context)) ??
-    (await awaitPending(context)) ??
-    (await firstWrong(conditions, context));
+  const wrong = await whyNotStart(context);
   if (wrong) {
     day.state = 'not-started';
     const what = wrong.state === 'broken' ? 'did not hold' : 'had no data';
@@ -107,6 +102,17 @@ export async function runStages(given: StageContext): Promise<void> {
   }
   const { aborted, reason } = stop.signal;
   Object.assign(day, judgeDay(day, aborted ? String(reason) : undefined));
+}
+
+/** An alert that is about to fire would be blamed on the first fault. */
+async function whyNotStart(context: NotingContext): Promise<Wrong | undefined> {
+  const { hypothesis, stopConditions } = context.plan;
+  const conditions = [...hypothesis, ...stopConditions];
+  const wrong = (await firstWrong(conditions, context)) ?? (await awaitPending(context));
+  if (wrong) return wrong;
+  // One that stays pending does not keep the day from starting: it stops the day when it fires.
+  await awaitPending(context, stopConditions);
+  return await firstWrong(conditions, context);
 }
 
 /** Runs a stage, and waits for its effects. Undefined if the day is stopped before it begins. */

@@ -6,6 +6,7 @@ import { judgeQuery, judgeWrites, type LookBack, read } from '../../src/gameday/
 import type { Condition } from '../../src/gameday/plan.ts';
 import { numberOf } from '../../src/alerts/prometheus.ts';
 
+let hasBriefRule = true;
 /** Answers like Prometheus: the value of the query `N` is N, an alert `Down` fires. */
 const prometheus = createServer((request, response) => {
   const url = new URL(request.url ?? '', 'http://localhost');
@@ -19,19 +20,32 @@ const prometheus = createServer((request, response) => {
     response.end(JSON.stringify({ data: { result: [{ value: [0, value] }] } }));
     return;
   }
-  const values = query.includes('"Ended"')
-    ? [query.startsWith('min(time()') ? '200' : '1']
-    : /alertname="Down"|"Soon", ?alertstate="pending"/.test(query)
+  if (url.pathname.endsWith('runtimeinfo')) {
+    response.end(JSON.stringify({ data: { startTime: new Date(100_000).toISOString() } }));
+    return;
+  }
+  const values = query.startsWith('max(timestamp(')
+    ? [/"Ended"|"Again"/.test(query) ? '99' : '101']
+    : /"Ended"|"Again"|"Imported"/.test(query)
       ? ['1']
-      : /^[\d,]+$/.test(query)
-        ? query.split(',')
-        : query.endsWith('vector(0)')
-          ? ['0']
-          : [];
+      : /alertname="Down"|"Soon", ?alertstate="pending"/.test(query)
+        ? ['1']
+        : /^[\d,]+$/.test(query)
+          ? query.split(',')
+          : query.endsWith('vector(0)')
+            ? ['0']
+            : [];
   const only = url.searchParams.getAll('rule_name[]');
   const rules = [
     { type: 'alerting', name: 'Down', health: 'ok' },
     { type: 'alerting', name: 'Ended', health: 'ok' },
+    { type: 'alerting', name: 'Again', alerts: [{ state: 'pending', labels: {}, value: '1' }] },
+    { type: 'alerting', name: 'Imported', health: 'ok' },
+    { type: 'alerting', name: 'New', health: 'unknown' },
+    { type: 'alerting', name: 'Half', health: 'err', lastError: 'duplicate series' },
+    { type: 'alerting', name: 'Half', alerts: [{ state: 'pending', labels: {}, value: '1' }] },
+    { type: 'alerting', name: 'Orphan', query: 'job:brief > 0' },
+    ...(hasBriefRule ? [{ type: 'recording', name: 'job:brief', query: 'up' }] : []),
     { type: 'alerting', name: 'Silent', health: 'ok', labels: { severity: 'ticket' } },
     { type: 'alerting', name: 'Partial', health: 'ok' },
     // Prometheus keeps the alerts of the last evaluation that worked.
@@ -351,9 +365,34 @@ test('an alert says if its rule cannot be read, and has no data once it could be
   expect((await reading()).state).toBe('no data');
 });
 
-test('an old sample of an alert that its rule calls inactive is left over from a restart', async () => {
-  expect((await ask({ alert: 'Ended' })).state).toBe('holds');
-  expect((await ask({ alert: 'Down' })).state).toBe('broken');
+test.for([
+  [{ alert: 'Ended' }, 'silent'],
+  [{ alert: 'Again' }, 'pending'],
+  [{ alert: 'Imported' }, 'firing'],
+  [{ query: 'count(ALERTS{alertname="Ended"})', is: '== 0' }, 'for 5 minutes after its restart'],
+  [{ query: 'count(ALERTS{alertname="Imported"})', is: '== 0' }, '1'],
+] as const)(
+  'only a sample from before the start of Prometheus is left over: %j',
+  async ([condition, value]) => {
+    expect((await ask(condition)).value).toMatch(new RegExp(`^${value}`));
+  },
+);
+
+test.for([
+  [{ alert: 'New' }, { value: 'not evaluated yet', isPending: true }],
+  [{ query: 'count(ALERTS{alertname="New"}) or vector(0)', is: '== 0' }, { readsPending: true }],
+  [{ alert: 'Half' }, { isSilent: true, isPending: true }],
+] as const)('%j may break without any fault', async ([condition, reading]) => {
+  expect(await ask(condition)).toMatchObject(reading);
+});
+
+test('an alert has no data once its recording rule was removed', async () => {
+  expect((await ask({ alert: 'Orphan' })).state).toBe('holds');
+  hasBriefRule = false;
+  expect(await ask({ alert: 'Orphan' })).toMatchObject({
+    state: 'no data',
+    value: expect.stringContaining('job:brief: it was removed'),
+  });
 });
 
 test('a query has no data once a reload has removed the alert that it selects', async () => {

@@ -529,3 +529,17 @@ test('a stage that expects an alert waits for the samples of a pause before it',
   );
   expect(day.stages[1]?.startedMs).toBeGreaterThanOrEqual(60_000);
 });
+
+test.for([
+  [2000, 'not-started'],
+  [Infinity, 'passed'],
+] as const)(
+  'a stop condition is pending before the day, and fires at %d: %s',
+  async ([firesMs, state]) => {
+    const { day } = await hold((condition, t) => {
+      if (condition !== stopCondition) return holds;
+      return t < firesMs ? { ...holds, isPending: true } : broken;
+    });
+    expect(day.state).toBe(state);
+  },
+);
