@@ -437,7 +437,7 @@ describe('no side has a quorum', () => {
     const events = [...lost, elected('m3', 4, 21_100), leaderSeen('m3', 4, 21_300)];
     expect(judge(runOf({ events }))).toMatchObject({
       status: 'held',
-      summary: 'New leader 1 s after quorum returned (limit 4.2 s): m3, term 4',
+      summary: 'New leader 1.1 s after quorum returned (limit 4.2 s): m3, term 4',
     });
   });
 
@@ -949,7 +949,7 @@ describe('two faults overlap', () => {
     expect(judged(elected('m3', 4, 23_400), leaderSeen('m3', 4, 23_500))).toMatchObject({
       status: 'held',
       summary:
-        'New leader 1.3 s after quorum returned (limit 4.2 s): m3, term 4 (slowest of 3 phases)',
+        'New leader 1.4 s after quorum returned (limit 4.2 s): m3, term 4 (slowest of 3 phases)',
     });
   });
 

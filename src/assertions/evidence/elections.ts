@@ -124,13 +124,16 @@ function judgeMove(
     const short = `No election during "${cut.title}", but it lasted ${formatDuration(lastedMs)} and an election may take ${formatDuration(boundMs)}`;
     return { broken, gaps: isDueLater(run, cut, boundMs) ? [] : [short], held: short };
   }
+  const isAfterLoss = cut.followsLoss === true && from === null;
+  const dueMs = cut.due?.sinceMs ?? (isAfterLoss ? cut.injectingMs : undefined);
   const time = timeOf(elected, boundMs, {
-    fromMs: (from === null ? cut.due?.sinceMs : cut.ledMs) ?? cut.injectedMs,
+    fromMs: (from === null ? dueMs : cut.ledMs) ?? cut.injectedMs,
     byMs: cut.injectedMs,
-    say: cut.followsLoss && from === null ? afterQuorum : (took) => `New leader in ${took}`,
-    doubt: cut.due
-      ? 'the faults changed meanwhile'
-      : `it is unknown when "${cut.title}" took effect`,
+    say: isAfterLoss ? afterQuorum : (took) => `New leader in ${took}`,
+    doubt:
+      cut.due || isAfterLoss
+        ? 'the faults changed meanwhile'
+        : `it is unknown when "${cut.title}" took effect`,
   });
   broken.push(...time.late);
   if (broken.length === 0) broken.push(...replaced(run, cut, elected, boundMs));
@@ -176,12 +179,13 @@ function judgeImpossible(run: RecordedRun, whole: CutWindow, boundMs: number): E
         };
   }
   const { fromMs, byMs } = quorumBack(run, cut);
+  // Links work again before drill has verified that. TCP's backoff does not count.
+  const isByRevert = fromMs === cut.revertedMs && !cut.naturalRevert && backoffMs === 0;
   const time = timeOf(elected, limitMs, {
-    // Links work again before drill has verified that.
-    fromMs: elected.t < fromMs ? cut.endsMs : fromMs,
+    fromMs: elected.t < fromMs || isByRevert ? cut.endsMs : fromMs,
     byMs,
     say: afterQuorum,
-    doubt: 'it is unknown how long the members took to start',
+    doubt: `it is unknown ${isByRevert ? 'when the revert took effect' : 'how long the members took to start'}`,
   });
   const gaps = seen === undefined ? [neverReported(elected)] : [];
   return {

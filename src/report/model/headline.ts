@@ -58,7 +58,7 @@ function consequences({ run, faults, checks, activity }: HeadlineFacts): string 
   );
   const lost = isTold ? undefined : loss(run, verdicts);
   const parts = [
-    elections(run, active, verdicts),
+    elections(run, active, verdicts, activity),
     ...fullService(run),
     recovery(verdicts, activity),
     lost,
@@ -71,6 +71,7 @@ function elections(
   run: RecordedRun,
   faults: readonly Fault[],
   verdicts: readonly Verdict[],
+  { longestWriteGap }: HeadlineFacts['activity'],
 ): string | undefined {
   const measured = measurementOf(verdicts, 'election.time');
   // Only `elects` knows when an election became due, and it may have measured an earlier one.
@@ -96,7 +97,10 @@ function elections(
   if (wasAskedFor(run, election)) return `leadership was transferred to ${member}`;
   const verb = member === fault.leader ? 'was elected again' : 'took over as leader';
   if (tookMs === undefined) return `${member} ${verb}`;
-  const [, about] = measured?.label.split(', ') ?? [];
+  // One in time counts from the earliest moment at which it may have begun, which can be before the last write.
+  const isBound =
+    longestWriteGap && lengthOf(longestWriteGap) < tookMs && tookMs <= (measured?.bound ?? 0);
+  const [, about = isBound ? 'at most' : undefined] = measured?.label.split(', ') ?? [];
   const said = verdicts.map(({ summary }) => summary).join();
   const took = `${about ? `${about} ` : ''}${duration(tookMs)}`;
   const hadNoQuorum = said.includes('after quorum returned');

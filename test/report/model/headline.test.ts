@@ -326,3 +326,21 @@ test('a kill that belongs to a recovery is not part of the damage', () => {
   ];
   expect(headline(...faultEvents(), ...recovery)).not.toContain('killed');
 });
+
+test.for([
+  [1300, 'in at most 1.3 s'],
+  [5000, 'in 5 s'],
+] as const)(
+  'an election of %i ms, which is longer than the pause of writes, took place %s',
+  ([value, said]) => {
+    const run = partitionRun();
+    const events = run.events.map((event) => {
+      if (event.type !== 'verdict') return event;
+      const measurements = event.verdict.measurements.map((each) =>
+        each.name === 'election.time' ? { ...each, value, bound: 4200 } : each,
+      );
+      return { ...event, verdict: { ...event.verdict, measurements } };
+    });
+    expect(reportModel({ ...run, events }).headline).toContain(`took over as leader ${said},`);
+  },
+);
