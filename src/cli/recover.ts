@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { isBeingDeleted } from '../backup/recover/being-deleted.ts';
+import { isBeingDeleted, namespaceOf } from '../backup/recover/being-deleted.ts';
 import { readCurrent } from '../backup/recover/current-keys.ts';
 import { clusterIdOf, currentVoter } from '../backup/recover/current-voter.ts';
 import { keysAt, keysIn } from '../backup/recover/earlier-keys.ts';
@@ -149,15 +149,18 @@ async function recover(client: EtcdClient, given: Flags): Promise<number> {
       `drill: Warning: the backup is of cluster ${clusterId}, and this is cluster ${current.clusterId}: unless it was restored from that one, it never had these keys.\n`,
     );
   const losses = noLosses();
-  const plan = { revision, given, wanted: 0, leased: 0, doomed: 0 };
+  const plan = { revision, given, wanted: 0, leased: 0, doomed: 0, terminating: new Set<string>() };
   const wanted = async function* (): AsyncGenerator<LostKey, void> {
     for await (const lost of lostKeys(keys, current, losses)) {
       if (lost.fate === 'changed' && !given.changed) continue;
-      const { lease, value } = lost.stored;
+      const { key, lease, value } = lost.stored;
       const isLeased = lease !== 0n && !given['without-lease'];
       const end = isBeingDeleted(value.toString('latin1')) ? 'doomed' : 'wanted';
       plan[isLeased ? 'leased' : end] += 1;
-      if (!isLeased && end === 'wanted') yield lost;
+      if (isLeased || end === 'doomed') continue;
+      const namespace = namespaceOf(String(key)) ?? '';
+      if (!given.changed && current.terminating.has(namespace)) plan.terminating.add(namespace);
+      yield lost;
     }
   };
   if (!given.yes) {

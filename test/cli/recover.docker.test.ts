@@ -85,3 +85,20 @@ test('finds what was deleted below many prefixes', { timeout: 60_000 }, async ()
   expect((await recover('--revision', '5')).stdout).toContain('Since revision 5: 2 deleted');
   expect((await recover('--revision', '5', '--yes')).stdout).toContain('wrote 2 of 2 keys back');
 });
+
+test('warns of a namespace that Kubernetes is still deleting', { timeout: 60_000 }, async () => {
+  await using etcd = await startSingleEtcd();
+  await using client = openClient({ member: 'm1', address: etcd.address });
+  const [namespace, key] = ['/registry/namespaces/shop', '/registry/secrets/shop/a'];
+  const marked = '{"apiVersion":"v1","metadata":{"deletionTimestamp":"2027-01-01T00:00:00Z"}}';
+  const options = { deadlineMs: 5000 };
+  await client.perform({ kind: 'put', key: namespace, value: '{}' }, options);
+  await client.perform({ kind: 'put', key, value: '{}' }, options);
+  await client.perform({ kind: 'put', key: namespace, value: marked }, options);
+  await client.perform({ kind: 'delete', key }, options);
+  const recover = () =>
+    drill(['recover', '--prefix', '/registry/', '--revision', '3', '--endpoints', etcd.address]);
+  expect((await recover()).stdout).toContain('still deleting the namespace shop');
+  await client.perform({ kind: 'delete', key: namespace }, options);
+  expect((await recover()).stdout).not.toContain('still deleting');
+});

@@ -23,3 +23,10 @@ const markedJson = z.object({
   // Go writes the year 1 for a time that is not set.
   metadata: z.object({ deletionTimestamp: z.string().startsWith('2') }),
 });
+
+/** Its name, if the key is that of a namespace. */
+export const namespaceIn = (key: string): string | undefined =>
+  /\/namespaces\/([^/]+)$/.exec(key)?.[1];
+
+/** The namespace of an object, if it has one. */
+export const namespaceOf = (key: string): string | undefined => key.split('/').at(-2);

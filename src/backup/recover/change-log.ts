@@ -1,5 +1,5 @@
 import type { WatchEvent } from '../../record/history/operation.ts';
-import { isBeingDeleted } from './being-deleted.ts';
+import { isBeingDeleted, namespaceIn, namespaceOf } from './being-deleted.ts';
 
 /** Keys that one revision deleted or overwrote. */
 export interface Change {
@@ -19,6 +19,8 @@ export interface ChangeLog {
   changes(): number;
   /** Deleted keys that had a lease: most often they expired. */
   expired(): number;
+  /** The revision of the last one. */
+  lastExpired(): number | undefined;
   /** The first revision of the newest deletions that belong together: of the largest part, if they are split. */
   beginOfLast(): number | undefined;
   /** Whether some of these keys were written between the deletions, so that no revision has them all. */
@@ -31,7 +33,7 @@ interface Part {
   keys: number;
 }
 
-/** What one request deleted: the keys of a revision, or a namespace of Kubernetes with its objects. */
+/** What was deleted without a write in between, or a namespace of Kubernetes with its objects. */
 interface Deletion extends Part {
   part: Part;
 }
@@ -50,6 +52,8 @@ export function changeLog(): ChangeLog {
   let latest: Deletion = { begin: 0, keys: 0, part };
   let largest: Part | undefined;
   let isSplit = false;
+  let lastWrite = 0;
+  let lastExpired: number | undefined;
   const namespaces = new Map<string | undefined, Deletion>();
   const follow = (key: string, revision: number, prev: WatchEvent['prev']): void => {
     const isNew = revision - end > oneGoRevisions;
@@ -59,8 +63,9 @@ export function changeLog(): ChangeLog {
       return;
     }
     if (isNew) namespaces.clear();
-    if (latest.begin !== revision) latest = { begin: revision, keys: 0, part };
-    const own = (namespaces.size > 0 && namespaces.get(key.split('/').at(-2))) || latest;
+    if (latest.begin !== revision && (isNew || lastWrite >= latest.begin))
+      latest = { begin: revision, keys: 0, part };
+    const own = (namespaces.size > 0 && namespaces.get(namespaceOf(key))) || latest;
     // Kubernetes still writes the objects of a namespace that it is deleting.
     const writtenAt = prev?.modRevision ?? -1;
     if (isNew || (writtenAt >= own.part.begin && writtenAt < own.begin)) {
@@ -89,6 +94,7 @@ export function changeLog(): ChangeLog {
     add(event) {
       if (event.type === 'put') {
         const { key, value, version, modRevision } = event.kv;
+        lastWrite = modRevision;
         if (version > 1) note(modRevision, 'changed', key);
         // Kubernetes first marks an object, and removes its key later.
         if (!isBeingDeleted(value)) return;
@@ -99,14 +105,13 @@ export function changeLog(): ChangeLog {
         follow(event.key, event.modRevision, event.prev);
         namespaces.delete(namespaceIn(event.key));
         note(event.modRevision, 'deleted', event.key);
-      } else expired += 1;
+      } else [expired, lastExpired] = [expired + 1, event.modRevision];
     },
     newest: (kind) => newest[kind],
     changes: () => changes,
     expired: () => expired,
+    lastExpired: () => lastExpired,
     beginOfLast: () => largest?.begin,
     isSplit: () => isSplit,
   };
 }
-
-const namespaceIn = (key: string): string | undefined => /\/namespaces\/([^/]+)$/.exec(key)?.[1];

@@ -34,7 +34,9 @@ export function changeLines(
     `${where}, between revision ${from} and ${to}${olderText}:`,
     ...shown.map((change) => `  ${changeText(change)}${timeText(change.revision, backups)}`),
     ...(log.expired() > 0
-      ? [`  expired or deleted: keys with a lease, ${amount(log.expired(), 'time')}`]
+      ? [
+          `  expired or deleted: keys with a lease, ${amount(log.expired(), 'time')}, last at revision ${log.lastExpired()}`,
+        ]
       : []),
     ...(older > 0 ? [`  and ${count(older)} older changes`] : []),
     ...(first === undefined

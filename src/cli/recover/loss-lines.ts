@@ -10,6 +10,8 @@ interface Plan {
   readonly leased: number;
   /** Objects that Kubernetes was deleting. */
   readonly doomed: number;
+  /** Namespaces of wanted objects that it is deleting now. */
+  readonly terminating: ReadonlySet<string>;
 }
 
 /** What can be written back. `again`: the command that does it. */
@@ -63,7 +65,7 @@ function exampleLines({ examples, ...totals }: Losses, fate: 'deleted' | 'change
 
 const leftOutLines = (
   { kept, deleted, changed }: Losses,
-  { revision, leased, doomed, given }: Plan,
+  { revision, leased, doomed, terminating, given }: Plan,
 ): string[] => [
   ...(kept + deleted + changed === 0
     ? [
@@ -75,6 +77,10 @@ const leftOutLines = (
         `Left out: ${amount(doomed, 'object')} that Kubernetes was deleting, and would delete again (name an earlier revision or a backup)`,
       ]
     : []),
+  ...[...terminating].map(
+    (name) =>
+      `Kubernetes is still deleting the namespace ${visible(name)}, and deletes what is written into it. Run this again when it is gone.`,
+  ),
   ...(leased > 0
     ? [
         `Left out: ${amount(leased, 'key')} with a lease, such as locks (\`--without-lease\` includes them)`,

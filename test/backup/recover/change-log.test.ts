@@ -65,9 +65,16 @@ test('an earlier deletion does not hide what was written after it', () => {
   };
   remove('/test', 3, 4);
   expect([log.beginOfLast(), log.isSplit()]).toEqual([4, false]);
+  const write = (key: string, at: number): void =>
+    log.add({
+      type: 'put',
+      kv: { key, value: '', createRevision: at, modRevision: at, version: 1 },
+    });
+  write('/new', 6);
   for (const key of ['/a', '/b', '/c']) remove(key, 2, 7);
   remove('/new', 6, 7);
   expect([log.beginOfLast(), log.isSplit()]).toEqual([7, true]);
+  write('/lock', 8);
   remove('/lock', 8, 9);
   expect(log.beginOfLast()).toBe(7);
   remove('/later', 10, 5000);
@@ -121,4 +128,10 @@ test('the deletion of a namespace stays one, whatever is written and deleted mea
     ...all('remove', ...maps, 'namespaces/shop'),
   );
   expect(begin).toBe('mark namespaces/shop');
+});
+
+test('keys that are deleted one by one stay together, if one of them was written just before', () => {
+  const routine = ['put jobs/x', 'remove jobs/x'];
+  const steps = [...all('put', ...maps), ...routine, `put ${maps[2]}`, ...all('remove', ...maps)];
+  expect(inKubernetes(...steps)).toBe('remove configmaps/shop/a');
 });

@@ -48,7 +48,7 @@ test('does not say that nothing was deleted if keys with a lease were', () => {
   const changes = { clusterId: 'aa', from: 1, to: 9, isCompacted: false, log };
   expect(changeLines(changes, { prefix: '/a/' }, { backups: [], commandAt: String })).toEqual([
     'Below /a/, between revision 1 and 9:',
-    '  expired or deleted: keys with a lease, 1 time',
+    '  expired or deleted: keys with a lease, 1 time, last at revision 3',
     '  no other key was deleted or overwritten',
   ]);
 });
@@ -94,7 +94,14 @@ test('says that the revision before the last overwrite does not undo earlier one
 
 test('leaves out what Kubernetes would delete again', () => {
   const given = { prefix: '/registry/', changed: false };
-  const plan = { revision: 33, given, wanted: 0, leased: 0, doomed: 1 };
+  const plan = {
+    revision: 33,
+    given,
+    wanted: 0,
+    leased: 0,
+    doomed: 1,
+    terminating: new Set<string>(),
+  };
   expect(lossLines({ ...noLosses(), deleted: 1 }, plan, '').at(-1)).toBe(
     'Left out: 1 object that Kubernetes was deleting, and would delete again (name an earlier revision or a backup)',
   );
@@ -102,7 +109,14 @@ test('leaves out what Kubernetes would delete again', () => {
 
 test('says so if there were no keys to compare with', () => {
   const given = { prefix: '/ap/', changed: false };
-  const plan = { revision: 33, given, wanted: 0, leased: 0, doomed: 0 };
+  const plan = {
+    revision: 33,
+    given,
+    wanted: 0,
+    leased: 0,
+    doomed: 0,
+    terminating: new Set<string>(),
+  };
   const hint = expect.stringContaining('There were no keys below /ap/ at revision 33');
   expect(lossLines(noLosses(), plan, '')).toContainEqual(hint);
   expect(writtenLines({ written: 0, skipped: 0, examples: [] }, noLosses(), plan)).toContainEqual(
