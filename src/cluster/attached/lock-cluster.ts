@@ -23,11 +23,37 @@ export async function lockCluster(
 ): Promise<void> {
   // Copies, because a run records the requests of `member.client` as those of its scenario.
   const clients = members.map(({ client }) => ({ ...client }));
-  const granted = await askAny(clients, { kind: 'lease-grant', ttlSeconds });
-  if (granted.kind !== 'lease-grant') throw new Error(`unexpected answer: ${granted.kind}`);
-  const { lease } = granted;
+  let lease = await grant(clients);
+  let holder: string | undefined;
+  const taken = async (): Promise<true | undefined> => {
+    holder = await take(clients, run, lease);
+    return holder === run || undefined;
+  };
+  let retaking: Promise<void> | undefined;
+  // It expires if drill reaches no member for a while.
+  const retake = async (): Promise<void> => {
+    const next = await grant(clients);
+    const other = await take(clients, run, next);
+    lease = next;
+    warn(
+      other === run
+        ? 'The lock of the cluster had expired, and was taken again: another drill may have used the cluster meanwhile.'
+        : `The lock of the cluster had expired, and another drill uses the cluster now (${other}): its faults disturb this run.`,
+    );
+  };
+  const renew = async (client: EtcdClient): Promise<void> => {
+    const asked = lease;
+    const answer = await askAny([client], { kind: 'lease-keepalive', lease });
+    if (answer.kind !== 'lease-keepalive' || answer.ttlSeconds > 0) return;
+    if (asked !== lease || holder !== run || isReleased) return;
+    retaking ??= retake().finally(() => (retaking = undefined));
+    await retaking;
+  };
+  let isReleased = false;
   undo.defer('release the lock of the cluster', async () => {
     clearInterval(renewing);
+    isReleased = true;
+    await Promise.allSettled([retaking]);
     await askAny(clients, { kind: 'lease-revoke', lease }).catch((error: unknown) => {
       warn(
         messageOf(error).includes('requested lease not found')
@@ -38,23 +64,8 @@ export async function lockCluster(
   });
   const renewing = setInterval(() => {
     // In turn, a few members that hang would use up the TTL.
-    for (const client of clients)
-      askAny([client], { kind: 'lease-keepalive', lease }).catch(() => undefined); // tried again
+    for (const client of clients) renew(client).catch(() => undefined); // tried again
   }, renewMs);
-  let holder: string | undefined;
-  const taken = async (): Promise<true | undefined> => {
-    const answer = await askAny(clients, {
-      kind: 'txn',
-      compare: [{ target: 'create', key, is: '=', value: 0 }],
-      success: [{ kind: 'put', key, value: run, lease }],
-      failure: [{ kind: 'range', key }],
-    });
-    if (answer.kind !== 'txn' || answer.succeeded) return true;
-    const [found] = answer.results.flatMap((result) => ('kvs' in result ? result.kvs : []));
-    holder = found?.value;
-    // A transaction can succeed although its answer is lost.
-    return holder === run || undefined;
-  };
   // The lock of a drill that was killed ends soon.
   const wait = { subject: 'the lock of the cluster', withinMs: 1000 * (ttlSeconds + 2) };
   await eventually({ ...wait, everyMs: 1000, code: exitCode.couldNotRun }, taken).catch(
@@ -63,6 +74,24 @@ export async function lockCluster(
       throw new DrillError(`Another drill uses this cluster (${holder}). Wait until it ends.`);
     },
   );
+}
+
+async function grant(clients: readonly EtcdClient[]): Promise<string> {
+  const granted = await askAny(clients, { kind: 'lease-grant', ttlSeconds });
+  if (granted.kind !== 'lease-grant') throw new Error(`unexpected answer: ${granted.kind}`);
+  return granted.lease;
+}
+
+/** Returns the run that has the lock afterwards. A transaction can succeed although its answer is lost. */
+async function take(clients: readonly EtcdClient[], run: string, lease: string) {
+  const answer = await askAny(clients, {
+    kind: 'txn',
+    compare: [{ target: 'create', key, is: '=', value: 0 }],
+    success: [{ kind: 'put', key, value: run, lease }],
+    failure: [{ kind: 'range', key }],
+  });
+  if (answer.kind !== 'txn' || answer.succeeded) return run;
+  return answer.results.flatMap((result) => ('kvs' in result ? result.kvs : []))[0]?.value;
 }
 
 /** The run that has locked the cluster; undefined if there is none, or if this member cannot tell. */

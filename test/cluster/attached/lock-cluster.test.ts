@@ -93,3 +93,31 @@ test('the lock is renewed through a member that answers, while the first one han
   vi.advanceTimersByTime(3000);
   expect(renewedBy).toEqual(['m1', 'm2']);
 });
+
+test.for([
+  [true, 'was taken again'],
+  [false, 'another drill uses the cluster now (other-run)'],
+] as const)(
+  'a lock that has expired is taken again if it is free: %s',
+  async ([isFree, warning]) => {
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+    onTestFinished(() => void vi.useRealTimers());
+    let granted = 0;
+    const revoked: unknown[] = [];
+    const perform = ({ kind, lease }: { readonly kind: string; readonly lease?: string }) => {
+      if (kind === 'lease-grant') granted += 1;
+      if (kind === 'lease-revoke') revoked.push(lease);
+      const results = [{ kvs: [{ value: 'other-run' }] }];
+      const succeeded = granted === 1 || isFree;
+      const result = { kind, lease: String(granted), ttlSeconds: 0, succeeded, results };
+      return Promise.resolve({ status: 'ok', result });
+    };
+    const member = { client: { perform } } as unknown as Member;
+    const [undo, warned] = [new UndoStack(), Promise.withResolvers<string>()];
+    await lockCluster([member, member], 'a-run', undo, warned.resolve);
+    vi.advanceTimersByTime(3000);
+    expect(await warned.promise).toContain(warning);
+    await undo.unwind(5000);
+    expect(revoked).toEqual(['2']);
+  },
+);
