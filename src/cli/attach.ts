@@ -82,7 +82,7 @@ export default command({
 });
 
 const withoutRoot =
-  'This user lacks the role root, so it cannot take backups. Drills need write access to the prefix `drill/`, which was not checked.';
+  'drill is not logged in with the role root, so it cannot take backups. Drills need write access to the prefix `drill/`, which was not checked.';
 
 function loginFor(given: Flags): Login {
   const isFile = given.cluster !== undefined && !given.cluster.startsWith('compose:');

@@ -23,3 +23,7 @@ export class EtcdError extends Error {
 /** Whether an answer was larger than the caller allows. */
 export const isTooLarge = (error: unknown): boolean =>
   error instanceof EtcdError && error.details.startsWith(tooLarge);
+
+/** Whether a message of etcd refuses the user, or asks for one. */
+export const needsLogin = (said: string): boolean =>
+  /user name is empty|permission denied/.test(said);

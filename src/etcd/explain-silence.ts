@@ -4,6 +4,7 @@ import { learnerRefusal } from './authorization.ts';
 import { inAnotherCluster } from './by-cluster.ts';
 import type { EtcdTarget } from './client.ts';
 import { isOwnAddress } from './endpoint.ts';
+import { needsLogin } from './error.ts';
 
 /** An address that did not answer. */
 export interface Silence {
@@ -70,8 +71,7 @@ export function isForServersOnly(certificate: X509Certificate): boolean {
 /** What to do about an error of the connection; undefined if the error does not tell. */
 export function remedyFor({ target: { address, tls }, error }: Silence): string | undefined {
   const said = messageOf(error);
-  if (/user name is empty|permission denied/.test(said))
-    return 'Log in as root with `--user`, or with `user` in the cluster file.';
+  if (needsLogin(said)) return 'Log in as root with `--user`, or with `user` in the cluster file.';
   if (learnerRefusal.test(said)) return nameVoter;
   if (refusesLogins.test(said)) return `Restart it: ${restartForLogins}.`;
   if (said.startsWith(inAnotherCluster('')))

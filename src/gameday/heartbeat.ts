@@ -4,6 +4,7 @@ import { watchOwnStalls } from '../cluster/stalls.ts';
 import { openAdmin } from '../etcd/admin.ts';
 import { type EtcdClient, type EtcdTarget, openClient } from '../etcd/client.ts';
 import { shownMs, trackGaps, type WriteGaps } from '../load/write-gaps.ts';
+import { needsLogin } from '../etcd/error.ts';
 
 /** Outside the keys that a drill records, whose names begin with a letter. */
 const key = 'drill/!heartbeat';
@@ -66,7 +67,7 @@ export async function startHeartbeat(
     const put = { kind: 'put', key, value: '' } as const;
     const outcome = await client.perform(put, { deadlineMs: slowestWriteMs });
     if (outcome.status !== 'ok') {
-      isDenied ||= outcome.error.message.includes('permission denied');
+      isDenied ||= needsLogin(outcome.error.message);
       return;
     }
     const t = nowMs();
@@ -108,7 +109,9 @@ export async function startHeartbeat(
     writesPerSecond: () => recent.filter((t) => nowMs() - t < 1000).length,
     leader: () => (leader && nowMs() - leader.seenMs < leadsWithinMs ? leader.name : undefined),
     refusal: () =>
-      isDenied && !isAlive ? `drill may not write to the cluster. ${allowWrites}` : undefined,
+      isDenied && !isAlive
+        ? `drill may not write to the cluster. ${targets.some(({ credentials }) => credentials) ? '' : 'Name a `user` in the cluster file, unless the certificate names one. '}${allowWrites}`
+        : undefined,
     async [Symbol.asyncDispose]() {
       stopping.abort();
       stallWatch[Symbol.dispose]();

@@ -73,6 +73,7 @@ async function problemsOn(
 const root = { fails: { Authenticate: 'authentication failed' } };
 const other = { fails: { ...root.fails, HashKV: 'permission denied' } };
 const denied = { fails: { Put: 'permission denied' } };
+const anonymous = { fails: { Put: 'user name is empty' } };
 const backup = join(tmpdir(), 'backups');
 
 test.concurrent.for<[string, FakeMember, FakeMember, Stage[]]>([
@@ -86,6 +87,7 @@ test.concurrent.for<[string, FakeMember, FakeMember, Stage[]]>([
   ['the role root', other, other, [{ backup }]],
   ['kill is not possible', {}, {}, [{ drill: 'leader-transfer', set: { how: 'kill' } }]],
   ['the role root', other, other, [{ drill: 'leader-transfer' }]],
+  ['Name a `user`', anonymous, anonymous, [{ drill: 'steady-state' }]],
   ['may not write', denied, denied, [{ drill: 'steady-state' }]],
   ['needs a password', root, root, [{ backup }, { rehearse: backup }]],
 ])(

@@ -6,6 +6,7 @@ import { learnerRefusal } from '../../etcd/authorization.ts';
 import { byCluster, nameOneCluster } from '../../etcd/by-cluster.ts';
 import { type EtcdClient, type EtcdTarget, openClient } from '../../etcd/client.ts';
 import { remedyFor, type Silence } from '../../etcd/explain-silence.ts';
+import { needsLogin } from '../../etcd/error.ts';
 
 /** State of a cluster right before a backup. */
 export interface Acknowledged {
@@ -75,7 +76,7 @@ export const needsRoot =
 /** The next step, by the endpoints' errors. */
 export function adviceFor(silent: readonly Silence[]): string {
   const reasons = silent.map(({ error }) => messageOf(error)).join('\n');
-  if (/permission denied|user name is empty/.test(reasons)) return needsRoot;
+  if (needsLogin(reasons)) return needsRoot;
   if (learnerRefusal.test(reasons)) return 'A learner serves no backups: name a voting member.';
   if (/no leader|timed out|deadline/i.test(reasons))
     return 'Start members until the cluster has a leader. If the others are lost for good, back up the one that is left with `--from-survivor`.';

@@ -1,7 +1,7 @@
 import { DrillError, exitCode, messageOf } from '../../lib/errors.ts';
 import { nameOneCluster, SeveralClusters } from '../../etcd/by-cluster.ts';
 import type { EtcdClient, EtcdTarget } from '../../etcd/client.ts';
-import { EtcdError } from '../../etcd/error.ts';
+import { EtcdError, needsLogin } from '../../etcd/error.ts';
 import { remedyFor, type Silence } from '../../etcd/explain-silence.ts';
 import { findMembers } from '../../etcd/find-members.ts';
 import { acknowledged, medianOf, needsRoot, readRevisions } from './acknowledged.ts';
@@ -49,7 +49,7 @@ export async function takeFromAny(
   }
   const [advice] = refused.flatMap((each) => {
     const said = messageOf(each.error);
-    if (isSurvivor && /user name is empty|permission denied/.test(said)) return noPassword;
+    if (isSurvivor && needsLogin(said)) return noPassword;
     if (said.includes('permission denied')) return needsRoot;
     const isLost = each.error instanceof EtcdError && each.error.kind === 'lost';
     return remedyFor(each) ?? (isLost ? cutOff : []);

@@ -1,6 +1,6 @@
 import type { EtcdTarget } from '../../etcd/client.ts';
 import { endpointText } from '../../etcd/endpoint.ts';
-import type { EtcdError } from '../../etcd/error.ts';
+import { type EtcdError, needsLogin } from '../../etcd/error.ts';
 import { refusesLogins, remedyFor, restartForLogins } from '../../etcd/explain-silence.ts';
 import type { Login } from '../../etcd/diagnosis/commands.ts';
 import { freeSpace, losesRewrittenKeys } from '../../etcd/diagnosis/free-space.ts';
@@ -31,7 +31,7 @@ export function explainError(
         ? fullText(revision, login)
         : refusesLogins.test(error.details)
           ? `Name another member with \`--endpoints\`, and restart this one: ${restartForLogins}.`
-          : /permission denied|user name is empty/.test(error.details)
+          : needsLogin(error.details)
             ? 'Log in as a user who may read and write these keys, with `--user` or `user` in the cluster file.'
             : (remedyFor({ target, error }) ??
               (withoutLeader.test(error.details)

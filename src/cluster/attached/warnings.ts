@@ -1,7 +1,8 @@
 import type { Login } from '../../etcd/diagnosis/commands.ts';
 import { diagnose, findingText } from '../../etcd/diagnosis/diagnose.ts';
 import { readCluster } from '../../etcd/diagnosis/read-cluster.ts';
-import { fullFrom, quotaOf } from '../../etcd/diagnosis/rules/space.ts';
+import { quotaOf } from '../../etcd/diagnosis/member-quota.ts';
+import { fullFrom } from '../../etcd/diagnosis/rules/space.ts';
 import type { ClusterState } from '../../etcd/diagnosis/state.ts';
 import { describeMissing, neverStarted } from '../../etcd/find-members.ts';
 import { settingsOf } from './machines.ts';

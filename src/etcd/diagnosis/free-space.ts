@@ -1,16 +1,18 @@
 import { nameList } from '../../lib/listed.ts';
 import { hasFlaw } from '../releases/releases.ts';
 import { answering, etcdctl, patiently, type Shell } from './commands.ts';
+import { quotaOf } from './member-quota.ts';
 import type { ClusterState, MemberState } from './state.ts';
 
 /** An instruction, and its commands in the order that this cluster needs; `alarm` is also ended. */
 export function freeSpace(
   state: Shell & Pick<ClusterState, 'revision' | 'compactTo'>,
   alarm?: 'NOSPACE',
-): { readonly how: string; readonly commands: readonly string[] } {
+): { readonly how: string; readonly commands: readonly string[]; readonly isCompacted: boolean } {
   const members = answering(state);
-  const isFree = ({ dbSizeBytes, inUseBytes = dbSizeBytes }: MemberState): boolean =>
-    inUseBytes < dbSizeBytes / 2;
+  // After a restart with a smaller quota, half of the file may still exceed it.
+  const isFree = (member: MemberState): boolean =>
+    (member.inUseBytes ?? Infinity) < Math.min(member.dbSizeBytes, quotaOf(member) ?? Infinity) / 2;
   const compactTo = safeRevision(state);
   // etcd refuses to compact to the same revision again.
   const isCompacted = members.some(
@@ -37,6 +39,7 @@ export function freeSpace(
     ...leftOut(state.members),
   ];
   return {
+    isCompacted,
     how: `free space in this order${notes.length > 0 ? ` (${notes.join('; ')})` : ''}`,
     commands: [
       ...(isNeeded ? compactSafely : []),

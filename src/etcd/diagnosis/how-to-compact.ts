@@ -1,6 +1,7 @@
 import { inConfigFile } from './distribution.ts';
 import { apiServersCompact, kubernetesSeconds, lastCompaction } from './retention.ts';
-import { estimatedBytes, quotaOf } from './rules/space.ts';
+import { quotaOf } from './member-quota.ts';
+import { estimatedBytes } from './rules/space.ts';
 import type { ClusterState } from './state.ts';
 import { usualGrowth } from './usual-growth.ts';
 

@@ -8,7 +8,7 @@ import { type EtcdTarget, openClient } from '../client.ts';
 import { BrokenCluster } from '../broken-cluster.ts';
 import { inAnotherCluster } from '../by-cluster.ts';
 import { endpointText } from '../endpoint.ts';
-import { EtcdError } from '../error.ts';
+import { EtcdError, needsLogin } from '../error.ts';
 import { unansweredLogin } from '../explain-silence.ts';
 import { type MemberVersion, readVersion } from './read-version.ts';
 
@@ -37,12 +37,12 @@ export async function readState(
   const asked = await Promise.all(targets.map((target) => ask(target, unreported)));
   const versions = asked.flatMap(({ version }) => version ?? []);
   const answering = asked.map(({ member }) => member.version).filter((version) => version !== '');
+  const who = targets.map(({ address }, index) => `${address} (${asked[index]?.member.unhealthy})`);
+  // Older releases tell their status to anybody, so in an upgrade only some members refuse.
+  const refusing = who.filter(needsLogin);
+  if (refusing.length > 0)
+    throw new DrillError(`${refusing.join(', ')}: log in as root with \`--user\`.`);
   if (answering.length === 0) {
-    const who = targets.map(
-      ({ address }, index) => `${address} (${asked[index]?.member.unhealthy})`,
-    );
-    if (/user name is empty|permission denied/.test(who.join()))
-      throw new DrillError(`${who.join(', ')}: log in as root with \`--user\`.`);
     // A member lists alarms through the log, and only after it has told its status.
     if (/Alarm on \S+ failed: [^)]*(timed out|no answer within|no leader)/.test(who.join()))
       throw new BrokenCluster(

@@ -21,6 +21,9 @@ export async function revisionToCompact(
   await using client = openClient(target);
   const events = await readEvents(client, from, newest);
   if (events === undefined) return {};
+  // Without metrics, only this tells what was compacted.
+  if (typeof events === 'number')
+    return events >= from ? await revisionToCompact(target, { newest, compacted: events }) : {};
   const lost = lostKeys(events, newest);
   const last = lost.find(({ keys }) => keys.length === 0);
   const rewrittenAt = lost.find(({ keys }) => keys.length > 0)?.revision;
@@ -34,13 +37,13 @@ interface Change {
   readonly isPut: boolean;
 }
 
-/** All events of these revisions. Each revision has one in the whole keyspace. */
+/** All events of these revisions, or the revision of a compaction that removed some. Each revision has one in the whole keyspace. */
 async function readEvents(
   client: EtcdClient,
   from: number,
   to: number,
-): Promise<Change[] | undefined> {
-  const { promise, resolve } = Promise.withResolvers<Change[] | undefined>();
+): Promise<Change[] | number | undefined> {
+  const { promise, resolve } = Promise.withResolvers<Change[] | number | undefined>();
   const events: Change[] = [];
   const value = { key: Buffer.of(0), rangeEnd: Buffer.of(0), startRevision: BigInt(from) };
   const watch = watchEvents(
@@ -53,8 +56,8 @@ async function readEvents(
           revision: Number(kv?.modRevision),
           isPut: type === Event_EventType.PUT,
         }),
-      onAnswer({ canceled }) {
-        if (canceled) resolve(undefined);
+      onAnswer({ canceled, compactRevision }) {
+        if (canceled) resolve(Number(compactRevision));
         else if ((events.at(-1)?.revision ?? 0) >= to) resolve(events);
       },
       onEnd: () => resolve(undefined),

@@ -3,6 +3,7 @@ import { call, type CallEnd } from '../call.ts';
 import { type EtcdTarget, openClient } from '../client.ts';
 import { frame } from '../frames.ts';
 import type { MemberState } from './state.ts';
+import { needsLogin } from '../error.ts';
 
 const askEveryMs = 250;
 /** `Status` would wait for the disk: it reads the database. */
@@ -57,7 +58,7 @@ export async function timeQuorumReads(target: EtcdTarget, endMs: number): Promis
     const askedMs = awake.read();
     const read = await client.perform({ kind: 'range', key: 'health' }, { deadlineMs });
     // etcd asks the leader before it looks at permissions.
-    const isAnswered = read.status === 'ok' || read.error.message.includes('permission denied');
+    const isAnswered = read.status === 'ok' || needsLogin(read.error.message);
     reads.push({ ms: awake.read() - askedMs, isAnswered });
     await pause(Math.min(askEveryMs, Math.max(0, endMs - performance.now())));
   }

@@ -61,7 +61,7 @@ export const uncheckedFacts = (state: ClusterState, to: string): Unchecked[] => 
         isUsual: usual.includes(each.what),
       }));
     if (name === 'different-data' && haveRevisions(state))
-      return { name, what, isUsual: whyUnhashable(state) !== undefined };
+      return { name, what, isUsual: whyUnhashable(state) !== undefined && !hidesUsers(state) };
     if (name === 'peer-address' && hidesHeartbeats(state))
       return { name, what: `${what}, while members run different minor versions`, isUsual: true };
     return { name, what, isUsual: usual.includes(what) };
@@ -81,6 +81,9 @@ function force({ members }: ClusterState): Unchecked {
   const what = `whether a ${hasFlags ? '' : 'flag, '}variable or file sets \`force-new-cluster\`, with which a member forms a separate cluster when it restarts. \`--on\` checks this`;
   return { name: 'own-cluster', what, isUsual: true };
 }
+
+const hidesUsers = ({ members }: ClusterState): boolean =>
+  members.some(({ hidesUsersOrLeases }) => hidesUsersOrLeases);
 
 const haveRevisions = ({ members }: ClusterState): boolean =>
   members.every(({ differsFrom }) => differsFrom);

@@ -207,3 +207,18 @@ test.each([
 ])('a status that fails with "%s" waited for the database: %s', (reason, isHeld) => {
   expect(heldStatus({ unhealthy: `Status on m3 failed: ${reason}` })).toBe(isHeld);
 });
+
+test('a member that asks for a login is not called unhealthy, although others answer', async () => {
+  await using cluster = await startFakeMembers([
+    {},
+    {},
+    { fails: { Status: 'user name is empty' } },
+  ]);
+  await using clients = new AsyncDisposableStack();
+  const targets = cluster.at(1, 2, 3).map(({ address }) => ({
+    name: address,
+    address,
+    admin: openAdmin(clients.use(openClient({ member: address, address }))),
+  }));
+  await expect(readState(targets, unreported)).rejects.toThrow('log in as root');
+});

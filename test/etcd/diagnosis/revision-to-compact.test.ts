@@ -44,3 +44,13 @@ test.each([
 ])('an older rewrite if %s', async (_, later, rewrittenAt) => {
   expect(await lossesIn([...rewrite(7, '\xC8'), ...later])).toEqual({ compactTo: 8, rewrittenAt });
 });
+
+test('learns from the watch what was compacted', async () => {
+  const refusal = create(WatchResponseSchema, { canceled: true, compactRevision: 8n });
+  await using etcd = await startFakeEtcd(
+    () => ({ code: 12, details: 'not implemented' }),
+    () => [toBinary(WatchResponseSchema, refusal)],
+  );
+  const target = { member: 'm1', address: etcd.address };
+  expect(await revisionToCompact(target, { newest: 8, compacted: 0 })).toEqual({ compactTo: 8 });
+});

@@ -11,6 +11,7 @@ import { firstRoom } from '../../../src/etcd/diagnosis/next-compaction.ts';
 import { bridges } from '../../../src/etcd/diagnosis/peer-links.ts';
 import { retentionOf } from '../../../src/etcd/diagnosis/retention.ts';
 import { growth } from '../../../src/etcd/diagnosis/rules/growth.ts';
+import { uncheckedFacts } from '../../../src/etcd/upgrade/unchecked.ts';
 import type { Activity, ClusterState, MemberState } from '../../../src/etcd/diagnosis/state.ts';
 
 const quick = { count: 1000, p50Ms: 5, p99Ms: 40 };
@@ -3441,7 +3442,7 @@ test('no member is to be replaced if the quorum was lost during the watch', () =
 const noSpace = [{ alarm: 'NOSPACE', memberId: 'm1-id' }] as ClusterState['alarms'];
 
 test.each([
-  [9800, /^It is compacted already. If a defragmentation leaves it full, .* delete keys/],
+  [9800, /^It is compacted already. If a defragmentation leaves it full, .* or leases .* delete/],
   [900, /^Free space/],
 ])('a full database is compacted to the end, and uses %i of 10,000 bytes', (inUseBytes, remedy) => {
   const full = all({ dbSizeBytes: 9900, inUseBytes, compactedRevision: healthy.revision });
@@ -3508,4 +3509,42 @@ test('without a quorum, a member with other data is not to be stopped yet', () =
   expect(firstOf('different-data', { members })?.remedy).toContain(
     'stop it, but only once the cluster has a quorum',
   );
+});
+
+test.each([
+  [
+    'that filled within its retention',
+    {
+      compactedAtMs: 0,
+      settings: { 'auto-compaction-mode': 'periodic', 'auto-compaction-retention': '5m' },
+    },
+    /shorten `--auto-compaction-retention`/,
+  ],
+  [
+    'whose quota is unknown',
+    { quotaBytes: undefined, settings: undefined },
+    /well below it, only end the alarm/,
+  ],
+  ['that far exceeds a lowered quota', { dbSizeBytes: 40_000, inUseBytes: 15_000 }, /^Free space/],
+])('a full database %s', (_, changed, remedy) => {
+  const full = all({ dbSizeBytes: 9900, inUseBytes: 9800, ...changed });
+  const found = firstOf('active-alarm', { ...full, alarms: noSpace });
+  expect(found?.remedy).toMatch(remedy);
+  expect(found?.commands?.[0]).toContain(' compact ');
+});
+
+test('users and leases that etcd hid are named beside values that cannot be compared', () => {
+  const members = healthy.members.map((each, at) => ({
+    ...each,
+    hash: undefined,
+    version: at === 0 ? '3.6.16' : each.version,
+    hidesUsersOrLeases: true,
+  }));
+  const state = { ...healthy, members };
+  expect(
+    uncheckedFacts(state, '3.7.4').find(({ name }) => name === 'different-data'),
+  ).toMatchObject({
+    what: expect.stringMatching(/users and leases of m1.*same values/),
+    isUsual: false,
+  });
 });

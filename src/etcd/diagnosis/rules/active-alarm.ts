@@ -1,20 +1,15 @@
 import { listed, nameList } from '../../../lib/listed.ts';
-import { sentenceCase } from '../../../report/format.ts';
+import { bytes, sentenceCase } from '../../../report/format.ts';
 import { answering, etcdctl, patiently, replacement } from '../commands.ts';
 import { howToRaiseQuota } from '../distribution.ts';
 import { freeSpace } from '../free-space.ts';
 import { neverStarted } from '../../find-members.ts';
 import { howToCompact } from '../how-to-compact.ts';
+import { keptRevisions, retentionOf } from '../retention.ts';
 import { judged, type Problem, type Rule } from '../rule.ts';
 import type { ClusterState } from '../state.ts';
-import {
-  currentBytes,
-  howToAlignQuotas,
-  littleToFree,
-  mostBelow,
-  quotaOf,
-  warnFrom,
-} from './space.ts';
+import { quotaOf } from '../member-quota.ts';
+import { currentBytes, howToAlignQuotas, littleToFree, mostBelow, warnFrom } from './space.ts';
 
 /** An alarm stops the writes of the whole cluster, whoever raised it: after a restore, that member no longer exists. */
 export const activeAlarm: Rule = (state) => {
@@ -63,9 +58,10 @@ function full(state: ClusterState): Problem {
       remedy: 'End it',
       commands: [disarm],
     };
+  const largest = bytes(Math.max(0, ...known.map(({ dbSizeBytes }) => dbSizeBytes)));
   const problem = {
     severity: 'failure',
-    why: `the alarm NOSPACE is active: the database is full${mostBelow(state)}, and etcd refuses writes`,
+    why: `the alarm NOSPACE is active: the database ${quotas.length > 0 ? 'is' : 'is or was'} full${mostBelow(state)}, and etcd refuses writes`,
   } as const;
   const align = howToAlignQuotas(state);
   if (align) return { ...problem, remedy: `${align}. Then end the alarm`, commands: [disarm] };
@@ -76,22 +72,30 @@ function full(state: ClusterState): Problem {
     known.every(
       ({ compactedAtMs, compactedRevision = 0 }) => compactedAtMs === 0 && compactedRevision <= 0,
     );
-  const { how, commands } = freeSpace(state, 'NOSPACE');
+  const { how, commands, isCompacted } = freeSpace(state, 'NOSPACE');
   // What etcd calls in use includes pages of the last compaction, so only a defragmentation tells.
   const mayBeCurrent =
-    !commands.some((each) => each.includes(' compact ')) &&
+    isCompacted &&
     known.some((each) => (each.inUseBytes ?? 0) >= warnFrom * (quotaOf(each) ?? Infinity));
   const remedy = mayBeCurrent
-    ? `It is compacted already. If a defragmentation leaves it full, the newest values fill it: then delete keys you no longer need and run this again, or ${howToRaiseQuota(state)}. To find out, ${how}`
+    ? `It is compacted already. If a defragmentation leaves it full, the newest values or leases fill it: then delete what you no longer need and run this again, or ${howToRaiseQuota(state)}. To find out, ${how}`
     : isNeverCompacted
-      ? `Nothing was compacted. ${howToCompact(state)}, or it fills up again. First ${how}`
-      : sentenceCase(how);
+      ? `Nothing was compacted. ${hasRetention(state) ? tooLong : howToCompact(state)}, or it fills up again. First ${how}`
+      : quotas.length > 0
+        ? sentenceCase(how)
+        : `The quota is unknown. If ${largest} is well below it, only end the alarm. Otherwise ${how}`;
   return {
     ...problem,
     remedy: current === undefined ? remedy : littleToFree(state, current, how),
     commands,
   };
 }
+
+const hasRetention = (state: ClusterState): boolean =>
+  retentionOf(state) > 0 || keptRevisions(state) !== undefined;
+
+const tooLong =
+  'It filled before its first compaction: shorten `--auto-compaction-retention`, write less or raise the quota';
 
 /** The alarm itself names no member, or a follower, even if the leader has the wrong data. */
 function corrupt(state: ClusterState): Problem {

@@ -20,13 +20,16 @@ export const differentData: Rule = (state) => {
         : 'the revisions of all members',
     };
   const hiding = members.filter(({ hidesUsersOrLeases }) => hidesUsersOrLeases);
+  const unseen = [
+    ...(hiding.length > 0 ? [`the users and leases of ${nameList(hiding)}`] : []),
+    ...(hasUncomparedValues(state)
+      ? [`whether the members have the same values, ${whyUncompared(state)}`]
+      : []),
+  ];
   return judged(
     differing.length > 0 ? [problemOf(state, differing)] : [],
     'the healthy voters have the same keys and values',
-    differing.length === 0 &&
-      (hasUncomparedValues(state)
-        ? `whether the members have the same values, ${whyUncompared(state)}`
-        : hiding.length > 0 && `the users and leases of ${nameList(hiding)}`),
+    differing.length === 0 && unseen.length > 0 && unseen.join(', and '),
   );
 };
 

@@ -20,7 +20,8 @@ import { apiServersCompact, keptRevisions, mayHideRetention } from '../retention
 import type { ClusterState } from '../state.ts';
 import { usualGrowth } from '../usual-growth.ts';
 import { compaction } from './compaction.ts';
-import { estimatedBytes, quotaOf } from './space.ts';
+import { quotaOf } from '../member-quota.ts';
+import { estimatedBytes } from './space.ts';
 
 const hourSeconds = 3600;
 const daySeconds = 86_400;

@@ -1,9 +1,9 @@
 import { bytes, sentenceCase } from '../../../report/format.ts';
 import { nameList } from '../../../lib/listed.ts';
-import { defaultQuotaBytes } from '../../quota.ts';
 import { hiddenQuota } from '../compare-members.ts';
 import { howToRaiseQuota } from '../distribution.ts';
 import { freeSpace } from '../free-space.ts';
+import { quotaOf } from '../member-quota.ts';
 import { sampled } from '../read-prefixes.ts';
 import { judged, type Rule } from '../rule.ts';
 import type { ClusterState, MemberState } from '../state.ts';
@@ -67,13 +67,6 @@ export function howToAlignQuotas({ members }: ClusterState): string | undefined 
   return smaller.length > 0 && hasRoom
     ? `Other members have a larger quota, with enough room: restart ${nameList(smaller)} with \`--quota-backend-bytes=${largest === Infinity ? -1 : largest}\`, too`
     : undefined;
-}
-
-/** Infinite if it is switched off; undefined if it is unknown. */
-export function quotaOf({ quotaBytes, settings, id }: MemberState): number | undefined {
-  const told = quotaBytes ?? (settings && Number(settings['quota-backend-bytes'] ?? 0));
-  if (told === undefined || id === undefined) return undefined;
-  return told < 0 ? Infinity : told || defaultQuotaBytes;
 }
 
 /** The largest prefix, as an estimate. Nothing if a larger one may not have been told apart. */
