@@ -1,10 +1,11 @@
 import { resolve } from 'node:path';
-import { isBeingDeleted, namespaceOf } from '../backup/recover/being-deleted.ts';
+import { isBeingDeleted } from '../backup/recover/being-deleted.ts';
 import { readCurrent } from '../backup/recover/current-keys.ts';
 import { clusterIdOf, currentVoter } from '../backup/recover/current-voter.ts';
 import { keysAt, keysIn } from '../backup/recover/earlier-keys.ts';
 import { type LostKey, lostKeys, noLosses } from '../backup/recover/lost-keys.ts';
 import { readChanges } from '../backup/recover/read-changes.ts';
+import { usedNamespaces } from '../backup/recover/terminating.ts';
 import { writeBack } from '../backup/recover/write-back.ts';
 import { hasOtherHistory } from '../backup/take/other-history.ts';
 import { backupsIn } from '../backup/take/rotate.ts';
@@ -149,28 +150,29 @@ async function recover(client: EtcdClient, given: Flags): Promise<number> {
       `drill: Warning: the backup is of cluster ${clusterId}, and this is cluster ${current.clusterId}: unless it was restored from that one, it never had these keys.\n`,
     );
   const losses = noLosses();
-  const plan = { revision, given, wanted: 0, leased: 0, doomed: 0, terminating: new Set<string>() };
+  const plan = { revision, given, wanted: 0, leased: 0, doomed: 0 };
+  const namespaces = usedNamespaces();
+  const planned = async () => ({ ...plan, terminating: await namespaces.terminating(client) });
   const wanted = async function* (): AsyncGenerator<LostKey, void> {
     for await (const lost of lostKeys(keys, current, losses)) {
       if (lost.fate === 'changed' && !given.changed) continue;
-      const { key, lease, value } = lost.stored;
+      const { lease, value } = lost.stored;
       const isLeased = lease !== 0n && !given['without-lease'];
       const end = isBeingDeleted(value.toString('latin1')) ? 'doomed' : 'wanted';
       plan[isLeased ? 'leased' : end] += 1;
       if (isLeased || end === 'doomed') continue;
-      const namespace = namespaceOf(String(key)) ?? '';
-      if (!given.changed && current.terminating.has(namespace)) plan.terminating.add(namespace);
+      namespaces.add(lost.stored);
       yield lost;
     }
   };
   if (!given.yes) {
     for await (const _ of wanted());
     const again = commandLine('recover', flags, { ...given, yes: true });
-    print(lossLines(losses, plan, again));
+    print(lossLines(losses, await planned(), again));
     return exitCode.held;
   }
   const result = await writeBack(client, wanted(), current.revision);
-  print(writtenLines(result, losses, plan));
+  print(writtenLines(result, losses, result.failure ? plan : await planned()));
   if (result.failure) throw result.failure;
   return result.skipped === 0 ? exitCode.held : exitCode.violated;
 }

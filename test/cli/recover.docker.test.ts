@@ -93,11 +93,19 @@ test('warns of a namespace that Kubernetes is still deleting', { timeout: 60_000
   const marked = '{"apiVersion":"v1","metadata":{"deletionTimestamp":"2027-01-01T00:00:00Z"}}';
   const options = { deadlineMs: 5000 };
   await client.perform({ kind: 'put', key: namespace, value: '{}' }, options);
-  await client.perform({ kind: 'put', key, value: '{}' }, options);
+  await client.perform({ kind: 'put', key, value: '{"apiVersion":"v1"}' }, options);
   await client.perform({ kind: 'put', key: namespace, value: marked }, options);
   await client.perform({ kind: 'delete', key }, options);
   const recover = () =>
-    drill(['recover', '--prefix', '/registry/', '--revision', '3', '--endpoints', etcd.address]);
+    drill([
+      'recover',
+      '--prefix',
+      '/registry/secrets/',
+      '--revision',
+      '3',
+      '--endpoints',
+      etcd.address,
+    ]);
   expect((await recover()).stdout).toContain('still deleting the namespace shop');
   await client.perform({ kind: 'delete', key: namespace }, options);
   expect((await recover()).stdout).not.toContain('still deleting');

@@ -27,56 +27,47 @@ export interface ChangeLog {
   isSplit(): boolean;
 }
 
-/** Deletions whose keys all have their last values in the revision before `begin`. */
-interface Part {
+/** What one request deleted: the keys of a revision, or a namespace of Kubernetes with its objects. */
+interface Deletion {
   readonly begin: number;
   keys: number;
-}
-
-/** What was deleted without a write in between, or a namespace of Kubernetes with its objects. */
-interface Deletion extends Part {
-  part: Part;
+  /** The last write of one of them. */
+  writtenAt: number;
 }
 
 const kept = { deleted: 20, changed: 5 } as const;
 /** Deletions closer than this probably belong together. */
 const oneGoRevisions = 1000;
 
-/** Summarizes deletions and overwrites; its memory does not grow with their number. */
+/** Summarizes deletions and overwrites. It keeps three numbers for each of the newest deletions, and few keys. */
 export function changeLog(): ChangeLog {
   const newest: Record<Change['kind'], Change[]> = { deleted: [], changed: [] };
   let changes = 0;
   let expired = 0;
   let end = -Infinity;
-  let part: Part = { begin: 0, keys: 0 };
-  let latest: Deletion = { begin: 0, keys: 0, part };
-  let largest: Part | undefined;
-  let isSplit = false;
-  let lastWrite = 0;
   let lastExpired: number | undefined;
-  const namespaces = new Map<string | undefined, Deletion>();
+  let deletions: Deletion[] = [];
+  const namespaces = new Map<string | undefined, Deletion | undefined>();
   const follow = (key: string, revision: number, prev: WatchEvent['prev']): void => {
     const isNew = revision - end > oneGoRevisions;
     // This deletion began with the mark.
-    if (largest && isBeingDeleted(prev?.value ?? '')) {
+    if (deletions.length > 0 && isBeingDeleted(prev?.value ?? '')) {
       if (!isNew) end = revision;
       return;
     }
-    if (isNew) namespaces.clear();
-    if (latest.begin !== revision && (isNew || lastWrite >= latest.begin))
-      latest = { begin: revision, keys: 0, part };
-    const own = (namespaces.size > 0 && namespaces.get(namespaceOf(key))) || latest;
-    // Kubernetes still writes the objects of a namespace that it is deleting.
-    const writtenAt = prev?.modRevision ?? -1;
-    if (isNew || (writtenAt >= own.part.begin && writtenAt < own.begin)) {
-      own.part.keys -= own.keys;
-      own.part = { begin: own.begin, keys: own.keys };
-      if (own.begin > part.begin) part = own.part;
-      isSplit = !isNew;
+    if (isNew) {
+      deletions = [];
+      namespaces.clear();
     }
+    const latest = deletions.at(-1);
+    const own =
+      (namespaces.size > 0 && namespaces.get(namespaceOf(key))) ||
+      (latest?.begin === revision ? latest : { begin: revision, keys: 0, writtenAt: -1 });
+    if (own.keys === 0) deletions.push(own);
     own.keys += 1;
-    own.part.keys += 1;
-    if (isNew || own.part.keys >= (largest?.keys ?? 0)) largest = own.part;
+    // Kubernetes still writes the objects of a namespace that it is deleting.
+    if (prev && prev.modRevision < own.begin)
+      own.writtenAt = Math.max(own.writtenAt, prev.modRevision);
     end = revision;
   };
   const note = (revision: number, kind: Change['kind'], key: string): void => {
@@ -94,13 +85,13 @@ export function changeLog(): ChangeLog {
     add(event) {
       if (event.type === 'put') {
         const { key, value, version, modRevision } = event.kv;
-        lastWrite = modRevision;
         if (version > 1) note(modRevision, 'changed', key);
         // Kubernetes first marks an object, and removes its key later.
         if (!isBeingDeleted(value)) return;
         follow(key, modRevision, event.prev);
         const name = namespaceIn(key);
-        if (name && !isBeingDeleted(event.prev?.value ?? '')) namespaces.set(name, latest);
+        if (name && !isBeingDeleted(event.prev?.value ?? ''))
+          namespaces.set(name, deletions.at(-1));
       } else if (event.prev?.lease === undefined) {
         follow(event.key, event.modRevision, event.prev);
         namespaces.delete(namespaceIn(event.key));
@@ -111,7 +102,20 @@ export function changeLog(): ChangeLog {
     changes: () => changes,
     expired: () => expired,
     lastExpired: () => lastExpired,
-    beginOfLast: () => largest?.begin,
-    isSplit: () => isSplit,
+    beginOfLast: () => largestRun(deletions),
+    isSplit: () => deletions.some(({ writtenAt }) => writtenAt >= (deletions[0]?.begin ?? 0)),
   };
+}
+
+/** Where the largest run of deletions begins whose keys all have their last values before it; the newest of equals. */
+function largestRun(deletions: readonly Deletion[]): number | undefined {
+  let [first, keys, most] = [0, 0, 0];
+  let begin: number | undefined;
+  for (const each of deletions) {
+    keys += each.keys;
+    for (; (deletions[first]?.begin ?? Infinity) <= each.writtenAt; first += 1)
+      keys -= deletions[first]?.keys ?? 0;
+    if (keys >= most) [begin, most] = [deletions[first]?.begin, keys];
+  }
+  return begin;
 }

@@ -3,15 +3,12 @@ import { countKeys, readKeys } from '../../etcd/read-keys.ts';
 import { storedOf } from '../compare/key-record.ts';
 import { fingerprint, FingerprintSet } from '../snapshot/fingerprints.ts';
 import type { StoredKeyValue } from '../snapshot/key-value.ts';
-import { isBeingDeleted, namespaceIn } from './being-deleted.ts';
 
 /** The keys below a prefix now, as hashes: up to 92 bytes of memory for each. */
 export interface CurrentKeys {
   readonly clusterId: string;
   readonly revision: number;
   readonly keys: number;
-  /** The namespaces among them that Kubernetes is deleting. */
-  readonly terminating: ReadonlySet<string>;
   /** What has happened to a key since it was `stored`. */
   fateOf(stored: StoredKeyValue): 'kept' | 'changed' | 'deleted';
 }
@@ -21,19 +18,15 @@ export async function readCurrent(client: EtcdClient, prefix: Buffer): Promise<C
   const { clusterId, revision, keys } = await countKeys(client, 0, prefix);
   const names = new FingerprintSet();
   const values = new FingerprintSet();
-  const terminating = new Set<string>();
   for await (const answer of readKeys(client, { revision, prefix })) {
     const kv = storedOf(answer);
     names.add(fingerprint(kv.key));
     values.add(valuePrint(kv));
-    const name = namespaceIn(String(kv.key));
-    if (name && isBeingDeleted(kv.value.toString('latin1'))) terminating.add(name);
   }
   return {
     clusterId,
     revision,
     keys,
-    terminating,
     fateOf(stored) {
       if (values.has(valuePrint(stored))) return 'kept';
       return names.has(fingerprint(stored.key)) ? 'changed' : 'deleted';

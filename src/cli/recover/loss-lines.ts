@@ -11,7 +11,7 @@ interface Plan {
   /** Objects that Kubernetes was deleting. */
   readonly doomed: number;
   /** Namespaces of wanted objects that it is deleting now. */
-  readonly terminating: ReadonlySet<string>;
+  readonly terminating?: readonly string[];
 }
 
 /** What can be written back. `again`: the command that does it. */
@@ -65,7 +65,7 @@ function exampleLines({ examples, ...totals }: Losses, fate: 'deleted' | 'change
 
 const leftOutLines = (
   { kept, deleted, changed }: Losses,
-  { revision, leased, doomed, terminating, given }: Plan,
+  { revision, leased, doomed, terminating = [], given }: Plan,
 ): string[] => [
   ...(kept + deleted + changed === 0
     ? [
@@ -77,7 +77,7 @@ const leftOutLines = (
         `Left out: ${amount(doomed, 'object')} that Kubernetes was deleting, and would delete again (name an earlier revision or a backup)`,
       ]
     : []),
-  ...[...terminating].map(
+  ...terminating.map(
     (name) =>
       `Kubernetes is still deleting the namespace ${visible(name)}, and deletes what is written into it. Run this again when it is gone.`,
   ),

@@ -130,8 +130,17 @@ test('the deletion of a namespace stays one, whatever is written and deleted mea
   expect(begin).toBe('mark namespaces/shop');
 });
 
-test('keys that are deleted one by one stay together, if one of them was written just before', () => {
-  const routine = ['put jobs/x', 'remove jobs/x'];
-  const steps = [...all('put', ...maps), ...routine, `put ${maps[2]}`, ...all('remove', ...maps)];
-  expect(inKubernetes(...steps)).toBe('remove configmaps/shop/a');
+const [a = '', b = '', c = ''] = all('remove', ...maps);
+test.for([
+  ['one was written just before', ['put jobs/x', 'remove jobs/x', `put ${maps[2]}`, a, b, c]],
+  [
+    'another is written meanwhile',
+    ['put jobs/x', 'remove jobs/x', `put ${maps[2]}`, a, 'put jobs/y', b, c],
+  ],
+  ['another comes and goes', [a, 'put jobs/x', b, c, 'remove jobs/x']],
+] as const)('keys that are deleted one by one stay together if %s', ([, steps]) => {
+  const more = ['configmaps/shop/d'];
+  const before = all('put', ...maps, ...more);
+  const during = steps.flatMap((step) => (step === a ? [step, ...all('remove', ...more)] : step));
+  expect(inKubernetes(...before, ...during)).toBe(a);
 });

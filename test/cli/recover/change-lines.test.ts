@@ -100,7 +100,6 @@ test('leaves out what Kubernetes would delete again', () => {
     wanted: 0,
     leased: 0,
     doomed: 1,
-    terminating: new Set<string>(),
   };
   expect(lossLines({ ...noLosses(), deleted: 1 }, plan, '').at(-1)).toBe(
     'Left out: 1 object that Kubernetes was deleting, and would delete again (name an earlier revision or a backup)',
@@ -115,7 +114,6 @@ test('says so if there were no keys to compare with', () => {
     wanted: 0,
     leased: 0,
     doomed: 0,
-    terminating: new Set<string>(),
   };
   const hint = expect.stringContaining('There were no keys below /ap/ at revision 33');
   expect(lossLines(noLosses(), plan, '')).toContainEqual(hint);
