@@ -29,12 +29,15 @@ export async function lockCluster(
     holder = await take(clients, run, lease);
     return holder === run || undefined;
   };
+  let warnedOf: string | undefined;
   let retaking: Promise<void> | undefined;
   // It expires if drill reaches no member for a while.
   const retake = async (): Promise<void> => {
     const next = await grant(clients);
     const other = await take(clients, run, next);
-    lease = next;
+    if (other === run) lease = next;
+    else if (other === warnedOf) return;
+    warnedOf = other;
     warn(
       other === run
         ? 'The lock of the cluster had expired, and was taken again: another drill may have used the cluster meanwhile.'

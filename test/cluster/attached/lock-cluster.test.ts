@@ -118,6 +118,6 @@ test.for([
     vi.advanceTimersByTime(3000);
     expect(await warned.promise).toContain(warning);
     await undo.unwind(5000);
-    expect(revoked).toEqual(['2']);
+    expect(revoked).toEqual([isFree ? '2' : '1']);
   },
 );
