@@ -87,7 +87,7 @@ export async function selectorWithoutRule(condition: Condition): Promise<string 
 const runtimeInfo = z.object({ data: z.object({ startTime: z.string() }) });
 
 /** In seconds since 1970. */
-async function startedAt(prometheus: string): Promise<number> {
+export async function startedAt(prometheus: string): Promise<number> {
   const { data } = runtimeInfo.parse(await get(prometheus, 'api/v1/status/runtimeinfo'));
   return Date.parse(data.startTime) / 1000;
 }
@@ -135,19 +135,22 @@ export interface Behind {
   readonly recorded: readonly Recorded[];
 }
 
-/** The selectors that have had a recording rule, after the address of their server. */
-const wasRecorded = new Set<string>();
+/** The selectors behind a condition that have had a recording rule. */
+const wasRecorded = new WeakMap<Condition, Set<string>>();
 
-/** The recording rules that a reload has taken from under the expressions, as rules that fail. */
-function removedRules(prometheus: string, exprs: readonly string[], recorded: readonly Recorded[]) {
-  return exprs.flatMap(selectorsOf).flatMap((selector): Recorded[] => {
-    const key = `${prometheus} ${selector}`;
-    const isRecorded = rulesBehind(selector, recorded).length > 0;
-    if (isRecorded) wasRecorded.add(key);
-    if (isRecorded || !wasRecorded.has(key)) return [];
-    const problem = 'it was removed';
-    return [{ record: metricOf(selector), expr: '', labels: {}, group: '', interval: 0, problem }];
-  });
+/** A selector behind the expressions of a condition whose recording rule a reload has removed. */
+export function lostRecord(
+  condition: Condition,
+  exprs: readonly string[],
+  { alerts, recorded }: Behind,
+): string | undefined {
+  const all = [...exprs, ...[...alerts, ...recorded].map(({ expr = '' }) => expr)].flatMap(
+    selectorsOf,
+  );
+  const kept = all.filter((selector) => rulesBehind(selector, recorded).length > 0);
+  const known = new Set([...(wasRecorded.get(condition) ?? []), ...kept]);
+  wasRecorded.set(condition, known);
+  return all.find((selector) => known.has(selector) && !kept.includes(selector));
 }
 
 /** The rules that expressions read, also through other rules. None on a server without this part of the API. */
@@ -156,9 +159,8 @@ export async function rulesReadBy(
   exprs: readonly string[],
   seen: readonly string[] = [],
 ): Promise<Behind> {
-  const listed = await recordedBehind(prometheus, exprs);
-  const all = [...exprs, ...listed.map(({ expr }) => expr)];
-  const recorded = [...listed, ...removedRules(prometheus, all, listed)];
+  const recorded = await recordedBehind(prometheus, exprs);
+  const all = [...exprs, ...recorded.map(({ expr }) => expr)];
   const named = await Promise.all(all.map((each) => rulesNamedIn({ prometheus, query: each })));
   const [alerts, known] = [named.flat(), [...seen, ...all]];
   const more = alerts.map(({ expr = '' }) => expr).filter((expr) => !known.includes(expr));

@@ -97,6 +97,24 @@ export async function awaitTargets(
   }));
 }
 
+/** A scrape and an evaluation, at the default intervals. */
+const firstScrapeWithinMs = 130_000;
+
+/** Waits while Prometheus has nothing behind a condition, as after its first start: until then, every alert is silent. */
+export async function awaitFirstScrape(
+  { stop, clock, dataAgeMs }: StageContext,
+  conditions: readonly Condition[],
+): Promise<void> {
+  const untilMs = clock.nowMs() + firstScrapeWithinMs;
+  for (const condition of conditions)
+    while (
+      !stop.signal.aborted &&
+      clock.nowMs() < untilMs &&
+      (await dataAgeMs(condition)) === Infinity
+    )
+      await clock.sleep(lookEveryMs, stop.signal);
+}
+
 /** Waits until no alert of these conditions is pending, because it would fire in the next stage, or after the day. */
 export async function awaitPending(
   context: NotingContext,
@@ -107,8 +125,11 @@ export async function awaitPending(
     readTwice(() => context.read(condition, clock.nowMs()), context);
   const untilMs = clock.nowMs() + scrapesWithinMs;
   for (const condition of conditions.filter(({ check }) => check === undefined))
-    for (let round = 0; !stop.signal.aborted; round += 1) {
-      if (!mayBreak(await read(condition))) {
+    for (let round = 0, isPending = false; !stop.signal.aborted; round += 1) {
+      const reading = await read(condition);
+      // Missing data does not show that it has ended.
+      if (reading.state !== 'no data') isPending = mayBreak(reading);
+      if (!isPending) {
         const sinceMs = pendingMs.get(condition);
         if (sinceMs === undefined) break;
         pendingMs.delete(condition);

@@ -5,6 +5,7 @@ import {
   type Behind,
   causeOf,
   isLeftOver,
+  lostRecord,
   readsAlert,
   rulesFor,
   rulesReadBy,
@@ -60,9 +61,15 @@ export async function read(
       // The series of a rule that fails keep their last values for 5 minutes.
       const behind = await rulesReadBy(prometheus, [promql]);
       const readsPending =
-        behind.alerts.some(({ isUnevaluated }) => isUnevaluated) ||
+        hasNewRule(behind) ||
+        (await isUnwritten(prometheus, behind)) ||
         (await readsAlert('pending', condition, [promql], behind));
-      return failingIn(behind) ?? { ...reading, ...(readsPending && { readsPending }) };
+      return (
+        failingIn(condition, [promql], behind) ?? {
+          ...reading,
+          ...(readsPending && { readsPending }),
+        }
+      );
     }
     const series = `ALERTS{alertname=${JSON.stringify(alert)},alertstate="firing"}`;
     const firing = await query(prometheus, series);
@@ -74,7 +81,7 @@ export async function read(
     const own = (rules ?? []).filter((rule) => rule.name === alert);
     const exprs = own.flatMap(({ expr }) => expr ?? []);
     const behind = await rulesReadBy(prometheus, exprs);
-    const failing = failingIn(behind);
+    const failing = failingIn(condition, exprs, behind);
     if (failing) return { ...byRules, ...failing, isSilent: true };
     const reads = (state: 'pending' | 'firing') =>
       readsAlert(state, condition, own.map(causeOf), behind);
@@ -83,7 +90,7 @@ export async function read(
       byRules ?? {
         state: 'holds',
         value: rules ? 'silent' : 'silent, but its rule cannot be read',
-        ...((await reads('pending')) && { readsPending: true }),
+        ...((hasNewRule(behind) || (await reads('pending'))) && { readsPending: true }),
         ...((await reads('firing')) && { readsFiring: true }),
       }
     );
@@ -92,12 +99,31 @@ export async function read(
   }
 }
 
+const hasNewRule = ({ alerts, recorded }: Behind): boolean =>
+  [...alerts, ...recorded].some(({ isUnevaluated }) => isUnevaluated);
+
+/** Whether an alert is active, but not in `ALERTS`: Prometheus writes none in the first evaluations after its start. */
+async function isUnwritten(prometheus: string, { alerts }: Behind): Promise<boolean> {
+  const active = alerts.filter((rule) => rule.active.length > 0);
+  const series = active.map(({ name }) =>
+    query(prometheus, `ALERTS{alertname=${JSON.stringify(name)}}`),
+  );
+  return (await Promise.all(series)).some(({ values }) => values.length === 0);
+}
+
 function failingAlert(rules: readonly AlertRule[]): Reading | undefined {
   const rule = rules.find(({ problem }) => problem !== undefined);
   return rule && noData(`Prometheus cannot evaluate the rule ${rule.name}: ${rule.problem}`);
 }
 
-function failingIn({ alerts, recorded }: Behind): Reading | undefined {
+function failingIn(
+  condition: Condition,
+  exprs: readonly string[],
+  behind: Behind,
+): Reading | undefined {
+  const { alerts, recorded } = behind;
+  const lost = lostRecord(condition, exprs, behind);
+  if (lost) return noData(`the recording rule for ${lost} was removed`);
   const rule = recorded.find(({ problem }) => problem !== undefined);
   return (
     failingAlert(alerts) ??

@@ -34,7 +34,7 @@ export function longestFaultMs(faults: readonly Fault[]): number {
 /** Runs a stage, which only passes if the alert fires in time. */
 export async function expectAlert(
   expected: ExpectedAlert,
-  { clock, read }: Pick<StageContext, 'clock' | 'read'>,
+  { clock, read, scrapeGap }: Pick<StageContext, 'clock' | 'read'> & Partial<StageContext>,
   perform: () => Promise<StageEnd>,
 ): Promise<StageEnd> {
   const startedMs = clock.nowMs();
@@ -115,13 +115,16 @@ export async function expectAlert(
           sinceMs <= fromMs + withinMs &&
           (last.state === 'broken' ? sinceMs === silentMs : forMs >= firesForMs),
       ) ?? [];
+    const gap = await scrapeGap?.(silence(expected), clock.nowMs() - startedMs, true);
     const reading =
-      unseen && !isInTime && last.state !== 'no data'
-        ? {
-            state: 'no data' as const,
-            value: `there was no answer for ${duration(unseen.forMs)} (${unseen.value})`,
-          }
-        : last;
+      gap?.kind === 'blind'
+        ? { state: 'no data' as const, value: gap.text }
+        : unseen && !isInTime && last.state !== 'no data'
+          ? {
+              state: 'no data' as const,
+              value: `there was no answer for ${duration(unseen.forMs)} (${unseen.value})`,
+            }
+          : last;
     const hadMs = reading.state === 'holds' ? Math.min(afterMs, end.faultMs ?? Infinity) : afterMs;
     const judged = withAlert(end, expected, {
       ...last,

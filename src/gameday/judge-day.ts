@@ -90,7 +90,7 @@ export type Gap = ScrapeGap & { readonly title: string; readonly isStopCondition
 
 /** Names a gap in the scrapes. Faults take single members down on purpose, so not every gap makes a stage inconclusive. */
 export function withGap(end: StageEnd, { kind, text, title, isStopCondition }: Gap): StageEnd {
-  const isBlind = kind === 'ongoing' || (kind === 'job' && !isStopCondition);
+  const isBlind = kind === 'ongoing' || (['job', 'blind'].includes(kind) && !isStopCondition);
   return {
     ...end,
     state: isBlind && end.state === 'passed' ? 'inconclusive' : end.state,

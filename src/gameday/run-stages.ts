@@ -1,6 +1,7 @@
 import { durationMs } from '../lib/duration.ts';
 import { messageOf } from '../lib/errors.ts';
 import {
+  awaitFirstScrape,
   awaitPending,
   awaitScrape,
   awaitTargets,
@@ -106,13 +107,15 @@ export async function runStages(given: StageContext): Promise<void> {
 
 /** An alert that is about to fire would be blamed on the first fault. */
 async function whyNotStart(context: NotingContext): Promise<Wrong | undefined> {
-  const { hypothesis, stopConditions } = context.plan;
+  const { hypothesis, stopConditions, stages } = context.plan;
   const conditions = [...hypothesis, ...stopConditions];
-  const wrong = (await firstWrong(conditions, context)) ?? (await awaitPending(context));
+  const wrong = await firstWrong(conditions, context);
   if (wrong) return wrong;
+  const expected = stages.flatMap(({ expectAlert: alert }) => (alert ? silence(alert) : []));
+  await awaitFirstScrape(context, [...conditions, ...expected]);
   // One that stays pending does not keep the day from starting: it stops the day when it fires.
   await awaitPending(context, stopConditions);
-  return await firstWrong(conditions, context);
+  return (await awaitPending(context)) ?? (await firstWrong(conditions, context));
 }
 
 /** Runs a stage, and waits for its effects. Undefined if the day is stopped before it begins. */

@@ -4,17 +4,20 @@ import { matchersOf, metricOf, rangesOf, selectorsOf } from '../alerts/promql.ts
 import { rulesBehind } from '../alerts/recording-rule.ts';
 import { messageOf } from '../lib/errors.ts';
 import { amount, duration } from '../report/format.ts';
-import { isAlerts, rulesNamedIn, rulesReadBy } from './alert-rules.ts';
+import { isAlerts, rulesNamedIn, rulesReadBy, startedAt } from './alert-rules.ts';
 import type { Condition } from './plan.ts';
 
 /** How the targets behind a condition were scraped during a stage. */
 export interface ScrapeGap {
-  /** `job`: for a while, no target of a job, or none with the series, was scraped. `ongoing`: a target is still down. */
-  readonly kind: 'job' | 'ongoing' | 'some' | 'unknown';
+  /**
+   * `blind`: Prometheus itself did not look for a while. `job`: for a while, no target of a job, or none with the series,
+   * was scraped. `ongoing`: a target is still down.
+   */
+  readonly kind: 'blind' | 'job' | 'ongoing' | 'some' | 'unknown';
   readonly text: string;
 }
 
-const byWeight = ['ongoing', 'job', 'unknown', 'some'] as const;
+const byWeight = ['ongoing', 'blind', 'job', 'unknown', 'some'] as const;
 
 const worstOf = (gaps: readonly (ScrapeGap | undefined)[]): ScrapeGap | undefined =>
   byWeight.flatMap((kind) => gaps.find((gap) => gap?.kind === kind) ?? [])[0];
@@ -28,9 +31,37 @@ export async function scrapeGap(
   const { prometheus } = condition;
   if (prometheus === undefined) return undefined;
   const seconds = Math.ceil(lastedMs / 1000) || 1;
-  return await orUnknown('the scrapes', () =>
+  const gap = orUnknown('the scrapes', () =>
     gapBehind({ ...condition, prometheus }, seconds, mayStayDown),
   );
+  return worstOf(await Promise.all([restartWithin(prometheus, lastedMs / 1000), gap]));
+}
+
+/** A restart may be over between two questions. It loses scrapes, and how long alerts were pending. */
+async function restartWithin(prometheus: string, seconds: number): Promise<ScrapeGap | undefined> {
+  // Other servers do not tell their start.
+  const age = startedAt(prometheus).then((start) => query(prometheus, `time() - ${start}`));
+  const [ageSeconds = Infinity] = await age.then(
+    ({ values }) => values,
+    () => [],
+  );
+  return ageSeconds < seconds ? { kind: 'blind', text: 'Prometheus restarted' } : undefined;
+}
+
+/** For how many seconds no target of these jobs was tried. If a reload drops a job, its `up` stays for 5 minutes. */
+async function skippedFor(
+  prometheus: string,
+  ups: readonly string[],
+  seconds: number,
+  step: number,
+) {
+  const ages = `(time() - (${ups.map((up) => `timestamp(${up})`).join(' or ')}))`;
+  const wasScraped = ups
+    .map((up) => `count_over_time(${up}[5m] offset ${seconds}s) > 1`)
+    .join(' or ');
+  const usual = `max(max_over_time(${ages}[5m:1s] offset ${seconds}s) and (${wasScraped}))`;
+  const longest = `max(max_over_time(min(${ages})[${seconds}s:${step}s]))`;
+  return (await query(prometheus, `${longest} > 2 * ${usual} + 3`)).values[0];
 }
 
 /** One answer can get lost. */
@@ -133,7 +164,14 @@ async function gapOf(
   const targets = `(count by (job) (up offset ${seconds}s) or count by (job) (${returned})) and on (job) ${had}`;
   for (const jobs of groupsOf(await queryByJob(prometheus, targets))) {
     const names = jobs.map((job) => JSON.stringify(job));
-    const up = names.map((name) => `up{job=${name}}`).join(' or ');
+    const ups = names.map((name) => `up{job=${name}}`);
+    const up = ups.join(' or ');
+    const skipped = await skippedFor(prometheus, ups, seconds, step);
+    if (skipped !== undefined)
+      return {
+        kind: 'blind',
+        text: `Prometheus tried no target of ${selector} for about ${duration(1000 * skipped)}`,
+      };
     // A condition on `up` itself sees a failed scrape.
     const scraped = await countsOf(`(${up}) and on (job, instance) (up == 1 or ${selector})`);
     const dark = scraped.filter((count) => count === 0).length;

@@ -28,7 +28,7 @@ const prometheus = createServer((request, response) => {
     ? [/"Ended"|"Again"/.test(query) ? '99' : '101']
     : /"Ended"|"Again"|"Imported"/.test(query)
       ? ['1']
-      : /alertname="Down"|"Soon", ?alertstate="pending"/.test(query)
+      : /alertname="Down"|"Soon"(?:, ?alertstate="pending"|\}$)/.test(query)
         ? ['1']
         : /^[\d,]+$/.test(query)
           ? query.split(',')
@@ -42,6 +42,8 @@ const prometheus = createServer((request, response) => {
     { type: 'alerting', name: 'Again', alerts: [{ state: 'pending', labels: {}, value: '1' }] },
     { type: 'alerting', name: 'Imported', health: 'ok' },
     { type: 'alerting', name: 'New', health: 'unknown' },
+    { type: 'alerting', name: 'OnNew', query: 'job:new > 0' },
+    { type: 'recording', name: 'job:new', health: 'unknown' },
     { type: 'alerting', name: 'Half', health: 'err', lastError: 'duplicate series' },
     { type: 'alerting', name: 'Half', alerts: [{ state: 'pending', labels: {}, value: '1' }] },
     { type: 'alerting', name: 'Orphan', query: 'job:brief > 0' },
@@ -381,18 +383,23 @@ test.for([
 test.for([
   [{ alert: 'New' }, { value: 'not evaluated yet', isPending: true }],
   [{ query: 'count(ALERTS{alertname="New"}) or vector(0)', is: '== 0' }, { readsPending: true }],
+  [{ query: 'count(ALERTS{alertname="Seldom"}) or vector(0)', is: '== 0' }, { readsPending: true }],
+  [{ alert: 'OnNew' }, { readsPending: true }],
   [{ alert: 'Half' }, { isSilent: true, isPending: true }],
 ] as const)('%j may break without any fault', async ([condition, reading]) => {
   expect(await ask(condition)).toMatchObject(reading);
 });
 
 test('an alert has no data once its recording rule was removed', async () => {
-  expect((await ask({ alert: 'Orphan' })).state).toBe('holds');
+  const condition = { prometheus: address, alert: 'Orphan' };
+  expect((await read(condition, () => [])).state).toBe('holds');
   hasBriefRule = false;
-  expect(await ask({ alert: 'Orphan' })).toMatchObject({
+  expect(await read(condition, () => [])).toMatchObject({
     state: 'no data',
-    value: expect.stringContaining('job:brief: it was removed'),
+    value: expect.stringContaining('job:brief was removed'),
   });
+  // That of a later day has not lost anything.
+  expect((await ask({ alert: 'Orphan' })).state).toBe('holds');
 });
 
 test('a query has no data once a reload has removed the alert that it selects', async () => {

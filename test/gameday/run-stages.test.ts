@@ -363,6 +363,7 @@ test.for([
 test.for([
   ['job', hypothesis, 0, 'inconclusive'],
   ['job', stopCondition, 0, 'passed'],
+  ['blind', hypothesis, 0, 'inconclusive'],
   ['some', hypothesis, 0, 'passed'],
   ['unknown', hypothesis, 0, 'passed'],
   ['some', hypothesis, 60_000, 'passed'],
@@ -449,7 +450,7 @@ test('a condition is asked for its data while another one still waits', async ()
     return t < 60_000 ? 0 : t;
   };
   await hold(() => holds, undefined, undefined, undefined, scrapedMs);
-  expect(asked.slice(0, 2)).toEqual([10_000, 11_000]);
+  expect(asked.slice(0, 3)).toEqual([0, 10_000, 11_000]);
 });
 
 test.for([
@@ -543,3 +544,43 @@ test.for([
     expect(day.state).toBe(state);
   },
 );
+
+test('an alert that is silent only until the first scrape keeps the day from starting', async () => {
+  const { day } = await hold(
+    (condition, t) => (condition === slowAlert && t >= 5000 ? broken : holds),
+    undefined,
+    undefined,
+    undefined,
+    (t) => (t < 5000 ? -Infinity : t),
+    [slowAlert],
+  );
+  expect(day.state).toBe('not-started');
+});
+
+test('missing data does not end the wait for a pending alert', async () => {
+  const { day } = await hold(
+    (condition, t) =>
+      condition === slowAlert && t >= 12_000 && t < 16_000
+        ? noData
+        : alerting(5000, 20_000, 35_000)(condition, t),
+    ...usualDay,
+    [slowAlert],
+    { fault: 'delay' },
+  );
+  expect(day.stages.map(({ state }) => state)).toEqual(['failed', 'passed']);
+});
+
+test('an expected alert that stays silent while Prometheus does not look is inconclusive', async () => {
+  const first = { fault: 'stop', expectAlert: { prometheus: 'p', name: 'Slow', within: '5s' } };
+  const { day } = await hold(
+    () => holds,
+    undefined,
+    undefined,
+    first,
+    undefined,
+    undefined,
+    undefined,
+    (_, { alert }) => (alert === 'Slow' ? 'blind' : undefined),
+  );
+  expect(day.stages[0]?.state).toBe('inconclusive');
+});

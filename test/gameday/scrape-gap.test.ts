@@ -24,7 +24,11 @@ async function gapWith(
     const asked = new URL(url, 'http://localhost').searchParams.get('query') ?? '';
     // Prometheus keeps `up` for a target that is down.
     const lost =
-      asked.endsWith('unless on (job, instance) up') || asked.includes('code') ? 0 : down;
+      asked.includes('timestamp(') ||
+      asked.endsWith('unless on (job, instance) up') ||
+      asked.includes('code')
+        ? 0
+        : down;
     const ofJob = asked.includes('job="other"') ? otherJob : job;
     // Its targets leave the discovery, so none fails.
     const blind = own?.map(() => 0);
@@ -130,4 +134,25 @@ test('a target counts although it lacks the labels of the series so far', async 
 test('other targets of the metric do not hide a gap of those that the selector has', async () => {
   const query = 'sum(errors{code="own"})';
   expect((await gapWith([4, 4], [4, 4], 0, { query }))?.kind).toBe('job');
+});
+
+test.for([
+  ['restarted a second ago', 'time() - 0', 1, 'Prometheus restarted'],
+  ['runs for a day', 'time() - 0', 86_400, undefined],
+  ['dropped the job', 'timestamp(', 9, 'Prometheus tried no target of errors for about 9 s'],
+] as const)('Prometheus %s', async ([, part, value, text]) => {
+  await using server = createServer(({ url = '' }, response) => {
+    const asked = new URL(url, 'http://localhost').searchParams.get('query') ?? '';
+    const result = asked.includes('count by (job)')
+      ? [{ metric: { job: 'etcd' }, value: [0, '3'] }]
+      : asked.includes(part)
+        ? [{ value: [0, `${value}`] }]
+        : [];
+    const data = { result, groups: [], startTime: new Date(0).toISOString() };
+    response.end(JSON.stringify({ data }));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const prometheus = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const gap = await scrapeGap({ prometheus, query: 'errors', is: '== 0' }, 10_000);
+  expect(gap).toEqual(text && { kind: 'blind', text });
 });
