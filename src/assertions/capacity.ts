@@ -125,7 +125,12 @@ function judgeCall(
         `The machine is too noisy: one search found ${count(first)} requests per second, the other ${count(second)}${limit}`,
     ],
     measurements: [
-      measurement('capacity', 'Requests per second', value, 'per-second'),
+      measurement(
+        'capacity',
+        `Requests per second${isLate ? ', at least' : ''}`,
+        value,
+        'per-second',
+      ),
       ...growth(run, paces, value),
     ],
     held: told,

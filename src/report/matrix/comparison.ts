@@ -8,7 +8,7 @@ export interface ComparedFigure {
   readonly baseline: readonly number[];
   readonly candidate: readonly number[];
   readonly difference: Difference;
-  /** `open`: not enough runs. `one-sided`: both sides ran, but only one has this figure. */
+  /** `open`: not enough runs. `one-sided`: both sides ran, but only one has this figure, or has it more than twice as often. */
   readonly verdict: 'better' | 'worse' | 'same' | 'open' | 'one-sided';
   /** About how many more runs of each release would give a verdict; 0 if there is one, or if more do not help. */
   readonly moreRuns: number;
@@ -60,8 +60,8 @@ export function comparisonOf(runs: readonly RunResult[], baseline: string, candi
   const all = [...Map.groupBy(withFigures, ({ cell }) => seriesOf(cell, apart))].map(
     ([name, own]) => ({
       name,
-      ranBoth: [baseline, candidate].every((side) =>
-        own.some(({ cell }) => sideOf(cell, apart) === side),
+      runs: [baseline, candidate].map(
+        (side) => own.filter(({ cell }) => sideOf(cell, apart) === side).length,
       ),
       figures: figureKinds.flatMap((kind) => {
         const valuesOf = (side: string): number[] =>
@@ -77,10 +77,10 @@ export function comparisonOf(runs: readonly RunResult[], baseline: string, candi
   const measured = new Set(samples.map(({ name }) => name));
   const comparisons = samples.flatMap(({ figures }) => figures).length;
   const confidence = 1 - falseAlarms / Math.max(1, comparisons);
-  const drills = samples.map(({ name, ranBoth, figures }): ComparedDrill => ({
+  const drills = samples.map(({ name, runs: counts, figures }): ComparedDrill => ({
     name,
     figures: figures.map(({ kind, before, after }) =>
-      compared(kind, before, after, confidence, ranBoth),
+      compared(kind, before, after, confidence, counts),
     ),
   }));
   return {
@@ -109,10 +109,12 @@ function compared(
   baseline: readonly number[],
   candidate: readonly number[],
   confidence: number,
-  ranBoth: boolean,
+  [baselineRuns = 0, candidateRuns = 0]: readonly number[],
 ): ComparedFigure {
   const difference = compareSamples(baseline, candidate, confidence);
-  const isOneSided = ranBoth && baseline.length * candidate.length === 0;
+  // The few runs of a side that have the figure may be the lucky ones.
+  const shares = [baseline.length / baselineRuns, candidate.length / candidateRuns];
+  const isOneSided = Math.min(...shares) < Math.max(...shares) / 2;
   const verdict = isOneSided ? 'one-sided' : verdictOf(difference, kind);
   const moreRuns =
     verdict === 'open' ? missingRuns(baseline, candidate, relevantFor(kind), confidence) : 0;

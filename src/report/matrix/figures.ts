@@ -31,6 +31,9 @@ const rate = { unit: 'per-second', better: 'higher', negligible: 0.05 } as const
 const isCalm = ({ faults, verdicts }: RunJson): boolean =>
   faults.length === 0 && verdicts.every(({ assertion }) => assertion !== 'capacity');
 
+const isSendersLimit = ({ name, label }: Measurement): boolean =>
+  name === 'capacity' && label.endsWith('at least');
+
 /** In percent. */
 function served({ operations: { total, errors }, verdicts }: RunJson): number | undefined {
   const requests = total.ok + total.unknown + total.failed;
@@ -69,7 +72,11 @@ export const figureKinds: readonly FigureKind[] = [
     name: 'capacity',
     label: 'Requests per second in time',
     ...rate,
-    of: measured(/^capacity$/),
+    // If drill could send no more, a slower release would look the same.
+    of: (run) =>
+      run.verdicts.some(({ measurements }) => measurements.some(isSendersLimit))
+        ? undefined
+        : measured(/^capacity$/)(run),
   },
   {
     name: 'p99',

@@ -288,3 +288,33 @@ describe('comparisonOf', () => {
     expect(comparisonOf(all, '3.6.16', '3.7.3').drills[0]?.figures[0]?.candidate).toHaveLength(40);
   });
 });
+
+test.for([
+  ['Requests per second', { capacity: 900 }],
+  ['Requests per second, at least', {}],
+] as const)('the figures of a search that found "%s"', ([label, figures]) => {
+  const found = { name: 'capacity', label, value: 900, unit: 'per-second' } as const;
+  const verdicts = [verdictOf('capacity', 'held', [found])];
+  expect(figuresOf(resultOf('throughput members=3 etcd=3.7.3', { verdicts }).json)).toEqual(
+    figures,
+  );
+});
+
+test.for([
+  [4, 'one-sided'],
+  [12, 'same'],
+] as const)('a figure that the candidate has in %i of 15 runs is %s', ([having, verdict]) => {
+  const time = { name: 'election.time', label: 'Election', value: 1000, unit: 'ms' } as const;
+  const runsOf = (etcd: string, count: number) =>
+    Array.from({ length: 15 }, (_, at) =>
+      resultOf(`kill members=3 etcd=${etcd}`, {
+        verdicts: [verdictOf('elects', 'held', at < count ? [time] : [])],
+      }),
+    );
+  const { drills } = comparisonOf(
+    [...runsOf('3.7.3', 15), ...runsOf('3.7.4', having)],
+    '3.7.3',
+    '3.7.4',
+  );
+  expect(drills[0]?.figures[0]?.verdict).toBe(verdict);
+});
