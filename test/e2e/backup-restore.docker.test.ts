@@ -38,7 +38,7 @@ test('backs up a cluster, and restores the backup to a cluster with the same con
     const verified = await drill(['backup', 'verify', file]);
     expect(verified.exitCode, verified.stderr).toBe(0);
     expect(verified.stdout).toMatch(
-      /^(\S+) is intact\n {2}sha256 [0-9a-f]{64}\n {2}storage format: 3\.7\.0\n {2}3 keys at revision 4 .*\n {2}taken \S+, less than a minute old; matches its manifest$/,
+      /^(\S+) is intact\n {2}sha256 [0-9a-f]{64} \(without the last 32 bytes\)\n {2}storage format: 3\.7\.0\n {2}3 keys at revision 4 .*\n {2}taken \S+, less than a minute old; matches its manifest$/,
     );
 
     const refused = await drill(['restore', file, ...member, '--endpoints', etcd.address, '--yes']);

@@ -2,6 +2,7 @@ import { openAdmin } from '../../etcd/admin.ts';
 import type { Alarm, MemberInfo } from '../../etcd/admin-answers.ts';
 import { EtcdError } from '../../etcd/error.ts';
 import type { EtcdClient } from '../../etcd/client.ts';
+import { countKeys } from '../../etcd/read-keys.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';
 import { amount } from '../../report/format.ts';
 import { type Comparison, compareKeyspace } from '../compare/compare-keyspace.ts';
@@ -20,6 +21,8 @@ export interface VerifiedRestore {
   readonly keys: number;
   /** Of the cluster, when it was compared. */
   readonly newest: number;
+  /** How many keys it had then, if that is a later revision. */
+  readonly keysNow?: number;
   /** HashKV of every endpoint at `revision`; undefined where etcd does not hash a compacted one. */
   readonly hash: number | undefined;
   /** The voters of the restored cluster. */
@@ -94,6 +97,7 @@ export async function verifyRestore(
     revision,
     newest,
     keys: served,
+    ...(newest > revision && { keysNow: (await answerOf(client, countKeys(client, 0))).keys }),
     hash,
     alarms,
     ...(await compareAccess(client, summary)),

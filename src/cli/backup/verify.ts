@@ -40,7 +40,7 @@ export function verifiedLines({ summary, manifest }: VerifiedBackup): string[] {
   const whole = [
     summary.isRaw ? `${path} can be read` : `${path} is intact`,
     ...(summary.isRaw ? rawRisks.map((risk) => `  ${risk}`) : []),
-    `  sha256 ${sha256}`,
+    `  sha256 ${sha256}${summary.isRaw ? '' : ' (without the last 32 bytes)'}`,
     `  storage format: ${format}`,
     ...downgradeLines(summary.downgradeTo),
     ...kubernetesLines(summary.kubernetes),

@@ -44,7 +44,7 @@ export function sourceLines(path: string, { summary, manifest }: VerifiedBackup)
   const { keys, revision, sizeBytes, sha256 } = summary;
   return [
     `restore ${path}`,
-    `  verified: ${amount(keys, 'key')} at revision ${revision}, ${sizeText(sizeBytes)}, sha256 ${sha256}`,
+    `  verified: ${amount(keys, 'key')} at revision ${revision}, ${sizeText(sizeBytes)}, sha256 of the database ${sha256}`,
     ...originLines(manifest),
     ...kubernetesLines(summary.kubernetes),
   ];

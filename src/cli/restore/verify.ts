@@ -63,6 +63,7 @@ export function verifiedLines(
     keys,
     revision,
     newest,
+    keysNow = keys,
     hash,
     members,
     formerMembers,
@@ -106,6 +107,11 @@ export function verifiedLines(
     ...(newest > revision
       ? [
           `  it has ${amount(newest - revision, 'later revision')}: unless clients wrote or leases expired since, it was restored from a later backup`,
+        ]
+      : []),
+    ...(keysNow < keys / 2
+      ? [
+          `  WARNING: it has only ${amount(keysNow, 'key')} now. Unless the others had leases, they were deleted again, or etcd runs on an earlier restore`,
         ]
       : []),
     ...onlyIn('backup', missingAccess, 'cluster'),

@@ -379,7 +379,10 @@ test('names the members that were not asked, also if one was asked twice', async
     '  not compared: passwords and roles',
   ]);
   const found = await verifyRestore(snapshot, [await member('c', { ids: [1n] })]);
-  const whole = { ...found, missingAccess: [] };
+  const whole = { ...found, missingAccess: [], keysNow: found.keys };
+  expect(verifiedLines(found, 'backup.db')).toContainEqual(
+    expect.stringContaining('it has only 0 keys now'),
+  );
   expect(verifiedLines({ ...whole, users: 0 }, 'backup.db')).toEqual([
     `verified: the cluster serves backup.db completely: ${proof.keys} keys at revision 10; hash 7 at its endpoint`,
     expect.stringMatching(/^  it has 40 later revisions: unless clients wrote/),

@@ -69,7 +69,7 @@ function backupRows({ backup }: ReportModel): [string, string][] {
   const more = prefixes.length - shown.length;
   const lines = more > 0 ? [...shown, `… and ${more} more in the report`] : shown;
   return [
-    ['File', `${bytes(sizeBytes)}, SHA-256 ${sha256}`],
+    ['File', `${bytes(sizeBytes)}, SHA-256 of the database ${sha256}`],
     ['Keys', `${count(keys)}, ${bytes(keyBytes + valueBytes)}, at revision ${revision}`],
     ...lines.map((line, index): [string, string] => [index === 0 ? 'Keys by prefix' : '', line]),
     ...(peakMemoryBytes === undefined
