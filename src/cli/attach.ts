@@ -71,7 +71,7 @@ export default command({
       ...(obstacle === undefined ? [] : ['', `No drill runs at the moment. ${obstacle}`]),
     ]);
     if (given.save === undefined) return;
-    save(given.save, members, { tls, user: given.user });
+    save(given.save, members, { tls, user: members[0]?.target.credentials?.user });
     print([
       '',
       `Saved to ${given.save}. ${lacksRoot ? 'As a user with the role root,' : 'Now'} take a backup, and run a drill:`,

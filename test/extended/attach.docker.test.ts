@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { globSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, onTestFailed, test } from 'vitest';
@@ -30,6 +31,11 @@ test('tells a user without the role root that it cannot take backups', async () 
   expect(limited).toContain('not logged in with the role root, so it cannot take backups.');
   expect(limited).toContain('As a user with the role root, take a backup');
   expect(await attach('root')).not.toContain('role root');
+  const file = join(folder.path, 'by-variable');
+  await drill(['attach', '--endpoints', etcd.address, '--save', file], {
+    env: { ETCDCTL_USER: 'root:secret' },
+  });
+  expect(readFileSync(file, 'utf8')).toMatch(/^user: root$/m);
 });
 
 /** Three containers whose binary is not called etcd. `portOf` gives a port to publish; Docker chooses if it is empty. */

@@ -6,7 +6,7 @@ import type { ClusterState, MemberState } from './state.ts';
 
 /** An instruction, and its commands in the order that this cluster needs; `alarm` is also ended. */
 export function freeSpace(
-  state: Shell & Pick<ClusterState, 'revision' | 'compactTo'>,
+  state: Shell & Pick<ClusterState, 'revision' | 'compactTo' | 'compactedUpTo'>,
   alarm?: 'NOSPACE',
 ): { readonly how: string; readonly commands: readonly string[]; readonly isCompacted: boolean } {
   const members = answering(state);
@@ -16,7 +16,8 @@ export function freeSpace(
   const compactTo = safeRevision(state);
   // etcd refuses to compact to the same revision again.
   const isCompacted = members.some(
-    ({ compactedRevision = 0 }) => compactedRevision >= (compactTo ?? state.revision),
+    ({ compactedRevision = state.compactedUpTo ?? 0 }) =>
+      compactedRevision >= (compactTo ?? state.revision),
   );
   const isNeeded = !isCompacted && (members.length === 0 || !members.every(isFree));
   // Waits until the revisions are gone: a defragmentation would keep them.

@@ -68,7 +68,7 @@ async function isRefusedHashes(target: EtcdTarget): Promise<boolean> {
   const refusal = await openAdmin(client)
     .hashKv(Number.MAX_SAFE_INTEGER, patientMs)
     .then(() => '', messageOf);
-  return /permission denied|user name (?:not found|is empty)/.test(refusal);
+  return /permission denied|user (?:name )?not found|user name is empty/.test(refusal);
 }
 
 async function refusalOf(target: EtcdTarget): Promise<string> {

@@ -14,7 +14,7 @@ const answersWithinMs = 3000;
 export async function revisionToCompact(
   target: EtcdTarget,
   { newest, compacted }: { readonly newest: number; readonly compacted: number },
-): Promise<Pick<ClusterState, 'compactTo' | 'rewrittenAt'>> {
+): Promise<Pick<ClusterState, 'compactTo' | 'rewrittenAt' | 'compactedUpTo'>> {
   // The first revision has no event.
   const from = Math.max(2, compacted + 1, newest - looksBack + 1);
   if (from > newest) return { compactTo: newest };
@@ -23,7 +23,12 @@ export async function revisionToCompact(
   if (events === undefined) return {};
   // Without metrics, only this tells what was compacted.
   if (typeof events === 'number')
-    return events >= from ? await revisionToCompact(target, { newest, compacted: events }) : {};
+    return events >= from
+      ? {
+          ...(await revisionToCompact(target, { newest, compacted: events })),
+          compactedUpTo: events,
+        }
+      : {};
   const lost = lostKeys(events, newest);
   const last = lost.find(({ keys }) => keys.length === 0);
   const rewrittenAt = lost.find(({ keys }) => keys.length > 0)?.revision;

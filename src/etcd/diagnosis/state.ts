@@ -251,6 +251,8 @@ export const clusterState = z.object({
   login: texts.optional(),
   /** Whether drill logged in as a user without the role root, to whom etcd refuses almost every command. */
   lacksRoot: z.boolean().optional(),
+  /** The revision of a recent compaction that no metric shows. */
+  compactedUpTo: z.number().optional(),
   /** The file in which drill found the cluster. */
   clusterFile: z.string().optional(),
   /** Whether the shell names the endpoints by variable. etcdctl refuses to get them by a flag, too. */

@@ -139,6 +139,7 @@ test.each([
   ['a password', 'permission denied', { user: 'patroni', password: () => 'secret' }, true],
   ['a password', 'request timed out', { user: 'patroni', password: () => 'secret' }, undefined],
   ['a certificate', 'user name not found', undefined, true],
+  ['a certificate, before 3.6', 'user not found', undefined, true],
   ['no login', 'user name is empty', undefined, true],
 ])('knows who lacks the role root: %s, %s', async (_, details, credentials, lacksRoot) => {
   const header = { memberId: 1n, clusterId: 7n };

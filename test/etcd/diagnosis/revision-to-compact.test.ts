@@ -52,5 +52,8 @@ test('learns from the watch what was compacted', async () => {
     () => [toBinary(WatchResponseSchema, refusal)],
   );
   const target = { member: 'm1', address: etcd.address };
-  expect(await revisionToCompact(target, { newest: 8, compacted: 0 })).toEqual({ compactTo: 8 });
+  expect(await revisionToCompact(target, { newest: 8, compacted: 0 })).toEqual({
+    compactTo: 8,
+    compactedUpTo: 8,
+  });
 });

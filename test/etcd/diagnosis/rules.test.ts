@@ -3548,3 +3548,47 @@ test('users and leases that etcd hid are named beside values that cannot be comp
     isUsual: false,
   });
 });
+
+test('without metrics, a watch shows that a full database is compacted already', () => {
+  const full = all({ dbSizeBytes: 9900, inUseBytes: 9800 });
+  const found = firstOf('active-alarm', {
+    ...full,
+    alarms: noSpace,
+    compactedUpTo: healthy.revision,
+  });
+  expect(found?.remedy).toMatch(/^It is compacted already/);
+});
+
+const refusingM3 = {
+  ...member('m3'),
+  id: undefined,
+  version: '',
+  unhealthy: 'ECONNREFUSED',
+  startedAtMs: undefined,
+  clockAheadMs: undefined,
+  reaches: undefined,
+};
+
+test('without metrics, a member that does not answer may still run', () => {
+  const others = ['m1', 'm2'].map((name) => ({ ...member(name), startedAtMs: undefined }));
+  expect(firstOf('unhealthy-member', { members: [...others, refusingM3] })).toMatchObject({
+    why: expect.stringContaining('or drill cannot reach it from here'),
+    remedy: expect.stringMatching(/^If it runs, name it in `--endpoints`/),
+  });
+});
+
+test.each(['space', 'clocks', 'known-flaws', 'peer-address'] as const)(
+  '%s does not pass for a member that runs out of reach',
+  (rule) => {
+    const others = ['m1', 'm2'].map((name) => ({ ...member(name), peers: ['m3-id'] }));
+    const { unseen } = diagnose({ ...healthy, members: [...others, refusingM3] }, [rule]);
+    expect(unseen).toMatchObject([{ rule, what: expect.stringContaining('m3') }]);
+  },
+);
+
+test('a member without metrics may be one that connects', () => {
+  const reaches = { m1: ['m3-id'], m2: ['m3-id'], m3: undefined };
+  const members = Object.entries(reaches).map(([name, ids]) => ({ ...member(name), reaches: ids }));
+  const { findings } = diagnose({ ...healthy, members }, ['peer-address']);
+  expect(findings.map(({ why }) => why)).toEqual([expect.stringContaining('m1 and m2')]);
+});

@@ -58,10 +58,11 @@ function full(state: ClusterState): Problem {
       remedy: 'End it',
       commands: [disarm],
     };
+  const isSure = quotas.length > 0 || known.length === 0;
   const largest = bytes(Math.max(0, ...known.map(({ dbSizeBytes }) => dbSizeBytes)));
   const problem = {
     severity: 'failure',
-    why: `the alarm NOSPACE is active: the database ${quotas.length > 0 ? 'is' : 'is or was'} full${mostBelow(state)}, and etcd refuses writes`,
+    why: `the alarm NOSPACE is active: the database ${isSure ? 'is' : 'is or was'} full${mostBelow(state)}, and etcd refuses writes`,
   } as const;
   const align = howToAlignQuotas(state);
   if (align) return { ...problem, remedy: `${align}. Then end the alarm`, commands: [disarm] };
@@ -81,7 +82,7 @@ function full(state: ClusterState): Problem {
     ? `It is compacted already. If a defragmentation leaves it full, the newest values or leases fill it: then delete what you no longer need and run this again, or ${howToRaiseQuota(state)}. To find out, ${how}`
     : isNeverCompacted
       ? `Nothing was compacted. ${hasRetention(state) ? tooLong : howToCompact(state)}, or it fills up again. First ${how}`
-      : quotas.length > 0
+      : isSure
         ? sentenceCase(how)
         : `The quota is unknown. If ${largest} is well below it, only end the alarm. Otherwise ${how}`;
   return {

@@ -1,11 +1,13 @@
 import { nameList } from '../../../lib/listed.ts';
 import { judged, type Rule } from '../rule.ts';
+import { unreached } from '../unreached.ts';
 
 /** etcd tells its time to the second, and an answer may take one. */
 const mostMs = 3000;
 
 /** Leases and Raft need no clock, but logs, tokens and certificates do. */
-export const clocks: Rule = ({ members }) => {
+export const clocks: Rule = (state) => {
+  const { members } = state;
   const known = members.flatMap(({ name, clockAheadMs }) =>
     clockAheadMs === undefined ? [] : [{ name, clockAheadMs }],
   );
@@ -15,7 +17,10 @@ export const clocks: Rule = ({ members }) => {
   const usual = ofMost ?? 0;
   const apartMs = Math.max(...aheadMs) - Math.min(...aheadMs);
   const wrong = known.filter(({ clockAheadMs }) => Math.abs(clockAheadMs - usual) > mostMs);
-  const untold = members.filter((each) => each.id !== undefined && each.clockAheadMs === undefined);
+  const untold = [
+    ...members.filter((each) => each.id !== undefined && each.clockAheadMs === undefined),
+    ...unreached(state),
+  ];
   return judged(
     wrong.map(({ name, clockAheadMs }) => {
       const by = `${Math.round(Math.abs(clockAheadMs - usual) / 1000)} s`;

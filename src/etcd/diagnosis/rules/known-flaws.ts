@@ -5,6 +5,7 @@ import { drillCommand, etcdctl } from '../commands.ts';
 import { distributionOf } from '../distribution.ts';
 import { judged, type Problem, type Rule } from '../rule.ts';
 import type { ClusterState } from '../state.ts';
+import { unreached } from '../unreached.ts';
 
 /** Flaws of the running releases that another release of the same minor version does not have. */
 export const knownFlaws: Rule = (state) => {
@@ -37,6 +38,7 @@ export const knownFlaws: Rule = (state) => {
     `no patch release has fewer known flaws that concern members on ${list(versions)}`,
     [
       ...(unknown.length > 0 ? [`the flaws of etcd ${list(unknown)}: update drill`] : []),
+      ...unreached(state).map(({ name }) => `the release of ${name}`),
       ...(state.isDowngradeUnknown ? [hiddenDowngrade(state)] : []),
     ].join('; ') || false,
   );

@@ -8,6 +8,7 @@ import { bridges, type PeerLink, peerLinks } from '../peer-links.ts';
 import { peerCertificateOf } from '../read-certificates.ts';
 import { judged, type Problem, type Rule } from '../rule.ts';
 import type { ClusterState, MemberState } from '../state.ts';
+import { unreached } from '../unreached.ts';
 
 /** A member whose address has changed still connects to the others, so it looks healthy. */
 export const peerAddress: Rule = (state) => {
@@ -17,10 +18,10 @@ export const peerAddress: Rule = (state) => {
   const known = members.filter(({ reaches }) => reaches !== undefined);
   if (known.length === 0) return { unseen: hiddenLinks };
   const isAlone = ({ id, unhealthy, hasRestarted }: MemberState): boolean => {
-    const others = known.filter((each) => each.id !== id);
+    const others = members.filter((each) => each.id !== id && each.id !== undefined);
     if (id === undefined || unhealthy !== undefined || hasRestarted || others.length === 0)
       return false;
-    return others.every(({ reaches }) => !reaches?.includes(id));
+    return others.every(({ reaches }) => reaches?.includes(id) === false);
   };
   const alone = members.filter(isAlone);
   const refused = members.filter(
@@ -36,6 +37,7 @@ export const peerAddress: Rule = (state) => {
     members,
   );
   const unknown = links.filter((link) => link.state === 'unknown');
+  const unread = unreached(state).map(({ name }) => name);
   const problems = [
     ...alone.map((member) => problemOf(state, member)),
     ...refused.map(({ name }) => refusedBy(name)),
@@ -46,8 +48,9 @@ export const peerAddress: Rule = (state) => {
     members.some(({ activity }) => activity)
       ? `${members.some(({ unhealthy }) => unhealthy !== undefined) ? 'healthy members' : 'members'} can connect to each other`
       : 'no member reports a lost connection, but dropped packets show only after minutes',
-    unknown.length > 0 &&
-      `the connection between ${unknown.map(({ ends }) => list(ends)).join(', ')}`,
+    unknown.length > 0
+      ? `the connection between ${unknown.map(({ ends }) => list(ends)).join(', ')}`
+      : unread.length > 0 && `the connections of ${list(unread)}`,
   );
 };
 

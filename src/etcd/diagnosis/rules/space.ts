@@ -7,6 +7,7 @@ import { quotaOf } from '../member-quota.ts';
 import { sampled } from '../read-prefixes.ts';
 import { judged, type Rule } from '../rule.ts';
 import type { ClusterState, MemberState } from '../state.ts';
+import { unreached } from '../unreached.ts';
 
 /** Shares of the quota. A full database stops all writes. */
 export const warnFrom = 0.8;
@@ -26,7 +27,10 @@ export const space: Rule = (state) => {
     .toSorted((a, b) => b.share - a.share);
   if (fullest === undefined) return { unseen: hiddenQuota };
   const { name, share, quotaBytes } = fullest;
-  const untold = state.members.filter((each) => each.id !== undefined && !quotaOf(each));
+  const untold = [
+    ...state.members.filter((each) => each.id !== undefined && !quotaOf(each)),
+    ...unreached(state),
+  ];
   const current = currentBytes(state, quotaBytes);
   const { how, commands } = freeSpace(state);
   const align = howToAlignQuotas(state);

@@ -18,6 +18,7 @@ import { keepsRestarting } from './restarts.ts';
 import { peerCertificateOf } from '../read-certificates.ts';
 import { judged, type Problem, type Rule } from '../rule.ts';
 import type { ClusterState, MemberState } from '../state.ts';
+import { linkTo } from '../unreached.ts';
 
 /** Whether the cluster can lose one more member. */
 export const unhealthyMember: Rule = (state) => {
@@ -148,9 +149,19 @@ function problemOf(state: ClusterState, member: MemberState): Problem {
       remedy: `Clients may have written there, so back it up first. Then stop ${name}, ${how}`,
       commands: [backupOf(state, member), ...commands],
     };
+  // Only the metrics of the others tell whether they hear it.
+  const mayRun =
+    info !== undefined &&
+    state.members.every(({ startedAtMs, peers }) => (startedAtMs ?? peers) === undefined);
+  const start = mayRun
+    ? 'If it runs, name it in `--endpoints`, too, by an address that leads to it from this machine. Otherwise start'
+    : 'Start';
   return {
     ...failure,
-    remedy: `Start ${name}, and read its log if it stops again. Only if its data is lost or damaged${distributionOf(state) ? ', or its address has changed' : ''}, ${how}`,
+    ...(mayRun && {
+      why: `${name} is not healthy, or drill cannot reach it from here (${unhealthy})`,
+    }),
+    remedy: `${start} ${name}, and read its log if it stops again. Only if its data is lost or damaged${distributionOf(state) ? ', or its address has changed' : ''}, ${how}`,
     commands,
   };
 }
@@ -209,13 +220,3 @@ function rejectedCertificate(
 /** Without the cluster file, which leads to the other members. */
 const backupOf = ({ login }: ClusterState, member: MemberState): string =>
   drillCommand({ login, members: [{ ...member, id: '' }] }, ['backup', '--to', 'backups']);
-
-/** What other members have of it: its address may lead only them to it. */
-function linkTo(state: ClusterState, name: string): 'heard' | 'connected' | undefined {
-  const id = listedAs(state, name)?.id;
-  if (id === undefined) return undefined;
-  if (state.members.some(({ peers = [] }) => peers.includes(id))) return 'heard';
-  return state.members.some(({ connected = [] }) => connected.includes(id))
-    ? 'connected'
-    : undefined;
-}
