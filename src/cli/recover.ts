@@ -5,7 +5,7 @@ import { clusterIdOf, currentVoter } from '../backup/recover/current-voter.ts';
 import { keysAt, keysIn } from '../backup/recover/earlier-keys.ts';
 import { type LostKey, lostKeys, noLosses } from '../backup/recover/lost-keys.ts';
 import { readChanges } from '../backup/recover/read-changes.ts';
-import { usedNamespaces } from '../backup/recover/terminating.ts';
+import { usedNamespaces } from '../backup/recover/namespaces.ts';
 import { writeBack } from '../backup/recover/write-back.ts';
 import { hasOtherHistory } from '../backup/take/other-history.ts';
 import { backupsIn } from '../backup/take/rotate.ts';
@@ -152,7 +152,7 @@ async function recover(client: EtcdClient, given: Flags): Promise<number> {
   const losses = noLosses();
   const plan = { revision, given, wanted: 0, leased: 0, doomed: 0 };
   const namespaces = usedNamespaces();
-  const planned = async () => ({ ...plan, terminating: await namespaces.terminating(client) });
+  const planned = async () => ({ ...plan, namespaces: await namespaces.unfit(client) });
   const wanted = async function* (): AsyncGenerator<LostKey, void> {
     for await (const lost of lostKeys(keys, current, losses)) {
       if (lost.fate === 'changed' && !given.changed) continue;

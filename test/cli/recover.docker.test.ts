@@ -106,7 +106,7 @@ test('warns of a namespace that Kubernetes is still deleting', { timeout: 60_000
       '--endpoints',
       etcd.address,
     ]);
-  expect((await recover()).stdout).toContain('still deleting the namespace shop');
+  expect((await recover()).stdout).toContain(`still deleting the namespace ${namespace}`);
   await client.perform({ kind: 'delete', key: namespace }, options);
-  expect((await recover()).stdout).not.toContain('still deleting');
+  expect((await recover()).stdout).toContain(`The namespace ${namespace} is gone`);
 });

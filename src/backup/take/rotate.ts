@@ -37,7 +37,13 @@ export function expired(
 ): KeptBackup[] {
   const { withinMs, last } = retention;
   if (withinMs === undefined && last === undefined) return [];
-  const kept = [taken, ...counted(backups, taken, retention, nowMs)].map(({ path }) => path);
+  // A survivor takes no place of another backup, but it may have writes that no other one has.
+  const newest = earlier(backups, taken, nowMs)
+    .filter(({ isComplete }) => isComplete)
+    .slice(0, last ?? 0);
+  const kept = [taken, ...newest, ...counted(backups, taken, retention, nowMs)].map(
+    ({ path }) => path,
+  );
   return earlier(backups, taken, nowMs).filter(
     (backup) =>
       !kept.includes(backup.path) && (withinMs === undefined || nowMs - takenMs(backup) > withinMs),

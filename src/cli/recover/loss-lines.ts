@@ -1,4 +1,5 @@
 import type { Losses } from '../../backup/recover/lost-keys.ts';
+import type { UnfitNamespace } from '../../backup/recover/namespaces.ts';
 import type { WrittenBack } from '../../backup/recover/write-back.ts';
 import { amount, count, visible } from '../../report/format.ts';
 
@@ -10,8 +11,8 @@ interface Plan {
   readonly leased: number;
   /** Objects that Kubernetes was deleting. */
   readonly doomed: number;
-  /** Namespaces of wanted objects that it is deleting now. */
-  readonly terminating?: readonly string[];
+  /** Namespaces of wanted objects that are gone, or that it is deleting now. */
+  readonly namespaces?: readonly UnfitNamespace[];
 }
 
 /** What can be written back. `again`: the command that does it. */
@@ -63,9 +64,11 @@ function exampleLines({ examples, ...totals }: Losses, fate: 'deleted' | 'change
   ];
 }
 
+const mostNamespaces = 10;
+
 const leftOutLines = (
   { kept, deleted, changed }: Losses,
-  { revision, leased, doomed, terminating = [], given }: Plan,
+  { revision, leased, doomed, namespaces = [], given }: Plan,
 ): string[] => [
   ...(kept + deleted + changed === 0
     ? [
@@ -77,10 +80,16 @@ const leftOutLines = (
         `Left out: ${amount(doomed, 'object')} that Kubernetes was deleting, and would delete again (name an earlier revision or a backup)`,
       ]
     : []),
-  ...terminating.map(
-    (name) =>
-      `Kubernetes is still deleting the namespace ${visible(name)}, and deletes what is written into it. Run this again when it is gone.`,
-  ),
+  ...namespaces
+    .slice(0, mostNamespaces)
+    .map(({ key, isGone }) =>
+      isGone
+        ? `The namespace ${visible(key)} is gone: recover it, too, or create it.`
+        : `Kubernetes is still deleting the namespace ${visible(key)}, and deletes what is written into it. Run this again when it is gone.`,
+    ),
+  ...(namespaces.length > mostNamespaces
+    ? [`${count(namespaces.length - mostNamespaces)} more namespaces are gone, or being deleted.`]
+    : []),
   ...(leased > 0
     ? [
         `Left out: ${amount(leased, 'key')} with a lease, such as locks (\`--without-lease\` includes them)`,

@@ -11,6 +11,16 @@ export function linkTo(state: ClusterState, name: string): 'heard' | 'connected'
     : undefined;
 }
 
-/** Members that run, but of which drill has read nothing. */
+/** Only the metrics of a member tell whom it hears. Without them, a silent member may just be out of reach. */
+export const hidesPeers = ({ members, listed }: ClusterState): boolean =>
+  listed !== undefined &&
+  members.every(
+    ({ reaches, compactedAtMs, peers = [] }) =>
+      (reaches ?? compactedAtMs ?? peers[0]) === undefined,
+  );
+
+/** Members that run, or may run, but of which drill has read nothing. */
 export const unreached = (state: ClusterState): MemberState[] =>
-  state.members.filter(({ id, name }) => id === undefined && linkTo(state, name) !== undefined);
+  state.members.filter(
+    ({ id, name }) => id === undefined && (hidesPeers(state) || linkTo(state, name) !== undefined),
+  );

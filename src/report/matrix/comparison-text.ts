@@ -11,11 +11,20 @@ export const comparisonLook: Record<ComparedFigure['verdict'], Look> = {
   same: { word: 'same', mark: '=', tone: 'idle' },
   open: { word: 'not enough runs', mark: '?', tone: 'open' },
   'one-sided': { word: 'measured on one side only', mark: '?', tone: 'open' },
+  limited: { word: 'limited by drill itself', mark: '?', tone: 'open' },
 };
 
 /** `not enough runs (12 more)`, `same (within 25%)` */
-export function verdictText({ kind, verdict, moreRuns }: ComparedFigure): string {
+export function verdictText({
+  kind,
+  verdict,
+  moreRuns,
+  baseline,
+  candidate,
+}: ComparedFigure): string {
   const { word } = comparisonLook[verdict];
+  if (verdict === 'one-sided' && baseline.length * candidate.length > 0)
+    return 'measured too rarely on one side';
   if (verdict === 'same') return `${word} (within ${Math.round(100 * relevantFor(kind))}%)`;
   return moreRuns > 0 ? `${word} (${moreRuns} more)` : word;
 }
@@ -49,7 +58,8 @@ export function comparisonHeadline({ baseline, candidate, drills }: Comparison):
     ...found('better', 'is better', 'are better'),
     ...found('same', 'is the same', 'are the same'),
     ...found('open', 'needs more runs', 'need more runs'),
-    ...found('one-sided', 'was measured on one side only', 'were measured on one side only'),
+    ...found('one-sided', 'is missing on one side', 'are missing on one side'),
+    ...found('limited', 'is limited by drill', 'are limited by drill'),
   ];
   const by = amount(figures.length, 'figure');
   return `etcd ${candidate} compared with ${baseline}, by ${by}: ${listed(parts) || 'no result'}.`;
@@ -70,9 +80,9 @@ export function openFigures(comparison: Comparison, runs: readonly RunResult[] =
     ...ignoredFields(runs),
     ...unmeasured.map((name) => `No run of ${name} has figures to compare.`),
     ...mostlyOpen.map((cell) => `Most runs of ${cell} have no verdict.`),
-    ...[...figuresWith(comparison, 'open'), ...figuresWith(comparison, 'one-sided')].map(
-      ({ name, figure }) => `${figure.kind.label} in ${name}: ${verdictText(figure)}.`,
-    ),
+    ...(['open', 'one-sided', 'limited'] as const)
+      .flatMap((verdict) => figuresWith(comparison, verdict))
+      .map(({ name, figure }) => `${figure.kind.label} in ${name}: ${verdictText(figure)}.`),
   ];
 }
 

@@ -8,8 +8,11 @@ export interface ComparedFigure {
   readonly baseline: readonly number[];
   readonly candidate: readonly number[];
   readonly difference: Difference;
-  /** `open`: not enough runs. `one-sided`: both sides ran, but only one has this figure, or has it more than twice as often. */
-  readonly verdict: 'better' | 'worse' | 'same' | 'open' | 'one-sided';
+  /**
+   * `open`: not enough runs. `one-sided`: both sides ran, but only one has this figure, or has it more than twice as often.
+   * `limited`: by drill's own sender.
+   */
+  readonly verdict: 'better' | 'worse' | 'same' | 'open' | 'one-sided' | 'limited';
   /** About how many more runs of each release would give a verdict; 0 if there is one, or if more do not help. */
   readonly moreRuns: number;
 }
@@ -56,20 +59,19 @@ export function comparisonOf(runs: readonly RunResult[], baseline: string, candi
   const machine = runs.findLast(({ json }) => json.machine !== undefined)?.json.machine;
   const here = runs.filter((run) => run.json.machine === machine || !isFinished(run));
   const judged = here.filter(({ json }) => isConclusive(json));
-  const withFigures = judged.map(({ cell, json }) => ({ cell, figures: figuresOf(json) }));
+  const withFigures = judged.map(({ cell, json }) => ({ cell, json, figures: figuresOf(json) }));
   const all = [...Map.groupBy(withFigures, ({ cell }) => seriesOf(cell, apart))].map(
     ([name, own]) => ({
       name,
-      runs: [baseline, candidate].map(
-        (side) => own.filter(({ cell }) => sideOf(cell, apart) === side).length,
-      ),
       figures: figureKinds.flatMap((kind) => {
-        const valuesOf = (side: string): number[] =>
-          own
-            .filter(({ cell }) => sideOf(cell, apart) === side)
-            .flatMap(({ figures }) => figures[kind.name] ?? []);
-        const [before, after] = [valuesOf(baseline), valuesOf(candidate)];
-        return before.length + after.length === 0 ? [] : [{ kind, before, after }];
+        const sampleOf = (side: string): Sample => {
+          const its = own.filter(({ cell }) => sideOf(cell, apart) === side);
+          const values = its.flatMap(({ figures }) => figures[kind.name] ?? []);
+          const limited = its.filter(({ json }) => kind.isAtLeast?.(json)).length;
+          return { values, share: values.length / its.length, isAtLeast: limited > its.length / 2 };
+        };
+        const [before, after] = [sampleOf(baseline), sampleOf(candidate)];
+        return before.values.length + after.values.length === 0 ? [] : [{ kind, before, after }];
       }),
     }),
   );
@@ -77,11 +79,9 @@ export function comparisonOf(runs: readonly RunResult[], baseline: string, candi
   const measured = new Set(samples.map(({ name }) => name));
   const comparisons = samples.flatMap(({ figures }) => figures).length;
   const confidence = 1 - falseAlarms / Math.max(1, comparisons);
-  const drills = samples.map(({ name, runs: counts, figures }): ComparedDrill => ({
+  const drills = samples.map(({ name, figures }): ComparedDrill => ({
     name,
-    figures: figures.map(({ kind, before, after }) =>
-      compared(kind, before, after, confidence, counts),
-    ),
+    figures: figures.map(({ kind, before, after }) => compared(kind, before, after, confidence)),
   }));
   return {
     baseline,
@@ -104,18 +104,28 @@ export function comparisonOf(runs: readonly RunResult[], baseline: string, candi
   };
 }
 
+/** The values of one side, the share of its runs that have one, and whether most are lower bounds. */
+interface Sample {
+  readonly values: readonly number[];
+  readonly share: number;
+  readonly isAtLeast: boolean;
+}
+
 function compared(
   kind: FigureKind,
-  baseline: readonly number[],
-  candidate: readonly number[],
+  before: Sample,
+  after: Sample,
   confidence: number,
-  [baselineRuns = 0, candidateRuns = 0]: readonly number[],
 ): ComparedFigure {
+  const [baseline, candidate] = [before.values, after.values];
   const difference = compareSamples(baseline, candidate, confidence);
+  const found = verdictOf(difference, kind);
   // The few runs of a side that have the figure may be the lucky ones.
-  const shares = [baseline.length / baselineRuns, candidate.length / candidateRuns];
-  const isOneSided = Math.min(...shares) < Math.max(...shares) / 2;
-  const verdict = isOneSided ? 'one-sided' : verdictOf(difference, kind);
+  const isOneSided = Math.min(before.share, after.share) < Math.max(before.share, after.share) / 2;
+  // A lower bound can only show that its side is the better one.
+  const isLimited =
+    (before.isAtLeast && found !== 'worse') || (after.isAtLeast && found !== 'better');
+  const verdict = isOneSided ? 'one-sided' : isLimited ? 'limited' : found;
   const moreRuns =
     verdict === 'open' ? missingRuns(baseline, candidate, relevantFor(kind), confidence) : 0;
   return { kind, baseline, candidate, difference, verdict, moreRuns };

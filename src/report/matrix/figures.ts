@@ -12,6 +12,8 @@ export interface FigureKind {
   /** Smaller differences do not matter, even if they are certain. */
   readonly negligible: number;
   readonly of: (run: RunJson) => number | undefined;
+  /** Whether the run shows only the limit of drill, so that etcd may do better. */
+  readonly isAtLeast?: (run: RunJson) => boolean;
 }
 
 /** The mean of all faults in the run. */
@@ -72,11 +74,9 @@ export const figureKinds: readonly FigureKind[] = [
     name: 'capacity',
     label: 'Requests per second in time',
     ...rate,
-    // If drill could send no more, a slower release would look the same.
-    of: (run) =>
-      run.verdicts.some(({ measurements }) => measurements.some(isSendersLimit))
-        ? undefined
-        : measured(/^capacity$/)(run),
+    of: measured(/^capacity$/),
+    isAtLeast: ({ verdicts }) =>
+      verdicts.some(({ measurements }) => measurements.some(isSendersLimit)),
   },
   {
     name: 'p99',

@@ -70,7 +70,7 @@ describe('expired backups', () => {
     const backups: [KeptBackup, ...KeptBackup[]] = [survivor(0), survivor(1), kept(9), kept(10)];
     expect(names(backups, undefined, '1')).toEqual(['1 days', '10 days']);
     expect(names(backups, '1h', undefined)).toEqual(['1 days', '10 days']);
-    expect(names([kept(0), ...backups.slice(1)], undefined, '2')).toEqual(['1 days', '10 days']);
+    expect(names([kept(0), ...backups.slice(1)], undefined, '2')).toEqual(['10 days']);
   });
 
   test('never include a survivor with newer data than the one just taken', () => {

@@ -3564,14 +3564,21 @@ const refusingM3 = {
   id: undefined,
   version: '',
   unhealthy: 'ECONNREFUSED',
-  startedAtMs: undefined,
+  compactedAtMs: undefined,
   clockAheadMs: undefined,
   reaches: undefined,
 };
 
 test('without metrics, a member that does not answer may still run', () => {
-  const others = ['m1', 'm2'].map((name) => ({ ...member(name), startedAtMs: undefined }));
-  expect(firstOf('unhealthy-member', { members: [...others, refusingM3] })).toMatchObject({
+  const others = ['m1', 'm2'].map((name) => ({
+    ...member(name),
+    reaches: undefined,
+    compactedAtMs: undefined,
+    peers: [],
+  }));
+  const state = { ...healthy, members: [...others, refusingM3] };
+  expect(diagnose(state, ['known-flaws']).unseen).toMatchObject([{ what: 'the release of m3' }]);
+  expect(firstOf('unhealthy-member', state)).toMatchObject({
     why: expect.stringContaining('or drill cannot reach it from here'),
     remedy: expect.stringMatching(/^If it runs, name it in `--endpoints`/),
   });

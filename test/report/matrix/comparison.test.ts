@@ -290,15 +290,32 @@ describe('comparisonOf', () => {
 });
 
 test.for([
-  ['Requests per second', { capacity: 900 }],
-  ['Requests per second, at least', {}],
-] as const)('the figures of a search that found "%s"', ([label, figures]) => {
-  const found = { name: 'capacity', label, value: 900, unit: 'per-second' } as const;
-  const verdicts = [verdictOf('capacity', 'held', [found])];
-  expect(figuresOf(resultOf('throughput members=3 etcd=3.7.3', { verdicts }).json)).toEqual(
-    figures,
-  );
-});
+  [8000, '', 8000, '', 'same'],
+  [8000, ', at least', 8000, ', at least', 'limited'],
+  [8000, ', at least', 4000, '', 'worse'],
+  [8000, '', 4000, ', at least', 'limited'],
+  [4000, '', 8000, ', at least', 'better'],
+] as const)(
+  'a capacity of %i%s and then of %i%s is %s',
+  ([before, ofBefore, after, ofAfter, verdict]) => {
+    const runsOf = (etcd: string, value: number, about: string) => {
+      const found = {
+        name: 'capacity',
+        label: `Requests${about}`,
+        value,
+        unit: 'per-second',
+      } as const;
+      const verdicts = [verdictOf('capacity', 'held', [found])];
+      return Array.from({ length: 15 }, () =>
+        resultOf(`throughput members=3 etcd=${etcd}`, { verdicts }),
+      );
+    };
+    const runs = [...runsOf('3.7.3', before, ofBefore), ...runsOf('3.7.4', after, ofAfter)];
+    const comparison = comparisonOf(runs, '3.7.3', '3.7.4');
+    expect(comparison.drills[0]?.figures[0]?.verdict).toBe(verdict);
+    expect(openFigures(comparison)).toHaveLength(verdict === 'limited' ? 1 : 0);
+  },
+);
 
 test.for([
   [4, 'one-sided'],

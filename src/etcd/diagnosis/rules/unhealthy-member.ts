@@ -18,7 +18,7 @@ import { keepsRestarting } from './restarts.ts';
 import { peerCertificateOf } from '../read-certificates.ts';
 import { judged, type Problem, type Rule } from '../rule.ts';
 import type { ClusterState, MemberState } from '../state.ts';
-import { linkTo } from '../unreached.ts';
+import { hidesPeers, linkTo } from '../unreached.ts';
 
 /** Whether the cluster can lose one more member. */
 export const unhealthyMember: Rule = (state) => {
@@ -149,10 +149,7 @@ function problemOf(state: ClusterState, member: MemberState): Problem {
       remedy: `Clients may have written there, so back it up first. Then stop ${name}, ${how}`,
       commands: [backupOf(state, member), ...commands],
     };
-  // Only the metrics of the others tell whether they hear it.
-  const mayRun =
-    info !== undefined &&
-    state.members.every(({ startedAtMs, peers }) => (startedAtMs ?? peers) === undefined);
+  const mayRun = hidesPeers(state);
   const start = mayRun
     ? 'If it runs, name it in `--endpoints`, too, by an address that leads to it from this machine. Otherwise start'
     : 'Start';
