@@ -84,7 +84,10 @@ export async function selectorWithoutRule(condition: Condition): Promise<string 
   return undefined;
 }
 
-const runtimeInfo = z.object({ data: z.object({ startTime: z.string() }) });
+/** Of Prometheus itself: the restart of a server that only passes queries on loses nothing. */
+const runtimeInfo = z.object({
+  data: z.object({ startTime: z.string(), reloadConfigSuccess: z.boolean() }),
+});
 
 /** In seconds since 1970. */
 export async function startedAt(prometheus: string): Promise<number> {

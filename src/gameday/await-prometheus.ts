@@ -128,7 +128,7 @@ export async function awaitPending(
     for (let round = 0, isPending = false; !stop.signal.aborted; round += 1) {
       const reading = await read(condition);
       // Missing data does not show that it has ended.
-      if (reading.state !== 'no data') isPending = mayBreak(reading);
+      isPending = mayBreak(reading) || (isPending && reading.state === 'no data');
       if (!isPending) {
         const sinceMs = pendingMs.get(condition);
         if (sinceMs === undefined) break;

@@ -99,8 +99,11 @@ export async function read(
   }
 }
 
+/** A rule that runs more seldom than queries look back is a baseline. */
 const hasNewRule = ({ alerts, recorded }: Behind): boolean =>
-  [...alerts, ...recorded].some(({ isUnevaluated }) => isUnevaluated);
+  [...alerts, ...recorded].some(
+    ({ isUnevaluated, interval = 0 }) => isUnevaluated && interval <= 300,
+  );
 
 /** Whether an alert is active, but not in `ALERTS`: Prometheus writes none in the first evaluations after its start. */
 async function isUnwritten(prometheus: string, { alerts }: Behind): Promise<boolean> {

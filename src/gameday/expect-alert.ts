@@ -115,7 +115,10 @@ export async function expectAlert(
           sinceMs <= fromMs + withinMs &&
           (last.state === 'broken' ? sinceMs === silentMs : forMs >= firesForMs),
       ) ?? [];
-    const gap = await scrapeGap?.(silence(expected), clock.nowMs() - startedMs, true);
+    const gap =
+      isInTime || end.state === 'stopped'
+        ? undefined
+        : await scrapeGap?.(silence(expected), clock.nowMs() - startedMs, true);
     const reading =
       gap?.kind === 'blind'
         ? { state: 'no data' as const, value: gap.text }

@@ -48,20 +48,25 @@ async function restartWithin(prometheus: string, seconds: number): Promise<Scrap
   return ageSeconds < seconds ? { kind: 'blind', text: 'Prometheus restarted' } : undefined;
 }
 
-/** For how many seconds no target of these jobs was tried. If a reload drops a job, its `up` stays for 5 minutes. */
+/**
+ * For how many seconds no target of these jobs was tried. If a reload drops a job, its `up` stays for 5 minutes. Only the time
+ * between two samples counts, because pushed ones arrive late.
+ */
 async function skippedFor(
   prometheus: string,
   ups: readonly string[],
-  seconds: number,
-  step: number,
+  range: Parameters<typeof queryRange>[2],
 ) {
-  const ages = `(time() - (${ups.map((up) => `timestamp(${up})`).join(' or ')}))`;
-  const wasScraped = ups
-    .map((up) => `count_over_time(${up}[5m] offset ${seconds}s) > 1`)
-    .join(' or ');
-  const usual = `max(max_over_time(${ages}[5m:1s] offset ${seconds}s) and (${wasScraped}))`;
-  const longest = `max(max_over_time(min(${ages})[${seconds}s:${step}s]))`;
-  return (await query(prometheus, `${longest} > 2 * ${usual} + 3`)).values[0];
+  const highest = (of: (up: string) => string) => `max(${ups.map(of).join(' or ')})`;
+  const before = highest((up) => `count_over_time(${up}[5m])`);
+  const [scrapes = 0] = (await query(prometheus, before, range.from)).values;
+  const [newest = []] = await queryRange(
+    prometheus,
+    highest((up) => `timestamp(${up})`),
+    range,
+  );
+  const longest = Math.max(0, ...newest.map(([, t], at) => t - (newest[at - 1]?.[1] ?? t)));
+  return longest > (2 * 300) / scrapes + range.step + 3 ? longest : undefined;
 }
 
 /** One answer can get lost. */
@@ -166,7 +171,7 @@ async function gapOf(
     const names = jobs.map((job) => JSON.stringify(job));
     const ups = names.map((name) => `up{job=${name}}`);
     const up = ups.join(' or ');
-    const skipped = await skippedFor(prometheus, ups, seconds, step);
+    const skipped = await skippedFor(prometheus, ups, range);
     if (skipped !== undefined)
       return {
         kind: 'blind',

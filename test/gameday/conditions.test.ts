@@ -21,7 +21,11 @@ const prometheus = createServer((request, response) => {
     return;
   }
   if (url.pathname.endsWith('runtimeinfo')) {
-    response.end(JSON.stringify({ data: { startTime: new Date(100_000).toISOString() } }));
+    response.end(
+      JSON.stringify({
+        data: { startTime: new Date(100_000).toISOString(), reloadConfigSuccess: true },
+      }),
+    );
     return;
   }
   const values = query.startsWith('max(timestamp(')

@@ -570,17 +570,23 @@ test('missing data does not end the wait for a pending alert', async () => {
   expect(day.stages.map(({ state }) => state)).toEqual(['failed', 'passed']);
 });
 
-test('an expected alert that stays silent while Prometheus does not look is inconclusive', async () => {
-  const first = { fault: 'stop', expectAlert: { prometheus: 'p', name: 'Slow', within: '5s' } };
-  const { day } = await hold(
-    () => holds,
-    undefined,
-    undefined,
-    first,
-    undefined,
-    undefined,
-    undefined,
-    (_, { alert }) => (alert === 'Slow' ? 'blind' : undefined),
-  );
-  expect(day.stages[0]?.state).toBe('inconclusive');
-});
+test.for([
+  [Infinity, 'inconclusive'],
+  [3000, 'passed'],
+] as const)(
+  'Prometheus does not look for a while, and the expected alert fires at %d: %s',
+  async ([firesMs, state]) => {
+    const first = { fault: 'stop', expectAlert: { prometheus: 'p', name: 'Slow', within: '5s' } };
+    const { day } = await hold(
+      ({ alert }, t) => (alert === 'Slow' && t >= firesMs ? broken : holds),
+      undefined,
+      undefined,
+      first,
+      undefined,
+      undefined,
+      undefined,
+      (_, { alert }) => (alert === 'Slow' ? 'blind' : undefined),
+    );
+    expect(day.stages[0]?.state).toBe(state);
+  },
+);

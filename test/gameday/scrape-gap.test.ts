@@ -24,7 +24,7 @@ async function gapWith(
     const asked = new URL(url, 'http://localhost').searchParams.get('query') ?? '';
     // Prometheus keeps `up` for a target that is down.
     const lost =
-      asked.includes('timestamp(') ||
+      asked.includes('count_over_time(') ||
       asked.endsWith('unless on (job, instance) up') ||
       asked.includes('code')
         ? 0
@@ -139,16 +139,34 @@ test('other targets of the metric do not hide a gap of those that the selector h
 test.for([
   ['restarted a second ago', 'time() - 0', 1, 'Prometheus restarted'],
   ['runs for a day', 'time() - 0', 86_400, undefined],
-  ['dropped the job', 'timestamp(', 9, 'Prometheus tried no target of errors for about 9 s'],
+  ['scrapes every 10 s', 'count_over_time(', 30, undefined],
+  [
+    'dropped a job that it scraped every second',
+    'count_over_time(',
+    300,
+    'Prometheus tried no target of errors for about 9 s',
+  ],
 ] as const)('Prometheus %s', async ([, part, value, text]) => {
   await using server = createServer(({ url = '' }, response) => {
     const asked = new URL(url, 'http://localhost').searchParams.get('query') ?? '';
-    const result = asked.includes('count by (job)')
-      ? [{ metric: { job: 'etcd' }, value: [0, '3'] }]
-      : asked.includes(part)
-        ? [{ value: [0, `${value}`] }]
-        : [];
-    const data = { result, groups: [], startTime: new Date(0).toISOString() };
+    const newest = [
+      [1, '1'],
+      [9, '1'],
+      [10, '10'],
+    ];
+    const result = asked.includes('timestamp(')
+      ? [{ values: newest }]
+      : asked.includes('count by (job)')
+        ? [{ metric: { job: 'etcd' }, value: [0, '3'] }]
+        : asked.includes(part)
+          ? [{ value: [0, `${value}`] }]
+          : [];
+    const data = {
+      result,
+      groups: [],
+      startTime: new Date(0).toISOString(),
+      reloadConfigSuccess: true,
+    };
     response.end(JSON.stringify({ data }));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
