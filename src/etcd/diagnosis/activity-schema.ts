@@ -43,11 +43,16 @@ export const activity = z.object({
   writes: z.number(),
   /** By how much the part of the database in use grew. */
   grownBytes: z.number(),
+  /** The part of that in the last 15 s. */
+  grownLateBytes: z.number().optional(),
+  /** Whether it compacted. */
+  hasCompacted: z.boolean().optional(),
   /** By how much its file grew. */
   fileGrownBytes: z.number().optional(),
   /** Keys that it gained, per put; negative if it lost some. */
   newKeys: z.number().optional(),
-  /** How many fewer keys it has than before. */
+  /** How many more, or fewer, keys it has than before. */
+  gainedKeys: z.number().optional(),
   lostKeys: z.number().optional(),
   /** How many more leases were granted than ended. */
   newLeases: z.number().optional(),

@@ -94,8 +94,10 @@ export function activityBetween(
     writes: handled('Put') + handled('Txn') + handled('DeleteRange'),
     ...(currentRevision in later && { revisions: grown(currentRevision) }),
     grownBytes: grown('etcd_mvcc_db_total_size_in_use_in_bytes'),
+    ...(grown('etcd_debugging_mvcc_compact_revision') > 0 && { hasCompacted: true }),
     fileGrownBytes: grown('etcd_mvcc_db_total_size_in_bytes'),
     newKeys: grown('etcd_debugging_mvcc_keys_total') / puts,
+    gainedKeys: Math.max(0, grown('etcd_debugging_mvcc_keys_total')),
     lostKeys: Math.max(0, -grown('etcd_debugging_mvcc_keys_total')),
     newLeases:
       grown('etcd_debugging_lease_granted_total') - grown('etcd_debugging_lease_revoked_total'),

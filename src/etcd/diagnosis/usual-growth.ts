@@ -7,9 +7,15 @@ export function usualGrowth({ members }: Pick<ClusterState, 'members'>): {
   readonly perSecond: number;
   readonly newKeys: number;
   readonly leasesPerSecond: number;
+  /** Nearly all of it came before, or in, the last part of the watch, as with an import. */
+  readonly isBurst: boolean;
 } {
   const watched = members.flatMap(({ activity }) => activity ?? []);
+  const lateShares = watched.flatMap(({ grownLateBytes, grownBytes }) =>
+    grownLateBytes === undefined || grownBytes <= 0 ? [] : grownLateBytes / grownBytes,
+  );
   return {
+    isBurst: lateShares.length > 0 && Math.abs(median(lateShares) - 0.5) > 0.45,
     grownBytes: median(watched.map((each) => each.grownBytes)),
     perSecond: median(watched.map((each) => each.grownBytes / each.seconds)),
     newKeys: median(watched.map(({ newKeys = 0 }) => newKeys)),

@@ -9,6 +9,7 @@ import { awakeClock, outagesIn, timeAnswers, timeQuorumReads } from './time-answ
 
 /** etcd measures them every 30 s. */
 const roundTripsEveryMs = 31_000;
+const lateMs = 15_000;
 const reconnectsWithinMs = 2000;
 
 /** What only a member's metrics tell, and what it does for `watchMs`, if that is not 0. */
@@ -36,14 +37,15 @@ export async function watchMember(
   const endMs = startMs + watchMs;
   using awake = awakeClock();
   // A member that hangs has no metrics either, so nothing waits for them.
-  const [first, cpuBefore, probed, reads, recent] = await Promise.all([
+  const readBeforeEnd = (ms: number) =>
+    watchMs > roundTripsEveryMs ? pause(watchMs - ms).then(() => readMetrics(target)) : undefined;
+  const [first, cpuBefore, probed, reads, recent, late] = await Promise.all([
     readMetrics(target),
     machine?.readCpu(),
     watchMs > 0 && timeAnswers(target, endMs),
     watchMs > 0 ? timeQuorumReads(target, endMs) : [],
-    watchMs > roundTripsEveryMs
-      ? pause(watchMs - roundTripsEveryMs).then(() => readMetrics(target))
-      : undefined,
+    readBeforeEnd(roundTripsEveryMs),
+    readBeforeEnd(lateMs),
   ]);
   if (!probed) return { ...told, ...(first && toldBy(first)) };
   // Without an answer it has taken that long, too.
@@ -53,6 +55,7 @@ export async function watchMember(
   const known = { ...told, ...(either && toldBy(either)), ...outagesIn(probed) };
   if (!first || !last) return { ...known, ...(known.starts > 0 && { hasRestarted: true }) };
   const activity = activityBetween(first, last, answersMs, recent, reads);
+  const grownLateBytes = late && activityBetween(late, last, [])?.grownBytes;
   const throttled = cpuBefore && cpuAfter && shareThrottled(cpuBefore, cpuAfter);
   const blindMs = Math.round(performance.now() - startMs - awake.read());
   const unreached = unreachedSince(first, last);
@@ -68,7 +71,11 @@ export async function watchMember(
     ...(startedAtMs !== undefined && { hasRestarted: restartedBetween(first, last) }),
     ...(reaches && (activity && recent ? linksBetween(recent, last, reaches) : { reaches })),
     ...(activity && {
-      activity: { ...activity, ...(throttled !== undefined && { throttled }) },
+      activity: {
+        ...activity,
+        ...(grownLateBytes !== undefined && { grownLateBytes }),
+        ...(throttled !== undefined && { throttled }),
+      },
     }),
   };
 }

@@ -3599,3 +3599,34 @@ test('a member without metrics may be one that connects', () => {
   const { findings } = diagnose({ ...healthy, members }, ['peer-address']);
   expect(findings.map(({ why }) => why)).toEqual([expect.stringContaining('m1 and m2')]);
 });
+
+const retaining = (retention: string) => ({
+  'auto-compaction-mode': 'periodic',
+  'auto-compaction-retention': retention,
+});
+
+test.each<[string, Partial<Activity>, string]>([
+  ['the same keys', {}, 'passed'],
+  ['many new keys', { newKeys: 0.1, gainedKeys: 40 }, 'problems'],
+  ['one more job in a queue', { newKeys: 0.003, gainedKeys: 1 }, 'unseen'],
+  ['growth across a compaction', { hasCompacted: true }, 'unseen'],
+])('20 minutes of room, frequent compactions and %s', (_, changed, result) => {
+  const members = all({
+    quotaBytes: 2 ** 25,
+    compactedAtMs: Date.parse(takenAt) - 5000,
+    settings: retaining('25s'),
+    ...doing({ grownBytes: 2 ** 20, ...changed }),
+  });
+  expect(growth({ ...healthy, ...members })).toHaveProperty(result);
+});
+
+test.each([
+  [0, 'unseen'],
+  [0.4, 'problems'],
+  [1, 'unseen'],
+])('growth of which %d came at the end of the watch: %s', (share, result) => {
+  const grownBytes = 2 ** 22;
+  const activity = doing({ grownBytes, grownLateBytes: share * grownBytes, newLeases: 50_000 });
+  const members = all({ ...growing, compactedAtMs: 0, settings: retaining('24h'), ...activity });
+  expect(growth({ ...healthy, ...members })).toHaveProperty(result);
+});

@@ -45,13 +45,15 @@ const deletionBytes = 125;
 
 /** Set if leases, which no compaction removes, fill the database at this rate. They may yet expire. */
 function byLeases(state: ClusterState, perSecond: number): Judgement | undefined {
-  const { grownBytes, perSecond: inAll, leasesPerSecond } = usualGrowth(state);
+  const { grownBytes, perSecond: inAll, leasesPerSecond, isBurst } = usualGrowth(state);
   if (inAll <= 0 || (grownBytes * perSecond) / inAll < noiseBytes) return undefined;
   const rooms = state.members.map(
     (each) => (quotaOf(each) ?? Infinity) - (each.inUseBytes ?? each.dbSizeBytes),
   );
   const leftSeconds = Math.min(...rooms) / perSecond;
   if (leftSeconds > soonSeconds) return undefined;
+  if (isBurst && leftSeconds > hourSeconds)
+    return { unseen: 'whether clients go on gaining leases this fast' };
   const why = `the database may reach its quota in about ${about(leftSeconds)}: it gains ${amount(Math.round(leasesPerSecond), 'lease')} per second, which no compaction removes`;
   const remedy =
     'Find the client that grants them. It should revoke them, reuse them, or ask for a shorter TTL';
@@ -90,8 +92,8 @@ function currentBytesOf(state: ClusterState) {
 /** No compaction frees the `currentBytes` of the newest values. */
 function forecast(state: ClusterState, currentBytes: number): Judgement {
   const { members } = state;
-  const { grownBytes, perSecond, newKeys } = usualGrowth(state);
-  const isReal = grownBytes >= leastBytes;
+  const { grownBytes, perSecond, newKeys, isBurst } = usualGrowth(state);
+  const isReal = grownBytes >= leastBytes && !isBurst;
   const growing = members.flatMap((member) => {
     const { activity, dbSizeBytes, inUseBytes = dbSizeBytes } = member;
     const quotaBytes = quotaOf(member);
@@ -151,7 +153,8 @@ function forecast(state: ClusterState, currentBytes: number): Judgement {
   const fewerKeys = `Find the client that adds them, and delete keys you no longer need, or ${howToRaiseQuota(state)}`;
   // No compaction removes new keys. But clients may delete them later, and etcd does not report their share of the bytes.
   if (isCompacted && newKeys > 0 && leftSeconds <= soonSeconds) {
-    const isNear = leftSeconds <= hourSeconds;
+    // A queue may just be a few jobs longer.
+    const isNear = leftSeconds <= hourSeconds && (member.activity?.gainedKeys ?? Infinity) >= 10;
     const isMost = newKeys > 0.5 && leftSeconds <= soonSeconds * newKeys;
     if (!isReal || !(isNear || isMost))
       return {
@@ -172,7 +175,10 @@ function forecast(state: ClusterState, currentBytes: number): Judgement {
     return {
       unseen: `whether leases fill the database in about ${about(leftSeconds)}: etcd 3.3 does not count them`,
     };
+  // The values themselves may grow.
+  if (isCompacted && member.activity?.hasCompacted && leftSeconds <= hourSeconds) return mayGoOn;
   const isSoon = leftSeconds <= soonSeconds && !isCompacted;
+  if (isSoon && isBurst && leftSeconds > hourSeconds) return mayGoOn;
   if (isSoon && grownBytes < (leftSeconds < daySeconds ? noiseBytes : leastBytes)) return mayGoOn;
   const hasCompactor = hasCompacted && retention > 0;
   if (isSoon && (leftSeconds > hourSeconds || hasCompactor) && 'unseen' in compactions)
