@@ -43,8 +43,8 @@ export const activity = z.object({
   writes: z.number(),
   /** By how much the part of the database in use grew. */
   grownBytes: z.number(),
-  /** The part of that in the last 15 s. */
-  grownLateBytes: z.number().optional(),
+  /** The same per second, in the slowest of three parts of the watch. */
+  slowestGrowth: z.number().optional(),
   /** Whether it compacted. */
   hasCompacted: z.boolean().optional(),
   /** By how much its file grew. */

@@ -7,17 +7,16 @@ export function usualGrowth({ members }: Pick<ClusterState, 'members'>): {
   readonly perSecond: number;
   readonly newKeys: number;
   readonly leasesPerSecond: number;
-  /** Nearly all of it came before, or in, the last part of the watch, as with an import. */
+  /** It grew much more slowly in a part of the watch, as before or after an import. */
   readonly isBurst: boolean;
 } {
   const watched = members.flatMap(({ activity }) => activity ?? []);
-  const lateShares = watched.flatMap(({ grownLateBytes, grownBytes }) =>
-    grownLateBytes === undefined || grownBytes <= 0 ? [] : grownLateBytes / grownBytes,
-  );
+  const perSecond = median(watched.map((each) => each.grownBytes / each.seconds));
+  const slowest = watched.flatMap(({ slowestGrowth }) => slowestGrowth ?? []);
   return {
-    isBurst: lateShares.length > 0 && Math.abs(median(lateShares) - 0.5) > 0.45,
+    isBurst: slowest.length > 0 && median(slowest) < perSecond / 3,
     grownBytes: median(watched.map((each) => each.grownBytes)),
-    perSecond: median(watched.map((each) => each.grownBytes / each.seconds)),
+    perSecond,
     newKeys: median(watched.map(({ newKeys = 0 }) => newKeys)),
     leasesPerSecond: median(watched.map(({ newLeases = 0, seconds }) => newLeases / seconds)),
   };

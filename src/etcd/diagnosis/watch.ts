@@ -55,7 +55,8 @@ export async function watchMember(
   const known = { ...told, ...(either && toldBy(either)), ...outagesIn(probed) };
   if (!first || !last) return { ...known, ...(known.starts > 0 && { hasRestarted: true }) };
   const activity = activityBetween(first, last, answersMs, recent, reads);
-  const grownLateBytes = late && activityBetween(late, last, [])?.grownBytes;
+  const slowestGrowth =
+    recent && late && Math.min(growth(first, recent), growth(recent, late), growth(late, last));
   const throttled = cpuBefore && cpuAfter && shareThrottled(cpuBefore, cpuAfter);
   const blindMs = Math.round(performance.now() - startMs - awake.read());
   const unreached = unreachedSince(first, last);
@@ -73,11 +74,17 @@ export async function watchMember(
     ...(activity && {
       activity: {
         ...activity,
-        ...(grownLateBytes !== undefined && { grownLateBytes }),
+        ...(slowestGrowth !== undefined && { slowestGrowth }),
         ...(throttled !== undefined && { throttled }),
       },
     }),
   };
+}
+
+/** Of the database, in bytes per second. */
+function growth(from: Reading, to: Reading): number {
+  const { grownBytes = 0, seconds = 1 } = activityBetween(from, to, []) ?? {};
+  return grownBytes / seconds;
 }
 
 /** A member that restarts is not connected for a moment, so a connection that is lost gets time to return. */

@@ -3622,11 +3622,15 @@ test.each<[string, Partial<Activity>, string]>([
 
 test.each([
   [0, 'unseen'],
-  [0.4, 'problems'],
-  [1, 'unseen'],
-])('growth of which %d came at the end of the watch: %s', (share, result) => {
+  [0.2, 'unseen'],
+  [0.8, 'problems'],
+])('growth at %d times its mean rate in a part of the watch: %s', (share, result) => {
   const grownBytes = 2 ** 22;
-  const activity = doing({ grownBytes, grownLateBytes: share * grownBytes, newLeases: 50_000 });
+  const activity = doing({
+    grownBytes,
+    slowestGrowth: (share * grownBytes) / idle.seconds,
+    newLeases: 50_000,
+  });
   const members = all({ ...growing, compactedAtMs: 0, settings: retaining('24h'), ...activity });
   expect(growth({ ...healthy, ...members })).toHaveProperty(result);
 });

@@ -176,7 +176,7 @@ function forecast(state: ClusterState, currentBytes: number): Judgement {
       unseen: `whether leases fill the database in about ${about(leftSeconds)}: etcd 3.3 does not count them`,
     };
   // The values themselves may grow.
-  if (isCompacted && member.activity?.hasCompacted && leftSeconds <= hourSeconds) return mayGoOn;
+  if (isCompacted && member.activity?.hasCompacted && leftSeconds <= daySeconds) return mayGoOn;
   const isSoon = leftSeconds <= soonSeconds && !isCompacted;
   if (isSoon && isBurst && leftSeconds > hourSeconds) return mayGoOn;
   if (isSoon && grownBytes < (leftSeconds < daySeconds ? noiseBytes : leastBytes)) return mayGoOn;
