@@ -48,25 +48,25 @@ async function restartWithin(prometheus: string, seconds: number): Promise<Scrap
   return ageSeconds < seconds ? { kind: 'blind', text: 'Prometheus restarted' } : undefined;
 }
 
-/**
- * For how many seconds no target of these jobs was tried. If a reload drops a job, its `up` stays for 5 minutes. Only the time
- * between two samples counts, because pushed ones arrive late.
- */
+/** Pushed samples arrive late. */
+const lateSeconds = 30;
+
+/** For how many seconds no target of these jobs was tried. If a reload drops a job, its `up` stays for 5 minutes. */
 async function skippedFor(
   prometheus: string,
   ups: readonly string[],
   range: Parameters<typeof queryRange>[2],
 ) {
-  const highest = (of: (up: string) => string) => `max(${ups.map(of).join(' or ')})`;
-  const before = highest((up) => `count_over_time(${up}[5m])`);
-  const [scrapes = 0] = (await query(prometheus, before, range.from)).values;
-  const [newest = []] = await queryRange(
-    prometheus,
-    highest((up) => `timestamp(${up})`),
-    range,
-  );
-  const longest = Math.max(0, ...newest.map(([, t], at) => t - (newest[at - 1]?.[1] ?? t)));
-  return longest > (2 * 300) / scrapes + range.step + 3 ? longest : undefined;
+  const times = ups.map((up) => `timestamp(${up})`).join(' or ');
+  const before = { from: range.from - 300, to: range.from, step: 1 };
+  const [oldest = []] = await queryRange(prometheus, `min(${times})`, before);
+  // The interval shows only once a sample was replaced.
+  if (new Set(oldest.map(([, t]) => t)).size < 2) return undefined;
+  const limit = 2 * Math.max(...oldest.map(([at, t]) => at - t)) + range.step + 3;
+  const [newest = []] = await queryRange(prometheus, `max(${times})`, range);
+  const longest = Math.max(...newest.map(([, t], index) => t - (newest[index - 1]?.[1] ?? t)));
+  const [at = 0, t = 0] = newest.at(-1) ?? [];
+  return longest > limit ? longest : at - t > limit + lateSeconds ? at - t : undefined;
 }
 
 /** One answer can get lost. */

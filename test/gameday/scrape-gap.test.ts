@@ -24,22 +24,19 @@ async function gapWith(
     const asked = new URL(url, 'http://localhost').searchParams.get('query') ?? '';
     // Prometheus keeps `up` for a target that is down.
     const lost =
-      asked.includes('count_over_time(') ||
-      asked.endsWith('unless on (job, instance) up') ||
-      asked.includes('code')
-        ? 0
-        : down;
+      asked.endsWith('unless on (job, instance) up') || asked.includes('code') ? 0 : down;
     const ofJob = asked.includes('job="other"') ? otherJob : job;
     // Its targets leave the discovery, so none fails.
     const blind = own?.map(() => 0);
     const ofAll = asked.includes('unless on ()') ? blind : own;
-    const counts = asked.includes('code="own"')
-      ? [0]
-      : asked.includes('ALERTS')
+    const counts =
+      asked.includes('code="own"') || asked.includes('timestamp(')
         ? [0]
-        : asked.includes('job=')
-          ? ofJob
-          : ofAll;
+        : asked.includes('ALERTS')
+          ? [0]
+          : asked.includes('job=')
+            ? ofJob
+            : ofAll;
     const result = url.includes('query_range')
       ? counts && [{ values: counts.map((count, t) => [t, `${count}`]) }]
       : asked.includes('count by (job)')
@@ -137,30 +134,61 @@ test('other targets of the metric do not hide a gap of those that the selector h
 });
 
 test.for([
-  ['restarted a second ago', 'time() - 0', 1, 'Prometheus restarted'],
-  ['runs for a day', 'time() - 0', 86_400, undefined],
-  ['scrapes every 10 s', 'count_over_time(', 30, undefined],
+  ['restarted a second ago', 1, [], 'Prometheus restarted'],
   [
-    'dropped a job that it scraped every second',
-    'count_over_time(',
-    300,
-    'Prometheus tried no target of errors for about 9 s',
+    'scrapes every 5 s',
+    999,
+    [
+      [5, 5],
+      [10, 10],
+    ],
+    undefined,
   ],
-] as const)('Prometheus %s', async ([, part, value, text]) => {
+  [
+    'gets its samples late',
+    999,
+    [
+      [5, 5],
+      [30, 10],
+    ],
+    undefined,
+  ],
+  [
+    'dropped the job for a while',
+    999,
+    [
+      [5, 5],
+      [25, 25],
+    ],
+    'for about 20 s',
+  ],
+  [
+    'has dropped the job',
+    999,
+    [
+      [5, 5],
+      [55, 5],
+    ],
+    'for about 50 s',
+  ],
+] as const)('Prometheus %s', async ([, ageSeconds, newest, text]) => {
   await using server = createServer(({ url = '' }, response) => {
     const asked = new URL(url, 'http://localhost').searchParams.get('query') ?? '';
-    const newest = [
-      [1, '1'],
-      [9, '1'],
-      [10, '10'],
-    ];
-    const result = asked.includes('timestamp(')
-      ? [{ values: newest }]
-      : asked.includes('count by (job)')
-        ? [{ metric: { job: 'etcd' }, value: [0, '3'] }]
-        : asked.includes(part)
-          ? [{ value: [0, `${value}`] }]
-          : [];
+    const series = (all: readonly (readonly [number, number])[]) => ({
+      values: all.map(([at, t]) => [at, `${t}`]),
+    });
+    const answers = {
+      'count by (job)': { metric: { job: 'etcd' }, value: [0, '3'] },
+      'time() - 0': { value: [0, `${ageSeconds}`] },
+      'min(timestamp(': series([
+        [-1, -5],
+        [0, 0],
+      ]),
+      'max(timestamp(': series(newest),
+    };
+    const result = Object.entries(answers).flatMap(([part, one]) =>
+      asked.includes(part) ? one : [],
+    );
     const data = {
       result,
       groups: [],
@@ -171,6 +199,6 @@ test.for([
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const prometheus = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const gap = await scrapeGap({ prometheus, query: 'errors', is: '== 0' }, 10_000);
-  expect(gap).toEqual(text && { kind: 'blind', text });
+  const gap = await scrapeGap({ prometheus, query: 'errors', is: '== 0' }, 60_000);
+  expect(gap).toEqual(text && { kind: 'blind', text: expect.stringContaining(text) });
 });
