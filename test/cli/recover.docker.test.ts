@@ -108,5 +108,7 @@ test('warns of a namespace that Kubernetes is still deleting', { timeout: 60_000
     ]);
   expect((await recover()).stdout).toContain(`still deleting the namespace ${namespace}`);
   await client.perform({ kind: 'delete', key: namespace }, options);
+  expect((await recover()).stdout).not.toContain('namespace');
+  await client.perform({ kind: 'put', key: '/registry/namespaces/default', value: '{}' }, options);
   expect((await recover()).stdout).toContain(`The namespace ${namespace} is gone`);
 });

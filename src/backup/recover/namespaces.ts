@@ -25,10 +25,13 @@ export function usedNamespaces() {
     async unfit(client: EtcdClient): Promise<UnfitNamespace[]> {
       const found: UnfitNamespace[] = [];
       for (const key of [...used].filter((each) => !written.has(each))) {
-        const read = await client.perform({ kind: 'range', key }, { deadlineMs: 5000 });
-        if (read.status !== 'ok' || !('kvs' in read.result)) continue;
-        const [now] = read.result.kvs;
-        if (!now || isBeingDeleted(now.value)) found.push({ key, isGone: !now });
+        const now = await firstKey(client, { key });
+        // With another prefix of the API servers, or in OpenShift, namespaces are elsewhere.
+        const folder = key.slice(0, key.lastIndexOf('/'));
+        const isGone =
+          now?.length === 0 &&
+          !!(await firstKey(client, { key: `${folder}/`, end: `${folder}0` }))?.length;
+        if (isGone || isBeingDeleted(now?.[0]?.value ?? '')) found.push({ key, isGone });
       }
       return found;
     },
@@ -38,3 +41,12 @@ export function usedNamespaces() {
 /** `/registry/secrets/shop/a`, but not `/registry/example.com/widgets/a`. */
 const hasNamespace = (key: string): boolean =>
   /^\/[^/]+\/(?:[^/]*\.[^/]*\/[^/]+|[^/.]+(?:\/[^/]+)?)\/[^/]+\/[^/]+$/.test(key);
+
+/** Undefined if etcd does not tell. */
+async function firstKey(
+  client: EtcdClient,
+  range: { readonly key: string; readonly end?: string },
+) {
+  const read = await client.perform({ kind: 'range', ...range, limit: 1 }, { deadlineMs: 5000 });
+  return read.status === 'ok' && 'kvs' in read.result ? read.result.kvs : undefined;
+}

@@ -150,7 +150,7 @@ function prefixRows(
 }
 
 /**
- * Counts the keys of a live cluster at the revision of the backup, at the first endpoint that
+ * Counts the keys of a live cluster at the revision of the backup, at every endpoint that
  * answers. The number counts only if the last writes show that it is the cluster of the backup.
  */
 export async function askLive(
@@ -159,6 +159,7 @@ export async function askLive(
   backupClusterId?: string,
 ): Promise<NonNullable<Rehearsal['live']>> {
   const reasons: string[] = [];
+  const counts = [];
   for (const target of endpoints) {
     await using client = openClient(target);
     let clusterId = backupClusterId;
@@ -172,7 +173,10 @@ export async function askLive(
         );
       return { endpoint: target.address, ...current, keys };
     });
-    if (answer.kind === 'found') return answer;
+    if (answer.kind === 'found') {
+      counts.push(answer.value);
+      continue;
+    }
     const isOther = backupClusterId !== undefined && clusterId !== backupClusterId;
     reasons.push(
       isOther
@@ -180,7 +184,14 @@ export async function askLive(
         : explained(answer.reason, backup.revision),
     );
   }
-  return { kind: 'unknown', reason: reasons.join('; ') };
+  const [value] = counts;
+  if (value === undefined) return { kind: 'unknown', reason: reasons.join('; ') };
+  if (counts.every(({ keys }) => keys === value.keys)) return { kind: 'found', value };
+  const each = counts.map(({ endpoint, keys }) => `${keys} on ${endpoint}`).join(', ');
+  return {
+    kind: 'unknown',
+    reason: `The live members have different numbers of keys at revision ${backup.revision}: ${each}. Run \`drill diagnose\``,
+  };
 }
 
 function explained(reason: string, revision: number): string {

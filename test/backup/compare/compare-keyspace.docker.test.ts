@@ -13,6 +13,10 @@ import { countKeys } from '../../../src/etcd/read-keys.ts';
 import { openSnapshot, type SnapshotSummary } from '../../../src/backup/snapshot/open-snapshot.ts';
 import { startSingleEtcd, type SingleEtcd } from '../../fixtures/docker/single-etcd.ts';
 import { changed, goldenSnapshot, temporaryFolder, written } from '../../fixtures/snapshots.ts';
+import { fromBinary } from '@bufbuild/protobuf';
+import { KV, RangeRequestSchema, RangeResponseSchema } from '../../../src/etcd/proto/etcd_pb.js';
+import { rpc } from '../../../src/etcd/rpc.ts';
+import { answer, startFakeEtcd } from '../../fixtures/fake-etcd.ts';
 
 const keys = 2500;
 
@@ -100,6 +104,20 @@ describe('compares a snapshot with its etcd', { timeout: 60_000 }, () => {
       kind: 'found',
       value: { endpoint: etcd.address, keys: file.keys },
     });
+    // A member that has lost an old key answers like the real one, except for the count.
+    await using lacking = await startFakeEtcd(async (_, request) => {
+      const asked = fromBinary(RangeRequestSchema, request);
+      const real = await rpc(client, KV.method.range, asked, 5000);
+      return answer(RangeResponseSchema, {
+        ...real,
+        count: real.count - 1n,
+      });
+    });
+    expect(await askLive([target, { member: 'm2', address: lacking.address }], file)).toMatchObject(
+      {
+        reason: expect.stringContaining('different numbers of keys') as string,
+      },
+    );
     // The newest key, one before it, a key that only the file has deleted, and one that only it had.
     const edits = [
       ['twice', 'other'],
