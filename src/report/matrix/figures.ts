@@ -99,8 +99,8 @@ export const figureKinds: readonly FigureKind[] = [
 ];
 
 /** The figures of a run, by name. */
-export function figuresOf(run: RunJson): Readonly<Record<string, number>> {
-  const found = figureKinds.flatMap(({ name, better, of }) => {
+export function figuresOf(run: RunJson, kinds = figureKinds): Readonly<Record<string, number>> {
+  const found = kinds.flatMap(({ name, better, of }) => {
     const value = of(run);
     // Nothing at all is the worst rate, but no time at all was not measured.
     const isMeasured = value !== undefined && (value > 0 || (value === 0 && better === 'higher'));

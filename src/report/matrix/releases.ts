@@ -2,7 +2,7 @@ import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import semver from 'semver';
 import { z } from 'zod';
 import { explained } from '../../lib/errors.ts';
-import { figuresOf } from './figures.ts';
+import { figureKinds, figuresOf } from './figures.ts';
 import { isConclusive, type RunResult } from './results.ts';
 
 /** A line of the file that `--history` keeps: the figures of one run. */
@@ -65,7 +65,9 @@ function figuresIn(line: string): RecordedFigures | null {
 function recorded({ cell: id, json }: RunResult): RecordedFigures[] {
   const { run, startedAt, outcome, versions, machine = 'unknown' } = json;
   if (!isConclusive(json)) return [];
-  const figures = figuresOf(json);
+  // A lower bound would make a slower release look the same.
+  const exact = figureKinds.filter(({ isAtLeast }) => !isAtLeast?.(json));
+  const figures = figuresOf(json, exact);
   // Its hosts, timeouts and load are not those of the clusters that drill starts.
   const cell = versions.etcdSource === 'running cluster' ? `${id} external` : id;
   return [{ schema: 1, run, startedAt, cell, etcd: versions.etcd, machine, outcome, figures }];

@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
 import { releasesSection } from '../../../src/report/matrix/figure-sections.ts';
-import type { RecordedFigures } from '../../../src/report/matrix/releases.ts';
+import { keepFigures, type RecordedFigures } from '../../../src/report/matrix/releases.ts';
+import { resultOf, verdictOf } from '../../fixtures/results.ts';
+import { temporaryFolder } from '../../fixtures/snapshots.ts';
 
 const recorded = (etcd: string, machine: string, startedAt: string): RecordedFigures => ({
   schema: 1,
@@ -46,4 +48,16 @@ test('a patched build has its own row', () => {
     '3.7.3 (dir:./bin)',
     '3.7.3',
   ]);
+});
+
+test.for([
+  ['Requests per second', { capacity: 900 }],
+  ['Requests per second, at least', {}],
+] as const)('of "%s", the history keeps %j', ([label, figures]) => {
+  using folder = temporaryFolder();
+  const found = { name: 'capacity', label, value: 900, unit: 'per-second' } as const;
+  const run = resultOf('throughput members=3 etcd=3.7.3', {
+    verdicts: [verdictOf('capacity', 'held', [found])],
+  });
+  expect(keepFigures(`${folder.path}/history`, [run]).releases[0]?.figures).toEqual(figures);
 });
