@@ -29,7 +29,7 @@ function judge(run: RecordedRun): Findings {
       !noticedDamage(run, change),
   );
   const ends = exits.filter((change) => !isElsewhere || isCrash(change));
-  if (isElsewhere && ends.length === 0) return withoutCrash(exits, unexplainedRestarts(run));
+  if (isElsewhere && ends.length === 0) return withoutCrash(run, exits);
   const [late = [], crashes = []] = [false, true].map((hadJoined) =>
     ends.filter((change) => hasJoined(run, change) === hadJoined),
   );
@@ -54,13 +54,22 @@ function judge(run: RecordedRun): Findings {
 
 /** It harms no client, so it does not fail the run. */
 function panicWhileStopping(run: RecordedRun): string {
-  const states = eventsOf(run, 'member.state');
   const panic = eventsOf(run, 'log').find(
-    ({ level, member, t }) =>
-      level === 'fatal' &&
-      states.findLast((change) => change.member === member && change.t <= t)?.state === 'stopped',
+    ({ level, member, t }) => level === 'fatal' && wasStopping(run, member, t),
   );
   return panic ? `, except while stopping: ${panic.member} logged "${panic.message}"` : '';
+}
+
+/** The journal of a host passes lines on in batches. */
+const journalDelayMs = 500;
+
+function wasStopping(run: RecordedRun, member: string, loggedMs: number): boolean {
+  const own = eventsOf(run, 'member.state').filter((change) => change.member === member);
+  const sinceMs = loggedMs - (isExternal(run) ? journalDelayMs : 0);
+  return own.some(
+    ({ state, t }, at) =>
+      state === 'stopped' && t <= loggedMs && sinceMs < (own[at + 1]?.t ?? Infinity),
+  );
 }
 
 /** drill may see the last words or the new counters of a member before its exit. */
@@ -71,7 +80,7 @@ function exitsInLogs(run: RecordedRun): StateChange[] {
   const states = eventsOf(run, 'member.state');
   const found: StateChange[] = [];
   for (const { level, member, t, message } of eventsOf(run, 'log')) {
-    if (level !== 'fatal') continue;
+    if (level !== 'fatal' || wasStopping(run, member, t)) continue;
     const own = states.filter((change) => change.member === member);
     const { state = 'running' } = own.findLast((change) => change.t <= t) ?? {};
     const isKnown = [...own, ...found].some(
@@ -117,11 +126,11 @@ function unexplainedRestarts(run: RecordedRun): string[] {
   });
 }
 
-function withoutCrash(exits: readonly StateChange[], restarts: readonly string[]): Findings {
+function withoutCrash(run: RecordedRun, exits: readonly StateChange[]): Findings {
   const exited = [...new Set(exits.map(({ member }) => member))];
   return {
     gaps: [
-      ...restarts,
+      ...unexplainedRestarts(run),
       ...exits.flatMap(({ member, t, detail = '' }) => {
         // A regular stop ends with 0 or SIGTERM. Static pods report no code.
         const [, code] = /^exit code (\d+)/.exec(detail) ?? [];
@@ -132,7 +141,7 @@ function withoutCrash(exits: readonly StateChange[], restarts: readonly string[]
     ],
     skipped:
       exited.length === 0
-        ? 'drill did not start the members, and saw none crash'
+        ? `drill did not start the members, and saw none crash${panicWhileStopping(run)}`
         : `${listed(exited)} exited during the run, and drill does not know why`,
   };
 }

@@ -408,3 +408,15 @@ test.each([
   const events = [...restart, ...fault, state(1500, 'exited', 'exit code 137: {"msg":"hash"}')];
   expect(judge(runOf({ events })).summary).toContain(summary);
 });
+
+test.for([
+  [1050, 'saw none crash, except while stopping'],
+  [1450, 'saw none crash, except while stopping'],
+  [3000, 'crashed: panic'],
+] as const)('a panic that the journal of a host passes on at %i: %s', ([t, said]) => {
+  const began = { kind: 'shared', startedMs: 0, restoredRevision: 1, state: () => [] } as const;
+  const panic = { type: 'log', t, member: 'm2', level: 'fatal', message: 'panic: x' } as const;
+  const events = [state(1000, 'stopped'), state(1100, 'starting'), state(1200, 'running'), panic];
+  const run = runOf({ events });
+  expect(judge({ ...run, history: { ...run.history, began } }).summary).toContain(said);
+});

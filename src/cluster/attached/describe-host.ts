@@ -58,7 +58,8 @@ for pid in $(${findProcesses}); do
   elif [ "$(systemctl show -p MainPID "$unit" 2>/dev/null)" = MainPID=$pid ]; then
     systemctl show -p CanStart "$unit" | sed -n 's/^CanStart=no$/next other/p'
   fi
-  ps -o etimes= -p $pid 2>/dev/null | { ! read -r age || echo "started $(($(date +%s) - age))"; }
+  # In LXC, the age may be 0, or over a century.
+  ps -o etimes= -p $pid 2>/dev/null | { ! read -r age || [ "$age" -eq 0 ] || [ "$age" -gt 1000000000 ] || echo "started $(($(date +%s) - age))"; }
   [ "$name" = k3s-server ] || { ${replacedProgram}; }
   tr '\\0' '\\n' </proc/$pid/cmdline | sed 's/^/word /'
   tr '\\0' '\\n' </proc/$pid/environ | sed -n 's/^ETCD_/variable ETCD_/p'

@@ -12,7 +12,7 @@ export const findUnitFiles = `show() { systemctl show -p "$1" "$unit" | sed "s/^
 loaded=$(show FragmentPath; show DropInPaths | tr ' ' '\\n')
 # systemd does not ask for a reload after the first drop-in of a unit.
 added=$(for folder in $(systemctl show -p UnitPath | sed 's/^UnitPath=//'); do
-  for each in "$folder/$unit.d"/*.conf; do [ ! -s "$each" ] || echo "$loaded" | grep -qF "/\${each##*/}" || echo "$each"; done
+  for each in "$folder/$unit.d"/*.conf "$folder/\${unit%%@*}@.service.d"/*.conf; do [ ! -s "$each" ] || echo "$loaded" | grep -qF "/\${each##*/}" || echo "$each"; done
 done)`;
 
 /**

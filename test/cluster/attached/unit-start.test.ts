@@ -248,3 +248,9 @@ onLinux('a script of `ExecStartPre` may force a new cluster', () => {
   expect(forces('true')).not.toEqual([]);
   expect(forces('false')).toEqual([]);
 });
+
+onLinux('a new drop-in of a template counts for its instances', () => {
+  const first = `unit=u@m1.service; mkdir u@.service.d; echo Environment=ARGS=--force-new-cluster >u@.service.d/z.conf; echo started 1000`;
+  const printed = printedFor([etcd, 'UnitPath=/none $PWD'], '', first);
+  expect(nextInvocationOf(printed).command).toContain('--force-new-cluster');
+});
