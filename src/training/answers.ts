@@ -4,6 +4,7 @@ import { count } from '../report/format.ts';
 import type { Answer } from './desk.ts';
 import { examine, type Patient, readMissing } from './examine.ts';
 import { type Exercise, filled, type Names, type Situation } from './exercise.ts';
+import { leaderOf } from './leader.ts';
 import { fateText } from './missing-writes.ts';
 import { newlyLost, type TrainingRecord } from './record.ts';
 
@@ -83,7 +84,7 @@ async function situationOf(cluster: Cluster): Promise<Situation> {
   const told = alarms.flatMap((each) => (each.status === 'fulfilled' ? [each.value] : []));
   return {
     running: running.map(({ name }) => name),
-    leader: cluster.view().leader ?? undefined,
+    leader: (await leaderOf(cluster)) ?? undefined,
     listed: list.map(({ name }) => name),
     alarms: told.length === 0 ? undefined : told.flat().map(({ alarm }) => alarm),
   };

@@ -18,6 +18,7 @@ import {
   withStall,
   writesAccepted,
 } from './judge.ts';
+import { leaderOf } from './leader.ts';
 import { readNextStart } from './member-settings.ts';
 import { type MissingWrites, missingWrites } from './missing-writes.ts';
 import type { Traffic } from './traffic.ts';
@@ -81,7 +82,7 @@ async function watch(patient: Patient, signal: AbortSignal): Promise<readonly Ch
 
 async function look(patient: Patient): Promise<Examination> {
   const { cluster, broken, engine, shell, logFolder } = patient;
-  const { leader } = cluster.view();
+  const leader = await leaderOf(cluster);
   const written = await tryWrites(cluster);
   const data = leader === null ? undefined : await readData(patient);
   const members = cluster.members.map(async (member, index): Promise<ExaminedMember> => {
