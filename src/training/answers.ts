@@ -75,7 +75,11 @@ export async function countLost({ patient, record, nowMs }: Case): Promise<void>
 }
 
 async function situationOf(cluster: Cluster): Promise<Situation> {
-  const running = cluster.members.filter(({ state }) => state === 'running');
+  const leader = (await leaderOf(cluster)) ?? undefined;
+  // The leader comes first: another member may run a cluster of its own.
+  const running = cluster.members
+    .filter(({ state }) => state === 'running')
+    .toSorted((a, b) => Number(b.name === leader) - Number(a.name === leader));
   const lists = await Promise.allSettled(
     running.map(({ admin }) => admin.memberList({ linearizable: false }, 2000)),
   );
@@ -84,7 +88,7 @@ async function situationOf(cluster: Cluster): Promise<Situation> {
   const told = alarms.flatMap((each) => (each.status === 'fulfilled' ? [each.value] : []));
   return {
     running: running.map(({ name }) => name),
-    leader: (await leaderOf(cluster)) ?? undefined,
+    leader,
     listed: list.map(({ name }) => name),
     alarms: told.length === 0 ? undefined : told.flat().map(({ alarm }) => alarm),
   };

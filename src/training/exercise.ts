@@ -125,6 +125,15 @@ ${join(name)}
 ${as === 'learner' ? `until etcdctl member promote ${id}; do sleep 1; done` : ''}`;
 };
 
+/** For a member that was added, and has not started. */
+export const awaitedMember: Hints = {
+  when: ({ listed }) => listed.includes(''),
+  say: [
+    'A member was added, but has not started. Until it runs, there may be no quorum.',
+    'Put the `ETCD_INITIAL_CLUSTER` that `etcdctl member add` printed into `--initial-cluster` in its flags, and set `--initial-cluster-state=existing`. Delete its data/etcd if it has one, because etcd would ignore these flags. Then start it.',
+  ],
+};
+
 /** Adds members with empty disks to the cluster of `first`, one after another. */
 export const addMembers = (first: string, others: string): string => `
 export ETCDCTL_ENDPOINTS=${first}:2379

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { dataLoss } from '../../faults/disk/data-loss.ts';
-import { type Exercise, addMembers, restoreAll, startOver } from '../exercise.ts';
+import { type Exercise, addMembers, awaitedMember, restoreAll, startOver } from '../exercise.ts';
 
 const dayMs = 1500;
 
@@ -25,6 +25,15 @@ export const allMembersLost: Exercise = {
     return { lossAllowedSinceMs };
   },
   hints: [
+    awaitedMember,
+    {
+      when: ({ leader }) => leader !== undefined,
+      say: [
+        'The cluster takes orders again, and another restore would lose them. Is its data right, and does it have three members? `check`',
+        'If the data is right, start the members that are down. Add those that are not listed with `etcdctl member add` first, one after another.',
+        'If it is not: the newest backup is damaged. Restore /backups/monday.db for every member.',
+      ],
+    },
     {
       say: [
         'Which backups are there, and how old are they? `ls -l /backups`',

@@ -1,7 +1,7 @@
 import { flipBit } from '../../faults/disk/bit-flip.ts';
 import { exitCode } from '../../lib/errors.ts';
 import { eventually } from '../../lib/wait.ts';
-import { type Exercise, replaceMember, restoreAll } from '../exercise.ts';
+import { type Exercise, awaitedMember, replaceMember, restoreAll } from '../exercise.ts';
 
 const key = 'prices/tea';
 
@@ -30,11 +30,12 @@ export const differentAnswers: Exercise = {
     return { names: { wrong: wrong.name, good: leader.name, other: `${other?.name}` } };
   },
   hints: [
+    awaitedMember,
     {
       say: [
         'Ask every member for the price of tea: `for m in m1 m2 m3; do etcdctl get prices/tea --endpoints=$m:2379; done`',
-        'Do the members have the same data? `etcdctl endpoint hashkv -w table` shows who differs.',
-        'Two members agree, and {wrong} does not. Its database is damaged, and etcd does not repair it.',
+        'Do the members have the same data? `etcdctl endpoint hashkv -w table --rev=REVISION` shows who differs. Take a revision that all have, from `etcdctl endpoint status -w fields`: orders go on.',
+        'The database of {wrong} was damaged, and etcd does not repair it. Until you replace it, two members agree, and {wrong} does not.',
         'Replace the data of {wrong}: remove it with `etcdctl member remove`, delete /members/{wrong}/data/etcd, add it with `etcdctl member add`, set `--initial-cluster-state=existing`, and start it.',
       ],
     },

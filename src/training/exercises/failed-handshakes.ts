@@ -60,7 +60,7 @@ export const failedHandshakes: Exercise = {
       say: [
         'All members run. Why do they not talk to each other? `member logs m1`',
         'Which certificate does a member show, and until when is it valid? `openssl x509 -in /members/m1/tls/member.pem -noout -dates -ext subjectAltName`',
-        'All member certificates have expired. etcd reads them for every connection, so new files are enough.',
+        'The certificates that the members began with have expired. etcd reads them for every connection, so new files are enough.',
         'Issue new certificates with `openssl x509 -req` and the authority in /root/ca, with the same key and the same names (`-copy_extensions copyall`), and write them to /members/NAME/tls/member.pem.',
       ],
     },

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { dataLoss } from '../../faults/disk/data-loss.ts';
-import { type Exercise, addMembers, restoreAll } from '../exercise.ts';
+import { type Exercise, addMembers, awaitedMember, restoreAll } from '../exercise.ts';
 
 /** After the backup. */
 const ordersForMs = 2000;
@@ -24,16 +24,17 @@ export const lostQuorum: Exercise = {
     };
   },
   hints: [
-    {
-      when: ({ listed }) => listed.includes(''),
-      say: [
-        'A member was added, but has not started. Until it runs, there may be no quorum.',
-        'Put the `ETCD_INITIAL_CLUSTER` that `etcdctl member add` printed into `--initial-cluster` in its flags, set `--initial-cluster-state=existing`, and start it.',
-      ],
-    },
+    awaitedMember,
     {
       when: ({ listed, running }) => listed.length === 3 && running.length === 3,
       say: ['All three members run.', '`check` says whether something is missing.'],
+    },
+    {
+      when: ({ leader, listed }) => leader !== undefined && listed.length === 3,
+      say: [
+        'There is a leader, and three members are listed. Which one is down? `member`',
+        'Start it: it needs no `member add`.',
+      ],
     },
     {
       when: ({ leader }) => leader !== undefined,

@@ -23,7 +23,7 @@ export const missingKeys: Exercise = {
     {
       say: [
         'Orders go on, and must not be lost. Do you need a restore?',
-        'etcd keeps old revisions until they are compacted. At which revision were the keys deleted? `etcdctl watch config/ --prefix --rev=1` shows every change.',
+        'etcd keeps old revisions until they are compacted. At which revision were the keys deleted? `etcdctl watch config/ --prefix --rev=1 -w json` shows every change with its `mod_revision`.',
         'Read them as they were before: `etcdctl get config/ --prefix --rev=REVISION`, with the revision before the first deletion.',
         'Write each of them again with `etcdctl put`. With `-w json`, keys and values are in base64, and `jq` can take them apart.',
       ],

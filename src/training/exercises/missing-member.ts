@@ -26,14 +26,21 @@ export const missingMember: Exercise = {
       when: ({ listed }) => listed.includes(''),
       say: [
         'The cluster expects a new member now. How does {down} know that it joins an existing cluster?',
-        'Set `--initial-cluster-state=existing` in /members/{down}/flags, and start it.',
+        'Set `--initial-cluster-state=existing` in /members/{down}/flags. Delete /members/{down}/data/etcd if it exists, because etcd would ignore the flag. Then start it.',
       ],
     },
     {
       when: ({ listed }, { down = '' }) => listed.length > 0 && !listed.includes(down),
       say: [
         'The cluster does not expect {down} any more. How does a new member join?',
-        'Run `etcdctl member add {down} --peer-urls=…`, with the address from /members/{down}/flags. Then set `--initial-cluster-state=existing` there, and start it.',
+        'Run `etcdctl member add {down} --peer-urls=…`, with the address from /members/{down}/flags. Then set `--initial-cluster-state=existing` there, delete /members/{down}/data/etcd, and start it.',
+      ],
+    },
+    {
+      when: ({ running }, { down = '' }) => running.includes(down),
+      say: [
+        '{down} runs. Is it a voter of the same cluster as the others? `etcdctl member list -w table`',
+        'If it is a learner, run `etcdctl member promote ID`. If it runs a cluster of its own, stop it, and undo your change of its flags. `check` says whether something is missing.',
       ],
     },
     {
@@ -41,7 +48,7 @@ export const missingMember: Exercise = {
         'Which members answer? Compare `member` with `etcdctl member list -w table`.',
         'What does {down} say when it starts? `member logs {down}`',
         'The cluster remembers the old {down}, whose data is gone. A member without its data is a new member.',
-        'Remove {down} with `etcdctl member remove ID`, add it with `etcdctl member add`, set `--initial-cluster-state=existing` in /members/{down}/flags, and start it.',
+        'Remove {down} with `etcdctl member remove ID`, delete /members/{down}/data/etcd, add it with `etcdctl member add`, set `--initial-cluster-state=existing` in /members/{down}/flags, and start it.',
       ],
     },
   ],

@@ -43,6 +43,13 @@ export const stuckUpgrade: Exercise = {
   },
   hints: [
     {
+      when: ({ leader, running }) => leader !== undefined && running.length < 3,
+      say: [
+        'There is a leader again, but no member may fail. Which one is down, and why? `member`',
+        `Write ${current} to /members/NAME/version of the member that is down, and start it.`,
+      ],
+    },
+    {
       when: ({ leader }) => leader !== undefined,
       say: [
         'There is a leader again. Do all members run the same version? `member`',
@@ -52,7 +59,7 @@ export const stuckUpgrade: Exercise = {
     {
       say: [
         'What do the crashed members say? `member logs {one}`',
-        'Which versions can read the data? Nothing was written since the upgrade began.',
+        'Which versions can read the data? No member has changed its format.',
         `Go back: write ${current} to /members/{one}/version and /members/{two}/version, and start both.`,
       ],
     },
