@@ -1,3 +1,4 @@
+import { isAfterStart } from '../../etcd/diagnosis/edited.ts';
 import { posix } from 'node:path';
 import type { MemberInfo } from '../../etcd/admin-answers.ts';
 import type { EtcdTarget } from '../../etcd/client.ts';
@@ -11,7 +12,7 @@ import { describeHost } from './describe-host.ts';
 import { type EtcdInvocation, parseFile, printFile, settingOf } from './etcd-settings.ts';
 import { printFileFaults, whyCannotStart } from './file-faults.ts';
 import { isK3s, manifestsOf, mountsOfPod, mountsOfUnit } from './host-service.ts';
-import { deletedFiles, whyDataIsLost } from './limits.ts';
+import { deletedFiles, otherFolder, whyDataIsLost } from './limits.ts';
 import { mayStartOtherwise, nextInvocationOf, unitStartOf } from './unit-start.ts';
 
 /** An etcd process on a host, and what the host offers. */
@@ -87,7 +88,10 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
         environment: process('variable'),
         isLiteral: true,
       } as const;
-      const fileOf = async (invocation: EtcdInvocation, cwd = 'cwd') => {
+      const fileOf = async (
+        invocation: EtcdInvocation,
+        cwd = 'cwd',
+      ): Promise<Partial<EtcdInvocation>> => {
         // k3s writes the settings of its etcd to this file.
         const path = isK3s({ processName })
           ? `${folder}/config`
@@ -116,8 +120,12 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
       const fileFaults = isK3s({ processName }) ? '' : await session.must(printFaults);
       const isGone = process('deleted').length > 0 || fileFaults.includes('moved');
       const pods = manifestsOf(manifests, started.command);
+      const isEdited =
+        process('deleted').length === 0 && isAfterStart(file.fileChangedAtMs, starts.startedAtMs);
       const lost = isGone
-        ? deletedFiles
+        ? isEdited
+          ? otherFolder
+          : deletedFiles
         : whyDataIsLost(
             [folder, ...process('wal'), ...process('database')],
             unit === undefined

@@ -655,12 +655,20 @@ mount --bind new old || exit; exec 8<old/member/wal/0-0.wal 9<old/member/snap/db
   },
 );
 
-async function etcdFoundIn(standIn: ChildProcessWithoutNullStreams) {
+async function etcdFoundIn(standIn: ChildProcessWithoutNullStreams, more = ':') {
   onTestFinished(() => void standIn.kill());
   await once(standIn.stdout, 'data');
-  const mocks = `pgrep() { echo ${standIn.pid}; }; systemctl() { :; }`;
+  const mocks = `pgrep() { echo ${standIn.pid}; }; systemctl() { :; }; ${more}`;
   const must = async (script: string) =>
     spawnSync('sh', ['-c', `${mocks}; ${script}`], { encoding: 'utf8' }).stdout;
   const [etcd] = await findHostEtcds({ must } as Session, 'h');
   return etcd;
 }
+
+test('a configuration file that names another folder now is no loss of files', async () => {
+  using folder = temporaryFolder();
+  const start = `mkdir -p old/member/snap old/member/wal; exec 8>old/member/wal/0-0.wal 9>old/member/snap/db
+echo 'data-dir: new' >etcd.yaml; echo; read -r _`;
+  const standIn = spawn('sh', ['-c', start, '--config-file=etcd.yaml'], { cwd: folder.path });
+  expect((await etcdFoundIn(standIn, 'ps() { echo 3600; }'))?.lost).toContain('undo the edit');
+});
