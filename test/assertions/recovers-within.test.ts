@@ -4,6 +4,7 @@ import { recoversWithin } from '../../src/assertions/recovers-within.ts';
 import type { Cut, JournalEvent } from '../../src/record/journal/events.ts';
 import type { Operation } from '../../src/record/history/operation.ts';
 import {
+  elected,
   faultEvents,
   flappingEvents,
   isolate,
@@ -1391,3 +1392,35 @@ test('a lost quorum does not hide the recovery from another fault', () => {
     expect.objectContaining({ name: 'outage', value: 8100, bound: 5000 }),
   );
 });
+
+test.for([
+  ['no client asks the new leader', 11_200, [], 'inconclusive'],
+  [
+    'a client asks it in vain',
+    11_200,
+    [notOk('unknown', aPut, { at: 12_000, member: 'm2' })],
+    'violated',
+  ],
+  [
+    'a client asks the dead member',
+    11_200,
+    [notOk('never-sent', aPut, { at: 12_000 })],
+    'inconclusive',
+  ],
+  ['the election is late, too', 12_600, [], 'violated'],
+] as const)(
+  'writes pause until the deadline of their clients, and %s',
+  ([, electedMs, more, status]) => {
+    const events = [
+      ...faultEvents({ cut: isolate(['m1'], { leader: 'm1' }) }),
+      elected('m2', 3, electedMs),
+    ];
+    const operations = [
+      ...steady('m2', 8000, 10_000),
+      ...more,
+      notOk('unknown', aPut, { at: 10_000, tookMs: 3000, member: 'm2' }),
+      ...steady('m2', 13_000, 30_000),
+    ];
+    expect(recoversWithin('2.5s').judge(runOf({ events, operations })).status).toBe(status);
+  },
+);

@@ -1,8 +1,11 @@
+import { electionsOf } from '../../facts/elections.ts';
 import { faultsOf, mayAct } from '../../facts/faults.ts';
 import { quorum } from '../../facts/quorum.ts';
 import type { WriteGap } from '../../facts/write-gaps.ts';
 import { formatDuration } from '../../lib/duration.ts';
+import { acknowledgedWrite, isWrite } from '../../record/history/operation.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
+import type { Violation } from '../../record/verdict.ts';
 import type { Findings } from '../assertion.ts';
 import { votersAt } from '../../facts/cluster.ts';
 
@@ -25,7 +28,7 @@ export function unlessRare(
   const askedAll = gaps.some(({ outage }) => outage !== undefined);
   const doubts = violations.map((violation) => {
     const pause = typeof violation === 'object' && violation.unlessStalled;
-    return pause && whyUnproven(run, pause, askedAll);
+    return pause && (whyUnproven(run, pause, askedAll) ?? whyUnasked(run, pause));
   });
   const hidden =
     hiddenMs > limitMs &&
@@ -49,6 +52,32 @@ function whyUnproven(
     return tooRare(` whether ${pause} was an outage`);
   const more = askedAll ? undefined : moreClients(run, fromMs, 0, toMs);
   return more && `The load reaches too few members to tell whether ${pause} was an outage. ${more}`;
+}
+
+/** A cluster that serves answers within this time. */
+const promptMs = 300;
+
+/**
+ * A follower passes writes on to a leader that is gone, and their clients wait until their deadline. If all do, none asks
+ * the new leader. `forMs`: by how much the pause exceeds its limit.
+ */
+function whyUnasked(
+  run: RecordedRun,
+  { fromMs, toMs, forMs }: NonNullable<Violation['unlessStalled']>,
+): string | undefined {
+  const elected = electionsOf(run).findLast(({ t }) => fromMs < t && t <= toMs);
+  const askedMs = toMs - promptMs;
+  if (elected === undefined || elected.t >= Math.min(askedMs, toMs - forMs)) return undefined;
+  const [asked, serving] = [new Set<string>(), new Set<string>()];
+  for (const operation of run.history.operations()) {
+    const { member, request, invokedMs, returnedMs } = operation;
+    if (returnedMs < elected.t || invokedMs > toMs + promptMs || !isWrite(request)) continue;
+    const isServed = acknowledgedWrite(operation);
+    if (isServed) serving.add(member);
+    if (invokedMs < askedMs && (isServed || invokedMs > elected.t)) asked.add(member);
+  }
+  if (serving.size === 0 || [...serving].some((member) => asked.has(member))) return undefined;
+  return `Writes paused for ${formatDuration(toMs - fromMs)}, but ${elected.member} led after ${formatDuration(elected.t - fromMs)}, while clients still waited for earlier writes. Lower \`load.deadlineMs\`, or raise \`load.clients\``;
 }
 
 /** The advice if all clients of the load may wait for a minority, or for members that they are cut off from. `asked`: to how many members they are known to have sent. */
