@@ -160,6 +160,8 @@ export async function askLive(
 ): Promise<NonNullable<Rehearsal['live']>> {
   const reasons: string[] = [];
   const counts = [];
+  /** Members that answered, and contradict the backup. */
+  const objections: string[] = [];
   for (const target of endpoints) {
     await using client = openClient(target);
     let clusterId = backupClusterId;
@@ -178,14 +180,15 @@ export async function askLive(
       continue;
     }
     const isOther = backupClusterId !== undefined && clusterId !== backupClusterId;
-    reasons.push(
-      isOther
-        ? `${target.address} is in cluster ${clusterId}, but the backup is from cluster ${backupClusterId}`
-        : explained(answer.reason, backup.revision),
-    );
+    const reason = isOther
+      ? `${target.address} is in cluster ${clusterId}, but the backup is from cluster ${backupClusterId}`
+      : explained(answer.reason, backup.revision);
+    reasons.push(reason);
+    if (!isOther && /had other keys|future revision/.test(reason)) objections.push(reason);
   }
   const [value] = counts;
   if (value === undefined) return { kind: 'unknown', reason: reasons.join('; ') };
+  if (objections.length > 0) return { kind: 'unknown', reason: objections.join('; ') };
   if (counts.every(({ keys }) => keys === value.keys)) return { kind: 'found', value };
   const each = counts.map(({ endpoint, keys }) => `${keys} on ${endpoint}`).join(', ');
   return {

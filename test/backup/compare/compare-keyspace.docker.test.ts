@@ -118,6 +118,10 @@ describe('compares a snapshot with its etcd', { timeout: 60_000 }, () => {
         reason: expect.stringContaining('different numbers of keys') as string,
       },
     );
+    await using empty = await startFakeEtcd(() => answer(RangeResponseSchema, {}));
+    expect(await askLive([target, { member: 'm3', address: empty.address }], file)).toMatchObject({
+      reason: expect.stringContaining('had other keys') as string,
+    });
     // The newest key, one before it, a key that only the file has deleted, and one that only it had.
     const edits = [
       ['twice', 'other'],
