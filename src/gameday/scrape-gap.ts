@@ -1,3 +1,4 @@
+import { median } from 'simple-statistics';
 import { matcherText } from '../alerts/matcher.ts';
 import { query, queryByJob, queryRange, type Recorded } from '../alerts/prometheus.ts';
 import { matchersOf, metricOf, rangesOf, selectorsOf } from '../alerts/promql.ts';
@@ -60,9 +61,12 @@ async function skippedFor(
   const times = ups.map((up) => `timestamp(${up})`).join(' or ');
   const before = { from: range.from - 300, to: range.from, step: 1 };
   const [oldest = []] = await queryRange(prometheus, `min(${times})`, before);
-  // The interval shows only once a sample was replaced.
-  if (new Set(oldest.map(([, t]) => t)).size < 2) return undefined;
-  const limit = 2 * Math.max(...oldest.map(([at, t]) => at - t)) + range.step + 3;
+  // The interval is the age at which a sample is usually replaced. An earlier gap is an outlier.
+  const ages = oldest.flatMap(([at, t], index) =>
+    t < (oldest[index + 1]?.[1] ?? t) ? at - t : [],
+  );
+  if (ages.length === 0) return undefined;
+  const limit = 2 * median(ages) + range.step + 3;
   const [newest = []] = await queryRange(prometheus, `max(${times})`, range);
   const longest = Math.max(...newest.map(([, t], index) => t - (newest[index - 1]?.[1] ?? t)));
   const [at = 0, t = 0] = newest.at(-1) ?? [];

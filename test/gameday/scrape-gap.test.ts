@@ -180,7 +180,10 @@ test.for([
     const answers = {
       'count by (job)': { metric: { job: 'etcd' }, value: [0, '3'] },
       'time() - 0': { value: [0, `${ageSeconds}`] },
+      // With a gap of 40 s.
       'min(timestamp(': series([
+        [-11, -50],
+        [-6, -10],
         [-1, -5],
         [0, 0],
       ]),
