@@ -155,7 +155,13 @@ async function runStage(
     (isFinal || mayHaveFault(stage)) && !unscraped
       ? await awaitTargets(context, startedMs, !needsScrape)
       : [];
+  const scrapedMs = clock.nowMs();
   const pending = needsScrape && !unscraped ? await awaitPending(context) : undefined;
+  // A restart of Prometheus meanwhile makes a pending alert begin again.
+  if (clock.nowMs() - scrapedMs > lookEveryMs && gaps.every(({ kind }) => kind !== 'blind'))
+    gaps.push(
+      ...(await awaitTargets(context, scrapedMs, true)).filter(({ kind }) => kind === 'blind'),
+    );
   const stale = unscraped ?? (isLast ? pending : undefined);
   const unrecovered = stale ?? (await recover(context));
   const seen = gaps.reduce(withGap, unseen ? withUnseenFault(end, unseen) : end);

@@ -590,3 +590,14 @@ test.for([
     expect(day.stages[0]?.state).toBe(state);
   },
 );
+
+test('Prometheus restarts while drill waits for a pending alert, which then ends', async () => {
+  const { day } = await hold(
+    alerting(5000, 40_000, 40_000),
+    ...usualDay,
+    [slowAlert],
+    undefined,
+    (t) => (t > 20_000 ? 'blind' : undefined),
+  );
+  expect(day.stages[0]?.state).toBe('inconclusive');
+});
