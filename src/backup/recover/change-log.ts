@@ -33,15 +33,13 @@ interface Deletion {
   keys: number;
   /** The last write of one of them. */
   writtenAt: number;
-  /** When the first of them was created. */
-  readonly createdAt: number;
 }
 
 const kept = { deleted: 20, changed: 5 } as const;
 /** Deletions closer than this probably belong together. */
 const oneGoRevisions = 1000;
 
-/** Summarizes deletions and overwrites. It keeps four numbers for each of the newest deletions, and few keys. */
+/** Summarizes deletions and overwrites. It keeps three numbers for each of the newest deletions, and few keys. */
 export function changeLog(): ChangeLog {
   const newest: Record<Change['kind'], Change[]> = { deleted: [], changed: [] };
   let changes = 0;
@@ -64,9 +62,7 @@ export function changeLog(): ChangeLog {
     const latest = deletions.at(-1);
     const own =
       (namespaces.size > 0 && namespaces.get(namespaceOf(key))) ||
-      (latest?.begin === revision
-        ? latest
-        : { begin: revision, keys: 0, writtenAt: -1, createdAt: prev?.createRevision ?? -1 });
+      (latest?.begin === revision ? latest : { begin: revision, keys: 0, writtenAt: -1 });
     if (own.keys === 0) deletions.push(own);
     own.keys += 1;
     // Kubernetes still writes the objects of a namespace that it is deleting.
@@ -106,21 +102,9 @@ export function changeLog(): ChangeLog {
     changes: () => changes,
     expired: () => expired,
     lastExpired: () => lastExpired,
-    beginOfLast: () => largestRun(deletions.filter(isLasting)),
+    beginOfLast: () => largestRun(deletions),
     isSplit: () => deletions.some(({ writtenAt }) => writtenAt >= (deletions[0]?.begin ?? 0)),
   };
-}
-
-/** False for a key that came and went between two deletions of older ones, as a job does while a loop deletes. */
-function isLasting({ keys, createdAt }: Deletion, at: number, all: readonly Deletion[]): boolean {
-  const [before, after] = [all[at - 1], all[at + 1]];
-  return !(
-    before &&
-    after &&
-    keys === 1 &&
-    createdAt > before.begin &&
-    after.writtenAt < before.begin
-  );
 }
 
 /** Where the largest run of deletions begins whose keys all have their last values before it; the newest of equals. */

@@ -91,13 +91,7 @@ function inKubernetes(...steps: readonly string[]) {
     const before = stored.get(key);
     const prev = before && { prev: before };
     const value = verb === 'mark' ? markedJson : '{}';
-    const kv = {
-      key,
-      value,
-      createRevision: before?.createRevision ?? modRevision,
-      modRevision,
-      version: before ? 2 : 1,
-    };
+    const kv = { key, value, createRevision: 1, modRevision, version: before ? 2 : 1 };
     log.add({ ...(verb === 'remove' ? deletion(key, modRevision) : { type: 'put', kv }), ...prev });
     stored.set(key, kv);
   }
@@ -143,7 +137,6 @@ test.for([
     'another is written meanwhile',
     ['put jobs/x', 'remove jobs/x', `put ${maps[2]}`, a, 'put jobs/y', b, c],
   ],
-  ['another comes and goes in between', [a, 'put jobs/x', 'remove jobs/x', b, c]],
   ['another comes and goes', [a, 'put jobs/x', b, c, 'remove jobs/x']],
 ] as const)('keys that are deleted one by one stay together if %s', ([, steps]) => {
   const more = ['configmaps/shop/d'];
