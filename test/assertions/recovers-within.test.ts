@@ -1421,6 +1421,8 @@ test.for([
       notOk('unknown', aPut, { at: 10_000, tookMs: 3000, member: 'm2' }),
       ...steady('m2', 13_000, 30_000),
     ];
-    expect(recoversWithin('2.5s').judge(runOf({ events, operations })).status).toBe(status);
+    const verdict = recoversWithin('2.5s').judge(runOf({ events, operations }));
+    expect(verdict.status).toBe(status);
+    expect(verdict.measurements.map(({ name }) => name)).toContain('rto.cluster');
   },
 );

@@ -18,8 +18,8 @@ test.for([
   ['missing-member', two, [...two, ''], /Delete \S+data\/etcd/],
   ['missing-member', all, all, /member promote/],
   ['lost-quorum', ['m1'], ['m1', ''], /Delete its data\/etcd/],
-  ['lost-quorum', two, all, /Start the one that is down/],
-  ['all-members-lost', ['m1'], ['m1'], /another restore would lose them/],
+  ['lost-quorum', two, all, /needs no `member add`/],
+  ['all-members-lost', ['m1'], ['m1'], /would lose them/],
   ['different-answers', two, [...two, ''], /was added, but has not started/],
   ['stuck-upgrade', two, all, /version of the member that is down/],
 ] as const)(

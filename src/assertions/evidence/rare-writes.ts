@@ -26,18 +26,25 @@ export function unlessRare(
   const { violations = [] } = findings;
   // The final write is sent to every member.
   const askedAll = gaps.some(({ outage }) => outage !== undefined);
-  const doubts = violations.map((violation) => {
-    const pause = typeof violation === 'object' && violation.unlessStalled;
-    return pause && (whyUnproven(run, pause, askedAll) ?? whyUnasked(run, pause));
-  });
+  const pauses = violations.map((each) =>
+    typeof each === 'object' ? each.unlessStalled : undefined,
+  );
+  const doubts = pauses.map((pause) => pause && whyUnproven(run, pause, askedAll));
   const hidden =
     hiddenMs > limitMs &&
     tooRare(
       `: up to ${formatDuration(hiddenMs)} between two writes (limit ${formatDuration(limitMs)})`,
     );
   const doubt = hidden || doubts.find(Boolean);
-  if (!doubt) return findings;
-  return { gaps: [doubt], violations: violations.filter((_, index) => !doubts[index]) };
+  if (doubt) return { gaps: [doubt], violations: violations.filter((_, index) => !doubts[index]) };
+  // Clients did wait that long, so the figures stay.
+  const unasked = pauses.map((pause) => pause && whyUnasked(run, pause));
+  if (!unasked.some(Boolean)) return findings;
+  return {
+    ...findings,
+    violations: violations.filter((_, index) => !unasked[index]),
+    gaps: [...unasked.flatMap((why) => why ?? []), ...(findings.gaps ?? [])],
+  };
 }
 
 function whyUnproven(

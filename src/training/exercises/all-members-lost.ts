@@ -29,8 +29,8 @@ export const allMembersLost: Exercise = {
     {
       when: ({ leader }) => leader !== undefined,
       say: [
-        'The cluster takes orders again, and another restore would lose them. Is its data right, and does it have three members? `check`',
-        'If the data is right, start the members that are down. Add those that are not listed with `etcdctl member add` first, one after another.',
+        'The cluster takes orders again, and another restore of its members would lose them. Is its data right, and does it have three members? `check`',
+        'If the data is right, leave the running members alone. For one that is listed but down, restore the same file, and start it. Add those that are not listed with `etcdctl member add`, one after another.',
         'If it is not: the newest backup is damaged. Restore /backups/monday.db for every member.',
       ],
     },

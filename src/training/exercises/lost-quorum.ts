@@ -33,7 +33,7 @@ export const lostQuorum: Exercise = {
       when: ({ leader, listed }) => leader !== undefined && listed.length === 3,
       say: [
         'There is a leader, and three members are listed. Which one is down? `member`',
-        'Start it: it needs no `member add`.',
+        'It needs no `member add`. If you restored the others, restore the same file for it, too. Then start it.',
       ],
     },
     {
