@@ -99,7 +99,7 @@ export async function read(
   }
 }
 
-/** A rule that runs more seldom than queries look back is a baseline. */
+/** Whether a rule has yet to run. One that runs less often than every 5 minutes is a baseline, and does not count. */
 const hasNewRule = ({ alerts, recorded }: Behind): boolean =>
   [...alerts, ...recorded].some(
     ({ isUnevaluated, interval = 0 }) => isUnevaluated && interval <= 300,

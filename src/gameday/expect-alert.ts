@@ -34,7 +34,7 @@ export function longestFaultMs(faults: readonly Fault[]): number {
 /** Runs a stage, which only passes if the alert fires in time. */
 export async function expectAlert(
   expected: ExpectedAlert,
-  { clock, read, scrapeGap }: Pick<StageContext, 'clock' | 'read'> & Partial<StageContext>,
+  { clock, read, scrapeGap }: Pick<StageContext, 'clock' | 'read' | 'scrapeGap'>,
   perform: () => Promise<StageEnd>,
 ): Promise<StageEnd> {
   const startedMs = clock.nowMs();
@@ -118,7 +118,7 @@ export async function expectAlert(
     const gap =
       isInTime || end.state === 'stopped'
         ? undefined
-        : await scrapeGap?.(silence(expected), clock.nowMs() - startedMs, true);
+        : await scrapeGap(silence(expected), clock.nowMs() - startedMs, true);
     const reading =
       gap?.kind === 'blind'
         ? { state: 'no data' as const, value: gap.text }

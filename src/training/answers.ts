@@ -76,7 +76,7 @@ export async function countLost({ patient, record, nowMs }: Case): Promise<void>
 
 async function situationOf(cluster: Cluster): Promise<Situation> {
   const leader = (await leaderOf(cluster)) ?? undefined;
-  // The leader comes first: another member may run a cluster of its own.
+  // The leader comes first: another member may be in a separate cluster.
   const running = cluster.members
     .filter(({ state }) => state === 'running')
     .toSorted((a, b) => Number(b.name === leader) - Number(a.name === leader));

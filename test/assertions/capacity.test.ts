@@ -376,3 +376,11 @@ test.each([
   ]);
   expect(summary.includes('exited under the load')).toBe(isUnderLoad);
 });
+
+test.for([
+  [1, 'Requests per second'],
+  [40, 'Requests per second, at least'],
+] as const)('if drill sends %i ms late, the figure is called "%s"', ([lateMs, label]) => {
+  const { measurements } = judged([...both(2000, 2100, { lateMs }), ...metrics({})]);
+  expect(measurements[0]?.label).toBe(label);
+});

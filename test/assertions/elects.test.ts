@@ -441,6 +441,14 @@ describe('no side has a quorum', () => {
     });
   });
 
+  test('is inconclusive if the limit is only met from the end of the revert', () => {
+    const events = [...lost, elected('m3', 4, 21_100), leaderSeen('m3', 4, 21_300)];
+    expect(elects({ within: 1050 }).judge(runOf({ events }))).toMatchObject({
+      status: 'inconclusive',
+      summary: expect.stringContaining('it is unknown when the revert took effect'),
+    });
+  });
+
   test('fails if a leader is elected without a quorum', () => {
     const events = [...lost, elected('m3', 4, 15_000), elected('m2', 5, 21_000)];
     expect(judge(runOf({ events }))).toMatchObject({

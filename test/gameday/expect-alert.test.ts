@@ -22,6 +22,7 @@ async function stage(
     expected,
     {
       clock,
+      scrapeGap: () => Promise.resolve(undefined),
       async read({ query }) {
         const reading = readAt(clock.nowMs(), query !== undefined);
         if (answerMs > 0) await clock.sleep(answerMs, new AbortController().signal);

@@ -96,7 +96,10 @@ export function changeLog(): ChangeLog {
         follow(event.key, event.modRevision, event.prev);
         namespaces.delete(namespaceIn(event.key));
         note(event.modRevision, 'deleted', event.key);
-      } else [expired, lastExpired] = [expired + 1, event.modRevision];
+      } else {
+        expired += 1;
+        lastExpired = event.modRevision;
+      }
     },
     newest: (kind) => newest[kind],
     changes: () => changes,
@@ -113,8 +116,11 @@ function largestRun(deletions: readonly Deletion[]): number | undefined {
   let begin: number | undefined;
   for (const each of deletions) {
     keys += each.keys;
-    for (; (deletions[first]?.begin ?? Infinity) <= each.writtenAt; first += 1)
+    // The run must begin after the last write of these keys.
+    while ((deletions[first]?.begin ?? Infinity) <= each.writtenAt) {
       keys -= deletions[first]?.keys ?? 0;
+      first += 1;
+    }
     if (keys >= most) [begin, most] = [deletions[first]?.begin, keys];
   }
   return begin;

@@ -29,6 +29,7 @@ export async function lockCluster(
     holder = await take(clients, run, lease);
     return holder === run || undefined;
   };
+  let isReleased = false;
   let warnedOf: string | undefined;
   let retaking: Promise<void> | undefined;
   // It expires if drill reaches no member for a while.
@@ -52,7 +53,6 @@ export async function lockCluster(
     retaking ??= retake().finally(() => (retaking = undefined));
     await retaking;
   };
-  let isReleased = false;
   undo.defer('release the lock of the cluster', async () => {
     clearInterval(renewing);
     isReleased = true;

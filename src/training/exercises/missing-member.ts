@@ -40,7 +40,7 @@ export const missingMember: Exercise = {
       when: ({ running }, { down = '' }) => running.includes(down),
       say: [
         '{down} runs. Is it a voter of the same cluster as the others? `etcdctl member list -w table`',
-        'If it is a learner, run `etcdctl member promote ID`. If it runs a cluster of its own, stop it, and undo your change of its flags. `check` says whether something is missing.',
+        'If it is a learner, run `etcdctl member promote ID`. If it formed a separate cluster, stop it and restore its flags. `check` says whether something is missing.',
       ],
     },
     {

@@ -665,10 +665,23 @@ async function etcdFoundIn(standIn: ChildProcessWithoutNullStreams, more = ':') 
   return etcd;
 }
 
-test('a configuration file that names another folder now is no loss of files', async () => {
+test('does not report lost files after `data-dir` was edited', async () => {
   using folder = temporaryFolder();
   const start = `mkdir -p old/member/snap old/member/wal; exec 8>old/member/wal/0-0.wal 9>old/member/snap/db
 echo 'data-dir: new' >etcd.yaml; echo; read -r _`;
   const standIn = spawn('sh', ['-c', start, '--config-file=etcd.yaml'], { cwd: folder.path });
   expect((await etcdFoundIn(standIn, 'ps() { echo 3600; }'))?.lost).toContain('undo the edit');
+});
+
+test.for([
+  [3600, true],
+  [0, false],
+  [4_123_168_608, false],
+] as const)('trusts a process age of %i s: %s', async ([age, isTrusted]) => {
+  using folder = temporaryFolder();
+  const start = 'mkdir -p d/member/snap; exec 9>d/member/snap/db; echo; read -r _';
+  const standIn = spawn('sh', ['-c', start, '--data-dir=d'], { cwd: folder.path });
+  const etcd = await etcdFoundIn(standIn, `ps() { echo ${age}; }`);
+  expect(etcd).toBeDefined();
+  expect(etcd?.starts?.startedAtMs !== undefined).toBe(isTrusted);
 });
