@@ -151,16 +151,16 @@ async function runStage(
   const isLast = isFinal || index === plan.stages.findLastIndex(isBreaking);
   const needsScrape = breaks || isFinal;
   const unscraped = needsScrape ? await awaitScrape(context) : undefined;
+  const askedMs = clock.nowMs();
   const gaps =
     (isFinal || mayHaveFault(stage)) && !unscraped
       ? await awaitTargets(context, startedMs, !needsScrape)
       : [];
-  const scrapedMs = clock.nowMs();
   const pending = needsScrape && !unscraped ? await awaitPending(context) : undefined;
-  // A restart of Prometheus meanwhile makes a pending alert begin again.
-  if (clock.nowMs() - scrapedMs > lookEveryMs && gaps.every(({ kind }) => kind !== 'blind'))
+  // A restart of Prometheus during these waits makes a pending alert begin again.
+  if (clock.nowMs() - askedMs > lookEveryMs && gaps.every(({ kind }) => kind !== 'blind'))
     gaps.push(
-      ...(await awaitTargets(context, scrapedMs, true)).filter(({ kind }) => kind === 'blind'),
+      ...(await awaitTargets(context, startedMs, true)).filter(({ kind }) => kind === 'blind'),
     );
   const stale = unscraped ?? (isLast ? pending : undefined);
   const unrecovered = stale ?? (await recover(context));

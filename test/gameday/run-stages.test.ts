@@ -22,7 +22,11 @@ async function hold(
   scrapedMs: (t: number, condition: Condition) => number = (t) => t,
   conditions = [hypothesis],
   next: Stage = { backup: 'x' },
-  gapAt: (t: number, condition: Condition) => ScrapeGap['kind'] | undefined = () => undefined,
+  gapAt: (
+    t: number,
+    condition: Condition,
+    lastedMs: number,
+  ) => ScrapeGap['kind'] | undefined = () => undefined,
 ): Promise<{ day: Day; t: number }> {
   const clock = virtualClock();
   const stop = new AbortController();
@@ -55,10 +59,10 @@ async function hold(
     dataAgeMs: async (condition: Condition) => clock.nowMs() - scrapedMs(clock.nowMs(), condition),
     async scrapeGap(
       condition: Condition,
-      _: number,
+      lastedMs: number,
       mayStayDown: boolean,
     ): Promise<ScrapeGap | undefined> {
-      const kind = gapAt(clock.nowMs(), condition);
+      const kind = gapAt(clock.nowMs(), condition, lastedMs);
       return kind && { kind: mayStayDown && kind === 'ongoing' ? 'some' : kind, text: 'a gap' };
     },
     lastWriteMs: () => lastWriteMs(clock.nowMs()),
@@ -601,3 +605,23 @@ test('Prometheus restarts while drill waits for a pending alert, which then ends
   );
   expect(day.stages[0]?.state).toBe('inconclusive');
 });
+
+test.for([
+  [20_000, 'inconclusive'],
+  [Infinity, 'passed'],
+] as const)(
+  'Prometheus restarts at %d, while drill waits for a target that is back: %s',
+  async ([restartMs, state]) => {
+    const { day } = await hold(
+      () => holds,
+      undefined,
+      undefined,
+      undefined,
+      (t) => t - (t % 15_000) - 100,
+      [slowAlert],
+      undefined,
+      (t, _, lastedMs) => (t - lastedMs <= restartMs && restartMs < t ? 'blind' : 'some'),
+    );
+    expect(day.stages[0]?.state).toBe(state);
+  },
+);
