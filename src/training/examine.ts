@@ -19,7 +19,7 @@ import {
   writesAccepted,
 } from './judge.ts';
 import { leaderOf } from './leader.ts';
-import { readNextStart } from './member-settings.ts';
+import { acceptsWrite, readNextStart } from './member-settings.ts';
 import { type MissingWrites, missingWrites } from './missing-writes.ts';
 import type { Traffic } from './traffic.ts';
 
@@ -120,11 +120,10 @@ async function causeOf(remains: () => Promise<boolean>): Promise<Examination['ca
 
 const tryWrites = ({ members }: Cluster) =>
   Promise.all(
-    members.map(async ({ name, client }) => {
-      const put = { kind: 'put', key: 'probe', value: '' } as const;
-      const { status } = await client.perform(put, { deadlineMs: 3000, requireLeader: true });
-      return { name, acceptsWrites: status === 'ok' };
-    }),
+    members.map(async (member) => ({
+      name: member.name,
+      acceptsWrites: await acceptsWrite(member),
+    })),
   );
 
 /** Of every member at the same moment. One that answers may be a little behind. */

@@ -70,7 +70,10 @@ export const judge = ({ leader, members, writes, cause, hadTls }: Examination): 
   ...(leader === null
     ? [late('The data cannot be read')]
     : [sameData(members), writesKept(writes)]),
-  ...(cause === undefined ? [] : [causeGone(cause)]),
+  // Exercises read the cause from the flags for the next start.
+  ...(cause === undefined || (cause === 'gone' && nextStart(members).some(({ ok }) => !ok))
+    ? []
+    : [causeGone(cause)]),
   ...nextStart(members),
 ];
 

@@ -39,8 +39,8 @@ export async function readNextStart(
   // The database may be written rarely. In its present folder, the locked files show whether it is still there.
   const keepsFolder = snap !== undefined && snap === (await snapFolder(shell, member.name, now));
   const keepsData =
-    (await isWritten(shell, await logFolder(shell, member.name, next), '*.wal')) &&
-    (keepsFolder || (await isWritten(shell, snap, 'db')));
+    (await isWritten(shell, member, await logFolder(shell, member.name, next), '*.wal')) &&
+    (keepsFolder || (await isWritten(shell, member, snap, 'db')));
   return {
     now,
     next,
@@ -78,9 +78,16 @@ async function seenFromShell(
 
 const writesWithinMs = 3000;
 
-/** Whether the files in a folder change while orders are taken. */
+export async function acceptsWrite({ client }: Member): Promise<boolean> {
+  const put = { kind: 'put', key: 'probe', value: '' } as const;
+  const { status } = await client.perform(put, { deadlineMs: writesWithinMs, requireLeader: true });
+  return status === 'ok';
+}
+
+/** Whether the files in a folder change with a write. Orders would not do: they pause while drill counts lost writes. */
 async function isWritten(
   shell: Session,
+  member: Member,
   folder: string | undefined,
   files: string,
 ): Promise<boolean> {
@@ -88,6 +95,7 @@ async function isWritten(
   const newest = (): Promise<string> =>
     shell.must(`find ${quoted(folder)} -name '${files}' -printf '%T@\\n' | sort -n | tail -n 1`);
   const before = await newest();
+  await acceptsWrite(member);
   return retryWithin(writesWithinMs, async () => {
     if ((await newest()) === before) throw new Error('nothing was written');
   }).then(

@@ -347,3 +347,11 @@ test('a member that is listed with the name and address of another one is found 
     'The entry of m3 in the member list is unknown',
   ]);
 });
+
+test('the cause is not called gone while a member runs with the flags from before the repair', () => {
+  const next = { ...settings, flags: [...settings.flags, '--election-timeout=10000'] };
+  const nextStart = { now: settings, next, keepsData: true, fileProblems: [] };
+  const lines = judge({ ...repaired, members: members.with(2, { ...working('m3'), nextStart }) });
+  expect(lines.filter(({ text }) => text.includes('cause'))).toEqual([]);
+  expect(lines.at(-1)).toMatchObject({ ok: false, text: expect.stringContaining('m3') });
+});

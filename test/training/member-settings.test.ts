@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
 import type { Session } from '../../src/cluster/session.ts';
-import { logFolder } from '../../src/training/member-settings.ts';
+import type { Member } from '../../src/cluster/member.ts';
+import type { Engine } from '../../src/docker/engine.ts';
+import { logFolder, readNextStart } from '../../src/training/member-settings.ts';
 
 /** A shell without links: `realpath` prints its argument. */
 const shell = { must: async (line: string) => /\/members[^']*/.exec(line)?.[0] } as Session;
@@ -14,4 +16,22 @@ test.for([
 ] as const)('with %s, the log is in %s', async ([flag, folder]) => {
   const settings = { version: '3.7.3', flags: ['--data-dir=/data/etcd', flag] };
   expect(await logFolder(shell, 'm1', settings)).toBe(folder);
+});
+
+test('a member keeps its data, although no orders are taken while drill looks', async () => {
+  const flag = '--data-dir=/data/etcd';
+  let writes = 0;
+  const must = async (line: string) => {
+    if (line.startsWith('find')) return `${writes}`;
+    return line.startsWith('grep') ? flag : shell.must(line);
+  };
+  const files = { must, run: async () => ({ stdout: '' }) } as unknown as Session;
+  const member = {
+    name: 'm1',
+    image: { version: '3.7.3' },
+    client: { perform: async () => ({ status: 'ok', revision: (writes += 1) }) },
+  } as unknown as Member;
+  const inspect = async () => ({ Config: { Entrypoint: ['etcd', '--data-dir=/elsewhere'] } });
+  const engine = { docker: { getContainer: () => ({ inspect }) } } as unknown as Engine;
+  expect(await readNextStart(engine, files, member, '')).toMatchObject({ keepsData: true });
 });
