@@ -134,10 +134,12 @@ function lostText(runs: readonly RunResult[]): string[] {
   const all = runs.flatMap(({ json }) =>
     json.verdicts
       .flatMap(({ measurements }) => measurements)
-      .flatMap(({ name, value }) => (name === 'rpo.writes' ? value : [])),
+      .filter(({ name }) => name === 'rpo.writes'),
   );
   if (all.length === 0) return [];
-  const lost = Math.max(...all);
+  const lost = Math.max(...all.map(({ value }) => value));
+  if (all.some(({ label }) => label.endsWith('at least')))
+    return [`at least ${amount(lost, 'write')} lost`];
   const upTo = all.length > 1 ? 'up to ' : '';
   return [lost === 0 ? 'no write lost' : `${upTo}${amount(lost, 'write')} lost`];
 }

@@ -65,12 +65,15 @@ test('arrow keys move between the results', async () => {
   expect(await focused()).toBe('Passed: pause members=5 etcd=3.6.16');
 });
 
-test('a cell shows the most writes that any of its runs lost', () => {
+test.for([
+  ['Lost', 'up to 7 writes lost'],
+  ['Lost, at least', 'at least 7 writes lost'],
+] as const)('a cell shows the most writes that any of its runs lost: %s', ([label, text]) => {
   const restores = [0, 7, 0].map((value, seed) => {
-    const lost = { name: 'rpo.writes', label: 'Lost', value, unit: 'count' } as const;
+    const lost = { name: 'rpo.writes', label, value, unit: 'count' } as const;
     const verdicts = [verdictOf('durable', 'held', [lost])];
     return resultOf('snapshot-restore members=3 etcd=3.7.3', { seed, verdicts });
   });
   const merged = matrixOf({ planned: new Map(), runs: restores, isWhole: true });
-  expect(renderMatrix(merged, '0.1.0', () => undefined)).toContain('up to 7 writes lost');
+  expect(renderMatrix(merged, '0.1.0', () => undefined)).toContain(text);
 });
