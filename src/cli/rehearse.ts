@@ -11,6 +11,7 @@ import { withNetwork } from '../cluster/pods/network.ts';
 import { ensureEngine } from '../docker/ensure-engine.ts';
 import { ensureToolbox } from '../docker/images/ensure-toolbox.ts';
 import { resolveEtcdImage } from '../docker/images/resolve-etcd-image.ts';
+import { machineOf } from '../docker/machine.ts';
 import { printSteps } from '../docker/setup/print-steps.ts';
 import { drillVersion } from '../lib/version.ts';
 import { createReporters, defaultReporters } from '../report/formats/create.ts';
@@ -111,7 +112,7 @@ async function run(flags: RehearseFlags): Promise<number> {
     timeoutMs: settled.timeoutMs,
     operations: 0,
     keep: settled.keep,
-    invocation: { command: commandOf(flags, image), seed: 0 },
+    invocation: { command: commandOf(flags, image), seed: 0, machine: machineOf(engine) },
     notices: kubernetesLines(snapshot.kubernetes).map((line) => line.trim()),
     drillVersion,
     reporter,

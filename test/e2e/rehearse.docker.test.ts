@@ -27,6 +27,7 @@ describe('drill rehearse', { timeout: 180_000 }, () => {
       env,
       cwd: folder.path,
     });
+    expect(runIn(folder.path).machine).toMatch(/\d/);
     const statuses = runIn(folder.path).verdicts.map(({ assertion, status }) => [
       assertion,
       status,
