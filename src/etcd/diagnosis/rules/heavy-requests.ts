@@ -53,13 +53,13 @@ export const heavyRequests: Rule = (state) => {
   );
 };
 
-/** A flag sets from when etcd counts a request as slow. */
+/** A flag sets from when etcd counts a request as slow. A file has it in nanoseconds. */
 function slowFromOf(member: MemberState): 'earlier' | 'usual' | 'later' {
   const limit =
     settingOf(member, 'warning-apply-duration') ??
     settingOf(member, 'experimental-warning-apply-duration');
-  if (limit === undefined || /^(?:0s?|100ms|0\.1s)$/.test(limit)) return 'usual';
-  return /^(?:\d\d?(?:\.\d+)?ms|\d+[nuµ]s|0\.0\d+s)$/.test(limit) ? 'earlier' : 'later';
+  if (limit === undefined || /^(?:0s?|100ms|0\.1s|100000000)$/.test(limit)) return 'usual';
+  return /^(?:\d\d?(?:\.\d+)?ms|\d+[nuµ]s|0\.0\d+s|\d{1,8})$/.test(limit) ? 'earlier' : 'later';
 }
 
 /** etcd counts the bytes of reads, watches and snapshots together. */
