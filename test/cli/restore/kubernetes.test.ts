@@ -603,7 +603,7 @@ test('a cluster file fills in hosts and folders, also of a host that is lost', a
   const three = [...members, member('cp-3', '10.0.0.3')];
   await expect(findServers(file, three, 'kubeadm', ask)).rejects.toThrow('lacks cp-3');
   await expect(findServers(file, members.slice(0, 1), 'kubeadm', ask)).rejects.toThrow(
-    'root@b in ',
+    /^root@b in .*If it joined after the backup, stop its control plane/,
   );
   const apart = async () => ({ name: 'cp-1', wal: '/wal' });
   await expect(findServers(file, members, 'kubeadm', apart)).rejects.toThrow(

@@ -131,6 +131,8 @@ export function procedureLines(procedure: Procedure, flags: RestoreFlags): strin
     '',
     `This restores the whole cluster (${distribution}). Paste the commands step by step on this machine. It needs`,
     '`ssh` to every host, and `sudo` there. Old data is moved aside, not deleted.',
+    'The steps know only the members in the backup. Stop the control plane on servers that joined later, and let',
+    'them join again afterwards: otherwise they go on with the old data.',
     ...(distribution === 'kubeadm' && toolVersion === undefined
       ? [
           `Step 2 needs Docker, or ${toolOf(backup.summary.clusterVersion)} in PATH. \`--etcdutl PROGRAM\` checks it before anything stops.`,

@@ -63,7 +63,7 @@ export async function findServers(
         );
       if (member === undefined)
         throw new DrillError(
-          `${host ?? endpoint} in ${file} is not a member of the backed-up cluster, which has ${members.map(nameOf).join(', ')}. Correct the file, or leave out \`--on\`.`,
+          `${host ?? endpoint} in ${file} is not a member of the backed-up cluster, which has ${members.map(nameOf).join(', ')}. If it joined after the backup, stop its control plane and take it out of the file; it must join again after the restore. Otherwise correct the file, or leave out \`--on\`.`,
         );
       const { peerUrls: now = member.peerUrls } = settings;
       const isMoved = !now.some((url) => member.peerUrls.includes(url));
