@@ -1407,6 +1407,18 @@ test.for([
     [notOk('never-sent', aPut, { at: 12_000 })],
     'inconclusive',
   ],
+  [
+    'the new leader compacts',
+    11_200,
+    [
+      ok(
+        { kind: 'compact', revision: 2 },
+        { kind: 'compact', revision: 9 },
+        { at: 12_000, member: 'm2' },
+      ),
+    ],
+    'inconclusive',
+  ],
   ['the election is late, too', 12_600, [], 'violated'],
 ] as const)(
   'writes pause until the deadline of their clients, and %s',
@@ -1426,3 +1438,22 @@ test.for([
     expect(verdict.measurements.map(({ name }) => name)).toContain('rto.cluster');
   },
 );
+
+test('two pauses that prove nothing, each for its own reason, do not fail together', () => {
+  const events: JournalEvent[] = [
+    { type: 'load.started', t: 0, clients: 9, writesPerSecond: 3.5, description: '1 put' },
+    ...faultEvents({ cut: isolate(['m1'], { leader: 'm1' }) }),
+    elected('m2', 3, 11_200),
+  ];
+  const operations = [
+    ...steady('m2', 8000, 10_000),
+    notOk('unknown', aPut, { at: 10_000, tookMs: 3000, member: 'm2' }),
+    ...steady('m2', 13_000, 40_000),
+    notOk('unknown', aPut, { at: 40_000, tookMs: 2000, member: 'm2' }),
+    ...steady('m2', 42_600, 50_000),
+  ];
+  expect(recoversWithin('2.5s').judge(runOf({ events, operations }))).toMatchObject({
+    status: 'inconclusive',
+    summary: expect.stringContaining('too rarely'),
+  });
+});

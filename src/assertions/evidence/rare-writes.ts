@@ -3,7 +3,7 @@ import { faultsOf, mayAct } from '../../facts/faults.ts';
 import { quorum } from '../../facts/quorum.ts';
 import type { WriteGap } from '../../facts/write-gaps.ts';
 import { formatDuration } from '../../lib/duration.ts';
-import { acknowledgedWrite, isWrite } from '../../record/history/operation.ts';
+import { acknowledgedWrite, isWrite, singleRequests } from '../../record/history/operation.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Violation } from '../../record/verdict.ts';
 import type { Findings } from '../assertion.ts';
@@ -36,13 +36,14 @@ export function unlessRare(
       `: up to ${formatDuration(hiddenMs)} between two writes (limit ${formatDuration(limitMs)})`,
     );
   const doubt = hidden || doubts.find(Boolean);
-  if (doubt) return { gaps: [doubt], violations: violations.filter((_, index) => !doubts[index]) };
-  // Clients did wait that long, so the figures stay.
   const unasked = pauses.map((pause) => pause && whyUnasked(run, pause));
+  const proven = violations.filter((_, index) => !doubts[index] && !unasked[index]);
+  if (doubt) return { gaps: [doubt], violations: proven };
   if (!unasked.some(Boolean)) return findings;
+  // Clients did wait that long, so the figures stay.
   return {
     ...findings,
-    violations: violations.filter((_, index) => !unasked[index]),
+    violations: proven,
     gaps: [...unasked.flatMap((why) => why ?? []), ...(findings.gaps ?? [])],
   };
 }
@@ -77,11 +78,13 @@ function whyUnasked(
   if (elected === undefined || elected.t >= Math.min(askedMs, toMs - forMs)) return undefined;
   const [asked, serving] = [new Set<string>(), new Set<string>()];
   for (const operation of run.history.operations()) {
-    const { member, request, invokedMs, returnedMs } = operation;
+    const { member, request, invokedMs, returnedMs, outcome } = operation;
     if (returnedMs < elected.t || invokedMs > toMs + promptMs || !isWrite(request)) continue;
     const isServed = acknowledgedWrite(operation);
     if (isServed) serving.add(member);
-    if (invokedMs < askedMs && (isServed || invokedMs > elected.t)) asked.add(member);
+    // A cluster that serves refuses some compactions and revokes, too.
+    const isInVain = outcome.status !== 'ok' && singleRequests(request).length > 0;
+    if (invokedMs < askedMs && (isServed || (isInVain && invokedMs > elected.t))) asked.add(member);
   }
   if (serving.size === 0 || [...serving].some((member) => asked.has(member))) return undefined;
   return `Writes paused for ${formatDuration(toMs - fromMs)}, but ${elected.member} led after ${formatDuration(elected.t - fromMs)}, while clients still waited for earlier writes. Lower \`load.deadlineMs\`, or raise \`load.clients\``;
