@@ -158,10 +158,10 @@ async function runStage(
       : [];
   const pending = needsScrape && !unscraped ? await awaitPending(context) : undefined;
   // A restart of Prometheus during these waits makes a pending alert begin again.
-  if (clock.nowMs() - askedMs > lookEveryMs && gaps.every(({ kind }) => kind !== 'blind'))
-    gaps.push(
-      ...(await awaitTargets(context, startedMs, true)).filter(({ kind }) => kind === 'blind'),
-    );
+  const later =
+    clock.nowMs() - askedMs > lookEveryMs ? await awaitTargets(context, startedMs, true) : [];
+  for (const gap of later.filter(({ kind }) => kind === 'blind'))
+    if (!gaps.some(({ kind, title }) => kind === gap.kind && title === gap.title)) gaps.push(gap);
   const stale = unscraped ?? (isLast ? pending : undefined);
   const unrecovered = stale ?? (await recover(context));
   const seen = gaps.reduce(withGap, unseen ? withUnseenFault(end, unseen) : end);

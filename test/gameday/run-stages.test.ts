@@ -625,3 +625,18 @@ test.for([
     expect(day.stages[0]?.state).toBe(state);
   },
 );
+
+test('Prometheus restarts while drill waits for a target that only a stop condition reads', async () => {
+  const { day } = await hold(
+    () => holds,
+    undefined,
+    undefined,
+    undefined,
+    undefined,
+    [slowAlert],
+    undefined,
+    (t, condition) => (t > 20_000 ? 'blind' : condition === stopCondition ? 'ongoing' : undefined),
+  );
+  expect(day.stages[0]?.state).toBe('inconclusive');
+  expect(day.stages[0]?.result?.match(/a gap/g)).toHaveLength(2);
+});
