@@ -70,8 +70,7 @@ export const judge = ({ leader, members, writes, cause, hadTls }: Examination): 
   ...(leader === null
     ? [late('The data cannot be read')]
     : [sameData(members), writesKept(writes)]),
-  // Exercises read the cause from the flags for the next start.
-  ...(cause === undefined || (cause === 'gone' && nextStart(members).some(({ ok }) => !ok))
+  ...(cause === undefined || (cause === 'gone' && mayRunOldFlags(members))
     ? []
     : [causeGone(cause)]),
   ...nextStart(members),
@@ -223,6 +222,10 @@ function writesKept(writes: MissingWrites | undefined): CheckLine {
       : `Every write is there that could be saved: ${total} checked, ${count(allowed)} were gone before you began`,
   );
 }
+
+/** Exercises read the cause from the flags for the next start. */
+const mayRunOldFlags = (members: readonly ExaminedMember[]): boolean =>
+  members.some(({ nextStart: start }) => !start || changesAtNextStart(start).length > 0);
 
 function causeGone(cause: NonNullable<Examination['cause']>): CheckLine {
   switch (cause) {

@@ -355,3 +355,10 @@ test('the cause is not called gone while a member runs with the flags from befor
   expect(lines.filter(({ text }) => text.includes('cause'))).toEqual([]);
   expect(lines.at(-1)).toMatchObject({ ok: false, text: expect.stringContaining('m3') });
 });
+
+test('nor while the flags of a member that takes no writes are unknown', () => {
+  const stalled = members.map((each) => ({ ...each, acceptsWrites: false, nextStart: undefined }));
+  expect(judge({ ...repaired, members: stalled }).map(({ text }) => text)).not.toContain(
+    'The cause is gone',
+  );
+});
