@@ -78,7 +78,7 @@ function judge(
     measurements: rpo(
       surveys,
       counts.lost + undone,
-      objects,
+      { ...objects, isLowerBound: mayHaveUndoneMore(run) },
       gaps.length > 0 || hasFailedCut,
       allowed,
     ),
@@ -155,14 +155,14 @@ function countsByEpoch(surveys: readonly Survey[]): Record<string, number> {
 function rpo(
   surveys: readonly Survey[],
   writes: number,
-  { longest }: UndoneObjects,
+  { longest, isLowerBound }: UndoneObjects & { readonly isLowerBound: boolean },
   mayBeMore: boolean,
   allowed: Allowed,
 ): Measurement[] {
   // With evidence missing, or writes lost in power cuts, the number would be a lower bound, which reads like a result.
   if (writes === 0 && mayBeMore) return [];
   const none = allowed === 'none' ? 0 : undefined;
-  const lost = `RPO: acknowledged writes lost${longest ? ', at least' : ''}`;
+  const lost = `RPO: acknowledged writes lost${isLowerBound && writes > 0 ? ', at least' : ''}`;
   const total = measurement('rpo.writes', lost, writes, 'count', none);
   if (surveys.length === 1) return [total];
   const label = 'RPO: time from the last write kept to the last write lost';

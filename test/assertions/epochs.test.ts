@@ -4,6 +4,7 @@ import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 import { historyAssertion } from '../../src/assertions/history-checks.ts';
 import type { EpochStart, RecordedEpochStart } from '../../src/record/history/epoch.ts';
 import type { KeyValue, Operation, WatchEvent } from '../../src/record/history/operation.ts';
+import { apiServer } from '../fixtures/objects.ts';
 import {
   deleteEvent,
   finalRead,
@@ -228,6 +229,13 @@ describe('checks each epoch separately', () => {
 });
 
 describe('writes lost in a restore', () => {
+  test('are a lower bound with Kubernetes, whose deletions are not counted', () => {
+    const run = restoredRun();
+    const events = [...run.events, apiServer('m1', {})];
+    const [total] = durableAllowing('after-restore')({ ...run, events }).measurements;
+    expect(total).toMatchObject({ value: 2, label: 'RPO: acknowledged writes lost, at least' });
+  });
+
   test('are counted and listed if the drill allows loss after the snapshot', () => {
     expect(durableAllowing('after-restore')(restoredRun())).toMatchObject({
       status: 'held',

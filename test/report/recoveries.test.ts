@@ -71,6 +71,12 @@ describe('a recovery', () => {
     expect(reportModel(failed).headline).not.toContain('full service');
     expect(renderReport(failed)).toContain('✗ failed');
   });
+
+  test('that was interrupted is not reported as failed', () => {
+    const page = renderReport(withEvents(restore('restore', { error: 'aborted', exitCode: 130 })));
+    expect(page).toContain('? drill did not finish it');
+    expect(page).not.toContain('✗ failed');
+  });
 });
 
 test('names each recovery if there are several', () => {

@@ -131,6 +131,7 @@ export const runJson = z
         answered: z.int(),
         failed: z.int(),
         longestGap: z.object({ startMs: ms, endMs: ms }),
+        isCutShort: z.literal(true).optional().describe('That gap lasted until the load ended'),
         errors: z.array(z.string()),
       })
       .nullable()

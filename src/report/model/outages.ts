@@ -1,4 +1,4 @@
-import { observed, type RecordedRun } from '../../record/journal/recorded-run.ts';
+import { eventsOf, observed, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Verdict } from '../../record/verdict.ts';
 import { duration, moment } from '../format.ts';
 import type { Activity } from './activity.ts';
@@ -9,9 +9,6 @@ export interface Outage {
   readonly lengthMs: number;
   readonly why: string;
 }
-
-/** A smaller difference may come from the pauses between the reads of the application. */
-const waitsMs = 1000;
 
 /** The longest outage as clients of the whole cluster, of one member and of the stock client saw it. */
 export function outagesOf(
@@ -25,7 +22,7 @@ export function outagesOf(
     {
       who: 'Clients that switch members at once',
       lengthMs: clusterMs,
-      why: 'Until any member acknowledged a write again. With enough clients and writes, this is the outage of the cluster itself.',
+      why: 'The longest time in which no member acknowledged their writes. With enough clients and writes, this is the outage of the cluster itself.',
     },
   ];
   const slowest = slowestMember(verdicts);
@@ -35,15 +32,12 @@ export function outagesOf(
       lengthMs: slowest.value,
       why: `They wait until ${slowest.member} itself acknowledges writes again. An outage counts here if a fault was active during some of it.`,
     });
-  if (application !== null) {
-    const feltMs = lengthMs(application.longestGap);
-    const late = ' It waits for a member that does not answer before it tries the next one.';
+  if (application !== null)
     outages.push({
       who: 'An application with the npm package `etcd3`',
-      lengthMs: feltMs,
-      why: `Reads, with all endpoints and automatic retries.${feltMs > clusterMs + waitsMs ? late : ''}`,
+      lengthMs: lengthMs(application.longestGap),
+      why: `Reads, with all endpoints and automatic retries.${application.isCutShort ? ' It had no answer yet when the load ended, so this is a lower bound.' : ''}`,
     });
-  }
   return outages;
 }
 
@@ -64,11 +58,13 @@ export function applicationOf(run: RecordedRun) {
   const last = observed(run, 'application').at(-1);
   if (last === undefined) return null;
   const { longestGapStartMs: startMs, longestGapMs, answered, failed, errors } = last;
-  return { answered, failed, errors, longestGap: { startMs, endMs: startMs + longestGapMs } };
+  const longestGap = { startMs, endMs: startMs + longestGapMs };
+  const isCutShort = longestGap.endMs >= (eventsOf(run, 'load.ended').at(-1)?.t ?? Infinity);
+  return { answered, failed, errors, longestGap, ...(isCutShort && { isCutShort }) };
 }
 
 export type ApplicationFelt = NonNullable<ReturnType<typeof applicationOf>>;
 
 /** `no answer for 7.48 s, starting at 15.471 s`. */
-export const feltText = ({ longestGap: { startMs, endMs } }: ApplicationFelt): string =>
-  `no answer for ${duration(endMs - startMs)}, starting at ${moment(startMs)}`;
+export const feltText = ({ longestGap: { startMs, endMs }, isCutShort }: ApplicationFelt): string =>
+  `no answer for ${isCutShort ? 'at least ' : ''}${duration(endMs - startMs)}, starting at ${moment(startMs)}`;

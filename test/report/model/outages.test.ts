@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
-import { outagesOf } from '../../../src/report/model/outages.ts';
+import { recordedRun } from '../../../src/record/journal/recorded-run.ts';
+import { applicationOf, feltText, outagesOf } from '../../../src/report/model/outages.ts';
+import { partitionRun } from '../../fixtures/recorded-run.ts';
 import { heldVerdicts } from '../../fixtures/verdicts.ts';
 
 const gap = { longestWriteGap: { startMs: 5000, endMs: 6262 } };
@@ -18,14 +20,14 @@ const cutOff = {
   ],
 } as (typeof heldVerdicts)[number];
 
-test('each kind of client has its own outage, with a reason', () => {
+test('each kind of client has its own outage', () => {
   const outages = outagesOf([cutOff], gap, application);
   expect(outages.map(({ who, lengthMs }) => [who, lengthMs])).toEqual([
     ['Clients that switch members at once', 1262],
     ['Clients that know only m1', 12_262],
     ['An application with the npm package `etcd3`', 7000],
   ]);
-  expect(outages[2]?.why).toContain('It waits for a member that does not answer');
+  expect(outages[2]?.why).toBe('Reads, with all endpoints and automatic retries.');
 });
 
 test('a member that served as well as the cluster is not blamed', () => {
@@ -37,3 +39,30 @@ test('a member that served as well as the cluster is not blamed', () => {
 test('without load there was no outage to notice', () => {
   expect(outagesOf([cutOff], { longestWriteGap: null }, null)).toEqual([]);
 });
+
+test.for([
+  [9000, 'no answer for 4 s', false],
+  [10_001, 'no answer for at least 5 s', true],
+] as const)(
+  'the load ends at 10 s, and a gap of the application at %d',
+  ([endMs, text, isBound]) => {
+    const data = {
+      answered: 1,
+      failed: 9,
+      errors: [],
+      longestGapStartMs: 5000,
+      longestGapMs: endMs - 5000,
+    };
+    const felt = applicationOf(
+      recordedRun(
+        [
+          { type: 'load.ended', t: 10_000, counts: {} },
+          { type: 'observation', t: 10_002, name: 'application', data },
+        ],
+        partitionRun().history,
+      ),
+    );
+    expect(felt && feltText(felt)).toContain(text);
+    expect(outagesOf([], gap, felt).at(-1)?.why.includes('lower bound')).toBe(isBound);
+  },
+);

@@ -18,15 +18,19 @@ const states = {
   done: { tone: 'good', text: '✓ full service' },
   failed: { tone: 'bad', text: '✗ failed' },
   running: { tone: 'open', text: '? unfinished when the recording ended' },
+  abandoned: { tone: 'open', text: '? drill did not finish it' },
 } as const;
 
 function card(recovery: Recovery): Safe {
-  const { title, sinceMs, startMs, outcome, phases } = recovery;
-  const state = states[outcome];
+  const { title, sinceMs, startMs, outcome, failure, phases } = recovery;
+  // An interruption, or an error of the machine, says nothing about etcd.
+  const stateOf = (ending: Recovery['outcome']) =>
+    states[ending === 'failed' && failure?.violated === false ? 'abandoned' : ending];
+  const state = stateOf(outcome);
   const wholeMs = Math.max(recoveryTimeMs(recovery), 1);
   const before = { name: 'before it started', startMs: sinceMs, endMs: startMs } as const;
   const rows = [{ ...before, outcome: 'done' as const }, ...phases].map((phase) =>
-    phaseRow(phase, sinceMs, wholeMs),
+    phaseRow(phase, stateOf(phase.outcome).text, sinceMs, wholeMs),
   );
   return html`<article class="card">
     <h3>${title}</h3>
@@ -40,11 +44,12 @@ function card(recovery: Recovery): Safe {
 
 function phaseRow(
   { name, startMs, endMs, outcome }: Recovery['phases'][number],
+  state: string,
   sinceMs: number,
   wholeMs: number,
 ): Safe {
   const percent = (ms: number): string => `${((100 * ms) / wholeMs).toFixed(2)}%`;
-  const failed = outcome === 'done' ? '' : ` (${states[outcome].text})`;
+  const failed = outcome === 'done' ? '' : ` (${state})`;
   return html`<tr>
     <th scope="row">${name}${failed}</th>
     <td>${duration(endMs - startMs)}</td>
