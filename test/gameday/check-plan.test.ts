@@ -136,6 +136,16 @@ test('a plan that starts a cluster may use the backup of another one', async () 
   ]);
 });
 
+test('a folder without backups may be rehearsed after a backup into a folder below it', async () => {
+  using folder = temporaryFolder();
+  const stages = [
+    { backup: join(folder.path, 'today') },
+    { rehearse: folder.path, etcd: 'go:3.7.3' },
+  ];
+  const points = await checkOwnCluster(planOf(...stages), 3);
+  expect(points.map(({ problem }) => problem)).toEqual([undefined, undefined]);
+});
+
 test('a rehearsal needs the role root, which compares the restored members', () => {
   const members = [{ target: { credentials: { user: 'reader' } } }] as never;
   expect(lockedOut({ hasAuth: true }, members)).toBeUndefined();
