@@ -171,11 +171,11 @@ describe('on a terminal', () => {
   });
 
   test('shows the longest gap of an application', () => {
-    const data = { answered: 67, failed: 0, longestGapStartMs: 15_471.3, longestGapMs: 7478.4 };
+    const data = { answered: 67, failed: 0, longestGapStartMs: 6471.3, longestGapMs: 7478.4 };
     const felt = { type: 'observation', t: 20_000, name: 'application' } as const;
     const events: JournalEvent[] = [...run.events, { ...felt, data: { ...data, errors: [] } }];
     expect(shown({ ...run, events }, { verbose: true })).toContain(
-      '  Application (stock etcd3)      no answer for 7.48 s, starting at 15.471 s\n',
+      '  Application (stock etcd3)      no answer for 7.48 s, starting at 6.471 s\n',
     );
   });
 
