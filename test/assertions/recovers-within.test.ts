@@ -1419,6 +1419,17 @@ test.for([
     ],
     'inconclusive',
   ],
+  [
+    'the new leader refuses a put with a lease that is gone',
+    11_200,
+    [
+      {
+        ...notOk('failed', aPut, { at: 12_000, member: 'm2' }),
+        outcome: { status: 'failed', error: { code: 5, message: 'requested lease not found' } },
+      },
+    ],
+    'inconclusive',
+  ],
   ['the election is late, too', 12_600, [], 'violated'],
 ] as const)(
   'writes pause until the deadline of their clients, and %s',

@@ -1,9 +1,10 @@
 import { electionsOf } from '../../facts/elections.ts';
 import { faultsOf, mayAct } from '../../facts/faults.ts';
+import { isServed } from '../../facts/is-served.ts';
 import { quorum } from '../../facts/quorum.ts';
 import type { WriteGap } from '../../facts/write-gaps.ts';
 import { formatDuration } from '../../lib/duration.ts';
-import { acknowledgedWrite, isWrite, singleRequests } from '../../record/history/operation.ts';
+import { acknowledgedWrite, isWrite } from '../../record/history/operation.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Violation } from '../../record/verdict.ts';
 import type { Findings } from '../assertion.ts';
@@ -80,11 +81,10 @@ function whyUnasked(
   for (const operation of run.history.operations()) {
     const { member, request, invokedMs, returnedMs, outcome } = operation;
     if (returnedMs < elected.t || invokedMs > toMs + promptMs || !isWrite(request)) continue;
-    const isServed = acknowledgedWrite(operation);
-    if (isServed) serving.add(member);
-    // A cluster that serves refuses some compactions and revokes, too.
-    const isInVain = outcome.status !== 'ok' && singleRequests(request).length > 0;
-    if (invokedMs < askedMs && (isServed || (isInVain && invokedMs > elected.t))) asked.add(member);
+    const isAcknowledged = acknowledgedWrite(operation);
+    if (isAcknowledged) serving.add(member);
+    const isInVain = !isServed(outcome) && invokedMs > elected.t;
+    if (invokedMs < askedMs && (isAcknowledged || isInVain)) asked.add(member);
   }
   if (serving.size === 0 || [...serving].some((member) => asked.has(member))) return undefined;
   return `Writes paused for ${formatDuration(toMs - fromMs)}, but ${elected.member} led after ${formatDuration(elected.t - fromMs)}, while clients still waited for earlier writes. Lower \`load.deadlineMs\`, or raise \`load.clients\``;
