@@ -35,9 +35,9 @@ function judge(run: RecordedRun): Findings {
   if (unread && violations.length === 0)
     return { skipped: `drill cannot read the log of ${unread.name}` };
   const known = electionsOf(run);
-  if (elections.length === 0 && known.length > 0)
+  if (elections.length === 0 && known.length > 0 && run.history.began !== undefined)
     return { skipped: 'The logs of this cluster record no election' };
-  const gaps = known.length === 0 ? ['No election was recorded'] : unloggedLeaders(run, known);
+  const gaps = elections.length === 0 ? ['No election was recorded'] : unloggedLeaders(run, known);
   return {
     violations,
     gaps,

@@ -11,7 +11,7 @@ type Election = JournalEventOf<'elected'>;
  */
 export function electionsOf(run: RecordedRun): Election[] {
   const logged = eventsOf(run, 'elected');
-  if (run.history.began === undefined) return logged;
+  if (run.history.began === undefined && logged.length > 0) return logged;
   const isComplete =
     logged.length > 0 &&
     eventsOf(run, 'cluster.started').every(({ members }) =>

@@ -14,8 +14,9 @@ test('counts the election before drill followed the logs of a running cluster', 
   expect(terms({ ...run, history: { ...run.history, began } })).toEqual([2, 3]);
 });
 
-test('believes reports if the logs of a running cluster leave elections out', () => {
+test('believes reports if the logs leave elections out', () => {
   const events = run.events.filter(({ type }) => type !== 'elected');
+  expect(terms({ ...run, events })).toEqual([2, 3]);
   expect(terms({ events, history: { ...run.history, began } })).toEqual([2, 3]);
 });
 
