@@ -9,7 +9,7 @@ import { rejectsSnapshot, repairedWal } from '../facts/faults.ts';
 import { isCrash } from '../facts/stops.ts';
 import type { JournalEvent } from '../record/journal/events.ts';
 import { patientTimers } from '../lib/wait.ts';
-import { parseLogLine, signalled } from './parse-log.ts';
+import { inUsualFormat, parseLogLine, signalled } from './parse-log.ts';
 import pTimeout from 'p-timeout';
 
 /** Maximum number of warnings per member in the journal; the log file has all of them. */
@@ -69,8 +69,9 @@ export function openMemberLog(
   let last: string | undefined;
   let whole: Promise<unknown> = Promise.resolve();
 
-  const onLine = (line: string): void => {
-    file?.write(`${line}\n`);
+  const onLine = (printed: string): void => {
+    file?.write(`${printed}\n`);
+    const line = inUsualFormat(printed);
     lines += 1;
     if (head.length < headLines) head.push(line);
     else tail.push(line);

@@ -22,6 +22,21 @@ export function parseLogLine(line: string): LogLine {
   return { ...parsed, ...(elected ? { electedAtTerm: Number(elected[1]) } : {}) };
 }
 
+const consoleLine = /^\d\S+\t([a-z]+)\t(?:\S+\t)?(\S+\.go:\d+)\t([^\t]*)(?:\t\{(".*)\})?$/;
+
+/** Gives a line of `--log-format=console` the usual format, JSON. Other lines stay as they are. */
+export function inUsualFormat(line: string): string {
+  const [, level, caller, msg, fields] = consoleLine.exec(line) ?? [];
+  if (level === undefined) return line;
+  const usual = JSON.stringify({ level, caller, msg });
+  if (fields === undefined) return usual;
+  try {
+    return JSON.stringify({ level, caller, msg, ...JSON.parse(`{${fields}}`) });
+  } catch {
+    return usual; // The fields are no JSON.
+  }
+}
+
 function parseJson(line: string): Omit<LogLine, 'electedAtTerm'> {
   let fields: Record<string, unknown>;
   try {

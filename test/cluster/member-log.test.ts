@@ -102,3 +102,24 @@ test('a repair reaches the journal after any number of warnings', async () => {
   await log.lastWords();
   expect(messages).toEqual([...Array<string>(200).fill('slow'), 'repaired WAL']);
 });
+
+test('reads elections and last words in a log with `--log-format=console`', async () => {
+  const events: JournalEvent[] = [];
+  const log = openMemberLog('m1', undefined, () => 0, (event) => events.push(event)); // oxfmt-ignore
+  const at = '2027-01-01T18:45:11.143685Z';
+  await log.follow(
+    printing([
+      `${at}\tinfo\traft\tv3@v3.7.0/raft.go:970\t8e9e became leader at term 2`,
+      `${at}\twarn\tembed/etcd.go:1\tslow\t{"took": 1s}`,
+      `${at}\tfatal\tetcdmain/etcd.go:157\tdiscovery failed\t{"error": "walpb: crc mismatch"}`,
+      'runtime.main',
+      '\truntime/proc.go:290',
+    ]),
+  );
+  expect(await log.lastWords()).toMatch(/^\{"level":"fatal".*"error":"walpb: crc mismatch"\}$/);
+  expect(events).toMatchObject([
+    { type: 'elected', term: 2 },
+    { level: 'warn', message: 'slow' },
+    { level: 'fatal', message: 'discovery failed: walpb: crc mismatch' },
+  ]);
+});
