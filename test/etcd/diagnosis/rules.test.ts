@@ -3043,6 +3043,14 @@ test.for([
   expect(findings.length > 0 ? 'found' : unseen.length > 0 ? 'unseen' : 'passed').toBe(is);
 });
 
+test.for([
+  [{ settings: undefined }, 1],
+  [{ settings: {} }, 0],
+] as const)('a variable may hide that large reads are slow, with %j', ([known, count]) => {
+  const own = m2({ ...doing({ sentBytes: 2e9, slowRequests: 0, cores: 0.4 }), ...known });
+  expect(diagnose({ ...healthy, ...own }, ['heavy-requests']).unseen).toHaveLength(count);
+});
+
 test.each([
   [5500, { unseen: expect.stringContaining('or its machine stood still') }],
   [1000, { problems: [{ why: expect.stringContaining('hung') }] }],

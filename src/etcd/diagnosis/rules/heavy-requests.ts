@@ -21,8 +21,12 @@ export const heavyRequests: Rule = (state) => {
   return judgedTogether(
     state,
     watched.filter(({ name, activity }) => {
-      const hidden = slowFrom.get(name) === 'later' && { slowRequests: most.slowRequests };
-      return !mayBeHeavy({ ...activity, ...hidden });
+      const slow = { ...activity, slowRequests: most.slowRequests };
+      const from = slowFrom.get(name);
+      // A variable may raise the limit.
+      if (from === 'unread' && isHeavy(slow, readBytesOf(slow)) && slow.cores >= busyCores)
+        return false;
+      return !mayBeHeavy(from === 'later' ? slow : activity);
     }),
     watched
       .filter(({ name }) => slowFrom.get(name) !== 'earlier')
@@ -54,11 +58,12 @@ export const heavyRequests: Rule = (state) => {
 };
 
 /** A flag sets from when etcd counts a request as slow. A file has it in nanoseconds. */
-function slowFromOf(member: MemberState): 'earlier' | 'usual' | 'later' {
+function slowFromOf(member: MemberState): 'earlier' | 'usual' | 'later' | 'unread' {
   const limit =
     settingOf(member, 'warning-apply-duration') ??
     settingOf(member, 'experimental-warning-apply-duration');
-  if (limit === undefined || /^(?:0s?|100ms|0\.1s|100000000)$/.test(limit)) return 'usual';
+  if (limit === undefined) return member.settings ? 'usual' : 'unread';
+  if (/^(?:0s?|100ms|0\.1s|100000000)$/.test(limit)) return 'usual';
   return /^(?:\d\d?(?:\.\d+)?ms|\d+[nuµ]s|0\.0\d+s|\d{1,8})$/.test(limit) ? 'earlier' : 'later';
 }
 
