@@ -7,38 +7,47 @@ type Election = JournalEventOf<'elected'>;
 /**
  * The elections of a run: from the members' logs, and on a running cluster also the one before drill followed the logs.
  * Where drill cannot read every log, or `--log-level=warn` leaves elections out, the first report by most members stands
- * for an election.
+ * for an election. A report can be seconds late, so in a cluster that drill started it stands only for a transfer.
  */
 export function electionsOf(run: RecordedRun): Election[] {
   const logged = eventsOf(run, 'elected');
-  if (run.history.began === undefined && logged.length > 0) return logged;
   const isComplete =
     logged.length > 0 &&
     eventsOf(run, 'cluster.started').every(({ members }) =>
       members.every(({ hasNoLog }) => !hasNoLog),
     );
-  const reported = eventsOf(run, 'leader').flatMap(({ leader, term, t }): Election[] =>
-    leader === null ? [] : [{ type: 'elected', t, member: leader, term }],
-  );
-  // Terms start again after a restore.
-  const starts = run.history.epochStarts ?? [];
-  const inTermOf = (one: Election) => (other: Election) =>
-    one.term === other.term && epochAt(starts, one.t) === epochAt(starts, other.t);
-  const missing = reported.filter(
-    (report, index) =>
-      (index === 0 || !isComplete) &&
-      !logged.some(inTermOf(report)) &&
-      reported.findIndex(inTermOf(report)) === index,
-  );
+  const reported = reportedElections(run);
+  const unlogged = reported.filter((report) => !logged.some(inTermOf(run, report)));
+  if (run.history.began === undefined)
+    return byTime([...logged, ...unlogged.filter((report) => wasAskedFor(run, report))]);
+  const missing = unlogged.filter((report) => report === reported[0] || !isComplete);
   // The journal of a host passes lines on late.
   const dated = logged.map((election) => {
-    const report = reported
-      .filter(inTermOf(election))
+    const report = reportsOf(run)
+      .filter(inTermOf(run, election))
       .find(({ member }) => member === election.member);
     return report !== undefined && report.t < election.t ? report : election;
   });
-  return [...dated, ...missing].toSorted((a, b) => a.t - b.t);
+  return byTime([...dated, ...missing]);
 }
+
+/** The first report of a leader by most members, in each term. */
+export const reportedElections = (run: RecordedRun): Election[] =>
+  reportsOf(run).filter((report, index, all) => all.findIndex(inTermOf(run, report)) === index);
+
+const reportsOf = (run: RecordedRun): Election[] =>
+  eventsOf(run, 'leader').flatMap(({ leader, term, t }): Election[] =>
+    leader === null ? [] : [{ type: 'elected', t, member: leader, term }],
+  );
+
+/** Terms start again after a restore. */
+const inTermOf =
+  ({ history: { epochStarts = [] } }: RecordedRun, one: Election) =>
+  (other: Election): boolean =>
+    one.term === other.term && epochAt(epochStarts, one.t) === epochAt(epochStarts, other.t);
+
+const byTime = (elections: readonly Election[]): Election[] =>
+  elections.toSorted((a, b) => a.t - b.t);
 
 /** As long as drill waits for one MoveLeader. The time of a log line may be a little early. */
 const transferMs = { before: 2500, after: 100 };

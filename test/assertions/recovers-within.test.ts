@@ -1447,6 +1447,8 @@ test.for([
     const verdict = recoversWithin('2.5s').judge(runOf({ events, operations }));
     expect(verdict.status).toBe(status);
     expect(verdict.measurements.map(({ name }) => name)).toContain('rto.cluster');
+    const unlogged = runOf({ events: events.with(-1, leaderSeen('m2', 3, electedMs)), operations });
+    expect(recoversWithin('2.5s').judge(unlogged).status).toBe(status);
   },
 );
 

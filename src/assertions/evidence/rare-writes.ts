@@ -1,4 +1,4 @@
-import { electionsOf } from '../../facts/elections.ts';
+import { electionsOf, reportedElections } from '../../facts/elections.ts';
 import { faultsOf, mayAct } from '../../facts/faults.ts';
 import { isServed } from '../../facts/is-served.ts';
 import { quorum } from '../../facts/quorum.ts';
@@ -74,7 +74,10 @@ function whyUnasked(
   run: RecordedRun,
   { fromMs, toMs, forMs }: NonNullable<Violation['unlessStalled']>,
 ): string | undefined {
-  const elected = electionsOf(run).findLast(({ t }) => fromMs < t && t <= toMs);
+  const isInPause = ({ t }: { readonly t: number }) => fromMs < t && t <= toMs;
+  // With `--log-level=warn`, only reports show the new leader.
+  const elected =
+    electionsOf(run).findLast(isInPause) ?? reportedElections(run).findLast(isInPause);
   const askedMs = toMs - promptMs;
   if (elected === undefined || elected.t >= Math.min(askedMs, toMs - forMs)) return undefined;
   const [asked, serving] = [new Set<string>(), new Set<string>()];
