@@ -11,6 +11,7 @@ import { readHealth } from '../health.ts';
 import { keepLease, registerUndo, warnLost } from '../leases/lease.ts';
 import { type Output, openMemberLog } from '../member-log.ts';
 import type { Member, MemberState } from '../member.ts';
+import { inUsualFormat } from '../parse-log.ts';
 import type { MemberAttachment } from './attach-cluster.ts';
 import { clientListenersOf } from './etcd-settings.ts';
 import { guardStop } from './guard-faults.ts';
@@ -71,7 +72,8 @@ export async function attachHost(
   // Covers unplanned exits too, such as on a full disk.
   await startAgain();
   const exitLines: { readonly t: number; readonly line: string }[] = [];
-  const onLine = (line: string): void => {
+  const onLine = (printed: string): void => {
+    const line = inUsualFormat(printed);
     if (isAboutExit(line)) exitLines.push({ t: nowMs(), line });
   };
   const linesSince = (sinceMs: number): string[] =>
