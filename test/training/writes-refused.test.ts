@@ -3,6 +3,7 @@ import { compactsLater } from '../../src/training/exercises/writes-refused.ts';
 
 test.for([
   ['revision', '1000', true],
+  ['revision', '100000', true],
   ['revision', '1000000000', false],
   ['revision', '1h', false],
   ['periodic', '1', true],

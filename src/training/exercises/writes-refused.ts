@@ -13,6 +13,7 @@ const sessions = 20;
 const nearlyFull = 0.8;
 /** How fast the orders make the database grow, rounded up. */
 const orderBytesPerSecond = 2000;
+const orderBytes = 100;
 const largestWriteBytes = 1.5 * 1024 ** 2;
 
 const raiseQuota = `
@@ -136,8 +137,11 @@ export function compactsLater(flags: ReadonlyMap<string, string>): boolean {
   // A negative quota is none, but the disk has an end, too.
   const quota = Number(flags.get('quota-backend-bytes'));
   const roomBytes = quota > 0 ? quota : defaultQuotaBytes;
-  if (flags.get('auto-compaction-mode') === 'revision')
-    return Number(retention) > 0 && Number(retention) * sessionBytes < roomBytes;
+  if (flags.get('auto-compaction-mode') === 'revision') {
+    // The sessions filled one quota. Later revisions are orders.
+    const kept = Number(retention);
+    return kept > 0 && Math.min(kept * sessionBytes, quotaBytes + kept * orderBytes) < roomBytes;
+  }
   const keptBytes = withInterval(retentionSeconds(retention)) * orderBytesPerSecond;
   return keptBytes > 0 && quotaBytes + keptBytes < roomBytes;
 }
