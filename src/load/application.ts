@@ -1,3 +1,4 @@
+import { getCACertificates } from 'node:tls';
 import type { Access, EtcdTarget } from '../etcd/client.ts';
 import type { LoadTarget } from './load.ts';
 import { sleep } from '../lib/wait.ts';
@@ -33,9 +34,10 @@ export function stockOptions(targets: readonly Pick<EtcdTarget, 'address' | keyo
   if (tls !== undefined && tls.serverName === undefined) process.noDeprecation = true;
   return {
     hosts: targets.map(({ address }) => `${tls ? 'https' : 'http'}://${address}`),
-    ...(tls?.ca && {
+    ...(tls && {
       credentials: {
-        rootCertificate: tls.ca,
+        // The same authorities as for drill's own client.
+        rootCertificate: tls.ca ?? Buffer.from(getCACertificates().join('\n')),
         ...(tls.key && tls.cert && { privateKey: tls.key, certChain: tls.cert }),
       },
     }),
