@@ -1447,7 +1447,8 @@ test.for([
     const verdict = recoversWithin('2.5s').judge(runOf({ events, operations }));
     expect(verdict.status).toBe(status);
     expect(verdict.measurements.map(({ name }) => name)).toContain('rto.cluster');
-    const unlogged = runOf({ events: events.with(-1, leaderSeen('m2', 3, electedMs)), operations });
+    const reported = [...events.slice(0, -1), leaderSeen('m2', 3, electedMs)];
+    const unlogged = runOf({ events: reported, operations });
     expect(recoversWithin('2.5s').judge(unlogged).status).toBe(status);
   },
 );
