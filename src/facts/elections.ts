@@ -7,10 +7,11 @@ type Election = JournalEventOf<'elected'>;
 /**
  * The elections of a run: from the members' logs, and on a running cluster also the one before drill followed the logs.
  * Where drill cannot read every log, or `--log-level=warn` leaves elections out, the first report by most members stands
- * for an election. A report can be seconds late, so in a cluster that drill started it stands only for a transfer.
+ * for an election. A report can be seconds late, so in a cluster that drill started it stands for none.
  */
 export function electionsOf(run: RecordedRun): Election[] {
   const logged = eventsOf(run, 'elected');
+  if (run.history.began === undefined) return logged;
   const isComplete =
     logged.length > 0 &&
     eventsOf(run, 'cluster.started').every(({ members }) =>
@@ -18,8 +19,6 @@ export function electionsOf(run: RecordedRun): Election[] {
     );
   const reported = reportedElections(run);
   const unlogged = reported.filter((report) => !logged.some(inTermOf(run, report)));
-  if (run.history.began === undefined)
-    return byTime([...logged, ...unlogged.filter((report) => wasAskedFor(run, report))]);
   const missing = unlogged.filter((report) => report === reported[0] || !isComplete);
   // The journal of a host passes lines on late.
   const dated = logged.map((election) => {
@@ -28,7 +27,7 @@ export function electionsOf(run: RecordedRun): Election[] {
       .find(({ member }) => member === election.member);
     return report !== undefined && report.t < election.t ? report : election;
   });
-  return byTime([...dated, ...missing]);
+  return [...dated, ...missing].toSorted((a, b) => a.t - b.t);
 }
 
 /** The first report of a leader by most members, in each term. */
@@ -45,9 +44,6 @@ const inTermOf =
   ({ history: { epochStarts = [] } }: RecordedRun, one: Election) =>
   (other: Election): boolean =>
     one.term === other.term && epochAt(epochStarts, one.t) === epochAt(epochStarts, other.t);
-
-const byTime = (elections: readonly Election[]): Election[] =>
-  elections.toSorted((a, b) => a.t - b.t);
 
 /** As long as drill waits for one MoveLeader. The time of a log line may be a little early. */
 const transferMs = { before: 2500, after: 100 };

@@ -395,11 +395,11 @@ describe('the leader keeps its quorum', () => {
     });
   });
 
-  test('fails if a new leader was reported but no log records its election', () => {
+  test('is inconclusive if a new leader was reported but no log records its election', () => {
     const events = [...before, ...cut, leaderSeen('m2', 3, 14_000)];
     expect(judge(runOf({ events }))).toMatchObject({
-      status: 'violated',
-      summary: 'Leader changed to m2 at 14 s (term 3), though m1 had a quorum',
+      status: 'inconclusive',
+      summary: 'Most members reported m2 as leader at term 3, but no log records its election',
     });
   });
 

@@ -14,11 +14,11 @@ test('counts the election before drill followed the logs of a running cluster', 
   expect(terms({ ...run, history: { ...run.history, began } })).toEqual([2, 3]);
 });
 
-test('in a cluster that drill started, a report stands only for a transfer', () => {
+test('in a cluster that drill started, a report stands for no election, not even a transfer', () => {
   const events = [...run.events, leaderSeen('m3', 4, 3000)];
   const asked = { type: 'observation', t: 2900, name: 'transfer', member: 'm3', data: {} } as const;
   expect(terms({ ...run, events })).toEqual([3]);
-  expect(terms({ ...run, events: [...events, asked] })).toEqual([3, 4]);
+  expect(terms({ ...run, events: [...events, asked] })).toEqual([3]);
 });
 
 test('believes reports if the logs of a running cluster leave elections out', () => {

@@ -4,7 +4,6 @@ import { listed } from '../../lib/listed.ts';
 import type { JournalEventOf } from '../../record/journal/events.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Violation } from '../../record/verdict.ts';
-import { atTime } from '../assertion.ts';
 import type { CutWindow } from './cut-windows.ts';
 import { apartFromBackoff, needless } from './election-bound.ts';
 import { electionAfterEnd, isJudgedLater, isDueLater, quorumBack } from './election-start.ts';
@@ -72,14 +71,9 @@ function judgeKept(
     ),
   );
   const seen = firstLeaderSeen(run, cut, cut.injectingMs);
+  // A report can be seconds late, so that election may be from before the cut.
   if (surprises.length === 0 && seen !== undefined && seen.t < cut.endsMs)
-    surprises.push(
-      needless(
-        run,
-        `Leader changed to ${seen.leader} ${atTime(seen.t)} (term ${seen.term}), though ${leader} had a quorum`,
-        seen.t,
-      ),
-    );
+    return { broken: [], gaps: [neverLogged(seen)], held: '' };
   const reign = { leader, term, sinceMs: cut.injectedMs };
   if (surprises.length === 0) surprises.push(...needlessElections(run, cut, reign, boundMs));
   const next = successor(run, cut, reign, boundMs);

@@ -5,9 +5,7 @@ import { electionsOf } from '../../facts/elections.ts';
 export function unwatched(run: RecordedRun, leader: string, term: number): string[] {
   const known = (event: { readonly term: number }, name: string | null) =>
     event.term === term && name === leader;
-  // Of a cluster that drill started, reports do not stand in for logs.
-  const elections = run.history.began === undefined ? eventsOf(run, 'elected') : electionsOf(run);
-  const logged = elections.some((event) => known(event, event.member));
+  const logged = electionsOf(run).some((event) => known(event, event.member));
   const viewed = eventsOf(run, 'leader').some((event) => known(event, event.leader));
   return [
     ...(logged
