@@ -1471,3 +1471,26 @@ test('two pauses that prove nothing, each for its own reason, do not fail togeth
     summary: expect.stringContaining('too rarely'),
   });
 });
+
+test.for([
+  ['no client asks after the revert', 11_000, [], 'inconclusive'],
+  [
+    'a client asks in vain',
+    11_000,
+    [notOk('unknown', aPut, { at: 12_000, member: 'm2' })],
+    'violated',
+  ],
+  ['the cut outlasts the limit', 12_500, [], 'violated'],
+] as const)(
+  'clients wait for their deadline after a cut without an election, and %s',
+  ([, healingMs, more, status]) => {
+    const events = faultEvents({ cut: isolate(['m1'], { leader: 'm1' }), healingMs });
+    const operations = [
+      ...steady('m2', 8000, 10_000),
+      ...more,
+      notOk('unknown', aPut, { at: 10_000, tookMs: 3000, member: 'm2' }),
+      ...steady('m2', 13_000, 30_000),
+    ];
+    expect(recoversWithin('2.5s').judge(runOf({ events, operations })).status).toBe(status);
+  },
+);

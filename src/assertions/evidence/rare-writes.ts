@@ -67,8 +67,8 @@ function whyUnproven(
 const promptMs = 300;
 
 /**
- * A follower passes writes on to a leader that is gone, and their clients wait until their deadline. If all do, none asks
- * the new leader. `forMs`: by how much the pause exceeds its limit.
+ * A follower passes writes on to a leader that is gone or cut off, and their clients wait until their deadline. If all do,
+ * none asks when there is a leader again. `forMs`: by how much the pause exceeds its limit.
  */
 function whyUnasked(
   run: RecordedRun,
@@ -79,18 +79,34 @@ function whyUnasked(
   const elected =
     electionsOf(run).findLast(isInPause) ?? reportedElections(run).findLast(isInPause);
   const askedMs = toMs - promptMs;
-  if (elected === undefined || elected.t >= Math.min(askedMs, toMs - forMs)) return undefined;
+  const dueMs = Math.min(askedMs, toMs - forMs);
+  const back = elected
+    ? { t: elected.t, text: `${elected.member} led` }
+    : mended(run, fromMs, dueMs);
+  if (back === undefined || back.t >= dueMs) return undefined;
   const [asked, serving] = [new Set<string>(), new Set<string>()];
   for (const operation of run.history.operations()) {
     const { member, request, invokedMs, returnedMs, outcome } = operation;
-    if (returnedMs < elected.t || invokedMs > toMs + promptMs || !isWrite(request)) continue;
+    if (returnedMs < back.t || invokedMs > toMs + promptMs || !isWrite(request)) continue;
     const isAcknowledged = acknowledgedWrite(operation);
     if (isAcknowledged) serving.add(member);
-    const isInVain = !isServed(outcome) && invokedMs > elected.t;
+    const isInVain = !isServed(outcome) && invokedMs > back.t;
     if (invokedMs < askedMs && (isAcknowledged || isInVain)) asked.add(member);
   }
   if (serving.size === 0 || [...serving].some((member) => asked.has(member))) return undefined;
-  return `Writes paused for ${formatDuration(toMs - fromMs)}, but ${elected.member} led after ${formatDuration(elected.t - fromMs)}, while clients still waited for earlier writes. Lower \`load.deadlineMs\`, or raise \`load.clients\``;
+  return `Writes paused for ${formatDuration(toMs - fromMs)}, but ${back.text} after ${formatDuration(back.t - fromMs)}, while clients still waited for earlier writes. Lower \`load.deadlineMs\`, or raise \`load.clients\``;
+}
+
+/** A cut stops writes within this time, if it does. */
+const stopsWithinMs = 1000;
+
+/** The last revert, before `untilMs`, of the cuts with which a pause began. */
+function mended(run: RecordedRun, fromMs: number, untilMs: number) {
+  return faultsOf(run)
+    .filter(({ cut, injectedMs }) => cut?.links.length && fromMs < injectedMs + stopsWithinMs)
+    .map(({ title, revertedMs }) => ({ t: revertedMs, text: `"${title}" was reverted` }))
+    .filter(({ t }) => fromMs < t && t < untilMs)
+    .toSorted((one, other) => other.t - one.t)[0];
 }
 
 /** The advice if all clients of the load may wait for a minority, or for members that they are cut off from. `asked`: to how many members they are known to have sent. */
