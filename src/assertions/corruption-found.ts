@@ -94,8 +94,8 @@ function whyUntold(run: RecordedRun, member: string, title: string, t: number): 
   if (title.includes(' snapshot file ') && satisfies(versionAt(run, member, t) ?? '', '>=3.7.0-0'))
     return 'from 3.7 on, etcd starts without reading that file';
   const isQuiet = eventsOf(run, 'leader').length > 0 && eventsOf(run, 'elected').length === 0;
-  return title.includes(' wal file ') && isQuiet
-    ? 'etcd logs a repair only with `--log-level=info`'
+  return / (?:wal|snapshot) file /.test(title) && isQuiet
+    ? 'only the log tells of a repair, and it needs `--log-level=info`'
     : undefined;
 }
 

@@ -85,8 +85,9 @@ export function openMemberLog(
     if (level === 'fatal' && fatal === undefined) [fatal, fatalMs] = [line, nowMs()];
     last = asLastWords(line, message) ?? last;
     if (level === 'info') return;
-    // Checks need the lines about damaged files.
-    const isNeeded = repairedWal.test(message) || rejectsSnapshot.test(message);
+    // Checks need panics, and the lines about damaged files.
+    const isNeeded =
+      level === 'fatal' || repairedWal.test(message) || rejectsSnapshot.test(message);
     if (!isNeeded) journaled += 1;
     if (isNeeded || journaled <= journaledPerMember)
       write({ type: 'log', t: nowMs(), member, level, message });

@@ -303,6 +303,7 @@ test('is inconclusive if the scenario recorded the alarm without a member', () =
 test.each([
   ['snapshot', '3.7.3', true, 'inconclusive'],
   ['snapshot', '3.6.16', true, 'violated'],
+  ['snapshot', '3.6.16', false, 'inconclusive'],
   ['wal', '3.7.3', false, 'inconclusive'],
   ['wal', '3.7.3', true, 'violated'],
 ])('silence about the %s file on %s; etcd logs its elections: %s', (file, to, logs, status) => {

@@ -97,10 +97,10 @@ test('a repair reaches the journal after any number of warnings', async () => {
   const output = new PassThrough();
   await log.follow(async (stdout) => output.on('data', (chunk) => stdout.write(chunk)));
   output.end(
-    `${'{"level":"warn","msg":"slow"}\n'.repeat(201)}{"level":"info","msg":"repaired WAL"}\n`,
+    `${'{"level":"warn","msg":"slow"}\n'.repeat(201)}{"level":"info","msg":"repaired WAL"}\npanic: x\n`,
   );
   await log.lastWords();
-  expect(messages).toEqual([...Array<string>(200).fill('slow'), 'repaired WAL']);
+  expect(messages).toEqual([...Array<string>(200).fill('slow'), 'repaired WAL', 'panic: x']);
 });
 
 test('reads elections and last words in a log with `--log-format=console`', async () => {

@@ -15,8 +15,12 @@ export function askedFlags(spec: ClusterSpec): string[] {
   const own = Object.entries(fieldFlags(spec)).flatMap(([name, value]) =>
     value === undefined ? [] : [`--${name}=${value}`],
   );
-  return [...own, ...spec.extraFlags];
+  return [...own, ...spec.extraFlags.map(withStderr)];
 }
+
+/** drill judges by the log, so it must get what etcd writes to a file. */
+const withStderr = (flag: string): string =>
+  /^--?log-outputs=(?!.*\b(?:default|stdout|stderr)(?:,|$))/.test(flag) ? `${flag},stderr` : flag;
 
 /** The command line of one member, with flags spelled as in `known`, the flags of its etcd. */
 export function etcdCommand(

@@ -62,6 +62,16 @@ test('every member gets its addresses, peers and timeouts', async () => {
   expect(await commandOn('3.7.3', { disks: { wal: 4e8 } })).toContain('--wal-dir=/wal/etcd');
 });
 
+test.for([
+  ['/data/etcd.log', '/data/etcd.log,stderr'],
+  ['/data/stderr.log', '/data/stderr.log,stderr'],
+  ['stdout,/data/etcd.log', 'stdout,/data/etcd.log'],
+  ['default', 'default'],
+])('gets the log with --log-outputs=%s', ([given, passed]) => {
+  const spec = parseClusterSpec({ extraFlags: [`--log-outputs=${given}`] });
+  expect(askedFlags(spec)).toEqual([`--log-outputs=${passed}`]);
+});
+
 test('sets a flag for each field of the spec, and none for omitted fields', () => {
   expect(askedFlags(parseClusterSpec({}))).toEqual([]);
   const spec = parseClusterSpec({
