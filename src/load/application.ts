@@ -27,6 +27,23 @@ const maxErrors = 10;
 /** Blocks this process for 0.3 s when it is first called: call it before the load starts. */
 export const loadStockClient = () => import('etcd3');
 
+/** What `openssl x509 -addtrust serverAuth` appends to a certificate. */
+const trustForServers = Buffer.from('300c300a06082b06010505070301', 'hex');
+
+/** The stock client takes no `allowPartialTrustChain`, so an intermediate authority must be marked as trusted. */
+const trusted = (pem: Buffer): string =>
+  pem
+    .toString()
+    .replaceAll(
+      /-----BEGIN CERTIFICATE-----([^-]+)-----END CERTIFICATE-----/g,
+      (_, body: string) => {
+        const marked = Buffer.concat([Buffer.from(body, 'base64'), trustForServers]).toString(
+          'base64',
+        );
+        return `-----BEGIN TRUSTED CERTIFICATE-----\n${marked.replaceAll(/.{1,64}/g, '$&\n')}-----END TRUSTED CERTIFICATE-----`;
+      },
+    );
+
 /** How the stock client reaches members. */
 export function stockOptions(targets: readonly Pick<EtcdTarget, 'address' | keyof Access>[]) {
   const { tls, credentials } = targets[0] ?? {};
@@ -37,7 +54,7 @@ export function stockOptions(targets: readonly Pick<EtcdTarget, 'address' | keyo
     ...(tls && {
       credentials: {
         // The same authorities as for drill's own client.
-        rootCertificate: tls.ca ?? Buffer.from(getCACertificates().join('\n')),
+        rootCertificate: Buffer.from(tls.ca ? trusted(tls.ca) : getCACertificates().join('\n')),
         ...(tls.key && tls.cert && { privateKey: tls.key, certChain: tls.cert }),
       },
     }),

@@ -1,10 +1,33 @@
 import { getCACertificates } from 'node:tls';
 import { expect, test } from 'vitest';
-import { stockOptions } from '../../src/load/application.ts';
+import { createAuthority } from '../../src/cluster/pods/authority.ts';
+import { RangeResponseSchema } from '../../src/etcd/proto/etcd_pb.js';
+import { loadStockClient, stockOptions } from '../../src/load/application.ts';
+import { answer, startFakeEtcd } from '../fixtures/fake-etcd.ts';
+import { certificateByIntermediate } from '../fixtures/intermediate-authority.ts';
 
 test('without an authority of the user, the application has its certificate and trusts what drill trusts', () => {
   const tls = { cert: Buffer.from('certificate'), key: Buffer.from('key') };
   const { credentials } = stockOptions([{ address: '127.0.0.1:1', tls }]);
   expect(credentials).toMatchObject({ certChain: tls.cert, privateKey: tls.key });
   expect(credentials?.rootCertificate.toString()).toContain(getCACertificates()[0]);
+});
+
+test('the application trusts an intermediate authority, and no other', async () => {
+  const root = await createAuthority('root');
+  const { cert, key, intermediate } = await certificateByIntermediate(root, new Date('2099-01-01'));
+  await using etcd = await startFakeEtcd(() => answer(RangeResponseSchema, {}), undefined, {
+    cert,
+    key,
+  });
+  const { Etcd3 } = await loadStockClient();
+  const read = (ca: Buffer) => {
+    const client = new Etcd3(stockOptions([{ address: etcd.address, tls: { ca } }]));
+    return client
+      .get('k')
+      .string()
+      .finally(() => client.close());
+  };
+  expect(await read(intermediate)).toBeNull();
+  await expect(read((await createAuthority('other')).ca)).rejects.toThrow(/certificate/);
 });
