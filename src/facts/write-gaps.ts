@@ -252,8 +252,8 @@ export const gapsOver = (
 const overlaps = (span: TimeSpan | undefined, fromMs: number, toMs: number): boolean =>
   span !== undefined && toMs > span.startMs && fromMs < span.endMs;
 
-/** The longest pause in acknowledged writes of the whole run; null without load. */
-export function longestWriteGap(run: RecordedRun): TimeSpan | null {
+/** The longest pause in acknowledged writes of the whole run; null without load. `isCutShort`: it had no end. */
+export function longestWriteGap(run: RecordedRun): (TimeSpan & { isCutShort?: true }) | null {
   const [started] = eventsOf(run, 'load.started');
   if (started === undefined) return null;
   // Clients also stop while a cluster is replaced, which is an outage.
@@ -263,7 +263,9 @@ export function longestWriteGap(run: RecordedRun): TimeSpan | null {
   }));
   const loaded = { startMs: started.t, endMs: Infinity, mayBeIdle: true, earliestMs: started.t };
   const [longest] = writeGaps(run, [loaded, ...replaced])
-    .flatMap((gap) => gap.longest ?? [])
+    .flatMap(({ longest: gap, outage }) =>
+      gap && outage && gap.endMs > outage.startMs ? { ...gap, isCutShort: true } : (gap ?? []),
+    )
     .toSorted((one, other) => lengthOf(other) - lengthOf(one));
   return longest ?? null;
 }

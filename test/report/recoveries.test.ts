@@ -70,6 +70,7 @@ describe('a recovery', () => {
     );
     expect(reportModel(failed).headline).not.toContain('full service');
     expect(renderReport(failed)).toContain('✗ failed');
+    expect(closing(reportModel(failed), layout).join()).not.toContain('RTO by phase');
   });
 
   test('that was interrupted is not reported as failed', () => {

@@ -111,7 +111,11 @@ export const runJson = z
       members: z.array(z.object({ member: z.string(), total: tally })),
       latency,
       longestWriteGap: z
-        .object({ startMs: ms, endMs: ms })
+        .object({
+          startMs: ms,
+          endMs: ms,
+          isCutShort: z.literal(true).optional().describe('Writes never resumed'),
+        })
         .nullable()
         .describe('The longest pause in acknowledged writes under load'),
       errors: z.array(

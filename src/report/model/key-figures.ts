@@ -62,7 +62,9 @@ const seenByClients = (
 ) => [
   ...(longestWriteGap === null || isTold(longestWriteGap, measured)
     ? []
-    : longest('Longest time without a write', [longestWriteGap])),
+    : longest(`Longest time without a write${longestWriteGap.isCutShort ? ', at least' : ''}`, [
+        longestWriteGap,
+      ])),
   { label: 'Acknowledged writes', value: acknowledgedWrites, unit: 'count' as const },
 ];
 

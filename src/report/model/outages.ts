@@ -22,7 +22,7 @@ export function outagesOf(
     {
       who: 'Clients that switch members at once',
       lengthMs: clusterMs,
-      why: 'The longest time in which no member acknowledged their writes. With enough clients and writes, this is the outage of the cluster itself.',
+      why: `The longest time in which no member acknowledged their writes. With enough clients and writes, this is the outage of the cluster itself.${longestWriteGap.isCutShort ? ' Writes never resumed, so this is a lower bound.' : ''}`,
     },
   ];
   const slowest = slowestMember(verdicts);
@@ -32,7 +32,8 @@ export function outagesOf(
       lengthMs: slowest.value,
       why: `They wait until ${slowest.member} itself acknowledges writes again. An outage counts here if a fault was active during some of it.`,
     });
-  if (application !== null)
+  // One that never connected has measured nothing.
+  if (application !== null && application.answered > 0)
     outages.push({
       who: 'An application with the npm package `etcd3`',
       lengthMs: lengthMs(application.longestGap),
@@ -66,5 +67,12 @@ export function applicationOf(run: RecordedRun) {
 export type ApplicationFelt = NonNullable<ReturnType<typeof applicationOf>>;
 
 /** `no answer for 7.48 s, starting at 15.471 s`. */
-export const feltText = ({ longestGap: { startMs, endMs }, isCutShort }: ApplicationFelt): string =>
-  `no answer for ${isCutShort ? 'at least ' : ''}${duration(endMs - startMs)}, starting at ${moment(startMs)}`;
+export const feltText = ({
+  longestGap: { startMs, endMs },
+  isCutShort,
+  answered,
+  errors,
+}: ApplicationFelt): string =>
+  answered === 0
+    ? `not measured, because it never had an answer${errors[0] ? `: ${errors[0]}` : ''}`
+    : `no answer for ${isCutShort ? 'at least ' : ''}${duration(endMs - startMs)}, starting at ${moment(startMs)}`;

@@ -106,6 +106,13 @@ describe('the longest write gap', () => {
     });
   });
 
+  test('is marked if writes never resumed', () => {
+    const failing = [put(100, ok), put(900, unknown), put(4900, unknown)];
+    expect(activity(failing, load(0, 5000)).longestWriteGap?.isCutShort).toBe(true);
+    const resumed = [...failing, put(4950, ok)];
+    expect(activity(resumed, load(0, 5000)).longestWriteGap?.isCutShort).toBeUndefined();
+  });
+
   test('ends when clients stop sending, even if their last answers come later', () => {
     const operations = [put(100, ok), put(400, ok), put(3400, unknown)];
     const events: JournalEvent[] = [

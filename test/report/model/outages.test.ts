@@ -66,3 +66,15 @@ test.for([
     expect(outagesOf([], gap, felt).at(-1)?.why.includes('lower bound')).toBe(isBound);
   },
 );
+
+test('an application that never connected had no outage', () => {
+  const unconnected = { ...application, answered: 0, errors: ['unknown authority'] };
+  expect(outagesOf([], gap, unconnected)).toHaveLength(1);
+  expect(feltText(unconnected)).toMatch(/^not measured, .*: unknown authority$/);
+});
+
+test('an outage of the cluster that never ended is a lower bound', () => {
+  const open = { longestWriteGap: { ...gap.longestWriteGap, isCutShort: true } } as const;
+  expect(outagesOf([], open, null)[0]?.why).toContain('lower bound');
+  expect(outagesOf([], gap, null)[0]?.why).not.toContain('lower bound');
+});

@@ -12,11 +12,15 @@ export function closing(model: ReportModel, { paint, columns }: Layout): string[
   return [
     '',
     ...model.keyFigures.flatMap((figure) => row(visible(figure.label), figureText(figure, paint))),
-    ...model.recoveries.flatMap((recovery) => row('RTO by phase', visible(phasesText(recovery)))),
+    ...model.recoveries
+      .filter(({ outcome }) => outcome === 'done')
+      .flatMap((recovery) => row('RTO by phase', visible(phasesText(recovery)))),
     ...(model.backup === null ? activityRows(model) : backupRows(model)).flatMap(([label, text]) =>
       row(label, visible(text)),
     ),
-    ...(model.application ? row('Application (stock etcd3)', feltText(model.application)) : []),
+    ...(model.application
+      ? row('Application (stock etcd3)', visible(feltText(model.application)))
+      : []),
     `  ${paint('dim', 'Run again'.padEnd(30))} ${visible(model.header.command)}`,
   ];
 }
