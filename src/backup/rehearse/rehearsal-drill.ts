@@ -187,8 +187,8 @@ export async function askLive(
     if (!isOther && /had other keys|future revision/.test(reason)) objections.push(reason);
   }
   const [value] = counts;
-  if (value === undefined) return { kind: 'unknown', reason: reasons.join('; ') };
   if (objections.length > 0) return { kind: 'unknown', reason: objections.join('; ') };
+  if (value === undefined) return { kind: 'unknown', reason: reasons.join('; ') };
   if (counts.every(({ keys }) => keys === value.keys)) return { kind: 'found', value };
   const each = counts.map(({ endpoint, keys }) => `${keys} on ${endpoint}`).join(', ');
   return {

@@ -122,6 +122,15 @@ describe('compares a snapshot with its etcd', { timeout: 60_000 }, () => {
     expect(await askLive([target, { member: 'm3', address: empty.address }], file)).toMatchObject({
       reason: expect.stringContaining('had other keys') as string,
     });
+    // That another member has compacted would skip the check.
+    await using compacted = await startFakeEtcd(() => ({
+      code: 11,
+      details: 'etcdserver: mvcc: required revision has been compacted',
+    }));
+    const both = [compacted, empty].map(({ address }) => ({ member: address, address }));
+    expect(await askLive(both, file)).toMatchObject({
+      reason: expect.stringMatching(/^\S+ had other keys[^;]+$/) as string,
+    });
     // The newest key, one before it, a key that only the file has deleted, and one that only it had.
     const edits = [
       ['twice', 'other'],
