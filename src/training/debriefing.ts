@@ -147,7 +147,7 @@ export function headline(debriefing: Debriefing): string {
       : lost === 0
         ? 'No acknowledged write was lost'
         : `${count(lost)} acknowledged writes ${hasUnread ? 'are' : 'were'} ${fateText(hasUnread)}`;
-  const apart = allowed === 0 ? '' : `, apart from ${count(allowed)} that could not be saved`;
+  const apart = allowed === 0 ? '' : `, apart from ${count(allowed)} since the last intact backup`;
   const why = problems.length === 0 ? '' : `: ${problems.map(({ text }) => text).join('. ')}`;
   const repair = repairOf(debriefing);
   const result =

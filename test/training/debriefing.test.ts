@@ -239,7 +239,7 @@ test('figures count from the moment when the trainee was called', () => {
 
 test('the headline names the writes that no backup had', () => {
   expect(headline({ ...debriefing, lost: [{ t: 1, keys: [], allowed: 56 }] })).toBe(
-    'Repaired after 45 s. No acknowledged write was lost, apart from 56 that could not be saved.',
+    'Repaired after 45 s. No acknowledged write was lost, apart from 56 since the last intact backup.',
   );
 });
 
