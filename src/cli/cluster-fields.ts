@@ -36,10 +36,11 @@ export function applyFields(
   own: ClusterFields,
   given: ClusterFields,
 ): { readonly cluster: ClusterFields; readonly applied: string[]; readonly ignored: string[] } {
-  const flags = [...(given.extraFlags ?? []), ...(own.extraFlags ?? [])];
   const overruled = (given.extraFlags ?? []).filter((flag) =>
     own.extraFlags?.some((each) => each !== flag && overrules(each, flag)),
   );
+  const kept = (given.extraFlags ?? []).filter((flag) => !overruled.includes(flag));
+  const flags = [...kept, ...(own.extraFlags ?? [])];
   const names = Object.keys(given) as (keyof ClusterFields)[];
   const isOwn = (name: keyof ClusterFields): boolean =>
     name !== 'extraFlags' && own[name] !== undefined;

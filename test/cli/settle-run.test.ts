@@ -271,6 +271,7 @@ describe('`--cluster`', () => {
     expect(cell?.spec.extraFlags).toEqual(extraFlags);
     const own = { extraFlags: ['--corrupt-check-time=2s'] };
     expect(applyFields(own, { extraFlags }).ignored).toEqual(given.slice(1));
+    expect(applyFields(own, { extraFlags }).cluster.extraFlags).not.toContain(extraFlags[1]);
     const gate = (name: string) => ({ extraFlags: [`--feature-gates=${name}=true`] });
     expect(applyFields(gate('A'), gate('B')).ignored).toEqual([]);
   });

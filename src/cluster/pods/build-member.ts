@@ -3,7 +3,7 @@ import type { EtcdImage } from '../../docker/engine.ts';
 import { beginDisposable } from '../../lib/begin.ts';
 import type { ClusterStart } from './cluster-start.ts';
 import { createEtcdContainer } from './etcd-container.ts';
-import { etcdCommand } from './flags.ts';
+import { etcdCommand, flagWarnings } from './flags.ts';
 import type { RunResources } from './run-resources.ts';
 import { warnLost } from '../leases/lease.ts';
 import { supportedFlags } from './supported-flags.ts';
@@ -73,6 +73,7 @@ export async function buildMember(
     );
     const asked = { ...spec, extraFlags: [...spec.extraFlags, ...flags] };
     const known = await supportedFlags(engine, chosen, asked);
+    warnOnce(start, flagWarnings(asked, known, chosen.version));
     place = { ...place, ...joining };
     const command = change.command ?? etcdCommand(asked, place, known, chosen.version);
     const changed = flags.length > 0 || openFiles !== undefined;
@@ -105,3 +106,12 @@ export async function buildMember(
 /** `name=https://address:2380`, as in `--initial-cluster`. */
 export const namedPeer = ({ name, peerUrl }: { name: string; peerUrl: string }): string =>
   `${name}=${peerUrl}`;
+
+const warned = new WeakMap<ClusterStart, Set<string>>();
+
+function warnOnce(start: ClusterStart, messages: readonly string[]): void {
+  const told = warned.get(start) ?? new Set();
+  warned.set(start, new Set([...told, ...messages]));
+  for (const message of messages.filter((each) => !told.has(each)))
+    start.write({ type: 'warning', t: start.nowMs(), message });
+}

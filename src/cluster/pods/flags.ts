@@ -58,8 +58,23 @@ export function etcdCommand(
 }
 
 /** Older releases work without this flag, in their own way. */
-export const isIgnored = (flag: string, known: ReadonlySet<string>): boolean =>
+const isIgnored = (flag: string, known: ReadonlySet<string>): boolean =>
   flagName(flag) === 'snapshot-catchup-entries' && spellingOf(flag, known) === undefined;
+
+/** Where this etcd would refuse the flags as they were given, although it starts in a drill. */
+export const flagWarnings = (
+  spec: ClusterSpec,
+  known: ReadonlySet<string>,
+  version: string,
+): string[] =>
+  askedFlags(spec).flatMap((flag) => {
+    if (isIgnored(flag, known))
+      return `etcd ${version} runs without \`${flag}\`, because it has no such flag.`;
+    const spelling = spellingOf(flag, known) ?? flag;
+    return spelling !== flag && flagName(flag).startsWith('experimental-')
+      ? `etcd ${version} does not start with \`${flag}\`, so drill uses \`${spelling}\`. Change it in your own configuration.`
+      : [];
+  });
 
 /** etcd accepts `--feature-gates` only once, with a list. */
 function mergeGates(flags: readonly string[]): string[] {

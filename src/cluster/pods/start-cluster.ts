@@ -10,7 +10,7 @@ import { type Security, createSecurity } from './security.ts';
 import { type Cluster, clusterOf } from '../cluster.ts';
 import type { ClusterStart } from './cluster-start.ts';
 import { awaitFirstLeader } from '../first-leader.ts';
-import { askedFlags, etcdCommand, isIgnored } from './flags.ts';
+import { etcdCommand } from './flags.ts';
 import { revivalOf } from './revive.ts';
 import { type RunResources, createRunResources } from './run-resources.ts';
 import { supportedFlags } from './supported-flags.ts';
@@ -137,16 +137,12 @@ async function startMembers(
 const imageOf = ({ images }: ClusterStart, index: number): EtcdImage =>
   images[index] ?? images.at(-1) ?? images[0];
 
-/** Throws if an etcd lacks a flag, or warns if it can run without it. */
-async function checkFlags({ engine, spec, images, nowMs, write }: ClusterStart): Promise<void> {
+/** Throws if an etcd lacks a flag. */
+async function checkFlags({ engine, spec, images }: ClusterStart): Promise<void> {
   const place = { name: '', address: '', token: '', initialCluster: [], state: 'new' as const };
   for (const image of new Set(images)) {
     const known = await supportedFlags(engine, image, spec);
     etcdCommand(spec, place, known, image.version);
-    for (const flag of askedFlags(spec).filter((each) => isIgnored(each, known))) {
-      const message = `etcd ${image.version} runs without \`${flag}\`, because it has no such flag.`;
-      write({ type: 'warning', t: nowMs(), message });
-    }
   }
 }
 

@@ -1,5 +1,10 @@
 import { beforeAll, describe, expect, test } from 'vitest';
-import { askedFlags, etcdCommand, flagsInHelp } from '../../../src/cluster/pods/flags.ts';
+import {
+  askedFlags,
+  etcdCommand,
+  flagsInHelp,
+  flagWarnings,
+} from '../../../src/cluster/pods/flags.ts';
 import { supportedFlags } from '../../../src/cluster/pods/supported-flags.ts';
 import { type ClusterSpecInput, parseClusterSpec } from '../../../src/cluster/spec.ts';
 import { connectEngine } from '../../../src/docker/connect-engine.ts';
@@ -70,6 +75,19 @@ test.for([
 ])('gets the log with --log-outputs=%s', ([given, passed]) => {
   const spec = parseClusterSpec({ extraFlags: [`--log-outputs=${given}`] });
   expect(askedFlags(spec)).toEqual([`--log-outputs=${passed}`]);
+});
+
+test('warns of an experimental flag that it renames, and of one that it leaves out', () => {
+  const extraFlags = ['--experimental-corrupt-check-time=5s', '--snapshot-catchup-entries=9'];
+  const spec = parseClusterSpec({ extraFlags: extraFlags.slice(0, 1), catchUpEntries: 9 });
+  const old = new Set(['experimental-corrupt-check-time', 'experimental-snapshot-catchup-entries']);
+  expect(flagWarnings(spec, old, '3.5.35')).toEqual([]);
+  expect(flagWarnings(spec, new Set(['corrupt-check-time']), '3.7.3')).toEqual([
+    expect.stringContaining(`runs without \`${extraFlags[1]}\``),
+    expect.stringContaining(
+      `does not start with \`${extraFlags[0]}\`, so drill uses \`--corrupt-check-time=5s\``,
+    ),
+  ]);
 });
 
 test('sets a flag for each field of the spec, and none for omitted fields', () => {
