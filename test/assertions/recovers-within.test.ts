@@ -1494,3 +1494,14 @@ test.for([
     expect(recoversWithin('2.5s').judge(runOf({ events, operations })).status).toBe(status);
   },
 );
+
+test('clients may also wait for their deadline after one cycle of a flapping cut', () => {
+  const pauses = [
+    { startMs: 10_000, endMs: 19_000 },
+    { startMs: 20_000, endMs: 30_000 },
+  ];
+  const events = flappingEvents(isolate(['m1'], { leader: 'm1' }), pauses);
+  const waiting = notOk('unknown', aPut, { at: 9000, tookMs: 3000, member: 'm2' });
+  const operations = [...steady('m2', 8000, 9000), waiting, ...steady('m2', 12_000, 30_000)];
+  expect(recoversWithin('2s').judge(runOf({ events, operations })).status).toBe('inconclusive');
+});

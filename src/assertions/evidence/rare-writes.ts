@@ -103,8 +103,12 @@ const stopsWithinMs = 1000;
 /** The last revert, before `untilMs`, of the cuts with which a pause began. */
 function mended(run: RecordedRun, fromMs: number, untilMs: number) {
   return faultsOf(run)
-    .filter(({ cut, injectedMs }) => cut?.links.length && fromMs < injectedMs + stopsWithinMs)
-    .map(({ title, revertedMs }) => ({ t: revertedMs, text: `"${title}" was reverted` }))
+    .filter(({ cut, flaps }) => (cut ?? flaps)?.links.length)
+    .flatMap(({ title, flaps, spells, injectedMs, revertedMs }) =>
+      (flaps ? spells : [{ injectingMs: injectedMs, endsMs: revertedMs }])
+        .filter(({ injectingMs }) => fromMs < injectingMs + stopsWithinMs)
+        .map(({ endsMs }) => ({ t: endsMs, text: `"${title}" was reverted` })),
+    )
     .filter(({ t }) => fromMs < t && t < untilMs)
     .toSorted((one, other) => other.t - one.t)[0];
 }
