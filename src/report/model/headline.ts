@@ -130,6 +130,7 @@ function recovery(
 ): string | undefined {
   const failures = verdicts.flatMap((one) => (one.status === 'violated' ? one.violations : []));
   if (failures.some(({ message }) => message.startsWith('Writes never resumed'))) return undefined;
+  if (longestWriteGap?.isCutShort) return undefined;
   const afterRevert = measurement(verdicts, 'rto.cluster.after-heal');
   const otherMs = measurement(verdicts, 'outage') ?? 0;
   if (afterRevert !== undefined)

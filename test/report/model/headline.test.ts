@@ -72,7 +72,7 @@ test('a run that ended early names the reason, not the check that lacks evidence
 test('names the longest outage, also if it came after the fault', () => {
   const run = partitionRun();
   const lost = { status: 'unknown', error: { code: -1, message: 'connection lost' } } as const;
-  const isLate = (ms: number): boolean => ms > run.events.at(-1)!.t - 4000;
+  const isLate = (ms: number): boolean => Math.abs(run.events.at(-1)!.t - 2500 - ms) < 1500;
   const operations = [...run.history.operations()].map((operation) =>
     isLate(operation.returnedMs) ? { ...operation, outcome: lost } : operation,
   );
@@ -83,6 +83,22 @@ test('names the longest outage, also if it came after the fault', () => {
   const { startMs, endMs } = activity.longestWriteGap ?? { startMs: 0, endMs: 0 };
   expect(endMs - startMs).toBeGreaterThan(2000);
   expect(told).toContain(`writes stopped for at most ${formatDuration(endMs - startMs)}`);
+});
+
+test('gives no upper bound for an outage that never ended', () => {
+  const run = partitionRun();
+  const lost = { status: 'unknown', error: { code: -1, message: 'connection lost' } } as const;
+  const operations = [...run.history.operations()].map((operation) =>
+    operation.returnedMs > run.events.at(-1)!.t - 9000
+      ? { ...operation, outcome: lost }
+      : operation,
+  );
+  const { headline: told, activity } = reportModel({
+    ...run,
+    history: inMemoryHistory(operations),
+  });
+  expect(activity.longestWriteGap?.isCutShort).toBe(true);
+  expect(told).not.toContain('at most');
 });
 
 test('counts every election since the first fault', () => {
