@@ -44,11 +44,20 @@ const trusted = (pem: Buffer): string =>
       },
     );
 
+/** The stock client logs in without its `grpcOptions`, so the password would go through the proxy in `https_proxy`. */
+function bypassProxy(hosts: readonly string[]): void {
+  const known =
+    [process.env['no_grpc_proxy'], process.env['no_proxy']].find(Boolean)?.split(',') ?? [];
+  process.env['no_grpc_proxy'] = [...new Set([...known, ...hosts])].join(',');
+}
+
 /** How the stock client reaches members. */
 export function stockOptions(targets: readonly Pick<EtcdTarget, 'address' | keyof Access>[]) {
   const { tls, credentials } = targets[0] ?? {};
   // Otherwise Node.js prints a warning that the client sends the address as a name, which does no harm.
   if (tls !== undefined && tls.serverName === undefined) process.noDeprecation = true;
+  if (credentials)
+    bypassProxy(targets.map(({ address }) => address.replaceAll(/^\[|\]?:\d+$/g, '')));
   return {
     hosts: targets.map(({ address }) => `${tls ? 'https' : 'http'}://${address}`),
     ...(tls && {

@@ -118,7 +118,11 @@ export async function startClients(
         write({ type: 'observation', t: nowMs(), name: 'defragmented', member, data }),
     }),
   );
-  const application = await started('the application', () => startApplication({ members, nowMs }));
+  // The stock client uses TLS for all endpoints or for none, and would take the others for an outage.
+  const isMixed = new Set(members.map((each) => !each.application?.tls)).size > 1;
+  const application = isMixed
+    ? undefined
+    : await started('the application', () => startApplication({ members, nowMs }));
   cluster.onMembership(() => {
     const present = targetsOf(cluster.present());
     const voters = targetsOf(cluster.voters());
@@ -189,8 +193,8 @@ export async function startClients(
       const sentUntilMs = nowMs();
       const [counts] = await Promise.all([load.stop(), companions.stop()]);
       write({ type: 'load.ended', t: nowMs(), sentUntilMs, counts: { ...counts } });
-      const data = flat(await application.stop());
-      write({ type: 'observation', t: nowMs(), name: 'application', data });
+      const felt = await application?.stop();
+      if (felt) write({ type: 'observation', t: nowMs(), name: 'application', data: flat(felt) });
       const { revision, writtenMs } = await finalRead({
         members: targetsOf(now.voters()),
         spec,

@@ -1,7 +1,7 @@
 import { getCACertificates } from 'node:tls';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { createAuthority } from '../../src/cluster/pods/authority.ts';
-import { RangeResponseSchema } from '../../src/etcd/proto/etcd_pb.js';
+import { AuthenticateResponseSchema, RangeResponseSchema } from '../../src/etcd/proto/etcd_pb.js';
 import { loadStockClient, stockOptions } from '../../src/load/application.ts';
 import { answer, startFakeEtcd } from '../fixtures/fake-etcd.ts';
 import { certificateByIntermediate } from '../fixtures/intermediate-authority.ts';
@@ -30,4 +30,20 @@ test('the application trusts an intermediate authority, and no other', async () 
   };
   expect(await read(intermediate)).toBeNull();
   await expect(read((await createAuthority('other')).ca)).rejects.toThrow(/certificate/);
+});
+
+test('the application sends no password through a proxy', async () => {
+  await using proxy = await startFakeEtcd(() => ({ code: 7, details: 'no tunnel' }));
+  await using etcd = await startFakeEtcd((method) =>
+    method === 'Authenticate'
+      ? answer(AuthenticateResponseSchema, { token: 't' })
+      : answer(RangeResponseSchema, {}),
+  );
+  vi.stubEnv('grpc_proxy', `http://${proxy.address}`).stubEnv('no_grpc_proxy', 'example.org');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const { Etcd3 } = await loadStockClient();
+  const credentials = { user: 'root', password: () => 'secret' };
+  const client = new Etcd3(stockOptions([{ address: etcd.address, credentials }]));
+  onTestFinished(() => client.close());
+  expect(await client.get('k').string()).toBeNull();
 });
