@@ -42,6 +42,16 @@ describe('etcd versions per member', () => {
     ]);
   });
 
+  test('have a notice if the configuration replaces those of the drill', async () => {
+    const notices = async (changed: Partial<RunFlags>) =>
+      (await settleRun(flags(changed), { etcd: '3.5.16' })).cells.flatMap((cell) => cell.notices);
+    expect(await notices({ drills: [mixed] })).toEqual([
+      expect.stringContaining('replaces etcd 3.4.23,3.5.16'),
+    ]);
+    expect(await notices({ drills: [mixed], etcd: ['3.7.3'] })).toEqual([]);
+    expect(await notices({})).toEqual([]);
+  });
+
   test('are rejected if there are more versions than members', async () => {
     await expect(versions({ etcd: ['3.7.3,3.7.3,3.7.3,3.7.3'] })).rejects.toThrow(
       '4 etcd versions (3.7.3, 3.7.3, 3.7.3, 3.7.3) for 3 members: give at most one per member.',
