@@ -43,11 +43,16 @@ async function deleteKeys(cluster: Cluster): Promise<number> {
   });
 }
 
-/** A modest load, which leaves the maintenance of the cluster to its owner. Fewer writes carry as many bytes. */
+const mostScaledBytes = 32_000;
+
+/** A modest load, which leaves the maintenance of the cluster to its owner. Fewer writes carry as many bytes, if values stay small. */
 export const guestLoad = (spec: LoadSpec): LoadSpec => ({
   ...spec,
   ratePerSecond: Math.min(spec.ratePerSecond, mostPerSecond),
-  valueBytes: Math.round(spec.valueBytes * Math.max(1, spec.ratePerSecond / mostPerSecond)),
+  valueBytes: Math.max(
+    spec.valueBytes,
+    Math.min(mostScaledBytes, Math.round((spec.valueBytes * spec.ratePerSecond) / mostPerSecond)),
+  ),
   leases: spec.leases && { ...spec.leases, clients: 1 },
   lock: spec.lock && { clients: 1 },
   watches: false,
