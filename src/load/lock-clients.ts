@@ -40,7 +40,7 @@ export async function useLock(
     const stock = stockOptions([target]);
     const client = new Etcd3({
       ...stock,
-      defaultCallOptions: { deadline: Date.now() + deadlineMs },
+      defaultCallOptions: () => ({ deadline: Date.now() + deadlineMs }),
       grpcOptions: {
         ...stock.grpcOptions,
         interceptors: [await recordWrites(target.member, options)],
