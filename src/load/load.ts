@@ -99,8 +99,9 @@ export function startLoad(options: {
     await loggedIn;
     // Staggered, so that the clients do not send at the same time.
     let dueMs = nowMs() + (intervalMs * index) / spec.clients;
+    let retryMs = 0;
     while (true) {
-      await until(dueMs, nowMs, stopping.signal);
+      await until(Math.max(dueMs, retryMs), nowMs, stopping.signal);
       await gate?.passed(stopping.signal);
       const client = places[index];
       if (stopping.signal.aborted || client === undefined) return;
@@ -114,9 +115,8 @@ export function startLoad(options: {
       count(operation);
       source.learn(request, outcome);
       if (outcome.status === 'unknown') process = nextProcess++;
-      // Requests that were missed during a slow answer are not made up for.
-      dueMs = Math.max(dueMs + intervalMs, returnedMs);
-      if (outcome.status !== 'ok') dueMs = Math.max(dueMs, returnedMs + afterFailureMs);
+      dueMs = nextTurn(dueMs, intervalMs, operation);
+      if (outcome.status !== 'ok') retryMs = returnedMs + afterFailureMs;
     }
   };
   const count = (operation: Operation): void => {
@@ -160,6 +160,16 @@ const countNames = {
   'never-sent': 'neverSent',
   unknown: 'unknown',
 } as const;
+
+/** Turns that were missed are not made up for. A client keeps its rhythm, or all would send in bursts after an outage. */
+export function nextTurn(
+  dueMs: number,
+  intervalMs: number,
+  { invokedMs, returnedMs }: Pick<Operation, 'invokedMs' | 'returnedMs'>,
+): number {
+  const turnAt = (atMs: number): number => Math.floor((atMs - dueMs) / intervalMs);
+  return dueMs + intervalMs * Math.max(1, turnAt(invokedMs) + 1, turnAt(returnedMs));
+}
 
 async function until(dueMs: number, nowMs: () => number, signal: AbortSignal): Promise<void> {
   const leftMs = dueMs - nowMs();

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { AuthenticateResponseSchema, PutResponseSchema } from '../../src/etcd/proto/etcd_pb.js';
-import { startLoad } from '../../src/load/load.ts';
+import { nextTurn, startLoad } from '../../src/load/load.ts';
 import { loadSpec } from '../../src/load/spec.ts';
 import type { Operation } from '../../src/record/history/operation.ts';
 import { answer, startFakeEtcd } from '../fixtures/fake-etcd.ts';
@@ -53,4 +53,13 @@ test('logs in before it starts timing the first write', async () => {
   await load.nextWrite(30_000);
   await load.stop();
   expect(operations[0]?.invokedMs).toBeGreaterThan(loggedInMs);
+});
+
+test.for([
+  ['is answered at once', 30, 35, 130],
+  ['wakes a little early', 29, 35, 130],
+  ['waits for its answer', 30, 1000, 930],
+  ['is held back', 1000, 1005, 1030],
+] as const)('a client that %s keeps its rhythm', ([, invokedMs, returnedMs, nextMs]) => {
+  expect(nextTurn(30, 100, { invokedMs, returnedMs })).toBe(nextMs);
 });
