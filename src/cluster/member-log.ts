@@ -67,6 +67,7 @@ export function openMemberLog(
   let fatalMs = 0;
   let running: 'member' | 'copy' = 'member';
   let last: string | undefined;
+  let election: string | undefined;
   let whole: Promise<unknown> = Promise.resolve();
 
   const onLine = (printed: string): void => {
@@ -78,8 +79,11 @@ export function openMemberLog(
     if (tail.length > tailLines) tail.shift();
     const { level, message, electedAtTerm, starts } = parseLogLine(line);
     running = starts ?? running;
-    if (electedAtTerm !== undefined && running === 'member')
+    // With `--log-outputs=stdout,stderr`, each line comes twice.
+    if (electedAtTerm !== undefined && running === 'member' && printed !== election) {
+      election = printed;
       write({ type: 'elected', t: nowMs(), member, term: electedAtTerm });
+    }
     // etcd has outlived that line, so it was of another program in its container.
     if (signalled.test(message) && nowMs() > fatalMs + diesWithinMs) fatal = undefined;
     if (level === 'fatal' && fatal === undefined) [fatal, fatalMs] = [line, nowMs()];

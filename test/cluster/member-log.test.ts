@@ -123,3 +123,13 @@ test('reads elections and last words in a log with `--log-format=console`', asyn
     { level: 'fatal', message: 'discovery failed: walpb: crc mismatch' },
   ]);
 });
+
+test('counts an election once if both outputs have it, and again after a restore', async () => {
+  const events: JournalEvent[] = [];
+  const log = openMemberLog('m1', undefined, () => 0, (event) => events.push(event)); // oxfmt-ignore
+  const at = (ts: string) =>
+    JSON.stringify({ level: 'info', ts, msg: 'a became leader at term 2' });
+  await log.follow(printing([at('10:00'), at('10:00'), at('10:05')]));
+  await log.lastWords();
+  expect(events).toHaveLength(2);
+});
