@@ -2472,6 +2472,27 @@ test.each<[string, Partial<MemberState>, string]>([
   expect(rules.authentication(state)).toHaveProperty(expected);
 });
 
+test.for([
+  ['3.5.35', 'http', 'problems'],
+  ['3.5.35', 'https', 'passed'],
+  ['3.6.16', 'http', 'passed'],
+] as const)(
+  'clients need a certificate, and etcd %s has a peer port with %s: %s',
+  ([version, scheme, is]) => {
+    const peerUrls = [`${scheme}://m2:2380`];
+    const all = listed.map((each) => (each.name === 'm2' ? { ...each, peerUrls } : each));
+    const id = all.find(({ name }) => name === 'm2')!.id;
+    const state = {
+      ...healthy,
+      ...m2({ id, version }),
+      listed: all,
+      hasAuth: false,
+      needsCertificate: true,
+    };
+    expect(rules.authentication(state)).toHaveProperty(is);
+  },
+);
+
 test('authentication does not protect the v2 API', () => {
   const state = { ...healthy, hasAuth: true, needsCertificate: false, withOpenV2: ['m2'] };
   expect(diagnose(state, ['authentication']).findings).toMatchObject([
@@ -3047,7 +3068,7 @@ test.for([
   [{ settings: undefined }, 1],
   [{ settings: {} }, 0],
 ] as const)('a variable may hide that large reads are slow, with %j', ([known, count]) => {
-  const own = m2({ ...doing({ sentBytes: 2e9, slowRequests: 0, cores: 0.4 }), ...known });
+  const own = m2({ ...doing({ sentBytes: 2e9, slowRequests: 0, cores: 0.1 }), ...known });
   expect(diagnose({ ...healthy, ...own }, ['heavy-requests']).unseen).toHaveLength(count);
 });
 

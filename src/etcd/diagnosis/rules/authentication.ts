@@ -1,10 +1,11 @@
+import minorOf from 'semver/functions/minor.js';
 import { listed } from '../../../lib/listed.ts';
 import { isSwitchedOn } from '../../is-switched-on.ts';
 import { withoutFlags } from '../compare-members.ts';
 import { distributionOf } from '../distribution.ts';
 import { settingOf } from '../retention.ts';
-import { judged, type Rule } from '../rule.ts';
-import type { MemberState } from '../state.ts';
+import { judged, type Problem, type Rule } from '../rule.ts';
+import type { ClusterState, MemberState } from '../state.ts';
 
 /** Whether strangers are kept out, by users or by certificates. */
 export const authentication: Rule = (state) => {
@@ -33,7 +34,7 @@ export const authentication: Rule = (state) => {
   const plain = [...new Set([...announcing, ...listening])];
   if (needsCertificate && plain.length === 0)
     return judged(
-      [],
+      openPeerPorts(state),
       'clients need a certificate',
       members.some((each) => !each.settings && !settingOf(each, 'listen-client-urls')) &&
         withoutFlags,
@@ -62,6 +63,23 @@ export const authentication: Rule = (state) => {
     '',
   );
 };
+
+/** A peer port with TLS refuses gRPC clients, even if it asks for no certificate. */
+function openPeerPorts({ members, listed: all = [] }: ClusterState): Problem[] {
+  const open = all.filter(({ id, peerUrls }) => {
+    const { version = '' } = members.find((member) => member.id === id) ?? {};
+    return version !== '' && minorOf(version) < 6 && peerUrls.some((url) => /^http:/i.test(url));
+  });
+  if (open.length === 0) return [];
+  return [
+    {
+      severity: 'warning',
+      why: `whoever reaches the plain peer port of ${listed(open.map(({ name }) => name))} may read and delete everything: before 3.6, it serves clients too`,
+      remedy:
+        'Use TLS between the members, and require certificates with `--peer-client-cert-auth`',
+    },
+  ];
+}
 
 const servesPlainly = (member: MemberState): boolean =>
   (settingOf(member, 'listen-client-urls') ?? '').includes('http://') || hasPlainGateway(member);

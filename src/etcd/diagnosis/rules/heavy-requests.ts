@@ -24,8 +24,7 @@ export const heavyRequests: Rule = (state) => {
       const slow = { ...activity, slowRequests: most.slowRequests };
       const from = slowFrom.get(name);
       // A variable may raise the limit.
-      if (from === 'unread' && isHeavy(slow, readBytesOf(slow)) && slow.cores >= busyCores)
-        return false;
+      if (from === 'unread' && isHeavy(slow, readBytesOf(slow))) return false;
       return !mayBeHeavy(from === 'later' ? slow : activity);
     }),
     watched
