@@ -139,7 +139,7 @@ test('a single member needs no peer certificate', () => {
   const state = on35({ members: [member('m1')], certificates: [{ whose: peer.whose }] });
   expect(resultCode(state, '3.6.17', [])).toBe(0);
   expect(diagnose(state, ['certificates']).passed).toMatchObject([
-    { why: 'no certificate is used' },
+    { why: 'no announced address uses a certificate' },
   ]);
 });
 

@@ -2473,18 +2473,21 @@ test.each<[string, Partial<MemberState>, string]>([
 });
 
 test.for([
-  ['3.5.35', 'http', 'problems'],
-  ['3.5.35', 'https', 'passed'],
-  ['3.6.16', 'http', 'passed'],
+  ['3.5.35', 'http', [], 'problems'],
+  ['3.5.35', 'https', [], 'passed'],
+  ['3.6.16', 'http', [], 'passed'],
+  ['3.5.35', 'http', ['--listen-peer-urls=https://m2:2380'], 'passed'],
+  ['3.5.35', 'https', ['--listen-peer-urls=http://m2:2380'], 'problems'],
+  ['3.5.35', 'http', ['--peer-auto-tls'], 'passed'],
 ] as const)(
-  'clients need a certificate, and etcd %s has a peer port with %s: %s',
-  ([version, scheme, is]) => {
+  'clients need a certificate, and etcd %s has a peer port with %s, and the flags %j: %s',
+  ([version, scheme, commandLine, is]) => {
     const peerUrls = [`${scheme}://m2:2380`];
     const all = listed.map((each) => (each.name === 'm2' ? { ...each, peerUrls } : each));
     const id = all.find(({ name }) => name === 'm2')!.id;
     const state = {
       ...healthy,
-      ...m2({ id, version }),
+      ...m2({ id, version, commandLine }),
       listed: all,
       hasAuth: false,
       needsCertificate: true,

@@ -23,8 +23,7 @@ export const authentication: Rule = (state) => {
         },
       ],
     };
-  if (hasAuth === true)
-    return { passed: `clients ${withOpenV2 ? 'of the v3 API ' : ''}have to log in` };
+  if (hasAuth === true) return { passed: 'clients of the v3 API have to log in' };
   const announcing = (state.listed ?? [])
     .filter(({ clientUrls }) =>
       ['http:', 'https:'].every((scheme) => clientUrls.some((url) => url.startsWith(scheme))),
@@ -64,11 +63,18 @@ export const authentication: Rule = (state) => {
   );
 };
 
-/** A peer port with TLS refuses gRPC clients, even if it asks for no certificate. */
+/** A member with a peer certificate serves no clients there, even on a plain port. */
 function openPeerPorts({ members, listed: all = [] }: ClusterState): Problem[] {
-  const open = all.filter(({ id, peerUrls }) => {
-    const { version = '' } = members.find((member) => member.id === id) ?? {};
-    return version !== '' && minorOf(version) < 6 && peerUrls.some((url) => /^http:/i.test(url));
+  const open = members.filter((member) => {
+    const { id, version, flags = [], commandLine = [] } = member;
+    const urls =
+      settingOf(member, 'listen-peer-urls') ??
+      all.find((each) => each.id === id)?.peerUrls.join() ??
+      '';
+    const hasCertificate = [...flags, ...commandLine].some((flag) =>
+      /peer.(?:cert.file|auto.tls(?!=false))/i.test(flag),
+    );
+    return version !== '' && minorOf(version) < 6 && /http:/i.test(urls) && !hasCertificate;
   });
   if (open.length === 0) return [];
   return [

@@ -31,7 +31,7 @@ export const certificates: Rule = (state) => {
   const { certificates: all, takenAt, prefixes } = state;
   if (all === undefined || takenAt === undefined) return { unseen: 'the certificates' };
   if (all.every(({ endsAt }) => !endsAt) && certificatesInUse(state).length === 0)
-    return { passed: 'no certificate is used' };
+    return { passed: 'no announced address uses a certificate' };
   const left = all
     .flatMap(({ endsAt, ...each }) =>
       endsAt === undefined
