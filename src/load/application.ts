@@ -91,9 +91,12 @@ export async function startApplication(options: {
 }): Promise<Application> {
   const { members, nowMs } = options;
   const { Etcd3 } = await loadStockClient();
-  const client = new Etcd3({
-    ...stockOptions(members.map(({ address, application }) => ({ address, ...application }))),
-  });
+  const open = () =>
+    new Etcd3(
+      stockOptions(members.map(({ address, application }) => ({ address, ...application }))),
+    );
+  const certificate = () => members[0]?.application?.tls?.cert;
+  let [client, loaded] = [open(), certificate()];
   const stopping = new AbortController();
   const errors = new Set<string>();
   let answered = 0;
@@ -110,6 +113,11 @@ export async function startApplication(options: {
   const loop = async (): Promise<void> => {
     while (!stopping.signal.aborted) {
       const dueMs = nowMs() + everyMs;
+      // Whoever gives an application a new certificate restarts it.
+      if (certificate() !== loaded) {
+        client.close();
+        [client, loaded] = [open(), certificate()];
+      }
       try {
         await client.get(key).string();
         answered += 1;

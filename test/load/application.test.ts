@@ -2,7 +2,7 @@ import { getCACertificates } from 'node:tls';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { createAuthority } from '../../src/cluster/pods/authority.ts';
 import { AuthenticateResponseSchema, RangeResponseSchema } from '../../src/etcd/proto/etcd_pb.js';
-import { loadStockClient, stockOptions } from '../../src/load/application.ts';
+import { loadStockClient, startApplication, stockOptions } from '../../src/load/application.ts';
 import { answer, startFakeEtcd } from '../fixtures/fake-etcd.ts';
 import { certificateByIntermediate } from '../fixtures/intermediate-authority.ts';
 
@@ -46,4 +46,24 @@ test('the application sends no password through a proxy', async () => {
   const client = new Etcd3(stockOptions([{ address: etcd.address, credentials }]));
   onTestFinished(() => client.close());
   expect(await client.get('k').string()).toBeNull();
+});
+
+test('the application uses a certificate that was renewed', { timeout: 30_000 }, async () => {
+  const [old, next] = [await createAuthority('old'), await createAuthority('next')];
+  const subject = { commonName: 'any', hosts: ['127.0.0.1'] };
+  const asked = Promise.withResolvers<'asked'>();
+  await using etcd = await startFakeEtcd(
+    () => {
+      asked.resolve('asked');
+      return answer(RangeResponseSchema, {});
+    },
+    undefined,
+    await next.issue(subject),
+  );
+  const tls = { ca: old.ca, ...(await old.issue(subject)) };
+  const members = [{ name: 'm1', address: etcd.address, application: { tls } }];
+  const application = await startApplication({ members, nowMs: () => performance.now() });
+  onTestFinished(async () => void (await application.stop()));
+  Object.assign(tls, { ca: next.ca, ...(await next.issue(subject)) });
+  expect(await asked.promise).toBe('asked');
 });
