@@ -40,7 +40,7 @@ export const heavyRequests: Rule = (state) => {
       )
       .toSorted((a, b) => b.readBytes - a.readBytes)
       .map(({ name, readBytes, seconds, slowRequests, streamedBytes }) => {
-        const how = `about ${bytes(readBytes / seconds)} per second, and ${slowRequests} requests took over 100 ms`;
+        const how = `about ${bytes(readBytes / seconds)} per second, and etcd counted ${slowRequests} requests as slow`;
         const remedy = 'Read in pages (`limit`), and watch instead of reading again';
         // The share of watches assumes values of average size.
         return {
