@@ -910,7 +910,7 @@ const broken: readonly [string, Partial<ClusterState>, RegExp][] = [
   [
     'heavy-requests',
     m2(doing({ cores: 0.4, sentBytes: 1e9, slowRequests: 40, answers: slow, syncs: slow })),
-    /read too much at once from m2: about 23.8 MiB per second, and 40 requests/,
+    /read too much at once from m2: about 23.8 MiB per second, and etcd counted 40 requests/,
   ],
   [
     'heavy-requests',
@@ -2478,7 +2478,7 @@ test.for([
   ['3.6.16', 'http', [], 'passed'],
   ['3.5.35', 'http', ['--listen-peer-urls=https://m2:2380'], 'passed'],
   ['3.5.35', 'https', ['--listen-peer-urls=http://m2:2380'], 'problems'],
-  ['3.5.35', 'http', ['--peer-auto-tls'], 'passed'],
+  ['3.5.35', 'http', ['--peer-auto-tls'], 'problems'],
 ] as const)(
   'clients need a certificate, and etcd %s has a peer port with %s, and the flags %j: %s',
   ([version, scheme, commandLine, is]) => {

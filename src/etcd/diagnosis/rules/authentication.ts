@@ -63,24 +63,21 @@ export const authentication: Rule = (state) => {
   );
 };
 
-/** A member with a peer certificate serves no clients there, even on a plain port. */
+/** drill cannot always see whether a member has a peer certificate. */
 function openPeerPorts({ members, listed: all = [] }: ClusterState): Problem[] {
   const open = members.filter((member) => {
-    const { id, version, flags = [], commandLine = [] } = member;
+    const { id, version } = member;
     const urls =
       settingOf(member, 'listen-peer-urls') ??
       all.find((each) => each.id === id)?.peerUrls.join() ??
       '';
-    const hasCertificate = [...flags, ...commandLine].some((flag) =>
-      /peer.(?:cert.file|auto.tls(?!=false))/i.test(flag),
-    );
-    return version !== '' && minorOf(version) < 6 && /http:/i.test(urls) && !hasCertificate;
+    return version !== '' && minorOf(version) < 6 && /http:/i.test(urls);
   });
   if (open.length === 0) return [];
   return [
     {
       severity: 'warning',
-      why: `whoever reaches the plain peer port of ${listed(open.map(({ name }) => name))} may read and delete everything: before 3.6, it serves clients too`,
+      why: `before 3.6, the plain peer port of ${listed(open.map(({ name }) => name))} lets anybody read and delete everything, unless the member has a peer certificate`,
       remedy:
         'Use TLS between the members, and require certificates with `--peer-client-cert-auth`',
     },
