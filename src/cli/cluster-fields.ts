@@ -1,4 +1,4 @@
-import { namesOf } from '../cluster/pods/flags.ts';
+import { settingIn, splitGates } from '../cluster/pods/flags.ts';
 import { type ClusterSpecInput, parseClusterSpec } from '../cluster/spec.ts';
 import { DrillError } from '../lib/errors.ts';
 
@@ -36,10 +36,12 @@ export function applyFields(
   own: ClusterFields,
   given: ClusterFields,
 ): { readonly cluster: ClusterFields; readonly applied: string[]; readonly ignored: string[] } {
-  const overruled = (given.extraFlags ?? []).filter((flag) =>
-    own.extraFlags?.some((each) => each !== flag && overrules(each, flag)),
+  const asked = (given.extraFlags ?? []).flatMap(splitGates);
+  const owned = (own.extraFlags ?? []).flatMap(splitGates);
+  const overruled = asked.filter((flag) =>
+    owned.some((each) => each !== flag && settingIn(each) === settingIn(flag)),
   );
-  const kept = (given.extraFlags ?? []).filter((flag) => !overruled.includes(flag));
+  const kept = asked.filter((flag) => !overruled.includes(flag));
   const flags = [...kept, ...(own.extraFlags ?? [])];
   const names = Object.keys(given) as (keyof ClusterFields)[];
   const isOwn = (name: keyof ClusterFields): boolean =>
@@ -53,12 +55,6 @@ export function applyFields(
       ...overruled.map((flag) => `extraFlags=${JSON.stringify([flag])}`),
     ],
   };
-}
-
-/** Feature gates add up. */
-function overrules(own: string, given: string): boolean {
-  const [name] = namesOf(own);
-  return name === namesOf(given)[0] && name !== 'feature-gates';
 }
 
 function valueOf(text: string): unknown {

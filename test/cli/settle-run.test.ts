@@ -284,6 +284,11 @@ describe('`--cluster`', () => {
     expect(applyFields(own, { extraFlags }).cluster.extraFlags).not.toContain(extraFlags[1]);
     const gate = (name: string) => ({ extraFlags: [`--feature-gates=${name}=true`] });
     expect(applyFields(gate('A'), gate('B')).ignored).toEqual([]);
+    const both = { extraFlags: ['--feature-gates=InitialCorruptCheck=false,B=true'] };
+    expect(applyFields({ extraFlags: ['--initial-corrupt-check=true'] }, both)).toMatchObject({
+      cluster: { extraFlags: ['--feature-gates=B=true', '--initial-corrupt-check=true'] },
+      ignored: ['extraFlags=["--feature-gates=InitialCorruptCheck=false"]'],
+    });
   });
 
   test('adds flags of etcd to those of the drill', async () => {

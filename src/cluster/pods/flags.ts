@@ -95,6 +95,21 @@ const gates: Readonly<Record<string, string>> = {
   'enable-lease-checkpoint': 'LeaseCheckpoint',
 };
 
+/** What a flag sets, under whichever name; of `--feature-gates`, its first gate. */
+export function settingIn(flag: string): string {
+  const [name] = namesOf(flag);
+  return name === 'feature-gates' ? (flag.split('=')[1] ?? name) : (gates[name] ?? name);
+}
+
+/** One flag for each of several feature gates. */
+export const splitGates = (flag: string): string[] =>
+  flagName(flag) === 'feature-gates' && flag.includes('=')
+    ? flag
+        .slice(flag.indexOf('=') + 1)
+        .split(',')
+        .map((gate) => `--feature-gates=${gate}`)
+    : [flag];
+
 /** The flag as this version of etcd spells it; throws if it does not have the flag. */
 function spelled(flag: string, known: ReadonlySet<string>, version: string): string {
   const spelling = spellingOf(flag, known);
