@@ -91,7 +91,14 @@ function judge(
   return {
     gaps,
     counts: { faults: windows.length, writes: total, writesDuringFaults: meanwhile },
-    measurements: [!isMomentary && measurement('fault.lasted', 'Fault active', shortest)],
+    measurements: [
+      !isMomentary &&
+        measurement(
+          'fault.lasted',
+          windows.length > 1 ? 'Shortest fault' : 'Fault active',
+          shortest,
+        ),
+    ],
     held: `${told}, ${amount(meanwhile, 'write')} acknowledged meanwhile`,
   };
 }

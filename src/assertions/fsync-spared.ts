@@ -1,7 +1,8 @@
 import { z } from 'zod';
-import { faultsOf } from '../facts/faults.ts';
+import { type Fault, faultsOf } from '../facts/faults.ts';
 import { wasCutShort } from '../facts/load-end.ts';
 import { formatDuration } from '../lib/duration.ts';
+import { listed } from '../lib/listed.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import { defineCheck, type Findings, measurement } from './assertion.ts';
 import { type FsyncTimes, fsyncTimes } from './evidence/fsync-times.ts';
@@ -45,8 +46,8 @@ function judge(run: RecordedRun, { fault, times }: z.output<typeof options>): Fi
     counts: { syncsBeside: spared?.syncs ?? 0, syncsOn: struck?.syncs ?? 0 },
     measurements: [
       measured(member, 'before', 'without load', before),
-      measured(member, 'beside', `with "${beside.title}"`, spared),
-      measured(member, 'on', `with "${on.title}"`, struck),
+      measured(member, 'beside', during(run, beside), spared),
+      measured(member, 'on', during(run, on), struck),
     ],
   };
   const doubts = [...beside.doubts, ...on.doubts];
@@ -83,3 +84,14 @@ const at = ({ p99Ms }: FsyncTimes): string => formatDuration(Math.round(p99Ms));
 const measured = (member: string, name: string, when: string, times: FsyncTimes | undefined) =>
   times &&
   measurement(`fsync.p99.${member}.${name}`, `WAL sync p99 of ${member} ${when}`, times.p99Ms);
+
+/** Other faults of that member, such as a throttle, have their share in the time. */
+function during(run: RecordedRun, fault: Fault): string {
+  const active = faultsOf(run).filter(
+    ({ targets, injectingMs, endsMs }) =>
+      targets.includes(fault.targets[0] ?? '') &&
+      injectingMs < fault.endsMs &&
+      fault.injectedMs < endsMs,
+  );
+  return `with ${listed((active.length > 0 ? active : [fault]).map(({ title }) => `"${title}"`))}`;
+}

@@ -92,3 +92,23 @@ export function silentSince(
   const gone = views[views.findLastIndex(({ reachable }) => reachable) + 1];
   return Math.max((gone?.t ?? t) - seenWithinMs, t - shutdownMs(run));
 }
+
+const notableMs = 1000;
+
+/** Whether a member was down for longer than the fault was active: it took long to stop, or others were started first. */
+export const wasDownLonger = (
+  run: RecordedRun,
+  { cut, injectingMs, injectedMs, endMs }: Fault,
+): boolean =>
+  (cut?.down ?? []).some((name) => {
+    const own = eventsOf(run, 'member.state').filter(
+      ({ member, t }) => member === name && t >= injectingMs,
+    );
+    const [down, back] = [
+      own[0],
+      own.find(({ state, t }) => state === 'starting' && t >= injectedMs),
+    ];
+    return (
+      down !== undefined && back !== undefined && back.t - down.t > endMs - injectedMs + notableMs
+    );
+  });

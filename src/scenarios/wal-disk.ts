@@ -17,7 +17,7 @@ export default scenario(
     summary:
       "Load the leader's data disk with noisy neighbours, then its WAL disk. Neighbours on the data disk must not slow down a WAL on its own disk.",
     teaches:
-      'This drill shows the value of a dedicated disk for the write-ahead log (WAL). Every write waits for a sync of the WAL, and on a shared disk that sync waits behind all other writes. The result shows the p99 of syncs without neighbours, with neighbours on the data disk, and with the same neighbours on the WAL disk, all from one run, so the speed of the machine cancels out.',
+      'This drill shows the value of a dedicated disk for the write-ahead log (WAL). Every write waits for a sync of the WAL, and on a shared disk that sync waits behind all other writes. The result shows the p99 of syncs without a fault, with the data disk throttled and shared with neighbours, and with the same throttle and neighbours on the WAL disk, all from one run, so the speed of the machine cancels out.',
     elects: true,
     matrix: { members: [3, 5, 7] },
     parameters: {
@@ -48,13 +48,16 @@ export default scenario(
     const leader = await cluster.leader();
     await step('Write without neighbours', () => load.run('3s'));
     for (const disk of ['data', wal === 'own' ? 'wal' : 'data'] as const)
-      await step(`Add noisy neighbours to the ${disk} disk of ${leader.name}`, async () => {
-        await using _budget = await cluster.inject(diskThrottle(leader, { disk, iops }));
-        await using _noise = await cluster.inject(
-          diskNoisy(leader, { disk, writers, limited: true }),
-        );
-        await load.run(hold);
-      });
+      await step(
+        `Throttle the ${disk} disk of ${leader.name}, and add noisy neighbours`,
+        async () => {
+          await using _budget = await cluster.inject(diskThrottle(leader, { disk, iops }));
+          await using _noise = await cluster.inject(
+            diskNoisy(leader, { disk, writers, limited: true }),
+          );
+          await load.run(hold);
+        },
+      );
     await recover(stage);
   },
 );

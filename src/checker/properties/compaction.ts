@@ -30,7 +30,7 @@ export function checkCompaction({ judgement }: Known): { 'compaction.monotone': 
     });
   }
   if (facts.length === 0)
-    return { 'compaction.monotone': { counts, notExercised: 'Nothing was compacted' } };
+    return { 'compaction.monotone': { counts, notExercised: 'Clients saw no compaction' } };
   if (counts.reads === 0) {
     const notExercised = 'No compacted revision was read after its compaction';
     return { 'compaction.monotone': { counts, notExercised } };

@@ -43,14 +43,13 @@ export function generalText(general: Checks['general']): string {
 const evidence = [
   ['kv.linearizable', 'operations', 'operations'],
   ['kv.linearizable', 'writes', 'acknowledged writes'],
-  ['kv.linearizable', 'unknownOpen', 'requests without a known outcome'],
   ['watch.ordered', 'streams', 'watches'],
   ['watch.ordered', 'events', 'watch events'],
   ['watch.ordered', 'resumed', 'resumed watches'],
   ['watch.ordered', 'progress', 'progress notifications'],
   ['lease.no-early-expiry', 'leases', 'leases'],
   ['lease.no-early-expiry', 'expiries', 'expired leases'],
-  ['compaction.monotone', 'compactions', 'compactions'],
+  ['compaction.monotone', 'compactions', 'compactions that clients saw'],
 ] as const;
 
 /** The figures behind the general checks, by name. */

@@ -3,7 +3,7 @@ import type { Fault } from '../../facts/faults.ts';
 import { mayHaveUndoneMore } from '../../facts/objects.ts';
 import { powerCutsOf } from '../../facts/power-cuts.ts';
 import { recoveriesOf, recoveryTimeMs, type Step } from '../../facts/steps.ts';
-import { stopsBeside, stopsOf } from '../../facts/stops.ts';
+import { stopsBeside, stopsOf, wasDownLonger } from '../../facts/stops.ts';
 import { versionChanges } from '../../facts/versions.ts';
 import { lengthOf } from '../../facts/write-gaps.ts';
 import { listed } from '../../lib/listed.ts';
@@ -161,7 +161,7 @@ const mostEffects = 3;
 export function changesOf({ run, faults, steps, backup }: HeadlineFacts): string {
   if (backup !== null) return rehearsed(backup);
   if (faults.length > 0)
-    return [faultsText(faults), ...stopsText(stopsBeside(run, faults))].join('; ');
+    return [faultsText(run, faults), ...stopsText(stopsBeside(run, faults))].join('; ');
   return versionChangesOf(run) ?? (stepsText(steps) || withoutEffects(run));
 }
 
@@ -198,12 +198,14 @@ function stepsText(steps: readonly Step[]): string {
 }
 
 /** Faults with the same effect are mentioned once, with their number instead of their duration. */
-function faultsText(faults: readonly Fault[]): string {
+function faultsText(run: RecordedRun, faults: readonly Fault[]): string {
   const same = [...Map.groupBy(faults, effectOf)];
   const told = same
     .slice(0, mostEffects)
     .map(([effect, { length, 0: first }]) =>
-      length > 1 || first === undefined ? `${effect} ${length} times` : effect + lasting(first),
+      length > 1 || first === undefined
+        ? `${effect} ${length} times`
+        : effect + lasting(run, first),
     );
   const more = same.slice(mostEffects).flatMap(([, untold]) => untold).length;
   if (more > 0) told.push(`${more} more ${more === 1 ? 'fault was' : 'faults were'} injected`);
@@ -217,9 +219,10 @@ function effectOf({ effect, title, leader, proof, injectedMs }: Fault): string {
   return effect.replace(/[\w.-]+/g, (word) => (word === leader ? `${word} (leader)` : word));
 }
 
-function lasting({ isLasting, proof, state, injectedMs, endMs }: Fault): string {
+function lasting(run: RecordedRun, fault: Fault): string {
+  const { isLasting, proof, state, injectedMs, endMs } = fault;
   if (!isLasting || proof === 'unproved' || injectedMs === Infinity) return '';
-  const time = ` for ${duration(endMs - injectedMs)}`;
+  const time = ` for ${wasDownLonger(run, fault) ? 'at least ' : ''}${duration(endMs - injectedMs)}`;
   return state === 'heal-failed' ? `${time} and could not be reverted` : time;
 }
 

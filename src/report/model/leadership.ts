@@ -85,7 +85,10 @@ function observe(selves: Map<string, Self>, event: JournalEvent): void {
   const self = selves.get(event.member) ?? unseen;
   if (event.type === 'member.state') {
     const running = event.state === 'running' || event.state === 'starting';
-    selves.set(event.member, running ? { ...self, running } : { ...unseen, running });
+    selves.set(
+      event.member,
+      running ? { ...self, running } : { ...unseen, seen: self.seen, term: self.term, running },
+    );
   } else if (event.type === 'view') {
     const { reachable, leader, learner = false } = event;
     // A status has the term of the last applied entry, so a new leader may report the one before.

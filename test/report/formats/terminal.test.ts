@@ -47,10 +47,10 @@ PASSED  m1 (leader) was cut off from m2 and m3 for 10 s. m3 took over as leader 
     const text = shown(withGeneralChecks(partitionRun()), { verbose: true });
     for (const line of [
       'Cut the leader off from the majority; the rest must elect, serve and lose nothing.',
-      '      1.26 s  m1 is leader, term 2',
+      '      1.26 s  A majority reports m1 as leader',
       '      6.39 s  Injecting fault: cut m1 off from m2, m3 (peer traffic)',
       '      6.49 s  Fault verified: m1 → m2: 0 of 3 probes to port 2380 arrived; 14 packets dropped by the rule (and 1 more)',
-      '      7.41 s  No leader, term 2',
+      '      7.41 s  No majority reports a leader',
       '      16.5 s  Fault reverted: rules equal the snapshot taken before (and 1 more)',
       '  ✓ No acknowledged write is lost: All 4,812 acknowledged writes are present at their revisions.',
       '  – The isolated leader serves no linearizable read: No linearizable read was sent to m1 after it stepped down.',

@@ -13,6 +13,7 @@ import {
   leaderSeen,
   load,
   memberState,
+  membersDown,
   notOk,
   put,
   runOf,
@@ -358,5 +359,17 @@ test.for([
       return { ...event, verdict: { ...event.verdict, measurements } };
     });
     expect(reportModel({ ...run, events }).headline).toContain(`took over as leader ${said},`);
+  },
+);
+
+test.for([
+  [9990, 20_050, 'for 10 s'],
+  [9990, 22_000, 'for at least 10 s'],
+] as const)(
+  'a member that is killed at %d and started at %d stayed down %s',
+  ([downMs, backMs, told]) => {
+    const fault = faultEvents({ cut: membersDown(['m1']), effect: 'm1 stayed down' });
+    const states = [memberState('m1', 'killed', downMs), memberState('m1', 'starting', backMs)];
+    expect(headline(...fault, ...states)).toContain(`stayed down ${told}`);
   },
 );

@@ -45,7 +45,7 @@ describe('leadershipOf', () => {
         member: 'm1',
         spans: [
           { role: 'leader', term: 2, startMs: 50, endMs: 80 },
-          { role: 'down', term: 0, startMs: 80, endMs: 100 },
+          { role: 'down', term: 2, startMs: 80, endMs: 100 },
         ],
       },
     ]);
@@ -114,4 +114,14 @@ describe('leadershipOf', () => {
       ['m3', 3],
     ]);
   });
+});
+
+test('a member that exited and runs again is not down until its first answer', () => {
+  const events: JournalEvent[] = [
+    view('m1', 'm2', 2, 10),
+    { type: 'member.state', t: 20, member: 'm1', state: 'exited' },
+    { type: 'member.state', t: 30, member: 'm1', state: 'starting' },
+  ];
+  const [lane] = leadershipOf(runOf({ events }), 100).lanes;
+  expect(lane?.spans.map(({ role }) => role)).toEqual(['follower', 'down', 'unreachable']);
 });

@@ -63,10 +63,13 @@ function headerLines(
 /** What `--verbose` prints for an event. */
 function detailOf(event: JournalEvent): string | undefined {
   switch (event.type) {
+    case 'elected':
+      return `${visible(event.member)} was elected, term ${event.term}`;
     case 'leader':
+      // Without the term, because members report a new leader before its term.
       return event.leader === null
-        ? `No leader, term ${event.term}`
-        : `${visible(event.leader)} is leader, term ${event.term}`;
+        ? 'No majority reports a leader'
+        : `A majority reports ${visible(event.leader)} as leader`;
     case 'fault.injecting':
       return `Injecting fault: ${visible(event.title)}`;
     case 'fault.proved':

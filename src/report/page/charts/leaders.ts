@@ -35,7 +35,7 @@ export function leadersChart(canvas: Canvas, { lanes, leaders }: Leadership): Sa
   const ofCluster = leaders.map(({ leader, term, startMs, endMs }) => ({
     startMs,
     endMs,
-    cells: ['majority', leader === null ? 'no leader' : `leader ${leader}`, `term ${term}`],
+    cells: ['majority', leader === null ? 'no leader seen' : `leader ${leader}`, `term ${term}`],
   }));
   const ofMembers = lanes.flatMap(({ member, spans }) =>
     spans.map(({ role, term, startMs, endMs }) => ({
