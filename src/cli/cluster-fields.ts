@@ -49,7 +49,10 @@ export function applyFields(
   const written = (name: keyof ClusterFields): string => `${name}=${JSON.stringify(given[name])}`;
   return {
     cluster: { ...given, ...own, ...(flags.length > 0 && { extraFlags: flags }) },
-    applied: names.filter((name) => !isOwn(name)).map(written),
+    applied: names.flatMap((name) => {
+      if (name !== 'extraFlags' || overruled.length === 0) return isOwn(name) ? [] : written(name);
+      return kept.length === 0 ? [] : `extraFlags=${JSON.stringify(kept)}`;
+    }),
     ignored: [
       ...names.filter(isOwn).map(written),
       ...overruled.map((flag) => `extraFlags=${JSON.stringify([flag])}`),

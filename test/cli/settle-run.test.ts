@@ -287,6 +287,7 @@ describe('`--cluster`', () => {
     const both = { extraFlags: ['--feature-gates=InitialCorruptCheck=false,B=true'] };
     expect(applyFields({ extraFlags: ['--initial-corrupt-check=true'] }, both)).toMatchObject({
       cluster: { extraFlags: ['--feature-gates=B=true', '--initial-corrupt-check=true'] },
+      applied: ['extraFlags=["--feature-gates=B=true"]'],
       ignored: ['extraFlags=["--feature-gates=InitialCorruptCheck=false"]'],
     });
   });
