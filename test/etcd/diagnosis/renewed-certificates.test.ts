@@ -135,3 +135,40 @@ test.each([
   };
   expect(diagnose(state, ['certificates']).findings).toMatchObject([{ severity }]);
 });
+
+test.for([
+  [3000, true, 1],
+  [0, true, 0],
+  [3000, false, 0],
+] as const)(
+  'a single member that started at 1000, with an authority from %d; it verifies clients: %s',
+  ([beginsMs, needsCertificate, count]) => {
+    const member = {
+      name: 'm1',
+      version: '3.6.16',
+      isLearner: false,
+      wasLearner: false,
+      dbSizeBytes: 0,
+      snapshotIndex: 0,
+      startedAtMs: 1000,
+    };
+    const endsAt = '2099-01-01T00:00:00.000Z';
+    const certificates = [
+      { whose: 'the client certificate', endsAt },
+      {
+        whose: 'the certificate of the authority',
+        beginsAt: new Date(beginsMs).toISOString(),
+        endsAt,
+      },
+    ];
+    const known = {
+      clusterVersion: '3.6.0',
+      oldEntriesUpTo: 0,
+      alarms: [],
+      revision: 1,
+      takenAt: '2027-01-01T00:00:00.000Z',
+    };
+    const state = { ...known, members: [member], certificates, needsCertificate };
+    expect(diagnose(state, ['certificates']).unseen).toHaveLength(count);
+  },
+);

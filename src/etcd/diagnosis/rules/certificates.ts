@@ -97,7 +97,14 @@ export function uncheckedCertificates(state: ClusterState): { name: string; what
     ({ whose }) => !whose.startsWith(peerCertificateOf('')),
   );
   const client = state.certificates?.find(({ whose }) => whose === clientCertificate);
-  const outdated = peers.filter(({ hasOldAuthority }) => hasOldAuthority);
+  const trustsCacert = ({ name }: MemberState): boolean =>
+    peers.some((peer) => peer.name === name && peer.own.isSigned) ||
+    (client !== undefined && client.isSigned !== false && verifiesClients(state));
+  const outdated = state.members.filter(
+    (member) =>
+      trustsCacert(member) &&
+      state.certificates?.some((each) => isAuthority(each) && isNew(each, member)),
+  );
   // A certificate may be installed long after it became valid.
   const doubts = peers.flatMap((peer) => {
     const doubt = doubtAbout(peer, peers);
@@ -170,18 +177,18 @@ const unusable = ({ whose }: Certificate): Problem => ({
   remedy: 'Check that its key belongs to it, and that etcd can read both files',
 });
 
+/** The start of a process is known to the second. */
+const isNew = ({ beginsAt = '' }: Certificate, { startedAtMs = Infinity }: MemberState): boolean =>
+  Date.parse(beginsAt) > startedAtMs + 1000;
+
 /** Members with their peer certificates. A healthy one that started with its certificate shows that it works. */
 export const peersIn = ({ members, certificates: all = [] }: ClusterState) =>
   members.flatMap((member) => {
-    const { name, unhealthy, startedAtMs = Infinity, flags = [], commandLine = [] } = member;
+    const { name, unhealthy, flags = [], commandLine = [] } = member;
     const own = all.find(({ whose }) => whose === peerCertificateOf(name));
     if (own === undefined || unhealthy !== undefined || members.length === 1) return [];
-    // The start of a process is known to the second.
-    const isNew = ({ beginsAt = '' }: Certificate): boolean =>
-      Date.parse(beginsAt) > startedAtMs + 1000;
-    const hasOldAuthority = own.isSigned && all.some((each) => isAuthority(each) && isNew(each));
     const has = (flag: RegExp): boolean => [...flags, ...commandLine].some((one) => flag.test(one));
-    return { ...member, own, isRenewed: isNew(own), hasOldAuthority, has };
+    return { ...member, own, isRenewed: isNew(own, member), has };
   });
 
 type Peer = ReturnType<typeof peersIn>[number];
