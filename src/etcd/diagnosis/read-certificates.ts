@@ -20,6 +20,8 @@ import { readAuthorities } from './read-authorities.ts';
 import type { ClusterState } from './state.ts';
 
 const answersWithinMs = 3000;
+/** Bundles keep authorities that expired long ago. Whoever depended on one has noticed by then. */
+const forgottenAfterMs = 14 * 86_400_000;
 
 /** How the names of the certificates of authorities end. */
 export const ofAuthority = 'authority';
@@ -91,6 +93,12 @@ export async function readCertificates(
     (each) => [`the certificate of the ${ofAuthority}`, each] as const,
   );
   const unused = trusted.filter((each) => authorities.every(([, one]) => one !== each));
+  const [unusedEndsAt] = unused
+    .filter(
+      (each) => !isRenewed(each) && each.validToDate.getTime() > Date.now() - forgottenAfterMs,
+    )
+    .map(({ validToDate }) => validToDate.toISOString())
+    .toSorted();
   // Members and clients send them along with their own.
   const sentAlong = paths.flatMap(({ path }) => path.slice(1));
   // Members may trust only the root, and not the renewed intermediate that drill was given.
@@ -133,6 +141,7 @@ export async function readCertificates(
         whose,
         endsAt: certificate.validToDate.toISOString(),
         ...malformationsOf(certificate),
+        ...(isTrusted(certificate) && unusedEndsAt && { unusedEndsAt }),
         ...(isTrusted(certificate) &&
           unused.some(isMalformed) && { hasNegativeSerialInFile: true }),
       };

@@ -232,6 +232,8 @@ export const clusterState = z.object({
         hasRepeatedPolicy: z.boolean().optional(),
         /** Of an authority: whether an unused certificate in `--cacert` has one of these three flaws. */
         hasNegativeSerialInFile: z.boolean().optional(),
+        /** Of an authority: the first end of one in `--cacert` that signed no certificate that drill saw, unless it is long past. */
+        unusedEndsAt: z.string().optional(),
         /** Whether etcd made it itself, with `--auto-tls` or `--peer-auto-tls`. Members verify no such certificate. */
         isAutomatic: z.boolean().optional(),
       }),

@@ -15,6 +15,7 @@ import { createAuthority } from '../../../src/cluster/pods/authority.ts';
 import { tlsTo } from '../../../src/etcd/connection.ts';
 import { isFor } from '../../../src/etcd/diagnosis/certificate-fields.ts';
 import { readCertificates, refusedAt } from '../../../src/etcd/diagnosis/read-certificates.ts';
+import { unusedAuthority } from '../../../src/etcd/diagnosis/certificate-remedies.ts';
 import { uncheckedCertificates } from '../../../src/etcd/diagnosis/rules/certificates.ts';
 import {
   automaticCertificate,
@@ -41,7 +42,7 @@ test('of several authorities, only the one that signed matters', async () => {
   expect(await readCertificates([{ member: 'm1', address, tls: { ca, ...own } }])).toEqual([
     { whose: 'the certificate of m1', endsAt: endsAt(own.cert) },
     { whose: 'the client certificate', endsAt: endsAt(own.cert) },
-    authority(current.ca),
+    { ...authority(current.ca), unusedEndsAt: endsAt(old.ca) },
   ]);
   const peerUrls = [`https://${address}`];
   const peer = { id: '1', name: 'm1', peerUrls, clientUrls: [], isLearner: false };
@@ -484,3 +485,24 @@ test('the renewed root counts, even if an intermediate authority ends before the
     { endsAt: '2049-01-01T00:00:00.000Z' },
   ]);
 });
+
+test.for([
+  [3, 1],
+  [-3, 1],
+  [300, 0],
+  [-300, 0],
+] as const)(
+  'another authority in `--cacert` that ends in %d days has %d warnings',
+  async ([days, count]) => {
+    const [root, other] = [await createAuthority('root'), await createAuthority('applications')];
+    await using server = createServer(await root.issue({ commonName: 's', hosts: ['127.0.0.1'] }));
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const ca = Buffer.concat([
+      root.ca,
+      await renewedUntil(other, new Date(Date.now() + days * 86_400_000)),
+    ]);
+    const found = await readCertificates([{ member: 'm1', address, tls: { ca } }]);
+    expect(unusedAuthority(found, Date.now() + 14 * 86_400_000)).toHaveLength(count);
+  },
+);

@@ -1,8 +1,7 @@
 import { formatDuration } from '../../../lib/duration.ts';
 import { listed, nameList } from '../../../lib/listed.ts';
-import { howToRenew } from '../../explain-silence.ts';
 import { supports } from '../../releases/features.ts';
-import { hasKubernetesKeys } from '../distribution.ts';
+import { remedyFor, removeFixtures, unusedAuthority } from '../certificate-remedies.ts';
 import {
   addAuthority,
   hiddenAuthority,
@@ -43,6 +42,7 @@ export const certificates: Rule = (state) => {
   const wrong = [
     ...all.filter(({ isUnusable }) => isUnusable).map(unusable),
     ...wronglyRenewed(state),
+    ...unusedAuthority(all, Date.parse(takenAt) + soonMs),
   ];
   return judged(
     [
@@ -75,7 +75,7 @@ export const certificates: Rule = (state) => {
         },
       ),
     ],
-    `the first certificate expires on ${left[0]?.endsAt.slice(0, 10)}`,
+    `the first certificate that drill saw in use expires on ${left[0]?.endsAt.slice(0, 10)}`,
     uncheckedCertificates(state)
       .map(({ what }) => what)
       .join('; '),
@@ -286,13 +286,3 @@ const clocksDifferMs = 60_000;
 const forBoth =
   'Issue one for `serverAuth` and `clientAuth`, from an authority that allows both, before any member restarts';
 const clientFile = /peer.client.cert.file/i;
-
-const removeFixtures =
-  'etcd made it itself, and members do not verify it. For a new one, remove `fixtures` from the data directory of that member, and restart it';
-
-function remedyFor(whose: string, prefixes: ClusterState['prefixes'], lifetimeMs: number): string {
-  const isKubernetes = hasKubernetesKeys(prefixes);
-  if (whose.endsWith(` ${ofAuthority}`) && lifetimeMs === Infinity)
-    return `Renew it with the same key and subject, so that what it signed stays valid. Give it to all members and clients, and restart them one by one${isKubernetes ? '. Neither `kubeadm certs renew` nor a restart of k3s or RKE2 renews an authority' : ''}`;
-  return isKubernetes ? howToRenew : 'Renew it';
-}
