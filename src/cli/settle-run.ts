@@ -145,7 +145,7 @@ function settleCell(cell: Cell, version: string | undefined, flags: RunFlags): S
     ...(choosesVersions && flags.etcd.length > 0
       ? [`\`--etcd ${version}\` is ignored: ${cell.drill} chooses its own versions.`]
       : []),
-    ...(requested && spec.etcd && flags.etcd.length === 0 && `${requested}` !== `${spec.etcd}`
+    ...(requested && spec.etcd && flags.etcd.length === 0 && version !== spec.etcd.join()
       ? [
           `The configuration replaces etcd ${spec.etcd.join(',')} of ${cell.drill} with ${version}. Use \`--etcd\` to choose.`,
         ]

@@ -2483,12 +2483,12 @@ test.for([
   'clients need a certificate, and etcd %s has a peer port with %s, and the flags %j: %s',
   ([version, scheme, commandLine, is]) => {
     const peerUrls = [`${scheme}://m2:2380`];
-    const all = listed.map((each) => (each.name === 'm2' ? { ...each, peerUrls } : each));
-    const id = all.find(({ name }) => name === 'm2')!.id;
+    const announced = listed.map((each) => (each.name === 'm2' ? { ...each, peerUrls } : each));
+    const id = announced.find(({ name }) => name === 'm2')!.id;
     const state = {
       ...healthy,
       ...m2({ id, version, commandLine }),
-      listed: all,
+      listed: announced,
       hasAuth: false,
       needsCertificate: true,
     };
