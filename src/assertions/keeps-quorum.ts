@@ -1,6 +1,6 @@
 import { quorum } from '../facts/quorum.ts';
 import { formatDuration } from '../lib/duration.ts';
-import type { RecordedRun } from '../record/journal/recorded-run.ts';
+import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { atTime, defineCheck, type Findings, measurement } from './assertion.ts';
 import { wasRemoved } from './evidence/caused-exits.ts';
 import { onceAnswering } from './evidence/once-answering.ts';
@@ -22,12 +22,14 @@ function judge(run: RecordedRun): Findings {
   if (spans.length < 2) return { skipped: 'No voter joined, left or went down' };
   const lowest = spans.reduce((one, other) => (other.spare < one.spare ? other : one));
   return {
-    violations: spans.filter(({ spare }) => spare < 0).map(lost),
+    violations: quorumSpans(untilEnded(started))
+      .filter(({ spare }) => spare < 0)
+      .map(lost),
     gaps: quorumSpans(onceAnswering(started))
       .filter(({ spare }) => spare < 0)
       .map(
         ({ fromMs, toMs, voters, up }) =>
-          `Only ${up} of ${voters} voters answered for ${formatDuration(toMs - fromMs)} from ${formatDuration(fromMs)} on (quorum ${quorum(voters)}), because one had just started`,
+          `Only ${up} of ${voters} voters answered for ${formatDuration(toMs - fromMs)} from ${formatDuration(fromMs)} on (quorum ${quorum(voters)}), because one had just started, or was stopping`,
       ),
     counts: { voters: Math.max(...spans.map(({ voters }) => voters)) },
     measurements: [
@@ -40,6 +42,19 @@ function judge(run: RecordedRun): Findings {
     ],
     held: `At least ${lowest.up} of ${lowest.voters} voters up (quorum ${quorum(lowest.voters)}), lowest ${atTime(lowest.fromMs)}`,
   };
+}
+
+/** The run as if members stopped only with their process: after SIGTERM, etcd may vote for several more seconds. */
+function untilEnded(run: RecordedRun): RecordedRun {
+  const ends = eventsOf(run, 'observation').filter(({ name }) => name === 'ended');
+  const events = run.events.map((event) => {
+    if (event.type !== 'member.state' || event.state !== 'stopped') return event;
+    const follows = ({ member, t }: { member?: string | undefined; t: number }) =>
+      member === event.member && t > event.t;
+    const [ended, next] = [ends.find(follows), eventsOf(run, 'member.state').find(follows)];
+    return ended && ended.t <= (next?.t ?? Infinity) ? { ...event, t: ended.t } : event;
+  });
+  return { ...run, events: events.toSorted((one, other) => one.t - other.t) };
 }
 
 function lost({ fromMs, toMs, voters, up }: QuorumSpan) {

@@ -79,7 +79,7 @@ describe('a member that has just started', () => {
     expect(answering(18_100)).toMatchObject({
       status: 'inconclusive',
       summary:
-        'Only 1 of 3 voters answered for 3 s from 14 s on (quorum 2), because one had just started',
+        'Only 1 of 3 voters answered for 3 s from 14 s on (quorum 2), because one had just started, or was stopping',
     });
   });
 
@@ -114,3 +114,19 @@ test('passes if a removed member exits before drill hears of its removal', () =>
   expect(judged(...exited('exit code 0: no log')).status).toBe('held');
   expect(judged(...exited('exit code 2: panic: x')).status).toBe('violated');
 });
+
+test.for([
+  [16_000, 'inconclusive'],
+  [11_000, 'violated'],
+] as const)(
+  'one member is down from 10 s to 12 s, and another one stops from 9 s to %d: %s',
+  ([t, status]) => {
+    const verdict = judged(
+      memberState('m2', 'stopped', 9000),
+      { type: 'observation', t, name: 'ended', member: 'm2', data: {} },
+      memberState('m3', 'killed', 10_000),
+      memberState('m3', 'running', 12_000),
+    );
+    expect(verdict.status).toBe(status);
+  },
+);
