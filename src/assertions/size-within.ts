@@ -10,7 +10,7 @@ const series = 'etcd_mvcc_db_total_size_in_bytes';
 const options = z.strictObject({ bytes: z.number() });
 
 /**
- * Every member's database file stays at `bytes` or less, by its metrics of every second, although more than
+ * Every member's database file stays at `bytes` or less, by its metrics of every second and its size before a defragmentation, although more than
  * that was written (`written` observations). Inconclusive if less was written, or if a member reported no
  * size afterwards.
  */
@@ -26,8 +26,14 @@ function judge(run: RecordedRun, { bytes: bound }: z.output<typeof options>): Fi
     const size = values[series];
     return size === undefined ? [] : [{ t, member, size }];
   });
-  const largest = sizes.toSorted((one, other) => other.size - one.size)[0];
-  const over = sizes.find(({ size }) => size > bound);
+  // A file shrinks only by a defragmentation, which may come before the next sample.
+  const peaks = observed(run, 'defragmented').flatMap(
+    ({ startedMs: t, member, beforeBytes: size }) =>
+      size === undefined || member === undefined ? [] : { t, member, size },
+  );
+  const all = [...sizes, ...peaks].toSorted((one, other) => one.t - other.t);
+  const largest = all.toSorted((one, other) => other.size - one.size)[0];
+  const over = all.find(({ size }) => size > bound);
   const writes = observed(run, 'written');
   const written = writes.reduce((sum, write) => sum + write.bytes, 0);
   const writtenMs = writes.at(-1)?.t ?? 0;

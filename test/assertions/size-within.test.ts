@@ -57,3 +57,16 @@ test('is inconclusive if too little was written or a member reported no size', (
     summary: 'm2 and m3 did not report the size of the database after the last write',
   });
 });
+
+test('rejects a size that only a defragmentation saw', () => {
+  const data = { startedMs: 9050, durationMs: 20, beforeBytes: 21 * mebibyte };
+  const shrunk = {
+    type: 'observation',
+    t: 9070,
+    name: 'defragmented',
+    member: 'm1',
+    data,
+  } as const;
+  const events = [written(40), shrunk, ...['m1', 'm2', 'm3'].map((name) => size(name, 9100, 5))];
+  expect(judge(runOf({ events })).summary).toContain('Database of m1 reached 21 MiB');
+});
