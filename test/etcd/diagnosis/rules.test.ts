@@ -2460,6 +2460,7 @@ test.each<[string, Partial<MemberState>, string]>([
     { settings: { 'listen-client-urls': 'http://m2:2378,https://m2:2379' } },
     'problems',
   ],
+  ['capitals', { settings: { 'listen-client-urls': 'HTTP://m2:2378' } }, 'problems'],
   ['a port for HTTP', { settings: { 'listen-client-http-urls': 'http://m2:2382' } }, 'problems'],
   [
     'a port for HTTP that serves no keys',

@@ -85,8 +85,8 @@ function openPeerPorts({ members, listed: all = [] }: ClusterState): Problem[] {
 }
 
 const servesPlainly = (member: MemberState): boolean =>
-  (settingOf(member, 'listen-client-urls') ?? '').includes('http://') || hasPlainGateway(member);
+  /http:/i.test(settingOf(member, 'listen-client-urls') ?? '') || hasPlainGateway(member);
 
 const hasPlainGateway = (member: MemberState): boolean =>
-  (settingOf(member, 'listen-client-http-urls') ?? '').includes('http://') &&
+  /http:/i.test(settingOf(member, 'listen-client-http-urls') ?? '') &&
   isSwitchedOn(settingOf(member, 'enable-grpc-gateway') ?? 'true');
