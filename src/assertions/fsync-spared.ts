@@ -38,7 +38,12 @@ function judge(run: RecordedRun, { fault, times }: z.output<typeof options>): Fi
   if (member === undefined || on.targets[0] !== member)
     return { skipped: `The \`${fault}\` faults were not on the same member` };
 
-  const before = fsyncTimes(run, member, { fromMs: 0, toMs: beside.injectingMs });
+  // A throttle that comes and goes with the first load is part of it.
+  const [first = beside] = faultsOf(run).filter(
+    ({ targets, endsMs }) =>
+      targets.includes(member) && beside.injectingMs <= endsMs && endsMs <= on.injectingMs,
+  );
+  const before = fsyncTimes(run, member, { fromMs: 0, toMs: first.injectingMs });
   const [spared, struck] = [beside, on].map(({ injectedMs, endsMs }) =>
     fsyncTimes(run, member, { fromMs: injectedMs, toMs: endsMs }),
   );

@@ -172,3 +172,9 @@ test.for([
   ];
   expect(judge([...two, ...samples], times).status).toBe(status);
 });
+
+test('a throttle that comes before the noise is not part of the time without load', () => {
+  const throttled = [...noise('f0', 9500, 'm1', 'disk-throttle'), sample(9900, 100, 5, 0)];
+  const busy = [11_000, 19_000, 31_000, 39_000].map((t, nth) => sample(t, 100, 5, 10 * nth));
+  expect(judge([...two, ...quiet, ...throttled, ...busy]).status).toBe('violated');
+});
