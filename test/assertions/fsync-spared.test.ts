@@ -176,5 +176,7 @@ test.for([
 test('a throttle that comes before the noise is not part of the time without load', () => {
   const throttled = [...noise('f0', 9500, 'm1', 'disk-throttle'), sample(9900, 100, 5, 0)];
   const busy = [11_000, 19_000, 31_000, 39_000].map((t, nth) => sample(t, 100, 5, 10 * nth));
-  expect(judge([...two, ...quiet, ...throttled, ...busy]).status).toBe('violated');
+  const verdict = judge([...two, ...quiet, ...throttled, ...busy]);
+  expect(verdict.status).toBe('violated');
+  expect(verdict.measurements[1]?.label).toMatch(/"noise f\d" and "noise f\d"/);
 });

@@ -82,7 +82,7 @@ function whyUnasked(
   const dueMs = Math.min(askedMs, toMs - forMs);
   const back = elected
     ? { t: elected.t, text: `${elected.member} led` }
-    : mended(run, fromMs, dueMs);
+    : lastRevert(run, fromMs, dueMs);
   if (back === undefined || back.t >= dueMs) return undefined;
   const [asked, serving] = [new Set<string>(), new Set<string>()];
   for (const operation of run.history.operations()) {
@@ -101,7 +101,7 @@ function whyUnasked(
 const stopsWithinMs = 1000;
 
 /** The last revert, before `untilMs`, of the cuts with which a pause began. */
-function mended(run: RecordedRun, fromMs: number, untilMs: number) {
+function lastRevert(run: RecordedRun, fromMs: number, untilMs: number) {
   return faultsOf(run)
     .filter(({ cut, flaps }) => (cut ?? flaps)?.links.length)
     .flatMap(({ title, flaps, spells, injectedMs, revertedMs }) =>

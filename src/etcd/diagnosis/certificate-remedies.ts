@@ -29,7 +29,7 @@ export function unusedAuthority(
     {
       severity: 'warning',
       why: `another authority in \`--cacert\` is valid only until ${endsAt.slice(0, 10)}, and drill cannot see whether clients depend on it`,
-      remedy: 'Renew it, or remove it from the file if nobody does',
+      remedy: 'If clients still use it, renew it. Otherwise remove it from the file',
     },
   ];
 }
