@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { faultsOf } from '../facts/faults.ts';
-import { type Recovery, recoveriesOf, recoveryTimeMs } from '../facts/steps.ts';
+import { type Recovery, recoveriesOf, recoveryParts, recoveryTimeMs } from '../facts/steps.ts';
 import { formatDuration } from '../lib/duration.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Measurement } from '../record/verdict.ts';
@@ -96,26 +96,19 @@ function injectionMs(run: RecordedRun, { sinceMs, startMs }: Recovery): number {
   return Math.max(0, ...waits);
 }
 
-/** `3.1 s (limit 90 s): reaction 200 ms, stop 60 ms, restore 1 s` */
+/** `3.1 s (limit 90 s): until it began 200 ms, stop 60 ms, restore 1 s` */
 function told(recovery: Recovery, limit?: string): string {
-  const phases = parts(recovery).map(({ label, tookMs }) => `${label} ${formatDuration(tookMs)}`);
+  const phases = recoveryParts(recovery).map(
+    ({ name, tookMs }) => `${name} ${formatDuration(tookMs)}`,
+  );
   return `${formatDuration(recoveryTimeMs(recovery))}${limit === undefined ? '' : ` (limit ${limit})`}: ${phases.join(', ')}`;
 }
 
 const measured = (recovery: Recovery, boundMs: number): Measurement[] => [
   measurement('rto.full-service', 'RTO: full service', recoveryTimeMs(recovery), 'ms', boundMs),
-  ...parts(recovery).map(({ name, label, tookMs }) =>
-    measurement(`rto.phase.${name.replaceAll(' ', '-')}`, `RTO: ${label}`, tookMs),
+  ...recoveryParts(recovery).map(({ name, tookMs }) =>
+    measurement(`rto.phase.${name.replaceAll(' ', '-')}`, `RTO: ${name}`, tookMs),
   ),
-];
-
-const parts = ({ sinceMs, startMs, phases }: Recovery) => [
-  { name: 'until it began', label: 'reaction', tookMs: startMs - sinceMs },
-  ...phases.map((phase) => ({
-    name: phase.name,
-    label: phase.name,
-    tookMs: phase.endMs - phase.startMs,
-  })),
 ];
 
 /** The slowest recovery with its phases; empty if there is none. */

@@ -154,5 +154,11 @@ function untilServed(run: RecordedRun, recovery: Recovery): Recovery {
 
 const partOf = ({ startMs, endMs, outcome }: Step): Part => ({ startMs, endMs, outcome });
 
+/** Where the time of a recovery went. Before it begins, drill injects the fault, and the scenario may wait. */
+export const recoveryParts = ({ sinceMs, startMs, phases }: Recovery) => [
+  { name: 'until it began', tookMs: startMs - sinceMs },
+  ...phases.map((phase) => ({ name: phase.name, tookMs: phase.endMs - phase.startMs })),
+];
+
 /** From the start of the outage to the end. */
 export const recoveryTimeMs = ({ sinceMs, endMs }: Recovery): number => endMs - sinceMs;

@@ -17,7 +17,7 @@ describe('full service', () => {
     const verdict = judge(restored);
     expect(verdict.status).toBe('held');
     expect(verdict.summary).toBe(
-      'Full service after 2.8 s (limit 3 s): reaction 500 ms, stop 100 ms, first write 2.2 s',
+      'Full service after 2.8 s (limit 3 s): until it began 500 ms, stop 100 ms, first write 2.2 s',
     );
     expect(verdict.measurements.map(({ name, value, bound }) => [name, value, bound])).toEqual([
       ['rto.full-service', 2800, 3000],
@@ -31,7 +31,7 @@ describe('full service', () => {
     const verdict = judge(recoveryEvents('restore', 9000, [['restore', 10_500, 12_800]]));
     expect(verdict.status).toBe('violated');
     expect(verdict.summary).toBe(
-      'Full service after 3.8 s (limit 3 s): reaction 1.5 s, restore 2.3 s',
+      'Full service after 3.8 s (limit 3 s): until it began 1.5 s, restore 2.3 s',
     );
   });
 
@@ -49,7 +49,7 @@ describe('full service', () => {
     expect(judge(failed)).toMatchObject({
       status: 'violated',
       summary:
-        'Recovery failed after 600 ms: reaction 500 ms, start 100 ms: timed out after 10 s waiting for a leader',
+        'Recovery failed after 600 ms: until it began 500 ms, start 100 ms: timed out after 10 s waiting for a leader',
       counts: { recoveries: 1, late: 0 },
     });
   });
@@ -119,7 +119,7 @@ describe('a recovery that ends without waiting for a write', () => {
       {
         status: 'violated',
         summary:
-          'Full service after 4 s (limit 3 s): reaction 500 ms, start 100 ms, first write 3.4 s',
+          'Full service after 4 s (limit 3 s): until it began 500 ms, start 100 ms, first write 3.4 s',
       },
     );
   });

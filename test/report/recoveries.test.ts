@@ -33,7 +33,7 @@ describe('a recovery', () => {
 
   test('is in the headline, with its longest phases', () => {
     expect(reportModel(run).headline).toContain(
-      'full service was back after 2.31 s (elect 1.2 s, restore 800 ms, stop 100 ms)',
+      'full service was back after 2.31 s (elect 1.2 s, restore 800 ms, until it began 200 ms)',
     );
   });
 

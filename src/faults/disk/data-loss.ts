@@ -1,5 +1,4 @@
 import { FaultNotVerified } from '../../cluster/fault.ts';
-import type { Member } from '../../cluster/member.ts';
 import { choice } from '../../lib/parameters.ts';
 import { defineFault } from '../define-fault.ts';
 import { nameList } from '../../lib/listed.ts';
@@ -7,6 +6,7 @@ import { byHandOnFiles } from './damage-file.ts';
 
 const folders = '/data/etcd /wal/etcd';
 const remove = `rm -rf ${folders}`;
+const find = `{ find ${folders} 2>/dev/null | head -n 1; true; }`;
 
 /** The members stay down; when they are started again, their disks are empty. */
 export const dataLoss = defineFault({
@@ -22,30 +22,34 @@ export const dataLoss = defineFault({
     return {
       title: `${process === 'killed' ? 'Kill' : 'Delete the data of'} ${nameList(members)}${process === 'killed' ? ' and delete the data' : ''}`,
       effect: `${nameList(members)} lost all data on disk`,
-      prepare: async () => ({
-        async inject() {
-          await Promise.all(killed.map((member) => member.kill()));
-          await Promise.all(
-            members.map(({ files }) => files((session) => session.must(remove, 30_000))),
-          );
-        },
-        verify: () => Promise.all(members.map(verifyEmpty)),
-        commands: {
-          inject: [
-            ...killed.map(({ etcdContainer }) => `docker kill ${etcdContainer}`),
-            ...members.map((member) => byHandOnFiles(member, remove)),
-          ],
-          heal: [],
-        },
-      }),
+      async prepare() {
+        // A second container for the verification would add seconds to the measured recovery.
+        let left: readonly string[] | undefined;
+        const onEach = (script: string): Promise<string[]> =>
+          Promise.all(members.map(({ files }) => files((shell) => shell.must(script, 30_000))));
+        return {
+          async inject() {
+            await Promise.all(killed.map((member) => member.kill()));
+            left = await onEach(`${remove} && ${find}`);
+          },
+          async verify() {
+            const found = left ?? (await onEach(find));
+            return members.map(({ name }, index) => verifyEmpty(name, found[index]?.trim()));
+          },
+          commands: {
+            inject: [
+              ...killed.map(({ etcdContainer }) => `docker kill ${etcdContainer}`),
+              ...members.map((member) => byHandOnFiles(member, remove)),
+            ],
+            heal: [],
+          },
+        };
+      },
     };
   },
 });
 
-async function verifyEmpty({ name, files }: Member): Promise<string> {
-  const found = await files((session) =>
-    session.must(`find ${folders} 2>/dev/null | head -n 1; true`),
-  );
-  if (found.trim() !== '') throw new FaultNotVerified(`${name} still has ${found.trim()}`);
+function verifyEmpty(name: string, found: string | undefined): string {
+  if (found !== '') throw new FaultNotVerified(`${name} still has ${found}`);
   return `${folders.replace(' ', ' and ')} of ${name} are gone`;
 }

@@ -2,7 +2,7 @@ import { electionsOf, wasAskedFor } from '../../facts/elections.ts';
 import type { Fault } from '../../facts/faults.ts';
 import { mayHaveUndoneMore } from '../../facts/objects.ts';
 import { powerCutsOf } from '../../facts/power-cuts.ts';
-import { recoveriesOf, recoveryTimeMs, type Step } from '../../facts/steps.ts';
+import { recoveriesOf, recoveryParts, recoveryTimeMs, type Step } from '../../facts/steps.ts';
 import { stopsBeside, stopsOf, wasDownLonger } from '../../facts/stops.ts';
 import { versionChanges } from '../../facts/versions.ts';
 import { lengthOf } from '../../facts/write-gaps.ts';
@@ -113,8 +113,8 @@ function fullService(run: RecordedRun): string[] {
     ({ outcome, isUnseen }) => outcome === 'done' && !isUnseen,
   );
   return recoveries.map((each) => {
-    const longest = each.phases
-      .map(({ name, startMs, endMs }) => ({ name, tookMs: endMs - startMs }))
+    const longest = recoveryParts(each)
+      .filter(({ tookMs }) => tookMs > 0)
       .toSorted((a, b) => b.tookMs - a.tookMs)
       .slice(0, mostPhases)
       .map(({ name, tookMs }) => `${name} ${duration(tookMs)}`);

@@ -1,4 +1,4 @@
-import { recoveryTimeMs } from '../../../facts/steps.ts';
+import { recoveryParts, recoveryTimeMs } from '../../../facts/steps.ts';
 import { amount, count, duration, quantity, bytes, prefixName, visible } from '../../format.ts';
 import type { ReportModel } from '../../model.ts';
 import type { KeyFigure } from '../../model/key-figures.ts';
@@ -35,10 +35,7 @@ function figureText(
 
 /** The phases between the start of an outage and full service. */
 function phasesText(recovery: ReportModel['recoveries'][number]): string {
-  const parts = [
-    `until it began ${duration(recovery.startMs - recovery.sinceMs)}`,
-    ...recovery.phases.map(({ name, startMs, endMs }) => `${name} ${duration(endMs - startMs)}`),
-  ];
+  const parts = recoveryParts(recovery).map(({ name, tookMs }) => `${name} ${duration(tookMs)}`);
   return `${duration(recoveryTimeMs(recovery))} to ${recovery.title}: ${parts.join(', ')}`;
 }
 

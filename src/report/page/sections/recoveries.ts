@@ -28,7 +28,7 @@ function card(recovery: Recovery): Safe {
     states[ending === 'failed' && failure?.violated === false ? 'abandoned' : ending];
   const state = stateOf(outcome);
   const wholeMs = Math.max(recoveryTimeMs(recovery), 1);
-  const before = { name: 'before it started', startMs: sinceMs, endMs: startMs } as const;
+  const before = { name: 'until it began', startMs: sinceMs, endMs: startMs } as const;
   const rows = [{ ...before, outcome: 'done' as const }, ...phases].map((phase) =>
     phaseRow(phase, stateOf(phase.outcome).text, sinceMs, wholeMs),
   );
