@@ -2503,6 +2503,11 @@ test('authentication does not protect the v2 API', () => {
     { why: expect.stringContaining('the v2 API of m2 answers without a login') as string },
   ]);
   expect(diagnose({ ...state, needsCertificate: true }, ['authentication']).findings).toEqual([]);
+  const commandLine = ['etcd', '--listen-client-urls=https://10.0.0.2:2379,http://10.0.0.2:4001'];
+  const members = state.members.map((member) => ({ ...member, ...unread, commandLine }));
+  expect(
+    diagnose({ ...state, members, needsCertificate: true }, ['authentication']).findings,
+  ).toMatchObject([{ why: expect.stringContaining('the v2 API of m2') as string }]);
 });
 
 const unread = { settings: undefined, commandLine: [] };

@@ -12,25 +12,19 @@ export const authentication: Rule = (state) => {
   const { hasAuth = 'unknown', needsCertificate, openMembers, withOpenV2, members } = state;
   // `different-data` reports it.
   if (state.withoutAuth) return { problems: [] };
-  if (withOpenV2 && !needsCertificate)
+  const plain = withPlainPort(state);
+  if (withOpenV2 && (!needsCertificate || (hasAuth === true && plain.length > 0)))
     return {
       problems: [
         {
           severity: 'warning',
           why: `the v2 API of ${listed(withOpenV2)} answers without a login: authentication protects only the keys of the v3 API`,
           remedy:
-            'Turn it off with `--enable-v2=false`. If clients need it, require certificates with `--client-cert-auth`',
+            'Turn it off with `--enable-v2=false`. If clients need it, require certificates on every port with `--client-cert-auth`',
         },
       ],
     };
   if (hasAuth === true) return { passed: 'clients of the v3 API have to log in' };
-  const announcing = (state.listed ?? [])
-    .filter(({ clientUrls }) =>
-      ['http:', 'https:'].every((scheme) => clientUrls.some((url) => url.startsWith(scheme))),
-    )
-    .map(({ name }) => name);
-  const listening = members.filter(servesPlainly).map(({ name }) => name);
-  const plain = [...new Set([...announcing, ...listening])];
   if (needsCertificate && plain.length === 0)
     return judged(
       openPeerPorts(state),
@@ -62,6 +56,14 @@ export const authentication: Rule = (state) => {
     '',
   );
 };
+
+/** The members that serve clients without TLS, too. */
+function withPlainPort({ members, listed: all = [] }: ClusterState): string[] {
+  const announcing = all.filter(({ clientUrls }) =>
+    ['http:', 'https:'].every((scheme) => clientUrls.some((url) => url.startsWith(scheme))),
+  );
+  return [...new Set([...announcing, ...members.filter(servesPlainly)].map(({ name }) => name))];
+}
 
 /** drill cannot always see whether a member has a peer certificate. */
 function openPeerPorts({ members, listed: all = [] }: ClusterState): Problem[] {
