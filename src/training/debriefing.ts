@@ -1,4 +1,4 @@
-import { duration, count } from '../report/format.ts';
+import { amount, duration, count } from '../report/format.ts';
 import type { CheckLine } from './judge.ts';
 import { fateText } from './missing-writes.ts';
 import {
@@ -55,7 +55,7 @@ function afterWorking(outages: readonly Span[]): readonly Span[] {
   return first === -1 ? [] : outages.slice(first);
 }
 
-/** Commands after which writes were lost, or stopped although they had worked before. */
+/** Commands after which writes went missing, or stopped although they had worked before. */
 export function detours({ commands, lost, outages }: Debriefing, ownPauseMs = 0): Detour[] {
   const changing = (fromMs: number, toMs = fromMs): TypedCommand[] =>
     commands.filter(
@@ -70,7 +70,7 @@ export function detours({ commands, lost, outages }: Debriefing, ownPauseMs = 0)
         return causes.map((cause) => ({ t: fromMs, cause, cost }));
       },
     ),
-    ...lost.flatMap(({ t, readMs = 0, keys, hasUnread }, index) => {
+    ...lost.flatMap(({ t, readMs = 0, keys }, index) => {
       const more = newlyLost(keys, lost.slice(0, index).findLast((one) => one.keys)?.keys);
       // The loss may be as old as the last time at which the data could be read, or the start of the read before.
       const before = lost[index - 1];
@@ -79,10 +79,8 @@ export function detours({ commands, lost, outages }: Debriefing, ownPauseMs = 0)
       // The text of a command does not tell which files it changed.
       const last = changing(t).at(-1);
       const causes = changing(sinceMs, t).filter((each) => each === last || !startsOrStops(each));
-      const writesText = `${count(more)} acknowledged writes`;
-      const fate = hasUnread ? 'missing' : 'lost';
-      const cost =
-        causes.length > 1 ? `may be why ${writesText} were ${fate}` : `${writesText} ${fate}`;
+      // They may come back later.
+      const cost = `${causes.length > 1 ? 'may be why ' : ''}${amount(more, 'acknowledged write')} went missing`;
       return more > 0 ? causes.map((cause) => ({ t, cause, cost })) : [];
     }),
   ].toSorted((a, b) => a.t - b.t);

@@ -47,7 +47,7 @@ const changing = [
   /\bkubectl\b.* (?:apply|create|delete|edit|patch|replace)\b/,
   /\betcdctl\b.* (?:put|del|txn|compact(?:ion)?|defrag|move-leader|disarm|restore|enable|disable|grant|revoke|add|remove|promote|update)\b/,
   /\betcdutl\b.* (?:restore|defrag|migrate)\b/,
-  /\b(?:rm|mv|cp|dd|ln|chmod|chown|rsync|tee|truncate|fallocate|install|nano|vim?|openssl req|openssl x509 .*-out) /,
+  /(?<![\w-])(?:rm|mv|cp|dd|ln|chmod|chown|rsync|tee|truncate|fallocate|install|nano|vim?|openssl req(?!.* -noout\b)|openssl x509 .*-out) /,
   /\bxargs\b.* rm\b/,
   /\bsed\b.* -[Enr-]?i/,
   /-delete\b/,

@@ -56,6 +56,8 @@ describe('a command changes something, or only looks', () => {
   });
 
   test.each([
+    'ls -ln /members/m1/data',
+    'openssl req -in m1.csr -noout -text',
     'etcdctl watch config/ --prefix | grep -i -A1 del',
     "sed -n '/initial/p' flags | grep -i state",
     'member logs m1 | grep "member stop"',
@@ -138,7 +140,7 @@ const debriefing: Debriefing = {
 test('an outage or a loss is blamed on the change just before it', () => {
   expect(detours(debriefing).map(({ command: { text }, cost }) => [text, cost])).toEqual([
     ['member stop m1', 'no writes for 3 s'],
-    ['rm -rf /members/m2/data', '40 acknowledged writes lost'],
+    ['rm -rf /members/m2/data', '40 acknowledged writes went missing'],
   ]);
 });
 
@@ -187,7 +189,7 @@ test('keys that came back do not offset those that were lost', () => {
     { t: 21_000, keys: orders(3) },
   ];
   expect(costsOf({ lost, outages: [] })).toEqual([
-    ['rm -rf /members/m2/data', '3 acknowledged writes lost'],
+    ['rm -rf /members/m2/data', '3 acknowledged writes went missing'],
   ]);
 });
 
@@ -199,7 +201,7 @@ test('writes are not called lost while a member that may have them cannot be rea
   const missing = '3 acknowledged writes are missing on the members that can be read';
   expect(headline({ ...debriefing, lost })).toContain(missing);
   expect(costsOf({ lost, outages: [] })).toEqual([
-    ['rm -rf /members/m2/data', '3 acknowledged writes missing'],
+    ['rm -rf /members/m2/data', '3 acknowledged writes went missing'],
   ]);
   const page = renderDebriefing({ ...debriefing, lost }, exerciseOf('missing-member'), {}, '1.0.0');
   expect(page).toContain('up to 3');
@@ -208,7 +210,7 @@ test('writes are not called lost while a member that may have them cannot be rea
 
 test('no command is blamed for pauses that the exercise causes', () => {
   const costsWith = (ownPauseMs: number) => detours(debriefing, ownPauseMs).map(({ cost }) => cost);
-  expect(costsWith(3000)).toEqual(['40 acknowledged writes lost']);
+  expect(costsWith(3000)).toEqual(['40 acknowledged writes went missing']);
   expect(costsWith(2500)).toContain('no writes for 3 s');
 });
 
@@ -225,10 +227,10 @@ test('a loss that a later start shows may be due to any change since the data co
     return found.map(({ command: { text }, cost }) => [text, cost]);
   };
   expect(causesWith(undefined)).toEqual(
-    [edit, move, start].map((text) => [text, 'may be why 355 acknowledged writes were lost']),
+    [edit, move, start].map((text) => [text, 'may be why 355 acknowledged writes went missing']),
   );
   // Nothing was missing long after the other commands.
-  expect(causesWith([])).toEqual([[start, '355 acknowledged writes lost']]);
+  expect(causesWith([])).toEqual([[start, '355 acknowledged writes went missing']]);
 });
 
 test('figures count from the moment when the trainee was called', () => {
