@@ -90,7 +90,9 @@ export async function runGameDay(
   const tell = (on: 'start' | 'stop' | 'end', text: string): void => {
     const telling = notify(plan, on, `Game day "${plan.name}" ${text}`, process.env);
     told.push(
-      telling.then((all) => all.forEach(({ problem }) => note(`Nobody was told: ${problem}`))),
+      telling.then((all) =>
+        all.forEach(({ problem }) => note(`A receiver was not told: ${problem}`)),
+      ),
     );
   };
   stop.signal.addEventListener('abort', () => {

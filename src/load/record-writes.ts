@@ -65,8 +65,14 @@ function outcomeOf(
   const failure = neverSent.test(message)
     ? ({ kind: 'never-sent', message } as const)
     : ({ kind: 'status', code, message } as const);
-  return { status: classify(request, failure), error: { code, message } };
+  return {
+    status: classify(request, failure),
+    error: { code, message: message.replace(timings, '') },
+  };
 }
+
+/** What grpc-js adds to a timeout. With it, no two errors would be alike. */
+const timings = /(?<=^Deadline exceeded) after .*/;
 
 /** How grpc-js says that a call ended before it had a connection. */
 const neverSent = /^No connection established|^Channel closed before|waiting for name resolution/;

@@ -84,7 +84,7 @@ test('days of one name that begin together have a report each, with who was not 
   expect(inputs.findings).toHaveLength(2);
   for (const name of readdirSync(folder.path))
     expect(readFileSync(join(folder.path, name, 'report.html'), 'utf8')).toContain(
-      'Nobody was told',
+      'A receiver was not told',
     );
 });
 

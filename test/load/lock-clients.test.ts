@@ -38,3 +38,18 @@ test('each request of a turn has the whole deadline', { timeout: 30_000 }, async
   });
   expect(sink.operations.map(({ outcome }) => outcome.status)).toEqual(['ok', 'ok', 'ok', 'ok']);
 });
+
+test('timeouts have one message, so that a report counts them together', async () => {
+  const stopping = new AbortController();
+  await using etcd = await startFakeEtcd(async () => {
+    stopping.abort();
+    await pause(1500);
+    return answer(LeaseGrantResponseSchema, { ID: 7n, TTL: 5n });
+  });
+  await using client = openClient({ member: 'm1', address: etcd.address });
+  const sink = memorySink();
+  const recording = { nowMs: () => performance.now(), sink, deadlineMs: 1000 };
+  const turn = { index: 0, prefix: 'k/', seed: 1, signal: stopping.signal };
+  await useLock([client], { ...recording, ...turn });
+  expect(sink.operations[0]?.outcome).toMatchObject({ error: { message: 'Deadline exceeded' } });
+}, 30_000);
