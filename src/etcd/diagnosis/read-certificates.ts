@@ -89,7 +89,8 @@ export async function readCertificates(
         each.validToDate > validToDate &&
         each.validFromDate.getTime() <= Math.max(Date.now(), validToDate.getTime()),
     );
-  const authorities = (used.length === 0 ? trusted.filter((each) => !isRenewed(each)) : used).map(
+  const isUnseen = used.length === 0 && shown.every(([, chain]) => chain.length === 0);
+  const authorities = (isUnseen ? trusted.filter((each) => !isRenewed(each)) : used).map(
     (each) => [`the certificate of the ${ofAuthority}`, each] as const,
   );
   const unused = trusted.filter((each) => authorities.every(([, one]) => one !== each));

@@ -57,8 +57,6 @@ test('of several authorities, only the one that signed matters', async () => {
     },
     { whose: 'the peer certificate of m2' },
   ]);
-  const [, theirs] = await readCertificates([{ member: 'm1', address, tls: { ca: old.ca } }]);
-  expect(theirs).toEqual(authority(old.ca));
 });
 
 // github.com/etcd-io/etcd/issues/15949
@@ -506,3 +504,14 @@ test.for([
     expect(unusedAuthority(found, Date.now() + 14 * 86_400_000)).toHaveLength(count);
   },
 );
+
+test('an outdated `--cacert` that signed nothing is not the authority of the cluster', async () => {
+  const [root, old] = [await createAuthority('root'), await createAuthority('old')];
+  await using server = createServer(await root.issue({ commonName: 's', hosts: ['127.0.0.1'] }));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const tls = { ca: old.ca, rejectUnauthorized: false } as const;
+  expect(await readCertificates([{ member: 'm1', address, tls }])).toMatchObject([
+    { whose: 'the certificate of m1', isSigned: false },
+  ]);
+});
