@@ -29,7 +29,7 @@ const seenWithinMs: Readonly<Record<string, number>> = { pause: 1000, 'disk-stal
 /** It revokes 16 leases at a time, and the next ones once it has caught up. Its requests time out after 7 s. */
 const revokes = { nextWithinMs: 3000, allWithinMs: 7000 };
 
-const wrongEvents = ['event-missing', 'compacted-deletion-missing', 'event-not-in-log'];
+const wrongEvents = ['event-missing', 'event-not-in-log'];
 
 /** Names the known bug of etcd whose pattern one of `findings`, those of all properties, matches; docs/track-record.md has the proofs. */
 export function knownBugsIn(

@@ -36,15 +36,13 @@ export function keyFigures(
   const sought = first
     .flatMap((name) => measured.find((figure) => figure.name === name) ?? [])
     .filter(({ name, value, bound = Infinity }) => name !== 'rpo.time' || value > bound);
+  const proved = faults.filter(({ proof }) => proof === 'proved');
   const figures: Omit<Measurement, 'name'>[] = [
     ...sought.map((measurement) => {
       const { name: _, ...figure } = measurement;
       return figure;
     }),
-    ...longest(
-      'Fault active',
-      faults.filter(({ proof }) => proof === 'proved'),
-    ),
+    ...longest(proved.length > 1 ? 'Longest fault' : 'Fault active', proved),
     ...(activity === null ? [] : seenByClients(activity, measured)),
   ];
   return figures

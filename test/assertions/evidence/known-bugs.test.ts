@@ -115,6 +115,18 @@ test('names the etcd bug if a member with it notifies a watch of progress too ea
   }
 });
 
+test('a hidden deletion does not rule out early progress notifications', () => {
+  const data = { to: '3.4.23' };
+  const run = runOf({
+    events: [{ type: 'observation', t: 1, name: 'version', member: 'm1', data }],
+  });
+  const findings = ['compacted-deletion-missing', 'bookmark-ahead'].map((kind) => ({
+    kind,
+    atMs: 2000,
+  }));
+  expect(findings.map(knownBugsIn(run, findings)).join()).toMatch(/18089.*15220/);
+});
+
 test('does not blame progress notifications if the member has other events than the rest', () => {
   const data = { to: '3.4.23' };
   const changed = { type: 'observation', t: 1, name: 'version', member: 'm2', data } as const;
