@@ -128,12 +128,15 @@ export async function expectAlert(
               value: `there was no answer for ${duration(unseen.forMs)} (${unseen.value})`,
             }
           : last;
-    const hadMs = reading.state === 'holds' ? Math.min(afterMs, end.faultMs ?? Infinity) : afterMs;
+    // A member that is asked to stop may serve until it is killed.
+    const { onsetMs = 0, faultMs = Infinity } = end;
+    const hadMs =
+      reading.state === 'holds' ? Math.max(0, Math.min(afterMs, faultMs) - onsetMs) : afterMs;
     const judged = withAlert(end, expected, {
       ...last,
       ...reading,
       afterMs: hadMs,
-      silentForMs: Math.max(0, askedMs - fromMs),
+      silentForMs: Math.max(0, askedMs - fromMs - onsetMs),
       wasPending: pendingMs < fromMs,
     });
     return ruleProblem ? { ...judged, result: `${judged.result} ${ruleProblem}.` } : judged;

@@ -87,11 +87,13 @@ export async function performStage(
   const faults = faultsOf(recordedRun(events, emptyHistory));
   const faultMs = longestFaultMs(faults);
   const laterMs = untilNextFaultMs(faults);
+  const onsetMs = faults[0] ? faults[0].injectedMs - faults[0].injectingMs : Infinity;
   const injected = {
     ...(injectedMs !== undefined && {
       injectedMs,
       ...(laterMs !== undefined && { againMs: injectedMs + laterMs }),
     }),
+    ...(onsetMs < Infinity && { onsetMs }),
     ...(faultMs < Infinity && { faultMs }),
   };
   if (stage.fault !== undefined && end.code === exitCode.held)

@@ -16,6 +16,7 @@ async function stage(
   injectedMs?: number,
   faultMs = Infinity,
   answerMs = 0,
+  onsetMs = 0,
 ): Promise<StageEnd> {
   const clock = virtualClock();
   const run = expectAlert(
@@ -35,6 +36,7 @@ async function stage(
         state: 'passed',
         result: 'Reverted.',
         ...(injectedMs && { injectedMs }),
+        ...(onsetMs > 0 && { onsetMs }),
         ...(faultMs < Infinity && { faultMs }),
       };
     },
@@ -325,3 +327,16 @@ test.for([
   const end = await stage(() => silent, 40_000, 16_000, Infinity, answerMs);
   expect(end.state).toBe(state);
 });
+
+test.for([
+  [14_000, 22_000, 'inconclusive'],
+  [18_000, 22_000, 'failed'],
+  [Infinity, 12_000, 'inconclusive'],
+  [Infinity, 22_000, 'failed'],
+] as const)(
+  'a member takes 10 s to stop: an alert at %d ms, under a fault of %d ms, is %s',
+  async ([firesMs, faultMs, state]) => {
+    const end = await stage((t) => (t < firesMs ? silent : firing), 30_000, 0, faultMs, 0, 10_000);
+    expect(end.state).toBe(state);
+  },
+);
