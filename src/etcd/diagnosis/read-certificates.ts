@@ -106,16 +106,15 @@ export async function readCertificates(
   const outdated = shown
     .flatMap(([, chain]) => certificatePath(chain, trusted.filter(isRoot)).path.slice(1))
     .filter((each) => !isRoot(each) && isRenewed(each));
+  const ofMembers = paths.flatMap(({ whose, path }) => (whose === clientCertificate ? [] : path));
+  const nameInChain = (each: X509Certificate): string =>
+    [...ofMembers, ...outdated].some(({ raw }) => raw.equals(each.raw))
+      ? `the certificate of ${isRoot(each) ? 'a root' : 'an intermediate'} ${ofAuthority}`
+      : `${clientCertificate}'s ${isRoot(each) ? 'root' : 'issuer'}`;
   const intermediate = new Map(
     [...sentAlong, ...outdated]
       .filter((each) => !isTrusted(each))
-      .map((each) => [
-        each.fingerprint256,
-        [
-          `the certificate of ${isRoot(each) ? 'a root' : 'an intermediate'} ${ofAuthority}`,
-          each,
-        ] as const,
-      ]),
+      .map((each) => [each.fingerprint256, [nameInChain(each), each] as const]),
   );
   // Nobody verifies the signature of a root.
   const hasSha1 = (each: X509Certificate): boolean =>

@@ -515,3 +515,14 @@ test('an outdated `--cacert` that signed nothing is not the authority of the clu
     { whose: 'the certificate of m1', isSigned: false },
   ]);
 });
+
+test('an intermediate authority that only the client sends is part of its certificate', async () => {
+  const root = await createAuthority('root');
+  const { cert, key, intermediate } = await certificateByIntermediate(root, new Date('2099-01-01'));
+  await using server = createServer(await root.issue({ commonName: 's', hosts: ['127.0.0.1'] }));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const tls = { ca: root.ca, cert: Buffer.concat([cert, intermediate]), key };
+  const found = await readCertificates([{ member: 'm1', address, tls }]);
+  expect(found.map(({ whose }) => whose)).toContain("the client certificate's issuer");
+});

@@ -56,10 +56,9 @@ export const certificates: Rule = (state) => {
               : days === 0
                 ? 'expires within a day'
                 : `expires in ${days} ${days === 1 ? 'day' : 'days'}`;
-          const isUsed =
-            whose === clientCertificate
-              ? verifiesClients(state)
-              : certificatesInUse(state).some((each) => each.whose === whose);
+          const isUsed = whose.startsWith(clientCertificate)
+            ? verifiesClients(state)
+            : certificatesInUse(state).some((each) => each.whose === whose);
           // Tools renew a certificate before three quarters of its time have passed.
           const mayBeRenewed = leftMs > lifetimeMs / 4;
           const unless = isCopy

@@ -41,7 +41,7 @@ const malformed: Rule = (state, to) => {
   const isRead = (whose: string): boolean =>
     whose.endsWith(` the ${ofAuthority}`)
       ? verifiesClients(state) || certificates.some(({ isSigned }) => isSigned)
-      : whose !== clientCertificate || verifiesClients(state);
+      : !whose.startsWith(clientCertificate) || verifiesClients(state);
   return malformations.flatMap(({ rule, field, since, flaw, first }) => {
     if (gaining(state, to, since).length === 0) return [];
     const refused = certificates.flatMap((each) =>
