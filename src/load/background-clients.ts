@@ -152,6 +152,8 @@ export interface Defragmented {
   readonly member: string;
   readonly startedMs: number;
   readonly durationMs: number;
+  /** The size of the database, which may have peaked since the last metrics. */
+  readonly beforeBytes?: number;
   /** Set if it failed. */
   readonly error?: string;
 }
@@ -171,14 +173,19 @@ async function defragmentRegularly(
     await sleep(everyMs, signal);
     const client = clients[turn % clients.length];
     if (client === undefined || signal.aborted) return;
-    const { member } = client.target;
-    const startedMs = nowMs();
-    try {
-      await openAdmin(client).defragment(deadlineMs);
-      onDone({ member, startedMs, durationMs: nowMs() - startedMs });
-    } catch (error) {
-      onDone({ member, startedMs, durationMs: nowMs() - startedMs, error: messageOf(error) });
-    }
+    const admin = openAdmin(client);
+    const status = await admin.status(1000).catch(() => undefined);
+    if (signal.aborted) return;
+    const begun = {
+      member: client.target.member,
+      startedMs: nowMs(),
+      ...(status && { beforeBytes: status.dbSizeBytes }),
+    };
+    const failure = await admin.defragment(deadlineMs).then(
+      () => ({}),
+      (error: unknown) => ({ error: messageOf(error) }),
+    );
+    onDone({ ...begun, durationMs: nowMs() - begun.startedMs, ...failure });
   }
 }
 

@@ -151,6 +151,7 @@ test('compacts and defragments during the load', async () => {
     if (outcome.status !== 'ok') expect(outcome).toMatchObject({ error: { message } });
   expect(done[0]).toEqual({
     member: 'm1',
+    beforeBytes: expect.any(Number) as number,
     startedMs: expect.any(Number) as number,
     durationMs: expect.any(Number) as number,
   });
