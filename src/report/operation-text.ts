@@ -141,6 +141,7 @@ function keysOf({ key, end }: { key: string; end?: string }, shown: typeof short
 
 /** Omits filler at the end: `v17......` is shown as `v17…`. */
 function short(padded: string): string {
-  const text = padded.replace(/(.)\1{3,}$/u, '…');
+  // On a whole value of 60 kB, this search takes seconds.
+  const text = padded.slice(0, 28).replace(/(.)\1{3,}$/u, '…');
   return text.length > 24 ? `${text.slice(0, 23)}…` : text;
 }

@@ -60,3 +60,9 @@ test.each<[string, 'write' | 'read' | 'other', Pick<Operation, 'request' | 'outc
   expect(operationLabel({ ...base, ...operation })).toBe(label);
   expect(kindOf({ ...base, ...operation })).toBe(kind);
 });
+
+test('omits filler within a large value', () => {
+  const request = { ...put, value: `{"pad":"${'x'.repeat(60_000)}"}` };
+  const outcome = { status: 'never-sent', error } as const;
+  expect(operationLabel({ ...base, request, outcome })).toContain('{"pad":"…:');
+});
