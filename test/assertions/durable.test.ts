@@ -268,6 +268,18 @@ describe('fails', () => {
     });
   });
 
+  test('but not for a refused write whose value was there before it was sent', () => {
+    const run = runOf({
+      operations: [
+        put('k/2', 3, { at: 2 }),
+        notOk('failed', aPut, { at: 900 }),
+        finalRead([keyValue('k/2', 3), keyValue('k/9', 2, 'unsure')], 3),
+      ],
+      watch: stream('m1', [putEvent('k/9', 2, 'unsure'), putEvent('k/2', 3)]),
+    });
+    expect(judge(run).status).not.toBe('violated');
+  });
+
   test('if a refused write was applied', () => {
     const run = runOf({
       operations: [

@@ -35,7 +35,7 @@ export function appearedIn(
   { failed, unknown, kept }: Unacknowledged,
   operations: () => Iterable<Operation>,
 ) {
-  const visible: { revision: number; message: string; operations: number[] }[] = [];
+  const visible: { revision: number; sentMs: number; message: string; operations: number[] }[] = [];
   const executed = new Set<number>();
   for (const [revision, events] of log.events) {
     for (const event of events) {
@@ -46,17 +46,27 @@ export function appearedIn(
       if (position !== undefined) executed.add(position);
       else if (refused !== undefined && !kept.has(event.kv.key)) {
         const message = `${sentenceCase(describeOperation(refused.operation, refused.position))} was applied anyway, at revision ${revision}`;
-        visible.push({ revision, message, operations: [refused.position] });
+        visible.push({
+          revision,
+          sentMs: refused.operation.invokedMs,
+          message,
+          operations: [refused.position],
+        });
       }
     }
   }
-  // A scenario may repeat a refused put until it is acknowledged.
-  const acknowledged = new Set<number>();
-  for (const { outcome } of visible.length === 0 ? [] : operations())
-    if (outcome.status === 'ok' && wrote(outcome.result)) acknowledged.add(outcome.result.revision);
+  // A scenario may repeat a refused put until it is acknowledged, or send a value that was there before.
+  const explained = new Set<number>();
+  for (const { outcome, returnedMs } of visible.length === 0 ? [] : operations()) {
+    if (outcome.status !== 'ok') continue;
+    const { result } = outcome;
+    if (wrote(result)) explained.add(result.revision);
+    for (const { revision, sentMs } of visible)
+      if (returnedMs < sentMs && revision <= result.revision) explained.add(revision);
+  }
   return {
     failed: visible
-      .filter(({ revision }) => !acknowledged.has(revision))
+      .filter(({ revision }) => !explained.has(revision))
       .map(({ message, operations: positions }) => ({ message, operations: positions })),
     unknown: executed.size,
   };

@@ -91,8 +91,11 @@ function bind(judgement: Judgement, sighting: Sighting): void {
   }
   if (slot[revision] === by && foundAt[by] !== 0) return;
   if (mayBeKept(judgement, sighting)) return;
-  if (!writesValue(columns, by, sighting.key, value)) reportPhantom(judgement, sighting);
-  else if (columns.status[by] === opStatus.failed)
+  const hasFailed = columns.status[by] === opStatus.failed;
+  // The value was there before that write was sent.
+  const isOlder = hasFailed && revision <= judgement.floors.floor[by]!;
+  if (isOlder || !writesValue(columns, by, sighting.key, value)) reportPhantom(judgement, sighting);
+  else if (hasFailed)
     reportSighting(judgement, 'failed-write-visible', [by], sighting, () =>
       explainFailedVisible(columns, by, sighting),
     );
