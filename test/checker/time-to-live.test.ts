@@ -31,10 +31,10 @@ const granted = ok(
   { kind: 'lease-grant', revision: 1, lease, ttlSeconds: 10 },
   { at: 10 },
 );
-const renewed = (at: number) =>
+const renewed = (at: number, ttlSeconds = 10) =>
   ok(
     { kind: 'lease-keepalive', lease },
-    { kind: 'lease-keepalive', revision: 1, lease, ttlSeconds: 10 },
+    { kind: 'lease-keepalive', revision: 1, lease, ttlSeconds },
     { at },
   );
 const revoke = { kind: 'lease-revoke', lease } as const;
@@ -186,4 +186,9 @@ describe('a keep-alive that finds no lease', () => {
   test('is not judged if the leader may have changed', () => {
     expect(judge([lost(5000)], electedAt(4000))).toBe('not-exercised');
   });
+});
+
+test('a renewal lasts as long as its own answer says', () => {
+  expect(judge([renewed(5000, 6), answer(7000, 3)])).toBe('legal');
+  expect(judge([renewed(5000, 6), answer(7000, 2)])).toEqual(['too-short']);
 });

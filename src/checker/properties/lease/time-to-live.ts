@@ -47,7 +47,9 @@ function judgeTime(known: Known, op: number, lease: LeaseFacts, renewal: number)
   const renewed = leaderKnows(known, renewal, op);
   const revoked = leaderKnows(known, revokedBy, op);
   const [sinceMs, untilMs] = [invokedMs[renewal]!, returnedMs[op]!];
-  const leastMs = sinceMs + ttlMs - untilMs - suspendedMs(known, sinceMs, untilMs);
+  // Each member has its own least TTL, so a renewal may be shorter than the grant.
+  const renewedForMs = words[offset[renewal]! + 1]! * 1000;
+  const leastMs = sinceMs + renewedForMs - untilMs - suspendedMs(known, sinceMs, untilMs);
   // etcd rounds down.
   const mostMs = exists ? answeredMs + 1000 : 0;
   if (revoked && exists) {
