@@ -2504,7 +2504,7 @@ test('authentication does not protect the v2 API', () => {
   ]);
   expect(diagnose({ ...state, needsCertificate: true }, ['authentication']).findings).toEqual([]);
   const commandLine = ['etcd', '--listen-client-urls=https://10.0.0.2:2379,http://10.0.0.2:4001'];
-  const members = state.members.map((member) => ({ ...member, ...unread, commandLine }));
+  const members = state.members.map((each) => ({ ...each, ...unread, commandLine }));
   expect(
     diagnose({ ...state, members, needsCertificate: true }, ['authentication']).findings,
   ).toMatchObject([{ why: expect.stringContaining('the v2 API of m2') as string }]);
