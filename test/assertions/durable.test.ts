@@ -280,6 +280,19 @@ describe('fails', () => {
     expect(judge(run).status).not.toBe('violated');
   });
 
+  test('if the first of two refused attempts was applied', () => {
+    const run = runOf({
+      operations: [
+        notOk('failed', aPut, { at: 1 }),
+        put('k/2', 3, { at: 100 }),
+        notOk('failed', aPut, { at: 900 }),
+        finalRead([keyValue('k/2', 3), keyValue('k/9', 2, 'unsure')], 3),
+      ],
+      watch: stream('m1', [putEvent('k/9', 2, 'unsure'), putEvent('k/2', 3)]),
+    });
+    expect(judge(run).summary).toContain('was applied anyway, at revision 2');
+  });
+
   test('if a refused write was applied', () => {
     const run = runOf({
       operations: [

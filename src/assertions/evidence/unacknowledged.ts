@@ -22,8 +22,9 @@ export function noteUnacknowledged(
   const { status } = operation.outcome;
   if (status === 'ok' || !isWrite(operation.request)) return;
   for (const put of putsOf(operation)) {
-    if (status === 'unknown') into.unknown.set(identity(put.key, put.value), position);
-    else into.failed.set(identity(put.key, put.value), { operation, position });
+    const id = identity(put.key, put.value);
+    if (status === 'unknown') into.unknown.set(id, position);
+    else if (!into.failed.has(id)) into.failed.set(id, { operation, position });
   }
   for (const each of status === 'unknown' ? singleRequests(operation.request) : [])
     if (each.kind === 'put' && each.ignoreValue) into.kept.add(each.key);

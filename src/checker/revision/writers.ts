@@ -98,6 +98,6 @@ export function mayChangeKeyTwice({ words, kind, status, offset }: Columns, op: 
 /** A failed request does not write, so the other one did. */
 function merged(known: number, op: number, status: Uint8Array): number {
   if (known === writer.nobody || known === op) return op;
-  if (known >= 0 && status[known] === opStatus.failed) return op;
-  return status[op] === opStatus.failed ? known : writer.several;
+  if (status[op] === opStatus.failed) return known;
+  return known >= 0 && status[known] === opStatus.failed ? op : writer.several;
 }
