@@ -192,3 +192,35 @@ test('a renewal lasts as long as its own answer says', () => {
   expect(judge([renewed(5000, 6), answer(7000, 3)])).toBe('legal');
   expect(judge([renewed(5000, 6), answer(7000, 2)])).toEqual(['too-short']);
 });
+
+test.for([
+  [2000, 'illegal'],
+  [4000, 'legal'],
+] as const)('after a renewal for less than the grant, an expiry at %d ms is %s', ([at, state]) => {
+  const attached = ok(
+    { kind: 'put', key: 'k', value: 'v', lease },
+    { kind: 'put', revision: 2 },
+    { at: 30 },
+  );
+  const gone = ok(
+    { kind: 'range', key: 'k' },
+    { kind: 'range', revision: 3, kvs: [], count: 0 },
+    { at },
+  );
+  const operations = [granted, attached, renewed(100, 3), gone, put('last', 4, { at: 20_000 })];
+  expect(judgeHistory({ operations, watchRecords: [] }, ampleBudget())).toContainEqual(
+    expect.objectContaining({ property: 'lease.no-early-expiry', state }),
+  );
+});
+
+test('the leader may keep a lease for longer than a follower answered', () => {
+  const result = { kind: 'lease-timetolive', revision: 1, lease, keys: [] } as const;
+  const told = (grantedSeconds: number) =>
+    ok(
+      { kind: 'lease-timetolive', lease },
+      { ...result, ttlSeconds: 14, grantedSeconds },
+      { at: 200 },
+    );
+  expect(judge([told(15)])).toBe('legal');
+  expect(judge([told(10)])).toEqual(['too-long']);
+});

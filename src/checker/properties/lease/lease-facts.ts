@@ -9,7 +9,7 @@ const noFacts = () => ({
   grants: 0,
   /** Earliest a grant was sent; Infinity where none is recorded. */
   grantSentMs: Infinity,
-  /** No expiry before this: the latest of (acknowledged renewal's invocation + TTL granted). */
+  /** No expiry before this: when the last acknowledged renewal was sent, plus its TTL. */
   protectedUntilMs: -Infinity,
   renewedBy: -1,
   /** Latest possible end: when the last renewal returned, acknowledged or not, plus its TTL. */
@@ -110,7 +110,9 @@ function noteRenewal(columns: Columns, op: number, lease: LeaseFacts): void {
   const ttlMs = words[offset[op]! + 1]! * 1000;
   lease.ttlMs = Math.max(lease.ttlMs, ttlMs);
   lease.lapsesAtMs = Math.max(lease.lapsesAtMs, returnedMs[op]! + Math.max(0, ttlMs));
-  if (ttlMs <= 0 || invokedMs[op]! + ttlMs <= lease.protectedUntilMs) return;
+  // Each member has its own least TTL, so a renewal may be shorter than the grant that it replaces.
+  const replaces = invokedMs[op]! > (returnedMs[lease.renewedBy] ?? Infinity);
+  if (ttlMs <= 0 || (!replaces && invokedMs[op]! + ttlMs <= lease.protectedUntilMs)) return;
   lease.protectedUntilMs = invokedMs[op]! + ttlMs;
   lease.renewedBy = op;
 }

@@ -47,16 +47,17 @@ function judgeTime(known: Known, op: number, lease: LeaseFacts, renewal: number)
   const renewed = leaderKnows(known, renewal, op);
   const revoked = leaderKnows(known, revokedBy, op);
   const [sinceMs, untilMs] = [invokedMs[renewal]!, returnedMs[op]!];
-  // Each member has its own least TTL, so a renewal may be shorter than the grant.
+  // Each member has its own least TTL, so the leader's may differ from that of the grant.
+  const longestMs = Math.max(ttlMs, words[offset[op]! + 2]! * 1000);
   const renewedForMs = words[offset[renewal]! + 1]! * 1000;
   const leastMs = sinceMs + renewedForMs - untilMs - suspendedMs(known, sinceMs, untilMs);
   // etcd rounds down.
   const mostMs = exists ? answeredMs + 1000 : 0;
   if (revoked && exists) {
     wrong('revoked-lease', revokedBy, 'which had been revoked');
-  } else if (answeredMs > ttlMs + (renewed ? 0 : extensionMs)) {
+  } else if (answeredMs > longestMs + (renewed ? 0 : extensionMs)) {
     const kind = answeredMs >= endlessMs ? 'endless' : 'too-long';
-    wrong(kind, renewal, `but it was granted for ${ttlMs / 1000} s`);
+    wrong(kind, renewal, `but it was granted for ${longestMs / 1000} s`);
   } else if (renewed && revokeSentMs > returnedMs[op]! && mostMs < leastMs - driftMs) {
     wrong('too-short', renewal, `but it had at least ${(leastMs / 1000).toFixed(1)} s left`);
   }
