@@ -40,6 +40,7 @@ export const uncheckedFacts = (state: ClusterState, to: string): Unchecked[] => 
   ...unknownReleases(state, to),
   ...flags(state, to),
   ...values(state, to),
+  ...newGo(state, to),
   ...editedUnits(state),
   ...editedFiles(state),
   ...volumes(state),
@@ -137,6 +138,15 @@ function values({ members }: ClusterState, to: string): Unchecked[] {
     (each) => each.flags !== undefined && each.version && minorOf(each.version) !== minorOf(to),
   );
   return isNew ? [{ name: 'values', what, isUsual: true }] : [];
+}
+
+/** Even patch releases change the version of Go, and each refuses more certificates. */
+function newGo({ members, certificates = [] }: ClusterState, to: string): Unchecked[] {
+  const what = `whether ${to} accepts the certificates: a newer Go refuses more, and drill knows only the common cases. Change one member first`;
+  const isOpen =
+    certificates.some(({ endsAt }) => endsAt) &&
+    members.some(({ version }) => version && !gte(version, to));
+  return isOpen ? [{ name: 'new-go', what, isUsual: true }] : [];
 }
 
 function editedUnits(state: ClusterState): Unchecked[] {

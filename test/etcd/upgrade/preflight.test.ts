@@ -816,6 +816,19 @@ test.each([
   ).toEqual(areUsual);
 });
 
+test.each([
+  ['3.5.16', '2099-01-01', true],
+  ['3.5.35', '2099-01-01', false],
+  ['3.5.16', undefined, false],
+])(
+  'from %s, a newer Go may refuse a certificate that ends on %s: %s',
+  (version, endsAt, isSaid) => {
+    const certificates = [{ whose: 'the certificate of m1', ...(endsAt && { endsAt }) }];
+    const facts = uncheckedFacts({ ...of35(version, {}), certificates }, '3.5.35');
+    expect(facts.some(({ name }) => name === 'new-go')).toBe(isSaid);
+  },
+);
+
 /** The ids are those of a real cluster of 3.5.35 that never changed its members. */
 function withIds(first: string) {
   const state = of35('3.5.35');
