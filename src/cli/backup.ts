@@ -56,7 +56,9 @@ export default command({
       const backup = await takeFromAny(clients, { folder, now, signal }, warn, {
         isSurvivor: flags['from-survivor'],
       });
-      const missing = await missingV2Keys([...targets, ...backup.answering]);
+      // k3s serves only gRPC on its client port, and Kubernetes has no use for the v2 API.
+      const mayHaveV2 = /^3\.[0-5]\./.test(backup.manifest.etcdVersion) && !backup.isOfKubernetes;
+      const missing = await missingV2Keys([...targets, ...backup.answering], mayHaveV2);
       if (missing) warn(missing);
       const rotateNow = async (): Promise<string[]> => {
         signal.throwIfAborted();

@@ -37,7 +37,7 @@ test('checks a cluster with TLS and authentication only with valid credentials',
   expect(await check('ca', password)).toEqual({
     exitCode: 0,
     stdout: expect.stringMatching(
-      /^Safe to change to 3\.5\.36: every member is healthy, and the cluster version is 3\.5\.0\./,
+      /^Safe to change to 3\.5\.36, as far as checked: every member is healthy, and the cluster version is 3\.5\.0\./,
     ),
     stderr: '',
   });

@@ -22,6 +22,7 @@ export interface Backup {
   readonly comparison?: DataComparison;
   /** The version to which a downgrade is enabled. */
   readonly downgradeTo?: string;
+  readonly isOfKubernetes?: true;
 }
 
 export interface BackupRequest {
@@ -89,6 +90,7 @@ export async function takeBackup(request: BackupRequest): Promise<Backup> {
       manifest,
       ...(comparison && { comparison }),
       ...(downgradeTo && { downgradeTo }),
+      ...(summary.kubernetes && { isOfKubernetes: true }),
     };
   } catch (error) {
     for (const path of made) await rm(path, { force: true });

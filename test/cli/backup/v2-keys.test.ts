@@ -27,3 +27,9 @@ test('warns if the v2 API requires a login', async () => {
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   expect(await missingV2Keys([{ member: 'm1', address }])).toContain('users and any keys');
 });
+
+test('says that it could not ask, if there may be keys and no port serves HTTP', async () => {
+  const silent = [{ member: 'm1', address: '127.0.0.1:1' }];
+  expect(await missingV2Keys(silent, true)).toContain('could not ask for keys of the v2 API');
+  expect(await missingV2Keys(silent, false)).toBeUndefined();
+});
