@@ -22,7 +22,10 @@ const harmlessValues = new Map([
   ['initial-cluster', /^[^"'\n]+$/],
   ['initial-cluster-state', /^(?:new|existing)$/],
   ['initial-cluster-token', /^.*$/],
-  ['initial-advertise-peer-urls', /^(?:https?:\/\/[^"',/]+:\d+(?:,(?!$)|$))+$/],
+  [
+    'initial-advertise-peer-urls',
+    /^(?:https?:\/\/(?:[\w.-]+|\[[\da-f]*:[\da-f:]*\]):\d+(?:,(?!$)|$))+$/,
+  ],
   ['force-new-cluster', /^(?:[01tTfF]|true|True|TRUE|false|False|FALSE)$/],
   ['snapshot-count', /^\d+$/],
   ['log-level', /^(?:debug|info|warn|error|panic|fatal)$/],

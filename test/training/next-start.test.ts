@@ -49,6 +49,11 @@ test.each<[string, string[], string]>([
     [...now.flags, '--initial-advertise-peer-urls=m3:2380'],
     '`--initial-advertise-peer-urls`',
   ],
+  [
+    'a URL with two colons',
+    [...now.flags, '--initial-advertise-peer-urls=http://10.0.0.3::2380'],
+    '`--initial-advertise-peer-urls`',
+  ],
   ['without its value', [...now.flags, '--initial-cluster-token'], '`--initial-cluster-token`'],
   ['written as one word', now.flags.with(0, '--name m3'), '`--name` and `--name m3`'],
 ])('a flag that is %s has not been tried', (_, flags, named) => {
