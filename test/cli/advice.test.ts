@@ -109,7 +109,7 @@ const foreign = new Set(
     'client-cert-allowed-hostname client-cert-file client-crl-file config-file data-dir election-timeout feature-gates force-new-cluster heartbeat-interval',
     'initial-advertise-peer-urls initial-cluster initial-cluster-state initial-cluster-token key-file',
     'listen-client-http-urls listen-client-urls listen-metrics-urls listen-peer-urls name peer-crl-file pre-vote',
-    'logger metrics quota-backend-bytes snapshot-count strict-reconfig-check trusted-ca-file unsafe-no-fsync',
+    'logger metrics quota-backend-bytes snapshot-count strict-reconfig-check trusted-ca-file unsafe-no-fsync experimental-enable-v2v3',
     'next-cluster-version-compatible debug enable-v2 encryption-provider-config etcd-compaction-interval log-level',
     'peer-cert-allowed-cn peer-cert-allowed-hostname peer-client-cert-file raft-read-timeout log-outputs log-format',
     'experimental-enable-lease-checkpoint max-request-bytes snapshot-catchup-entries cors peer-trusted-ca-file',

@@ -2510,6 +2510,24 @@ test('authentication does not protect the v2 API', () => {
   ).toMatchObject([{ why: expect.stringContaining('the v2 API of m2') as string }]);
 });
 
+test.for([
+  ['3.5.16', undefined, 'unseen'],
+  ['3.5.16', { 'enable-v2': 'true' }, 'unseen'],
+  ['3.5.16', {}, 'passed'],
+  ['3.6.16', undefined, 'passed'],
+] as const)(
+  'with only gRPC on %s and the settings %j, the login is %s',
+  ([version, settings, is]) => {
+    const members = healthy.members.map((each) => ({
+      ...each,
+      version,
+      settings,
+      commandLine: undefined,
+    }));
+    expect(rules.authentication({ ...healthy, members, hasAuth: true })).toHaveProperty(is);
+  },
+);
+
 const unread = { settings: undefined, commandLine: [] };
 const renewal = (changed: object): Partial<ClusterState> => {
   const valid = { beginsAt: takenAt, endsAt: '2099-01-01', isSigned: true };

@@ -24,7 +24,13 @@ export const authentication: Rule = (state) => {
         },
       ],
     };
-  if (hasAuth === true) return { passed: 'clients of the v3 API have to log in' };
+  if (hasAuth === true)
+    return judged(
+      [],
+      'clients of the v3 API have to log in',
+      members.some(mayHideV2) &&
+        'whether the v2 API answers without a login: the endpoints serve only gRPC',
+    );
   if (needsCertificate && plain.length === 0)
     return judged(
       openPeerPorts(state),
@@ -56,6 +62,12 @@ export const authentication: Rule = (state) => {
     '',
   );
 };
+
+/** A port that does not show the command line serves no HTTP, so another one may. */
+const mayHideV2 = (member: MemberState): boolean =>
+  /^3\.[45]\./.test(member.version) &&
+  member.commandLine === undefined &&
+  (member.settings === undefined || isSwitchedOn(settingOf(member, 'enable-v2')));
 
 /** The members that serve clients without TLS, too. */
 function withPlainPort({ members, listed: all = [] }: ClusterState): string[] {

@@ -2,6 +2,7 @@ import minorOf from 'semver/functions/minor.js';
 import type { ClusterState } from '../../diagnosis/state.ts';
 import { features } from '../../releases/features.ts';
 import type { Rule } from '../rule.ts';
+import { hasSetting } from './removed-flags.ts';
 
 const [checksLog] = features['check for v2 data in the log'];
 const check = `\`etcdutl check v2store --data-dir DIR\` of etcd 3.5 (${checksLog} or later)`;
@@ -18,7 +19,7 @@ export const turnsV2Off = (from: string, to: string): boolean =>
   minorOf(from) < optionalIn && minorOf(to) >= optionalIn && minorOf(to) < removedIn;
 
 /** 3.6 dies at its start with `detected disallowed custom content in v2store`. Drills know that there is none. */
-export const v2Data: Rule = ({ clusterVersion, v2Keys = 'none' }, to) => {
+export const v2Data: Rule = ({ clusterVersion, members, v2Keys = 'none' }, to) => {
   const [now, next] = [minorOf(clusterVersion), minorOf(to)];
   const refuse = (why: string, first: string) => [
     { rule: 'v2-data', why: `the store of the v2 API ${why}`, first },
@@ -34,7 +35,8 @@ export const v2Data: Rule = ({ clusterVersion, v2Keys = 'none' }, to) => {
       `is in use: even \`/health\` of a member that serves it writes to the log, and crashes every member on ${to}`,
       'Restart each member without `--enable-v2`, also as `ETCD_ENABLE_V2` or in its configuration file. Then run this command again.',
     );
-  return v2Keys === 'some'
+  // With that flag, the v2 API serves keys of the v3 store.
+  return v2Keys === 'some' && !members.some((each) => hasSetting(each, 'experimental-enable-v2v3'))
     ? refuse(
         `has keys, with which ${to} does not start`,
         `${moveClients}. Only then delete them with \`ETCDCTL_API=2 etcdctl rm --recursive KEY\`, restart each member with \`--snapshot-count=100\` (in place of \`ETCD_SNAPSHOT_COUNT\`, if that is set) until it has written a snapshot, and look with ${check} on each host. Then confirm with \`--v2store-checked\`, which has no effect while a member serves keys.`,
