@@ -5,6 +5,7 @@ import type { Announce } from '../../docker/engine.ts';
 import { ensureToolbox } from '../../docker/images/ensure-toolbox.ts';
 import { runOnce } from '../../docker/run-once.ts';
 import { isAfterStart } from '../../etcd/diagnosis/edited.ts';
+import { forgottenLearners } from '../../etcd/diagnosis/forgotten-learners.ts';
 import { allSettled } from '../../lib/all-settled.ts';
 import { confined } from '../pods/confined.ts';
 import { findData } from './container-data.ts';
@@ -49,9 +50,13 @@ export interface SurveyedMember extends IdentifiedMember {
 
 /** Finds out what drill can do to each member. Changes nothing. */
 export async function survey(
-  members: readonly IdentifiedMember[],
+  identified: readonly IdentifiedMember[],
   announce: Announce,
 ): Promise<SurveyedMember[]> {
+  const learners = await forgottenLearners(identified);
+  const members = identified.map((each) =>
+    learners.includes(each.info.id) ? { ...each, info: { ...each.info, isLearner: true } } : each,
+  );
   return withLacksOfPeers(
     await allSettled(members.map((each) => surveyMember(each, members, announce))),
   );

@@ -2,6 +2,8 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, test } from 'vitest';
+import type { IdentifiedMember } from '../../../src/cluster/attached/identify-members.ts';
+import { survey } from '../../../src/cluster/attached/survey.ts';
 import { forgottenLearners } from '../../../src/etcd/diagnosis/forgotten-learners.ts';
 
 // github.com/etcd-io/etcd/issues/21694
@@ -21,4 +23,10 @@ test.each([
     status: { version },
   };
   expect(await forgottenLearners([member])).toEqual(ids);
+  // The quorum guard counts the voters of the survey.
+  const [surveyed] = await survey(
+    [{ ...member, listed: [] } as unknown as IdentifiedMember],
+    expect.unreachable,
+  );
+  expect(surveyed?.info.isLearner).toBe(ids.length > 0);
 });
