@@ -54,11 +54,12 @@ export async function readState(
     );
   }
   const downgradesTo = asked.find((each) => each.downgradesTo !== undefined)?.downgradesTo;
-  const stored = downgradesTo ? asked.flatMap(({ member }) => member.storageVersion ?? []) : [];
+  const mayDiffer = downgradesTo !== undefined || answering.length < asked.length;
+  const stored = mayDiffer ? asked.flatMap(({ member }) => member.storageVersion ?? []) : [];
   const told =
     versions.find(({ cluster }) => cluster !== undecided)?.cluster ??
     // With `--listen-client-http-urls` this port serves no `/version`. The cluster follows its oldest member.
-    // In a downgrade it goes ahead, and the storage version follows.
+    // That one may be down, and in a downgrade the cluster goes ahead. The storage version follows it.
     (versions.length === 0
       ? `3.${Math.min(...[...answering, ...stored].map((one) => minorOf(one)))}.0`
       : undefined);

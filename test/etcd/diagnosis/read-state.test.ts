@@ -172,6 +172,21 @@ test('without `/version`, the storage version tells that a downgrade has begun',
   expect((await readState([target], unreported)).clusterVersion).toBe('3.5.0');
 });
 
+test('without `/version`, the storage version tells that a silent member is older', async () => {
+  const status = { header: { memberId: 0xabn }, version: '3.6.16', storageVersion: '3.5.0' };
+  await using up = await startFakeEtcd(() => answer(StatusResponseSchema, status));
+  await using down = await startFakeEtcd(() => ({ code: 14, details: 'stopped' }));
+  await using one = openClient({ member: 'm1', address: up.address });
+  await using other = openClient({ member: 'm2', address: down.address });
+  const targets = [one, other].map((client) => ({
+    name: client.target.member,
+    address: client.target.address,
+    admin: openAdmin(client),
+  }));
+  expect((await readState(targets, unreported)).clusterVersion).toBe('3.5.0');
+  expect((await readState(targets.slice(0, 1), unreported)).clusterVersion).toBe('3.6.0');
+});
+
 test('an election that drops a request does not make a member unhealthy', async () => {
   let raftTerm = 2n;
   await using etcd = await startFakeEtcd((method) => {
