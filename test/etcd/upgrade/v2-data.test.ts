@@ -48,7 +48,7 @@ test('an empty v2 API blocks the change to 3.6 while a member serves it', () => 
 
 test.each([
   ['--enable-v2', 'has keys'],
-  ['--experimental-enable-v2v3=/v2', 'may have data'],
+  ['--experimental-enable-v2v3=/v2', 'is replaced'],
 ])('if the v2 API serves keys with %s, its store %s', (flag, said) => {
   const state = { clusterVersion: '3.5.0', v2Keys: 'some', members: [{ commandLine: [flag] }] };
   expect(v2Data(state as unknown as ClusterState, '3.6.16')[0]?.why).toContain(said);

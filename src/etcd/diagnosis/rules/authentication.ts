@@ -28,8 +28,7 @@ export const authentication: Rule = (state) => {
     return judged(
       [],
       'clients of the v3 API have to log in',
-      members.some(mayHideV2) &&
-        'whether the v2 API answers without a login: the endpoints serve only gRPC',
+      members.some(mayHideV2) && 'whether the v2 API answers on another port without a login',
     );
   if (needsCertificate && plain.length === 0)
     return judged(
@@ -63,7 +62,7 @@ export const authentication: Rule = (state) => {
   );
 };
 
-/** A port that does not show the command line serves no HTTP, so another one may. */
+/** A port that does not show the command line may serve only gRPC, and another one HTTP. */
 const mayHideV2 = (member: MemberState): boolean =>
   /^3\.[45]\./.test(member.version) &&
   member.commandLine === undefined &&

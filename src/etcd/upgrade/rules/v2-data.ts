@@ -35,8 +35,12 @@ export const v2Data: Rule = ({ clusterVersion, members, v2Keys = 'none' }, to) =
       `is in use: even \`/health\` of a member that serves it writes to the log, and crashes every member on ${to}`,
       'Restart each member without `--enable-v2`, also as `ETCD_ENABLE_V2` or in its configuration file. Then run this command again.',
     );
-  // With that flag, the v2 API serves keys of the v3 store.
-  return v2Keys === 'some' && !members.some((each) => hasSetting(each, 'experimental-enable-v2v3'))
+  if (v2Keys === 'some' && members.some((each) => hasSetting(each, 'experimental-enable-v2v3')))
+    return refuse(
+      `is replaced by keys of the v3 store, which ${to} serves only through the API v3`,
+      `${moveClients}. Then restart each member without \`--enable-v2\` and \`--experimental-enable-v2v3\`, and run this command again.`,
+    );
+  return v2Keys === 'some'
     ? refuse(
         `has keys, with which ${to} does not start`,
         `${moveClients}. Only then delete them with \`ETCDCTL_API=2 etcdctl rm --recursive KEY\`, restart each member with \`--snapshot-count=100\` (in place of \`ETCD_SNAPSHOT_COUNT\`, if that is set) until it has written a snapshot, and look with ${check} on each host. Then confirm with \`--v2store-checked\`, which has no effect while a member serves keys.`,
