@@ -5,6 +5,8 @@ import { connectEngine } from '../../src/docker/connect-engine.ts';
 import { ensureToolbox } from '../../src/docker/images/ensure-toolbox.ts';
 import { docker } from '../fixtures/docker/docker.ts';
 
+const status = { version: '3.7.3' };
+
 test('finds the dedicated disk behind a bind mount, if etcd does not run as root', async () => {
   const announce = <T>(_: string, task: () => Promise<T>) => task();
   const engine = await connectEngine({ env: process.env });
@@ -23,7 +25,7 @@ test('finds the dedicated disk behind a bind mount, if etcd does not run as root
   const container = removed(await docker(['create', `--volume=${mount}/etcd:/data`, ...etcd]));
 
   const info = { id: '1', isLearner: false, peerUrls: ['http://10.0.0.1:2380'] };
-  const member = { name: 'm1', container, info, listed: [] } as unknown as IdentifiedMember;
+  const member = { name: 'm1', container, info, status, listed: [] } as unknown as IdentifiedMember;
   const [surveyed] = await survey([member], announce);
   expect(surveyed?.lacks.disk).toBeUndefined();
 });
@@ -54,7 +56,7 @@ test.for([
   const container = how === 'joins' ? second : first;
 
   const info = { id: '1', isLearner: false, peerUrls: ['http://10.0.0.1:2380'] };
-  const member = { name: 'm1', container, info, listed: [] } as unknown as IdentifiedMember;
+  const member = { name: 'm1', container, info, status, listed: [] } as unknown as IdentifiedMember;
   const [surveyed] = await survey([member], announce);
   expect([surveyed?.lacks.name, surveyed?.lacks.stop]).toEqual([refusal, refusal]);
 });

@@ -11,6 +11,8 @@ import { resolveEtcdImage } from '../../../src/docker/images/resolve-etcd-image.
 import { docker } from '../../fixtures/docker/docker.ts';
 import { temporaryFolder, written } from '../../fixtures/snapshots.ts';
 
+const status = { version: '3.7.3' };
+
 const announce = <T>(_: string, task: () => Promise<T>) => task();
 
 test('reads the settings of a container from its configuration file', async () => {
@@ -29,7 +31,13 @@ test('reads the settings of a container from its configuration file', async () =
     const file = written(folder.path, 'name: m1\nelection-timeout: 5000\n');
     await docker(['cp', file, `${container}:/tmp/etcd.yml`]);
     const info = { id: '1', isLearner: false, peerUrls: ['http://10.0.0.1:2380'] };
-    const member = { name: 'm1', container, info, listed: [] } as unknown as IdentifiedMember;
+    const member = {
+      name: 'm1',
+      container,
+      info,
+      status,
+      listed: [],
+    } as unknown as IdentifiedMember;
     expect(specOf(await survey([member], announce))).toMatchObject({ electionMs: 5000 });
     await using machine = await machineOf(
       { target: { member: 'm1', address: '' }, container },
@@ -65,7 +73,7 @@ async function startedBy(line: string, before = '', mounts: readonly string[] = 
   await docker(['exec', container, 'sh', '-c', 'until [ -e /tmp/ready ]; do sleep 0.1; done']);
   const info = { id: '1', isLearner: false, peerUrls: ['http://10.0.0.1:2380'] };
   const listed = [info, info, info];
-  const member = { name: 'm1', container, info, listed } as unknown as IdentifiedMember;
+  const member = { name: 'm1', container, info, status, listed } as unknown as IdentifiedMember;
   const place = { target: { member: 'm1', address: '' }, container };
   return Object.assign(stack.move(), {
     survey: () => survey([member], announce),
@@ -258,7 +266,8 @@ test('a member that is gone does not cut short the probes of the others, which w
   try {
     const info = { id: '1', isLearner: false, peerUrls: ['http://10.0.0.1:2380'] };
     const members = [container, `gone-${process.pid}`].map(
-      (each) => ({ name: each, container: each, info, listed: [] }) as unknown as IdentifiedMember,
+      (each) =>
+        ({ name: each, container: each, info, status, listed: [] }) as unknown as IdentifiedMember,
     );
     await expect(survey(members, announce)).rejects.toThrow('Could not find the container gone-');
     const until = `--until=${Date.now() / 1000}`;
