@@ -141,7 +141,7 @@ function keysOf({ key, end }: { key: string; end?: string }, shown: typeof short
 
 /** Omits filler at the end: `v17......` is shown as `v17…`. */
 function short(padded: string): string {
-  // On a whole value of 60 kB, this search takes seconds.
+  // The search is quadratic, so it gets only the 24 characters that are shown, and 4 of filler.
   const text = padded.slice(0, 28).replace(/(.)\1{3,}$/u, '…');
   return text.length > 24 ? `${text.slice(0, 23)}…` : text;
 }

@@ -55,6 +55,16 @@ describe('reportModel', () => {
     expect(labels).not.toContain('Fault active');
   });
 
+  test('says that the figure for several faults is the longest', () => {
+    const run = partitionRun();
+    const events = run.events.flatMap((event): (typeof event)[] =>
+      'fault' in event ? [event, { ...event, fault: 'second' }] : [event],
+    );
+    const labels = reportModel({ ...run, events }).keyFigures.map(({ label }) => label);
+    expect(labels).toContain('Longest fault');
+    expect(labels).not.toContain('Fault active');
+  });
+
   test('sorts the key figures by importance, and marks a missed limit', () => {
     const { keyFigures } = reportModel(partitionRun());
     expect(keyFigures.map(({ label }) => label)).toEqual([

@@ -22,6 +22,7 @@ export interface Backup {
   readonly comparison?: DataComparison;
   /** The version to which a downgrade is enabled. */
   readonly downgradeTo?: string;
+  /** The snapshot contains objects of Kubernetes. */
   readonly isOfKubernetes?: true;
 }
 
