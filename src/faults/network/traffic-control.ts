@@ -145,7 +145,8 @@ async function countPackets(
   return new Map(
     classes.map(({ link, id, handle }): [ShapedLink, number] => {
       const own = qdiscs.find((each) => each.handle === handle && each.parent === id);
-      if (own && filters.includes(` flowid ${id} `)) return [link, own.packets];
+      // iproute2 6.1 prints `*flowid`.
+      if (own && filters.includes(`flowid ${id} `)) return [link, own.packets];
       throw new FaultNotVerified(
         `the qdisc or filter for packets to ${link.to.name} is missing on ${from.name}`,
       );
@@ -168,7 +169,8 @@ async function readQdiscs({ session }: FaultTarget, device: string): Promise<Qdi
     const [, text = '', handle = '', parent = ''] =
       /^(qdisc \S+ (\S+) (?:dev \S+ )?(?:parent )?(\S+).*)/.exec(block) ?? [];
     if (text === '') return [];
-    const packets = Number(/ (\d+) pkt/.exec(block)?.[1]);
+    const [, sent, dropped] = / (\d+) pkt \(dropped (\d+)/.exec(block) ?? [];
+    const packets = Number(sent) + Number(dropped);
     return [{ handle, parent, text: text.replace(/ refcnt \d+/, '').trim(), packets }];
   });
 }
