@@ -11,6 +11,7 @@ import { leaderAfter } from './evidence/phase-leader.ts';
 import { withoutCrashes } from './evidence/without-quorum.ts';
 import { type Defragmentation, defragmentations } from './evidence/defragmentations.ts';
 import { isServed } from '../facts/is-served.ts';
+import { isOutOfSpace } from '../facts/write-gaps.ts';
 
 const options = z.strictObject({ others: durationOption });
 
@@ -187,7 +188,8 @@ function askedDuring(run: RecordedRun, all: readonly Defragmentation[]): Meanwhi
       const asked = byMember.get(member) ?? { requests: 0, refused: 0, tookMs: 0 };
       byMember.set(member, asked);
       asked.requests += 1;
-      if (ownMs === Infinity && !isServed(outcome)) asked.refused += 1;
+      // People defragment a full database, which refuses puts until its alarm is disarmed.
+      if (ownMs === Infinity && !isServed(outcome) && !isOutOfSpace(operation)) asked.refused += 1;
       asked.tookMs = Math.max(asked.tookMs, untilMs - invokedMs);
     }
   }

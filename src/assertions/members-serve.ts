@@ -44,7 +44,7 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
   // One failure of a small load says little.
   const isTooMany = (failures: number): boolean => failures > Math.ceil(requests / 100);
   const absent = neverStarted(run);
-  const unasked = votersAt(run, steps[0]?.startMs ?? 0).filter(
+  const unasked = [...new Set(steps.flatMap(({ startMs }) => votersAt(run, startMs)))].filter(
     (voter) => !absent.includes(voter) && !asked.some(({ members }) => members.has(voter)),
   );
   return {
@@ -59,7 +59,8 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
       isTooMany(unserved - excused) && `Only ${sentence} (required: 99%)`,
     ],
     gaps: [
-      requests === 0 && `No request was sent in a step with the id "${during}"`,
+      (requests === 0 || asked.some((each) => each.requests === 0)) &&
+        `No request was sent in a step with the id "${during}"`,
       requests > 0 && unasked.length > 0 && `No request was sent to ${listed(unasked)}`,
       ...(silences.length > 0 ? [] : steps.flatMap((step) => unseenIn(run, step, boundMs))),
       isTooMany(unserved) &&

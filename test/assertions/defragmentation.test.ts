@@ -203,6 +203,14 @@ describe('defragments-alone', () => {
     });
   });
 
+  test('accepts that the other members refuse puts while the database is full', () => {
+    const full = { code: 8, message: 'etcdserver: mvcc: database space exceeded' };
+    const operations = asked.map(({ request, invokedMs: at, member }) =>
+      notOk('failed', request, { at, tookMs: 1, member }, full),
+    );
+    expect(judge(runOf({ events, operations })).status).toBe('held');
+  });
+
   test('is skipped if there is no other member', () => {
     const run = runOf({ members: ['m1'], events: [defragmented('m1', 1000)], operations: asked });
     expect(judge(run)).toMatchObject({

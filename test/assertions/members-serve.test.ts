@@ -226,3 +226,13 @@ test('does not wait for a killed member that was removed before the step', () =>
   expect(judged(operations, killed, membership('m3', 'out', 5000)).status).toBe('held');
   expect(judged(operations, killed).status).toBe('inconclusive');
 });
+
+test('is inconclusive if a second step has no requests, or none to a new voter', () => {
+  const again = use.map((event) => ({ ...event, t: event.t + 20_000 }));
+  const first = requests(() => false);
+  expect(judged(first, ...again).summary).toContain('No request was sent in a step');
+  const both = [...first, ...three.map((member) => put('k', 30_001, { at: 30_001, member }))];
+  expect(judged(both, ...again).status).toBe('held');
+  const joined = [membership('m4', 'voter', 21_000), memberState('m4', 'running', 22_000)];
+  expect(judged(both, ...joined, ...again).summary).toContain('No request was sent to m4');
+});
