@@ -86,29 +86,33 @@ test('finds what was deleted below many prefixes', { timeout: 60_000 }, async ()
   expect((await recover('--revision', '5', '--yes')).stdout).toContain('wrote 2 of 2 keys back');
 });
 
-test('warns of a namespace that Kubernetes is still deleting', { timeout: 60_000 }, async () => {
-  await using etcd = await startSingleEtcd();
-  await using client = openClient({ member: 'm1', address: etcd.address });
-  const [namespace, key] = ['/registry/namespaces/shop', '/registry/secrets/shop/a'];
-  const marked = '{"apiVersion":"v1","metadata":{"deletionTimestamp":"2027-01-01T00:00:00Z"}}';
-  const options = { deadlineMs: 5000 };
-  await client.perform({ kind: 'put', key: namespace, value: '{}' }, options);
-  await client.perform({ kind: 'put', key, value: '{"apiVersion":"v1"}' }, options);
-  await client.perform({ kind: 'put', key: namespace, value: marked }, options);
-  await client.perform({ kind: 'delete', key }, options);
-  const recover = () =>
-    drill([
-      'recover',
-      '--prefix',
-      '/registry/secrets/',
-      '--revision',
-      '3',
-      '--endpoints',
-      etcd.address,
-    ]);
-  expect((await recover()).stdout).toContain(`still deleting the namespace ${namespace}`);
-  await client.perform({ kind: 'delete', key: namespace }, options);
-  expect((await recover()).stdout).not.toContain('namespace');
-  await client.perform({ kind: 'put', key: '/registry/namespaces/default', value: '{}' }, options);
-  expect((await recover()).stdout).toContain(`The namespace ${namespace} is gone`);
-});
+test.for(['/registry', '/clusters/prod'])(
+  'warns of a namespace in %s that is being deleted, or gone',
+  { timeout: 60_000 },
+  async (root) => {
+    await using etcd = await startSingleEtcd();
+    await using client = openClient({ member: 'm1', address: etcd.address });
+    const [namespace, key] = [`${root}/namespaces/shop`, `${root}/secrets/shop/a`];
+    const marked = '{"apiVersion":"v1","metadata":{"deletionTimestamp":"2027-01-01T00:00:00Z"}}';
+    const options = { deadlineMs: 5000 };
+    await client.perform({ kind: 'put', key: namespace, value: '{}' }, options);
+    await client.perform({ kind: 'put', key, value: '{"apiVersion":"v1"}' }, options);
+    await client.perform({ kind: 'put', key: namespace, value: marked }, options);
+    await client.perform({ kind: 'delete', key }, options);
+    const recover = () =>
+      drill([
+        'recover',
+        '--prefix',
+        `${root}/secrets/`,
+        '--revision',
+        '3',
+        '--endpoints',
+        etcd.address,
+      ]);
+    expect((await recover()).stdout).toContain(`still deleting the namespace ${namespace}`);
+    await client.perform({ kind: 'delete', key: namespace }, options);
+    expect((await recover()).stdout).not.toContain('namespace');
+    await client.perform({ kind: 'put', key: `${root}/namespaces/default`, value: '{}' }, options);
+    expect((await recover()).stdout).toContain(`The namespace ${namespace} is gone`);
+  },
+);

@@ -15,22 +15,17 @@ export function usedNamespaces() {
     add({ key, value }: StoredKeyValue): void {
       const name = String(key);
       if (namespaceIn(name)) written.add(name);
-      else if (
-        hasNamespace(name) &&
-        /^k8s|^\{"(?:apiVersion|kind)"/.test(value.toString('latin1', 0, 16))
-      )
-        used.add(`/${name.split('/')[1]}/namespaces/${namespaceOf(name)}`);
+      else if (/^k8s|^\{"(?:apiVersion|kind)"/.test(value.toString('latin1', 0, 16)))
+        for (const root of rootsOf(name)) used.add(`${root}/namespaces/${namespaceOf(name)}`);
     },
     /** Those that are gone, or that Kubernetes is still deleting, as far as the user may read them. */
     async unfit(client: EtcdClient): Promise<UnfitNamespace[]> {
       const found: UnfitNamespace[] = [];
       for (const key of [...used].filter((each) => !written.has(each))) {
-        const now = await firstKey(client, { key });
-        // With another prefix of the API servers, or in OpenShift, namespaces are elsewhere.
-        const folder = key.slice(0, key.lastIndexOf('/'));
+        const now = await stored(client, key);
+        // Where the API servers keep namespaces, there is `default`, which cannot be deleted.
         const isGone =
-          now?.length === 0 &&
-          !!(await firstKey(client, { key: `${folder}/`, end: `${folder}0` }))?.length;
+          now?.length === 0 && !!(await stored(client, key.replace(/[^/]+$/, 'default')))?.length;
         if (isGone || isBeingDeleted(now?.[0]?.value ?? '')) found.push({ key, isGone });
       }
       return found;
@@ -38,15 +33,18 @@ export function usedNamespaces() {
   };
 }
 
-/** `/registry/secrets/shop/a`, but not `/registry/example.com/widgets/a`. */
+/** What `--etcd-prefix` of the API servers may be, if the key is that of an object in a namespace. */
+const rootsOf = (key: string): string[] =>
+  [...key.matchAll(/(?!^)\//g)].flatMap(({ index }) =>
+    hasNamespace(key.slice(index)) ? key.slice(0, index) : [],
+  );
+
+/** `/secrets/shop/a`, but not `/example.com/widgets/a`. */
 const hasNamespace = (key: string): boolean =>
-  /^\/[^/]+\/(?:[^/]*\.[^/]*\/[^/]+|[^/.]+(?:\/[^/]+)?)\/[^/]+\/[^/]+$/.test(key);
+  /^\/(?:[^/]*\.[^/]*\/[^/]+|[^/.]+(?:\/[^/]+)?)\/[^/]+\/[^/]+$/.test(key);
 
 /** Undefined if etcd does not tell. */
-async function firstKey(
-  client: EtcdClient,
-  range: { readonly key: string; readonly end?: string },
-) {
-  const read = await client.perform({ kind: 'range', ...range, limit: 1 }, { deadlineMs: 5000 });
+async function stored(client: EtcdClient, key: string) {
+  const read = await client.perform({ kind: 'range', key }, { deadlineMs: 5000 });
   return read.status === 'ok' && 'kvs' in read.result ? read.result.kvs : undefined;
 }
