@@ -80,7 +80,8 @@ export async function resetConnections(
   filter: ConnectionFilter,
 ): Promise<ResetConnections> {
   const printed = await from.session.must(`ss -Htn '${filter}'; echo --; ss -KHtn -e '${filter}'`);
-  const [open = '', reset = ''] = printed.split('--\n');
+  // The row of a socket that is being closed ends with dashes, too.
+  const [open = '', reset = ''] = printed.split(/^--$/m);
   return { open: endsOf(open), reset: endsOf(reset), resetSockets: socketsOf(reset) };
 }
 

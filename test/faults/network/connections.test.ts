@@ -36,3 +36,9 @@ test('the digit in a state such as FIN-WAIT-1 is not taken for a queue', async (
   const { reset } = await resetConnections({ session: { must } } as never, '');
   expect(reset).toEqual(['10.0.0.1:41988 10.0.0.2:2380']);
 });
+
+test('counts the rows after a socket that is being closed', async () => {
+  const rows = [1, 2, 3].map((port) => `FIN-WAIT-1 0 1 10.0.0.1:${port} 10.0.0.2:2380 sk:1 ---\n`);
+  const must = async () => `--\n${rows.join('')}`;
+  expect((await resetConnections({ session: { must } } as never, '')).reset).toHaveLength(3);
+});
