@@ -1,4 +1,4 @@
-import { type FaultTarget, FaultNotVerified, StateNotRestored } from '../../cluster/fault.ts';
+import { type FaultTarget, FaultNotVerified } from '../../cluster/fault.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { byHand } from '../define-fault.ts';
 import { alreadyShaped, faultNumber, linkNumber } from './fault-number.ts';
@@ -20,8 +20,7 @@ export async function trafficControl(
   if (refusal !== undefined) return { why: refusal };
   const device = await deviceOf(from);
   const classes = classesOf(fault, links);
-  const before = await readQdiscs(from, device);
-  refuseForeignRoot(from, device, before);
+  refuseForeignRoot(from, device, await readQdiscs(from, device));
   await refuseShaped(from, device, fault, classes);
   return {
     by: links[0]?.qdisc.split(' ', 1)[0] ?? '',
@@ -33,11 +32,6 @@ export async function trafficControl(
       const filters = await readFilters(from, device, fault);
       if (filters !== '' || now.some(({ parent }) => classes.some(({ id }) => id === parent)))
         throw new Error(`${from.name} still has tc classes or filters of ${fault} on ${device}`);
-      const lost = before.find(
-        ({ handle, text }) =>
-          handle !== root && !now.some((each) => each.text === text || each.handle === root),
-      );
-      if (lost) throw new StateNotRestored(`the qdisc \`${lost.text}\` is missing on ${from.name}`);
     },
   };
 }

@@ -170,6 +170,17 @@ describe('shaping', () => {
     expect(await tracesEverywhere()).toEqual(before);
   });
 
+  test('does not miss the qdisc of an earlier fault that was reverted first', async () => {
+    await whileInjected(bandwidth([m1], [m2], { kbit: 1000 }), async (first) => {
+      await whileInjected(bandwidth([m1], [m3], { kbit: 1000 }), async (second) => {
+        await second.verify();
+        await first.heal();
+        await second.heal();
+        expect(await second.verifyHealed()).toContain('m1: the tbf is removed');
+      });
+    });
+  });
+
   test('can be reverted by hand, and then again by drill', async () => {
     const before = await tracesEverywhere();
     for (const fault of [delay([m1], [m2], { delay: 50 }), bandwidth([m1], [m3], { kbit: 1000 })])
