@@ -1,6 +1,6 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { canRun } from '../../src/cli/doctor.ts';
-import { loadFinding } from '../../src/cli/doctor/examine.ts';
+import { hostFindings, loadFinding } from '../../src/cli/doctor/examine.ts';
 import { type KernelFeature, kernelFeatures } from '../../src/cli/doctor/kernel-features.ts';
 
 const ok = { state: 'ok', subject: 'cgroups', detail: '' } as const;
@@ -24,4 +24,16 @@ test.for([
   ['500 server error', 'attention', 'not checked: 500 server error'],
 ] as const)('the load %s is %s', ([loadavg, state, detail]) => {
   expect(loadFinding(loadavg, 2)).toMatchObject({ state, detail });
+});
+
+test('a probe that takes too long does not show that anything is missing', async () => {
+  using _late = vi.spyOn(AbortSignal, 'timeout').mockReturnValue(AbortSignal.abort());
+  const container = {
+    start: async ({ abortSignal }: { abortSignal: AbortSignal }) => abortSignal.throwIfAborted(),
+    remove: async () => {},
+  };
+  const engine = { docker: { createContainer: async () => container } } as never;
+  const lines = await hostFindings(engine, 'toolbox');
+  expect(lines.filter(({ detail }) => !detail.startsWith('not checked'))).toEqual([]);
+  expect(canRun(lines)).toBeNull();
 });

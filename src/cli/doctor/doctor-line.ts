@@ -1,6 +1,7 @@
 import type { Engine } from '../../docker/engine.ts';
 import { runOnce, type OneShot } from '../../docker/run-once.ts';
 import { engineErrorText } from '../../docker/docker-errors.ts';
+import { DrillError } from '../../lib/errors.ts';
 
 export type DoctorLine = { readonly subject: string; readonly detail: string } & (
   | { readonly state: 'ok' }
@@ -21,7 +22,7 @@ export interface ProbeContext {
   readonly toolbox: string;
 }
 
-/** Runs a shell script in a toolbox container; it fails if the container cannot start. */
+/** Runs a shell script in a toolbox container; it fails if the container cannot start. Throws if it takes too long. */
 export async function tryScript(
   { engine, toolbox }: ProbeContext,
   script: string,
@@ -35,6 +36,7 @@ export async function tryScript(
     });
     return { ok: status === 0, output: output.trim() };
   } catch (error) {
+    if (error instanceof DrillError) throw error;
     return { ok: false, output: engineErrorText(error) };
   }
 }

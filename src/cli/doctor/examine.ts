@@ -30,26 +30,35 @@ export async function examine(env: NodeJS.ProcessEnv): Promise<DoctorLine[]> {
   ];
 }
 
-async function hostFindings(engine: Engine, toolbox: string | undefined): Promise<DoctorLine[]> {
-  if (toolbox !== undefined) {
-    const context = { engine, toolbox };
-    return Promise.all([
-      ...kernelFeatures.map((feature) => probeFeature(feature, context)),
-      capabilities(context),
-      freeDisk(context),
-      load(context),
-    ]);
-  }
-  return [
-    {
-      state: 'attention',
-      subject: 'kernel',
-      detail: 'not checked: the toolbox image is missing',
-      remedy: 'run `drill setup`, then `drill doctor` again',
-      isUnchecked: true,
-    },
+export async function hostFindings(
+  engine: Engine,
+  toolbox: string | undefined,
+): Promise<DoctorLine[]> {
+  if (toolbox === undefined)
+    return [unchecked('kernel', 'the toolbox image is missing', 'run `drill setup`')];
+  const context = { engine, toolbox };
+  const probes: (readonly [string, Promise<DoctorLine>])[] = [
+    ...kernelFeatures.map((feature) => [feature.subject, probeFeature(feature, context)] as const),
+    ['capabilities', capabilities(context)],
+    ['free disk', freeDisk(context)],
+    ['load', load(context)],
   ];
+  return Promise.all(
+    probes.map(([subject, probe]) =>
+      probe.catch((error: unknown) =>
+        unchecked(subject, messageOf(error), 'stop other work on the Docker host'),
+      ),
+    ),
+  );
 }
+
+const unchecked = (subject: string, why: string, first: string): DoctorLine => ({
+  state: 'attention',
+  subject,
+  detail: `not checked: ${why}`,
+  remedy: `${first}, then run \`drill doctor\` again`,
+  isUnchecked: true,
+});
 
 const neededBytes = 2e9;
 
