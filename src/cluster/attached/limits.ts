@@ -201,7 +201,12 @@ export function lacksOfHost(etcd: HostEtcd, diskIsShared?: string): Lacks {
       ? `${listed(manifests)} describe the same static pod, or use the same data folder`
       : 'no permanent systemd unit and no static pod has its command, so drill could not start it again';
   return {
-    ...Object.fromEntries(missing.map((tool) => [tool, `the host has no \`${tool}\``])),
+    ...Object.fromEntries(
+      missing.map((tool) => [
+        tool,
+        `the host has no \`${tool}\`${tool === 'flock' ? ' of util-linux' : ''}`,
+      ]),
+    ),
     cgroup: 'drill can use the cgroup freezer only in containers. Use `means=signal`',
     ...(unit === undefined && { start: 'its kubelet waits longer after each crash' }),
     ...(replaced !== undefined && { stop: changed, start: changed }),

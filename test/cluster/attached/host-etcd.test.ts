@@ -325,6 +325,16 @@ read -r _ <${mount}/ready; trap 'echo >${mount}/end' EXIT`;
   });
 
   test.for([
+    ['is', 'findmnt() { [ $# -gt 1 ] && echo btrfs /; }'],
+    ['has', 'find() { case $* in *-inum*) echo postgres ;; esac; }'],
+  ] as const)('if its folder %s a subvolume without a mount', async ([, fake]) => {
+    using folder = temporaryFolder();
+    expect(await find(realpathSync(folder.path), fake, 'btrfs /')).toEqual({
+      unfit: expect.stringContaining('btrfs with subvolumes'),
+    });
+  });
+
+  test.for([
     ['btrfs /etcd', 'btrfs, whose free space may be shared'],
     ['zfs /', 'zfs, whose free space may be shared'],
     ['nfs4 /', 'nfs4, whose free space may be shared'],
@@ -684,4 +694,11 @@ test.for([
   const etcd = await etcdFoundIn(standIn, `ps() { echo ${age}; }`);
   expect(etcd).toBeDefined();
   expect(etcd?.starts?.startedAtMs !== undefined).toBe(isTrusted);
+});
+
+test.runIf(process.platform === 'linux')('the `flock` of BusyBox counts as missing', async () => {
+  const described = async (help: string) =>
+    (await run(`pgrep() { :; }; flock() { echo ${help} >&2; }; ${describeHost}`)).stdout;
+  expect(await described('BusyBox v1.37.0')).toContain('missing flock');
+  expect(await described('Usage:')).not.toContain('missing flock');
 });
