@@ -50,16 +50,16 @@ export interface SurveyedMember extends IdentifiedMember {
 
 /** Finds out what drill can do to each member. Changes nothing. */
 export async function survey(
-  identified: readonly IdentifiedMember[],
+  members: readonly IdentifiedMember[],
   announce: Announce,
 ): Promise<SurveyedMember[]> {
-  const learners = await forgottenLearners(identified);
-  const members = identified.map((each) =>
-    learners.includes(each.info.id) ? { ...each, info: { ...each.info, isLearner: true } } : each,
-  );
-  return withLacksOfPeers(
-    await allSettled(members.map((each) => surveyMember(each, members, announce))),
-  );
+  const surveyed = await allSettled(members.map((each) => surveyMember(each, members, announce)));
+  const ids = await forgottenLearners(members);
+  const doubtful = members.find(({ info }) => ids.includes(info.id));
+  if (!doubtful) return withLacksOfPeers(surveyed);
+  // Either answer may be wrong, and with it the quorum guard and the checks.
+  const access = `the quorum is unknown, because etcd lists ${doubtful.name} as a voter and its metrics call it a learner. \`drill diagnose\` says what to do`;
+  return surveyed.map((each) => ({ ...each, lacks: { access } }));
 }
 
 /** Adds what shows only when the members are compared. */

@@ -10,8 +10,8 @@ interface Found {
 }
 
 /**
- * Ids of learners that the member list calls voters. Some releases forget that a member is a learner when its address is
- * changed, and only its metrics still tell.
+ * Ids of listed voters whose metrics call them learners. Some releases forget that a member is a learner when its address
+ * is changed. But the metric is also stale on a member that learned of its promotion from a snapshot.
  */
 export async function forgottenLearners(members: readonly Found[]): Promise<string[]> {
   const asked = members

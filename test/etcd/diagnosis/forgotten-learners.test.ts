@@ -23,10 +23,10 @@ test.each([
     status: { version },
   };
   expect(await forgottenLearners([member])).toEqual(ids);
-  // The quorum guard counts the voters of the survey.
+  // No fault is injected while it is unknown who votes.
   const [surveyed] = await survey(
     [{ ...member, listed: [] } as unknown as IdentifiedMember],
     expect.unreachable,
   );
-  expect(surveyed?.info.isLearner).toBe(ids.length > 0);
+  expect(surveyed?.lacks.access?.startsWith('the quorum is unknown')).toBe(ids.length > 0);
 });

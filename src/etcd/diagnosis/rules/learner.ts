@@ -40,8 +40,8 @@ function problemOf(state: ClusterState, member: MemberState): Problem {
   const { how, commands } = replacement(state, name);
   return {
     ...problem,
-    why: `${name} is a learner, which does not vote, although the member list calls it a voter: etcd forgot it when its address was changed, and refuses to promote it`,
-    remedy: `Stop ${name}, ${how}`,
+    why: `${name} may not vote, so drill counts it as a learner: its metrics call it one, but the member list does not. Either etcd forgot that it is a learner when its address was changed, or it was promoted while it was down`,
+    remedy: `If \`etcdctl move-leader ${id}\` succeeds, it votes, and a restart corrects its metrics. Otherwise stop ${name}, ${how}`,
     commands,
   };
 }
