@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { TimeoutError } from 'p-timeout';
 import { DrillError } from '../lib/errors.ts';
 import type { Engine } from './engine.ts';
 import { type EngineReply, queryEngine } from './query-engine.ts';
@@ -26,10 +27,10 @@ export async function connectEngine(options: ConnectOptions): Promise<Engine> {
 }
 
 /** Like `connectEngine`, but returns `none` if no engine is configured and none is running. */
-export async function findEngine({
-  env,
-}: ConnectOptions): Promise<{ state: 'answered'; engine: Engine } | { state: 'none' }> {
-  const addresses = engineAddress(env);
+export async function findEngine(
+  { env }: ConnectOptions,
+  addresses = engineAddress(env),
+): Promise<{ state: 'answered'; engine: Engine } | { state: 'none' }> {
   const candidates =
     addresses.kind === 'configured' ? [addresses.address] : addresses.defaultSockets;
   const failures: Failure[] = [];
@@ -38,7 +39,7 @@ export async function findEngine({
     if (reply.state === 'answered') return reply;
     failures.push({ ...reply, source: address.source });
   }
-  const failure = addresses.kind === 'configured' ? failures[0] : failures.find(isForbidden);
+  const failure = addresses.kind === 'configured' ? failures[0] : failures.find(isRunning);
   if (failure === undefined) return { state: 'none' };
   throw new DrillError(failureMessage(failure), undefined, failure.cause);
 }
@@ -47,6 +48,9 @@ type Failure = Extract<EngineReply, { state: 'silent' }> & { readonly source: st
 
 const isForbidden = ({ cause }: Failure): boolean => 'code' in cause && cause.code === 'EACCES';
 
+const isSlow = ({ cause }: Failure): boolean => cause instanceof TimeoutError;
+const isRunning = (failure: Failure): boolean => isForbidden(failure) || isSlow(failure);
+
 function failureMessage(failure: Failure): string {
   const { source, cause } = failure;
   if (isForbidden(failure))
@@ -54,6 +58,8 @@ function failureMessage(failure: Failure): string {
       `No permission to use ${source}: ${cause.message}. Add this user to the group "docker" ` +
       '(`sudo usermod -aG docker $USER`, then log in again), or run as root.'
     );
+  if (isSlow(failure))
+    return `${source} does not answer: ${cause.message}. Its machine may be overloaded: try again, or restart that engine.`;
   return `${source} does not answer: ${cause.message}. Start that engine, or choose another with DOCKER_HOST or DOCKER_CONTEXT.`;
 }
 

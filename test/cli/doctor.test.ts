@@ -37,3 +37,10 @@ test('a probe that takes too long does not show that anything is missing', async
   expect(lines.filter(({ detail }) => !detail.startsWith('not checked'))).toEqual([]);
   expect(canRun(lines)).toBeNull();
 });
+
+test('an engine that runs no container is not said to lack features', async () => {
+  const docker = { createContainer: () => Promise.reject(new Error('runc is missing')) };
+  expect(await hostFindings({ docker } as never, 'toolbox')).toMatchObject([
+    { subject: 'containers', detail: expect.stringContaining('runc is missing'), blocks: true },
+  ]);
+});

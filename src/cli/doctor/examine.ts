@@ -37,6 +37,19 @@ export async function hostFindings(
   if (toolbox === undefined)
     return [unchecked('kernel', 'the toolbox image is missing', 'run `drill setup`')];
   const context = { engine, toolbox };
+  // Otherwise each probe would blame what it tests.
+  const plain = await tryScript(context, 'true').catch(() => undefined); // each probe tells it
+  if (plain?.ok === false)
+    return [
+      {
+        state: 'missing',
+        subject: 'containers',
+        detail: `the engine cannot run one: ${plain.output}`,
+        remedy: 'read the log of the engine',
+        affects: 'every drill',
+        blocks: true,
+      },
+    ];
   const probes: (readonly [string, Promise<DoctorLine>])[] = [
     ...kernelFeatures.map((feature) => [feature.subject, probeFeature(feature, context)] as const),
     ['capabilities', capabilities(context)],
@@ -137,9 +150,11 @@ export async function capabilities(context: ProbeContext): Promise<DoctorLine> {
   const names = Object.keys(uses);
   const grantable = async (wanted: readonly string[]) =>
     (await tryScript(context, 'true', { CapAdd: [...wanted] })).ok;
-  if (await grantable(names)) return { state: 'ok', subject, detail: names.join(', ') };
-  const granted = await Promise.all(names.map((name) => grantable([name])));
-  const refused = names.filter((_name, index) => !granted[index]);
+  const granted = (await grantable(names))
+    ? []
+    : await Promise.all(names.map((name) => grantable([name])));
+  const refused = names.filter((_name, index) => granted[index] === false);
+  if (refused.length === 0) return { state: 'ok', subject, detail: names.join(', ') };
   return {
     state: 'missing',
     subject,

@@ -14,13 +14,15 @@ const revertWithinMs = 60_000;
 
 /** Throws if another drill breaks this host. The lease of one that was killed ends soon. */
 export async function requireNoLease(session: Session, host: string): Promise<void> {
+  let isLeased = false;
   const isFree = async (): Promise<true | undefined> => {
     const { code, stdout } = await session.run(leaseAge);
-    return code !== 0 || Number(stdout.split('\n', 1)[0]) >= leaseTtlS || undefined;
+    isLeased = code === 0 && !(Number(stdout.split('\n', 1)[0]) >= leaseTtlS);
+    return !isLeased || undefined;
   };
   const wait = { subject: host, withinMs: 1000 * (leaseTtlS + 2), everyMs: 1000 };
-  await eventually({ ...wait, code: exitCode.couldNotRun }, isFree).catch(() => {
-    throw new DrillError(`Another drill runs on ${host}. Wait until it ends.`);
+  await eventually({ ...wait, code: exitCode.couldNotRun }, isFree).catch((error: unknown) => {
+    throw isLeased ? new DrillError(`Another drill runs on ${host}. Wait until it ends.`) : error;
   });
 }
 
