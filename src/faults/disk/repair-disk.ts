@@ -18,14 +18,17 @@ export function repairedPhases(
   disk: MemberDisk,
   { inject, undo }: Pick<FaultScripts, 'inject' | 'undo'>,
 ): ReturnType<typeof shellPhases> {
-  const wasRunning = member.state === 'running';
+  // Another fault may hold the member at either time.
+  const isMeantToRun = (): boolean => ['running', 'paused', 'exited'].includes(member.state);
+  let starts = isMeantToRun();
   const { target } = disk;
   const phases = shellPhases({ target, inject, undo: markUndo(disk, 'blocks', undo) });
   return {
     ...phases,
     async heal() {
       await phases.heal();
-      await repairDisk(id, member, disk, wasRunning);
+      starts ||= isMeantToRun();
+      await repairDisk(id, member, disk, starts);
     },
     commands: { ...phases.commands, heal: repairByHand(member, disk, undo) },
   };

@@ -33,7 +33,8 @@ function prepare(member: Member, file: FileKind, percent: number): PreparedDamag
       if (path === '')
         throw new FaultNotVerified(`the ${file} file of ${member.name} is unchanged`);
       const now = (await member.files((session) => session.must(`stat -c %s ${path}`))).trim();
-      if (now === kept) return [`${path} of ${member.name} has ${kept} bytes (before: ${before})`];
+      if (now === kept)
+        return [`${path} of ${member.name} has ${kept} bytes (before: ${before} in use)`];
       throw new FaultNotVerified(`${path} of ${member.name} has ${now} bytes instead of ${kept}`);
     },
     commands: { inject: [byHandOnFiles(member, script)], heal: [] },

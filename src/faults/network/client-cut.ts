@@ -66,8 +66,10 @@ export async function prepareClientCut(
         for (const member of members)
           evidence.push(await resetStale(member, clientConnections(member), 'client'));
       }
-      await retryWithin(verifiedWithinMs, () => verifyAnswers(answering));
-      return [...evidence, ...answering.map(({ name }) => `${name} answers clients again`)];
+      return [
+        ...evidence,
+        ...(await retryWithin(verifiedWithinMs, () => verifyAnswers(answering))),
+      ];
     },
   };
 }
@@ -112,11 +114,12 @@ async function verifyDropping(member: FaultTarget, id: string): Promise<string> 
 }
 
 /** A refused connection is enough: etcd may be down. */
-async function verifyAnswers(members: readonly FaultTarget[]): Promise<void> {
-  for (const [{ name }, answer] of await askAll(members, answersWithinMs)) {
+async function verifyAnswers(members: readonly FaultTarget[]): Promise<string[]> {
+  return [...(await askAll(members, answersWithinMs))].map(([{ name }, answer]) => {
     if (answer === 'silent')
       throw new StateNotRestored(`${name} does not answer clients after the heal`);
-  }
+    return `${name} ${answer === 'answered' ? 'answers clients again' : 'refuses clients: etcd may be down'}`;
+  });
 }
 
 /** `refused`: the connection ended without a byte. */

@@ -22,7 +22,14 @@ import {
   verifyReconnected,
   verifyRulesRestored,
 } from './revert-cut.ts';
-import { type Cut, receiversOf, verifyCut, verifyRules, verifyStillCut } from './verify-cut.ts';
+import {
+  type Cut,
+  isDown,
+  receiversOf,
+  verifyCut,
+  verifyRules,
+  verifyStillCut,
+} from './verify-cut.ts';
 
 /** The options of a cut along any shape. */
 interface CutOptions {
@@ -132,6 +139,7 @@ async function prepare(cut: Cut, heal: 'fast' | 'natural'): Promise<PreparedFaul
   const receivers = receiversOf(cut);
   const rulesBefore = await readRulesBefore([...receivers.keys()]);
   const links = [...severed, ...open];
+  const down = links.map(({ to }) => to).filter(isDown);
   const before = await tryLinks(id, links, port);
   const [reachable] = linksWith(before, 'open');
   if (heal === 'fast' && reachable) await requireReset(reachable.to, port);
@@ -149,7 +157,7 @@ async function prepare(cut: Cut, heal: 'fast' | 'natural'): Promise<PreparedFaul
         undo: removeChain(id),
       })),
     ),
-    verify: () => verifyCut(cut, before),
+    verify: () => verifyCut(cut, before, down),
     verifyActive: (check) => (check === 'last' ? verifyStillCut(cut) : verifyRules(cut)),
     async verifyHealed() {
       const evidence = await verifyRulesRestored(id, rulesBefore);

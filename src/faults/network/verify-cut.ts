@@ -26,15 +26,22 @@ const said = {
   silent: 'etcd was down',
 };
 
+export const isDown = ({ state = '' }: FaultTarget): boolean =>
+  ['killed', 'stopped', 'exited'].includes(state);
+
 /**
  * Verifies for each severed direction that packets are dropped, for each open one that they arrive, and
  * for both that no connection succeeds that did before.
  */
-export async function verifyCut(cut: Cut, before: Reach): Promise<string[]> {
+export async function verifyCut(
+  cut: Cut,
+  before: Reach,
+  wereDown: readonly FaultTarget[],
+): Promise<string[]> {
   const port = portOf[cut.scope];
   // A member that is down refuses connections. Silence and the counters show the cut all the same.
   const unreachable = linksWith(before, 'refused', 'silent').find(
-    ({ to }) => !['killed', 'stopped', 'exited'].includes(to.state ?? ''),
+    ({ to }) => !isDown(to) && !wereDown.includes(to),
   );
   if (unreachable) {
     const { from, to } = unreachable;

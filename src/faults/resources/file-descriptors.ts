@@ -59,8 +59,10 @@ async function prepare(member: Member, most: number): Promise<PreparedFault> {
     async verifyHealed() {
       const evidence = await verifyRecovered([member]);
       const now = await readLimit(member);
-      if (now !== before) throw new Error(`${name} may open ${now} files, but ${before} before`);
-      return [...evidence, `${name} may open ${now} files, as before`];
+      // Another drill may have lowered the limit before.
+      if (Number(now) >= Number(before))
+        return [...evidence, `${name} may open ${now} files${now === before ? ', as before' : ''}`];
+      throw new Error(`${name} may open ${now} files, but ${before} before`);
     },
     commands: {
       inject: [recreateCommand(etcdContainer, { options: `--ulimit nofile=${most}:${most}` })],

@@ -78,7 +78,7 @@ test('truncates a file to a percentage of the bytes written', async () => {
   await fault.inject();
   const [evidence = ''] = await fault.verify();
   const [, left, written] =
-    /^\/data\/etcd\/member\/wal\/.*[.]wal of m1 has (\d+) bytes \(before: (\d+)\)$/.exec(
+    /^\/data\/etcd\/member\/wal\/.*[.]wal of m1 has (\d+) bytes \(before: (\d+) in use\)$/.exec(
       evidence,
     ) ?? [];
   expect(Number(written)).toBeLessThan(1_000_000);

@@ -57,6 +57,20 @@ describe('a flapping fault', () => {
     expect(await rulesEverywhere()).toEqual(nothing);
   });
 
+  test('can verify its next cut after a peer that was down has started', async () => {
+    await m2.kill();
+    const prepared = await partition([m1], [m2])
+      .prepare('flap7')
+      .finally(() => m2.start());
+    try {
+      await prepared.inject();
+      expect((await prepared.verify())[0]).toMatch(/^m1 → m2: .*before: etcd was down/);
+    } finally {
+      await prepared.heal();
+    }
+    await pods.cluster.converges({ within: '30s' });
+  });
+
   test('has the same undo as its fault, and can be reverted at any time', async () => {
     const cut = partition([m1], [m2]);
     const prepared = await repeatedly(cut, { onMs: 30_000, offMs: 30_000, cycles: 9 }).prepare(

@@ -1,0 +1,71 @@
+import { once } from 'node:events';
+import { type AddressInfo, createServer } from 'node:net';
+import { expect, test } from 'vitest';
+import type { Member } from '../../src/cluster/member.ts';
+import { diskReadOnly } from '../../src/faults/disk/disk-read-only.ts';
+import { prepareClientCut } from '../../src/faults/network/client-cut.ts';
+import { fileDescriptors } from '../../src/faults/resources/file-descriptors.ts';
+
+interface Etcd {
+  state: Member['state'];
+  openFiles?: number | undefined;
+}
+
+/** A member whose shell and engine answer from `etcd`. */
+function memberOf(etcd: Etcd, clientAddress?: string): Member {
+  const must = async (script: string) => {
+    if (script.startsWith('ps -C')) return '7 Ssl\n';
+    if (script.startsWith('ss -Hltn')) return 'LISTEN';
+    return script.includes('/limits') ? `Max open files ${etcd.openFiles ?? 4096}` : '';
+  };
+  const session = { must, run: async () => ({ code: 0, stdout: '', stderr: '' }) };
+  return {
+    name: 'm1',
+    clientAddress,
+    container: 'tools',
+    etcdContainer: 'etcd',
+    session,
+    disk: { container: 'disks', session, image: '/disks/m1.img' },
+    admin: { status: async () => ({}) },
+    get state() {
+      return etcd.state;
+    },
+    stop: async () => void (etcd.state = 'stopped'),
+    start: async () => void (etcd.state = 'running'),
+    restart: async (options?: Partial<Etcd>) => void (etcd.openFiles = options?.openFiles),
+  } as unknown as Member;
+}
+
+test.for([
+  ['paused', 'paused', 'running'],
+  ['killed', 'running', 'running'],
+  ['killed', 'killed', 'stopped'],
+] as const)(
+  'a member that is %s before a disk fault and %s at its revert is then %s',
+  async ([before, then, after]) => {
+    const etcd: Etcd = { state: before };
+    const prepared = await diskReadOnly(memberOf(etcd)).prepare('f1');
+    etcd.state = then;
+    await prepared.heal();
+    expect(etcd.state).toBe(after);
+  },
+);
+
+test('a limit of open files is reverted if it is higher than before, but not if it is lower', async () => {
+  const etcd: Etcd = { state: 'running', openFiles: 200 };
+  const prepared = await fileDescriptors(memberOf(etcd), { most: 160 }).prepare('f1');
+  await prepared.inject();
+  await expect(prepared.verifyHealed()).rejects.toThrow('may open 160 files, but 200 before');
+  await prepared.heal();
+  expect(await prepared.verifyHealed()).toContain('m1 may open 4096 files');
+});
+
+test('a member that died during a cut from clients is not said to answer again', async () => {
+  const server = createServer((socket) => socket.resume().end('HTTP/1.0 200 OK'));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const member = memberOf({ state: 'running' }, address);
+  const prepared = await prepareClientCut('f1', [member], [], 'natural');
+  await server[Symbol.asyncDispose]();
+  expect((await prepared.verifyHealed()).at(-1)).toBe('m1 refuses clients: etcd may be down');
+});
