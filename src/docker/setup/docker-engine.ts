@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { openSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
-import { DrillError, exitCode, messageOf } from '../../lib/errors.ts';
+import { DrillError, exitCode } from '../../lib/errors.ts';
 import { eventually } from '../../lib/wait.ts';
 import { findEngine } from '../connect-engine.ts';
 import type { Announce } from '../engine.ts';
@@ -63,11 +63,7 @@ async function startDaemon(env: NodeJS.ProcessEnv): Promise<void> {
       throw new DrillError(
         `dockerd ended (${ended}). Last lines of ${logFile}:\n${await tail(logFile)}`,
       );
-    // dockerd accepts connections long before it answers.
-    const found = await findEngine({ env }).catch((error: unknown) => {
-      throw new Error(messageOf(error), { cause: error });
-    });
-    return found.state === 'answered' || undefined;
+    return (await findEngine({ env })).state === 'answered' || undefined;
   });
 }
 

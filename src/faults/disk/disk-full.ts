@@ -37,12 +37,16 @@ export const diskFull = defineFault({
     const disk = requireDisk(member, use);
     return {
       title: `Fill the ${disk.title}${freeBytes === 0 ? '' : `, except for ${freeBytes} bytes`}`,
-      effect: `the ${disk.title} ${freeBytes === 0 ? 'was full' : `had only ${freeBytes} bytes free`}`,
+      effect: `the ${disk.title} ${freeBytes === 0 ? 'was full' : `had only ${freeBytes} bytes free${forWhom(disk)}`}`,
       atTimes: { down: [member.name] },
       prepare: (id) => fillDisk(id, disk, freeBytes),
     };
   },
 });
+
+/** drill's own disks have no reserve. */
+const forWhom = ({ path }: MemberDisk): string =>
+  path === undefined ? '' : ', apart from any reserve for root';
 
 export async function fillDisk(
   id: string,
@@ -96,7 +100,7 @@ free`;
     verify: () =>
       retryWithin(settlesWithinMs, async () => {
         const free = await readFree();
-        if (freeBytes > 0) return [`${free} bytes are free on the ${title}`];
+        if (freeBytes > 0) return [`${free} bytes are free on the ${title}${forWhom(disk)}`];
         await verifyNoSpace();
         return [`${free} bytes are free on the ${title}: no space left on device`];
       }),
@@ -140,9 +144,14 @@ function namedFile(id: string, freeBytes: number): Ballast {
 function namelessFile(id: string, freeBytes: number): Ballast {
   const file = `"$at/.drill-${id}"`;
   const holder = `/run/drill/fill-${id}`;
+  // `free` leaves out the blocks that are reserved for root, as which etcd often runs.
+  const isFull =
+    freeBytes === 0
+      ? `! fallocate -o \${size:-0} -l ${slackBytes} /proc/self/fd/3`
+      : `[ $(free) -le ${freeBytes + slackBytes} ]`;
   const keepFull = `at=$1; ${freeSpace}
 while :; do
-  [ $(free) -le ${freeBytes + slackBytes} ] || { ${fill('/proc/self/fd/3', freeBytes, freeBytes === 0)}; }
+  ${isFull} || { ${fill('/proc/self/fd/3', freeBytes, freeBytes === 0)}; }
   sleep 0.2
 done`;
   const holds = `[ -e /proc/$pid/fd/3 ] && ls -l /proc/$pid/fd/3 | grep -q drill-${id}`;
