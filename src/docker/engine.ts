@@ -13,6 +13,8 @@ export interface Engine {
   /** Where it keeps images, containers and volumes, on its host. */
   readonly dataRoot: string;
   readonly cgroupVersion: 1 | 2;
+  /** By how much the clock of its host is at least ahead, or behind if negative. Absent if no difference shows. */
+  readonly clockAheadMs?: number;
   /** It is rootless or maps users, so no container has rights on its host. */
   readonly unprivileged: boolean;
   /** How drill reaches the members of a cluster. */
@@ -60,3 +62,6 @@ export const labels = {
   /** Images and etcd containers: the version that `etcd --version` prints. */
   version: 'io.etcd-drill.version',
 } as const;
+
+/** The time by the engine's clock, which dates its events and containers. */
+export const engineNowMs = ({ clockAheadMs = 0 }: Engine): number => Date.now() + clockAheadMs;

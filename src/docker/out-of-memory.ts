@@ -1,13 +1,13 @@
 import { text } from 'node:stream/consumers';
-import type { Engine } from './engine.ts';
+import { type Engine, engineNowMs } from './engine.ts';
 
 /**
  * Whether Docker reports that a container has just run out of memory. Reads its events, because a restart policy resets
  * `OOMKilled` at once.
  */
-export function ranOutOfMemory({ docker }: Engine, id: string): Promise<boolean> {
-  const nowS = Date.now() / 1000;
-  return docker
+export function ranOutOfMemory(engine: Engine, id: string): Promise<boolean> {
+  const nowS = engineNowMs(engine) / 1000;
+  return engine.docker
     .getEvents({
       since: nowS - 3,
       // The event may follow the exit.

@@ -17,15 +17,16 @@ const answerWithinMs = 15_000;
 export async function queryEngine(address: EngineAddress): Promise<EngineReply> {
   const docker = await createDockerClient(address.endpoint);
   try {
+    const askedMs = Date.now();
     const info = await pTimeout(docker.info(), {
       milliseconds: answerWithinMs,
       message: `no answer within ${answerWithinMs / 1000} s`,
     });
-    const container = await ownContainer(docker);
-    return {
-      state: 'answered',
-      engine: describe(docker, address, infoSchema.parse(info), container),
-    };
+    const parsed = infoSchema.parse(info);
+    const toldMs = Date.parse(parsed.SystemTime ?? '');
+    const clockAheadMs = toldMs - Math.min(Math.max(toldMs, askedMs), Date.now());
+    const engine = describe(docker, address, parsed, await ownContainer(docker));
+    return { state: 'answered', engine: clockAheadMs ? { ...engine, clockAheadMs } : engine };
   } catch (error) {
     return { state: 'silent', cause: error instanceof Error ? error : new Error(String(error)) };
   }
@@ -35,6 +36,7 @@ export async function queryEngine(address: EngineAddress): Promise<EngineReply> 
 const infoSchema = z.object({
   Name: z.string(),
   ServerVersion: z.string(),
+  SystemTime: z.string().optional(),
   Architecture: z.string(),
   KernelVersion: z.string(),
   NCPU: z.number(),

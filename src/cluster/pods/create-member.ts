@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type Docker from 'dockerode';
-import type { Engine, EtcdImage } from '../../docker/engine.ts';
+import { engineNowMs, type Engine, type EtcdImage } from '../../docker/engine.ts';
 import { docker, isConflict, unlessDone } from '../../docker/docker-errors.ts';
 import { ranOutOfMemory } from '../../docker/out-of-memory.ts';
 import { openAdmin } from '../../etcd/admin.ts';
@@ -107,8 +107,8 @@ export async function createMember(
       const { State } = await act('inspect', () => container.inspect());
       // drill may have started it meanwhile.
       if (!State.Running || !isAwaited()) continue;
-      // It may have voted since then. The clock of the engine may differ.
-      const ageMs = Math.max(0, Date.now() - Date.parse(State.StartedAt));
+      // It may have voted since then.
+      const ageMs = Math.max(0, engineNowMs(engine) - Date.parse(State.StartedAt));
       const startedMs = Math.max(endedMs + 1, nowMs() - ageMs);
       await log.follow(outputOf(container));
       await rejoin();

@@ -30,6 +30,7 @@ test('a member that its restart policy starts again is not explained by its earl
     { name: 'm1', clientAddress: '127.0.0.1:1', rejoin: async () => undefined } as never,
     {} as never,
     {
+      engine: {},
       nowMs: () => 0,
       write: (event: object) => changed.resolve(event),
       log,
@@ -51,6 +52,7 @@ const external = (wait: () => Promise<object>, rejoin: () => Promise<void>, stat
     { name: 'm1', clientAddress: '127.0.0.1:1', rejoin } as never,
     {} as never,
     {
+      engine: {},
       nowMs: () => 0,
       write: ({ state, detail }: Record<string, string>) => states.push(detail ?? `${state}`),
       log: { follow: async () => undefined, lastWords: async () => 'panic: at start' },
