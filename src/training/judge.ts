@@ -55,7 +55,7 @@ const late = (text: string): CheckLine => ({ ok: false, text, isTiming: true });
 
 /** Judges an examination. What could not be read is never good. */
 export const judge = ({ leader, members, writes, cause, hadTls }: Examination): CheckLine[] => [
-  leader === null ? late('There is no leader') : good(`${leader} leads`),
+  leader === null ? late('No member reports a leader') : good(`${leader} leads`),
   writesAccepted(members),
   membersListed(members),
   ...members.flatMap(unreachable),

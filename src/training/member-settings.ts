@@ -95,12 +95,12 @@ async function isWritten(
   const newest = (): Promise<string> =>
     shell.must(`find ${quoted(folder)} -name '${files}' -printf '%T@\\n' | sort -n | tail -n 1`);
   const before = await newest();
-  await acceptsWrite(member);
+  const isAccepted = await acceptsWrite(member);
   return retryWithin(writesWithinMs, async () => {
     if ((await newest()) === before) throw new Error('nothing was written');
   }).then(
     () => true,
-    () => false,
+    (error: unknown) => (isAccepted ? false : Promise.reject(error)),
   );
 }
 

@@ -18,6 +18,6 @@ test('a stall during the first look makes timeouts doubtful', async () => {
   const cluster = { members: [member], view: () => ({ leader: null, term: 1 }) };
   const patient = { cluster, broken: {} } as unknown as Patient;
   const lines = await examine(patient, () => {}, new AbortController().signal);
-  expect(lines[0]?.text).toMatch(/^There is no leader, but the machine was stalled for /);
+  expect(lines[0]?.text).toMatch(/^No member reports a leader, but the machine was stalled for /);
   expect(lines.filter(({ isDoubtful }) => !isDoubtful)).toEqual([]);
 });

@@ -150,7 +150,7 @@ test.each([
 
 describe('finds', () => {
   test.each<[string, Partial<Examination>, string[]]>([
-    ['no leader', { leader: null }, ['There is no leader', 'The data cannot be read']],
+    ['no leader', { leader: null }, ['No member reports a leader', 'The data cannot be read']],
     [
       'lost writes',
       { writes: { ...writes, lost: ['orders/000007', 'orders/000008'] } },

@@ -6,18 +6,17 @@ type Scene = Parameters<typeof leaderChanges.break>[0];
 const [slow, fast, patient] = ['--wal-dir=/wal', '--wal-dir=/data', '--election-timeout=10000'];
 
 test.for([
-  ['3.7.3', [`${slow}/etcd`, fast, fast], true],
-  ['3.7.3', [slow, fast, fast], true],
-  ['3.7.3', [fast, fast, fast], false],
-  ['3.7.3', [`${slow} ${patient}`, fast, fast], true],
-  ['3.7.3', [`${slow} ${patient}`, `${slow} ${patient}`, slow], false],
-  ['3.7.3', [`${slow} ${patient}`, `${slow} ${patient}`, `${slow} --pre-vote=false`], true],
-  ['3.4.23', [`${slow} ${patient}`, `${slow} ${patient}`, slow], true],
-] as const)('on %s with the flags %j, the cause remains: %s', async ([version, flags, remains]) => {
+  [[`${slow}/etcd`, fast, fast], true],
+  [[slow, fast, fast], true],
+  [[fast, fast, fast], false],
+  [[`${slow} ${patient}`, fast, fast], true],
+  [[`${slow} ${patient}`, `${slow} ${patient}`, slow], true],
+  [[`${fast} ${patient}`, `${fast} ${patient}`, slow], false],
+] as const)('with the flags %j, the cause remains: %s', async ([flags, remains]) => {
   const must = async (line: string) => {
     // A shell without links: `realpath` prints its argument.
     if (line.startsWith('realpath')) return /\/members[^']*/.exec(line)?.[0];
-    if (line.endsWith('/version')) return version;
+    if (line.endsWith('/version')) return '3.7.3';
     return flags[Number(/\/m(\d)/.exec(line)?.[1])]?.replaceAll(' ', '\n');
   };
   const scene = {

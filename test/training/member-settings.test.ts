@@ -34,4 +34,7 @@ test('a member keeps its data, although no orders are taken while drill looks', 
   const inspect = async () => ({ Config: { Entrypoint: ['etcd', '--data-dir=/elsewhere'] } });
   const engine = { docker: { getContainer: () => ({ inspect }) } } as unknown as Engine;
   expect(await readNextStart(engine, files, member, '')).toMatchObject({ keepsData: true });
+  // Without a write, files that stay as they are show nothing.
+  const refusing = { ...member, client: { perform: async () => ({ status: 'failed' }) } } as never;
+  await expect(readNextStart(engine, files, refusing, '')).rejects.toThrow('nothing was written');
 });

@@ -1,7 +1,5 @@
 import type { Session } from '../../cluster/session.ts';
 import { smallestDiskBytes } from '../../cluster/spec.ts';
-import { isSwitchedOn } from '../../etcd/is-switched-on.ts';
-import { quorum } from '../../facts/quorum.ts';
 import { diskStall } from '../../faults/disk/disk-stall.ts';
 import { sleep } from '../../lib/wait.ts';
 import { type Exercise, startOver } from '../exercise.ts';
@@ -38,14 +36,10 @@ export const leaderChanges: Exercise = {
       // The disks of followers matter, too: each of them may lead next.
       causeRemains: async () => {
         const all = await Promise.all(cluster.members.map(({ name }) => timingOf(shell, name)));
-        return all.some((leader) => {
-          const impatient = all.filter((each) => each !== leader && each.isImpatient);
-          // With pre-vote, a member that still waits for the leader gives no vote.
-          const isDeposed =
-            impatient.length >= quorum(all.length) ||
-            impatient.some(({ hasPreVote }) => !hasPreVote);
-          return leader.isSlow && isDeposed;
-        });
+        // With pre-vote, one impatient member deposes no leader. But it loses sight of it, and refuses its clients.
+        return all.some(
+          (leader) => leader.isSlow && all.some((each) => each !== leader && each.isImpatient),
+        );
       },
     };
   },
@@ -111,10 +105,8 @@ member start $m
 async function timingOf(shell: Session, name: string) {
   const settings = await settingsFor(shell, name);
   const flags = flagValues(settings.flags);
-  const byDefault = `${!settings.version.startsWith('3.4.')}`;
   return {
     isSlow: `${await logFolder(shell, name, settings)}/`.startsWith(`/members/${name}/wal/`),
     isImpatient: Number(flags.get('election-timeout') ?? 0) < stalledMs + marginMs,
-    hasPreVote: isSwitchedOn(flags.get('pre-vote') ?? byDefault),
   };
 }
