@@ -91,7 +91,9 @@ const runtimeInfo = z.object({
 
 /** In seconds since 1970. */
 export async function startedAt(prometheus: string): Promise<number> {
-  const { data } = runtimeInfo.parse(await get(prometheus, 'api/v1/status/runtimeinfo'));
+  // One answer can get lost.
+  const ask = () => get(prometheus, 'api/v1/status/runtimeinfo');
+  const { data } = runtimeInfo.parse(await ask().catch(ask));
   return Date.parse(data.startTime) / 1000;
 }
 

@@ -172,7 +172,10 @@ test.for([
     'for about 50 s',
   ],
 ] as const)('Prometheus %s', async ([, ageSeconds, newest, text]) => {
+  let starts = 0;
   await using server = createServer(({ url = '' }, response) => {
+    // One answer gets lost.
+    if (url.includes('runtimeinfo') && starts++ === 0) return void response.writeHead(503).end();
     const asked = new URL(url, 'http://localhost').searchParams.get('query') ?? '';
     const series = (all: readonly (readonly [number, number])[]) => ({
       values: all.map(([at, t]) => [at, `${t}`]),
