@@ -21,16 +21,17 @@ export async function connectEngine(options: ConnectOptions): Promise<Engine> {
   const found = await findEngine(options);
   if (found.state === 'answered') return found.engine;
   throw new DrillError(
-    'No Docker Engine is running on this machine. Run `drill setup` to install and start one ' +
-      '(Debian and Ubuntu, as root), install Docker Engine 20.10 or newer, or set DOCKER_HOST.',
+    found.slow ??
+      'No Docker Engine is running on this machine. Run `drill setup` to install and start one ' +
+        '(Debian and Ubuntu, as root), install Docker Engine 20.10 or newer, or set DOCKER_HOST.',
   );
 }
 
-/** Like `connectEngine`, but returns `none` if no engine is configured and none is running. */
+/** Like `connectEngine`, but returns `none` if no engine is configured and none answers. One may be `slow`. */
 export async function findEngine(
   { env }: ConnectOptions,
   addresses = engineAddress(env),
-): Promise<{ state: 'answered'; engine: Engine } | { state: 'none' }> {
+): Promise<{ state: 'answered'; engine: Engine } | { state: 'none'; slow?: string }> {
   const candidates =
     addresses.kind === 'configured' ? [addresses.address] : addresses.defaultSockets;
   const failures: Failure[] = [];
@@ -39,9 +40,10 @@ export async function findEngine(
     if (reply.state === 'answered') return reply;
     failures.push({ ...reply, source: address.source });
   }
-  const failure = addresses.kind === 'configured' ? failures[0] : failures.find(isRunning);
-  if (failure === undefined) return { state: 'none' };
-  throw new DrillError(failureMessage(failure), undefined, failure.cause);
+  const failure = addresses.kind === 'configured' ? failures[0] : failures.find(isForbidden);
+  if (failure) throw new DrillError(failureMessage(failure), undefined, failure.cause);
+  const slow = failures.find(isSlow);
+  return { state: 'none', ...(slow && { slow: failureMessage(slow) }) };
 }
 
 type Failure = Extract<EngineReply, { state: 'silent' }> & { readonly source: string };
@@ -49,7 +51,6 @@ type Failure = Extract<EngineReply, { state: 'silent' }> & { readonly source: st
 const isForbidden = ({ cause }: Failure): boolean => 'code' in cause && cause.code === 'EACCES';
 
 const isSlow = ({ cause }: Failure): boolean => cause instanceof TimeoutError;
-const isRunning = (failure: Failure): boolean => isForbidden(failure) || isSlow(failure);
 
 function failureMessage(failure: Failure): string {
   const { source, cause } = failure;

@@ -17,11 +17,12 @@ export async function ensureEngine(options: {
   if (found.state === 'answered') return found.engine;
   if (options.env['DRILL_NO_SETUP'])
     throw new DrillError(
-      'No Docker Engine is running on this machine, and DRILL_NO_SETUP is set. ' +
-        'Start it (`sudo systemctl start docker`), set DOCKER_HOST, or unset DRILL_NO_SETUP.',
+      found.slow ??
+        'No Docker Engine is running on this machine, and DRILL_NO_SETUP is set. ' +
+          'Start it (`sudo systemctl start docker`), set DOCKER_HOST, or unset DRILL_NO_SETUP.',
     );
   options.whileInstalling?.();
-  await installEngine(options.announce);
+  if (!found.slow) await installEngine(options.announce);
   await startEngine(options);
   return connectEngine(options);
 }

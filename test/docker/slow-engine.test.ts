@@ -15,9 +15,9 @@ test('an engine at a default socket that is only slow is not taken for none', as
   await using silent = createServer().listen(socketPath);
   vi.useFakeTimers({ toFake: ['setTimeout'] });
   onTestFinished(() => void vi.useRealTimers());
-  const found = find().catch(String);
+  const found = find();
   const [socket] = (await once(silent, 'connection')) as [Socket];
   vi.advanceTimersByTime(15_000);
   socket.destroy();
-  expect(await found).toContain('may be overloaded');
+  expect(await found).toHaveProperty('slow', expect.stringContaining('may be overloaded'));
 });

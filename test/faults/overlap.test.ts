@@ -40,6 +40,7 @@ test.for([
   ['paused', 'paused', 'running'],
   ['killed', 'running', 'running'],
   ['killed', 'killed', 'stopped'],
+  ['exited', 'exited', 'stopped'],
 ] as const)(
   'a member that is %s before a disk fault and %s at its revert is then %s',
   async ([before, then, after]) => {

@@ -18,7 +18,7 @@ export async function examine(env: NodeJS.ProcessEnv): Promise<DoctorLine[]> {
   } catch (error) {
     return [noEngineFinding(messageOf(error))];
   }
-  if (found.state === 'none') return [noEngineFinding()];
+  if (found.state === 'none') return [noEngineFinding(found.slow)];
   const { engine } = found;
   const toolbox = await findImage(engine, (await toolboxRecipe()).key);
   return [

@@ -59,7 +59,12 @@ export async function survey(
   if (!doubtful) return withLacksOfPeers(surveyed);
   // Either answer may be wrong, and with it the quorum guard and the checks.
   const access = `the quorum is unknown, because etcd lists ${doubtful.name} as a voter and its metrics call it a learner. \`drill diagnose\` says what to do`;
-  return surveyed.map((each) => ({ ...each, lacks: { access } }));
+  return surveyed.map((each) => ({
+    ...each,
+    // It must not be asked to lead.
+    info: { ...each.info, isLearner: each.info.isLearner || ids.includes(each.info.id) },
+    lacks: { access },
+  }));
 }
 
 /** Adds what shows only when the members are compared. */

@@ -33,7 +33,10 @@ export async function startEngine({
   announce: Announce;
 }): Promise<void> {
   await withLock('start engine', async () => {
-    if ((await findEngine({ env })).state === 'answered') return;
+    const found = await findEngine({ env });
+    if (found.state === 'answered') return;
+    // systemd waits for an engine that is still starting.
+    if (found.slow && !(hasSystemd() && process.getuid?.() === 0)) throw new DrillError(found.slow);
     if (process.getuid?.() !== 0)
       throw new DrillError(
         'Docker Engine is installed but not running, and only root can start it. ' +

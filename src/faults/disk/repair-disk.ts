@@ -19,7 +19,7 @@ export function repairedPhases(
   { inject, undo }: Pick<FaultScripts, 'inject' | 'undo'>,
 ): ReturnType<typeof shellPhases> {
   // Another fault may hold the member at either time.
-  const isMeantToRun = (): boolean => ['running', 'paused', 'exited'].includes(member.state);
+  const isMeantToRun = (): boolean => ['running', 'paused'].includes(member.state);
   let starts = isMeantToRun();
   const { target } = disk;
   const phases = shellPhases({ target, inject, undo: markUndo(disk, 'blocks', undo) });

@@ -28,5 +28,6 @@ test.each([
     [{ ...member, listed: [] } as unknown as IdentifiedMember],
     expect.unreachable,
   );
+  expect(surveyed?.info.isLearner).toBe(ids.length > 0);
   expect(surveyed?.lacks.access?.startsWith('the quorum is unknown')).toBe(ids.length > 0);
 });

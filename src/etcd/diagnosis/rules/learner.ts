@@ -1,5 +1,5 @@
 import { count } from '../../../report/format.ts';
-import { etcdctl, replacement } from '../commands.ts';
+import { etcdctl, patiently, replacement } from '../commands.ts';
 import { entriesBehind } from '../compare-members.ts';
 import type { Problem, Rule } from '../rule.ts';
 import type { ClusterState, MemberState } from '../state.ts';
@@ -41,7 +41,14 @@ function problemOf(state: ClusterState, member: MemberState): Problem {
   return {
     ...problem,
     why: `${name} may not vote, so drill counts it as a learner: its metrics call it one, but the member list does not. Either etcd forgot that it is a learner when its address was changed, or it was promoted while it was down`,
-    remedy: `If \`etcdctl move-leader ${id}\` succeeds, it votes, and a restart corrects its metrics. Otherwise stop ${name}, ${how}`,
-    commands,
+    remedy: `Try to make it the leader. If that succeeds, it votes, and a restart corrects its metrics. Only if the transfer times out, stop ${name}, ${how}`,
+    commands: [
+      etcdctl(
+        state,
+        ['move-leader', id, ...patiently],
+        state.members.filter(({ isLeader }) => isLeader),
+      ),
+      ...commands,
+    ],
   };
 }
