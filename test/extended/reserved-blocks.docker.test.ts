@@ -23,7 +23,7 @@ test.runIf(process.getuid?.() === 0)("disk-full refills ext4's reserve for root"
   undo.defer(async () => void (await must('umount -l at')));
   await must('fallocate -l 20M at/old');
   const prepared = await fillDisk('reserve', disk, 0);
-  undo.defer(() => prepared.heal());
+  undo.defer(async () => void (await prepared.heal()));
   await prepared.inject();
   await prepared.verify();
   await must('rm at/old; sync -f at');
