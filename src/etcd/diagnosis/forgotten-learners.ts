@@ -6,7 +6,7 @@ import { readMetrics } from './read-metrics.ts';
 interface Found {
   readonly target: EtcdTarget;
   readonly info: Pick<MemberInfo, 'id' | 'isLearner'>;
-  readonly status: Pick<MemberStatus, 'version'>;
+  readonly status: Pick<MemberStatus, 'version' | 'isLearner'>;
 }
 
 /**
@@ -14,9 +14,12 @@ interface Found {
  * is changed. But the metric is also stale on a member that learned of its promotion from a snapshot.
  */
 export async function forgottenLearners(members: readonly Found[]): Promise<string[]> {
+  // The list may come from an older member, while the learner itself remembers.
+  if (!members.some(({ status }) => hasFlaw(status.version, '21694'))) return [];
   const asked = members
-    .filter(({ info, status }) => !info.isLearner && hasFlaw(status.version, '21694'))
-    .map(async ({ info, target }) => {
+    .filter(({ info }) => !info.isLearner)
+    .map(async ({ info, status, target }) => {
+      if (status.isLearner) return info.id;
       const reading = await readMetrics(target);
       return reading?.metrics['etcd_server_is_learner'] === 1 ? info.id : [];
     });

@@ -20,7 +20,7 @@ test.each([
   const member = {
     target: { member: 'm1', address },
     info: { id: 'm1-id', isLearner: false },
-    status: { version },
+    status: { version, isLearner: false },
   };
   expect(await forgottenLearners([member])).toEqual(ids);
   // No fault is injected while it is unknown who votes.
@@ -30,4 +30,21 @@ test.each([
   );
   expect(surveyed?.info.isLearner).toBe(ids.length > 0);
   expect(surveyed?.lacks.access?.startsWith('the quorum is unknown')).toBe(ids.length > 0);
+});
+
+test('a learner of a newer release knows better than the list of an older member', async () => {
+  const target = { member: 'm1', address: '127.0.0.1:1' };
+  const found = await forgottenLearners([
+    {
+      target,
+      info: { id: 'old', isLearner: false },
+      status: { version: '3.5.16', isLearner: false },
+    },
+    {
+      target,
+      info: { id: 'new', isLearner: false },
+      status: { version: '3.5.35', isLearner: true },
+    },
+  ]);
+  expect(found).toEqual(['new']);
 });
