@@ -16,7 +16,12 @@ import { inspectMember, reach } from './find-containers.ts';
 import { guardStop } from './guard-faults.ts';
 import { invocationOf } from './read-invocation.ts';
 import type { IdentifiedMember } from './identify-members.ts';
-import { joinMember, type JoinedSidecar, type SidecarContext } from './joined-sidecar.ts';
+import {
+  endKeptFaults,
+  joinMember,
+  type JoinedSidecar,
+  type SidecarContext,
+} from './joined-sidecar.ts';
 import { findOwnDisk } from './own-disk.ts';
 import { peerAddressOf, peerUrlOf } from './peer-address.ts';
 import type { SurveyedMember } from './survey.ts';
@@ -60,10 +65,13 @@ export async function attachContainer(
   const networks = Object.entries(inspected.NetworkSettings.Networks);
   let address = await peerAddressOf(sidecar.session, peerUrlOf(info), networks[0]?.[1].IPAddress);
   const [network = ''] = networks.find(([, { IPAddress }]) => IPAddress === address) ?? [];
+  let last = inspected;
   const rejoin = async (): Promise<void> => {
     await sidecar[Symbol.asyncDispose]();
     sidecar = await joinMember(name, etcd, 'net', context);
     const now = await inspectMember(engine, id);
+    await endKeptFaults(sidecar, last, now);
+    last = now;
     address = now.NetworkSettings.Networks[network]?.IPAddress || address;
     const moved = whyMoved(found, inspected, now, engine);
     if (moved) attachment.fail(new DrillError(moved, exitCode.inconclusive));
