@@ -23,8 +23,9 @@ limits() { (cd "$cg" && grep -H "^$dev " blkio.throttle.*_device io.max 2>/dev/n
 limit() {
   if [ -e $cg/io.max ]; then
     bps=\${1#0} iops=\${2#0}
-    echo "$dev rbps=\${bps:-max} wbps=\${bps:-max} riops=\${iops:-max} wiops=\${iops:-max}" >$cg/io.max
-    return
+    echo "$dev rbps=\${bps:-max} wbps=\${bps:-max} riops=\${iops:-max} wiops=\${iops:-max}" >$cg/io.max && return
+    [ "$1" != 1 ] && [ "$2" != 1 ] || echo 'this kernel refuses a limit of 1: use 2 or more' >&2
+    return 1
   fi
   for way in read write; do
     echo "$dev $1" >\${v1}.\${way}_bps_device && echo "$dev $2" >\${v1}.\${way}_iops_device || return 1
