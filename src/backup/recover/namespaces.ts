@@ -33,7 +33,7 @@ export function usedNamespaces() {
   };
 }
 
-/** What `--etcd-prefix` of the API servers may be, if the key is that of an object in a namespace. */
+/** What the prefix of the API servers may be, if the key is that of an object in a namespace. */
 const rootsOf = (key: string): string[] =>
   [...key.matchAll(/(?!^)\//g)].flatMap(({ index }) =>
     hasNamespace(key.slice(index)) ? key.slice(0, index) : [],
