@@ -244,7 +244,7 @@ function nextStart(members: readonly ExaminedMember[]): CheckLine[] {
   if (working.length === 0) return [];
   const problems = working.flatMap(({ name, nextStart: next }) =>
     next === undefined
-      ? [`the files of ${name} cannot be read`]
+      ? [`the next start of ${name} could not be checked`]
       : changesAtNextStart(next).map((change) => `${name} ${change}`),
   );
   return problems.length === 0 && working.flatMap(withoutFiles).length === 0

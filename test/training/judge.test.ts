@@ -237,7 +237,7 @@ describe('finds', () => {
     [
       'files that cannot be read',
       { nextStart: undefined },
-      'It may break again at the next restart: the files of m3 cannot be read',
+      'It may break again at the next restart: the next start of m3 could not be checked',
     ],
   ])('%s', (_, changed, expected) => {
     expect(problemsWith(changed)).toEqual([expected]);

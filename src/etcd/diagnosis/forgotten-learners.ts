@@ -20,6 +20,7 @@ export async function forgottenLearners(members: readonly Found[]): Promise<stri
     .filter(({ info }) => !info.isLearner)
     .map(async ({ info, status, target }) => {
       if (status.isLearner) return info.id;
+      if (!hasFlaw(status.version, '21694')) return [];
       const reading = await readMetrics(target);
       return reading?.metrics['etcd_server_is_learner'] === 1 ? info.id : [];
     });

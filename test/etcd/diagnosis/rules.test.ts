@@ -747,7 +747,7 @@ const broken: readonly [string, Partial<ClusterState>, RegExp][] = [
   [
     'learner',
     m2({ isLearner: true, isForgotten: true }),
-    /m2 may not vote.*promoted while it was down.*times out, stop m2, .*move-leader m2-id.*member remove m2-id.*member add m2 /,
+    /m2 may not vote.*promoted while it was down.*times out.*stop m2, remove it .*move-leader m2-id/,
   ],
   [
     'announced-address',

@@ -1,5 +1,5 @@
 import { count } from '../../../report/format.ts';
-import { etcdctl, patiently, replacement } from '../commands.ts';
+import { etcdctl, replacement } from '../commands.ts';
 import { entriesBehind } from '../compare-members.ts';
 import type { Problem, Rule } from '../rule.ts';
 import type { ClusterState, MemberState } from '../state.ts';
@@ -37,18 +37,13 @@ function problemOf(state: ClusterState, member: MemberState): Problem {
       remedy: 'Promote it once it is in sync, or remove it',
       commands: [etcdctl(state, ['member', 'promote', id])],
     };
-  const { how, commands } = replacement(state, name);
+  const { how } = replacement(state, name);
+  const leaders = state.members.filter(({ isLeader }) => isLeader);
   return {
     ...problem,
     why: `${name} may not vote, so drill counts it as a learner: its metrics call it one, but the member list does not. Either etcd forgot that it is a learner when its address was changed, or it was promoted while it was down`,
-    remedy: `Try to make it the leader. If that succeeds, it votes, and a restart corrects its metrics. Only if the transfer times out, stop ${name}, ${how}`,
-    commands: [
-      etcdctl(
-        state,
-        ['move-leader', id, ...patiently],
-        state.members.filter(({ isLeader }) => isLeader),
-      ),
-      ...commands,
-    ],
+    remedy: `Try to make it the leader. If that succeeds, it votes, and a restart corrects its metrics. Only if it times out, or says \`bad leader transferee\`, stop ${name}, ${how}`,
+    // Not those of the replacement: people paste them all at once.
+    commands: [etcdctl(state, ['move-leader', id], leaders)],
   };
 }
