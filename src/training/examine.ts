@@ -4,6 +4,7 @@ import type { Member } from '../cluster/member.ts';
 import type { Session } from '../cluster/session.ts';
 import { watchOwnStalls } from '../cluster/stalls.ts';
 import type { Engine } from '../docker/engine.ts';
+import { patientMs } from '../etcd/admin.ts';
 import { retryWithin, sleep } from '../lib/wait.ts';
 import { readKeyspace } from '../run/read-keyspace.ts';
 import type { Broken } from './exercise.ts';
@@ -94,7 +95,10 @@ async function look(patient: Patient): Promise<Examination> {
       hosts: [member.address, name, member.container],
       acceptsWrites,
       list: await known(admin.memberList({ linearizable: false }, 2000)),
-      alarms: (await known(admin.alarms()))?.map(({ alarm }) => alarm),
+      // The request goes through the log, whose disk may hang for seconds.
+      alarms: (await known(admin.alarms(acceptsWrites ? patientMs : undefined)))?.map(
+        ({ alarm }) => alarm,
+      ),
       data: data?.[index],
       nextStart: acceptsWrites
         ? await known(readNextStart(engine, shell, member, join(logFolder, `${name}.log`)))
