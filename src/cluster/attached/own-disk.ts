@@ -53,7 +53,8 @@ done
 echo "$mount"`);
   const said = stdout.trim();
   if (code === 0) return { path: said };
-  const where = { 2: `on the same file system as ${said}`, 3: `on ${said}` }[code];
+  const other = said === '/etc/hosts' ? "Docker's own files" : said;
+  const where = { 2: `on the same file system as ${other}`, 3: `on ${said}` }[code];
   return { unfit: `its data in ${folder} is ${where ?? 'not in a volume'}` };
 }
 
