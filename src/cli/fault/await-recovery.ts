@@ -1,10 +1,14 @@
 import type { Fault } from '../../cluster/fault.ts';
+import { learnersBehind } from '../../cluster/health.ts';
 import type { Member } from '../../cluster/member.ts';
 import { formatDuration } from '../../lib/duration.ts';
+import { messageOf } from '../../lib/errors.ts';
 import { nameList } from '../../lib/listed.ts';
 import { sleep } from '../../lib/wait.ts';
 
-type Checked = Pick<Member, 'name' | 'state' | 'health'>;
+type Checked = Pick<Member, 'name' | 'state' | 'health'> & {
+  readonly admin: Pick<Member['admin'], 'status'>;
+};
 
 const recoversWithinMs = 60_000;
 /** After a long cut, TCP may wait this long before it tries again. */
@@ -27,6 +31,7 @@ export async function awaitRecovery(
   if (members.length === 0) return true;
   say(`  waiting up to ${formatDuration(withinMs)} for ${nameList(members)} to be healthy`);
   const endMs = performance.now() + withinMs;
+  const behind = learnersBehind();
   for (; !interrupt.aborted; await sleep(askEveryMs, interrupt)) {
     // etcd has to exit on a full disk, and the revert does not start it.
     const down = members.filter(
@@ -37,6 +42,8 @@ export async function awaitRecovery(
     const problems = healths.flatMap(({ healthy, reason }, index) =>
       healthy ? [] : `${awaited[index]?.name} is unhealthy (${reason})`,
     );
+    if (problems.length === 0)
+      problems.push(...(await behind(awaited).catch((error: unknown) => [messageOf(error)])));
     if (problems.length > 0 && performance.now() < endMs) continue;
     if (down.length > 0) say(`  warning: ${nameList(down)} exited during the fault`);
     if (problems.length > 0) say(`  not recovered: ${problems.join('; ')}`);

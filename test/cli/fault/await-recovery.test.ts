@@ -5,7 +5,7 @@ import { awaitRecovery, healthyOf } from '../../../src/cli/fault/await-recovery.
 function member(name: string, from: number, state: 'running' | 'exited' = 'running') {
   let asked = 0;
   const health = async () => ({ healthy: ++asked >= from, reason: 'it has no leader' });
-  return { name, state, health };
+  return { name, state, health, admin: { status: async () => ({ raftIndex: 9 }) as never } };
 }
 
 async function after(members: ReturnType<typeof member>[], withinMs: number, down: string[] = []) {
@@ -42,3 +42,14 @@ test('only names a member that had to exit', async () => {
 test('expects nothing of members that were unhealthy before', async () => {
   expect(await healthyOf([member('m1', 1), member('m2', 2)])).toMatchObject([{ name: 'm1' }]);
 });
+
+test.for([
+  [8, false, 'not recovered: the learner m2 has not caught up'],
+  [9, true, 'healthy: m1 and m2'],
+] as const)(
+  'with a voter at entry 9, a learner at %i has recovered: %s',
+  async ([raftIndex, ...end]) => {
+    const admin = { status: async () => ({ isLearner: true, raftIndex }) as never };
+    expect(await after([member('m1', 1), { ...member('m2', 1), admin }], 0)).toEqual(end);
+  },
+);
