@@ -10,6 +10,8 @@ import { eventually } from '../lib/wait.ts';
 import type { Stage } from '../run/stage.ts';
 
 const deadlineMs = 2000;
+/** A new token without an answer is a violation, so a disk that hangs for a moment must not count. */
+const refusedAfterMs = 8000;
 const withinMs = 10_000;
 const key = 'drill/login';
 
@@ -49,7 +51,7 @@ export async function tryLogin(
   if (token === undefined) return observe('login', { after, refused }, issuer);
   for (const member of members) {
     const old = await refusalOf(member, session.token);
-    const fresh = await refusalOf(member, token);
+    const fresh = await refusalOf(member, token, refusedAfterMs);
     const data = { after, kept: old === undefined, ...(fresh !== undefined && { refused: fresh }) };
     observe('login', data, member);
   }
@@ -67,11 +69,15 @@ const tokenFor = ({ name, client }: Member, user: Credentials): Promise<Token> =
   });
 
 /** Why a member does not accept a token; undefined if it does. */
-async function refusalOf({ name, client }: Member, token: string): Promise<string | undefined> {
+async function refusalOf(
+  { name, client }: Member,
+  token: string,
+  waitMs = deadlineMs,
+): Promise<string | undefined> {
   const { path, framed } = encodeRequest({ kind: 'range', key });
   const metadata = ['token', token];
   const { refused } = await answerOf(`${name} to answer a request with a token`, async () => {
-    const end = await call(client.connection, path, framed, { deadlineMs, metadata });
+    const end = await call(client.connection, path, framed, { deadlineMs: waitMs, metadata });
     if (end.kind === 'answer') return {};
     // After a restore, a member does not answer requests with an old token (etcd issue 11377).
     if (end.failure.kind === 'deadline') return { refused: end.failure.message };
