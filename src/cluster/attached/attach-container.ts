@@ -16,12 +16,8 @@ import { inspectMember, reach } from './find-containers.ts';
 import { guardStop } from './guard-faults.ts';
 import { invocationOf } from './read-invocation.ts';
 import type { IdentifiedMember } from './identify-members.ts';
-import {
-  endKeptFaults,
-  joinMember,
-  type JoinedSidecar,
-  type SidecarContext,
-} from './joined-sidecar.ts';
+import { joinMember, type JoinedSidecar, type SidecarContext } from './joined-sidecar.ts';
+import { clearNetwork, keptNetwork } from './kept-network.ts';
 import { findOwnDisk } from './own-disk.ts';
 import { peerAddressOf, peerUrlOf } from './peer-address.ts';
 import type { SurveyedMember } from './survey.ts';
@@ -70,7 +66,7 @@ export async function attachContainer(
     await sidecar[Symbol.asyncDispose]();
     sidecar = await joinMember(name, etcd, 'net', context);
     const now = await inspectMember(engine, id);
-    await endKeptFaults(sidecar, last, now);
+    if (keptNetwork(last, now)) await sidecar.session.must(clearNetwork);
     last = now;
     address = now.NetworkSettings.Networks[network]?.IPAddress || address;
     const moved = whyMoved(found, inspected, now, engine);

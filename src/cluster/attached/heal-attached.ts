@@ -1,9 +1,13 @@
 import type { Engine } from '../../docker/engine.ts';
+import { ensureToolbox } from '../../docker/images/ensure-toolbox.ts';
+import { runOnce } from '../../docker/run-once.ts';
 import { DrillError, messageOf } from '../../lib/errors.ts';
+import { confined } from '../pods/confined.ts';
 import { removeRun } from '../pods/remove-run.ts';
 import { guestRuns } from './guest-runs.ts';
 import { endHostLease } from './host-lease.ts';
 import type { Place } from './identify-members.ts';
+import { borrowsNetwork, clearNetwork } from './kept-network.ts';
 import { openHostShell } from './ssh.ts';
 
 /**
@@ -45,13 +49,23 @@ async function healMember(
     return `${host}: no fault of drill is left`;
   }
   if (container === undefined) return `${target.address}: only its client port is known`;
-  const { docker } = await engine();
-  const member = docker.getContainer(container);
-  const { State } = await member.inspect();
+  const member = (await engine()).docker.getContainer(container);
+  const info = await member.inspect();
+  if (borrowsNetwork(info)) await clear(await engine(), `${info.HostConfig.NetworkMode}`);
+  const { State } = info;
   if (State.Paused) return member.unpause().then(() => `${container}: resumed`);
   if (State.Restarting)
     return `${container}: it keeps restarting. See \`docker logs ${container}\``;
   if (State.Running) return `${container}: it runs`;
   await member.start();
   return `${container}: started`;
+}
+
+async function clear(engine: Engine, NetworkMode: string): Promise<void> {
+  const { status, output } = await runOnce(engine, {
+    image: await ensureToolbox({ engine, announce: (_, task) => task() }),
+    command: ['sh', '-c', clearNetwork],
+    hostConfig: { ...confined, NetworkMode, CapAdd: ['NET_ADMIN'] },
+  });
+  if (status !== 0) throw new DrillError(`could not clear its network: ${output.trim()}`);
 }

@@ -46,25 +46,6 @@ const shares = {
   }),
 };
 
-const hasOwnNetwork = ({ HostConfig }: Docker.ContainerInspectInfo): boolean =>
-  !/^(?:host$|container:)/.test(HostConfig.NetworkMode ?? '');
-
-/** Podman 4 keeps the network of a container that it restarts. The undos ended with the earlier sidecar. */
-export async function endKeptFaults(
-  { session }: JoinedSidecar,
-  before: Docker.ContainerInspectInfo,
-  now: Docker.ContainerInspectInfo,
-): Promise<void> {
-  const key = now.NetworkSettings.SandboxKey;
-  if (!key || key !== before.NetworkSettings.SandboxKey || !hasOwnNetwork(now)) return;
-  await session.must(String.raw`set -e
-for table in filter raw; do
-  rules=$(iptables-save -t $table)
-  case $rules in *DRILL_*) echo "$rules" | grep -v DRILL_ | iptables-restore -w 5 ;; esac
-done
-for device in $(tc qdisc show | sed -n 's/^qdisc htb d411: dev \(\S*\) root .*/\1/p'); do tc qdisc del dev $device root; done`);
-}
-
 /** Joins a running member. If drill dies, the sidecar reverts its faults, and removes itself a little later. */
 export async function joinMember(
   member: string,
@@ -95,7 +76,8 @@ export async function joinMember(
   const before = await etcd.inspect();
   const hasEnded = ({ State }: Docker.ContainerInspectInfo): boolean =>
     !State.Running || State.Restarting || State.StartedAt !== before.State.StartedAt;
-  if (what === 'net' && hasOwnNetwork(before)) session.isVoid = () => etcd.inspect().then(hasEnded);
+  if (what === 'net' && !/^(?:host$|container:)/.test(before.HostConfig.NetworkMode ?? ''))
+    session.isVoid = () => etcd.inspect().then(hasEnded);
   let lease: Lease | undefined;
   const lost = async (reason: unknown): Promise<void> => {
     // The sidecar ends a moment before the engine notices that the member has ended.

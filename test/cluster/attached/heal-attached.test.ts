@@ -69,7 +69,11 @@ test('a sidecar that could not be told to revert stays', async () => {
     listVolumes: async () => ({ Volumes: [] }),
     listNetworks: async () => [],
     getContainer: (name: string) => ({
-      inspect: async () => ({ Id: `id-${name}`, State: { Running: true }, HostConfig }),
+      inspect: async () => ({
+        Id: `id-${name}`,
+        State: { Running: true },
+        HostConfig: name === 'a' ? HostConfig : {},
+      }),
       exec: () => Promise.reject(new Error('no space left on device')),
       remove: async () => void removed.push(name),
     }),
