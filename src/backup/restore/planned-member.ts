@@ -89,6 +89,7 @@ function withWalDirs(members: readonly PlannedMember[], texts: readonly string[]
     if (dataDir === undefined) throw wrong(`names no member that is restored here ("${name}")`);
     if (!path.startsWith('/')) throw wrong(`has "${path}", which is not an absolute path`);
     if (path.startsWith(`${dataDir}/`)) throw wrong('lies in the data directory of the member');
+    if (dataDir.startsWith(`${path}/`)) throw wrong('contains the data directory of the member');
     if (walDirs.has(name)) throw wrong(`is the second of ${name}`);
     walDirs.set(name, path);
   }

@@ -57,14 +57,17 @@ export function doneLines(
 ): string[] {
   const elsewhere = plan.members.filter(({ dataDir }) => dataDir === undefined);
   const others = elsewhere.map(({ name }) => name).join(' and ');
-  const restored = localMembers(plan).map((member) => ({ member, uid: ownerOf(member.dataDir) }));
-  const ofRoot = restored.some(({ uid }) => uid === 0)
+  const restored = localMembers(plan).map((member) => ({
+    member,
+    uids: new Set([member.dataDir, member.walDir ?? member.dataDir].map((each) => ownerOf(each))),
+  }));
+  const ofRoot = restored.some(({ uids }) => uids.has(0) || uids.size > 1)
     ? 'make the user of etcd the owner of the directories, unless it is root, '
     : '';
   return [
     ...restored.map(
-      ({ member, uid }) =>
-        `restored ${member.name} into ${placeOf(member)}; the files belong to ${uid === 0 ? 'root' : `user ${uid}`}`,
+      ({ member, uids }) =>
+        `restored ${member.name} into ${placeOf(member)}; the files belong to ${[...uids].map((uid) => (uid === 0 ? 'root' : `user ${uid}`)).join(', and the log to ')}`,
     ),
     ...(others === '' ? [] : [`Next: restore ${others} with the commands of the plan.`]),
     `${others === '' ? 'Next' : 'Then'}: ${ofRoot}start all members${quotaText(summary)}, and run`,

@@ -107,3 +107,9 @@ test('`--bump-revision` and `--mark-compacted` need each other', () => {
     '`--bump-revision` needs `--mark-compacted`: without it, watchers of old revisions wait forever.',
   );
 });
+
+test('refuses a WAL directory that contains the data directory', () => {
+  expect(() => readMembers(['m1=http://10.0.0.1:2380=/ssd/data'], ['m1=/ssd'])).toThrow(
+    'contains the data directory',
+  );
+});

@@ -71,6 +71,12 @@ test('the plan includes separate WAL directories, and placeholders for other hos
   expect(doneLines({ plan: apart, summary, probed: [] }, () => 112)[0]).toBe(
     `restored m1 into ${place}; the files belong to user 112`,
   );
+  const newDisk = doneLines({ plan: apart, summary, probed: [] }, (path) =>
+    path.endsWith('wal') ? 0 : 112,
+  );
+  expect(newDisk.join('\n')).toMatch(
+    /user 112, and the log to root\n.*make the user of etcd the owner/s,
+  );
 });
 
 test('the plan asks for a separate WAL directory only if none is named', () => {
