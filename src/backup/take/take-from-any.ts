@@ -8,6 +8,7 @@ import { acknowledged, medianOf, needsRoot, readRevisions } from './acknowledged
 import { findSplit } from '../../etcd/split-cluster.ts';
 import { noPassword, survivors } from './survivors.ts';
 import { type Backup, type BackupRequest, takeBackup } from './take-backup.ts';
+import { NotWritten } from './write-stream.ts';
 
 interface ClusterBackup extends Backup {
   /** The members that answered, named or not. */
@@ -41,6 +42,7 @@ export async function takeFromAny(
       return { ...backup, answering: members.map(({ target }) => target) };
     } catch (error) {
       request.signal?.throwIfAborted();
+      if (error instanceof NotWritten) throw error;
       if (sources.length === 1 && error instanceof DrillError) throw error;
       if (error instanceof DrillError && error.code === exitCode.violated) code = error.code;
       refused.push({ target: source.target, error });

@@ -1,5 +1,5 @@
 import { open, rename, writeFile } from 'node:fs/promises';
-import { codeOf, explained } from '../../lib/errors.ts';
+import { codeOf, DrillError, messageOf } from '../../lib/errors.ts';
 import type { EtcdClient } from '../../etcd/client.ts';
 import { snapshot } from '../../etcd/snapshot.ts';
 
@@ -43,11 +43,16 @@ export const nameFinally = (
     await handle.sync();
   });
 
+/** No other member would help. */
+export class NotWritten extends DrillError {}
+
 const onDisk = <T>(path: string, write: () => Promise<T>): Promise<T> =>
-  explained(write, (reason, error) => {
+  write().catch((error: unknown) => {
+    // Rotation runs only after a backup.
     const remedy =
       codeOf(error) === 'ENOSPC'
-        ? 'Make room there, keep fewer backups (`--keep`, `--keep-last`), or name another folder with `--to`'
+        ? 'Make room there, or name another folder with `--to`'
         : 'Name a folder that this user may write to with `--to`';
-    return `Could not write the backup to ${path}: ${reason}. ${remedy}; no partial file is left.`;
+    const message = `Could not write the backup to ${path}: ${messageOf(error)}. ${remedy}; no partial file is left.`;
+    throw new NotWritten(message, undefined, error);
   });

@@ -102,12 +102,12 @@ test('leaves no files if the disk is full', async () => {
   using folder = temporaryFolder();
   execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=256k', 'tmpfs', folder.path]);
   try {
-    const known = await acknowledged([client]);
+    // No other member is tried, or blamed.
     await expect(
-      takeBackup({ source: client, known, folder: folder.path, now }),
+      takeFromAny([client, client], { folder: folder.path, now }, expect.unreachable),
     ).rejects.toMatchObject({
       code: exitCode.couldNotRun,
-      message: `Could not write the backup to ${partOf(folder.path)}: ENOSPC: no space left on device, write. Make room there, keep fewer backups (\`--keep\`, \`--keep-last\`), or name another folder with \`--to\`; no partial file is left.`,
+      message: `Could not write the backup to ${partOf(folder.path)}: ENOSPC: no space left on device, write. Make room there, or name another folder with \`--to\`; no partial file is left.`,
     });
     expect(readdirSync(folder.path)).toEqual([]);
   } finally {
