@@ -1,4 +1,4 @@
-import { type EtcdAdmin, openAdmin } from '../etcd/admin.ts';
+import { openAdmin } from '../etcd/admin.ts';
 import type { EtcdClient } from '../etcd/client.ts';
 import { messageOf } from '../lib/errors.ts';
 
@@ -20,23 +20,4 @@ export async function readHealth(
   } catch (error) {
     return { healthy: false, reason: messageOf(error) };
   }
-}
-
-/**
- * A learner that is cut off goes on naming its leader, and so looks healthy. The returned function says which learners
- * lack entries that the cluster had at its first call. Call it after `readHealth` of a voter, which adds an entry.
- */
-export function learnersBehind() {
-  let wanted: number | undefined;
-  return async (
-    members: readonly { readonly name: string; readonly admin: Pick<EtcdAdmin, 'status'> }[],
-  ): Promise<string[]> => {
-    const all = await Promise.all(
-      members.map(async ({ name, admin }) => ({ name, ...(await admin.status()) })),
-    );
-    const least = (wanted ??= Math.max(...all.map(({ raftIndex }) => raftIndex)));
-    return all
-      .filter(({ isLearner, raftIndex }) => isLearner && raftIndex < least)
-      .map(({ name }) => `the learner ${name} has not caught up`);
-  };
 }

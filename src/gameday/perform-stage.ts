@@ -3,9 +3,8 @@ import { basename, join, relative } from 'node:path';
 import { type Identity, oldestBackupMs } from '../backup/take/newest-backup.ts';
 import { readClusterFile } from '../cluster/attached/cluster-file.ts';
 import { type IdentifiedMember, identifyMembers } from '../cluster/attached/identify-members.ts';
-import { learnersBehind, readHealth } from '../cluster/health.ts';
+import { readHealth } from '../cluster/health.ts';
 import { readQuota } from '../cluster/metrics.ts';
-import { openAdmin } from '../etcd/admin.ts';
 import { openClient } from '../etcd/client.ts';
 import { type Fault, faultsOf } from '../facts/faults.ts';
 import { durationMs, durationText, formatDuration } from '../lib/duration.ts';
@@ -141,8 +140,6 @@ export async function afterFault(
     : 'It was verified.';
   await using clients = new AsyncDisposableStack();
   const members = targets.map((target) => clients.use(openClient(target)));
-  const named = members.map((client) => ({ name: client.target.member, admin: openAdmin(client) }));
-  const behind = learnersBehind();
   const problem = await retryWithin(withinMs, async () => {
     for (const client of stop.aborted ? [] : members) {
       const { healthy, reason } = await readHealth(client);
@@ -151,8 +148,6 @@ export async function afterFault(
           `${client.target.member} is unhealthy ${withinMs / 1000} s later: ${reason}.`,
         );
     }
-    const [late] = stop.aborted ? [] : await behind(named);
-    if (late !== undefined) throw new Error(`After ${withinMs / 1000} s, ${late}.`);
     // A member that lost its data may start a separate cluster, which also looks healthy.
     if (!stop.aborted) await identifyMembers(targets.map((target) => ({ target })));
   }).catch(messageOf);

@@ -1,10 +1,9 @@
 import type { Fault } from '../../cluster/fault.ts';
-import { learnersBehind } from '../../cluster/health.ts';
 import type { Member } from '../../cluster/member.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { nameList } from '../../lib/listed.ts';
-import { sleep } from '../../lib/wait.ts';
+import { retryWithin, sleep } from '../../lib/wait.ts';
 
 type Checked = Pick<Member, 'name' | 'state' | 'health'> & {
   readonly admin: Pick<Member['admin'], 'status'>;
@@ -14,10 +13,39 @@ const recoversWithinMs = 60_000;
 /** After a long cut, TCP may wait this long before it tries again. */
 const backoffMs = 120_000;
 const askEveryMs = 250;
+const followsWithinMs = 2000;
 
 export async function healthyOf<M extends Checked>(members: readonly M[]): Promise<M[]> {
   const healths = await Promise.all(members.map((member) => member.health()));
   return members.filter((_, index) => healths[index]?.healthy);
+}
+
+/** Without the learners that are stuck already, which is not the doing of the next fault. */
+export async function following<M extends Checked>(
+  members: readonly M[],
+  withinMs = followsWithinMs,
+): Promise<M[]> {
+  await healthyOf(members);
+  const behind = learnersBehind();
+  let stuck: readonly Checked[] = [];
+  await retryWithin(withinMs, async () => {
+    stuck = await behind(members);
+    if (stuck.length > 0) throw new Error('a learner is behind');
+  }).catch(() => undefined); // `stuck` says it
+  return members.filter((member) => !stuck.includes(member));
+}
+
+/**
+ * A learner that is cut off goes on naming its leader, and so looks healthy. The returned function finds those that
+ * lack entries that the cluster had at its first call. Call it after a check of health, which adds an entry.
+ */
+function learnersBehind(): (members: readonly Checked[]) => Promise<Checked[]> {
+  let wanted: number | undefined;
+  return async (members) => {
+    const all = await Promise.all(members.map(({ admin }) => admin.status()));
+    const least = (wanted ??= Math.max(...all.map(({ raftIndex }) => raftIndex)));
+    return members.filter((_, index) => all[index]?.isLearner && all[index].raftIndex < least);
+  };
 }
 
 /** Waits until the members that were healthy before a fault are healthy again, and says whether they are. */
@@ -43,7 +71,10 @@ export async function awaitRecovery(
       healthy ? [] : `${awaited[index]?.name} is unhealthy (${reason})`,
     );
     if (problems.length === 0)
-      problems.push(...(await behind(awaited).catch((error: unknown) => [messageOf(error)])));
+      await behind(awaited).then(
+        (late) => problems.push(...late.map(({ name }) => `the learner ${name} has not caught up`)),
+        (error: unknown) => problems.push(messageOf(error)),
+      );
     if (problems.length > 0 && performance.now() < endMs) continue;
     if (down.length > 0) say(`  warning: ${nameList(down)} exited during the fault`);
     if (problems.length > 0) say(`  not recovered: ${problems.join('; ')}`);

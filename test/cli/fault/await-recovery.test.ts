@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { awaitRecovery, healthyOf } from '../../../src/cli/fault/await-recovery.ts';
+import { awaitRecovery, following, healthyOf } from '../../../src/cli/fault/await-recovery.ts';
 
 /** A member that is healthy from its answer number `from` on. */
 function member(name: string, from: number, state: 'running' | 'exited' = 'running') {
@@ -50,6 +50,9 @@ test.for([
   'with a voter at entry 9, a learner at %i has recovered: %s',
   async ([raftIndex, ...end]) => {
     const admin = { status: async () => ({ isLearner: true, raftIndex }) as never };
-    expect(await after([member('m1', 1), { ...member('m2', 1), admin }], 0)).toEqual(end);
+    const members = [member('m1', 1), { ...member('m2', 1), admin }];
+    expect(await after(members, 0)).toEqual(end);
+    // If it is behind before the fault, nothing is expected of it.
+    expect(await following(members, 0)).toHaveLength(end[0] ? 2 : 1);
   },
 );
