@@ -1,3 +1,4 @@
+import type Docker from 'dockerode';
 import type { Engine } from '../../docker/engine.ts';
 import { ensureToolbox } from '../../docker/images/ensure-toolbox.ts';
 import { runOnce } from '../../docker/run-once.ts';
@@ -51,8 +52,16 @@ async function healMember(
   if (container === undefined) return `${target.address}: only its client port is known`;
   const member = (await engine()).docker.getContainer(container);
   const info = await member.inspect();
+  const done = await resume(member, container, info);
   if (borrowsNetwork(info)) await clear(await engine(), `${info.HostConfig.NetworkMode}`);
-  const { State } = info;
+  return done;
+}
+
+async function resume(
+  member: Docker.Container,
+  container: string,
+  { State }: Docker.ContainerInspectInfo,
+): Promise<string> {
   if (State.Paused) return member.unpause().then(() => `${container}: resumed`);
   if (State.Restarting)
     return `${container}: it keeps restarting. See \`docker logs ${container}\``;
