@@ -1,3 +1,4 @@
+import { duration } from '../report/format.ts';
 import type { Reading } from './conditions.ts';
 import { tooOld } from './data-age.ts';
 import type { Gap } from './judge-day.ts';
@@ -24,6 +25,20 @@ export function notingPending(context: StageContext): NotingContext {
     return reading;
   };
   return { ...context, read, pendingMs };
+}
+
+/** `rate(x[1m]) > 0` holds for a minute after `x` has stopped. So the day lasts until its last fault is out of range. */
+export async function awaitRanges(
+  { plan, stop, clock, rangeMs, print }: StageContext,
+  faultEndedMs: number,
+): Promise<void> {
+  const longestMs = Math.max(0, ...(await Promise.all(plan.hypothesis.map(rangeMs))));
+  const leftMs = faultEndedMs + longestMs - clock.nowMs();
+  if (longestMs === 0 || leftMs <= 0 || stop.signal.aborted) return;
+  print(
+    `  waiting ${duration(leftMs)}, until the ranges of the hypothesis begin after the last fault`,
+  );
+  await clock.sleep(leftMs, stop.signal);
 }
 
 /** Waits for a new sample behind every condition: Prometheus answers with old ones for 5 minutes, and without any, alerts are silent. */

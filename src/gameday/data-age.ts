@@ -1,5 +1,5 @@
 import { alertRules, type Recorded } from '../alerts/prometheus.ts';
-import { type Delay, delaysOf, selectorsOf } from '../alerts/promql.ts';
+import { type Delay, delaysOf, rangesOf, selectorsOf } from '../alerts/promql.ts';
 import { promSeconds } from '../alerts/read-rules.ts';
 import { rulesBehind } from '../alerts/recording-rule.ts';
 import { duration } from '../report/format.ts';
@@ -58,7 +58,7 @@ export async function dataAgeMs(
   sightings?: Sightings,
 ): Promise<number> {
   if (prometheus === undefined) return 0;
-  const asked = alert === undefined ? promql : `ALERTS{alertname=${JSON.stringify(alert)}}`;
+  const asked = askedOf(promql, alert);
   const rules = await rulesOf(prometheus, [asked], alert).catch(() => undefined);
   const [askedAt] = await valuesOf(prometheus, 'time()');
   if (askedAt === undefined || rules === undefined) return NaN;
@@ -75,6 +75,37 @@ export async function dataAgeMs(
   ]);
   const [now = NaN] = await valuesOf(prometheus, 'time()');
   return 1000 * (now - Math.min(now, ...times.flat()));
+}
+
+const askedOf = (promql: string, alert: string | undefined): string =>
+  alert === undefined ? promql : `ALERTS{alertname=${JSON.stringify(alert)}}`;
+
+/** Nobody would wait for a longer range to pass. */
+const longestRangeSeconds = 300;
+
+/** For how long the ranges behind a condition keep a sample, with those of its rules. */
+export async function rangeMs({
+  prometheus,
+  query: promql = '',
+  alert,
+}: Condition): Promise<number> {
+  if (prometheus === undefined) return 0;
+  const asked = askedOf(promql, alert);
+  const read = () => rulesOf(prometheus, [asked], alert);
+  // If Prometheus stays silent, the next wait says so.
+  const rules = await read()
+    .catch(read)
+    .catch(() => []);
+  return 1000 * rangeOf(asked, rules);
+}
+
+function rangeOf(expr: string, recorded: readonly Recorded[]): number {
+  const own = rangesOf(expr)
+    .map(promSeconds)
+    .filter((seconds) => seconds <= longestRangeSeconds);
+  const rules = selectorsOf(expr).flatMap((selector) => rulesBehind(selector, recorded));
+  const others = recorded.filter((rule) => !rules.includes(rule));
+  return Math.max(0, ...own) + Math.max(0, ...rules.map((rule) => rangeOf(rule.expr, others)));
 }
 
 /** The rules behind expressions. An alert rule counts as one that records `ALERTS`. */

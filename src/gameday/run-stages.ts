@@ -3,6 +3,7 @@ import { messageOf } from '../lib/errors.ts';
 import {
   awaitFirstScrape,
   awaitPending,
+  awaitRanges,
   awaitScrape,
   awaitTargets,
   type NotingContext,
@@ -47,6 +48,8 @@ export interface StageContext {
   readonly read: (condition: Condition, sinceMs: number) => Promise<Reading>;
   /** How old the data behind a condition is. */
   readonly dataAgeMs: (condition: Condition) => Promise<number>;
+  /** For how long the ranges behind a condition keep a sample. */
+  readonly rangeMs: (condition: Condition) => Promise<number>;
   /** What Prometheus did not scrape for a condition in the last `lastedMs`. */
   readonly scrapeGap: (
     condition: Condition,
@@ -150,6 +153,11 @@ async function runStage(
   const isFinal = index === plan.stages.length - 1;
   const isLast = isFinal || index === plan.stages.findLastIndex(isBreaking);
   const needsScrape = breaks || isFinal;
+  const lastFault = plan.stages.findLastIndex(
+    plan.stages.some(isBreaking) ? isBreaking : mayHaveFault,
+  );
+  const faultEndedMs = day.stages[lastFault]?.endedMs;
+  if (isFinal && faultEndedMs !== undefined) await awaitRanges(context, faultEndedMs);
   const unscraped = needsScrape ? await awaitScrape(context) : undefined;
   const askedMs = clock.nowMs();
   const gaps =

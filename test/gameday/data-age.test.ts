@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, test, vi } from 'vitest';
-import { dataAgeMs } from '../../src/gameday/data-age.ts';
+import { dataAgeMs, rangeMs } from '../../src/gameday/data-age.ts';
 import type { Condition } from '../../src/gameday/plan.ts';
 import type { Sightings } from '../../src/gameday/scrape-times.ts';
 
@@ -37,6 +37,7 @@ async function ageOf(
     more = [] as object[],
     group = {},
     sightings = undefined as Sightings | undefined,
+    ask = dataAgeMs,
   } = {},
 ) {
   await using server = createServer(({ url = '' }, response) => {
@@ -69,7 +70,7 @@ async function ageOf(
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const { port } = server.address() as AddressInfo;
-  return await dataAgeMs({ prometheus: `http://127.0.0.1:${port}`, ...condition }, sightings);
+  return await ask({ prometheus: `http://127.0.0.1:${port}`, ...condition }, sightings);
 }
 
 test.for([
@@ -286,4 +287,14 @@ test('data has no age while Prometheus does not answer', async () => {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const { port } = server.address() as AddressInfo;
   expect(await dataAgeMs({ prometheus: `http://127.0.0.1:${port}`, query: 'up' })).toBeNaN();
+});
+
+test.for([
+  [{ query: 'often' }, 0],
+  [{ query: 'rate(often[1m]) / rate(often[1h] offset 1d)' }, 60_000],
+  [{ alert: 'Errors' }, 150_000],
+] as const)('the ranges behind %j keep a sample for %i ms', async ([condition, ms]) => {
+  const more = [{ type: 'recording', name: 'errors:rate', query: 'rate(errors[2m])' }];
+  const rule = { query: 'min_over_time(errors:rate[30s]) > 0' };
+  expect(await ageOf(condition, rule, {}, { more, ask: rangeMs })).toBe(ms);
 });

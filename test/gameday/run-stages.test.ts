@@ -57,6 +57,7 @@ async function hold(
     clock,
     read: async (condition: Condition, sinceMs: number) => read(condition, clock.nowMs(), sinceMs),
     dataAgeMs: async (condition: Condition) => clock.nowMs() - scrapedMs(clock.nowMs(), condition),
+    rangeMs: async ({ query = '' }: Condition) => (query.includes('[1m]') ? 60_000 : 0),
     async scrapeGap(
       condition: Condition,
       lastedMs: number,
@@ -639,4 +640,15 @@ test('Prometheus restarts while drill waits for a target that only a stop condit
   );
   expect(day.stages[0]?.state).toBe('inconclusive');
   expect(day.stages[0]?.result?.match(/a gap/g)).toHaveLength(2);
+});
+
+test.for([
+  [65_000, 'failed'],
+  [Infinity, 'passed'],
+] as const)('a day whose range of a minute shows a fault at %d ms has %s', async ([ms, state]) => {
+  const rate: Condition = { query: 'rate(orders[1m])', is: '> 0' };
+  const read = (condition: Condition, t: number) =>
+    condition === rate && t >= ms ? broken : holds;
+  const { day } = await hold(read, undefined, undefined, undefined, undefined, [rate]);
+  expect(day.state).toBe(state);
 });
