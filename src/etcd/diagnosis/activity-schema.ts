@@ -20,6 +20,8 @@ export const activity = z.object({
   longestCommitMs: z.number().optional(),
   /** Answers that need no disk and no other member, without the way to the member and back. */
   answers: timing,
+  /** That way, as the quickest answer shows it. */
+  wayMs: z.number().optional(),
   /** Share of the time in which one of these answers was very late. */
   stalled: z.number().optional(),
   /** The mean time of drill's linearizable reads, if all were answered. */

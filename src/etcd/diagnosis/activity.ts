@@ -69,6 +69,7 @@ export function activityBetween(
     commits: timingOf(commits),
     longestCommitMs: longestOf(commits),
     answers: timingOf(answersMs.map((ms) => ({ fromMs: ms - wayMs, toMs: ms - wayMs, count: 1 }))),
+    wayMs,
     stalled: shareOf(stallsMs),
     ...(ownReads.length > 0 && {
       readsStalled: shareOf(readsMs.filter((ms) => ms >= 1000)),

@@ -3692,3 +3692,16 @@ test.each([
   const members = all({ ...growing, compactedAtMs: 0, settings: retaining('24h'), ...activity });
   expect(growth({ ...healthy, ...members })).toHaveProperty(result);
 });
+
+test.for([
+  [1, 1],
+  [25, 0],
+] as const)(
+  'answers 35 ms late over a way of %i ms give %i findings about CPU',
+  ([wayMs, length]) => {
+    const answers = { ...slow, p50Ms: 35 };
+    const state = { ...healthy, ...m2(doing({ answers, wayMs })) };
+    const { findings, unseen } = diagnose(state, ['starved-cpu']);
+    expect([findings.length, unseen.length]).toEqual([length, 1 - length]);
+  },
+);

@@ -20,6 +20,9 @@ const slowMs = 100;
 /** Which no way explains. */
 const lateMs = 1000;
 
+/** A way that is this much longer than another, as through a VPN, also varies more. */
+const detourMs = 10;
+
 /** Share of the time in which a member answers nothing. */
 const mostStalled = 0.2;
 
@@ -62,20 +65,31 @@ export const alwaysStarved: Rule = (state) => {
       }),
     );
   const usualMs = median(watched.map(({ activity }) => activity.answers.p50Ms));
-  const late = outliers(watched, ({ activity }) => activity.answers.p50Ms, {
+  const slowest = outliers(watched, ({ activity }) => activity.answers.p50Ms, {
     atLeast: usualMs >= slowMs ? lateMs : 20,
     times: 3,
-  }).map(({ name, value, usual, activity }) =>
-    slowMember(state, name, {
-      why: `${name} probably lacks CPU time: it answers after ${milliseconds(value)} (others: ${milliseconds(usual)}), without any use of its disk`,
-      remedy: mayBeHeavy(activity)
-        ? 'It is busy with slow requests: look for reads of many keys in its log ("took too long"). Otherwise give it more CPU time'
-        : 'Raise its CPU limit, or move other programs away from its host',
-    }),
+  });
+  const shortestWayMs = Math.min(...watched.map(({ activity }) => activity.wayMs ?? 0));
+  const far = slowest.filter(
+    ({ value, activity: { wayMs = 0 } }) => value < lateMs && wayMs >= shortestWayMs + detourMs,
   );
+  const late = slowest
+    .filter((each) => !far.includes(each))
+    .map(({ name, value, usual, activity }) =>
+      slowMember(state, name, {
+        why: `${name} probably lacks CPU time: it answers after ${milliseconds(value)} (others: ${milliseconds(usual)}), without any use of its disk`,
+        remedy: mayBeHeavy(activity)
+          ? 'It is busy with slow requests: look for reads of many keys in its log ("took too long"). Otherwise give it more CPU time'
+          : 'Raise its CPU limit, or move other programs away from its host',
+      }),
+    );
   if (limited.length === 0 && late.length === 0 && usualMs >= slowMs)
     return {
       unseen: `whether all members lack CPU time: they answer after ${milliseconds(usualMs)}, which may also be the way from here`,
+    };
+  if (limited.length === 0 && late.length === 0 && far[0])
+    return {
+      unseen: `whether ${far[0].name} lacks CPU time: it answers after ${milliseconds(far[0].value)}, which may also be the longer way from here`,
     };
   // A long silence is only a few of its answers, so the median misses it.
   const silent = state.members.filter(wasSilent).map(({ name }) => name);
