@@ -261,6 +261,18 @@ export const rangesOf = (expr: string): string[] =>
     .filter(({ name, prevSibling }) => name === 'DurationExpr' && prevSibling?.name !== name)
     .map(({ from, to }) => expr.slice(from, to));
 
+/** For each selector, its range and those of the subqueries around it. */
+export function nestedRangesOf(expr: string): string[][] {
+  const around = (node: Node | null): string[] => {
+    if (node === null) return [];
+    const range = ranges.includes(node.name) ? node.getChild('DurationExpr') : null;
+    return [...(range ? [expr.slice(range.from, range.to)] : []), ...around(node.parent)];
+  };
+  return nodes(parse(expr))
+    .filter(({ name }) => name === 'VectorSelector')
+    .map(around);
+}
+
 const children = (node: Node): Node[] => {
   const found: Node[] = [];
   for (let child = node.firstChild; child; child = child.nextSibling) found.push(child);

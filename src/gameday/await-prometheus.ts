@@ -32,9 +32,10 @@ export async function awaitRanges(
   { plan, stop, clock, rangeMs, print }: StageContext,
   faultEndedMs: number,
 ): Promise<void> {
+  if (stop.signal.aborted) return;
   const longestMs = Math.max(0, ...(await Promise.all(plan.hypothesis.map(rangeMs))));
   const leftMs = faultEndedMs + longestMs - clock.nowMs();
-  if (longestMs === 0 || leftMs <= 0 || stop.signal.aborted) return;
+  if (longestMs === 0 || leftMs <= 0) return;
   print(
     `  waiting ${duration(leftMs)}, until the ranges of the hypothesis begin after the last fault`,
   );

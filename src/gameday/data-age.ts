@@ -1,5 +1,6 @@
+import { sum } from 'simple-statistics';
 import { alertRules, type Recorded } from '../alerts/prometheus.ts';
-import { type Delay, delaysOf, rangesOf, selectorsOf } from '../alerts/promql.ts';
+import { type Delay, delaysOf, nestedRangesOf, selectorsOf } from '../alerts/promql.ts';
 import { promSeconds } from '../alerts/read-rules.ts';
 import { rulesBehind } from '../alerts/recording-rule.ts';
 import { duration } from '../report/format.ts';
@@ -91,18 +92,16 @@ export async function rangeMs({
 }: Condition): Promise<number> {
   if (prometheus === undefined) return 0;
   const asked = askedOf(promql, alert);
-  const read = () => rulesOf(prometheus, [asked], alert);
-  // If Prometheus stays silent, the next wait says so.
-  const rules = await read()
-    .catch(read)
-    .catch(() => []);
-  return 1000 * rangeOf(asked, rules);
+  // A lost answer hides rules. If Prometheus stays silent, the next wait says so.
+  const read = async () =>
+    rangeOf(asked, await rulesOf(prometheus, [asked], alert).catch(() => []));
+  return 1000 * Math.max(await read(), await read());
 }
 
 function rangeOf(expr: string, recorded: readonly Recorded[]): number {
-  const own = rangesOf(expr)
-    .map(promSeconds)
-    .filter((seconds) => seconds <= longestRangeSeconds);
+  const own = nestedRangesOf(expr).map((ranges) =>
+    sum(ranges.map(promSeconds).filter((seconds) => seconds <= longestRangeSeconds)),
+  );
   const rules = selectorsOf(expr).flatMap((selector) => rulesBehind(selector, recorded));
   const others = recorded.filter((rule) => !rules.includes(rule));
   return Math.max(0, ...own) + Math.max(0, ...rules.map((rule) => rangeOf(rule.expr, others)));

@@ -153,10 +153,7 @@ async function runStage(
   const isFinal = index === plan.stages.length - 1;
   const isLast = isFinal || index === plan.stages.findLastIndex(isBreaking);
   const needsScrape = breaks || isFinal;
-  const lastFault = plan.stages.findLastIndex(
-    plan.stages.some(isBreaking) ? isBreaking : mayHaveFault,
-  );
-  const faultEndedMs = day.stages[lastFault]?.endedMs;
+  const faultEndedMs = day.stages[plan.stages.findLastIndex(mayHaveFault)]?.endedMs;
   if (isFinal && faultEndedMs !== undefined) await awaitRanges(context, faultEndedMs);
   const unscraped = needsScrape ? await awaitScrape(context) : undefined;
   const askedMs = clock.nowMs();

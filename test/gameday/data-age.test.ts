@@ -292,6 +292,7 @@ test('data has no age while Prometheus does not answer', async () => {
 test.for([
   [{ query: 'often' }, 0],
   [{ query: 'rate(often[1m]) / rate(often[1h] offset 1d)' }, 60_000],
+  [{ query: 'avg_over_time(rate(often[2m])[1m:10s]) / rate(often[2m])' }, 180_000],
   [{ alert: 'Errors' }, 150_000],
 ] as const)('the ranges behind %j keep a sample for %i ms', async ([condition, ms]) => {
   const more = [{ type: 'recording', name: 'errors:rate', query: 'rate(errors[2m])' }];

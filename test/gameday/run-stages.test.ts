@@ -652,3 +652,12 @@ test.for([
   const { day } = await hold(read, undefined, undefined, undefined, undefined, [rate]);
   expect(day.state).toBe(state);
 });
+
+test('a range must also pass after a pause, in which people may break something', async () => {
+  const rate: Condition = { query: 'rate(orders[1m])', is: '> 0' };
+  const read = (condition: Condition, t: number) =>
+    condition === rate && t >= 180_000 ? broken : holds;
+  const pause = { pause: 'Pull the plug', for: '2m' };
+  const { day } = await hold(read, undefined, undefined, undefined, undefined, [rate], pause);
+  expect(day.state).toBe('failed');
+});

@@ -39,8 +39,11 @@ export default command({
       mistakes.length > 0
         ? mistakes.map(({ at, problem }) => ({ what: placeOf(at), problem }))
         : await findingsOn(plan);
+    const asksPrometheus = [...plan.hypothesis, ...plan.stopConditions].some(
+      ({ prometheus }) => prometheus,
+    );
     print(
-      `${plan.name}: ${amount(plan.stages.length, 'stage')}, about ${duration(await durationOf(plan))}`,
+      `${plan.name}: ${amount(plan.stages.length, 'stage')}, about ${duration(await durationOf(plan))}${asksPrometheus ? ', plus waits for Prometheus' : ''}`,
     );
     for (const date of nextDates(plan, 3)) print(`  ${date}`);
     print('');
