@@ -6,12 +6,13 @@ import type { Activity, MemberState } from './state.ts';
  * the second one alone: the change distorts them.
  */
 export function withFirstWatch(member: MemberState, first: Partial<MemberState> = {}): MemberState {
-  const { leaderlessMs = 0, blindMs = 0, refusedMs = [], downMs = [] } = first;
+  const { leaderlessMs = 0, allLeaderlessMs = 0, blindMs = 0, refusedMs = [], downMs = [] } = first;
   const silentMs = Math.max(silentMsOf(first), silentMsOf(member));
   return {
     ...member,
     ...(silentMs > 0 && { silentMs, hungMs: silentMs }),
     ...(leaderlessMs > (member.leaderlessMs ?? 0) && { leaderlessMs }),
+    ...(allLeaderlessMs > (member.allLeaderlessMs ?? 0) && { allLeaderlessMs }),
     ...(blindMs > (member.blindMs ?? 0) && { blindMs }),
     ...(first.hasRestarted && {
       hasRestarted: true,

@@ -93,11 +93,15 @@ function restartedTogether({ members, firstWatch }: ClusterState): Problem[] {
 
 /** Another finding names a member that still has no leader. */
 function withoutLeader({ members }: ClusterState): Problem[] {
-  const lost = members.filter(
-    ({ leaderlessMs = 0, unhealthy }) => leaderlessMs >= outageMs && unhealthy === undefined,
-  );
+  const voters = members.filter(({ isLearner }) => !isLearner);
+  // Then short times add up. Otherwise they are elections, which another rule counts.
+  const hadLeader =
+    voters.filter(({ leaderlessMs }) => leaderlessMs === 0).length >= quorum(voters.length);
+  const msOf = ({ leaderlessMs = 0, allLeaderlessMs = leaderlessMs }: MemberState): number =>
+    hadLeader ? allLeaderlessMs : leaderlessMs;
+  const lost = members.filter((each) => msOf(each) >= outageMs && each.unhealthy === undefined);
   if (lost.length === 0) return [];
-  const ms = Math.min(...lost.map(({ leaderlessMs = 0 }) => leaderlessMs));
+  const ms = Math.min(...lost.map(msOf));
   return [
     {
       severity: 'failure',

@@ -69,6 +69,8 @@ const memberState = z.object({
   blindMs: z.number().optional(),
   /** The longest time in which it answered that it has no leader. */
   leaderlessMs: z.number().optional(),
+  /** The sum of these times. */
+  allLeaderlessMs: z.number().optional(),
   /** From when to when it did not answer, by a clock that is the same for all members. */
   downMs: spans.optional(),
   /** Those of these times that count as `starts`. */

@@ -81,6 +81,7 @@ function outcomeOf(end: CallEnd): Probe['outcome'] {
 export function outagesIn(probes: readonly Probe[]) {
   const silences = runsOf(probes, ['hung', 'silent']);
   const downs = runsOf(probes, ['hung', 'silent', 'closed', 'lost']);
+  const leaderless = runsOf(probes, ['leaderless']);
   const refused = downs.filter(({ wasClosed, next }) => wasClosed && next);
   const longest = (runs: readonly Run[]): number =>
     Math.max(0, ...runs.map(({ first, last }) => Math.round(last.awakeMs[1] - first.awakeMs[0])));
@@ -90,7 +91,8 @@ export function outagesIn(probes: readonly Probe[]) {
   return {
     silentMs: Math.max(waits(silences), longest(probes.map((one) => ({ first: one, last: one })))),
     hungMs: waits(silences.filter(({ first }) => first.outcome === 'hung' || first === probes[0])),
-    leaderlessMs: longest(runsOf(probes, ['leaderless'])),
+    leaderlessMs: longest(leaderless),
+    allLeaderlessMs: leaderless.reduce((ms, run) => ms + longest([run]), 0),
     starts: refused.length,
     refusedMs: refused.map(spanOf),
     downMs: downs.map(spanOf),

@@ -3705,3 +3705,18 @@ test.for([
     expect([findings.length, unseen.length]).toEqual([length, 1 - length]);
   },
 );
+
+test.for([
+  [0, ['m2 had no leader for 11 s while drill watched, and accepted no writes meanwhile']],
+  [1000, []],
+] as const)(
+  'short times without a leader add up unless the others had none for %i ms',
+  ([leaderlessMs, whys]) => {
+    const members = healthy.members.map((each) => ({
+      ...each,
+      ...(each.name === 'm2' ? { leaderlessMs: 3000, allLeaderlessMs: 11_000 } : { leaderlessMs }),
+    }));
+    const { findings } = diagnose({ ...healthy, members }, ['unhealthy-member']);
+    expect(findings.map(({ why }) => why)).toEqual(whys);
+  },
+);

@@ -17,7 +17,10 @@ test.each([
   ['answered closed silent silent answered', { silentMs: 11_000, hungMs: 0, starts: 1 }],
   ['silent silent closed answered', { hungMs: 11_000, starts: 1 }],
   ['closed answered lost answered closed leaderless closed', { starts: 2 }],
-  ['leaderless answered leaderless leaderless answered', { leaderlessMs: 2000, downMs: [] }],
+  [
+    'leaderless answered leaderless leaderless answered',
+    { leaderlessMs: 2000, allLeaderlessMs: 3000, downMs: [] },
+  ],
 ])('the outages in: %s', (outcomes, outages) => {
   expect(outagesIn(probes(outcomes))).toMatchObject(outages);
 });
