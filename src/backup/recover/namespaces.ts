@@ -35,9 +35,10 @@ export function usedNamespaces() {
 
 /** What the prefix of the API servers may be, if the key is that of an object in a namespace. */
 const rootsOf = (key: string): string[] =>
-  [...key.matchAll(/(?!^)\//g)].flatMap(({ index }) =>
-    hasNamespace(key.slice(index)) ? key.slice(0, index) : [],
-  );
+  [...key.matchAll(/(?!^)\//g)]
+    .flatMap(({ index }) => (hasNamespace(key.slice(index)) ? key.slice(0, index) : []))
+    // The second API server of OpenShift uses the namespaces of the first.
+    .map((root) => (root === '/openshift.io' ? '/kubernetes.io' : root));
 
 /** `/secrets/shop/a`, but not `/example.com/widgets/a`. */
 const hasNamespace = (key: string): boolean =>
