@@ -23,6 +23,7 @@ export const ofSelector =
       const times = [...own, peers].filter(Number.isFinite);
       return needsTwo ? await before(times, ofSelector(prometheus, selector, false)) : times;
     }
+    if (await areAllDown(prometheus, selector, at)) return [-Infinity];
     // A counter of failures may never have existed on a healthy cluster.
     const any = [peers > 0 ? peers : await scrapedAt(ofJobsIn([selector]))].filter(Number.isFinite);
     // A range such as `[5m]` still has series that have ended. Only a scrape of their jobs shows that they are not just unreachable.
@@ -30,6 +31,18 @@ export const ofSelector =
     const had = await valuesOf(prometheus, `count(last_over_time(up[1h])${theirs})`, at);
     return had.length === 0 ? any : [...any, await scrapedAt(theirs)];
   };
+
+/** Of the targets that the labels of a selector name: one job may scrape several clusters. Other labels select nothing in `up`. */
+async function areAllDown(prometheus: string, selector: string, at: number): Promise<boolean> {
+  const matchers = matchersOf(selector);
+  if (matchers.every(({ label }) => label === 'job')) return false;
+  const named = matchers.map((matcher) => `(${targetsWith(matcherText(matcher))})`);
+  const [best] = await valuesOf(prometheus, `max(${named.join(' and ')})`, at);
+  return best === 0;
+}
+
+/** All targets, if none has these labels. */
+const targetsWith = (labels: string): string => `up{${labels}} or (up unless on () up{${labels}})`;
 
 /** The targets of the jobs that selectors name. Two scrapes of a slow one would take longer than a day waits. */
 export const ofJobs =
@@ -81,7 +94,7 @@ export async function sightedBefore(
 /** Any target may have the series of a selector that names no job, or a job that is federated or pushed. */
 function ofJobsIn(selectors: readonly string[]): string {
   const jobs = selectors.map(jobOf);
-  const targets = [...new Set(jobs)].map((job) => `up{${job}} or (up unless on () up{${job}})`);
+  const targets = [...new Set(jobs)].map(targetsWith);
   return jobs.includes('') ? '' : ` and (${targets.join(' or ')})`;
 }
 

@@ -299,3 +299,14 @@ test.for([
   const rule = { query: 'min_over_time(errors:rate[30s]) > 0' };
   expect(await ageOf(condition, rule, {}, { more, ask: rangeMs })).toBe(ms);
 });
+
+test.for([
+  [1, 2000],
+  [0, Infinity],
+] as const)(
+  'without series, and with `up` of its cluster at most %i, data is %d ms old',
+  async ([up, ageMs]) => {
+    const answers = { [anyJob]: 998, 'max((up{cluster="staging"}': up };
+    expect(await ageOf({ query: 'errors{cluster="staging"}' }, {}, answers)).toBe(ageMs);
+  },
+);
