@@ -37,8 +37,10 @@ export function usedNamespaces() {
 const rootsOf = (key: string): string[] =>
   [...key.matchAll(/(?!^)\//g)]
     .flatMap(({ index }) => (hasNamespace(key.slice(index)) ? key.slice(0, index) : []))
-    // The second API server of OpenShift uses the namespaces of the first.
-    .map((root) => (root === '/openshift.io' ? '/kubernetes.io' : root));
+    // The second API server of OpenShift uses the namespaces of the first, except for `oauth/clients` and the like.
+    .map((root) =>
+      root === '/openshift.io' && !key.startsWith(`${root}/oauth/`) ? '/kubernetes.io' : root,
+    );
 
 /** `/secrets/shop/a`, but not `/example.com/widgets/a`. */
 const hasNamespace = (key: string): boolean =>

@@ -5,6 +5,7 @@ test.for([
   ['/kubernetes.io/secrets/shop/a', ['/kubernetes.io/namespaces/shop']],
   ['/openshift.io/routes/shop/a', ['/kubernetes.io/namespaces/shop']],
   ['/openshift.io/users/ada', []],
+  ['/openshift.io/oauth/clients/console', []],
 ] as const)('%s misses the namespaces %j', async ([name, missed]) => {
   const perform = async ({ key }: { key: string }) => ({
     status: 'ok',
