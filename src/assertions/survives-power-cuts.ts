@@ -54,6 +54,8 @@ function judge(run: RecordedRun, { expected }: z.output<typeof options>): Findin
     violations,
     gaps: [
       first && `${amount(unchecked.length, 'power cut')} could not be checked: ${first.unknown}`,
+      cuts.every(({ revision }) => revision === 1) &&
+        'The load had seen no write before any power cut, so nothing was compared',
     ],
     counts: { cuts: cuts.length, unchecked: unchecked.length },
     held: `${amount(cuts.length, 'power cut')} checked, no acknowledged write lost`,

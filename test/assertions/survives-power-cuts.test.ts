@@ -179,3 +179,9 @@ test.for([
   const events = [...faultEvents({ name }), ...changes, cut({ atMs, lost: '9' })];
   expect(judge(runOf({ events })).status).toBe(is);
 });
+
+test('is inconclusive if the load had seen no write', () => {
+  const empty = cut({ revision: 1, reached: 1, keys: 0, lost: '', returned: '' });
+  expect(judge(runOf({ events: [empty] })).status).toBe('inconclusive');
+  expect(judge(runOf({ events: [empty, equal] })).status).toBe('held');
+});
