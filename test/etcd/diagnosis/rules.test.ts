@@ -3720,3 +3720,14 @@ test.for([
     expect(findings.map(({ why }) => why)).toEqual(whys);
   },
 );
+
+test.for([
+  [0.45, 0],
+  [0.03, 1],
+] as const)(
+  'if reads wait for %d of the time, the network passes %i times',
+  ([readsStalled, passes]) => {
+    const { passed } = diagnose({ ...healthy, ...all(doing({ readsStalled })) }, ['slow-network']);
+    expect(passed).toHaveLength(passes);
+  },
+);

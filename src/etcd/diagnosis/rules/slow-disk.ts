@@ -30,7 +30,7 @@ const hangsMs = 4096;
 /** Share of a long sync that a pause must cover to explain it. */
 const leastPaused = 0.75;
 /** Share of the time; more than one election takes. */
-const mostReadsStalled = 0.1;
+export const mostReadsStalled = 0.1;
 /** Small disks there are fast only for a while. */
 const inCloud = ' (in a cloud, with guaranteed IOPS)';
 const remedy = `Move etcd to a dedicated fast disk${inCloud}`;

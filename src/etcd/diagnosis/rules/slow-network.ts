@@ -18,6 +18,7 @@ import type { Problem, Rule } from '../rule.ts';
 import type { ClusterState } from '../state.ts';
 import { defragmentation } from './defragmentation.ts';
 import { heavyRequests } from './heavy-requests.ts';
+import { mostReadsStalled } from './slow-disk.ts';
 import { alwaysStarved } from './starved-cpu.ts';
 
 /** The usual interval between heartbeats. One link is measured only a few times. */
@@ -65,6 +66,13 @@ export const slowNetwork: Rule = (state) => {
   if (isQuiet && lagging.length > 0)
     return {
       unseen: `the round trips of ${nameList(lagging)}: the way to the leader takes much longer than etcd's average of the last minutes. Run again in 5 min`,
+    };
+  const waiting = watched.filter(
+    ({ activity }) => (activity.readsStalled ?? 0) >= mostReadsStalled,
+  );
+  if (isQuiet && watched.length > 1 && waiting.length > 0)
+    return {
+      unseen: `whether packets get lost, which etcd's few probes can miss: reads through ${nameList(waiting)} waited for seconds`,
     };
   if (isQuiet && watched.length > 1 && unmeasured.length > 0)
     return { unseen: `the round trips of ${nameList(unmeasured)}, which etcd measures every 30 s` };
