@@ -13,7 +13,7 @@ export interface Engine {
   /** Where it keeps images, containers and volumes, on its host. */
   readonly dataRoot: string;
   readonly cgroupVersion: 1 | 2;
-  /** By how much the clock of its host is at least ahead, or behind if negative. Absent if no difference shows. */
+  /** How far its clock is ahead of drill's, at least; negative if it is behind. Absent if they agree. */
   readonly clockAheadMs?: number;
   /** It is rootless or maps users, so no container has rights on its host. */
   readonly unprivileged: boolean;

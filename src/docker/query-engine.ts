@@ -24,6 +24,7 @@ export async function queryEngine(address: EngineAddress): Promise<EngineReply> 
     });
     const parsed = infoSchema.parse(info);
     const toldMs = Date.parse(parsed.SystemTime ?? '');
+    // The engine read its clock during the request, so only a time outside that span proves a difference.
     const clockAheadMs = toldMs - Math.min(Math.max(toldMs, askedMs), Date.now());
     const engine = describe(docker, address, parsed, await ownContainer(docker));
     return { state: 'answered', engine: clockAheadMs ? { ...engine, clockAheadMs } : engine };

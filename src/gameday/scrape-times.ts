@@ -32,7 +32,7 @@ export const ofSelector =
     return had.length === 0 ? any : [...any, await scrapedAt(theirs)];
   };
 
-/** Of the targets that the labels of a selector name: one job may scrape several clusters. Other labels select nothing in `up`. */
+/** Whether every target that a selector matches is down: one job may scrape several clusters. Labels that no target has are ignored. */
 async function areAllDown(prometheus: string, selector: string, at: number): Promise<boolean> {
   const matchers = matchersOf(selector);
   if (matchers.every(({ label }) => label === 'job')) return false;

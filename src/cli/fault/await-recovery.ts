@@ -20,12 +20,12 @@ export async function healthyOf<M extends Checked>(members: readonly M[]): Promi
   return members.filter((_, index) => healths[index]?.healthy);
 }
 
-/** Without the learners that are stuck already, which is not the doing of the next fault. */
-export async function following<M extends Checked>(
+/** Leaves out learners that are already stuck, so that the next fault is not blamed for them. */
+export async function withoutStuckLearners<M extends Checked>(
   members: readonly M[],
   withinMs = followsWithinMs,
 ): Promise<M[]> {
-  await healthyOf(members);
+  await healthyOf(members); // adds a log entry, which a stuck learner does not get
   const behind = learnersBehind();
   let stuck: readonly Checked[] = [];
   await retryWithin(withinMs, async () => {

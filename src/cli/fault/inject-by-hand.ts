@@ -23,7 +23,7 @@ import { findRun, isClusterFile } from '../find-run.ts';
 import { interruptSignal } from '../interrupt.ts';
 import { tellFaults } from '../../run/run-cell.ts';
 import { unwind } from '../../lib/unwind.ts';
-import { awaitRecovery, following, healthyOf } from './await-recovery.ts';
+import { awaitRecovery, withoutStuckLearners, healthyOf } from './await-recovery.ts';
 import type { SettledFault } from './settle-fault.ts';
 import { retryWithin, sleep } from '../../lib/wait.ts';
 import { advice } from '../../lib/advice.ts';
@@ -94,7 +94,9 @@ export async function injectByHand(settled: SettledFault): Promise<ExitCode> {
     if (settled.dryRun) await printCommands(fault, owner);
     else {
       // An external cluster takes a fault only while all its members are healthy.
-      const healthy = await following(members ? cluster.members : await healthyOf(cluster.members));
+      const healthy = await withoutStuckLearners(
+        members ? cluster.members : await healthyOf(cluster.members),
+      );
       const ends = AbortSignal.any([interrupt, lost.signal, unobservable.signal]);
       const leftMs = () => injectedMs + settled.holdMs - context.nowMs();
       await hold(cluster, fault, leftMs, ends).catch((error: unknown) => {

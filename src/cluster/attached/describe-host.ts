@@ -67,7 +67,7 @@ done
 pod_folders | sort -u | while read -r folder; do grep -l etcd "$folder"/* 2>/dev/null; done | sed 's/^/manifest /'
 ${findKubelet} || echo 'no kubelet'
 for tool in pgrep ${hostPrograms.join(' ')}; do command -v $tool >/dev/null || echo "missing $tool"; done
-# That of BusyBox cannot wait for a limited time.
+# The flock in BusyBox has no timeout option.
 ! flock --help 2>&1 | grep -q BusyBox || echo 'missing flock'`;
 
 /** Prints the id of the process that uses a data folder; `known` is the last one, and may have ended. */

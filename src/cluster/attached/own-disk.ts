@@ -27,7 +27,7 @@ mount=$(stat -c %m "$data")
 findmnt -n -r -o FSTYPE,FSROOT -T "$data" | tail -n 1 | {
   read -r type root
   case $type:$root in ${ownInodes} *) echo "\${type:-an unknown file system}, whose free space may be shared"; exit 3 ;; esac
-  # Subvolumes need no mount. Each has a device number of its own, and the inode 256.
+  # An unmounted subvolume shows up as a mount point that findmnt does not know, or as a folder with inode 256.
   [ "$type" != btrfs ] || { findmnt "$mount" >/dev/null && [ -z "$(find "$mount" -xdev -mindepth 1 -inum 256)" ]; } ||
     { echo 'btrfs with subvolumes, which share its free space'; exit 3; }
   # A bind mount hides the rest of its file system, but not how many files that has.

@@ -94,7 +94,7 @@ function restartedTogether({ members, firstWatch }: ClusterState): Problem[] {
 /** Another finding names a member that still has no leader. */
 function withoutLeader({ members }: ClusterState): Problem[] {
   const voters = members.filter(({ isLearner }) => !isLearner);
-  // Then short times add up. Otherwise they are elections, which another rule counts.
+  // Short gaps add up only if a majority kept its leader. Otherwise they are elections, which another rule counts.
   const hadLeader =
     voters.filter(({ leaderlessMs }) => leaderlessMs === 0).length >= quorum(voters.length);
   const msOf = ({ leaderlessMs = 0, allLeaderlessMs = leaderlessMs }: MemberState): number =>

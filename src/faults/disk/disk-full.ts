@@ -144,7 +144,7 @@ function namedFile(id: string, freeBytes: number): Ballast {
 function namelessFile(id: string, freeBytes: number): Ballast {
   const file = `"$at/.drill-${id}"`;
   const holder = `/run/drill/fill-${id}`;
-  // `free` leaves out the blocks that are reserved for root, as which etcd often runs.
+  // `free` does not count the blocks reserved for root, and etcd often runs as root.
   const isFull =
     freeBytes === 0
       ? `! fallocate -o \${size:-0} -l ${slackBytes} /proc/self/fd/3`

@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest';
-import { awaitRecovery, following, healthyOf } from '../../../src/cli/fault/await-recovery.ts';
+import {
+  awaitRecovery,
+  withoutStuckLearners,
+  healthyOf,
+} from '../../../src/cli/fault/await-recovery.ts';
 
 /** A member that is healthy from its answer number `from` on. */
 function member(name: string, from: number, state: 'running' | 'exited' = 'running') {
@@ -53,6 +57,6 @@ test.for([
     const members = [member('m1', 1), { ...member('m2', 1), admin }];
     expect(await after(members, 0)).toEqual(end);
     // If it is behind before the fault, nothing is expected of it.
-    expect(await following(members, 0)).toHaveLength(end[0] ? 2 : 1);
+    expect(await withoutStuckLearners(members, 0)).toHaveLength(end[0] ? 2 : 1);
   },
 );

@@ -43,7 +43,7 @@ function problemOf(state: ClusterState, member: MemberState): Problem {
     ...problem,
     why: `${name} may not vote, so drill counts it as a learner: its metrics call it one, but the member list does not. Either etcd forgot that it is a learner when its address was changed, or it was promoted while it was down`,
     remedy: `Try to make it the leader. If that succeeds, it votes, and a restart corrects its metrics. Only if it times out, or says \`bad leader transferee\`, stop ${name}, ${how}`,
-    // Not those of the replacement: people paste them all at once.
+    // No commands for the replacement: pasted with this one, they could remove a healthy voter.
     commands: [etcdctl(state, ['move-leader', id], leaders)],
   };
 }
