@@ -1,6 +1,11 @@
 import { withElection } from '../cluster/cluster.ts';
 import { setTimeout as pause } from 'node:timers/promises';
-import { reconnect, requireAuthority, rotateCertificates } from '../steps/rotate-certificates.ts';
+import {
+  clockAheadMs,
+  reconnect,
+  requireAuthority,
+  rotateCertificates,
+} from '../steps/rotate-certificates.ts';
 import { exitCode } from '../lib/errors.ts';
 import {
   choice,
@@ -53,12 +58,16 @@ export default scenario(
     const { cluster, load, recovery, step, trigger, nowMs, parameters } = stage;
     const { hold, renew } = parameters;
     const authority = requireAuthority(stage);
+    // Members go by the clock of the Docker host, clients by the one of this machine.
+    const aheadMs = await clockAheadMs(await cluster.leader());
+    const earlyMs = (): number => Date.now() + Math.min(0, aheadMs);
+    const lateMs = (): number => Date.now() + Math.max(0, aheadMs);
     const expiry = new Date(
-      Date.now() + Math.max(parameters.lifetime, lifetimeMs(cluster.members.length)),
+      lateMs() + Math.max(parameters.lifetime, lifetimeMs(cluster.members.length)),
     );
     authority.expireAt(expiry);
     await rotateCertificates(stage, 'Replace all certificates with ones that expire soon');
-    if (Date.now() > expiry.getTime())
+    if (lateMs() > expiry.getTime())
       throw new DrillError(
         'The certificates expired before every member had one, because this machine is too slow. Run again with fewer `--members`.',
         exitCode.inconclusive,
@@ -66,7 +75,7 @@ export default scenario(
     let expiredMs = 0;
     const effect = 'all certificates expired';
     await step({ id: 'expire', title: 'Let them expire, and keep working', effect }, async () => {
-      await pause(Math.max(0, expiry.getTime() - Date.now()));
+      await pause(Math.max(0, expiry.getTime() - earlyMs()));
       expiredMs = nowMs();
       await load.run(hold);
     });

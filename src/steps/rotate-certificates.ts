@@ -1,5 +1,5 @@
 import { connect } from 'node:tls';
-import { DrillError } from '../lib/errors.ts';
+import { DrillError, exitCode } from '../lib/errors.ts';
 import type { CertificateAuthority } from '../cluster/certificate-authority.ts';
 import type { Member } from '../cluster/member.ts';
 import { tlsTo } from '../etcd/connection.ts';
@@ -7,6 +7,7 @@ import { type ResetConnections, resetConnections } from '../faults/network/conne
 import type { Stage } from '../run/stage.ts';
 
 const answersWithinMs = 3000;
+const mostSkewMs = 30_000;
 
 /** The authority of a cluster with TLS; throws for any other. */
 export function requireAuthority({ cluster }: Pick<Stage, 'cluster'>): CertificateAuthority {
@@ -37,6 +38,16 @@ export async function rotateCertificates(
       observe('certificate', { expected, client, peer, ...(wasKept && { wasKept }) }, member);
     }
   });
+}
+
+/** How far a member's clock is ahead of this machine's. Throws if waiting for both would take too long. */
+export async function clockAheadMs({ session }: Pick<Member, 'session'>): Promise<number> {
+  const aheadMs = Number(await session.must('date +%s%3N')) - Date.now();
+  if (Math.abs(aheadMs) <= mostSkewMs) return aheadMs;
+  throw new DrillError(
+    `The clocks of the Docker host and this machine differ by ${Math.round(Math.abs(aheadMs) / 1000)} s, so members and clients disagree on when a certificate expires. Set both clocks, and run again.`,
+    exitCode.inconclusive,
+  );
 }
 
 /** Resets all connections of a member, so that clients and peers show their certificates again. */
