@@ -52,6 +52,18 @@ test.for([
   },
 );
 
+test('a member that exits under the faults of two disks runs after the second revert', async () => {
+  const etcd: Etcd = { state: 'running' };
+  const member = memberOf(etcd);
+  const first = await diskReadOnly(member).prepare('f1');
+  etcd.state = 'exited';
+  const second = await diskReadOnly(member).prepare('f2');
+  await first.heal();
+  etcd.state = 'exited';
+  await second.heal();
+  expect(etcd.state).toBe('running');
+});
+
 test('a limit of open files is reverted if it is higher than before, but not if it is lower', async () => {
   const etcd: Etcd = { state: 'running', openFiles: 200 };
   const prepared = await fileDescriptors(memberOf(etcd), { most: 160 }).prepare('f1');

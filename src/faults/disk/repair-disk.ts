@@ -8,6 +8,9 @@ import { markUndo } from './disk-conflicts.ts';
 /** Includes the unmount, on a slow disk. */
 const checkedWithinMs = 60_000;
 
+/** If one of these has exited, the fault of its other disk made it, and not the `kill` of another process. */
+const ranBeforeFault = new WeakSet<Member>();
+
 /**
  * The phases of a fault after which the file system must be checked: the heal stops etcd for this, so that the disk
  * is unmounted.
@@ -19,8 +22,11 @@ export function repairedPhases(
   { inject, undo }: Pick<FaultScripts, 'inject' | 'undo'>,
 ): ReturnType<typeof shellPhases> {
   // Another fault may hold the member at either time.
-  const isMeantToRun = (): boolean => ['running', 'paused'].includes(member.state);
+  const isMeantToRun = (): boolean =>
+    ['running', 'paused'].includes(member.state) ||
+    (member.state === 'exited' && ranBeforeFault.has(member));
   let starts = isMeantToRun();
+  if (starts) ranBeforeFault.add(member);
   const { target } = disk;
   const phases = shellPhases({ target, inject, undo: markUndo(disk, 'blocks', undo) });
   return {
