@@ -53,3 +53,16 @@ test.each([
   const state = { clusterVersion: '3.5.0', v2Keys: 'some', members: [{ commandLine: [flag] }] };
   expect(v2Data(state as unknown as ClusterState, '3.6.16')[0]?.why).toContain(said);
 });
+
+test.for([
+  ['3.5.35', 'true', 1],
+  ['3.5.35', 'false', 0],
+  ['3.6.16', 'true', 0],
+] as const)(
+  'despite the confirmation, %s with enable-v2: %s has %i refusals',
+  ([version, value, count]) => {
+    const members = [{ version, settings: { 'enable-v2': value } }];
+    const state = { clusterVersion: '3.5.0', v2Keys: 'none', members };
+    expect(v2Data(state as unknown as ClusterState, '3.6.16')).toHaveLength(count);
+  },
+);

@@ -1,5 +1,6 @@
 import minorOf from 'semver/functions/minor.js';
-import type { ClusterState } from '../../diagnosis/state.ts';
+import type { ClusterState, MemberState } from '../../diagnosis/state.ts';
+import { isSwitchedOn } from '../../is-switched-on.ts';
 import { features } from '../../releases/features.ts';
 import type { Rule } from '../rule.ts';
 import { hasSetting } from './removed-flags.ts';
@@ -18,6 +19,10 @@ const moveClients =
 export const turnsV2Off = (from: string, to: string): boolean =>
   minorOf(from) < optionalIn && minorOf(to) >= optionalIn && minorOf(to) < removedIn;
 
+/** drill's probe misses the v2 API on a separate port for HTTP. */
+const servesV2 = ({ version, settings }: MemberState): boolean =>
+  isSwitchedOn(settings?.['enable-v2']) && version !== '' && minorOf(version) < removedIn;
+
 /** 3.6 dies at its start with `detected disallowed custom content in v2store`. Drills know that there is none. */
 export const v2Data: Rule = ({ clusterVersion, members, v2Keys = 'none' }, to) => {
   const [now, next] = [minorOf(clusterVersion), minorOf(to)];
@@ -29,12 +34,13 @@ export const v2Data: Rule = ({ clusterVersion, members, v2Keys = 'none' }, to) =
       `${v2Keys === 'some' ? 'has' : 'could not be read. It may have'} keys, and ${to} serves that API only with \`--enable-v2\``,
       `${moveClients}, or start every member on ${to} with this flag. Then confirm with \`--v2store-checked\`.`,
     );
-  if (v2Keys === 'none' || next < removedIn || now >= removedIn) return [];
-  if (v2Keys === 'served' || v2Keys === 'locked')
+  if (next < removedIn || now >= removedIn) return [];
+  if (v2Keys === 'served' || v2Keys === 'locked' || (v2Keys === 'none' && members.some(servesV2)))
     return refuse(
       `is in use: even \`/health\` of a member that serves it writes to the log, and crashes every member on ${to}`,
       'Restart each member without `--enable-v2`, also as `ETCD_ENABLE_V2` or in its configuration file. Then run this command again.',
     );
+  if (v2Keys === 'none') return [];
   if (v2Keys === 'some' && members.some((each) => hasSetting(each, 'experimental-enable-v2v3')))
     return refuse(
       `is replaced by keys of the v3 store, which ${to} serves only through the API v3`,
