@@ -4,6 +4,7 @@ import {
   type AlertRule,
   alertRules,
   get,
+  patientMs,
   query,
   type Recorded,
   recordingRules,
@@ -34,6 +35,10 @@ export const recordedBehind = async (
   exprs.flatMap(selectorsOf).length === 0
     ? []
     : ((await ifListed(`record ${prometheus}`, recordingRules(prometheus, exprs))) ?? []);
+
+/** For waits, which have the time for megabytes of rules. */
+export const allRules = (prometheus: string): Promise<AlertRule[] | undefined> =>
+  ifListed(`all ${prometheus}`, alertRules(prometheus, patientMs));
 
 /** All rules may be megabytes. Servers without this part of the API can still say which alerts fire. */
 export async function rulesFor(name: string, prometheus: string): Promise<AlertRule[] | undefined> {
@@ -89,11 +94,14 @@ const runtimeInfo = z.object({
   data: z.object({ startTime: z.string(), reloadConfigSuccess: z.boolean() }),
 });
 
+/** One answer can get lost. */
+export const twice = <T>(ask: () => Promise<T>): Promise<T> => ask().catch(ask);
+
 /** In seconds since 1970. */
 export async function startedAt(prometheus: string): Promise<number> {
-  // One answer can get lost.
-  const ask = () => get(prometheus, 'api/v1/status/runtimeinfo');
-  const { data } = runtimeInfo.parse(await ask().catch(ask));
+  const { data } = runtimeInfo.parse(
+    await twice(() => get(prometheus, 'api/v1/status/runtimeinfo')),
+  );
   return Date.parse(data.startTime) / 1000;
 }
 
@@ -104,7 +112,7 @@ export async function startedAt(prometheus: string): Promise<number> {
 export async function isLeftOver(prometheus: string, expr: string): Promise<boolean> {
   const times = selectorsOf(expr)
     .filter(isAlerts)
-    .map((selector) => query(prometheus, `max(timestamp(${selector}))`));
+    .map((selector) => twice(() => query(prometheus, `max(timestamp(${selector}))`)));
   if (times.length === 0) return false;
   return await Promise.all([startedAt(prometheus), Promise.all(times)]).then(
     ([start, answers]) => {

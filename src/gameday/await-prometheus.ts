@@ -27,17 +27,19 @@ export function notingPending(context: StageContext): NotingContext {
   return { ...context, read, pendingMs };
 }
 
-/** `rate(x[1m]) > 0` holds for a minute after `x` has stopped. So the day lasts until its last fault is out of range. */
+/** Waits until a fault is out of range: `rate(x[1m]) > 0` holds for a minute after `x` has stopped. */
 export async function awaitRanges(
   { plan, stop, clock, rangeMs, print }: StageContext,
   faultEndedMs: number,
+  alert?: Condition,
 ): Promise<void> {
   if (stop.signal.aborted) return;
-  const longestMs = Math.max(0, ...(await Promise.all(plan.hypothesis.map(rangeMs))));
+  const conditions = alert ? [alert] : plan.hypothesis;
+  const longestMs = Math.max(0, ...(await Promise.all(conditions.map(rangeMs))));
   const leftMs = faultEndedMs + longestMs - clock.nowMs();
   if (longestMs === 0 || leftMs <= 0) return;
   print(
-    `  waiting ${duration(leftMs)}, until the ranges of the hypothesis begin after the last fault`,
+    `  waiting ${duration(leftMs)}, until the ranges of ${alert?.alert ?? 'the hypothesis'} begin after the last fault`,
   );
   await clock.sleep(leftMs, stop.signal);
 }

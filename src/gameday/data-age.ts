@@ -1,10 +1,10 @@
 import { sum } from 'simple-statistics';
-import { alertRules, type Recorded } from '../alerts/prometheus.ts';
+import type { Recorded } from '../alerts/prometheus.ts';
 import { type Delay, delaysOf, nestedRangesOf, selectorsOf } from '../alerts/promql.ts';
 import { promSeconds } from '../alerts/read-rules.ts';
 import { rulesBehind } from '../alerts/recording-rule.ts';
 import { duration } from '../report/format.ts';
-import { asRecorded, isAlerts, recordedBehind, rulesFor } from './alert-rules.ts';
+import { allRules, asRecorded, isAlerts, recordedBehind, rulesFor } from './alert-rules.ts';
 import type { Condition } from './plan.ts';
 import { queryOffsets } from './query-offsets.ts';
 import {
@@ -111,7 +111,7 @@ function rangeOf(expr: string, recorded: readonly Recorded[]): number {
 async function rulesOf(prometheus: string, asked: string[], alert?: string): Promise<Rule[]> {
   const selectors = asked.flatMap(selectorsOf).filter(isAlerts);
   const all = await (alert === undefined
-    ? selectors[0] && alertRules(prometheus).catch(() => undefined)
+    ? selectors[0] && allRules(prometheus)
     : rulesFor(alert, prometheus));
   const known = (all || []).map(asRecorded);
   const alerts = [...new Set(selectors.flatMap((selector) => rulesBehind(selector, known)))];

@@ -129,7 +129,12 @@ async function runStage(
 ): Promise<StageEnd | undefined> {
   const { plan, day, stop, clock, print } = context;
   const index = day.stages.indexOf(shown);
-  const earlier = day.stages[plan.stages.slice(0, index).findLastIndex(mayHaveFault)];
+  const before = plan.stages.slice(0, index);
+  const earlier = day.stages[before.findLastIndex(mayHaveFault)];
+  // A rule that adds up over a range would count an earlier fault toward this one.
+  const { endedMs } = day.stages[before.findLastIndex(hasFault)] ?? {};
+  if (stage.expectAlert && endedMs !== undefined)
+    await awaitRanges(context, endedMs, silence(stage.expectAlert));
   // An earlier fault that Prometheus has not seen yet would raise the alert during this stage.
   const unseen =
     stage.expectAlert &&
@@ -176,6 +181,7 @@ async function runStage(
 }
 
 const isBreaking = ({ drill, fault }: Stage): boolean => (drill ?? fault) !== undefined;
+const hasFault = (stage: Stage): boolean => isBreaking(stage) || stage.expectAlert !== undefined;
 const mayHaveFault = (stage: Stage): boolean => isBreaking(stage) || stage.pause !== undefined;
 
 /** Waits until the hypothesis holds, or the day is stopped; returns what still does not hold after a minute. */

@@ -5,7 +5,7 @@ import { matchersOf, metricOf, rangesOf, selectorsOf } from '../alerts/promql.ts
 import { rulesBehind } from '../alerts/recording-rule.ts';
 import { messageOf } from '../lib/errors.ts';
 import { amount, duration } from '../report/format.ts';
-import { isAlerts, rulesNamedIn, rulesReadBy, startedAt } from './alert-rules.ts';
+import { isAlerts, rulesNamedIn, rulesReadBy, startedAt, twice } from './alert-rules.ts';
 import type { Condition } from './plan.ts';
 
 /** How the targets behind a condition were scraped during a stage. */
@@ -41,7 +41,9 @@ export async function scrapeGap(
 /** A restart may be over between two questions. It loses scrapes, and how long alerts were pending. */
 async function restartWithin(prometheus: string, seconds: number): Promise<ScrapeGap | undefined> {
   // Other servers do not tell their start.
-  const age = startedAt(prometheus).then((start) => query(prometheus, `time() - ${start}`));
+  const age = startedAt(prometheus).then((start) =>
+    twice(() => query(prometheus, `time() - ${start}`)),
+  );
   const [ageSeconds = Infinity] = await age.then(
     ({ values }) => values,
     () => [],

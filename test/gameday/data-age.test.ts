@@ -282,6 +282,22 @@ test.for([
   },
 );
 
+test('a query on ALERTS has no age while a Prometheus that has listed its rules fails to', async () => {
+  let isLost = false;
+  await using server = createServer(({ url = '' }, response) => {
+    const data = { groups: [], result: [{ value: [0, `${now}`] }], yaml: '' };
+    response
+      .writeHead(isLost && url.endsWith('type=alert') ? 502 : 200)
+      .end(JSON.stringify({ data }));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { port } = server.address() as AddressInfo;
+  const condition = { prometheus: `http://127.0.0.1:${port}`, query: 'count(ALERTS)' };
+  expect(await dataAgeMs(condition)).not.toBeNaN();
+  isLost = true;
+  expect(await dataAgeMs(condition)).toBeNaN();
+});
+
 test('data has no age while Prometheus does not answer', async () => {
   await using server = createServer((_, response) => response.writeHead(502).end());
   await once(server.listen(0, '127.0.0.1'), 'listening');

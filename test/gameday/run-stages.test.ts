@@ -57,7 +57,8 @@ async function hold(
     clock,
     read: async (condition: Condition, sinceMs: number) => read(condition, clock.nowMs(), sinceMs),
     dataAgeMs: async (condition: Condition) => clock.nowMs() - scrapedMs(clock.nowMs(), condition),
-    rangeMs: async ({ query = '' }: Condition) => (query.includes('[1m]') ? 60_000 : 0),
+    rangeMs: async ({ query = '', alert }: Condition) =>
+      query.includes('[1m]') || alert === 'Flaky' ? 60_000 : 0,
     async scrapeGap(
       condition: Condition,
       lastedMs: number,
@@ -519,6 +520,16 @@ test('a lost answer does not end the wait for a target that is down', async () =
     state: 'inconclusive',
     result: expect.not.stringContaining('incomplete'),
   });
+});
+
+test.for([
+  [{ fault: 'stop' }, true],
+  [{ pause: 'Briefing', for: '5s' }, false],
+] as const)('after %j, a stage waits for the range of its alert: %s', async ([first, waits]) => {
+  const next = { fault: 'stop', expectAlert: { prometheus: 'p', name: 'Flaky', within: '5s' } };
+  const { day } = await hold(() => holds, undefined, undefined, first, undefined, undefined, next);
+  const [{ endedMs = NaN } = {}, { startedMs = NaN } = {}] = day.stages;
+  expect(startedMs - endedMs).toBe(waits ? 60_000 : 0);
 });
 
 test('a stage that expects an alert waits for the samples of a pause before it', async () => {

@@ -174,9 +174,10 @@ test.for([
 ] as const)('Prometheus %s', async ([, ageSeconds, newest, text]) => {
   let starts = 0;
   await using server = createServer(({ url = '' }, response) => {
-    // One answer gets lost.
-    if (url.includes('runtimeinfo') && starts++ === 0) return void response.writeHead(503).end();
     const asked = new URL(url, 'http://localhost').searchParams.get('query') ?? '';
+    // Both answers about the start get lost once.
+    const isOfStart = url.includes('runtimeinfo') || asked === 'time() - 0';
+    if (isOfStart && starts++ % 2 === 0) return void response.writeHead(503).end();
     const series = (all: readonly (readonly [number, number])[]) => ({
       values: all.map(([at, t]) => [at, `${t}`]),
     });
