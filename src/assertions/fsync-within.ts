@@ -5,7 +5,7 @@ import { formatDuration } from '../lib/duration.ts';
 import { listed } from '../lib/listed.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { defineCheck, durationOption, type Findings, measurement, worst } from './assertion.ts';
-import { membersAt, votersAt } from '../facts/cluster.ts';
+import { effectAt, membersAt, votersAt } from '../facts/cluster.ts';
 import { type FsyncTimes, fsyncTimes } from './evidence/fsync-times.ts';
 
 const options = z.strictObject({
@@ -112,13 +112,13 @@ function awayDuring(run: RecordedRun, { injectedMs, endsMs }: Fault): string[] {
   const isMeanwhile = (fromMs: number, toMs = fromMs): boolean =>
     fromMs < endsMs && injectedMs < toMs;
   const changed = eventsOf(run, 'member.state').filter(({ t }) => isMeanwhile(t));
-  const cuts = faultsOf(run).filter(
-    (fault) =>
-      fault.cut && fault.cut.scope !== 'client' && isMeanwhile(fault.injectedMs, fault.endsMs),
-  );
-  return [
-    ...new Set([...changed.map(({ member }) => member), ...cuts.flatMap(({ targets }) => targets)]),
-  ];
+  const cutOff = faultsOf(run).flatMap((fault) => {
+    const cut = fault.cut ?? fault.flaps;
+    if (!cut || cut.scope === 'client' || !isMeanwhile(fault.injectedMs, fault.endsMs)) return [];
+    const { isolated, stranded, down } = effectAt(run, fault.injectingMs, cut);
+    return [...isolated, ...stranded, ...down];
+  });
+  return [...new Set([...changed.map(({ member }) => member), ...cutOff])];
 }
 
 type Pace = Pick<FsyncTimes, 'p99Ms' | 'overMs' | 'atMostMs'> & { readonly member: string };

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { fsyncWithin } from '../../src/assertions/fsync-within.ts';
 import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
-import { faultEvents, membership, memberState, runOf } from '../fixtures/run-builder.ts';
+import { faultEvents, isolate, membership, memberState, runOf } from '../fixtures/run-builder.ts';
 import { bucket, syncSample as sample } from '../fixtures/sync-sample.ts';
 
 /**
@@ -177,6 +177,22 @@ test('the syncs of a member that was stopped meanwhile do not vouch for the quor
     summary: 'Without m2 for a part of "slow", the quorum needed the slow disk of m1',
   });
   expect(judge('quorum', [...events(['m1'], []), stopped]).status).toBe('held');
+});
+
+test.for([
+  ['m2', 'inconclusive'],
+  ['m1', 'held'],
+] as const)('while m1 is slow and %s is cut off, the quorum is %s', ([member, status]) => {
+  const cut = faultEvents({ id: 'cut', cut: isolate([member]) });
+  const flaps = faultEvents({ id: 'flaps', name: 'flapping' }).map((event) =>
+    event.type === 'fault.injecting' ? { ...event, flaps: isolate([member]) } : event,
+  );
+  for (const other of [cut, flaps]) {
+    const both = other.map((event) =>
+      event.type === 'fault.injecting' ? { ...event, targets: ['m1', 'm2', 'm3'] } : event,
+    );
+    expect(judge('quorum', [...events(['m1'], ['m1']), ...both]).status).toBe(status);
+  }
 });
 
 test('nor do those of members that were stopped in turn', () => {
