@@ -24,10 +24,11 @@ export async function requireNewest(
   const found = await backupToRehearse(backups, cluster, isOwn);
   if (found === undefined) {
     await refuseUnknown(folders, all);
-    const damaged = backups.find(
-      ({ isComplete, manifest }) =>
-        !isComplete && (isOwn || manifest.clusterId === cluster.clusterId),
+    const meant = backups.filter(
+      ({ manifest }) => isOwn || manifest.clusterId === cluster.clusterId,
     );
+    const damaged = meant.find(({ isComplete }) => !isComplete);
+    if (!damaged) refuseUnfit(meant.find(isUnfit));
     throw new DrillError(
       damaged
         ? `The backup ${damaged.path} is incomplete or missing, and no complete one in ${folder} can stand in for it. Take a new one.`
@@ -48,14 +49,20 @@ export async function requireNewest(
       `The backup ${damaged.path} is incomplete or missing, and no newer one is complete. Take a new one.`,
       exitCode.violated,
     );
-  const [unfit] = newer;
+  refuseUnfit(newer[0]);
+  await refuseUnknown(folders, all, found);
+  return found;
+}
+
+const isUnfit = ({ manifest }: KeptBackup): boolean =>
+  manifest.survivor === true || Date.parse(manifest.takenAt) > Date.now();
+
+function refuseUnfit(unfit: KeptBackup | undefined): void {
   if (unfit)
     throw new DrillError(
       `The newest backup, ${unfit.path}, ${unfit.manifest.survivor ? 'is of a survivor and may lack writes. Take a new one' : `has a time that lies in the future (${unfit.manifest.takenAt}). Correct the clock, or move this file away`}.`,
       exitCode.inconclusive,
     );
-  await refuseUnknown(folders, all, found);
-  return found;
 }
 
 const isNewer = (one: KeptBackup, other: KeptBackup): boolean =>

@@ -382,11 +382,12 @@ test('a newer backup of a cluster with the same id hides no other subfolder', as
 test.for([
   ['is of a survivor', { survivor: true }],
   ['lies in the future', { takenAt: '2999-01-01T00:00:00Z' }],
-] as const)('an id that changed hides no backup that %s', async ([why, flaw]) => {
+] as const)('a backup that %s is named if it is alone, or has a new id', async ([why, flaw]) => {
   using folder = temporaryFolder();
-  keep(folder.path, 1);
   keep(folder.path, 2, 0, { clusterId: 'restored', ...flaw });
   const ofDay = { clusterId: 'day', revision: 1, askedMs: Date.now(), targets: [] };
+  await expect(requireNewest(folder.path, ofDay, true)).rejects.toMatchObject({ code: 2 });
+  keep(folder.path, 1);
   await expect(requireNewest(folder.path, ofDay, true)).rejects.toThrow(why);
 });
 
