@@ -60,7 +60,7 @@ export async function catchUpBySnapshot(
   });
 }
 
-function snapshotsReceived({ name, client }: Member): Promise<number> {
+export function snapshotsReceived({ name, client }: Member): Promise<number> {
   const wait = { subject: `the metrics of ${name}`, withinMs, code: exitCode.inconclusive };
   return eventually(wait, () =>
     readCounter(client.target, 'etcd_network_snapshot_receive_success', 2000),

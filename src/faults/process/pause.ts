@@ -56,8 +56,9 @@ function prepare(methods: readonly PauseMethod[]): PreparedFault {
       Promise.all(methods.map((method) => retryWithin(2000, () => verifySilent(method)))),
     verifyActive: () => Promise.all(methods.map(verifyPaused)),
     async heal() {
-      await phases.heal();
+      // It answers clients before the shell answers drill.
       for (const member of members) if (member.state === 'paused') member.record('running');
+      await phases.heal();
     },
     async verifyHealed() {
       for (const { member, isPaused } of methods)

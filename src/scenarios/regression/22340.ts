@@ -1,4 +1,4 @@
-import { readCounter } from '../../cluster/metrics.ts';
+import { snapshotsReceived } from '../../steps/catch-up-by-snapshot.ts';
 import {
   converges,
   cutPower,
@@ -9,9 +9,6 @@ import {
   survivesPowerCuts,
   triggered,
 } from '../../index.ts';
-
-const received = 'etcd_network_snapshot_receive_success';
-const answersWithinMs = 2000;
 
 export default scenario(
   {
@@ -41,7 +38,7 @@ export default scenario(
         await member.start();
         await cluster.promote(member);
       });
-      const snapshots = (await readCounter(member.client.target, received, answersWithinMs)) ?? 0;
+      const snapshots = await snapshotsReceived(member);
       trigger(snapshots > 0, `${member.name} received ${snapshots > 0 ? 'a' : 'no'} snapshot`);
       await step(`Remove ${member.name}`, () => cluster.remove(member));
     }

@@ -77,7 +77,7 @@ export const alwaysStarved: Rule = (state) => {
     .filter((each) => !far.includes(each))
     .map(({ name, value, usual, activity }) =>
       slowMember(state, name, {
-        why: `${name} probably lacks CPU time: it answers after ${milliseconds(value)} (others: ${milliseconds(usual)}), without any use of its disk`,
+        why: `${name} probably lacks CPU time: it answers after ${milliseconds(value)} (others: ${milliseconds(usual)}), without any use of its disk${value < lateMs ? '. A congested connection from here to it would look the same' : ''}`,
         remedy: mayBeHeavy(activity)
           ? 'It is busy with slow requests: look for reads of many keys in its log ("took too long"). Otherwise give it more CPU time'
           : 'Raise its CPU limit, or move other programs away from its host',
