@@ -245,7 +245,9 @@ function bottleneckIn(run: RecordedRun, pace: Observed<'pace'>, isLate: boolean)
   if (disks >= mostlySyncing) return `the disks, which sync ${percent(disks)} of the time`;
   if (isLate) return 'drill itself: the cluster may answer more';
   const faults = faultsOf(run).filter(({ startMs, endMs }) => startMs < toMs && fromMs < endMs);
-  const others = isExternal(run) ? 'the network, a CPU limit' : 'the network';
+  // A limit stops a member in every 100 ms in which it has used its share, however low the mean is.
+  const bursts = cpus > 0 ? 'bursts that reach the CPU limit, ' : '';
+  const others = isExternal(run) ? 'the network, a CPU limit' : `${bursts}the network`;
   const suspect =
     faults.length > 0
       ? `probably the fault ${listed(faults.map(({ title }) => `"${title}"`))}`

@@ -72,6 +72,12 @@ test.each([
   ],
   ['the CPU limit of a member, of which it uses 100%', { cpu: 0.25 }, { cpus: 0.2 }, 0.2],
   ['the processors of this machine, which are 97% busy', { syncs: 0.7 }, {}, 0.97],
+  [
+    'bursts that reach the CPU limit, the network or slow single syncs: disks sync 5% of the time, and processors are 20% busy',
+    { syncs: 0.05, cpu: 0.08 },
+    { cpus: 0.2 },
+    0.2,
+  ],
   ['the disks, which sync 95% of the time', { syncs: 0.95 }, {}, 0.9],
   [
     'the network or slow single syncs: disks sync 5% of the time, and processors are 20% busy',
