@@ -6,6 +6,7 @@ import { type EtcdTarget, openClient } from '../client.ts';
 import { announcesItself } from '../endpoint.ts';
 import {
   describeMissing,
+  type FoundMember,
   mayHaveData,
   nameOf,
   neverJoined,
@@ -152,6 +153,7 @@ export async function readCluster(
     const { state, heard } = await (watchMs > 0
       ? lastLook(targets, first, look)
       : withHeard(targets, first));
+    refuseSwapped(state, all);
     const since = await Promise.all(
       targets.map(async (target, index) => {
         const before = state.members[index]?.id === undefined ? undefined : readings[index];
@@ -232,6 +234,20 @@ async function withOtherMembers(
     if (now) return ids(now) === ids(before) ? undefined : target;
   }
   return undefined;
+}
+
+/** A balancer that prefers one member looks like that member, until it fails. */
+function refuseSwapped(
+  { members }: ClusterState,
+  expected: readonly Pick<FoundMember, 'info' | 'target'>[],
+): void {
+  for (const [index, { target }] of expected.entries()) {
+    const now = expected.find(({ info }) => info.id === members[index]?.id)?.target ?? target;
+    if (now !== target)
+      throw new DrillError(
+        `${target.address} led to ${target.member} first, and now leads to ${now.member}, as a load balancer does when a member fails. Name each member in \`--endpoints\` by its own address.`,
+      );
+  }
 }
 
 /** Somebody answered, so a load balancer is in between. */

@@ -91,3 +91,14 @@ test('a member that is removed while it is watched is not missed', async () => {
   });
   expect(await failuresOf(cluster.at(1), { watchMs: 1 })).toEqual([]);
 });
+
+test('a balancer that moves to another member does not hide the one that failed', async () => {
+  const members: FakeMember[] = [{}, {}, {}];
+  let alarms = 0;
+  await using cluster = await startFakeMembers(members, (method) => {
+    if (method === 'Alarm' && ++alarms === 3) members[1] = { id: 3 };
+  });
+  await expect(readCluster(cluster.at(2), { watchMs: 1 })).rejects.toThrow(
+    'led to m2 first, and now leads to m3',
+  );
+});
