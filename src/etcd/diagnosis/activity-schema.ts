@@ -22,6 +22,8 @@ export const activity = z.object({
   answers: timing,
   /** That way, as the quickest answer shows it. */
   wayMs: z.number().optional(),
+  /** Share of these answers that took 20 ms or more. */
+  late: z.number().optional(),
   /** Share of the time in which one of these answers was very late. */
   stalled: z.number().optional(),
   /** The mean time of drill's linearizable reads, if all were answered. */

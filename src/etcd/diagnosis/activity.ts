@@ -5,6 +5,8 @@ import type { TimedRead } from './time-answers.ts';
 
 /** No network on earth takes longer, there and back. */
 const longestWayMs = 400;
+/** An answer from memory takes about 1 ms. */
+export const leastLateMs = 20;
 /** Two heartbeats. */
 const stallMs = 200;
 /** etcd sends a snapshot in messages of this size. */
@@ -70,6 +72,7 @@ export function activityBetween(
     longestCommitMs: longestOf(commits),
     answers: timingOf(answersMs.map((ms) => ({ fromMs: ms - wayMs, toMs: ms - wayMs, count: 1 }))),
     wayMs,
+    late: answersMs.filter((ms) => ms - wayMs >= leastLateMs).length / (answersMs.length || 1),
     stalled: shareOf(stallsMs),
     ...(ownReads.length > 0 && {
       readsStalled: shareOf(readsMs.filter((ms) => ms >= 1000)),

@@ -28,6 +28,10 @@ export function awakeClock() {
   return { read, [Symbol.dispose]: () => clearInterval(ticker) };
 }
 
+/** A CPU limit stops a member in cycles of 100 ms. At a fixed pace, drill would always ask at the same point in them. */
+const untilNext = (endMs: number): Promise<void> =>
+  pause(Math.min(askEveryMs + 100 * (Math.random() - 0.5), Math.max(0, endMs - performance.now())));
+
 /** Asks what a member answers from memory, until `endMs`. */
 export async function timeAnswers(target: EtcdTarget, endMs: number): Promise<Probe[]> {
   await using client = openClient(target);
@@ -38,7 +42,7 @@ export async function timeAnswers(target: EtcdTarget, endMs: number): Promise<Pr
     const [askedMs, before] = [performance.now(), awake.read()];
     const outcome = outcomeOf(await call(client.connection, fromMemory, nothing, options));
     probes.push({ askedMs, endedMs: performance.now(), awakeMs: [before, awake.read()], outcome });
-    await pause(Math.min(askEveryMs, Math.max(0, endMs - performance.now())));
+    await untilNext(endMs);
   }
   return probes;
 }
@@ -60,7 +64,7 @@ export async function timeQuorumReads(target: EtcdTarget, endMs: number): Promis
     // etcd asks the leader before it looks at permissions.
     const isAnswered = read.status === 'ok' || needsLogin(read.error.message);
     reads.push({ ms: awake.read() - askedMs, isAnswered });
-    await pause(Math.min(askEveryMs, Math.max(0, endMs - performance.now())));
+    await untilNext(endMs);
   }
   return reads;
 }

@@ -3731,3 +3731,26 @@ test.for([
     expect(passed).toHaveLength(passes);
   },
 );
+
+test.for([
+  [0.3, 0.02, ['m2']],
+  [0.1, 0.02, []],
+  [0.3, 0.2, []],
+] as const)(
+  'with %d of its answers late, and %d of the others, %j lack CPU time',
+  ([late, usual, named]) => {
+    const state = { ...healthy, ...changed3({ late: usual }, { late }, { late: usual }) };
+    expect(diagnose(state, ['starved-cpu']).findings.map((each) => each.member)).toEqual(named);
+  },
+);
+
+test.for([
+  [104, 'starved-cpu'],
+  [25, 'slow-disk'],
+] as const)(
+  'a member that seems far, answers after %i ms and syncs slowly has a %s',
+  ([p50Ms, rule]) => {
+    const late = doing({ wayMs: 38, answers: { ...slow, p50Ms }, syncs: slow });
+    expect(diagnose({ ...healthy, ...m2(late) }).findings.map((each) => each.rule)).toEqual([rule]);
+  },
+);

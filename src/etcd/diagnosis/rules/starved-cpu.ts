@@ -8,6 +8,7 @@ import {
   wasSilent,
   watchedIn,
 } from '../compare-members.ts';
+import { leastLateMs } from '../activity.ts';
 import { type Rule, worseOf } from '../rule.ts';
 import { defragmentation } from './defragmentation.ts';
 import { heavyRequests, mayBeHeavy } from './heavy-requests.ts';
@@ -22,6 +23,9 @@ const lateMs = 1000;
 
 /** A way that is this much longer than another, as through a VPN, also varies more. */
 const detourMs = 10;
+
+/** Share of the answers that are late. */
+const mostLate = 0.2;
 
 /** Share of the time in which a member answers nothing. */
 const mostStalled = 0.2;
@@ -66,18 +70,39 @@ export const alwaysStarved: Rule = (state) => {
     );
   const usualMs = median(watched.map(({ activity }) => activity.answers.p50Ms));
   const slowest = outliers(watched, ({ activity }) => activity.answers.p50Ms, {
-    atLeast: usualMs >= slowMs ? lateMs : 20,
+    atLeast: usualMs >= slowMs ? lateMs : leastLateMs,
     times: 3,
   });
+  // A limit that stops it for less than half of the time leaves the median alone.
+  const often = outliers(watched, ({ activity }) => activity.late ?? 0, {
+    atLeast: mostLate,
+    times: 4,
+  })
+    .filter(({ name }) => slowest.every((each) => each.name !== name))
+    .map((each) => ({
+      ...each,
+      said: `${Math.round(100 * each.value)}% of its answers take ${leastLateMs} ms or more (others: ${Math.round(100 * each.usual)}%)`,
+    }));
+  const suspects = [
+    ...slowest.map((each) => ({
+      ...each,
+      said: `it answers after ${milliseconds(each.value)} (others: ${milliseconds(each.usual)})`,
+    })),
+    ...often,
+  ];
   const shortestWayMs = Math.min(...watched.map(({ activity }) => activity.wayMs ?? 0));
-  const far = slowest.filter(
-    ({ value, activity: { wayMs = 0 } }) => value < lateMs && wayMs >= shortestWayMs + detourMs,
+  // Even the quickest answer of a starved member can be late, but then its syncs are about as slow as its answers.
+  const far = suspects.filter(
+    ({ activity: { answers, syncs, wayMs = 0 } }) =>
+      answers.p50Ms < lateMs &&
+      wayMs >= shortestWayMs + detourMs &&
+      (syncs.p50Ms < leastLateMs || syncs.p50Ms > 3 * answers.p50Ms),
   );
-  const late = slowest
+  const late = suspects
     .filter((each) => !far.includes(each))
-    .map(({ name, value, usual, activity }) =>
+    .map(({ name, said, activity }) =>
       slowMember(state, name, {
-        why: `${name} probably lacks CPU time: it answers after ${milliseconds(value)} (others: ${milliseconds(usual)}), without any use of its disk${value < lateMs ? '. A congested connection from here to it would look the same' : ''}`,
+        why: `${name} probably lacks CPU time: ${said}, without any use of its disk${activity.answers.p50Ms < lateMs ? '. A congested connection from here to it would look the same' : ''}`,
         remedy: mayBeHeavy(activity)
           ? 'It is busy with slow requests: look for reads of many keys in its log ("took too long"). Otherwise give it more CPU time'
           : 'Raise its CPU limit, or move other programs away from its host',
@@ -89,7 +114,7 @@ export const alwaysStarved: Rule = (state) => {
     };
   if (limited.length === 0 && late.length === 0 && far[0])
     return {
-      unseen: `whether ${far[0].name} lacks CPU time: it answers after ${milliseconds(far[0].value)}, which may also be the longer way from here`,
+      unseen: `whether ${far[0].name} lacks CPU time: ${far[0].said}, which may also be the longer way from here`,
     };
   // A long silence is only a few of its answers, so the median misses it.
   const silent = state.members.filter(wasSilent).map(({ name }) => name);
