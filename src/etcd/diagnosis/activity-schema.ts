@@ -22,7 +22,7 @@ export const activity = z.object({
   answers: timing,
   /** That way, as the quickest answer shows it. */
   wayMs: z.number().optional(),
-  /** Share of these answers that took 20 ms or more. */
+  /** Share of these answers that took from 20 to 200 ms. */
   late: z.number().optional(),
   /** Share of the time in which one of these answers was very late. */
   stalled: z.number().optional(),

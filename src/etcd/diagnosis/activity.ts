@@ -33,6 +33,8 @@ export function activityBetween(
   // The quickest answer only had to travel.
   const wayMs = Math.min(longestWayMs, ...answersMs);
   const stallsMs = answersMs.map((ms) => ms - wayMs).filter((ms) => ms >= stallMs);
+  // Longer ones may also have waited for a lost packet.
+  const lateAnswers = answersMs.filter((ms) => ms - wayMs >= leastLateMs && ms - wayMs < stallMs);
   const readsMs = ownReads.map(({ ms }) => Math.max(0, ms - wayMs));
   const answered = ownReads.filter(({ isAnswered }) => isAnswered);
   const shareOf = (times: readonly number[]): number =>
@@ -72,7 +74,7 @@ export function activityBetween(
     longestCommitMs: longestOf(commits),
     answers: timingOf(answersMs.map((ms) => ({ fromMs: ms - wayMs, toMs: ms - wayMs, count: 1 }))),
     wayMs,
-    late: answersMs.filter((ms) => ms - wayMs >= leastLateMs).length / (answersMs.length || 1),
+    late: lateAnswers.length / (answersMs.length || 1),
     stalled: shareOf(stallsMs),
     ...(ownReads.length > 0 && {
       readsStalled: shareOf(readsMs.filter((ms) => ms >= 1000)),

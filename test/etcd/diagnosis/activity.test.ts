@@ -124,3 +124,8 @@ test('its own reads do not hide those in transactions', () => {
   const [first, own] = [{ atMs: 0, metrics: {} }, [{ ms: 2, isAnswered: true }]];
   expect(activityBetween(first, { atMs: 1000, metrics }, [1], first, own)?.reads).toBe(39);
 });
+
+test('an answer that may have waited for a lost packet is a stall, not a late one', () => {
+  const reading = (atMs: number) => ({ atMs, metrics: {} });
+  expect(activityBetween(reading(0), reading(2000), [1, 2, 60, 250])?.late).toBe(0.25);
+});

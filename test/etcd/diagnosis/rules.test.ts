@@ -3754,3 +3754,10 @@ test.for([
     expect(diagnose({ ...healthy, ...m2(late) }).findings.map((each) => each.rule)).toEqual([rule]);
   },
 );
+
+test('a far member whose disk is like the others does not lack CPU time', () => {
+  const syncs = { ...slow, p50Ms: 24 };
+  const far = { syncs, wayMs: 60, answers: syncs };
+  const state = { ...healthy, ...changed3({ syncs }, far, { syncs }) };
+  expect(diagnose(state, ['starved-cpu']).findings).toEqual([]);
+});

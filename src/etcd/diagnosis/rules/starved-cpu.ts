@@ -92,11 +92,15 @@ export const alwaysStarved: Rule = (state) => {
   ];
   const shortestWayMs = Math.min(...watched.map(({ activity }) => activity.wayMs ?? 0));
   // Even the quickest answer of a starved member can be late, but then its syncs are about as slow as its answers.
+  const starving = outliers(watched, ({ activity }) => activity.syncs.p50Ms, {
+    atLeast: leastLateMs,
+    times: 3,
+  })
+    .filter(({ value, activity }) => value < 1.5 * activity.answers.p50Ms)
+    .map(({ name }) => name);
   const far = suspects.filter(
-    ({ activity: { answers, syncs, wayMs = 0 } }) =>
-      answers.p50Ms < lateMs &&
-      wayMs >= shortestWayMs + detourMs &&
-      (syncs.p50Ms < leastLateMs || syncs.p50Ms > 3 * answers.p50Ms),
+    ({ name, activity: { answers, wayMs = 0 } }) =>
+      answers.p50Ms < lateMs && wayMs >= shortestWayMs + detourMs && !starving.includes(name),
   );
   const late = suspects
     .filter((each) => !far.includes(each))
