@@ -4,9 +4,10 @@ import { isExplained } from '../facts/stalled.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { listed } from '../lib/listed.ts';
 import { isSerializableRead } from '../record/history/operation.ts';
-import { observed, type RecordedRun } from '../record/journal/recorded-run.ts';
+import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { amount } from '../report/format.ts';
 import { describeOperation, defineCheck, type Findings } from './assertion.ts';
+import { wasCaused } from './evidence/caused-exits.ts';
 import { type IsolatedOperation, whileIsolated } from './evidence/isolation.ts';
 
 /** Clients wait at least this long for an answer. */
@@ -35,6 +36,9 @@ function judge(
   const unconnected = new Set<string>();
   const hindrances = faultsOf(run).filter(({ cause }) => faultsThatHinderReads.includes(cause));
   const defragmented = observed(run, 'defragmented');
+  const exits = eventsOf(run, 'member.state').filter(
+    (change) => change.state === 'exited' && wasCaused(run, change),
+  );
   for (const asked of operations) {
     if (asked.ending === 'pending' || !isSerializableRead(asked.operation.request)) continue;
     const { member, invokedMs, returnedMs } = asked.operation;
@@ -59,7 +63,11 @@ function judge(
         each.startedMs < returnedMs &&
         invokedMs < each.startedMs + each.durationMs,
     );
-    if (isFailed && (isUnheard || isHindered || isDefragmented)) continue;
+    // drill learns of an exit after the clients do.
+    const isEnded = exits.some(
+      (exit) => exit.member === member && invokedMs < exit.t && exit.t < returnedMs + timeoutMs,
+    );
+    if (isFailed && (isUnheard || isHindered || isDefragmented || isEnded)) continue;
     tries.set(member, (tries.get(member) ?? 0) + 1);
     if (isFailed) unanswered.set(member, [...(unanswered.get(member) ?? []), asked]);
   }

@@ -46,7 +46,7 @@ export const isDiscard = (
 /** When the scenario first took a member down or removed it. */
 export function firstStopOf(run: RecordedRun): { t: number; text: string } | undefined {
   const [first] = [
-    ...stopsOf(run),
+    ...stopsOf(run).map((stop) => ({ ...stop, t: stop.sinceMs ?? stop.t })),
     ...eventsOf(run, 'membership').flatMap(({ t, member, standing }) =>
       standing === 'out' ? { t, member, state: 'removed' } : [],
     ),
@@ -76,9 +76,9 @@ export const isStopByOthers = (run: RecordedRun, change: JournalEventOf<'member.
   !isCrash(change) &&
   isExternal(run);
 
-/** When such a stop began: etcd turns its clients away and hands over its leadership before it exits. */
+/** When a stop or pause began: etcd turns its clients away and hands over its leadership before it exits. */
 export const stoppingSince = (run: RecordedRun, change: JournalEventOf<'member.state'>): number =>
-  isStopByOthers(run, change) ? silentSince(run, change) : change.t;
+  isStopByOthers(run, change) ? silentSince(run, change) : (change.sinceMs ?? change.t);
 
 /** When a member that exited had stopped answering. */
 export function silentSince(

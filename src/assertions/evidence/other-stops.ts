@@ -75,15 +75,15 @@ const killsWithinMs = 1000;
 
 /** When a member certainly answered no more. drill records a stop or kill before it sends the signal. */
 function deadMs(run: RecordedRun, { t, member, state }: StateChange, endsMs: number): number {
-  if (state === 'stopped') {
-    const ended = eventsOf(run, 'observation').find(
-      (each) => each.name === 'ended' && each.member === member && t <= each.t && each.t <= endsMs,
-    );
-    return ended?.t ?? t + stopsWithinMs;
-  }
+  const ended = eventsOf(run, 'observation').find(
+    (each) => each.name === 'ended' && each.member === member && t <= each.t && each.t <= endsMs,
+  );
+  if (state === 'stopped') return ended?.t ?? t + stopsWithinMs;
   if (state !== 'killed' && state !== 'removed') return t;
   const gone = eventsOf(run, 'view').find(
     (view) => view.member === member && !view.reachable && t <= view.t && view.t < endsMs,
   );
-  return gone?.t ?? (endsMs - t < killsWithinMs ? endsMs : t);
+  // Nobody asks a member that is being removed, so its view says little.
+  const seen = state === 'killed' ? (gone ?? ended) : (ended ?? gone);
+  return seen?.t ?? (endsMs - t < killsWithinMs ? endsMs : t);
 }

@@ -71,16 +71,13 @@ export async function createMember(
   /** Every action on the process waits for this, so that events are recorded in order. */
   let exitRecorded: Promise<void> = Promise.resolve();
 
-  const become = (next: MemberState, detail?: string, t = nowMs()): void => {
+  const become = (
+    next: MemberState,
+    more: { detail?: string; t?: number; sinceMs?: number } = {},
+  ): void => {
     if (state === 'removed') return; // a start may have been under way
     state = next;
-    write({
-      type: 'member.state',
-      t,
-      member: pod.name,
-      state: next,
-      ...(detail === undefined ? {} : { detail }),
-    });
+    write({ type: 'member.state', t: nowMs(), member: pod.name, state: next, ...more });
   };
   /** Records when etcd exits by itself; `kill` and `stop` record their own state first. */
   const watchExit = async (watched: Docker.Container, ended = exitOf(watched)): Promise<void> => {
@@ -94,7 +91,7 @@ export async function createMember(
   const recordExit = async (code: number, endedMs: number): Promise<void> => {
     const isStarved = pod.rejoin && code === 137 && (await ranOutOfMemory(engine, container.id));
     const said = isStarved ? outOfMemory : await log.lastWords();
-    become('exited', `exit code ${code}: ${said ?? 'no log'}`, endedMs);
+    become('exited', { detail: `exit code ${code}: ${said ?? 'no log'}`, t: endedMs });
     if (pod.rejoin) void awaitReturn(pod.rejoin, endedMs).catch(() => undefined); // the run has ended
   };
   const isUp = async (): Promise<boolean> =>
@@ -112,7 +109,10 @@ export async function createMember(
       const startedMs = Math.max(endedMs + 1, nowMs() - ageMs);
       await log.follow(outputOf(container));
       await rejoin();
-      become('running', 'started again, without the faults in its network', startedMs);
+      become('running', {
+        detail: 'started again, without the faults in its network',
+        t: startedMs,
+      });
       context.starts?.add(member);
       void watchExit(container);
     }
@@ -149,13 +149,15 @@ export async function createMember(
     context.starts?.add(member);
     await context.starts?.answered();
   };
+  const recordEnd = (): void =>
+    write({ type: 'observation', t: nowMs(), name: 'ended', member: pod.name, data: {} });
   const stop = async (): Promise<void> => {
     await exitRecorded;
     if (state === 'removed') return;
     await context.guardian?.hold(container.id);
     become('stopped');
     await act('stop', () => unlessDone(container.stop({ t: stopGraceS })));
-    write({ type: 'observation', t: nowMs(), name: 'ended', member: pod.name, data: {} });
+    recordEnd();
   };
 
   const addAccess = (folder: string, files: AccessFiles): Promise<void> =>
@@ -227,10 +229,12 @@ export async function createMember(
       become('killed');
       await act('kill', () => unlessDone(container.kill({ signal: 'SIGKILL' })));
       await act('wait for', () => container.wait());
+      recordEnd();
     },
     async pause() {
+      const sinceMs = nowMs();
       await act('pause', () => unlessDone(container.pause()));
-      if (await isUp()) become('paused');
+      if (await isUp()) become('paused', { sinceMs });
     },
     async resume() {
       // It answers before Docker does.
@@ -272,6 +276,7 @@ export async function createMember(
       become('removed');
       await release();
       await act('remove', () => container.remove({ force: true }));
+      recordEnd();
       const isInUse = await hasFaults();
       const removed = removeSidecar();
       if (isInUse) void removed.catch(() => undefined); // the run has ended, and removes it

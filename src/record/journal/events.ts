@@ -143,6 +143,8 @@ export const journalEvent = z.discriminatedUnion('type', [
     ...at,
     member,
     state: z.enum(['starting', 'running', 'killed', 'paused', 'stopped', 'exited', 'removed']),
+    /** A pause began between this time and `t`. */
+    sinceMs: z.number().optional(),
     detail: z.string().optional(),
   }),
   /**
