@@ -28,6 +28,12 @@ export interface Observer extends AsyncDisposable {
   forget(): void;
 }
 
+interface ObserverOptions {
+  readonly isVoter?: (member: Member) => boolean;
+  /** Called if the address of a member answers with the id of the `other` one. */
+  readonly onTwin?: (member: Member, other: string) => void;
+}
+
 const pollEveryMs = 100;
 const metricsEveryMs = 1000;
 const answerWithinMs = 1000;
@@ -37,7 +43,7 @@ export function startObserver(
   members: () => readonly Member[],
   nowMs: () => number,
   write: (event: JournalEvent) => void,
-  isVoter: (member: Member) => boolean = () => true,
+  { isVoter = () => true, onTwin }: ObserverOptions = {},
 ): Observer {
   const views = new Map<string, MemberView>();
   const ids = new Map<string, string>();
@@ -59,6 +65,9 @@ export function startObserver(
       member.state === 'running' ||
       (member.state === 'killed' && views.get(member.name)?.reachable);
     const view = mayAnswer ? await askStatus(member, ids, nameOfId) : unknown;
+    const [twin] =
+      [...ids].find(([name, id]) => name !== member.name && id === ids.get(member.name)) ?? [];
+    if (twin !== undefined && view.reachable) onTwin?.(member, twin);
     const before = views.get(member.name) ?? unknown;
     // An unreachable member keeps its last term.
     const next = view.reachable ? view : { ...before, reachable: false, leader: null };

@@ -26,3 +26,26 @@ test('a killed member counts as reachable until it gives no answer', async () =>
   isAlive = false;
   await until('its death', 5000, () => !observer.view('m1').reachable || undefined);
 });
+
+test('tells when the address of one member answers as another', async () => {
+  const ids: Record<string, string> = { m1: '1', m2: '2' };
+  const members = Object.keys(ids).map((name) => ({
+    name,
+    state: 'running',
+    admin: { status: async () => ({ memberId: ids[name], leader: '2', raftTerm: 2 }) },
+    client: { target: { address: '127.0.0.1:1' } },
+  }));
+  const twins: string[] = [];
+  await using observer = startObserver(
+    () => members as unknown as Member[],
+    () => 0,
+    () => undefined,
+    {
+      onTwin: ({ name }, other) => twins.push(`${name} is ${other}`),
+    },
+  );
+  await until('a leader', 5000, () => observer.majority().leader ?? undefined);
+  expect(twins).toEqual([]);
+  ids['m1'] = '2';
+  expect(await until('a twin', 5000, () => twins[0])).toBe('m1 is m2');
+});

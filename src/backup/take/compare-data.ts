@@ -71,7 +71,7 @@ async function compareMembers(
   const others = members.filter((each) => each !== own && !each.info.isLearner);
   const { dbSizeInUseBytes: size = own.status.dbSizeBytes } = own.status;
   const isLarge = size > mostHashedBytes;
-  const hashed = isLarge ? [] : await byHash(own, others, revision);
+  const hashed = isLarge ? [] : await byHash(source, own, others, revision);
   const drifts = await driftsOf(own, others);
   const lacking = await lackedBy(own, others, authEnabled);
   const [ownLacks, ...theyLack] = lacking.map((entries) => entries?.join());
@@ -141,13 +141,14 @@ interface Result {
 }
 
 async function byHash(
+  source: EtcdClient,
   own: FoundMember,
   others: readonly FoundMember[],
   revision: number,
 ): Promise<Result[]> {
   // Releases hash differently.
   const alike = others.filter(({ status }) => status.version === own.status.version);
-  const [ownHash, ...hashes] = alike.length > 0 ? await hashesOf([own, ...alike], revision) : [];
+  const [ownHash, ...hashes] = alike.length > 0 ? await hashesOf(source, alike, revision) : [];
   return others.map((member) => {
     if (!alike.includes(member)) return { reason: `it runs etcd ${member.status.version}` };
     const { hash, compactRevision, notHashed } = hashes[alike.indexOf(member)] ?? {};
@@ -202,11 +203,12 @@ const isBehind = (reason = ''): boolean => reason.includes('future revision');
 const behindAt = (revision: number): string =>
   `it has not reached revision ${revision}: it lags, or its data differs`;
 
-async function hashesOf(members: readonly FoundMember[], revision: number) {
+/** The source is asked over the connection that served the backup: a balancer may lead a new one elsewhere. */
+async function hashesOf(source: EtcdClient, members: readonly FoundMember[], revision: number) {
   const clients = members.map(({ target }) => openClient(target));
   try {
     return await hashInTurn(
-      clients.map((client) => ({ admin: openAdmin(client) })),
+      [source, ...clients].map((client) => ({ admin: openAdmin(client) })),
       revision,
     );
   } finally {

@@ -1,7 +1,7 @@
 import { neverStarted } from '../../etcd/find-members.ts';
 import { allSettled } from '../../lib/all-settled.ts';
 import { beginDisposable } from '../../lib/begin.ts';
-import { DrillError } from '../../lib/errors.ts';
+import { DrillError, exitCode } from '../../lib/errors.ts';
 import { type Cluster, clusterOf, withElection } from '../cluster.ts';
 import { awaitFirstLeader } from '../first-leader.ts';
 import { type Guardian, openGuardian } from '../guardian.ts';
@@ -76,8 +76,15 @@ export async function attachCluster(attachment: Attachment): Promise<Cluster> {
     for (const message of await changes()) warn(message);
   });
   await beginDisposable(undo, 'record stalls', () => watchStalls({ nowMs, write }));
+  const onTwin = ({ name, clientAddress }: Member, other: string): void =>
+    attachment.fail(
+      new DrillError(
+        `${clientAddress} led to ${name}, and now leads to ${other}, as a load balancer does when a member fails. Check ${name}, and name each member by its own address.`,
+        exitCode.inconclusive,
+      ),
+    );
   const observer = await beginDisposable(undo, 'stop observing', () =>
-    startObserver(() => members, nowMs, write),
+    startObserver(() => members, nowMs, write, { onTwin }),
   );
   await awaitFirstLeader(members, observer, { signal, timeouts: spec }, stoppedAnswering);
   write(startedEvent(nowMs(), members, observer.ids()));

@@ -102,12 +102,9 @@ async function startMembers(
   const extraMs = extraElectionMs(timeouts);
   const membership = openMembership({ members, make, nowMs, write, signal, extraMs });
   const observer = await beginDisposable(undo, 'stop observing', () =>
-    startObserver(
-      () => members,
-      nowMs,
-      write,
-      (member) => membership.voters().includes(member),
-    ),
+    startObserver(() => members, nowMs, write, {
+      isVoter: (member) => membership.voters().includes(member),
+    }),
   );
   await phase('elect', () => awaitFirstLeader(members, observer, { signal, timeouts }));
   const [first, ...others] = members;
