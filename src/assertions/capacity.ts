@@ -242,7 +242,8 @@ function bottleneckIn(run: RecordedRun, pace: Observed<'pace'>, isLate: boolean)
   if (disks === undefined) return 'unknown, because the members reported too few metrics meanwhile';
   if (machine >= mostOfIt && disks < alwaysSyncing)
     return `the processors of this machine, which are ${percent(machine)} busy`;
-  if (disks >= mostlySyncing) return `the disks, which sync ${percent(disks)} of the time`;
+  if (disks >= mostlySyncing)
+    return `the disks, which sync ${percent(disks)} of the time${isLate ? ', or drill itself, which sent late' : ''}`;
   if (isLate) return 'drill itself: the cluster may answer more';
   const faults = faultsOf(run).filter(({ startMs, endMs }) => startMs < toMs && fromMs < endMs);
   // A limit stops a member in every 100 ms in which it has used its share, however low the mean is.

@@ -96,11 +96,15 @@ export function remedyFor({ target: { address, tls }, error }: Silence): string 
     return 'This port speaks HTTP, but not gRPC: it may serve only metrics, as 2381 does with kubeadm. Name the port for clients, usually 2379, with `https://` if it has TLS.';
   if (tls === undefined)
     return 'This port may need TLS: write `https://`, and name its authority with `--cacert`, or `ca` in the cluster file. If it is that of `--listen-client-http-urls`, name the one for gRPC instead.';
+  // The port for peers accepts the same certificates, and then closes the connection.
+  const orPort = said.includes('alert')
+    ? ''
+    : ' Or this is the port for peers, usually 2380: name the one for clients.';
   if (tls.cert === undefined)
-    return 'It requires a client certificate: add `--cert` and `--key`, or `cert` and `key` in the cluster file.';
+    return `It requires a client certificate: add \`--cert\` and \`--key\`, or \`cert\` and \`key\` in the cluster file.${orPort}`;
   return isForServersOnly(new X509Certificate(tls.cert))
     ? 'The certificate in `--cert` is for servers only: use one that is valid for clients.'
-    : 'It refuses the client certificate: use one that its own authority has signed, and that is still valid. If an intermediate authority signed it, append the certificate of that one to the file.';
+    : `It refuses the client certificate: use one that its own authority has signed, and that is still valid. If an intermediate authority signed it, append the certificate of that one to the file.${orPort}`;
 }
 
 const inPem = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;

@@ -97,7 +97,9 @@ test('names the disk of the leader, or the member that has no time, before drill
   const late = both(2000, 2100, { lateMs: 40 });
   const limit = (activity: object): string =>
     judged([...late, ...metrics(activity)], { cpus: 0.2 }).summary.split('. ')[1] ?? '';
-  expect(limit({ syncs: 0.7, others: 0.3 })).toMatch('The limit is the disks, which sync 70%');
+  expect(limit({ syncs: 0.7, others: 0.3 })).toMatch(
+    'The limit is the disks, which sync 70% of the time, or drill itself',
+  );
   expect(limit({ cpu: 0.19 })).toMatch('The limit is the CPU limit of a member');
   expect(limit({})).toBe('The limit is drill itself: the cluster may answer more');
 });

@@ -109,3 +109,11 @@ test('members that were all changed to TLS at once need no restore', () => {
   const remedy = remedyFor({ target, error: 'no connection within 3000 ms' });
   expect(remedy).toContain('go back to `http://`');
 });
+
+test.for([
+  ['Protocol error', true],
+  ['tlsv13 alert certificate required', false],
+] as const)('after "%s", the port may be that for peers: %s', ([said, mayBe]) => {
+  const target = { member: 'm1', address: '10.0.0.1:2380', tls: {} };
+  expect(remedyFor({ target, error: new Error(said) })?.includes('for peers')).toBe(mayBe);
+});

@@ -33,7 +33,7 @@ const stillRunning = ({
   readonly id: string;
 }): Problem => ({
   severity: 'failure',
-  why: `${address} answers as the member ${id}, which is not in the member list: it was removed, or \`--force-new-cluster\` has split the cluster. Its clients see other data`,
+  why: `${address} answers as the member ${id}, which is not in the member list: it was removed, \`--force-new-cluster\` has split the cluster, or the first member has started alone without its data. Its clients see other data`,
   remedy:
-    'Decide which members to keep. Back up the others, because clients may have written there. Then stop them, and remove their addresses from all clients',
+    'Compare their revisions, and decide which members to keep. Back up the others, because clients may have written there. Then stop them, and remove their addresses from all clients',
 });
