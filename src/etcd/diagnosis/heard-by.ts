@@ -1,4 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import type { EtcdTarget } from '../client.ts';
 import type { Metrics } from '../../lib/histogram.ts';
 import { type Reading, readMetrics } from './read-metrics.ts';
@@ -69,7 +70,7 @@ export function linksBetween(first: Reading, last: Reading, reaches: readonly st
 }
 
 /** Each connection between members carries three heartbeats in this time. */
-const periodMs = 5000;
+export const periodMs = 5000;
 
 /** The same without a watch. It listens for up to three periods, because heartbeats may come late. */
 export async function readLinks(
@@ -86,6 +87,23 @@ export async function readLinks(
     if (period === 3 || !links.reaches) return links;
     if (!links.doubts && links.reaches.length === reaches.length) return links;
   }
+}
+
+/**
+ * The links at the end of a watch, from those of a `long` time and of its last period. If they differ, a link has failed
+ * or returned meanwhile, or a heartbeat came late: then it listens again. One that has returned may fail again.
+ */
+export async function linksAtEnd(
+  long: Links,
+  last: Links,
+  listen: () => Promise<Links>,
+): Promise<Links> {
+  if (!long.reaches || isDeepStrictEqual(long, last)) return long;
+  const now = await listen();
+  if (isDeepStrictEqual(now, long)) return long;
+  const isWorse =
+    now.doubts !== undefined || long.reaches.some((id) => now.reaches?.includes(id) === false);
+  return isWorse ? now : { reaches: undefined };
 }
 
 const peersIn = (metrics: Metrics, pattern: RegExp) =>

@@ -1,7 +1,14 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { EtcdTarget } from '../client.ts';
 import { activityBetween } from './activity.ts';
-import { connectedTo, linksBetween, unreachedSince } from './heard-by.ts';
+import {
+  connectedTo,
+  linksAtEnd,
+  linksBetween,
+  periodMs,
+  readLinks,
+  unreachedSince,
+} from './heard-by.ts';
 import type { CpuPeriods, Machine } from './machine.ts';
 import { type Reading, readMetrics, restartedBetween } from './read-metrics.ts';
 import type { MemberState } from './state.ts';
@@ -39,13 +46,14 @@ export async function watchMember(
   // A member that hangs has no metrics either, so nothing waits for them.
   const readBeforeEnd = (ms: number) =>
     watchMs > roundTripsEveryMs ? pause(watchMs - ms).then(() => readMetrics(target)) : undefined;
-  const [first, cpuBefore, probed, reads, recent, late] = await Promise.all([
+  const [first, cpuBefore, probed, reads, recent, late, latest] = await Promise.all([
     readMetrics(target),
     machine?.readCpu(),
     watchMs > 0 && timeAnswers(target, endMs),
     watchMs > 0 ? timeQuorumReads(target, endMs) : [],
     readBeforeEnd(roundTripsEveryMs),
     readBeforeEnd(lateMs),
+    readBeforeEnd(periodMs),
   ]);
   if (!probed) return { ...told, ...(first && toldBy(first)) };
   // Without an answer it has taken that long, too.
@@ -62,6 +70,14 @@ export async function watchMember(
   const unreached = unreachedSince(first, last);
   const open = known.reaches && (await stillConnected(target, known.reaches, last));
   const reaches = open?.filter((id) => !unreached.includes(id));
+  const links =
+    reaches && activity && recent
+      ? await linksAtEnd(
+          linksBetween(recent, last, reaches),
+          linksBetween(latest ?? recent, last, reaches),
+          () => readLinks(target),
+        )
+      : reaches && { reaches };
   const { startedAtMs, compactedAtMs, compactedRevision } = toldBy(last);
   return {
     ...known,
@@ -70,7 +86,7 @@ export async function watchMember(
     ...(compactedAtMs && { compactedAtMs }),
     ...(compactedRevision !== undefined && { compactedRevision }),
     ...(startedAtMs !== undefined && { hasRestarted: restartedBetween(first, last) }),
-    ...(reaches && (activity && recent ? linksBetween(recent, last, reaches) : { reaches })),
+    ...links,
     ...(activity && {
       activity: {
         ...activity,

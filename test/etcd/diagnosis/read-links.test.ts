@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readLinks } from '../../../src/etcd/diagnosis/heard-by.ts';
+import { linksAtEnd, readLinks } from '../../../src/etcd/diagnosis/heard-by.ts';
 
 /** The heartbeats that a follower of `a` has got by the end of each period. It sends 6 in each to the follower `b`. */
 test.each([
@@ -22,4 +22,15 @@ test.each([
   }));
   const target = { member: 'f', address: '127.0.0.1:1' };
   expect(await readLinks(target, async () => readings.shift())).toEqual({ reaches });
+});
+
+const [whole, cut] = [{ reaches: ['a', 'b'] }, { reaches: ['a'] }];
+
+test.each([
+  ['lasts', cut, cut, whole, cut.reaches],
+  ['began late', whole, cut, cut, cut.reaches],
+  ['has ended', cut, whole, whole, undefined],
+  ['was a late heartbeat', whole, cut, whole, whole.reaches],
+])('a cut in a watch that %s', async (_, long, last, now, reaches) => {
+  expect((await linksAtEnd(long, last, async () => now)).reaches).toEqual(reaches);
 });
