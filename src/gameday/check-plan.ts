@@ -61,8 +61,10 @@ export async function checkPlan(
   const stages = await checkStages(plan, voters, members, state, (stage) =>
     possibleProblem(stage, members, state.lacksRoot === true),
   );
+  // A learner that is cut off looks healthy, and no stage needs it.
+  const whose = members.some(({ info }) => info.isLearner) ? 'voters' : 'members';
   const health = plan.stages.some(({ drill, fault }) => drill ?? fault)
-    ? [{ what: 'Health of the members', problem: await healthProblem(members) }]
+    ? [{ what: `Health of the ${whose}`, problem: await healthProblem(members) }]
     : [];
   await using heartbeat = await startHeartbeat(members.map(({ target }) => target));
   const now = () => heartbeat.pausesSince(performance.now());
