@@ -118,7 +118,7 @@ function judgeCall(
         `The limit lies between ${count(most)} and ${count(atLimit?.perSecond ?? 0)} requests per second, as does the required rate (${count(atLeast)})`,
       isLate &&
         value < atLeast &&
-        `drill sends no more than ${count(value)} requests per second in time on this machine`,
+        `drill sends ${value > 0 ? `no more than ${count(value)} requests per second` : 'not even the lowest rate'} in time on this machine`,
       isShared && !isLate && value < atLeast && `Only ${told}. Repeat it on a quiet machine`,
       differ &&
         hasEnded &&

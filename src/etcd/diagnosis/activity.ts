@@ -7,6 +7,8 @@ import type { TimedRead } from './time-answers.ts';
 const longestWayMs = 400;
 /** An answer from memory takes about 1 ms. */
 export const leastLateMs = 20;
+/** A bound of etcd's histogram. */
+export const slowSyncMs = 64;
 /** Two heartbeats. */
 const stallMs = 200;
 /** etcd sends a snapshot in messages of this size. */
@@ -69,6 +71,9 @@ export function activityBetween(
     cores: grown('process_cpu_seconds_total') / seconds,
     syncs: timingOf(syncs),
     applied: grown('etcd_server_proposals_applied_total'),
+    slowSyncing: shareOf(
+      syncs.map(({ fromMs, count }) => (fromMs >= slowSyncMs ? count * fromMs : 0)),
+    ),
     longestSyncMs: longestOf(syncs),
     commits: timingOf(commits),
     longestCommitMs: longestOf(commits),

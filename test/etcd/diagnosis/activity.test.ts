@@ -129,3 +129,10 @@ test('an answer that may have waited for a lost packet is a stall, not a late on
   const reading = (atMs: number) => ({ atMs, metrics: {} });
   expect(activityBetween(reading(0), reading(2000), [1, 2, 60, 250])?.late).toBe(0.25);
 });
+
+test('tells the share of the time in slow syncs, however few they are', () => {
+  const bucket = (le: string) => `etcd_disk_wal_fsync_duration_seconds_bucket{le="${le}"}`;
+  const metrics = { [bucket('0.001')]: 900, [bucket('0.128')]: 900, [bucket('0.256')]: 910 };
+  const activity = activityBetween({ atMs: 0, metrics: {} }, { atMs: 2560, metrics }, []);
+  expect(activity?.slowSyncing).toBeCloseTo(0.5);
+});

@@ -3761,3 +3761,12 @@ test('a far member whose disk is like the others does not lack CPU time', () => 
   const state = { ...healthy, ...changed3({ syncs }, far, { syncs }) };
   expect(diagnose(state, ['starved-cpu']).findings).toEqual([]);
 });
+
+test.for([
+  [{ slowSyncing: 0.5 }, ['failure']],
+  [{ slowSyncing: 0.1 }, []],
+  [{ slowSyncing: 0.5, stalled: 0.5 }, []],
+] as const)('a leader whose disk is mostly fast, with %j, has %j', ([atTimes, severities]) => {
+  const { findings } = diagnose({ ...healthy, ...changed3(atTimes) }, ['slow-disk']);
+  expect(findings.map(({ severity }) => severity)).toEqual(severities);
+});

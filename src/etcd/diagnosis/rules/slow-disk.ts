@@ -1,5 +1,6 @@
 import { nameList } from '../../../lib/listed.ts';
 import { milliseconds } from '../../../report/format.ts';
+import { slowSyncMs } from '../activity.ts';
 import {
   entriesBehind,
   judgedTogether,
@@ -31,6 +32,8 @@ const hangsMs = 4096;
 const leastPaused = 0.75;
 /** Share of the time; more than one election takes. */
 export const mostReadsStalled = 0.1;
+/** Share of the time. */
+const mostSlowSyncing = 0.25;
 /** Small disks there are fast only for a while. */
 const inCloud = ' (in a cloud, with guaranteed IOPS)';
 const remedy = `Move etcd to a dedicated fast disk${inCloud}`;
@@ -87,7 +90,6 @@ function frozen(state: ClusterState, watched: readonly Watched[]): Judgement | u
     (each) => shareOf(each) - (each.activity.stalled ?? 0) >= mostReadsStalled,
   );
   if (waiting.length === 0) return undefined;
-  const percent = (share: number): string => `${Math.round(100 * share)}% of the time`;
   const problems = outliers(watched, ({ activity }) => activity.longestCommitMs ?? 0, {
     atLeast: stallsMs,
     times: 8,
@@ -158,7 +160,16 @@ function alwaysSlow(state: ClusterState, watched: readonly Watched[]): Judgement
   const stalling = outliers(writing, longestMs, { atLeast: stallsMs, times: 3 }).filter(
     ({ name }) => slow.every((each) => each.name !== name),
   );
-  const named = new Set([...slow, ...stalling].map(({ name }) => name));
+  // A disk ends few syncs while it is slow, so most of them are from the rest of the time.
+  const atTimes = outliers(writing, slowShare, { atLeast: mostSlowSyncing, times: 4 }).filter(
+    ({ name }) => [...slow, ...stalling].every((each) => each.name !== name),
+  );
+  const named = new Set([...slow, ...stalling, ...atTimes].map(({ name }) => name));
+  const ofTimes = (name: string, what: string): Problem => ({
+    ...slowMember(state, name, { why: `the disk of ${name} ${what}`, remedy }),
+    // Most writes do not wait for a follower.
+    ...(!isLeader(state, name) && ({ severity: 'warning' } as const)),
+  });
   return judgedTogether(
     state,
     // A sync that hangs is in no statistics yet.
@@ -170,14 +181,15 @@ function alwaysSlow(state: ClusterState, watched: readonly Watched[]): Judgement
           remedy,
         }),
       ),
-      ...stalling.map(({ name, value }) => ({
-        ...slowMember(state, name, {
-          why: `the disk of ${name} stalls: one in 100 syncs takes ${orLonger(value)}`,
-          remedy,
-        }),
-        // Most writes do not wait for a follower.
-        ...(!isLeader(state, name) && ({ severity: 'warning' } as const)),
-      })),
+      ...stalling.map(({ name, value }) =>
+        ofTimes(name, `stalls: one in 100 syncs takes ${orLonger(value)}`),
+      ),
+      ...atTimes.map(({ name, value }) =>
+        ofTimes(
+          name,
+          `was slow for at least ${percent(value)}: its syncs then took ${slowSyncMs} ms or longer`,
+        ),
+      ),
       ...slowDataDisks(state, synced).filter(({ member = '' }) => !named.has(member)),
     ],
     `half of the syncs take at most ${milliseconds(bucketEndMs(Math.max(...writing.map(({ activity }) => activity.syncs.p50Ms))))} on each disk`,
@@ -213,6 +225,12 @@ function slowDataDisks({ members }: ClusterState, synced: readonly Watched[]): P
       ]
     : [];
 }
+
+const percent = (share: number): string => `${Math.round(100 * share)}% of the time`;
+
+/** Pausing the process also makes a sync look slow. */
+const slowShare = ({ activity: { slowSyncing = 0, stalled = 0 } }: Watched): number =>
+  Math.max(0, slowSyncing - stalled);
 
 const isWriting = ({ activity }: Watched): boolean => isEnough(activity.syncs);
 
