@@ -9,8 +9,10 @@ const longestWayMs = 400;
 export const leastLateMs = 20;
 /** A bound of etcd's histogram. */
 export const slowSyncMs = 64;
+/** About 8 s. Earlier ones would hide a network that has just changed. */
+const latestReads = 32;
 /** Two heartbeats. */
-const stallMs = 200;
+export const stallMs = 200;
 /** etcd sends a snapshot in messages of this size. */
 const chunkBytes = 32 * 1024;
 /** By default. */
@@ -38,6 +40,7 @@ export function activityBetween(
   // Longer ones may also have waited for a lost packet.
   const lateAnswers = answersMs.filter((ms) => ms - wayMs >= leastLateMs && ms - wayMs < stallMs);
   const readsMs = ownReads.map(({ ms }) => Math.max(0, ms - wayMs));
+  const latestMs = readsMs.slice(-latestReads);
   const answered = ownReads.filter(({ isAnswered }) => isAnswered);
   const shareOf = (times: readonly number[]): number =>
     Math.min(1, total(times) / (1000 * seconds));
@@ -83,7 +86,9 @@ export function activityBetween(
     stalled: shareOf(stallsMs),
     ...(ownReads.length > 0 && {
       readsStalled: shareOf(readsMs.filter((ms) => ms >= 1000)),
-      ...(answered.length === ownReads.length && { quorumReadMs: total(readsMs) / readsMs.length }),
+      ...(answered.length === ownReads.length && {
+        quorumReadMs: total(latestMs) / latestMs.length,
+      }),
     }),
     roundTripsMs: roundTrips(recent, last),
     defragmentations: grown('etcd_disk_backend_defrag_duration_seconds_count') + defragmenting,

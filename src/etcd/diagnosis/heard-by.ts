@@ -100,7 +100,8 @@ export async function linksAtEnd(
 ): Promise<Links> {
   if (!long.reaches || isDeepStrictEqual(long, last)) return long;
   const now = await listen();
-  if (isDeepStrictEqual(now, long)) return long;
+  // A leader cannot count heartbeats.
+  if (!('reaches' in now) || isDeepStrictEqual(now, long)) return long;
   const isWorse =
     now.doubts !== undefined || long.reaches.some((id) => now.reaches?.includes(id) === false);
   return isWorse ? now : { reaches: undefined };

@@ -71,17 +71,19 @@ export async function watchMember(
   const open = known.reaches && (await stillConnected(target, known.reaches, last));
   const reaches = open?.filter((id) => !unreached.includes(id));
   const links =
-    reaches && activity && recent
+    open && reaches && activity && recent
       ? await linksAtEnd(
           linksBetween(recent, last, reaches),
-          linksBetween(latest ?? recent, last, reaches),
+          linksBetween(latest ?? recent, last, open),
           () => readLinks(target),
         )
       : reaches && { reaches };
-  const { startedAtMs, compactedAtMs, compactedRevision } = toldBy(last);
+  const { startedAtMs, compactedAtMs, compactedRevision, quotaBytes } = toldBy(last);
   return {
     ...known,
     blindMs,
+    // It may have restarted with another one.
+    ...(quotaBytes !== undefined && { quotaBytes }),
     // A member forgets the time of its last compaction when it restarts.
     ...(compactedAtMs && { compactedAtMs }),
     ...(compactedRevision !== undefined && { compactedRevision }),

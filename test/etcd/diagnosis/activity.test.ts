@@ -136,3 +136,13 @@ test('tells the share of the time in slow syncs, however few they are', () => {
   const activity = activityBetween({ atMs: 0, metrics: {} }, { atMs: 2560, metrics }, []);
   expect(activity?.slowSyncing).toBeCloseTo(0.5);
 });
+
+test('the time of reads is that of the latest ones', () => {
+  const reads = Array.from({ length: 100 }, (_, at) => ({
+    ms: at < 30 ? 300 : 2,
+    isAnswered: true,
+  }));
+  const reading = { atMs: 0, metrics: {} };
+  const activity = activityBetween(reading, { ...reading, atMs: 40_000 }, [0], reading, reads);
+  expect(activity?.quorumReadMs).toBe(2);
+});

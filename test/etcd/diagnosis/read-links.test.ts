@@ -30,6 +30,7 @@ test.each([
   ['lasts', cut, cut, whole, cut.reaches],
   ['began late', whole, cut, cut, cut.reaches],
   ['has ended', cut, whole, whole, undefined],
+  ['only the probes of a leader show', cut, whole, {}, cut.reaches],
   ['was a late heartbeat', whole, cut, whole, whole.reaches],
 ])('a cut in a watch that %s', async (_, long, last, now, reaches) => {
   expect((await linksAtEnd(long, last, async () => now)).reaches).toEqual(reaches);

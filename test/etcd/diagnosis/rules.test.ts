@@ -3770,3 +3770,21 @@ test.for([
   const { findings } = diagnose({ ...healthy, ...changed3(atTimes) }, ['slow-disk']);
   expect(findings.map(({ severity }) => severity)).toEqual(severities);
 });
+
+test.for([
+  [0.15, 1],
+  [0.05, 0],
+] as const)(
+  'late answers beside stalls for %d of the time give %i findings',
+  ([stalled, count]) => {
+    const state = { ...healthy, ...changed3({}, { late: 0.17, stalled }) };
+    expect(diagnose(state, ['starved-cpu']).findings).toHaveLength(count);
+  },
+);
+
+test('syncs that are slow at times do not hide slow commits', () => {
+  const commits = { ...slow, p50Ms: 300 };
+  const others = { commits: quick };
+  const state = { ...healthy, ...changed3(others, { slowSyncing: 0.7, commits }, others) };
+  expect(diagnose(state, ['slow-disk']).findings[0]?.severity).toBe('failure');
+});

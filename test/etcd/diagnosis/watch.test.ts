@@ -31,6 +31,16 @@ test.for([
   expect(await watchMember({ member: 'm1', address }, 100)).toMatchObject({ hasRestarted });
 });
 
+test('tells the quota that a member has at the end', async () => {
+  let answers = 0;
+  await using server = createServer((_, answer) =>
+    answer.end(`etcd_server_quota_backend_bytes ${answers++ === 0 ? 8 : 2048}\n`),
+  );
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  expect(await watchMember({ member: 'm1', address }, 100)).toMatchObject({ quotaBytes: 2048 });
+});
+
 test('takes the start of a member without metrics from its machine', async () => {
   await using server = createServer((_, answer) => answer.writeHead(404).end());
   await once(server.listen(0, '127.0.0.1'), 'listening');

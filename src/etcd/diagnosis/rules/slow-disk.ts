@@ -164,7 +164,7 @@ function alwaysSlow(state: ClusterState, watched: readonly Watched[]): Judgement
   const atTimes = outliers(writing, slowShare, { atLeast: mostSlowSyncing, times: 4 }).filter(
     ({ name }) => [...slow, ...stalling].every((each) => each.name !== name),
   );
-  const named = new Set([...slow, ...stalling, ...atTimes].map(({ name }) => name));
+  const named = new Set([...slow, ...stalling].map(({ name }) => name));
   const ofTimes = (name: string, what: string): Problem => ({
     ...slowMember(state, name, { why: `the disk of ${name} ${what}`, remedy }),
     // Most writes do not wait for a follower.

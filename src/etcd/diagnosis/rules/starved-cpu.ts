@@ -6,9 +6,10 @@ import {
   slowMember,
   noneLeft,
   wasSilent,
+  type Watched,
   watchedIn,
 } from '../compare-members.ts';
-import { leastLateMs } from '../activity.ts';
+import { leastLateMs, stallMs } from '../activity.ts';
 import { type Rule, worseOf } from '../rule.ts';
 import { defragmentation } from './defragmentation.ts';
 import { heavyRequests, mayBeHeavy } from './heavy-requests.ts';
@@ -30,13 +31,17 @@ const mostLate = 0.2;
 /** Share of the time in which a member answers nothing. */
 const mostStalled = 0.2;
 
+/** An answer that is asked for near the end of a stall is only late. */
+const stillShare = ({ activity: { stalled = 0, late = 0 } }: Watched): number =>
+  Math.min(1, stalled + (stalled >= mostStalled / 2 ? late : 0));
+
 /** A stall is one answer, however long it lasts, so the median misses a member that stalls every few seconds. */
 export const starvedCpu: Rule = (state) => {
   const steady = alwaysStarved(state);
   // Another rule reports a member that hangs.
   const silent = state.members.filter(wasSilent).map(({ name }) => name);
   const watched = watchedIn(state, defragmentation(state), heavyRequests(state));
-  const problems = outliers(watched, ({ activity }) => activity.stalled ?? 0, {
+  const problems = outliers(watched, stillShare, {
     atLeast: mostStalled,
     times: 4,
   })
@@ -81,7 +86,7 @@ export const alwaysStarved: Rule = (state) => {
     .filter(({ name }) => slowest.every((each) => each.name !== name))
     .map((each) => ({
       ...each,
-      said: `${Math.round(100 * each.value)}% of its answers take ${leastLateMs} ms or more (others: ${Math.round(100 * each.usual)}%)`,
+      said: `${Math.round(100 * each.value)}% of its answers take ${leastLateMs} to ${stallMs} ms (others: ${Math.round(100 * each.usual)}%)`,
     }));
   const suspects = [
     ...slowest.map((each) => ({
