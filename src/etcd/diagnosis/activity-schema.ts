@@ -15,6 +15,8 @@ export const activity = z.object({
   applied: z.number().optional(),
   /** The least share of the time that it spent in syncs of 64 ms or more. */
   slowSyncing: z.number().optional(),
+  /** The same for commits, which sync twice, of 128 ms or more. */
+  slowCommitting: z.number().optional(),
   /** What its slowest sync took at least. */
   longestSyncMs: z.number().optional(),
   /** Commits of the database, which may be on another disk than the log. */

@@ -9,10 +9,12 @@ const longestWayMs = 400;
 export const leastLateMs = 20;
 /** A bound of etcd's histogram. */
 export const slowSyncMs = 64;
-/** About 8 s. Earlier ones would hide a network that has just changed. */
-const latestReads = 32;
+/** Another one. Requests time out after 5 to 7 s. */
+export const hangsMs = 4096;
 /** Two heartbeats. */
 export const stallMs = 200;
+/** About 8 s. Earlier ones would hide a network that has just changed. */
+const latestReads = 32;
 /** etcd sends a snapshot in messages of this size. */
 const chunkBytes = 32 * 1024;
 /** By default. */
@@ -44,6 +46,13 @@ export function activityBetween(
   const answered = ownReads.filter(({ isAnswered }) => isAnswered);
   const shareOf = (times: readonly number[]): number =>
     Math.min(1, total(times) / (1000 * seconds));
+  // One that hung says nothing about the others.
+  const shareIn = (buckets: readonly Bucket[], leastMs: number): number =>
+    shareOf(
+      buckets.map(({ fromMs, count }) =>
+        fromMs >= leastMs && fromMs < hangsMs ? count * fromMs : 0,
+      ),
+    );
   const handled = (method: string): number => grown('grpc_server_handled_total', `="${method}"`);
   const ofClients = (reads: number): number => Math.max(0, reads - answered.length);
   // 3.3 has only the second name.
@@ -74,9 +83,8 @@ export function activityBetween(
     cores: grown('process_cpu_seconds_total') / seconds,
     syncs: timingOf(syncs),
     applied: grown('etcd_server_proposals_applied_total'),
-    slowSyncing: shareOf(
-      syncs.map(({ fromMs, count }) => (fromMs >= slowSyncMs ? count * fromMs : 0)),
-    ),
+    slowSyncing: shareIn(syncs, slowSyncMs),
+    slowCommitting: shareIn(commits, 2 * slowSyncMs),
     longestSyncMs: longestOf(syncs),
     commits: timingOf(commits),
     longestCommitMs: longestOf(commits),

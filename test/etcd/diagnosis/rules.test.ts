@@ -3788,3 +3788,33 @@ test('syncs that are slow at times do not hide slow commits', () => {
   const state = { ...healthy, ...changed3(others, { slowSyncing: 0.7, commits }, others) };
   expect(diagnose(state, ['slow-disk']).findings[0]?.severity).toBe('failure');
 });
+
+test('late answers of all members leave their CPU time unchecked', () => {
+  const { findings, unseen } = diagnose({ ...healthy, ...all(doing({ late: 0.3 })) }, [
+    'starved-cpu',
+  ]);
+  expect([findings.length, unseen.length]).toEqual([0, 1]);
+});
+
+test.for([
+  [all(doing({ slowSyncing: 0.4 })), ['disks of most members were slow for at least 40%']],
+  [all(doing({ slowSyncing: 0.1 })), []],
+  [
+    m2(doing({ commits: quick, slowCommitting: 0.4 })),
+    ['data disk of m2 was slow for at least 40%'],
+  ],
+  [
+    m2(doing({ commits: quick, slowCommitting: 0.4, slowSyncing: 0.4 })),
+    ['the disk of m2 was slow'],
+  ],
+] as const)('disks that are slow for a part of the watch, case %#', ([changed, said]) => {
+  const members =
+    changed.members?.map((each) => ({
+      ...each,
+      activity: { ...idle, commits: quick, ...each.activity },
+    })) ?? [];
+  const { findings } = diagnose({ ...healthy, members }, ['slow-disk']);
+  expect(findings.map(({ why }) => why)).toEqual(
+    said.map((text) => expect.stringContaining(text) as string),
+  );
+});

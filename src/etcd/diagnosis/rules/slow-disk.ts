@@ -1,6 +1,6 @@
 import { nameList } from '../../../lib/listed.ts';
 import { milliseconds } from '../../../report/format.ts';
-import { slowSyncMs } from '../activity.ts';
+import { hangsMs, slowSyncMs } from '../activity.ts';
 import {
   entriesBehind,
   judgedTogether,
@@ -26,8 +26,6 @@ const leastSyncingMs = 10_000;
 const slowMs = 100;
 /** By then, other members call an election. */
 const stallsMs = 1000;
-/** A bound of etcd's histogram. Requests time out after 5 to 7 s. */
-const hangsMs = 4096;
 /** Share of a long sync that a pause must cover to explain it. */
 const leastPaused = 0.75;
 /** Share of the time; more than one election takes. */
@@ -133,15 +131,21 @@ function alwaysSlow(state: ClusterState, watched: readonly Watched[]): Judgement
   const voting = writing.filter(({ name }) => voters.some((each) => each.name === name));
   const usualMs = median(voting.map(({ activity }) => activity.syncs.p50Ms));
   const stallMs = median(voting.map(longestMs));
-  const isSlow = usualMs >= slowMs;
-  if ((isSlow || stallMs >= stallsMs) && voting.length > voters.length / 2)
+  const usualShare = median(voting.map((each) => slowShare(each, 'slowSyncing')));
+  const [, ofMost] =
+    (
+      [
+        [usualMs >= slowMs, `are slow: half of their syncs take about ${milliseconds(usualMs)}`],
+        [stallMs >= stallsMs, `stall: one in 100 syncs takes ${orLonger(stallMs)}`],
+        [usualShare >= mostSlowSyncing, `were ${slowFor(usualShare, 'syncs', slowSyncMs)}`],
+      ] as const
+    ).find(([isSo]) => isSo) ?? [];
+  if (ofMost !== undefined && voting.length > voters.length / 2)
     return {
       problems: [
         {
           severity: 'failure',
-          why: isSlow
-            ? `the disks of most members are slow: half of their syncs take about ${milliseconds(usualMs)}`
-            : `the disks of most members stall: one in 100 syncs takes ${orLonger(stallMs)}`,
+          why: `the disks of most members ${ofMost}`,
           remedy: `Move etcd to dedicated fast disks${inCloud}`,
         },
       ],
@@ -160,9 +164,8 @@ function alwaysSlow(state: ClusterState, watched: readonly Watched[]): Judgement
   const stalling = outliers(writing, longestMs, { atLeast: stallsMs, times: 3 }).filter(
     ({ name }) => slow.every((each) => each.name !== name),
   );
-  // A disk ends few syncs while it is slow, so most of them are from the rest of the time.
-  const atTimes = outliers(writing, slowShare, { atLeast: mostSlowSyncing, times: 4 }).filter(
-    ({ name }) => [...slow, ...stalling].every((each) => each.name !== name),
+  const atTimes = slowAtTimes(writing, 'slowSyncing').filter(({ name }) =>
+    [...slow, ...stalling].every((each) => each.name !== name),
   );
   const named = new Set([...slow, ...stalling].map(({ name }) => name));
   const ofTimes = (name: string, what: string): Problem => ({
@@ -185,10 +188,7 @@ function alwaysSlow(state: ClusterState, watched: readonly Watched[]): Judgement
         ofTimes(name, `stalls: one in 100 syncs takes ${orLonger(value)}`),
       ),
       ...atTimes.map(({ name, value }) =>
-        ofTimes(
-          name,
-          `was slow for at least ${percent(value)}: its syncs then took ${slowSyncMs} ms or longer`,
-        ),
+        ofTimes(name, `was ${slowFor(value, 'syncs', slowSyncMs)}`),
       ),
       ...slowDataDisks(state, synced).filter(({ member = '' }) => !named.has(member)),
     ],
@@ -200,15 +200,28 @@ function alwaysSlow(state: ClusterState, watched: readonly Watched[]): Judgement
 function slowDataDisks({ members }: ClusterState, synced: readonly Watched[]): Problem[] {
   const committing = synced.filter(({ activity: { commits } }) => commits && isEnough(commits));
   const commitMs = ({ activity }: Watched): number => activity.commits?.p50Ms ?? 0;
-  const slow = outliers(committing, commitMs, { atLeast: slowMs, times: 3 });
+  const always = outliers(committing, commitMs, { atLeast: slowMs, times: 3 });
+  const told = [...always, ...slowAtTimes(synced, 'slowSyncing')].map(({ name }) => name);
+  const slow = [
+    ...always.map(({ name, value, usual }) => ({
+      name,
+      what: `is slow: half of its commits take about ${milliseconds(value)} (others: ${milliseconds(usual)})`,
+    })),
+    ...slowAtTimes(committing, 'slowCommitting')
+      .filter(({ name }) => !told.includes(name))
+      .map(({ name, value }) => ({
+        name,
+        what: `was ${slowFor(value, 'commits', 2 * slowSyncMs)}`,
+      })),
+  ];
   const move = `Move \`--data-dir\` to a dedicated fast disk${inCloud}`;
   if (slow.length > 0)
-    return slow.map(({ name, value, usual }) => ({
+    return slow.map(({ name, what }) => ({
       severity: members.some((each) => each.name === name && each.isLearner)
         ? 'warning'
         : 'failure',
       member: name,
-      why: `the data disk of ${name} is slow: half of its commits take about ${milliseconds(value)} (others: ${milliseconds(usual)})`,
+      why: `the data disk of ${name} ${what}`,
       remedy: move,
       commands: [],
     }));
@@ -229,8 +242,15 @@ function slowDataDisks({ members }: ClusterState, synced: readonly Watched[]): P
 const percent = (share: number): string => `${Math.round(100 * share)}% of the time`;
 
 /** Pausing the process also makes a sync look slow. */
-const slowShare = ({ activity: { slowSyncing = 0, stalled = 0 } }: Watched): number =>
-  Math.max(0, slowSyncing - stalled);
+const slowShare = ({ activity }: Watched, of: 'slowSyncing' | 'slowCommitting'): number =>
+  Math.max(0, (activity[of] ?? 0) - (activity.stalled ?? 0));
+
+/** A disk ends few syncs while it is slow, so most of them are from the rest of the time. */
+const slowAtTimes = (watched: readonly Watched[], of: 'slowSyncing' | 'slowCommitting') =>
+  outliers(watched, (each) => slowShare(each, of), { atLeast: mostSlowSyncing, times: 4 });
+
+const slowFor = (share: number, steps: string, ms: number): string =>
+  `slow for at least ${percent(share)}: ${steps} then took ${ms} ms or longer`;
 
 const isWriting = ({ activity }: Watched): boolean => isEnough(activity.syncs);
 

@@ -125,6 +125,11 @@ export const alwaysStarved: Rule = (state) => {
     return {
       unseen: `whether ${far[0].name} lacks CPU time: ${far[0].said}, which may also be the longer way from here`,
     };
+  const most = Math.max(...watched.map(({ activity }) => activity.late ?? 0));
+  if (limited.length === 0 && late.length === 0 && most >= mostLate)
+    return {
+      unseen: `whether the members lack CPU time: up to ${Math.round(100 * most)}% of their answers are late, which may also be the way from here`,
+    };
   // A long silence is only a few of its answers, so the median misses it.
   const silent = state.members.filter(wasSilent).map(({ name }) => name);
   if (limited.length > 0) return worseOf({ problems: limited }, { problems: late });
