@@ -39,6 +39,8 @@ export const daySchema = z.object({
       startedMs: ms.optional(),
       /** Of its first fault. Older days lack it, and so do stages without a fault. */
       injectedMs: ms.optional(),
+      /** When a drill without faults began to act. */
+      actedMs: ms.optional(),
       /** How long that fault took to inject and verify. Its effect began within this time. */
       onsetMs: ms.optional(),
       /** When the next fault began, after the first one was over. */

@@ -1,7 +1,7 @@
-import type { Fault } from '../facts/faults.ts';
 import { durationMs } from '../lib/duration.ts';
 import { duration } from '../report/format.ts';
 import type { Reading } from './conditions.ts';
+import type { Disturbance } from './disturbances.ts';
 import type { StageEnd } from './judge-day.ts';
 import type { Condition, Stage } from './plan.ts';
 import type { StageContext } from './run-stages.ts';
@@ -20,7 +20,7 @@ const everyMs = 1000;
 const firesForMs = 10_000;
 
 /** The longest time for which some fault was active without a break. Infinite if the effect has no known end. */
-export function longestFaultMs(faults: readonly Fault[]): number {
+export function longestFaultMs(faults: readonly Disturbance[]): number {
   if (faults.length === 0 || faults.some(({ isLasting }) => !isLasting)) return Infinity;
   let [fromMs, toMs, longestMs] = [0, -Infinity, 0];
   for (const { injectingMs, endMs, flapsForMs = Infinity } of faults) {
@@ -105,7 +105,7 @@ export async function expectAlert(
     const end = await perform();
     ended.abort();
     const { nowMs, silentMs, askedMs, pendingMs, blind, ...last } = await seen;
-    const fromMs = end.injectedMs ?? startedMs;
+    const fromMs = end.injectedMs ?? end.actedMs ?? startedMs;
     const afterMs = nowMs - fromMs;
     const isInTime = last.state === 'broken' && afterMs <= withinMs;
     // It may have fired and ended unseen, or have begun to fire before it was seen.

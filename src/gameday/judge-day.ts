@@ -7,7 +7,7 @@ import type { ScrapeGap } from './scrape-gap.ts';
 type Stage = Day['stages'][number];
 export type StageEnd = Pick<
   Stage,
-  'state' | 'result' | 'report' | 'injectedMs' | 'onsetMs' | 'againMs' | 'faultMs'
+  'state' | 'result' | 'report' | 'injectedMs' | 'actedMs' | 'onsetMs' | 'againMs' | 'faultMs'
 >;
 
 /** How long the cluster may take to recover after a stage. */

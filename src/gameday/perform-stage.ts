@@ -18,6 +18,7 @@ import { defaultReporterFlags } from '../report/formats/create.ts';
 import { readResult } from '../report/matrix/results.ts';
 import { type CellEnd, runCell } from '../run/run-cell.ts';
 import { identityOf, requireNewest } from './choose-backup.ts';
+import { disturbancesOf } from './disturbances.ts';
 import { longestFaultMs } from './expect-alert.ts';
 import { recoversWithinMs, type StageEnd, stageState } from './judge-day.ts';
 import type { Plan, Stage } from './plan.ts';
@@ -78,20 +79,24 @@ export async function performStage(
     if (!(error instanceof DrillError)) throw error;
     return { state: stageState(error.code, stop.aborted), result: error.message };
   }
-  let injectedMs: number | undefined;
+  /** The time of the day for each time of the run. */
+  const dayMs = new Map<number, number>();
   const events: JournalEvent[] = [];
   const end = await runCell(words, process.env, stop, (event, agoMs) => {
-    injectedMs ??= place.nowMs() - agoMs;
+    if (!dayMs.has(event.t)) dayMs.set(event.t, place.nowMs() - agoMs);
     events.push(event);
   });
-  const faults = faultsOf(recordedRun(events, emptyHistory));
-  const faultMs = longestFaultMs(faults);
+  const run = recordedRun(events, emptyHistory);
+  const [faults, disturbances] = [faultsOf(run), disturbancesOf(run)];
+  const [first] = disturbances;
+  const firstMs = first && dayMs.get(first.injectingMs);
+  const faultMs = longestFaultMs(disturbances);
   const laterMs = untilNextFaultMs(faults);
-  const onsetMs = faults[0] ? faults[0].injectedMs - faults[0].injectingMs : Infinity;
+  const onsetMs = first ? first.injectedMs - first.injectingMs : Infinity;
   const injected = {
-    ...(injectedMs !== undefined && {
-      injectedMs,
-      ...(laterMs !== undefined && { againMs: injectedMs + laterMs }),
+    ...(firstMs !== undefined && {
+      [faults.length > 0 ? 'injectedMs' : 'actedMs']: firstMs,
+      ...(laterMs !== undefined && { againMs: firstMs + laterMs }),
     }),
     ...(onsetMs < Infinity && { onsetMs }),
     ...(faultMs < Infinity && { faultMs }),

@@ -50,8 +50,10 @@ interface Told {
   readonly sentAtMs: number;
 }
 
-/** Tells the process that called `runCell` what happens to faults. */
+/** Tells the process that called `runCell` what happens to faults, members and steps. */
 export function tellFaults(event: JournalEvent): void {
   const told: Told = { event, sentAtMs: Date.now() };
-  if ('fault' in event) process.send?.(told, undefined, undefined, () => undefined);
+  const isEnd = event.type === 'observation' && event.name === 'ended';
+  if ('fault' in event || isEnd || event.type === 'member.state' || 'step' in event)
+    process.send?.(told, undefined, undefined, () => undefined);
 }

@@ -24,6 +24,9 @@ import { requireOwnPrefix } from './own-keys.ts';
 import { recordDirectWrites } from './record-direct-writes.ts';
 import { recordFailure, requireEnded } from './step.ts';
 
+/** The last step before those of the scenario. */
+export const steadyStep = 'Wait for a steady state';
+
 export interface TimelineContext {
   readonly cell: Cell & { readonly scenario: Scenario };
   readonly seed: number;
@@ -74,7 +77,7 @@ export async function performTimeline(context: TimelineContext): Promise<Timelin
   // A writer that the scenario has not stopped goes on during the final read.
   using recording = new DisposableStack();
   try {
-    await stage.step('Wait for a steady state', () =>
+    await stage.step(steadyStep, () =>
       allSettled([
         awaitSteadyState(cluster, {
           progress,
