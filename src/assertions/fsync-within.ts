@@ -107,14 +107,17 @@ function judgeFault(
   return { broken, gaps, held, syncs, measurements };
 }
 
-/** Members that were down or cut off for some of the time. */
+/** Members that were down, stalled or cut off for some of the time. */
 function awayDuring(run: RecordedRun, { injectedMs, endsMs }: Fault): string[] {
   const isMeanwhile = (fromMs: number, toMs = fromMs): boolean =>
     fromMs < endsMs && injectedMs < toMs;
   const changed = eventsOf(run, 'member.state').filter(({ t }) => isMeanwhile(t));
   const cutOff = faultsOf(run).flatMap((fault) => {
     const cut = fault.cut ?? fault.flaps;
-    if (!cut || cut.scope === 'client' || !isMeanwhile(fault.injectedMs, fault.endsMs)) return [];
+    if (!isMeanwhile(fault.injectedMs, fault.endsMs)) return [];
+    // A stall is one sync among hundreds.
+    if (fault.cause === 'disk-stall') return fault.targets;
+    if (!cut || cut.scope === 'client') return [];
     const { isolated, stranded, down } = effectAt(run, fault.injectingMs, cut);
     return [...isolated, ...stranded, ...down];
   });

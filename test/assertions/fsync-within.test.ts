@@ -195,6 +195,14 @@ test.for([
   }
 });
 
+test('the fast syncs of a member whose disk stalled meanwhile make no quorum', () => {
+  const stall = faultEvents({ id: 'stall', name: 'disk-stall' }).map((event) =>
+    event.type === 'fault.injecting' ? { ...event, targets: ['m2'] } : event,
+  );
+  expect(judge('quorum', [...events(['m1'], ['m1']), ...stall]).status).toBe('inconclusive');
+  expect(judge('quorum', [...events(['m1'], []), ...stall]).status).toBe('held');
+});
+
 test('nor do those of members that were stopped in turn', () => {
   const stops = [memberState('m2', 'stopped', 19_000), memberState('m3', 'stopped', 19_500)];
   expect(judge('quorum', [...events(['m1'], ['m1']), ...stops]).status).toBe('inconclusive');
