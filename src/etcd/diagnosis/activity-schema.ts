@@ -13,7 +13,7 @@ export const activity = z.object({
   syncs: timing,
   /** Log entries that it executed. */
   applied: z.number().optional(),
-  /** The least share of the time that it spent in syncs of 64 ms or more. */
+  /** The estimated share of the time that it spent in syncs of 64 ms or more. */
   slowSyncing: z.number().optional(),
   /** The same for commits, which sync twice, of 128 ms or more. */
   slowCommitting: z.number().optional(),

@@ -46,13 +46,8 @@ export function activityBetween(
   const answered = ownReads.filter(({ isAnswered }) => isAnswered);
   const shareOf = (times: readonly number[]): number =>
     Math.min(1, total(times) / (1000 * seconds));
-  // One that hung says nothing about the others.
-  const shareIn = (buckets: readonly Bucket[], leastMs: number): number =>
-    shareOf(
-      buckets.map(({ fromMs, count }) =>
-        fromMs >= leastMs && fromMs < hangsMs ? count * fromMs : 0,
-      ),
-    );
+  const slowShareOf = (name: string, leastMs: number): number =>
+    shareOf([slowMsOf(bucketsBetween(name, earlier, later), 1000 * grown(`${name}_sum`), leastMs)]);
   const handled = (method: string): number => grown('grpc_server_handled_total', `="${method}"`);
   const ofClients = (reads: number): number => Math.max(0, reads - answered.length);
   // 3.3 has only the second name.
@@ -75,16 +70,16 @@ export function activityBetween(
   // A new watch gets one message that confirms it, and may get one of old events.
   const opening = 2 * grown('grpc_server_msg_received_total', '="Watch"');
   const oldEvents = Math.max(0, events - Math.max(0, messages - opening));
-  const syncs = bucketsBetween('etcd_disk_wal_fsync_duration_seconds', earlier, later);
-  const commits = bucketsBetween('etcd_disk_backend_commit_duration_seconds', earlier, later);
+  const syncs = bucketsBetween(syncTimes, earlier, later);
+  const commits = bucketsBetween(commitTimes, earlier, later);
   const defragmenting = now('etcd_disk_defrag_inflight');
   return {
     seconds,
     cores: grown('process_cpu_seconds_total') / seconds,
     syncs: timingOf(syncs),
     applied: grown('etcd_server_proposals_applied_total'),
-    slowSyncing: shareIn(syncs, slowSyncMs),
-    slowCommitting: shareIn(commits, 2 * slowSyncMs),
+    slowSyncing: slowShareOf(syncTimes, slowSyncMs),
+    slowCommitting: slowShareOf(commitTimes, 2 * slowSyncMs),
     longestSyncMs: longestOf(syncs),
     commits: timingOf(commits),
     longestCommitMs: longestOf(commits),
@@ -128,9 +123,25 @@ export function activityBetween(
   };
 }
 
+const syncTimes = 'etcd_disk_wal_fsync_duration_seconds';
+const commitTimes = 'etcd_disk_backend_commit_duration_seconds';
 const currentRevision = 'etcd_debugging_mvcc_current_revision';
 
 const total = (values: readonly number[]): number => values.reduce((all, each) => all + each, 0);
+
+/**
+ * The time spent in steps of `leastMs` or more: what the others leave of the sum, as far as the buckets allow. A step that
+ * hung is left out, because it says nothing about the others.
+ */
+function slowMsOf(buckets: readonly Bucket[], sumMs: number, leastMs: number): number {
+  const slow = buckets.filter(({ fromMs }) => fromMs >= leastMs && fromMs < hangsMs);
+  const others = buckets.filter((each) => each.count > 0 && !slow.includes(each));
+  const leftMs =
+    sumMs - total(others.map(({ fromMs, toMs, count }) => (count * (fromMs + toMs)) / 2));
+  const boundMs = (end: 'fromMs' | 'toMs'): number =>
+    total(slow.map((each) => each.count * each[end]));
+  return Math.max(boundMs('fromMs'), Math.min(leftMs, boundMs('toMs')));
+}
 
 const longestOf = (buckets: readonly Bucket[]): number =>
   buckets.findLast(({ count }) => count > 0)?.fromMs ?? 0;

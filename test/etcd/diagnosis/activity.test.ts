@@ -135,6 +135,10 @@ test('tells the share of the time in slow syncs, however few they are', () => {
   const metrics = { [bucket('0.001')]: 900, [bucket('0.128')]: 900, [bucket('0.256')]: 910 };
   const activity = activityBetween({ atMs: 0, metrics: {} }, { atMs: 2560, metrics }, []);
   expect(activity?.slowSyncing).toBeCloseTo(0.5);
+  // The 900 quick ones took about 0.45 s.
+  const summed = { ...metrics, etcd_disk_wal_fsync_duration_seconds_sum: 2.37 };
+  const better = activityBetween({ atMs: 0, metrics: {} }, { atMs: 2560, metrics: summed }, []);
+  expect(better?.slowSyncing).toBeCloseTo(0.75);
 });
 
 test('the time of reads is that of the latest ones', () => {

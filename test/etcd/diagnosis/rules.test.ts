@@ -3797,12 +3797,9 @@ test('late answers of all members leave their CPU time unchecked', () => {
 });
 
 test.for([
-  [all(doing({ slowSyncing: 0.4 })), ['disks of most members were slow for at least 40%']],
+  [all(doing({ slowSyncing: 0.4 })), ['disks of most members were slow for about 40%']],
   [all(doing({ slowSyncing: 0.1 })), []],
-  [
-    m2(doing({ commits: quick, slowCommitting: 0.4 })),
-    ['data disk of m2 was slow for at least 40%'],
-  ],
+  [m2(doing({ commits: quick, slowCommitting: 0.4 })), ['data disk of m2 was slow for about 40%']],
   [
     m2(doing({ commits: quick, slowCommitting: 0.4, slowSyncing: 0.4 })),
     ['the disk of m2 was slow'],
@@ -3817,4 +3814,16 @@ test.for([
   expect(findings.map(({ why }) => why)).toEqual(
     said.map((text) => expect.stringContaining(text) as string),
   );
+});
+
+test('a jittery way to all members makes none of them stall', () => {
+  const usual = { late: 0.6, stalled: 0.06 };
+  const state = { ...healthy, ...changed3(usual, usual, { late: 0.52, stalled: 0.13 }) };
+  expect(diagnose(state, ['starved-cpu']).findings).toEqual([]);
+});
+
+test('slow syncs of members that all answer late are not blamed on their disks', () => {
+  const state = { ...healthy, ...all(doing({ late: 0.6, slowSyncing: 0.32 })) };
+  const { findings, unseen } = diagnose(state, ['slow-disk']);
+  expect([findings.length, unseen.length]).toEqual([0, 1]);
 });

@@ -173,7 +173,7 @@ function alwaysSlow(state: ClusterState, watched: readonly Watched[]): Judgement
     // Most writes do not wait for a follower.
     ...(!isLeader(state, name) && ({ severity: 'warning' } as const)),
   });
-  return judgedTogether(
+  const judged = judgedTogether(
     state,
     // A sync that hangs is in no statistics yet.
     writing.filter(({ name }) => entriesBehind(state, name) === undefined),
@@ -194,6 +194,10 @@ function alwaysSlow(state: ClusterState, watched: readonly Watched[]): Judgement
     ],
     `half of the syncs take at most ${milliseconds(bucketEndMs(Math.max(...writing.map(({ activity }) => activity.syncs.p50Ms))))} on each disk`,
   );
+  const unclear = writing.filter(({ activity }) => (activity.slowSyncing ?? 0) >= mostSlowSyncing);
+  return 'passed' in judged && unclear.length > 0
+    ? { unseen: `why ${nameList(unclear)} synced slowly at times: the disk, or a lack of CPU time` }
+    : judged;
 }
 
 /** With `--wal-dir`, only commits use the data disk. They delay the clients of that member, whether it leads or not. */
@@ -241,16 +245,16 @@ function slowDataDisks({ members }: ClusterState, synced: readonly Watched[]): P
 
 const percent = (share: number): string => `${Math.round(100 * share)}% of the time`;
 
-/** Pausing the process also makes a sync look slow. */
+/** Pausing the process, or a lack of CPU time, also makes a sync look slow. */
 const slowShare = ({ activity }: Watched, of: 'slowSyncing' | 'slowCommitting'): number =>
-  Math.max(0, (activity[of] ?? 0) - (activity.stalled ?? 0));
+  Math.max(0, (activity[of] ?? 0) - (activity.stalled ?? 0) - (activity.late ?? 0));
 
 /** A disk ends few syncs while it is slow, so most of them are from the rest of the time. */
 const slowAtTimes = (watched: readonly Watched[], of: 'slowSyncing' | 'slowCommitting') =>
   outliers(watched, (each) => slowShare(each, of), { atLeast: mostSlowSyncing, times: 4 });
 
 const slowFor = (share: number, steps: string, ms: number): string =>
-  `slow for at least ${percent(share)}: ${steps} then took ${ms} ms or longer`;
+  `slow for about ${percent(share)}: ${steps} then took ${ms} ms or longer`;
 
 const isWriting = ({ activity }: Watched): boolean => isEnough(activity.syncs);
 

@@ -33,7 +33,7 @@ const mostStalled = 0.2;
 
 /** An answer that is asked for near the end of a stall is only late. */
 const stillShare = ({ activity: { stalled = 0, late = 0 } }: Watched): number =>
-  Math.min(1, stalled + (stalled >= mostStalled / 2 ? late : 0));
+  Math.min(1, stalled + late);
 
 /** A stall is one answer, however long it lasts, so the median misses a member that stalls every few seconds. */
 export const starvedCpu: Rule = (state) => {
@@ -41,10 +41,13 @@ export const starvedCpu: Rule = (state) => {
   // Another rule reports a member that hangs.
   const silent = state.members.filter(wasSilent).map(({ name }) => name);
   const watched = watchedIn(state, defragmentation(state), heavyRequests(state));
-  const problems = outliers(watched, stillShare, {
-    atLeast: mostStalled,
-    times: 4,
-  })
+  const limits = { atLeast: mostStalled, times: 4 };
+  const long = outliers(watched, ({ activity }) => activity.stalled ?? 0, limits);
+  const short = outliers(watched, stillShare, limits).filter(
+    ({ name, activity: { stalled = 0 } }) =>
+      stalled >= mostStalled / 2 && long.every((each) => each.name !== name),
+  );
+  const problems = [...long, ...short]
     .filter(({ name, standsStill }) => !standsStill && !silent.includes(name))
     .map(({ name, value, usual }) =>
       slowMember(state, name, {
