@@ -114,6 +114,6 @@ test.for([
   ['Protocol error', true],
   ['tlsv13 alert certificate required', false],
 ] as const)('after "%s", the port may be that for peers: %s', ([said, mayBe]) => {
-  const target = { member: 'm1', address: '10.0.0.1:2380', tls: {} };
-  expect(remedyFor({ target, error: new Error(said) })?.includes('for peers')).toBe(mayBe);
+  const peer = { ...target, tls: {} };
+  expect(remedyFor({ target: peer, error: new Error(said) })?.includes('for peers')).toBe(mayBe);
 });
