@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import type { Member } from '../../src/cluster/member.ts';
 import { diskReadOnly } from '../../src/faults/disk/disk-read-only.ts';
 import { prepareClientCut } from '../../src/faults/network/client-cut.ts';
+import { pause } from '../../src/faults/process/pause.ts';
 import { fileDescriptors } from '../../src/faults/resources/file-descriptors.ts';
 
 interface Etcd {
@@ -62,6 +63,22 @@ test('a member that exits under the faults of two disks runs after the second re
   etcd.state = 'exited';
   await second.heal();
   expect(etcd.state).toBe('running');
+});
+
+test('the end of a pause is recorded before the signal, because etcd answers before the shell does', async () => {
+  const etcd: Etcd = { state: 'running' };
+  const member = Object.assign(memberOf(etcd), {
+    record: (state: Etcd['state']) => void (etcd.state = state),
+  });
+  const prepared = await pause([member]).prepare('f1');
+  etcd.state = 'paused';
+  const states: Etcd['state'][] = [];
+  Object.assign(member.session, {
+    must: async () => String(states.push(etcd.state)),
+    run: async () => ({ code: 0, stdout: String(states.push(etcd.state)), stderr: '' }),
+  });
+  await prepared.heal();
+  expect(states[0]).toBe('running');
 });
 
 test('a limit of open files is reverted if it is higher than before, but not if it is lower', async () => {

@@ -7,9 +7,9 @@ import type { TimedRead } from './time-answers.ts';
 const longestWayMs = 400;
 /** An answer from memory takes about 1 ms. */
 export const leastLateMs = 20;
-/** A bound of etcd's histogram. */
+/** A bound of etcd's histogram, far above the 10 ms that etcd recommends. */
 export const slowSyncMs = 64;
-/** Another one. Requests time out after 5 to 7 s. */
+/** A bound of etcd's histogram. Requests time out after 5 to 7 s. */
 export const hangsMs = 4096;
 /** Two heartbeats. */
 export const stallMs = 200;
@@ -130,8 +130,8 @@ const currentRevision = 'etcd_debugging_mvcc_current_revision';
 const total = (values: readonly number[]): number => values.reduce((all, each) => all + each, 0);
 
 /**
- * The time spent in steps of `leastMs` or more: what the others leave of the sum, as far as the buckets allow. A step that
- * hung is left out, because it says nothing about the others.
+ * Estimates the time spent in syncs or commits of `leastMs` or more: the sum minus that of the quicker ones, kept within
+ * the bounds of the buckets. One that hung is left out, because another finding reports it.
  */
 function slowMsOf(buckets: readonly Bucket[], sumMs: number, leastMs: number): number {
   const slow = buckets.filter(({ fromMs }) => fromMs >= leastMs && fromMs < hangsMs);

@@ -129,17 +129,7 @@ function alwaysSlow(state: ClusterState, watched: readonly Watched[]): Judgement
   if (writing.length === 0) return { unseen: 'the disks, because clients write too little' };
   const voters = state.members.filter(({ isLearner }) => !isLearner);
   const voting = writing.filter(({ name }) => voters.some((each) => each.name === name));
-  const usualMs = median(voting.map(({ activity }) => activity.syncs.p50Ms));
-  const stallMs = median(voting.map(longestMs));
-  const usualShare = median(voting.map((each) => slowShare(each, 'slowSyncing')));
-  const [, ofMost] =
-    (
-      [
-        [usualMs >= slowMs, `are slow: half of their syncs take about ${milliseconds(usualMs)}`],
-        [stallMs >= stallsMs, `stall: one in 100 syncs takes ${orLonger(stallMs)}`],
-        [usualShare >= mostSlowSyncing, `were ${slowFor(usualShare, 'syncs', slowSyncMs)}`],
-      ] as const
-    ).find(([isSo]) => isSo) ?? [];
+  const ofMost = usualFlaw(voting);
   if (ofMost !== undefined && voting.length > voters.length / 2)
     return {
       problems: [
@@ -168,7 +158,7 @@ function alwaysSlow(state: ClusterState, watched: readonly Watched[]): Judgement
     [...slow, ...stalling].every((each) => each.name !== name),
   );
   const named = new Set([...slow, ...stalling].map(({ name }) => name));
-  const ofTimes = (name: string, what: string): Problem => ({
+  const intermittent = (name: string, what: string): Problem => ({
     ...slowMember(state, name, { why: `the disk of ${name} ${what}`, remedy }),
     // Most writes do not wait for a follower.
     ...(!isLeader(state, name) && ({ severity: 'warning' } as const)),
@@ -185,10 +175,10 @@ function alwaysSlow(state: ClusterState, watched: readonly Watched[]): Judgement
         }),
       ),
       ...stalling.map(({ name, value }) =>
-        ofTimes(name, `stalls: one in 100 syncs takes ${orLonger(value)}`),
+        intermittent(name, `stalls: one in 100 syncs takes ${orLonger(value)}`),
       ),
       ...atTimes.map(({ name, value }) =>
-        ofTimes(name, `was ${slowFor(value, 'syncs', slowSyncMs)}`),
+        intermittent(name, `was ${slowFor(value, 'syncs', slowSyncMs)}`),
       ),
       ...slowDataDisks(state, synced).filter(({ member = '' }) => !named.has(member)),
     ],
@@ -198,6 +188,16 @@ function alwaysSlow(state: ClusterState, watched: readonly Watched[]): Judgement
   return 'passed' in judged && unclear.length > 0
     ? { unseen: `why ${nameList(unclear)} synced slowly at times: the disk, or a lack of CPU time` }
     : judged;
+}
+
+/** What is wrong with the median disk, as the end of a sentence. */
+function usualFlaw(voting: readonly Watched[]): string | undefined {
+  const usualMs = median(voting.map(({ activity }) => activity.syncs.p50Ms));
+  if (usualMs >= slowMs) return `are slow: half of their syncs take about ${milliseconds(usualMs)}`;
+  const stallMs = median(voting.map(longestMs));
+  if (stallMs >= stallsMs) return `stall: one in 100 syncs takes ${orLonger(stallMs)}`;
+  const share = median(voting.map((each) => slowShare(each, 'slowSyncing')));
+  return share >= mostSlowSyncing ? `were ${slowFor(share, 'syncs', slowSyncMs)}` : undefined;
 }
 
 /** With `--wal-dir`, only commits use the data disk. They delay the clients of that member, whether it leads or not. */

@@ -31,7 +31,7 @@ const mostLate = 0.2;
 /** Share of the time in which a member answers nothing. */
 const mostStalled = 0.2;
 
-/** An answer that is asked for near the end of a stall is only late. */
+/** A probe sent near the end of a stall counts as late, not as stalled, so short stalls show only in the sum. */
 const stillShare = ({ activity: { stalled = 0, late = 0 } }: Watched): number =>
   Math.min(1, stalled + late);
 
