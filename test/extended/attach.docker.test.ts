@@ -181,6 +181,9 @@ test('a member that somebody restarts counts as up before it can vote', async ()
   const run = await readRun(dirname(globSync(join(folder.path, '*/journal.jsonl'))[0] ?? ''));
   const [exit, start] = eventsOf(run, 'member.state').filter(({ detail }) => detail);
   expect([exit?.state, start?.state]).toEqual(['exited', 'running']);
-  const spoke = eventsOf(run, 'log').find(({ member, t }) => member === 'm1' && t > (exit?.t ?? 0));
-  expect(start?.t).toBeLessThan(spoke?.t ?? 0);
+  const inspected = await docker(['inspect', '--format={{.State.StartedAt}}', containers[0] ?? '']);
+  const [first] = eventsOf(run, 'run.started');
+  const startedMs = Date.parse(inspected) - Date.parse(first?.startedAt ?? '') + (first?.t ?? 0);
+  // An election takes two heartbeats at least.
+  expect(start?.t).toBeLessThan(startedMs + 200);
 });
