@@ -1,3 +1,4 @@
+import { aborted } from '../lib/wait.ts';
 import { duration } from '../report/format.ts';
 import type { Reading } from './conditions.ts';
 import { tooOld } from './data-age.ts';
@@ -35,7 +36,9 @@ export async function awaitRanges(
 ): Promise<void> {
   if (stop.signal.aborted) return;
   const conditions = alert ? [alert] : plan.hypothesis;
-  const longestMs = Math.max(0, ...(await Promise.all(conditions.map(rangeMs))));
+  // Prometheus may take minutes to list its rules.
+  const ranges = await Promise.race([Promise.all(conditions.map(rangeMs)), aborted(stop.signal)]);
+  const longestMs = Math.max(0, ...(ranges ?? []));
   const leftMs = faultEndedMs + longestMs - clock.nowMs();
   if (longestMs === 0 || leftMs <= 0) return;
   print(

@@ -130,10 +130,10 @@ async function mistakesIn(stage: Stage): Promise<Mistake[]> {
       problem: `\`${setting}\` has no effect: a stage does not change the settings of etcd. Remove it, or use ${advice`run ${drill}`}.`,
     });
   for (const [name, value] of Object.entries(external && !isOwnDrill(stage) ? set : {}))
-    if (value === 'never')
+    if (value === 'never' || value === 'one-member-down')
       found.push({
         at: ['set', name],
-        problem: `With \`${name}: never\`, ${drill} keeps its fault and must fail. Remove it.`,
+        problem: `With \`${name}: ${value}\`, ${drill} keeps its fault and must fail. Remove it.`,
       });
   return [...found, ...mistakes];
 }

@@ -40,6 +40,7 @@ test.for([
   [{ drill: 'latency', set: { election: '3s', rtt: '9ms' } }, ['set', 'election'], 'has no effect'],
   [{ drill: 'kill', set: { restart: 'never' } }, ['set', 'restart'], 'must fail'],
   [{ drill: 'partition', set: { heal: 'never' } }, ['set', 'heal'], 'must fail'],
+  [{ drill: 'chaos', set: { leave: 'one-member-down' } }, ['set', 'leave'], 'must fail'],
   [{ drill: 'partitoin' }, ['drill'], 'Did you mean `partition`'],
   [{ drill: 'p*' }, ['drill'], 'matches several drills'],
   [

@@ -57,8 +57,13 @@ async function hold(
     clock,
     read: async (condition: Condition, sinceMs: number) => read(condition, clock.nowMs(), sinceMs),
     dataAgeMs: async (condition: Condition) => clock.nowMs() - scrapedMs(clock.nowMs(), condition),
-    rangeMs: async ({ query = '', alert }: Condition) =>
-      query.includes('[1m]') || alert === 'Flaky' ? 60_000 : 0,
+    async rangeMs({ query = '', alert }: Condition) {
+      if (alert === 'Unlisted') {
+        stop.abort('Ctrl-C');
+        await clock.sleep(120_000, new AbortController().signal);
+      }
+      return query.includes('[1m]') || alert === 'Flaky' ? 60_000 : 0;
+    },
     async scrapeGap(
       condition: Condition,
       lastedMs: number,
@@ -671,4 +676,10 @@ test('a range must also pass after a pause, in which people may break something'
   const pause = { pause: 'Pull the plug', for: '2m' };
   const { day } = await hold(read, undefined, undefined, undefined, undefined, [rate], pause);
   expect(day.state).toBe('failed');
+});
+
+test('a day that is stopped does not wait for Prometheus to list its rules', async () => {
+  const slow = [{ alert: 'Unlisted' }];
+  const { t } = await hold(() => holds, undefined, undefined, undefined, undefined, slow);
+  expect(t).toBeLessThan(120_000);
 });
