@@ -1,6 +1,7 @@
 import { epochAt } from '../../record/history/epoch.ts';
 import type { JournalEvent } from '../../record/journal/events.ts';
 import type { RecordedRun } from '../../record/journal/recorded-run.ts';
+import { untilEnded } from '../../record/journal/until-ended.ts';
 
 interface Span {
   readonly term: number;
@@ -39,7 +40,7 @@ export function leadershipOf(run: RecordedRun, durationMs: number): Leadership {
   const { epochStarts = [] } = run.history;
   let epoch = 1;
   let newestTerm = 0;
-  for (const event of run.events) {
+  for (const event of untilEnded(run).events) {
     const now = epochAt(epochStarts, event.t);
     if (now > epoch) newestTerm = 0; // a restored cluster begins its terms anew
     epoch = now;

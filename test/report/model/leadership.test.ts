@@ -33,6 +33,21 @@ describe('leadershipOf', () => {
     ]);
   });
 
+  test('shows a stopped member as down only when its process has ended', () => {
+    const events: JournalEvent[] = [
+      { type: 'view', t: 10, member: 'm1', reachable: true, leader: 'm1', term: 2 },
+      { type: 'member.state', t: 20, member: 'm1', state: 'stopped' },
+      { type: 'view', t: 21, member: 'm1', reachable: false, leader: null, term: 2 },
+      { type: 'observation', t: 90, name: 'ended', member: 'm1', data: {} },
+    ];
+    const [lane] = leadershipOf({ ...partitionRun(), events }, 100).lanes;
+    expect(lane?.spans.map(({ role, startMs }) => `${role} ${startMs}`)).toEqual([
+      'leader 10',
+      'unreachable 21',
+      'down 90',
+    ]);
+  });
+
   test('shows a killed member as down, and nothing before a member was seen', () => {
     const events: JournalEvent[] = [
       { type: 'member.state', t: 10, member: 'm1', state: 'starting' },
