@@ -3827,3 +3827,14 @@ test('slow syncs of members that all answer late are not blamed on their disks',
   const { findings, unseen } = diagnose(state, ['slow-disk']);
   expect([findings.length, unseen.length]).toEqual([0, 1]);
 });
+
+test.for([
+  [0.4, 1],
+  [0.1, 0],
+])(
+  'data disks that are all slow for %d of the watch: %d unchecked',
+  ([slowCommitting = 0, count]) => {
+    const { unseen } = diagnose({ ...healthy, ...all(doing({ slowCommitting })) }, ['slow-disk']);
+    expect(unseen.length).toBe(count);
+  },
+);
