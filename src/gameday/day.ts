@@ -45,6 +45,8 @@ export const daySchema = z.object({
       onsetMs: ms.optional(),
       /** When the next fault began, after the first one was over. */
       againMs: ms.optional(),
+      /** When it did something else that may raise an alert. */
+      causesMs: z.array(ms).optional(),
       /** The longest time for which some fault was active without a break, if that is known. */
       faultMs: ms.optional(),
       endedMs: ms.optional(),

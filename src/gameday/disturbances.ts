@@ -1,22 +1,26 @@
 import { type Fault, faultsOf } from '../facts/faults.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
-import { steadyStep } from '../run/timeline.ts';
+import { finalStep, steadyStep } from '../run/timeline.ts';
 
 export type Disturbance = Pick<
   Fault,
   'injectingMs' | 'injectedMs' | 'endMs' | 'isLasting' | 'flapsForMs'
 >;
 
-/** What may raise an alert in a stage: its faults, or else the stops of members with which it begins, or else all that it does. */
+/** What may raise an alert in a stage: its faults, or else its steps and the stops of members. */
 export function disturbancesOf(run: RecordedRun): readonly Disturbance[] {
   const faults = faultsOf(run);
-  const steps = eventsOf(run, 'step.started');
-  const index = steps.findIndex(({ step }) => step === steadyStep);
   const steady = eventsOf(run, 'step.ended').find(({ step }) => step === steadyStep);
   if (faults.length > 0 || steady === undefined) return faults;
   const stops = stopsIn(run);
-  const isFirst = stops[0] && stops[0].injectingMs < (steps[index + 2]?.t ?? Infinity);
-  return isFirst ? stops : [lasting(steady.t, steady.t)];
+  const starts = eventsOf(run, 'step.started')
+    .filter(({ t, step }) => t >= steady.t && step !== finalStep)
+    .map(({ t }) => t);
+  if (stops[0] === undefined) return (starts[0] ? starts : [steady.t]).map((t) => lasting(t, t));
+  // A first step that stops a member begins with that stop.
+  const isFirst = stops[0].injectingMs < (starts[1] ?? Infinity);
+  const steps = starts.slice(isFirst ? 1 : 0).map((t) => lasting(t, t, t));
+  return [...stops, ...steps].toSorted((a, b) => a.injectingMs - b.injectingMs);
 }
 
 function stopsIn(run: RecordedRun): Disturbance[] {

@@ -129,7 +129,7 @@ export async function expectAlert(
             }
           : last;
     // A member that is asked to stop may serve until it is killed.
-    const { onsetMs = 0, faultMs = Infinity } = end;
+    const { onsetMs = 0, faultMs = Infinity, causesMs = [] } = end;
     const hadMs =
       reading.state === 'holds' ? Math.max(0, Math.min(afterMs, faultMs) - onsetMs) : afterMs;
     const judged = withAlert(end, expected, {
@@ -138,6 +138,7 @@ export async function expectAlert(
       afterMs: hadMs,
       silentForMs: Math.max(0, askedMs - fromMs - onsetMs),
       wasPending: pendingMs < fromMs,
+      hasLaterCause: causesMs.some((atMs) => atMs < nowMs && askedMs - atMs < withinMs),
     });
     return ruleProblem ? { ...judged, result: `${judged.result} ${ruleProblem}.` } : judged;
   } finally {
@@ -157,6 +158,8 @@ export function withAlert(
     readonly isFirst: boolean;
     /** It has been pending since before the injection, or an alert that it reads. */
     readonly wasPending?: boolean;
+    /** It fired in time after a later fault or step. */
+    readonly hasLaterCause?: boolean;
   },
 ): StageEnd {
   const { state, afterMs, silentForMs = afterMs, isFirst, wasPending, value } = alert;
@@ -188,7 +191,8 @@ export function withAlert(
   const from = isOpen || afterMs - silentForMs > 2 * everyMs ? `${duration(silentForMs)} to ` : '';
   const fired = `The alert ${name} fired after ${from}${duration(afterMs)}`;
   if (isOpen) return say('inconclusive', `${fired}, perhaps later than ${duration(withinMs)}.`);
-  return afterMs <= withinMs
-    ? say('passed', `${fired}.`)
+  if (afterMs <= withinMs) return say('passed', `${fired}.`);
+  return alert.hasLaterCause
+    ? say('inconclusive', `${fired}, but a later fault or step may have raised it in time.`)
     : say('failed', `${fired}, later than ${duration(withinMs)}.`);
 }

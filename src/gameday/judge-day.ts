@@ -7,7 +7,15 @@ import type { ScrapeGap } from './scrape-gap.ts';
 type Stage = Day['stages'][number];
 export type StageEnd = Pick<
   Stage,
-  'state' | 'result' | 'report' | 'injectedMs' | 'actedMs' | 'onsetMs' | 'againMs' | 'faultMs'
+  | 'state'
+  | 'result'
+  | 'report'
+  | 'injectedMs'
+  | 'actedMs'
+  | 'onsetMs'
+  | 'againMs'
+  | 'causesMs'
+  | 'faultMs'
 >;
 
 /** How long the cluster may take to recover after a stage. */

@@ -88,7 +88,7 @@ export async function performStage(
   });
   const run = recordedRun(events, emptyHistory);
   const [faults, disturbances] = [faultsOf(run), disturbancesOf(run)];
-  const [first] = disturbances;
+  const [first, ...others] = disturbances;
   const firstMs = first && dayMs.get(first.injectingMs);
   const faultMs = longestFaultMs(disturbances);
   const laterMs = untilNextFaultMs(faults);
@@ -97,6 +97,11 @@ export async function performStage(
     ...(firstMs !== undefined && {
       [faults.length > 0 ? 'injectedMs' : 'actedMs']: firstMs,
       ...(laterMs !== undefined && { againMs: firstMs + laterMs }),
+      ...(others.length > 0 && {
+        causesMs: others.flatMap((each) =>
+          [each.injectingMs, each.injectedMs].flatMap((t) => dayMs.get(t) ?? []),
+        ),
+      }),
     }),
     ...(onsetMs < Infinity && { onsetMs }),
     ...(faultMs < Infinity && { faultMs }),

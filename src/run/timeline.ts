@@ -26,6 +26,8 @@ import { recordFailure, requireEnded } from './step.ts';
 
 /** The last step before those of the scenario. */
 export const steadyStep = 'Wait for a steady state';
+/** The first one after them. */
+export const finalStep = 'Check the final state';
 
 export interface TimelineContext {
   readonly cell: Cell & { readonly scenario: Scenario };
@@ -114,7 +116,7 @@ export async function performTimeline(context: TimelineContext): Promise<Timelin
   }
   try {
     await cuts?.stop();
-    await stage.step('Check the final state', async () => {
+    await stage.step(finalStep, async () => {
       await kubernetes?.recordFinalState();
       await clients.recordFinalState(cluster);
       // The load has stopped, so what keeps the processors busy now are other programs.

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { disturbancesOf } from '../../src/gameday/disturbances.ts';
 import { longestFaultMs } from '../../src/gameday/expect-alert.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
-import { steadyStep } from '../../src/run/timeline.ts';
+import { finalStep, steadyStep } from '../../src/run/timeline.ts';
 import { faultEvents, memberState, runOf } from '../fixtures/run-builder.ts';
 
 const steps: JournalEvent[] = [
@@ -11,6 +11,7 @@ const steps: JournalEvent[] = [
   { type: 'step.started', t: 4001, step: 'Act' },
 ];
 const second: JournalEvent = { type: 'step.started', t: 4500, step: 'Repair' };
+const last: JournalEvent = { type: 'step.started', t: 20_000, step: finalStep };
 const restarts: JournalEvent[] = [
   memberState('m1', 'stopped', 5000),
   { type: 'observation', t: 5500, name: 'ended', member: 'm1', data: {} },
@@ -20,9 +21,11 @@ const restarts: JournalEvent[] = [
 ];
 
 test.for([
-  ['a step', steps, { injectingMs: 4000 }, Infinity],
+  ['a step', steps, { injectingMs: 4001 }, Infinity],
+  ['no step', [...steps.slice(0, 2), last], { injectingMs: 4000 }, Infinity],
+  ['a step after a warm-up', [...steps.slice(0, 2), second, last], { injectingMs: 4500 }, Infinity],
   ['restarts', [...steps, ...restarts], { injectingMs: 5000, injectedMs: 5500 }, 3000],
-  ['a step before restarts', [...steps, second, ...restarts], { injectingMs: 4000 }, Infinity],
+  ['a step before restarts', [...steps, second, ...restarts], { injectingMs: 4001 }, 3000],
   [
     'a stop for good',
     [...steps, memberState('m1', 'killed', 5000)],
@@ -34,4 +37,25 @@ test.for([
   const found = disturbancesOf(runOf({ events: [...events] }));
   expect(found[0]).toMatchObject(first);
   expect(longestFaultMs(found)).toBe(longestMs);
+});
+
+test('gives each stop its own end, and lists later steps between them', () => {
+  const events: JournalEvent[] = [
+    ...steps,
+    memberState('m1', 'running', 4100),
+    memberState('m1', 'stopped', 5000),
+    { ...second, t: 5100 },
+    memberState('m2', 'stopped', 5200),
+    { type: 'observation', t: 5300, name: 'ended', member: 'm2', data: {} },
+    memberState('m2', 'running', 6000),
+    memberState('m1', 'running', 7000),
+    memberState('m1', 'killed', 8000),
+    { type: 'observation', t: 8100, name: 'ended', member: 'm1', data: {} },
+  ];
+  expect(disturbancesOf(runOf({ events }))).toEqual([
+    { injectingMs: 5000, injectedMs: 5000, endMs: 7000, isLasting: true },
+    { injectingMs: 5100, injectedMs: 5100, endMs: 5100, isLasting: true },
+    { injectingMs: 5200, injectedMs: 5300, endMs: 6000, isLasting: true },
+    { injectingMs: 8000, injectedMs: 8100, endMs: Infinity, isLasting: false },
+  ]);
 });

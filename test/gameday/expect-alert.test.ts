@@ -17,6 +17,7 @@ async function stage(
   faultMs = Infinity,
   answerMs = 0,
   onsetMs = 0,
+  causesMs?: number[],
 ): Promise<StageEnd> {
   const clock = virtualClock();
   const run = expectAlert(
@@ -36,6 +37,7 @@ async function stage(
         state: 'passed',
         result: 'Reverted.',
         ...(injectedMs && { injectedMs }),
+        ...(causesMs && { causesMs }),
         ...(onsetMs > 0 && { onsetMs }),
         ...(faultMs < Infinity && { faultMs }),
       };
@@ -340,3 +342,13 @@ test.for([
     expect(end.state).toBe(state);
   },
 );
+
+test.for([
+  [14_000, 'failed'],
+  [14_001, 'inconclusive'],
+  [19_999, 'inconclusive'],
+  [20_000, 'failed'],
+] as const)('an alert at 20 s, with another cause at %d ms, is %s', async ([atMs, state]) => {
+  const readAt = (t: number) => (t < 20_000 ? silent : firing);
+  expect((await stage(readAt, 30_000, 0, 1000, 0, 0, [atMs])).state).toBe(state);
+});

@@ -506,6 +506,7 @@ test.for([
     new AbortController().signal,
   );
   expect(end.againMs).toBe(laterMs && (end.injectedMs ?? NaN) + laterMs);
+  expect(end.causesMs).toHaveLength(2);
 });
 
 function withoutDocker(folder: string): void {
