@@ -107,13 +107,13 @@ function judgeFault(
   return { broken, gaps, held, syncs, measurements };
 }
 
-/** Members that were down, stalled or cut off for some of the time. */
+/** Members that were down, stalled, cut off or behind a bad link for some of the time. */
 function awayDuring(run: RecordedRun, { injectedMs, endsMs }: Fault): string[] {
   const isMeanwhile = (fromMs: number, toMs = fromMs): boolean =>
     fromMs < endsMs && injectedMs < toMs;
   const changed = eventsOf(run, 'member.state').filter(({ t }) => isMeanwhile(t));
   const cutOff = faultsOf(run).flatMap((fault) => {
-    const cut = fault.cut ?? fault.flaps;
+    const cut = fault.cut ?? fault.flaps ?? fault.lossy;
     if (!isMeanwhile(fault.injectedMs, fault.endsMs)) return [];
     // A stall is one sync among hundreds.
     if (fault.cause === 'disk-stall') return fault.targets;

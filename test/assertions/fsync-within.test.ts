@@ -187,7 +187,10 @@ test.for([
   const flaps = faultEvents({ id: 'flaps', name: 'flapping' }).map((event) =>
     event.type === 'fault.injecting' ? { ...event, flaps: isolate([member]) } : event,
   );
-  for (const other of [cut, flaps]) {
+  const lossy = faultEvents({ id: 'loss', name: 'loss' }).map((event) =>
+    event.type === 'fault.injecting' ? { ...event, lossy: isolate([member]) } : event,
+  );
+  for (const other of [cut, flaps, lossy]) {
     const both = other.map((event) =>
       event.type === 'fault.injecting' ? { ...event, targets: ['m1', 'm2', 'm3'] } : event,
     );
