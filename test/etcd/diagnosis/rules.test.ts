@@ -3838,3 +3838,11 @@ test.for([
     expect(unseen.length).toBe(count);
   },
 );
+
+test.for([
+  [384, 1],
+  [3, 0],
+])('a few commits of %d ms: %d unchecked', ([p50Ms = 0, count]) => {
+  const few = m2(doing({ commits: { count: 9, p50Ms, p99Ms: 500 } }));
+  expect(diagnose({ ...healthy, ...few }, ['slow-disk']).unseen.length).toBe(count);
+});

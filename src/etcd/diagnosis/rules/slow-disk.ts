@@ -185,8 +185,10 @@ function alwaysSlow(state: ClusterState, watched: readonly Watched[]): Judgement
     `half of the syncs take at most ${milliseconds(bucketEndMs(Math.max(...writing.map(({ activity }) => activity.syncs.p50Ms))))} on each disk`,
   );
   const unclear = writing.filter(
-    ({ activity: { slowSyncing = 0, slowCommitting = 0 } }) =>
-      Math.max(slowSyncing, slowCommitting) >= mostSlowSyncing,
+    ({ activity: { slowSyncing = 0, slowCommitting = 0, commits } }) =>
+      Math.max(slowSyncing, slowCommitting) >= mostSlowSyncing ||
+      // Writes in bursts make too few commits to judge.
+      (commits && !isEnough(commits) && commits.p50Ms >= slowMs),
   );
   return 'passed' in judged && unclear.length > 0
     ? { unseen: `why ${nameList(unclear)} synced slowly at times: the disk, or a lack of CPU time` }
