@@ -65,7 +65,12 @@ function judgeFault(
   const syncs = times.reduce((sum, { during }) => sum + (during?.syncs ?? 0), 0);
   const none = slowest === undefined || slowest.p99Ms === Infinity;
   const isUnknown = !none && slowest.overMs < boundMs && boundMs < slowest.atMostMs;
-  const away = of === 'quorum' ? awayDuring(run, window) : [];
+  const stalled = members.filter((member) => isStalled(run, window, member));
+  const isHidden =
+    of === 'quorum'
+      ? members.length - stalled.length < quorum(members.length)
+      : stalled.some((member) => window.targets.includes(member));
+  const away = of === 'quorum' ? [...new Set([...awayDuring(run, window), ...stalled])] : [];
   // They may have been away at once, or in turn.
   const partial = [away, ...away.map((member) => [member])].flatMap((gone) => {
     const needed = slowestOf(
@@ -79,6 +84,7 @@ function judgeFault(
       ? `Without ${listed(gone)} for a part of "${title}", the quorum needed the slow disk of ${needed.member}`
       : [];
   });
+  if (isHidden) partial.push(`The p99 of WAL syncs does not show the stalls of ${listed(stalled)}`);
   const gaps = [
     ...window.doubts,
     ...(!none && slowest.atMostMs <= boundMs ? partial.slice(0, 1) : []),
@@ -107,7 +113,17 @@ function judgeFault(
   return { broken, gaps, held, syncs, measurements };
 }
 
-/** Members that were down, stalled, cut off or behind a bad link for some of the time. */
+/** A stall is one sync among hundreds. */
+const isStalled = (run: RecordedRun, window: Fault, member: string): boolean =>
+  faultsOf(run).some(
+    ({ cause, targets, injectedMs, endsMs }) =>
+      cause === 'disk-stall' &&
+      targets.includes(member) &&
+      injectedMs < window.endsMs &&
+      window.injectedMs < endsMs,
+  );
+
+/** Members that were down, cut off or behind a bad link for some of the time. */
 function awayDuring(run: RecordedRun, { injectedMs, endsMs }: Fault): string[] {
   const isMeanwhile = (fromMs: number, toMs = fromMs): boolean =>
     fromMs < endsMs && injectedMs < toMs;
@@ -115,8 +131,6 @@ function awayDuring(run: RecordedRun, { injectedMs, endsMs }: Fault): string[] {
   const cutOff = faultsOf(run).flatMap((fault) => {
     const cut = fault.cut ?? fault.flaps ?? fault.lossy;
     if (!isMeanwhile(fault.injectedMs, fault.endsMs)) return [];
-    // A stall is one sync among hundreds.
-    if (fault.cause === 'disk-stall') return fault.targets;
     if (!cut || cut.scope === 'client') return [];
     const { isolated, stranded, down } = effectAt(run, fault.injectingMs, cut);
     return [...isolated, ...stranded, ...down];

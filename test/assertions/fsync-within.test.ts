@@ -211,3 +211,16 @@ test('nor do those of members that were stopped in turn', () => {
   expect(judge('quorum', [...events(['m1'], ['m1']), ...stops]).status).toBe('inconclusive');
   expect(judge('quorum', [...events(['m1'], []), ...stops]).status).toBe('held');
 });
+
+test.for([
+  ['quorum', ['m2', 'm3']],
+  ['targets', ['m2']],
+] as const)('fast syncs do not pass the %s while %j stall', ([of, stalled]) => {
+  const stall = faultEvents({ id: 'stall', name: 'disk-stall' }).map((event) =>
+    event.type === 'fault.injecting' ? { ...event, targets: [...stalled] } : event,
+  );
+  expect(judge(of, [...events(['m1'], []), ...stall])).toMatchObject({
+    status: 'inconclusive',
+    summary: expect.stringContaining('does not show the stalls of m2'),
+  });
+});
