@@ -66,11 +66,12 @@ function judgeFault(
   const none = slowest === undefined || slowest.p99Ms === Infinity;
   const isUnknown = !none && slowest.overMs < boundMs && boundMs < slowest.atMostMs;
   const stalled = members.filter((member) => isStalled(run, window, member));
+  const away = of === 'quorum' ? [...new Set([...awayDuring(run, window), ...stalled])] : [];
+  const present = times.filter(({ member, during }) => during && !away.includes(member));
   const isHidden =
     of === 'quorum'
-      ? members.length - stalled.length < quorum(members.length)
+      ? stalled.length > 0 && present.length < quorum(members.length)
       : stalled.some((member) => window.targets.includes(member));
-  const away = of === 'quorum' ? [...new Set([...awayDuring(run, window), ...stalled])] : [];
   // They may have been away at once, or in turn.
   const partial = [away, ...away.map((member) => [member])].flatMap((gone) => {
     const needed = slowestOf(

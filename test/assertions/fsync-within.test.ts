@@ -224,3 +224,11 @@ test.for([
     summary: expect.stringContaining('does not show the stalls of m2'),
   });
 });
+
+test('nor the quorum while one disk stalls and another member is stopped', () => {
+  const stall = faultEvents({ id: 'stall', name: 'disk-stall' }).map((event) =>
+    event.type === 'fault.injecting' ? { ...event, targets: ['m2'] } : event,
+  );
+  const stopped = memberState('m3', 'stopped', 19_500);
+  expect(judge('quorum', [...events(['m1'], []), ...stall, stopped]).status).toBe('inconclusive');
+});
