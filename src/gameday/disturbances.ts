@@ -12,18 +12,25 @@ export function disturbancesOf(run: RecordedRun): readonly Disturbance[] {
   const faults = faultsOf(run);
   const steady = eventsOf(run, 'step.ended').find(({ step }) => step === steadyStep);
   if (faults.length > 0 || steady === undefined) return faults;
-  const stops = stopsIn(run);
+  const lastMs = run.events.at(-1)?.t ?? steady.t;
+  const stops = stopsIn(run, lastMs);
   const starts = eventsOf(run, 'step.started')
     .filter(({ t, step }) => t >= steady.t && step !== finalStep)
     .map(({ t }) => t);
-  if (stops[0] === undefined) return (starts[0] ? starts : [steady.t]).map((t) => lasting(t, t));
+  // Any step may be the cause, so silence proves something only after the last.
+  if (stops[0] === undefined)
+    return [
+      ...starts.slice(0, -1).map((t) => lasting(t, t, t)),
+      lasting(starts.at(-1) ?? steady.t, starts.at(-1) ?? steady.t, lastMs),
+    ];
   // A first step that stops a member begins with that stop.
-  const isFirst = stops[0].injectingMs < (starts[1] ?? Infinity);
+  const stopMs = stops[0].injectingMs;
+  const isFirst = starts.filter((t) => t <= stopMs).length === 1;
   const steps = starts.slice(isFirst ? 1 : 0).map((t) => lasting(t, t, t));
   return [...stops, ...steps].toSorted((a, b) => a.injectingMs - b.injectingMs);
 }
 
-function stopsIn(run: RecordedRun): Disturbance[] {
+function stopsIn(run: RecordedRun, lastMs: number): Disturbance[] {
   const states = eventsOf(run, 'member.state');
   const ends = eventsOf(run, 'observation').filter(({ name }) => name === 'ended');
   return states
@@ -33,13 +40,13 @@ function stopsIn(run: RecordedRun): Disturbance[] {
         each.member === member && each.t >= t;
       const backMs = states.find((each) => each.state === 'running' && follows(each))?.t;
       const endedMs = ends.find((each) => follows(each) && each.t <= (backMs ?? Infinity))?.t;
-      return lasting(t, endedMs ?? t, backMs);
+      return lasting(t, endedMs ?? t, backMs ?? lastMs);
     });
 }
 
-const lasting = (injectingMs: number, injectedMs: number, endMs = Infinity): Disturbance => ({
+const lasting = (injectingMs: number, injectedMs: number, endMs: number): Disturbance => ({
   injectingMs,
   injectedMs,
   endMs,
-  isLasting: endMs < Infinity,
+  isLasting: true,
 });

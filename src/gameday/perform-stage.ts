@@ -92,7 +92,9 @@ export async function performStage(
   const firstMs = first && dayMs.get(first.injectingMs);
   const faultMs = longestFaultMs(disturbances);
   const laterMs = untilNextFaultMs(faults);
-  const onsetMs = first ? first.injectedMs - first.injectingMs : Infinity;
+  const onsets = disturbances.map((each) => each.injectedMs - each.injectingMs);
+  // Without a fault, any of the stops may be the one that lasted.
+  const onsetMs = first && faults.length === 0 ? Math.max(...onsets) : (onsets[0] ?? Infinity);
   const injected = {
     ...(firstMs !== undefined && {
       [faults.length > 0 ? 'injectedMs' : 'actedMs']: firstMs,

@@ -84,7 +84,9 @@ export const stage = z
         name: text.describe('The name of the alert'),
         within: duration
           .default('5m')
-          .describe('How long after the injection, or the start of a stage without a fault'),
+          .describe(
+            'How long after the injection, or else the first step of a drill or the start of the stage',
+          ),
       })
       .optional()
       .describe('An alert that must fire during the stage'),

@@ -21,16 +21,17 @@ const restarts: JournalEvent[] = [
 ];
 
 test.for([
-  ['a step', steps, { injectingMs: 4001 }, Infinity],
-  ['no step', [...steps.slice(0, 2), last], { injectingMs: 4000 }, Infinity],
-  ['a step after a warm-up', [...steps.slice(0, 2), second, last], { injectingMs: 4500 }, Infinity],
+  ['a step', [...steps, last], { injectingMs: 4001 }, 15_999],
+  ['two steps', [...steps, second, last], { injectingMs: 4001 }, 15_500],
+  ['no step', [...steps.slice(0, 2), last], { injectingMs: 4000 }, 16_000],
+  ['a step after a warm-up', [...steps.slice(0, 2), second, last], { injectingMs: 4500 }, 15_500],
   ['restarts', [...steps, ...restarts], { injectingMs: 5000, injectedMs: 5500 }, 3000],
   ['a step before restarts', [...steps, second, ...restarts], { injectingMs: 4001 }, 3000],
   [
     'a stop for good',
-    [...steps, memberState('m1', 'killed', 5000)],
+    [...steps, memberState('m1', 'killed', 5000), last],
     { injectingMs: 5000 },
-    Infinity,
+    15_000,
   ],
   ['a fault', [...steps, ...restarts, ...faultEvents()], { injectedMs: 10_000 }, 10_050],
 ] as const)('tells when %s began to disturb, and for how long', ([, events, first, longestMs]) => {
@@ -56,6 +57,11 @@ test('gives each stop its own end, and lists later steps between them', () => {
     { injectingMs: 5000, injectedMs: 5000, endMs: 7000, isLasting: true },
     { injectingMs: 5100, injectedMs: 5100, endMs: 5100, isLasting: true },
     { injectingMs: 5200, injectedMs: 5300, endMs: 6000, isLasting: true },
-    { injectingMs: 8000, injectedMs: 8100, endMs: Infinity, isLasting: false },
+    { injectingMs: 8000, injectedMs: 8100, endMs: 8100, isLasting: true },
   ]);
+});
+
+test('keeps a first step that follows a stop', () => {
+  const events = [...steps.slice(0, 2), ...restarts, { ...second, t: 12_000 }];
+  expect(disturbancesOf(runOf({ events })).at(-1)?.injectingMs).toBe(12_000);
 });
