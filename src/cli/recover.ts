@@ -13,6 +13,7 @@ import { findSplit } from '../etcd/split-cluster.ts';
 import { verifyBackup } from '../backup/take/verify-backup.ts';
 import { byCluster } from '../etcd/by-cluster.ts';
 import { type EtcdClient, type EtcdTarget, openClient } from '../etcd/client.ts';
+import { isProxy } from '../etcd/is-proxy.ts';
 import type { Login } from '../etcd/diagnosis/commands.ts';
 import { endpointText } from '../etcd/endpoint.ts';
 import { EtcdError } from '../etcd/error.ts';
@@ -148,6 +149,11 @@ async function recover(client: EtcdClient, given: Flags): Promise<number> {
   if (clusterId !== undefined && clusterId !== current.clusterId)
     warnings.write(
       `drill: Warning: the backup is of cluster ${clusterId}, and this is cluster ${current.clusterId}: unless it was restored from that one, it never had these keys.\n`,
+    );
+  // A snapshot has the keys of all namespaces, and a proxy does not tell its own.
+  if (given.from !== undefined && (await isProxy(client)))
+    warnings.write(
+      `drill: Warning: ${client.target.address} is an \`etcd grpc-proxy\`. If it has a namespace, this comparison is wrong, and \`--yes\` writes to the wrong keys. Name a member in \`--endpoints\` instead.\n`,
     );
   const losses = noLosses();
   const plan = { revision, given, wanted: 0, leased: 0, doomed: 0 };

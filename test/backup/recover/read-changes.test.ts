@@ -12,6 +12,7 @@ import {
 } from '../../../src/etcd/proto/etcd_pb.js';
 import { drill } from '../../fixtures/drill.ts';
 import { answer, startFakeEtcd } from '../../fixtures/fake-etcd.ts';
+import { goldenSnapshot, temporaryFolder, written } from '../../fixtures/snapshots.ts';
 
 const newest = 9n;
 
@@ -177,4 +178,20 @@ test('a compaction during the watch does not turn an expiry into a deletion', as
   await using client = openClient({ member: 'm1', address: etcd.address });
   const { log, isCompacted } = await readChanges(client, '/');
   expect([isCompacted, log.newest('deleted').map(({ first }) => first)]).toEqual([true, ['/a']]);
+});
+
+test.for([
+  [0n, true],
+  [1n, false],
+] as const)('`--from` and a member with the id %s warns of a proxy: %s', async ([ID, warns]) => {
+  using folder = temporaryFolder();
+  await using etcd = await startFakeEtcd((method) =>
+    method === 'MemberList'
+      ? answer(MemberListResponseSchema, { members: [{ ID, name: 'host' }] })
+      : answer(RangeResponseSchema, { header: { revision: newest } }),
+  );
+  const from = written(folder.path, goldenSnapshot());
+  const words = ['recover', '--prefix', '/', '--from', from, '--endpoints', etcd.address];
+  const { exitCode, stderr } = await drill(words);
+  expect([exitCode, stderr.includes('If it has a namespace')]).toEqual([0, warns]);
 });
