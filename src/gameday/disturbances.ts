@@ -30,6 +30,18 @@ export function disturbancesOf(run: RecordedRun): readonly Disturbance[] {
   return [...stops, ...steps].toSorted((a, b) => a.injectingMs - b.injectingMs);
 }
 
+/** When something began or took effect that may raise an alert, after the first disturbance. */
+export function laterCauses(run: RecordedRun): number[] {
+  const [first, ...others] = disturbancesOf(run);
+  // Beside a fault, most steps only wait.
+  const acts = eventsOf(run, 'step.started').flatMap(({ t, effect }) => (effect ? t : []));
+  const times = [...others, ...stopsIn(run, Infinity)].flatMap((each) => [
+    each.injectingMs,
+    each.injectedMs,
+  ]);
+  return [...new Set([...times, ...acts])].filter((t) => first && t > first.injectedMs);
+}
+
 function stopsIn(run: RecordedRun, lastMs: number): Disturbance[] {
   const states = eventsOf(run, 'member.state');
   const ends = eventsOf(run, 'observation').filter(({ name }) => name === 'ended');

@@ -18,7 +18,7 @@ import { defaultReporterFlags } from '../report/formats/create.ts';
 import { readResult } from '../report/matrix/results.ts';
 import { type CellEnd, runCell } from '../run/run-cell.ts';
 import { identityOf, requireNewest } from './choose-backup.ts';
-import { disturbancesOf } from './disturbances.ts';
+import { disturbancesOf, laterCauses } from './disturbances.ts';
 import { longestFaultMs } from './expect-alert.ts';
 import { recoversWithinMs, type StageEnd, stageState } from './judge-day.ts';
 import type { Plan, Stage } from './plan.ts';
@@ -88,7 +88,8 @@ export async function performStage(
   });
   const run = recordedRun(events, emptyHistory);
   const [faults, disturbances] = [faultsOf(run), disturbancesOf(run)];
-  const [first, ...others] = disturbances;
+  const [first] = disturbances;
+  const causesMs = laterCauses(run).flatMap((t) => dayMs.get(t) ?? []);
   const firstMs = first && dayMs.get(first.injectingMs);
   const faultMs = longestFaultMs(disturbances);
   const laterMs = untilNextFaultMs(faults);
@@ -99,11 +100,7 @@ export async function performStage(
     ...(firstMs !== undefined && {
       [faults.length > 0 ? 'injectedMs' : 'actedMs']: firstMs,
       ...(laterMs !== undefined && { againMs: firstMs + laterMs }),
-      ...(others.length > 0 && {
-        causesMs: others.flatMap((each) =>
-          [each.injectingMs, each.injectedMs].flatMap((t) => dayMs.get(t) ?? []),
-        ),
-      }),
+      ...(causesMs.length > 0 && { causesMs }),
     }),
     ...(onsetMs < Infinity && { onsetMs }),
     ...(faultMs < Infinity && { faultMs }),

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { disturbancesOf } from '../../src/gameday/disturbances.ts';
+import { disturbancesOf, laterCauses } from '../../src/gameday/disturbances.ts';
 import { longestFaultMs } from '../../src/gameday/expect-alert.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
 import { finalStep, steadyStep } from '../../src/run/timeline.ts';
@@ -64,4 +64,16 @@ test('gives each stop its own end, and lists later steps between them', () => {
 test('keeps a first step that follows a stop', () => {
   const events = [...steps.slice(0, 2), ...restarts, { ...second, t: 12_000 }];
   expect(disturbancesOf(runOf({ events })).at(-1)?.injectingMs).toBe(12_000);
+});
+
+test('after a fault, stops and steps with an effect are later causes, and waits are not', () => {
+  const events: JournalEvent[] = [
+    ...steps,
+    ...restarts,
+    ...faultEvents(),
+    { ...second, t: 21_000 },
+    memberState('m1', 'stopped', 22_000),
+    { type: 'step.started', t: 23_000, step: 'Defragment', effect: 'members were defragmented' },
+  ];
+  expect(laterCauses(runOf({ events }))).toEqual([22_000, 23_000]);
 });
