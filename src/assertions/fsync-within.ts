@@ -66,29 +66,13 @@ function judgeFault(
   const none = slowest === undefined || slowest.p99Ms === Infinity;
   const isUnknown = !none && slowest.overMs < boundMs && boundMs < slowest.atMostMs;
   const stalled = members.filter((member) => isStalled(run, window, member));
-  const away = of === 'quorum' ? [...new Set([...awayDuring(run, window), ...stalled])] : [];
-  const present = times.filter(({ member, during }) => during && !away.includes(member));
-  const isHidden =
+  const doubt =
     of === 'quorum'
-      ? stalled.length > 0 && present.length < quorum(members.length)
-      : stalled.some((member) => window.targets.includes(member));
-  // They may have been away at once, or in turn.
-  const partial = [away, ...away.map((member) => [member])].flatMap((gone) => {
-    const needed = slowestOf(
-      times.map(({ member, during }) => ({
-        member,
-        ...always(Infinity),
-        ...(!gone.includes(member) && during),
-      })),
-    );
-    return needed && needed.p99Ms < Infinity && needed.atMostMs > boundMs
-      ? `Without ${listed(gone)} for a part of "${title}", the quorum needed the slow disk of ${needed.member}`
-      : [];
-  });
-  if (isHidden) partial.push(`The p99 of WAL syncs does not show the stalls of ${listed(stalled)}`);
+      ? quorumDoubt(run, window, times, stalled, boundMs)
+      : hiddenStalls(stalled.filter((member) => window.targets.includes(member)));
   const gaps = [
     ...window.doubts,
-    ...(!none && slowest.atMostMs <= boundMs ? partial.slice(0, 1) : []),
+    ...(!none && slowest.atMostMs <= boundMs ? doubt : []),
     ...(none ? [`Too few members reported WAL syncs during "${title}"`] : []),
     ...(isUnknown ? [whyUnknown(slowest, title, boundMs)] : []),
   ];
@@ -113,6 +97,36 @@ function judgeFault(
   const broken = [{ message: held, ...(!isSlowAnyway && { unlessStalled }) }];
   return { broken, gaps, held, syncs, measurements };
 }
+
+/** Why fast syncs may not have made a quorum all the time. Members may have been away at once, or in turn. */
+function quorumDoubt(
+  run: RecordedRun,
+  window: Fault,
+  times: readonly { member: string; during: FsyncTimes | undefined }[],
+  stalled: readonly string[],
+  boundMs: number,
+): string[] {
+  const changed = eventsOf(run, 'membership')
+    .filter(
+      ({ t, standing }) => standing !== 'learner' && window.injectingMs < t && t < window.endsMs,
+    )
+    .map(({ member }) => member);
+  const away = [...new Set([...awayDuring(run, window), ...stalled, ...changed])];
+  const slow = times.filter(({ during }) => during && during.atMostMs > boundMs);
+  const fast = times.filter(
+    (each) => each.during && !slow.includes(each) && !away.includes(each.member),
+  );
+  const added = changed.filter((name) => times.every(({ member }) => member !== name));
+  if (fast.length >= quorum(times.length + new Set(added).size)) return [];
+  if (slow.length === 0) return hiddenStalls(stalled);
+  const disks = listed(slow.map(({ member }) => member));
+  return [
+    `Without ${listed(away)} for a part of "${window.title}", the quorum may have needed the slow disk of ${disks}`,
+  ];
+}
+
+const hiddenStalls = (stalled: readonly string[]): string[] =>
+  stalled.length > 0 ? [`The p99 of WAL syncs does not show the stalls of ${listed(stalled)}`] : [];
 
 /** A stall is one sync among hundreds. */
 const isStalled = (run: RecordedRun, window: Fault, member: string): boolean =>

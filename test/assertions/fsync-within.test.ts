@@ -174,7 +174,7 @@ test('the syncs of a member that was stopped meanwhile do not vouch for the quor
   const stopped = memberState('m2', 'stopped', 19_500);
   expect(judge('quorum', [...events(['m1'], ['m1']), stopped])).toMatchObject({
     status: 'inconclusive',
-    summary: 'Without m2 for a part of "slow", the quorum needed the slow disk of m1',
+    summary: 'Without m2 for a part of "slow", the quorum may have needed the slow disk of m1',
   });
   expect(judge('quorum', [...events(['m1'], []), stopped]).status).toBe('held');
 });
@@ -231,4 +231,18 @@ test('nor the quorum while one disk stalls and another member is stopped', () =>
   );
   const stopped = memberState('m3', 'stopped', 19_500);
   expect(judge('quorum', [...events(['m1'], []), ...stall, stopped]).status).toBe('inconclusive');
+});
+
+test('nor those of members that were all away at some time', () => {
+  const stops = ['m1', 'm2', 'm3'].map((member) => memberState(member, 'stopped', 19_500));
+  expect(judge('quorum', [...events(['m1'], ['m1']), ...stops]).status).toBe('inconclusive');
+});
+
+test.for([
+  ['voter', ['m1'], 'inconclusive'],
+  ['voter', [], 'held'],
+  ['learner', ['m1'], 'held'],
+] as const)('with a new %s and slow disks on %j, the quorum is %s', ([standing, slow, status]) => {
+  const added = membership('m4', standing, 12_000);
+  expect(judge('quorum', [...events(['m1'], [...slow]), added]).status).toBe(status);
 });
