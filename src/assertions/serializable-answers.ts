@@ -13,7 +13,17 @@ import { type IsolatedOperation, whileIsolated } from './evidence/isolation.ts';
 /** Clients wait at least this long for an answer. */
 const timeoutMs = 1000;
 /** They delay reads, whether or not the member is isolated. */
-const faultsThatHinderReads = ['cpu-quota', 'disk-stall', 'file-descriptors'];
+const faultsThatHinderReads = [
+  'cpu-burn',
+  'cpu-quota',
+  'disk-latency',
+  'disk-noisy',
+  'disk-stall',
+  'disk-throttle',
+  'file-descriptors',
+  'memory-limit',
+  'pool-full',
+];
 
 /**
  * A member answers serializable reads on its own, so it must answer each one while it is isolated. Passes

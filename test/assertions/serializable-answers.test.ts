@@ -124,6 +124,8 @@ test('is inconclusive if a running member stopped accepting connections', () => 
 
 test.each([
   ['disk-stall', 'held'],
+  ['disk-throttle', 'held'],
+  ['cpu-burn', 'held'],
   ['clock-skew', 'violated'],
 ])('a read that fails under %s on the same member: %s', (name, status) => {
   const other = faultEvents({ id: 'f2', name, injectedMs: 12_500, healingMs: 15_000 });
