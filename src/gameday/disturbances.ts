@@ -7,6 +7,9 @@ export type Disturbance = Pick<
   'injectingMs' | 'injectedMs' | 'endMs' | 'isLasting' | 'flapsForMs'
 >;
 
+/** Steps that cause nothing. */
+const waits = ['Recover', finalStep];
+
 /** What may raise an alert in a stage: its faults, or else its steps and the stops of members. */
 export function disturbancesOf(run: RecordedRun): readonly Disturbance[] {
   const faults = faultsOf(run);
@@ -15,14 +18,13 @@ export function disturbancesOf(run: RecordedRun): readonly Disturbance[] {
   const lastMs = run.events.at(-1)?.t ?? steady.t;
   const stops = stopsIn(run, lastMs);
   const starts = eventsOf(run, 'step.started')
-    .filter(({ t, step }) => t >= steady.t && step !== finalStep)
+    .filter(({ t, step }) => t >= steady.t && !waits.includes(step))
     .map(({ t }) => t);
+  // It may have acted at any time.
+  if (stops.length + starts.length === 0) return [lasting(steady.t, lastMs, lastMs)];
   // Any step may be the cause, so silence proves something only after the last.
   if (stops[0] === undefined)
-    return [
-      ...starts.slice(0, -1).map((t) => lasting(t, t, t)),
-      lasting(starts.at(-1) ?? steady.t, starts.at(-1) ?? steady.t, lastMs),
-    ];
+    return starts.map((t) => lasting(t, t, t === starts.at(-1) ? lastMs : t));
   // A first step that stops a member begins with that stop.
   const stopMs = stops[0].injectingMs;
   const isFirst = starts.filter((t) => t <= stopMs).length === 1;

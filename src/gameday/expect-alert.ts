@@ -174,7 +174,7 @@ export function withAlert(
   if (state === 'holds' && afterMs < withinMs)
     return say(
       'inconclusive',
-      `The alert ${name} did not fire, but had only ${duration(afterMs)} of the ${duration(withinMs)} that it may take.`,
+      `The alert ${name} did not fire, but ${end.actedMs === undefined ? 'had' : 'may have had'} only ${duration(afterMs)} of the ${duration(withinMs)} that it may take.`,
     );
   if (state === 'holds') return say('failed', `The alert ${name} did not fire.`);
   if (isFirst)

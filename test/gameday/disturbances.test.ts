@@ -23,7 +23,13 @@ const restarts: JournalEvent[] = [
 test.for([
   ['a step', [...steps, last], { injectingMs: 4001 }, 15_999],
   ['two steps', [...steps, second, last], { injectingMs: 4001 }, 15_500],
-  ['no step', [...steps.slice(0, 2), last], { injectingMs: 4000 }, 16_000],
+  ['no step', [...steps.slice(0, 2), last], { injectingMs: 4000, injectedMs: 20_000 }, 16_000],
+  [
+    'a step and its recovery',
+    [...steps, { ...second, step: 'Recover' }, last],
+    { injectingMs: 4001 },
+    15_999,
+  ],
   ['a step after a warm-up', [...steps.slice(0, 2), second, last], { injectingMs: 4500 }, 15_500],
   ['restarts', [...steps, ...restarts], { injectingMs: 5000, injectedMs: 5500 }, 3000],
   ['a step before restarts', [...steps, second, ...restarts], { injectingMs: 4001 }, 3000],
