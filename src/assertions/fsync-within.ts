@@ -7,6 +7,7 @@ import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { defineCheck, durationOption, type Findings, measurement, worst } from './assertion.ts';
 import { effectAt, membersAt, votersAt } from '../facts/cluster.ts';
 import { type FsyncTimes, fsyncTimes } from './evidence/fsync-times.ts';
+import { backoffEndMs } from './evidence/lossy.ts';
 
 const options = z.strictObject({
   p99: durationOption,
@@ -145,7 +146,8 @@ function awayDuring(run: RecordedRun, { injectedMs, endsMs }: Fault): string[] {
   const changed = eventsOf(run, 'member.state').filter(({ t }) => isMeanwhile(t));
   const cutOff = faultsOf(run).flatMap((fault) => {
     const cut = fault.cut ?? fault.flaps ?? fault.lossy;
-    if (!isMeanwhile(fault.injectedMs, fault.endsMs)) return [];
+    const backMs = fault.naturalRevert ? backoffEndMs(fault) : fault.endsMs;
+    if (!isMeanwhile(fault.injectedMs, backMs)) return [];
     if (!cut || cut.scope === 'client') return [];
     const { isolated, stranded, down } = effectAt(run, fault.injectingMs, cut);
     return [...isolated, ...stranded, ...down];

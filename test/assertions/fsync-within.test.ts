@@ -246,3 +246,17 @@ test.for([
   const added = membership('m4', standing, 12_000);
   expect(judge('quorum', [...events(['m1'], [...slow]), added]).status).toBe(status);
 });
+
+test.for([
+  ['natural', 'inconclusive'],
+  ['fast', 'held'],
+] as const)('soon after a cut with a %s heal, the quorum is %s', ([heal, status]) => {
+  const cut = faultEvents({
+    id: 'cut',
+    cut: isolate(['m2']),
+    injectedMs: 900,
+    healingMs: 9500,
+    heal,
+  });
+  expect(judge('quorum', [...cut, ...events(['m1'], ['m1'])]).status).toBe(status);
+});
