@@ -5,7 +5,7 @@ import type { Measurement } from '../record/verdict.ts';
 import { amount } from '../report/format.ts';
 import { defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
 import { votersAt } from '../facts/cluster.ts';
-import { faultsOf, maySeparate } from '../facts/faults.ts';
+import { faultsOf, maySeparate, slowsTargets } from '../facts/faults.ts';
 import { otherStops } from './evidence/other-stops.ts';
 import { leaderAfter } from './evidence/phase-leader.ts';
 import { withoutCrashes } from './evidence/without-quorum.ts';
@@ -89,7 +89,7 @@ function judge(run: RecordedRun, { others: boundMs }: z.output<typeof options>):
     )
     .map((each) => {
       const { done, tookMs = 0 } = each;
-      return { ...each, cause: disturbance(run, done.startedMs - tookMs, done.endedMs + tookMs) };
+      return { ...each, cause: disturbance(run, done, tookMs) };
     });
   const blamed = troubled.filter(({ cause }) => cause === undefined);
   const slow = blamed.filter(({ tookMs = 0 }) => tookMs > boundMs);
@@ -137,11 +137,22 @@ function judge(run: RecordedRun, { others: boundMs }: z.output<typeof options>):
   };
 }
 
-/** A fault or step that cut off or stopped members in this time. */
-const disturbance = (run: RecordedRun, fromMs: number, toMs: number): string | undefined =>
-  [...faultsOf(run).filter(maySeparate), ...otherStops(withoutCrashes(run), [])].find(
-    ({ injectingMs, revertedMs }) => injectingMs <= toMs && fromMs <= revertedMs,
+/** A fault or step that cut off or stopped members around a defragmentation, or slowed down other members. */
+function disturbance(
+  run: RecordedRun,
+  done: Defragmentation,
+  aroundMs: number,
+): string | undefined {
+  const faults = faultsOf(run).filter(
+    (fault) =>
+      maySeparate(fault) ||
+      (slowsTargets(fault) && fault.targets.some((each) => each !== done.member)),
+  );
+  return [...faults, ...otherStops(withoutCrashes(run), [])].find(
+    ({ injectingMs, revertedMs }) =>
+      injectingMs <= done.endedMs + aroundMs && done.startedMs - aroundMs <= revertedMs,
   )?.title;
+}
 
 const coversMost = (one: Defragmentation, other: Defragmentation): boolean =>
   Math.min(one.endedMs, other.endedMs) - Math.max(one.startedMs, other.startedMs) >

@@ -1,4 +1,4 @@
-import { faultsOf, mayAct } from '../facts/faults.ts';
+import { faultsOf, mayAct, slowsTargets } from '../facts/faults.ts';
 import { isServed } from '../facts/is-served.ts';
 import { isExplained } from '../facts/stalled.ts';
 import { formatDuration } from '../lib/duration.ts';
@@ -12,18 +12,6 @@ import { type IsolatedOperation, whileIsolated } from './evidence/isolation.ts';
 
 /** Clients wait at least this long for an answer. */
 const timeoutMs = 1000;
-/** They delay reads, whether or not the member is isolated. */
-const faultsThatHinderReads = [
-  'cpu-burn',
-  'cpu-quota',
-  'disk-latency',
-  'disk-noisy',
-  'disk-stall',
-  'disk-throttle',
-  'file-descriptors',
-  'memory-limit',
-  'pool-full',
-];
 
 /**
  * A member answers serializable reads on its own, so it must answer each one while it is isolated. Passes
@@ -44,7 +32,7 @@ function judge(
   const unanswered = new Map<string, IsolatedOperation[]>();
   /** Members whose last read found no connection. */
   const unconnected = new Set<string>();
-  const hindrances = faultsOf(run).filter(({ cause }) => faultsThatHinderReads.includes(cause));
+  const hindrances = faultsOf(run).filter(slowsTargets);
   const defragmented = observed(run, 'defragmented');
   const exits = eventsOf(run, 'member.state').filter(
     (change) => change.state === 'exited' && wasCaused(run, change),

@@ -84,6 +84,12 @@ export const faultsOf = memoized((run: RecordedRun): readonly Fault[] => {
 export const maySeparate = ({ cut, flaps, lossy, cause }: Fault): boolean =>
   (cut ?? flaps ?? lossy) !== undefined || cause === 'disk-stall';
 
+/** Whether a fault may delay every answer of its targets. */
+export const slowsTargets = ({ cause }: Fault): boolean =>
+  /^(cpu-.*|disk-(latency|noisy|stall|throttle)|file-descriptors|memory-limit|pool-full)$/.test(
+    cause,
+  );
+
 /** Whether a fault may have had an effect between two times: not while it was off, but until it was over. */
 export const mayAct = ({ spells, overMs }: Fault, fromMs: number, toMs: number): boolean =>
   spells.some(

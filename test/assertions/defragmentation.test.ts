@@ -243,7 +243,14 @@ test('defragments-alone cannot tell if clients lose their connection to another 
   });
 });
 
+const throttled = (member: string) =>
+  faultEvents({ name: 'disk-throttle', injectedMs: 900 }).map((event) =>
+    event.type === 'fault.injecting' ? { ...event, targets: [member] } : event,
+  );
+
 test.each([
+  ['a slow disk elsewhere', 'inconclusive', throttled('m3')],
+  ['its own slow disk', 'violated', throttled('m1')],
   ['a cut', 'inconclusive', faultEvents({ cut: isolate(['m3']), injectedMs: 900 })],
   ['a stop', 'inconclusive', [memberState('m3', 'stopped', 1050)]],
   ['a later cut', 'violated', faultEvents({ cut: isolate(['m3']) })],
