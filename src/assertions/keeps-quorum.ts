@@ -1,7 +1,6 @@
 import { quorum } from '../facts/quorum.ts';
 import { formatDuration } from '../lib/duration.ts';
-import type { RecordedRun } from '../record/journal/recorded-run.ts';
-import { untilEnded } from '../record/journal/until-ended.ts';
+import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { atTime, defineCheck, type Findings, measurement } from './assertion.ts';
 import { wasRemoved } from './evidence/caused-exits.ts';
 import { onceAnswering } from './evidence/once-answering.ts';
@@ -43,6 +42,19 @@ function judge(run: RecordedRun): Findings {
     ],
     held: `At least ${lowest.up} of ${lowest.voters} voters up (quorum ${quorum(lowest.voters)}), lowest ${atTime(lowest.fromMs)}`,
   };
+}
+
+/** The run as if members stopped only with their process: after SIGTERM, etcd may vote for several more seconds. */
+function untilEnded(run: RecordedRun): RecordedRun {
+  const ends = eventsOf(run, 'observation').filter(({ name }) => name === 'ended');
+  const events = run.events.map((event) => {
+    if (event.type !== 'member.state' || event.state !== 'stopped') return event;
+    const follows = ({ member, t }: { member?: string | undefined; t: number }) =>
+      member === event.member && t > event.t;
+    const [ended, next] = [ends.find(follows), eventsOf(run, 'member.state').find(follows)];
+    return ended && ended.t <= (next?.t ?? Infinity) ? { ...event, t: ended.t } : event;
+  });
+  return { ...run, events: events.toSorted((one, other) => one.t - other.t) };
 }
 
 function lost({ fromMs, toMs, voters, up }: QuorumSpan) {

@@ -1,7 +1,6 @@
 import { epochAt } from '../../record/history/epoch.ts';
 import type { JournalEvent } from '../../record/journal/events.ts';
-import type { RecordedRun } from '../../record/journal/recorded-run.ts';
-import { untilEnded } from '../../record/journal/until-ended.ts';
+import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 
 interface Span {
   readonly term: number;
@@ -38,9 +37,11 @@ export function leadershipOf(run: RecordedRun, durationMs: number): Leadership {
   const lanes = new Map<string, RoleSpan[]>();
   const leaders: Leadership['leaders'][number][] = [];
   const { epochStarts = [] } = run.history;
+  // Older journals do not tell when a process ended.
+  const hasEnds = eventsOf(run, 'observation').some(({ name }) => name === 'ended');
   let epoch = 1;
   let newestTerm = 0;
-  for (const event of untilEnded(run).events) {
+  for (const event of run.events) {
     const now = epochAt(epochStarts, event.t);
     if (now > epoch) newestTerm = 0; // a restored cluster begins its terms anew
     epoch = now;
@@ -54,7 +55,7 @@ export function leadershipOf(run: RecordedRun, durationMs: number): Leadership {
     }
     if (event.type === 'leader' || event.type === 'elected')
       newestTerm = Math.max(newestTerm, event.term);
-    observe(selves, event);
+    observe(selves, event, hasEnds);
     for (const [member, self] of selves) {
       const spans = lanes.get(member) ?? [];
       lanes.set(member, spans);
@@ -81,15 +82,16 @@ const unseen = {
 };
 type Self = Readonly<typeof unseen>;
 
-function observe(selves: Map<string, Self>, event: JournalEvent): void {
+function observe(selves: Map<string, Self>, event: JournalEvent, hasEnds: boolean): void {
   if (!('member' in event) || event.member === undefined) return;
   const self = selves.get(event.member) ?? unseen;
-  if (event.type === 'member.state') {
-    const running = event.state === 'running' || event.state === 'starting';
-    selves.set(
-      event.member,
-      running ? { ...self, running } : { ...unseen, seen: self.seen, term: self.term, running },
-    );
+  const silent = { ...unseen, seen: self.seen, term: self.term, running: false };
+  if (event.type === 'observation' && event.name === 'ended') selves.set(event.member, silent);
+  else if (event.type === 'member.state') {
+    const isUp = event.state === 'running' || event.state === 'starting';
+    // After SIGTERM, etcd may lead for several more seconds.
+    const running = event.state === 'stopped' && hasEnds && self.running;
+    selves.set(event.member, isUp ? { ...self, running: true } : { ...silent, running });
   } else if (event.type === 'view') {
     const { reachable, leader, learner = false } = event;
     // A status has the term of the last applied entry, so a new leader may report the one before.

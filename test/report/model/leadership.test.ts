@@ -37,13 +37,14 @@ describe('leadershipOf', () => {
     const events: JournalEvent[] = [
       { type: 'view', t: 10, member: 'm1', reachable: true, leader: 'm1', term: 2 },
       { type: 'member.state', t: 20, member: 'm1', state: 'stopped' },
-      { type: 'view', t: 21, member: 'm1', reachable: false, leader: null, term: 2 },
+      { type: 'elected', t: 21, member: 'm2', term: 3 },
+      { type: 'view', t: 22, member: 'm1', reachable: false, leader: null, term: 2 },
       { type: 'observation', t: 90, name: 'ended', member: 'm1', data: {} },
     ];
     const [lane] = leadershipOf({ ...partitionRun(), events }, 100).lanes;
     expect(lane?.spans.map(({ role, startMs }) => `${role} ${startMs}`)).toEqual([
       'leader 10',
-      'unreachable 21',
+      'unreachable 20',
       'down 90',
     ]);
   });
