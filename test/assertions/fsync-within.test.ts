@@ -260,3 +260,10 @@ test.for([
   });
   expect(judge('quorum', [...cut, ...events(['m1'], ['m1'])]).status).toBe(status);
 });
+
+test('syncs that reach the limit are fast, and a voter that leaves is not a new one', () => {
+  const atLimit = fsyncWithin({ p99: '4ms', of: 'quorum' });
+  const removed = membership('m1', 'out', 12_000);
+  const run = runOf({ events: [...events(['m1'], ['m1']), removed] });
+  expect(atLimit.judge(run).status).toBe('held');
+});
