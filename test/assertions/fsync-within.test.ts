@@ -2,18 +2,29 @@ import { describe, expect, test } from 'vitest';
 import { fsyncWithin } from '../../src/assertions/fsync-within.ts';
 import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
-import { faultEvents, isolate, membership, memberState, runOf } from '../fixtures/run-builder.ts';
+import {
+  faultEvents,
+  five,
+  isolate,
+  membership,
+  memberState,
+  runOf,
+} from '../fixtures/run-builder.ts';
 import { bucket, syncSample as sample } from '../fixtures/sync-sample.ts';
 
 /**
  * Samples around a fault on `targets` from 10 s to 20 s, during which the `slow` members sync
  * slowly.
  */
-const events = (targets: string[], slow: string[]): JournalEvent[] => [
+const events = (
+  targets: string[],
+  slow: string[],
+  members = ['m1', 'm2', 'm3'],
+): JournalEvent[] => [
   ...faultEvents({ title: 'slow', injectedMs: 10_000, healingMs: 20_000 }).map((event) =>
     event.type === 'fault.injecting' ? { ...event, targets } : event,
   ),
-  ...['m1', 'm2', 'm3'].flatMap((member) => [
+  ...members.flatMap((member) => [
     sample(member, 1000, 0, 0),
     sample(member, 9000, 1000, 0),
     sample(member, 11_000, 1000, 0),
@@ -266,4 +277,13 @@ test('syncs that reach the limit are fast, and a voter that leaves is not a new 
   const removed = membership('m1', 'out', 12_000);
   const run = runOf({ events: [...events(['m1'], ['m1']), removed] });
   expect(atLimit.judge(run).status).toBe('held');
+});
+
+test.for([
+  [['m3'], 'held'],
+  [['m3', 'm4', 'm5'], 'inconclusive'],
+] as const)('with one slow disk among five, and %j away, the quorum is %s', ([away, status]) => {
+  const stops = away.map((member) => memberState(member, 'stopped', 19_500));
+  const run = runOf({ members: five, events: [...events(['m1'], ['m1'], five), ...stops] });
+  expect(fsyncWithin({ p99: '100ms', of: 'quorum' }).judge(run).status).toBe(status);
 });

@@ -352,3 +352,9 @@ test.for([
   const readAt = (t: number) => (t < 20_000 ? silent : firing);
   expect((await stage(readAt, 30_000, 0, 1000, 0, 0, [atMs])).state).toBe(state);
 });
+
+test('without a fault, drill does not know how long a silent alert had', () => {
+  const alert = { ...silent, afterMs: 1000, isFirst: false };
+  const { result } = withAlert({ state: 'passed', actedMs: 0 }, expected, alert);
+  expect(result).toContain('may have had only 1 s');
+});

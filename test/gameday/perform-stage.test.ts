@@ -26,6 +26,7 @@ import {
 import type { Stage } from '../../src/gameday/plan.ts';
 import { removePractice } from '../../src/gameday/practice-cluster.ts';
 import { durationMs } from '../../src/lib/duration.ts';
+import { steadyStep } from '../../src/run/timeline.ts';
 import { startFakeMembers } from '../fixtures/fake-members.ts';
 import { manifest } from '../fixtures/rehearsal.ts';
 import { resultOf as savedResult } from '../fixtures/results.ts';
@@ -507,6 +508,25 @@ test.for([
   );
   expect(end.againMs).toBe(laterMs && (end.injectedMs ?? NaN) + laterMs);
   expect(end.causesMs).toHaveLength(2);
+});
+
+test('a stage without faults allows for its slowest stop, even inside a nested step', async () => {
+  using folder = temporaryFolder();
+  const { argv } = process;
+  onTestFinished(() => void (process.argv = argv));
+  const events = [
+    { type: 'step.ended', t: 4000, step: steadyStep, outcome: 'done' },
+    { type: 'step.started', t: 4001, step: 'Maintenance' },
+    { type: 'step.started', t: 4002, step: 'Restart m1' },
+    { type: 'member.state', t: 5000, member: 'm1', state: 'stopped' },
+    { type: 'observation', t: 15_000, name: 'ended', member: 'm1', data: {} },
+    { type: 'member.state', t: 38_000, member: 'm1', state: 'running' },
+  ];
+  const program = `for (const event of ${JSON.stringify(events)}) process.send({ event, sentAtMs: Date.now() })`;
+  process.argv = argv.with(1, written(folder.path, program, 'drill.cjs'));
+  const stage = { drill: 'rolling-restart' };
+  const end = await performStage(stage, placeIn(folder.path), new AbortController().signal);
+  expect(end).toMatchObject({ onsetMs: 10_000, faultMs: 33_000 });
 });
 
 function withoutDocker(folder: string): void {
