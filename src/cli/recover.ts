@@ -6,6 +6,7 @@ import { keysAt, keysIn } from '../backup/recover/earlier-keys.ts';
 import { type LostKey, lostKeys, noLosses } from '../backup/recover/lost-keys.ts';
 import { readChanges } from '../backup/recover/read-changes.ts';
 import { usedNamespaces } from '../backup/recover/namespaces.ts';
+import { lacksOlderKey } from '../backup/recover/renamed-keys.ts';
 import { writeBack } from '../backup/recover/write-back.ts';
 import { hasOtherHistory } from '../backup/take/other-history.ts';
 import { backupsIn } from '../backup/take/rotate.ts';
@@ -146,15 +147,23 @@ async function recover(client: EtcdClient, given: Flags): Promise<number> {
   const { revision, keys, clusterId } = await earlierKeys(client, given, prefix);
   const current = await readCurrent(client, prefix);
   // After a restore, the cluster has another id than its backups.
-  if (clusterId !== undefined && clusterId !== current.clusterId)
+  const isSameCluster = clusterId === undefined || clusterId === current.clusterId;
+  if (!isSameCluster)
     warnings.write(
       `drill: Warning: the backup is of cluster ${clusterId}, and this is cluster ${current.clusterId}: unless it was restored from that one, it never had these keys.\n`,
     );
   // A snapshot has the keys of all namespaces, and a proxy does not tell its own.
-  if (given.from !== undefined && (await isProxy(client)))
+  if (given.from !== undefined && (await isProxy(client))) {
+    const proxy = `${client.target.address} is an \`etcd grpc-proxy\``;
+    const advice = 'Name a member in `--endpoints` instead.';
+    if (isSameCluster && (await lacksOlderKey({ path: resolve(given.from), revision }, current)))
+      throw new DrillError(
+        `${proxy} and seems to have a namespace: it shows a key that is older than the backup, but not in it. Nothing was written. ${advice}`,
+      );
     warnings.write(
-      `drill: Warning: ${client.target.address} is an \`etcd grpc-proxy\`. If it has a namespace, this comparison is wrong, and \`--yes\` writes to the wrong keys. Name a member in \`--endpoints\` instead.\n`,
+      `drill: Warning: ${proxy}. If it has a namespace, this comparison is wrong, and \`--yes\` writes to the wrong keys. ${advice}\n`,
     );
+  }
   const losses = noLosses();
   const plan = { revision, given, wanted: 0, leased: 0, doomed: 0 };
   const namespaces = usedNamespaces();

@@ -9,6 +9,8 @@ export interface CurrentKeys {
   readonly clusterId: string;
   readonly revision: number;
   readonly keys: number;
+  /** The one that was created first. */
+  readonly oldest: StoredKeyValue | undefined;
   /** What has happened to a key since it was `stored`. */
   fateOf(stored: StoredKeyValue): 'kept' | 'changed' | 'deleted';
 }
@@ -18,8 +20,10 @@ export async function readCurrent(client: EtcdClient, prefix: Buffer): Promise<C
   const { clusterId, revision, keys } = await countKeys(client, 0, prefix);
   const names = new FingerprintSet();
   const values = new FingerprintSet();
+  let oldest: CurrentKeys['oldest'];
   for await (const answer of readKeys(client, { revision, prefix })) {
     const kv = storedOf(answer);
+    if (kv.createRevision < (oldest?.createRevision ?? Infinity)) oldest = kv;
     names.add(fingerprint(kv.key));
     values.add(valuePrint(kv));
   }
@@ -27,6 +31,7 @@ export async function readCurrent(client: EtcdClient, prefix: Buffer): Promise<C
     clusterId,
     revision,
     keys,
+    oldest,
     fateOf(stored) {
       if (values.has(valuePrint(stored))) return 'kept';
       return names.has(fingerprint(stored.key)) ? 'changed' : 'deleted';

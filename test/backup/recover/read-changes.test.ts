@@ -1,5 +1,6 @@
 import { create, fromBinary, type MessageInitShape, toBinary } from '@bufbuild/protobuf';
 import { expect, test } from 'vitest';
+import { keysIn } from '../../../src/backup/recover/earlier-keys.ts';
 import { readChanges } from '../../../src/backup/recover/read-changes.ts';
 import { openClient } from '../../../src/etcd/client.ts';
 import {
@@ -194,4 +195,25 @@ test.for([
   const words = ['recover', '--prefix', '/', '--from', from, '--endpoints', etcd.address];
   const { exitCode, stderr } = await drill(words);
   expect([exitCode, stderr.includes('If it has a namespace')]).toEqual([0, warns]);
+});
+
+test.for([
+  ['an older key that the backup lacks', 3, 'renamed', 2n],
+  ['an older key of the backup', 0, undefined, 2n],
+  ['a newer key', 0, 'added', 1_000_000n],
+] as const)('`--from` through a proxy that shows %s exits with %i', async (row) => {
+  const [, code, name, createRevision] = row;
+  using folder = temporaryFolder();
+  const from = written(folder.path, goldenSnapshot());
+  const stored: Buffer[] = [];
+  for await (const { key } of keysIn(from, Buffer.alloc(0))) stored.push(Buffer.from(key));
+  const kvs = [{ key: name ? Buffer.from(name) : stored[0], createRevision }];
+  await using etcd = await startFakeEtcd((method) =>
+    method === 'MemberList'
+      ? answer(MemberListResponseSchema, { members: [{ ID: 0n, name: 'host' }] })
+      : answer(RangeResponseSchema, { header: { revision: 1_000_000n }, kvs, count: 1n }),
+  );
+  const words = ['recover', '--prefix', '', '--from', from, '--endpoints', etcd.address];
+  const { exitCode, stderr } = await drill(words);
+  expect([exitCode, stderr.includes('seems to have a namespace')]).toEqual([code, code === 3]);
 });
