@@ -32,6 +32,7 @@ function judge(
   const unanswered = new Map<string, IsolatedOperation[]>();
   /** Members whose last read found no connection. */
   const unconnected = new Set<string>();
+  const excused = new Set<string>();
   const hindrances = faultsOf(run).filter(slowsTargets);
   const defragmented = observed(run, 'defragmented');
   const exits = eventsOf(run, 'member.state').filter(
@@ -65,17 +66,23 @@ function judge(
     const isEnded = exits.some(
       (exit) => exit.member === member && invokedMs < exit.t && exit.t < returnedMs + timeoutMs,
     );
-    if (isFailed && (isUnheard || isHindered || isDefragmented || isEnded)) continue;
+    if (isFailed && (isUnheard || isHindered || isDefragmented || isEnded)) {
+      excused.add(member);
+      continue;
+    }
     tries.set(member, (tries.get(member) ?? 0) + 1);
     if (isFailed) unanswered.set(member, [...(unanswered.get(member) ?? []), asked]);
   }
-  const untried = isolated.filter((member) => !tries.has(member));
+  const untried = isolated.filter((member) => !tries.has(member) && !excused.has(member));
+  const unjudged = [...excused].filter((member) => !tries.has(member));
   const silence = `No serializable read was tried on ${listed(untried)} while isolated`;
   const reads = [...tries.values()].reduce((sum, one) => sum + one, 0);
   return {
     violations: [...unanswered].map(([member, failed]) => violationOf(member, failed, tries)),
     gaps: [
       untried.length > 0 && silence,
+      unjudged.length > 0 &&
+        `No serializable read was answered by ${listed(unjudged)} while isolated, but another fault, a defragmentation or a stall of drill may explain that`,
       unconnected.size > 0 &&
         `Clients could not connect to ${listed([...unconnected])} while isolated. After a restart, etcd accepts no clients until it has a quorum`,
     ],

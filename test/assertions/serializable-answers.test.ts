@@ -57,6 +57,22 @@ test('is inconclusive if no serializable read was tried during the fault', () =>
   });
 });
 
+test('says so if every read was excused', () => {
+  const other = faultEvents({
+    id: 'f2',
+    name: 'disk-stall',
+    injectedMs: 12_500,
+    healingMs: 15_000,
+  });
+  const operations = [notOk('unknown', request, { at: 13_000, tookMs: 1000 })];
+  expect(judge(runOf({ events: [...events, ...other], operations }))).toMatchObject({
+    status: 'inconclusive',
+    summary: expect.stringMatching(
+      /^No serializable read was answered by m1 .* may explain that$/,
+    ) as string,
+  });
+});
+
 test('is inconclusive if the lease of the fault expired', () => {
   const expired = faultEvents({
     cut: isolate(['m1']),
