@@ -2425,6 +2425,17 @@ test.each([
   expect(findings.map(({ severity }) => severity)).toEqual(severities);
 });
 
+test('the growth does not pass for a member that was not watched', () => {
+  const state = { ...healthy, ...all(doing({ grownBytes: 8 * 1024 })) };
+  expect(growth(state)).toHaveProperty('passed');
+  const members = state.members.map(({ activity, ...member }) =>
+    member.name === 'm3' || !activity ? member : { ...member, activity },
+  );
+  expect(growth({ ...state, members })).toEqual({
+    unseen: expect.stringMatching(/^m3: /) as string,
+  });
+});
+
 test('a compaction during the watch hides the growth', () => {
   const state = { ...healthy, ...all(doing({ grownBytes: -(2 ** 24) })) };
   expect(diagnose(state, ['growth']).unseen).toHaveLength(1);

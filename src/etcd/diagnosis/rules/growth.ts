@@ -1,5 +1,5 @@
 import { amount, bytes } from '../../../report/format.ts';
-import { unwatched } from '../compare-members.ts';
+import { judgedTogether, unwatched, watchedIn } from '../compare-members.ts';
 import { howToRaiseQuota } from '../distribution.ts';
 import { freeSpace } from '../free-space.ts';
 import { judged, type Judgement, type Rule } from '../rule.ts';
@@ -35,7 +35,9 @@ export const growth: Rule = (state) => {
   const { perSecond, leasesPerSecond } = usualGrowth(state);
   const ofLeases = leaseBytes * leasesPerSecond;
   const judgement = (ofLeases >= perSecond / 2 && byLeases(state, perSecond)) || byWrites(state);
-  return ('passed' in judgement && byLeases(state, ofLeases)) || judgement;
+  if (!('passed' in judgement)) return judgement;
+  // A member that was not watched may have less room.
+  return byLeases(state, ofLeases) ?? judgedTogether(state, watchedIn(state), [], judgement.passed);
 };
 
 /** Measured, with the unused parts of pages. */
