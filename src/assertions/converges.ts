@@ -17,7 +17,7 @@ import {
 } from '../record/journal/recorded-run.ts';
 import type { Violation } from '../record/verdict.ts';
 import { atTime, defineCheck, type Findings } from './assertion.ts';
-import { wasBroughtDown } from './evidence/caused-exits.ts';
+import { couldNotRejoin, wasBroughtDown } from './evidence/caused-exits.ts';
 import { membersAt, neverStarted, votersAt } from '../facts/cluster.ts';
 import { exitReason, isAboutUser } from './evidence/exit-reason.ts';
 import { neverRecovered } from './evidence/never-recovered.ts';
@@ -131,15 +131,22 @@ function judge(run: RecordedRun): Findings {
 type StateChange = JournalEventOf<'member.state'>;
 
 /** A new member exits if it finds no peer. */
-const couldNotJoin = (run: RecordedRun, { member, t }: StateChange): boolean =>
-  !eventsOf(run, 'view').some((view) => view.member === member && view.reachable) &&
-  (votersAt(run, t).some((voter) => !upAt(run, t).has(voter)) ||
-    faultsOf(run).some(
-      (fault) =>
-        (maySeparate(fault) || fault.targets.includes(member)) &&
-        fault.injectingMs <= t &&
-        t <= fault.overMs,
-    ));
+function couldNotJoin(run: RecordedRun, change: StateChange): boolean {
+  const { member, t } = change;
+  const hasAnswered = eventsOf(run, 'view').some(
+    (view) => view.member === member && view.reachable,
+  );
+  return (
+    (!hasAnswered || couldNotRejoin(run, change)) &&
+    (votersAt(run, t).some((voter) => !upAt(run, t).has(voter)) ||
+      faultsOf(run).some(
+        (fault) =>
+          (maySeparate(fault) || fault.targets.includes(member)) &&
+          fault.injectingMs <= t &&
+          t <= fault.overMs,
+      ))
+  );
+}
 
 /** The last state of each member when the final state was read. Later changes come from the run's own cleanup. */
 function statesWhenAsked(run: RecordedRun): ReadonlyMap<string, StateChange> {

@@ -1,6 +1,7 @@
 import satisfies from 'semver/functions/satisfies.js';
 import { faultsOf, rejectsSnapshot, repairedWal } from '../facts/faults.ts';
 import { wasCutShort } from '../facts/load-end.ts';
+import { whenReplaced } from '../facts/replaced-files.ts';
 import { brokenOffIn, type Step } from '../facts/steps.ts';
 import { versionAt } from '../facts/versions.ts';
 import { formatDuration } from '../lib/duration.ts';
@@ -47,7 +48,7 @@ function judge(run: RecordedRun): Findings {
           next.targets.includes(member) && wasStarted(run, member, injectedMs, next.injectedMs),
       )?.injectedMs;
       const replacedMs = whenReplaced(run, member, injectedMs);
-      const untilMs = replacedMs === undefined ? nextMs : Math.min(replacedMs, nextMs ?? Infinity);
+      const untilMs = Math.min(replacedMs, nextMs ?? Infinity);
       const notice = firstNotice(run, member, rejects, injectedMs, untilMs);
       const unclear = unclearExit(run, member, injectedMs, untilMs);
       const blind = whyUntold(run, member, title, injectedMs);
@@ -65,15 +66,15 @@ function judge(run: RecordedRun): Findings {
         );
       else if (
         !upAt(run, injectedMs).has(member) &&
-        !wasStarted(run, member, injectedMs, replacedMs)
+        !ranBetween(run, member, injectedMs, replacedMs)
       )
         gaps.push(`${member} did not run after "${title}"`);
       else if (blind !== undefined) gaps.push(`"${title}" cannot be judged: ${blind}`);
       else if (wasCutShort(run))
         gaps.push(`etcd had not detected "${title}" when the run was stopped`);
-      else if (brokenOff && untilMs === undefined && brokenOff.exitCode !== exitCode.violated)
+      else if (brokenOff && untilMs === Infinity && brokenOff.exitCode !== exitCode.violated)
         gaps.push(`etcd had not detected "${title}" when "${brokenOff.name}" failed`);
-      else unnoticed.push(neverDetected(title, untilMs === undefined ? brokenOff : undefined));
+      else unnoticed.push(neverDetected(title, untilMs === Infinity ? brokenOff : undefined));
     }
   }
   return {
@@ -99,22 +100,6 @@ function whyUntold(run: RecordedRun, member: string, title: string, t: number): 
     : undefined;
 }
 
-/** A member that is added again, or restored, has new files. */
-const whenReplaced = (run: RecordedRun, member: string, sinceMs: number): number | undefined =>
-  [
-    ...eventsOf(run, 'membership').flatMap((change) =>
-      change.member === member && change.standing === 'out' ? change.t : [],
-    ),
-    ...eventsOf(run, 'observation').flatMap((each) =>
-      each.member === member && each.name === 'restored-alone' ? each.t : [],
-    ),
-    ...(run.history.epochStarts ?? []).flatMap(({ kind, startedMs }) =>
-      kind === 'restore' ? startedMs : [],
-    ),
-  ]
-    .toSorted((one, other) => one - other)
-    .find((t) => t > sinceMs);
-
 /** A machine that was stalled for half of the step that `waited` for it may have left etcd no time. */
 function neverDetected(title: string, waited: Step | undefined): Violation {
   const message = `etcd never detected "${title}"`;
@@ -124,7 +109,7 @@ function neverDetected(title: string, waited: Step | undefined): Violation {
 }
 
 /** Whether there was an alarm for which the scenario recorded no member. */
-function hadAlarm(run: RecordedRun, sinceMs: number, untilMs = Infinity): boolean {
+function hadAlarm(run: RecordedRun, sinceMs: number, untilMs: number): boolean {
   const isMeanwhile = (t: number): boolean => t >= sinceMs && t < untilMs;
   const recorded = eventsOf(run, 'observation').filter(
     ({ t, name, data }) => name === 'alarm' && data['alarm'] === 'CORRUPT' && isMeanwhile(t),
@@ -136,11 +121,17 @@ function hadAlarm(run: RecordedRun, sinceMs: number, untilMs = Infinity): boolea
   return false;
 }
 
-const wasStarted = (run: RecordedRun, member: string, sinceMs: number, untilMs = Infinity) =>
-  eventsOf(run, 'member.state').some(
-    ({ t, state, member: one }) =>
-      t >= sinceMs && t < untilMs && one === member && state === 'starting',
-  );
+const became =
+  (...states: string[]) =>
+  (run: RecordedRun, member: string, sinceMs: number, untilMs: number) =>
+    eventsOf(run, 'member.state').some(
+      ({ t, state, member: one }) =>
+        t >= sinceMs && t < untilMs && one === member && states.includes(state),
+    );
+
+const wasStarted = became('starting');
+/** A paused member runs again without a start. */
+const ranBetween = became('starting', 'running');
 
 interface Detection {
   readonly event: Notice;
@@ -153,7 +144,7 @@ function firstNotice(
   member: string,
   rejects: RegExp,
   sinceMs: number,
-  untilMs = Infinity,
+  untilMs: number,
 ): Detection | undefined {
   const notice = run.events.find(
     (event): event is Notice =>
@@ -191,7 +182,7 @@ function unclearExit(
   run: RecordedRun,
   member: string,
   sinceMs: number,
-  untilMs = Infinity,
+  untilMs: number,
 ): string | undefined {
   const exit = eventsOf(run, 'member.state').find(
     (event) =>

@@ -6,7 +6,7 @@ import type { JournalEventOf } from '../record/journal/events.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { amount } from '../report/format.ts';
 import { atTime, defineCheck, type Findings } from './assertion.ts';
-import { noticedDamage, wasCaused, wasRemoved } from './evidence/caused-exits.ts';
+import { couldNotRejoin, noticedDamage, wasCaused, wasRemoved } from './evidence/caused-exits.ts';
 import { exitReason } from './evidence/exit-reason.ts';
 
 /**
@@ -31,7 +31,7 @@ function judge(run: RecordedRun): Findings {
   const ends = exits.filter((change) => !isElsewhere || isCrash(change));
   if (isElsewhere && ends.length === 0) return withoutCrash(run, exits);
   const [late = [], crashes = []] = [false, true].map((hadJoined) =>
-    ends.filter((change) => hasJoined(run, change) === hadJoined),
+    ends.filter((change) => (hasJoined(run, change) && !couldNotRejoin(run, change)) === hadJoined),
   );
   return {
     violations: crashes.map(({ t, member, detail }) => {

@@ -1,5 +1,6 @@
 import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { faultsOf, faultsThatDamageData } from './faults.ts';
+import { restoredAloneIn, whenReplaced } from './replaced-files.ts';
 import { quorumSpans } from './quorum-spans.ts';
 
 /**
@@ -18,16 +19,20 @@ const clonesWithinMs = 1000;
 
 function includesDamage(run: RecordedRun, atMs: number): boolean {
   const states = eventsOf(run, 'member.state').filter(({ t }) => t <= atMs);
-  const damages = faultsOf(run).filter(
-    ({ name, injectingMs }) =>
-      faultsThatDamageData.includes(name) && injectingMs <= atMs + clonesWithinMs,
-  );
+  const damages = [
+    ...faultsOf(run).filter(({ name }) => faultsThatDamageData.includes(name)),
+    ...restoredAloneIn(run).map(({ name, member = '', t }) => ({
+      name,
+      targets: [member],
+      injectingMs: t,
+    })),
+  ].filter(({ injectingMs }) => injectingMs <= atMs + clonesWithinMs);
   return damages.some(({ name, targets, injectingMs }) =>
     targets.some((member) => {
       const own = states.filter((change) => change.member === member);
       const since = (state: string) =>
         own.find((each) => each.t >= injectingMs && each.state === state);
-      if (since('removed')) return false;
+      if (since('removed') || whenReplaced(run, member, injectingMs) < atMs) return false;
       // A start replaces deleted files, if it succeeds, but not corrupt ones.
       const start = name === 'data-loss' && since('starting');
       if (start && hasAnswered(run, member, start.t, atMs)) return false;

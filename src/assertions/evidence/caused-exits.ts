@@ -1,5 +1,6 @@
 import { faultsOf, faultsThatDamageData, mayAct } from '../../facts/faults.ts';
 import { wasCutShort } from '../../facts/load-end.ts';
+import { whenReplaced } from '../../facts/replaced-files.ts';
 import { wasAbandoned } from '../../facts/steps.ts';
 import type { JournalEventOf } from '../../record/journal/events.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
@@ -68,7 +69,7 @@ export const wasCaused = (run: RecordedRun, { member, t, detail = '' }: StateCha
     );
   });
 
-/** Whether etcd exited because of a file that a fault had damaged. A member that was added again has new files. */
+/** Whether etcd exited because of a file that a fault had damaged. */
 export const noticedDamage = (run: RecordedRun, { member, t, detail = '' }: StateChange): boolean =>
   isAboutDamage(detail) &&
   !isMistake.test(detail) &&
@@ -77,9 +78,7 @@ export const noticedDamage = (run: RecordedRun, { member, t, detail = '' }: Stat
       ['bit-flip', 'truncate'].includes(name) &&
       targets.includes(member) &&
       injectingMs <= t &&
-      !eventsOf(run, 'membership').some(
-        (change) => change.member === member && injectingMs < change.t && change.t < t,
-      ),
+      t <= whenReplaced(run, member, injectingMs),
   );
 
 /** A member that learns of its removal during startup exits with `listener failed`. */
@@ -103,6 +102,16 @@ export function wasRemoved(run: RecordedRun, { member, t, detail = '' }: StateCh
     [before?.standing, after?.standing].includes('out') || wasCutShort(run) || wasAbandoned(run)
   );
 }
+
+/** A member that is added again keeps its name, but is new: it exits if it finds no peer. */
+export const couldNotRejoin = (
+  run: RecordedRun,
+  { member, t, detail = '' }: StateChange,
+): boolean =>
+  detail.includes('cannot fetch cluster info from peer urls') &&
+  eventsOf(run, 'membership').some(
+    (change) => change.member === member && change.standing === 'out' && change.t < t,
+  );
 
 /** Whether the member is down because of drill: it was stopped or removed, a fault ended it, or its files were damaged. */
 export const wasBroughtDown = (run: RecordedRun, change: StateChange): boolean =>

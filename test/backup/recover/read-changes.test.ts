@@ -207,7 +207,7 @@ test.for([
   const from = written(folder.path, goldenSnapshot());
   const stored: Buffer[] = [];
   for await (const { key } of keysIn(from, Buffer.alloc(0))) stored.push(Buffer.from(key));
-  const kvs = [{ key: name ? Buffer.from(name) : stored[0], createRevision }];
+  const kvs = [{ key: name ? Buffer.from(name) : stored[0]!, createRevision }];
   await using etcd = await startFakeEtcd((method) =>
     method === 'MemberList'
       ? answer(MemberListResponseSchema, { members: [{ ID: 0n, name: 'host' }] })
