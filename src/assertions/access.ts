@@ -102,11 +102,14 @@ function weighOperations(
   for (const operation of run.history.operations()) {
     position += 1;
     const { user, member, request, outcome, invokedMs: t } = operation;
-    if (user === undefined) continue;
     while (next !== undefined && next.startedMs <= t) {
       if (next.unknownBecause !== undefined) return next.startedMs;
       attachments = followAttachments(next.state());
       next = epochs.next().value;
+    }
+    if (user === undefined) {
+      attachments.doubt(operation);
+      continue;
     }
     const end = outcome.status === 'ok' ? 'executed' : endOf(outcome.error.message);
     const what = `a ${request.kind}`;

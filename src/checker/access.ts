@@ -19,6 +19,8 @@ export interface Attachments {
   of(lease: string): AttachedKeys;
   /** Takes the next operation; they must not be concurrent. */
   follow(operation: Operation): void;
+  /** Takes an operation of another client, which may detach keys at any time. */
+  doubt(operation: Operation): void;
 }
 
 const none = '';
@@ -28,7 +30,7 @@ export function followAttachments(initial: Iterable<KeyValue> = []): Attachments
   const attached = new Map<string, string>();
   /** By key: what operations of unknown outcome may have done, and may still do. */
   const perhaps = new Map<string, Set<string>>();
-  for (const { key, lease = none } of initial) attached.set(key, lease);
+  for (const { key, lease = none } of initial) if (lease !== none) attached.set(key, lease);
   const keysOf = (lease: string): string[] =>
     [...attached.keys()].filter((key) => attached.get(key) === lease);
   const addPossible = (key: string, lease: string): void =>
@@ -41,6 +43,12 @@ export function followAttachments(initial: Iterable<KeyValue> = []): Attachments
         (key) => attached.get(key) === lease || perhaps.get(key)?.has(lease) === true,
       );
       return { certain, possible: open };
+    },
+    doubt({ request, outcome }) {
+      if (outcome.status !== 'ok' && outcome.status !== 'unknown') return;
+      for (const single of singleRequests(request))
+        if (single.kind === 'put' || single.kind === 'delete')
+          for (const key of attached.keys()) if (covers(single, key)) addPossible(key, none);
     },
     follow({ request, outcome }) {
       if (outcome.status === 'ok') {

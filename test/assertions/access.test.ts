@@ -172,6 +172,18 @@ test('follows which keys are attached to a lease', () => {
   expect(judged([perhaps, refused('writer', both)])).toMatchObject({ status: 'held' });
 });
 
+test.each([
+  ['a', 'held'],
+  ['z', 'violated'],
+])('a lease of key a is revoked after the scenario has deleted key %s: %s', (key, status) => {
+  const operations = [
+    executed('root', put('a', { lease: '7' })),
+    ok({ kind: 'delete', key }, { kind: 'delete', revision, deleted: 1 }, when()),
+    executed('writer', { kind: 'lease-revoke', lease: '7' }),
+  ];
+  expect(judged(operations)).toMatchObject({ status });
+});
+
 test('rejects calls without a user, and administration by others than root', () => {
   expect(judged([], { events: [call('nobody', 'user-at-least')] })).toMatchObject({
     summary: 'm1 executed `member list` for nobody, which requires a user',

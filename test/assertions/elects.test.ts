@@ -2061,3 +2061,19 @@ test('an election that was under way before the fault took at least the time sin
   const time = judge(runOf({ events })).measurements.find(({ name }) => name === 'election.time');
   expect(time).toMatchObject({ value: 1000, label: expect.stringContaining('at least') });
 });
+
+test('the election after the removal of the leader is needed, however late its exit is seen', () => {
+  const judged = (...removal: JournalEvent[]) => {
+    const cut = faultEvents({ cut: isolate(['m5'], { members: five }) });
+    const events = [
+      ...before,
+      ...cut,
+      ...removal,
+      elected('m2', 3, 16_200),
+      leaderSeen('m2', 3, 16_300),
+    ];
+    return judge(runOf({ members: five, events })).status;
+  };
+  expect(judged()).toBe('violated');
+  expect(judged(membership('m1', 'out', 15_000))).not.toBe('violated');
+});

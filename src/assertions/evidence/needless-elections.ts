@@ -6,7 +6,7 @@ import { epochAt } from '../../record/history/epoch.ts';
 import type { Cut, JournalEventOf } from '../../record/journal/events.ts';
 import { observed, eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Violation } from '../../record/verdict.ts';
-import { effectAt } from '../../facts/cluster.ts';
+import { effectAt, votersAt } from '../../facts/cluster.ts';
 import type { CutWindow } from './cut-windows.ts';
 import { hasPreVote, needless } from './election-bound.ts';
 import { backoffEndMs } from './lossy.ts';
@@ -43,6 +43,7 @@ export function needlessElections(
     (seen) => seen.leader === leader && seen.term === term && seen.t < next.t,
   );
   const isExplained =
+    !votersAt(run, next.t).includes(leader) ||
     disturbed(run, cut, leader, sinceMs, next.t) ||
     hindrances(run, cut, next.t, boundMs).length > 0;
   if (!settled || isExplained) return [];

@@ -2426,7 +2426,7 @@ test.each([
 });
 
 test('the growth does not pass for a member that was not watched', () => {
-  const state = { ...healthy, ...all(doing({ grownBytes: 8 * 1024 })) };
+  const state = { ...healthy, ...all(doing({ grownBytes: 0 })) };
   expect(growth(state)).toHaveProperty('passed');
   const members = state.members.map(({ activity, ...member }) =>
     member.name === 'm3' || !activity ? member : { ...member, activity },
