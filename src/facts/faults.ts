@@ -14,6 +14,8 @@ export interface Fault {
   readonly targets: readonly string[];
   /** Whether it lasted. Damage and resets are over as soon as they are injected. */
   readonly isLasting: boolean;
+  /** Unlike damage, it leaves nothing behind. */
+  readonly isMomentary?: true;
   /** The leader that a majority reported at its injection. */
   readonly leader: string | null;
   readonly cut?: Cut;
@@ -130,6 +132,7 @@ function faultOf(
     ...(effect !== undefined && { effect }),
     targets,
     isLasting: undo !== 'irreversible' && momentary !== true,
+    ...(momentary && { isMomentary: true }),
     leader: cut?.leader ?? leader,
     ...(cut !== undefined && { cut }),
     ...(injecting.flaps && { flaps: injecting.flaps }),

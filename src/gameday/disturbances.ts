@@ -4,7 +4,7 @@ import { finalStep, steadyStep } from '../run/timeline.ts';
 
 export type Disturbance = Pick<
   Fault,
-  'injectingMs' | 'injectedMs' | 'endMs' | 'isLasting' | 'flapsForMs'
+  'injectingMs' | 'injectedMs' | 'endMs' | 'isLasting' | 'isMomentary' | 'flapsForMs'
 >;
 
 /** Steps that cause nothing. */
@@ -23,12 +23,8 @@ export function disturbancesOf(run: RecordedRun): readonly Disturbance[] {
   // It may have acted at any time.
   if (stops.length + starts.length === 0) return [lasting(steady.t, lastMs, lastMs)];
   // Any step may be the cause, so silence proves something only after the last.
-  if (stops[0] === undefined)
-    return starts.map((t) => lasting(t, t, t === starts.at(-1) ? lastMs : t));
-  // A first step that stops a member begins with that stop.
-  const stopMs = stops[0].injectingMs;
-  const isFirst = starts.filter((t) => t <= stopMs).length === 1;
-  const steps = starts.slice(isFirst ? 1 : 0).map((t) => lasting(t, t, t));
+  if (stops.length === 0) return starts.map((t) => lasting(t, t, t === starts.at(-1) ? lastMs : t));
+  const steps = starts.map((t) => lasting(t, t, t));
   return [...stops, ...steps].toSorted((a, b) => a.injectingMs - b.injectingMs);
 }
 

@@ -20,7 +20,9 @@ const everyMs = 1000;
 const firesForMs = 10_000;
 
 /** The longest time for which some fault was active without a break. Infinite if the effect has no known end. */
-export function longestFaultMs(faults: readonly Disturbance[]): number {
+export function longestFaultMs(all: readonly Disturbance[]): number {
+  // A reset is over at once, and does not make up for a fault that was too short.
+  const faults = all.filter(({ isMomentary }) => !isMomentary);
   if (faults.length === 0 || faults.some(({ isLasting }) => !isLasting)) return Infinity;
   let [fromMs, toMs, longestMs] = [0, -Infinity, 0];
   for (const { injectingMs, endMs, flapsForMs = Infinity } of faults) {

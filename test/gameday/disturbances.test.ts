@@ -31,12 +31,12 @@ test.for([
     15_999,
   ],
   ['a step after a warm-up', [...steps.slice(0, 2), second, last], { injectingMs: 4500 }, 15_500],
-  ['restarts', [...steps, ...restarts], { injectingMs: 5000, injectedMs: 5500 }, 3000],
+  ['restarts', [...steps, ...restarts], { injectingMs: 4001 }, 3000],
   ['a step before restarts', [...steps, second, ...restarts], { injectingMs: 4001 }, 3000],
   [
     'a stop for good',
     [...steps, memberState('m1', 'killed', 5000), last],
-    { injectingMs: 5000 },
+    { injectingMs: 4001 },
     15_000,
   ],
   ['a fault', [...steps, ...restarts, ...faultEvents()], { injectedMs: 10_000 }, 10_050],
@@ -60,6 +60,7 @@ test('gives each stop its own end, and lists later steps between them', () => {
     { type: 'observation', t: 8100, name: 'ended', member: 'm1', data: {} },
   ];
   expect(disturbancesOf(runOf({ events }))).toEqual([
+    { injectingMs: 4001, injectedMs: 4001, endMs: 4001, isLasting: true },
     { injectingMs: 5000, injectedMs: 5000, endMs: 7000, isLasting: true },
     { injectingMs: 5100, injectedMs: 5100, endMs: 5100, isLasting: true },
     { injectingMs: 5200, injectedMs: 5300, endMs: 6000, isLasting: true },

@@ -7,6 +7,7 @@ import { faultEvents, isolate, runOf } from '../fixtures/run-builder.ts';
 import { virtualClock } from '../fixtures/virtual-clock.ts';
 
 const expected = { prometheus: 'http://p', name: 'Down', within: '5s' };
+const reset = { name: 'reset', momentary: true };
 const silent: Reading = { state: 'holds', value: 'silent' };
 const firing: Reading = { state: 'broken', value: 'firing' };
 
@@ -195,6 +196,8 @@ test.for([
     [...fault(0, 500), ...fault(1000, 2000, { undo: 'irreversible' })],
     Infinity,
   ],
+  ['a reset', fault(1000, 1100, reset), Infinity],
+  ['a reset and a fault', [...fault(0, 500), ...fault(1000, 1100, reset)], 500],
   ['no fault', [], Infinity],
 ] as const)('measures how long an alert could see %s', ([, events, ms]) => {
   expect(longestFaultMs(faultsOf(runOf({ events })))).toBe(ms);
