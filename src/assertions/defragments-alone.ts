@@ -5,7 +5,7 @@ import type { Measurement } from '../record/verdict.ts';
 import { amount } from '../report/format.ts';
 import { defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
 import { votersAt } from '../facts/cluster.ts';
-import { faultsOf, maySeparate, slowsTargets } from '../facts/faults.ts';
+import { faultsOf } from '../facts/faults.ts';
 import { otherStops } from './evidence/other-stops.ts';
 import { leaderAfter } from './evidence/phase-leader.ts';
 import { withoutCrashes } from './evidence/without-quorum.ts';
@@ -20,7 +20,7 @@ const options = z.strictObject({ others: durationOption });
  * serves 99 in 100. How long clients of the member itself wait is only measured: etcd does not answer there.
  * Requests that renew a lease or ask for its time count for the leader, to which members forward them.
  * Inconclusive if another member got no requests meanwhile, could not be reached, or was mostly being defragmented, too,
- * and if a cut or a stopped member may explain a slow answer.
+ * and if a fault or a stopped member may explain a slow answer.
  */
 export const defragmentsAlone = defineCheck(
   'defragments-alone',
@@ -137,17 +137,15 @@ function judge(run: RecordedRun, { others: boundMs }: z.output<typeof options>):
   };
 }
 
-/** A fault or step that cut off or stopped members around a defragmentation, or slowed down other members. */
+/** A fault or stop around a defragmentation. Even one on the member itself may slow down the quorum. */
 function disturbance(
   run: RecordedRun,
   done: Defragmentation,
   aroundMs: number,
 ): string | undefined {
-  const faults = faultsOf(run).filter(
-    (fault) =>
-      maySeparate(fault) ||
-      (slowsTargets(fault) && fault.targets.some((each) => each !== done.member)),
-  );
+  const faults = faultsOf(run)
+    .filter(({ cause }) => cause !== 'clock-skew')
+    .map((fault) => ({ ...fault, revertedMs: fault.overMs }));
   return [...faults, ...otherStops(withoutCrashes(run), [])].find(
     ({ injectingMs, revertedMs }) =>
       injectingMs <= done.endedMs + aroundMs && done.startedMs - aroundMs <= revertedMs,

@@ -149,8 +149,14 @@ function awayDuring(run: RecordedRun, { injectedMs, endsMs }: Fault): string[] {
     const backMs = fault.naturalRevert ? backoffEndMs(fault) : fault.endsMs;
     if (!isMeanwhile(fault.injectedMs, backMs)) return [];
     if (!cut || cut.scope === 'client') return [];
-    const { isolated, stranded, down } = effectAt(run, fault.injectingMs, cut);
-    return [...isolated, ...stranded, ...down];
+    // A partial cut takes other members from each leader.
+    const later = eventsOf(run, 'leader').filter(
+      ({ t }) => fault.injectingMs < t && t < Math.min(backMs, endsMs),
+    );
+    return [cut, ...later.map(({ leader }) => ({ ...cut, leader }))].flatMap((each) => {
+      const { isolated, stranded, down } = effectAt(run, fault.injectingMs, each);
+      return [...isolated, ...stranded, ...down];
+    });
   });
   return [...new Set([...changed.map(({ member }) => member), ...cutOff])];
 }

@@ -12,6 +12,7 @@ import { type IsolatedOperation, whileIsolated } from './evidence/isolation.ts';
 
 /** Clients wait at least this long for an answer. */
 const timeoutMs = 1000;
+const excuse = 'another fault, a defragmentation or a stall of drill';
 
 /**
  * A member answers serializable reads on its own, so it must answer each one while it is isolated. Passes
@@ -32,7 +33,8 @@ function judge(
   const unanswered = new Map<string, IsolatedOperation[]>();
   /** Members whose last read found no connection. */
   const unconnected = new Set<string>();
-  const excused = new Set<string>();
+  /** The member of each read that was excused. */
+  const excused: string[] = [];
   const hindrances = faultsOf(run).filter(slowsTargets);
   const defragmented = observed(run, 'defragmented');
   const exits = eventsOf(run, 'member.state').filter(
@@ -67,14 +69,14 @@ function judge(
       (exit) => exit.member === member && invokedMs < exit.t && exit.t < returnedMs + timeoutMs,
     );
     if (isFailed && (isUnheard || isHindered || isDefragmented || isEnded)) {
-      excused.add(member);
+      excused.push(member);
       continue;
     }
     tries.set(member, (tries.get(member) ?? 0) + 1);
     if (isFailed) unanswered.set(member, [...(unanswered.get(member) ?? []), asked]);
   }
-  const untried = isolated.filter((member) => !tries.has(member) && !excused.has(member));
-  const unjudged = [...excused].filter((member) => !tries.has(member));
+  const untried = isolated.filter((member) => !tries.has(member) && !excused.includes(member));
+  const unjudged = isolated.filter((member) => !tries.has(member) && excused.includes(member));
   const silence = `No serializable read was tried on ${listed(untried)} while isolated`;
   const reads = [...tries.values()].reduce((sum, one) => sum + one, 0);
   return {
@@ -82,12 +84,12 @@ function judge(
     gaps: [
       untried.length > 0 && silence,
       unjudged.length > 0 &&
-        `No serializable read was answered by ${listed(unjudged)} while isolated, but another fault, a defragmentation or a stall of drill may explain that`,
+        `No serializable read was answered by ${listed(unjudged)} while isolated, but ${excuse} may explain that`,
       unconnected.size > 0 &&
         `Clients could not connect to ${listed([...unconnected])} while isolated. After a restart, etcd accepts no clients until it has a quorum`,
     ],
     counts: { reads },
-    held: `${amount(reads, 'serializable read')} answered by ${listed(isolated)} while isolated, none failed`,
+    held: `${amount(reads, 'serializable read')} answered by ${listed(isolated)} while isolated, ${excused.length === 0 ? 'none failed' : `and ${excused.length} failed, which ${excuse} may explain`}`,
   };
 }
 

@@ -250,7 +250,9 @@ const throttled = (member: string) =>
 
 test.each([
   ['a slow disk elsewhere', 'inconclusive', throttled('m3')],
-  ['its own slow disk', 'violated', throttled('m1')],
+  ['its own slow disk', 'inconclusive', throttled('m1')],
+  ['a delay', 'inconclusive', faultEvents({ name: 'delay', injectedMs: 900 })],
+  ['a wrong clock', 'violated', faultEvents({ name: 'clock-skew', injectedMs: 900 })],
   ['a cut', 'inconclusive', faultEvents({ cut: isolate(['m3']), injectedMs: 900 })],
   ['a stop', 'inconclusive', [memberState('m3', 'stopped', 1050)]],
   ['a later cut', 'violated', faultEvents({ cut: isolate(['m3']) })],

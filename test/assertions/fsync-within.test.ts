@@ -6,6 +6,7 @@ import {
   faultEvents,
   five,
   isolate,
+  leaderSeen,
   membership,
   memberState,
   runOf,
@@ -286,4 +287,17 @@ test.for([
   const stops = away.map((member) => memberState(member, 'stopped', 19_500));
   const run = runOf({ members: five, events: [...events(['m1'], ['m1'], five), ...stops] });
   expect(fsyncWithin({ p99: '100ms', of: 'quorum' }).judge(run).status).toBe(status);
+});
+
+test.for([
+  ['m1', 'held'],
+  ['m2', 'inconclusive'],
+] as const)('with m2 and m3 cut apart and %s leading, the quorum is %s', ([leader, status]) => {
+  const links: [string, string][] = [
+    ['m2', 'm3'],
+    ['m3', 'm2'],
+  ];
+  const cut = faultEvents({ id: 'cut', cut: { ...isolate([]), links } });
+  const seen = [leaderSeen('m1', 2, 100), leaderSeen(leader, 3, 12_000)];
+  expect(judge('quorum', [...seen, ...cut, ...events(['m1'], ['m1'])]).status).toBe(status);
 });

@@ -73,6 +73,18 @@ test('says so if every read was excused', () => {
   });
 });
 
+test('does not hide the reads that it excuses', () => {
+  const other = faultEvents({
+    id: 'f2',
+    name: 'disk-stall',
+    injectedMs: 12_500,
+    healingMs: 15_000,
+  });
+  const operations = [...answered, notOk('unknown', request, { at: 13_000, tookMs: 1000 })];
+  const { summary } = judge(runOf({ events: [...events, ...other], operations }));
+  expect(summary).toContain('while isolated, and 1 failed, which another fault');
+});
+
 test('is inconclusive if the lease of the fault expired', () => {
   const expired = faultEvents({
     cut: isolate(['m1']),
