@@ -1,10 +1,11 @@
 import { z } from 'zod';
 import { formatDuration } from '../lib/duration.ts';
-import { observed, type RecordedRun } from '../record/journal/recorded-run.ts';
+import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Measurement } from '../record/verdict.ts';
 import { amount } from '../report/format.ts';
 import { defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
 import { votersAt } from '../facts/cluster.ts';
+import { electionsOf, wasAskedFor } from '../facts/elections.ts';
 import { faultsOf } from '../facts/faults.ts';
 import { otherStops } from './evidence/other-stops.ts';
 import { leaderAfter } from './evidence/phase-leader.ts';
@@ -20,7 +21,7 @@ const options = z.strictObject({ others: durationOption });
  * serves 99 in 100. How long clients of the member itself wait is only measured: etcd does not answer there.
  * Requests that renew a lease or ask for its time count for the leader, to which members forward them.
  * Inconclusive if another member got no requests meanwhile, could not be reached, or was mostly being defragmented, too,
- * and if a fault or a stopped member may explain a slow answer.
+ * and if a fault, a stopped member or an earlier election may explain a slow answer.
  */
 export const defragmentsAlone = defineCheck(
   'defragments-alone',
@@ -137,7 +138,7 @@ function judge(run: RecordedRun, { others: boundMs }: z.output<typeof options>):
   };
 }
 
-/** A fault or stop around a defragmentation. Even one on the member itself may slow down the quorum. */
+/** A fault, stop or change of leader around a defragmentation. Even a fault on the member itself may slow down the quorum. */
 function disturbance(
   run: RecordedRun,
   done: Defragmentation,
@@ -146,7 +147,17 @@ function disturbance(
   const faults = faultsOf(run)
     .filter(({ cause }) => cause !== 'clock-skew')
     .map((fault) => ({ ...fault, revertedMs: fault.overMs }));
-  return [...faults, ...otherStops(withoutCrashes(run), [])].find(
+  // Both may drop proposals. A later election that nobody asked for may be its effect.
+  const changes = [
+    ...electionsOf(run)
+      .filter((election) => election.t <= done.startedMs || wasAskedFor(run, election))
+      .map(({ t, member }) => ({ t, title: `the election of ${member}` })),
+    ...eventsOf(run, 'membership').map(({ t, member }) => ({
+      t,
+      title: `the change of membership of ${member}`,
+    })),
+  ].map(({ t, title }) => ({ title, injectingMs: t, revertedMs: t }));
+  return [...faults, ...changes, ...otherStops(withoutCrashes(run), [])].find(
     ({ injectingMs, revertedMs }) =>
       injectingMs <= done.endedMs + aroundMs && done.startedMs - aroundMs <= revertedMs,
   )?.title;

@@ -3,6 +3,7 @@ import { defragmentsAlone } from '../../src/assertions/defragments-alone.ts';
 import { spaceReclaimed } from '../../src/assertions/space-reclaimed.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
 import {
+  elected,
   faultEvents,
   isolate,
   leaderSeen,
@@ -251,6 +252,17 @@ const throttled = (member: string) =>
 test.each([
   ['a slow disk elsewhere', 'inconclusive', throttled('m3')],
   ['its own slow disk', 'inconclusive', throttled('m1')],
+  ['an election just before', 'inconclusive', [elected('m2', 3, 990)]],
+  ['an election meanwhile', 'violated', [elected('m2', 3, 1200)]],
+  [
+    'a transfer meanwhile',
+    'inconclusive',
+    [
+      { type: 'observation', t: 1190, name: 'transfer', member: 'm2', data: {} } as const,
+      elected('m2', 3, 1200),
+    ],
+  ],
+  ['a new member', 'inconclusive', [membership('m4', 'learner', 1050)]],
   ['a delay', 'inconclusive', faultEvents({ name: 'delay', injectedMs: 900 })],
   ['a wrong clock', 'violated', faultEvents({ name: 'clock-skew', injectedMs: 900 })],
   ['a cut', 'inconclusive', faultEvents({ cut: isolate(['m3']), injectedMs: 900 })],
