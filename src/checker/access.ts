@@ -30,6 +30,8 @@ export function followAttachments(initial: Iterable<KeyValue> = []): Attachments
   const attached = new Map<string, string>();
   /** By key: what operations of unknown outcome may have done, and may still do. */
   const perhaps = new Map<string, Set<string>>();
+  /** By key: until when another client may have detached it. */
+  const doubted = new Map<string, number>();
   for (const { key, lease = none } of initial) if (lease !== none) attached.set(key, lease);
   const keysOf = (lease: string): string[] =>
     [...attached.keys()].filter((key) => attached.get(key) === lease);
@@ -38,23 +40,28 @@ export function followAttachments(initial: Iterable<KeyValue> = []): Attachments
 
   return {
     of(lease) {
-      const certain = keysOf(lease).filter((key) => !perhaps.has(key));
-      const open = [...perhaps.keys()].filter(
+      const unsure = new Set([...perhaps.keys(), ...doubted.keys()]);
+      const certain = keysOf(lease).filter((key) => !unsure.has(key));
+      const open = [...unsure].filter(
         (key) => attached.get(key) === lease || perhaps.get(key)?.has(lease) === true,
       );
       return { certain, possible: open };
     },
-    doubt({ request, outcome }) {
+    doubt({ request, outcome, returnedMs }) {
       if (outcome.status !== 'ok' && outcome.status !== 'unknown') return;
+      const untilMs = outcome.status === 'ok' ? returnedMs : Infinity;
       for (const single of singleRequests(request))
         if (single.kind === 'put' || single.kind === 'delete')
-          for (const key of attached.keys()) if (covers(single, key)) addPossible(key, none);
+          for (const key of attached.keys())
+            if (covers(single, key)) doubted.set(key, Math.max(untilMs, doubted.get(key) ?? 0));
     },
-    follow({ request, outcome }) {
+    follow({ request, outcome, invokedMs }) {
       if (outcome.status === 'ok') {
         for (const { request: done } of executedRequests(request, outcome.result)) {
-          if (done.kind === 'put' && done.ignoreLease !== true)
+          if (done.kind === 'put' && done.ignoreLease !== true) {
             attached.set(done.key, done.lease ?? none);
+            if ((doubted.get(done.key) ?? 0) < invokedMs) doubted.delete(done.key);
+          }
           if (done.kind === 'delete')
             for (const key of attached.keys()) if (covers(done, key)) attached.delete(key);
         }

@@ -184,6 +184,16 @@ test.each([
   expect(judged(operations)).toMatchObject({ status });
 });
 
+test('a key that is attached again after such a deletion is certain', () => {
+  const operations = [
+    executed('root', put('a', { lease: '7' })),
+    ok({ kind: 'delete', key: 'a' }, { kind: 'delete', revision, deleted: 1 }, when()),
+    executed('root', put('a', { lease: '7' })),
+    executed('writer', { kind: 'lease-revoke', lease: '7' }),
+  ];
+  expect(judged(operations)).toMatchObject({ status: 'violated' });
+});
+
 test('rejects calls without a user, and administration by others than root', () => {
   expect(judged([], { events: [call('nobody', 'user-at-least')] })).toMatchObject({
     summary: 'm1 executed `member list` for nobody, which requires a user',
