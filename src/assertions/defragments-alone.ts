@@ -8,7 +8,7 @@ import { votersAt } from '../facts/cluster.ts';
 import { electionsOf, wasAskedFor } from '../facts/elections.ts';
 import { faultsOf } from '../facts/faults.ts';
 import { otherStops } from './evidence/other-stops.ts';
-import { leaderAfter } from './evidence/phase-leader.ts';
+import { leaderAfter, settlesWithinMs } from './evidence/phase-leader.ts';
 import { withoutCrashes } from './evidence/without-quorum.ts';
 import { type Defragmentation, defragmentations } from './evidence/defragmentations.ts';
 import { isServed } from '../facts/is-served.ts';
@@ -156,7 +156,7 @@ function disturbance(
       t,
       title: `the change of membership of ${member}`,
     })),
-  ].map(({ t, title }) => ({ title, injectingMs: t, revertedMs: t }));
+  ].map(({ t, title }) => ({ title, injectingMs: t, revertedMs: t + settlesWithinMs(run) }));
   return [...faults, ...changes, ...otherStops(withoutCrashes(run), [])].find(
     ({ injectingMs, revertedMs }) =>
       injectingMs <= done.endedMs + aroundMs && done.startedMs - aroundMs <= revertedMs,
