@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { quorum } from '../facts/quorum.ts';
-import { faultsOf, type Fault } from '../facts/faults.ts';
+import { upAt } from '../facts/quorum-spans.ts';
+import { faultsOf, type Fault, mayAct, slowsTargets } from '../facts/faults.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { listed } from '../lib/listed.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
@@ -74,6 +75,7 @@ function judgeFault(
   const gaps = [
     ...window.doubts,
     ...(!none && slowest.atMostMs <= boundMs ? doubt : []),
+    ...(of === 'quorum' && !none ? unmeasured(run, window, times, boundMs) : []),
     ...(none ? [`Too few members reported WAL syncs during "${title}"`] : []),
     ...(isUnknown ? [whyUnknown(slowest, title, boundMs)] : []),
   ];
@@ -99,11 +101,13 @@ function judgeFault(
   return { broken, gaps, held, syncs, measurements };
 }
 
+type Times = readonly { member: string; during: FsyncTimes | undefined }[];
+
 /** Why fast syncs may not have made a quorum all the time. Members may have been away at once, or in turn. */
 function quorumDoubt(
   run: RecordedRun,
   window: Fault,
-  times: readonly { member: string; during: FsyncTimes | undefined }[],
+  times: Times,
   stalled: readonly string[],
   boundMs: number,
 ): string[] {
@@ -124,6 +128,27 @@ function quorumDoubt(
   return [
     `Without ${listed(away)} for a part of "${window.title}", the quorum may have needed the slow disk of ${disks}`,
   ];
+}
+
+/** A member that drill cannot reach may still make a fast quorum, unless it is away or slowed down. */
+function unmeasured(run: RecordedRun, window: Fault, times: Times, boundMs: number): string[] {
+  const hindered = [
+    ...awayDuring(run, window),
+    ...faultsOf(run)
+      .filter((fault) => slowsTargets(fault) && mayAct(fault, window.injectedMs, window.endsMs))
+      .flatMap(({ targets }) => targets),
+  ];
+  const up = upAt(run, window.injectedMs);
+  const silent = times.flatMap(({ member, during }) =>
+    !during && up.has(member) && !hindered.includes(member) ? member : [],
+  );
+  const lacking =
+    quorum(times.length) - times.filter(({ during }) => during && during.overMs < boundMs).length;
+  return 0 < lacking && lacking <= silent.length
+    ? [
+        `${listed(silent)} reported no WAL syncs during "${window.title}", but may have been in the quorum`,
+      ]
+    : [];
 }
 
 const hiddenStalls = (stalled: readonly string[]): string[] =>

@@ -151,7 +151,7 @@ test('a member without syncs is not part of the quorum, however a stall came', (
   const two = events(['m1'], ['m1']).filter(
     (event) => !('member' in event && event.member === 'm3'),
   );
-  const run = runOf({ events: [...two, stall] });
+  const run = runOf({ events: [...two, memberState('m3', 'killed', 500), stall] });
   const verdict = fsyncWithin({ p99: '100ms', of: 'quorum' }).judge(run);
   expect(excuseStalls(run, verdict).status).toBe('violated');
 });
@@ -300,4 +300,13 @@ test.for([
   const cut = faultEvents({ id: 'cut', cut: { ...isolate([]), links } });
   const seen = [leaderSeen('m1', 2, 100), leaderSeen(leader, 3, 12_000)];
   expect(judge('quorum', [...seen, ...cut, ...events(['m1'], ['m1'])]).status).toBe(status);
+});
+
+test('a member without metrics may be the fast one, unless it is down', () => {
+  const unheard = events(['m1'], ['m1'], ['m1', 'm2']);
+  expect(judge('quorum', unheard)).toMatchObject({
+    status: 'inconclusive',
+    summary: expect.stringMatching(/^m3 reported no WAL syncs/) as string,
+  });
+  expect(judge('quorum', [...unheard, memberState('m3', 'killed', 500)]).status).toBe('violated');
 });
