@@ -1,7 +1,7 @@
 import { mean } from 'simple-statistics';
 import { z } from 'zod';
 import { electionsOf, wasAskedFor } from '../facts/elections.ts';
-import { type Fault, faultsOf } from '../facts/faults.ts';
+import { type Fault, faultsOf, mayAct } from '../facts/faults.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { listed } from '../lib/listed.ts';
 import type { Cut } from '../record/journal/events.ts';
@@ -13,7 +13,7 @@ import { type CutWindow, cutWindows } from './evidence/cut-windows.ts';
 import { assumesTimeouts, butAssumed, electionBound } from './evidence/election-bound.ts';
 import { judgeElections, type ElectionFinding } from './evidence/elections.ts';
 import { withLastLed } from './evidence/election-start.ts';
-import { betweenPhases, wasLed } from './evidence/election-time.ts';
+import { betweenPhases, missedElections, wasLed } from './evidence/election-time.ts';
 import { leaderlessSpans, type LeaderlessSpan } from './evidence/leaderless.ts';
 import { noMajority } from './evidence/lossy.ts';
 import { tooLate } from './evidence/stalls.ts';
@@ -33,7 +33,8 @@ const options = z.strictObject({ within: durationOption.optional() });
  *
  * The limit is `within`, by default 4 × election timeout + 2 × heartbeat (see `electionBound`). Elections
  * are those in the members' logs, confirmed by what most members report. Members that a fault takes down
- * count as isolated. Under a flapping cut or a stalled disk, only the first election is checked.
+ * count as isolated. An election that cannot be timed is inconclusive if clients waited for longer than the limit.
+ * Under a flapping cut or a stalled disk, only the first election is checked.
  */
 export const elects = defineCheck(
   'elects',
@@ -59,8 +60,11 @@ function judge(run: RecordedRun, { within }: z.output<typeof options>): Findings
   const { proven: leaderless, unknown } = leaderlessSpans(run, cuts, boundMs);
   const judgedSpans = leaderless.map((span) => noLeader(run, span, cuts, boundMs));
   const replaced = untimed.map((fault) => judgeReplacement(run, fault, cuts, boundMs));
+  const lossy = faultsOf(run).filter(
+    (fault) => fault.lossy && electionsOf(run).some(({ t }) => mayAct(fault, t, t)),
+  );
   const unchecked = listed(
-    untimed.flatMap(({ title }, index) => (replaced[index] ? [] : `"${title}"`)),
+    [...untimed.filter((_, index) => !replaced[index]), ...lossy].map(({ title }) => `"${title}"`),
   );
   const proven = cuts.filter(({ doubts }) => doubts.length === 0);
   const ofCuts = proven.map((cut) => unlessLossy(run, cuts, judgeElections(run, cut, boundMs)));
@@ -89,6 +93,7 @@ function judge(run: RecordedRun, { within }: z.output<typeof options>): Findings
             `"${title}" cannot be checked, because the effect of another fault or step was unknown then`,
         ),
       ...findings.flatMap(({ gaps }) => gaps),
+      ...(findings.length > 0 ? missedElections(run, findings, boundMs) : []),
       ...judgedSpans.map(({ gap }) => gap),
       ...unknown.map((span) => noAnswer(span, boundMs)),
     ],

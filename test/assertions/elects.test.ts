@@ -15,6 +15,7 @@ import {
   memberState,
   noAnswer,
   noLeaderReported,
+  notOk,
   onlyLinks,
   put,
   runOf,
@@ -2076,4 +2077,38 @@ test('the election after the removal of the leader is needed, however late its e
   };
   expect(judged()).toBe('violated');
   expect(judged(membership('m1', 'out', 15_000))).not.toBe('violated');
+});
+
+describe('an election that no cut explains', () => {
+  const cut = faultEvents({ cut: isolate(['m3']), title: 'cut m3 off' });
+  const later = [elected('m2', 3, 45_000), leaderSeen('m2', 3, 45_100)];
+  const request = { kind: 'put', key: 'k', value: 'v' } as const;
+  const stuck = notOk('unknown', request, { at: 42_000, tookMs: 3000 });
+  const removal = membership('m1', 'out', 40_000);
+
+  test.each([
+    ['waited for longer than the limit', [stuck], 'inconclusive'],
+    ['wrote within the limit', [put('k', 2, { at: 41_000 }), stuck], 'held'],
+    ['did not write', [], 'held'],
+  ])('if clients %s', (_, operations, status) => {
+    const events = [...before, ...cut, removal, ...later];
+    expect(judge(runOf({ events, operations })).status).toBe(status);
+  });
+
+  test('is named as unchecked under heavy loss', () => {
+    const loss = faultEvents({
+      id: 'f2',
+      name: 'loss',
+      title: 'lose',
+      injectedMs: 40_000,
+      healingMs: 50_000,
+    }).map((event) =>
+      event.type === 'fault.injecting' ? { ...event, lossy: isolate(['m1']) } : event,
+    );
+    const events = [...before, ...cut, ...loss, ...later];
+    expect(judge(runOf({ events, operations: [stuck] }))).toMatchObject({
+      status: 'held',
+      summary: expect.stringMatching(/Not checked: "lose"$/) as string,
+    });
+  });
 });

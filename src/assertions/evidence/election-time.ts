@@ -1,12 +1,15 @@
 import { electionsOf, wasAskedFor } from '../../facts/elections.ts';
+import { faultsOf, mayAct, maySeparate } from '../../facts/faults.ts';
 import { formatDuration } from '../../lib/duration.ts';
+import { epochAt } from '../../record/history/epoch.ts';
 import { acknowledgedWrite } from '../../record/history/operation.ts';
 import type { JournalEventOf } from '../../record/journal/events.ts';
 import type { RecordedRun } from '../../record/journal/recorded-run.ts';
+import { atTime } from '../assertion.ts';
 import type { CutWindow } from './cut-windows.ts';
 import type { ElectionFinding } from './elections.ts';
 import { tooLate } from './stalls.ts';
-import { quorumCut, quorumStopped } from './without-quorum.ts';
+import { outOfReach, quorumCut, quorumStopped } from './without-quorum.ts';
 
 export const since = (fromMs: number, toMs: number): string =>
   formatDuration(Math.max(0, toMs - fromMs));
@@ -74,6 +77,45 @@ export function betweenPhases(
     const { finding, gaps } = timeOf(elected, limitMs, start);
     return { ...finding, broken: [], gaps };
   });
+}
+
+/**
+ * Elections that none of `timed` has, although clients had not written for longer than the limit, and a quorum was there.
+ * Overlapping steps and changes of membership can keep an election out of every phase.
+ */
+export function missedElections(
+  run: RecordedRun,
+  timed: readonly ElectionFinding[],
+  limitMs: number,
+): string[] {
+  const epochs = run.history.epochStarts ?? [];
+  const lost = [...quorumCut(run), ...quorumStopped(run), ...outOfReach(run)];
+  // What these do is judged, or named as unchecked, elsewhere.
+  const unsteady = faultsOf(run).filter((fault) => !fault.cut && maySeparate(fault));
+  return electionsOf(run).flatMap((elected, index, all) => {
+    const { t, member, term } = elected;
+    const fromMs = t - limitMs;
+    const earlier = all[index - 1];
+    const isMissed =
+      earlier !== undefined &&
+      epochAt(epochs, earlier.t) === epochAt(epochs, t) &&
+      !timed.some((finding) => finding.term === term) &&
+      !wasAskedFor(run, elected) &&
+      !lost.some(({ startMs, endMs }) => startMs < t && fromMs < endMs) &&
+      !unsteady.some((fault) => mayAct(fault, fromMs, t)) &&
+      wasStuck(run, fromMs, t);
+    return isMissed
+      ? `No write succeeded for ${formatDuration(limitMs)} before ${member} was elected ${atTime(t)} (term ${term}), but it is unknown from when that election was due`
+      : [];
+  });
+}
+
+/** Whether clients wanted to write, and could not. */
+function wasStuck(run: RecordedRun, fromMs: number, toMs: number): boolean {
+  if (wasLed(run, fromMs, toMs)) return false;
+  for (const { request, invokedMs, returnedMs } of run.history.operations())
+    if (request.kind !== 'range' && invokedMs < toMs && fromMs < returnedMs) return true;
+  return false;
 }
 
 /** A leader may outlast a short loss of the quorum. Then a later election has another cause. */
