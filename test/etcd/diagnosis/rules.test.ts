@@ -2428,8 +2428,8 @@ test.each([
 test('the growth does not pass for a member that was not watched', () => {
   const state = { ...healthy, ...all(doing({ grownBytes: 0 })) };
   expect(growth(state)).toHaveProperty('passed');
-  const members = state.members.map(({ activity, ...member }) =>
-    member.name === 'm3' || !activity ? member : { ...member, activity },
+  const members = state.members.map(({ activity, ...each }) =>
+    each.name === 'm3' || !activity ? each : { ...each, activity },
   );
   expect(growth({ ...state, members })).toEqual({
     unseen: expect.stringMatching(/^m3: /) as string,
