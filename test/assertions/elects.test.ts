@@ -2083,12 +2083,18 @@ describe('an election that no cut explains', () => {
   const cut = faultEvents({ cut: isolate(['m3']), title: 'cut m3 off' });
   const later = [elected('m2', 3, 45_000), leaderSeen('m2', 3, 45_100)];
   const request = { kind: 'put', key: 'k', value: 'v' } as const;
-  const stuck = notOk('unknown', request, { at: 42_000, tookMs: 3000 });
+  const stuck = notOk('unknown', request, { at: 40_000, tookMs: 3000 });
   const removal = membership('m1', 'out', 40_000);
 
   test.each([
     ['waited for longer than the limit', [stuck], 'inconclusive'],
     ['wrote within the limit', [put('k', 2, { at: 41_000 }), stuck], 'held'],
+    [
+      'got a late answer within the limit',
+      [put('k', 2, { at: 40_000, tookMs: 2000 }), stuck],
+      'held',
+    ],
+    ['began to write just before it', [put('k', 2, { at: 44_900, tookMs: 200 })], 'held'],
     ['did not write', [], 'held'],
   ])('if clients %s', (_, operations, status) => {
     const events = [...before, ...cut, removal, ...later];

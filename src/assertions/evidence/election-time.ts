@@ -2,7 +2,7 @@ import { electionsOf, wasAskedFor } from '../../facts/elections.ts';
 import { faultsOf, mayAct, maySeparate } from '../../facts/faults.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import { epochAt } from '../../record/history/epoch.ts';
-import { acknowledgedWrite } from '../../record/history/operation.ts';
+import { acknowledgedWrite, isWrite } from '../../record/history/operation.ts';
 import type { JournalEventOf } from '../../record/journal/events.ts';
 import type { RecordedRun } from '../../record/journal/recorded-run.ts';
 import { atTime } from '../assertion.ts';
@@ -110,12 +110,16 @@ export function missedElections(
   });
 }
 
-/** Whether clients wanted to write, and could not. */
-function wasStuck(run: RecordedRun, fromMs: number, toMs: number): boolean {
-  if (wasLed(run, fromMs, toMs)) return false;
-  for (const { request, invokedMs, returnedMs } of run.history.operations())
-    if (request.kind !== 'range' && invokedMs < toMs && fromMs < returnedMs) return true;
-  return false;
+/** Whether a client wanted to write at `fromMs` or soon after, and no write succeeded until `toMs`. */
+function wasStuck({ history }: RecordedRun, fromMs: number, toMs: number): boolean {
+  let wasTried = false;
+  for (const operation of history.operations()) {
+    const { request, invokedMs, returnedMs } = operation;
+    if (!isWrite(request) || returnedMs <= fromMs) continue;
+    if (acknowledgedWrite(operation) && returnedMs < toMs) return false;
+    wasTried ||= invokedMs < fromMs + doubtfulMs;
+  }
+  return wasTried;
 }
 
 /** A leader may outlast a short loss of the quorum. Then a later election has another cause. */
