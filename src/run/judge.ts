@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { type Assertion, conclude, shorten } from '../assertions/assertion.ts';
+import { excuseAbandoned } from '../assertions/evidence/abandoned.ts';
 import { excuseAssumed } from '../assertions/evidence/election-bound.ts';
 import { excuseForeignStops } from '../assertions/evidence/foreign-stops.ts';
 import { excuseStalls } from '../assertions/evidence/stalls.ts';
@@ -83,7 +84,8 @@ async function judgeOne(
       cut !== undefined && (wasRead() || lacksStart(run))
         ? provenPart(found.data, cut)
         : found.data;
-    return shorten(excuseAssumed(run, excuseStalls(run, excuseForeignStops(run, verdict))));
+    const excuses = [excuseAbandoned, excuseForeignStops, excuseStalls, excuseAssumed];
+    return shorten(excuses.reduce((left, excuse) => excuse(run, left), verdict));
   } catch (error) {
     return conclude(assertion, { gaps: [`The check itself failed: ${messageOf(error)}`] });
   }

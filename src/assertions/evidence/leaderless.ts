@@ -4,7 +4,7 @@ import type { RecordedRun } from '../../record/journal/recorded-run.ts';
 import { membersAt, votersAt } from '../../facts/cluster.ts';
 import type { CutWindow } from './cut-windows.ts';
 import { timesWithoutLeader, type LeaderlessStretch } from './leader-view.ts';
-import { quorumCut, quorumStopped } from './without-quorum.ts';
+import { lostForGoodMs, quorumCut, quorumStopped } from './without-quorum.ts';
 
 /** A time without a leader that is longer than an election may take. */
 export interface LeaderlessSpan {
@@ -38,6 +38,8 @@ export function leaderlessSpans(run: RecordedRun, cuts: readonly CutWindow[], bo
       injectingMs: startMs,
       revertedMs: endMs,
     })),
+    // These spans end with the load, but members are asked after it, too.
+    { injectingMs: lostForGoodMs(run), revertedMs: Infinity },
   ];
   const proven: LeaderlessSpan[] = [];
   // Too few members answered to rule out a leader.

@@ -130,6 +130,15 @@ export function quorumStopped(
     .map(({ fromMs, toMs }) => ({ startMs: fromMs, endMs: toMs }));
 }
 
+/** Since when drill had taken the quorum at the end of the load. Infinite if it had not. */
+export function lostForGoodMs(run: RecordedRun): number {
+  const endMs = eventsOf(run, 'load.ended').at(-1)?.t ?? Infinity;
+  const last = [...joined(quorumStopped(run)), ...quorumCut(run)].filter(
+    (span) => span.startMs < endMs && span.endMs >= endMs,
+  );
+  return Math.min(...last.map(({ startMs }) => startMs));
+}
+
 /** The times in which steps of the scenario had stopped a majority, or the rest of one, and faults alone had not. */
 export function quorumStoppedBySteps(whole: RecordedRun): TimeSpan[] {
   const run = withoutCrashes(whole);
