@@ -17,6 +17,7 @@ import {
   writeGapWithin,
 } from '../index.ts';
 import type { Stage } from '../run/stage.ts';
+import { requireMajorityWithoutOne } from '../steps/require-majority-without-one.ts';
 
 export default scenario(
   {
@@ -54,6 +55,7 @@ export default scenario(
       !cluster.voters().every(({ image }) => supports(image.version, 'learners'))
     )
       throw new DrillError('etcd 3.3 has no learners. Choose 3.4 or later with `--etcd`.');
+    requireMajorityWithoutOne(cluster);
     const size = cluster.members.length;
     const leader = await cluster.leader();
     const stopped = random.sample(cluster.except(leader), size - quorum(size));

@@ -1,4 +1,4 @@
-import { writeVersions } from '../steps/write-versions.ts';
+import { requireWritten, writeVersions } from '../steps/write-versions.ts';
 import {
   bandwidth,
   catchUpBySnapshot,
@@ -49,16 +49,14 @@ export default scenario(
     ],
   },
   async (stage) => {
-    const { cluster, client, load, step, trigger, observe, nowMs, random, parameters } = stage;
+    const { cluster, client, load, step, observe, nowMs, random, parameters } = stage;
     const leader = await cluster.leader();
     const [follower = leader] = random.sample(cluster.except(leader), 1);
     const others = cluster.except(follower);
-    const { refusedWith } = await step(`Write ${parameters.megabytes} MiB`, () =>
-      writeVersions(client(leader), {
-        totalBytes: parameters.megabytes * 1024 ** 2,
-      }),
-    );
-    if (refusedWith !== undefined) trigger(false, `the database stayed small: ${refusedWith}`);
+    await step(`Write ${parameters.megabytes} MiB`, async () => {
+      const totalBytes = parameters.megabytes * 1024 ** 2;
+      requireWritten(await writeVersions(client(leader), { totalBytes }));
+    });
     const beforeFromMs = nowMs();
     await step('Measure normal response times', () => load.run('4s'));
     const beforeToMs = nowMs();

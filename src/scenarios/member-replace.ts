@@ -17,6 +17,7 @@ import {
 } from '../index.ts';
 import type { Phase } from '../lib/phase.ts';
 import type { Stage } from '../run/stage.ts';
+import { requireMajorityWithoutOne } from '../steps/require-majority-without-one.ts';
 
 export default scenario(
   {
@@ -77,9 +78,12 @@ export default scenario(
   async (stage) => {
     const { cluster, load, step, recovery, nowMs, random, parameters } = stage;
     const { target, state, order, startsAfter } = parameters;
+    const { length } = cluster.members;
+    // A single member can only be replaced while it runs, and after the new one has joined.
+    if (state === 'dead' || (length === 1 && (target === 'follower' || order === 'remove-first')))
+      requireMajorityWithoutOne(cluster);
     const leader = await cluster.leader();
     const followers = cluster.except(leader);
-    const { length } = cluster.members;
     const amount = state === 'dead' ? length - quorum(length) : 1;
     const replaced =
       target === 'leader'

@@ -7,7 +7,7 @@ import type { Stage } from '../run/stage.ts';
 import { eventually } from '../lib/wait.ts';
 import { reachRevision } from './reach-revision.ts';
 import { requireMajorityWithoutOne } from './require-majority-without-one.ts';
-import { writeVersions } from './write-versions.ts';
+import { requireWritten, writeVersions } from './write-versions.ts';
 
 /** More than the 5,000 entries that a leader keeps for slow followers. */
 const entries = 8000;
@@ -39,8 +39,7 @@ export async function catchUpBySnapshot(
       const leader = await cluster.leader();
       const writer = client(others.find((other) => other === leader) ?? others[0] ?? leader);
       const totalBytes = entries * flood.valueBytes;
-      const { refusedWith } = await writeVersions(writer, { ...flood, totalBytes });
-      if (refusedWith !== undefined) trigger(false, `too little was written: ${refusedWith}`);
+      requireWritten(await writeVersions(writer, { ...flood, totalBytes }));
       const { revision } = await writer.must({ kind: 'range', key: 'drill/ahead/0' });
       onBehind?.();
       return { target: revision, fromMs: nowMs() };

@@ -1,6 +1,7 @@
 import type { Member } from '../cluster/member.ts';
 import { DrillError } from '../lib/errors.ts';
 import { supports } from '../etcd/releases/features.ts';
+import { quorum } from '../facts/quorum.ts';
 import type { Stage } from '../run/stage.ts';
 
 const convergesWithinMs = 60_000;
@@ -15,14 +16,17 @@ export async function rebuildMember(
   member: Member,
 ): Promise<void> {
   const { name } = member;
-  const others = cluster.voters().filter((other) => other !== member);
-  if (!others.some(({ state }) => state === 'running'))
+  const running = cluster.voters().filter((other) => other !== member && other.state === 'running');
+  if (running.length === 0)
     throw new DrillError(`Cannot rebuild ${name}: no other member is running. Start one first.`);
 
   await step(`Remove ${name} and wipe its data`, async () => {
-    if (member.state === 'running') await member.stop();
+    // The removal needs a quorum, perhaps with this member.
+    const isNeeded = running.length < quorum(cluster.voters().length);
+    if (member.state === 'running' && !isNeeded) await member.stop();
     // `--force-new-cluster` has already removed it.
     if (cluster.present().includes(member)) await cluster.expel(member);
+    if (member.state === 'running') await member.stop();
     await member.files((files) => files.must('rm -rf /data/etcd /wal/etcd'));
   });
   const learner = supports(member.image.version, 'learners');

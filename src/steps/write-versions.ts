@@ -88,3 +88,12 @@ const tooLarge = ({ member }: RecordedClient, bytes: number, message: string): D
     `${member} rejected a put of ${bytes} bytes: "${message}". Raise \`--max-request-bytes\` of etcd, or write smaller values.`,
     exitCode.inconclusive,
   );
+
+/** For a drill that only needs the data: on a full database, its checks would blame etcd for refused writes. */
+export function requireWritten({ refusedWith }: { readonly refusedWith?: string }): void {
+  if (refusedWith !== undefined)
+    throw new DrillError(
+      `etcd rejected the data that the drill needs: ${refusedWith}. Write less, or raise the quota with \`--cluster quotaBytes=<n>\`.`,
+      exitCode.inconclusive,
+    );
+}

@@ -4,16 +4,20 @@ import { loadScenarios } from '../../src/run/load-scenarios.ts';
 import type { Member } from '../../src/cluster/member.ts';
 import { catchUpBySnapshot } from '../../src/steps/catch-up-by-snapshot.ts';
 
-test.each(['restore-one-member', 'single-node-restore', 'corruption', 'auth', 'regression/15247'])(
-  '%s takes no member that the quorum needs',
-  async (name) => {
-    const [loaded] = await loadScenarios([name]);
-    const stage = { cluster: { members: ['m1', 'm2'] }, parameters: {} } as unknown as Stage;
-    await expect(loaded?.scenario.timeline({ ...stage, parameters: {} })).rejects.toThrow(
-      'The drill needs a majority without one member, but the cluster has only 2. Start a larger cluster with `--members`.',
-    );
-  },
-);
+test.each([
+  'restore-one-member',
+  'single-node-restore',
+  'corruption',
+  'auth',
+  'grow-shrink',
+  'regression/15247',
+])('%s takes no member that the quorum needs', async (name) => {
+  const [loaded] = await loadScenarios([name]);
+  const stage = { cluster: { members: ['m1', 'm2'] }, parameters: {} } as unknown as Stage;
+  await expect(loaded?.scenario.timeline({ ...stage, parameters: {} })).rejects.toThrow(
+    'The drill needs a majority without one member, but the cluster has only 2. Start a larger cluster with `--members`.',
+  );
+});
 
 test('`backup` kills no leader that the quorum needs', async () => {
   const [loaded] = await loadScenarios(['backup']);
@@ -30,4 +34,14 @@ test('`zones` needs a member in the distant region', async () => {
   const [loaded] = await loadScenarios(['zones']);
   const stage = { cluster: { members: [{ zone: 'a' }, { zone: 'b' }] }, parameters: {} };
   await expect(loaded?.scenario.timeline(stage as never)).rejects.toThrow('three regions');
+});
+
+test.each([
+  [['m1', 'm2'], { state: 'dead', target: 'leader', order: 'remove-first' }],
+  [['m1'], { state: 'alive', target: 'follower', order: 'add-first' }],
+  [['m1'], { state: 'alive', target: 'leader', order: 'remove-first' }],
+])('`member-replace` refuses %j with %j', async (members, parameters) => {
+  const [loaded] = await loadScenarios(['member-replace']);
+  const stage = { cluster: { members }, parameters };
+  await expect(loaded?.scenario.timeline(stage as never)).rejects.toThrow('needs a majority');
 });

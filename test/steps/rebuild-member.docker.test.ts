@@ -63,3 +63,11 @@ test('rejects a rebuild if no other member is running', async () => {
     'Cannot rebuild m1: no other member is running.',
   );
 });
+
+test('removes one of two members before it stops it', { tags: ['long'] }, async () => {
+  await using two = await startPods({ members: 2 }, { name: 'rebuild-two' });
+  const [member] = two.cluster.except(await two.cluster.leader());
+  if (!member) throw new Error('there is no follower');
+  await rebuildMember({ cluster: two.cluster, step, observe }, member);
+  expect(two.cluster.voters().map(({ state }) => state)).toEqual(['running', 'running']);
+});

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterEach, expect, test, vi } from 'vitest';
-import { writeVersions } from '../../src/steps/write-versions.ts';
+import { requireWritten, writeVersions } from '../../src/steps/write-versions.ts';
 import { DrillError, exitCode } from '../../src/lib/errors.ts';
 import type { Outcome, Request } from '../../src/record/history/operation.ts';
 import type { RecordedClient } from '../../src/load/recorded-client.ts';
@@ -92,4 +92,11 @@ test('keeps its pace after a stall', async () => {
   const beganMs = now();
   await writeVersions(client, { ...versions, overMs: 300, atATime: 1 });
   expect(now() - beganMs).toBeGreaterThan(150);
+});
+
+test('a drill that needs the data is inconclusive on a full database', async () => {
+  const written = (outcome: Outcome) =>
+    writeVersions(answering(() => outcome).client, versions).then(requireWritten);
+  await expect(written(acknowledged)).resolves.toBeUndefined();
+  await expect(written(full)).rejects.toMatchObject({ code: exitCode.inconclusive });
 });
