@@ -1,3 +1,4 @@
+import { requireMajorityWithoutOne } from '../steps/require-majority-without-one.ts';
 import { majorityWithout } from '../steps/majority-without.ts';
 import { advisedBump } from '../steps/restore-backup.ts';
 import type { Member } from '../cluster/member.ts';
@@ -60,6 +61,7 @@ export default scenario(
     const { cluster, load, step, random, parameters } = stage;
     const { way, after } = parameters;
     if (way !== 'restore') {
+      if (parameters.survivor === 'behind') requireMajorityWithoutOne(cluster);
       const leader = await cluster.leader();
       const [survivor = leader] = random.sample(cluster.except(leader), 1);
       if (parameters.survivor === 'behind')

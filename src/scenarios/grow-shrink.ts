@@ -17,7 +17,6 @@ import {
   writeGapWithin,
 } from '../index.ts';
 import type { Stage } from '../run/stage.ts';
-import { requireMajorityWithoutOne } from '../steps/require-majority-without-one.ts';
 
 export default scenario(
   {
@@ -55,12 +54,12 @@ export default scenario(
       !cluster.voters().every(({ image }) => supports(image.version, 'learners'))
     )
       throw new DrillError('etcd 3.3 has no learners. Choose 3.4 or later with `--etcd`.');
-    requireMajorityWithoutOne(cluster);
     const size = cluster.members.length;
     const leader = await cluster.leader();
     const stopped = random.sample(cluster.except(leader), size - quorum(size));
     const maintenance = async (): Promise<void> => {
-      await using _ = await cluster.inject(stop(stopped));
+      // One or two members can spare none.
+      await using _ = stopped.length > 0 ? await cluster.inject(stop(stopped)) : undefined;
       await load.run(hold);
     };
     await step({ id: 'resize', title: `Resize to ${size + by} members` }, async () => {

@@ -1,3 +1,4 @@
+import { requireMajorityWithoutOne } from '../steps/require-majority-without-one.ts';
 import { withElection } from '../cluster/cluster.ts';
 import type { Member } from '../cluster/member.ts';
 import {
@@ -44,6 +45,7 @@ export default scenario(
   async (stage) => {
     const { cluster, load, step, parameters } = stage;
     const { rounds } = parameters;
+    if (parameters.how === 'kill') requireMajorityWithoutOne(cluster);
     const voters = cluster.voters();
     if (voters.length === 1) stage.trigger(false, 'The cluster has no other voter to take over');
     const first = await cluster.leader();

@@ -9,7 +9,7 @@ test.each([
   'single-node-restore',
   'corruption',
   'auth',
-  'grow-shrink',
+
   'regression/15247',
 ])('%s takes no member that the quorum needs', async (name) => {
   const [loaded] = await loadScenarios([name]);
@@ -43,5 +43,14 @@ test.each([
 ])('`member-replace` refuses %j with %j', async (members, parameters) => {
   const [loaded] = await loadScenarios(['member-replace']);
   const stage = { cluster: { members }, parameters };
+  await expect(loaded?.scenario.timeline(stage as never)).rejects.toThrow('needs a majority');
+});
+
+test.each([
+  ['leader-transfer', { how: 'kill' }],
+  ['disaster', { way: 'both', survivor: 'behind' }],
+])('`%s` with %j takes no member that the quorum needs', async (name, parameters) => {
+  const [loaded] = await loadScenarios([name]);
+  const stage = { cluster: { members: ['m1', 'm2'] }, parameters };
   await expect(loaded?.scenario.timeline(stage as never)).rejects.toThrow('needs a majority');
 });

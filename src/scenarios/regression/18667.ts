@@ -11,6 +11,7 @@ export default scenario(
     assertions: [triggered(), durable(), converges()],
   },
   async ({ cluster, client, load, step, trigger }) => {
+    if (cluster.members.length === 1) trigger(false, 'One member cannot differ from others');
     const asked = await cluster.leader();
     const etcd = client(asked);
     await step(
