@@ -147,7 +147,8 @@ function disturbance(
   const faults = faultsOf(run)
     .filter(({ cause }) => cause !== 'clock-skew')
     .map((fault) => ({ ...fault, revertedMs: fault.overMs }));
-  // Both may drop proposals. A later election that nobody asked for may be its effect.
+  // Elections and membership changes can drop writes. An unplanned election after the start is no excuse,
+  // because the defragmentation may have caused it.
   const changes = [
     ...electionsOf(run)
       .filter((election) => election.t <= done.startedMs || wasAskedFor(run, election))

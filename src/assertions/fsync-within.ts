@@ -174,7 +174,7 @@ function awayDuring(run: RecordedRun, { injectedMs, endsMs }: Fault): string[] {
     const backMs = fault.naturalRevert ? backoffEndMs(fault) : fault.endsMs;
     if (!isMeanwhile(fault.injectedMs, backMs)) return [];
     if (!cut || cut.scope === 'client') return [];
-    // A partial cut takes other members from each leader.
+    // Which members a partial cut leaves out depends on who leads.
     const later = eventsOf(run, 'leader').filter(
       ({ t }) => fault.injectingMs < t && t < Math.min(backMs, endsMs),
     );

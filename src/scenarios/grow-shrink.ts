@@ -58,7 +58,7 @@ export default scenario(
     const leader = await cluster.leader();
     const stopped = random.sample(cluster.except(leader), size - quorum(size));
     const maintenance = async (): Promise<void> => {
-      // One or two members can spare none.
+      // A cluster of one or two needs all its members.
       await using _ = stopped.length > 0 ? await cluster.inject(stop(stopped)) : undefined;
       await load.run(hold);
     };

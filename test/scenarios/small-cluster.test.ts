@@ -54,3 +54,17 @@ test.each([
   const stage = { cluster: { members: ['m1', 'm2'] }, parameters };
   await expect(loaded?.scenario.timeline(stage as never)).rejects.toThrow('needs a majority');
 });
+
+test.each([
+  [['m1'], [false]],
+  [['m1', 'm2'], []],
+])('`regression/18667` cannot show its bug with one member: %j', async (members, expected) => {
+  const [loaded] = await loadScenarios(['regression/18667']);
+  const triggers: boolean[] = [];
+  const stage = {
+    cluster: { members, leader: () => Promise.reject(new Error('far enough')) },
+    trigger: (happened: boolean) => triggers.push(happened),
+  };
+  await expect(loaded?.scenario.timeline(stage as never)).rejects.toThrow('far enough');
+  expect(triggers).toEqual(expected);
+});

@@ -3,7 +3,7 @@ import type { RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Verdict, Violation } from '../../record/verdict.ts';
 import { lostForGoodMs } from './without-quorum.ts';
 
-/** A check that failed only by waits is inconclusive if they come from a quorum that the scenario took and could not give back. */
+/** Waiting too long is inconclusive if the scenario broke off before it could bring a majority back. */
 export function excuseAbandoned(run: RecordedRun, verdict: Verdict): Verdict {
   if (verdict.status !== 'violated' || !wasAbandoned(run)) return verdict;
   const lostMs = lostForGoodMs(run);

@@ -80,7 +80,7 @@ export function betweenPhases(
 }
 
 /**
- * Elections that none of `timed` has, although clients had not written for longer than the limit, and a quorum was there.
+ * Elections missing from `timed`, before which writes failed for longer than the limit despite a quorum.
  * Overlapping steps and changes of membership can keep an election out of every phase.
  */
 export function missedElections(
@@ -90,7 +90,7 @@ export function missedElections(
 ): string[] {
   const epochs = run.history.epochStarts ?? [];
   const lost = [...quorumCut(run), ...quorumStopped(run), ...outOfReach(run)];
-  // What these do is judged, or named as unchecked, elsewhere.
+  // `elects` judges these faults separately, or lists them as not checked.
   const unsteady = faultsOf(run).filter((fault) => !fault.cut && maySeparate(fault));
   return electionsOf(run).flatMap((elected, index, all) => {
     const { t, member, term } = elected;

@@ -130,7 +130,7 @@ export function quorumStopped(
     .map(({ fromMs, toMs }) => ({ startMs: fromMs, endMs: toMs }));
 }
 
-/** Since when drill had taken the quorum at the end of the load. Infinite if it had not. */
+/** When drill took the quorum, if it was still missing at the end of the load. Otherwise `Infinity`. */
 export function lostForGoodMs(run: RecordedRun): number {
   const endMs = eventsOf(run, 'load.ended').at(-1)?.t ?? Infinity;
   const last = [...joined(quorumStopped(run)), ...quorumCut(run)].filter(

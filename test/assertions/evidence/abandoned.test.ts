@@ -6,9 +6,19 @@ import { tooLate } from '../../../src/assertions/evidence/stalls.ts';
 import { exitCode } from '../../../src/lib/errors.ts';
 import type { JournalEvent } from '../../../src/record/journal/events.ts';
 import type { Violation } from '../../../src/record/verdict.ts';
-import { leaderSeen, load, memberState, runOf, three, view } from '../../fixtures/run-builder.ts';
+import {
+  faultEvents,
+  leaderSeen,
+  load,
+  memberState,
+  onlyLinks,
+  runOf,
+  three,
+  view,
+} from '../../fixtures/run-builder.ts';
 
 const down = [memberState('m2', 'killed', 10_000), memberState('m3', 'killed', 10_000)];
+const split = faultEvents({ cut: onlyLinks([]), healingMs: 31_000 });
 const back = [memberState('m2', 'starting', 10_500)];
 const brokenOff = (code: number): JournalEvent => ({
   type: 'observation',
@@ -22,6 +32,7 @@ const waitFrom = (sinceMs: number) =>
 
 test.each<[string, JournalEvent[], Violation, string]>([
   ['a majority that stays down', [...down, abandoned], waitFrom(10_000), 'inconclusive'],
+  ['a cut that leaves no majority', [...split, abandoned], waitFrom(10_000), 'inconclusive'],
   ['a wait that was too long before', [...down, abandoned], waitFrom(5000), 'violated'],
   ['a majority that came back', [...down, ...back, abandoned], waitFrom(10_000), 'violated'],
   ['a scenario that ended', down, waitFrom(10_000), 'violated'],
