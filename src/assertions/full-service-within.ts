@@ -87,13 +87,15 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
   };
 }
 
-/** How long the recovery had to wait for drill to inject and verify a fault. A busy Docker Engine takes many seconds. */
+/** How long the recovery had to wait for drill to inject and verify faults. A busy Docker Engine takes many seconds. */
 function injectionMs(run: RecordedRun, { sinceMs, startMs }: Recovery): number {
-  const waits = faultsOf(run).map(({ injectingMs, evidence }) => {
+  let [waitedMs, untilMs] = [0, sinceMs];
+  for (const { injectingMs, evidence } of faultsOf(run)) {
     const verifiedMs = evidence.find(({ about }) => about === 'injection')?.t ?? injectingMs;
-    return Math.min(startMs, verifiedMs) - Math.max(sinceMs, injectingMs);
-  });
-  return Math.max(0, ...waits);
+    waitedMs += Math.max(0, Math.min(startMs, verifiedMs) - Math.max(untilMs, injectingMs));
+    untilMs = Math.max(untilMs, verifiedMs);
+  }
+  return waitedMs;
 }
 
 /** `3.1 s (limit 90 s): until it began 200 ms, stop 60 ms, restore 1 s` */

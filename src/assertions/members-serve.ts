@@ -4,7 +4,7 @@ import { faultsOf } from '../facts/faults.ts';
 import { isServed, whyRejected } from '../facts/is-served.ts';
 import { isNearStall } from '../facts/stalled.ts';
 import { type Step, stepsWithId } from '../facts/steps.ts';
-import { stopsOf } from '../facts/stops.ts';
+import { stoppingSince, stopsOf } from '../facts/stops.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { listed } from '../lib/listed.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
@@ -80,14 +80,25 @@ interface Silence {
   forMs: number;
 }
 
-function askedDuring(run: RecordedRun, { startMs, endMs }: Step) {
+/** When drill first hindered a member after the step. That also hits the last requests of the step. */
+const struckMs = (run: RecordedRun, { endMs }: Step): number =>
+  Math.min(
+    ...[
+      ...faultsOf(run).map(({ injectingMs }) => injectingMs),
+      ...stopsOf(run).map((stop) => stoppingSince(run, stop)),
+    ].filter((t) => t >= endMs),
+  );
+
+function askedDuring(run: RecordedRun, step: Step) {
+  const { startMs, endMs } = step;
+  const untilMs = struckMs(run, step);
   const found = { requests: 0, unserved: 0, excused: 0, members: new Set<string>() };
   const stops = foreignStops(run);
   const stopped = new Set<ForeignStop>();
   const rejected: string[] = [];
   for (const operation of run.history.operations()) {
     const { member, invokedMs, returnedMs, outcome } = operation;
-    if (invokedMs < startMs || invokedMs >= endMs) continue;
+    if (invokedMs < startMs || invokedMs >= endMs || returnedMs > untilMs) continue;
     found.requests += 1;
     found.members.add(member);
     const why = whyRejected(operation);
@@ -106,6 +117,7 @@ function silencesIn(run: RecordedRun, step: Step): Silence[] {
   const servedMs = new Map<string, number>();
   const current = new Map<string, Silence>();
   const found: Silence[] = [];
+  const untilMs = struckMs(run, step);
   for (const { member, askedMs, returnedMs, served } of answersIn(run, step)) {
     let silence = current.get(member);
     // The time from an error until a client asks again and is served does not count.
@@ -114,7 +126,7 @@ function silencesIn(run: RecordedRun, step: Step): Silence[] {
       current.set(member, silence);
       found.push(silence);
     }
-    silence.forMs = returnedMs - silence.fromMs;
+    silence.forMs = Math.min(returnedMs, untilMs) - silence.fromMs;
     if (!served) continue;
     servedMs.set(member, returnedMs);
     current.delete(member);

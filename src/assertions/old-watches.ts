@@ -72,5 +72,5 @@ function tell({ member, startRevision, endedBy, silent, ...revisions }: Look): s
   const meanwhile = `while the restored cluster went from revision ${revisions.fromRevision} to ${revisions.toRevision}`;
   return silent
     ? `${watch} got no event ${meanwhile}`
-    : `${watch} got events, but not those it had missed, ${meanwhile}`;
+    : `${watch} got events and no error ${meanwhile}`;
 }

@@ -32,7 +32,10 @@ function judge(run: RecordedRun, { percent }: z.output<typeof options>): Finding
       : [`${member} could not be defragmented: ${error}`],
   );
   if (all.length + failed.length === 0) return { skipped: 'No member was defragmented' };
-  const short = sized.filter(({ freed }) => freed < percent);
+  // The load may have freed the space first.
+  const short = sized.filter(
+    ({ member, freed }) => freed < percent && unsized.every((each) => each.member !== member),
+  );
   const least = Math.min(...sized.map(({ freed }) => freed));
   return {
     violations: short.map(({ member, beforeBytes, afterBytes }) => ({

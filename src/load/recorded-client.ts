@@ -72,7 +72,7 @@ export function recordedClient(
       const reason = outcome.status === 'ok' ? outcome.result.kind : outcome.error.message;
       throw new DrillError(
         `${member} answered ${describe(request)} with "${reason}", so the drill cannot continue. ` +
-          (outcome.status === 'failed'
+          (outcome.status === 'failed' || reason.includes('space exceeded')
             ? 'If a scenario expects this answer, use `perform` instead of `must`.'
             : 'The machine may be overloaded: run `drill doctor`.'),
         exitCode.inconclusive,

@@ -61,6 +61,8 @@ describe('space-reclaimed', () => {
       member: 'm3',
       data: { startedMs: 5000, durationMs: 500 },
     };
+    const again = defragmented('m3', 7000, 19);
+    expect(judge(runOf({ events: [...events, unsized, again] })).status).toBe('inconclusive');
     expect(judge(runOf({ events: [...events, unsized] }))).toMatchObject({
       status: 'inconclusive',
       summary:

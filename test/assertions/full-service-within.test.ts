@@ -43,6 +43,15 @@ describe('full service', () => {
     expect(endingAt(13_200).status).toBe('violated');
   });
 
+  test.each([
+    ['one after another', 10_250, '500 ms'],
+    ['at the same time', 10_100, '350 ms'],
+  ])('allows for faults that are injected %s', (_, injectedMs, took) => {
+    const faults = [...faultEvents(), ...faultEvents({ id: 'f2', injectedMs })];
+    const recovery = recoveryEvents('restore', 9900, [['restore', 10_500, 13_200]]);
+    expect(judge([...faults, ...recovery]).summary).toContain(`but drill took ${took} of`);
+  });
+
   test('fails if it is never reached', () => {
     const error = 'timed out after 10 s waiting for a leader';
     const failed = recoveryEvents('restore', 10_000, started, { error, exitCode: 1 });

@@ -236,3 +236,18 @@ test('is inconclusive if a second step has no requests, or none to a new voter',
   const joined = [membership('m4', 'voter', 21_000), memberState('m4', 'running', 22_000)];
   expect(judged(both, ...joined, ...again).summary).toContain('No request was sent to m4');
 });
+
+test.each([
+  ['fault', faultEvents({ injectedMs: 20_100, healingMs: 25_000 })],
+  ['stop', [memberState('m1', 'paused', 20_050)]],
+])('does not blame a step for requests that the next %s holds up', (_, next) => {
+  const hangingFrom = (at: number) => [
+    ...requests(() => false).filter(({ member, invokedMs }) => member !== 'm1' || invokedMs < at),
+    ...Array.from({ length: 10 }, () => notOk('unknown', aPut, { at, tookMs: 3000, member: 'm1' })),
+  ];
+  expect(judged(hangingFrom(19_990), ...next).status).toBe('held');
+  expect(judged(hangingFrom(19_990)).status).toBe('violated');
+  expect(judged(hangingFrom(18_000), ...next).summary).toBe(
+    'm1 served no request for 2.05 s (limit 1 s) at 18 s',
+  );
+});

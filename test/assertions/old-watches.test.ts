@@ -33,7 +33,10 @@ describe('with a revision bump', () => {
 
   test('fails if an old watch gets no answer, other events or another error', () => {
     expect(judge(look(0, ''))).toMatchObject({ status: 'violated', summary: silent });
-    expect(judge(look(45, ''))).toMatchObject({ status: 'violated' });
+    expect(judge(look(45, ''))).toMatchObject({
+      status: 'violated',
+      summary: silent.replace('no event', 'events and no error'),
+    });
     expect(judge(look(0, 'etcdserver: no leader')).status).toBe('violated');
     expect(judge(look(0, 'canceled by etcd')).status).toBe('violated');
   });

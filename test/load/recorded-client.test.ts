@@ -34,3 +34,15 @@ test('waits longer for a compaction that the drill needs', async () => {
   expect(await waits(compact, 'perform')).toEqual([10_000]);
   expect(await waits(compact, 'must', 3000)).toEqual([3000]);
 });
+
+test('does not blame the machine for a full database', async () => {
+  const error = { code: 8, message: 'etcdserver: mvcc: database space exceeded' };
+  const client = {
+    target: { member: 'm1', address: '127.0.0.1:1' },
+    perform: async (): Promise<Outcome> => ({ status: 'unknown', error }),
+  } as unknown as EtcdClient;
+  const sink = { operation: () => undefined, watch: () => undefined };
+  await expect(recordedClient(client, { nowMs: () => 0, sink }).must(put)).rejects.toThrow(
+    /space exceeded", so the drill cannot continue. If a scenario expects this answer/,
+  );
+});
