@@ -20,7 +20,7 @@ import { neverStarted } from '../etcd/find-members.ts';
 import { faultNamed } from '../faults/registry.ts';
 import { durationMs, formatDuration } from '../lib/duration.ts';
 import { messageOf } from '../lib/errors.ts';
-import { type Reading, read } from './conditions.ts';
+import { type Reading, read, silentWithoutRule } from './conditions.ts';
 import { dataAgeMs, nothingScraped } from './data-age.ts';
 import { silence } from './expect-alert.ts';
 import { startHeartbeat } from './heartbeat.ts';
@@ -155,7 +155,7 @@ const checkConditions = (
       const isExpected = index >= hypothesis.length + stopConditions.length;
       const { state, value } = await ask(condition);
       return {
-        what: `Now: ${conditionTitle(condition)}`,
+        what: `Now: ${conditionTitle(condition)}${value === silentWithoutRule ? ' (its rule cannot be read, so its name is not checked)' : ''}`,
         problem: {
           holds: undefined,
           'no data': `There is no data: ${value}. Correct the address, the query or the name.`,

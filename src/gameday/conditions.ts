@@ -37,6 +37,9 @@ export interface Reading {
 /** A question about the past of a condition, whose rules were checked already: one request is enough. */
 export type LookBack = Condition & { readonly isLookBack?: true };
 
+/** The name of such an alert may be wrong. */
+export const silentWithoutRule = 'silent, but its rule cannot be read';
+
 const noData = (value: string): Reading => ({ state: 'no data', value });
 
 /** Reads a condition. An alert that cannot fire has no data. `pauses` are those between two writes in the time that counts. */
@@ -89,7 +92,7 @@ export async function read(
       incomplete(firing.warnings) ??
       byRules ?? {
         state: 'holds',
-        value: rules ? 'silent' : 'silent, but its rule cannot be read',
+        value: rules ? 'silent' : silentWithoutRule,
         ...((hasNewRule(behind) || (await reads('pending'))) && { readsPending: true }),
         ...((await reads('firing')) && { readsFiring: true }),
       }

@@ -1,6 +1,6 @@
 import { durationMs } from '../lib/duration.ts';
 import { duration } from '../report/format.ts';
-import type { Reading } from './conditions.ts';
+import { type Reading, silentWithoutRule } from './conditions.ts';
 import type { Disturbance } from './disturbances.ts';
 import type { StageEnd } from './judge-day.ts';
 import type { Condition, Stage } from './plan.ts';
@@ -178,7 +178,11 @@ export function withAlert(
       'inconclusive',
       `The alert ${name} did not fire, but ${end.actedMs === undefined ? 'had' : 'may have had'} only ${duration(afterMs)} of the ${duration(withinMs)} that it may take.`,
     );
-  if (state === 'holds') return say('failed', `The alert ${name} did not fire.`);
+  if (state === 'holds')
+    return say(
+      'failed',
+      `The alert ${name} did not fire.${value === silentWithoutRule ? ' Its rule cannot be read, so check its name.' : ''}`,
+    );
   if (isFirst)
     return say(
       'inconclusive',
