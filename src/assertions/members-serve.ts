@@ -4,12 +4,13 @@ import { faultsOf } from '../facts/faults.ts';
 import { isServed, whyRejected } from '../facts/is-served.ts';
 import { isNearStall } from '../facts/stalled.ts';
 import { type Step, stepsWithId } from '../facts/steps.ts';
-import { stoppingSince, stopsOf } from '../facts/stops.ts';
+import { stopsOf } from '../facts/stops.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { listed } from '../lib/listed.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { amount, count } from '../report/format.ts';
 import { atTime, defineCheck, durationOption, type Findings } from './assertion.ts';
+import { nextStrikeMs } from './evidence/depositions.ts';
 import { tooLate } from './evidence/stalls.ts';
 import { butStopped, type ForeignStop, foreignStops } from './evidence/foreign-stops.ts';
 import { defragmentations } from './evidence/defragmentations.ts';
@@ -29,7 +30,7 @@ export const membersServe = defineCheck(
 
 function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof options>): Findings {
   const steps = stepsWithId(run, during);
-  const asked = steps.map((step) => askedDuring(run, step));
+  const asked = steps.map((step) => askedDuring(run, step, boundMs));
   const silences = steps
     .flatMap((step) => silencesIn(run, step))
     .filter(({ forMs }) => forMs > boundMs)
@@ -80,25 +81,16 @@ interface Silence {
   forMs: number;
 }
 
-/** When drill first hindered a member after the step. That also hits the last requests of the step. */
-const struckMs = (run: RecordedRun, { endMs }: Step): number =>
-  Math.min(
-    ...[
-      ...faultsOf(run).map(({ injectingMs }) => injectingMs),
-      ...stopsOf(run).map((stop) => stoppingSince(run, stop)),
-    ].filter((t) => t >= endMs),
-  );
-
-function askedDuring(run: RecordedRun, step: Step) {
-  const { startMs, endMs } = step;
-  const untilMs = struckMs(run, step);
+function askedDuring(run: RecordedRun, { startMs, endMs }: Step, boundMs: number) {
+  const untilMs = nextStrikeMs(run, endMs);
   const found = { requests: 0, unserved: 0, excused: 0, members: new Set<string>() };
   const stops = foreignStops(run);
   const stopped = new Set<ForeignStop>();
   const rejected: string[] = [];
   for (const operation of run.history.operations()) {
     const { member, invokedMs, returnedMs, outcome } = operation;
-    if (invokedMs < startMs || invokedMs >= endMs || returnedMs > untilMs) continue;
+    if (invokedMs < startMs || invokedMs >= endMs) continue;
+    if (!isServed(outcome) && returnedMs > untilMs && untilMs - invokedMs <= boundMs) continue;
     found.requests += 1;
     found.members.add(member);
     const why = whyRejected(operation);
@@ -117,7 +109,7 @@ function silencesIn(run: RecordedRun, step: Step): Silence[] {
   const servedMs = new Map<string, number>();
   const current = new Map<string, Silence>();
   const found: Silence[] = [];
-  const untilMs = struckMs(run, step);
+  const untilMs = nextStrikeMs(run, step.endMs);
   for (const { member, askedMs, returnedMs, served } of answersIn(run, step)) {
     let silence = current.get(member);
     // The time from an error until a client asks again and is served does not count.

@@ -8,7 +8,7 @@ import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Violation } from '../record/verdict.ts';
 import { amount } from '../report/format.ts';
 import { atTime, defineCheck, type Findings } from './assertion.ts';
-import { depositions, effectsUntil, leaderBefore } from './evidence/depositions.ts';
+import { depositions, effectsUntil, isElectionDue, leaderBefore } from './evidence/depositions.ts';
 import { needless } from './evidence/election-bound.ts';
 import { timesWithoutLeader, type LeaderlessStretch } from './evidence/leader-view.ts';
 import { unwatched } from './evidence/unwatched.ts';
@@ -45,7 +45,12 @@ function judge(run: RecordedRun, { during }: z.output<typeof options>): Findings
   const windows: readonly Span[] = stop ? [stop] : spans;
   if (windows.length === 0 && during === undefined) return { skipped: 'No fault was injected' };
   if (windows.length === 0) return { gaps: [`The run has no step with the id "${during}"`] };
-  const lost = windows.flatMap((window) => lossesDuring(run, window));
+  const losses = windows.flatMap((window) => {
+    const untilMs = inheritsUntilMs(run, window);
+    return lossesDuring(run, window).map((loss) => ({ loss, isOwn: firstAt(loss) > untilMs }));
+  });
+  const lost = losses.flatMap(({ loss, isOwn }) => (isOwn ? loss : []));
+  const inherited = losses.findLast(({ isOwn }) => !isOwn)?.loss.message;
   const gaps = windows.flatMap((window) => [
     ...window.doubts,
     ...unseenBefore(run, window),
@@ -57,7 +62,7 @@ function judge(run: RecordedRun, { during }: z.output<typeof options>): Findings
     : `Leader unchanged during ${amount(windows.length, during === undefined ? 'fault' : 'step')}`;
   return {
     violations: lost,
-    gaps,
+    gaps: [inherited && `${inherited}, but the leader was lost just before it`, ...gaps],
     counts: { [during === undefined ? 'faults' : 'steps']: spans.length, losses: lost.length },
     held,
   };
@@ -68,6 +73,14 @@ function sinceFirstStop(run: RecordedRun): Span | undefined {
   const endsMs = eventsOf(run, 'load.ended').at(-1)?.t ?? Infinity;
   return stop && { title: stop.text, injectingMs: stop.t, endsMs, doubts: [] };
 }
+
+const firstAt = ({ moments }: Violation): number => moments?.[0]?.t ?? 0;
+
+/** The time of the election that was already due when the window began, if one was. */
+const inheritsUntilMs = (run: RecordedRun, { injectingMs }: Span): number =>
+  (isElectionDue(run, injectingMs)
+    ? electionsOf(run).find(({ t }) => t >= injectingMs)?.t
+    : undefined) ?? -Infinity;
 
 function lossesDuring(run: RecordedRun, window: Span): Violation[] {
   const { injectingMs, endsMs, endMs = endsMs } = window;
@@ -97,8 +110,6 @@ function lossesDuring(run: RecordedRun, window: Span): Violation[] {
       ),
       moments: [{ t: fromMs, text: 'most members had no leader' }],
     }));
-  const firstAt = ({ moments }: { readonly moments: readonly { readonly t: number }[] }): number =>
-    moments[0]?.t ?? 0;
   const losses = [...elections, ...leaderless].toSorted(
     (one, other) => firstAt(one) - firstAt(other),
   );

@@ -9,6 +9,7 @@ import { listed } from '../lib/listed.ts';
 import { isWrite, type Operation, type Result } from '../record/history/operation.ts';
 import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { defineCheck, type Findings, measurement } from './assertion.ts';
+import { nextStrikeMs } from './evidence/depositions.ts';
 import { moreClients } from './evidence/rare-writes.ts';
 import { mostOfOthers } from './evidence/stalls.ts';
 import { outOfReach } from './evidence/without-quorum.ts';
@@ -105,6 +106,8 @@ function judge(
     if (limit) return `the load sends at most ${limit}. Raise \`load.ratePerSecond\``;
     const more = pace.unserved.size > 0 && moreClients(run, pace.startMs, pace.byMember.size);
     if (more) return `the load may have reached only members that did not serve. ${more}`;
+    if (value > 0 && 1000 * acknowledged >= atLeast * (pace.endMs - pace.heldUntilMs))
+      return `clients still waited for requests that were lost before "${name}"`;
     if (seconds < leastSeconds) return `"${name}" lasted only ${formatDuration(1000 * seconds)}`;
     // Other programs slow a cluster down, but do not stop it.
     if (value === 0 || busy < mostOfOthers) return undefined;
@@ -151,6 +154,9 @@ function answersIn(
   let furtherKeys = 0;
   const tookMs: number[] = [];
   let [sent, unansweredWrites] = [0, 0];
+  /** Until when clients waited in vain for requests from before the step. */
+  let heldUntilMs = startMs;
+  const struckMs = nextStrikeMs(run, endMs);
   for (const operation of run.history.operations()) {
     const { member, outcome, invokedMs, returnedMs } = operation;
     if (returnedMs < startMs || invokedMs >= endMs) continue;
@@ -161,9 +167,12 @@ function answersIn(
     if (outcome.status === 'ok') tookMs.push(returnedMs - invokedMs);
     if (!isAnswered && isWrite(operation.request)) unansweredWrites += 1;
     byMember.set(member, (byMember.get(member) ?? 0) + Number(isAnswered));
-    if (!isServed(outcome) || returnedMs - invokedMs >= hangsMs) unserved.add(member);
+    const isUnserved = !isServed(outcome) || returnedMs - invokedMs >= hangsMs;
+    const isStruck = returnedMs > struckMs && struckMs - invokedMs < hangsMs;
+    if (isUnserved && !isStruck) unserved.add(member);
+    if (!isServed(outcome) && invokedMs < startMs) heldUntilMs = Math.max(heldUntilMs, returnedMs);
   }
-  return { byMember, unserved, furtherKeys, sent, unansweredWrites, tookMs };
+  return { byMember, unserved, furtherKeys, sent, unansweredWrites, tookMs, heldUntilMs };
 }
 
 const putsIn = (result: Result): number =>

@@ -2,7 +2,13 @@ import { z } from 'zod';
 import { faultsOf } from '../facts/faults.ts';
 import { idleMs } from '../facts/idle.ts';
 import { stepsWithId, type Step } from '../facts/steps.ts';
-import { gapsOver, lengthOf, type WriteGap, writeGaps } from '../facts/write-gaps.ts';
+import {
+  gapsOver,
+  lengthOf,
+  type TimeSpan,
+  type WriteGap,
+  writeGaps,
+} from '../facts/write-gaps.ts';
 import { formatDuration, type Duration } from '../lib/duration.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import { amount } from '../report/format.ts';
@@ -13,7 +19,7 @@ import {
   type Findings,
   measurement,
 } from './assertion.ts';
-import { depositions } from './evidence/depositions.ts';
+import { depositions, nextStrikeMs } from './evidence/depositions.ts';
 import { settlesWithinMs } from './evidence/phase-leader.ts';
 import { unlessRare } from './evidence/rare-writes.ts';
 import { neverResumed } from './evidence/recovery.ts';
@@ -49,16 +55,13 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
     return gap === undefined ? [] : [{ step, gap }];
   });
   const over = looked.flatMap(({ step, gap }) =>
-    gapsOver(gap, boundMs).map((span) => ({ step, span })),
+    gapsOver(gap, boundMs).map((span) => ({
+      step,
+      span,
+      doubt: otherCause(run, step, span, boundMs),
+    })),
   );
-  // Clients may still wait for the answers of the old leader.
-  const inherited = over.filter(
-    ({ step, span }) =>
-      span.startMs === step.startMs &&
-      lostLeader(run, Math.max(step.startMs, span.endMs - boundMs), step) &&
-      depositions(run, span.startMs, span.endMs).length === 0,
-  );
-  const tell = ({ step, span }: (typeof over)[number]): string =>
+  const tell = (step: Step, span: TimeSpan): string =>
     `No write acknowledged for ${formatDuration(lengthOf(span))} (limit ${formatDuration(boundMs)}) during "${step.name}"`;
   const stopped = looked.flatMap(({ step, gap: { longest, longestMs, outage } }) =>
     outage === undefined || (longestMs > boundMs && longest?.startMs === outage.startMs)
@@ -73,9 +76,9 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
     violations: [
       ...stopped.flatMap(({ violations }) => violations),
       ...over
-        .filter((each) => !inherited.includes(each))
+        .filter(({ doubt }) => !doubt)
         .map(({ step, span }) => ({
-          message: tell({ step, span }),
+          message: tell(step, span),
           moments: [{ t: step.startMs, text: step.name }],
           unlessStalled: {
             fromMs: span.startMs,
@@ -89,7 +92,7 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
         ? [`The run has no step with the id "${during}"`]
         : [
             ...stopped.flatMap(({ gaps: unknown }) => unknown),
-            ...inherited.map((each) => `${tell(each)}, but the leader was lost just before it`),
+            ...over.map(({ step, span, doubt }) => doubt && `${tell(step, span)}, but ${doubt}`),
             ...steps.flatMap((step) => unseenStops(run, step)),
             ...looked.flatMap(({ step, gap }) => unseen(step, gap, boundMs)),
           ],
@@ -105,6 +108,22 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
     ),
     held: `Writes paused for at most ${formatDuration(longestMs)} (limit ${formatDuration(boundMs)}) in ${amount(steps.length, 'step')}${apart}`,
   });
+}
+
+/** What may explain a gap at the edge of a step, other than the step. */
+function otherCause(run: RecordedRun, step: Step, gap: TimeSpan, boundMs: number): string | false {
+  // Clients may still wait for the answers of the old leader.
+  if (
+    gap.startMs === step.startMs &&
+    lostLeader(run, Math.max(step.startMs, gap.endMs - boundMs), step) &&
+    depositions(run, gap.startMs, gap.endMs).length === 0
+  )
+    return 'the leader was lost just before it';
+  return (
+    nextStrikeMs(run, step.endMs) <= gap.startMs + boundMs &&
+    depositions(run, step.startMs, step.endMs).length === 0 &&
+    'a fault or stop followed it at once'
+  );
 }
 
 /** Writes that were under way when the leader was lost may still be acknowledged for this long. */

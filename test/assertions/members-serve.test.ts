@@ -248,6 +248,6 @@ test.each([
   expect(judged(hangingFrom(19_990), ...next).status).toBe('held');
   expect(judged(hangingFrom(19_990)).status).toBe('violated');
   expect(judged(hangingFrom(18_000), ...next).summary).toBe(
-    'm1 served no request for 2.05 s (limit 1 s) at 18 s',
+    'm1 served no request for 2.05 s (limit 1 s) at 18 s (and 1 more)',
   );
 });

@@ -1,6 +1,8 @@
 import { effectAt } from '../../facts/cluster.ts';
+import { electionsOf } from '../../facts/elections.ts';
 import { faultsOf } from '../../facts/faults.ts';
 import { quorumSpans } from '../../facts/quorum-spans.ts';
+import { stoppingSince, stopsOf } from '../../facts/stops.ts';
 import type { TimeSpan } from '../../facts/write-gaps.ts';
 import { eventsOf, memoized, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import { settlesWithinMs } from './phase-leader.ts';
@@ -58,3 +60,20 @@ export function effectsUntil(run: RecordedRun, own: readonly Deposition[], toMs:
   );
   return Math.max(toMs, ...ends);
 }
+
+/** When drill first hindered a member at or after `fromMs`. That also hits requests that were sent before. */
+export const nextStrikeMs = (run: RecordedRun, fromMs: number): number =>
+  Math.min(
+    ...[
+      ...faultsOf(run).map(({ injectingMs }) => injectingMs),
+      ...stopsOf(run).map((stop) => stoppingSince(run, stop)),
+    ].filter((t) => t >= fromMs),
+  );
+
+/** Whether an election may still be due at `t` because of what happened before. */
+export const isElectionDue = (run: RecordedRun, t: number): boolean =>
+  depositions(run, 0, t).some(
+    ({ startMs, endMs, takesQuorum }) =>
+      t - (takesQuorum ? endMs : startMs) < settlesWithinMs(run) &&
+      !electionsOf(run).some((elected) => startMs <= elected.t && elected.t < t),
+  );
