@@ -219,7 +219,7 @@ function isDefault(expr: string, node: Node): boolean {
   const factors = unwrapped(node).getChild('Mul') ? children(unwrapped(node)) : [];
   return (
     factors.some(({ from, to }) => expr.slice(from, to) === '0') ||
-    nodes(node).some(({ name }) => name === 'Absent' || name === 'Vector')
+    nodes(node).some(({ name }) => name.startsWith('Absent') || name === 'Vector')
   );
 }
 

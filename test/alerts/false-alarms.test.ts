@@ -146,3 +146,15 @@ test.for([
     expect(judgeRule(rule, tests).find(({ run }) => run === 'restart')?.state).toBe(state);
   },
 );
+
+test('`or absent_over_time()` is no condition that a test must make true', () => {
+  const rule = {
+    ...down,
+    expr: 'up{job="etcd"} == 0 or absent_over_time(up{job="etcd"}[5m])',
+    forMs: 5 * minute,
+  };
+  const values = valuesOf(rule, 0, /^\(absent/);
+  const stopped = tested('member-down', rule, [firing(6.5 * minute, 11.5 * minute)], { values });
+  const findings = judgeRule(rule, [stopped, ...silentTests(rule)]);
+  expect(findings.find(({ run }) => run === 'member-down')?.state).toBe('right');
+});
