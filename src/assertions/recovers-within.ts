@@ -1,7 +1,6 @@
 import { sum } from 'simple-statistics';
 import { z } from 'zod';
 import { faultsOf, type Fault } from '../facts/faults.ts';
-import { wasIdle } from '../facts/idle.ts';
 import { firstStopOf } from '../facts/stops.ts';
 import {
   gapsOver,
@@ -30,7 +29,7 @@ import {
   otherOutage,
 } from './evidence/recovery-times.ts';
 import { tooLate } from './evidence/stalls.ts';
-import { unseenStops, whileIdle } from './evidence/while-idle.ts';
+import { unseenStrikes, wasUnseen, whileIdle } from './evidence/while-idle.ts';
 import {
   outOfReach,
   possibleParts,
@@ -114,7 +113,7 @@ function judgeStops(run: RecordedRun, boundMs: number): Findings {
   if (gap === undefined || gap.attempted === 0)
     return { gaps: [`No write was tried after ${event}`] };
   const { outage, avoidable, interrupted, longestMs } = gap;
-  const unseen = unseenStops(run, since);
+  const unseen = unseenStrikes(run, since);
   const never = outage && neverResumed(event, outage, boundMs);
   const told = (span: TimeSpan): string => {
     const took = formatDuration(lengthOf(span));
@@ -230,7 +229,7 @@ function judgeFault(
     const why = `No write was acknowledged after "${window.title}" before the load ended`;
     return { ...unresolved, broken: late, gaps: [why] };
   }
-  if (wasIdle(run, afterRevert ? window.endsMs : window.injectedMs)) {
+  if (wasUnseen(run, afterRevert ? window.endsMs : window.injectedMs)) {
     const event = `"${window.title}" was ${afterRevert ? 'reverted' : 'injected'}`;
     return { ...unresolved, broken: late, gaps: [whileIdle(event)] };
   }

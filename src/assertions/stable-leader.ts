@@ -11,6 +11,7 @@ import { atTime, defineCheck, type Findings } from './assertion.ts';
 import { depositions, effectsUntil, isElectionDue, leaderBefore } from './evidence/depositions.ts';
 import { needless } from './evidence/election-bound.ts';
 import { timesWithoutLeader, type LeaderlessStretch } from './evidence/leader-view.ts';
+import { settlesWithinMs } from './evidence/phase-leader.ts';
 import { unwatched } from './evidence/unwatched.ts';
 
 const options = z.strictObject({ during: z.string().optional() });
@@ -77,10 +78,11 @@ function sinceFirstStop(run: RecordedRun): Span | undefined {
 const firstAt = ({ moments }: Violation): number => moments?.[0]?.t ?? 0;
 
 /** The time of the election that was already due when the window began, if one was. */
-const inheritsUntilMs = (run: RecordedRun, { injectingMs }: Span): number =>
-  (isElectionDue(run, injectingMs)
-    ? electionsOf(run).find(({ t }) => t >= injectingMs)?.t
-    : undefined) ?? -Infinity;
+function inheritsUntilMs(run: RecordedRun, { injectingMs }: Span): number {
+  const [next] = electionsOf(run).filter(({ t }) => t >= injectingMs);
+  const isSoon = next !== undefined && next.t < injectingMs + settlesWithinMs(run);
+  return isSoon && isElectionDue(run, injectingMs) ? next.t : -Infinity;
+}
 
 function lossesDuring(run: RecordedRun, window: Span): Violation[] {
   const { injectingMs, endsMs, endMs = endsMs } = window;

@@ -54,6 +54,8 @@ describe('a step that follows a kill of the leader', () => {
       status: 'violated',
       summary: 'Leader changed at 15 s during "calm": m3, term 4',
     });
+    const shortPause = [memberState('m1', 'paused', 9000), memberState('m1', 'running', 9300)];
+    expect(judged(...shortPause, ...election('m3', 3, 18_000)).status).toBe('violated');
   });
 
   test('is not blamed for clients that wait for lost writes, but for its own', () => {

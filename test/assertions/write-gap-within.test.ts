@@ -191,7 +191,8 @@ test('says how long the load was idle, and does not pass a member that was stopp
   expect(judged().summary).toContain('. Not checked: 2.5 s in which the load was idle');
   expect(judged(memberState('m1', 'stopped', 2000))).toMatchObject({
     status: 'inconclusive',
-    summary: 'm1 was stopped while the load was idle, so no client saw whether writes paused',
+    summary:
+      'm1 was stopped while the load was idle or just before, so no client saw whether writes paused',
   });
 });
 

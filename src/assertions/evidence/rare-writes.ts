@@ -1,5 +1,6 @@
 import { electionsOf, reportedElections } from '../../facts/elections.ts';
 import { faultsOf, mayAct } from '../../facts/faults.ts';
+import { idleMs } from '../../facts/idle.ts';
 import { isServed } from '../../facts/is-served.ts';
 import { quorum } from '../../facts/quorum.ts';
 import type { WriteGap } from '../../facts/write-gaps.ts';
@@ -51,12 +52,15 @@ export function unlessRare(
 
 function whyUnproven(
   run: RecordedRun,
-  { fromMs, toMs }: { readonly fromMs: number; readonly toMs: number },
+  { fromMs, toMs, forMs }: NonNullable<Violation['unlessStalled']>,
   askedAll: boolean,
 ): string | undefined {
+  const pause = `a pause of ${formatDuration(toMs - fromMs)}`;
+  const idle = idleMs(run, { startMs: fromMs, endMs: toMs });
+  if (!askedAll && idle >= forMs)
+    return `The load was idle for ${formatDuration(idle)} of ${pause}, so no client saw when writes were possible again`;
   const { writesPerSecond } = eventsOf(run, 'load.started')[0] ?? {};
   if (writesPerSecond === undefined) return undefined;
-  const pause = `a pause of ${formatDuration(toMs - fromMs)}`;
   if ((writesPerSecond * (toMs - fromMs)) / 1000 < fewestMissed)
     return tooRare(` whether ${pause} was an outage`);
   const more = askedAll ? undefined : moreClients(run, fromMs, 0, toMs);
