@@ -68,7 +68,7 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
             ),
             ...unseen.map(
               ({ title }) =>
-                `"${title}" ended without a write while the load was idle. End it with \`firstWrite\``,
+                `"${title}" ended without a write, and the load sent none. End it with \`firstWrite\``,
             ),
             ...recoveries
               .filter((recovery) => recovery.outcome === 'running' && !late.includes(recovery))

@@ -1,7 +1,7 @@
 import { sum } from 'simple-statistics';
 import { z } from 'zod';
 import { faultsOf, type Fault } from '../facts/faults.ts';
-import { firstStopOf } from '../facts/stops.ts';
+import { firstStopOf, stopsBeside } from '../facts/stops.ts';
 import {
   gapsOver,
   lengthOf,
@@ -29,7 +29,7 @@ import {
   otherOutage,
 } from './evidence/recovery-times.ts';
 import { tooLate } from './evidence/stalls.ts';
-import { unseenStrikes, wasUnseen, whileIdle } from './evidence/while-idle.ts';
+import { unseenStops, wasUnseen, whileIdle } from './evidence/while-idle.ts';
 import {
   outOfReach,
   possibleParts,
@@ -94,6 +94,7 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
     ],
     gaps: [
       ...found.flatMap((each) => each.gaps),
+      ...unseenStops(run, { startMs: 0, endMs: Infinity }, stopsBeside(run, windows)),
       ...gaps.flatMap((gap) => inPieces(run, gap, boundMs)),
     ],
     counts: { faults: windows.length },
@@ -113,7 +114,7 @@ function judgeStops(run: RecordedRun, boundMs: number): Findings {
   if (gap === undefined || gap.attempted === 0)
     return { gaps: [`No write was tried after ${event}`] };
   const { outage, avoidable, interrupted, longestMs } = gap;
-  const unseen = unseenStrikes(run, since);
+  const unseen = unseenStops(run, since);
   const never = outage && neverResumed(event, outage, boundMs);
   const told = (span: TimeSpan): string => {
     const took = formatDuration(lengthOf(span));

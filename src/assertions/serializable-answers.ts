@@ -10,7 +10,7 @@ import { describeOperation, defineCheck, type Findings } from './assertion.ts';
 import { wasCaused } from './evidence/caused-exits.ts';
 import { type IsolatedOperation, whileIsolated } from './evidence/isolation.ts';
 
-/** Clients wait at least this long for an answer. */
+/** A connection, or the news of an exit, takes less than this. */
 const timeoutMs = 1000;
 const excuse = 'another fault, a defragmentation or a stall of drill';
 
@@ -50,9 +50,7 @@ function judge(
     }
     unconnected.delete(member);
     // The answer may have come in time, and drill noticed it too late.
-    const isUnheard =
-      tookMs >= timeoutMs &&
-      isExplained(run, { fromMs: invokedMs, toMs: returnedMs, forMs: tookMs / 2 });
+    const isUnheard = isExplained(run, { fromMs: invokedMs, toMs: returnedMs, forMs: tookMs / 2 });
     // A user without permission gets an answer, too.
     const isFailed = !isServed(asked.operation.outcome);
     const isHindered = hindrances.some(

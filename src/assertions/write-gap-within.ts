@@ -23,7 +23,7 @@ import { depositions, nextStrikeMs } from './evidence/depositions.ts';
 import { settlesWithinMs } from './evidence/phase-leader.ts';
 import { unlessRare } from './evidence/rare-writes.ts';
 import { neverResumed } from './evidence/recovery.ts';
-import { unseenStrikes } from './evidence/while-idle.ts';
+import { unseenFaults, unseenStops } from './evidence/while-idle.ts';
 
 const options = z.strictObject({ within: durationOption, during: z.string() });
 
@@ -93,7 +93,7 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
         : [
             ...stopped.flatMap(({ gaps: unknown }) => unknown),
             ...over.map(({ step, span, doubt }) => doubt && `${tell(step, span)}, but ${doubt}`),
-            ...steps.flatMap((step) => unseenStrikes(run, step)),
+            ...steps.flatMap((step) => [...unseenStops(run, step), ...unseenFaults(run, step)]),
             ...looked.flatMap(({ step, gap }) => unseen(step, gap, boundMs)),
           ],
     counts: { steps: steps.length, writes: acknowledged },

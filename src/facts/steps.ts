@@ -3,7 +3,7 @@ import type { JournalEventOf } from '../record/journal/events.ts';
 import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { wasIdle } from './idle.ts';
 import { isExplained } from './stalled.ts';
-import { writesOf } from './write-gaps.ts';
+import { onlyReads, writesOf } from './write-gaps.ts';
 
 /** One step of the drill. `running`: drill was killed during it, so it lasts until the end of the run. */
 export interface Step
@@ -149,7 +149,7 @@ function untilServed(run: RecordedRun, recovery: Recovery): Recovery {
   }
   if (failedMs !== undefined)
     return { ...recovery, endMs: failedMs, outcome: 'running', isUnserved: true };
-  return wasIdle(run, endMs) ? { ...recovery, isUnseen: true } : recovery;
+  return wasIdle(run, endMs) || onlyReads(run) ? { ...recovery, isUnseen: true } : recovery;
 }
 
 const partOf = ({ startMs, endMs, outcome }: Step): Part => ({ startMs, endMs, outcome });

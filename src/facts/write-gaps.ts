@@ -238,7 +238,7 @@ function areRare(writes: readonly Write[]): boolean {
 }
 
 /** Whether the load sends next to no writes. Those of the scenario and of clients with leases may still come. */
-const onlyReads = (run: RecordedRun): boolean =>
+export const onlyReads = (run: RecordedRun): boolean =>
   eventsOf(run, 'load.started')[0]?.writesPerSecond === 0;
 
 export const lengthOf = ({ startMs, endMs }: TimeSpan): number => endMs - startMs;

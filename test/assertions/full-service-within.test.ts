@@ -153,10 +153,22 @@ describe('a recovery that ends without waiting for a write', () => {
       );
     expect(withWrite(20_000)).toMatchObject({
       status: 'inconclusive',
-      summary: '"start" ended without a write while the load was idle. End it with `firstWrite`',
+      summary: '"start" ended without a write, and the load sent none. End it with `firstWrite`',
       measurements: [],
     });
     expect(withWrite(10_560).status).toBe('held');
+  });
+
+  test('is inconclusive if the load only reads', () => {
+    const reads = {
+      type: 'load.started',
+      t: 0,
+      clients: 1,
+      description: '',
+      writesPerSecond: 0,
+    } as const;
+    const run = runOf({ events: [...events, reads], operations: [put('k', 2, { at: 30_000 })] });
+    expect(fullServiceWithin('3s').judge(run).status).toBe('inconclusive');
   });
 
   test.each([

@@ -43,6 +43,8 @@ test('ignores reads whose answers drill could not hear, because the machine stal
   expect(judged(2800, ...answered)).toBe('held');
   expect(judged(2800)).toBe('inconclusive');
   expect(judged(500, ...answered)).toBe('violated');
+  const hasty = notOk('unknown', request, { at: 15_400, tookMs: 500 });
+  expect(judged(2800, ...answered, hasty)).toBe('held');
 });
 
 test('is inconclusive if no serializable read was tried during the fault', () => {

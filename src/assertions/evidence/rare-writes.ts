@@ -1,9 +1,9 @@
 import { electionsOf, reportedElections } from '../../facts/elections.ts';
 import { faultsOf, mayAct } from '../../facts/faults.ts';
-import { idleMs } from '../../facts/idle.ts';
+import { idleMs, wasIdle } from '../../facts/idle.ts';
 import { isServed } from '../../facts/is-served.ts';
 import { quorum } from '../../facts/quorum.ts';
-import type { WriteGap } from '../../facts/write-gaps.ts';
+import { lengthOf, type TimeSpan, type WriteGap } from '../../facts/write-gaps.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import { acknowledgedWrite, isWrite } from '../../record/history/operation.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
@@ -37,7 +37,10 @@ export function unlessRare(
     tooRare(
       `: up to ${formatDuration(hiddenMs)} between two writes (limit ${formatDuration(limitMs)})`,
     );
-  const doubt = hidden || doubts.find(Boolean);
+  const idle = gaps
+    .flatMap(({ longest }) => longest ?? [])
+    .find((pause) => !wasIdle(run, pause.startMs) && idleMs(run, pause) > promptMs);
+  const doubt = hidden || doubts.find(Boolean) || (idle && idleIn(run, idle));
   const unasked = pauses.map((pause) => pause && whyUnasked(run, pause));
   const proven = violations.filter((_, index) => !doubts[index] && !unasked[index]);
   if (doubt) return { gaps: [doubt], violations: proven };
@@ -50,15 +53,17 @@ export function unlessRare(
   };
 }
 
+const idleIn = (run: RecordedRun, pause: TimeSpan): string =>
+  `The load was idle for ${formatDuration(idleMs(run, pause))} of a pause of ${formatDuration(lengthOf(pause))}, so no client saw when writes were possible again`;
+
 function whyUnproven(
   run: RecordedRun,
   { fromMs, toMs, forMs }: NonNullable<Violation['unlessStalled']>,
   askedAll: boolean,
 ): string | undefined {
   const pause = `a pause of ${formatDuration(toMs - fromMs)}`;
-  const idle = idleMs(run, { startMs: fromMs, endMs: toMs });
-  if (!askedAll && idle >= forMs)
-    return `The load was idle for ${formatDuration(idle)} of ${pause}, so no client saw when writes were possible again`;
+  const span = { startMs: fromMs, endMs: toMs };
+  if (!askedAll && idleMs(run, span) >= forMs) return idleIn(run, span);
   const { writesPerSecond } = eventsOf(run, 'load.started')[0] ?? {};
   if (writesPerSecond === undefined) return undefined;
   if ((writesPerSecond * (toMs - fromMs)) / 1000 < fewestMissed)

@@ -2,14 +2,14 @@ import { faultsOf } from '../../facts/faults.ts';
 import { stopsOf } from '../../facts/stops.ts';
 import type { TimeSpan } from '../../facts/write-gaps.ts';
 import { acknowledgedWrite } from '../../record/history/operation.ts';
-import { observed, type RecordedRun } from '../../record/journal/recorded-run.ts';
+import { eventsOf, observed, type RecordedRun } from '../../record/journal/recorded-run.ts';
 
 export const whileIdle = (event: string): string =>
   `${event} while the load was idle or just before, so no client saw whether writes paused`;
 
 /** A longer pause is measured although the load stops in it. */
 const measuredFromMs = 1000;
-/** drill records a stop before it sends the signal. */
+/** A leader may still acknowledge writes for this long. */
 const takesEffectMs = 100;
 
 /** Whether the load was idle at `t`, or stopped before a write showed that the cluster still served. */
@@ -28,11 +28,27 @@ export function wasUnseen(run: RecordedRun, t: number): boolean {
   return true;
 }
 
-/** The stops and faults in a span whose effect no client saw. */
-export const unseenStrikes = (run: RecordedRun, { startMs, endMs }: TimeSpan): string[] =>
+/** The stops and removals of members in a span whose effect no client saw. */
+export const unseenStops = (run: RecordedRun, span: TimeSpan, stops = stopsOf(run)): string[] =>
   [
-    ...stopsOf(run).map(({ t, member, state }) => ({ t, event: `${member} was ${state}` })),
-    ...faultsOf(run).map(({ injectedMs: t, title }) => ({ t, event: `"${title}" was injected` })),
+    ...stops,
+    ...eventsOf(run, 'membership').flatMap(({ t, member, standing }) =>
+      standing === 'out' ? { t, member, state: 'removed' } : [],
+    ),
   ]
-    .filter(({ t }) => startMs <= t && t < endMs && wasUnseen(run, t))
-    .map(({ event }) => whileIdle(event));
+    .filter(({ t, member }) => {
+      // drill records a stop before it sends the signal.
+      const ended = eventsOf(run, 'observation').find(
+        (each) => each.name === 'ended' && each.member === member && each.t >= t,
+      );
+      const isLate = ended !== undefined && ended.t - t < measuredFromMs && wasUnseen(run, ended.t);
+      return isIn(span, t) && (isLate || wasUnseen(run, t));
+    })
+    .map(({ member, state }) => whileIdle(`${member} was ${state}`));
+
+export const unseenFaults = (run: RecordedRun, span: TimeSpan): string[] =>
+  faultsOf(run)
+    .filter(({ injectedMs }) => isIn(span, injectedMs) && wasUnseen(run, injectedMs))
+    .map(({ title }) => whileIdle(`"${title}" was injected`));
+
+const isIn = ({ startMs, endMs }: TimeSpan, t: number): boolean => startMs <= t && t < endMs;

@@ -1,14 +1,28 @@
 import { expect, test } from 'vitest';
 import { recoversWithin } from '../../../src/assertions/recovers-within.ts';
 import { writeGapWithin } from '../../../src/assertions/write-gap-within.ts';
+import type { Duration } from '../../../src/lib/duration.ts';
 import type { JournalEvent } from '../../../src/record/journal/events.ts';
-import { faultEvents, load, memberState, notOk, put, runOf } from '../../fixtures/run-builder.ts';
+import {
+  faultEvents,
+  load,
+  membership,
+  memberState,
+  notOk,
+  put,
+  runOf,
+} from '../../fixtures/run-builder.ts';
 
 const aPut = { kind: 'put', key: 'k', value: 'v' } as const;
 const step = { step: 'Break it', id: 'break' };
 
 /** The verdicts of both checks, if writes fail from 10 s until `failsUntilMs` and the load is idle from `beganMs` until 25 s. */
-function judged(strike: JournalEvent[], failsUntilMs: number, beganMs: number) {
+function judged(
+  strike: JournalEvent[],
+  failsUntilMs: number,
+  beganMs: number,
+  limit: Duration = '3s',
+) {
   const operations = Array.from({ length: 1500 }, (_, nth) => 20 * nth)
     .filter((at) => at < beganMs || at >= 25_000)
     .map((at) =>
@@ -22,7 +36,7 @@ function judged(strike: JournalEvent[], failsUntilMs: number, beganMs: number) {
     ...strike,
   ];
   const run = runOf({ events, operations });
-  return [recoversWithin('3s'), writeGapWithin('3s', { during: 'break' })].map(
+  return [recoversWithin(limit), writeGapWithin(limit, { during: 'break' })].map(
     ({ judge }) => judge(run).status,
   );
 }
@@ -30,6 +44,15 @@ function judged(strike: JournalEvent[], failsUntilMs: number, beganMs: number) {
 const strikes = {
   stop: [memberState('m1', 'killed', 10_000)],
   fault: faultEvents({ name: 'disk-stall' }),
+  removal: [membership('m1', 'out', 10_000)],
+  stopAfterFault: [
+    ...faultEvents({ name: 'delay', injectedMs: 2000, healingMs: 7000 }),
+    memberState('m1', 'killed', 10_000),
+  ],
+  lateSignal: [
+    memberState('m1', 'killed', 9600),
+    { type: 'observation', t: 10_010, name: 'ended', member: 'm1', data: {} } as const,
+  ],
 };
 
 test.for([
@@ -38,6 +61,10 @@ test.for([
   ['in the outage, after the limit', 19_000, 14_000, 'violated'],
   ['just after writes went on', 10_000, 10_500, 'held'],
 ] as const)('a load that stops %s', ([, failsUntilMs, beganMs, status]) => {
-  for (const strike of Object.values(strikes))
-    expect(judged(strike, failsUntilMs, beganMs)).toEqual([status, status]);
+  for (const [name, strike] of Object.entries(strikes))
+    expect([name, ...judged(strike, failsUntilMs, beganMs)]).toEqual([name, status, status]);
+});
+
+test('idle time is no part of a recovery time, even within the limit', () => {
+  expect(judged(strikes.stop, 12_500, 12_000, '20s')).toEqual(['inconclusive', 'inconclusive']);
 });
