@@ -1,3 +1,4 @@
+import { votersAt } from '../facts/cluster.ts';
 import { quorum } from '../facts/quorum.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
@@ -14,8 +15,12 @@ import { withoutStates } from './evidence/without-quorum.ts';
 export const keepsQuorum = defineCheck('keeps-quorum', 'A quorum of voters is always up', judge);
 
 function judge(run: RecordedRun): Findings {
+  // A voter may end before drill hears of its removal.
   const events = run.events.filter(
-    (event) => event.type !== 'member.state' || !wasRemoved(run, event),
+    (event) =>
+      event.type !== 'member.state' ||
+      !wasRemoved(run, event) ||
+      !votersAt(run, event.t).includes(event.member),
   );
   const started = withoutStates({ ...run, events }, ['starting']);
   const spans = quorumSpans(started);

@@ -109,11 +109,16 @@ function silencesIn(run: RecordedRun, step: Step): Silence[] {
   const servedMs = new Map<string, number>();
   const current = new Map<string, Silence>();
   const found: Silence[] = [];
+  const joins = eventsOf(run, 'membership').filter(({ standing }) => standing !== 'out');
   const untilMs = nextStrikeMs(run, step.endMs);
   for (const { member, askedMs, returnedMs, served } of answersIn(run, step)) {
     let silence = current.get(member);
+    const lastMs = silence ? silence.fromMs + silence.forMs : 0;
+    const hasRejoined = joins.some(
+      (each) => each.member === member && lastMs < each.t && each.t <= returnedMs,
+    );
     // The time from an error until a client asks again and is served does not count.
-    if (!silence || (served && askedMs > silence.fromMs + silence.forMs)) {
+    if (!silence || hasRejoined || (served && askedMs > lastMs)) {
       silence = { member, fromMs: Math.max(askedMs, servedMs.get(member) ?? 0), forMs: 0 };
       current.set(member, silence);
       found.push(silence);

@@ -1104,7 +1104,7 @@ describe('faults overlap for a part of their time', () => {
       elected('m3', 3, 15_300),
       leaderSeen('m3', 3, 15_350),
     ];
-    expect(judge(runOf({ events, members: five })).summary).toMatch(/^New leader in 1.3 s \(/);
+    expect(judge(runOf({ events, members: five })).summary).toMatch(/^New leader in 1.3 s /);
   });
 
   test('passes if a quorum is lost again before an election was due', () => {

@@ -71,20 +71,26 @@ export function isJudgedLater(run: RecordedRun, window: CutWindow): boolean {
   if (!continues || elected === undefined || elected.t >= nextEndsMs) return continues;
   // The next phase times it just as well.
   if (elected.t > revertedMs && quorumBack(run, window).fromMs === revertedMs) return true;
-  const setbacks = [
+  return hasSetback(run, endsMs, elected.t);
+}
+
+/** Whether anything happened in this time that may have put off an election. */
+const hasSetback = (run: RecordedRun, fromMs: number, toMs: number): boolean =>
+  [
     ...eventsOf(run, 'fault.injected'),
     ...eventsOf(run, 'fault.injecting'),
     ...eventsOf(run, 'membership'),
     ...eventsOf(run, 'member.state').filter(({ state }) => isDown(state)),
-  ];
-  return setbacks.some(({ t }) => endsMs <= t && t <= elected.t);
-}
+  ].some(({ t }) => fromMs <= t && t <= toMs);
 
-/** Whether a later phase answers for the election that `cut` made due. None sees one that is late and falls between them. */
+/** Whether a later phase answers for the election that `cut` made due. Not for a late one that falls between them, or that nothing put off. */
 export function isDueLater(run: RecordedRun, window: CutWindow, boundMs: number): boolean {
   const { cut, continues = false, injectedMs, endsMs, revertedMs } = window;
   const elected = electionsOf(run).find(({ t, term }) => t >= endsMs && term > cut.term);
-  const isMissed = elected && elected.t > injectedMs + boundMs && elected.t <= revertedMs;
+  const isMissed =
+    elected &&
+    elected.t > injectedMs + boundMs &&
+    (elected.t <= revertedMs || !hasSetback(run, endsMs, elected.t));
   return continues && !isMissed;
 }
 
@@ -95,7 +101,8 @@ export function isDueLater(run: RecordedRun, window: CutWindow, boundMs: number)
 export function electionAfterEnd(run: RecordedRun, window: CutWindow, boundMs: number) {
   const { cut, effect, injectedMs, endsMs, continues } = window;
   const elected = electionsOf(run).find(({ t, term }) => t >= endsMs && term > cut.term);
-  if (continues || elected === undefined || elected.t > injectedMs + boundMs) return undefined;
+  if (elected === undefined || elected.t > injectedMs + boundMs) return undefined;
+  if (continues && hasSetback(run, endsMs, elected.t)) return undefined;
   const wasRestarted = eventsOf(run, 'member.state').some(
     ({ t, member, state }) =>
       state === 'starting' && effect.down.includes(member) && endsMs <= t && t <= elected.t,

@@ -120,10 +120,14 @@ function judgeMove(
   }
   const isAfterLoss = cut.followsLoss === true && from === null;
   const dueMs = cut.due?.sinceMs ?? (isAfterLoss ? cut.injectingMs : undefined);
+  // The members were already electing when the fault began.
+  const isUnderWay = from === null && !cut.due && !cut.followsLoss;
   const time = timeOf(elected, boundMs, {
     fromMs: (from === null ? dueMs : cut.ledMs) ?? cut.injectedMs,
     byMs: cut.injectedMs,
-    say: isAfterLoss ? afterQuorum : (took) => `New leader in ${took}`,
+    say: isAfterLoss
+      ? afterQuorum
+      : (took) => `New leader in ${took}${isUnderWay ? ' or more' : ''}`,
     doubt:
       cut.due || isAfterLoss
         ? 'the faults changed meanwhile'
@@ -132,11 +136,9 @@ function judgeMove(
   broken.push(...time.late);
   if (broken.length === 0) broken.push(...replaced(run, cut, elected, boundMs));
   const gaps = seen === undefined ? [neverReported(elected)] : [];
-  // The members were already electing when the fault began.
-  const isUnderWay = from === null && !cut.due && !cut.followsLoss && time.finding.held !== '';
   return {
     ...time.finding,
-    ...(isUnderWay && { about: 'at least' }),
+    ...(isUnderWay && time.finding.held !== '' && { about: 'at least' }),
     broken,
     gaps: [...gaps, ...time.gaps],
     ...seenAfter(time.sinceMs, seen),
