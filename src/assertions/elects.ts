@@ -13,11 +13,11 @@ import { type CutWindow, cutWindows } from './evidence/cut-windows.ts';
 import { assumesTimeouts, butAssumed, electionBound } from './evidence/election-bound.ts';
 import { judgeElections, type ElectionFinding } from './evidence/elections.ts';
 import { withLastLed } from './evidence/election-start.ts';
-import { betweenPhases, missedElections, wasLed } from './evidence/election-time.ts';
+import { betweenPhases, missedElections } from './evidence/election-time.ts';
 import { leaderlessSpans, type LeaderlessSpan } from './evidence/leaderless.ts';
 import { noMajority } from './evidence/lossy.ts';
 import { tooLate } from './evidence/stalls.ts';
-import { joined, quorumStopped } from './evidence/without-quorum.ts';
+import { joined, quorumStopped, wasLed } from './evidence/without-quorum.ts';
 
 const options = z.strictObject({ within: durationOption.optional() });
 

@@ -9,7 +9,7 @@ import { atTime } from '../assertion.ts';
 import type { CutWindow } from './cut-windows.ts';
 import type { ElectionFinding } from './elections.ts';
 import { tooLate } from './stalls.ts';
-import { outOfReach, quorumCut, quorumStopped } from './without-quorum.ts';
+import { outOfReach, quorumCut, quorumStopped, wasLed } from './without-quorum.ts';
 
 export const since = (fromMs: number, toMs: number): string =>
   formatDuration(Math.max(0, toMs - fromMs));
@@ -49,8 +49,8 @@ export function timeOf(
     late: isLate ? [tooLate(held, { sinceMs, tookMs: electionMs, limitMs })] : [],
     gaps: isOpen ? [`${say(range)} ${limit}: ${doubt}`] : [],
     finding: isOpen
-      ? { term, held: '' }
-      : { term, held, electionMs, limitMs, ...(isBound && { about }) },
+      ? { electedMs: t, held: '' }
+      : { electedMs: t, held, electionMs, limitMs, ...(isBound && { about }) },
   };
 }
 
@@ -63,14 +63,14 @@ export function betweenPhases(
 ): ElectionFinding[] {
   const returns = [...quorumCut(run), ...quorumStopped(run)].map(({ endMs }) => endMs);
   return electionsOf(run).flatMap((elected, index, all) => {
-    const { t, term } = elected;
+    const { t } = elected;
     const fromMs = Math.max(...returns.filter((backMs) => backMs <= t));
     const isMissed =
       fromMs > (all[index - 1]?.t ?? Infinity) &&
       cuts.some(
         ({ continues, endsMs, revertedMs }) => continues && endsMs <= t && t <= revertedMs,
       ) &&
-      !timed.some((finding) => finding.term === term);
+      !timed.some((finding) => finding.electedMs === t);
     // The new leader may answer before drill learns of its election.
     if (!isMissed || wasAskedFor(run, elected) || wasLed(run, fromMs, t - doubtfulMs)) return [];
     const start = { fromMs, byMs: t, say: afterQuorum, doubt: 'the faults changed meanwhile' };
@@ -99,7 +99,7 @@ export function missedElections(
     const isMissed =
       earlier !== undefined &&
       epochAt(epochs, earlier.t) === epochAt(epochs, t) &&
-      !timed.some((finding) => finding.term === term) &&
+      !timed.some((finding) => finding.electedMs === t) &&
       !wasAskedFor(run, elected) &&
       !lost.some(({ startMs, endMs }) => startMs < t && fromMs < endMs) &&
       !unsteady.some((fault) => mayAct(fault, fromMs, t)) &&
@@ -120,12 +120,4 @@ function wasStuck({ history }: RecordedRun, fromMs: number, toMs: number): boole
     wasTried ||= invokedMs < fromMs + doubtfulMs;
   }
   return wasTried;
-}
-
-/** A leader may outlast a short loss of the quorum. Then a later election has another cause. */
-export function wasLed({ history }: RecordedRun, fromMs: number, toMs: number): boolean {
-  for (const operation of history.operations())
-    if (operation.invokedMs > fromMs && operation.returnedMs < toMs && acknowledgedWrite(operation))
-      return true;
-  return false;
 }

@@ -18,7 +18,7 @@ export interface ElectionFinding {
   /** The summary if everything is as expected. */
   readonly held: string;
   /** Of the election that it has timed. */
-  readonly term?: number;
+  readonly electedMs?: number;
   /** From the cut, or the end of its heal, to the election that it required. */
   readonly electionMs?: number;
   /** That time is only a bound. */
@@ -198,9 +198,10 @@ type LeaderReport = JournalEventOf<'leader'>;
 const leaderBack = (cut: CutWindow, reports: readonly LeaderReport[]): LeaderReport | undefined =>
   reports.find(({ leader, term }) => leader !== null && term === cut.cut.term);
 
-/** What most members report at `fromMs` and later. */
+/** What most members report at `fromMs` and later, until a new cluster restarts the terms. */
 function reportsFrom(run: RecordedRun, fromMs: number): LeaderReport[] {
-  const reports = eventsOf(run, 'leader');
+  const next = run.history.epochStarts?.find(({ startedMs }) => startedMs > fromMs);
+  const reports = eventsOf(run, 'leader').filter(({ t }) => t < (next?.startedMs ?? Infinity));
   const first = reports.findLastIndex(({ t }) => t <= fromMs);
   return reports
     .slice(Math.max(0, first))

@@ -1,5 +1,6 @@
 import { type Fault, faultsOf } from '../../facts/faults.ts';
 import { lengthOf, partsOutside, type TimeSpan } from '../../facts/write-gaps.ts';
+import { acknowledgedWrite } from '../../record/history/operation.ts';
 import type { JournalEventOf } from '../../record/journal/events.ts';
 import { eventsOf, memoized, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import { effectAt, votersAt } from '../../facts/cluster.ts';
@@ -143,6 +144,12 @@ export function lostForGoodMs(run: RecordedRun): number {
 export function quorumStoppedBySteps(whole: RecordedRun): TimeSpan[] {
   const run = withoutCrashes(whole);
   const epochs = eventsOf(run, 'observation').filter(({ name }) => name === 'epoch');
+  // A loss that a new cluster repairs counts in full, even if a member was down before.
+  const losses = faultsOf(run).filter(({ name, injectingMs, injectedMs }) => {
+    const next = epochs.find(({ t }) => t > injectingMs);
+    if (next === undefined || name !== 'power-loss') return next && name === 'data-loss';
+    return !wasLed(run, injectedMs, Number(next.data['startedMs']));
+  });
   // The revert of a pause does not start a member that a step has ended meanwhile.
   const wasEnded = (name: string, fromMs: number, toMs: number): boolean =>
     stopsOf(run).some(
@@ -150,9 +157,9 @@ export function quorumStoppedBySteps(whole: RecordedRun): TimeSpan[] {
     );
   const isByFault = ({ member, t }: JournalEventOf<'member.state'>): boolean =>
     faultsOf(run).some(
-      ({ name, cut, targets, injectingMs, injectedMs, overMs }) =>
+      ({ id, name, cut, targets, injectingMs, injectedMs, overMs }) =>
         // The scenario decides when the power returns, unless it builds a new cluster instead.
-        (name !== 'power-loss' || epochs.some((epoch) => epoch.t > t)) &&
+        (name !== 'power-loss' || losses.some((loss) => loss.id === id)) &&
         (name !== 'pause' || !wasEnded(member, injectingMs, overMs)) &&
         targets.includes(member) &&
         injectingMs <= t &&
@@ -171,11 +178,6 @@ export function quorumStoppedBySteps(whole: RecordedRun): TimeSpan[] {
   // Steps that kill or pause a majority by themselves repair nothing.
   const prolonged = quorumStopped(only(false), ['stopped', 'exited']).filter(({ startMs }) =>
     epochs.every(({ t }) => t < startMs),
-  );
-  // A loss that a new cluster repairs counts in full, even if a member was down before.
-  const losses = faultsOf(run).filter(
-    ({ name, injectingMs }) =>
-      ['data-loss', 'power-loss'].includes(name) && epochs.some(({ t }) => t > injectingMs),
   );
   let lostUntilMs = -Infinity;
   const begun = joined(quorumStopped(run, [])).filter((span) => {
@@ -205,3 +207,11 @@ export const withoutStates = (run: RecordedRun, states: readonly MemberState[]):
     (event) => event.type !== 'member.state' || !states.includes(event.state),
   ),
 });
+
+/** Whether a write shows that the cluster had a leader in this time. */
+export function wasLed({ history }: RecordedRun, fromMs: number, toMs: number): boolean {
+  for (const operation of history.operations())
+    if (operation.invokedMs > fromMs && operation.returnedMs < toMs && acknowledgedWrite(operation))
+      return true;
+  return false;
+}
