@@ -66,8 +66,8 @@ export default scenario(
     assertions: ({ state, startsAfter }) => [
       keepsQuorum(),
       writeGapWithin('4200ms', { during: 'replace' }),
-      // Up to three members are replaced in turn.
-      fullServiceWithin(75_000 + 3 * Math.max(5000, startsAfter)),
+      // Of nine members, four are replaced in turn.
+      fullServiceWithin(70_000 + 4 * Math.max(5000, startsAfter)),
       membersSurvive(),
       ...sound(),
       ...(state === 'dead'

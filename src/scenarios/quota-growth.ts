@@ -17,7 +17,7 @@ export default scenario(
       compaction: choice(
         ['periodic', 'revision', 'off'],
         'periodic',
-        'auto-compaction mode; `revision` requires `hold=6m` or more',
+        'auto-compaction mode; `periodic` needs a quota for 6 s of writes, and `revision` requires `hold=6m` or more',
       ),
       quota: integer({ min: 8, max: 1000 }, 32, 'space quota of every member, in MiB'),
       megabytes: integer({ min: 16, max: 4000 }, 64, 'total size of the writes, in MiB'),

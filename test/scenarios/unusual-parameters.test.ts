@@ -18,7 +18,7 @@ test('`grow-shrink` refuses learners if one voter runs etcd 3.3', async () => {
 
 test.each([
   [5000, 90_000],
-  [30_000, 165_000],
+  [30_000, 190_000],
 ])('with a start after %i ms, `member-replace` allows %i ms', (startsAfter, within) => {
   const { assertions } = memberReplace.definition;
   const checks = typeof assertions === 'function' ? assertions({ startsAfter }) : assertions;
