@@ -1,4 +1,3 @@
-import { isKubernetesKey } from '../../etcd/diagnosis/distribution.ts';
 import type { StoredKeyValue } from './key-value.ts';
 
 /** What a snapshot says about the Kubernetes cluster that it serves. */
@@ -70,7 +69,7 @@ export function kubernetesReader(prefixes: readonly Buffer[] = []): {
       const root = roots.find((each) => key.subarray(0, each.length).equals(each));
       if (root === undefined) return;
       if (ofOpenShift.includes(root)) otherOwner = 'OpenShift';
-      hasObject ||= isKubernetesKey(key.toString()) || isObject(value);
+      hasObject ||= isObject(value);
       const path = key.toString('utf8', root.length);
       const isEncrypted = value.subarray(0, encrypted.length).equals(encrypted);
       const named = resourceOf(path);

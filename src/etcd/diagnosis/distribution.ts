@@ -60,7 +60,7 @@ export const replacementOf = (owner: string | undefined): Replacement | undefine
   owner === 'service' ? undefined : (replacements[owner ?? ''] ?? other);
 
 /** Other programs use `/registry/`, too. Large clusters keep events, leases or pods in a separate etcd. */
-export const isKubernetesKey = (key: string): boolean =>
+const isKubernetesKey = (key: string): boolean =>
   /^\/registry\/([^/]+\.k8s\.io|masterleases|events|leases|pods)\//.test(key);
 
 export const hasKubernetesKeys = (prefixes: ClusterState['prefixes'] = []): boolean =>

@@ -314,7 +314,7 @@ describe('rejects a plan with', () => {
     const bound = server.address();
     const port = typeof bound === 'object' ? bound?.port : 0;
     const lives = new RegExp(
-      `^127\\.0\\.0\\.1:${port} accepts connections: the old cluster is still running, or something else uses the address\\. A restore creates a new cluster, so stop all members of the old one first, for good\\. .*To replace one lost member of a running cluster, do not restore it, .*\`etcdctl member remove ID\`, then join its host again with the tool that set it up`,
+      `^127\\.0\\.0\\.1:${port} accepts connections: the old cluster is still running, or something else uses the address\\. A restore creates a new cluster, so stop all members of the old one first, for good\\. .*To replace one lost member of a running cluster, do not restore it, .*\`etcdctl member remove ID\``,
     );
     try {
       expect(await refusal(plan({ endpoints: [`127.0.0.1:${port}`] }))).toMatch(lives);

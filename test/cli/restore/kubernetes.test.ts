@@ -468,14 +468,15 @@ test('only a backup of Kubernetes, without members, has these steps', async () =
   await expect(
     kubernetesProcedure({ ...flags, file, on: 'x.yaml', member: ['m1=http://a:2380=/x'] }),
   ).rejects.toThrow('`--on` is for a plan that finds the members itself');
-  const unknown = written(temporary.path, goldenSnapshot(), 'unknown.db');
+  const objects = changed((database) => {
+    for (let at = 0; (at = database.indexOf('pod ', at)) >= 0;) database.write('k8s\0', at);
+  });
+  const unknown = written(temporary.path, objects, 'unknown.db');
   await expect(kubernetesProcedure({ ...flags, file: unknown })).rejects.toThrow(
     'not of kubeadm, k3s or RKE2',
   );
-  const renamed = changed((database) => {
-    for (let at = 0; (at = database.indexOf('/registry/', at)) >= 0;) database.write('/app', at);
-  });
-  const other = written(temporary.path, renamed, 'other.db');
+  // Its keys are below `/registry/pods/`, but no value is an object.
+  const other = written(temporary.path, goldenSnapshot(), 'other.db');
   expect(await kubernetesProcedure({ ...flags, file: other })).toBeUndefined();
 });
 

@@ -15,7 +15,10 @@ export const announcedAddress: Rule = (state) => {
   if (listed === undefined) return { unseen: 'the member list' };
   // With k0s, each serves only the API server on its own machine.
   if (distributionOf(state))
-    return { passed: 'API servers do not use the addresses in the member list' };
+    return {
+      passed:
+        'the names of its keys or members suggest Kubernetes, whose API servers do not use the addresses in the member list',
+    };
   const wrong = listed.filter((info) => {
     const { endpoint, hasOwnNetwork = false } = members.find(({ id }) => id === info.id) ?? {};
     const hasOthers =
