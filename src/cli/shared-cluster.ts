@@ -161,7 +161,7 @@ export async function requireBackup(
   members: readonly IdentifiedMember[],
   file: string,
   { backup = 'backups', 'without-backup': isWaived }: Partial<GuestFlags>,
-  waiver = 'add `--without-backup`',
+  waiver = 'add `--without-backup` (in a game day, set `backup: false` in the plan)',
 ): Promise<void> {
   const [member] = members;
   if (isWaived || member === undefined) return;
