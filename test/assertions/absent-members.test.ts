@@ -4,10 +4,9 @@ import { keepsQuorum } from '../../src/assertions/keeps-quorum.ts';
 import { membersServe } from '../../src/assertions/members-serve.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
 import {
-  elected,
+  election,
   faultEvents,
   isolate,
-  leaderSeen,
   load,
   membership,
   memberState,
@@ -18,10 +17,6 @@ import {
   three,
 } from '../fixtures/run-builder.ts';
 
-const election = (member: string, term: number, t: number) => [
-  elected(member, term, t),
-  leaderSeen(member, term, t + 100),
-];
 const healthy = [...election('m1', 2, 50), ...load({ endMs: 40_000 }), stillRunning(41_000)];
 
 /** A learner is down from 3 s on, so everything later is judged in phases. */

@@ -3,7 +3,7 @@ import { elects } from '../../src/assertions/elects.ts';
 import { recoversWithin } from '../../src/assertions/recovers-within.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
 import {
-  elected,
+  election,
   faultEvents,
   isolate,
   leaderSeen,
@@ -19,10 +19,6 @@ import {
   three,
 } from '../fixtures/run-builder.ts';
 
-const election = (member: string, term: number, t: number) => [
-  elected(member, term, t),
-  leaderSeen(member, term, t + 100),
-];
 const startAll = (t: number) =>
   three.flatMap((each) => [
     memberState(each, 'starting', t),

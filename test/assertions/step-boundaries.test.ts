@@ -3,22 +3,9 @@ import { stableLeader } from '../../src/assertions/stable-leader.ts';
 import { throughput } from '../../src/assertions/throughput.ts';
 import { writeGapWithin } from '../../src/assertions/write-gap-within.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
-import {
-  elected,
-  leaderSeen,
-  memberState,
-  notOk,
-  put,
-  runOf,
-  three,
-  view,
-} from '../fixtures/run-builder.ts';
+import { election, memberState, notOk, put, runOf, three, view } from '../fixtures/run-builder.ts';
 
 const during = 'calm';
-const election = (member: string, term: number, t: number) => [
-  elected(member, term, t),
-  leaderSeen(member, term, t + 100),
-];
 /** A cluster led by m1, with a load of 100 writes per second and one step. */
 const calm = (startMs: number, endMs: number): JournalEvent[] => [
   ...three.map((member) => view(member, 'm1', 2, 100)),
