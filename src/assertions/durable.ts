@@ -15,8 +15,8 @@ import { hasFailedPowerCut, unjudgedPowerCuts } from './survives-power-cuts.ts';
 
 /**
  * The loss that a drill allows when it restores a snapshot or forces a new cluster: none, every write after
- * the restored revision, or such writes if at most `within` lies between the last write kept and the last
- * one lost.
+ * the restored revision, or such writes if at most `within` lies between the backup (or else the last write kept) and the last
+ * write lost.
  */
 const allowedLoss = z.union([
   z.enum(['none', 'after-restore']),
@@ -165,7 +165,7 @@ function rpo(
   const lost = `RPO: acknowledged writes lost${isLowerBound && writes > 0 ? ', at least' : ''}`;
   const total = measurement('rpo.writes', lost, writes, 'count', none);
   if (surveys.length === 1) return [total];
-  const label = 'RPO: time from the last write kept to the last write lost';
+  const label = 'RPO: age of the restored data at the last write lost';
   const bound = typeof allowed === 'object' ? allowed.within : none;
   const lostMs = Math.max(
     longest ? lengthOf(longest) : 0,

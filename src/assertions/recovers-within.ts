@@ -1,7 +1,7 @@
 import { sum } from 'simple-statistics';
 import { z } from 'zod';
 import { faultsOf, type Fault } from '../facts/faults.ts';
-import { firstStopOf, stopsBeside } from '../facts/stops.ts';
+import { firstStopOf } from '../facts/stops.ts';
 import {
   gapsOver,
   lengthOf,
@@ -94,7 +94,7 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
     ],
     gaps: [
       ...found.flatMap((each) => each.gaps),
-      ...unseenStops(run, { startMs: 0, endMs: Infinity }, stopsBeside(run, windows)),
+      ...unseenStops(run, { startMs: 0, endMs: Infinity }),
       ...gaps.flatMap((gap) => inPieces(run, gap, boundMs)),
     ],
     counts: { faults: windows.length },

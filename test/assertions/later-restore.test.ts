@@ -80,3 +80,18 @@ test('an election before a restore does not stand for one of the same term after
     summary: expect.stringContaining('before m1 was elected at 55.3 s'),
   });
 });
+
+test.for(['power-loss', 'data-loss'])(
+  'a restore repairs a %s of one member, unless that was removed before',
+  (name) => {
+    const loss = powerLossEvents(['m3'], 45_000)
+      .filter(({ t }) => t !== 15_010)
+      .map((event) => (event.type === 'fault.injecting' ? { ...event, name } : event));
+    const judged = (...events: JournalEvent[]) =>
+      recoversWithin('2s').judge(restored(events)).status;
+    expect(judged(...loss)).toBe('violated');
+    expect(
+      judged(...loss, membership('m3', 'out', 12_000), membership('m3', 'voter', 13_000)),
+    ).toBe('held');
+  },
+);

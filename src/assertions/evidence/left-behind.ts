@@ -18,7 +18,7 @@ export interface LeftBehind {
   writes: number;
   /** The first `listed` ones. */
   readonly first: { readonly operation: Operation; readonly position: number }[];
-  /** Time of the last write that was kept, else the start of the epoch. */
+  /** Time of the last write that was kept or, if that is later, of the backup or the start of the epoch. */
   keptUntilMs: number;
   goneFromMs: number;
   goneUntilMs: number;
@@ -65,7 +65,7 @@ export function leftBehind(epoch: Epoch, reused = 0): LeftBehind {
     ...gone,
     aboveRevision: least?.revision ?? Infinity,
     next: least === undefined ? '' : epochTitle(least.number, least.start),
-    keptUntilMs: startedMs,
+    keptUntilMs: Math.max(startedMs, least?.start.takenMs ?? 0),
     goneUntilMs: startedMs,
   };
 }
@@ -94,7 +94,7 @@ export function noteLeftBehind(
 }
 
 /**
- * Time from the last write that was kept to the last one that was lost; 0 if none was lost. It starts at the
+ * Time from `keptUntilMs` to the last write that was lost; 0 if none was lost. It starts at the
  * first lost write if that is earlier, because a kept write may have been acknowledged late.
  */
 export const rpoMs = ({ writes, keptUntilMs, goneFromMs, goneUntilMs }: LeftBehind): number =>

@@ -29,9 +29,9 @@ export function wasUnseen(run: RecordedRun, t: number): boolean {
 }
 
 /** The stops and removals of members in a span whose effect no client saw. */
-export const unseenStops = (run: RecordedRun, span: TimeSpan, stops = stopsOf(run)): string[] =>
+export const unseenStops = (run: RecordedRun, span: TimeSpan): string[] =>
   [
-    ...stops,
+    ...stopsOf(run).filter((stop) => !isInjection(run, stop)),
     ...eventsOf(run, 'membership').flatMap(({ t, member, standing }) =>
       standing === 'out' ? { t, member, state: 'removed' } : [],
     ),
@@ -45,6 +45,13 @@ export const unseenStops = (run: RecordedRun, span: TimeSpan, stops = stopsOf(ru
       return isIn(span, t) && (isLate || wasUnseen(run, t));
     })
     .map(({ member, state }) => whileIdle(`${member} was ${state}`));
+
+/** Such a stop is judged with its fault. */
+const isInjection = (run: RecordedRun, { t, member }: { t: number; member: string }): boolean =>
+  faultsOf(run).some(
+    ({ targets, injectingMs, injectedMs, endsMs }) =>
+      targets.includes(member) && injectingMs <= t && t <= Math.min(injectedMs, endsMs),
+  );
 
 export const unseenFaults = (run: RecordedRun, span: TimeSpan): string[] =>
   faultsOf(run)

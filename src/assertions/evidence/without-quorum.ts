@@ -145,10 +145,11 @@ export function quorumStoppedBySteps(whole: RecordedRun): TimeSpan[] {
   const run = withoutCrashes(whole);
   const epochs = eventsOf(run, 'observation').filter(({ name }) => name === 'epoch');
   // A loss that a new cluster repairs counts in full, even if a member was down before.
-  const losses = faultsOf(run).filter(({ name, injectingMs, injectedMs }) => {
+  const losses = faultsOf(run).filter(({ name, targets, injectingMs, injectedMs }) => {
     const next = epochs.find(({ t }) => t > injectingMs);
-    if (next === undefined || name !== 'power-loss') return next && name === 'data-loss';
-    return !wasLed(run, injectedMs, Number(next.data['startedMs']));
+    if (next === undefined || !['data-loss', 'power-loss'].includes(name)) return false;
+    const repairedMs = Math.max(...targets.map((each) => backOrOutMs(run, each, injectedMs)));
+    return !wasLed(run, repairedMs, Number(next.data['startedMs']));
   });
   // The revert of a pause does not start a member that a step has ended meanwhile.
   const wasEnded = (name: string, fromMs: number, toMs: number): boolean =>
@@ -191,6 +192,15 @@ export function quorumStoppedBySteps(whole: RecordedRun): TimeSpan[] {
   });
   return [...begun, ...joined(prolonged)];
 }
+
+/** When a member was first started again or removed after `fromMs`. Infinite if never. */
+const backOrOutMs = (run: RecordedRun, name: string, fromMs: number): number =>
+  Math.min(
+    ...[
+      ...eventsOf(run, 'member.state').filter(({ state }) => state === 'starting'),
+      ...eventsOf(run, 'membership').filter(({ standing }) => standing === 'out'),
+    ].flatMap(({ t, member }) => (member === name && t >= fromMs ? t : [])),
+  );
 
 /** The run as if etcd had only exited where a fault left it no choice. */
 export const withoutCrashes = (run: RecordedRun): RecordedRun => ({

@@ -17,8 +17,8 @@ const epoch: Epoch = {
 };
 
 /** The data loss in ms, for writes acknowledged at these times by revision. */
-function lostMs(answeredMs: Readonly<Record<number, number>>): number {
-  const behind = leftBehind(epoch);
+function lostMs(answeredMs: Readonly<Record<number, number>>, takenMs = 0): number {
+  const behind = leftBehind({ ...epoch, keptBy: [{ number: 2, start: { ...next, takenMs } }] });
   const answers = Object.entries(answeredMs).toSorted(([, one], [, other]) => one - other);
   for (const [position, [revision, at]] of answers.entries())
     noteLeftBehind(
@@ -41,4 +41,10 @@ test('a late answer to a kept write does not shorten the data loss', () => {
 
 test('the data loss is zero if every write was kept', () => {
   expect(lostMs({ 2: 100, 3: 200 })).toBe(0);
+});
+
+test('the time before the backup in which nothing was written is no data loss', () => {
+  expect(lostMs({ 3: 200, 4: 6300, 5: 6900 }, 6200)).toBe(700);
+  // The backup is of a member that lagged.
+  expect(lostMs({ 3: 200, 4: 300, 5: 6900 }, 6200)).toBe(6600);
 });

@@ -49,6 +49,14 @@ const strikes = {
     ...faultEvents({ name: 'delay', injectedMs: 2000, healingMs: 7000 }),
     memberState('m1', 'killed', 10_000),
   ],
+  gracefulStopAfterFault: [
+    ...faultEvents({ name: 'delay', injectedMs: 2000, healingMs: 7000 }),
+    memberState('m1', 'stopped', 10_000),
+  ],
+  crashLoop: [
+    ...faultEvents({ name: 'crash-loop', injectedMs: 2000 }),
+    memberState('m1', 'killed', 10_000),
+  ],
   lateSignal: [
     memberState('m1', 'killed', 9600),
     { type: 'observation', t: 10_010, name: 'ended', member: 'm1', data: {} } as const,
