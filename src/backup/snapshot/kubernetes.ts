@@ -68,7 +68,7 @@ export function kubernetesReader(prefixes: readonly Buffer[] = []): {
       if (key.subarray(0, bootstrap.length).equals(bootstrap)) hasBootstrap = true;
       const root = roots.find((each) => key.subarray(0, each.length).equals(each));
       if (root === undefined) return;
-      if (ofOpenShift.includes(root)) otherOwner = 'OpenShift';
+      if (ofOpenShift.includes(root) && isObject(value)) otherOwner = 'OpenShift';
       hasObject ||= isObject(value);
       const path = key.toString('utf8', root.length);
       const isEncrypted = value.subarray(0, encrypted.length).equals(encrypted);
@@ -149,7 +149,7 @@ const longestHead = 300;
 
 /** As protobuf, encrypted, as JSON or as CBOR. */
 const isObject = (value: Buffer): boolean =>
-  /^k8s[\0:]/.test(value.toString('latin1', 0, 4)) ||
+  ['k8s\0', 'k8s:enc:'].some((head) => value.toString('latin1', 0, head.length) === head) ||
   ['apiVersion', 'kind', 'metadata'].every((field) => value.includes(field));
 
 /** An object that each distribution creates in every cluster. */

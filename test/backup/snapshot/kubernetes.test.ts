@@ -61,9 +61,9 @@ test('tells who runs the etcd of other clusters', () => {
   const external = read(config('external'));
   expect(external?.otherOwner).toBe('service');
   expect(external?.distribution).toBeUndefined();
-  const openShift = read({ '/kubernetes.io/pods/a/b': '', '/openshift.io/routes/a/b': '' });
+  const openShift = read({ '/kubernetes.io/pods/a/b': 'k8s\0', '/openshift.io/routes/a/b': '' });
   expect(openShift).toMatchObject({ otherOwner: 'OpenShift' });
-  expect(openShift?.resources.map(({ resource }) => resource)).toEqual(['routes', 'pods']);
+  expect(openShift?.resources.map(({ resource }) => resource)).toEqual(['pods', 'routes']);
   expect(read({ '/registry/clusterroles/system:talos-nodes': '' })?.otherOwner).toBe('Talos');
 });
 
@@ -130,4 +130,12 @@ test.each([
     const stored = Object.fromEntries(paths.map((path) => [`/registry/${path}`, 'k8s\0']));
     expect(read({ ...stored, ...more })?.distribution).toBe(distribution);
   }
+});
+
+test.for([
+  ['/registry/events/order-created', '{"schema":1}'],
+  ['/registry/services/payments', 'k8s://prod/payments:8080'],
+  ['/kubernetes.io/cluster/prod', 'owned'],
+] as const)('%s = %s belongs to another program', ([key, value]) => {
+  expect(read({ [key]: value })).toBeUndefined();
 });
