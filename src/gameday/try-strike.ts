@@ -42,7 +42,7 @@ export async function problemOfStrike(
   const missing = Array.from({ length: absent }, (_, index) => `never started ${index}`);
   try {
     for (const leader of voters)
-      for (const random of [first, last]) {
+      for (const random of [first, last, inTurn()]) {
         const faults = await build(strike, standIns(members, leader), random);
         // What a fault needs may depend on its parameters. Other drills declare it.
         for (const each of fault !== undefined || drill === 'disk-full' ? faults : [])
@@ -72,6 +72,19 @@ const builtInOf = ({ drill }: Stage): string | undefined =>
 
 const first: Random = { integer: () => 0, sample: (items, count) => items.slice(0, count) };
 const last: Random = { ...first, sample: (items, count) => items.toReversed().slice(0, count) };
+
+/** A target such as `follower,follower` may draw different members. */
+function inTurn(): Random {
+  let drawn = 0;
+  return {
+    ...first,
+    sample(items, count) {
+      const from = drawn % items.length;
+      drawn += count;
+      return [...items.slice(from), ...items.slice(0, from)].slice(0, count);
+    },
+  };
+}
 
 /** What a stage injects first. */
 interface Strike {

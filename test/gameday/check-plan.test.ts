@@ -105,10 +105,15 @@ test('a single voter needs no root role, because there is nothing to compare', a
   expect(await problemsOn([other, learner, learner], [{ drill: 'steady-state' }])).toEqual([]);
 });
 
-test('a plan that starts a cluster must not kill its majority', async () => {
-  const [point] = await checkOwnCluster(planOf({ fault: 'kill', target: 'm1,m2' }), 3);
-  expect(point?.problem).toContain('takes the quorum away');
-});
+test.for(['m1,m2', 'follower,follower', 'random,random'])(
+  'a plan that starts a cluster must not kill its majority: %s',
+  async (target) => {
+    const problemWith = async (members: number) =>
+      (await checkOwnCluster(planOf({ fault: 'kill', target }), members))[0]?.problem;
+    expect(await problemWith(3)).toContain('takes the quorum away');
+    expect(await problemWith(5)).toBeUndefined();
+  },
+);
 
 test('the targets of a scenario are not checked, and the plan says so', async () => {
   const drill = `${import.meta.dirname}/../fixtures/no-faults.ts`;
