@@ -37,7 +37,7 @@ export function outagesOf(
     outages.push({
       who: 'An application with the npm package `etcd3`',
       lengthMs: lengthMs(application.longestGap),
-      why: `Reads, with all endpoints and automatic retries.${application.isCutShort ? ' It had no answer yet when the load ended, so this is a lower bound.' : ''}`,
+      why: `Reads, with automatic retries, from the members that the cluster began with.${application.isCutShort ? ' It had no answer yet when the load ended, so this is a lower bound.' : ''}`,
     });
   return outages;
 }

@@ -27,13 +27,17 @@ test('each kind of client has its own outage', () => {
     ['Clients that know only m1', 12_262],
     ['An application with the npm package `etcd3`', 7000],
   ]);
-  expect(outages[2]?.why).toBe('Reads, with all endpoints and automatic retries.');
+  expect(outages[2]?.why).toBe(
+    'Reads, with automatic retries, from the members that the cluster began with.',
+  );
 });
 
 test('a member that served as well as the cluster is not blamed', () => {
   const outages = outagesOf([], gap, { ...application, longestGap: { startMs: 0, endMs: 1400 } });
   expect(outages.map(({ lengthMs }) => lengthMs)).toEqual([1262, 1400]);
-  expect(outages[1]?.why).toBe('Reads, with all endpoints and automatic retries.');
+  expect(outages[1]?.why).toBe(
+    'Reads, with automatic retries, from the members that the cluster began with.',
+  );
 });
 
 test('without load there was no outage to notice', () => {
