@@ -7,6 +7,7 @@ import { type Step, stepsWithId } from '../facts/steps.ts';
 import { stopsOf } from '../facts/stops.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { listed } from '../lib/listed.ts';
+import { isSerializableRead } from '../record/history/operation.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { amount, count } from '../report/format.ts';
 import { atTime, defineCheck, durationOption, type Findings } from './assertion.ts';
@@ -18,8 +19,8 @@ import { defragmentations } from './evidence/defragmentations.ts';
 const options = z.strictObject({ within: durationOption, during: z.string() });
 
 /**
- * For times without a fault, in steps with the id `during`: no member leaves its clients without any answer for longer
- * than `within`, and 99 in 100 requests are served. The others leave room for clients that reconnect.
+ * For times without a fault, in steps with the id `during`: no member leaves its clients without an answer for longer
+ * than `within`, even if it still answers serializable reads, and 99 in 100 requests are served. The others leave room for clients that reconnect.
  */
 export const membersServe = defineCheck(
   'members-serve',
@@ -31,11 +32,15 @@ export const membersServe = defineCheck(
 function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof options>): Findings {
   const steps = stepsWithId(run, during);
   const asked = steps.map((step) => askedDuring(run, step, boundMs));
-  const silences = steps
-    .flatMap((step) => silencesIn(run, step))
-    .filter(({ forMs }) => forMs > boundMs)
-    .map((silence) => ({ ...silence, limitMs: boundMs + defragmentedMs(run, silence) }))
-    .filter(({ forMs, limitMs }) => forMs > limitMs);
+  const tooLong = (judged: RecordedRun) =>
+    steps
+      .flatMap((step) => silencesIn(judged, step))
+      .filter(({ forMs }) => forMs > boundMs)
+      .map((silence) => ({ ...silence, limitMs: boundMs + defragmentedMs(run, silence) }))
+      .filter(({ forMs, limitMs }) => forMs > limitMs);
+  const total = tooLong(run);
+  const silences = total.length > 0 ? total : tooLong(withoutLocalReads(run));
+  const what = total.length > 0 ? 'no request' : 'only serializable reads';
   const sum = (of: 'requests' | 'unserved' | 'excused'): number =>
     asked.reduce((total, each) => total + each[of], 0);
   const [requests, unserved, excused] = [sum('requests'), sum('unserved'), sum('excused')];
@@ -52,7 +57,7 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
     violations: [
       ...silences.map(({ member, fromMs, forMs, limitMs }) => ({
         ...tooLate(
-          `${member} served no request for ${formatDuration(forMs)} (limit ${formatDuration(boundMs)}) ${atTime(fromMs)}`,
+          `${member} served ${what} for ${formatDuration(forMs)} (limit ${formatDuration(boundMs)}) ${atTime(fromMs)}`,
           { sinceMs: fromMs, tookMs: forMs, limitMs },
         ),
         moments: [{ t: fromMs, member, text: 'stops serving clients' }],
@@ -74,6 +79,18 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
     held: sentence,
   };
 }
+
+/** A member answers serializable reads even if it is cut off. */
+const withoutLocalReads = (run: RecordedRun): RecordedRun => ({
+  ...run,
+  history: {
+    ...run.history,
+    *operations() {
+      for (const operation of run.history.operations())
+        if (!isSerializableRead(operation.request)) yield operation;
+    },
+  },
+});
 
 interface Silence {
   readonly member: string;

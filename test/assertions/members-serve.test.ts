@@ -9,6 +9,7 @@ import {
   memberState,
   notOk,
   put,
+  read,
   runOf,
   three,
 } from '../fixtures/run-builder.ts';
@@ -249,5 +250,19 @@ test.each([
   expect(judged(hangingFrom(19_990)).status).toBe('violated');
   expect(judged(hangingFrom(18_000), ...next).summary).toBe(
     'm1 served no request for 2.05 s (limit 1 s) at 18 s (and 1 more)',
+  );
+});
+
+test('rejects a member that answers only serializable reads', () => {
+  const local = Array.from({ length: 100 }, (_, nth) =>
+    read('k', 2, { at: 10_000 + 100 * nth, member: 'm3' }, true),
+  );
+  const others = requests(() => false).filter(
+    ({ member, invokedMs }) => !isDown(member, invokedMs),
+  );
+  const hanging = notOk('unknown', aPut, { at: 12_000, tookMs: 2990, member: 'm3' });
+  expect(judged([...others, ...local]).status).toBe('held');
+  expect(judged([...others, ...local, hanging]).summary).toBe(
+    'm3 served only serializable reads for 2.99 s (limit 1 s) at 12 s',
   );
 });
