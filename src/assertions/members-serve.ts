@@ -38,9 +38,9 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
       .filter(({ forMs }) => forMs > boundMs)
       .map((silence) => ({ ...silence, limitMs: boundMs + defragmentedMs(run, silence) }))
       .filter(({ forMs, limitMs }) => forMs > limitMs);
-  const total = tooLong(run);
-  const silences = total.length > 0 ? total : tooLong(withoutLocalReads(run));
-  const what = total.length > 0 ? 'no request' : 'only serializable reads';
+  const mute = tooLong(run);
+  const silences = mute.length > 0 ? mute : tooLong(withoutLocalReads(run));
+  const what = mute.length > 0 ? 'no request' : 'only serializable reads';
   const sum = (of: 'requests' | 'unserved' | 'excused'): number =>
     asked.reduce((total, each) => total + each[of], 0);
   const [requests, unserved, excused] = [sum('requests'), sum('unserved'), sum('excused')];
