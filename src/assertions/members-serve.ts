@@ -20,7 +20,8 @@ const options = z.strictObject({ within: durationOption, during: z.string() });
 
 /**
  * For times without a fault, in steps with the id `during`: no member leaves its clients without an answer for longer
- * than `within`, even if it still answers serializable reads, and 99 in 100 requests are served. The others leave room for clients that reconnect.
+ * than `within`, and 99 in 100 requests are served. The others leave room for clients that reconnect.
+ * Answering only serializable reads is not enough.
  */
 export const membersServe = defineCheck(
   'members-serve',
@@ -107,6 +108,7 @@ function askedDuring(run: RecordedRun, { startMs, endMs }: Step, boundMs: number
   for (const operation of run.history.operations()) {
     const { member, invokedMs, returnedMs, outcome } = operation;
     if (invokedMs < startMs || invokedMs >= endMs) continue;
+    // Still in flight when the next fault or stop began, so this step did not cause the failure.
     if (!isServed(outcome) && returnedMs > untilMs && untilMs - invokedMs <= boundMs) continue;
     found.requests += 1;
     found.members.add(member);

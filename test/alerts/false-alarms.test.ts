@@ -147,7 +147,7 @@ test.for([
   },
 );
 
-test('`or absent_over_time()` is no condition that a test must make true', () => {
+test('no test has to trigger `or absent_over_time()`', () => {
   const rule = {
     ...down,
     expr: 'up{job="etcd"} == 0 or absent_over_time(up{job="etcd"}[5m])',

@@ -83,7 +83,10 @@ const hasSetback = (run: RecordedRun, fromMs: number, toMs: number): boolean =>
     ...eventsOf(run, 'member.state').filter(({ state }) => isDown(state)),
   ].some(({ t }) => fromMs <= t && t <= toMs);
 
-/** Whether a later phase answers for the election that `cut` made due. Not for a late one that falls between them, or that nothing put off. */
+/**
+ * Whether a later phase judges the election that `cut` made due. A late election is judged here instead if it falls
+ * between two phases, or if nothing delayed it.
+ */
 export function isDueLater(run: RecordedRun, window: CutWindow, boundMs: number): boolean {
   const { cut, continues = false, injectedMs, endsMs, revertedMs } = window;
   const elected = electionsOf(run).find(({ t, term }) => t >= endsMs && term > cut.term);

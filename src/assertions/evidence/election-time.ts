@@ -71,6 +71,7 @@ export function betweenPhases(
         ({ continues, endsMs, revertedMs }) => continues && endsMs <= t && t <= revertedMs,
       ) &&
       !timed.some((finding) => finding.electedMs === t);
+    // The old leader may have outlasted a short loss of the quorum, so this election has another cause.
     // The new leader may answer before drill learns of its election.
     if (!isMissed || wasAskedFor(run, elected) || wasLed(run, fromMs, t - doubtfulMs)) return [];
     const start = { fromMs, byMs: t, say: afterQuorum, doubt: 'the faults changed meanwhile' };

@@ -17,7 +17,7 @@ export interface ElectionFinding {
   readonly gaps: readonly string[];
   /** The summary if everything is as expected. */
   readonly held: string;
-  /** Of the election that it has timed. */
+  /** When the timed election happened. Terms do not identify it, because a restore resets them. */
   readonly electedMs?: number;
   /** From the cut, or the end of its heal, to the election that it required. */
   readonly electionMs?: number;

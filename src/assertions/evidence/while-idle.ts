@@ -1,8 +1,8 @@
 import { faultsOf } from '../../facts/faults.ts';
 import { stopsOf } from '../../facts/stops.ts';
 import type { TimeSpan } from '../../facts/write-gaps.ts';
-import { acknowledgedWrite } from '../../record/history/operation.ts';
 import { eventsOf, observed, type RecordedRun } from '../../record/journal/recorded-run.ts';
+import { wasLed } from './without-quorum.ts';
 
 export const whileIdle = (event: string): string =>
   `${event} while the load was idle or just before, so no client saw whether writes paused`;
@@ -17,15 +17,7 @@ export function wasUnseen(run: RecordedRun, t: number): boolean {
   const idle = observed(run, 'idle').find(
     (each) => each.beganMs - measuredFromMs <= t && t < each.t,
   );
-  if (idle === undefined) return false;
-  for (const operation of run.history.operations())
-    if (
-      operation.invokedMs >= t + takesEffectMs &&
-      operation.returnedMs <= idle.beganMs &&
-      acknowledgedWrite(operation)
-    )
-      return false;
-  return true;
+  return idle !== undefined && !wasLed(run, t + takesEffectMs, idle.beganMs);
 }
 
 /** The stops and removals of members in a span whose effect no client saw. */

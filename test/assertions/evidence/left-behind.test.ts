@@ -43,7 +43,7 @@ test('the data loss is zero if every write was kept', () => {
   expect(lostMs({ 2: 100, 3: 200 })).toBe(0);
 });
 
-test('the time before the backup in which nothing was written is no data loss', () => {
+test('idle time before the backup does not count as data loss', () => {
   expect(lostMs({ 3: 200, 4: 6300, 5: 6900 }, 6200)).toBe(700);
   // The backup is of a member that lagged.
   expect(lostMs({ 3: 200, 4: 300, 5: 6900 }, 6200)).toBe(6600);

@@ -73,6 +73,6 @@ test.for([
     expect([name, ...judged(strike, failsUntilMs, beganMs)]).toEqual([name, status, status]);
 });
 
-test('idle time is no part of a recovery time, even within the limit', () => {
+test('does not report idle time as recovery time, even within the limit', () => {
   expect(judged(strikes.stop, 12_500, 12_000, '20s')).toEqual(['inconclusive', 'inconclusive']);
 });
