@@ -1,4 +1,5 @@
 import { electionsOf } from '../facts/elections.ts';
+import { recoveriesOf } from '../facts/steps.ts';
 import { listed } from '../lib/listed.ts';
 import { epochAt, epochTitle } from '../record/history/epoch.ts';
 import type { JournalEventOf } from '../record/journal/events.ts';
@@ -19,7 +20,8 @@ export const oneLeaderPerTerm = defineCheck(
 );
 
 function judge(run: RecordedRun): Findings {
-  const elections = eventsOf(run, 'elected');
+  const untilMs = epochUnknownMs(run);
+  const elections = eventsOf(run, 'elected').filter(({ t }) => t < untilMs);
   const starts = run.history.epochStarts ?? [];
   const violations: Violation[] = [];
   let terms = 0;
@@ -40,11 +42,19 @@ function judge(run: RecordedRun): Findings {
   const gaps = elections.length === 0 ? ['No election was recorded'] : unloggedLeaders(run, known);
   return {
     violations,
-    gaps,
+    gaps: [
+      ...gaps,
+      untilMs < Infinity && 'The record ends during a recovery, in which terms may start again',
+    ],
     counts: { elections: elections.length, terms },
     held: `One leader per term: ${amount(elections.length, 'election')} in ${amount(terms, 'term')}`,
   };
 }
+
+/** A restored cluster elects a leader before drill records its epoch, and drill may be killed in between. */
+const epochUnknownMs = (run: RecordedRun): number =>
+  recoveriesOf(run).find(({ outcome }) => outcome === 'running' && run.history.cut !== undefined)
+    ?.startMs ?? Infinity;
 
 function rivals(
   where: string,

@@ -63,11 +63,13 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
   );
   const tell = (step: Step, span: TimeSpan): string =>
     `No write acknowledged for ${formatDuration(lengthOf(span))} (limit ${formatDuration(boundMs)}) during "${step.name}"`;
-  const stopped = looked.flatMap(({ step, gap: { longest, longestMs, outage } }) =>
-    outage === undefined || (longestMs > boundMs && longest?.startMs === outage.startMs)
-      ? []
-      : [neverResumed(`"${step.name}" began`, outage, boundMs)],
-  );
+  const stopped = looked.flatMap(({ step, gap: { longest, longestMs, outage } }) => {
+    if (outage === undefined || (longestMs > boundMs && longest?.startMs === outage.startMs))
+      return [];
+    // The limit is not for a later outage, which might have ended if the run had gone on.
+    const mayBePlanned = outage.isCutShort && outage.startMs > step.endMs;
+    return neverResumed(`"${step.name}" began`, outage, mayBePlanned ? Infinity : boundMs);
+  });
   const longestMs = Math.max(0, ...gaps.map((gap) => gap.longestMs));
   const acknowledged = gaps.reduce((sum, gap) => sum + gap.acknowledged, 0);
   const idle = steps.reduce((sum, step) => sum + idleMs(run, step), 0);

@@ -61,10 +61,10 @@ export async function beginEpoch(
   try {
     began = await readStart(plan, times, { cluster, signal, range });
   } catch (error) {
-    signal.throwIfAborted();
     began = { start: unknownStart(plan, times, error), state: [] };
   }
   record(recorder, number, began.start, began.state);
+  signal.throwIfAborted();
   return began.start;
 }
 

@@ -112,3 +112,13 @@ describe('a restored cluster, whose terms start again', () => {
     });
   });
 });
+
+test('does not compare terms across a restore during which drill was killed', () => {
+  const role = { kind: 'recovery', sinceMs: 9000 } as const;
+  const restore = { type: 'step.started', t: 10_000, step: 'Restore', role } as const;
+  const statusIf = (electedMs: number) => {
+    const run = runOf({ events: [elected('m1', 2, 1000), restore, elected('m3', 2, electedMs)] });
+    return judge({ ...run, history: { ...run.history, cut: 'The history has no end' } }).status;
+  };
+  expect([12_000, 2000].map(statusIf)).toEqual(['inconclusive', 'violated']);
+});

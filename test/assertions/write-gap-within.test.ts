@@ -285,3 +285,15 @@ test('a long election timeout makes room for a long election before the step', (
   });
   expect(assertion.judge(run).status).toBe('held');
 });
+
+test.each([
+  ['is stopped', load(), 'inconclusive'],
+  ['ends', load({ endMs: 19_000 }), 'violated'],
+])('an outage begins after the last step, and the run %s in it', (_, loaded, status) => {
+  const failed = [9000, 12_000, 15_000, 18_000].map((at) => notOk('unknown', aPut, { at }));
+  const run = runOf({
+    events: [...events, ...loaded],
+    operations: [...steady(500, 9000), ...failed],
+  });
+  expect(assertion.judge(run).status).toBe(status);
+});

@@ -25,7 +25,10 @@ const restored = {
 async function record(
   folder: string,
   use: (recorder: Recorder, restore: (start: () => Promise<void>) => Promise<unknown>) => unknown,
-  takenAt?: string,
+  {
+    takenAt,
+    signal = new AbortController().signal,
+  }: { takenAt?: string; signal?: AbortSignal } = {},
 ): Promise<RecordedRun> {
   await using etcd = await startFakeEtcd((method) =>
     method === 'HashKV' ? answer(HashKVResponseSchema, {}) : answer(RangeResponseSchema, restored),
@@ -40,7 +43,7 @@ async function record(
     cluster: { members: [{ client, admin: openAdmin(client) }] } as unknown as Cluster,
     recorder,
     number: 2,
-    signal: new AbortController().signal,
+    signal,
     range: wholeRange(false),
   };
   const plan = { kind: 'restore', restoredRevision: 2, ...(takenAt && { takenAt }) } as const;
@@ -80,6 +83,16 @@ test('a backup was taken when the journal says so, even if the clock has jumped 
     write({ type: 'observation', t: nowMs(), name: 'backup-saved', data: { takenAt } });
     await restore(async () => undefined);
   };
-  const run = await record(folder.path, use, takenAt);
+  const run = await record(folder.path, use, { takenAt });
   expect(run.history.epochStarts?.[0]?.takenMs).toBeGreaterThanOrEqual(0);
+});
+
+test('an epoch begins even if the run is interrupted while its state is read', async () => {
+  using folder = temporaryFolder();
+  const use: Parameters<typeof record>[1] = (_, restore) =>
+    expect(restore(async () => undefined)).rejects.toThrow('interrupted');
+  const run = await record(folder.path, use, {
+    signal: AbortSignal.abort(new Error('interrupted')),
+  });
+  expect(run.history.epochStarts).toMatchObject([{ kind: 'restore' }]);
 });
