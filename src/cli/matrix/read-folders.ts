@@ -56,7 +56,11 @@ export async function readFolders(folders: readonly string[], output: string) {
     planned: plannedSeeds([...plans, ...unread.map(planOf)]),
     runs: found.filter((run) => !running.includes(run)),
     gaps: [
-      ...new Set([...findings.flatMap(({ gaps }) => gaps), ...notRepeated(plans, found)]),
+      ...new Set([
+        ...findings.flatMap(({ gaps }) => gaps),
+        ...notRepeated(plans, found),
+        ...namesakes(plans, found),
+      ]),
       ...running.map(({ folder }) => `${folder} has no end yet. Merge again when it has.`),
       ...[...Map.groupBy(lost, ({ path }) => path)].map(([path, { length }]) => {
         const [whose, them] = length === 1 ? ['folder is', 'it'] : ['folders are', 'them'];
@@ -176,6 +180,20 @@ function notRepeated(plans: readonly Plan[], runs: readonly RunResult[]): string
       ? []
       : `The job that began at ${since} has only older results for ${amount(old.length, 'run')}. Run it again.`;
   });
+}
+
+/** Different scenarios with the same name share a cell, but the run of one must not stand in for that of another. */
+function namesakes(plans: readonly Plan[], runs: readonly RunResult[]): string[] {
+  const digestsOf = (cell: string, seed: number) =>
+    plans
+      .filter(({ pending }) => pending?.runs.some((run) => run.id === cell && run.seed === seed))
+      .flatMap(({ cells }) => cells.find(({ id }) => id === cell)?.digest ?? []);
+  return [...Map.groupBy(runs, ({ cell, json }) => `${cell} ${json.seed}`).values()].flatMap(
+    ([run, ...more]) =>
+      run && new Set(digestsOf(run.cell, run.json.seed)).size > 1 + more.length
+        ? `Jobs ran \`${run.cell}\` with different files, and one has no result. Run it again, or remove its folder.`
+        : [],
+  );
 }
 
 /** A run that was killed a moment ago looks the same. */

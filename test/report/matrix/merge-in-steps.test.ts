@@ -150,3 +150,19 @@ test('neither a copy of its runs nor a merged result stands in for that of a com
   for (const folders of [[copy, compared], [compared], [compared]])
     expect((await merge(folders, compared)).exitCode).toBe(2);
 });
+
+test.each([
+  ['the same scenario', 'a', 1, 0],
+  ['another scenario of that name, without a result', 'b', 1, 2],
+  ['another scenario of that name, which passed', 'b', 2, 0],
+])('a second job planned %s', async (_, digest, results, exitCode) => {
+  using folder = temporaryFolder();
+  const pending = { since: '2020-01-01T00:00:00.000Z', runs: [{ id: cell, seed: 7 }] };
+  for (const [index, each] of ['a', digest].entries()) {
+    const place = join(folder.path, 'jobs', String(index));
+    plan(place, { cells: [{ id: cell, runs: 1, digest: each }], pending });
+    if (index < results) run(place, { run: `run-${index}` });
+  }
+  const merged = await merge([join(folder.path, 'jobs')], join(folder.path, 'merged'));
+  expect(merged.exitCode).toBe(exitCode);
+});
