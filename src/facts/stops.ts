@@ -29,11 +29,14 @@ export const stopsBeside = (run: RecordedRun, faults: readonly Fault[]) =>
   });
 
 /** Most faults take a member down only while they are injected or reverted. */
-const mayStop = ({ name, flaps, injectingMs, injectedMs, endsMs, overMs }: Fault, t: number) =>
+const mayStop = (
+  { name, flaps, isLasting, injectingMs, injectedMs, endsMs, overMs }: Fault,
+  t: number,
+) =>
   injectingMs <= t &&
   t <= overMs &&
   (t <= injectedMs ||
-    t >= endsMs ||
+    (isLasting && t >= endsMs) ||
     name === 'crash-loop' ||
     (name === 'flapping' && !flaps?.links.length));
 

@@ -1,3 +1,4 @@
+import { lengthOf } from '../../facts/write-gaps.ts';
 import { epochAt } from '../../record/history/epoch.ts';
 import type { JournalEvent } from '../../record/journal/events.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
@@ -66,8 +67,21 @@ export function leadershipOf(run: RecordedRun, durationMs: number): Leadership {
     }
   }
   const names = [...lanes.keys()].toSorted(byName);
-  return { leaders, lanes: names.map((member) => ({ member, spans: lanes.get(member) ?? [] })) };
+  return {
+    leaders,
+    lanes: names.map((member) => ({ member, spans: (lanes.get(member) ?? []).map(unlessLate) })),
+  };
 }
+
+/** drill reads an election from the log at once, but asks for the role of the old leader only every 100 ms. */
+const reportedWithinMs = 250;
+
+const unlessLate = (span: RoleSpan, index: number, all: readonly RoleSpan[]): RoleSpan =>
+  span.role === 'stale-leader' &&
+  lengthOf(span) < reportedWithinMs &&
+  all[index + 1]?.role === 'follower'
+    ? { ...span, role: 'follower' }
+    : span;
 
 /** What is known about one member. It has no role until its first answer. */
 const unseen = {

@@ -15,6 +15,7 @@ import {
   memberState,
   membersDown,
   notOk,
+  powerLossEvents,
   put,
   runOf,
 } from '../../fixtures/run-builder.ts';
@@ -373,3 +374,31 @@ test.for([
     expect(headline(...fault, ...states)).toContain(`stayed down ${told}`);
   },
 );
+
+test('names a kill of a member that had started again after its damage', () => {
+  const damage = powerLossEvents(['m1'], 29_000);
+  expect(headline(...damage)).not.toContain('killed');
+  expect(headline(...damage, memberState('m1', 'killed', 20_000))).toContain('; m1 was killed');
+});
+
+test('names an upgrade together with a fault or a kill', () => {
+  const data = { from: '3.6.16', to: '3.7.3' };
+  const upgrade = { type: 'observation', t: 1000, name: 'version', member: 'm1', data } as const;
+  const upgraded = 'm1 was changed from etcd 3.6.16 to 3.7.3';
+  const cut = faultEvents({ effect: 'm2 was cut off' });
+  expect(headline(upgrade, ...cut)).toContain(`${upgraded}; m2 was cut off`);
+  expect(headline(upgrade, memberState('m2', 'killed', 5000))).toContain(
+    `${upgraded}; m2 was killed`,
+  );
+});
+
+test.each([
+  [1500, 'The leader was replaced.'],
+  [5000, 'The leader was replaced; m2 was killed.'],
+])('a step with an effect lasts from 1 s to 2 s, and m2 is killed at %i ms', (t, told) => {
+  const step: JournalEvent[] = [
+    { type: 'step.started', t: 1000, step: 'Replace', effect: 'the leader was replaced' },
+    { type: 'step.ended', t: 2000, step: 'Replace', outcome: 'done' },
+  ];
+  expect(headline(...step, memberState('m2', 'killed', t))).toContain(told);
+});

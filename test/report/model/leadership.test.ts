@@ -18,6 +18,19 @@ describe('leadershipOf', () => {
     ]);
   });
 
+  test.each([
+    [80, false],
+    [900, true],
+  ])('an old leader names its successor %i ms after the election: stale is %s', (ms, isStale) => {
+    const events = [
+      view('m1', 'm1', 2, 10),
+      elected('m2', 3, 1000),
+      view('m1', 'm2', 3, 1000 + ms),
+    ];
+    const [lane] = leadershipOf(runOf({ events }), 3000).lanes;
+    expect(lane?.spans.some(({ role }) => role === 'stale-leader')).toBe(isStale);
+  });
+
   test('does not call a new leader stale while its status still has the old term', () => {
     const events: JournalEvent[] = [
       { type: 'elected', t: 10, member: 'm2', term: 3 },

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { JournalEvent } from '../../../src/record/journal/events.ts';
-import { versionChangesOf } from '../../../src/report/model/headline.ts';
+import { versionChangesOf } from '../../../src/report/model/changes.ts';
 import { runOf } from '../../fixtures/run-builder.ts';
 
 const changed = (member: string, from: string, to: string): JournalEvent => ({
