@@ -6,7 +6,7 @@ import { type Fault, faultsOf } from '../../facts/faults.ts';
 import { versionAt } from '../../facts/versions.ts';
 import { epochAt } from '../../record/history/epoch.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
-import { membersAt } from '../../facts/cluster.ts';
+import { membersAt, votersAt } from '../../facts/cluster.ts';
 
 /** Ends the message of a violation that a known flaw explains. */
 export function explainedBy(id: FlawId | undefined): string {
@@ -57,6 +57,8 @@ export function knownBugsIn(
   const renewals = renewalsOnWaking(run, expiries.length > 0 ? pauses : []);
   return ({ kind, atMs, operations = [] }) => {
     if (kind === 'previous-missing-at-start') return 'known race in etcd';
+    if (kind.startsWith('stale-') && hasJustOutlivedLeader(run, atMs))
+      return 'known race in etcd, after the leader of two voters was removed';
     const someHave = (id: FlawId): boolean => versionsAt(atMs).some((each) => hasFlaw(each, id));
     const isBookmark = (kind === 'bookmark-ahead' && !lacksEvents) || kind === 'after-bookmark';
     if (isBookmark && someHave('15220')) return knownBug(15220, knownFlaws.reads[15220]);
@@ -80,6 +82,16 @@ export function knownBugsIn(
     );
     return resumed ? knownBug(15247, knownFlaws.data[15247]) : undefined;
   };
+}
+
+/** The only voter answers reads as soon as it leads, before it has committed the last entries of its predecessor. */
+function hasJustOutlivedLeader(run: RecordedRun, atMs: number): boolean {
+  const elections = electionsOf(run);
+  const index = elections.findIndex(({ t }) => Math.abs(atMs - t) < recordedWithinMs);
+  const [before, elected] = [elections[index - 1], elections[index]];
+  const starts = run.history.epochStarts ?? [];
+  if (!before || !elected || epochAt(starts, before.t) !== epochAt(starts, atMs)) return false;
+  return before.member !== elected.member && votersAt(run, atMs).length === 1;
 }
 
 type Freeze = Pick<Fault, 'name' | 'leader' | 'endsMs' | 'revertedMs'>;

@@ -9,6 +9,7 @@ import {
   elected,
   faultEvents,
   keyValue,
+  membership,
   memberState,
   membersDown,
   ok,
@@ -357,3 +358,17 @@ test.each([
     );
   },
 );
+
+test.each([
+  ['two voters, right after the election', ['m1', 'm2'], 12_010, true],
+  ['two voters, later', ['m1', 'm2'], 15_000, false],
+  ['three voters', ['m1', 'm2', 'm3'], 12_010, false],
+])('a stale read after the removal of the leader of %s', (_, members, atMs, isKnown) => {
+  const events = [
+    elected('m1', 2, 1000),
+    membership('m1', 'out', 10_000),
+    elected('m2', 3, 12_000),
+  ];
+  const bug = knownBugsIn(runOf({ members, events }), [])({ kind: 'stale-read', atMs });
+  expect(bug?.includes('the leader of two voters was removed') ?? false).toBe(isKnown);
+});
