@@ -16,7 +16,7 @@ import { hasFailedPowerCut, unjudgedPowerCuts } from './survives-power-cuts.ts';
 /**
  * The loss that a drill allows when it restores a snapshot or forces a new cluster: none, every write after
  * the restored revision, or such writes if at most `within` lies between the backup and the last write lost.
- * Without a backup, that time starts at the last write kept.
+ * For a forced cluster, that time starts at the first write lost.
  */
 const allowedLoss = z.union([
   z.enum(['none', 'after-restore']),

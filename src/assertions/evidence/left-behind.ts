@@ -18,7 +18,10 @@ export interface LeftBehind {
   writes: number;
   /** The first `listed` ones. */
   readonly first: { readonly operation: Operation; readonly position: number }[];
-  /** Time of the last write that was kept or, if that is later, of the backup or the start of the epoch. */
+  /**
+   * Time of the last write that was kept or, if that is later, of the backup or the start of the epoch. Infinity for the
+   * survivor of a forced cluster, which was current until the first write that it lacks.
+   */
   keptUntilMs: number;
   goneFromMs: number;
   goneUntilMs: number;
@@ -65,7 +68,10 @@ export function leftBehind(epoch: Epoch, reused = 0): LeftBehind {
     ...gone,
     aboveRevision: least?.revision ?? Infinity,
     next: least === undefined ? '' : epochTitle(least.number, least.start),
-    keptUntilMs: Math.max(startedMs, least?.start.takenMs ?? 0),
+    keptUntilMs:
+      least?.start.kind === 'force-new-cluster'
+        ? Infinity
+        : Math.max(startedMs, least?.start.takenMs ?? 0),
     goneUntilMs: startedMs,
   };
 }

@@ -17,8 +17,11 @@ const epoch: Epoch = {
 };
 
 /** The data loss in ms, for writes acknowledged at these times by revision. */
-function lostMs(answeredMs: Readonly<Record<number, number>>, takenMs = 0): number {
-  const behind = leftBehind({ ...epoch, keptBy: [{ number: 2, start: { ...next, takenMs } }] });
+function lostMs(
+  answeredMs: Readonly<Record<number, number>>,
+  changed: Partial<Epoch['start']> = {},
+): number {
+  const behind = leftBehind({ ...epoch, keptBy: [{ number: 2, start: { ...next, ...changed } }] });
   const answers = Object.entries(answeredMs).toSorted(([, one], [, other]) => one - other);
   for (const [position, [revision, at]] of answers.entries())
     noteLeftBehind(
@@ -44,7 +47,11 @@ test('the data loss is zero if every write was kept', () => {
 });
 
 test('idle time before the backup does not count as data loss', () => {
-  expect(lostMs({ 3: 200, 4: 6300, 5: 6900 }, 6200)).toBe(700);
+  expect(lostMs({ 3: 200, 4: 6300, 5: 6900 }, { takenMs: 6200 })).toBe(700);
   // The backup is of a member that lagged.
-  expect(lostMs({ 3: 200, 4: 300, 5: 6900 }, 6200)).toBe(6600);
+  expect(lostMs({ 3: 200, 4: 300, 5: 6900 }, { takenMs: 6200 })).toBe(6600);
+});
+
+test('the data loss of a forced cluster begins with the first write that it lacks', () => {
+  expect(lostMs({ 3: 200, 4: 6300, 5: 6900 }, { kind: 'force-new-cluster' })).toBe(600);
 });
