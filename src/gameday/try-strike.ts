@@ -9,7 +9,7 @@ import { resolveTargets, roles } from '../cluster/targets.ts';
 import { faultNamed } from '../faults/registry.ts';
 import { messageOf } from '../lib/errors.ts';
 import { type ParameterTable, type ParameterValues, readParameters } from '../lib/parameters.ts';
-import type { Random } from '../lib/random.ts';
+import { type Random, seededRandom } from '../lib/random.ts';
 import { builtInNames } from '../run/load-scenarios.ts';
 import type { Stage } from './plan.ts';
 import { type SettledDrill, settleDrill } from './settle-stage.ts';
@@ -41,8 +41,9 @@ export async function problemOfStrike(
   const voters = members.filter(({ isLearner }) => !isLearner).map(({ name }) => name);
   const missing = Array.from({ length: absent }, (_, index) => `never started ${index}`);
   try {
+    const random = seededRandom(0);
     for (const leader of voters)
-      for (const random of [first, last, inTurn()]) {
+      for (let draw = 0; draw < draws; draw += 1) {
         const faults = await build(strike, standIns(members, leader), random);
         // What a fault needs may depend on its parameters. Other drills declare it.
         for (const each of fault !== undefined || drill === 'disk-full' ? faults : [])
@@ -70,21 +71,8 @@ export const isOwnDrill = (stage: Stage): boolean =>
 const builtInOf = ({ drill }: Stage): string | undefined =>
   builtInNames().find((name) => drill !== undefined && matchesGlob(name, drill));
 
-const first: Random = { integer: () => 0, sample: (items, count) => items.slice(0, count) };
-const last: Random = { ...first, sample: (items, count) => items.toReversed().slice(0, count) };
-
-/** A target such as `follower,follower` may draw different members. */
-function inTurn(): Random {
-  let drawn = 0;
-  return {
-    ...first,
-    sample(items, count) {
-      const from = drawn % items.length;
-      drawn += count;
-      return [...items.slice(from), ...items.slice(0, from)].slice(0, count);
-    },
-  };
-}
+/** For each leader. A target such as `m1,random` may take the quorum in only some of them. */
+const draws = 40;
 
 /** What a stage injects first. */
 interface Strike {

@@ -115,6 +115,11 @@ test.for(['m1,m2', 'follower,follower', 'random,random'])(
   },
 );
 
+test('a random member must not complete a majority, whichever members are named', async () => {
+  const [point] = await checkOwnCluster(planOf({ fault: 'pause', target: 'm1,m5,random' }), 5);
+  expect(point?.problem).toContain('takes the quorum away');
+});
+
 test('the targets of a scenario are not checked, and the plan says so', async () => {
   const drill = `${import.meta.dirname}/../fixtures/no-faults.ts`;
   const [point] = await checkOwnCluster(planOf({ drill }), 3);
