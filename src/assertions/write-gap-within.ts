@@ -66,8 +66,9 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
   const stopped = looked.flatMap(({ step, gap: { longest, longestMs, outage } }) => {
     if (outage === undefined || (longestMs > boundMs && longest?.startMs === outage.startMs))
       return [];
-    // The limit is not for a later outage, which might have ended if the run had gone on.
-    const mayBePlanned = outage.isCutShort && outage.startMs > step.endMs;
+    // The limit is not for the outage of a later fault or stop, which might have ended if the run had gone on.
+    const mayBePlanned =
+      outage.isCutShort && nextStrikeMs(run, step.endMs) < outage.startMs + boundMs;
     return neverResumed(`"${step.name}" began`, outage, mayBePlanned ? Infinity : boundMs);
   });
   const longestMs = Math.max(0, ...gaps.map((gap) => gap.longestMs));

@@ -48,7 +48,7 @@ export default scenario(
         () =>
           tryCertificates(stage, member, { http, revocations: parameters.revocations === 'read' }),
       );
-    await step(`Restart ${member.name} with its usual settings`, async () => {
+    await step({ title: `Restart ${member.name} with its usual settings`, effect }, async () => {
       await member.kill();
       await member.restart();
     });

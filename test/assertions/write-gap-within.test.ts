@@ -287,9 +287,18 @@ test('a long election timeout makes room for a long election before the step', (
 });
 
 test.each([
-  ['is stopped', load(), 'inconclusive'],
-  ['ends', load({ endMs: 19_000 }), 'violated'],
-])('an outage begins after the last step, and the run %s in it', (_, loaded, status) => {
+  [
+    'a kill, and the run is stopped',
+    [...load(), memberState('m1', 'killed', 8950)],
+    'inconclusive',
+  ],
+  [
+    'a kill, and the run ends',
+    [...load({ endMs: 19_000 }), memberState('m1', 'killed', 8950)],
+    'violated',
+  ],
+  ['nothing, and the run is stopped', load(), 'violated'],
+])('after the last step, an outage follows %s in it', (_, loaded, status) => {
   const failed = [9000, 12_000, 15_000, 18_000].map((at) => notOk('unknown', aPut, { at }));
   const run = runOf({
     events: [...events, ...loaded],

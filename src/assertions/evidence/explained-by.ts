@@ -87,11 +87,13 @@ export function knownBugsIn(
 /** The only voter answers reads as soon as it leads, before it has committed the last entries of its predecessor. */
 function hasJustOutlivedLeader(run: RecordedRun, atMs: number): boolean {
   const elections = electionsOf(run);
-  const index = elections.findIndex(({ t }) => Math.abs(atMs - t) < recordedWithinMs);
+  const index = elections.findIndex(
+    ({ t }) => t - hearsWithinMs < atMs && atMs < t + recordedWithinMs,
+  );
   const [before, elected] = [elections[index - 1], elections[index]];
   const starts = run.history.epochStarts ?? [];
   if (!before || !elected || epochAt(starts, before.t) !== epochAt(starts, atMs)) return false;
-  return before.member !== elected.member && votersAt(run, atMs).length === 1;
+  return before.member !== elected.member && votersAt(run, elected.t).length === 1;
 }
 
 type Freeze = Pick<Fault, 'name' | 'leader' | 'endsMs' | 'revertedMs'>;

@@ -12,6 +12,7 @@ import {
   emptyRuns,
   filesIn,
   hasResults,
+  isFinished,
   readPlans,
   readResult,
   readRuns,
@@ -187,12 +188,13 @@ function namesakes(plans: readonly Plan[], runs: readonly RunResult[]): string[]
   const digestsOf = (cell: string, seed: number) =>
     plans
       .filter(({ pending }) => pending?.runs.some((run) => run.id === cell && run.seed === seed))
-      .flatMap(({ cells }) => cells.find(({ id }) => id === cell)?.digest ?? []);
-  return [...Map.groupBy(runs, ({ cell, json }) => `${cell} ${json.seed}`).values()].flatMap(
-    ([run, ...more]) =>
-      run && new Set(digestsOf(run.cell, run.json.seed)).size > 1 + more.length
-        ? `Jobs ran \`${run.cell}\` with different files, and one has no result. Run it again, or remove its folder.`
-        : [],
+      .map(({ cells }) => cells.find(({ id }) => id === cell)?.digest);
+  return [
+    ...Map.groupBy(runs.filter(isFinished), ({ cell, json }) => `${cell} ${json.seed}`).values(),
+  ].flatMap(([run, ...more]) =>
+    run && new Set(digestsOf(run.cell, run.json.seed)).size > 1 + more.length
+      ? `Jobs ran \`${run.cell}\` with different files, and one has no result. Run it again, or remove its folder.`
+      : [],
   );
 }
 

@@ -27,9 +27,11 @@ export function changesOf({ run, faults, steps, backup }: Changes): string {
     return [versions ?? [], faultsText(run, faults), stopsText(stops)].flat().join('; ');
   const told = versions ?? stepsText(steps);
   if (told === '') return withoutEffects(run);
-  // The effect of a step covers the stops in it.
+  const covering = steps.filter(
+    ({ id, effect }) => effect !== undefined || id === 'change-version',
+  );
   const others = stops.filter(({ t }) =>
-    steps.every(({ effect, startMs, endMs }) => effect === undefined || t < startMs || t > endMs),
+    covering.every(({ startMs, endMs }) => t < startMs || t > endMs),
   );
   return [told, ...stopsText(others)].join('; ');
 }

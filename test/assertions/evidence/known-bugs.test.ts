@@ -362,6 +362,7 @@ test.each([
 test.each([
   ['two voters, right after the election', ['m1', 'm2'], 12_010, true],
   ['two voters, later', ['m1', 'm2'], 15_000, false],
+  ['two voters, before the election', ['m1', 'm2'], 11_100, false],
   ['three voters', ['m1', 'm2', 'm3'], 12_010, false],
 ])('a stale read after the removal of the leader of %s', (_, members, atMs, isKnown) => {
   const events = [

@@ -154,6 +154,7 @@ test('neither a copy of its runs nor a merged result stands in for that of a com
 test.each([
   ['the same scenario', 'a', 1, 0],
   ['another scenario of that name, without a result', 'b', 1, 2],
+  ['the built-in drill of that name, without a result', undefined, 1, 2],
   ['another scenario of that name, which passed', 'b', 2, 0],
 ])('a second job planned %s', async (_, digest, results, exitCode) => {
   using folder = temporaryFolder();

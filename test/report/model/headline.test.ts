@@ -402,3 +402,15 @@ test.each([
   ];
   expect(headline(...step, memberState('m2', 'killed', t))).toContain(told);
 });
+
+test('does not name a kill that is part of an upgrade', () => {
+  const step = { id: 'change-version', step: 'Upgrade m1' };
+  const data = { from: '3.6.16', to: '3.7.3' };
+  const told = headline(
+    { type: 'step.started', t: 1000, ...step },
+    memberState('m1', 'killed', 1100),
+    { type: 'observation', t: 1200, name: 'version', member: 'm1', data },
+    { type: 'step.ended', t: 2000, ...step, outcome: 'done' },
+  );
+  expect(told).toContain('m1 was changed from etcd 3.6.16 to 3.7.3.');
+});
