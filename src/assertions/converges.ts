@@ -82,6 +82,8 @@ function judge(run: RecordedRun): Findings {
   const others = membersAt(run, Infinity)
     .filter((name) => !members.includes(name))
     .map((name) => `${name} (${absent.includes(name) ? 'never started' : 'learner'})`);
+  if ((first?.members?.length ?? 0) > membersAt(run, Infinity).length)
+    others.push('members that drill does not know');
   // On an external cluster, `members-survive` looks at learners.
   const crashed = membersAt(run, Infinity).flatMap((name) => {
     const last = members.includes(name) || isExternal(run) ? undefined : states.get(name);

@@ -32,6 +32,8 @@ interface ObserverOptions {
   readonly isVoter?: (member: Member) => boolean;
   /** Called if the address of a member answers with the id of the `other` one. */
   readonly onTwin?: (member: Member, other: string) => void;
+  /** Called if the leader is none of the members, because somebody else has added it. That view is not recorded. */
+  readonly onUnknownLeader?: (id: string) => void;
 }
 
 const pollEveryMs = 100;
@@ -43,7 +45,7 @@ export function startObserver(
   members: () => readonly Member[],
   nowMs: () => number,
   write: (event: JournalEvent) => void,
-  { isVoter = () => true, onTwin }: ObserverOptions = {},
+  { isVoter = () => true, onTwin, onUnknownLeader }: ObserverOptions = {},
 ): Observer {
   const views = new Map<string, MemberView>();
   const ids = new Map<string, string>();
@@ -64,10 +66,15 @@ export function startObserver(
     const mayAnswer =
       member.state === 'running' ||
       (member.state === 'killed' && views.get(member.name)?.reachable);
-    const view = mayAnswer ? await askStatus(member, ids, nameOfId) : unknown;
+    const status = mayAnswer ? await askStatus(member) : undefined;
+    if (status) ids.set(member.name, status.memberId);
+    const view = status ? viewOf(status, nameOfId(status.leader)) : unknown;
     const [twin] =
       [...ids].find(([name, id]) => name !== member.name && id === ids.get(member.name)) ?? [];
     if (twin !== undefined && view.reachable) onTwin?.(member, twin);
+    const areKnown = twin === undefined && members().every(({ name }) => ids.has(name));
+    if (onUnknownLeader && areKnown && status?.leader && view.leader === null)
+      return onUnknownLeader(status.leader);
     const before = views.get(member.name) ?? unknown;
     // An unreachable member keeps its last term.
     const next = view.reachable ? view : { ...before, reachable: false, leader: null };
@@ -107,24 +114,23 @@ export function startObserver(
   };
 }
 
-async function askStatus(
-  member: Member,
-  ids: Map<string, string>,
-  nameOfId: (id: string | undefined) => string | null,
-): Promise<MemberView> {
+type Status = Awaited<ReturnType<Member['admin']['status']>>;
+
+/** A member without an answer is recorded as unreachable. */
+async function askStatus({ admin }: Member): Promise<Status | undefined> {
   try {
-    const status = await member.admin.status(answerWithinMs);
-    ids.set(member.name, status.memberId);
-    return {
-      reachable: true,
-      leader: nameOfId(status.leader),
-      term: status.raftTerm,
-      ...(status.isLearner ? { learner: true } : {}),
-    };
+    return await admin.status(answerWithinMs);
   } catch {
-    return unknown; // recorded as unreachable
+    return undefined;
   }
 }
+
+const viewOf = ({ raftTerm, isLearner }: Status, leader: string | null): MemberView => ({
+  reachable: true,
+  leader,
+  term: raftTerm,
+  ...(isLearner ? { learner: true } : {}),
+});
 
 function majorityOf(
   voters: readonly Member[],

@@ -436,3 +436,10 @@ test.each([
   ];
   expect(judge(runOf({ events })).status).toBe(status);
 });
+
+test('says that it did not compare a learner that somebody added meanwhile', () => {
+  const summaryWith = (members: string[]) =>
+    judge(runOf({ events: three.map((name) => finalState(name, { ...same, members })) })).summary;
+  expect(summaryWith(three)).toBe('All members agree at revision 5120');
+  expect(summaryWith([...three, 'm4 4f learner'])).toContain('Not compared: members that drill');
+});

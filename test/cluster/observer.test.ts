@@ -49,3 +49,21 @@ test('tells when the address of one member answers as another', async () => {
   ids['m1'] = '2';
   expect(await until('a twin', 5000, () => twins[0])).toBe('m1 is m2');
 });
+
+test('does not record a leader that is none of the members as no leader', async () => {
+  let leader = '1';
+  const status = async () => ({ memberId: '1', leader, raftTerm: 2 });
+  const client = { target: { address: '127.0.0.1:1' } };
+  const member = { name: 'm1', state: 'running', admin: { status }, client };
+  const unknown: string[] = [];
+  await using observer = startObserver(
+    () => [member as unknown as Member],
+    () => 0,
+    () => undefined,
+    { onUnknownLeader: (id) => unknown.push(id) },
+  );
+  await until('a leader', 5000, () => observer.majority().leader ?? undefined);
+  leader = '4';
+  expect(await until('the new leader', 5000, () => unknown[0])).toBe('4');
+  expect(observer.view('m1').leader).toBe('m1');
+});

@@ -83,8 +83,15 @@ export async function attachCluster(attachment: Attachment): Promise<Cluster> {
         exitCode.inconclusive,
       ),
     );
+  const onUnknownLeader = (id: string): void =>
+    attachment.fail(
+      new DrillError(
+        `Member ${id} became the leader, but it joined after drill had begun. Run again when the members no longer change.`,
+        exitCode.inconclusive,
+      ),
+    );
   const observer = await beginDisposable(undo, 'stop observing', () =>
-    startObserver(() => members, nowMs, write, { onTwin }),
+    startObserver(() => members, nowMs, write, { onTwin, onUnknownLeader }),
   );
   await awaitFirstLeader(members, observer, { signal, timeouts: spec }, stoppedAnswering);
   write(startedEvent(nowMs(), members, observer.ids()));
