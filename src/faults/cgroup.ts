@@ -1,4 +1,4 @@
-import type { FaultTarget } from '../cluster/fault.ts';
+import { FaultNotVerified, type FaultTarget } from '../cluster/fault.ts';
 import type { Member } from '../cluster/member.ts';
 import { DrillError } from '../lib/errors.ts';
 import { requireRunning } from './process/require-running.ts';
@@ -10,6 +10,7 @@ export interface Cgroup {
   readonly version: 1 | 2;
   /** Folder of the controller (version 1), or of all controllers (version 2). */
   readonly folder: string;
+  readonly containerId: string;
 }
 
 /** Shell script that sets `$version` and `$cg`, the folder of a container's cgroup, or an empty string. */
@@ -33,5 +34,14 @@ export async function cgroupOf(member: Member, controller: string): Promise<Cgro
       `Cannot find the ${controller} cgroup of ${member.name} in /sys/fs/cgroup of the Docker host. Check that the controller is mounted there.`,
     );
   const target = { name: member.name, address: member.address, container, session };
-  return { target, version: version === '2' ? 2 : 1, folder };
+  return { target, version: version === '2' ? 2 : 1, folder, containerId };
+}
+
+/** Processes that a fault puts into a cgroup keep it alive, even after `restart` has moved etcd to a new container. */
+export async function verifySameContainer(member: Member, containerId: string): Promise<void> {
+  const now = await member.process().catch(() => undefined); // it may be down, and start in the same one
+  if (now !== undefined && now.containerId !== containerId)
+    throw new FaultNotVerified(
+      `${member.name} was restarted, and has left the cgroup of the fault`,
+    );
 }

@@ -8,6 +8,7 @@ import {
 } from '../../cluster/member-disk.ts';
 import { flag, integer } from '../../lib/parameters.ts';
 import { retryWithin } from '../../lib/wait.ts';
+import { verifySameContainer } from '../cgroup.ts';
 import { defineFault, byHand, shellPhases } from '../define-fault.ts';
 import { blockLimits } from './block-limits.ts';
 import { markUndo, refuseConflict } from './disk-conflicts.ts';
@@ -37,7 +38,12 @@ export const diskNoisy = defineFault({
         await refuseConflict(disk, 'writes');
         if (!limited) return prepare(id, disk, writers, '');
         const { containerId } = await member.process();
-        return prepare(id, disk, writers, blockLimits(disk.device, containerId));
+        const phases = prepare(id, disk, writers, blockLimits(disk.device, containerId));
+        return {
+          ...phases,
+          verifyActive: (check) =>
+            Promise.all([phases.verifyActive(check), verifySameContainer(member, containerId)]),
+        };
       },
     };
   },

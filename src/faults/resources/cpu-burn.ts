@@ -2,7 +2,7 @@ import { FaultNotVerified, type PreparedFault } from '../../cluster/fault.ts';
 import type { Member } from '../../cluster/member.ts';
 import { integer } from '../../lib/parameters.ts';
 import { retryWithin } from '../../lib/wait.ts';
-import { cgroupOf } from '../cgroup.ts';
+import { cgroupOf, verifySameContainer } from '../cgroup.ts';
 import { defineFault, shellPhases } from '../define-fault.ts';
 
 /** Runs busy processes in the cgroup of a member, where they compete with etcd for CPU and quota. */
@@ -28,7 +28,7 @@ const joinWithinS = 5;
 
 async function prepare(id: string, member: Member, burners: number): Promise<PreparedFault> {
   const { name } = member;
-  const { target, folder } = await cgroupOf(member, 'cpu');
+  const { target, folder, containerId } = await cgroupOf(member, 'cpu');
   const { session } = target;
   const pids = `/run/drill/${id}.pids`;
   // Each burner writes its PID before it joins the cgroup, so that the undo finds all of them.
@@ -47,6 +47,7 @@ for try in 1 2 3 4 5 6 7 8 9; do
   left=$(burning); [ "$left" ] || break
   kill -KILL $left; sleep 0.1
 done
+rmdir ${folder} 2>/dev/null # succeeds only if etcd has left it, and the burners kept Docker from removing it
 [ -z "$left" ] && rm -f ${pids}`;
 
   /** CPU time, in ticks of 10 ms, of each burner in the cgroup. */
@@ -69,7 +70,7 @@ done
       const usedMs = await retryWithin(10_000, () => verifyBurning(leastTicks));
       return [`${burners} burners used ${usedMs} ms of CPU time in the cgroup of ${name}`];
     },
-    verifyActive: () => verifyBurning(0),
+    verifyActive: () => Promise.all([verifyBurning(0), verifySameContainer(member, containerId)]),
     async verifyHealed() {
       const left = (await session.run(`pgrep -f ${pids}`)).stdout.trim();
       if (left !== '') throw new Error(`burners of ${name} are still running: ${left}`);

@@ -115,6 +115,21 @@ test('cpu-burn runs in the cgroup of etcd, and the revert stops all burners', as
   expect(await busy()).toBe(alone);
 });
 
+test('cpu-burn is no longer active once a restart has moved etcd to a new container', async () => {
+  const phases = await prepareFault(cpuBurn(m1, { burners: 1 }));
+  const { target, folder } = await cgroupOf(m1, 'cpu');
+  await phases.inject();
+  try {
+    await phases.verifyActive();
+    await m1.restart();
+    await expect(phases.verifyActive()).rejects.toThrow('m1 was restarted');
+  } finally {
+    await phases.heal();
+  }
+  await phases.verifyHealed();
+  expect((await target.session.run(`test -e ${folder}`)).code).toBe(1);
+});
+
 test('memory-limit makes the kernel kill etcd, and the revert restores the limit and the member', async () => {
   const { proof, healed } = await injectAndHeal(memoryLimit(m1), async () => {
     expect(await docker(['inspect', '-f', '{{.State.OOMKilled}}', m1.etcdContainer])).toBe('true');
