@@ -13,7 +13,7 @@ import { seededRandom } from '../lib/random.ts';
 import type { WatchRequest } from '../record/history/operation.ts';
 import { ownKeysClient, ownKeysWatch, ownWatches } from './own-keys.ts';
 import { checkingRequests, requireWatch } from './require-request.ts';
-import { unrecorded } from './record-direct-writes.ts';
+import { unrecorded, withholdWrites } from './record-direct-writes.ts';
 import { recordAdmin } from './record-admin.ts';
 import type { Stage, StageWatch } from './stage.ts';
 import { stepsOf } from './step.ts';
@@ -96,12 +96,12 @@ export function createStage(
       kept = await keepLeases(askers, { count, ttlSeconds, prefix, nowMs });
       return kept;
     },
-    beginEpoch(plan, start) {
+    async beginEpoch(plan, start) {
       const begin = () => clients.beginEpoch(cluster, plan, start, signal);
-      // The first revision of the new cluster shows what it has kept, unless others write before it is read.
-      return kubernetes && plan.restoredRevision === undefined
-        ? kubernetes.whilePaused(begin)
-        : begin();
+      if (plan.restoredRevision !== undefined) return await begin();
+      // The first revision of the new cluster shows what it has kept, unless somebody writes before it is read.
+      using _ = withholdWrites(cluster.members);
+      return await (kubernetes ? kubernetes.whilePaused(begin) : begin());
     },
     // Scenarios are not type-checked: accept a positive count, but not a promise with a missing `await`.
     trigger: (proved: unknown, evidence: unknown) =>

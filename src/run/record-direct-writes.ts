@@ -1,12 +1,14 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Member } from '../cluster/member.ts';
 import type { EtcdClient } from '../etcd/client.ts';
 import { type RecordedClientOptions, recordedClient } from '../load/recorded-client.ts';
-import type { Request } from '../record/history/operation.ts';
+import { isWrite, type Outcome, type Request } from '../record/history/operation.ts';
 import { ownKeysClient, writesOwnKeys } from './own-keys.ts';
 import { requireRequest } from './require-request.ts';
 
 const originals = new WeakMap<EtcdClient, EtcdClient>();
+const withheld = new WeakSet<EtcdClient>();
 
 /**
  * Until disposed, also records what a scenario changes with `member.client`: checks would blame etcd for a write that the
@@ -27,7 +29,12 @@ export function recordDirectWrites(
   const follow = (): void => {
     for (const { client } of cluster.members) {
       if (originals.has(client)) continue;
-      const original = { ...client };
+      const { perform } = client;
+      const original: EtcdClient = {
+        ...client,
+        perform: (request, call) =>
+          withheld.has(client) && isWrite(request) ? notSent() : perform(request, call),
+      };
       originals.set(client, original);
       client.perform = async (request, call) => {
         requireRequest(request);
@@ -40,6 +47,19 @@ export function recordDirectWrites(
   follow();
   cluster.onMembership(follow);
   return { [Symbol.dispose]: () => void (isOver = true) };
+}
+
+/** Until disposed, no write of the scenario is sent. They fail rather than wait, because the scenario may wait for them. */
+export function withholdWrites(members: readonly Pick<Member, 'client'>[]): Disposable {
+  const clients = members.map(({ client }) => client);
+  for (const client of clients) withheld.add(client);
+  return { [Symbol.dispose]: () => clients.forEach((client) => withheld.delete(client)) };
+}
+
+async function notSent(): Promise<Outcome> {
+  await pause(50); // a loop that tries again at once would leave no time for anything else
+  const message = 'drill sends no write until it has read the state of the new cluster';
+  return { status: 'never-sent', error: { code: -1, message } };
 }
 
 /** The client of a member, for callers that record their requests themselves. */

@@ -61,7 +61,8 @@ export interface Stage {
   /**
    * Replaces the cluster: `start` brings up the new one, from a snapshot or one surviving member. Call it
    * when the old members have stopped and before the new ones serve. It pauses the load until the new
-   * cluster's initial state is recorded. What may be lost is set with `durable({ allowedLoss })`.
+   * cluster's initial state is recorded; without `restoredRevision`, writes of the scenario fail as `never-sent` until then.
+   * What may be lost is set with `durable({ allowedLoss })`.
    */
   beginEpoch(plan: EpochPlan, start: () => Promise<void>): Promise<EpochStart>;
   /** Records whether the drill reached its target situation, and the evidence; see `triggered()`. */

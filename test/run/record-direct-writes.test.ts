@@ -1,7 +1,11 @@
 import { expect, test } from 'vitest';
 import type { Member } from '../../src/cluster/member.ts';
 import type { Operation, Request, WatchRequest } from '../../src/record/history/operation.ts';
-import { recordDirectWrites, unrecorded } from '../../src/run/record-direct-writes.ts';
+import {
+  recordDirectWrites,
+  unrecorded,
+  withholdWrites,
+} from '../../src/run/record-direct-writes.ts';
 import { requireWatch } from '../../src/run/require-request.ts';
 
 const put: Request = { kind: 'put', key: 'drill/a', value: '1' };
@@ -43,6 +47,22 @@ test.each<[Request, boolean, number]>([
   const { m1, recorded } = start(hasOthers);
   expect(await m1.client.perform(request, call)).toEqual({ status: 'ok' });
   expect(recorded).toHaveLength(times);
+});
+
+test('sends reads but no writes while they are withheld, whichever client the scenario uses', async () => {
+  const { m1 } = start(false);
+  const statuses = (request: Request) =>
+    Promise.all(
+      [m1.client, unrecorded(m1)].map(
+        async (client) => (await client.perform(request, call)).status,
+      ),
+    );
+  {
+    using _ = withholdWrites([m1]);
+    expect(await statuses(put)).toEqual(['never-sent', 'never-sent']);
+    expect(await statuses({ kind: 'range', key: 'drill/a' })).toEqual(['ok', 'ok']);
+  }
+  expect(await statuses(put)).toEqual(['ok', 'ok']);
 });
 
 test('records each write once, also on a new member, until the scenario ends', async () => {
