@@ -109,6 +109,8 @@ export interface FaultTarget {
   readonly address: string;
   /** Of a member. */
   readonly state?: string;
+  /** The scenario may remove its containers. */
+  readonly isRemovable?: true;
   /** `host:port` of the member's client port as seen from this machine. */
   readonly clientAddress?: string;
   /** Whether that port expects TLS. */

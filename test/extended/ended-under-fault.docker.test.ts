@@ -3,10 +3,10 @@ import { startRun } from '../fixtures/drill.ts';
 import { scenarioFile } from '../fixtures/scenario-file.ts';
 
 /** Runs `body` with a follower called `m`. */
-async function ran(body: string) {
+async function ran(body: string, options = '') {
   const text = `import * as drill from 'etcd-drill';
 
-const setup = { cluster: { disks: { data: 400 * 2 ** 20 } }, assertions: drill.sound() };
+const setup = { cluster: { disks: { data: 400 * 2 ** 20 } }, assertions: drill.sound(${options}) };
 export default drill.scenario({ summary: 'Ends a broken member.', ...setup }, async (stage) => {
   const { cluster, load } = stage;
   const [m] = cluster.except(await cluster.leader());
@@ -30,6 +30,38 @@ test.each([
 ])('%s ends with the member that it broke', async (fault) => {
   const { exitCode, said } = await ran(
     `{ await using _ = await cluster.inject(drill.${fault}(m)); await load.run('1s'); await cluster.remove(m); await load.run('1s'); }`,
+  );
+  expect(exitCode, said).toBe(0);
+});
+
+test('a member that replaces another does not inherit the faults of its links', async () => {
+  const { exitCode, said } = await ran(
+    `await using _reset = await cluster.inject(drill.reset([m], cluster.except(m)));
+    await using _loss = await cluster.inject(drill.loss(cluster.except(m), [m], { percent: 100 }));
+    await cluster.remove(m); await drill.addLearner(stage, () => load.run('100ms'));`,
+  );
+  expect(exitCode, said).toBe(0);
+});
+
+test('a limit of open files stays active while its member is killed and started', async () => {
+  const { exitCode, said } = await ran(
+    `{ await using _ = await cluster.inject(drill.fileDescriptors(m, { most: 300 })); await m.kill(); await load.run('3s'); await m.start(); await load.run('2s'); }`,
+  );
+  expect(exitCode, said).toBe(0);
+});
+
+test('a scenario may go on writing while a new cluster is forced', async () => {
+  const { exitCode, said } = await ran(
+    `const until = new AbortController();
+    const writes = (async () => {
+      for (let n = 0; !until.signal.aborted; n++) {
+        await stage.client(m).perform({ kind: 'put', key: 'drill/app', value: String(n) });
+        await load.run('20ms');
+      }
+    })();
+    await stage.recovery('Force', stage.nowMs(), (phase) => drill.forceNewCluster(stage, m, phase));
+    await load.run('1s'); until.abort(); await writes;`,
+    `{ allowedLoss: 'after-restore' }`,
   );
   expect(exitCode, said).toBe(0);
 });

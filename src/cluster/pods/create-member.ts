@@ -183,6 +183,7 @@ export async function createMember(
 
   const member: Member = {
     name: pod.name,
+    ...(existing === undefined && { isRemovable: true }),
     get address() {
       return pod.address;
     },

@@ -74,6 +74,8 @@ export function repeatedly(fault: GivenFault<HealableFault>, duty: DutyCycle): H
   };
 }
 
+const checkEveryMs = 1000;
+
 function prepare(
   id: string,
   inner: PreparedFault,
@@ -95,6 +97,11 @@ function prepare(
     });
   const on = async (sinceMs: number): Promise<string[]> => {
     const evidence = await inner.verify();
+    // The revert may come before the end of the phase.
+    while (performance.now() + checkEveryMs < sinceMs + onMs) {
+      await endOfPhase(performance.now(), checkEveryMs);
+      await inner.verifyActive('cheap');
+    }
     await endOfPhase(sinceMs, onMs);
     await inner.verifyActive('last');
     return evidence;

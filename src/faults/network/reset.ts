@@ -92,7 +92,7 @@ async function prepare(
     verifyHealed: () =>
       Promise.all(
         members
-          .filter((member) => resets.has(member))
+          .filter((member) => resets.has(member) && member.state !== 'removed')
           .map((member) => retryWithin(reconnectsWithinMs, () => verifyReconnected(member))),
       ),
     commands: {

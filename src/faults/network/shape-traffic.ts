@@ -50,8 +50,14 @@ async function prepare(id: string, senders: Senders, plan: PingPlan): Promise<Pr
     const counts = await Promise.all([...shapers.values()].map((shaper) => shaper.countPackets()));
     return new Map(counts.flatMap((packets) => [...packets]));
   };
+  const phases = shellPhases(
+    ...[...shapers].map(([target, { inject, undo }]) => ({ target, inject, undo })),
+  );
+  // With an undo, a member that is removed keeps its address until the revert. Otherwise a new one would inherit the fault.
+  const receivers = [...senders.values()].flat().flatMap(({ to }) => (to.isRemovable ? to : []));
   return {
-    ...shellPhases(...[...shapers].map(([target, { inject, undo }]) => ({ target, inject, undo }))),
+    ...phases,
+    undoScripts: new Map([...receivers.map((to) => [to, 'true'] as const), ...phases.undoScripts]),
 
     async verify() {
       for (const link of before.keys()) requireMeasurable(link, pingsBefore(link));

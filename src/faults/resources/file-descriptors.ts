@@ -34,7 +34,10 @@ async function prepare(member: Member, most: number): Promise<PreparedFault> {
     throw new DrillError(`${name} already has a limit of open files: heal it first.`);
   const before = await readLimit(member);
   const verifyActive = async (): Promise<void> => {
+    const wasDown = isTakenDown(member);
     const now = await readLimit(member);
+    // Its container keeps the limit for the next start.
+    if (now === 'none' && (wasDown || isTakenDown(member))) return;
     if (now !== String(most))
       throw new FaultNotVerified(`${name} may open ${now} files instead of ${most}`);
   };
@@ -70,6 +73,9 @@ async function prepare(member: Member, most: number): Promise<PreparedFault> {
     },
   };
 }
+
+const isTakenDown = ({ state }: Member): boolean =>
+  ['killed', 'stopped', 'starting'].includes(state);
 
 /** The kernel's limit, or `none` if there is no process. */
 async function readLimit(member: Member): Promise<string> {

@@ -18,3 +18,15 @@ test.each([
   const fault = reach as unknown as Parameters<typeof repeatedly>[0];
   expect(repeatedly(fault, { onMs: 1000, offMs: 1000 }).flaps).toBe(flaps);
 });
+
+test('notices in the middle of a phase that its fault is gone', async () => {
+  const nothing = async () => [];
+  const phases = { inject: nothing, verify: nothing, heal: nothing, verifyHealed: nothing };
+  const verifyActive = () => Promise.reject(new Error('the quota is gone'));
+  const prepare = async () => ({ ...phases, verifyActive, undoScripts: new Map() });
+  const fault = { prepare } as unknown as Parameters<typeof repeatedly>[0];
+  const prepared = await repeatedly(fault, { onMs: 600_000, offMs: 1000 }).prepare('f1');
+  await prepared.inject();
+  await expect(prepared.verify()).rejects.toThrow('the quota is gone');
+  await prepared.heal();
+});
