@@ -297,6 +297,11 @@ test.each([
     [...load({ endMs: 19_000 }), memberState('m1', 'killed', 8950)],
     'violated',
   ],
+  [
+    'a later kill, and the run is stopped',
+    [...load(), memberState('m1', 'killed', 11_000)],
+    'inconclusive',
+  ],
   ['nothing, and the run is stopped', load(), 'violated'],
 ])('after the last step, an outage follows %s in it', (_, loaded, status) => {
   const failed = [9000, 12_000, 15_000, 18_000].map((at) => notOk('unknown', aPut, { at }));

@@ -54,7 +54,9 @@ async function prepare(id: string, senders: Senders, plan: PingPlan): Promise<Pr
     ...[...shapers].map(([target, { inject, undo }]) => ({ target, inject, undo })),
   );
   // With an undo, a member that is removed keeps its address until the revert. Otherwise a new one would inherit the fault.
-  const receivers = [...senders.values()].flat().flatMap(({ to }) => (to.isRemovable ? to : []));
+  const receivers = [...senders.values()]
+    .flat()
+    .flatMap(({ to }) => (to.isRemovable && to.state !== 'removed' ? to : []));
   return {
     ...phases,
     undoScripts: new Map([...receivers.map((to) => [to, 'true'] as const), ...phases.undoScripts]),
