@@ -60,8 +60,9 @@ export const replacementOf = (owner: string | undefined): Replacement | undefine
   owner === 'service' ? undefined : (replacements[owner ?? ''] ?? other);
 
 /** Other programs use `/registry/`, too. Large clusters keep events, leases or pods in a separate etcd. */
-const isKubernetesKey = (key: string): boolean =>
-  /^\/registry\/([^/]+\.k8s\.io|masterleases|events|leases|pods)\//.test(key);
+const isKubernetesKey = (key: string, root = '/registry/'): boolean =>
+  key.startsWith(root) &&
+  /^([^/]+\.k8s\.io|masterleases|events|leases|pods)\//.test(key.slice(root.length));
 
 export const hasKubernetesKeys = (prefixes: ClusterState['prefixes'] = []): boolean =>
   prefixes.some(({ prefix }) => isKubernetesKey(prefix));
@@ -73,7 +74,7 @@ export function distributionOf({
   prefixes,
   hasAuth,
 }: Pick<ClusterState, 'members' | 'listed' | 'prefixes' | 'hasAuth'>): Distribution | undefined {
-  if (prefixes?.some(({ prefix }) => prefix.startsWith('/kubernetes.io/'))) return openShift;
+  if (prefixes?.some(({ prefix }) => isKubernetesKey(prefix, '/kubernetes.io/'))) return openShift;
   const isKubernetes = hasKubernetesKeys(prefixes);
   // k3s and RKE2 name members after their hosts, with a suffix. Elsewhere, it may be a date.
   const names = (listed ?? members).map(({ name }) => name);
