@@ -83,7 +83,7 @@ function judgeKept(
     broken: surprises,
     gaps: unwatched(run, leader, term),
     held: next
-      ? `Leader unchanged during the fault: ${leader}, term ${term}${without}; ${next.member} was elected ${since(cut.endsMs, next.t)} later (term ${next.term})`
+      ? `Leader unchanged during ${cut.continues ? 'this phase' : 'the fault'}: ${leader}, term ${term}${without}; ${next.member} was elected ${since(cut.endsMs, next.t)} later (term ${next.term})`
       : `Leader unchanged: ${leader}, term ${term}${without}`,
   };
 }
