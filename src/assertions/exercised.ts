@@ -1,5 +1,6 @@
 import { sum } from 'simple-statistics';
 import { z } from 'zod';
+import { absences, absentMs } from '../facts/absences.ts';
 import { quorum } from '../facts/quorum.ts';
 import { reducedLoad } from '../facts/external.ts';
 import { faultsOf, type Fault } from '../facts/faults.ts';
@@ -73,7 +74,7 @@ function judge(
   );
   if (windows.length === 0) gaps.push('No fault was injected');
   if (total === 0) gaps.push('No write was acknowledged in the whole run');
-  const shortest = Math.min(...windows.map(lasted));
+  const shortest = Math.min(...windows.map((window) => lasted(run, window)));
   if (requiredMs > 0 && requiredMs < leastMs && shortest < usualMs)
     gaps.push(
       `A fault of ${formatDuration(requiredMs)} was enough for this check, which shows nothing. Give durations a unit, for example "5s": numbers alone are milliseconds`,
@@ -126,6 +127,7 @@ function askedHoldMs(run: RecordedRun): number | undefined {
 /** Acknowledged writes of the whole run, of each fault, and of all faults, which may overlap. */
 function acknowledged(run: RecordedRun, windows: readonly Fault[]) {
   const during = windows.map(() => 0);
+  const absent = windows.map((window) => absences(run, window));
   let total = 0;
   let meanwhile = 0;
   for (const operation of run.history.operations()) {
@@ -133,7 +135,9 @@ function acknowledged(run: RecordedRun, windows: readonly Fault[]) {
     total += 1;
     let isMeanwhile = false;
     for (const [index, { injectedMs, endsMs }] of windows.entries()) {
-      if (operation.returnedMs < injectedMs || operation.returnedMs >= endsMs) continue;
+      const t = operation.returnedMs;
+      if (t < injectedMs || t >= endsMs) continue;
+      if (absent[index]?.some(({ startMs, endMs }) => startMs <= t && t < endMs)) continue;
       during[index] = (during[index] ?? 0) + 1;
       isMeanwhile = true;
     }
@@ -151,14 +155,19 @@ function shortcomings(
 ): string[] {
   if (window.doubts.length > 0) return [...window.doubts];
   const gaps: string[] = [];
-  const [took, required] = [formatDuration(lasted(window)), formatDuration(needs.lastedMs)];
+  const [took, required] = [formatDuration(lasted(run, window)), formatDuration(needs.lastedMs)];
   // A timer may fire a little early.
-  if (lasted(window) < needs.lastedMs && took !== required)
-    gaps.push(`"${window.title}" lasted only ${took} (${required} required)`);
+  if (lasted(run, window) < needs.lastedMs && took !== required)
+    gaps.push(
+      `"${window.title}" lasted only ${took} (${required} required)${absentMs(run, window) > 0 ? ', without the time in which its target was down or removed' : ''}`,
+    );
   // Enough acknowledged writes show a load, too: the scenario may send its own.
   const loadedMs =
-    lasted(window) - idleMs(run, { startMs: window.injectedMs, endMs: window.endsMs });
-  if (loadedMs < Math.min(lasted(window), needs.lastedMs) && writes < Math.max(1, needs.writes))
+    lasted(run, window) - idleMs(run, { startMs: window.injectedMs, endMs: window.endsMs });
+  if (
+    loadedMs < Math.min(lasted(run, window), needs.lastedMs) &&
+    writes < Math.max(1, needs.writes)
+  )
     gaps.push(
       `"${window.title}" lasted only ${formatDuration(loadedMs)} under load (${required} required)`,
     );
@@ -181,7 +190,7 @@ function butSlowMachine(run: RecordedRun, fault: Fault): string {
     voters
       .map((member) => fsyncTimes(run, member, { fromMs, toMs })?.slowMs ?? 0)
       .toSorted((one, other) => other - one)[quorum(voters.length) - 1] ?? 0;
-  const share = Math.min(1, slowMs / lasted(fault));
+  const share = Math.min(1, slowMs / lasted(run, fault));
   return share >= slowShare
     ? `, but the disks were slow: most members spent at least ${Math.floor(100 * share)}% of that time in slow WAL syncs`
     : '';
@@ -190,4 +199,5 @@ function butSlowMachine(run: RecordedRun, fault: Fault): string {
 const slowsSyncs = ({ loadsHost, name }: Fault): boolean =>
   loadsHost || /^(?:disk|pool|cpu|memory)-/.test(name);
 
-const lasted = ({ injectedMs, endsMs }: Fault): number => Math.max(0, endsMs - injectedMs);
+const lasted = (run: RecordedRun, fault: Fault): number =>
+  Math.max(0, fault.endsMs - fault.injectedMs - absentMs(run, fault));

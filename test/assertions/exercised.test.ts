@@ -326,3 +326,14 @@ test.each([
   const all = [...faultEvents({ name: 'delay' }), ...paused];
   expect(judge(runOf({ events: all, operations: writes(50) })).status).toBe(status);
 });
+
+test.each([
+  ['pause', ['removed'], 'lasted only 1 s'],
+  ['cpu-burn', ['stopped'], 'lasted only 1 s'],
+  ['file-descriptors', ['killed', 'starting'], 'lasted only 7 s'],
+  ['partition', ['killed'], 'Fault active for 10 s'],
+] as const)('the target of %s is %j from 1 s on', (name, states, told) => {
+  const changes = states.map((state, nth) => memberState('m1', state, 11_000 + nth * 3000));
+  const run = runOf({ events: [...faultEvents({ name }), ...changes], operations: writes(1000) });
+  expect(judge(run).summary).toContain(told);
+});

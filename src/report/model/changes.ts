@@ -1,3 +1,4 @@
+import { absentMs } from '../../facts/absences.ts';
 import type { Fault } from '../../facts/faults.ts';
 import { powerCutsOf } from '../../facts/power-cuts.ts';
 import type { Step } from '../../facts/steps.ts';
@@ -93,7 +94,7 @@ function effectOf({ effect, title, leader, proof, injectedMs }: Fault): string {
 function lasting(run: RecordedRun, fault: Fault): string {
   const { isLasting, proof, state, injectedMs, endMs } = fault;
   if (!isLasting || proof === 'unproved' || injectedMs === Infinity) return '';
-  const time = ` for ${wasDownLonger(run, fault) ? 'at least ' : ''}${duration(endMs - injectedMs)}`;
+  const time = ` for ${wasDownLonger(run, fault) ? 'at least ' : ''}${duration(endMs - injectedMs - absentMs(run, fault))}`;
   return state === 'heal-failed' ? `${time} and could not be reverted` : time;
 }
 

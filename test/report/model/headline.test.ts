@@ -414,3 +414,8 @@ test('does not name a kill that is part of an upgrade', () => {
   );
   expect(told).toContain('m1 was changed from etcd 3.6.16 to 3.7.3.');
 });
+
+test('a fault does not last beyond the removal of its member', () => {
+  const paused = faultEvents({ name: 'pause', effect: 'm1 was paused' });
+  expect(headline(...paused, memberState('m1', 'removed', 11_000))).toContain('paused for 1 s');
+});
