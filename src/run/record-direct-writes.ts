@@ -56,10 +56,11 @@ export function withholdWrites(members: readonly Pick<Member, 'client'>[]): Disp
   return { [Symbol.dispose]: () => clients.forEach((client) => withheld.delete(client)) };
 }
 
+export const whyWithheld = 'drill sends no write until it has read the state of the new cluster';
+
 async function notSent(): Promise<Outcome> {
   await pause(50); // a loop that tries again at once would leave no time for anything else
-  const message = 'drill sends no write until it has read the state of the new cluster';
-  return { status: 'never-sent', error: { code: -1, message } };
+  return { status: 'never-sent', error: { code: -1, message: whyWithheld } };
 }
 
 /** The client of a member, for callers that record their requests themselves. */

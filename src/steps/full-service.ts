@@ -1,6 +1,7 @@
 import { withElection } from '../cluster/cluster.ts';
 import type { Member } from '../cluster/member.ts';
-import { exitCode } from '../lib/errors.ts';
+import { DrillError, exitCode } from '../lib/errors.ts';
+import { whyWithheld } from '../run/record-direct-writes.ts';
 import type { Stage } from '../run/stage.ts';
 import { eventually } from '../lib/wait.ts';
 
@@ -17,11 +18,18 @@ export async function firstWrite(
   const withinMs = withElection(cluster, usualMs);
   const through = client(member);
   const wait = { subject: `a write through ${member.name}`, withinMs, everyMs };
+  let isWithheld = false;
   await eventually({ ...wait, code: exitCode.violated }, async () => {
     const key = 'drill/first-write';
     const value = `${key}#${member.name}.${written++}`;
-    const { status } = await through.perform({ kind: 'put', key, value });
-    return status === 'ok' ? true : undefined;
+    const outcome = await through.perform({ kind: 'put', key, value });
+    isWithheld = outcome.status === 'never-sent' && outcome.error.message === whyWithheld;
+    return outcome.status === 'ok' ? true : undefined;
+  }).catch((error: unknown) => {
+    if (!isWithheld) throw error;
+    throw new DrillError(
+      `No write reached ${member.name}, because ${whyWithheld}. Call \`firstWrite\` after \`beginEpoch\`, not inside it.`,
+    );
   });
 }
 

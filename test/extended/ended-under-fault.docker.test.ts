@@ -66,6 +66,19 @@ test('a scenario may go on writing while a new cluster is forced', async () => {
   expect(exitCode, said).toBe(0);
 });
 
+test('waiting for a write before the state of a forced cluster is read is a mistake of the scenario', async () => {
+  const { exitCode, said } = await ran(
+    `await stage.beginEpoch({ kind: 'force-new-cluster' }, async () => {
+      for (const each of cluster.members) await each.kill();
+      await m.restart({ flags: ['--force-new-cluster'] });
+      for (const other of cluster.except(m)) await cluster.expel(other);
+      await drill.firstWrite(stage, m);
+    });`,
+  );
+  expect(said).toContain('Call `firstWrite` after `beginEpoch`');
+  expect(exitCode, said).toBe(3);
+});
+
 test('a pause is reverted, although its member was killed meanwhile', async () => {
   const { exitCode, said } = await ran(
     `{ await using _ = await cluster.inject(drill.pause([m])); await m.kill(); } await m.start();`,
