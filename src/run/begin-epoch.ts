@@ -49,7 +49,11 @@ export async function beginEpoch(
   const { nowMs } = recorder;
   const askedMs = nowMs();
   const taken = takenMs(plan, recorder);
-  const timesNow = (): Times => ({ startedMs: firstStartMs(recorder, askedMs), ...taken });
+  const timesNow = (): Times => ({
+    startedMs: firstStart(recorder, askedMs)?.t ?? askedMs,
+    ...taken,
+    ...(plan.kind === 'force-new-cluster' && leftEarlierEpoch(recorder, askedMs)),
+  });
   try {
     await start();
   } catch (error) {
@@ -71,10 +75,22 @@ export async function beginEpoch(
 type Times = Pick<EpochStart, 'startedMs' | 'takenMs'>;
 
 /** Until it is stopped, the old cluster elects leaders and answers watches. No member of the new one starts before. */
-const firstStartMs = ({ events }: Pick<Recorder, 'events'>, askedMs: number): number =>
-  events.find(
-    (event) => event.type === 'member.state' && event.state === 'starting' && event.t >= askedMs,
-  )?.t ?? askedMs;
+const firstStart = (recorder: Pick<Recorder, 'events'>, askedMs: number) =>
+  changesOf(recorder).find(({ state, t }) => state === 'starting' && t >= askedMs);
+
+const changesOf = ({ events }: Pick<Recorder, 'events'>) =>
+  events.filter((event) => event.type === 'member.state');
+
+/** A survivor that never ran in the last epoch has the data of an earlier one, like a backup from when it went down. */
+function leftEarlierEpoch(recorder: Recorder, askedMs: number): Pick<EpochStart, 'takenMs'> {
+  const survivor = firstStart(recorder, askedMs)?.member;
+  const down = changesOf(recorder).findLast(({ member, t }) => member === survivor && t < askedMs);
+  const epoch = recorder.events.findLast(
+    (event) => event.type === 'observation' && event.name === 'epoch',
+  );
+  const epochMs = epoch?.type === 'observation' ? Number(epoch.data['startedMs']) : -Infinity;
+  return down && down.t < epochMs ? { takenMs: down.t } : {};
+}
 
 function takenMs(
   plan: EpochPlan,

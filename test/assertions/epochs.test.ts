@@ -484,7 +484,7 @@ describe('a second restore from a backup of the first epoch', () => {
   test.each([
     ['the same backup', 4, 4, 3],
     ['an older one', 6, 4, 3],
-    ['a newer one', 4, 6, 3],
+    ['a newer one', 4, 6, 1],
   ])('loses only what is newer: %s', (_, first, second, writes) => {
     for (const bump of [0, 1_000_000_000])
       expect(durableAllowing('after-restore')(run(first, second, bump))).toMatchObject({

@@ -37,7 +37,7 @@ describe('both recoveries from a lost quorum', () => {
     expect(judge(run(8, 10))).toMatchObject({
       status: 'held',
       summary:
-        'Lost with `--force-new-cluster`: 1 write (last 10 ms); with the backup: 5 writes (last 50 ms)',
+        'Lost with `--force-new-cluster`: 1 write (last 0 ms); with the backup: 5 writes (last 50 ms)',
       counts: { forced: 1, restored: 5 },
     });
   });

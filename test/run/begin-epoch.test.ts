@@ -5,10 +5,11 @@ import type { Cluster } from '../../src/cluster/cluster.ts';
 import { openAdmin } from '../../src/etcd/admin.ts';
 import { openClient } from '../../src/etcd/client.ts';
 import { HashKVResponseSchema, RangeResponseSchema } from '../../src/etcd/proto/etcd_pb.js';
+import { originOf } from '../../src/record/history/epoch.ts';
 import { readHistory } from '../../src/record/history/read.ts';
 import { wholeRange } from '../../src/record/history/whole-range.ts';
 import { type RecordedRun, recordedRun } from '../../src/record/journal/recorded-run.ts';
-import { beginEpoch } from '../../src/run/begin-epoch.ts';
+import { beginEpoch, type EpochPlan } from '../../src/run/begin-epoch.ts';
 import { openRecorder, type Recorder } from '../../src/run/recorder.ts';
 import { answer, startFakeEtcd } from '../fixtures/fake-etcd.ts';
 import { elected, memberState, put, putEvent, stream } from '../fixtures/run-builder.ts';
@@ -26,9 +27,10 @@ async function record(
   folder: string,
   use: (recorder: Recorder, restore: (start: () => Promise<void>) => Promise<unknown>) => unknown,
   {
+    kind = 'restore',
     takenAt,
     signal = new AbortController().signal,
-  }: { takenAt?: string; signal?: AbortSignal } = {},
+  }: { kind?: EpochPlan['kind']; takenAt?: string; signal?: AbortSignal } = {},
 ): Promise<RecordedRun> {
   await using etcd = await startFakeEtcd((method) =>
     method === 'HashKV' ? answer(HashKVResponseSchema, {}) : answer(RangeResponseSchema, restored),
@@ -46,7 +48,7 @@ async function record(
     signal,
     range: wholeRange(false),
   };
-  const plan = { kind: 'restore', restoredRevision: 2, ...(takenAt && { takenAt }) } as const;
+  const plan = { kind, restoredRevision: 2, ...(takenAt && { takenAt }) } as const;
   await use(recorder, (start) => beginEpoch(plan, start, surroundings));
   await recorder.history.close();
   await recorder.close();
@@ -96,3 +98,20 @@ test('an epoch begins even if the run is interrupted while its state is read', a
   });
   expect(run.history.epochStarts).toMatchObject([{ kind: 'restore' }]);
 });
+
+test.each([
+  ['m1', 2],
+  ['m2', 1],
+])(
+  'after m1 was forced, a cluster forced from %s has the data of epoch %i',
+  async (second, origin) => {
+    using folder = temporaryFolder();
+    const use: Parameters<typeof record>[1] = async ({ nowMs, write }, force) => {
+      for (const member of ['m1', 'm2']) write(memberState(member, 'killed', nowMs()));
+      for (const member of ['m1', second])
+        await force(async () => write(memberState(member, 'starting', nowMs())));
+    };
+    const { history } = await record(folder.path, use, { kind: 'force-new-cluster' });
+    expect(originOf(history.epochStarts ?? [], 1)).toBe(origin);
+  },
+);

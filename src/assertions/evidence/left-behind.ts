@@ -61,17 +61,16 @@ export function leftBehind(epoch: Epoch, reused = 0): LeftBehind {
     return { ...gone, aboveRevision: 0, next: title, keptUntilMs: takenMs, goneUntilMs: takenMs };
   }
   const startedMs = start?.startedMs ?? 0;
-  const [least] = knownStarts(epoch, reused).toSorted(
-    (one, other) => one.revision - other.revision,
-  );
+  // Each replaces the one before, and may bring back writes that it lacked.
+  const last = knownStarts(epoch, reused).at(-1);
   return {
     ...gone,
-    aboveRevision: least?.revision ?? Infinity,
-    next: least === undefined ? '' : epochTitle(least.number, least.start),
+    aboveRevision: last?.revision ?? Infinity,
+    next: last === undefined ? '' : epochTitle(last.number, last.start),
     keptUntilMs:
-      least?.start.kind === 'force-new-cluster'
+      last?.start.kind === 'force-new-cluster'
         ? Infinity
-        : Math.max(startedMs, least?.start.takenMs ?? 0),
+        : Math.max(startedMs, last?.start.takenMs ?? 0),
     goneUntilMs: startedMs,
   };
 }

@@ -92,8 +92,11 @@ function tallyWrites(
   shift: Renumbering | undefined,
 ) {
   const [final] = reads;
-  // Every state that was kept must have a write. At the end of a run, the latest read speaks for all.
-  const decisive = epoch.next === undefined || final === undefined ? [final] : reads;
+  // Every state that was kept must have the writes up to its revision. At the end of a run, the latest read speaks for all.
+  const decisive = (revision: number) =>
+    epoch.next === undefined || final === undefined
+      ? [final]
+      : reads.filter((read) => read.revision >= revision);
   const lost: Violation[] = [];
   const others = unacknowledged();
   const behind = leftBehind(epoch, reused);
@@ -121,7 +124,7 @@ function tallyWrites(
     const isLate = final !== undefined && operation.returnedMs > final.invokedMs;
     if (isLate) tally.late += 1;
     // A read that began before the answer came says nothing about the write.
-    const able = isLate ? [undefined] : decisive;
+    const able = isLate ? [undefined] : decisive(revision);
     const fate = worstOf(
       effects.flatMap((effect) => able.map((read) => fateOf(effect, revision, log, read))),
     );

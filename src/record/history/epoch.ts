@@ -15,7 +15,7 @@ export interface EpochStart {
   /** The first revision of the new epoch, if `--bump-revision` raised it. Its first write is one higher. */
   readonly bumpedTo?: number;
   readonly compactRevision?: number;
-  /** When the restored backup was taken; absent in older histories. */
+  /** When the restored backup was taken, or a survivor of an earlier epoch went down; absent in older histories. */
   readonly takenMs?: number;
   /** Why the initial state is unknown. Such an epoch cannot be judged. */
   readonly unknownBecause?: string;
