@@ -7,7 +7,9 @@ import type { TimeSpan } from './write-gaps.ts';
  * down, had killed or stopped them.
  */
 export function absences(run: RecordedRun, fault: Fault): TimeSpan[] {
-  const { targets, isLasting, injectedMs } = fault;
+  const { targets, isLasting, injectedMs, cause, cut } = fault;
+  // These say that etcd is gone, which stays true.
+  if (cause === 'memory-limit' || (cut?.down?.length && cause !== 'pause')) return [];
   const untilMs = Math.min(fault.endsMs, fault.endMs);
   const away = slowsTargets(fault) ? ['removed', 'killed', 'stopped'] : ['removed'];
   const changes = eventsOf(run, 'member.state').filter(

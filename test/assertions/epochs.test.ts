@@ -635,6 +635,20 @@ test('an old backup also undoes the writes that an epoch in between had kept', (
   expect(durable().judge(run).summary).toBe('3 acknowledged writes were lost');
 });
 
+test('writes that a second restore brought back are lost again if a third one returns to the first', () => {
+  const all = before.map((_, index) => keyValue(`k/${index + 2}`, index + 2));
+  const run = runOf({
+    operations: [...before, finalRead(upTo4, 4)],
+    watch: watchedBefore,
+    epochStarts: [
+      startOf(upTo4, { takenMs: 48 }),
+      startOf(all, { startedMs: 2000, restoredRevision: 6, takenMs: 80 }),
+      startOf(upTo4, { startedMs: 3000, takenMs: 1500 }),
+    ],
+  });
+  expect(durable().judge(run).summary).toBe('2 acknowledged writes were lost');
+});
+
 test('a backup from before the run keeps none of its writes', () => {
   const old = [keyValue('other', 4)];
   const run = restoredRun({

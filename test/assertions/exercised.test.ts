@@ -4,6 +4,7 @@ import type { JournalEvent } from '../../src/record/journal/events.ts';
 import {
   faultEvents,
   isolate,
+  membersDown,
   memberState,
   notOk,
   onlyLinks,
@@ -336,4 +337,16 @@ test.each([
   const changes = states.map((state, nth) => memberState('m1', state, 11_000 + nth * 3000));
   const run = runOf({ events: [...faultEvents({ name }), ...changes], operations: writes(1000) });
   expect(judge(run).summary).toContain(told);
+});
+
+test.each([
+  ['kill', 'held'],
+  ['pause', 'inconclusive'],
+])('a member is removed 1 s after a %s', (name, status) => {
+  const down = faultEvents({ name, cut: membersDown(['m1']) });
+  const run = runOf({
+    events: [...down, memberState('m1', 'removed', 11_000)],
+    operations: writes(1000),
+  });
+  expect(judge(run).status).toBe(status);
 });

@@ -46,10 +46,9 @@ export const keptStates = (epoch: Epoch, reused: number): FinalRead[] =>
 const knownStarts = ({ keptBy, next }: Epoch, reused: number) =>
   keptBy
     .filter(({ start }) => start.unknownBecause === undefined)
-    .map(({ number, start }) => ({
-      number,
-      start,
-      revision: start.restoredRevision - (start === next ? reused : 0),
+    .map((later) => ({
+      ...later,
+      revision: later.start.restoredRevision - (later.start === next ? reused : 0),
     }));
 
 export function leftBehind(epoch: Epoch, reused = 0): LeftBehind {
@@ -61,8 +60,9 @@ export function leftBehind(epoch: Epoch, reused = 0): LeftBehind {
     return { ...gone, aboveRevision: 0, next: title, keptUntilMs: takenMs, goneUntilMs: takenMs };
   }
   const startedMs = start?.startedMs ?? 0;
-  // Each replaces the one before, and may bring back writes that it lacked.
-  const last = knownStarts(epoch, reused).at(-1);
+  // A later recovery may bring back writes that an earlier one lacked.
+  const known = knownStarts(epoch, reused);
+  const last = known.find(({ survives }) => survives) ?? known.at(-1);
   return {
     ...gone,
     aboveRevision: last?.revision ?? Infinity,

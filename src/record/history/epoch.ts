@@ -77,6 +77,8 @@ export interface Epoch {
 interface LaterStart {
   readonly number: number;
   readonly start: RecordedEpochStart;
+  /** It is the last epoch, or one from which that has its data. */
+  readonly survives?: boolean;
 }
 
 /** The epochs of a history, in order. */
@@ -84,9 +86,14 @@ export function epochsOf(history: History): readonly Epoch[] {
   const starts = history.epochStarts ?? [];
   if (starts.length === 0) return [wholeHistory(history)];
   const isShared = history.began !== undefined;
+  const surviving = new Set<number>();
+  for (let number = starts.length + 1; number > 1; number = originOf(starts, number - 2))
+    surviving.add(number);
   return [history.began, ...starts].map((start, index) => {
     const next = starts[index];
-    const later = starts.map((each, nth) => ({ number: nth + 2, start: each })).slice(index);
+    const later = starts
+      .map((each, nth) => ({ number: nth + 2, start: each, survives: surviving.has(nth + 2) }))
+      .slice(index);
     const span = {
       fromMs: index === 0 ? -Infinity : (start?.startedMs ?? -Infinity),
       untilMs: next?.startedMs ?? Infinity,
