@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { electionsOf, wasAskedFor } from '../facts/elections.ts';
 import { faultsOf, type Fault } from '../facts/faults.ts';
+import { wasCutShort } from '../facts/load-end.ts';
 import { type Step, stepsWithId } from '../facts/steps.ts';
 import { firstStopOf } from '../facts/stops.ts';
 import { formatDuration } from '../lib/duration.ts';
@@ -63,7 +64,11 @@ function judge(run: RecordedRun, { during }: z.output<typeof options>): Findings
     : `Leader unchanged during ${amount(windows.length, during === undefined ? 'fault' : 'step')}`;
   return {
     violations: lost,
-    gaps: [inherited && `${inherited}, but the leader was lost just before it`, ...gaps],
+    gaps: [
+      inherited && `${inherited}, but the leader was lost just before it`,
+      ...gaps,
+      wasCutShort(run) && 'The run was stopped, so a change of the leader may have been missed',
+    ],
     counts: { [during === undefined ? 'faults' : 'steps']: spans.length, losses: lost.length },
     held,
   };

@@ -18,14 +18,16 @@ export interface Step
   readonly skipped?: string;
 }
 
-/** Steps in order of their start. They may be nested: an end closes the latest open step of this name. */
+/** Steps in order of their start. They may be nested: an end closes the latest open step of this name and id. */
 export function stepsOf(
   run: Pick<RecordedRun, 'events'>,
   durationMs = run.events.at(-1)?.t ?? 0,
 ): Step[] {
   const steps: Step[] = [];
-  const update = (name: string, change: Partial<Step>): void => {
-    const index = steps.findLastIndex((one) => one.name === name && one.outcome === 'running');
+  const update = (name: string, change: Partial<Step>, id?: string): void => {
+    const index = steps.findLastIndex(
+      (one) => one.name === name && one.outcome === 'running' && (id ?? one.id) === one.id,
+    );
     const open = steps[index];
     if (open !== undefined) steps[index] = { ...open, ...change };
   };
@@ -34,8 +36,8 @@ export function stepsOf(
       const { type: _, step: name, t: startMs, ...about } = event;
       steps.push({ ...about, name, startMs, endMs: durationMs, outcome: 'running' });
     } else if (event.type === 'step.ended') {
-      const { type: _, id: _id, step: name, t: endMs, ...end } = event;
-      update(name, { endMs, ...end });
+      const { type: _, id, step: name, t: endMs, ...end } = event;
+      update(name, { endMs, ...end }, id);
     }
     for (const { action, reason } of observed({ events: [event] }, 'skipped'))
       update(action, { skipped: reason });

@@ -25,6 +25,11 @@ const judged = (
 ) => stableLeader().judge(runOf({ events: [...answered, ...before, ...fault, ...events] }));
 
 describe('stable-leader', () => {
+  test('does not pass a run that was stopped', () => {
+    expect(judged(load()).status).toBe('inconclusive');
+    expect(judged(load({ endMs: 25_000 })).status).toBe('held');
+  });
+
   test('passes without an election during the fault', () => {
     expect(judged([elected('m2', 3, 21_000)])).toMatchObject({
       status: 'held',
