@@ -411,6 +411,7 @@ test('names a peer certificate that keeps a member out, and does not advise remo
 test.each([
   ["is not in the cert's list", 'https://m2:2379', 'failure', '(`--cert-file`) for m2'],
   ["is not in the cert's list", 'https://tunnel:2379', 'warning', 'use one of those'],
+  ['unsuitable certificate purpose', 'https://m2:2379', 'failure', '`serverAuth`'],
   ['certificate has expired', 'https://m2:2379', 'warning', 'Renew its certificate'],
   ['unable to verify the first certificate', 'https://m2:2379', 'warning', '`--cacert`'],
 ])('blames the server certificate for "%s" at %s', (unhealthy, endpoint, severity, remedy) => {

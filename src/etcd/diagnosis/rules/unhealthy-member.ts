@@ -1,5 +1,6 @@
 import {
   certificateRemedy,
+  forClientsOnly,
   forOtherAddresses,
   refusesLogins,
   restartForLogins,
@@ -207,7 +208,9 @@ function rejectedCertificate(
   if (forOtherAddresses.test(unhealthy) && listedAs(state, name)?.clientUrls.includes(endpoint))
     return { ...refusedByClients(name, endpoint, unhealthy), severity: 'failure' };
   return {
-    severity: linkTo(state, name) === 'heard' ? 'warning' : 'failure',
+    // No client accepts a certificate for clients only, whichever authority it trusts.
+    severity:
+      linkTo(state, name) === 'heard' && !forClientsOnly.test(unhealthy) ? 'warning' : 'failure',
     member: name,
     why: `${name} runs, but drill cannot verify its certificate (${unhealthy})`,
     remedy,
