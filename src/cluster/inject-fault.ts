@@ -44,7 +44,7 @@ export interface ActiveFault extends AsyncDisposable {
   heal(): Promise<void>;
 }
 
-const checkEveryMs = 1000;
+export const checkEveryMs = 1000;
 
 /**
  * Runs a fault through its life cycle: prepare, register the undo, inject, verify, check once a second that

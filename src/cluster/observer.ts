@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { MemberStatus } from '../etcd/admin-answers.ts';
 import type { JournalEvent } from '../record/journal/events.ts';
 import type { Member } from './member.ts';
 import { readMetrics } from './metrics.ts';
@@ -114,10 +115,8 @@ export function startObserver(
   };
 }
 
-type Status = Awaited<ReturnType<Member['admin']['status']>>;
-
 /** A member without an answer is recorded as unreachable. */
-async function askStatus({ admin }: Member): Promise<Status | undefined> {
+async function askStatus({ admin }: Member): Promise<MemberStatus | undefined> {
   try {
     return await admin.status(answerWithinMs);
   } catch {
@@ -125,7 +124,7 @@ async function askStatus({ admin }: Member): Promise<Status | undefined> {
   }
 }
 
-const viewOf = ({ raftTerm, isLearner }: Status, leader: string | null): MemberView => ({
+const viewOf = ({ raftTerm, isLearner }: MemberStatus, leader: string | null): MemberView => ({
   reachable: true,
   leader,
   term: raftTerm,

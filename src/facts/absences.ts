@@ -1,6 +1,7 @@
+import { sum } from 'simple-statistics';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { type Fault, slowsTargets } from './faults.ts';
-import type { TimeSpan } from './write-gaps.ts';
+import { lengthOf, type TimeSpan } from './write-gaps.ts';
 
 /**
  * The times in which a fault had nothing to act on: the scenario had removed all its targets or, if it only slows etcd
@@ -25,4 +26,4 @@ export function absences(run: RecordedRun, fault: Fault): TimeSpan[] {
 }
 
 export const absentMs = (run: RecordedRun, fault: Fault): number =>
-  absences(run, fault).reduce((sum, { startMs, endMs }) => sum + endMs - startMs, 0);
+  sum(absences(run, fault).map(lengthOf));

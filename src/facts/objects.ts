@@ -1,4 +1,4 @@
-import { epochAt, type EpochStart, originOf } from '../record/history/epoch.ts';
+import { epochAt, type EpochStart, keptRevisions } from '../record/history/epoch.ts';
 import { observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { ObjectWrite } from '../record/objects.ts';
 import { lengthOf, type TimeSpan } from './write-gaps.ts';
@@ -85,19 +85,6 @@ export function undoneWrites(
 /** Whether a restore may have undone deletions of objects, which cannot be counted. */
 export const mayHaveUndoneMore = (run: RecordedRun): boolean =>
   observed(run, 'api-server').length > 0 && (run.history.epochStarts ?? []).length > 0;
-
-/** The last revision of each epoch that the cluster still has at the end. Others were undone by a restore. */
-function keptRevisions(starts: readonly EpochStart[]): ReadonlyMap<number, number> {
-  const kept = new Map<number, number>();
-  let epoch = starts.length + 1;
-  let through = Infinity;
-  for (let start = starts[epoch - 2]; start !== undefined; start = starts[epoch - 2]) {
-    kept.set(epoch, through);
-    through = start.restoredRevision;
-    epoch = originOf(starts, epoch - 2);
-  }
-  return kept.set(epoch, through);
-}
 
 /** The times in which no API server accepted a write, from the first one until clients stopped. */
 export function objectGaps(writes: readonly SentWrite[]): TimeSpan[] {

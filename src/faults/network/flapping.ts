@@ -5,6 +5,7 @@ import {
   type HealableFault,
   type PreparedFault,
 } from '../../cluster/fault.ts';
+import { checkEveryMs } from '../../cluster/inject-fault.ts';
 import { injecting } from '../../cluster/leases/injection-lock.ts';
 import { formatDuration, requireMs } from '../../lib/duration.ts';
 import { messageOf } from '../../lib/errors.ts';
@@ -73,8 +74,6 @@ export function repeatedly(fault: GivenFault<HealableFault>, duty: DutyCycle): H
     prepare: async (id) => prepare(id, currentPhases<PreparedFault>(await fault.prepare(id)), duty),
   };
 }
-
-const checkEveryMs = 1000;
 
 function prepare(
   id: string,

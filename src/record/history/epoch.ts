@@ -40,6 +40,19 @@ export function originOf(starts: readonly EpochStart[], index: number): number {
   return takenMs < 0 ? 0 : epochAt(starts.slice(0, index), takenMs);
 }
 
+/** The last revision of each epoch that the cluster still has at the end. Others were undone by a restore. */
+export function keptRevisions(starts: readonly EpochStart[]): ReadonlyMap<number, number> {
+  const kept = new Map<number, number>();
+  let epoch = starts.length + 1;
+  let through = Infinity;
+  for (let start = starts[epoch - 2]; start !== undefined; start = starts[epoch - 2]) {
+    kept.set(epoch, through);
+    through = start.restoredRevision;
+    epoch = originOf(starts, epoch - 2);
+  }
+  return kept.set(epoch, through);
+}
+
 /** `epoch 2 (restored at revision 118)`, for a sentence. */
 export function epochTitle(number: number, start: EpochStart | undefined): string {
   if (start === undefined || start.kind === 'shared') return `epoch ${number}`;
@@ -86,9 +99,7 @@ export function epochsOf(history: History): readonly Epoch[] {
   const starts = history.epochStarts ?? [];
   if (starts.length === 0) return [wholeHistory(history)];
   const isShared = history.began !== undefined;
-  const surviving = new Set<number>();
-  for (let number = starts.length + 1; number > 1; number = originOf(starts, number - 2))
-    surviving.add(number);
+  const surviving = keptRevisions(starts);
   return [history.began, ...starts].map((start, index) => {
     const next = starts[index];
     const later = starts

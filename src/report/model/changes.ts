@@ -28,6 +28,7 @@ export function changesOf({ run, faults, steps, backup }: Changes): string {
     return [versions ?? [], faultsText(run, faults), stopsText(stops)].flat().join('; ');
   const told = versions ?? stepsText(steps);
   if (told === '') return withoutEffects(run);
+  // A kill that belongs to an upgrade, or to a step with an effect, has been told with it.
   const covering = steps.filter(
     ({ id, effect }) => effect !== undefined || id === 'change-version',
   );
