@@ -121,8 +121,6 @@ const hasOnlyExpired = (file: Buffer): boolean =>
 
 export const forOtherAddresses = /altnames|cert's (list|CN)|contain a DNS name/;
 
-export const forClientsOnly = /un(?:suitable|supported) certificate purpose/;
-
 /** What to do if this machine rejects the certificate of a member; undefined for other errors. */
 export function certificateRemedy(said: string): string | undefined {
   // With an authority, the error ends with `in certificate chain`.
@@ -132,8 +130,8 @@ export function certificateRemedy(said: string): string | undefined {
     return 'Another authority signed its certificate, perhaps an intermediate one: name that with `--cacert`, or `ca` in the cluster file';
   if (forOtherAddresses.test(said))
     return 'Its certificate is for other addresses: use one of those, or issue a new certificate';
-  if (forClientsOnly.test(said))
-    return 'Its server certificate (`--cert-file`) is not valid for servers: issue one with the extended key usage `serverAuth`';
+  if (/un(?:suitable|supported) certificate purpose/.test(said))
+    return 'Its server certificate (`--cert-file`) is not marked for servers: issue one with the extended key usage `serverAuth`, and without `nsCertType`';
   if (said.includes('certificate is not yet valid'))
     return `Its certificate is valid only in the future. ${checkClocks}`;
   if (/certificate has expired/.test(said))

@@ -170,7 +170,8 @@ export async function readCertificates(
         ...(peer && namesOfOthers(certificate, peer)),
         ...((peer || whose === clientCertificate) && verified.some(hasSha1) && { hasSha1: true }),
         ...(peer && verified.some(isForServersOnly) && { isForServersOnly: true }),
-        ...(peer && verified.some(isForClientsOnly) && { isForClientsOnly: true }),
+        ...(whose !== clientCertificate &&
+          verified.some(isForClientsOnly) && { isForClientsOnly: true }),
       };
     },
   );

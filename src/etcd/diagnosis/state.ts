@@ -214,7 +214,7 @@ export const clusterState = z.object({
         commonName: z.string().optional(),
         /** Of a peer port: members also use it as clients of each other. */
         isForServersOnly: z.boolean().optional(),
-        /** Of a peer port. */
+        /** Of a member, by the rules of Go. */
         isForClientsOnly: z.boolean().optional(),
         /** Of a peer port: who signed it, and the intermediate authorities that come with it. */
         issuers: z.array(z.object({ name: z.string(), keyId: z.string().optional() })).optional(),

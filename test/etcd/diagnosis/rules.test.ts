@@ -412,6 +412,8 @@ test.each([
   ["is not in the cert's list", 'https://m2:2379', 'failure', '(`--cert-file`) for m2'],
   ["is not in the cert's list", 'https://tunnel:2379', 'warning', 'use one of those'],
   ['unsuitable certificate purpose', 'https://m2:2379', 'failure', '`serverAuth`'],
+  // Go accepts `anyExtendedKeyUsage`, which OpenSSL refuses.
+  ['unsuitable certificate purpose', 'https://m2:2379', 'warning', '`serverAuth`'],
   ['certificate has expired', 'https://m2:2379', 'warning', 'Renew its certificate'],
   ['unable to verify the first certificate', 'https://m2:2379', 'warning', '`--cacert`'],
 ])('blames the server certificate for "%s" at %s', (unhealthy, endpoint, severity, remedy) => {
@@ -424,7 +426,11 @@ test.each([
     ...each,
     clientUrls: [`https://${each.name}:2379`],
   }));
-  const { findings } = diagnose({ ...healthy, members, listed: announced }, ['unhealthy-member']);
+  const isForClientsOnly = unhealthy.includes('purpose') && severity === 'failure';
+  const certificates = [{ whose: 'the certificate of m2', isForClientsOnly }];
+  const { findings } = diagnose({ ...healthy, members, listed: announced, certificates }, [
+    'unhealthy-member',
+  ]);
   expect(findings).toMatchObject([{ severity, remedy: expect.stringContaining(remedy) as string }]);
 });
 

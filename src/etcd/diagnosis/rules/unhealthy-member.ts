@@ -1,6 +1,5 @@
 import {
   certificateRemedy,
-  forClientsOnly,
   forOtherAddresses,
   refusesLogins,
   restartForLogins,
@@ -16,7 +15,7 @@ import { bridges, peerLinks } from '../peer-links.ts';
 import { refusedByClients } from './announced-address.ts';
 import { issueForBoth } from './peer-address.ts';
 import { keepsRestarting } from './restarts.ts';
-import { peerCertificateOf } from '../read-certificates.ts';
+import { serverCertificateOf, peerCertificateOf } from '../read-certificates.ts';
 import { judged, type Problem, type Rule } from '../rule.ts';
 import type { ClusterState, MemberState } from '../state.ts';
 import { hidesPeers, linkTo } from '../unreached.ts';
@@ -207,10 +206,10 @@ function rejectedCertificate(
   if (remedy === undefined) return undefined;
   if (forOtherAddresses.test(unhealthy) && listedAs(state, name)?.clientUrls.includes(endpoint))
     return { ...refusedByClients(name, endpoint, unhealthy), severity: 'failure' };
+  // No client accepts a certificate for clients only, whichever authority it trusts.
+  const shown = state.certificates?.find(({ whose }) => whose === serverCertificateOf(name));
   return {
-    // No client accepts a certificate for clients only, whichever authority it trusts.
-    severity:
-      linkTo(state, name) === 'heard' && !forClientsOnly.test(unhealthy) ? 'warning' : 'failure',
+    severity: linkTo(state, name) === 'heard' && !shown?.isForClientsOnly ? 'warning' : 'failure',
     member: name,
     why: `${name} runs, but drill cannot verify its certificate (${unhealthy})`,
     remedy,
