@@ -39,12 +39,16 @@ export async function problemOfStrike(
   if ((drill ?? fault) === undefined) return undefined;
   const strike = fault === undefined ? strikeOf(drill, await settleDrill(stage)) : byHand(stage);
   const voters = members.filter(({ isLearner }) => !isLearner).map(({ name }) => name);
+  // The drill builds these shapes from voters.
+  const isShaped =
+    drill === 'partition' && strike.settings.some((each) => each.startsWith('shape='));
+  const struck = members.filter(({ isLearner }) => !(isShaped && isLearner));
   const missing = Array.from({ length: absent }, (_, index) => `never started ${index}`);
   try {
     const random = seededRandom(0);
     for (const leader of voters)
       for (let draw = 0; draw < draws; draw += 1) {
-        const faults = await build(strike, standIns(members, leader), random);
+        const faults = await build(strike, standIns(struck, leader), random);
         // What a fault needs may depend on its parameters. Other drills declare it.
         for (const each of fault !== undefined || drill === 'disk-full' ? faults : [])
           requirePossible(

@@ -226,7 +226,7 @@ test.for([
   [{ drill: 'rolling-restart', set: { order: 'at-once' } }, 3, lost],
   [{ drill: 'partition' }, 3, undefined],
   [{ drill: 'partition', set: { mode: 'bridge' } }, 3, undefined],
-  [{ drill: 'partition', set: { mode: 'ring' } }, 2, 'A ring needs at least 4'],
+  [{ drill: 'partition', set: { mode: 'ring' } }, 3, 'A ring needs at least 4'],
   [{ drill: 'partition', set: { mode: 'pair' } }, 2, lost],
   [{ drill: 'flapping' }, 3, undefined],
   [{ drill: 'flapping', set: { on: '100ms' } }, 3, 'expected 1 s'],
