@@ -118,3 +118,26 @@ test('a fault on a removed member is refused', async () => {
   expect(said).toContain('names a member that was removed');
   expect(exitCode, said).toBe(3);
 });
+
+test('a member whose disk hangs is not killed, because its process could not end', async () => {
+  const { exitCode, said } = await ran(
+    `await using _ = await cluster.inject(drill.diskStall(m)); await cluster.inject(drill.kill([m]));`,
+  );
+  expect(said).toContain('heal it first');
+  expect(exitCode, said).toBe(3);
+});
+
+test('a limit of open files is reverted on an expelled member', async () => {
+  const { exitCode, said } = await ran(
+    `{ await using _ = await cluster.inject(drill.fileDescriptors(m)); await cluster.expel(m); await load.run('2s'); }`,
+  );
+  expect(exitCode, said).toBe(0);
+});
+
+test('a member that comes back onto a read-only disk runs after both reverts', async () => {
+  const { exitCode, said } = await ran(
+    `const killed = await cluster.inject(drill.kill([m]));
+    { await using _ = await cluster.inject(drill.diskReadOnly(m)); await killed.heal(); await load.run('2s'); }`,
+  );
+  expect(exitCode, said).toBe(0);
+});

@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import type { Member } from '../../src/cluster/member.ts';
 import { diskReadOnly } from '../../src/faults/disk/disk-read-only.ts';
 import { prepareClientCut } from '../../src/faults/network/client-cut.ts';
+import { reset } from '../../src/faults/network/reset.ts';
 import { pause } from '../../src/faults/process/pause.ts';
 import { fileDescriptors } from '../../src/faults/resources/file-descriptors.ts';
 
@@ -40,6 +41,7 @@ function memberOf(etcd: Etcd, clientAddress?: string): Member {
 test.for([
   ['paused', 'paused', 'running'],
   ['killed', 'running', 'running'],
+  ['killed', 'exited', 'running'],
   ['killed', 'killed', 'stopped'],
   ['exited', 'exited', 'stopped'],
 ] as const)(
@@ -98,4 +100,9 @@ test('a member that died during a cut from clients is not said to answer again',
   const prepared = await prepareClientCut('f1', [member], [], 'natural');
   await server[Symbol.asyncDispose]();
   expect((await prepared.verifyHealed()).at(-1)).toBe('m1 refuses clients: etcd may be down');
+});
+
+test('a reset names a member that is down, and does not blame the kernel', async () => {
+  const [down, up] = [memberOf({ state: 'killed' }), memberOf({ state: 'running' })];
+  await expect(reset([down], [up]).prepare('f1')).rejects.toThrow('m1 is killed');
 });

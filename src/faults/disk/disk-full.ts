@@ -60,11 +60,9 @@ export async function fillDisk(
     disk.path === undefined ? namedFile(id, freeBytes) : namelessFile(id, freeBytes);
   const settlesWithinMs = disk.path === undefined ? 0 : refilledWithinMs;
   const onDisk = (body: string): string => withTimeout(id, withMount(id, disk, body));
-  if (freeBytes > 0) {
-    const before = Number(await session.must(onDisk(`${freeSpace}\nfree`)));
-    if (before <= freeBytes)
-      throw new FaultNotVerified(`the ${title} has only ${before} bytes free without the fault`);
-  }
+  const before = Number(await session.must(onDisk(`${freeSpace}\nfree`)));
+  if (before <= (freeBytes || slackBytes))
+    throw new FaultNotVerified(`the ${title} has only ${before} bytes free without the fault`);
   /** Prints what `fallocate` says, and leaves nothing. */
   const allocate = `LC_ALL=C fallocate -l ${slackBytes} "$at/.drill-${id}.more" 2>&1; code=$?; rm -f "$at/.drill-${id}.more"`;
 

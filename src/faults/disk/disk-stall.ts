@@ -37,7 +37,7 @@ umount ${at}`;
   const phases = shellPhases({
     target,
     inject: `${mount} && fsfreeze -f ${at}`,
-    undo: markUndo(disk, 'blocks', thaw),
+    undo: markUndo(disk, 'hangs', thaw),
   });
   const verifyFrozen = async (): Promise<void> => {
     // Freezing a frozen disk fails as "busy", and unlike a test write it does not hang.

@@ -21,10 +21,11 @@ export function repairedPhases(
   disk: MemberDisk,
   { inject, undo }: Pick<FaultScripts, 'inject' | 'undo'>,
 ): ReturnType<typeof shellPhases> {
-  // Another fault may hold the member at either time.
+  // Another fault may hold the member at either time. If that has started it meanwhile, this disk made it exit.
+  const wasHeld = ['killed', 'stopped'].includes(member.state);
   const isMeantToRun = (): boolean =>
     ['running', 'paused'].includes(member.state) ||
-    (member.state === 'exited' && ranBeforeFault.has(member));
+    (member.state === 'exited' && (wasHeld || ranBeforeFault.has(member)));
   let starts = isMeantToRun();
   if (starts) ranBeforeFault.add(member);
   const { target } = disk;

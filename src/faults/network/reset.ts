@@ -17,6 +17,7 @@ import {
   type ResetConnections,
 } from './connections.ts';
 import { portOf } from './iptables-rules.ts';
+import { isDown } from './verify-cut.ts';
 import { requireReset } from './revert-cut.ts';
 
 const reconnectsWithinMs = 10_000;
@@ -55,6 +56,11 @@ async function prepare(
   members: readonly FaultTarget[],
   filterOf: (member: FaultTarget) => string,
 ): Promise<PreparedFault> {
+  const down = members.find(isDown);
+  if (down)
+    throw new DrillError(
+      `${down.name} is ${down.state}, so it has no connections to reset. Start it first.`,
+    );
   for (const member of members)
     await requireReset(member, portOf.peer, 'Cut the link with `partition` instead');
   const resets = new Map<FaultTarget, ResetConnections>();

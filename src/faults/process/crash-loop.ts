@@ -6,6 +6,7 @@ import { formatDuration } from '../../lib/duration.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { duration } from '../../lib/parameters.ts';
 import { defineFault } from '../define-fault.ts';
+import { refuseStalled } from '../disk/disk-conflicts.ts';
 import { retryWithin } from '../../lib/wait.ts';
 import { requireRunning } from './require-running.ts';
 import { verifyUnlessCrashed } from './restart-recovery.ts';
@@ -23,16 +24,17 @@ export const crashLoop = defineFault({
   create: (member, { every: everyMs }) => ({
     title: `Kill ${member.name} every ${formatDuration(everyMs)}`,
     effect: `${member.name} was killed every ${formatDuration(everyMs)}`,
-    prepare: async () => prepare(member, everyMs),
+    prepare: () => prepare(member, everyMs),
   }),
 });
 
 /** A crash on a busy machine may take this much longer than planned. */
 const slackMs = 10_000;
 
-function prepare(member: Member, everyMs: number): PreparedFault {
+async function prepare(member: Member, everyMs: number): Promise<PreparedFault> {
   const { name, etcdContainer } = member;
   requireRunning(member);
+  await refuseStalled(member);
   const stopping = new AbortController();
   const { signal } = stopping;
   let crashes = 0;

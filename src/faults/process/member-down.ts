@@ -4,6 +4,7 @@ import type { Member } from '../../cluster/member.ts';
 import { quorum } from '../../facts/quorum.ts';
 import { retryWithin } from '../../lib/wait.ts';
 import { byHand } from '../define-fault.ts';
+import { refuseStalled } from '../disk/disk-conflicts.ts';
 import { readProcess } from './etcd-process.ts';
 import { requireRunning } from './require-running.ts';
 import { answersClients, verifyUnlessCrashed } from './restart-recovery.ts';
@@ -42,6 +43,7 @@ export function membersDown(
     down: members.map(({ name }) => name),
     async prepare() {
       requireRunning(...members);
+      await refuseStalled(...members);
       const atOnce = oneByOne ? await withoutMajority(members) : members.length;
       let takingDown: Promise<void>[] = [];
       return {

@@ -3,10 +3,11 @@ import type { Member } from '../../cluster/member.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { integer } from '../../lib/parameters.ts';
 import { defineFault } from '../define-fault.ts';
+import { refuseStalled } from '../disk/disk-conflicts.ts';
 import { readProcess } from '../process/etcd-process.ts';
 import { recreateCommand } from '../process/recreate-command.ts';
 import { requireRunning } from '../process/require-running.ts';
-import { verifyRecovered } from '../process/restart-recovery.ts';
+import { verifyRecovered, verifyUnlessCrashed } from '../process/restart-recovery.ts';
 
 /** Restarts a member with few file descriptors: further clients wait until a connection is closed. */
 export const fileDescriptors = defineFault({
@@ -30,15 +31,14 @@ const limited = new WeakSet<Member>();
 async function prepare(member: Member, most: number): Promise<PreparedFault> {
   const { name, etcdContainer } = member;
   requireRunning(member);
+  await refuseStalled(member);
   if (limited.has(member))
     throw new DrillError(`${name} already has a limit of open files: heal it first.`);
   const before = await readLimit(member);
   const verifyActive = async (): Promise<void> => {
-    const wasDown = isTakenDown(member);
     const now = await readLimit(member);
     // Its container keeps the limit for the next start.
-    if (now === 'none' && (wasDown || isTakenDown(member))) return;
-    if (now !== String(most))
+    if (now !== 'none' && now !== String(most))
       throw new FaultNotVerified(`${name} may open ${now} files instead of ${most}`);
   };
   return {
@@ -60,7 +60,7 @@ async function prepare(member: Member, most: number): Promise<PreparedFault> {
       await member.restart();
     },
     async verifyHealed() {
-      const evidence = await verifyRecovered([member]);
+      const evidence = await verifyUnlessCrashed([member]);
       const now = await readLimit(member);
       // Another drill may have lowered the limit before.
       if (Number(now) >= Number(before))
@@ -73,9 +73,6 @@ async function prepare(member: Member, most: number): Promise<PreparedFault> {
     },
   };
 }
-
-const isTakenDown = ({ state }: Member): boolean =>
-  ['killed', 'stopped', 'starting'].includes(state);
 
 /** The kernel's limit, or `none` if there is no process. */
 async function readLimit(member: Member): Promise<string> {
