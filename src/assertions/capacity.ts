@@ -73,9 +73,10 @@ function judgeCall(
   const [first = 0, second = first] = found;
   const value = Math.min(first, second);
   const most = Math.max(first, second);
-  const isMisjudged = ({ isSustained, p99Ms: tookMs }: Observed<'pace'>): boolean =>
-    tookMs !== null && (isSustained ? tookMs > p99Ms : tookMs <= p99Ms && value < atLeast);
-  if (paces.some(isMisjudged)) {
+  const misjudged = paces.filter(
+    ({ isSustained, p99Ms: tookMs }) => tookMs !== null && isSustained === tookMs > p99Ms,
+  );
+  if (misjudged.some(({ isSustained }) => isSustained || value < atLeast)) {
     const other = `\`findCapacity\` searched with another limit than ${duration(p99Ms)}. Give it the same \`p99Ms\` as this check`;
     return { value, gaps: [other] };
   }
@@ -127,7 +128,7 @@ function judgeCall(
     measurements: [
       measurement(
         'capacity',
-        `Requests per second${isLate ? ', at least' : ''}`,
+        `Requests per second${isLate || misjudged.length > 0 ? ', at least' : ''}`,
         value,
         'per-second',
       ),

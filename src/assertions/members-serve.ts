@@ -69,7 +69,12 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
       (requests === 0 || asked.some((each) => each.requests === 0)) &&
         `No request was sent in a step with the id "${during}"`,
       requests > 0 && unasked.length > 0 && `No request was sent to ${listed(unasked)}`,
-      ...(silences.length > 0 ? [] : steps.flatMap((step) => unseenIn(run, step, boundMs))),
+      ...(silences.length > 0
+        ? []
+        : steps.flatMap((step) => [
+            ...unseenIn(run, step, boundMs),
+            ...unprovenIn(run, step, boundMs),
+          ])),
       isTooMany(unserved) &&
         `Only ${sentence}${stopped.length > 0 ? butStopped(stopped) : ', but the machine was stalled meanwhile'}`,
       !isTooMany(unserved) &&
@@ -173,6 +178,32 @@ function unseenIn(run: RecordedRun, step: Step, boundMs: number): string[] {
     longestMs = Math.max(longestMs, endMs - lastMs);
     return longestMs > boundMs && votersAt(run, Math.max(fromMs, step.startMs)).includes(member)
       ? `${member} was not seen to serve for ${formatDuration(longestMs)} (limit ${formatDuration(boundMs)}) after a stop or fault: too few requests were sent`
+      : [];
+  });
+}
+
+/**
+ * Voters that served none of their clients in the step, or whose clients still waited for requests from before it. An
+ * earlier fault may have lost those, so they are no evidence against the member.
+ */
+function unprovenIn(run: RecordedRun, { name, startMs, endMs }: Step, boundMs: number): string[] {
+  const asked = new Map<string, { servedMs: number; heldUntilMs: number }>();
+  for (const operation of run.history.operations()) {
+    const { member, invokedMs, returnedMs, outcome } = operation;
+    if (returnedMs < startMs || invokedMs >= endMs || whyRejected(operation) !== undefined)
+      continue;
+    const own = asked.get(member) ?? { servedMs: Infinity, heldUntilMs: startMs };
+    asked.set(member, own);
+    if (isServed(outcome)) own.servedMs = Math.min(own.servedMs, returnedMs);
+    if (invokedMs < startMs) own.heldUntilMs = Math.max(own.heldUntilMs, returnedMs);
+  }
+  const voters = votersAt(run, startMs);
+  return [...asked].flatMap(([member, { servedMs, heldUntilMs }]) => {
+    if (!voters.includes(member)) return [];
+    if (servedMs === Infinity) return `${member} served no request in "${name}"`;
+    const forMs = Math.min(servedMs, heldUntilMs, endMs) - startMs;
+    return forMs > boundMs
+      ? `${member} served no request in the first ${formatDuration(forMs)} of "${name}" (limit ${formatDuration(boundMs)}), but its clients still waited for earlier ones`
       : [];
   });
 }

@@ -65,7 +65,8 @@ function judge(
     const answers = answersIn(run, step, puts, isPaced);
     const acknowledged = (gaps[index]?.acknowledged ?? 0) + answers.furtherKeys;
     const seconds = (step.endMs - step.startMs) / 1000;
-    const value = Math.round(acknowledged / seconds);
+    const rate = acknowledged / seconds;
+    const value = rate < 10 ? Number(rate.toPrecision(2)) : Math.round(rate);
     const loadSeconds = seconds - idleMs(run, step) / 1000;
     return { ...step, ...answers, acknowledged, attempted, seconds, loadSeconds, value };
   });

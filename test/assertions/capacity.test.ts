@@ -8,6 +8,7 @@ interface Tried {
   readonly perSecond: number;
   readonly isSustained: boolean;
   readonly lateMs?: number;
+  readonly p99Ms?: number;
   readonly busy?: number;
   readonly busyBefore?: number;
 }
@@ -21,7 +22,7 @@ const paces = (search: number, ...tried: Tried[]): JournalEvent[] =>
       answered: 5 * pace.perSecond,
       putBytes: 100 * 5 * pace.perSecond,
     };
-    const data = { ...pace, ...counts, search, beganMs, lateMs, busy, p99Ms: null };
+    const data = { p99Ms: null, ...pace, ...counts, search, beganMs, lateMs, busy };
     return { type: 'observation', name: 'pace', t: beganMs + 5000, data };
   });
 
@@ -391,4 +392,15 @@ test.for([
 ] as const)('if drill sends %i ms late, the figure is called "%s"', ([lateMs, label]) => {
   const { measurements } = judged([...both(2000, 2100, { lateMs }), ...metrics({})]);
   expect(measurements[0]?.label).toBe(label);
+});
+
+test('calls the rate a lower bound if the search had a stricter limit', () => {
+  const events = [1, 2].flatMap((search) =>
+    paces(
+      search,
+      { perSecond: 300, isSustained: true },
+      { perSecond: 310, isSustained: false, p99Ms: 25 },
+    ),
+  );
+  expect(judged(events).measurements[0]?.label).toBe('Requests per second, at least');
 });

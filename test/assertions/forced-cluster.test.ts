@@ -71,3 +71,19 @@ test.for([
   const events = [apiServer('m1', { a: 5 }, { writes }), storedObjects({ a: 5 })];
   expect(objectsKept().judge(runKeeping([...kept], 7, 8, undefined, events)).status).toBe(status);
 });
+
+test.for([
+  [[4, 5, 6], 'held'],
+  [[2, 3, 4, 5, 6], 'violated'],
+] as const)(
+  'a second survivor of the first cluster kept %j at revision 7: %s',
+  ([kept, status]) => {
+    const run = runKeeping([...kept], 7);
+    const starts = run.history.epochStarts ?? [];
+    const epochStarts = starts.flatMap((start) => [
+      { ...start, startedMs: 500, restoredRevision: 5, state: () => written.slice(0, 4) },
+      { ...start, takenMs: 400 },
+    ]);
+    expect(judge({ ...run, history: { ...run.history, epochStarts } }).status).toBe(status);
+  },
+);

@@ -266,3 +266,30 @@ test('rejects a member that answers only serializable reads', () => {
     'm3 served only serializable reads for 2.99 s (limit 1 s) at 12 s',
   );
 });
+
+const without = (member: string, untilMs: number): Operation[] =>
+  requests(() => false).filter((each) => each.member !== member || each.invokedMs >= untilMs);
+
+test.for([
+  [2900, 'inconclusive', 'm3 served no request in the first 2.89 s'],
+  [900, 'held', 'requests served'],
+] as const)('a request from before the step takes %i ms: %s', ([tookMs, status, said]) => {
+  const verdict = judged([
+    put('k', 1, { at: 9990, tookMs, member: 'm3' }),
+    ...without('m3', 13_000),
+  ]);
+  expect([verdict.status, verdict.summary]).toEqual([status, expect.stringContaining(said)]);
+});
+
+test('does not pass a member that failed its only request', () => {
+  const failed = notOk(
+    'failed',
+    aPut,
+    { at: 11_000, member: 'm3' },
+    { code: 14, message: 'etcdserver: no leader' },
+  );
+  expect(judged([...without('m3', Infinity), failed])).toMatchObject({
+    status: 'inconclusive',
+    summary: 'm3 served no request in "Use the cluster"',
+  });
+});

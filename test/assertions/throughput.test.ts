@@ -308,3 +308,9 @@ test.for([
   const fault = faultEvents({ cut, injectedMs: 1500, healingMs: 2500 });
   expect(judged(11, runOf({ events: [...events, ...fault], operations })).status).toBe(status);
 });
+
+test('does not round a low rate to a whole number', () => {
+  const run = runOf({ events, operations: [put('k', 2, { at: 2000 })] });
+  expect(judged(1, run).status).not.toBe('held');
+  expect(judged(0.5, run).summary).toBe('0.5 writes per second (required: 0.5)');
+});

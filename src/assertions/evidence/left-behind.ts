@@ -5,6 +5,7 @@ import type { Violation } from '../../record/verdict.ts';
 import { amount } from '../../report/format.ts';
 import { atTime, describeOperation } from '../assertion.ts';
 import type { FinalRead } from './final-read.ts';
+import type { Reused } from './reused-revisions.ts';
 
 /**
  * Acknowledged writes of an epoch that are newer than the state that a later epoch was restored from: the RPO.
@@ -28,7 +29,7 @@ export interface LeftBehind {
 }
 
 /** What remains of a replaced epoch: the initial states of those that have their data from it. */
-export const keptStates = (epoch: Epoch, reused: number): FinalRead[] =>
+export const keptStates = (epoch: Epoch, reused: Reused): FinalRead[] =>
   knownStarts(epoch, reused).map(({ number, start, revision }) => {
     const values = new Map([...start.state()].map((kv) => [kv.key, kv]));
     const lastPut = values.values().reduce((last, kv) => Math.max(last, kv.modRevision), 1);
@@ -42,16 +43,16 @@ export const keptStates = (epoch: Epoch, reused: number): FinalRead[] =>
     };
   });
 
-/** With the last revision that each has from this epoch: the next one wrote its last `reused` revisions itself. */
-const knownStarts = ({ keptBy, next }: Epoch, reused: number) =>
+/** With the last revision that each has from this epoch: it wrote those in `reused` itself. */
+const knownStarts = ({ keptBy }: Epoch, reused: Reused) =>
   keptBy
     .filter(({ start }) => start.unknownBecause === undefined)
     .map((later) => ({
       ...later,
-      revision: later.start.restoredRevision - (later.start === next ? reused : 0),
+      revision: later.start.restoredRevision - (reused.get(later.number) ?? 0),
     }));
 
-export function leftBehind(epoch: Epoch, reused = 0): LeftBehind {
+export function leftBehind(epoch: Epoch, reused: Reused = new Map()): LeftBehind {
   const { start, undoneBy } = epoch;
   const gone = { writes: 0, first: [], goneFromMs: Infinity };
   if (undoneBy) {

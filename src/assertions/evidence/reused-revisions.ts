@@ -1,4 +1,9 @@
-import { type Epoch, epochsOf, type EpochStart } from '../../record/history/epoch.ts';
+import {
+  type Epoch,
+  epochsOf,
+  type EpochStart,
+  type RecordedEpochStart,
+} from '../../record/history/epoch.ts';
 import { observed, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import { latestEvents } from './differences.ts';
 import { eventLog, type EventLog } from './event-log.ts';
@@ -7,8 +12,8 @@ import { eventLog, type EventLog } from './event-log.ts';
  * How many of its last revisions a forced cluster may have written itself before its state was read. Each lease that ends
  * takes one, which the old cluster may have given to a write that never reached the survivor.
  */
-export function reusedRevisions({ start, next }: Epoch, log: EventLog): number {
-  if (next?.kind !== 'force-new-cluster') return 0;
+function reusedIn(next: RecordedEpochStart, { start }: Epoch, log: EventLog): number {
+  if (next.kind !== 'force-new-cluster') return 0;
   const kept = [...next.state()];
   const alive = new Set(['0', ...kept.map(({ lease = '0' }) => lease)]);
   const lastPut = kept.reduce((last, kv) => Math.max(last, kv.modRevision), 1);
@@ -22,13 +27,23 @@ export function reusedRevisions({ start, next }: Epoch, log: EventLog): number {
   return 0;
 }
 
+/** By the number of each later epoch that has its data from this one, and has reused any. */
+export type Reused = ReadonlyMap<number, number>;
+
+export const reusedRevisions = (epoch: Epoch, log: EventLog): Reused =>
+  new Map(
+    epoch.keptBy
+      .map(({ number, start }) => [number, reusedIn(start, epoch, log)] as const)
+      .filter(([, reused]) => reused > 0),
+  );
+
 /** The starts of later epochs, each with the last revision that it has from API servers of the old cluster. */
 export function startsForObjects(run: RecordedRun): EpochStart[] {
   if (observed(run, 'api-server').length === 0) return [];
   return epochsOf(run.history).flatMap((epoch) => {
     const { next } = epoch;
     if (next?.kind !== 'force-new-cluster') return next ?? [];
-    const reused = reusedRevisions(epoch, eventLog(epoch));
+    const reused = reusedIn(next, epoch, eventLog(epoch));
     return { ...next, restoredRevision: next.restoredRevision - reused };
   });
 }

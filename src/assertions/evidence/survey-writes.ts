@@ -10,7 +10,7 @@ import { fateOf, type Fate } from './fate.ts';
 import { finalReads, type FinalRead } from './final-read.ts';
 import { isAbandoned, keptStates, leftBehind, noteLeftBehind } from './left-behind.ts';
 import { type Renumbering, renumbering } from './renumbering.ts';
-import { reusedRevisions } from './reused-revisions.ts';
+import { type Reused, reusedRevisions } from './reused-revisions.ts';
 import { appearedIn, noteUnacknowledged, unacknowledged } from './unacknowledged.ts';
 import { withUnwatchedTail } from './unwatched-tail.ts';
 
@@ -23,11 +23,12 @@ export type Survey = Readonly<ReturnType<typeof survey>>;
  */
 export function surveyWrites(epoch: Epoch): Survey {
   const log = eventLog(epoch);
-  const asRecorded = survey(epoch, log, 0);
+  const asRecorded = survey(epoch, log, new Map());
   const shift = asRecorded.lost.length > 0 ? renumbering(epoch) : undefined;
-  if (shift !== undefined) return survey(epoch, log, 0, shift);
-  const reused = isExplained(asRecorded) ? 0 : reusedRevisions(epoch, log);
-  if (reused === 0) return asRecorded;
+  if (shift !== undefined) return survey(epoch, log, new Map(), shift);
+  if (isExplained(asRecorded)) return asRecorded;
+  const reused = reusedRevisions(epoch, log);
+  if (reused.size === 0) return asRecorded;
   const earlier = survey(epoch, log, reused);
   return isExplained(earlier) ? earlier : asRecorded;
 }
@@ -35,7 +36,7 @@ export function surveyWrites(epoch: Epoch): Survey {
 const isExplained = ({ lost, wrong, undecided }: Survey): boolean =>
   lost.length + wrong.length + undecided === 0;
 
-function survey(epoch: Epoch, log: EventLog, reused: number, shift?: Renumbering) {
+function survey(epoch: Epoch, log: EventLog, reused: Reused, shift?: Renumbering) {
   const reads =
     epoch.next === undefined ? finalReads(epoch.operations()) : keptStates(epoch, reused);
   const [final] = reads;
@@ -88,7 +89,7 @@ function tallyWrites(
   log: EventLog,
   reads: readonly FinalRead[],
   differing: Map<number, string>,
-  reused: number,
+  reused: Reused,
   shift: Renumbering | undefined,
 ) {
   const [final] = reads;
