@@ -2,14 +2,17 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { call, type CallEnd } from '../call.ts';
 import { type EtcdTarget, openClient } from '../client.ts';
 import { frame } from '../frames.ts';
+import { outageMs } from './compare-members.ts';
 import type { MemberState } from './state.ts';
 import { needsLogin } from '../error.ts';
 
 const askEveryMs = 250;
 /** `Status` would wait for the disk: it reads the database. */
 const fromMemory = '/grpc.health.v1.Health/Check';
+/** One probe without an answer must show an outage, because the watch may end with it. */
+const deadlineMs = outageMs + 1000;
 /** With this metadata, a member refuses at once while it has no leader. */
-const options = { deadlineMs: 5000, metadata: ['hasleader', 'true'] };
+const options = { deadlineMs, metadata: ['hasleader', 'true'] };
 
 export interface Probe {
   readonly askedMs: number;
@@ -55,12 +58,11 @@ export interface TimedRead {
 /** Times reads until `endMs`. Each waits for the leader and a majority, like those of clients. */
 export async function timeQuorumReads(target: EtcdTarget, endMs: number): Promise<TimedRead[]> {
   await using client = openClient(target);
-  const { deadlineMs } = options;
   const reads: TimedRead[] = [];
   using awake = awakeClock();
   while (performance.now() < endMs) {
     const askedMs = awake.read();
-    const read = await client.perform({ kind: 'range', key: 'health' }, { deadlineMs });
+    const read = await client.perform({ kind: 'range', key: 'health' }, { deadlineMs: outageMs });
     // etcd asks the leader before it looks at permissions.
     const isAnswered = read.status === 'ok' || needsLogin(read.error.message);
     reads.push({ ms: awake.read() - askedMs, isAnswered });

@@ -1,5 +1,14 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http2';
+import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { awakeClock, outagesIn, type Probe } from '../../../src/etcd/diagnosis/time-answers.ts';
+import { outageMs } from '../../../src/etcd/diagnosis/compare-members.ts';
+import {
+  awakeClock,
+  outagesIn,
+  type Probe,
+  timeAnswers,
+} from '../../../src/etcd/diagnosis/time-answers.ts';
 
 /** A probe without an answer takes 5 s, and all others take 1 s. */
 function probes(outcomes: string): Probe[] {
@@ -37,3 +46,12 @@ test('a stall of drill itself adds little to the time of an answer', () => {
   });
   expect(readings).toEqual([3, 250, 750, 1000]);
 });
+
+test('the last probe of a watch waits long enough to show an outage', async () => {
+  await using server = createServer();
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const [only] = await timeAnswers({ member: 'm1', address }, performance.now() + 100);
+  expect(only?.outcome).toBe('hung');
+  expect(only && only.endedMs - only.askedMs).toBeGreaterThan(outageMs + 250);
+}, 30_000);
