@@ -25,9 +25,10 @@ export function stepsOf(
 ): Step[] {
   const steps: Step[] = [];
   const update = (name: string, change: Partial<Step>, id?: string): void => {
-    const index = steps.findLastIndex(
-      (one) => one.name === name && one.outcome === 'running' && (id ?? one.id) === one.id,
-    );
+    const isOpen = (one: Step): boolean => one.name === name && one.outcome === 'running';
+    const own = steps.findLastIndex((one) => isOpen(one) && one.id === id);
+    // In older journals, ends have no id.
+    const index = own === -1 ? steps.findLastIndex(isOpen) : own;
     const open = steps[index];
     if (open !== undefined) steps[index] = { ...open, ...change };
   };

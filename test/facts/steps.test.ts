@@ -15,3 +15,14 @@ test('steps with one title that overlap are told apart by their ids', () => {
     'other 4',
   ]);
 });
+
+test('the end of a step without an id does not close its namesake that has one', () => {
+  const step = 'Watch';
+  const events: JournalEvent[] = [
+    { type: 'step.started', t: 1, step },
+    { type: 'step.started', t: 2, step, id: 'calm' },
+    { type: 'step.ended', t: 3, step, outcome: 'done' },
+    { type: 'step.ended', t: 4, step, id: 'calm', outcome: 'done' },
+  ];
+  expect(stepsOf({ events }).map(({ endMs }) => endMs)).toEqual([3, 4]);
+});

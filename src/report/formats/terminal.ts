@@ -19,17 +19,17 @@ export function terminalReporter({ screen, environment, verbose }: ReporterConte
   const layout = layoutOf(screen, environment, verbose);
   const { print, status, progress } = liveScreen(screen, layout);
   let ended: RecordedRun | undefined;
-  let open: { step: string; t: number; skipped?: string }[] = [];
+  let open: { step: string; id?: string | undefined; t: number; skipped?: string }[] = [];
   return {
     onEvent(event) {
       if (event.type === 'run.started') open = [];
-      if (event.type === 'step.started') open.push({ step: event.step, t: event.t });
+      if (event.type === 'step.started') open.push({ ...event });
       for (const { action, reason } of observed({ events: [event] }, 'skipped')) {
         const skipped = open.findLast(({ step }) => step === action);
         if (skipped) skipped.skipped = reason;
       }
       if (event.type === 'step.ended') {
-        const index = open.findLastIndex(({ step }) => step === event.step);
+        const index = open.findLastIndex(({ step, id }) => step === event.step && id === event.id);
         const [started] = index === -1 ? [] : open.splice(index, 1);
         // A step inside another one is a detail of it, unless they only overlap.
         if (verbose || open.length === 0 || event.id === 'action')
