@@ -142,6 +142,7 @@ function writeInjecting(id: string, fault: GivenFault, context: FaultContext): v
     name,
     title,
     targets: targets.map((target) => target.name),
+    ...(fault.sides && { sides: fault.sides.map((names) => [...names]) }),
     ...(effect !== undefined && { effect }),
     ...(momentary && { momentary }),
     ...(loadsHost && { loadsHost }),

@@ -3,25 +3,30 @@ import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { type Fault, slowsTargets } from './faults.ts';
 import { lengthOf, type TimeSpan } from './write-gaps.ts';
 
+/** A cut is not among these: it keeps a member away whether that runs or not. */
+const needsProcess = (fault: Fault): boolean =>
+  slowsTargets(fault) ||
+  /^(bandwidth|clock-skew|corrupt|delay|disk-.*|duplicate|loss|reorder)$/.test(fault.cause);
+
 /**
- * The times in which a fault had nothing to act on: the scenario had removed all its targets or, if it only slows etcd
- * down, had killed or stopped them.
+ * The times in which a fault had nothing to act on: the scenario had removed all its targets, or all members at one end
+ * of its links. For a fault that needs a running etcd, those that it had killed or stopped count, too.
  */
 export function absences(run: RecordedRun, fault: Fault): TimeSpan[] {
-  const { targets, isLasting, injectedMs, cause, cut } = fault;
+  const { targets, sides = [], isLasting, injectedMs, cause, cut } = fault;
   // These say that etcd is gone, which stays true.
-  if (cause === 'memory-limit' || (cut?.down?.length && cause !== 'pause')) return [];
+  if (!isLasting || cause === 'memory-limit' || (cut?.down?.length && cause !== 'pause')) return [];
   const untilMs = Math.min(fault.endsMs, fault.endMs);
-  const away = slowsTargets(fault) ? ['removed', 'killed', 'stopped'] : ['removed'];
-  const changes = eventsOf(run, 'member.state').filter(
-    ({ t, member }) => isLasting && injectedMs <= t && t < untilMs && targets.includes(member),
-  );
+  const away = needsProcess(fault) ? ['removed', 'killed', 'stopped'] : ['removed'];
+  const groups = [targets, ...sides].filter(({ length }) => length > 0);
+  const changes = eventsOf(run, 'member.state').filter(({ t }) => t < untilMs);
   const absent = new Set<string>();
   return changes.flatMap(({ t, member, state }, index) => {
     if (away.includes(state)) absent.add(member);
     else absent.delete(member);
-    const endMs = changes[index + 1]?.t ?? untilMs;
-    return targets.every((each) => absent.has(each)) ? { startMs: t, endMs } : [];
+    const span = { startMs: Math.max(t, injectedMs), endMs: changes[index + 1]?.t ?? untilMs };
+    const isIdle = groups.some((group) => group.every((each) => absent.has(each)));
+    return isIdle && span.startMs < span.endMs ? span : [];
   });
 }
 

@@ -98,7 +98,8 @@ export function defineFault<
     const targets = [place[0]].flat();
     const created = create(...place, values);
     const known = { name, undo, external, targets, needsTarget: true, parameters: values };
-    return { ...known, ...created } as unknown as FaultWith<U>;
+    const sides = on === 'links' ? sidesOf(place as Places['links'], values) : undefined;
+    return { ...known, sides, ...created } as unknown as FaultWith<U>;
   };
   const fault = (...given: [...Places[O], options?: OptionsOf<P>]): FaultWith<U> => {
     const places = on === 'links' ? 2 : 1;
@@ -126,6 +127,14 @@ export function defineFault<
   };
   return Object.assign(fault, { kind });
 }
+
+const sidesOf = (
+  ends: Places['links'],
+  { shape = 'sides', scope = 'peer' }: Readonly<Record<string, unknown>>,
+): Fault['sides'] =>
+  shape === 'sides' && scope !== 'client'
+    ? ends.map((members) => members.map(({ name }) => name))
+    : undefined;
 
 export function onlyTarget<M extends { readonly name: string }>(
   fault: string,

@@ -331,6 +331,9 @@ test.each([
 test.each([
   ['pause', ['removed'], 'lasted only 1 s'],
   ['cpu-burn', ['stopped'], 'lasted only 1 s'],
+  ['delay', ['killed'], 'lasted only 1 s'],
+  ['disk-full', ['killed'], 'lasted only 1 s'],
+  ['disk-full', ['exited'], 'Fault active for 10 s'],
   ['file-descriptors', ['killed', 'starting'], 'lasted only 7 s'],
   ['partition', ['killed'], 'Fault active for 10 s'],
 ] as const)('the target of %s is %j from 1 s on', (name, states, told) => {
@@ -349,4 +352,27 @@ test.each([
     operations: writes(1000),
   });
   expect(judge(run).status).toBe(status);
+});
+
+test.each([
+  [['m2'], 'lasted only 1 s'],
+  [['m2', 'm3'], 'Fault active for 10 s'],
+])('m2 is removed while m1 is cut off from %j', (peers, told) => {
+  const cut = faultEvents().map((event) =>
+    event.type === 'fault.injecting' ? { ...event, sides: [['m1'], peers] } : event,
+  );
+  const run = runOf({
+    events: [...cut, memberState('m2', 'removed', 11_000)],
+    operations: writes(1000),
+  });
+  expect(judge(run).summary).toContain(told);
+});
+
+test('a fault on a member that was stopped before counts from its start on', () => {
+  const states = [memberState('m1', 'stopped', 5000), memberState('m1', 'starting', 14_000)];
+  const run = runOf({
+    events: [...states, ...faultEvents({ name: 'delay' })],
+    operations: writes(1000),
+  });
+  expect(judge(run).summary).toContain('lasted only 6 s');
 });
