@@ -98,8 +98,7 @@ export function defineFault<
     const targets = [place[0]].flat();
     const created = create(...place, values);
     const known = { name, undo, external, targets, needsTarget: true, parameters: values };
-    const sides = on === 'links' ? sidesOf(place as Places['links'], values) : undefined;
-    return { ...known, sides, ...created } as unknown as FaultWith<U>;
+    return { ...known, ...created } as unknown as FaultWith<U>;
   };
   const fault = (...given: [...Places[O], options?: OptionsOf<P>]): FaultWith<U> => {
     const places = on === 'links' ? 2 : 1;
@@ -127,14 +126,6 @@ export function defineFault<
   };
   return Object.assign(fault, { kind });
 }
-
-const sidesOf = (
-  ends: Places['links'],
-  { shape = 'sides', scope = 'peer' }: Readonly<Record<string, unknown>>,
-): Fault['sides'] =>
-  shape === 'sides' && scope !== 'client'
-    ? ends.map((members) => members.map(({ name }) => name))
-    : undefined;
 
 export function onlyTarget<M extends { readonly name: string }>(
   fault: string,

@@ -3,6 +3,7 @@ import { choice } from '../../lib/parameters.ts';
 import { defineFault } from '../define-fault.ts';
 import { nameList } from '../../lib/listed.ts';
 import { byHandOnFiles } from './damage-file.ts';
+import { refuseStalled } from './disk-conflicts.ts';
 
 const folders = '/data/etcd /wal/etcd';
 const remove = `rm -rf ${folders}`;
@@ -23,6 +24,7 @@ export const dataLoss = defineFault({
       title: `${process === 'killed' ? 'Kill' : 'Delete the data of'} ${nameList(members)}${process === 'killed' ? ' and delete the data' : ''}`,
       effect: `${nameList(members)} lost all data on disk`,
       async prepare() {
+        await refuseStalled(...members);
         // A second container for the verification would add seconds to the measured recovery.
         let left: readonly string[] | undefined;
         const onEach = (script: string): Promise<string[]> =>

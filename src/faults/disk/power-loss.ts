@@ -7,6 +7,7 @@ import { DrillError, exitCode } from '../../lib/errors.ts';
 import { nameList } from '../../lib/listed.ts';
 import { eventually } from '../../lib/wait.ts';
 import { defineFault, byHand } from '../define-fault.ts';
+import { refuseStalled } from './disk-conflicts.ts';
 
 /**
  * Freezes etcd, clones the disks at one moment, kills etcd, and puts the clones back: what had not reached the disks is
@@ -28,6 +29,7 @@ export const powerLoss = defineFault({
       title: `Cut the power of ${nameList(members)}`,
       effect: `${nameList(members)} lost power`,
       async prepare(id) {
+        await refuseStalled(...members);
         return prepare(id, members, disks, first.target, await isCloneable(first));
       },
     };

@@ -5,6 +5,7 @@ import { retryWithin } from '../../lib/wait.ts';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Cgroup, cgroupOf } from '../cgroup.ts';
 import { defineFault, shellPhases } from '../define-fault.ts';
+import { refuseStalled } from '../disk/disk-conflicts.ts';
 import { readProcess } from '../process/etcd-process.ts';
 import { verifyRecovered } from '../process/restart-recovery.ts';
 
@@ -31,6 +32,7 @@ const explainedWithinMs = 5000;
 const killedCode = 137;
 
 async function prepare(id: string, member: Member): Promise<PreparedFault> {
+  await refuseStalled(member);
   const cgroup = await cgroupOf(member, 'memory');
   const { target, version, folder } = cgroup;
   const { session } = target;
