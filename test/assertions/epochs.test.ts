@@ -682,3 +682,20 @@ test.each([
   });
   expect(historyAssertion('lease.no-early-expiry').judge(run).status).toBe(status);
 });
+
+test('writes that an old backup undid are not lost if the last restore brings them back', () => {
+  const all = [...upTo4, newKey(5)];
+  const run = runOf({
+    operations: [...before, afterwards[0]!, finalRead(all, 5)],
+    watch: [...watchedBefore, ...watchedAfterwards],
+    epochStarts: [
+      startOf(upTo4, { takenMs: 48 }),
+      startOf(upTo4, { startedMs: 2000, takenMs: 48 }),
+      startOf(all, { startedMs: 3000, restoredRevision: 5, takenMs: 1900 }),
+    ],
+  });
+  expect(durable().judge(run).counts).toMatchObject({
+    'epoch 2: writes': 1,
+    'epoch 2: leftBehind': 0,
+  });
+});

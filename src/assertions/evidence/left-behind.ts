@@ -76,9 +76,9 @@ export function leftBehind(epoch: Epoch, reused: Reused = new Map()): LeftBehind
   };
 }
 
-/** Whether nothing of the epoch was kept, because the next one was restored from an older backup. */
-export const isAbandoned = ({ number, undoneBy }: Epoch): boolean =>
-  undoneBy?.number === number + 1;
+/** Whether the next epoch has nothing of this one, because it was restored from an older backup. */
+export const isAbandoned = ({ next, keptBy }: Epoch): boolean =>
+  next !== undefined && keptBy[0]?.start !== next;
 
 /** Records an acknowledged write, and returns whether the next epoch lacks it. */
 export function noteLeftBehind(

@@ -79,7 +79,7 @@ export interface Epoch {
   readonly next?: RecordedEpochStart;
   /** The starts of later epochs that have their data from this one. */
   readonly keptBy: readonly LaterStart[];
-  /** The first later one that has its data from before this one. */
+  /** The first later one that survives and has its data from before this one. */
   readonly undoneBy?: LaterStart | undefined;
   operations(): Iterable<Operation>;
   watchRecords(): Iterable<WatchRecord>;
@@ -115,7 +115,9 @@ export function epochsOf(history: History): readonly Epoch[] {
       ...(start === undefined ? {} : { start }),
       ...(next === undefined ? {} : { next }),
       keptBy: later.filter(({ number }) => originOf(starts, number - 2) === index + 1),
-      undoneBy: later.find(({ number }) => originOf(starts, number - 2) <= index),
+      undoneBy: later.find(
+        ({ number, survives }) => survives && originOf(starts, number - 2) <= index,
+      ),
       *operations() {
         for (const { operation } of operationsWithin(history, span)) yield operation;
       },
