@@ -73,7 +73,7 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
         ? []
         : steps.flatMap((step) => [
             ...unseenIn(run, step, boundMs),
-            ...unprovenIn(run, step, boundMs),
+            ...unprovenIn(withoutLocalReads(run), step, boundMs),
           ])),
       isTooMany(unserved) &&
         `Only ${sentence}${stopped.length > 0 ? butStopped(stopped) : ', but the machine was stalled meanwhile'}`,
@@ -187,20 +187,22 @@ function unseenIn(run: RecordedRun, step: Step, boundMs: number): string[] {
  * earlier fault may have lost those, so they are no evidence against the member.
  */
 function unprovenIn(run: RecordedRun, { name, startMs, endMs }: Step, boundMs: number): string[] {
-  const asked = new Map<string, { servedMs: number; heldUntilMs: number }>();
+  const asked = new Map<string, { servedMs: number; heldUntilMs: number; ofStep: boolean[] }>();
   for (const operation of run.history.operations()) {
     const { member, invokedMs, returnedMs, outcome } = operation;
     if (returnedMs < startMs || invokedMs >= endMs || whyRejected(operation) !== undefined)
       continue;
-    const own = asked.get(member) ?? { servedMs: Infinity, heldUntilMs: startMs };
+    const own = asked.get(member) ?? { servedMs: Infinity, heldUntilMs: startMs, ofStep: [] };
     asked.set(member, own);
     if (isServed(outcome)) own.servedMs = Math.min(own.servedMs, returnedMs);
     if (invokedMs < startMs) own.heldUntilMs = Math.max(own.heldUntilMs, returnedMs);
+    else own.ofStep.push(isServed(outcome));
   }
   const voters = votersAt(run, startMs);
-  return [...asked].flatMap(([member, { servedMs, heldUntilMs }]) => {
+  return [...asked].flatMap(([member, { servedMs, heldUntilMs, ofStep }]) => {
     if (!voters.includes(member)) return [];
-    if (servedMs === Infinity) return `${member} served no request in "${name}"`;
+    if (ofStep.length > 0 ? !ofStep.includes(true) : servedMs === Infinity)
+      return `${member} served no request in "${name}"`;
     const forMs = Math.min(servedMs, heldUntilMs, endMs) - startMs;
     return forMs > boundMs
       ? `${member} served no request in the first ${formatDuration(forMs)} of "${name}" (limit ${formatDuration(boundMs)}), but its clients still waited for earlier ones`

@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import { electionsOf, wasAskedFor } from '../facts/elections.ts';
 import { faultsOf, type Fault } from '../facts/faults.ts';
-import { wasCutShort } from '../facts/load-end.ts';
 import { type Step, stepsWithId } from '../facts/steps.ts';
 import { firstStopOf } from '../facts/stops.ts';
 import { formatDuration } from '../lib/duration.ts';
@@ -13,7 +12,7 @@ import { depositions, effectsUntil, isElectionDue, leaderBefore } from './eviden
 import { needless } from './evidence/election-bound.ts';
 import { timesWithoutLeader, type LeaderlessStretch } from './evidence/leader-view.ts';
 import { settlesWithinMs } from './evidence/phase-leader.ts';
-import { unwatched } from './evidence/unwatched.ts';
+import { unwatched, unwatchedEnd } from './evidence/unwatched.ts';
 
 const options = z.strictObject({ during: z.string().optional() });
 
@@ -67,7 +66,7 @@ function judge(run: RecordedRun, { during }: z.output<typeof options>): Findings
     gaps: [
       inherited && `${inherited}, but the leader was lost just before it`,
       ...gaps,
-      wasCutShort(run) && 'The run was stopped, so a change of the leader may have been missed',
+      ...unwatchedEnd(run),
     ],
     counts: { [during === undefined ? 'faults' : 'steps']: spans.length, losses: lost.length },
     held,

@@ -10,6 +10,7 @@ import {
   five,
   isolate,
   leaderSeen,
+  load,
   learnerFromStart,
   membership,
   memberState,
@@ -340,6 +341,11 @@ describe('the leader keeps its quorum', () => {
       summary: 'Leader unchanged: m1, term 2',
       measurements: [],
     });
+  });
+
+  test('is inconclusive if the run was stopped', () => {
+    const events = [...before, ...cut, ...load()].filter(({ type }) => type !== 'load.ended');
+    expect(judge(runOf({ events })).summary).toContain('The run was stopped');
   });
 
   describe('another leader is elected after the revert', () => {

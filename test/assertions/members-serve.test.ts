@@ -281,14 +281,18 @@ test.for([
   expect([verdict.status, verdict.summary]).toEqual([status, expect.stringContaining(said)]);
 });
 
-test('does not pass a member that failed its only request', () => {
+test.for([
+  [[]],
+  [[put('k', 1, { at: 9999, member: 'm3' })]],
+  [[read('k', 2, { at: 12_000, member: 'm3' }, true)]],
+])('does not pass a member that failed its only write of the step: %#', ([served = []]) => {
   const failed = notOk(
     'failed',
     aPut,
     { at: 11_000, member: 'm3' },
     { code: 14, message: 'etcdserver: no leader' },
   );
-  expect(judged([...without('m3', Infinity), failed])).toMatchObject({
+  expect(judged([...without('m3', Infinity), failed, ...served])).toMatchObject({
     status: 'inconclusive',
     summary: 'm3 served no request in "Use the cluster"',
   });

@@ -10,7 +10,7 @@ import { electionAfterEnd, isJudgedLater, isDueLater, quorumBack } from './elect
 import { afterQuorum, since, timeOf } from './election-time.ts';
 import { hindrances, needlessElections, successor } from './needless-elections.ts';
 import { tooLate } from './stalls.ts';
-import { unwatched } from './unwatched.ts';
+import { unwatched, unwatchedEnd } from './unwatched.ts';
 
 export interface ElectionFinding {
   readonly broken: readonly (Violation | string)[];
@@ -81,7 +81,7 @@ function judgeKept(
   const without = stranded.length === 0 ? '' : `; ${listed(stranded)} had no leader`;
   return {
     broken: surprises,
-    gaps: unwatched(run, leader, term),
+    gaps: [...unwatched(run, leader, term), ...unwatchedEnd(run)],
     held: next
       ? `Leader unchanged during ${cut.continues ? 'this phase' : 'the fault'}: ${leader}, term ${term}${without}; ${next.member} was elected ${since(cut.endsMs, next.t)} later (term ${next.term})`
       : `Leader unchanged: ${leader}, term ${term}${without}`,

@@ -1,3 +1,4 @@
+import { wasCutShort } from '../../facts/load-end.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import { electionsOf } from '../../facts/elections.ts';
 
@@ -18,3 +19,6 @@ export function unwatched(run: RecordedRun, leader: string, term: number): strin
         ]),
   ];
 }
+
+export const unwatchedEnd = (run: RecordedRun): string[] =>
+  wasCutShort(run) ? ['The run was stopped, so a change of the leader may have been missed'] : [];
