@@ -52,8 +52,8 @@ interface FaultData extends FaultReach {
   /** It uses CPU or disks of the Docker host, so stalls of the host are no excuse for etcd. */
   readonly loadsHost?: true;
   readonly targets: readonly FaultTarget[];
-  /** The names at the two ends of its links, if it acts on nothing else. */
-  readonly sides?: readonly (readonly string[])[] | undefined;
+  /** The links whose packets it delays, drops or changes. */
+  readonly shaped?: Cut['links'] | undefined;
   /** A fault of one's own may act on no member, for example on an application. */
   readonly needsTarget?: true;
   /** Its settings, for the journal and the report. */

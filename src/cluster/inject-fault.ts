@@ -142,7 +142,7 @@ function writeInjecting(id: string, fault: GivenFault, context: FaultContext): v
     name,
     title,
     targets: targets.map((target) => target.name),
-    ...(fault.sides && { sides: fault.sides.map((names) => [...names]) }),
+    ...(fault.shaped && { shaped: fault.shaped }),
     ...(effect !== undefined && { effect }),
     ...(momentary && { momentary }),
     ...(loadsHost && { loadsHost }),

@@ -5,28 +5,32 @@ import { lengthOf, type TimeSpan } from './write-gaps.ts';
 
 /** A cut is not among these: it keeps a member away whether that runs or not. */
 const needsProcess = (fault: Fault): boolean =>
-  slowsTargets(fault) ||
-  /^(bandwidth|clock-skew|corrupt|delay|disk-.*|duplicate|loss|reorder)$/.test(fault.cause);
+  slowsTargets(fault) || fault.shaped !== undefined || /^(clock-skew|disk-.*)$/.test(fault.cause);
 
 /**
- * The times in which a fault had nothing to act on: the scenario had removed all its targets, or all members at one end
- * of its links. For a fault that needs a running etcd, those that it had killed or stopped count, too.
+ * The times in which a fault had nothing to act on: the scenario had removed all its targets, or one end of each of its
+ * links. For a fault that needs a running etcd, members that it had killed, stopped or paused count, too.
  */
 export function absences(run: RecordedRun, fault: Fault): TimeSpan[] {
-  const { targets, sides = [], isLasting, injectedMs, cause, cut } = fault;
+  const { targets, isLasting, injectedMs, cause, cut, flaps, shaped } = fault;
   // These say that etcd is gone, which stays true.
   if (!isLasting || cause === 'memory-limit' || (cut?.down?.length && cause !== 'pause')) return [];
   const untilMs = Math.min(fault.endsMs, fault.endMs);
-  const away = needsProcess(fault) ? ['removed', 'killed', 'stopped'] : ['removed'];
-  const groups = [targets, ...sides].filter(({ length }) => length > 0);
-  const changes = eventsOf(run, 'member.state').filter(({ t }) => t < untilMs);
-  const absent = new Set<string>();
-  return changes.flatMap(({ t, member, state }, index) => {
-    if (away.includes(state)) absent.add(member);
-    else absent.delete(member);
-    const span = { startMs: Math.max(t, injectedMs), endMs: changes[index + 1]?.t ?? untilMs };
-    const isIdle = groups.some((group) => group.every((each) => absent.has(each)));
-    return isIdle && span.startMs < span.endMs ? span : [];
+  const away = needsProcess(fault) ? ['removed', 'killed', 'stopped', 'paused'] : ['removed'];
+  const links = shaped ?? (cut ?? flaps)?.links ?? [];
+  const parts = links.length > 0 ? links : targets.map((target) => [target]);
+  const changes = [...eventsOf(run, 'member.state'), ...eventsOf(run, 'membership')]
+    .filter(({ t }) => t < untilMs)
+    .toSorted((one, other) => one.t - other.t);
+  const [isDown, isOut] = [new Map<string, boolean>(), new Map<string, boolean>()];
+  const isAbsent = (member: string) => isDown.get(member) === true || isOut.get(member) === true;
+  return changes.flatMap((change, index) => {
+    if (change.type === 'membership') isOut.set(change.member, change.standing === 'out');
+    else isDown.set(change.member, away.includes(change.state));
+    const startMs = Math.max(change.t, injectedMs);
+    const endMs = changes[index + 1]?.t ?? untilMs;
+    const isIdle = parts.length > 0 && parts.every((ends) => ends.some(isAbsent));
+    return isIdle && startMs < endMs ? { startMs, endMs } : [];
   });
 }
 

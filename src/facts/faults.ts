@@ -12,8 +12,8 @@ export interface Fault {
   /** What it did to the cluster, in past tense; absent in older journals. */
   readonly effect?: string;
   readonly targets: readonly string[];
-  /** The two ends of the links on which it acts. */
-  readonly sides?: readonly (readonly string[])[];
+  /** The links whose packets it delays, drops or changes. */
+  readonly shaped?: Cut['links'];
   /** Whether it lasted. Damage and resets are over as soon as they are injected. */
   readonly isLasting: boolean;
   /** Unlike damage, it leaves nothing behind. */
@@ -133,7 +133,7 @@ function faultOf(
     title,
     ...(effect !== undefined && { effect }),
     targets,
-    ...(injecting.sides && { sides: injecting.sides }),
+    ...(injecting.shaped && { shaped: injecting.shaped }),
     isLasting: undo !== 'irreversible' && momentary !== true,
     ...(momentary && { isMomentary: true }),
     leader: cut?.leader ?? leader,

@@ -1,3 +1,4 @@
+import { absentMs } from '../facts/absences.ts';
 import { faultsOf } from '../facts/faults.ts';
 import { powerCutsOf } from '../facts/power-cuts.ts';
 import { recoveriesOf, stepsOf } from '../facts/steps.ts';
@@ -50,6 +51,7 @@ function modelOf(run: RecordedRun) {
   const faults = faultsOf(run).map((fault) => ({
     ...fault,
     endMs: Math.min(fault.endMs, durationMs),
+    absentMs: absentMs(run, fault),
   }));
   const backup = rehearsalOf(run);
   const application = applicationOf(run);

@@ -5,6 +5,7 @@ import {
   faultEvents,
   isolate,
   membersDown,
+  membership,
   memberState,
   notOk,
   onlyLinks,
@@ -331,7 +332,7 @@ test.each([
 test.each([
   ['pause', ['removed'], 'lasted only 1 s'],
   ['cpu-burn', ['stopped'], 'lasted only 1 s'],
-  ['delay', ['killed'], 'lasted only 1 s'],
+  ['disk-latency', ['paused'], 'lasted only 1 s'],
   ['disk-full', ['killed'], 'lasted only 1 s'],
   ['disk-full', ['exited'], 'Fault active for 10 s'],
   ['file-descriptors', ['killed', 'starting'], 'lasted only 7 s'],
@@ -354,25 +355,27 @@ test.each([
   expect(judge(run).status).toBe(status);
 });
 
+const toM2: [string, string][] = [['m1', 'm2']];
+const cutOf = (links: [string, string][]) =>
+  ({ links, scope: 'peer', leader: 'm3', term: 2 }) as const;
+
 test.each([
-  [['m2'], 'lasted only 1 s'],
-  [['m2', 'm3'], 'Fault active for 10 s'],
-])('m2 is removed while m1 is cut off from %j', (peers, told) => {
-  const cut = faultEvents().map((event) =>
-    event.type === 'fault.injecting' ? { ...event, sides: [['m1'], peers] } : event,
+  [{ cut: cutOf(toM2) }, memberState('m2', 'removed', 11_000), 'lasted only 1 s'],
+  [{ flaps: cutOf(toM2) }, membership('m2', 'out', 11_000), 'lasted only 1 s'],
+  [{ cut: cutOf([...toM2, ['m1', 'm3']]) }, membership('m2', 'out', 11_000), 'active for 10 s'],
+  [{ shaped: toM2 }, memberState('m2', 'killed', 11_000), 'lasted only 1 s'],
+  [{ shaped: toM2 }, memberState('m3', 'killed', 11_000), 'active for 10 s'],
+])('a fault on the links %j, and %j', (links, change, told) => {
+  const fault = faultEvents().map((event) =>
+    event.type === 'fault.injecting' ? { ...event, ...links } : event,
   );
-  const run = runOf({
-    events: [...cut, memberState('m2', 'removed', 11_000)],
-    operations: writes(1000),
-  });
-  expect(judge(run).summary).toContain(told);
+  expect(judge(runOf({ events: [...fault, change], operations: writes(1000) })).summary).toContain(
+    told,
+  );
 });
 
 test('a fault on a member that was stopped before counts from its start on', () => {
   const states = [memberState('m1', 'stopped', 5000), memberState('m1', 'starting', 14_000)];
-  const run = runOf({
-    events: [...states, ...faultEvents({ name: 'delay' })],
-    operations: writes(1000),
-  });
-  expect(judge(run).summary).toContain('lasted only 6 s');
+  const events = [...states, ...faultEvents({ name: 'disk-latency' })];
+  expect(judge(runOf({ events, operations: writes(1000) })).summary).toContain('lasted only 6 s');
 });

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { reportModel } from '../../src/report/model.ts';
 import { partitionRun } from '../fixtures/recorded-run.ts';
+import { memberState } from '../fixtures/run-builder.ts';
 import { violatedVerdict } from '../fixtures/verdicts.ts';
 
 describe('reportModel', () => {
@@ -63,6 +64,18 @@ describe('reportModel', () => {
     const labels = reportModel({ ...run, events }).keyFigures.map(({ label }) => label);
     expect(labels).toContain('Longest fault');
     expect(labels).not.toContain('Fault active');
+  });
+
+  test('a fault is not active after its member was removed', () => {
+    const run = partitionRun();
+    const events = run.events.flatMap((event) =>
+      event.type === 'fault.injected'
+        ? [event, memberState('m1', 'removed', event.t + 1000)]
+        : event,
+    );
+    expect(reportModel({ ...run, events }).keyFigures).toContainEqual(
+      expect.objectContaining({ label: 'Fault active', value: 1000 }),
+    );
   });
 
   test('sorts the key figures by importance, and marks a missed limit', () => {

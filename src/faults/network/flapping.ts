@@ -62,6 +62,7 @@ export function repeatedly(fault: GivenFault<HealableFault>, duty: DutyCycle): H
     external: fault.external,
     ...(fault.loadsHost && { loadsHost: true }),
     targets: fault.targets,
+    shaped: fault.shaped,
     atTimes: fault.atTimes ?? fault,
     ...(fault.atTimes === undefined && { flaps: true }),
     parameters: {

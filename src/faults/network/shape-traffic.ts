@@ -31,12 +31,15 @@ export function shapeTraffic<L extends Link>(
   links: readonly L[],
   shapeOf: (link: L) => Shape,
   pings: PingPlan,
-): Pick<HealableFault, 'prepare'> {
+): Pick<HealableFault, 'prepare' | 'shaped'> {
   if (links.length === 0)
     throw new DrillError('The fault needs two different members: name other targets or peers.');
   const shaped = links.map((link): ShapedLink => ({ ...link, ...shapeOf(link) }));
   const senders = Map.groupBy(shaped, ({ from }) => from);
-  return { prepare: (id) => prepare(id, senders, pings) };
+  return {
+    shaped: links.map(({ from, to }) => [from.name, to.name]),
+    prepare: (id) => prepare(id, senders, pings),
+  };
 }
 
 async function prepare(id: string, senders: Senders, plan: PingPlan): Promise<PreparedFault> {

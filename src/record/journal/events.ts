@@ -180,8 +180,8 @@ export const journalEvent = z.discriminatedUnion('type', [
     name: z.string(),
     title: z.string(),
     targets: z.array(member),
-    /** The two ends of the links on which it acts. */
-    sides: z.array(z.array(member)).optional(),
+    /** The links whose packets it delays, drops or changes. */
+    shaped: z.array(z.tuple([member, member])).optional(),
     /** What it did, in past tense, for headlines: `m1 was paused`. Absent in older journals. */
     effect: z.string().optional(),
     /** It is over as soon as it is injected. */

@@ -30,13 +30,15 @@ const most = 6;
 export function keyFigures(
   verdicts: readonly Verdict[],
   activity: Pick<Activity, 'longestWriteGap' | 'acknowledgedWrites'> | null,
-  faults: readonly Fault[],
+  faults: readonly (Fault & { readonly absentMs: number })[],
 ): KeyFigure[] {
   const measured = verdicts.flatMap((verdict) => verdict.measurements);
   const sought = first
     .flatMap((name) => measured.find((figure) => figure.name === name) ?? [])
     .filter(({ name, value, bound = Infinity }) => name !== 'rpo.time' || value > bound);
-  const proved = faults.filter(({ proof }) => proof === 'proved');
+  const proved = faults
+    .filter(({ proof }) => proof === 'proved')
+    .map(({ startMs, endMs, absentMs }) => ({ startMs, endMs: endMs - absentMs }));
   const figures: Omit<Measurement, 'name'>[] = [
     ...sought.map((measurement) => {
       const { name: _, ...figure } = measurement;

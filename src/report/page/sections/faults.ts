@@ -32,10 +32,14 @@ const states: Record<Fault['state'], { tone: string; text: string }> = {
   'lease-expired': { tone: 'open', text: '? reverted automatically: its lease ran out' },
 };
 
-function card(fault: Fault): Safe {
+function card(fault: ReportModel['faults'][number]): Safe {
   const proof = proofs[fault.proof];
   const state = states[fault.state];
   const lasted = duration(fault.endMs - fault.startMs);
+  const idle =
+    fault.absentMs > 0
+      ? ` (${duration(fault.absentMs)} of it with its members down or removed)`
+      : '';
   const evidence = fault.evidence.map(
     ({ t, about, text }) => html`<span>${moment(t)} ${about}</span> ${cutText(text, 400)}`,
   );
@@ -44,7 +48,7 @@ function card(fault: Fault): Safe {
     <p>
       <span class="verdict ${proof.tone}">${proof.text}</span>
       <span class="verdict ${state.tone}">${state.text}</span> ${lasted}, from
-      ${moment(fault.startMs)} to ${moment(fault.endMs)}${before(fault)}
+      ${moment(fault.startMs)} to ${moment(fault.endMs)}${idle}${before(fault)}
     </p>
     ${list('evidence', evidence)}
   </article>`;
