@@ -121,6 +121,13 @@ const hasOnlyExpired = (file: Buffer): boolean =>
 
 export const forOtherAddresses = /altnames|cert's (list|CN)|contain a DNS name/;
 
+/** Flaws for which Go refuses a certificate, as OpenSSL does. */
+export const refusedByAll = /digest algorithm too weak|unhandled critical extension/;
+
+/** OpenSSL's other reasons. It may be stricter than Go, or trust another authority of the same name. */
+const otherFlaws =
+  /certificate (key too weak|signature failure)|invalid CA|path length|subtree violation|key usage does not/;
+
 /** What to do if this machine rejects the certificate of a member; undefined for other errors. */
 export function certificateRemedy(said: string): string | undefined {
   // With an authority, the error ends with `in certificate chain`.
@@ -136,5 +143,7 @@ export function certificateRemedy(said: string): string | undefined {
     return `Its certificate is valid only in the future. ${checkClocks}`;
   if (/certificate has expired/.test(said))
     return `${howToRenew}. To look at the cluster before, add \`--insecure-skip-tls-verify\``;
+  if (refusedByAll.test(said) || otherFlaws.test(said))
+    return 'Its certificate, or that of its authority, is too weak or malformed: issue a new one, with SHA-256 and a key of at least 2048 bits';
   return undefined;
 }

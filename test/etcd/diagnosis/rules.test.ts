@@ -412,6 +412,8 @@ test.each([
   ["is not in the cert's list", 'https://m2:2379', 'failure', '(`--cert-file`) for m2'],
   ["is not in the cert's list", 'https://tunnel:2379', 'warning', 'use one of those'],
   ['unsuitable certificate purpose', 'https://m2:2379', 'failure', '`serverAuth`'],
+  ['CA signature digest algorithm too weak', 'https://m2:2379', 'failure', 'SHA-256'],
+  ['EE certificate key too weak', 'https://m2:2379', 'warning', '2048 bits'],
   // Go accepts `anyExtendedKeyUsage`, which OpenSSL refuses.
   ['unsuitable certificate purpose', 'https://m2:2379', 'warning', '`serverAuth`'],
   ['certificate has expired', 'https://m2:2379', 'warning', 'Renew its certificate'],

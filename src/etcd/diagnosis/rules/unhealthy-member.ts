@@ -1,6 +1,7 @@
 import {
   certificateRemedy,
   forOtherAddresses,
+  refusedByAll,
   refusesLogins,
   restartForLogins,
 } from '../../explain-silence.ts';
@@ -206,10 +207,11 @@ function rejectedCertificate(
   if (remedy === undefined) return undefined;
   if (forOtherAddresses.test(unhealthy) && listedAs(state, name)?.clientUrls.includes(endpoint))
     return { ...refusedByClients(name, endpoint, unhealthy), severity: 'failure' };
-  // No client accepts a certificate for clients only, whichever authority it trusts.
   const shown = state.certificates?.find(({ whose }) => whose === serverCertificateOf(name));
+  // Whichever authority a client trusts.
+  const isUseless = shown?.isForClientsOnly === true || refusedByAll.test(unhealthy);
   return {
-    severity: linkTo(state, name) === 'heard' && !shown?.isForClientsOnly ? 'warning' : 'failure',
+    severity: linkTo(state, name) === 'heard' && !isUseless ? 'warning' : 'failure',
     member: name,
     why: `${name} runs, but drill cannot verify its certificate (${unhealthy})`,
     remedy,
