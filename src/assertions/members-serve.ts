@@ -73,7 +73,7 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
         ? []
         : steps.flatMap((step) => [
             ...unseenIn(run, step, boundMs),
-            ...unprovenIn(withoutLocalReads(run), step, boundMs),
+            ...unprovenIn(run, step, boundMs),
           ])),
       isTooMany(unserved) &&
         `Only ${sentence}${stopped.length > 0 ? butStopped(stopped) : ', but the machine was stalled meanwhile'}`,
@@ -194,15 +194,16 @@ function unprovenIn(run: RecordedRun, { name, startMs, endMs }: Step, boundMs: n
       continue;
     const own = asked.get(member) ?? { servedMs: Infinity, heldUntilMs: startMs, ofStep: [] };
     asked.set(member, own);
-    if (isServed(outcome)) own.servedMs = Math.min(own.servedMs, returnedMs);
+    const served = isServed(outcome) && !isSerializableRead(operation.request);
+    if (served) own.servedMs = Math.min(own.servedMs, returnedMs);
     if (invokedMs < startMs) own.heldUntilMs = Math.max(own.heldUntilMs, returnedMs);
-    else own.ofStep.push(isServed(outcome));
+    else own.ofStep.push(served);
   }
   const voters = votersAt(run, startMs);
   return [...asked].flatMap(([member, { servedMs, heldUntilMs, ofStep }]) => {
     if (!voters.includes(member)) return [];
     if (ofStep.length > 0 ? !ofStep.includes(true) : servedMs === Infinity)
-      return `${member} served no request in "${name}"`;
+      return `${member} served no request in "${name}", or only serializable reads`;
     const forMs = Math.min(servedMs, heldUntilMs, endMs) - startMs;
     return forMs > boundMs
       ? `${member} served no request in the first ${formatDuration(forMs)} of "${name}" (limit ${formatDuration(boundMs)}), but its clients still waited for earlier ones`

@@ -66,7 +66,7 @@ function judge(
     const acknowledged = (gaps[index]?.acknowledged ?? 0) + answers.furtherKeys;
     const seconds = (step.endMs - step.startMs) / 1000;
     const rate = acknowledged / seconds;
-    const value = rate < 100 ? Number(rate.toPrecision(3)) : Math.round(rate);
+    const value = rate < 100 ? Math.floor((100 * acknowledged) / seconds) / 100 : Math.floor(rate);
     const loadSeconds = seconds - idleMs(run, step) / 1000;
     return { ...step, ...answers, acknowledged, attempted, seconds, loadSeconds, value };
   });

@@ -22,14 +22,16 @@ export function absences(run: RecordedRun, fault: Fault): TimeSpan[] {
   const changes = [...eventsOf(run, 'member.state'), ...eventsOf(run, 'membership')]
     .filter(({ t }) => t < untilMs)
     .toSorted((one, other) => one.t - other.t);
-  const [isDown, isOut] = [new Map<string, boolean>(), new Map<string, boolean>()];
-  const isAbsent = (member: string) => isDown.get(member) === true || isOut.get(member) === true;
+  const [states, standings] = [new Map<string, string>(), new Map<string, string>()];
+  // An expelled member exits as soon as it learns of that, which the fault may prevent.
+  const isAbsent = (member: string, state = states.get(member) ?? 'running'): boolean =>
+    away.includes(state) || (standings.get(member) === 'out' && state !== 'running');
   return changes.flatMap((change, index) => {
-    if (change.type === 'membership') isOut.set(change.member, change.standing === 'out');
-    else isDown.set(change.member, away.includes(change.state));
+    if (change.type === 'membership') standings.set(change.member, change.standing);
+    else states.set(change.member, change.state);
     const startMs = Math.max(change.t, injectedMs);
     const endMs = changes[index + 1]?.t ?? untilMs;
-    const isIdle = parts.length > 0 && parts.every((ends) => ends.some(isAbsent));
+    const isIdle = parts.length > 0 && parts.every((ends) => ends.some((end) => isAbsent(end)));
     return isIdle && startMs < endMs ? { startMs, endMs } : [];
   });
 }

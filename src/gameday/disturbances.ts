@@ -1,3 +1,4 @@
+import { absences } from '../facts/absences.ts';
 import { type Fault, faultsOf } from '../facts/faults.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { finalStep, steadyStep } from '../run/timeline.ts';
@@ -12,7 +13,11 @@ const waits = ['Recover', finalStep];
 
 /** What may raise an alert in a stage: its faults, or else its steps and the stops of members. */
 export function disturbancesOf(run: RecordedRun): readonly Disturbance[] {
-  const faults = faultsOf(run);
+  // An alert had only the time until the fault lost its members.
+  const faults = faultsOf(run).map((fault) => ({
+    ...fault,
+    endMs: absences(run, fault)[0]?.startMs ?? fault.endMs,
+  }));
   const steady = eventsOf(run, 'step.ended').find(({ step }) => step === steadyStep);
   if (faults.length > 0 || steady === undefined) return faults;
   const lastMs = run.events.at(-1)?.t ?? steady.t;

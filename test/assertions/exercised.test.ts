@@ -359,19 +359,22 @@ const toM2: [string, string][] = [['m1', 'm2']];
 const cutOf = (links: [string, string][]) =>
   ({ links, scope: 'peer', leader: 'm3', term: 2 }) as const;
 
+const gone = [membership('m2', 'out', 10_500), memberState('m2', 'exited', 11_000)];
+
 test.each([
-  [{ cut: cutOf(toM2) }, memberState('m2', 'removed', 11_000), 'lasted only 1 s'],
-  [{ flaps: cutOf(toM2) }, membership('m2', 'out', 11_000), 'lasted only 1 s'],
-  [{ cut: cutOf([...toM2, ['m1', 'm3']]) }, membership('m2', 'out', 11_000), 'active for 10 s'],
-  [{ shaped: toM2 }, memberState('m2', 'killed', 11_000), 'lasted only 1 s'],
-  [{ shaped: toM2 }, memberState('m3', 'killed', 11_000), 'active for 10 s'],
-])('a fault on the links %j, and %j', (links, change, told) => {
+  [{ cut: cutOf(toM2) }, [memberState('m2', 'removed', 11_000)], 'lasted only 1 s'],
+  [{ flaps: cutOf(toM2) }, gone, 'lasted only 1 s'],
+  [{ cut: cutOf(toM2) }, gone.slice(0, 1), 'active for 10 s'],
+  [{ cut: cutOf([...toM2, ['m1', 'm3']]) }, gone, 'active for 10 s'],
+  [{ shaped: toM2 }, [memberState('m2', 'killed', 11_000)], 'lasted only 1 s'],
+  [{ shaped: toM2 }, [memberState('m3', 'killed', 11_000)], 'active for 10 s'],
+])('a fault on the links %j, and %j', (links, changes, told) => {
   const fault = faultEvents().map((event) =>
     event.type === 'fault.injecting' ? { ...event, ...links } : event,
   );
-  expect(judge(runOf({ events: [...fault, change], operations: writes(1000) })).summary).toContain(
-    told,
-  );
+  expect(
+    judge(runOf({ events: [...fault, ...changes], operations: writes(1000) })).summary,
+  ).toContain(told);
 });
 
 test('a fault on a member that was stopped before counts from its start on', () => {

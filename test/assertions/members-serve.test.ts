@@ -294,6 +294,11 @@ test.for([
   );
   expect(judged([...without('m3', Infinity), failed, ...served])).toMatchObject({
     status: 'inconclusive',
-    summary: 'm3 served no request in "Use the cluster"',
+    summary: 'm3 served no request in "Use the cluster", or only serializable reads',
   });
+});
+
+test('a serializable read that hangs from before the step counts, too', () => {
+  const hanging = read('k', 2, { at: 9000, tookMs: 5000, member: 'm3' }, true);
+  expect(judged([hanging, ...without('m3', 14_000)]).summary).toContain('in the first 4 s');
 });

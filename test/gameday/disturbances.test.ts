@@ -84,3 +84,8 @@ test('after a fault, stops and steps with an effect are later causes, and waits 
   ];
   expect(laterCauses(runOf({ events }))).toEqual([22_000, 23_000]);
 });
+
+test('a slow disk raises no alert after its member was killed', () => {
+  const events = [...faultEvents({ name: 'disk-latency' }), memberState('m1', 'killed', 11_000)];
+  expect(disturbancesOf(runOf({ events }))).toMatchObject([{ endMs: 11_000 }]);
+});
