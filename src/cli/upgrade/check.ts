@@ -103,7 +103,11 @@ async function stateOf(given: FlagValues<typeof flags>): Promise<ClusterState> {
   const links = await Promise.all(targets.map(async (target) => target && readLinks(target)));
   const members = state.members.map(async (each, index) => {
     const target = targets[index];
-    return { ...(target && (await healthNow(target))), ...each, ...links[index] };
+    return {
+      ...(target && (await healthNow(target, state.alarms.length > 0))),
+      ...each,
+      ...links[index],
+    };
   });
   return {
     ...state,

@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { EtcdTarget } from '../client.ts';
 import type { Metrics } from '../../lib/histogram.ts';
-import { type Reading, readMetrics } from './read-metrics.ts';
+import { type Reading, readMetrics, restartedBetween } from './read-metrics.ts';
 import type { MemberState } from './state.ts';
 
 /** Many heartbeats. */
@@ -82,7 +82,7 @@ export async function readLinks(
   if (!reaches || reaches.length < 2 || first.metrics['etcd_server_is_leader'] !== 0) return {};
   for (let period = 1; ; period += 1) {
     const last = await readAfter(periodMs);
-    if (!last) return { reaches: undefined };
+    if (!last || restartedBetween(first, last)) return { reaches: undefined };
     const links = linksBetween(first, last, reaches);
     if (period === 3 || !links.reaches) return links;
     if (!links.doubts && links.reaches.length === reaches.length) return links;

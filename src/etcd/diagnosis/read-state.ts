@@ -137,11 +137,8 @@ async function ask(target: StateTarget, unreported: Unreported): Promise<Asked> 
     // Learners do not list alarms, and no member can without a leader.
     const canList = !status.isLearner && status.leader !== undefined;
     const alarms = canList ? await alarmsOf(admin, status.raftTerm) : undefined;
-    const { downgradesTo, quotaBytes, storageVersion, errors, isLearner, dbSizeBytes } = status;
+    const { downgradesTo, quotaBytes, storageVersion, isLearner, dbSizeBytes } = status;
     const { memberId: id, leader, raftIndex, dbSizeInUseBytes: inUseBytes } = status;
-    const leaderless = leader === undefined ? ['no leader'] : [];
-    // Every member lists the alarms of the whole cluster as its own errors, too.
-    const [unhealthy] = [...leaderless, ...errors.filter((text) => !/\balarm:/.test(text))];
     return {
       ...(alarms && { alarms }),
       revision: status.revision,
@@ -163,7 +160,7 @@ async function ask(target: StateTarget, unreported: Unreported): Promise<Asked> 
         ...(quotaBytes !== undefined && {
           quotaBytes: Number.isFinite(quotaBytes) ? quotaBytes : -1,
         }),
-        ...(unhealthy === undefined ? {} : { unhealthy }),
+        ...healthOf(status, true),
       },
     };
   } catch (error) {
@@ -178,6 +175,16 @@ async function ask(target: StateTarget, unreported: Unreported): Promise<Asked> 
   }
 }
 
+/** Every member lists the alarms of the whole cluster as its own errors, too. Exported for its test. */
+export function healthOf(
+  { leader, errors }: { readonly leader?: string | undefined; readonly errors: readonly string[] },
+  ignoresAlarms: boolean,
+): Pick<MemberState, 'unhealthy'> {
+  if (leader === undefined) return { unhealthy: 'no leader' };
+  const unhealthy = errors.find((text) => !ignoresAlarms || !/\balarm:/.test(text));
+  return unhealthy === undefined ? {} : { unhealthy };
+}
+
 /** The request goes through the log, so it is lost if the leader changes meanwhile. */
 async function alarmsOf(admin: EtcdAdmin, term: number): Promise<readonly Alarm[]> {
   try {
@@ -189,13 +196,16 @@ async function alarmsOf(admin: EtcdAdmin, term: number): Promise<readonly Alarm[
   }
 }
 
-/** Asks a member once more, because it may have failed while others were read. */
-export async function healthNow(target: EtcdTarget): Promise<Pick<MemberState, 'unhealthy'>> {
+/** Asks a member once more, because it may have failed while others were read. `hadAlarms`: other rules name them. */
+export async function healthNow(
+  target: EtcdTarget,
+  hadAlarms = false,
+): Promise<Pick<MemberState, 'unhealthy'>> {
   await using client = openClient(target);
   return await openAdmin(client)
     .status(patientMs)
     .then(
-      ({ leader }) => (leader === undefined ? { unhealthy: 'no leader' } : {}),
+      (status) => healthOf(status, hadAlarms),
       (error: unknown) => ({ unhealthy: messageOf(error) }),
     );
 }

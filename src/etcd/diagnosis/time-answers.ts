@@ -35,17 +35,24 @@ export function awakeClock() {
 const untilNext = (endMs: number): Promise<void> =>
   pause(Math.min(askEveryMs + 100 * (Math.random() - 0.5), Math.max(0, endMs - performance.now())));
 
+/** A member that went down shortly before the end gets this long to return, so that its restart is counted. */
+const returnsWithinMs = 8000;
+
 /** Asks what a member answers from memory, until `endMs`. */
 export async function timeAnswers(target: EtcdTarget, endMs: number): Promise<Probe[]> {
   await using client = openClient(target);
   const nothing = frame(Buffer.alloc(0));
   const probes: Probe[] = [];
   using awake = awakeClock();
-  while (performance.now() < endMs) {
+  let [untilMs, answeredMs] = [endMs, -Infinity];
+  while (performance.now() < untilMs) {
     const [askedMs, before] = [performance.now(), awake.read()];
     const outcome = outcomeOf(await call(client.connection, fromMemory, nothing, options));
     probes.push({ askedMs, endedMs: performance.now(), awakeMs: [before, awake.read()], outcome });
-    await untilNext(endMs);
+    if (outcome === 'answered' || outcome === 'leaderless') answeredMs = performance.now();
+    const isDown = outcome === 'closed' || outcome === 'lost';
+    untilMs = isDown ? Math.max(endMs, answeredMs + returnsWithinMs) : endMs;
+    await untilNext(untilMs);
   }
   return probes;
 }

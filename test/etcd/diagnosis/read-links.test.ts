@@ -35,3 +35,17 @@ test.each([
 ])('a cut in a watch that %s', async (_, long, last, now, reaches) => {
   expect((await linksAtEnd(long, last, async () => now)).reaches).toEqual(reaches);
 });
+
+test('the links of a member that restarts meanwhile are unknown', async () => {
+  const readings = [0, 1].map((period) => ({
+    atMs: 5000 * period,
+    metrics: {
+      process_start_time_seconds: 100 + period,
+      etcd_server_is_leader: 0,
+      'etcd_network_active_peers{Local="f",Remote="a"}': 1,
+      'etcd_network_active_peers{Local="f",Remote="b"}': 1,
+    },
+  }));
+  const target = { member: 'f', address: '127.0.0.1:1' };
+  expect(await readLinks(target, async () => readings.shift())).toEqual({ reaches: undefined });
+});

@@ -11,6 +11,7 @@ import {
 } from '../../../src/etcd/proto/etcd_pb.js';
 import {
   healthNow,
+  healthOf,
   heldStatus,
   readState,
   type Unreported,
@@ -208,7 +209,7 @@ test('a second look finds members that have failed meanwhile', async () => {
     { leader: 0 },
     { fails: { Status: 'stopped' } },
   ]);
-  expect(await Promise.all(cluster.at(1, 2, 3).map(healthNow))).toEqual([
+  expect(await Promise.all(cluster.at(1, 2, 3).map((target) => healthNow(target)))).toEqual([
     {},
     { unhealthy: 'no leader' },
     { unhealthy: expect.stringContaining('stopped') as string },
@@ -236,4 +237,12 @@ test('a member that asks for a login is not called unhealthy, although others an
     admin: openAdmin(clients.use(openClient({ member: address, address }))),
   }));
   await expect(readState(targets, unreported)).rejects.toThrow('log in as root');
+});
+
+test('an alarm that nobody has listed yet makes a member unhealthy', () => {
+  const status = { leader: '1', errors: ['memberID:1 alarm:NOSPACE '] };
+  expect([healthOf(status, false), healthOf(status, true)]).toEqual([
+    { unhealthy: status.errors[0] },
+    {},
+  ]);
 });

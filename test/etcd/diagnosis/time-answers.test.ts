@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http2';
 import type { AddressInfo } from 'node:net';
+import { setTimeout as pause } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { outageMs } from '../../../src/etcd/diagnosis/compare-members.ts';
 import {
@@ -54,4 +55,23 @@ test('the last probe of a watch waits long enough to show an outage', async () =
   const [only] = await timeAnswers({ member: 'm1', address }, performance.now() + 100);
   expect(only?.outcome).toBe('hung');
   expect(only && only.endedMs - only.askedMs).toBeGreaterThan(outageMs + 250);
+}, 30_000);
+
+test('a restart that spans the end of a watch is counted', async () => {
+  const server = createServer((request, answer) => {
+    answer.writeHead(200, { 'grpc-status': '12' }).end(() => {
+      request.stream.session?.close();
+      server.close();
+    });
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { port } = server.address() as AddressInfo;
+  const probed = timeAnswers(
+    { member: 'm1', address: `127.0.0.1:${port}` },
+    performance.now() + 1000,
+  );
+  await once(server, 'close');
+  await pause(2000);
+  server.listen(port, '127.0.0.1');
+  expect(outagesIn(await probed).starts).toBe(1);
 }, 30_000);
