@@ -84,7 +84,17 @@ const changesOf = ({ events }: Pick<Recorder, 'events'>) =>
 /** A survivor that never ran in the last epoch has the data of an earlier one, like a backup from when it went down. */
 function leftEarlierEpoch(recorder: Recorder, askedMs: number): Pick<EpochStart, 'takenMs'> {
   const survivor = firstStart(recorder, askedMs)?.member;
-  const down = changesOf(recorder).findLast(({ member, t }) => member === survivor && t < askedMs);
+  const own = recorder.events.filter(
+    (event) => 'member' in event && event.member === survivor && event.t < askedMs,
+  );
+  const standings = own.filter((event) => event.type === 'membership');
+  const changes = changesOf({ events: own });
+  // While it is out of the cluster, a start leaves its data as old as it was.
+  const hasTakenPart = (atMs: number): boolean => {
+    const start = changes.findLast(({ state, t }) => state === 'starting' && t <= atMs);
+    return !start || standings.findLast(({ t }) => t <= start.t)?.standing !== 'out';
+  };
+  const down = changes.findLast(({ t }) => hasTakenPart(t));
   const epoch = recorder.events.findLast(
     (event) => event.type === 'observation' && event.name === 'epoch',
   );

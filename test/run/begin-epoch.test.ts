@@ -12,7 +12,14 @@ import { type RecordedRun, recordedRun } from '../../src/record/journal/recorded
 import { beginEpoch, type EpochPlan } from '../../src/run/begin-epoch.ts';
 import { openRecorder, type Recorder } from '../../src/run/recorder.ts';
 import { answer, startFakeEtcd } from '../fixtures/fake-etcd.ts';
-import { elected, memberState, put, putEvent, stream } from '../fixtures/run-builder.ts';
+import {
+  elected,
+  membership,
+  memberState,
+  put,
+  putEvent,
+  stream,
+} from '../fixtures/run-builder.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
 
 const kept = { key: Buffer.from('k/2'), value: Buffer.from('value-2'), version: 1n };
@@ -110,6 +117,25 @@ test.each([
       for (const member of ['m1', 'm2']) write(memberState(member, 'killed', nowMs()));
       for (const member of ['m1', second])
         await force(async () => write(memberState(member, 'starting', nowMs())));
+    };
+    const { history } = await record(folder.path, use, { kind: 'force-new-cluster' });
+    expect(originOf(history.epochStarts ?? [], 1)).toBe(origin);
+  },
+);
+
+test.each([
+  ['out', 1],
+  ['voter', 2],
+] as const)(
+  'a survivor that ran as %s in between has the data of epoch %i',
+  async (standing, origin) => {
+    using folder = temporaryFolder();
+    const use: Parameters<typeof record>[1] = async ({ nowMs, write }, force) => {
+      write(memberState('m2', 'killed', nowMs()));
+      await force(async () => write(memberState('m1', 'starting', nowMs())));
+      write(membership('m2', standing, nowMs()));
+      for (const state of ['starting', 'killed'] as const) write(memberState('m2', state, nowMs()));
+      await force(async () => write(memberState('m2', 'starting', nowMs())));
     };
     const { history } = await record(folder.path, use, { kind: 'force-new-cluster' });
     expect(originOf(history.epochStarts ?? [], 1)).toBe(origin);
