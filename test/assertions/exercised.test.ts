@@ -379,6 +379,8 @@ test.each([
 
 test('a fault on a member that was stopped before counts from its start on', () => {
   const states = [memberState('m1', 'stopped', 5000), memberState('m1', 'starting', 14_000)];
-  const events = [...states, ...faultEvents({ name: 'disk-latency' })];
-  expect(judge(runOf({ events, operations: writes(1000) })).summary).toContain('lasted only 6 s');
+  const all = [...states, ...faultEvents({ name: 'disk-latency' })];
+  expect(judge(runOf({ events: all, operations: writes(1000) })).summary).toContain(
+    'lasted only 6 s',
+  );
 });
