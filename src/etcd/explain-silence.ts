@@ -124,16 +124,16 @@ export const forOtherAddresses = /altnames|cert's (list|CN)|contain a DNS name/;
 /** Flaws for which Go refuses a certificate, as OpenSSL does. */
 export const refusedByAll = /digest algorithm too weak|unhandled critical extension/;
 
-/** OpenSSL's other reasons. It may be stricter than Go, or trust another authority of the same name. */
+/** OpenSSL's other reasons. It may be stricter than Go. */
 const otherFlaws =
-  /certificate (key too weak|signature failure)|invalid CA|path length|subtree violation|key usage does not/;
+  /certificate key too weak|invalid CA|path length|subtree violation|key usage does not/;
 
 /** What to do if this machine rejects the certificate of a member; undefined for other errors. */
 export function certificateRemedy(said: string): string | undefined {
   // With an authority, the error ends with `in certificate chain`.
   if (/self.signed certificate(?! in)/.test(said))
     return 'No authority signed its certificate, as with `--auto-tls`: name that certificate in `--cacert`, or accept any with `--insecure-skip-tls-verify`';
-  if (/unable to|self.signed certificate/.test(said))
+  if (/unable to|self.signed certificate|certificate signature failure/.test(said))
     return 'Another authority signed its certificate, perhaps an intermediate one: name that with `--cacert`, or `ca` in the cluster file';
   if (forOtherAddresses.test(said))
     return 'Its certificate is for other addresses: use one of those, or issue a new certificate';

@@ -83,11 +83,12 @@ export async function readCluster(
   const voters = members.flatMap(({ info, target }) => (info.isLearner ? [] : target));
   const [voter] = voters;
   await using machines = new AsyncDisposableStack();
+  const awaited = new Set<EtcdTarget>();
   const watch = async (target: EtcdTarget) => {
     const found = members.find(({ name }) => name === target.member);
     const machine = found && (await machineOf(target.address, found.info));
     if (machine) machines.use(machine);
-    const seen = await watchMember(target, watchMs, machine);
+    const seen = await watchMember(target, watchMs, machine, awaited);
     if (!found) return seen;
     return {
       ...seen,

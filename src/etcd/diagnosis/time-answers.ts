@@ -38,21 +38,30 @@ const untilNext = (endMs: number): Promise<void> =>
 /** A member that went down shortly before the end gets this long to return, so that its restart is counted. */
 const returnsWithinMs = 8000;
 
-/** Asks what a member answers from memory, until `endMs`. */
-export async function timeAnswers(target: EtcdTarget, endMs: number): Promise<Probe[]> {
+/**
+ * Asks what a member answers from memory, until `endMs` and then while any member is `awaited`: another one may go down
+ * before that is back.
+ */
+export async function timeAnswers(
+  target: EtcdTarget,
+  endMs: number,
+  awaited = new Set<EtcdTarget>(),
+): Promise<Probe[]> {
   await using client = openClient(target);
   const nothing = frame(Buffer.alloc(0));
   const probes: Probe[] = [];
   using awake = awakeClock();
-  let [untilMs, answeredMs] = [endMs, -Infinity];
-  while (performance.now() < untilMs) {
+  let answeredMs = -Infinity;
+  while (performance.now() < endMs || awaited.size > 0) {
     const [askedMs, before] = [performance.now(), awake.read()];
     const outcome = outcomeOf(await call(client.connection, fromMemory, nothing, options));
-    probes.push({ askedMs, endedMs: performance.now(), awakeMs: [before, awake.read()], outcome });
-    if (outcome === 'answered' || outcome === 'leaderless') answeredMs = performance.now();
+    const endedMs = performance.now();
+    probes.push({ askedMs, endedMs, awakeMs: [before, awake.read()], outcome });
+    if (outcome === 'answered' || outcome === 'leaderless') answeredMs = Math.min(endedMs, endMs);
     const isDown = outcome === 'closed' || outcome === 'lost';
-    untilMs = isDown ? Math.max(endMs, answeredMs + returnsWithinMs) : endMs;
-    await untilNext(untilMs);
+    if (isDown && endedMs < answeredMs + returnsWithinMs) awaited.add(target);
+    else awaited.delete(target);
+    await untilNext(awaited.size > 0 ? Infinity : endMs);
   }
   return probes;
 }

@@ -24,6 +24,7 @@ export async function watchMember(
   target: EtcdTarget,
   watchMs: number,
   machine?: Machine,
+  awaited?: Set<EtcdTarget>,
 ): Promise<Partial<MemberState>> {
   const told = machine && {
     settings: machine.settings,
@@ -49,7 +50,7 @@ export async function watchMember(
   const [first, cpuBefore, probed, reads, recent, late, latest] = await Promise.all([
     readMetrics(target),
     machine?.readCpu(),
-    watchMs > 0 && timeAnswers(target, endMs),
+    watchMs > 0 && timeAnswers(target, endMs, awaited),
     watchMs > 0 ? timeQuorumReads(target, endMs) : [],
     readBeforeEnd(roundTripsEveryMs),
     readBeforeEnd(lateMs),

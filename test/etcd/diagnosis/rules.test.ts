@@ -414,6 +414,7 @@ test.each([
   ['unsuitable certificate purpose', 'https://m2:2379', 'failure', '`serverAuth`'],
   ['CA signature digest algorithm too weak', 'https://m2:2379', 'failure', 'SHA-256'],
   ['EE certificate key too weak', 'https://m2:2379', 'warning', '2048 bits'],
+  ['certificate signature failure', 'https://m2:2379', 'warning', '`--cacert`'],
   // Go accepts `anyExtendedKeyUsage`, which OpenSSL refuses.
   ['unsuitable certificate purpose', 'https://m2:2379', 'warning', '`serverAuth`'],
   ['certificate has expired', 'https://m2:2379', 'warning', 'Renew its certificate'],

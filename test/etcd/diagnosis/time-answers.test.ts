@@ -75,3 +75,17 @@ test('a restart that spans the end of a watch is counted', async () => {
   server.listen(port, '127.0.0.1');
   expect(outagesIn(await probed).starts).toBe(1);
 }, 30_000);
+
+test('a member is asked after the end for as long as another one is awaited', async () => {
+  await using server = createServer((_, answer) =>
+    answer.writeHead(200, { 'grpc-status': '12' }).end(),
+  );
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const awaited = new Set([{ member: 'm2', address: '' }]);
+  const probed = timeAnswers({ member: 'm1', address }, -Infinity, awaited);
+  await once(server, 'request');
+  await once(server, 'request');
+  awaited.clear();
+  expect(await probed).toHaveLength(2);
+});
