@@ -1,5 +1,6 @@
 import { absences } from '../facts/absences.ts';
 import { type Fault, faultsOf } from '../facts/faults.ts';
+import { partsOutside } from '../facts/write-gaps.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { finalStep, steadyStep } from '../run/timeline.ts';
 
@@ -13,11 +14,9 @@ const waits = ['Recover', finalStep];
 
 /** What may raise an alert in a stage: its faults, or else its steps and the stops of members. */
 export function disturbancesOf(run: RecordedRun): readonly Disturbance[] {
-  // An alert had only the time until the fault lost its members.
-  const faults = faultsOf(run).map((fault) => ({
-    ...fault,
-    endMs: absences(run, fault)[0]?.startMs ?? fault.endMs,
-  }));
+  const faults = faultsOf(run)
+    .flatMap((fault) => whilePresent(run, fault))
+    .toSorted((a, b) => a.injectingMs - b.injectingMs);
   const steady = eventsOf(run, 'step.ended').find(({ step }) => step === steadyStep);
   if (faults.length > 0 || steady === undefined) return faults;
   const lastMs = run.events.at(-1)?.t ?? steady.t;
@@ -31,6 +30,19 @@ export function disturbancesOf(run: RecordedRun): readonly Disturbance[] {
   if (stops.length === 0) return starts.map((t) => lasting(t, t, t === starts.at(-1) ? lastMs : t));
   const steps = starts.map((t) => lasting(t, t, t));
   return [...stops, ...steps].toSorted((a, b) => a.injectingMs - b.injectingMs);
+}
+
+/** A fault raises no alert while it has nothing to act on. */
+function whilePresent(run: RecordedRun, fault: Fault): Disturbance[] {
+  const { interrupted, last } = partsOutside(absences(run, fault), fault.injectingMs, fault.endMs);
+  return [...interrupted, last]
+    .filter(({ startMs, endMs }, index) => index === 0 || startMs < endMs)
+    .map(({ startMs, endMs }) => ({
+      ...fault,
+      injectingMs: startMs,
+      injectedMs: Math.max(startMs, fault.injectedMs),
+      endMs,
+    }));
 }
 
 /** When something began or took effect that may raise an alert, after the first disturbance. */

@@ -89,3 +89,9 @@ test('a slow disk raises no alert after its member was killed', () => {
   const events = [...faultEvents({ name: 'disk-latency' }), memberState('m1', 'killed', 11_000)];
   expect(disturbancesOf(runOf({ events }))).toMatchObject([{ endMs: 11_000 }]);
 });
+
+test('a slow disk counts again once its member is back', () => {
+  const restart = [memberState('m1', 'killed', 11_000), memberState('m1', 'starting', 11_500)];
+  const events = [...faultEvents({ name: 'disk-latency' }), ...restart];
+  expect(longestFaultMs(disturbancesOf(runOf({ events })))).toBe(8500);
+});
