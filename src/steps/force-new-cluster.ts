@@ -21,6 +21,8 @@ export async function forceNewCluster(
   const began = beginEpoch({ kind: 'force-new-cluster' }, async () => {
     const others = cluster.except(survivor);
     await phase('stop', () => allSettled(cluster.members.filter(lives).map((one) => one.kill())));
+    // An earlier recovery may have expelled it.
+    if (!cluster.present().includes(survivor)) cluster.renew();
     await phase('force', async () => {
       await survivor.restart({ flags: ['--force-new-cluster'] });
       for (const other of others) await cluster.expel(other);

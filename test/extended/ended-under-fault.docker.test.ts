@@ -141,3 +141,14 @@ test('a member that comes back onto a read-only disk runs after both reverts', a
   );
   expect(exitCode, said).toBe(0);
 });
+
+test('a second cluster can be forced from a member that the first one expelled', async () => {
+  const { exitCode, said } = await ran(
+    `for (const survivor of [m, cluster.except(m)[0]]) {
+      await stage.recovery('Force', stage.nowMs(), (phase) => drill.forceNewCluster(stage, survivor, phase));
+      await load.run('2s');
+    }`,
+    `{ allowedLoss: 'after-restore' }`,
+  );
+  expect(exitCode, said).toBe(0);
+});
