@@ -60,7 +60,8 @@ export async function logFolder(
   return seenFromShell(shell, name, folder);
 }
 
-const snapFolder = (shell: Session, name: string, { flags }: Settings) =>
+/** The same for the database. */
+export const snapFolder = (shell: Session, name: string, { flags }: Settings) =>
   seenFromShell(shell, name, `${flagValues(flags).get('data-dir')}/member/snap`);
 
 async function seenFromShell(

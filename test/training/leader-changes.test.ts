@@ -9,6 +9,7 @@ test.for([
   [[`${slow}/etcd`, fast, fast], true],
   [[slow, fast, fast], true],
   [[fast, fast, fast], false],
+  [[`${fast} --data-dir=/wal/etcd`, fast, fast], true],
   [[`${slow} ${patient}`, fast, fast], true],
   [[`${slow} ${patient}`, `${slow} ${patient}`, slow], true],
   [[`${fast} ${patient}`, `${fast} ${patient}`, slow], false],

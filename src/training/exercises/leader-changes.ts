@@ -3,7 +3,7 @@ import { smallestDiskBytes } from '../../cluster/spec.ts';
 import { diskStall } from '../../faults/disk/disk-stall.ts';
 import { sleep } from '../../lib/wait.ts';
 import { type Exercise, startOver } from '../exercise.ts';
-import { logFolder, settingsFor } from '../member-settings.ts';
+import { logFolder, settingsFor, snapFolder } from '../member-settings.ts';
 import { flagValues } from '../next-start.ts';
 
 /** Longer than an election takes. */
@@ -105,8 +105,10 @@ member start $m
 async function timingOf(shell: Session, name: string) {
   const settings = await settingsFor(shell, name);
   const flags = flagValues(settings.flags);
+  // A member waits for the commits of its database, too.
+  const folders = [await logFolder(shell, name, settings), await snapFolder(shell, name, settings)];
   return {
-    isSlow: `${await logFolder(shell, name, settings)}/`.startsWith(`/members/${name}/wal/`),
+    isSlow: folders.some((folder) => `${folder}/`.startsWith(`/members/${name}/wal/`)),
     isImpatient: Number(flags.get('election-timeout') ?? 0) < stalledMs + marginMs,
   };
 }
