@@ -7,16 +7,26 @@ import { lengthOf, type TimeSpan } from './write-gaps.ts';
 const needsProcess = (fault: Fault): boolean =>
   slowsTargets(fault) || fault.shaped !== undefined || /^(clock-skew|disk-.*)$/.test(fault.cause);
 
+/** An exit is the effect of these. */
+const mayEndProcess = /^(disk-(errors|full|read-only)|file-descriptors|pool-full)$/;
+
+/** The states of a member in which a fault does nothing to it. */
+function awayStates(fault: Fault): string[] {
+  if (!needsProcess(fault)) return ['removed'];
+  const exited = mayEndProcess.test(fault.cause) ? [] : ['exited'];
+  return ['created', 'removed', 'killed', 'stopped', 'paused', ...exited];
+}
+
 /**
  * The times in which a fault had nothing to act on: the scenario had removed all its targets, or one end of each of its
- * links. For a fault that needs a running etcd, members that it had killed, stopped or paused count, too.
+ * links. For a fault that needs a running etcd, members that were down or paused count, too.
  */
 export function absences(run: RecordedRun, fault: Fault): TimeSpan[] {
   const { targets, isLasting, injectedMs, cause, cut, flaps, shaped } = fault;
   // These say that etcd is gone, which stays true.
   if (!isLasting || cause === 'memory-limit' || (cut?.down?.length && cause !== 'pause')) return [];
   const untilMs = Math.min(fault.endsMs, fault.endMs);
-  const away = needsProcess(fault) ? ['removed', 'killed', 'stopped', 'paused'] : ['removed'];
+  const away = awayStates(fault);
   const links = shaped ?? (cut ?? flaps)?.links ?? [];
   const parts = links.length > 0 ? links : targets.map((target) => [target]);
   const changes = [...eventsOf(run, 'member.state'), ...eventsOf(run, 'membership')]
@@ -29,6 +39,9 @@ export function absences(run: RecordedRun, fault: Fault): TimeSpan[] {
   return changes.flatMap((change, index) => {
     if (change.type === 'membership') standings.set(change.member, change.standing);
     else states.set(change.member, change.state);
+    // It was added, and may never start.
+    if (standings.get(change.member) !== 'out' && !states.has(change.member))
+      states.set(change.member, 'created');
     const startMs = Math.max(change.t, injectedMs);
     const endMs = changes[index + 1]?.t ?? untilMs;
     const isIdle = parts.length > 0 && parts.every((ends) => ends.some((end) => isAbsent(end)));

@@ -367,6 +367,8 @@ test.each([
   [{ cut: cutOf(toM2) }, gone.slice(0, 1), 'active for 10 s'],
   [{ cut: cutOf([...toM2, ['m1', 'm3']]) }, gone, 'active for 10 s'],
   [{ shaped: toM2 }, [memberState('m2', 'killed', 11_000)], 'lasted only 1 s'],
+  [{ shaped: toM2 }, [memberState('m2', 'exited', 11_000)], 'lasted only 1 s'],
+  [{ shaped: toM2 }, [membership('m2', 'learner', 5000)], 'lasted only 0 ms'],
   [{ shaped: toM2 }, [memberState('m3', 'killed', 11_000)], 'active for 10 s'],
 ])('a fault on the links %j, and %j', (links, changes, told) => {
   const fault = faultEvents().map((event) =>
