@@ -87,6 +87,8 @@ export async function verifyRestore(
       `${client.target.member} was restored from a later backup than ${path}: it is at revision ${newest}, and the backup ends at ${revision}, but it has written at most ${amount(raftIndex, 'revision')} since its restore. Verify it with that backup, or restore this one.`,
       exitCode.violated,
     );
+  // What looks like a raised revision may be a compaction in a later backup, which has the writes after it, too.
+  if (newest > revision && newest - expected > raftIndex) throw compacted(client, expected, bump);
   const version = backup.manifest?.etcdVersion ?? summary.clusterVersion;
   const formerMembers = withoutLearners(membersOf(backup), version).length;
   const { users } = summary;
@@ -157,11 +159,15 @@ async function comparedRaised(
   const { compactRevision } = await answerOf(client, openAdmin(client).hashKv(0, hashedWithinMs));
   const found = await compared(summary, client, compactRevision);
   if (found && found.lost + found.changed + found.extra === 0) return found;
+  throw compacted(client, expected, bump);
+}
+
+function compacted(client: EtcdClient, expected: number, bump: number): DrillError {
   const other =
     bump === 0
-      ? 'If it was restored with `--bump-revision`, add the same flag here.'
+      ? 'It may have been restored from a later backup. If it was restored with `--bump-revision`, add the same flag here.'
       : 'It may have been restored from a later backup, or with another `--bump-revision`.';
-  throw new DrillError(
+  return new DrillError(
     `${client.target.member} has compacted revision ${expected}, at which this backup restores, so its keys cannot be compared. ${other} Otherwise it was compacted since: verify a restore right after the start.`,
     exitCode.inconclusive,
   );

@@ -425,7 +425,7 @@ test('finds a raised revision by itself, and names the flag if keys were written
   await expect(verifyRestore(snapshot, [changedSince])).rejects.toMatchObject({
     code: exitCode.inconclusive,
     message:
-      'm2 has compacted revision 10, at which this backup restores, so its keys cannot be compared. If it was restored with `--bump-revision`, add the same flag here. Otherwise it was compacted since: verify a restore right after the start.',
+      'm2 has compacted revision 10, at which this backup restores, so its keys cannot be compared. It may have been restored from a later backup. If it was restored with `--bump-revision`, add the same flag here. Otherwise it was compacted since: verify a restore right after the start.',
   });
   await expect(verifyRestore(snapshot, [changedSince], { bump: 900 })).rejects.toThrow(
     'It may have been restored from a later backup',
@@ -494,4 +494,13 @@ test('takes a grpc-proxy for no cluster of one member', async () => {
     code: exitCode.inconclusive,
     message: expect.stringContaining('p is an `etcd grpc-proxy`'),
   });
+});
+
+test('does not take a compaction in a later backup for a raised revision', async () => {
+  const later = { latest: 106n, compactions: [105n], raftIndex: 4n };
+  await expect(verifyRestore(snapshot, [await member('m1', later)])).rejects.toMatchObject({
+    code: exitCode.inconclusive,
+  });
+  const since = await member('m2', { ...later, raftIndex: 100n });
+  expect(await verifyRestore(snapshot, [since])).toMatchObject({ revision: 105 });
 });
