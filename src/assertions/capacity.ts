@@ -74,7 +74,8 @@ function judgeCall(
   const value = Math.min(first, second);
   const most = Math.max(first, second);
   const misjudged = paces.filter(
-    ({ isSustained, p99Ms: tookMs }) => tookMs !== null && isSustained === tookMs > p99Ms,
+    ({ isSustained, p99Ms: tookMs }) =>
+      tookMs !== null && (isSustained ? tookMs > p99Ms : tookMs <= p99Ms),
   );
   if (misjudged.some(({ isSustained }) => isSustained || value < atLeast)) {
     const other = `\`findCapacity\` searched with another limit than ${duration(p99Ms)}. Give it the same \`p99Ms\` as this check`;

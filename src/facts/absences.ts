@@ -7,7 +7,7 @@ import { lengthOf, type TimeSpan } from './write-gaps.ts';
 const needsProcess = (fault: Fault): boolean =>
   slowsTargets(fault) || fault.shaped !== undefined || /^(clock-skew|disk-.*)$/.test(fault.cause);
 
-/** An exit is the effect of these. */
+/** These faults can make etcd exit, so they stay active if it does. */
 const mayEndProcess = /^(disk-(errors|full|read-only)|file-descriptors|pool-full)$/;
 
 /** The states of a member in which a fault does nothing to it. */

@@ -40,9 +40,9 @@ export async function problemOfStrike(
   const strike = fault === undefined ? strikeOf(drill, await settleDrill(stage)) : byHand(stage);
   const voters = members.filter(({ isLearner }) => !isLearner).map(({ name }) => name);
   // The drill builds these shapes from voters.
-  const isShaped =
+  const isRingOrBridge =
     drill === 'partition' && strike.settings.some((each) => each.startsWith('shape='));
-  const struck = members.filter(({ isLearner }) => !(isShaped && isLearner));
+  const struck = members.filter(({ isLearner }) => !(isRingOrBridge && isLearner));
   const missing = Array.from({ length: absent }, (_, index) => `never started ${index}`);
   try {
     const random = seededRandom(0);

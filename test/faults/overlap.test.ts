@@ -2,11 +2,16 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { expect, test } from 'vitest';
 import type { Member } from '../../src/cluster/member.ts';
+import { dataLoss } from '../../src/faults/disk/data-loss.ts';
 import { diskReadOnly } from '../../src/faults/disk/disk-read-only.ts';
+import { powerLoss } from '../../src/faults/disk/power-loss.ts';
 import { prepareClientCut } from '../../src/faults/network/client-cut.ts';
 import { reset } from '../../src/faults/network/reset.ts';
+import { crashLoop } from '../../src/faults/process/crash-loop.ts';
+import { kill } from '../../src/faults/process/kill.ts';
 import { pause } from '../../src/faults/process/pause.ts';
 import { fileDescriptors } from '../../src/faults/resources/file-descriptors.ts';
+import { memoryLimit } from '../../src/faults/resources/memory-limit.ts';
 
 interface Etcd {
   state: Member['state'];
@@ -105,4 +110,22 @@ test('a member that died during a cut from clients is not said to answer again',
 test('a reset names a member that is down, and does not blame the kernel', async () => {
   const [down, up] = [memberOf({ state: 'killed' }), memberOf({ state: 'running' })];
   await expect(reset([down], [up]).prepare('f1')).rejects.toThrow('m1 is killed');
+});
+
+test.for([
+  ['kill', (member: Member) => kill([member])],
+  ['data-loss', (member: Member) => dataLoss([member])],
+  ['power-loss', (member: Member) => powerLoss([member])],
+  ['crash-loop', (member: Member) => crashLoop(member)],
+  ['file-descriptors', (member: Member) => fileDescriptors(member)],
+  ['memory-limit', (member: Member) => memoryLimit(member)],
+] as const)('%s is refused while the disk of its member is stalled', async ([, faultOn]) => {
+  const member = memberOf({ state: 'running' });
+  Object.assign(member.session, {
+    run: async (script: string) => ({
+      code: 0,
+      stdout: script.includes('# hangs: data disk of m1') ? '# Stall the data disk of m1\n' : '',
+    }),
+  });
+  await expect(faultOn(member).prepare('f1')).rejects.toThrow('"Stall the data disk of m1"');
 });

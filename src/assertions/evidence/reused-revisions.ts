@@ -27,7 +27,7 @@ function reusedIn(next: RecordedEpochStart, { start }: Epoch, log: EventLog): nu
   return 0;
 }
 
-/** By the number of each later epoch that has its data from this one, and has reused any. */
+/** How many revisions of an epoch each later one has reused, by the number of that later epoch. */
 export type Reused = ReadonlyMap<number, number>;
 
 export const reusedRevisions = (epoch: Epoch, log: EventLog): Reused =>

@@ -239,7 +239,7 @@ test('a member that asks for a login is not called unhealthy, although others an
   await expect(readState(targets, unreported)).rejects.toThrow('log in as root');
 });
 
-test('an alarm that nobody has listed yet makes a member unhealthy', () => {
+test('a new alarm makes a member unhealthy, but a known one does not', () => {
   const status = { leader: '1', errors: ['memberID:1 alarm:NOSPACE '] };
   expect([healthOf(status, false), healthOf(status, true)]).toEqual([
     { unhealthy: status.errors[0] },
