@@ -1,5 +1,5 @@
 import { defaultReporters } from '../report/formats/create.ts';
-import { DrillError } from '../lib/errors.ts';
+import { DrillError, exitCode } from '../lib/errors.ts';
 import { command } from './command.ts';
 import { readFlags } from './flags.ts';
 import { runMatrix } from './matrix/run-matrix.ts';
@@ -82,7 +82,9 @@ export default command({
         `drill: Warning: \`--runs ${runs}\` is too few for any verdict. Use \`--runs ${enough}\` or more.\n`,
       );
     return runMatrix(matrix, settled, compared).catch(async (error: unknown) => {
-      await reportFailure({ ...matrix, reporter: flags.reporter }, error);
+      // An interrupted comparison is resumed, and no run would replace this record.
+      if (!(error instanceof DrillError && error.code === exitCode.interrupted))
+        await reportFailure({ ...matrix, reporter: flags.reporter }, error);
       throw error;
     });
   },

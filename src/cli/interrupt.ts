@@ -1,5 +1,5 @@
 import { DrillError, exitCode } from '../lib/errors.ts';
-import { aborted } from '../lib/wait.ts';
+import { unlessAborted } from '../lib/wait.ts';
 import { warnings } from './screen.ts';
 
 /** A second Ctrl-C within this time kills. */
@@ -31,8 +31,7 @@ export async function beforeInterruptSignal<T>(work: () => Promise<T>): Promise<
     stop();
   };
   try {
-    const end = aborted(ended.signal).then(() => Promise.reject(ended.signal.reason));
-    return await Promise.race([work(), end]);
+    return await unlessAborted(work(), ended.signal);
   } finally {
     stop();
   }

@@ -1,10 +1,12 @@
+import { once } from 'node:events';
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
 import { type Images, type Versions, imagesOfAll } from '../../src/cli/prepare-engine.ts';
 import { DrillError } from '../../src/lib/errors.ts';
 import { readRuns } from '../../src/report/matrix/results.ts';
-import { drill, drillHere } from '../fixtures/drill.ts';
+import { drill, drillHere, startDrill } from '../fixtures/drill.ts';
 import { temporaryFolder, written } from '../fixtures/snapshots.ts';
 
 afterEach(() => vi.unstubAllEnvs());
@@ -107,5 +109,23 @@ test('a shard without Docker reports its own cells, which a later run can replac
   expect(stdout).toContain('::error title=');
   expect(await readRuns([output.path])).toMatchObject([
     { cell: 'partition members=5 etcd=3.7.3', json: { outcome: 'error', seed: 1 } },
+  ]);
+});
+
+test('so does a shard that is cancelled while it waits for Docker', async () => {
+  using output = temporaryFolder();
+  const socket = join(output.path, 'docker.sock');
+  await using engine = createServer((connection) => connection.resume());
+  await once(engine.listen(socket), 'listening');
+  await using shard = startDrill(
+    ['run', 'partition', 'kill', '--shard', '1/1', '--reporter', 'json', '--output', output.path],
+    { env: { DOCKER_HOST: `unix://${socket}` } },
+  );
+  await once(engine, 'connection');
+  shard.signal('SIGTERM');
+  expect((await shard.ended).exitCode).toBe(130);
+  expect((await readRuns([output.path])).map(({ cell }) => cell).toSorted()).toEqual([
+    'kill members=3 etcd=3.7.3',
+    'partition members=3 etcd=3.7.3',
   ]);
 });

@@ -6,6 +6,7 @@ import { printSteps } from '../../docker/setup/print-steps.ts';
 import { quoted } from '../../lib/advice.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';
 import { fromHere } from '../../lib/from-here.ts';
+import { unlessAborted } from '../../lib/wait.ts';
 import {
   type Plan,
   type PlannedSeeds,
@@ -103,7 +104,12 @@ export async function runMatrix(
       readFlags('run', runFlags, [...wordsOf(run, flags, { folder, settled }), ...more]),
       error,
     );
-  const { places, failures } = await prepareHosts(flags, queue).catch(async (error: unknown) => {
+  const interrupt = interruptSignal({
+    doing: 'reverting faults and removing the clusters',
+    left: 'the runs end by themselves; `drill clean` removes what is left',
+  });
+  const prepared = unlessAborted(prepareHosts(flags, queue), interrupt);
+  const { places, failures } = await prepared.catch(async (error: unknown) => {
     const annotation = flags.reporter.includes('github') ? ['--reporter', 'github'] : [];
     for (const [index, run] of (compared ? [] : queue).entries())
       await fail(run, error, index === 0 ? annotation : []);
@@ -116,10 +122,6 @@ export async function runMatrix(
     await fail(run, error);
   }
 
-  const interrupt = interruptSignal({
-    doing: 'reverting faults and removing the clusters',
-    left: 'the runs end by themselves; `drill clean` removes what is left',
-  });
   const progress = matrixProgress(context, {
     ids: queue.map((run) => run.settled.id),
     lanes: places.length,
