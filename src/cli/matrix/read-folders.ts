@@ -11,6 +11,7 @@ import type { Finding, MergeInputs, NamedRun } from '../../report/matrix/merge-i
 import {
   emptyRuns,
   filesIn,
+  flagIn,
   hasResults,
   isFinished,
   readPlans,
@@ -191,11 +192,18 @@ function namesakes(plans: readonly Plan[], runs: readonly RunResult[]): string[]
       .map(({ cells }) => cells.find(({ id }) => id === cell)?.digest);
   return [
     ...Map.groupBy(runs.filter(isFinished), ({ cell, json }) => `${cell} ${json.seed}`).values(),
-  ].flatMap(([run, ...more]) =>
-    run && new Set(digestsOf(run.cell, run.json.seed)).size > 1 + more.length
-      ? `Jobs ran \`${run.cell}\` with different files, and one has no result. Run it again, or remove its folder.`
-      : [],
-  );
+  ].flatMap((same) => {
+    const [first] = same;
+    if (first === undefined) return [];
+    const digests = new Set(digestsOf(first.cell, first.json.seed));
+    // A run records only the digest of its scenario. With other files, it may belong to any plan.
+    const ran = same.map(({ json: { scenarioSha256, command, run } }) =>
+      digests.has(scenarioSha256) && !flagIn(command, 'alerts') ? scenarioSha256 : run,
+    );
+    return digests.size > new Set(ran).size
+      ? `Jobs ran \`${first.cell}\` with different files, and one has no result. Run it again, or remove its folder.`
+      : [];
+  });
 }
 
 /** A run that was killed a moment ago looks the same. */

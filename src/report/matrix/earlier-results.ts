@@ -1,10 +1,10 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join, resolve, sep } from 'node:path';
 import type { z } from 'zod';
 import { DrillError, exitCode, explained } from '../../lib/errors.ts';
 import { parseJson } from '../../lib/parse-json.ts';
 import { matrixJson } from './matrix-json.ts';
-import { type Finding, withPaths } from './merge-inputs.ts';
+import { type Finding, type NamedRun, withPaths } from './merge-inputs.ts';
 import { filesIn, ofRun } from './results.ts';
 
 type Saved = z.infer<typeof matrixJson>;
@@ -13,7 +13,7 @@ export type EarlierResult = ReturnType<typeof readEarlier>[number];
 /** The results of earlier commands in these folders. */
 export const readEarlier = (folders: readonly string[], output: string) =>
   filesIn(folders, ['matrix.json'])
-    .filter((path) => dirname(path) !== output || isAddedTo(folders, output))
+    .filter((path) => dirname(path) !== output || folders.some((each) => resolve(each) === output))
     .map((path) => {
       const saved = explained(
         () => matrixJson.parse(JSON.parse(readFileSync(path, 'utf8'))),
@@ -31,11 +31,14 @@ export const readEarlier = (folders: readonly string[], output: string) =>
         resolve(dirname(path), place),
       );
       return { path, isComparison: isComparison(saved), plans, runs, findings };
-    });
+    })
+    .filter(({ path, runs }) => dirname(path) !== output || isAddedTo(folders, output, runs));
 
-/** The result in `output` is replaced, unless that folder is named and has nothing else to read, as in `merge all new --output all`. */
-const isAddedTo = (folders: readonly string[], output: string): boolean =>
-  folders.some((folder) => resolve(folder) === output) && filesIn([output], ofRun).length === 0;
+/** `merge all new --output all` adds to the result in `all`, while `merge all --output all` may only judge its runs again. */
+const isAddedTo = (folders: readonly string[], output: string, runs: readonly NamedRun[]) =>
+  folders.length > 1 ||
+  filesIn([output], ofRun).length === 0 ||
+  runs.some(({ folder }) => !folder.startsWith(join(output, sep)));
 
 /** Of a result without `inputs`: one of `drill run`, `drill compare` or an older drill. */
 function findingsOf(saved: Saved, path: string): Finding[] {

@@ -141,6 +141,20 @@ test('a result that is named and replaced keeps its failures', async () => {
   expect((await merge([at('b')], at('all'))).exitCode).toBe(0);
 });
 
+test('so does one in a folder with runs, unless it knows only those', async () => {
+  using folder = temporaryFolder();
+  const at = (name: string): string => join(folder.path, name);
+  run(at('all'));
+  run(at('all/failed'), { run: 'removed', seed: 6, outcome: 'violated' });
+  expect((await merge([at('all')], at('all'))).exitCode).toBe(1);
+  rmSync(at('all/failed'), { recursive: true });
+  expect((await merge([at('all')], at('all'))).exitCode).toBe(0);
+  run(at('a'), { run: 'failed', seed: 8, outcome: 'violated' });
+  run(at('b'), { run: 'passed', seed: 9 });
+  for (const more of [[at('a')], [at('b')], []])
+    expect((await merge([at('all'), ...more], at('all'))).exitCode).toBe(1);
+});
+
 test('neither a copy of its runs nor a merged result stands in for that of a comparison', async () => {
   using folder = temporaryFolder();
   const [compared, copy] = [join(folder.path, 'b'), join(folder.path, 'a')];
@@ -167,3 +181,22 @@ test.each([
   const merged = await merge([join(folder.path, 'jobs')], join(folder.path, 'merged'));
   expect(merged.exitCode).toBe(exitCode);
 });
+
+test.each([
+  ['the other scenario', { scenarioSha256: 'b' }, 0],
+  ['the same scenario with alert rules', { command: 'drill run kill.ts --alerts rules.yaml' }, 0],
+  ['the same scenario again', {}, 2],
+])(
+  'two jobs plan scenarios with one name, and the second result is of %s',
+  async (_, second, exitCode) => {
+    using folder = temporaryFolder();
+    const pending = { since: '2020-01-01T00:00:00.000Z', runs: [{ id: cell, seed: 7 }] };
+    for (const [digest, changed] of Object.entries({ a: {}, b: second })) {
+      const place = join(folder.path, 'jobs', digest);
+      plan(place, { cells: [{ id: cell, runs: 1, digest }], pending });
+      run(place, { run: `run-${digest}`, scenarioSha256: 'a', ...changed });
+    }
+    const merged = await merge([join(folder.path, 'jobs')], join(folder.path, 'merged'));
+    expect(merged.exitCode).toBe(exitCode);
+  },
+);
