@@ -52,9 +52,14 @@ function judge(run: RecordedRun): Findings {
 }
 
 /** A restored cluster elects a leader before drill records its epoch, and drill may be killed in between. */
-const epochUnknownMs = (run: RecordedRun): number =>
-  recoveriesOf(run).find(({ outcome }) => outcome === 'running' && run.history.cut !== undefined)
-    ?.startMs ?? Infinity;
+function epochUnknownMs(run: RecordedRun): number {
+  const { cut, epochStarts = [] } = run.history;
+  if (cut === undefined) return Infinity;
+  const announced = eventsOf(run, 'observation').filter(({ name }) => name === 'next-epoch');
+  // Older journals do not announce an epoch.
+  const open = recoveriesOf(run).find(({ outcome }) => outcome === 'running');
+  return announced[epochStarts.length]?.t ?? open?.startMs ?? Infinity;
+}
 
 function rivals(
   where: string,

@@ -48,6 +48,7 @@ export async function beginEpoch(
 ): Promise<EpochStart> {
   const { nowMs } = recorder;
   const askedMs = nowMs();
+  recorder.write({ type: 'observation', t: askedMs, name: 'next-epoch', data: { number } });
   const taken = takenMs(plan, recorder);
   const timesNow = (): Times => ({
     startedMs: firstStart(recorder, askedMs)?.t ?? askedMs,

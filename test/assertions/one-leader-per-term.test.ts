@@ -122,3 +122,12 @@ test('does not compare terms across a restore during which drill was killed', ()
   };
   expect([12_000, 2000].map(statusIf)).toEqual(['inconclusive', 'violated']);
 });
+
+test('nor across one that the scenario did not measure as a recovery', () => {
+  const next = { type: 'observation', t: 10_000, name: 'next-epoch', data: { number: 2 } } as const;
+  const statusIf = (electedMs: number) => {
+    const run = runOf({ events: [elected('m1', 2, 1000), next, elected('m3', 2, electedMs)] });
+    return judge({ ...run, history: { ...run.history, cut: 'The history has no end' } }).status;
+  };
+  expect([12_000, 2000].map(statusIf)).toEqual(['inconclusive', 'violated']);
+});
