@@ -150,7 +150,10 @@ export function withoutFalseRestarts(
   });
 }
 
-/** A follower also counts it as a change if it finds the same leader again. A real one needs a new term. */
+/**
+ * A follower also counts it as a change if it finds the same leader again, and its metrics miss one at the very end of
+ * the watch. The terms tell.
+ */
 export function withoutFalseElections(
   seen: readonly Partial<MemberState>[],
   before: readonly Pick<MemberState, 'leadsTerm'>[],
@@ -159,11 +162,13 @@ export function withoutFalseElections(
   const termsIn = (members: typeof before) => members.flatMap(({ leadsTerm }) => leadsTerm ?? []);
   // Negative if a look found no leader.
   const most = Math.max(...termsIn(after)) - Math.min(...termsIn(before));
-  return seen.map((member) =>
-    member.activity && most >= 0 && most < (member.activity.leaderChanges ?? 0)
-      ? { ...member, activity: { ...member.activity, leaderChanges: most } }
-      : member,
-  );
+  if (most < 0) return seen;
+  const least = Number(Math.max(...termsIn(after)) > Math.max(...termsIn(before)));
+  return seen.map(({ activity, ...member }) => {
+    if (activity?.leaderChanges === undefined) return { ...member, ...(activity && { activity }) };
+    const leaderChanges = Math.max(least, Math.min(most, activity.leaderChanges));
+    return { ...member, activity: { ...activity, leaderChanges } };
+  });
 }
 
 function toldBy({ metrics, clockAheadMs }: Reading): Partial<MemberState> {

@@ -206,6 +206,14 @@ test.for([
   },
 );
 
+test('a new term shows a change of the leader that came too late for the metrics', () => {
+  const seen = [{ activity: { leaderChanges: 0 } } as MemberState];
+  const changes = (term: number) =>
+    withoutFalseElections(seen, [{ leadsTerm: 2 }], [{ leadsTerm: term }])[0]?.activity
+      ?.leaderChanges;
+  expect([2, 3, 5].map(changes)).toEqual([0, 1, 1]);
+});
+
 test.each([
   ['stays lost', [1, 0, 0], ['a']],
   ['returns', [1, 0, 1], ['a', 'b']],
