@@ -172,15 +172,16 @@ function findingsFor(
     return { held: `${amount(counts[cases] ?? 0, ...unit)} checked`, counts };
   }
   const { findings, rest, first } = result;
+  const gaps = [result.reason];
   const all = [...findings, ...rest];
   const isTolerated = all.every(({ kind }) => kind === toleratedRace);
   if (result.advisory || isTolerated) {
     const why = isTolerated ? 'a known race in etcd' : 'which etcd allows';
-    return { held: `Seen ${amount(all.length, 'time')}, ${why}: ${first.message}`, counts };
+    return { held: `Seen ${amount(all.length, 'time')}, ${why}: ${first.message}`, gaps, counts };
   }
   const { unknown, known } = sortedViolations(run, properties, findings, rest);
   const consequence = `${broken}, ${amount(all.length, 'time')}${unknown.length === 0 ? ' (a known bug of etcd)' : ''}`;
-  return { violations: [...unknown, ...known], consequence, counts };
+  return { violations: [...unknown, ...known], consequence, gaps, counts };
 }
 
 /** A known bug must not hide another one. `rest` has too many findings to list each. */

@@ -100,7 +100,9 @@ function settle(
   const { kept, rest } = findings[property];
   const base = { property, advisory: advisory.has(property), counts: outcome.counts };
   const [first] = kept;
-  if (first !== undefined) return { ...base, state: 'illegal', first, findings: kept, rest };
+  const unjudged = outcome.unknown !== undefined && { reason: outcome.unknown };
+  if (first !== undefined)
+    return { ...base, state: 'illegal', first, findings: kept, rest, ...unjudged };
   if (outcome.notExercised !== undefined)
     return { ...base, state: 'not-exercised', reason: outcome.notExercised };
   if (outcome.unknown !== undefined) return { ...base, state: 'unknown', reason: outcome.unknown };

@@ -76,6 +76,8 @@ export type PropertyResult = {
       readonly findings: readonly Finding[];
       /** All others. */
       readonly rest: readonly BareFinding[];
+      /** Why a part of the history was not judged, and may hide more. */
+      readonly reason?: string;
     }
   | { readonly state: 'unknown'; readonly reason: string }
   | { readonly state: 'not-exercised'; readonly reason: string }

@@ -216,6 +216,21 @@ describe('checks each epoch separately', () => {
     expect(historyAssertion('lease.attach-valid').judge(run)).toMatchObject({ status: 'held' });
   });
 
+  test('a violation in one epoch does not hide that another was not judged', () => {
+    const start = startOf([], { unknownBecause: 'nobody answered' });
+    const stale = ok(
+      { kind: 'range', key: 'k/2' },
+      { kind: 'range', revision: 6, kvs: [], count: 0 },
+      { at: 500, client: 7 },
+    );
+    const { judge } = historyAssertion('kv.linearizable');
+    expect(judge(restoredRun({ start, plus: [stale] }))).toMatchObject({
+      status: 'violated',
+      gaps: [expect.stringContaining('nobody answered')],
+    });
+    expect(judge(restoredRun({ plus: [stale] }))).not.toHaveProperty('gaps');
+  });
+
   test('an epoch with an unknown initial state is inconclusive', () => {
     const start = startOf([], { unknownBecause: 'nobody answered' });
     expect(historyAssertion('kv.linearizable').judge(restoredRun({ start }))).toMatchObject({

@@ -175,16 +175,23 @@ function mergeOne(property: PropertyName, epochs: readonly EpochResults[]): Prop
   const base = { property, advisory, counts: countsOf(all) };
   const findings = all.flatMap(findingsOf).toSorted((a, b) => a.atMs - b.atMs);
   const [earliest] = findings;
+  const reason = reasonsOf(all, 'unknown', 'illegal');
   if (earliest !== undefined) {
     const rest = [
       ...findings.slice(maxFindings).map(({ kind, atMs }) => ({ kind, atMs })),
       ...all.flatMap(({ result }) => (result.state === 'illegal' ? result.rest : [])),
     ];
     const kept = findings.slice(0, maxFindings);
-    return { ...base, state: 'illegal', first: earliest, findings: kept, rest };
+    return {
+      ...base,
+      state: 'illegal',
+      first: earliest,
+      findings: kept,
+      rest,
+      ...(reason && { reason }),
+    };
   }
-  const unknown = reasonsOf(all, 'unknown');
-  if (unknown !== '') return { ...base, state: 'unknown', reason: unknown };
+  if (reason !== '') return { ...base, state: 'unknown', reason };
   if (all.some(({ result }) => result.state === 'legal')) return { ...base, state: 'legal' };
   return { ...base, state: 'not-exercised', reason: reasonsOf(all, 'not-exercised') };
 }
@@ -197,10 +204,10 @@ function findingsOf({ title, result }: TitledResult): Finding[] {
   }));
 }
 
-function reasonsOf(all: readonly TitledResult[], state: 'unknown' | 'not-exercised'): string {
+function reasonsOf(all: readonly TitledResult[], ...states: PropertyResult['state'][]): string {
   return all
     .flatMap(({ title, result }) =>
-      result.state === state ? [`In ${title}: ${result.reason}`] : [],
+      states.includes(result.state) && 'reason' in result ? [`In ${title}: ${result.reason}`] : [],
     )
     .join('. ');
 }

@@ -190,7 +190,7 @@ test('tolerates a watch whose first events lack their previous values, but not l
 
 describe('more findings than are listed', () => {
   const finding = (kind: string, atMs: number) => ({ kind, message: kind, operations: [], atMs });
-  const judged = (property: PropertyName, kinds: readonly string[]) => {
+  const judged = (property: PropertyName, kinds: readonly string[], more = {}) => {
     const [first, ...others] = kinds.map((kind, index) => finding(kind, 20_000 + index));
     const findings = [first!, ...others.slice(0, 19)];
     const result = {
@@ -202,7 +202,7 @@ describe('more findings than are listed', () => {
     } as const;
     const events = faultEvents({ name: 'pause', cut: membersDown(['m1']) });
     return historyAssertion(property).judge(runOf({ events }), [
-      { ...result, findings, rest: others.slice(19) },
+      { ...result, findings, rest: others.slice(19), ...more },
     ]);
   };
   const many = (kind: string) => Array.from({ length: 25 }, () => kind);
@@ -219,6 +219,18 @@ describe('more findings than are listed', () => {
         { message: 'Previous wrong: 1 more' },
         ...Array.from({ length: 21 }, () => ({})),
       ],
+    });
+  });
+
+  test('do not hide that a part of the history was not judged', () => {
+    const reason = 'Writes after revision 9 are unknown';
+    expect(judged('watch.prevkv', ['previous-missing-at-start'], { reason })).toMatchObject({
+      status: 'inconclusive',
+      summary: reason,
+    });
+    expect(judged('watch.prevkv', ['previous-wrong'], { reason })).toMatchObject({
+      status: 'violated',
+      gaps: [reason],
     });
   });
 
