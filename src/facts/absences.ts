@@ -1,21 +1,26 @@
 import { sum } from 'simple-statistics';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
-import { type Fault, slowsTargets } from './faults.ts';
+import { type Fault, faultsOf, slowsTargets } from './faults.ts';
 import { lengthOf, type TimeSpan } from './write-gaps.ts';
 
 /** A cut is not among these: it keeps a member away whether that runs or not. */
 const needsProcess = (fault: Fault): boolean =>
   slowsTargets(fault) || fault.shaped !== undefined || /^(clock-skew|disk-.*)$/.test(fault.cause);
 
-/** These faults can make etcd exit, so they stay active if it does. */
-const mayEndProcess = /^(disk-(errors|full|read-only)|file-descriptors|pool-full)$/;
+/** A fault that may have made etcd exit stays active. It cannot have if another one was to take the member down. */
+const mayHaveEnded = (run: RecordedRun, fault: Fault, member: string, atMs: number): boolean =>
+  /^(disk-(errors|full|read-only)|file-descriptors|pool-full)$/.test(fault.cause) &&
+  fault.injectingMs <= atMs &&
+  !faultsOf(run).some(
+    ({ cut, injectingMs, endsMs }) =>
+      cut?.down?.includes(member) && injectingMs <= atMs && atMs < endsMs,
+  );
 
 /** The states of a member in which a fault does nothing to it. */
-function awayStates(fault: Fault): string[] {
-  if (!needsProcess(fault)) return ['removed'];
-  const exited = mayEndProcess.test(fault.cause) ? [] : ['exited'];
-  return ['created', 'removed', 'killed', 'stopped', 'paused', ...exited];
-}
+const awayStates = (fault: Fault): string[] =>
+  needsProcess(fault)
+    ? ['created', 'removed', 'killed', 'stopped', 'paused', 'exited']
+    : ['removed'];
 
 /**
  * The times in which a fault had nothing to act on: the scenario had removed all its targets, or one end of each of its
@@ -38,6 +43,8 @@ export function absences(run: RecordedRun, fault: Fault): TimeSpan[] {
     away.includes(state) || (standings.get(member) === 'out' && state !== 'running');
   return changes.flatMap((change, index) => {
     if (change.type === 'membership') standings.set(change.member, change.standing);
+    else if (change.state === 'exited' && mayHaveEnded(run, fault, change.member, change.t))
+      states.set(change.member, 'ended by it');
     else states.set(change.member, change.state);
     // It was added, and may never start.
     if (standings.get(change.member) !== 'out' && !states.has(change.member))

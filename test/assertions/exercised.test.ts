@@ -355,6 +355,23 @@ test.each([
   expect(judge(run).status).toBe(status);
 });
 
+test.each([
+  ['before the disk is full', 5000, 5500, 'lasted only 0 ms'],
+  ['by a wrong flag', 10_900, 11_000, 'lasted only 1 s'],
+  ['before a wrong flag', 13_000, 11_000, 'at least 10 s'],
+  ['after a wrong flag', 8000, 19_000, 'at least 10 s'],
+])('etcd exits %s', (_, injectedMs, exitMs, told) => {
+  const flag = faultEvents({
+    id: 'f2',
+    name: 'wrong-flag',
+    injectedMs,
+    healingMs: injectedMs + 10_000,
+    cut: membersDown(['m1']),
+  });
+  const all = [...faultEvents({ name: 'disk-full' }), ...flag, memberState('m1', 'exited', exitMs)];
+  expect(judge(runOf({ events: all, operations: writes(1000) })).summary).toContain(told);
+});
+
 const toM2: [string, string][] = [['m1', 'm2']];
 const cutOf = (links: [string, string][]) =>
   ({ links, scope: 'peer', leader: 'm3', term: 2 }) as const;
