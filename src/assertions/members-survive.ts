@@ -43,7 +43,9 @@ function judge(run: RecordedRun): Findings {
       };
     }),
     gaps: [
-      starts === 0 && 'No start of a member was recorded',
+      ...(isElsewhere
+        ? unexplained(run, exits)
+        : [starts === 0 && 'No start of a member was recorded']),
       // Faults may have kept it from its peers.
       ...late.map(({ member, detail }) => `${member} never joined: ${exitReason(detail)}`),
     ],
@@ -107,8 +109,8 @@ function countedOn(run: RecordedRun, member: string, atMs: number): boolean {
 }
 
 /** Of an endpoint, or of an etcd that a supervisor restarts in its container, drill sees only that its counters begin again. */
-function unexplainedRestarts(run: RecordedRun): string[] {
-  const states = eventsOf(run, 'member.state');
+function unexplainedRestarts(run: RecordedRun, exits: readonly StateChange[]): string[] {
+  const states = [...eventsOf(run, 'member.state'), ...exits.filter(isCrash)];
   const commits = new Map<string, { t: number; count: number }>();
   return eventsOf(run, 'metrics').flatMap(({ t, member, values }) => {
     const count = values[commitCount];
@@ -126,19 +128,22 @@ function unexplainedRestarts(run: RecordedRun): string[] {
   });
 }
 
+/** What may have been a crash on an external cluster. */
+const unexplained = (run: RecordedRun, exits: readonly StateChange[]): string[] => [
+  ...unexplainedRestarts(run, exits),
+  ...exits.flatMap((exit) => {
+    // A regular stop ends with 0 or SIGTERM. Static pods report no code.
+    const [, code] = /^exit code (\d+)/.exec(exit.detail ?? '') ?? [];
+    if (code === '0' || code === '143' || isCrash(exit)) return [];
+    const how = code === undefined ? '' : ` with code ${code}`;
+    return `${exit.member} exited${how} ${atTime(exit.t)}, and drill cannot tell whether it crashed`;
+  }),
+];
+
 function withoutCrash(run: RecordedRun, exits: readonly StateChange[]): Findings {
   const exited = [...new Set(exits.map(({ member }) => member))];
   return {
-    gaps: [
-      ...unexplainedRestarts(run),
-      ...exits.flatMap(({ member, t, detail = '' }) => {
-        // A regular stop ends with 0 or SIGTERM. Static pods report no code.
-        const [, code] = /^exit code (\d+)/.exec(detail) ?? [];
-        if (code === '0' || code === '143') return [];
-        const how = code === undefined ? '' : ` with code ${code}`;
-        return `${member} exited${how} ${atTime(t)}, and drill cannot tell whether it crashed`;
-      }),
-    ],
+    gaps: unexplained(run, exits),
     skipped:
       exited.length === 0
         ? `drill did not start the members, and saw none crash${panicWhileStopping(run)}`

@@ -420,3 +420,17 @@ test.for([
   const run = runOf({ events });
   expect(judge({ ...run, history: { ...run.history, began } }).summary).toContain(said);
 });
+
+test('a crash on an external cluster does not hide an exit that drill cannot explain', () => {
+  const began = { kind: 'shared', startedMs: 0, restoredRevision: 1, state: () => [] } as const;
+  const beside = (detail: string) => {
+    const other = { ...state(4000, 'exited', detail), member: 'm3' };
+    const run = runOf({ events: [state(1500, 'exited', 'exit code 2: panic: x'), other] });
+    return judge({ ...run, history: { ...run.history, began } });
+  };
+  expect(beside('exit code 1: no log')).toMatchObject({
+    status: 'violated',
+    gaps: [expect.stringMatching(/^m3 exited with code 1/)],
+  });
+  expect(beside('exit code 0: no log')).not.toHaveProperty('gaps');
+});
