@@ -1,9 +1,9 @@
 import { defaultReporters } from '../report/formats/create.ts';
-import { DrillError, exitCode } from '../lib/errors.ts';
+import { DrillError } from '../lib/errors.ts';
 import { command } from './command.ts';
 import { readFlags } from './flags.ts';
 import { runMatrix } from './matrix/run-matrix.ts';
-import { reportFailure } from './report-failure.ts';
+import { reported, reportFailure } from './report-failure.ts';
 import { etcdSources, type RunFlags, runFlags } from './run-flags.ts';
 import { type SettledCell, type SettledRun, settleRun } from './settle-run.ts';
 import { missingForVerdict, mostRuns, sideOf } from '../report/matrix/comparison.ts';
@@ -82,9 +82,7 @@ export default command({
         `drill: Warning: \`--runs ${runs}\` is too few for any verdict. Use \`--runs ${enough}\` or more.\n`,
       );
     return runMatrix(matrix, settled, compared).catch(async (error: unknown) => {
-      // An interrupted comparison is resumed, and no run would replace this record.
-      if (!(error instanceof DrillError && error.code === exitCode.interrupted))
-        await reportFailure({ ...matrix, reporter: flags.reporter }, error);
+      if (!reported.has(error)) await reportFailure({ ...matrix, reporter: flags.reporter }, error);
       throw error;
     });
   },

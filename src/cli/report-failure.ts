@@ -41,7 +41,7 @@ export async function reportFailure(flags: RunFlags, error: unknown): Promise<vo
     output: flags.output ?? config.output,
     reporter,
     known: {
-      seed: flags.seed ?? 0,
+      seed: flags.seed ?? config.seed ?? 0,
       ...(found && {
         cell: found.id,
         summary: found.cell.scenario.definition.summary,

@@ -129,3 +129,23 @@ test('so does a shard that is cancelled while it waits for Docker', async () => 
     'partition members=3 etcd=3.7.3',
   ]);
 });
+
+test('so does a comparison without Docker', async () => {
+  using output = temporaryFolder();
+  vi.stubEnv('DOCKER_HOST', 'unix:///nowhere.sock');
+  const sides = ['--baseline', '3.6.16', '--candidate', '3.7.3'];
+  await drillHere(['compare', 'kill', ...sides, '--reporter', 'json', '--output', output.path]);
+  const cells = new Set((await readRuns([output.path])).map(({ cell }) => cell));
+  expect([...cells].toSorted()).toEqual([
+    expect.stringMatching(/^kill .*members=3 etcd=3\.6\.16$/),
+    expect.stringMatching(/^kill .*members=3 etcd=3\.7\.3$/),
+  ]);
+});
+
+test('a run that cannot start has the seed of the configuration, like the one that repeats it', async () => {
+  using folder = temporaryFolder();
+  written(folder.path, 'export default { seed: 42 };', 'drill.config.mts');
+  const env = { DOCKER_HOST: 'unix:///nowhere.sock' };
+  await drill(['run', 'kill', '--reporter', 'json'], { cwd: folder.path, env });
+  expect(await readRuns([folder.path])).toMatchObject([{ json: { seed: 42 } }]);
+});

@@ -111,15 +111,15 @@ export async function runMatrix(
   const prepared = unlessAborted(prepareHosts(flags, queue), interrupt);
   const { places, failures } = await prepared.catch(async (error: unknown) => {
     const annotation = flags.reporter.includes('github') ? ['--reporter', 'github'] : [];
-    for (const [index, run] of (compared ? [] : queue).entries())
+    for (const [index, run] of queue.entries())
       await fail(run, error, index === 0 ? annotation : []);
     throw error;
   });
   for (const [run, error] of failures) {
-    // There is nothing to compare with.
-    if (compared) throw error;
     queue.splice(queue.indexOf(run), 1);
     await fail(run, error);
+    // There is nothing to compare with.
+    if (compared) throw error;
   }
 
   const progress = matrixProgress(context, {
