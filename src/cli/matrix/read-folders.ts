@@ -6,7 +6,7 @@ import { explained } from '../../lib/errors.ts';
 import { readText } from '../../lib/read-text.ts';
 import { type Plan, planFile, plannedSeeds, readPlan } from '../../record/plan.ts';
 import { amount } from '../../report/format.ts';
-import { type EarlierResult, readEarlier } from '../../report/matrix/earlier-results.ts';
+import { type EarlierResult, isIn, readEarlier } from '../../report/matrix/earlier-results.ts';
 import type { Finding, MergeInputs, NamedRun } from '../../report/matrix/merge-inputs.ts';
 import {
   emptyRuns,
@@ -43,6 +43,9 @@ export async function readFolders(folders: readonly string[], output: string) {
     ({ kind, id }) => `${kind} ${id}`,
   );
   const unread = [...running.map(namedRun), ...lost];
+  const hasOthers =
+    folders.some((folder) => !isIn(output, folder)) ||
+    earlier.some(({ path }) => dirname(path) === output);
   const carriers = earlier.filter(
     (each) =>
       !each.isComparison &&
@@ -51,7 +54,7 @@ export async function readFolders(folders: readonly string[], output: string) {
       ),
   );
   return {
-    inputs: { plans, unread, findings } satisfies MergeInputs,
+    inputs: { plans, unread, findings, hasOthers } satisfies MergeInputs,
     isEmpty:
       plans.length + found.length + lost.length === 0 &&
       findings.every(({ kind }) => kind === 'folder'),

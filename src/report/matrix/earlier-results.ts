@@ -4,22 +4,26 @@ import type { z } from 'zod';
 import { DrillError, exitCode, explained } from '../../lib/errors.ts';
 import { parseJson } from '../../lib/parse-json.ts';
 import { matrixJson } from './matrix-json.ts';
-import { type Finding, type NamedRun, withPaths } from './merge-inputs.ts';
+import { type Finding, type MergeInputs, withPaths } from './merge-inputs.ts';
 import { filesIn, ofRun } from './results.ts';
 
 type Saved = z.infer<typeof matrixJson>;
 export type EarlierResult = ReturnType<typeof readEarlier>[number];
 
-/** The results of earlier commands in these folders. */
+/** The results of earlier commands in these folders. The one in `output` is replaced, unless that folder is named. */
 export const readEarlier = (folders: readonly string[], output: string) =>
   filesIn(folders, ['matrix.json'])
     .filter((path) => dirname(path) !== output || folders.some((each) => resolve(each) === output))
-    .map((path) => {
+    .flatMap((path) => {
       const saved = explained(
         () => matrixJson.parse(JSON.parse(readFileSync(path, 'utf8'))),
         (reason) => `Could not read ${path}: ${reason}`,
       );
-      const inputs = saved.inputs ?? { plans: [], unread: [], findings: findingsOf(saved, path) };
+      const inputs: MergeInputs = saved.inputs ?? {
+        plans: [],
+        unread: [],
+        findings: findingsOf(saved, path),
+      };
       const judged = saved.cells.flatMap(({ id: cell, runs }) =>
         runs.map(({ run, seed, folder }) => ({ run, cell, seed, folder })),
       );
@@ -30,15 +34,15 @@ export const readEarlier = (folders: readonly string[], output: string) =>
       } = withPaths({ ...inputs, unread: [...judged, ...inputs.unread] }, (place) =>
         resolve(dirname(path), place),
       );
-      return { path, isComparison: isComparison(saved), plans, runs, findings };
-    })
-    .filter(({ path, runs }) => dirname(path) !== output || isAddedTo(folders, output, runs));
+      const result = { path, isComparison: isComparison(saved), plans, runs, findings };
+      if (dirname(path) !== output || filesIn([output], ofRun).length === 0) return result;
+      // The runs in `output` are read again, so its result adds only what came from elsewhere.
+      const others = runs.filter(({ folder }) => !isIn(output, folder));
+      return inputs.hasOthers ? { ...result, runs: others } : [];
+    });
 
-/** `merge all new --output all` adds to the result in `all`, while `merge all --output all` may only judge its runs again. */
-const isAddedTo = (folders: readonly string[], output: string, runs: readonly NamedRun[]) =>
-  folders.length > 1 ||
-  filesIn([output], ofRun).length === 0 ||
-  runs.some(({ folder }) => !folder.startsWith(join(output, sep)));
+export const isIn = (folder: string, path: string): boolean =>
+  join(resolve(path), sep).startsWith(join(folder, sep));
 
 /** Of a result without `inputs`: one of `drill run`, `drill compare` or an older drill. */
 function findingsOf(saved: Saved, path: string): Finding[] {

@@ -25,6 +25,7 @@ export const mergeInputs = z.object({
   plans: z.array(planSchema),
   unread: z.array(namedRun).describe('Runs that had not ended, or whose folders were missing'),
   findings: z.array(finding),
+  hasOthers: z.boolean().optional().describe('Whether it was made from other folders than its own'),
 });
 export type MergeInputs = z.infer<typeof mergeInputs>;
 

@@ -155,6 +155,22 @@ test('so does one in a folder with runs, unless it knows only those', async () =
     expect((await merge([at('all'), ...more], at('all'))).exitCode).toBe(1);
 });
 
+test.for(Object.entries(jobs))(
+  'a folder with runs keeps what was added to it: %s',
+  async ([, [, make]]) => {
+    using folder = temporaryFolder();
+    const [all, job] = [join(folder.path, 'all'), join(folder.path, 'job')];
+    run(all, { run: 'own', seed: 1 });
+    run(join(all, 'more'), { run: 'removed', seed: 2, outcome: 'inconclusive' });
+    make(job);
+    const alone = await merge([job, join(all, 'run')], join(folder.path, 'alone'));
+    await merge([all, job], all);
+    rmSync(join(all, 'more'), { recursive: true });
+    for (const folders of [[all, job], [all], [all]])
+      expect((await merge(folders, all)).exitCode).toBe(alone.exitCode);
+  },
+);
+
 test('neither a copy of its runs nor a merged result stands in for that of a comparison', async () => {
   using folder = temporaryFolder();
   const [compared, copy] = [join(folder.path, 'b'), join(folder.path, 'a')];
