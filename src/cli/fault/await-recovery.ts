@@ -77,8 +77,9 @@ export async function awaitRecovery(
       );
     if (problems.length > 0 && performance.now() < endMs) continue;
     if (down.length > 0) say(`  warning: ${nameList(down)} exited during the fault`);
+    if (awaited.length === 0) problems.push('no member is left');
     if (problems.length > 0) say(`  not recovered: ${problems.join('; ')}`);
-    else if (awaited.length > 0) say(`  healthy: ${nameList(awaited)}`);
+    else say(`  healthy: ${nameList(awaited)}`);
     return problems.length === 0;
   }
   return false;

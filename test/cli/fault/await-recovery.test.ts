@@ -36,10 +36,12 @@ test.for(['running', 'exited'] as const)('fails if a member is %s and unhealthy'
   ]);
 });
 
-test('only names a member that had to exit', async () => {
-  expect(await after([member('m2', Infinity, 'exited')], 0, ['m2'])).toEqual([
-    true,
-    'warning: m2 exited during the fault',
+test('does not wait for a member that had to exit, but fails if none is left', async () => {
+  const exited = member('m2', Infinity, 'exited');
+  expect(await after([member('m1', 0), exited], 60_000, ['m2'])).toEqual([true, 'healthy: m1']);
+  expect(await after([exited], 60_000, ['m2'])).toEqual([
+    false,
+    'not recovered: no member is left',
   ]);
 });
 
