@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { butStalled } from '../assertions/evidence/stalls.ts';
 import { stalledMs } from '../facts/stalled.ts';
 import { failedOutsideSteps, stepsOf, wasStalled } from '../facts/steps.ts';
-import { DrillError, exitCode } from '../lib/errors.ts';
+import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
 import { withControl } from '../record/control.ts';
 import type { History } from '../record/history/history.ts';
 import { readHistory } from '../record/history/read.ts';
@@ -103,7 +103,8 @@ async function closeHistory(
     await recorder.history.close();
     return { history: readHistory(join(folder, 'history.bin')) };
   } catch (error) {
-    return { history: emptyHistory, failure: { kind: 'failed', error } };
+    const cut = `The history was not saved: ${messageOf(error)}`;
+    return { history: { ...emptyHistory, cut }, failure: { kind: 'failed', error } };
   }
 }
 

@@ -3,7 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { membersSurvive } from '../../src/assertions/members-survive.ts';
+import { oneLeaderPerTerm } from '../../src/assertions/one-leader-per-term.ts';
 import { DrillError } from '../../src/lib/errors.ts';
+import { eventsOf } from '../../src/record/journal/recorded-run.ts';
 import { createReporters } from '../../src/report/formats/create.ts';
 import { conclude, correct } from '../../src/run/conclude.ts';
 import { historyChecker } from '../../src/run/history-checker.ts';
@@ -12,6 +14,7 @@ import type { DrillRun } from '../../src/run/run-drill.ts';
 import { ScenarioError } from '../../src/run/scenario-error.ts';
 import { recordFailure } from '../../src/run/step.ts';
 import { partitionRun } from '../fixtures/recorded-run.ts';
+import { runOf } from '../fixtures/run-builder.ts';
 import { recordingScreen } from '../fixtures/screen.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
 
@@ -171,4 +174,29 @@ test('a moment of stall does not excuse a wrong answer in a short step', async (
 
   const { outcome } = await conclude(plan, recorder, historyChecker(), end, []);
   expect(outcome.exitCode).toBe(1);
+});
+
+test('a history that cannot be saved does not make a restore look like two leaders in one term', async () => {
+  using own = temporaryFolder();
+  const recorder = openRecorder(
+    own.path,
+    () => undefined,
+    (error) => expect.unreachable(String(error)),
+  );
+  const { events } = runOf({
+    events: [
+      { type: 'elected', t: 1000, member: 'm1', term: 2 },
+      { type: 'observation', t: 2000, name: 'next-epoch', data: { number: 2 } },
+      { type: 'elected', t: 3000, member: 'm2', term: 2 },
+    ],
+  });
+  for (const event of events) recorder.write(event);
+  await recorder.history.close();
+  rmSync(join(own.path, 'history.bin'));
+  const scenario = { kind: 'bare-scenario', definition: { assertions: [oneLeaderPerTerm()] } };
+  const plan = { folder: own.path, reporter: {}, cell: { scenario } } as unknown as DrillRun;
+
+  const { outcome } = await conclude(plan, recorder, historyChecker(), { kind: 'done' }, []);
+  expect(outcome.exitCode).toBe(3);
+  expect(eventsOf(recorder, 'verdict')).toMatchObject([{ verdict: { status: 'inconclusive' } }]);
 });
