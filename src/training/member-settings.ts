@@ -6,6 +6,7 @@ import type { Engine } from '../docker/engine.ts';
 import { quoted } from '../lib/advice.ts';
 import { retryWithin } from '../lib/wait.ts';
 import { fileProblems, foldersOf } from './file-problems.ts';
+import { seenFromShell } from './member-paths.ts';
 import { flagValues, type NextStart, type Settings } from './next-start.ts';
 
 /** What the trainee's files say about the next start of a member. */
@@ -63,19 +64,6 @@ export async function logFolder(
 /** The same for the database. */
 export const snapFolder = (shell: Session, name: string, { flags }: Settings) =>
   seenFromShell(shell, name, `${flagValues(flags).get('data-dir')}/member/snap`);
-
-async function seenFromShell(
-  shell: Session,
-  name: string,
-  folder: string,
-): Promise<string | undefined> {
-  const onDisk = /^\/(?:data|wal)(?:\/|$)/;
-  if (!onDisk.test(folder)) return undefined;
-  const root = `/members/${name}`;
-  const real = (await shell.must(`realpath -m ${quoted(root + folder)}`)).trim();
-  // An absolute link names a path in the container of the member.
-  return onDisk.test(real) ? root + real : real;
-}
 
 const writesWithinMs = 3000;
 

@@ -8,6 +8,7 @@ import { copyPrograms } from '../docker/copy-programs.ts';
 import { docker } from '../docker/docker-errors.ts';
 import type { Engine } from '../docker/engine.ts';
 import { settingsOf } from './member-settings.ts';
+import { volumeNames } from './member-paths.ts';
 
 /** Commands of the trainee's shell that the exercise answers. */
 export const askedCommands = [
@@ -21,12 +22,6 @@ export const askedCommands = [
 
 /** Requests of the trainee's shell, a line each. */
 export const requests = '/run/exercise/asked';
-
-const folders: Readonly<Record<string, string>> = {
-  '/data': 'data',
-  '/wal': 'wal',
-  '/access': 'tls',
-};
 
 const sourceOf = (name: string): Buffer =>
   readFileSync(new URL(`./shell/${name}.sh`, import.meta.url));
@@ -66,7 +61,7 @@ export async function startTraineeContainer(
           info.Mounts.map(({ Name = '', Destination }) => ({
             Type: 'volume' as const,
             Source: Name,
-            Target: `/members/${member.name}/${folders[Destination]}`,
+            Target: `/members/${member.name}/${volumeNames[Destination]}`,
           })),
         ),
         SecurityOpt: ['no-new-privileges'],

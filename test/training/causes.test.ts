@@ -50,21 +50,18 @@ test.for<[string[], boolean]>([
   [['--wal-dir=/wal/etcd', '--election-timeout=4000'], false],
   [['--wal-dir=/wal/etcd', '--election-timeout=2500'], true],
 ])('with %j, the cause of leader-changes remains: %j', async ([flags, remains]) => {
-  const scene = sceneWith(
-    ['--data-dir=/data/etcd', '--election-timeout=1000', ...flags],
-    (command) => /\/members[^']*/.exec(command)?.[0] ?? '',
-  );
+  const scene = sceneWith(['--data-dir=/data/etcd', '--election-timeout=1000', ...flags]);
   const { causeRemains } = await exerciseOf('leader-changes').break(scene);
   expect(await causeRemains?.()).toBe(remains);
 });
 
 test.for<[string, boolean]>([
-  ['/members/NAME/data/wal', false],
+  ['../data/wal', false],
   ['/data/wal', false],
   ['/wal/other', true],
 ])('with a link to %j, the cause of leader-changes remains: %j', async ([target, remains]) => {
-  const scene = sceneWith(['--wal-dir=/wal/etcd'], (command) =>
-    target.replace('NAME', /m\d/.exec(command)?.[0] ?? ''),
+  const scene = sceneWith(['--wal-dir=/wal/etcd'], () =>
+    ['m1', 'm2', 'm3'].map((name) => `/members/${name}/wal/etcd\t${target}\n`).join(''),
   );
   const { causeRemains } = await exerciseOf('leader-changes').break(scene);
   expect(await causeRemains?.()).toBe(remains);

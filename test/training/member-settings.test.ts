@@ -4,8 +4,16 @@ import type { Member } from '../../src/cluster/member.ts';
 import type { Engine } from '../../src/docker/engine.ts';
 import { logFolder, readNextStart } from '../../src/training/member-settings.ts';
 
-/** A shell without links: `realpath` prints its argument. */
-const shell = { must: async (line: string) => /\/members[^']*/.exec(line)?.[0] } as Session;
+const links = Object.entries({
+  'data/absolute': '/wal/moved',
+  'data/relative': '../wal/./moved/',
+  'data/twice': 'absolute',
+  'data/for-trainees': '/members/m1/wal/moved',
+  'data/of-another': '../../m2/data',
+  'data/loop': 'loop',
+  'tls/log': '/data',
+}).map(([path, target]) => `/members/m1/${path}\t${target}\n`);
+const shell = { must: async (_: string) => links.join('') } as Session;
 
 test.for([
   ['--wal-dir=/wal/etcd', '/members/m1/wal/etcd'],
@@ -13,6 +21,14 @@ test.for([
   ['--wal-dir=/database', undefined],
   ['--wal-dir=', '/members/m1/data/etcd/member/wal'],
   ['--wal-dir=/tmp/wal', undefined],
+  ['--wal-dir=data', undefined],
+  ['--wal-dir=/data/absolute/log', '/members/m1/wal/moved/log'],
+  ['--wal-dir=/data/relative', '/members/m1/wal/moved'],
+  ['--wal-dir=/data/twice/..', '/members/m1/wal'],
+  ['--wal-dir=/access/log', '/members/m1/data'],
+  ['--wal-dir=/data/for-trainees', undefined],
+  ['--wal-dir=/data/of-another', undefined],
+  ['--wal-dir=/data/loop', undefined],
 ] as const)('with %s, the log is in %s', async ([flag, folder]) => {
   const settings = { version: '3.7.3', flags: ['--data-dir=/data/etcd', flag] };
   expect(await logFolder(shell, 'm1', settings)).toBe(folder);
@@ -22,7 +38,7 @@ test('a member keeps its data, although no orders are taken while drill looks', 
   const flag = '--data-dir=/data/etcd';
   let writes = 0;
   const must = async (line: string) => {
-    if (line.startsWith('find')) return `${writes}`;
+    if (line.includes('-name')) return `${writes}`;
     return line.startsWith('grep') ? flag : shell.must(line);
   };
   const files = { must, run: async () => ({ stdout: '' }) } as unknown as Session;

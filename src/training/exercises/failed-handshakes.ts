@@ -4,6 +4,7 @@ import type { Session } from '../../cluster/session.ts';
 import { accessFolder } from '../../cluster/tls-flags.ts';
 import { quoted } from '../../lib/advice.ts';
 import { type Exercise, restoreAll } from '../exercise.ts';
+import { seenFromShell } from '../member-paths.ts';
 import { settingsFor } from '../member-settings.ts';
 import { flagValues } from '../next-start.ts';
 
@@ -121,6 +122,10 @@ member stop m3; member start m3
       commands: `${renewAll}\ncat /root/ca/ca-key.pem >> /members/m2/tls/ca.pem`,
     },
     {
+      title: 'Renew the certificates, and link one member to a file that only this machine has',
+      commands: `${renewAll}\nln -sf /root/ca/ca.pem /members/m2/tls/ca.pem`,
+    },
+    {
       title: 'Renew the certificates, then change the authority without a restart',
       commands: `${renewAll}
 timeout 60 bash -c 'until etcdctl endpoint health; do sleep 1; done'; sleep 5
@@ -145,7 +150,7 @@ done
 async function staysValid(shell: Session): Promise<boolean> {
   const later = `-attime $(($(date +%s) + ${soonSeconds}))`;
   const verify = async (purpose: string, authority: string, ...own: string[]): Promise<string> =>
-    `for by in ${await filesOf(shell, [authority], '/tls/ca.pem')}; do
+    `for by in ${await filesOf(shell, [authority], `${accessFolder}/ca.pem`)}; do
   ! grep '^-*BEGIN' "$by" | grep -qv 'BEGIN CERTIFICATE-' || exit 1
   for own in ${await filesOf(shell, own)}; do
     openssl verify ${later} -purpose ${purpose} -CAfile "$by" -untrusted "$own" "$own" || exit 1
@@ -235,12 +240,8 @@ async function fileOf(
   usual?: string,
 ): Promise<string | undefined> {
   const values = flagValues((await settingsFor(shell, name)).flags);
-  const file =
-    flags
-      .map((flag) => values.get(flag))
-      .find(Boolean)
-      ?.replace(accessFolder, '/tls') ?? usual;
-  return file && quoted(`/members/${name}${file}`);
+  const file = flags.map((flag) => values.get(flag)).find(Boolean) ?? usual;
+  return file && quoted((await seenFromShell(shell, name, file)) ?? '/dev/null');
 }
 
 /** The same for all members. */
