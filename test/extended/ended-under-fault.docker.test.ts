@@ -152,3 +152,22 @@ test('a second cluster can be forced from a member that the first one expelled',
   );
   expect(exitCode, said).toBe(0);
 });
+
+test('after a power cut, a member has the files that the scenario gave it', async () => {
+  const text = `import * as drill from 'etcd-drill';
+
+const cluster = { tls: true, disks: { data: 400 * 2 ** 20, cloneable: true } };
+const assertions = [drill.survivesPowerCuts(), ...drill.sound()];
+export default drill.scenario({ summary: 'Needs a key.', cluster, assertions }, async (stage) => {
+  const [m] = stage.cluster.except(await stage.cluster.leader());
+  await m.addAccess('jwt', { key: Buffer.alloc(32, 'k') });
+  await m.restart({ flags: ['--auth-token=jwt,priv-key=/access/jwt/key,sign-method=HS256'] });
+  await drill.recover(stage);
+  await drill.cutPower(stage, 2);
+});
+`;
+  await using file = await scenarioFile('key', text);
+  await using run = await startRun([file.path]);
+  const { exitCode, stdout, stderr } = await run.ended;
+  expect(exitCode, stdout + stderr).toBe(0);
+});

@@ -24,7 +24,7 @@ export async function putAccess(
   await container.putArchive(Readable.from(tar), { path: accessFolder });
 }
 
-/** The files of a member, also while it is stopped; none if its cluster is not secured. */
+/** The files of a member by their paths below `accessFolder`, also while it is stopped; none if its cluster is not secured. */
 export async function readAccess(engine: Engine, name: string): Promise<AccessFiles> {
   const files: Record<string, Buffer> = {};
   const entries = extract();
@@ -34,8 +34,10 @@ export async function readAccess(engine: Engine, name: string): Promise<AccessFi
     if (isGone(error)) return files;
     throw error;
   }
-  for await (const entry of entries)
-    files[entry.header.name.split('/').at(-1) ?? ''] = await buffer(entry);
+  for await (const entry of entries) {
+    const content = await buffer(entry);
+    if (entry.header.type === 'file') files[entry.header.name.replace(/^[^/]*\//, '')] = content;
+  }
   return files;
 }
 

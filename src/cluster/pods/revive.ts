@@ -16,7 +16,7 @@ import type { Membership } from '../membership.ts';
 import type { PrepareRevival, Revive, Revived, RevivedMember } from '../revive.ts';
 import type { Session } from '../session.ts';
 import { accessFolder } from '../tls-flags.ts';
-import { putAccess } from './access-files.ts';
+import { putAccess, readAccess } from './access-files.ts';
 import type { ClusterStart } from './cluster-start.ts';
 import { etcdOf, firstPort, hasEtcd, openReviver, type Reviver } from './reviver.ts';
 import type { Security } from './security.ts';
@@ -114,6 +114,9 @@ async function prepare(
   );
   for (const [, [place]] of Map.groupBy(places, ({ info }) => info.Image))
     if (place && !(await hasEtcd(reviver, start.engine, place.info))) return undefined;
+  // A scenario may have added files that the flags name.
+  for (const { member, info } of places)
+    await putAccess(reviver.container, await readAccess(start.engine, info.Id), member.name);
   // Certificates may expire until they are needed.
   let made: Promise<Revivable[]> | undefined;
   return async (clone, use) =>
