@@ -41,7 +41,7 @@ export function changesOf({ run, faults, steps, backup }: Changes): string {
 /** Power cuts need no fault, and a scenario may take members down by itself. */
 function withoutEffects(run: RecordedRun): string {
   const { length } = powerCutsOf(run);
-  if (length > 0) return `${amount(length, 'power cut was', 'power cuts were')} checked`;
+  if (length > 0) return `${amount(length, 'power cut was', 'power cuts were')} simulated`;
   return listed(stopsText(stopsOf(run))) || 'no fault was injected';
 }
 

@@ -178,7 +178,7 @@ test('describes a drill without faults by the effects of its steps', () => {
   expect(headline()).toBe('No fault was injected. No check ran.');
   const data = { atMs: 5000, revision: 7, reached: 7 };
   const cut: JournalEvent = { type: 'observation', t: 9000, name: 'power-cut', data };
-  expect(headline(cut, cut)).toBe('2 power cuts were checked. No check ran.');
+  expect(headline(cut, cut)).toBe('2 power cuts were simulated. No check ran.');
 });
 
 test('claims no effect of a step that was skipped', () => {
