@@ -3,6 +3,7 @@ import type { Member } from '../cluster/member.ts';
 import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
 import { epochTitle, type EpochStart } from '../record/history/epoch.ts';
 import type { KeyValue } from '../record/history/operation.ts';
+import type { JournalEvent } from '../record/journal/events.ts';
 import { eventually } from '../lib/wait.ts';
 import { readKeyspace } from './read-keyspace.ts';
 import type { Recorder } from './recorder.ts';
@@ -100,7 +101,25 @@ function leftEarlierEpoch(recorder: Recorder, askedMs: number): Pick<EpochStart,
     (event) => event.type === 'observation' && event.name === 'epoch',
   );
   const epochMs = epoch?.type === 'observation' ? Number(epoch.data['startedMs']) : -Infinity;
+  const saved = backupOf(own, recorder);
+  if (saved) return { takenMs: saved.t };
   return down && down.t < epochMs ? { takenMs: down.t } : {};
+}
+
+/** The backup from which a member was restored alone, unless it has had a leader since. */
+function backupOf(own: readonly JournalEvent[], recorder: Pick<Recorder, 'events'>) {
+  const last = own.findLast(
+    (event) =>
+      (event.type === 'observation' && event.name === 'restored-alone') ||
+      (event.type === 'view' && event.leader !== null),
+  );
+  if (last?.type !== 'observation') return undefined;
+  return recorder.events.find(
+    (event) =>
+      event.type === 'observation' &&
+      event.name === 'backup-saved' &&
+      event.data['file'] === last.data['file'],
+  );
 }
 
 function takenMs(

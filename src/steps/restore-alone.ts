@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { basename } from 'node:path';
 import type { Member } from '../cluster/member.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import type { Stage } from '../run/stage.ts';
@@ -31,7 +32,7 @@ export async function restoreAlone(
   const [other = member] = cluster.except(member);
   const named = token === 'own' ? await tokenOf(other) : `drill-${randomUUID()}`;
   await restoreFiles([member], { snapshot }, { members, token: named });
-  observe?.('restored-alone', {}, member);
+  observe?.('restored-alone', { file: basename(snapshot) }, member);
   await member.start();
   const subject = `an effect of restoring only ${member.name}`;
   return eventually({ subject, withinMs: showsWithinMs, code: exitCode.inconclusive }, async () => {

@@ -19,6 +19,7 @@ import {
   put,
   putEvent,
   stream,
+  view,
 } from '../fixtures/run-builder.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
 
@@ -135,6 +136,36 @@ test.each([
       await force(async () => write(memberState('m1', 'starting', nowMs())));
       write(membership('m2', standing, nowMs()));
       for (const state of ['starting', 'killed'] as const) write(memberState('m2', state, nowMs()));
+      await force(async () => write(memberState('m2', 'starting', nowMs())));
+    };
+    const { history } = await record(folder.path, use, { kind: 'force-new-cluster' });
+    expect(originOf(history.epochStarts ?? [], 1)).toBe(origin);
+  },
+);
+
+test.each([
+  ['old.db', null, 1],
+  ['new.db', null, 2],
+  ['old.db', 'm1', 2],
+])(
+  'a survivor was restored alone from %s, and then had the leader %s: epoch %i',
+  async (file, leader, origin) => {
+    using folder = temporaryFolder();
+    const use: Parameters<typeof record>[1] = async ({ nowMs, write }, force) => {
+      const save = (name: string) =>
+        write({ type: 'observation', t: nowMs(), name: 'backup-saved', data: { file: name } });
+      save('old.db');
+      await force(async () => write(memberState('m1', 'starting', nowMs())));
+      save('new.db');
+      write({
+        type: 'observation',
+        t: nowMs(),
+        name: 'restored-alone',
+        member: 'm2',
+        data: { file },
+      });
+      write(memberState('m2', 'starting', nowMs()));
+      write(view('m2', leader, 2, nowMs()));
       await force(async () => write(memberState('m2', 'starting', nowMs())));
     };
     const { history } = await record(folder.path, use, { kind: 'force-new-cluster' });
