@@ -117,10 +117,10 @@ export function clusterOf({
       );
     },
     ...membership,
-    renew() {
+    renew(voters) {
       observer.forget();
       for (const { client } of members) client.authorization?.forget();
-      membership.renew();
+      membership.renew(voters);
     },
   };
 }

@@ -28,8 +28,8 @@ export interface Membership {
   readmit(member: Member, options?: { readonly learner?: boolean }): Promise<void>;
   /** Removes a member from the cluster, and its containers. */
   remove(member: Member): Promise<void>;
-  /** Makes all members voters, because a restore creates a new cluster. Call it before they start. */
-  renew(): void;
+  /** Records that a recovery creates a new cluster with these voters, by default all members. Call it before they start. */
+  renew(voters?: readonly Member[]): void;
 }
 
 export interface AddOptions {
@@ -78,10 +78,10 @@ export function openMembership({
   const listeners: (() => void)[] = [];
   const having = (...wanted: Standing[]): Member[] =>
     members.filter((member) => wanted.includes(standings.get(member) ?? 'out'));
-  const become = (member: Member, standing: Standing): void => {
+  const become = (member: Member, standing: Standing, t = nowMs()): void => {
     standings.set(member, standing);
     const { name, image } = member;
-    write({ type: 'membership', t: nowMs(), member: name, standing, version: image.version });
+    write({ type: 'membership', t, member: name, standing, version: image.version });
     for (const listener of listeners) listener();
   };
   const changing = (subject: string, withinMs = changesWithinMs + extraMs): Wait => ({
@@ -168,8 +168,12 @@ export function openMembership({
       members.splice(members.indexOf(member), 1);
       await member.discard();
     },
-    renew() {
-      for (const member of having('learner', 'out')) become(member, 'voter');
+    renew(voters = members) {
+      const t = nowMs();
+      for (const member of having('learner', 'out'))
+        if (voters.includes(member)) become(member, 'voter', t);
+      for (const member of having('voter', 'learner'))
+        if (!voters.includes(member)) become(member, 'out', t);
     },
   };
 }

@@ -22,13 +22,17 @@ export async function forceNewCluster(
     const others = cluster.except(survivor);
     await phase('stop', () => allSettled(cluster.members.filter(lives).map((one) => one.kill())));
     // An earlier recovery may have expelled it.
-    if (!cluster.present().includes(survivor)) cluster.renew();
+    const wasOut = !cluster.present().includes(survivor);
+    if (wasOut) cluster.renew([survivor]);
+    const elects = () => cluster.elects({ within: withElection(cluster, electsWithinMs) });
     await phase('force', async () => {
       await survivor.restart({ flags: ['--force-new-cluster'] });
+      // Either waits until etcd has applied the flag.
+      if (wasOut) await elects();
       for (const other of others) await cluster.expel(other);
     });
     await phase('restart', () => survivor.restart());
-    await phase('elect', () => cluster.elects({ within: withElection(cluster, electsWithinMs) }));
+    await phase('elect', elects);
     raised.resolve();
   });
   await Promise.race([raised.promise, began]);

@@ -13,13 +13,15 @@ export function membershipOf(run: RecordedRun): string | undefined {
   const joined = new Set<string>();
   const left = new Set<string>();
   const rebuilt = new Set<string>();
-  for (const { member, standing } of eventsOf(run, 'membership')) {
+  const changes = eventsOf(run, 'membership');
+  for (const [index, { member, standing, t }] of changes.entries()) {
     if (standing === 'out') left.add(member);
     else if (left.delete(member)) rebuilt.add(member);
     else if (!rebuilt.has(member)) joined.add(member);
     if (standing === 'voter') voters.add(member);
     else voters.delete(member);
-    sizes.push(voters.size);
+    // A recovery makes several changes at once.
+    if (changes[index + 1]?.t !== t) sizes.push(voters.size);
   }
   if (sizes.length === 1) return undefined;
   const path = turningPoints(sizes);

@@ -38,3 +38,10 @@ test('a voter of an external cluster that was never reached has not joined', () 
   );
   expect(membershipOf({ ...run, events })).toBeUndefined();
 });
+
+test('changes at one moment have no size between them', () => {
+  const first = [membership('m2', 'out', 1000), membership('m3', 'out', 1001)];
+  expect(told(...first, membership('m2', 'voter', 2000), membership('m1', 'out', 2000))).toBe(
+    'the cluster went from 3 to 1 voters: m2 left and joined again, m3 and m1 left',
+  );
+});
