@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import type { Logger } from 'pino';
@@ -39,7 +40,7 @@ export function revivalOf(
     const places = await allSettled(
       survivors.map(async (member): Promise<Place | undefined> => {
         const info = await inspect(start, member.etcdContainer);
-        return info && { member, info, votes: voters.includes(member) };
+        return info && { member, info, votes: voters.includes(member), access: randomUUID() };
       }),
     );
     const found = places.filter((place) => place !== undefined);
@@ -58,6 +59,8 @@ interface Place {
   readonly member: Member;
   readonly info: Docker.ContainerInspectInfo;
   readonly votes: boolean;
+  /** Its folder below `accessFolder`. With other members, it needs another certificate. */
+  readonly access: string;
 }
 
 /**
@@ -115,8 +118,8 @@ async function prepare(
   for (const [, [place]] of Map.groupBy(places, ({ info }) => info.Image))
     if (place && !(await hasEtcd(reviver, start.engine, place.info))) return undefined;
   // A scenario may have added files that the flags name.
-  for (const { member, info } of places)
-    await putAccess(reviver.container, await readAccess(start.engine, info.Id), member.name);
+  for (const { info, access } of places)
+    await putAccess(reviver.container, await readAccess(start.engine, info.Id), access);
   // Certificates may expire until they are needed.
   let made: Promise<Revivable[]> | undefined;
   return async (clone, use) =>
@@ -137,12 +140,12 @@ function revivable(
 ): Promise<Revivable[]> {
   const addresses = places.map(({ member }) => member.address);
   return allSettled(
-    places.map(async ({ member, info, votes }, index) => {
+    places.map(async ({ member, info, votes, access }, index) => {
       const { name, address } = member;
       const clientAddress = clientAddresses[index] ?? '';
       // Each member reaches another from that one's address, because all have the same interface.
       const hosts = [...addresses, clientAddress.replace(/:\d+$/, '')];
-      await putAccess(container, await security.filesFor(name, hosts), name);
+      await putAccess(container, await security.filesFor(name, hosts), access);
       const client = await beginDisposable(start.undo, `disconnect from the revived ${name}`, () =>
         Promise.resolve(openClient({ ...member.client.target, address: clientAddress })),
       );
@@ -152,7 +155,7 @@ function revivable(
         votes,
         client,
         admin: openAdmin(client),
-        start: (clone) => startScript(clone, name, command, start),
+        start: (clone) => startScript(clone, name, `${accessFolder}/${access}`, command, start),
       };
     }),
   );
@@ -231,6 +234,7 @@ const flagsOf = (
 function startScript(
   clone: string,
   name: string,
+  access: string,
   command: readonly string[],
   { spec: { disks } }: ClusterStart,
 ): string {
@@ -240,7 +244,6 @@ function startScript(
       ? []
       : `mount -t ext4 -o loop,noatime,offset=${partOf(name, use)},sizelimit=${size} ${cloneOf(clone)} /${use}`;
   });
-  const access = `${accessFolder}/${name}`;
   const script = [
     'set -e',
     ...mounts,
