@@ -135,10 +135,8 @@ test('so does a comparison without Docker', async () => {
   vi.stubEnv('DOCKER_HOST', 'unix:///nowhere.sock');
   const sides = ['--baseline', '3.6.16', '--candidate', '3.7.3'];
   await drillHere(['compare', 'kill', ...sides, '--reporter', 'json', '--output', output.path]);
-  const cells = new Set((await readRuns([output.path])).map(({ cell }) => cell));
-  expect([...cells].toSorted()).toEqual([
-    expect.stringMatching(/^kill .*members=3 etcd=3\.6\.16$/),
-    expect.stringMatching(/^kill .*members=3 etcd=3\.7\.3$/),
+  expect(await readRuns([output.path])).toMatchObject([
+    { cell: expect.stringMatching(/^kill .*members=3 etcd=3\.6\.16$/) },
   ]);
 });
 

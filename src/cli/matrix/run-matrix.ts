@@ -111,7 +111,8 @@ export async function runMatrix(
   const prepared = unlessAborted(prepareHosts(flags, queue), interrupt);
   const { places, failures } = await prepared.catch(async (error: unknown) => {
     const annotation = flags.reporter.includes('github') ? ['--reporter', 'github'] : [];
-    for (const [index, run] of queue.entries())
+    // A comparison may be resumed with fewer runs.
+    for (const [index, run] of queue.slice(0, compared ? 1 : undefined).entries())
       await fail(run, error, index === 0 ? annotation : []);
     throw error;
   });
