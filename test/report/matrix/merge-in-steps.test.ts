@@ -153,6 +153,10 @@ test('so does one in a folder with runs, unless it knows only those', async () =
   run(at('b'), { run: 'passed', seed: 9 });
   for (const more of [[at('a')], [at('b')], []])
     expect((await merge([at('all'), ...more], at('all'))).exitCode).toBe(1);
+  // As an older drill has saved it.
+  const saved = at('all/matrix.json');
+  write(saved, readFileSync(saved, 'utf8').replace('"hasOthers"', '"unknown"'));
+  expect((await merge([at('all')], at('all'))).exitCode).toBe(1);
 });
 
 test.for(Object.entries(jobs))(
@@ -162,6 +166,7 @@ test.for(Object.entries(jobs))(
     const [all, job] = [join(folder.path, 'all'), join(folder.path, 'job')];
     run(all, { run: 'own', seed: 1 });
     run(join(all, 'more'), { run: 'removed', seed: 2, outcome: 'inconclusive' });
+    write(join(all, 'more', 'empty', 'journal.jsonl'), '');
     make(job);
     const alone = await merge([job, join(all, 'run')], join(folder.path, 'alone'));
     await merge([all, job], all);
