@@ -11,7 +11,11 @@ import { rpoMs, tellLeftBehind, violationsOf } from './evidence/left-behind.ts';
 import { startsForObjects } from './evidence/reused-revisions.ts';
 import { surveyWrites, type Survey } from './evidence/survey-writes.ts';
 import { tooLate } from './evidence/stalls.ts';
-import { hasFailedPowerCut, unjudgedPowerCuts } from './survives-power-cuts.ts';
+import {
+  hasFailedPowerCut,
+  hasUncheckedPowerCut,
+  unjudgedPowerCuts,
+} from './survives-power-cuts.ts';
 
 /**
  * The loss that a drill allows when it restores a snapshot or forces a new cluster: none, every write after
@@ -79,7 +83,7 @@ function judge(
       surveys,
       counts.lost + undone,
       { ...objects, isLowerBound: mayHaveUndoneMore(run) },
-      gaps.length > 0 || hasFailedCut,
+      gaps.length > 0 || hasFailedCut || hasUncheckedPowerCut(run),
       allowed,
     ),
     held: `${heldSummary(surveys, counts, objects)}${hasFailedCut ? ', apart from the power cuts that failed' : ''}`,

@@ -34,6 +34,9 @@ export function unjudgedPowerCuts(run: RecordedRun): Findings {
 export const hasFailedPowerCut = (run: RecordedRun): boolean =>
   powerCutsOf(run).some((cut) => violationsOf(unlessPrevented(cut), []).length > 0);
 
+export const hasUncheckedPowerCut = (run: RecordedRun): boolean =>
+  powerCutsOf(run).some((cut) => unlessPrevented(cut).unknown !== undefined);
+
 function judge(run: RecordedRun, { expected }: z.output<typeof options>): Findings {
   const cuts = powerCutsOf(run).map(unlessPrevented);
   if (cuts.length === 0)

@@ -135,6 +135,9 @@ test('`durable` judges the power cuts of a scenario that lacks this check', () =
   const lost = cut({ reached: 8, keys: 2, lost: '9', returned: '' });
   expect(statusOf(lost, [])).toBe('violated');
   expect(statusOf(cut({ unknown: 'no answer' }), [])).toBe('inconclusive');
+  expect(verdictOf(cut({ unknown: 'no answer' }), ['survives-power-cuts']).measurements).toEqual(
+    [],
+  );
   expect(statusOf(equal, [])).toBe('held');
   expect(verdictOf(equal, []).measurements).toMatchObject([{ name: 'rpo.writes', value: 0 }]);
   expect(verdictOf(lost, ['survives-power-cuts'])).toMatchObject({

@@ -13,7 +13,7 @@ const links = Object.entries({
   'data/loop': 'loop',
   'tls/log': '/data',
 }).map(([path, target]) => `/members/m1/${path}\t${target}\n`);
-const shell = { must: async (_: string) => links.join('') } as Session;
+const shell = { must: async () => links.join('') } as unknown as Session;
 
 test.for([
   ['--wal-dir=/wal/etcd', '/members/m1/wal/etcd'],

@@ -13,6 +13,7 @@ import { type Changes, changesOf } from './changes.ts';
 import { type Checks, failuresOf } from './checks.ts';
 import { membershipOf } from './membership.ts';
 import { lostByKill, type RunOutcome } from './outcome.ts';
+import { representative } from './key-figures.ts';
 
 const mostPhases = 3;
 
@@ -102,16 +103,15 @@ function elections(
 
 /** Includes the longest phases, which show where the time went. */
 function fullService(run: RecordedRun): string[] {
-  const recoveries = recoveriesOf(run).filter(
-    ({ outcome, isUnseen }) => outcome === 'done' && !isUnseen,
-  );
+  const all = recoveriesOf(run);
+  const recoveries = all.filter(({ outcome, isUnseen }) => outcome === 'done' && !isUnseen);
   return recoveries.map((each) => {
     const longest = recoveryParts(each)
       .filter(({ tookMs }) => tookMs > 0)
       .toSorted((a, b) => b.tookMs - a.tookMs)
       .slice(0, mostPhases)
       .map(({ name, tookMs }) => `${name} ${duration(tookMs)}`);
-    const which = recoveries.length === 1 ? '' : ` with “${each.title}”`;
+    const which = all.length === 1 ? '' : ` with “${each.title}”`;
     const took = duration(recoveryTimeMs(each));
     return `full service was back after ${took}${which} (${longest.join(', ')})`;
   });
@@ -124,11 +124,13 @@ function recovery(
   const failures = verdicts.flatMap((one) => (one.status === 'violated' ? one.violations : []));
   if (failures.some(({ message }) => message.startsWith('Writes never resumed'))) return undefined;
   if (longestWriteGap?.isCutShort) return undefined;
-  const afterRevert = measurement(verdicts, 'rto.cluster.after-heal');
+  const told = (wanted: string) =>
+    representative(verdicts).find(({ name }) => name === wanted)?.value;
+  const afterRevert = told('rto.cluster.after-heal');
   const otherMs = measurement(verdicts, 'outage') ?? 0;
   if (afterRevert !== undefined)
     return `writes resumed ${duration(afterRevert)} after the revert${otherMs > afterRevert ? `, but stopped for ${duration(otherMs)} at another time` : ''}`;
-  const rto = measurement(verdicts, 'rto.cluster');
+  const rto = told('rto.cluster');
   if (rto === undefined) return undefined;
   // Planned steps beside the fault may stop them for longer.
   const longestMs = Math.max(rto, longestWriteGap ? lengthOf(longestWriteGap) : 0);

@@ -26,18 +26,27 @@ const first = [
 ];
 const most = 6;
 
+/** If its check did not pass, a time within the limit may leave out the worst case, such as writes that never resumed. */
+export const representative = (verdicts: readonly Verdict[]): Measurement[] =>
+  verdicts.flatMap(({ status, measurements }) =>
+    measurements.filter(
+      ({ name, value, bound = Infinity }) =>
+        status === 'held' || value > bound || !/^(election|rto)\./.test(name),
+    ),
+  );
+
 /** At most six figures: election time, RTO and RPO first, then the fault and the load, if any. */
 export function keyFigures(
   verdicts: readonly Verdict[],
   activity: Pick<Activity, 'longestWriteGap' | 'acknowledgedWrites'> | null,
   faults: readonly (Fault & { readonly absentMs: number })[],
 ): KeyFigure[] {
-  const measured = verdicts.flatMap((verdict) => verdict.measurements);
+  const measured = representative(verdicts);
   const sought = first
     .flatMap((name) => measured.find((figure) => figure.name === name) ?? [])
     .filter(({ name, value, bound = Infinity }) => name !== 'rpo.time' || value > bound);
   const proved = faults
-    .filter(({ proof }) => proof === 'proved')
+    .filter(({ proof, isMomentary }) => proof === 'proved' && !isMomentary)
     .map(({ startMs, endMs, absentMs }) => ({ startMs, endMs: endMs - absentMs }));
   const figures: Omit<Measurement, 'name'>[] = [
     ...sought.map((measurement) => {

@@ -3,6 +3,7 @@ import type { Verdict } from '../../../src/record/verdict.ts';
 import { reportModel } from '../../../src/report/model.ts';
 import { keyFigures } from '../../../src/report/model/key-figures.ts';
 import { partitionRun } from '../../fixtures/recorded-run.ts';
+import { faultEvents, runOf } from '../../fixtures/run-builder.ts';
 import { shownOnTerminal } from '../../fixtures/screen.ts';
 
 const recovered: Verdict = {
@@ -37,4 +38,26 @@ test('an incomplete history gives no count of writes and no outage', () => {
   expect(labelsOf(cut)).not.toContain('Acknowledged writes');
   expect(reportModel(cut).outages).toEqual([]);
   expect(shownOnTerminal(cut, { verbose: true })).toContain('failed in the incomplete history');
+});
+
+test.each([
+  [1000, []],
+  [9000, ['RTO']],
+])('a check that did not pass has measured %i ms of its 5 s: %j', (value, shown) => {
+  const measurements = [
+    { name: 'rto.cluster', label: 'RTO', value, unit: 'ms', bound: 5000 } as const,
+  ];
+  const open: Verdict = { ...recovered, status: 'inconclusive', measurements };
+  expect(keyFigures([open], null, []).map(({ label }) => label)).toEqual(shown);
+});
+
+test('a momentary fault has no duration', () => {
+  const events = faultEvents().map((event) =>
+    event.type === 'fault.injecting' ? { ...event, momentary: true as const } : event,
+  );
+  const [momentary, lasting] = [events, faultEvents()].map((own) =>
+    reportModel(runOf({ events: own })),
+  );
+  expect(lasting?.keyFigures.map(({ label }) => label)).toContain('Fault active');
+  expect(momentary?.keyFigures.map(({ label }) => label)).not.toContain('Fault active');
 });

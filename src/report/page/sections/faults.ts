@@ -25,7 +25,7 @@ const proofs = {
 
 const states: Record<Fault['state'], { tone: string; text: string }> = {
   healed: { tone: 'good', text: '✓ reverted' },
-  injecting: { tone: 'open', text: '? never took effect' },
+  injecting: { tone: 'open', text: '? not fully injected' },
   injected: { tone: 'bad', text: '✗ still active when the recording ended' },
   left: { tone: 'open', text: 'irreversible' },
   'heal-failed': { tone: 'bad', text: '✗ could not be reverted' },
@@ -35,7 +35,9 @@ const states: Record<Fault['state'], { tone: string; text: string }> = {
 function card(fault: ReportModel['faults'][number]): Safe {
   const proof = proofs[fault.proof];
   const state = states[fault.state];
-  const lasted = duration(fault.endMs - fault.startMs);
+  const when = fault.isMomentary
+    ? `at ${moment(fault.startMs)}`
+    : `${duration(fault.endMs - fault.startMs)}, from ${moment(fault.startMs)} to ${moment(fault.endMs)}`;
   const idle =
     fault.absentMs > 0
       ? ` (${duration(fault.absentMs)} of it with its members down or removed)`
@@ -47,8 +49,7 @@ function card(fault: ReportModel['faults'][number]): Safe {
     <h3>${fault.title}</h3>
     <p>
       <span class="verdict ${proof.tone}">${proof.text}</span>
-      <span class="verdict ${state.tone}">${state.text}</span> ${lasted}, from
-      ${moment(fault.startMs)} to ${moment(fault.endMs)}${idle}${before(fault)}
+      <span class="verdict ${state.tone}">${state.text}</span> ${when}${idle}${before(fault)}
     </p>
     ${list('evidence', evidence)}
   </article>`;

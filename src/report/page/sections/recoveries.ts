@@ -18,6 +18,7 @@ const states = {
   done: { tone: 'good', text: '✓ full service' },
   failed: { tone: 'bad', text: '✗ failed' },
   running: { tone: 'open', text: '? unfinished when the recording ended' },
+  unseen: { tone: 'open', text: '? ended without a write' },
   abandoned: { tone: 'open', text: '? drill did not finish it' },
 } as const;
 
@@ -26,7 +27,7 @@ function card(recovery: Recovery): Safe {
   // An interruption, or an error of the machine, says nothing about etcd.
   const stateOf = (ending: Recovery['outcome']) =>
     states[ending === 'failed' && failure?.violated === false ? 'abandoned' : ending];
-  const state = stateOf(outcome);
+  const state = recovery.isUnseen ? states.unseen : stateOf(outcome);
   const wholeMs = Math.max(recoveryTimeMs(recovery), 1);
   const before = { name: 'until it began', startMs: sinceMs, endMs: startMs } as const;
   const rows = [{ ...before, outcome: 'done' as const }, ...phases].map((phase) =>
