@@ -72,6 +72,8 @@ export const daySchema = z.object({
   ),
   /** Missing if drill may not write. */
   longestGapMs: ms.optional(),
+  /** Writes had not resumed after that gap when drill last looked. */
+  isGapOpen: z.boolean().optional(),
   /** When no write was acknowledged for a second or longer. */
   gaps: z.array(z.object({ fromMs: ms, toMs: ms })),
 });

@@ -49,8 +49,10 @@ const looks: Record<Day['state'], { readonly word: string; tone: string; mark: s
 const wordOf = ({ state }: Day, isLive: boolean): string =>
   state === 'running' && !isLive ? 'Unfinished' : looks[state].word;
 
-const longestPause = ({ longestGapMs }: Day): Record<string, string> =>
-  longestGapMs === undefined ? {} : { 'Longest pause of writes': duration(longestGapMs) };
+const longestPause = ({ longestGapMs, isGapOpen }: Day): Record<string, string> =>
+  longestGapMs === undefined
+    ? {}
+    : { 'Longest pause of writes': `${isGapOpen ? 'at least ' : ''}${duration(longestGapMs)}` };
 
 function hero(day: Day, { nowMs, live }: Now): Safe {
   const { tone, mark } = looks[day.state];

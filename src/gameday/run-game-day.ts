@@ -147,6 +147,8 @@ export async function runGameDay(
         await setImmediate();
         day.longestGapMs = refusal ? undefined : Math.round(writes.longestGapMs());
         day.gaps = refusal ? [] : [...writes.gaps()];
+        const openMs = nowMs() - writes.lastWriteMs();
+        day.isGapOpen = day.gaps.length > 0 && openMs + 1 >= (day.longestGapMs ?? 0);
         return read(condition, () => writes.pausesSince(fromMs));
       },
       dataAgeMs: (condition) => dataAgeMs(condition, sightings),

@@ -69,6 +69,9 @@ test('a day that did not start shows no measurements, and is not compared with',
   });
   expect(unstarted).not.toMatch(/Longest pause of writes|Did not hold/);
   expect(reportOf(day)).toContain('Compared with 2026-12-06');
+  expect(reportOf({ ...day, state: 'stopped', longestGapMs: 4400, isGapOpen: true })).toContain(
+    'at least 4.4 s',
+  );
 });
 
 test.for([
