@@ -27,15 +27,20 @@ export const lostAtEnd = ({ lost }: Pick<TrainingRecord, 'lost'>): number | unde
 
 export function lostFigure(record: Pick<TrainingRecord, 'lost'>): string {
   const lost = lostAtEnd(record);
-  return lost && record.lost.at(-1)?.hasUnread ? `up to ${lost}` : String(lost ?? 'unknown');
+  const { allowed = 0, hasUnread } = record.lost.at(-1) ?? {};
+  const own = lost && hasUnread ? `up to ${lost}` : String(lost ?? 'unknown');
+  return allowed === 0 ? own : `${own}, and ${count(allowed)} beyond saving`;
 }
 
 export const downtimeMs = ({ outages }: Pick<Debriefing, 'outages'>): number =>
   outages.reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0);
 
-/** Until the first command that changes something; undefined if there was none. */
-export const diagnosedMs = ({ commands }: Pick<TrainingRecord, 'commands'>): number | undefined =>
-  commands.find(({ text }) => changes(text))?.t;
+/** Until the first command that changes something; undefined if drill saw none before the repair. */
+export const diagnosedMs = ({
+  commands,
+  fixedMs = Infinity,
+}: Pick<TrainingRecord, 'commands' | 'fixedMs'>): number | undefined =>
+  commands.find(({ text, t }) => t <= fixedMs && changes(text))?.t;
 
 /** An effect that begins later has another cause. */
 const effectWithinMs = 5000;

@@ -206,6 +206,7 @@ test('writes are not called lost while a member that may have them cannot be rea
   const page = renderDebriefing({ ...debriefing, lost }, exerciseOf('missing-member'), {}, '1.0.0');
   expect(page).toContain('up to 3');
   expect(lostFigure({ lost: [{ t: 1, keys: orders(3) }] })).toBe('3');
+  expect(lostFigure({ lost: [{ t: 1, keys: [], allowed: 56 }] })).toBe('0, and 56 beyond saving');
 });
 
 test('no command is blamed for pauses that the exercise causes', () => {
@@ -235,6 +236,7 @@ test('a loss that a later start shows may be due to any change since the data co
 
 test('figures count from the moment when the trainee was called', () => {
   expect(diagnosedMs(debriefing)).toBe(9000);
+  expect(diagnosedMs({ ...debriefing, fixedMs: 8000 })).toBeUndefined();
   expect(downtimeMs(debriefing)).toBe(7000);
   expect(stopped(debriefing)).toEqual([{ member: 'm1', spans: [{ fromMs: 9000, toMs: 12_000 }] }]);
 });
