@@ -74,7 +74,9 @@ function restores(_rehearsal: Rehearsal, run: RecordedRun): Findings {
   const tookMs = recoveryTimeMs(recovery);
   return {
     held: `All members healthy after ${duration(tookMs)}`,
-    measurements: [measurement('rto.full-service', 'Restored (RTO)', tookMs)],
+    measurements: recovery.isUnseen
+      ? []
+      : [measurement('rto.full-service', 'Restored (RTO)', tookMs)],
   };
 }
 

@@ -1,6 +1,7 @@
 import { exitCode } from '../lib/errors.ts';
 import type { JournalEventOf } from '../record/journal/events.ts';
 import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
+import { rehearsalOf } from '../record/rehearsal.ts';
 import { wasIdle } from './idle.ts';
 import { isExplained } from './stalled.ts';
 import { onlyReads, writesOf } from './write-gaps.ts';
@@ -101,7 +102,7 @@ export interface Recovery extends Part {
   readonly sinceMs: number;
   /** Of one that failed: whether etcd did not recover. Otherwise something else failed, such as the machine. */
   readonly failure?: { readonly violated: boolean; readonly error: string };
-  /** It ended while the load was idle, and no write shows that the cluster served again. */
+  /** It ended while the load was idle, or the write of a rehearsal failed: no write shows that the cluster served again. */
   readonly isUnseen?: true;
   /** The scenario ended it, but every later write failed. It is still running at the last one. */
   readonly isUnserved?: true;
@@ -152,7 +153,10 @@ function untilServed(run: RecordedRun, recovery: Recovery): Recovery {
   }
   if (failedMs !== undefined)
     return { ...recovery, endMs: failedMs, outcome: 'running', isUnserved: true };
-  return wasIdle(run, endMs) || onlyReads(run) ? { ...recovery, isUnseen: true } : recovery;
+  const isRefused = rehearsalOf(run)?.restored?.write.kind === 'unknown';
+  return isRefused || wasIdle(run, endMs) || onlyReads(run)
+    ? { ...recovery, isUnseen: true }
+    : recovery;
 }
 
 const partOf = ({ startMs, endMs, outcome }: Step): Part => ({ startMs, endMs, outcome });

@@ -2,6 +2,7 @@ import { mean, sum } from 'simple-statistics';
 import { isDenied, isOverLimit, isRefusal } from '../../facts/is-served.ts';
 import type { Measurement } from '../../record/verdict.ts';
 import type { RunJson } from '../formats/run-json.ts';
+import { representative } from '../model/key-figures.ts';
 
 /** A figure by which releases are compared. */
 export interface FigureKind {
@@ -20,9 +21,7 @@ export interface FigureKind {
 const measured =
   (name: RegExp) =>
   ({ verdicts }: RunJson): number | undefined => {
-    const found = verdicts
-      .flatMap(({ measurements }) => measurements)
-      .filter((each) => name.test(each.name));
+    const found = representative(verdicts).filter((each) => name.test(each.name));
     return found.length === 0 ? undefined : mean(found.map((each) => each.mean ?? each.value));
   };
 

@@ -37,14 +37,17 @@ export function leadershipOf(run: RecordedRun, durationMs: number): Leadership {
   const selves = new Map<string, Self>();
   const lanes = new Map<string, RoleSpan[]>();
   const leaders: Leadership['leaders'][number][] = [];
-  const { epochStarts = [] } = run.history;
+  const { epochStarts = [], cut } = run.history;
   // Older journals do not tell when a process ended.
   const hasEnds = eventsOf(run, 'observation').some(({ name }) => name === 'ended');
   let epoch = 1;
   let newestTerm = 0;
   for (const event of run.events) {
     const now = epochAt(epochStarts, event.t);
-    if (now > epoch) newestTerm = 0; // a restored cluster begins its terms anew
+    // A restored cluster begins its terms anew. A history that was cut may lack its epoch.
+    const isAnnounced =
+      cut !== undefined && event.type === 'observation' && event.name === 'next-epoch';
+    if (now > epoch || isAnnounced) newestTerm = 0;
     epoch = now;
     if (event.type === 'leader') {
       const { leader, t: startMs } = event;

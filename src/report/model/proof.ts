@@ -27,7 +27,7 @@ const mostDrawn = 5;
 /** Maximum number of operations in a diagram; the history has all of them. */
 const mostOperations = 12;
 
-/** One diagram per cause of a failed check, and one for a step that timed out. */
+/** One diagram per cause of a failed check, and one for a step that failed. */
 export function proofsOf(
   run: RecordedRun,
   verdicts: readonly Verdict[],
@@ -59,12 +59,12 @@ export function proofsOf(
 
 type Claim = Pick<Proof, 'id' | 'title' | 'violation' | 'others'>;
 
-/** The drill waited for something that did not happen in time. */
+/** Something that the drill expected did not happen. */
 function unmet(steps: readonly Step[], { reasons }: RunOutcome): Claim[] {
   const step = steps.findLast(({ outcome }) => outcome === 'failed');
   const message = reasons[0] ?? step?.error ?? 'an expected event did not happen';
-  const moments = step === undefined ? [] : [{ t: step.endMs, text: `“${step.name}” timed out` }];
-  const title = 'Every step of the drill finished in time';
+  const moments = step === undefined ? [] : [{ t: step.endMs, text: `“${step.name}” failed` }];
+  const title = 'Every step of the drill succeeded';
   return [{ id: 'proof-1-1', title, violation: { message, moments }, others: 0 }];
 }
 

@@ -29,3 +29,12 @@ test('a request that tests a permission is served if it is denied', () => {
   };
   expect(figuresOf({ ...json, operations })['served']).toBe(98);
 });
+
+test.each([
+  ['held', 1300],
+  ['violated', undefined],
+] as const)('a write gap within the limit of a check that is %s counts as %s', (status, value) => {
+  const rto = { name: 'rto.cluster', label: 'RTO', value: 1300, unit: 'ms', bound: 5000 } as const;
+  const verdicts = [{ ...verdictOf('recovers-within', status), measurements: [rto] }];
+  expect(figuresOf(resultOf('', { verdicts }).json)['write-gap']).toBe(value);
+});

@@ -104,6 +104,13 @@ describe('leadershipOf', () => {
     const run = runOf({ events, epochStarts: [start] });
     const m1 = leadershipOf(run, 100).lanes.find(({ member }) => member === 'm1');
     expect(m1?.spans.at(-1)).toMatchObject({ role: 'leader', term: 2 });
+    const next = { type: 'observation', t: 70, name: 'next-epoch', data: {} } as const;
+    const unsaved = runOf({ events: [...events, next] });
+    const { lanes } = leadershipOf(
+      { ...unsaved, history: { ...unsaved.history, cut: 'Cut' } },
+      100,
+    );
+    expect(lanes[0]?.spans.at(-1)).toMatchObject({ role: 'leader', term: 2 });
   });
 
   test('shows a learner until it is promoted', () => {

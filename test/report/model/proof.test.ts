@@ -92,7 +92,7 @@ describe('proofsOf', () => {
         id: 'proof-1-1',
         violation: {
           message: 'no leader within 5 s',
-          moments: [{ t: 900, text: '“isolate m1” timed out' }],
+          moments: [{ t: 900, text: '“isolate m1” failed' }],
         },
       },
     ]);

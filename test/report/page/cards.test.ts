@@ -1,8 +1,12 @@
 import { expect, test } from 'vitest';
+import { conclude } from '../../../src/assertions/assertion.ts';
+import { rehearsalAssertions } from '../../../src/assertions/rehearsal-checks.ts';
 import type { JournalEvent } from '../../../src/record/journal/events.ts';
 import { reportModel } from '../../../src/report/model.ts';
 import { faultsSection } from '../../../src/report/page/sections/faults.ts';
+import { proofsSection } from '../../../src/report/page/sections/proofs.ts';
 import { recoveriesSection } from '../../../src/report/page/sections/recoveries.ts';
+import { runWith } from '../../fixtures/rehearsal.ts';
 import { faultEvents, load, memberState, put, runOf } from '../../fixtures/run-builder.ts';
 
 const modelOf = (events: readonly JournalEvent[]) =>
@@ -39,4 +43,23 @@ test('a recovery that no client saw is not called full service', () => {
 test('the headline names the recovery that succeeded if another one failed', () => {
   const events = [...recovery('First', 10_000, 'done'), ...recovery('Second', 20_000, 'failed')];
   expect(modelOf(events).headline).toContain('was back after 3 s with “First”');
+});
+
+test('a rehearsal whose write failed has no full service and no RTO', () => {
+  const rtoOf = (run: ReturnType<typeof runWith>) =>
+    rehearsalAssertions
+      .flatMap((make) => make().judge(run).measurements)
+      .find(({ name }) => name === 'rto.full-service')?.value;
+  const refused = runWith({ write: { kind: 'unknown', reason: 'permission denied' } });
+  expect([runWith({}), refused].map(rtoOf)).toEqual([5000, undefined]);
+  expect(reportModel(refused).headline).not.toContain('ull service');
+});
+
+test('a failure is headed by its own verdict, if one check is used twice', () => {
+  const check = { name: 'gap', title: 'Writes continue' };
+  const verdicts = [
+    { held: 'All is well' },
+    { violations: ['No write'], consequence: 'Writes stopped' },
+  ].map((found): JournalEvent => ({ type: 'verdict', t: 1000, verdict: conclude(check, found) }));
+  expect(String(proofsSection(modelOf(verdicts)))).toMatch(/<h3 class="broken">Writes stopped/);
 });

@@ -18,7 +18,7 @@ export function errorsChart(canvas: Canvas, { errors, bucketMs }: Activity): Saf
   return chart(canvas, {
     id: 'errors',
     title: 'Errors',
-    unit: cut > 0 ? `the ${mostLanes} most frequent of ${errors.length} messages` : 'by message',
+    unit: cut > 0 ? `the ${mostLanes} most frequent messages` : 'by message',
     legend: [
       { mark: 'unknown', label: 'outcome unknown' },
       { mark: 'failed', label: 'failed' },

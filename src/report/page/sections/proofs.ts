@@ -17,16 +17,17 @@ const mostCharacters = 600;
  */
 export function proofsSection(model: ReportModel): Safe | null {
   if (model.proofs.length === 0) return null;
+  // A scenario may use one check several times.
+  const verdictOf = ({ violation }: Proof) =>
+    model.verdicts.find(
+      (each) => each.status === 'violated' && each.violations.includes(violation),
+    );
   return html`<section>
     <h2>What went wrong</h2>
     ${intervalDefinitions()}
-    ${[...Map.groupBy(model.proofs, ({ title }) => title)].map(
-      ([title, proofs], index) => html`
-        ${heading(
-          title,
-          model.verdicts.find((verdict) => verdict.title === title),
-        )}
-        ${cards(model, proofs, index === 0 ? 1 : 0)}
+    ${[...Map.groupBy(model.proofs, verdictOf)].map(
+      ([verdict, proofs], index) => html`
+        ${heading(proofs[0]?.title ?? '', verdict)} ${cards(model, proofs, index === 0 ? 1 : 0)}
       `,
     )}
   </section>`;
