@@ -122,11 +122,11 @@ const hasOnlyExpired = (file: Buffer): boolean =>
 export const forOtherAddresses = /altnames|cert's (list|CN)|contain a DNS name/;
 
 /** Flaws for which Go refuses a certificate, as OpenSSL does. */
-export const refusedByAll = /digest algorithm too weak|unhandled critical extension/;
+export const refusedByAll =
+  /digest algorithm too weak|unhandled critical extension|subtree violation/;
 
 /** OpenSSL's other reasons. It may be stricter than Go. */
-const otherFlaws =
-  /certificate key too weak|invalid CA|path length|subtree violation|key usage does not/;
+const otherFlaws = /certificate key too weak|invalid CA|path length|key usage does not/;
 
 /** What to do if this machine rejects the certificate of a member; undefined for other errors. */
 export function certificateRemedy(said: string): string | undefined {
@@ -138,11 +138,13 @@ export function certificateRemedy(said: string): string | undefined {
   if (forOtherAddresses.test(said))
     return 'Its certificate is for other addresses: use one of those, or issue a new certificate';
   if (/un(?:suitable|supported) certificate purpose/.test(said))
-    return 'Its server certificate (`--cert-file`) is not marked for servers: issue one with the extended key usage `serverAuth`, and without `nsCertType`';
+    return 'Its server certificate (`--cert-file`) is not marked for servers, or its signer is no authority: issue one with the extended key usage `serverAuth` and without `nsCertType`, signed by a certificate with `CA:TRUE`';
   if (said.includes('certificate is not yet valid'))
     return `Its certificate is valid only in the future. ${checkClocks}`;
   if (/certificate has expired/.test(said))
     return `${howToRenew}. To look at the cluster before, add \`--insecure-skip-tls-verify\``;
+  if (said.includes('subtree violation'))
+    return 'The name constraints of its authority forbid a name or address in its certificate: issue one without that, or from another authority';
   if (refusedByAll.test(said) || otherFlaws.test(said))
     return 'Its certificate, or that of its authority, is too weak or malformed: issue a new one, with SHA-256 and a key of at least 2048 bits';
   return undefined;

@@ -160,7 +160,7 @@ export async function readCertificates(
         ...(isTrusted(certificate) && { beginsAt: certificate.validFromDate.toISOString() }),
         ...(peer && trusted.length > 0 && { isSigned }),
         ...((whose === clientCertificate || hidesRoot(whose)) && !isSigned && { isSigned: false }),
-        ...(peer && flaw && { chainFlaw: flaw }),
+        ...(flaw && { chainFlaw: flaw }),
         ...(peer && {
           commonName: commonNameOf(certificate),
           beginsAt: new Date(beginsAtMs).toISOString(),

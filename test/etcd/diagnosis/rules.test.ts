@@ -413,6 +413,7 @@ test.each([
   ["is not in the cert's list", 'https://tunnel:2379', 'warning', 'use one of those'],
   ['unsuitable certificate purpose', 'https://m2:2379', 'failure', '`serverAuth`'],
   ['CA signature digest algorithm too weak', 'https://m2:2379', 'failure', 'SHA-256'],
+  ['permitted subtree violation', 'https://m2:2379', 'failure', 'name constraints'],
   ['EE certificate key too weak', 'https://m2:2379', 'warning', '2048 bits'],
   ['certificate signature failure', 'https://m2:2379', 'warning', '`--cacert`'],
   // Go accepts `anyExtendedKeyUsage`, which OpenSSL refuses.
@@ -435,6 +436,19 @@ test.each([
     'unhealthy-member',
   ]);
   expect(findings).toMatchObject([{ severity, remedy: expect.stringContaining(remedy) as string }]);
+});
+
+test('a server certificate fails if its signer is no authority', () => {
+  const members = healthy.members.map((each) =>
+    each.name === 'm2'
+      ? { ...each, id: undefined, unhealthy: 'unsuitable certificate purpose' }
+      : { ...each, peers: ['m2-id'] },
+  );
+  const certificates = [{ whose: 'the certificate of m2', chainFlaw: 'has a bad signer' }];
+  const { findings } = diagnose({ ...healthy, members, certificates }, ['unhealthy-member']);
+  expect(findings).toMatchObject([
+    { severity: 'failure', remedy: expect.stringContaining('It has a bad signer') as string },
+  ]);
 });
 
 test('a member that only others can reach is not called broken', () => {

@@ -209,12 +209,17 @@ function rejectedCertificate(
     return { ...refusedByClients(name, endpoint, unhealthy), severity: 'failure' };
   const shown = state.certificates?.find(({ whose }) => whose === serverCertificateOf(name));
   // Whichever authority a client trusts.
-  const isUseless = shown?.isForClientsOnly === true || refusedByAll.test(unhealthy);
+  const isUseless =
+    shown?.isForClientsOnly === true ||
+    shown?.chainFlaw !== undefined ||
+    refusedByAll.test(unhealthy);
   return {
     severity: linkTo(state, name) === 'heard' && !isUseless ? 'warning' : 'failure',
     member: name,
     why: `${name} runs, but drill cannot verify its certificate (${unhealthy})`,
-    remedy,
+    remedy: shown?.chainFlaw
+      ? `It ${shown.chainFlaw}: issue one with a chain that \`openssl verify\` accepts`
+      : remedy,
   };
 }
 
