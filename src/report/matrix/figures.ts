@@ -2,7 +2,6 @@ import { mean, sum } from 'simple-statistics';
 import { isDenied, isOverLimit, isRefusal } from '../../facts/is-served.ts';
 import type { Measurement } from '../../record/verdict.ts';
 import type { RunJson } from '../formats/run-json.ts';
-import { representative } from '../model/key-figures.ts';
 
 /** A figure by which releases are compared. */
 export interface FigureKind {
@@ -17,11 +16,17 @@ export interface FigureKind {
   readonly isAtLeast?: (run: RunJson) => boolean;
 }
 
-/** The mean of all faults in the run. */
+/** The mean of all faults in the run. A check that failed although all times are within their limits has not timed the worst. */
 const measured =
   (name: RegExp) =>
   ({ verdicts }: RunJson): number | undefined => {
-    const found = representative(verdicts).filter((each) => name.test(each.name));
+    const found = verdicts.flatMap(({ status, measurements }) => {
+      const own = measurements.filter((each) => name.test(each.name));
+      const isWithin = own.every(
+        ({ unit, value, bound = -Infinity }) => unit === 'ms' && value <= bound,
+      );
+      return status === 'violated' && isWithin ? [] : own;
+    });
     return found.length === 0 ? undefined : mean(found.map((each) => each.mean ?? each.value));
   };
 

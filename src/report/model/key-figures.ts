@@ -31,7 +31,7 @@ export const representative = (verdicts: readonly Verdict[]): Measurement[] =>
   verdicts.flatMap(({ status, measurements }) =>
     measurements.filter(
       ({ name, value, bound = Infinity }) =>
-        status === 'held' || value > bound || !/^(election|rto|write-gap)\./.test(name),
+        status === 'held' || value > bound || !/^(election|rto)\./.test(name),
     ),
   );
 

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { measurement } from '../../../src/assertions/assertion.ts';
 import { figureKinds, figuresOf } from '../../../src/report/matrix/figures.ts';
 import { resultOf, verdictOf } from '../../fixtures/results.ts';
 
@@ -31,10 +32,17 @@ test('a request that tests a permission is served if it is denied', () => {
 });
 
 test.each([
-  ['held', 1300],
-  ['violated', undefined],
-] as const)('a write gap within the limit of a check that is %s counts as %s', (status, value) => {
-  const rto = { name: 'rto.cluster', label: 'RTO', value: 1300, unit: 'ms', bound: 5000 } as const;
-  const verdicts = [{ ...verdictOf('recovers-within', status), measurements: [rto] }];
-  expect(figuresOf(resultOf('', { verdicts }).json)['write-gap']).toBe(value);
-});
+  ['held', [100, 300], 1000, 200],
+  ['violated', [100, 300], 1000, undefined],
+  ['violated', [100, 1300], 1000, 700],
+  ['violated', [100, 300], undefined, 200],
+] as const)(
+  'a check is %s with write gaps of %j and the limit %s: %s',
+  (status, gaps, bound, mean) => {
+    const measurements = gaps.map((value, index) =>
+      measurement(`write-gap.${index}`, 'Gap', value, 'ms', bound),
+    );
+    const verdicts = [{ ...verdictOf('write-gap-within', status), measurements }];
+    expect(figuresOf(resultOf('', { verdicts }).json)['write-gap']).toBe(mean);
+  },
+);
