@@ -38,7 +38,9 @@ export const readEarlier = (folders: readonly string[], output: string) =>
       if (dirname(path) !== output || filesIn([output], ofRun).length === 0) return result;
       // The runs in `output` are read again, so its result adds only what came from elsewhere.
       const others = runs.filter(({ folder }) => !isIn(output, folder));
-      const kept = findings.filter(({ kind, id }) => kind !== 'folder' || !isIn(output, id));
+      const kept = findings.filter(
+        ({ kind, id }) => kind !== 'folder' || !isIn(output, id) || existsSync(id),
+      );
       return (inputs.hasOthers ?? others.length > 0)
         ? { ...result, runs: others, findings: kept }
         : [];
