@@ -122,8 +122,7 @@ const hasOnlyExpired = (file: Buffer): boolean =>
 export const forOtherAddresses = /altnames|cert's (list|CN)|contain a DNS name/;
 
 /** Flaws for which Go refuses a certificate, as OpenSSL does. */
-export const refusedByAll =
-  /digest algorithm too weak|unhandled critical extension|subtree violation/;
+export const refusedByAll = /digest algorithm too weak|unhandled critical extension/;
 
 /** OpenSSL's other reasons. It may be stricter than Go. */
 const otherFlaws = /certificate key too weak|invalid CA|path length|key usage does not/;

@@ -58,6 +58,10 @@ export const isRoot = (certificate: X509Certificate): boolean =>
 export const commonNameOf = (certificate: X509Certificate): string =>
   [certificate.toLegacyObject().subject?.CN ?? []].flat().at(-1) ?? '';
 
+/** Then OpenSSL applies name constraints to the common name, which Go ignores. */
+export const hasHostOnlyAsCommonName = (certificate: X509Certificate): boolean =>
+  commonNameOf(certificate).includes('.') && !certificate.subjectAltName?.includes('DNS:');
+
 /** The authority key identifier, which Node does not decode, tells authorities with the same name apart. */
 export function issuerOf({ issuer: name, raw }: X509Certificate): { name: string; keyId?: string } {
   const [, keyId] = /0603551d2304.{6,14}?8014(.{40})/.exec(raw.toString('hex')) ?? [];

@@ -7,6 +7,7 @@ import { tlsTo } from '../connection.ts';
 import { endpointOf, isOwnAddress, isWildcard } from '../endpoint.ts';
 import {
   commonNameOf,
+  hasHostOnlyAsCommonName,
   isAutomatic,
   isFor,
   isForClientsOnly,
@@ -160,7 +161,8 @@ export async function readCertificates(
         ...(isTrusted(certificate) && { beginsAt: certificate.validFromDate.toISOString() }),
         ...(peer && trusted.length > 0 && { isSigned }),
         ...((whose === clientCertificate || hidesRoot(whose)) && !isSigned && { isSigned: false }),
-        ...(flaw && { chainFlaw: flaw }),
+        ...(flaw && (peer ?? isSigned) && { chainFlaw: flaw }),
+        ...(!peer && hasHostOnlyAsCommonName(certificate) && { hasHostAsCommonName: true }),
         ...(peer && {
           commonName: commonNameOf(certificate),
           beginsAt: new Date(beginsAtMs).toISOString(),

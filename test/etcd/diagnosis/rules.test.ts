@@ -451,6 +451,26 @@ test('a server certificate fails if its signer is no authority', () => {
   ]);
 });
 
+test('so it does if only Go refuses it', () => {
+  const findingsWith = (more: object) => {
+    const certificates = [{ whose: 'the certificate of m2', endsAt: '2099-01-01', ...more }];
+    return diagnose({ ...healthy, certificates }, ['certificates']).findings;
+  };
+  expect(findingsWith({})).toEqual([]);
+  expect(findingsWith({ chainFlaw: 'has a bad signer' })).toMatchObject([{ severity: 'failure' }]);
+});
+
+test('name constraints that only a common name may break are a warning, because Go ignores it', () => {
+  const members = healthy.members.map((each) =>
+    each.name === 'm2'
+      ? { ...each, id: undefined, unhealthy: 'permitted subtree violation' }
+      : { ...each, peers: ['m2-id'] },
+  );
+  const certificates = [{ whose: 'the certificate of m2', hasHostAsCommonName: true }];
+  const { findings } = diagnose({ ...healthy, members, certificates }, ['unhealthy-member']);
+  expect(findings).toMatchObject([{ severity: 'warning' }]);
+});
+
 test('a member that only others can reach is not called broken', () => {
   const members = healthy.members.map((each) =>
     each.name === 'm2'

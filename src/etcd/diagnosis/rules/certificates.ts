@@ -2,6 +2,7 @@ import { formatDuration } from '../../../lib/duration.ts';
 import { listed, nameList } from '../../../lib/listed.ts';
 import { supports } from '../../releases/features.ts';
 import { remedyFor, removeFixtures, unusedAuthority } from '../certificate-remedies.ts';
+import { flawedChains } from '../flawed-chains.ts';
 import {
   addAuthority,
   hiddenAuthority,
@@ -41,6 +42,7 @@ export const certificates: Rule = (state) => {
   const soon = left.filter(({ leftMs }) => leftMs <= soonMs);
   const wrong = [
     ...all.filter(({ isUnusable }) => isUnusable).map(unusable),
+    ...flawedChains(state),
     ...wronglyRenewed(state),
     ...unusedAuthority(all, Date.parse(takenAt) + soonMs),
   ];

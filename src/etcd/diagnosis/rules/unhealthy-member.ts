@@ -5,6 +5,7 @@ import {
   refusesLogins,
   restartForLogins,
 } from '../../explain-silence.ts';
+import { issueAnew } from '../flawed-chains.ts';
 import { mayHaveData, neverJoined } from '../../find-members.ts';
 import { quorum } from '../../../facts/quorum.ts';
 import { listed } from '../../../lib/listed.ts';
@@ -212,14 +213,13 @@ function rejectedCertificate(
   const isUseless =
     shown?.isForClientsOnly === true ||
     shown?.chainFlaw !== undefined ||
-    refusedByAll.test(unhealthy);
+    refusedByAll.test(unhealthy) ||
+    (unhealthy.includes('subtree violation') && !shown?.hasHostAsCommonName);
   return {
     severity: linkTo(state, name) === 'heard' && !isUseless ? 'warning' : 'failure',
     member: name,
     why: `${name} runs, but drill cannot verify its certificate (${unhealthy})`,
-    remedy: shown?.chainFlaw
-      ? `It ${shown.chainFlaw}: issue one with a chain that \`openssl verify\` accepts`
-      : remedy,
+    remedy: shown?.chainFlaw ? `It ${shown.chainFlaw}. ${issueAnew}` : remedy,
   };
 }
 
