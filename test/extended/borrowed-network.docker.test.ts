@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { connectEngine } from '../../src/docker/connect-engine.ts';
+import { labels } from '../../src/docker/engine.ts';
 import { ensureToolbox } from '../../src/docker/images/ensure-toolbox.ts';
 import { resolveEtcdImage } from '../../src/docker/images/resolve-etcd-image.ts';
 import { docker, faultRules } from '../fixtures/docker/docker.ts';
@@ -14,8 +15,8 @@ import { until } from '../fixtures/until.ts';
 const names = ['m1', 'm2', 'm3'];
 const command = (line: string) => docker(line.split(/\s+/));
 
-/** Members in the networks of other containers, as in pods. */
-async function startMembers(stack: AsyncDisposableStack) {
+/** Members in the networks of other containers, as in pods, or in their own, which those borrow. */
+async function startMembers(stack: AsyncDisposableStack, isBorrowed = true) {
   const context = { engine: await connectEngine({ env: process.env }), announce: silently };
   const [toolbox, { reference }] = [await ensureToolbox(context), await resolveEtcdImage(context)];
   const network = await command(`network create drill-borrowed-${process.pid}`);
@@ -28,38 +29,45 @@ async function startMembers(stack: AsyncDisposableStack) {
   const members = [];
   for (const name of names) {
     const port = await freePort();
-    const pause = await run(`--network ${network} --network-alias ${name} --cap-add NET_ADMIN
-      -p 127.0.0.1:${port}:2379 --entrypoint sleep ${toolbox} 600`);
-    const container = await run(`--network container:${pause} --entrypoint etcd ${reference}
+    const sleeps = `--cap-add NET_ADMIN --entrypoint sleep ${toolbox} 600`;
+    const etcd = `--entrypoint etcd ${reference}
       --name ${name} --initial-cluster ${names.map((each) => `${each}=http://${each}:2380`).join()}
       --listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://${name}:2379
-      --listen-peer-urls http://0.0.0.0:2380 --initial-advertise-peer-urls http://${name}:2380`);
+      --listen-peer-urls http://0.0.0.0:2380 --initial-advertise-peer-urls http://${name}:2380`;
+    const owner = await run(`--network ${network} --network-alias ${name}
+      -p 127.0.0.1:${port}:2379 ${isBorrowed ? sleeps : etcd}`);
+    const guest = await run(`--network container:${owner} ${isBorrowed ? etcd : sleeps}`);
+    const [pause, container] = isBorrowed ? [owner, guest] : [guest, owner];
     members.push({ pause, container, endpoint: `http://127.0.0.1:${port}` });
   }
   return members;
 }
 
-test.for(['restart -t 0', 'kill'])(
-  'no cut stays in a borrowed network after `docker %s`',
-  async (verb) => {
-    using folder = temporaryFolder();
-    await using stack = new AsyncDisposableStack();
-    const members = await startMembers(stack);
-    const { pause, container } = members[0]!;
-    await until('a leader', 60_000, () =>
-      command(`exec ${container} etcdctl endpoint health --cluster`),
-    );
-    const file = join(folder.path, 'cluster.yaml');
-    writeFileSync(file, JSON.stringify({ members }, ['members', 'container', 'endpoint']));
+test.for([
+  ['restart -t 0', 'member'],
+  ['kill', 'member'],
+  ['kill', 'sidecar'],
+])('no cut stays after `docker %s` of the %s', async ([verb, what]) => {
+  using folder = temporaryFolder();
+  await using stack = new AsyncDisposableStack();
+  const members = await startMembers(stack, what === 'member');
+  const { pause, container } = members[0]!;
+  await until('a leader', 60_000, () =>
+    command(`exec ${container} etcdctl endpoint health --cluster`),
+  );
+  const file = join(folder.path, 'cluster.yaml');
+  writeFileSync(file, JSON.stringify({ members }, ['members', 'container', 'endpoint']));
 
-    const words = 'fault inject partition --target m1 --for 5m --yes --without-backup --on';
-    await using cut = startDrill([...words.split(' '), file]);
-    await until('the cut', 60_000, () => cut.says('  verified:') || undefined);
-    expect(await faultRules(pause)).not.toEqual([]);
-    await command(`${verb} ${container}`);
-    const { exitCode } = await cut.ended;
-    // drill may say that it could not revert the cut. Then its advice must work.
-    if (exitCode === 4) await drill(['fault', 'heal', '--all', '--on', file]);
-    expect(await faultRules(pause)).toEqual([]);
-  },
-);
+  const words = 'fault inject partition --target m1 --for 5m --yes --without-backup --on';
+  await using cut = startDrill([...words.split(' '), file]);
+  await until('the cut', 60_000, () => cut.says('  verified:') || undefined);
+  expect(await faultRules(pause)).not.toEqual([]);
+  const sidecars = await command(
+    `ps -q --filter label=${labels.kind}=guest --filter label=${labels.member}=m1`,
+  );
+  await command(`${verb} ${what === 'member' ? container : sidecars}`);
+  const { exitCode } = await cut.ended;
+  // drill may say that it could not revert the cut. Then its advice must work.
+  if (exitCode === 4) await drill(['fault', 'heal', '--all', '--on', file]);
+  expect(await faultRules(pause)).toEqual([]);
+});

@@ -53,7 +53,11 @@ async function healMember(
   const member = (await engine()).docker.getContainer(container);
   const info = await member.inspect();
   const done = await resume(member, container, info);
-  if (borrowsNetwork(info)) await clear(await engine(), `${info.HostConfig.NetworkMode}`);
+  const { State, HostConfig } = info;
+  if (borrowsNetwork(info)) await clear(await engine(), `${HostConfig.NetworkMode}`);
+  // A sidecar that was killed has left its faults. In the network of the host, they may be on other members.
+  else if (State.Running && !State.Restarting && HostConfig.NetworkMode !== 'host')
+    await clear(await engine(), `container:${info.Id}`);
   return done;
 }
 

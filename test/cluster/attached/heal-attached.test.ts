@@ -6,13 +6,15 @@ import { type Engine, labels } from '../../../src/docker/engine.ts';
 
 const places = [{ target: { member: 'm1', address: '127.0.0.1:1' }, container: 'etcd-1' }];
 
+const ofHost = { NetworkMode: 'host' };
+
 /** An engine with one member, and a sidecar for each run. */
 function engineWith(sidecars: Record<string, object>, State = { Running: true, Paused: false }) {
   const docker = {
     listContainers: async () =>
       Object.keys(sidecars).map((run) => ({ Id: run, Labels: { [labels.run]: run } })),
     getContainer: (name: string) => ({
-      inspect: async () => ({ Id: `id-${name}`, State, HostConfig: sidecars[name] ?? {} }),
+      inspect: async () => ({ Id: `id-${name}`, State, HostConfig: sidecars[name] ?? ofHost }),
       unpause: async () => void (State.Paused = false),
     }),
   };
@@ -72,7 +74,7 @@ test('a sidecar that could not be told to revert stays', async () => {
       inspect: async () => ({
         Id: `id-${name}`,
         State: { Running: true },
-        HostConfig: name === 'a' ? HostConfig : {},
+        HostConfig: name === 'a' ? HostConfig : ofHost,
       }),
       exec: () => Promise.reject(new Error('no space left on device')),
       remove: async () => void removed.push(name),
