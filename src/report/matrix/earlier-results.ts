@@ -41,9 +41,10 @@ export const readEarlier = (folders: readonly string[], output: string) =>
       const kept = findings.filter(
         ({ kind, id }) => kind !== 'folder' || !isIn(output, id) || existsSync(id),
       );
-      return (inputs.hasOthers ?? others.length > 0)
-        ? { ...result, runs: others, findings: kept }
-        : [];
+      if (inputs.hasOthers ?? others.length > 0) return { ...result, runs: others, findings: kept };
+      // Only a folder that was named is missed if it has no results.
+      const empty = kept.filter(({ kind }) => kind === 'folder');
+      return empty.length > 0 ? { ...result, plans: [], runs: [], findings: empty } : [];
     });
 
 export const isIn = (folder: string, path: string): boolean =>

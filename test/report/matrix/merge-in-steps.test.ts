@@ -222,14 +222,17 @@ test.each([
   },
 );
 
-test('a job without results in the output is missed until its folder is gone', async () => {
-  using folder = temporaryFolder();
-  const at = (name: string): string => join(folder.path, name);
-  run(at('all/s1'));
-  run(at('other'), { run: 'other', seed: 8 });
-  mkdirSync(at('all/s2'));
-  await merge([at('all/s1'), at('all/s2'), at('other')], at('all'));
-  expect((await merge([at('all')], at('all'))).exitCode).toBe(2);
-  rmSync(at('all/s2'), { recursive: true });
-  expect((await merge([at('all')], at('all'))).exitCode).toBe(0);
-});
+test.for([[], ['other']])(
+  'a job without results in the output is missed until its folder is gone, beside %j',
+  async (others) => {
+    using folder = temporaryFolder();
+    const at = (name: string): string => join(folder.path, name);
+    run(at('all/s1'));
+    run(at('other'), { run: 'other', seed: 8 });
+    mkdirSync(at('all/s2'));
+    await merge([at('all/s1'), at('all/s2'), ...others.map(at)], at('all'));
+    expect((await merge([at('all')], at('all'))).exitCode).toBe(2);
+    rmSync(at('all/s2'), { recursive: true });
+    expect((await merge([at('all')], at('all'))).exitCode).toBe(0);
+  },
+);
