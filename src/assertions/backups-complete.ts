@@ -26,10 +26,8 @@ export const backupsComplete = defineCheck(
 function judge(run: RecordedRun): Findings {
   const backups = observed(run, 'backup');
   const refused = observed(run, 'backup-refused');
-  if (
-    backups.length === 0 &&
-    eventsOf(run, 'observation').some(({ name }) => name === 'backup-saved')
-  )
+  const saved = eventsOf(run, 'observation').filter(({ name }) => name === 'backup-saved').length;
+  if (backups.length === 0 && saved > 0)
     return { gaps: ['`saveBackup` does not record what a backup holds. Take one with `backUp`'] };
   if (backups.length + refused.length === 0) return { skipped: 'No backup was taken' };
   const judged = epochsOf(run.history).flatMap((epoch) => {
@@ -55,7 +53,7 @@ function judge(run: RecordedRun): Findings {
       ...compared.flatMap(({ gaps }) => gaps),
     ],
     counts: { backups: backups.length, refused: refused.length, keys },
-    held: `${amount(backups.length, 'backup')} complete, ${amount(keys, 'key')} compared; ${refused.length} refused`,
+    held: `${amount(backups.length, 'backup')} complete, ${amount(keys, 'key')} compared; ${refused.length} refused${saved > 0 ? `. Not checked: ${saved} taken with \`saveBackup\`` : ''}`,
   };
 }
 

@@ -60,9 +60,9 @@ export default command({
       const mayHaveV2 = /^3\.[0-5]\./.test(backup.manifest.etcdVersion) && !backup.isOfKubernetes;
       const missing = await missingV2Keys([...targets, ...backup.answering], mayHaveV2);
       if (missing) warn(missing);
-      const rotateNow = async (): Promise<string[]> => {
+      const rotateNow = async (removed: string[]): Promise<string[]> => {
         signal.throwIfAborted();
-        return rotate(folder, backup, retention, Date.now(), warn);
+        return rotate(folder, backup, retention, Date.now(), warn, removed);
       };
       await reportAndRotate(backup, flags.json, rotateNow, flags.json ? print : say);
     } finally {

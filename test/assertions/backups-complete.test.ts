@@ -219,5 +219,8 @@ test('is inconclusive if the only backup was saved without its contents', () => 
     });
   const checked = backup(2, [['a', '1', 2]]);
   const early = operations.slice(0, 1);
-  expect(judge(runOf({ events: [saved, checked], operations: early, watch })).status).toBe('held');
+  expect(judge(runOf({ events: [saved, checked], operations: early, watch }))).toMatchObject({
+    status: 'held',
+    summary: expect.stringContaining('Not checked: 1 taken with `saveBackup`') as string,
+  });
 });

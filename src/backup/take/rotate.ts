@@ -76,7 +76,8 @@ const earlier = (backups: readonly KeptBackup[], taken: Taken, nowMs: number): K
 
 /**
  * Removes expired backups and their manifests. Leaves files without a manifest of drill alone, and backups that may be
- * of another cluster with the same id: `warn` gets a message about those.
+ * of another cluster with the same id: `warn` gets a message about those. Adds each file to `removed` at once,
+ * because a later one may fail.
  */
 export async function rotate(
   folder: string,
@@ -84,6 +85,7 @@ export async function rotate(
   retention: Retention,
   nowMs: number,
   warn: (message: string) => void,
+  removed: string[] = [],
 ): Promise<string[]> {
   if (retention.withinMs === undefined && retention.last === undefined) return [];
   const remove = async (): Promise<string[]> => {
@@ -105,7 +107,6 @@ export async function rotate(
     const damaged = due.length === 0 ? [] : await damagedFull(all, taken, warn);
     const isIntact = (backup: KeptBackup): boolean => !damaged.includes(backup);
     const old = withoutLastFull(due.filter(isIntact), all.filter(isIntact), warn);
-    const removed: string[] = [];
     for (const { path } of old) {
       const isThere = existsSync(path);
       await rm(path, { force: true });

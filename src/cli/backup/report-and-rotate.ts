@@ -7,7 +7,7 @@ import { backupLine, comparisonLines, downgradeLines } from './backup-lines.ts';
 export async function reportAndRotate(
   { path, manifest, comparison, downgradeTo }: Backup,
   json: boolean,
-  rotate: () => Promise<readonly string[]>,
+  rotate: (removed: string[]) => Promise<unknown>,
   print: (text: string) => void,
 ): Promise<void> {
   if (!json)
@@ -19,14 +19,14 @@ export async function reportAndRotate(
         ...downgradeLines(downgradeTo),
       ].join('\n'),
     );
-  let removed: readonly string[] = [];
+  const removed: string[] = [];
   try {
     if (comparison?.lostKeys) throw incomplete(comparison.lostKeys);
-    removed = await rotate();
+    await rotate(removed);
   } finally {
     if (json) print(JSON.stringify({ path, manifest, comparison, downgradeTo, removed }, null, 2));
+    else for (const name of removed) print(`removed ${name}`);
   }
-  if (!json) for (const name of removed) print(`removed ${name}`);
 }
 
 /** The file is kept, because etcd has nothing better to give. */

@@ -9,7 +9,7 @@ import { command, json } from '../command.ts';
 import { listRuns } from '../../cluster/pods/list-runs.ts';
 import { findRun, isClusterFile } from '../find-run.ts';
 import { listing } from '../listing.ts';
-import { print, say } from '../screen.ts';
+import { print, say, warnings } from '../screen.ts';
 import { flag } from '../flag.ts';
 
 export default command({
@@ -42,8 +42,12 @@ const describe = (kind: FaultKind): string => {
 
 async function activeFaults(name: string): Promise<RegisteredFault[]> {
   const connect = () => connectEngine({ env: process.env });
-  if (isClusterFile(name))
-    return faultsOnAttached(await readClusterFile(name, process.env), connect);
+  if (isClusterFile(name)) {
+    const places = await readClusterFile(name, process.env);
+    for (const { target } of places.filter(({ host, container }) => !host && !container))
+      warnings.write(`drill: Not checked: of ${target.address}, only the client port is known.\n`);
+    return faultsOnAttached(places, connect);
+  }
   const engine = await connect();
   return registeredFaults(engine, findRun(await listRuns(engine), name).run);
 }

@@ -1,7 +1,7 @@
 import type { Change } from '../../backup/recover/change-log.ts';
 import type { Changes } from '../../backup/recover/read-changes.ts';
 import type { KeptBackup } from '../../backup/take/rotate.ts';
-import { amount, count, visible } from '../../report/format.ts';
+import { amount, visible } from '../../report/format.ts';
 
 /** Lists the newest deletions and overwrites. `commandAt`: shows what can be written back from a revision. */
 export function changeLines(
@@ -22,7 +22,7 @@ export function changeLines(
     ];
   if (from > to) return [`The cluster is at revision ${to}, and has no changes after it.`];
   const shown = shownOf(log);
-  const older = log.changes() - shown.length;
+  const more = log.changes() - shown.length;
   const olderText = isCompacted
     ? ' (older ones were compacted)'
     : from > 1 && given.since === undefined
@@ -38,7 +38,7 @@ export function changeLines(
           `  expired or deleted: keys with a lease, ${amount(log.expired(), 'time')}, last at revision ${log.lastExpired()}`,
         ]
       : []),
-    ...(older > 0 ? [`  and ${count(older)} older changes`] : []),
+    ...(more > 0 ? [`  and ${amount(more, 'more change')}`] : []),
     ...(first === undefined
       ? [
           `  no ${log.expired() > 0 ? 'other key' : 'key'} was deleted or overwritten`,

@@ -40,7 +40,7 @@ export function writtenLines(
 ): string[] {
   const of = failure ? '' : ` of ${count(plan.wanted)}`;
   return [
-    `wrote ${count(written)}${of} keys back as they were at revision ${plan.revision}`,
+    `wrote ${failure ? 'at least ' : ''}${count(written)}${of} keys back as they were at revision ${plan.revision}`,
     ...examples.map(
       ({ key, reason }) => `  not written, because ${reason}: ${visible(String(key))}`,
     ),

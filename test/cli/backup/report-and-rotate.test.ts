@@ -17,14 +17,15 @@ test.each([false, true])(
   },
 );
 
-test('prints the removed backups afterwards', async () => {
+test('prints the removed backups afterwards, even if another one stays', async () => {
   const told: string[] = [];
-  await reportAndRotate(
+  const work = reportAndRotate(
     backup,
     false,
-    () => Promise.resolve(['/backups/old.db']),
+    (removed) => (removed.push('/backups/old.db'), Promise.reject(new Error('EPERM'))),
     (text) => told.push(text),
   );
+  await expect(work).rejects.toThrow('EPERM');
   expect(told[1]).toBe('removed /backups/old.db');
 });
 

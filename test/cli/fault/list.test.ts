@@ -12,7 +12,7 @@ test('lists the faults on the members in a cluster file', async () => {
   expect(await drillHere(['fault', 'list', '--on', file])).toEqual({
     exitCode: 0,
     stdout: `no leased fault is active on ${file}`,
-    stderr: '',
+    stderr: 'drill: Not checked: of 127.0.0.1:1, only the client port is known.',
   });
 });
 
