@@ -216,6 +216,14 @@ async function listedBy(
   member: Member,
   how = { linearizable: true },
 ): Promise<MemberInfo | undefined> {
+  if (how.linearizable && /^3\.[0-4]\./.test(asked.image.version)) {
+    // Its list may be stale, but not after a read.
+    const read = await asked.client.perform(
+      { kind: 'range', key: '?' },
+      { deadlineMs: listWithinMs },
+    );
+    if (read.status !== 'ok') throw new Error(read.error.message);
+  }
   const listed = await asked.admin.memberList(how, listWithinMs);
   return listed.find(({ peerUrls }) => peerUrls.includes(member.peerUrl));
 }

@@ -115,3 +115,26 @@ test('a voter that the quorum needs is recorded at once, and its peers are asked
   }).add({ start: false });
   expect(seen).toEqual(['voter', { linearizable: false }]);
 });
+
+test('does not believe the member list of an etcd 3.4 that lags', async () => {
+  const removed: string[] = [];
+  const member = (name: string, lags: boolean) => {
+    const read = lags ? { status: 'unknown', error: { message: 'timed out' } } : { status: 'ok' };
+    const admin = {
+      memberList: async () => (lags ? [] : [{ id: 'id-3', peerUrls: ['m3'] }]),
+      memberRemove: async (id: string) => void removed.push(id),
+    };
+    const own = { name, peerUrl: name, state: 'running', image: { version: '3.4.23' } };
+    return { ...own, admin, client: { perform: async () => read } } as unknown as Member;
+  };
+  const leaving = member('m3', false);
+  await openMembership({
+    adminOf: (each) => each.admin,
+    members: [member('m1', true), member('m2', false), leaving],
+    make: () => expect.unreachable(),
+    nowMs: () => 0,
+    write: () => undefined,
+    signal: new AbortController().signal,
+  }).expel(leaving);
+  expect(removed).toEqual(['id-3']);
+});
