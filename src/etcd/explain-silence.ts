@@ -143,7 +143,7 @@ export function certificateRemedy(said: string): string | undefined {
   if (/certificate has expired/.test(said))
     return `${howToRenew}. To look at the cluster before, add \`--insecure-skip-tls-verify\``;
   if (said.includes('subtree violation'))
-    return 'The name constraints of its authority forbid a name or address in its certificate: issue one without that, or from another authority';
+    return 'The name constraints of its authority forbid a name or address in its certificate, or its subject, which clients in Go ignore: issue one without that, or from another authority';
   if (refusedByAll.test(said) || otherFlaws.test(said))
     return 'Its certificate, or that of its authority, is too weak or malformed: issue a new one, with SHA-256 and a key of at least 2048 bits';
   return undefined;

@@ -12,25 +12,34 @@ export const malformationsOf = (certificate: X509Certificate) => ({
 const hasCriticalHint = ({ raw }: X509Certificate): boolean =>
   /(?:0603551d0e|0603551d23|06082b06010505070101)0101ff/.test(raw.toString('hex'));
 
-function hasRepeatedPolicy({ raw }: X509Certificate): boolean {
+/** The value of the extension with this identifier, in hexadecimal. */
+export function extensionOf({ raw }: X509Certificate, identifier: string): Buffer | undefined {
   // The extensions are the last field of what is signed. Each has its identifier first, and its value last.
   const [extensions] = partsOf(partsOf(partsOf(partsOf(raw)[0])[0]).at(-1));
-  const [list] = partsOf(extensions)
+  return partsOf(extensions)
     .map((extension) => partsOf(extension))
-    .flatMap((fields) => (fields[0]?.toString('hex') === '551d20' ? partsOf(fields.at(-1)) : []));
+    .flatMap((fields) =>
+      fields[0]?.toString('hex') === identifier ? partsOf(fields.at(-1)) : [],
+    )[0];
+}
+
+function hasRepeatedPolicy(certificate: X509Certificate): boolean {
+  const list = extensionOf(certificate, '551d20');
   const policies = partsOf(list).map((policy) => partsOf(policy)[0]?.toString('hex'));
   return new Set(policies).size < policies.length;
 }
 
+type Element = Buffer & { readonly tag: number };
+
 /** The contents of the DER elements that follow each other in `der`. */
-function partsOf(der: Buffer = Buffer.alloc(0)): Buffer[] {
-  const parts: Buffer[] = [];
+export function partsOf(der: Buffer = Buffer.alloc(0)): Element[] {
+  const parts: Element[] = [];
   for (let at = 0; at + 2 <= der.length;) {
-    const first = der.readUInt8(at + 1);
+    const [tag, first] = [der.readUInt8(at), der.readUInt8(at + 1)];
     const start = at + 2 + (first < 0x80 ? 0 : first - 0x80);
     const length = der.subarray(at + 2, start).reduce((sum, byte) => sum * 256 + byte, 0);
     at = start + (first < 0x80 ? first : length);
-    parts.push(der.subarray(start, at));
+    parts.push(Object.assign(der.subarray(start, at), { tag }));
   }
   return parts;
 }
@@ -57,10 +66,6 @@ export const isRoot = (certificate: X509Certificate): boolean =>
 /** Go uses the last one. */
 export const commonNameOf = (certificate: X509Certificate): string =>
   [certificate.toLegacyObject().subject?.CN ?? []].flat().at(-1) ?? '';
-
-/** Then OpenSSL applies name constraints to the common name, which Go ignores. */
-export const hasHostOnlyAsCommonName = (certificate: X509Certificate): boolean =>
-  commonNameOf(certificate).includes('.') && !certificate.subjectAltName?.includes('DNS:');
 
 /** The authority key identifier, which Node does not decode, tells authorities with the same name apart. */
 export function issuerOf({ issuer: name, raw }: X509Certificate): { name: string; keyId?: string } {

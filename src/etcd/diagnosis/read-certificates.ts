@@ -7,7 +7,6 @@ import { tlsTo } from '../connection.ts';
 import { endpointOf, isOwnAddress, isWildcard } from '../endpoint.ts';
 import {
   commonNameOf,
-  hasHostOnlyAsCommonName,
   isAutomatic,
   isFor,
   isForClientsOnly,
@@ -162,7 +161,6 @@ export async function readCertificates(
         ...(peer && trusted.length > 0 && { isSigned }),
         ...((whose === clientCertificate || hidesRoot(whose)) && !isSigned && { isSigned: false }),
         ...(flaw && (peer ?? isSigned) && { chainFlaw: flaw }),
-        ...(!peer && hasHostOnlyAsCommonName(certificate) && { hasHostAsCommonName: true }),
         ...(peer && {
           commonName: commonNameOf(certificate),
           beginsAt: new Date(beginsAtMs).toISOString(),

@@ -220,8 +220,6 @@ export const clusterState = z.object({
         issuers: z.array(z.object({ name: z.string(), keyId: z.string().optional() })).optional(),
         /** Of a peer port, and if false of the client: whether the authority in `--cacert` signed it. */
         isSigned: z.boolean().optional(),
-        /** Whether only its common name has a host name. */
-        hasHostAsCommonName: z.boolean().optional(),
         /** Why Go refuses the authorities that signed it. */
         chainFlaw: z.string().optional(),
         /** Of a peer port: whether every member lists its authority, and that of another member, as trusted. Absent if one lists none. */

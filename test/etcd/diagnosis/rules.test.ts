@@ -413,7 +413,7 @@ test.each([
   ["is not in the cert's list", 'https://tunnel:2379', 'warning', 'use one of those'],
   ['unsuitable certificate purpose', 'https://m2:2379', 'failure', '`serverAuth`'],
   ['CA signature digest algorithm too weak', 'https://m2:2379', 'failure', 'SHA-256'],
-  ['permitted subtree violation', 'https://m2:2379', 'failure', 'name constraints'],
+  ['permitted subtree violation', 'https://m2:2379', 'warning', 'name constraints'],
   ['EE certificate key too weak', 'https://m2:2379', 'warning', '2048 bits'],
   ['certificate signature failure', 'https://m2:2379', 'warning', '`--cacert`'],
   // Go accepts `anyExtendedKeyUsage`, which OpenSSL refuses.
@@ -458,17 +458,6 @@ test('so it does if only Go refuses it', () => {
   };
   expect(findingsWith({})).toEqual([]);
   expect(findingsWith({ chainFlaw: 'has a bad signer' })).toMatchObject([{ severity: 'failure' }]);
-});
-
-test('name constraints that only a common name may break are a warning, because Go ignores it', () => {
-  const members = healthy.members.map((each) =>
-    each.name === 'm2'
-      ? { ...each, id: undefined, unhealthy: 'permitted subtree violation' }
-      : { ...each, peers: ['m2-id'] },
-  );
-  const certificates = [{ whose: 'the certificate of m2', hasHostAsCommonName: true }];
-  const { findings } = diagnose({ ...healthy, members, certificates }, ['unhealthy-member']);
-  expect(findings).toMatchObject([{ severity: 'warning' }]);
 });
 
 test('a member that only others can reach is not called broken', () => {

@@ -213,8 +213,7 @@ function rejectedCertificate(
   const isUseless =
     shown?.isForClientsOnly === true ||
     shown?.chainFlaw !== undefined ||
-    refusedByAll.test(unhealthy) ||
-    (unhealthy.includes('subtree violation') && !shown?.hasHostAsCommonName);
+    refusedByAll.test(unhealthy);
   return {
     severity: linkTo(state, name) === 'heard' && !isUseless ? 'warning' : 'failure',
     member: name,
