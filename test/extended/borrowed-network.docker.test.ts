@@ -14,6 +14,8 @@ import { until } from '../fixtures/until.ts';
 
 const names = ['m1', 'm2', 'm3'];
 const command = (line: string) => docker(line.split(/\s+/));
+const sidecarOfM1 = () =>
+  command(`ps -q --filter label=${labels.kind}=guest --filter label=${labels.member}=m1`);
 
 /** Members in the networks of other containers, as in pods, or in their own, which those borrow. */
 async function startMembers(stack: AsyncDisposableStack, isBorrowed = true) {
@@ -30,7 +32,7 @@ async function startMembers(stack: AsyncDisposableStack, isBorrowed = true) {
   for (const name of names) {
     const port = await freePort();
     const sleeps = `--cap-add NET_ADMIN --entrypoint sleep ${toolbox} 600`;
-    const etcd = `--entrypoint etcd ${reference}
+    const etcd = `${isBorrowed ? '' : '--init '}--entrypoint etcd ${reference}
       --name ${name} --initial-cluster ${names.map((each) => `${each}=http://${each}:2380`).join()}
       --listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://${name}:2379
       --listen-peer-urls http://0.0.0.0:2380 --initial-advertise-peer-urls http://${name}:2380`;
@@ -62,12 +64,28 @@ test.for([
   await using cut = startDrill([...words.split(' '), file]);
   await until('the cut', 60_000, () => cut.says('  verified:') || undefined);
   expect(await faultRules(pause)).not.toEqual([]);
-  const sidecars = await command(
-    `ps -q --filter label=${labels.kind}=guest --filter label=${labels.member}=m1`,
-  );
-  await command(`${verb} ${what === 'member' ? container : sidecars}`);
+  await command(`${verb} ${what === 'member' ? container : await sidecarOfM1()}`);
   const { exitCode } = await cut.ended;
   // drill may say that it could not revert the cut. Then its advice must work.
   if (exitCode === 4) await drill(['fault', 'heal', '--all', '--on', file]);
   expect(await faultRules(pause)).toEqual([]);
+});
+
+test('a member that a killed sidecar left frozen is resumed', async () => {
+  using folder = temporaryFolder();
+  await using stack = new AsyncDisposableStack();
+  const members = await startMembers(stack, false);
+  const health = () => command(`exec ${members[0]?.container} etcdctl endpoint health --cluster`);
+  await until('a leader', 60_000, health);
+  const file = join(folder.path, 'cluster.yaml');
+  writeFileSync(file, JSON.stringify({ members }, ['members', 'container', 'endpoint']));
+
+  const words = 'fault inject pause --target m1 --for 5m --yes --without-backup --on';
+  await using paused = startDrill([...words.split(' '), file]);
+  await until('the pause', 60_000, () => paused.says('  verified:') || undefined);
+  await command(`kill ${await sidecarOfM1()}`);
+  await paused.ended;
+  await expect(health()).rejects.toThrow('deadline exceeded');
+  expect((await drill(['fault', 'heal', '--all', '--on', file])).exitCode).toBe(0);
+  await until('its health', 30_000, health);
 });

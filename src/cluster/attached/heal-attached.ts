@@ -20,13 +20,12 @@ export async function healAttached(
   engine: () => Promise<Engine>,
 ): Promise<string[]> {
   const failed = new Set<Place>();
+  const told = (place: Place) => (error: unknown) => {
+    failed.add(place);
+    return `${place.host ?? place.container}: ${messageOf(error)}`;
+  };
   const done = await Promise.all(
-    places.map((place) =>
-      healMember(place, engine).catch((error: unknown) => {
-        failed.add(place);
-        return `${place.host ?? place.container}: ${messageOf(error)}`;
-      }),
-    ),
+    places.map((place) => healMember(place, engine).catch(told(place))),
   );
   const reached = places.filter((place) => !failed.has(place));
   if (reached.some(({ container }) => container !== undefined)) {
@@ -35,6 +34,8 @@ export async function healAttached(
       await removeRun(connected, run); // reverts its faults first
       done.push(`${run}: its faults are reverted`);
     }
+    const left = reached.map((place) => clearLeftovers(connected, place).catch(told(place)));
+    done.push(...(await Promise.all(left)).filter((line) => line !== undefined));
   }
   if (failed.size === 0) return done;
   throw new DrillError(['Faults may be left on some members.', ...done].join('\n'));
@@ -51,14 +52,7 @@ async function healMember(
   }
   if (container === undefined) return `${target.address}: only its client port is known`;
   const member = (await engine()).docker.getContainer(container);
-  const info = await member.inspect();
-  const done = await resume(member, container, info);
-  const { State, HostConfig } = info;
-  if (borrowsNetwork(info)) await clear(await engine(), `${HostConfig.NetworkMode}`);
-  // A sidecar that was killed has left its faults. In the network of the host, they may be on other members.
-  else if (State.Running && !State.Restarting && HostConfig.NetworkMode !== 'host')
-    await clear(await engine(), `container:${info.Id}`);
-  return done;
+  return resume(member, container, await member.inspect());
 }
 
 async function resume(
@@ -74,11 +68,27 @@ async function resume(
   return `${container}: started`;
 }
 
-async function clear(engine: Engine, NetworkMode: string): Promise<void> {
+/** The undos of a sidecar end with it. What a member shares with its host stays as it is: others may have faults there. */
+async function clearLeftovers(engine: Engine, { host, container }: Place): Promise<undefined> {
+  if (host !== undefined || container === undefined) return;
+  const info = await engine.docker.getContainer(container).inspect();
+  const { State, HostConfig } = info;
+  const own = State.Running && !State.Restarting ? `container:${info.Id}` : undefined;
+  const network = borrowsNetwork(info)
+    ? HostConfig.NetworkMode
+    : HostConfig.NetworkMode !== 'host' && own;
+  const processes = HostConfig.PidMode !== 'host' && own;
+  if (!network && !processes) return;
+  const script = [network && clearNetwork, processes && 'pkill -CONT -x etcd || [ $? -eq 1 ]'];
   const { status, output } = await runOnce(engine, {
     image: await ensureToolbox({ engine, announce: (_, task) => task() }),
-    command: ['sh', '-c', clearNetwork],
-    hostConfig: { ...confined, NetworkMode, CapAdd: ['NET_ADMIN'] },
+    command: ['sh', '-c', script.filter(Boolean).join('\n')],
+    hostConfig: {
+      ...confined,
+      NetworkMode: network || 'none',
+      ...(processes && { PidMode: processes }),
+      CapAdd: ['NET_ADMIN', 'KILL'],
+    },
   });
-  if (status !== 0) throw new DrillError(`could not clear its network: ${output.trim()}`);
+  if (status !== 0) throw new DrillError(`could not look for leftovers: ${output.trim()}`);
 }

@@ -6,7 +6,7 @@ import { type Engine, labels } from '../../../src/docker/engine.ts';
 
 const places = [{ target: { member: 'm1', address: '127.0.0.1:1' }, container: 'etcd-1' }];
 
-const ofHost = { NetworkMode: 'host' };
+const ofHost = { NetworkMode: 'host', PidMode: 'host' };
 
 /** An engine with one member, and a sidecar for each run. */
 function engineWith(sidecars: Record<string, object>, State = { Running: true, Paused: false }) {
