@@ -44,8 +44,7 @@ export async function readFolders(folders: readonly string[], output: string) {
   );
   const unread = [...running.map(namedRun), ...lost];
   const hasOthers =
-    folders.some((folder) => !isIn(output, folder)) ||
-    earlier.some(({ path }) => dirname(path) === output);
+    folders.some((folder) => !isIn(output, folder)) || earlier.some(({ isAddedTo }) => isAddedTo);
   const carriers = earlier.filter(
     (each) =>
       !each.isComparison &&

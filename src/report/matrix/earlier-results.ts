@@ -34,7 +34,14 @@ export const readEarlier = (folders: readonly string[], output: string) =>
       } = withPaths({ ...inputs, unread: [...judged, ...inputs.unread] }, (place) =>
         resolve(dirname(path), place),
       );
-      const result = { path, isComparison: isComparison(saved), plans, runs, findings };
+      const result = {
+        path,
+        isComparison: isComparison(saved),
+        plans,
+        runs,
+        findings,
+        isAddedTo: dirname(path) === output,
+      };
       if (dirname(path) !== output || filesIn([output], ofRun).length === 0) return result;
       // The runs in `output` are read again, so its result adds only what came from elsewhere.
       const others = runs.filter(({ folder }) => !isIn(output, folder));
@@ -44,7 +51,9 @@ export const readEarlier = (folders: readonly string[], output: string) =>
       if (inputs.hasOthers ?? others.length > 0) return { ...result, runs: others, findings: kept };
       // Only a folder that was named is missed if it has no results.
       const empty = kept.filter(({ kind }) => kind === 'folder');
-      return empty.length > 0 ? { ...result, plans: [], runs: [], findings: empty } : [];
+      return empty.length > 0
+        ? { ...result, plans: [], runs: [], findings: empty, isAddedTo: false }
+        : [];
     });
 
 export const isIn = (folder: string, path: string): boolean =>

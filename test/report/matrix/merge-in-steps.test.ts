@@ -236,3 +236,14 @@ test.for([[], ['other']])(
     expect((await merge([at('all')], at('all'))).exitCode).toBe(0);
   },
 );
+
+test('merging a folder into itself twice does not keep the jobs that are removed later', async () => {
+  using folder = temporaryFolder();
+  const [all, broken] = [folder.path, join(folder.path, 'broken')];
+  run(all);
+  write(join(broken, 'run', 'journal.jsonl'), '');
+  plan(join(broken, 'shard'), { seed: 8 });
+  for (const exitCode of [3, 3]) expect(await merge([all], all)).toMatchObject({ exitCode });
+  rmSync(broken, { recursive: true });
+  expect((await merge([all], all)).exitCode).toBe(0);
+});
