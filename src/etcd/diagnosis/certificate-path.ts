@@ -39,10 +39,11 @@ export function certificatePath(sent: Certificates, trusted: Certificates): Cert
 const signs = ({ subject, publicKey }: X509Certificate, signed: X509Certificate): boolean =>
   subject === signed.issuer && signed.verify(publicKey);
 
-function flawOf([own, ...signers]: Certificates): string | undefined {
+function flawOf(path: Certificates): string | undefined {
+  const signers = path.slice(1);
   if (signers.some((each) => !each.ca && !(each === signers.at(-1) && isVersion1(each))))
     return 'is signed by a certificate without `CA:TRUE` or `keyCertSign`';
-  if (own && signers.some((each) => forbids(each, own)))
+  if (path.some((each, at) => path.slice(0, at).some((below) => forbids(each, below))))
     return 'has a name or address that the name constraints of its authority forbid';
   return signers.some((each, below) => below > pathLengthOf(each))
     ? 'has more intermediate authorities than the `pathlen` of an authority allows'
