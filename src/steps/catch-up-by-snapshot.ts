@@ -28,8 +28,8 @@ export async function catchUpBySnapshot(
   onBehind?: () => void,
 ): Promise<{ readonly fromMs: number; readonly toMs: number }> {
   requireMajorityWithoutOne(cluster);
-  const before = await snapshotsReceived(follower);
-  const { dbSizeBytes } = await follower.admin.status(patientMs);
+  const { dbSizeBytes, memberId } = await follower.admin.status(patientMs);
+  const gotSnapshot = await countSnapshots(follower, memberId, cluster.except(follower));
   const { target, fromMs } = await step(
     `Isolate ${follower.name} while the other members write`,
     async () => {
@@ -51,12 +51,22 @@ export async function catchUpBySnapshot(
       code: exitCode.violated,
     });
     const toMs = nowMs();
-    const received = (await snapshotsReceived(follower)) - before;
     const how = `${follower.name} reached revision ${target}`;
-    if (received > 0) trigger(true, `${how} from a snapshot`);
+    if (await gotSnapshot()) trigger(true, `${how} from a snapshot`);
     else trigger(false, `${how} without a snapshot`);
     return { fromMs, toMs };
   });
+}
+
+/** Returns whether a follower has got a snapshot since. A restart resets its counter, so the senders are asked, too. */
+async function countSnapshots(follower: Member, id: string, others: readonly Member[]) {
+  const name = `etcd_network_snapshot_send_success{To="${id}"}`;
+  const readSent = () =>
+    Promise.all(others.map(({ client }) => readCounter(client.target, name, 2000)));
+  const [received, sent] = await Promise.all([snapshotsReceived(follower), readSent()]);
+  return async (): Promise<boolean> =>
+    (await snapshotsReceived(follower)) > received ||
+    (await readSent()).some((now = 0, index) => now > (sent[index] ?? Infinity));
 }
 
 export function snapshotsReceived({ name, client }: Member): Promise<number> {

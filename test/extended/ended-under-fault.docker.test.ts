@@ -171,3 +171,21 @@ export default drill.scenario({ summary: 'Needs a key.', cluster, assertions }, 
   const { exitCode, stdout, stderr } = await run.ended;
   expect(exitCode, stdout + stderr).toBe(0);
 });
+
+test('a snapshot counts although its receiver restarts, which resets its counter', async () => {
+  const text = `import * as drill from 'etcd-drill';
+
+const cluster = { snapshotCount: 100, catchUpEntries: 20 };
+const assertions = [drill.triggered(), ...drill.sound()];
+export default drill.scenario({ summary: 'Falls behind.', cluster, load: { compaction: false }, assertions }, async (stage) => {
+  const behind = { at: 'recovery', do: 'fall-behind', on: 'follower 1' };
+  await drill.performSequence(stage, [behind]);
+  await stage.load.run('32s'); // the leader keeps its log for 30 s after a snapshot
+  await drill.performSequence(stage, [behind, { at: '0ms', do: 'kill', on: 'same', for: '1s' }]);
+});
+`;
+  await using file = await scenarioFile('behind', text);
+  await using run = await startRun([file.path]);
+  const { exitCode, stdout, stderr } = await run.ended;
+  expect(exitCode, stdout + stderr).toBe(0);
+}, 180_000);
