@@ -44,8 +44,16 @@ function restartedTogether({ members, firstWatch }: ClusterState): Problem[] {
   const voters = members.filter(({ isLearner }) => !isLearner);
   const restarted = voters.filter(({ hasRestarted }) => hasRestarted);
   const steady = voters.filter(({ hasRestarted }) => hasRestarted === false);
-  const moments = restarted.flatMap(restartsOf).map(([atMs]) => {
-    const down = restarted.filter((member) => lastsFrom(atMs, restartsOf(member)));
+  const moments = restarted.flatMap(restartsOf).map(([atMs, untilMs]) => {
+    // A refusal is certain, however short, unless a tunnel refuses for the others, too.
+    const isShared = steady.some(({ refusedMs = [] }) =>
+      refusedMs.some(([fromMs, toMs]) => fromMs <= untilMs && atMs <= toMs),
+    );
+    const refuses = ({ refusedMs = [] }: MemberState): boolean =>
+      !isShared && refusedMs.some(([fromMs]) => fromMs === atMs);
+    const down = restarted.filter(
+      (member) => refuses(member) || lastsFrom(atMs, restartsOf(member)),
+    );
     // Each is asked at its own moment.
     const isIn = (spans: MemberState['downMs']) => lastsFrom(atMs + leastOverlapMs, spans);
     // Refusals come through a network that works, unless a tunnel refuses for every member.

@@ -2206,6 +2206,24 @@ test.each<[string, Partial<MemberState>[], RegExp[]]>([
     [{ leaderlessMs: 8000 }, downFor(0, 10_000), downFor(300, 9000)],
     [/^m2 and m3 restarted at the same time, which leaves the cluster without a quorum$/],
   ],
+  [
+    'one restarts quickly while another is down',
+    [
+      { hasRestarted: false },
+      downFor(0, 25_000),
+      { ...downFor(8000, 8250), refusedMs: [[8000, 8250]] },
+    ],
+    [/^m2 and m3 restarted at the same time/],
+  ],
+  [
+    'a tunnel refuses for a moment while one is down',
+    [
+      { hasRestarted: false, refusedMs: [[8010, 8260]] },
+      downFor(0, 25_000),
+      { ...downFor(8000, 8250), refusedMs: [[8000, 8250]] },
+    ],
+    [],
+  ],
   ['members restart in turn', [downFor(0, 3200), downFor(3000, 6000), downFor(6000, 9000)], []],
   [
     'the network hangs before quick restarts',
