@@ -28,8 +28,8 @@ export async function catchUpBySnapshot(
   onBehind?: () => void,
 ): Promise<{ readonly fromMs: number; readonly toMs: number }> {
   requireMajorityWithoutOne(cluster);
-  const { dbSizeBytes, memberId } = await follower.admin.status(patientMs);
-  const gotSnapshot = await countSnapshots(follower, memberId, cluster.except(follower));
+  const gotSnapshot = await countSnapshots(follower, cluster.except(follower));
+  const { dbSizeBytes } = await follower.admin.status(patientMs);
   const { target, fromMs } = await step(
     `Isolate ${follower.name} while the other members write`,
     async () => {
@@ -59,11 +59,13 @@ export async function catchUpBySnapshot(
 }
 
 /** Returns whether a follower has got a snapshot since. A restart resets its counter, so the senders are asked, too. */
-async function countSnapshots(follower: Member, id: string, others: readonly Member[]) {
-  const name = `etcd_network_snapshot_send_success{To="${id}"}`;
+async function countSnapshots(follower: Member, others: readonly Member[]) {
+  const received = await snapshotsReceived(follower);
+  const { memberId } = await follower.admin.status(patientMs);
+  const name = `etcd_network_snapshot_send_success{To="${memberId}"}`;
   const readSent = () =>
     Promise.all(others.map(({ client }) => readCounter(client.target, name, 2000)));
-  const [received, sent] = await Promise.all([snapshotsReceived(follower), readSent()]);
+  const sent = await readSent();
   return async (): Promise<boolean> =>
     (await snapshotsReceived(follower)) > received ||
     (await readSent()).some((now = 0, index) => now > (sent[index] ?? Infinity));

@@ -30,12 +30,15 @@ export async function healAttached(
   const reached = places.filter((place) => !failed.has(place));
   if (reached.some(({ container }) => container !== undefined)) {
     const connected = await engine();
-    for (const run of await guestRuns(connected, reached)) {
-      await removeRun(connected, run); // reverts its faults first
-      done.push(`${run}: its faults are reverted`);
+    try {
+      for (const run of await guestRuns(connected, reached)) {
+        await removeRun(connected, run); // reverts its faults first
+        done.push(`${run}: its faults are reverted`);
+      }
+    } finally {
+      const left = reached.map((place) => clearLeftovers(connected, place).catch(told(place)));
+      done.push(...(await Promise.all(left)).filter((line) => line !== undefined));
     }
-    const left = reached.map((place) => clearLeftovers(connected, place).catch(told(place)));
-    done.push(...(await Promise.all(left)).filter((line) => line !== undefined));
   }
   if (failed.size === 0) return done;
   throw new DrillError(['Faults may be left on some members.', ...done].join('\n'));
