@@ -79,7 +79,6 @@ const neededBytes = 2e9;
 export async function freeDisk(context: ProbeContext): Promise<DoctorLine> {
   const subject = 'free disk';
   const { ok, output } = await tryScript(context, 'df --block-size=1 --output=avail / | tail -n 1');
-  if (!ok && !/no space left/i.test(output)) return unchecked(subject, output, 'check the engine');
   const freeBytes = ok ? Number(output) : 0;
   const detail = ok ? `${(freeBytes / 1e9).toFixed(1)} GB` : output;
   if (freeBytes >= neededBytes) return { state: 'ok', subject, detail };
