@@ -7,7 +7,7 @@ import { lengthOf, type TimeSpan } from './write-gaps.ts';
 const needsProcess = (fault: Fault): boolean =>
   slowsTargets(fault) || fault.shaped !== undefined || /^(clock-skew|disk-.*)$/.test(fault.cause);
 
-/** A fault that may have made etcd exit stays active. It cannot have if another one was to take the member down. */
+/** A fault that may have made etcd exit stays active. Exits that another fault was meant to cause do not count. */
 const mayHaveEnded = (run: RecordedRun, fault: Fault, member: string, atMs: number): boolean =>
   /^(disk-(errors|full|read-only)|file-descriptors|pool-full)$/.test(fault.cause) &&
   fault.injectingMs <= atMs &&

@@ -217,7 +217,7 @@ describe('checks each epoch separately', () => {
   });
 
   test('a violation in one epoch does not hide that another was not judged', () => {
-    const start = startOf([], { unknownBecause: 'nobody answered' });
+    const start = startOf([], { unknownBecause: 'the read timed out' });
     const stale = ok(
       { kind: 'range', key: 'k/2' },
       { kind: 'range', revision: 6, kvs: [], count: 0 },
@@ -226,7 +226,7 @@ describe('checks each epoch separately', () => {
     const { judge } = historyAssertion('kv.linearizable');
     expect(judge(restoredRun({ start, plus: [stale] }))).toMatchObject({
       status: 'violated',
-      gaps: [expect.stringContaining('nobody answered')],
+      gaps: [expect.stringContaining('the read timed out')],
     });
     expect(judge(restoredRun({ plus: [stale] }))).not.toHaveProperty('gaps');
   });

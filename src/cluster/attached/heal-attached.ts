@@ -20,12 +20,12 @@ export async function healAttached(
   engine: () => Promise<Engine>,
 ): Promise<string[]> {
   const failed = new Set<Place>();
-  const told = (place: Place) => (error: unknown) => {
+  const noteFailure = (place: Place) => (error: unknown) => {
     failed.add(place);
     return `${place.host ?? place.container}: ${messageOf(error)}`;
   };
   const done = await Promise.all(
-    places.map((place) => healMember(place, engine).catch(told(place))),
+    places.map((place) => healMember(place, engine).catch(noteFailure(place))),
   );
   const reached = places.filter((place) => !failed.has(place));
   if (reached.some(({ container }) => container !== undefined)) {
@@ -36,7 +36,9 @@ export async function healAttached(
         done.push(`${run}: its faults are reverted`);
       }
     } finally {
-      const left = reached.map((place) => clearLeftovers(connected, place).catch(told(place)));
+      const left = reached.map((place) =>
+        clearLeftovers(connected, place).catch(noteFailure(place)),
+      );
       done.push(...(await Promise.all(left)).filter((line) => line !== undefined));
     }
   }
@@ -71,7 +73,7 @@ async function resume(
   return `${container}: started`;
 }
 
-/** The undos of a sidecar end with it. What a member shares with its host stays as it is: others may have faults there. */
+/** Reverts what a killed sidecar left behind. Skips namespaces of the host, which may hold faults of other clusters. */
 async function clearLeftovers(engine: Engine, { host, container }: Place): Promise<undefined> {
   if (host !== undefined || container === undefined) return;
   const info = await engine.docker.getContainer(container).inspect();

@@ -121,6 +121,14 @@ test('says so if there were no keys to compare with', () => {
     hint,
   );
   expect(lossLines({ ...noLosses(), kept: 1 }, plan, '')).not.toContainEqual(hint);
+  // Transactions without an answer may still be applied.
+  const unfinished = {
+    written: 64,
+    skipped: 0,
+    examples: [],
+    failure: new Error('timed out') as never,
+  };
+  expect(writtenLines(unfinished, noLosses(), plan)[0]).toMatch(/^wrote at least 64 keys back/);
 });
 
 test('says that the command leaves out older deletions', () => {
