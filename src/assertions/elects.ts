@@ -204,8 +204,10 @@ function unlessLossy(
       return doubt ? [[late, `${late.message}, but ${doubt}`] as const] : [];
     }),
   );
+  if (doubts.size === 0) return finding;
   return {
-    ...finding,
+    held: '',
+    ...(finding.electedMs !== undefined && { electedMs: finding.electedMs }),
     broken: finding.broken.filter((each) => !doubts.has(each)),
     gaps: [...finding.gaps, ...doubts.values()],
   };

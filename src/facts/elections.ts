@@ -48,16 +48,43 @@ const inTermOf =
 /** As long as drill waits for one MoveLeader. The time of a log line may be a little early. */
 const transferMs = { before: 2500, after: 100 };
 
-/** Whether the scenario transferred leadership to this member. */
+/** Older journals record a transfer when it begins. */
+const transfersOf = (run: RecordedRun) =>
+  eventsOf(run, 'observation').flatMap(({ name, member, data, t }) =>
+    name === 'transfer' ? { member, beganMs: Number(data['beganMs'] ?? t) } : [],
+  );
+
+type Transfer = ReturnType<typeof transfersOf>[number];
+
+const follows = ({ member, beganMs }: Transfer, elected: Election): boolean =>
+  member === elected.member &&
+  beganMs >= elected.t - transferMs.before &&
+  beganMs <= elected.t + transferMs.after;
+
+/** Whether the scenario transferred leadership to this member. One transfer explains one election. */
 export const wasAskedFor = (run: RecordedRun, elected: Election): boolean =>
-  eventsOf(run, 'observation').some(({ name, member, data, t }) => {
-    if (name !== 'transfer' || member !== elected.member) return false;
-    // Older journals record a transfer when it begins.
-    const beganMs = Number(data['beganMs'] ?? t);
-    const follows = ({ t: atMs }: Election): boolean =>
-      beganMs >= atMs - transferMs.before && beganMs <= atMs + transferMs.after;
-    // One transfer explains one election.
-    const isUsedUp = (other: Election): boolean =>
-      other.member === member && other.term < elected.term && follows(other);
-    return follows(elected) && !eventsOf(run, 'elected').some(isUsedUp);
-  });
+  transfersOf(run).some(
+    (transfer) =>
+      follows(transfer, elected) &&
+      !eventsOf(run, 'elected').some(
+        (other) => other.term < elected.term && follows(transfer, other),
+      ),
+  );
+
+/** A transfer that may have led to the election at `t`: its target campaigned, which takes a term, and did not win. */
+export function failedTransfer(
+  run: RecordedRun,
+  t: number,
+  withinMs: number,
+): Transfer | undefined {
+  const elections = electionsOf(run).filter((elected) => elected.t <= t);
+  const [earlier, next] = elections.slice(-2);
+  if (earlier === undefined || next === undefined || next.term <= earlier.term + 1)
+    return undefined;
+  return transfersOf(run).find(
+    (transfer) =>
+      t - withinMs <= transfer.beganMs &&
+      transfer.beganMs <= t &&
+      !elections.some((elected) => follows(transfer, elected)),
+  );
+}

@@ -31,6 +31,13 @@ const answered = three.map((member) => view(member, 'm1', 2, 1050));
 const before = [elected('m1', 2, 1000), ...answered, leaderSeen('m1', 2, 1100)];
 const title = 'cut m1 off';
 const judge = elects().judge;
+const transferTo = (member: string, t: number): JournalEvent => ({
+  type: 'observation',
+  t,
+  name: 'transfer',
+  member,
+  data: { beganMs: t },
+});
 
 describe('the leader loses its quorum', () => {
   const cut = faultEvents({ cut: isolate(['m1']), title });
@@ -486,6 +493,31 @@ describe('no side has a quorum', () => {
         summary: 'm1 still led when the quorum returned',
       },
     );
+  });
+
+  test('does not believe resumed members that report a leader which has stepped down', () => {
+    const events = [
+      ...lost,
+      view('m1', null, 2, 11_500),
+      leaderSeen('m1', 2, 20_060),
+      leaderSeen(null, 2, 21_500),
+      elected('m2', 3, 25_400),
+      leaderSeen('m2', 3, 25_500),
+    ];
+    expect(judge(runOf({ events }))).toMatchObject({
+      status: 'violated',
+      summary: 'New leader 5.3 s after quorum returned (limit 4.2 s): m2, term 3',
+    });
+  });
+
+  test('does not time a transfer that follows a cut which the leader outlasted', () => {
+    const short = faultEvents({ cut, title: 'cut all', healingMs: 10_500 });
+    const moved = [transferTo('m2', 13_490), elected('m2', 3, 13_500), leaderSeen('m2', 3, 13_600)];
+    expect(judge(runOf({ events: [...before, ...short, ...moved] }))).toMatchObject({
+      status: 'held',
+      summary: 'm1 still led when the quorum returned',
+      measurements: [],
+    });
   });
 
   test('fails if the new leader is lost for good while the fault is still being reverted', () => {
@@ -2123,4 +2155,39 @@ describe('an election that no cut explains', () => {
       summary: expect.stringMatching(/Not checked: "lose"$/) as string,
     });
   });
+});
+
+test('a transfer that its target does not win explains an election', () => {
+  const events = [
+    ...before,
+    ...faultEvents({ cut: isolate(['m3']), title }),
+    elected('m1', 4, 21_000),
+    leaderSeen('m1', 4, 21_100),
+    stillRunning(40_000),
+  ];
+  const judged = (...others: JournalEvent[]) =>
+    judge(runOf({ events: [...events, ...others] })).status;
+  expect(judged(transferTo('m2', 19_900))).toBe('held');
+  expect(judged(transferTo('m2', 12_000))).toBe('violated');
+});
+
+test('does not count the start of a new voter that the quorum needs as time to elect', () => {
+  const events = [
+    ...before,
+    ...faultEvents({ name: 'kill', cut: membersDown(['m3']), title: 'kill m3', healingMs: 40_000 }),
+    memberState('m3', 'killed', 10_000),
+    membership('m4', 'voter', 14_000),
+    leaderSeen(null, 2, 14_010),
+    memberState('m4', 'starting', 18_000),
+    memberState('m4', 'running', 18_300),
+    elected('m1', 4, 33_000),
+    leaderSeen('m1', 4, 33_100),
+  ];
+  expect(judge(runOf({ events }))).toMatchObject({
+    status: 'inconclusive',
+    summary: expect.stringContaining('the quorum needed m4, which may still have been starting'),
+    measurements: [],
+  });
+  const started = view('m4', null, 0, 19_000);
+  expect(judge(runOf({ events: [...events, started] })).status).toBe('violated');
 });

@@ -8,6 +8,7 @@ import type { CutWindow } from './cut-windows.ts';
 import { apartFromBackoff, needless } from './election-bound.ts';
 import { electionAfterEnd, isJudgedLater, isDueLater, quorumBack } from './election-start.ts';
 import { afterQuorum, since, timeOf } from './election-time.ts';
+import { hadResigned } from './leader-view.ts';
 import { hindrances, needlessElections, successor } from './needless-elections.ts';
 import { tooLate } from './stalls.ts';
 import { unwatched, unwatchedEnd } from './unwatched.ts';
@@ -105,7 +106,7 @@ function judgeMove(
   if (elected === undefined && seen !== undefined && seen.t <= cut.endsMs)
     return { broken, gaps: [neverLogged(seen)], held: '' };
   const reports = reportsFrom(run, cut.injectedMs).filter(({ t }) => t < cut.endsMs);
-  const back = from === null ? leaderBack(cut, reports) : undefined;
+  const back = from === null ? leaderBack(run, cut, reports) : undefined;
   if (elected === undefined && back !== undefined)
     return judgeBack(back, broken, cut.injectedMs, boundMs);
   if (elected === undefined) {
@@ -155,9 +156,10 @@ function judgeImpossible(run: RecordedRun, whole: CutWindow, boundMs: number): E
   const limitMs = boundMs + backoffMs;
   const elected = electionsFrom(run, cut, cut.endsMs)[0];
   // A leader that was paused, or that lacked its quorum for less than an election timeout, goes on.
-  const back = leaderBack(cut, reportsFrom(run, cut.revertedMs));
-  if (back !== undefined && (elected === undefined || elected.t > cut.revertedMs + limitMs))
-    return judgeBack(back, broken, cut.revertedMs, limitMs);
+  const back = leaderBack(run, cut, reportsFrom(run, cut.revertedMs));
+  const isUnrelated =
+    elected === undefined || elected.t > cut.revertedMs + limitMs || wasAskedFor(run, elected);
+  if (back !== undefined && isUnrelated) return judgeBack(back, broken, cut.revertedMs, limitMs);
   const seen = firstLeaderSeen(run, cut, cut.endsMs);
   if (elected === undefined && seen !== undefined)
     return { broken, gaps: [neverLogged(seen)], held: '' };
@@ -195,8 +197,11 @@ function judgeImpossible(run: RecordedRun, whole: CutWindow, boundMs: number): E
 type LeaderReport = JournalEventOf<'leader'>;
 
 /** The leader of before, if most members report it without an election. */
-const leaderBack = (cut: CutWindow, reports: readonly LeaderReport[]): LeaderReport | undefined =>
-  reports.find(({ leader, term }) => leader !== null && term === cut.cut.term);
+const leaderBack = (run: RecordedRun, cut: CutWindow, reports: readonly LeaderReport[]) =>
+  reports.find(
+    ({ leader, term, t }) =>
+      leader !== null && term === cut.cut.term && !hadResigned(run, leader, cut.injectingMs, t),
+  );
 
 /** What most members report at `fromMs` and later, until a new cluster restarts the terms. */
 function reportsFrom(run: RecordedRun, fromMs: number): LeaderReport[] {

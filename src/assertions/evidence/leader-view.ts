@@ -1,5 +1,5 @@
 import type { JournalEvent, JournalEventOf } from '../../record/journal/events.ts';
-import { beforeVerdicts, type RecordedRun } from '../../record/journal/recorded-run.ts';
+import { beforeVerdicts, eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import { votersAt } from '../../facts/cluster.ts';
 
 /** A time in which no majority of members reported the same leader. */
@@ -52,9 +52,10 @@ function spanOf(
   const last = run.events[to];
   const stayed =
     last?.type === 'leader' &&
+    last.leader !== null &&
     last.leader === before?.leader &&
-    last.term === before?.term &&
-    !hadResigned(run, to, before);
+    last.term === before.term &&
+    !hadResigned(run, last.leader, before.t, last.t);
   return {
     fromMs: run.events[from]?.t ?? 0,
     toMs: last?.t ?? 0,
@@ -64,14 +65,16 @@ function spanOf(
 }
 
 /** Members that were paused report their old leader for a while, even if it has stepped down. */
-function hadResigned(run: RecordedRun, to: number, led: JournalEventOf<'leader'>): boolean {
-  const own = run.events
-    .slice(0, to)
-    .findLast(
-      (event): event is JournalEventOf<'view'> =>
-        event.type === 'view' && event.member === led.leader && event.reachable,
-    );
-  return own !== undefined && own.t > led.t && own.leader !== led.leader;
+export function hadResigned(
+  run: RecordedRun,
+  leader: string,
+  fromMs: number,
+  toMs: number,
+): boolean {
+  const own = eventsOf(run, 'view').findLast(
+    ({ t, member, reachable }) => member === leader && reachable && t <= toMs,
+  );
+  return own !== undefined && own.t > fromMs && own.leader !== leader;
 }
 
 function stretchesOf(run: RecordedRun, from: number, to: number): LeaderlessStretch[] {

@@ -1,21 +1,24 @@
 import { type Fault, faultsOf } from '../../facts/faults.ts';
+import { upAt } from '../../facts/quorum-spans.ts';
 import { listed } from '../../lib/listed.ts';
 import type { Cut } from '../../record/journal/events.ts';
-import type { RecordedRun } from '../../record/journal/recorded-run.ts';
-import { effectAt } from '../../facts/cluster.ts';
+import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
+import { effectAt, votersAt } from '../../facts/cluster.ts';
 import type { CutWindow } from './cut-windows.ts';
 
 type Times = Pick<Fault, 'injectingMs' | 'revertedMs'> & { readonly isReset?: boolean };
 
 /**
  * Names the faults that flap, stall a disk, or drop or delay packets, and may explain a time without a leader: with them
- * and `cuts`, a majority was never certain for longer than `limitMs`.
+ * and `cuts`, a majority was never certain for longer than `limitMs`. Or names a new voter that the majority waited for.
  */
 export function noMajority(
   run: RecordedRun,
   { fromMs, toMs, limitMs }: Readonly<Record<'fromMs' | 'toMs' | 'limitMs', number>>,
   cuts: readonly CutWindow[],
 ): string | undefined {
+  const newcomer = neededNewcomer(run, toMs - limitMs);
+  if (newcomer) return `the quorum needed ${newcomer}, which may still have been starting`;
   // Links that served a leader for that long after the revert have recovered.
   const meets = (each: Times) => each.injectingMs < toMs && fromMs < each.revertedMs + limitMs;
   const lossy = faultsOf(run)
@@ -53,6 +56,20 @@ export function noMajority(
   return certainSinceMs > fromMs
     ? `${listed([...new Set(lossy.map(({ title }) => `"${title}"`))])} may have left no member a majority`
     : undefined;
+}
+
+/** A new voter starts Raft only when it has asked every member about the cluster, and waits for those that are down. */
+function neededNewcomer(run: RecordedRun, atMs: number): string | undefined {
+  const voters = votersAt(run, atMs);
+  const up = voters.filter((voter) => upAt(run, atMs).has(voter));
+  const isNew = (voter: string): boolean =>
+    !votersAt(run, 0).includes(voter) &&
+    !eventsOf(run, 'view').some(
+      ({ t, member, reachable }) => member === voter && reachable && t <= atMs,
+    );
+  return up.filter((voter) => !isNew(voter)).length > voters.length / 2
+    ? undefined
+    : up.find(isNew);
 }
 
 function unsteadyCuts(run: RecordedRun, fault: Fault) {

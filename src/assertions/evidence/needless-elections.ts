@@ -1,4 +1,4 @@
-import { electionsOf, wasAskedFor } from '../../facts/elections.ts';
+import { electionsOf, failedTransfer, wasAskedFor } from '../../facts/elections.ts';
 import { faultsOf } from '../../facts/faults.ts';
 import { stoppingSince } from '../../facts/stops.ts';
 import { formatDuration } from '../../lib/duration.ts';
@@ -93,7 +93,7 @@ const endOfTimeline = (run: RecordedRun): number => observed(run, 'final-state')
 /**
  * Faults that cut no link, such as a hanging disk, if the leader has no quorum at `t` without their targets. An election
  * may follow their end by `boundMs`. Also earlier ones whose links may still have waited for TCP's backoff,
- * and without pre-vote a cut whose members have just returned.
+ * a transfer that its target did not win, and without pre-vote a cut whose members have just returned.
  */
 export function hindrances(
   run: RecordedRun,
@@ -102,6 +102,9 @@ export function hindrances(
   boundMs: number,
 ): string[] {
   const { cut, effect, injectingMs } = window;
+  const failed = failedTransfer(run, t, boundMs);
+  if (failed)
+    return [`The failed transfer to ${failed.member} may explain why ${cut.leader} was replaced`];
   const returned = faultsOf(run).find((fault) => {
     const { links = [], scope } = fault.cut ?? fault.flaps ?? {};
     const fromMs = fault.flaps ? fault.injectingMs : fault.endsMs;
