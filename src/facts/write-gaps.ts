@@ -97,6 +97,7 @@ export function writeGaps(
   const possibleIn = (fromMs: number, toMs: number, also: readonly TimeSpan[] = []) =>
     partsOutside([...impossible, ...also], fromMs, toMs);
   const idle = observed(run, 'idle');
+  const { epochStarts = [] } = run.history;
   const close = (lastMs: number, nextMs: number, askedMs: number): void => {
     // A gap begins after the scenario has stopped its clients, unless writes had stopped before.
     const rest = idle.findLast(
@@ -106,6 +107,8 @@ export function writeGaps(
     const fromMs =
       rest === undefined ? lastMs : rest.t <= nextMs ? rest.t : Math.max(lastMs, askedMs);
     const toMs = loadEndMs - fromMs < steadyMs ? Math.min(nextMs, loadEndMs) : nextMs;
+    // drill holds the clients back while a cluster is replaced, which is an outage.
+    const isHeld = epochStarts.some(({ startedMs }) => fromMs <= startedMs && startedMs < toMs);
     for (const [index, gap] of found.entries()) {
       const span = spans[index];
       if (isRare && span && overlaps(span, fromMs, toMs)) {
@@ -113,7 +116,7 @@ export function writeGaps(
         gap.hiddenMs = Math.max(gap.hiddenMs, lengthOf(last));
       }
       const isIdle = span?.mayBeIdle && askedMs - fromMs >= steadyMs;
-      const waitedMs = span?.isCalm || isIdle || isRare ? askedMs : fromMs;
+      const waitedMs = isRare || (!isHeld && (span?.isCalm || isIdle)) ? askedMs : fromMs;
       const sinceMs = Math.max(fromMs, waitedMs, span?.earliestMs ?? fromMs);
       // Most gaps are short, and there are millions.
       if (toMs - sinceMs <= gap.unstalledMs || !overlaps(span, sinceMs, toMs)) continue;
@@ -256,16 +259,8 @@ const overlaps = (span: TimeSpan | undefined, fromMs: number, toMs: number): boo
 export function longestWriteGap(run: RecordedRun): (TimeSpan & { isCutShort?: true }) | null {
   const [started] = eventsOf(run, 'load.started');
   if (started === undefined) return null;
-  // Clients also stop while a cluster is replaced, which is an outage.
-  const replaced = (run.history.epochStarts ?? []).map(({ startedMs }) => ({
-    startMs: startedMs,
-    endMs: startedMs + 1,
-  }));
   const loaded = { startMs: started.t, endMs: Infinity, mayBeIdle: true, earliestMs: started.t };
-  const [longest] = writeGaps(run, [loaded, ...replaced])
-    .flatMap(({ longest: gap, outage }) =>
-      gap && outage && gap.endMs > outage.startMs ? { ...gap, isCutShort: true } : (gap ?? []),
-    )
-    .toSorted((one, other) => lengthOf(other) - lengthOf(one));
-  return longest ?? null;
+  const { longest, outage } = writeGaps(run, [loaded])[0] ?? {};
+  if (longest === undefined) return null;
+  return outage && longest.endMs > outage.startMs ? { ...longest, isCutShort: true } : longest;
 }

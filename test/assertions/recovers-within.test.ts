@@ -1505,3 +1505,30 @@ test('clients may also wait for their deadline after one cycle of a flapping cut
   const operations = [...steady('m2', 8000, 9000), waiting, ...steady('m2', 12_000, 30_000)];
   expect(recoversWithin('2s').judge(runOf({ events, operations })).status).toBe('inconclusive');
 });
+
+test.each([
+  ['no fault', []],
+  ['an earlier fault', faultEvents({ cut: isolate(['m1']), injectedMs: 3000, healingMs: 5000 })],
+])('counts the time in which clients are held back for a restore, with %s', (_, faults) => {
+  const events = [
+    ...load({ endMs: 40_000 }),
+    ...faults,
+    ...three.flatMap((member) => [
+      memberState(member, 'killed', 10_000),
+      memberState(member, 'starting', 14_000),
+      memberState(member, 'running', 14_000),
+    ]),
+  ];
+  const epochStarts = [
+    { kind: 'restore', startedMs: 14_000, restoredRevision: 5, state: () => [] } as const,
+  ];
+  const judged = (backMs: number) => {
+    const operations = [...steady('m2', 1000, 10_000), ...steady('m2', backMs, 40_000)];
+    return judge(runOf({ events, operations, epochStarts }));
+  };
+  expect(judged(20_000).status).toBe('violated');
+  expect(judged(16_000)).toMatchObject({
+    status: 'held',
+    summary: expect.stringContaining('2 s after a majority ran again'),
+  });
+});
