@@ -44,6 +44,8 @@ interface Asked {
   refused: number;
   /** The longest time. */
   tookMs: number;
+  /** The longest time that one had already waited when the defragmentation began. */
+  waitedMs: number;
 }
 
 function judge(run: RecordedRun, { others: boundMs }: z.output<typeof options>): Findings {
@@ -89,8 +91,10 @@ function judge(run: RecordedRun, { others: boundMs }: z.output<typeof options>):
       ({ tookMs = 0, refused = 0, requests = 0 }) => tookMs > boundMs || refused > requests / 100,
     )
     .map((each) => {
-      const { done, tookMs = 0 } = each;
-      return { ...each, cause: disturbance(run, done, tookMs) };
+      const { done, tookMs = 0, waitedMs = 0 } = each;
+      const cause = disturbance(run, done, tookMs);
+      const before = waitedMs > boundMs ? 'it was already slow before' : undefined;
+      return { ...each, cause: cause === undefined ? before : `"${cause}" may explain that` };
     });
   const blamed = troubled.filter(({ cause }) => cause === undefined);
   const slow = blamed.filter(({ tookMs = 0 }) => tookMs > boundMs);
@@ -124,7 +128,7 @@ function judge(run: RecordedRun, { others: boundMs }: z.output<typeof options>):
       ...troubled.map(
         ({ done, member, cause }) =>
           cause !== undefined &&
-          `${member} served badly while ${done.member} was defragmented, but "${cause}" may explain that`,
+          `${member} served badly while ${done.member} was defragmented, but ${cause}`,
       ),
       ...busy.map(({ done, member }) => `${member} was defragmented together with ${done.member}`),
       ...unasked.map(
@@ -206,12 +210,13 @@ function askedDuring(run: RecordedRun, all: readonly Defragmentation[]): Meanwhi
     );
     for (const { done, byMember } of met) {
       const untilMs = done.member === member ? returnedMs : Math.min(returnedMs, ownMs);
-      const asked = byMember.get(member) ?? { requests: 0, refused: 0, tookMs: 0 };
+      const asked = byMember.get(member) ?? { requests: 0, refused: 0, tookMs: 0, waitedMs: 0 };
       byMember.set(member, asked);
       asked.requests += 1;
       // People defragment a full database, which refuses puts until its alarm is disarmed.
       if (ownMs === Infinity && !isServed(outcome) && !isOutOfSpace(operation)) asked.refused += 1;
       asked.tookMs = Math.max(asked.tookMs, untilMs - invokedMs);
+      asked.waitedMs = Math.max(asked.waitedMs, done.startedMs - invokedMs);
     }
   }
   return looked;

@@ -167,6 +167,14 @@ describe('defragments-alone', () => {
     });
   });
 
+  test('does not blame a defragmentation for a request that was late before it', () => {
+    const waits = put('k', 9, { at: 600, tookMs: 450, member: 'm3' });
+    expect(judge(runOf({ events, operations: [...asked, waits] }))).toMatchObject({
+      status: 'inconclusive',
+      summary: 'm3 served badly while m1 was defragmented, but it was already slow before',
+    });
+  });
+
   test("does not count the part of a wait that the member's own defragmentation explains", () => {
     const soon = [defragmented('m1', 1000), defragmented('m2', 1600)];
     const waits = put('k', 9, { at: 1400, tookMs: 650, member: 'm2' });
