@@ -222,6 +222,8 @@ test('names the flag that members of 3.4 need to join newer ones', () => {
   expect(resultText(facts('3.5.0'), '3.4.45', [])).toContain(needed);
   const midway = { ...facts('3.5.0'), clusterVersion: '3.4.0' };
   expect(resultText(midway, '3.4.45', [])).toContain(needed);
+  expect(resultText(midway, '3.4.45', [])).toContain('To roll back an upgrade');
+  expect(resultText(facts('3.5.0'), '3.4.45', [])).not.toContain('To roll back an upgrade');
   expect(resultText(facts('3.3.0'), '3.4.45', [])).not.toContain(needed);
   // Releases before 3.4.32 do not know it, and do not start with it.
   expect(resultText(facts('3.5.0'), '3.4.23', [])).not.toContain('Start every member on');

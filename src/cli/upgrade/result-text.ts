@@ -47,14 +47,17 @@ function interruption({ members }: ClusterState): string[] {
 }
 
 /** A downgrade to 3.4 has no command: its members need a flag instead. */
-function requiredFlag({ members }: ClusterState, to: string): string[] {
+function requiredFlag({ members, clusterVersion }: ClusterState, to: string): string[] {
   const downgrade = minorVersions[minorOf(to)]?.downgrade;
   if (downgrade === undefined || lt(to, downgrade.least)) return [];
   // The version of the cluster drops with the first member.
   const newer = minorOf(to) + 1;
   if (!members.some(({ version }) => version.startsWith(`3.${newer}.`))) return [];
+  const unless = clusterVersion.startsWith(`3.${newer}.`)
+    ? ''
+    : ` To roll back an upgrade that never reached all members, leave it out.`;
   return [
-    `Start every member on ${to} with \`${downgrade.flag}\`: without it, ${to} does not join members of 3.${newer}.`,
+    `Start every member on ${to} with \`${downgrade.flag}\`: without it, ${to} does not join members of 3.${newer}.${unless}`,
   ];
 }
 

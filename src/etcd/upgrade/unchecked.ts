@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import gte from 'semver/functions/gte.js';
 import minorOf from 'semver/functions/minor.js';
 import { nameList } from '../../lib/listed.ts';
@@ -20,7 +19,7 @@ import { isSwitchedOn } from '../is-switched-on.ts';
 import { minorVersions } from '../releases/minor-versions.ts';
 import { fixesOf, isKnownRelease } from '../releases/releases.ts';
 import { general } from './preflight.ts';
-import { promotedLearners } from './rules/promoted-learners.ts';
+import { hasFirstMembers, promotedLearners } from './rules/promoted-learners.ts';
 import { gaining } from './rules/refused-certificates.ts';
 import { flagsUnknownTo, hasSetting, isPlain } from './rules/removed-flags.ts';
 import { turnsV2Off } from './rules/v2-data.ts';
@@ -246,13 +245,6 @@ function oldPromotions(state: ClusterState, to: string): Unchecked[] {
     promotedLearners(state, to).length === 0;
   const what = `whether members still store promoted members as learners, with which ${to} may not start (\`too many learner members\`). If members joined as learners before ${fixesOf('19557')[0]}, as with kubeadm, restart each one again while all run that release or a later one`;
   return isOpen ? [{ name: 'promoted-learners', what, isUsual: false }] : [];
-}
-
-/** etcd derives the id of a cluster from the ids of its first members, which never were learners. */
-function hasFirstMembers({ members, clusterId }: ClusterState): boolean {
-  const ids = members.map(({ id = '' }) => id.padStart(16, '0')).toSorted();
-  const hash = createHash('sha1').update(ids.join(''), 'hex').digest();
-  return hash.readBigUInt64BE(0).toString(16) === clusterId;
 }
 
 function revocationLists(state: ClusterState, to: string): Unchecked[] {

@@ -851,6 +851,18 @@ test.each([
   expect(facts).toMatchObject(Array.from({ length: count }, () => ({ isUsual: false })));
 });
 
+test.each([
+  ['b84976dd000307df', false],
+  ['d387c6e1874d0c6a', true],
+])('speaks of promoted learners only if a member joined later: %s', (first, isSaid) => {
+  const state = withIds(first);
+  const members = state.members.map((each) => ({ ...each, version: '3.5.16' }));
+  const found = preflight({ ...state, members }, '3.6.16').find(
+    ({ rule }) => rule === 'promoted-learners',
+  );
+  expect(found?.why.includes('learners')).toBe(isSaid);
+});
+
 test('an expired peer certificate blocks a change, unless the member has no peers', () => {
   const certificates = [{ whose: 'the peer certificate of m1', endsAt: '2026-01-01' }];
   const state = cluster({ certificates, takenAt: '2027-01-01' });

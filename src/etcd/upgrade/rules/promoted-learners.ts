@@ -1,4 +1,6 @@
+import { createHash } from 'node:crypto';
 import minorOf from 'semver/functions/minor.js';
+import type { ClusterState } from '../../diagnosis/state.ts';
 import { hasFlaw, releaseToChoose } from '../../releases/releases.ts';
 import type { Rule } from '../rule.ts';
 
@@ -19,11 +21,21 @@ export const promotedLearners: Rule = (facts, to) => {
     promoted.length > 0
       ? `promoted learners (${promoted.map(({ name }) => name).join(', ')})`
       : 'members that were promoted from learners (the member list does not show which)';
+  const when = `after an upgrade from ${versions} to ${to}`;
   return [
     {
       rule: 'promoted-learners',
-      why: `${which} become learners again after an upgrade from ${versions} to ${to}, and members that were removed can come back and cost the quorum`,
+      why: hasFirstMembers(facts)
+        ? `members that were added and removed again, if there were any, can come back ${when} and cost the quorum`
+        : `${which} become learners again ${when}, and members that were removed can come back and cost the quorum`,
       first: `Upgrade every member to ${releaseToChoose(5, facts)}, then restart each one again.`,
     },
   ];
 };
+
+/** etcd derives the id of a cluster from the ids of its first members, which never were learners. */
+export function hasFirstMembers({ members, clusterId }: ClusterState): boolean {
+  const ids = members.map(({ id = '' }) => id.padStart(16, '0')).toSorted();
+  const hash = createHash('sha1').update(ids.join(''), 'hex').digest();
+  return hash.readBigUInt64BE(0).toString(16) === clusterId;
+}
