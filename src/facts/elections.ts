@@ -83,6 +83,7 @@ export function failedTransfer(
     return undefined;
   return transfersOf(run).find(
     (transfer) =>
+      transfer.member !== earlier.member &&
       t - withinMs <= transfer.beganMs &&
       transfer.beganMs <= t &&
       !elections.some((elected) => follows(transfer, elected)),

@@ -495,20 +495,23 @@ describe('no side has a quorum', () => {
     );
   });
 
-  test('does not believe resumed members that report a leader which has stepped down', () => {
-    const events = [
-      ...lost,
-      view('m1', null, 2, 11_500),
-      leaderSeen('m1', 2, 20_060),
-      leaderSeen(null, 2, 21_500),
-      elected('m2', 3, 25_400),
-      leaderSeen('m2', 3, 25_500),
-    ];
-    expect(judge(runOf({ events }))).toMatchObject({
-      status: 'violated',
-      summary: 'New leader 5.3 s after quorum returned (limit 4.2 s): m2, term 3',
-    });
-  });
+  test.each([11_500, 20_200])(
+    'does not believe resumed members if the leader stepped down by %i ms',
+    (t) => {
+      const events = [
+        ...lost,
+        view('m1', null, 2, t),
+        leaderSeen('m1', 2, 20_060),
+        leaderSeen(null, 2, 21_500),
+        elected('m2', 3, 25_400),
+        leaderSeen('m2', 3, 25_500),
+      ];
+      expect(judge(runOf({ events }))).toMatchObject({
+        status: 'violated',
+        summary: 'New leader 5.3 s after quorum returned (limit 4.2 s): m2, term 3',
+      });
+    },
+  );
 
   test('does not time a transfer that follows a cut which the leader outlasted', () => {
     const short = faultEvents({ cut, title: 'cut all', healingMs: 10_500 });
@@ -2169,6 +2172,7 @@ test('a transfer that its target does not win explains an election', () => {
     judge(runOf({ events: [...events, ...others] })).status;
   expect(judged(transferTo('m2', 19_900))).toBe('held');
   expect(judged(transferTo('m2', 12_000))).toBe('violated');
+  expect(judged(transferTo('m1', 17_500))).toBe('violated');
 });
 
 test('does not count the start of a new voter that the quorum needs as time to elect', () => {

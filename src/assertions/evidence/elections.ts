@@ -196,11 +196,16 @@ function judgeImpossible(run: RecordedRun, whole: CutWindow, boundMs: number): E
 
 type LeaderReport = JournalEventOf<'leader'>;
 
+/** The leader's own report may come after those of the others. */
+const answersWithinMs = 500;
+
 /** The leader of before, if most members report it without an election. */
 const leaderBack = (run: RecordedRun, cut: CutWindow, reports: readonly LeaderReport[]) =>
   reports.find(
     ({ leader, term, t }) =>
-      leader !== null && term === cut.cut.term && !hadResigned(run, leader, cut.injectingMs, t),
+      leader !== null &&
+      term === cut.cut.term &&
+      !hadResigned(run, leader, cut.injectingMs, t + answersWithinMs),
   );
 
 /** What most members report at `fromMs` and later, until a new cluster restarts the terms. */

@@ -62,11 +62,18 @@ export function noMajority(
 function neededNewcomer(run: RecordedRun, atMs: number): string | undefined {
   const voters = votersAt(run, atMs);
   const up = voters.filter((voter) => upAt(run, atMs).has(voter));
-  const isNew = (voter: string): boolean =>
-    !votersAt(run, 0).includes(voter) &&
-    !eventsOf(run, 'view').some(
-      ({ t, member, reachable }) => member === voter && reachable && t <= atMs,
+  const isNew = (voter: string): boolean => {
+    const own = eventsOf(run, 'membership').filter(
+      ({ t, member }) => member === voter && t <= atMs,
     );
+    const added = own[own.findLastIndex(({ standing }) => standing === 'out') + 1];
+    return (
+      added !== undefined &&
+      !eventsOf(run, 'view').some(
+        ({ t, member, reachable }) => member === voter && reachable && added.t <= t && t <= atMs,
+      )
+    );
+  };
   return up.filter((voter) => !isNew(voter)).length > voters.length / 2
     ? undefined
     : up.find(isNew);
