@@ -190,7 +190,7 @@ function butSlowMachine(run: RecordedRun, fault: Fault): string {
     voters
       .map((member) => fsyncTimes(run, member, { fromMs, toMs })?.slowMs ?? 0)
       .toSorted((one, other) => other - one)[quorum(voters.length) - 1] ?? 0;
-  const share = Math.min(1, slowMs / lasted(run, fault));
+  const share = Math.min(1, slowMs / (toMs - fromMs));
   return share >= slowShare
     ? `, but the disks were slow: most members spent at least ${Math.floor(100 * share)}% of that time in slow WAL syncs`
     : '';

@@ -70,6 +70,21 @@ describe('with too few writes', () => {
     );
   });
 
+  test('takes the share of slow syncs from the whole fault, even if its target was down', () => {
+    const down = [
+      memberState('m1', 'killed', 9000),
+      memberState('m1', 'starting', 15_000),
+      memberState('m1', 'running', 15_000),
+    ];
+    expect(
+      summary([...down, ...syncs(['m2', 'm3'])], {
+        name: 'delay',
+        targets: ['m1'],
+        cut: undefined,
+      }),
+    ).toContain('at least 64%');
+  });
+
   test('does not blame disks that another fault slows down', () => {
     const other = faultEvents({ id: 'f2' }).map((event) =>
       event.type === 'fault.injecting' ? { ...event, name: 'disk-throttle' } : event,

@@ -69,8 +69,8 @@ function elections(
 ): string | undefined {
   const measured = measurementOf(verdicts, 'election.time');
   // Only `elects` knows when an election became due, and it may have measured an earlier one.
-  const loadMs = eventsOf(run, 'load.started')[0]?.t ?? 0;
-  const isOnlyOne = electionsOf(run).filter(({ t }) => t >= loadMs).length === 1;
+  const loadMs = eventsOf(run, 'load.started')[0]?.t;
+  const isOnlyOne = electionsOf(run).filter(({ t }) => t >= (loadMs ?? 0)).length === 1;
   const tookMs = isOnlyOne ? measured?.value : undefined;
   // Some come between two faults, with a revert, or after a kill that the headline also names.
   const [stop] = stopsBeside(run, faults);
@@ -85,7 +85,13 @@ function elections(
   });
   const [first] = under;
   if (first === undefined) return undefined;
-  if (all.length > 1) return `there were ${all.length} elections`;
+  if (all.length > 1) {
+    // The headline also tells of earlier upgrades and recoveries.
+    const changed = eventsOf(run, 'member.state').find(
+      ({ t }) => t >= (loadMs ?? sinceMs) && t < sinceMs,
+    );
+    return `there were ${electionsOf(run).filter(({ t }) => t >= (changed?.t ?? sinceMs)).length} elections`;
+  }
   const { election, fault } = first;
   const { member } = election;
   if (wasAskedFor(run, election)) return `leadership was transferred to ${member}`;

@@ -112,6 +112,15 @@ test('counts every election since the first fault', () => {
     elected('m1', 5, 25_000),
   ];
   expect(headline(...faultEvents(), ...again, ...elections)).toContain('There were 3 elections.');
+  const upgrade = [
+    ...load({ endMs: 30_000 }),
+    memberState('m1', 'stopped', 5000),
+    memberState('m1', 'running', 6000),
+  ];
+  const withEarlier = [...elections.slice(1), elected('m3', 2, 5100)];
+  expect(headline(...upgrade, ...faultEvents(), ...again, ...withEarlier)).toContain(
+    'There were 4 elections.',
+  );
 });
 
 test('does not give an election the time of one before the first fault', () => {
