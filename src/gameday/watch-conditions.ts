@@ -78,7 +78,8 @@ async function follow(
   let answeredMs = clock.nowMs();
   /** The look back takes time, too, which the next one covers. */
   let coveredMs = answeredMs;
-  let looksAgain = condition.query !== undefined && plan.hypothesis.includes(condition);
+  let looksAgain =
+    condition.query !== undefined && plan.hypothesis.includes(condition) && !isPinned(condition);
   for (let isLast = false; !isLast;) {
     isLast = signal.aborted;
     const t = clock.nowMs();
@@ -106,6 +107,9 @@ async function follow(
   }
 }
 
+/** In a look back, `@ start()` and `@ end()` would stay at the present while the rest of the query moves. */
+const isPinned = ({ query = '' }: Condition): boolean => /@\s*(?:start|end)\s*\(/i.test(query);
+
 /** What went wrong between two answers. A reading is only about the present. */
 async function missed(
   condition: Condition,
@@ -118,7 +122,7 @@ async function missed(
     state: 'no data',
     value: `there was no answer for ${duration(blindMs)}`,
   } as const;
-  if (blindMs >= blindAfterMs) return [unknown];
+  if (blindMs >= blindAfterMs || isPinned(condition)) return [unknown];
   const wrong = await firstWrong(overTime(condition, backMs), context);
   if (wrong === undefined) return [];
   const value = condition.alert ? 'firing' : wrong.value;

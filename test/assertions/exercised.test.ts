@@ -71,14 +71,10 @@ describe('with too few writes', () => {
   });
 
   test('takes the share of slow syncs from the whole fault, even if its target was down', () => {
-    const down = [
-      memberState('m1', 'killed', 9000),
-      memberState('m1', 'starting', 15_000),
-      memberState('m1', 'running', 15_000),
-    ];
+    const down = [memberState('m1', 'paused', 9000), memberState('m1', 'running', 15_000)];
     expect(
       summary([...down, ...syncs(['m2', 'm3'])], {
-        name: 'delay',
+        name: 'clock-skew',
         targets: ['m1'],
         cut: undefined,
       }),

@@ -153,3 +153,21 @@ test('the time without an answer is shown from the last one', async () => {
   await watchHypothesis(context, signal, 0);
   expect(context.day.hypothesis[0]?.missing).toEqual([{ fromMs: 0, toMs: 22_000 }]);
 });
+
+test.for([
+  [2000, []],
+  [9500, [{ state: 'no data' }]],
+] as const)(
+  'does not look back with `@ end()`, after %i ms without an answer',
+  async ([ms, lapses]) => {
+    const query = 'sum(up @ end()) - sum(up)';
+    const past = `min_over_time((${query}\n)[${Math.floor(ms / 1000)}s:1s])`;
+    const { context, signal } = stalling(
+      { hypothesis: [{ ...allUp, query }] },
+      past,
+      { state: 'broken', value: '1' },
+      ms,
+    );
+    expect(await watchHypothesis(context, signal, 0)).toMatchObject(lapses);
+  },
+);
