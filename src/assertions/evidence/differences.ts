@@ -20,8 +20,10 @@ export function differences(
 ): ReadonlyMap<number, string> {
   const latest = latestEvents(log, final.revision, initial);
   const ended = new Set<string>();
+  // The end of a lease deletes all its keys at once.
+  const alive = new Set(['0', ...final.values.values().map(({ lease }) => lease)]);
   const endedWithLease = ({ lease = '0' }: KeyValue): boolean => {
-    if (lease !== '0' && ended.size < (final.mostLeasesEnded ?? 0)) ended.add(lease);
+    if (!alive.has(lease) && ended.size < (final.mostLeasesEnded ?? 0)) ended.add(lease);
     return ended.has(lease);
   };
   const found = new Map<number, string>();
