@@ -24,11 +24,12 @@ import {
   withStop,
   withUnseenFault,
 } from './judge-day.ts';
-import { type Condition, type Plan, type Stage } from './plan.ts';
+import { type Condition, conditionTitle, type Plan, type Stage } from './plan.ts';
 import type { ScrapeGap } from './scrape-gap.ts';
 import {
   firstWrong,
   lookEveryMs,
+  unlessBlind,
   watchHypothesis,
   watchStopConditions,
   type Wrong,
@@ -193,7 +194,11 @@ async function recover(context: StageContext): Promise<Wrong | undefined> {
     const wrong = await firstWrong(plan.hypothesis, context);
     // A pause of writes that is still within its limit may never end.
     const isPaused = needsWrites && context.lastWriteMs() < endedMs;
-    if (wrong ? clock.nowMs() > endedMs + recoversWithinMs : !isPaused) return wrong;
+    if (!wrong && !isPaused) return undefined;
+    if (wrong && clock.nowMs() > endedMs + recoversWithinMs) {
+      const condition = plan.hypothesis.find((each) => conditionTitle(each) === wrong.title);
+      return condition ? unlessBlind(condition, wrong, clock.nowMs(), context) : wrong;
+    }
     await clock.sleep(lookEveryMs, stop.signal);
   }
   return undefined;

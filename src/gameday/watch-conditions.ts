@@ -22,13 +22,17 @@ export async function watchHypothesis(
     let worst: Reading | undefined;
     const record: OnReading = (reading, { atMs = clock.nowMs(), endedMs } = {}) => {
       const shown = day.hypothesis[index];
+      const spans = reading.state === 'broken' ? 'broken' : 'missing';
       if (shown)
         day.hypothesis[index] =
           endedMs === undefined
             ? withReading(shown, reading, atMs)
             : {
                 ...shown,
-                broken: [...shown.broken, { fromMs: endedMs - lookEveryMs, toMs: endedMs }],
+                [spans]: [
+                  ...shown[spans],
+                  { fromMs: endedMs - lookEveryMs, toMs: endedMs },
+                ].toSorted((one, other) => one.fromMs - other.fromMs),
               };
       const isShorter = (reading.pausedMs ?? 0) < (worst?.pausedMs ?? 0);
       if (reading.state === 'broken' ? !isShorter : reading.state === 'no data' && !worst)
@@ -56,7 +60,7 @@ export async function watchStopConditions(
   await Promise.all(watched);
 }
 
-/** By default, a reading holds from now on. With `endedMs`, it is a short break in the past. */
+/** By default, a reading holds from now on. With `endedMs`, it is about a moment in the past. */
 type OnReading = (
   reading: Reading,
   when?: { readonly atMs?: number; readonly endedMs?: number },
@@ -80,6 +84,7 @@ async function follow(
   let coveredMs = answeredMs;
   let looksAgain =
     condition.query !== undefined && plan.hypothesis.includes(condition) && !isPinned(condition);
+  let isBroken = false;
   for (let isLast = false; !isLast;) {
     isLast = signal.aborted;
     const t = clock.nowMs();
@@ -96,15 +101,42 @@ async function follow(
       condition.prometheus && reading.state !== 'broken'
         ? await missed(condition, blindMs, backMs, context)
         : [];
-    looksAgain &&= [...past, reading].every(({ state }) => state !== 'broken');
-    for (const each of past) onReading(each, { atMs: answeredMs });
-    onReading(reading);
+    const readings = [
+      ...past.map((each) => [each, answeredMs] as const),
+      [reading, clock.nowMs()] as const,
+    ];
+    for (const [each, atMs] of readings) {
+      const sure: Reading = isBroken ? each : await unlessBlind(condition, each, atMs, context);
+      isBroken = sure.state === 'broken';
+      looksAgain &&= !isBroken;
+      onReading(sure, { atMs });
+    }
     const found = isLast && looksAgain ? await hidden(condition, firstMs, context) : undefined;
-    if (found) onReading(found.reading, found);
+    if (found)
+      onReading(await unlessBlind(condition, found.reading, found.endedMs, context), found);
     answeredMs = clock.nowMs();
     sinceMs = t;
     if (!isLast) await clock.sleep(lookEveryMs, signal);
   }
+}
+
+/** A range lacks the samples of a time in which Prometheus did not look, which lowers a `rate`. */
+export async function unlessBlind<Read extends Reading>(
+  condition: Condition,
+  reading: Read,
+  atMs: number,
+  { plan, clock, stop, rangeMs, scrapeGap }: StageContext,
+): Promise<Read> {
+  if (reading.state !== 'broken' || !condition.query || !plan.hypothesis.includes(condition))
+    return reading;
+  const keptMs = await rangeMs(condition);
+  if (keptMs === 0) return reading;
+  // Only the next scrape shows that some were skipped.
+  await clock.sleep(lookEveryMs, stop.signal);
+  const gap = await scrapeGap(condition, keptMs + clock.nowMs() - atMs, true);
+  return gap?.kind === 'blind'
+    ? { ...reading, state: 'no data', value: `${reading.value}, but ${gap.text}` }
+    : reading;
 }
 
 /** In a look back, `@ start()` and `@ end()` would stay at the present while the rest of the query moves. */

@@ -33,6 +33,7 @@ function stalling(plan: object, past: string, answer: Reading, stalledMs = 9500)
     plan: { hypothesis: [], stopConditions: [], ...plan },
     day: { hypothesis: [] },
     stop,
+    rangeMs: async () => 0,
     read: async ({ query }: Condition) =>
       query === past ? answer : { state: 'holds', value: '3' },
     clock: {
@@ -112,6 +113,7 @@ test('a hidden sample is dated when it ended, not when it was found', async () =
   const context = {
     plan: { hypothesis: [allUp] },
     day: { hypothesis },
+    rangeMs: async () => 0,
     async read({ query = '' }: Condition) {
       const [, seconds = 0] = /\[(\d+)s/.exec(query) ?? [];
       return { state: Number(seconds) > 56 ? 'broken' : 'holds', value: '' };
@@ -171,3 +173,24 @@ test.for([
     expect(await watchHypothesis(context, signal, 0)).toMatchObject(lapses);
   },
 );
+
+test.for([
+  [20_000, 'blind', 'no data'],
+  [20_000, 'some', 'broken'],
+  [0, 'blind', 'broken'],
+] as const)('a range of %i ms with a gap of the kind %s: %s', async ([keptMs, kind, state]) => {
+  const { context, signal } = stalling(
+    { hypothesis: [allUp] },
+    allUp.query,
+    { state: 'broken', value: '2' },
+    1000,
+  );
+  const scrapeGap = async (_: Condition, lastedMs: number) =>
+    lastedMs >= keptMs ? { kind, text: 'Prometheus restarted' } : undefined;
+  const lapses = await watchHypothesis(
+    { ...context, rangeMs: async () => keptMs, scrapeGap },
+    signal,
+    0,
+  );
+  expect(lapses).toMatchObject([{ state }]);
+});
