@@ -38,6 +38,8 @@ export const diskThrottle = defineFault({
 });
 
 const blockBytes = 4096;
+/** Test writes queue behind those of etcd. They are given up well before the time limit for a disk that hangs. */
+const longestMs = 3000;
 
 async function prepare(
   id: string,
@@ -58,7 +60,7 @@ async function prepare(
   // After a pause, the kernel lets two requests pass at once.
   const writes = Math.min(2000, Math.max(2, Math.ceil(writesPerSecond / 2)) + 2);
   const expectedMs = (1000 * writes) / writesPerSecond;
-  const leastMs = expectedMs / 3;
+  const leastMs = Math.min(expectedMs / 3, longestMs / 2);
   const measureMs = async (): Promise<number> =>
     parseDuration(
       await session.must(
@@ -87,7 +89,9 @@ async function prepare(
       await verifyLimits();
       const tookMs = await measureMs();
       if (tookMs >= leastMs)
-        return [`${writes} writes to the ${title} took ${tookMs} ms (before: ${beforeMs} ms)`];
+        return [
+          `${writes} writes to the ${title} took ${tookMs >= longestMs ? 'at least ' : ''}${tookMs} ms (before: ${beforeMs} ms)`,
+        ];
       throw new FaultNotVerified(
         `${writes} writes to the ${title} took only ${tookMs} ms, but the limit is ${describe(limits)}`,
       );
@@ -119,7 +123,7 @@ function requireNoLimits({ code, stdout, stderr }: CommandResult, title: string)
 const timedWrites = (id: string, writes: number): string => `
 file="$at/.drill-${id}"; trap 'rm -f "$file"' EXIT
 dd if=/dev/zero of="$file" bs=${blockBytes} count=1 oflag=direct 2>/dev/null || exit 1
-sh -c 'echo 0 >"$0/cgroup.procs" && LC_ALL=C dd if=/dev/zero of="$1" bs=${blockBytes} count=${writes} oflag=direct conv=notrunc 2>&1' "$cg" "$file"`;
+sh -c 'echo 0 >"$0/cgroup.procs" && LC_ALL=C timeout --foreground -s INT ${longestMs / 1000} dd if=/dev/zero of="$1" bs=${blockBytes} count=${writes} oflag=direct conv=notrunc 2>&1' "$cg" "$file" || [ $? -eq 124 ]`;
 
 /** The last line of `dd`: `12288 bytes (12 kB, 12 KiB) copied, 0.0105 s, 1.2 MB/s`. */
 function parseDuration(printed: string): number {

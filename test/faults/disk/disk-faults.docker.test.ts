@@ -156,6 +156,14 @@ describe('disk-throttle', () => {
     await injectAndCompare(diskThrottle(m1, { bytes: 40_000, iops: 0 }), async () => undefined);
   });
 
+  test('does not take a very low limit for a disk that hangs', async () => {
+    const { proof } = await injectAndCompare(
+      diskThrottle(m1, { bytes: 2000, iops: 0 }),
+      async () => undefined,
+    );
+    expect(proof.join()).toMatch(/^4 writes to the data disk of m1 took at least \d+ ms/);
+  });
+
   test('is not active if its limits were removed by its undo', () =>
     expectInactiveAfterUndo(diskThrottle(m1, { iops: 5 })));
 
