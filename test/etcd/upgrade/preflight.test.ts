@@ -1151,3 +1151,12 @@ test.for([
   const unchecked = uncheckedFacts(of35('3.5.35'), to);
   expect(unchecked.filter(({ name }) => name === 'old-clients')).toHaveLength(count);
 });
+
+test('v2 data blocks no change of members that already run 3.6', () => {
+  const rulesOf = (state: ClusterState) =>
+    preflight({ ...state, clusterVersion: '3.5.0', v2Keys: 'unread' }, '3.6.17').map(
+      ({ rule }) => rule,
+    );
+  expect(rulesOf(cluster())).not.toContain('v2-data');
+  expect(rulesOf(of35('3.5.35'))).toContain('v2-data');
+});

@@ -39,7 +39,11 @@ test('finds the keys of fleet, which the v2 API does not list', async () => {
 });
 
 test('an empty v2 API blocks the change to 3.6 while a member serves it', () => {
-  const state = { clusterVersion: '3.5.0', v2Keys: 'served' } as ClusterState;
+  const state = {
+    clusterVersion: '3.5.0',
+    v2Keys: 'served',
+    members: [{ version: '3.5.35' }],
+  } as unknown as ClusterState;
   expect(v2Data(state, '3.6.16')).toMatchObject([
     { first: expect.stringContaining('ETCD_ENABLE_V2') },
   ]);
@@ -50,7 +54,11 @@ test.each([
   ['--enable-v2', 'has keys'],
   ['--experimental-enable-v2v3=/v2', 'is replaced'],
 ])('if the v2 API serves keys with %s, its store %s', (flag, said) => {
-  const state = { clusterVersion: '3.5.0', v2Keys: 'some', members: [{ commandLine: [flag] }] };
+  const state = {
+    clusterVersion: '3.5.0',
+    v2Keys: 'some',
+    members: [{ version: '3.5.35', commandLine: [flag] }],
+  };
   expect(v2Data(state as unknown as ClusterState, '3.6.16')[0]?.why).toContain(said);
 });
 

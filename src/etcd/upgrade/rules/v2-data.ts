@@ -34,7 +34,9 @@ export const v2Data: Rule = ({ clusterVersion, members, v2Keys = 'none' }, to) =
       `${v2Keys === 'some' ? 'has' : 'could not be read. It may have'} keys, and ${to} serves that API only with \`--enable-v2\``,
       `${moveClients}, or start every member on ${to} with this flag. Then confirm with \`--v2store-checked\`.`,
     );
-  if (next < removedIn || now >= removedIn) return [];
+  // An enabled downgrade lowers the version of the cluster, even if all members run a newer one.
+  const isPast = members.every(({ version }) => version !== '' && minorOf(version) >= removedIn);
+  if (next < removedIn || now >= removedIn || isPast) return [];
   if (v2Keys === 'served' || v2Keys === 'locked' || (v2Keys === 'none' && members.some(servesV2)))
     return refuse(
       `is in use: even \`/health\` of a member that serves it writes to the log, and crashes every member on ${to}`,
