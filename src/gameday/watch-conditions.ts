@@ -20,19 +20,16 @@ export async function watchHypothesis(
   const { plan, day, clock } = context;
   const lapses = plan.hypothesis.map(async (condition, index) => {
     let worst: Reading | undefined;
+    const earlier = day.hypothesis[index]?.broken.length ?? 0;
     const record: OnReading = (reading, { atMs = clock.nowMs(), endedMs } = {}) => {
       const shown = day.hypothesis[index];
-      const spans = reading.state === 'broken' ? 'broken' : 'missing';
       if (shown)
         day.hypothesis[index] =
           endedMs === undefined
             ? withReading(shown, reading, atMs)
             : {
                 ...shown,
-                [spans]: [
-                  ...shown[spans],
-                  { fromMs: endedMs - lookEveryMs, toMs: endedMs },
-                ].toSorted((one, other) => one.fromMs - other.fromMs),
+                broken: [...shown.broken, { fromMs: endedMs - lookEveryMs, toMs: endedMs }],
               };
       const isShorter = (reading.pausedMs ?? 0) < (worst?.pausedMs ?? 0);
       if (reading.state === 'broken' ? !isShorter : reading.state === 'no data' && !worst)
@@ -41,9 +38,40 @@ export async function watchHypothesis(
     await follow(condition, context, signal, sinceMs, record);
     // The last look also covers a pause of writes that has just ended.
     if (worst && condition.check) record(await context.read(condition, clock.nowMs()));
-    return worst ? [{ ...worst, title: conditionTitle(condition) }] : [];
+    if (!worst) return [];
+    const shown = day.hypothesis[index];
+    const own = shown?.broken.slice(earlier) ?? [];
+    const sure = await unlessBlind(condition, worst, own[0]?.fromMs ?? sinceMs, context);
+    if (shown && sure !== worst) {
+      const missing = [...shown.missing, ...own].toSorted(
+        (one, other) => (one.toMs ?? Infinity) - (other.toMs ?? Infinity),
+      );
+      day.hypothesis[index] = { ...shown, broken: shown.broken.slice(0, earlier), missing };
+    }
+    return [{ ...sure, title: conditionTitle(condition) }];
   });
   return (await Promise.all(lapses)).flat();
+}
+
+/**
+ * A range lacks the samples of a time in which Prometheus did not look, which lowers a `rate`. So a break from `fromMs`
+ * on proves nothing if there was such a time since its range began.
+ */
+export async function unlessBlind<Read extends Reading>(
+  condition: Condition,
+  reading: Read,
+  fromMs: number,
+  { clock, rangeMs, dataAgeMs, scrapeGap }: StageContext,
+): Promise<Read> {
+  const keptMs = reading.state === 'broken' && condition.prometheus ? await rangeMs(condition) : 0;
+  if (keptMs === 0) return reading;
+  // Rules and offsets make a value older than the question.
+  const ageMs = await dataAgeMs(condition);
+  const backMs = clock.nowMs() - fromMs + keptMs + (Number.isFinite(ageMs) ? ageMs : 0);
+  const gap = await scrapeGap(condition, backMs, true);
+  return gap?.kind === 'blind'
+    ? { ...reading, state: 'no data', value: `${reading.value}, but ${gap.text}` }
+    : reading;
 }
 
 export async function watchStopConditions(
@@ -60,7 +88,7 @@ export async function watchStopConditions(
   await Promise.all(watched);
 }
 
-/** By default, a reading holds from now on. With `endedMs`, it is about a moment in the past. */
+/** By default, a reading holds from now on. With `endedMs`, it is a short break in the past. */
 type OnReading = (
   reading: Reading,
   when?: { readonly atMs?: number; readonly endedMs?: number },
@@ -84,7 +112,6 @@ async function follow(
   let coveredMs = answeredMs;
   let looksAgain =
     condition.query !== undefined && plan.hypothesis.includes(condition) && !isPinned(condition);
-  let isBroken = false;
   for (let isLast = false; !isLast;) {
     isLast = signal.aborted;
     const t = clock.nowMs();
@@ -101,42 +128,15 @@ async function follow(
       condition.prometheus && reading.state !== 'broken'
         ? await missed(condition, blindMs, backMs, context)
         : [];
-    const readings = [
-      ...past.map((each) => [each, answeredMs] as const),
-      [reading, clock.nowMs()] as const,
-    ];
-    for (const [each, atMs] of readings) {
-      const sure: Reading = isBroken ? each : await unlessBlind(condition, each, atMs, context);
-      isBroken = sure.state === 'broken';
-      looksAgain &&= !isBroken;
-      onReading(sure, { atMs });
-    }
+    looksAgain &&= [...past, reading].every(({ state }) => state !== 'broken');
+    for (const each of past) onReading(each, { atMs: answeredMs });
+    onReading(reading);
     const found = isLast && looksAgain ? await hidden(condition, firstMs, context) : undefined;
-    if (found)
-      onReading(await unlessBlind(condition, found.reading, found.endedMs, context), found);
+    if (found) onReading(found.reading, found);
     answeredMs = clock.nowMs();
     sinceMs = t;
     if (!isLast) await clock.sleep(lookEveryMs, signal);
   }
-}
-
-/** A range lacks the samples of a time in which Prometheus did not look, which lowers a `rate`. */
-export async function unlessBlind<Read extends Reading>(
-  condition: Condition,
-  reading: Read,
-  atMs: number,
-  { plan, clock, stop, rangeMs, scrapeGap }: StageContext,
-): Promise<Read> {
-  if (reading.state !== 'broken' || !condition.query || !plan.hypothesis.includes(condition))
-    return reading;
-  const keptMs = await rangeMs(condition);
-  if (keptMs === 0) return reading;
-  // Only the next scrape shows that some were skipped.
-  await clock.sleep(lookEveryMs, stop.signal);
-  const gap = await scrapeGap(condition, keptMs + clock.nowMs() - atMs, true);
-  return gap?.kind === 'blind'
-    ? { ...reading, state: 'no data', value: `${reading.value}, but ${gap.text}` }
-    : reading;
 }
 
 /** In a look back, `@ start()` and `@ end()` would stay at the present while the rest of the query moves. */

@@ -186,11 +186,12 @@ test.for([
     1000,
   );
   const scrapeGap = async (_: Condition, lastedMs: number) =>
-    lastedMs >= keptMs ? { kind, text: 'Prometheus restarted' } : undefined;
-  const lapses = await watchHypothesis(
-    { ...context, rangeMs: async () => keptMs, scrapeGap },
-    signal,
-    0,
+    lastedMs >= keptMs + 5000 ? { kind, text: 'Prometheus restarted' } : undefined;
+  context.day.hypothesis.push({ title: 'up', state: 'holds', value: '', broken: [], missing: [] });
+  const asked = { rangeMs: async () => keptMs, dataAgeMs: async () => 5000, scrapeGap };
+  expect(await watchHypothesis({ ...context, ...asked }, signal, 0)).toMatchObject([{ state }]);
+  const [spans, none] = [[{ fromMs: 0 }], []];
+  expect(context.day.hypothesis[0]).toMatchObject(
+    state === 'broken' ? { broken: spans, missing: none } : { broken: none, missing: spans },
   );
-  expect(lapses).toMatchObject([{ state }]);
 });
