@@ -683,3 +683,15 @@ test('a day that is stopped does not wait for Prometheus to list its rules', asy
   const { t } = await hold(() => holds, undefined, undefined, undefined, undefined, slow);
   expect(t).toBeLessThan(120_000);
 });
+
+test.for([
+  ['blind', 'inconclusive'],
+  [undefined, 'failed'],
+] as const)('a rate that stays low after the fault, with the gap %s: %s', async ([gap, state]) => {
+  const rate: Condition = { prometheus: 'p', query: 'rate(orders[1m])', is: '> 0' };
+  const read = (condition: Condition, t: number) =>
+    condition === rate && t >= 10_000 ? broken : holds;
+  const gapAt = (t: number) => (t > 60_000 ? gap : undefined);
+  const { day } = await hold(read, ...usualDay, [rate], undefined, gapAt);
+  expect(day.stages[0]?.state).toBe(state);
+});
