@@ -54,8 +54,8 @@ export async function watchHypothesis(
 }
 
 /**
- * A range lacks the samples of a time in which Prometheus did not look, which lowers a `rate`. So a break from `fromMs`
- * on proves nothing if there was such a time since its range began.
+ * A range lacks the samples of a time in which Prometheus scraped nothing, which lowers a `rate`. So a break from
+ * `fromMs` on proves nothing if there was such a time since its range began.
  */
 export async function unlessBlind<Read extends Reading>(
   condition: Condition,
@@ -69,7 +69,7 @@ export async function unlessBlind<Read extends Reading>(
   const ageMs = await dataAgeMs(condition);
   const backMs = clock.nowMs() - fromMs + keptMs + (Number.isFinite(ageMs) ? ageMs : 0);
   const gap = await scrapeGap(condition, backMs, true);
-  return gap?.kind === 'blind'
+  return gap?.kind === 'blind' || gap?.kind === 'job'
     ? { ...reading, state: 'no data', value: `${reading.value}, but ${gap.text}` }
     : reading;
 }

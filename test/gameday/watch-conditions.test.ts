@@ -176,6 +176,7 @@ test.for([
 
 test.for([
   [20_000, 'blind', 'no data'],
+  [20_000, 'job', 'no data'],
   [20_000, 'some', 'broken'],
   [0, 'blind', 'broken'],
 ] as const)('a range of %i ms with a gap of the kind %s: %s', async ([keptMs, kind, state]) => {
