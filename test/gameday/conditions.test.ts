@@ -46,6 +46,7 @@ const prometheus = createServer((request, response) => {
     { type: 'alerting', name: 'Again', alerts: [{ state: 'pending', labels: {}, value: '1' }] },
     { type: 'alerting', name: 'Imported', health: 'ok' },
     { type: 'alerting', name: 'New', health: 'unknown' },
+    { type: 'alerting', name: 'New', health: 'ok' },
     { type: 'alerting', name: 'OnNew', query: 'job:new > 0' },
     { type: 'recording', name: 'job:new', health: 'unknown' },
     { type: 'alerting', name: 'Half', health: 'err', lastError: 'duplicate series' },
@@ -107,7 +108,7 @@ const prometheus = createServer((request, response) => {
     { type: 'recording', name: 'job:join', labels: { of: 'b' } },
   ].filter(({ name }) => only.length === 0 || only.includes(name));
   const data = url.pathname.endsWith('rules')
-    ? { groups: [{ name: 'Group', rules }] }
+    ? { groups: [{ name: 'Group', interval: 300, rules }] }
     : query === 'scalar(1)'
       ? { resultType: 'scalar', result: [0, '1'] }
       : query === 'up[5m]'
