@@ -1532,3 +1532,22 @@ test.each([
     summary: expect.stringContaining('2 s after a majority ran again'),
   });
 });
+
+test('does not blame the clients for a pause in which they were held back after an election', () => {
+  const events = [
+    ...load({ endMs: 40_000 }),
+    ...three.flatMap((member) => [
+      memberState(member, 'killed', 10_000),
+      memberState(member, 'running', 11_000),
+    ]),
+    elected('m2', 3, 12_000),
+  ];
+  const epochStarts = [
+    { kind: 'restore', startedMs: 11_000, restoredRevision: 5, state: () => [] } as const,
+  ];
+  const operations = [...steady('m2', 1000, 10_000), ...steady('m2', 20_000, 40_000)];
+  expect(judge(runOf({ events, operations, epochStarts }))).toMatchObject({
+    status: 'inconclusive',
+    summary: expect.stringMatching(/while drill still held its clients back[^.]*$/),
+  });
+});

@@ -94,8 +94,11 @@ function whyUnasked(
     : lastRevert(run, fromMs, dueMs);
   if (back === undefined || back.t >= dueMs) return undefined;
   const [asked, serving] = [new Set<string>(), new Set<string>()];
+  /** The end of the last write that was sent before the cluster was back. */
+  let waitedMs = 0;
   for (const operation of run.history.operations()) {
     const { member, request, invokedMs, returnedMs, outcome } = operation;
+    if (isWrite(request) && invokedMs <= back.t) waitedMs = Math.max(waitedMs, returnedMs);
     if (returnedMs < back.t || invokedMs > toMs + promptMs || !isWrite(request)) continue;
     const isAcknowledged = acknowledgedWrite(operation);
     if (isAcknowledged) serving.add(member);
@@ -103,7 +106,13 @@ function whyUnasked(
     if (invokedMs < askedMs && (isAcknowledged || isInVain)) asked.add(member);
   }
   if (serving.size === 0 || [...serving].some((member) => asked.has(member))) return undefined;
-  return `Writes paused for ${formatDuration(toMs - fromMs)}, but ${back.text} after ${formatDuration(back.t - fromMs)}, while clients still waited for earlier writes. Lower \`load.deadlineMs\`, or raise \`load.clients\``;
+  const isHeld =
+    waitedMs < back.t &&
+    run.history.epochStarts?.some(({ startedMs: t }) => waitedMs <= t && t <= toMs);
+  const why = isHeld
+    ? 'drill still held its clients back, because the cluster was replaced'
+    : 'clients still waited for earlier writes. Lower `load.deadlineMs`, or raise `load.clients`';
+  return `Writes paused for ${formatDuration(toMs - fromMs)}, but ${back.text} after ${formatDuration(back.t - fromMs)}, while ${why}`;
 }
 
 /** A cut stops writes within this time, if it does. */
