@@ -1,10 +1,16 @@
 import { sum } from 'simple-statistics';
 import type { Recorded } from '../alerts/prometheus.ts';
-import { type Delay, delaysOf, nestedRangesOf, selectorsOf } from '../alerts/promql.ts';
+import {
+  type Delay,
+  delaysOf,
+  nestedRangesOf,
+  selectorsOf,
+  withoutComments,
+} from '../alerts/promql.ts';
 import { promSeconds } from '../alerts/read-rules.ts';
 import { rulesBehind } from '../alerts/recording-rule.ts';
 import { duration } from '../report/format.ts';
-import { allRules, asRecorded, isAlerts, recordedBehind, rulesFor } from './alert-rules.ts';
+import { allRules, asRecorded, isAlerts, recordedBehind, rulesFor, twice } from './alert-rules.ts';
 import type { Condition } from './plan.ts';
 import { queryOffsets } from './query-offsets.ts';
 import {
@@ -96,6 +102,22 @@ export async function rangeMs({
   const read = async () =>
     rangeOf(asked, await rulesOf(prometheus, [asked], alert).catch(() => []));
   return 1000 * Math.max(await read(), await read());
+}
+
+/** Whether a condition or a rule behind it compares a sample with an earlier one, or with the clock, without a range. */
+export async function comparesTimes({
+  prometheus,
+  query: promql = '',
+  alert,
+}: Condition): Promise<boolean> {
+  if (prometheus === undefined) return false;
+  const asked = askedOf(promql, alert);
+  const rules = await twice(() => rulesOf(prometheus, [asked], alert)).catch(() => []);
+  return [asked, ...rules.map(({ expr }) => expr)].some(
+    (expr) =>
+      /\btime\s*\(/.test(withoutComments(expr)) ||
+      delaysOf(expr).some(({ delays }) => delays.some((delay) => 'offset' in delay)),
+  );
 }
 
 function rangeOf(expr: string, recorded: readonly Recorded[]): number {

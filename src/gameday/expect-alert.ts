@@ -5,6 +5,7 @@ import type { Disturbance } from './disturbances.ts';
 import type { StageEnd } from './judge-day.ts';
 import type { Condition, Stage } from './plan.ts';
 import type { StageContext } from './run-stages.ts';
+import { looksBack } from './unless-blind.ts';
 import { blindAfterMs, looksBackAfterMs, overTime } from './watch-conditions.ts';
 
 type ExpectedAlert = NonNullable<Stage['expectAlert']>;
@@ -36,7 +37,12 @@ export function longestFaultMs(all: readonly Disturbance[]): number {
 /** Runs a stage, which only passes if the alert fires in time. */
 export async function expectAlert(
   expected: ExpectedAlert,
-  { clock, read, scrapeGap }: Pick<StageContext, 'clock' | 'read' | 'scrapeGap'>,
+  {
+    clock,
+    read,
+    scrapeGap,
+    ...context
+  }: Pick<StageContext, 'clock' | 'read' | 'scrapeGap' | 'rangeMs' | 'comparesTimes'>,
   perform: () => Promise<StageEnd>,
 ): Promise<StageEnd> {
   const startedMs = clock.nowMs();
@@ -117,8 +123,9 @@ export async function expectAlert(
           sinceMs <= fromMs + withinMs &&
           (last.state === 'broken' ? sinceMs === silentMs : forMs >= firesForMs),
       ) ?? [];
+    // A gap may also raise an alert, as when it lowers a `rate`.
     const gap =
-      isInTime || end.state === 'stopped'
+      end.state === 'stopped' || (isInTime && !(await looksBack(silence(expected), context)))
         ? undefined
         : await scrapeGap(silence(expected), clock.nowMs() - startedMs, true);
     const reading =
@@ -142,7 +149,8 @@ export async function expectAlert(
       wasPending: pendingMs < fromMs,
       hasLaterCause: causesMs.some((atMs) => atMs < nowMs && askedMs - atMs < withinMs),
     });
-    return ruleProblem ? { ...judged, result: `${judged.result} ${ruleProblem}.` } : judged;
+    const notes = [ruleProblem, gap?.kind === 'job' && gap.text].filter(Boolean);
+    return { ...judged, result: [judged.result, ...notes.map((note) => `${note}.`)].join(' ') };
   } finally {
     ended.abort();
   }

@@ -26,10 +26,10 @@ import {
 } from './judge-day.ts';
 import { type Condition, conditionTitle, type Plan, type Stage } from './plan.ts';
 import type { ScrapeGap } from './scrape-gap.ts';
+import { unlessBlind } from './unless-blind.ts';
 import {
   firstWrong,
   lookEveryMs,
-  unlessBlind,
   watchHypothesis,
   watchStopConditions,
   type Wrong,
@@ -51,6 +51,8 @@ export interface StageContext {
   readonly dataAgeMs: (condition: Condition) => Promise<number>;
   /** For how long the ranges behind a condition keep a sample. */
   readonly rangeMs: (condition: Condition) => Promise<number>;
+  /** Whether a condition has an `offset` or reads the clock. */
+  readonly comparesTimes: (condition: Condition) => Promise<boolean>;
   /** What Prometheus did not scrape for a condition in the last `lastedMs`. */
   readonly scrapeGap: (
     condition: Condition,
@@ -168,10 +170,10 @@ async function runStage(
       ? await awaitTargets(context, startedMs, !needsScrape)
       : [];
   const pending = needsScrape && !unscraped ? await awaitPending(context) : undefined;
-  // A restart of Prometheus during these waits makes a pending alert begin again.
+  // A restart of Prometheus or failed scrapes during these waits make a pending alert begin again.
   const later =
     clock.nowMs() - askedMs > lookEveryMs ? await awaitTargets(context, startedMs, true) : [];
-  for (const gap of later.filter(({ kind }) => kind === 'blind'))
+  for (const gap of later.filter(({ kind }) => kind === 'blind' || kind === 'job'))
     if (!gaps.some(({ kind, title }) => kind === gap.kind && title === gap.title)) gaps.push(gap);
   const stale = unscraped ?? (isLast ? pending : undefined);
   const unrecovered = stale ?? (await recover(context));
@@ -197,7 +199,9 @@ async function recover(context: StageContext): Promise<Wrong | undefined> {
     if (!wrong && !isPaused) return undefined;
     if (wrong && clock.nowMs() > endedMs + recoversWithinMs) {
       const condition = plan.hypothesis.find((each) => conditionTitle(each) === wrong.title);
-      return condition ? unlessBlind(condition, wrong, clock.nowMs(), context) : wrong;
+      return condition
+        ? unlessBlind(condition, wrong, [{ fromMs: clock.nowMs() }], context)
+        : wrong;
     }
     await clock.sleep(lookEveryMs, stop.signal);
   }

@@ -16,12 +16,17 @@ export interface ScrapeGap {
    */
   readonly kind: 'blind' | 'job' | 'ongoing' | 'some' | 'unknown';
   readonly text: string;
+  /** The times of `job` gaps, relative to the question. None if the condition reads `up`, and so sees them itself. */
+  readonly unreached?: readonly { readonly fromMs: number; readonly toMs: number }[];
 }
 
 const byWeight = ['ongoing', 'blind', 'job', 'unknown', 'some'] as const;
 
-const worstOf = (gaps: readonly (ScrapeGap | undefined)[]): ScrapeGap | undefined =>
-  byWeight.flatMap((kind) => gaps.find((gap) => gap?.kind === kind) ?? [])[0];
+function worstOf(gaps: readonly (ScrapeGap | undefined)[]): ScrapeGap | undefined {
+  const [worst] = byWeight.flatMap((kind) => gaps.find((gap) => gap?.kind === kind) ?? []);
+  const unreached = gaps.flatMap((gap) => gap?.unreached ?? []);
+  return worst && unreached.length > 0 ? { ...worst, unreached } : worst;
+}
 
 /** The worst gap in the scrapes of the last `lastedMs`. Ranges, aggregations and alerts all hide missing series. */
 export async function scrapeGap(
@@ -110,7 +115,9 @@ async function gapBehind(
       return worstOf(await Promise.all(found));
     }),
   );
-  return worstOf(await Promise.all(gaps));
+  const worst = worstOf(await Promise.all(gaps));
+  const readsUp = selectors.some((selector) => metricOf(selector) === 'up');
+  return worst && readsUp ? { kind: worst.kind, text: worst.text } : worst;
 }
 
 /** The selectors of an expression, with those of their rules in place of recorded series. */
@@ -157,6 +164,11 @@ async function gapOf(
     return counts.map(([, count]) => count);
   };
   const during = (steps: number) => `for about ${duration(1000 * step * steps)}`;
+  const timesOf = (isGap: readonly boolean[]) =>
+    isGap.flatMap((is, at) => {
+      const atMs = 1000 * (at * step - seconds);
+      return is ? { fromMs: atMs - 1000 * step, toMs: atMs + 1000 * step } : [];
+    });
   const behind = `up and on (job, instance) ${had}`;
   const seen = `up and on (job, instance) (${selector} or (up == 1 and on (job, instance) ${had}))`;
   const counts = await countsOf(seen);
@@ -185,19 +197,24 @@ async function gapOf(
       };
     // A condition on `up` itself sees a failed scrape.
     const scraped = await countsOf(`(${up}) and on (job, instance) (up == 1 or ${selector})`);
-    const dark = scraped.filter((count) => count === 0).length;
+    const dark = timesOf(scraped.map((count) => count === 0));
     const where = names.length === 1 ? ` in the job ${names[0]}` : '';
-    if (dark > 0)
+    if (dark.length > 0)
       return {
         kind: 'job',
-        text: `Prometheus scraped no target of ${selector}${where} ${during(dark)}`,
+        text: `Prometheus scraped no target of ${selector}${where} ${during(dark.length)}`,
+        unreached: dark,
       };
   }
   // One job may also scrape other clusters, or other programs. Targets that left its discovery have no `up`.
   const failing = await countsOf(`count(${behind}) > 1 unless on () (${seen})`);
-  const blind = counts.filter((count, at) => count === 0 && (atStart > 1 || failing[at])).length;
-  if (blind > 0)
-    return { kind: 'job', text: `Prometheus scraped no target of ${selector} ${during(blind)}` };
+  const blind = timesOf(counts.map((count, at) => count === 0 && (atStart > 1 || !!failing[at])));
+  if (blind.length > 0)
+    return {
+      kind: 'job',
+      text: `Prometheus scraped no target of ${selector} ${during(blind.length)}`,
+      unreached: blind,
+    };
   const steps = counts.filter((count) => count < atStart).length;
   if (steps === 0) return undefined;
   return {

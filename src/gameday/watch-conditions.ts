@@ -4,6 +4,7 @@ import type { LookBack, Reading } from './conditions.ts';
 import { stopReason, withReading } from './judge-day.ts';
 import { type Condition, conditionTitle } from './plan.ts';
 import type { StageContext } from './run-stages.ts';
+import { unlessBlind } from './unless-blind.ts';
 
 export const lookEveryMs = 1000;
 /** After more time without an answer, drill asks about the past. */
@@ -41,7 +42,8 @@ export async function watchHypothesis(
     if (!worst) return [];
     const shown = day.hypothesis[index];
     const own = shown?.broken.slice(earlier) ?? [];
-    const sure = await unlessBlind(condition, worst, own[0]?.fromMs ?? sinceMs, context);
+    const breaks = own.length > 0 ? own : [{ fromMs: sinceMs }];
+    const sure = await unlessBlind(condition, worst, breaks, context);
     if (shown && sure !== worst) {
       const missing = [...shown.missing, ...own].toSorted(
         (one, other) => (one.toMs ?? Infinity) - (other.toMs ?? Infinity),
@@ -51,27 +53,6 @@ export async function watchHypothesis(
     return [{ ...sure, title: conditionTitle(condition) }];
   });
   return (await Promise.all(lapses)).flat();
-}
-
-/**
- * A range lacks the samples of a time in which Prometheus scraped nothing, which lowers a `rate`. So a break from
- * `fromMs` on proves nothing if there was such a time since its range began.
- */
-export async function unlessBlind<Read extends Reading>(
-  condition: Condition,
-  reading: Read,
-  fromMs: number,
-  { clock, rangeMs, dataAgeMs, scrapeGap }: StageContext,
-): Promise<Read> {
-  const keptMs = reading.state === 'broken' && condition.prometheus ? await rangeMs(condition) : 0;
-  if (keptMs === 0) return reading;
-  // Rules and offsets make a value older than the question.
-  const ageMs = await dataAgeMs(condition);
-  const backMs = clock.nowMs() - fromMs + keptMs + (Number.isFinite(ageMs) ? ageMs : 0);
-  const gap = await scrapeGap(condition, backMs, true);
-  return gap?.kind === 'blind' || gap?.kind === 'job'
-    ? { ...reading, state: 'no data', value: `${reading.value}, but ${gap.text}` }
-    : reading;
 }
 
 export async function watchStopConditions(

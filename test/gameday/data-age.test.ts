@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, test, vi } from 'vitest';
-import { dataAgeMs, rangeMs } from '../../src/gameday/data-age.ts';
+import { comparesTimes, dataAgeMs, rangeMs } from '../../src/gameday/data-age.ts';
 import type { Condition } from '../../src/gameday/plan.ts';
 import type { Sightings } from '../../src/gameday/scrape-times.ts';
 
@@ -326,3 +326,14 @@ test.for([
     expect(await ageOf({ query: 'errors{cluster="staging"}' }, {}, answers)).toBe(ageMs);
   },
 );
+
+test.for([
+  ['often - often offset 10s', true],
+  ['time() - max(often)', true],
+  ['often:usual', true],
+  ['often:high', false],
+  ['max_over_time(often{why="no offset"}[1h]) # time()', false],
+] as const)('%s compares times: %s', async ([query, compares]) => {
+  const ask = async (condition: Condition) => Number(await comparesTimes(condition));
+  expect(await ageOf({ query }, {}, {}, { ask })).toBe(Number(compares));
+});

@@ -26,6 +26,8 @@ async function stage(
     {
       clock,
       scrapeGap: () => Promise.resolve(undefined),
+      rangeMs: async () => 0,
+      comparesTimes: async () => false,
       async read({ query }) {
         const reading = readAt(clock.nowMs(), query !== undefined);
         if (answerMs > 0) await clock.sleep(answerMs, new AbortController().signal);

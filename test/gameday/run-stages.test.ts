@@ -64,6 +64,7 @@ async function hold(
       }
       return query.includes('[1m]') || alert === 'Flaky' ? 60_000 : 0;
     },
+    comparesTimes: async () => false,
     async scrapeGap(
       condition: Condition,
       lastedMs: number,
@@ -612,16 +613,19 @@ test.for([
   },
 );
 
-test('Prometheus restarts while drill waits for a pending alert, which then ends', async () => {
-  const { day } = await hold(
-    alerting(5000, 40_000, 40_000),
-    ...usualDay,
-    [slowAlert],
-    undefined,
-    (t) => (t > 20_000 ? 'blind' : undefined),
-  );
-  expect(day.stages[0]?.state).toBe('inconclusive');
-});
+test.for(['blind', 'job'] as const)(
+  'a pending alert ends during a gap of the kind %s',
+  async (kind) => {
+    const { day } = await hold(
+      alerting(5000, 40_000, 40_000),
+      ...usualDay,
+      [slowAlert],
+      undefined,
+      (t) => (t > 20_000 ? kind : undefined),
+    );
+    expect(day.stages[0]?.state).toBe('inconclusive');
+  },
+);
 
 test.for([
   [20_000, 'inconclusive'],
@@ -695,3 +699,25 @@ test.for([
   const { day } = await hold(read, ...usualDay, [rate], undefined, gapAt);
   expect(day.stages[0]?.state).toBe(state);
 });
+
+test.for([
+  ['blind', 'inconclusive', 'is unknown: a gap'],
+  ['job', 'passed', 'fired after 3 s. a gap.'],
+  [undefined, 'passed', 'fired after 3 s.'],
+] as const)(
+  'an expected alert with a range fires in time, with the gap %s',
+  async ([gap, state, text]) => {
+    const first = { fault: 'stop', expectAlert: { prometheus: 'p', name: 'Flaky', within: '5s' } };
+    const { day } = await hold(
+      ({ alert }, t) => (alert === 'Flaky' && t >= 3000 ? broken : holds),
+      undefined,
+      undefined,
+      first,
+      undefined,
+      undefined,
+      undefined,
+      (_, { alert }) => (alert === 'Flaky' ? gap : undefined),
+    );
+    expect(day.stages[0]).toMatchObject({ state, result: expect.stringContaining(text) });
+  },
+);

@@ -209,3 +209,10 @@ test.for([
   const gap = await scrapeGap({ prometheus, query: 'errors', is: '== 0' }, 60_000);
   expect(gap).toEqual(text && { kind: 'blind', text: expect.stringContaining(text) });
 });
+
+test('tells when no target was reached, unless the condition sees that itself', async () => {
+  const timesOf = async (query: string) =>
+    (await gapWith([3, 0, 3], [3, 0, 3], 0, { query }))?.unreached;
+  expect(await timesOf('errors')).toEqual([{ fromMs: -3000, toMs: -1000 }]);
+  expect(await timesOf('errors or up')).toBeUndefined();
+});

@@ -34,6 +34,9 @@ function stalling(plan: object, past: string, answer: Reading, stalledMs = 9500)
     day: { hypothesis: [] },
     stop,
     rangeMs: async () => 0,
+    comparesTimes: async () => false,
+    dataAgeMs: async () => 0,
+    scrapeGap: async () => undefined,
     read: async ({ query }: Condition) =>
       query === past ? answer : { state: 'holds', value: '3' },
     clock: {
@@ -114,6 +117,9 @@ test('a hidden sample is dated when it ended, not when it was found', async () =
     plan: { hypothesis: [allUp] },
     day: { hypothesis },
     rangeMs: async () => 0,
+    comparesTimes: async () => false,
+    dataAgeMs: async () => 0,
+    scrapeGap: async () => undefined,
     async read({ query = '' }: Condition) {
       const [, seconds = 0] = /\[(\d+)s/.exec(query) ?? [];
       return { state: Number(seconds) > 56 ? 'broken' : 'holds', value: '' };
@@ -176,7 +182,6 @@ test.for([
 
 test.for([
   [20_000, 'blind', 'no data'],
-  [20_000, 'job', 'no data'],
   [20_000, 'some', 'broken'],
   [0, 'blind', 'broken'],
 ] as const)('a range of %i ms with a gap of the kind %s: %s', async ([keptMs, kind, state]) => {
