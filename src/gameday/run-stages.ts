@@ -199,9 +199,7 @@ async function recover(context: StageContext): Promise<Wrong | undefined> {
     if (!wrong && !isPaused) return undefined;
     if (wrong && clock.nowMs() > endedMs + recoversWithinMs) {
       const condition = plan.hypothesis.find((each) => conditionTitle(each) === wrong.title);
-      return condition
-        ? unlessBlind(condition, wrong, [{ fromMs: clock.nowMs() }], context)
-        : wrong;
+      return condition ? unlessBlind(condition, wrong, [clock.nowMs()], context) : wrong;
     }
     await clock.sleep(lookEveryMs, stop.signal);
   }

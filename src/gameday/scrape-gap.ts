@@ -164,11 +164,16 @@ async function gapOf(
     return counts.map(([, count]) => count);
   };
   const during = (steps: number) => `for about ${duration(1000 * step * steps)}`;
-  const timesOf = (isGap: readonly boolean[]) =>
-    isGap.flatMap((is, at) => {
-      const atMs = 1000 * (at * step - seconds);
-      return is ? { fromMs: atMs - 1000 * step, toMs: atMs + 1000 * step } : [];
-    });
+  const msOf = (at: number): number => 1000 * (at * step - seconds);
+  /** Targets are scraped in turn, so a gap begins when the first one is missing. */
+  const timesOf = (counts: readonly number[], isGap: (at: number) => boolean = () => true) => {
+    const most = Math.max(...counts);
+    return counts.flatMap((count, at) =>
+      count === 0 && isGap(at)
+        ? { fromMs: msOf(most > 0 ? counts.lastIndexOf(most, at) : -1), toMs: msOf(at + 1) }
+        : [],
+    );
+  };
   const behind = `up and on (job, instance) ${had}`;
   const seen = `up and on (job, instance) (${selector} or (up == 1 and on (job, instance) ${had}))`;
   const counts = await countsOf(seen);
@@ -185,36 +190,38 @@ async function gapOf(
   // A gap may have begun long before, so only the end shows which jobs have the series.
   const returned = `up and on (job) last_over_time(up[1h] offset ${seconds}s)`;
   const targets = `(count by (job) (up offset ${seconds}s) or count by (job) (${returned})) and on (job) ${had}`;
+  const gaps: ScrapeGap[] = [];
   for (const jobs of groupsOf(await queryByJob(prometheus, targets))) {
     const names = jobs.map((job) => JSON.stringify(job));
     const ups = names.map((name) => `up{job=${name}}`);
     const up = ups.join(' or ');
     const skipped = await skippedFor(prometheus, ups, range);
     if (skipped !== undefined)
-      return {
+      gaps.push({
         kind: 'blind',
         text: `Prometheus tried no target of ${selector} for about ${duration(1000 * skipped)}`,
-      };
+      });
     // A condition on `up` itself sees a failed scrape.
     const scraped = await countsOf(`(${up}) and on (job, instance) (up == 1 or ${selector})`);
-    const dark = timesOf(scraped.map((count) => count === 0));
+    const dark = timesOf(scraped);
     const where = names.length === 1 ? ` in the job ${names[0]}` : '';
     if (dark.length > 0)
-      return {
+      gaps.push({
         kind: 'job',
         text: `Prometheus scraped no target of ${selector}${where} ${during(dark.length)}`,
         unreached: dark,
-      };
+      });
   }
   // One job may also scrape other clusters, or other programs. Targets that left its discovery have no `up`.
   const failing = await countsOf(`count(${behind}) > 1 unless on () (${seen})`);
-  const blind = timesOf(counts.map((count, at) => count === 0 && (atStart > 1 || !!failing[at])));
+  const blind = timesOf(counts, (at) => atStart > 1 || Boolean(failing[at]));
   if (blind.length > 0)
-    return {
+    gaps.push({
       kind: 'job',
       text: `Prometheus scraped no target of ${selector} ${during(blind.length)}`,
       unreached: blind,
-    };
+    });
+  if (gaps.length > 0) return worstOf(gaps);
   const steps = counts.filter((count) => count < atStart).length;
   if (steps === 0) return undefined;
   return {

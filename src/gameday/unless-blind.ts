@@ -6,20 +6,14 @@ import type { StageContext } from './run-stages.ts';
 /** drill reads a condition every second, and twice if it has no data. */
 const readsWithinMs = 3000;
 
-/** A time in which a condition was broken; without an end if it still is. */
-interface Break {
-  readonly fromMs: number;
-  readonly toMs?: number | undefined;
-}
-
 /**
- * Turns a broken reading into missing data if gaps in the scrapes may explain all its `breaks`. While Prometheus does
- * not look, counters seem to stand still. While it reaches no target, their series are also gone.
+ * Turns a broken reading into missing data if gaps in the scrapes may explain the start of each break. While Prometheus
+ * does not look, counters seem to stand still. While it reaches no target, their series are also gone.
  */
 export async function unlessBlind<Read extends Reading>(
   condition: Condition,
   reading: Read,
-  breaks: readonly Break[],
+  beganMs: readonly number[],
   context: StageContext,
 ): Promise<Read> {
   const { clock, rangeMs, dataAgeMs, scrapeGap } = context;
@@ -28,18 +22,22 @@ export async function unlessBlind<Read extends Reading>(
   // Rules and offsets make a value older than the question.
   const ageMs = await dataAgeMs(condition);
   const reachMs = (await rangeMs(condition)) + (Number.isFinite(ageMs) ? ageMs : 0) + readsWithinMs;
+  const gapSince = (ms: number) => scrapeGap(condition, clock.nowMs() - ms + reachMs, true);
   const askedMs = clock.nowMs();
-  const firstMs = Math.min(...breaks.map(({ fromMs }) => fromMs));
-  const gap = await scrapeGap(condition, askedMs - firstMs + reachMs, true);
-  if (gap === undefined) return reading;
-  const meetsGap = ({ fromMs, toMs = Infinity }: Break) =>
-    gap.unreached?.some(
-      (time) =>
-        askedMs + time.toMs >= fromMs - reachMs && askedMs + time.fromMs <= toMs + readsWithinMs,
-    );
+  const first = await gapSince(Math.min(...beganMs));
+  if (first === undefined) return reading;
+  const left = beganMs.filter(
+    (ms) =>
+      !first.unreached?.some(
+        ({ fromMs, toMs }) =>
+          askedMs + fromMs - readsWithinMs <= ms && ms <= askedMs + toMs + reachMs,
+      ),
+  );
+  // A time in which Prometheus did not look must not be over before the last break.
+  const gap = left.length === 0 ? first : await gapSince(Math.max(...left));
   const isExplained =
-    breaks.every(meetsGap) || (gap.kind === 'blind' && (await looksBack(condition, context)));
-  return isExplained
+    left.length === 0 || (gap?.kind === 'blind' && (await looksBack(condition, context)));
+  return gap && isExplained
     ? { ...reading, state: 'no data', value: `${reading.value}, but ${gap.text}` }
     : reading;
 }

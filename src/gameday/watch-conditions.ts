@@ -42,8 +42,8 @@ export async function watchHypothesis(
     if (!worst) return [];
     const shown = day.hypothesis[index];
     const own = shown?.broken.slice(earlier) ?? [];
-    const breaks = own.length > 0 ? own : [{ fromMs: sinceMs }];
-    const sure = await unlessBlind(condition, worst, breaks, context);
+    const beganMs = own.length > 0 ? own.map(({ fromMs }) => fromMs) : [sinceMs];
+    const sure = await unlessBlind(condition, worst, beganMs, context);
     if (shown && sure !== worst) {
       const missing = [...shown.missing, ...own].toSorted(
         (one, other) => (one.toMs ?? Infinity) - (other.toMs ?? Infinity),

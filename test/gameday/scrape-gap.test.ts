@@ -210,9 +210,12 @@ test.for([
   expect(gap).toEqual(text && { kind: 'blind', text: expect.stringContaining(text) });
 });
 
-test('tells when no target was reached, unless the condition sees that itself', async () => {
+test('tells when the targets of each job were not reached, unless the condition sees that itself', async () => {
   const timesOf = async (query: string) =>
-    (await gapWith([3, 0, 3], [3, 0, 3], 0, { query }))?.unreached;
-  expect(await timesOf('errors')).toEqual([{ fromMs: -3000, toMs: -1000 }]);
+    (await gapWith([6, 6, 3, 3], [3, 3, 0, 3], 0, { query }, [3, 2, 1, 0]))?.unreached;
+  expect(await timesOf('errors')).toEqual([
+    { fromMs: -2000, toMs: 0 },
+    { fromMs: -3000, toMs: 1000 },
+  ]);
   expect(await timesOf('errors or up')).toBeUndefined();
 });

@@ -13,8 +13,8 @@ const failed: ScrapeGap = {
   unreached: [{ fromMs: -60_000, toMs: -50_000 }],
 };
 
-/** The data is 2 s old. `breaks` are in seconds. */
-async function stateOf(condition: Condition, gap: ScrapeGap, ...breaks: [number, number?][]) {
+/** The data is 2 s old. Breaks begin at these seconds. */
+async function stateOf(condition: Condition, gap: ScrapeGap, ...seconds: number[]) {
   const context = {
     clock: { nowMs: () => nowMs },
     rangeMs: async ({ query = '' }: Condition) => (query.includes('[20s') ? 20_000 : 0),
@@ -22,32 +22,30 @@ async function stateOf(condition: Condition, gap: ScrapeGap, ...breaks: [number,
     dataAgeMs: async () => 2000,
     scrapeGap: async (_: Condition, lastedMs: number) => (lastedMs >= 50_000 ? gap : undefined),
   } as unknown as StageContext;
-  const spans = breaks.map(([from, to]) => ({ fromMs: 1000 * from, toMs: to && 1000 * to }));
+  const beganMs = seconds.map((second) => 1000 * second);
   const reading = { state: 'broken', value: '1' } as const;
-  return (await unlessBlind({ prometheus: 'p', ...condition }, reading, spans, context)).state;
+  return (await unlessBlind({ prometheus: 'p', ...condition }, reading, beganMs, context)).state;
 }
 
 const rate = { query: 'sum(rate(puts[20s]))', is: '> 12' };
 const quorum = { query: 'sum(has_leader)', is: '>= 2' };
 
 test.for([
-  [rate, 75, 80, 'no data'],
-  [rate, 76, 80, 'broken'],
-  [rate, 10, 36, 'broken'],
-  [quorum, 10, 37, 'no data'],
-  [quorum, 10, undefined, 'no data'],
-  [quorum, 55, 57, 'no data'],
-  [quorum, 56, 57, 'broken'],
-] as const)(
-  'failed scrapes, and %j breaks from %i s to %s s: %s',
-  async ([is, from, to, state]) => {
-    expect(await stateOf(is, failed, to ? [from, to] : [from])).toBe(state);
-  },
-);
+  [rate, 75, 'no data'],
+  [rate, 76, 'broken'],
+  [rate, 36, 'broken'],
+  [quorum, 37, 'no data'],
+  [quorum, 55, 'no data'],
+  [quorum, 56, 'broken'],
+] as const)('scrapes fail, and %j breaks at %i s: %s', async ([condition, second, state]) => {
+  expect(await stateOf(condition, failed, second)).toBe(state);
+});
 
-test('one break that no failed scrape explains is enough', async () => {
-  expect(await stateOf(quorum, failed, [39, 40], [70, 80])).toBe('broken');
-  expect(await stateOf(quorum, failed, [10, 20], [39, 40])).toBe('broken');
+test('one break that no gap explains is enough', async () => {
+  expect(await stateOf(quorum, failed, 39, 70)).toBe('broken');
+  expect(await stateOf(quorum, failed, 10, 39)).toBe('broken');
+  expect(await stateOf(rate, restart, 45, 90)).toBe('broken');
+  expect(await stateOf(rate, restart, 45, 70)).toBe('no data');
 });
 
 test.for([
@@ -60,5 +58,5 @@ test.for([
   ['rate(sum(errors)[20s:1s])', '< 1', 'no data'],
   ['absent_over_time(puts[20s])', '== 0', 'no data'],
 ] as const)('a restart of Prometheus, and %s %s breaks: %s', async ([query, is, state]) => {
-  expect(await stateOf({ query, is }, restart, [45, 60])).toBe(state);
+  expect(await stateOf({ query, is }, restart, 45)).toBe(state);
 });
