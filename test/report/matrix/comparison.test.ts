@@ -208,6 +208,18 @@ describe('comparisonOf', () => {
     });
   });
 
+  test('an open figure needs another run, however narrow its interval is', () => {
+    const repeated = (value: number, length: number) => Array.from({ length }, () => value);
+    const figure = verdictWith(repeated(100, 10), [...repeated(104, 6), ...repeated(126, 4)]);
+    expect(figure).toMatchObject({ verdict: 'open', moreRuns: 1 });
+  });
+
+  test('a figure that half of the runs have is not one-sided', () => {
+    const without = times(20).map(() => resultOf('kill members=3 etcd=3.7.3', { verdicts: [] }));
+    const all = [...runs('3.6.16', times(20)), ...runs('3.7.3', times(20, 3)), ...without];
+    expect(comparisonOf(all, '3.6.16', '3.7.3').drills[0]?.figures[0]?.verdict).toBe('worse');
+  });
+
   test('one outlier among few runs needs few more runs', () => {
     const usual = [100, 100, 100, 100, 100, 100];
     const figure = verdictWith([...usual, 100], [...usual, 5]);
