@@ -59,21 +59,24 @@ async function restartWithin(prometheus: string, seconds: number): Promise<Scrap
 /** Pushed samples arrive late. */
 const lateSeconds = 30;
 
-/** For how many seconds no target of these jobs was tried. If a reload drops a job, its `up` stays for 5 minutes. */
-async function skippedFor(
-  prometheus: string,
-  ups: readonly string[],
-  range: Parameters<typeof queryRange>[2],
-) {
-  const times = ups.map((up) => `timestamp(${up})`).join(' or ');
+const usualIntervalSeconds = 15;
+
+type Range = Parameters<typeof queryRange>[2];
+
+/** The scrape interval before a range, in seconds: the age at which the oldest of these `times` is usually replaced. */
+async function intervalOf(prometheus: string, times: string, range: Range) {
   const before = { from: range.from - 300, to: range.from, step: 1 };
   const [oldest = []] = await queryRange(prometheus, `min(${times})`, before);
-  // The interval is the age at which a sample is usually replaced. An earlier gap is an outlier.
+  // An earlier gap is an outlier.
   const ages = oldest.flatMap(([at, t], index) =>
     t < (oldest[index + 1]?.[1] ?? t) ? at - t : [],
   );
-  if (ages.length === 0) return undefined;
-  const limit = 2 * median(ages) + range.step + 3;
+  return ages.length === 0 ? undefined : median(ages);
+}
+
+/** For how many seconds no target was tried. If a reload drops a job, its `up` stays for 5 minutes. */
+async function skippedFor(prometheus: string, times: string, range: Range, interval: number) {
+  const limit = 2 * interval + range.step + 3;
   const [newest = []] = await queryRange(prometheus, `max(${times})`, range);
   const longest = Math.max(...newest.map(([, t], index) => t - (newest[index - 1]?.[1] ?? t)));
   const [at = 0, t = 0] = newest.at(-1) ?? [];
@@ -165,14 +168,16 @@ async function gapOf(
   };
   const during = (steps: number) => `for about ${duration(1000 * step * steps)}`;
   const msOf = (at: number): number => 1000 * (at * step - seconds);
-  /** Targets are scraped in turn, so a gap begins when the first one is missing. */
+  const intervals = [0];
+  /** Targets are scraped in turn, so the first may be missing one interval before all are. */
   const timesOf = (counts: readonly number[], isGap: (at: number) => boolean = () => true) => {
     const most = Math.max(...counts);
-    return counts.flatMap((count, at) =>
-      count === 0 && isGap(at)
-        ? { fromMs: msOf(most > 0 ? counts.lastIndexOf(most, at) : -1), toMs: msOf(at + 1) }
-        : [],
-    );
+    const turnMs = 1000 * (Math.max(...intervals) + step);
+    return counts.flatMap((count, at) => {
+      if (count > 0 || !isGap(at)) return [];
+      const wholeMs = msOf(most > 0 ? counts.lastIndexOf(most, at) : -1);
+      return { fromMs: Math.max(wholeMs, msOf(at) - turnMs), toMs: msOf(at + 1) };
+    });
   };
   const behind = `up and on (job, instance) ${had}`;
   const seen = `up and on (job, instance) (${selector} or (up == 1 and on (job, instance) ${had}))`;
@@ -195,7 +200,11 @@ async function gapOf(
     const names = jobs.map((job) => JSON.stringify(job));
     const ups = names.map((name) => `up{job=${name}}`);
     const up = ups.join(' or ');
-    const skipped = await skippedFor(prometheus, ups, range);
+    const times = ups.map((each) => `timestamp(${each})`).join(' or ');
+    const interval = await intervalOf(prometheus, times, range);
+    intervals.push(interval ?? usualIntervalSeconds);
+    const skipped =
+      interval === undefined ? undefined : await skippedFor(prometheus, times, range, interval);
     if (skipped !== undefined)
       gaps.push({
         kind: 'blind',

@@ -219,3 +219,8 @@ test('tells when the targets of each job were not reached, unless the condition 
   ]);
   expect(await timesOf('errors or up')).toBeUndefined();
 });
+
+test('a gap does not begin with a member that has been down for longer than an interval', async () => {
+  const job = [3, ...Array.from({ length: 32 }, () => 2), 0];
+  expect((await gapWith([3], job, 0))?.unreached).toEqual([{ fromMs: 14_000, toMs: 31_000 }]);
+});
