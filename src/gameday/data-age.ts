@@ -120,6 +120,20 @@ export async function comparesTimes({
   );
 }
 
+/** For how long the rules behind a condition may keep a value: each until its next evaluation. */
+export async function lagMs({ prometheus, query: promql = '', alert }: Condition): Promise<number> {
+  if (prometheus === undefined) return 0;
+  const asked = askedOf(promql, alert);
+  const rules = await twice(() => rulesOf(prometheus, [asked], alert)).catch(() => []);
+  return 1000 * lagOf(asked, rules);
+}
+
+function lagOf(expr: string, recorded: readonly Recorded[]): number {
+  const rules = selectorsOf(expr).flatMap((selector) => rulesBehind(selector, recorded));
+  const others = recorded.filter((rule) => !rules.includes(rule));
+  return Math.max(0, ...rules.map((rule) => rule.interval + lagOf(rule.expr, others)));
+}
+
 function rangeOf(expr: string, recorded: readonly Recorded[]): number {
   const own = nestedRangesOf(expr).map((ranges) =>
     sum(ranges.map(promSeconds).filter((seconds) => seconds <= longestRangeSeconds)),

@@ -9,7 +9,7 @@ import { drillVersion } from '../lib/version.ts';
 import { sleep } from '../lib/wait.ts';
 import { sentenceCase } from '../report/format.ts';
 import { read } from './conditions.ts';
-import { comparesTimes, dataAgeMs, rangeMs } from './data-age.ts';
+import { comparesTimes, dataAgeMs, lagMs, rangeMs } from './data-age.ts';
 import type { Day } from './day.ts';
 import { type Heartbeat, startHeartbeat } from './heartbeat.ts';
 import { withLeftCluster } from './judge-day.ts';
@@ -153,6 +153,7 @@ export async function runGameDay(
       },
       dataAgeMs: (condition) => dataAgeMs(condition, sightings),
       rangeMs,
+      lagMs,
       comparesTimes,
       scrapeGap,
       lastWriteMs: () => writes.lastWriteMs(),

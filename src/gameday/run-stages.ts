@@ -51,6 +51,8 @@ export interface StageContext {
   readonly dataAgeMs: (condition: Condition) => Promise<number>;
   /** For how long the ranges behind a condition keep a sample. */
   readonly rangeMs: (condition: Condition) => Promise<number>;
+  /** For how long the rules behind a condition keep a value. */
+  readonly lagMs: (condition: Condition) => Promise<number>;
   /** Whether a condition has an `offset` or reads the clock. */
   readonly comparesTimes: (condition: Condition) => Promise<boolean>;
   /** What Prometheus did not scrape for a condition in the last `lastedMs`. */
@@ -58,6 +60,7 @@ export interface StageContext {
     condition: Condition,
     lastedMs: number,
     mayStayDown: boolean,
+    mostSteps?: number,
   ) => Promise<ScrapeGap | undefined>;
   /** When the cluster last acknowledged a write. */
   readonly lastWriteMs: () => number;

@@ -33,12 +33,16 @@ export async function scrapeGap(
   condition: Condition,
   lastedMs: number,
   mayStayDown = false,
+  mostSteps = 200,
 ): Promise<ScrapeGap | undefined> {
   const { prometheus } = condition;
   if (prometheus === undefined) return undefined;
   const seconds = Math.ceil(lastedMs / 1000) || 1;
   const gap = orUnknown('the scrapes', () =>
-    gapBehind({ ...condition, prometheus }, seconds, mayStayDown),
+    gapBehind({ ...condition, prometheus }, seconds, {
+      mayStayDown,
+      step: Math.ceil(seconds / mostSteps),
+    }),
   );
   return worstOf(await Promise.all([restartWithin(prometheus, lastedMs / 1000), gap]));
 }
@@ -95,10 +99,16 @@ const orUnknown = (
       text: `${what} could not be checked: ${messageOf(error)}`,
     }));
 
+interface GapOptions {
+  readonly mayStayDown: boolean;
+  /** In seconds. */
+  readonly step: number;
+}
+
 async function gapBehind(
   condition: Condition & { readonly prometheus: string },
   seconds: number,
-  mayStayDown: boolean,
+  options: GapOptions,
 ): Promise<ScrapeGap | undefined> {
   const { prometheus, query: promql = '' } = condition;
   const own = [promql, ...(await rulesNamedIn(condition)).map(({ expr = '' }) => expr)];
@@ -113,7 +123,7 @@ async function gapBehind(
       // The wider one may also select other jobs, which would hide a gap of this one.
       const both = new Set([selector, await ofTargets(prometheus, selector)]);
       const found = [...both].map((each) =>
-        gapOf(prometheus, each, seconds, { mayStayDown, hasRange }),
+        gapOf(prometheus, each, seconds, { ...options, hasRange }),
       );
       return worstOf(await Promise.all(found));
     }),
@@ -155,10 +165,9 @@ async function gapOf(
   prometheus: string,
   selector: string,
   seconds: number,
-  { mayStayDown, hasRange }: { readonly mayStayDown: boolean; readonly hasRange: boolean },
+  { mayStayDown, step, hasRange }: GapOptions & { readonly hasRange: boolean },
 ): Promise<ScrapeGap | undefined> {
   const [now = NaN] = (await query(prometheus, 'time()')).values;
-  const step = Math.ceil(seconds / 200);
   const range = { from: now - seconds, to: now, step };
   // A series may end for good reasons; only a failed scrape, or a target that is gone, is a gap.
   const had = `last_over_time(${selector}[${seconds + 300}s])`;
@@ -169,14 +178,18 @@ async function gapOf(
   const during = (steps: number) => `for about ${duration(1000 * step * steps)}`;
   const msOf = (at: number): number => 1000 * (at * step - seconds);
   const intervals = [0];
-  /** Targets are scraped in turn, so the first may be missing one interval before all are. */
+  /** Targets are scraped in turn, so some may be missing for one interval before and after all are. */
   const timesOf = (counts: readonly number[], isGap: (at: number) => boolean = () => true) => {
     const most = Math.max(...counts);
     const turnMs = 1000 * (Math.max(...intervals) + step);
     return counts.flatMap((count, at) => {
       if (count > 0 || !isGap(at)) return [];
       const wholeMs = msOf(most > 0 ? counts.lastIndexOf(most, at) : -1);
-      return { fromMs: Math.max(wholeMs, msOf(at) - turnMs), toMs: msOf(at + 1) };
+      const back = most > 0 ? counts.indexOf(most, at) : -1;
+      return {
+        fromMs: Math.max(wholeMs, msOf(at) - turnMs),
+        toMs: Math.min(msOf(back < 0 ? counts.length : back), msOf(at) + turnMs),
+      };
     });
   };
   const behind = `up and on (job, instance) ${had}`;

@@ -5,6 +5,8 @@ import type { StageContext } from './run-stages.ts';
 
 /** drill reads a condition every second, and twice if it has no data. */
 const readsWithinMs = 3000;
+/** A break shows gaps of a single scrape, which the usual steps may miss in a long stage. */
+const fineSteps = 3600;
 
 /**
  * Turns a broken reading into missing data if gaps in the scrapes may explain the start of each break. While Prometheus
@@ -16,13 +18,15 @@ export async function unlessBlind<Read extends Reading>(
   beganMs: readonly number[],
   context: StageContext,
 ): Promise<Read> {
-  const { clock, rangeMs, dataAgeMs, scrapeGap } = context;
+  const { clock, rangeMs, lagMs, dataAgeMs, scrapeGap } = context;
   if (reading.state !== 'broken' || !condition.prometheus || limitsEvents(condition))
     return reading;
   // Rules and offsets make a value older than the question.
   const ageMs = await dataAgeMs(condition);
-  const reachMs = (await rangeMs(condition)) + (Number.isFinite(ageMs) ? ageMs : 0) + readsWithinMs;
-  const gapSince = (ms: number) => scrapeGap(condition, clock.nowMs() - ms + reachMs, true);
+  const oldestMs = (Number.isFinite(ageMs) ? ageMs : 0) + (await lagMs(condition));
+  const reachMs = (await rangeMs(condition)) + oldestMs + readsWithinMs;
+  const gapSince = (ms: number) =>
+    scrapeGap(condition, clock.nowMs() - ms + reachMs, true, fineSteps);
   const askedMs = clock.nowMs();
   const first = await gapSince(Math.min(...beganMs));
   if (first === undefined) return reading;

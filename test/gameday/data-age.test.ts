@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, test, vi } from 'vitest';
-import { comparesTimes, dataAgeMs, rangeMs } from '../../src/gameday/data-age.ts';
+import { comparesTimes, dataAgeMs, lagMs, rangeMs } from '../../src/gameday/data-age.ts';
 import type { Condition } from '../../src/gameday/plan.ts';
 import type { Sightings } from '../../src/gameday/scrape-times.ts';
 
@@ -336,4 +336,12 @@ test.for([
 ] as const)('%s compares times: %s', async ([query, compares]) => {
   const ask = async (condition: Condition) => Number(await comparesTimes(condition));
   expect(await ageOf({ query }, {}, {}, { ask })).toBe(Number(compares));
+});
+
+test.for([
+  [{ query: 'often' }, 0],
+  [{ query: 'often:high + often:before' }, 60_000],
+  [{ alert: 'Errors' }, 180_000],
+] as const)('the rules behind %j keep a value for %i ms', async ([condition, ms]) => {
+  expect(await ageOf(condition, { query: 'often:usual > 0' }, {}, { ask: lagMs })).toBe(ms);
 });

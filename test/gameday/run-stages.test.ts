@@ -64,6 +64,7 @@ async function hold(
       }
       return query.includes('[1m]') || alert === 'Flaky' ? 60_000 : 0;
     },
+    lagMs: async () => 0,
     comparesTimes: async () => false,
     async scrapeGap(
       condition: Condition,

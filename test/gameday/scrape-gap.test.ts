@@ -224,3 +224,8 @@ test('a gap does not begin with a member that has been down for longer than an i
   const job = [3, ...Array.from({ length: 32 }, () => 2), 0];
   expect((await gapWith([3], job, 0))?.unreached).toEqual([{ fromMs: 14_000, toMs: 31_000 }]);
 });
+
+test('a gap lasts until all targets are back', async () => {
+  const gap = await gapWith([3], [3, 0, 1, 2, 3], 0);
+  expect(gap?.unreached).toEqual([{ fromMs: -3000, toMs: 1000 }]);
+});

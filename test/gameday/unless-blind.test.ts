@@ -19,8 +19,10 @@ async function stateOf(condition: Condition, gap: ScrapeGap, ...seconds: number[
     clock: { nowMs: () => nowMs },
     rangeMs: async ({ query = '' }: Condition) => (query.includes('[20s') ? 20_000 : 0),
     comparesTimes: async ({ query = '' }: Condition) => query.includes('offset'),
+    lagMs: async ({ alert }: Condition) => (alert === undefined ? 0 : 30_000),
     dataAgeMs: async () => 2000,
-    scrapeGap: async (_: Condition, lastedMs: number) => (lastedMs >= 50_000 ? gap : undefined),
+    scrapeGap: async (_: Condition, lastedMs: number, __: boolean, steps = 200) =>
+      lastedMs >= 50_000 && steps > 200 ? gap : undefined,
   } as unknown as StageContext;
   const beganMs = seconds.map((second) => 1000 * second);
   const reading = { state: 'broken', value: '1' } as const;
@@ -37,6 +39,8 @@ test.for([
   [quorum, 37, 'no data'],
   [quorum, 55, 'no data'],
   [quorum, 56, 'broken'],
+  [{ alert: 'NoQuorum' }, 85, 'no data'],
+  [{ alert: 'NoQuorum' }, 86, 'broken'],
 ] as const)('scrapes fail, and %j breaks at %i s: %s', async ([condition, second, state]) => {
   expect(await stateOf(condition, failed, second)).toBe(state);
 });
