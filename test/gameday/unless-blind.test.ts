@@ -64,3 +64,8 @@ test.for([
 ] as const)('a restart of Prometheus, and %s %s breaks: %s', async ([query, is, state]) => {
   expect(await stateOf({ query, is }, restart, 45)).toBe(state);
 });
+
+test('each break may have a gap of its own', async () => {
+  const unreached = [...(failed.unreached ?? []), { fromMs: -10_000, toMs: -5000 }];
+  expect(await stateOf(quorum, { ...failed, unreached }, 40, 90)).toBe('no data');
+});
