@@ -104,15 +104,16 @@ export async function rangeMs({
   return 1000 * Math.max(await read(), await read());
 }
 
-/** Whether a condition or a rule behind it compares a sample with an earlier one, or with the clock, without a range. */
-export async function comparesTimes({
-  prometheus,
-  query: promql = '',
-  alert,
-}: Condition): Promise<boolean> {
-  if (prometheus === undefined) return false;
+/** The expression of a condition, and the rules behind it. If Prometheus does not list them, there are none. */
+async function withRules({ prometheus, query: promql = '', alert }: Condition) {
+  if (prometheus === undefined) return { asked: '', rules: [] };
   const asked = askedOf(promql, alert);
-  const rules = await twice(() => rulesOf(prometheus, [asked], alert)).catch(() => []);
+  return { asked, rules: await twice(() => rulesOf(prometheus, [asked], alert)).catch(() => []) };
+}
+
+/** Whether a condition or one of its rules uses an `offset` or `time()`. */
+export async function comparesTimes(condition: Condition): Promise<boolean> {
+  const { asked, rules } = await withRules(condition);
   return [asked, ...rules.map(({ expr }) => expr)].some(
     (expr) =>
       /\btime\s*\(/.test(withoutComments(expr)) ||
@@ -121,10 +122,8 @@ export async function comparesTimes({
 }
 
 /** For how long the rules behind a condition may keep a value: each until its next evaluation. */
-export async function lagMs({ prometheus, query: promql = '', alert }: Condition): Promise<number> {
-  if (prometheus === undefined) return 0;
-  const asked = askedOf(promql, alert);
-  const rules = await twice(() => rulesOf(prometheus, [asked], alert)).catch(() => []);
+export async function lagMs(condition: Condition): Promise<number> {
+  const { asked, rules } = await withRules(condition);
   return 1000 * lagOf(asked, rules);
 }
 

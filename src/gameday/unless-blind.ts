@@ -9,8 +9,8 @@ const readsWithinMs = 3000;
 const fineSteps = 3600;
 
 /**
- * Turns a broken reading into missing data if gaps in the scrapes may explain the start of each break. While Prometheus
- * does not look, counters seem to stand still. While it reaches no target, their series are also gone.
+ * Turns a broken reading into missing data if gaps in the scrapes may explain the start of each break. Skipped scrapes
+ * make counters look frozen, and failed scrapes make series disappear.
  */
 export async function unlessBlind<Read extends Reading>(
   condition: Condition,
@@ -37,7 +37,7 @@ export async function unlessBlind<Read extends Reading>(
           askedMs + fromMs - readsWithinMs <= ms && ms <= askedMs + toMs + reachMs,
       ),
   );
-  // A time in which Prometheus did not look must not be over before the last break.
+  // A restart or skipped scrapes cannot explain a break that came well after them.
   const gap = left.length === 0 ? first : await gapSince(Math.max(...left));
   const isExplained =
     left.length === 0 || (gap?.kind === 'blind' && (await looksBack(condition, context)));

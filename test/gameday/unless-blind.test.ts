@@ -65,7 +65,7 @@ test.for([
   expect(await stateOf({ query, is }, restart, 45)).toBe(state);
 });
 
-test('each break may have a gap of its own', async () => {
+test('two separate gaps explain two breaks', async () => {
   const unreached = [...(failed.unreached ?? []), { fromMs: -10_000, toMs: -5000 }];
   expect(await stateOf(quorum, { ...failed, unreached }, 40, 90)).toBe('no data');
 });
