@@ -139,6 +139,21 @@ export function withReading(
   };
 }
 
+type Spans = Day['hypothesis'][number]['missing'];
+
+/** Spans that touch or overlap, as one. */
+export function united(spans: Spans): Spans {
+  const all: Spans = [];
+  for (const span of spans.toSorted((one, other) => one.fromMs - other.fromMs)) {
+    const last = all.at(-1);
+    const lastEndMs = last?.toMs ?? Infinity;
+    if (last === undefined || lastEndMs < span.fromMs) all.push(span);
+    else if (lastEndMs < (span.toMs ?? Infinity))
+      all.splice(-1, 1, { ...span, fromMs: last.fromMs });
+  }
+  return all;
+}
+
 /** Why a stop condition ends the day; undefined if it holds. Without data nobody would notice harm. */
 export const stopReason = (title: string, { state, value }: Reading): string | undefined =>
   state === 'holds' ? undefined : `Stop condition: ${title} (${value})`;

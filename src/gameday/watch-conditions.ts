@@ -1,7 +1,7 @@
 import { isScalar } from '../alerts/is-scalar.ts';
 import { duration } from '../report/format.ts';
 import type { LookBack, Reading } from './conditions.ts';
-import { stopReason, withReading } from './judge-day.ts';
+import { stopReason, united, withReading } from './judge-day.ts';
 import { type Condition, conditionTitle } from './plan.ts';
 import type { StageContext } from './run-stages.ts';
 import { unlessBlind } from './unless-blind.ts';
@@ -45,9 +45,7 @@ export async function watchHypothesis(
     const beganMs = own.length > 0 ? own.map(({ fromMs }) => fromMs) : [sinceMs];
     const sure = await unlessBlind(condition, worst, beganMs, context);
     if (shown && sure !== worst) {
-      const missing = [...shown.missing, ...own].toSorted(
-        (one, other) => (one.toMs ?? Infinity) - (other.toMs ?? Infinity),
-      );
+      const missing = united([...shown.missing, ...own]);
       day.hypothesis[index] = { ...shown, broken: shown.broken.slice(0, earlier), missing };
     }
     return [{ ...sure, title: conditionTitle(condition) }];

@@ -8,6 +8,7 @@ import {
   withLeftCluster,
   stageState,
   stopReason,
+  united,
   withReading,
   withRecovery,
 } from '../../src/gameday/judge-day.ts';
@@ -155,3 +156,11 @@ test.for([[[]], [[{ fromMs: 2500 }]], [[{ fromMs: 2000, toMs: 3000 }]]])(
     ]);
   },
 );
+
+test('spans that touch or overlap count as one', () => {
+  const spans = [[8, 9], [1, 3], [3, 6], [4, 5], [9]] as const;
+  expect(united(spans.map(([fromMs, toMs]) => ({ fromMs, toMs })))).toEqual([
+    { fromMs: 1, toMs: 6 },
+    { fromMs: 8 },
+  ]);
+});
