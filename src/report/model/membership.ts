@@ -26,10 +26,19 @@ export function membershipOf(run: RecordedRun): string | undefined {
   if (sizes.length === 1) return undefined;
   const path = turningPoints(sizes);
   const size = path.length === 1 ? `kept ${path[0]}` : `went from ${path.join(' to ')}`;
+  const isLearner = (member: string) => !voters.has(member) && !left.has(member);
+  const toldJoined = (members: ReadonlySet<string>, what: string): string[] => {
+    const learners = [...members].filter(isLearner);
+    const others = [...members].filter((member) => !isLearner(member));
+    return [
+      ...told(others, what),
+      ...told(learners, `${what} as ${learners.length === 1 ? 'a learner' : 'learners'}`),
+    ];
+  };
   const who = [
-    ...told(joined, 'joined'),
-    ...told(rebuilt, 'left and joined again'),
-    ...told(left, 'left'),
+    ...toldJoined(joined, 'joined'),
+    ...toldJoined(rebuilt, 'left and joined again'),
+    ...told([...left], 'left'),
   ];
   return `the cluster ${size} voters: ${who.join(', ')}`;
 }
@@ -46,5 +55,5 @@ function turningPoints(sizes: readonly number[]): number[] {
   });
 }
 
-const told = (members: ReadonlySet<string>, what: string): string[] =>
-  members.size === 0 ? [] : [`${listed([...members])} ${what}`];
+const told = (members: readonly string[], what: string): string[] =>
+  members.length === 0 ? [] : [`${listed(members)} ${what}`];

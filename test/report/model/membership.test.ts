@@ -26,7 +26,9 @@ test('describes a rebuilt member, and does not count a learner as a voter', () =
   expect(told(out, membership('m3', 'learner', 1100), membership('m3', 'voter', 1200))).toBe(
     'the cluster went from 3 to 2 to 3 voters: m3 left and joined again',
   );
-  expect(told(membership('m4', 'learner', 1000))).toBe('the cluster kept 3 voters: m4 joined');
+  expect(told(membership('m4', 'learner', 1000))).toBe(
+    'the cluster kept 3 voters: m4 joined as a learner',
+  );
 });
 
 test('a voter of an external cluster that was never reached has not joined', () => {
