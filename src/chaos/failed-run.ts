@@ -67,12 +67,17 @@ function sourcesOf(
   return new Set(all).size === 1 ? (all[0] ?? '') : all.join(',');
 }
 
-/** What scenario files set besides the size, the version and API servers. */
+const setByFlags = ['members', 'etcd', 'kubernetes'];
+/** A run records these about a cluster that drill did not start. No scenario can set them. */
+const onlyRecorded = ['assumed', 'shortestHeartbeatMs', 'shortestElectionMs'];
+
+/** What a scenario file must set for the same cluster. */
 function changedFields(spec: Readonly<Record<string, unknown>>): Found['cluster'] {
-  const { members: _members, etcd: _etcd, kubernetes: _kubernetes, ...others } = spec;
   const usual: Readonly<Record<string, unknown>> = parseClusterSpec({});
   return Object.fromEntries(
-    Object.entries(others).filter(([name, value]) => !isDeepStrictEqual(value, usual[name])),
+    Object.entries(spec)
+      .filter(([name]) => ![...setByFlags, ...onlyRecorded].includes(name))
+      .filter(([name, value]) => !isDeepStrictEqual(value, usual[name])),
   );
 }
 

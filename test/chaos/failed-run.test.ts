@@ -54,6 +54,16 @@ test('tries first what had begun when clients noticed, on a cluster with the sam
   expect(found.cluster).toEqual({ electionMs: 5000, heartbeatMs: 500, snapshotCount: 200 });
 });
 
+test('does not set what a run only recorded about an external cluster', () => {
+  const recorded = { assumed: ['electionMs'], shortestHeartbeatMs: 50, shortestElectionMs: 500 };
+  const run = runOf({ spec: { ...spec, ...recorded }, events: [sequence, violated('converges')] });
+  expect(failedRun(run).cluster).toEqual({
+    electionMs: 5000,
+    heartbeatMs: 500,
+    snapshotCount: 200,
+  });
+});
+
 const flagsOf = (changed: Partial<JournalEventOf<'run.started'>>): readonly string[] => {
   const run = runOf({ spec, events: [sequence, violated('converges')] });
   const events = run.events.map((event) =>
