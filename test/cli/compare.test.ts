@@ -43,16 +43,22 @@ test('a run of a matrix keeps a `--set` that overrides its control with the defa
   expect(cells.map(({ id }) => id)).toEqual(settled.cells.map(({ id }) => id));
 });
 
-test('does not resume a comparison with another candidate: the sides would not run in turn', async () => {
-  using folder = temporaryFolder();
-  const { settled } = await settleSides(matrix('kill'), [side('3.6.16'), side('3.7.2')]);
-  const cells = settled.cells.map(({ id }) => ({ id, runs: 8 }));
-  writeFileSync(join(folder.path, 'plan.json'), JSON.stringify({ schema: 1, seed: 7, cells }));
-  const words = ['compare', 'kill', '--baseline', '3.6.16', '--candidate', '3.7.3'];
-  const { exitCode, stderr } = await drillHere([...words, '--resume', folder.path]);
-  expect(exitCode).toBe(3);
-  expect(stderr).toContain('Cannot resume `kill times=3 hold=1s members=3 etcd=3.7.3`');
-});
+test.for([
+  ['3.6.16', '3.7.3', 'what is compared'],
+  ['3.7.2', '3.6.16', 'which side is the baseline'],
+] as const)(
+  'does not resume a comparison as one of %s with %s',
+  async ([baseline, candidate, what]) => {
+    using folder = temporaryFolder();
+    const { settled } = await settleSides(matrix('kill'), [side('3.6.16'), side('3.7.2')]);
+    const cells = settled.cells.map(({ id }) => ({ id, runs: 8 }));
+    writeFileSync(join(folder.path, 'plan.json'), JSON.stringify({ schema: 1, seed: 7, cells }));
+    const words = ['compare', 'kill', '--baseline', baseline, '--candidate', candidate];
+    const { exitCode, stderr } = await drillHere([...words, '--resume', folder.path]);
+    expect(exitCode).toBe(3);
+    expect(stderr).toMatch(new RegExp(`Cannot resume .kill times=3 hold=1s .*: ${what} changed`));
+  },
+);
 
 const writes = (value: number) =>
   ({ name: 'throughput', label: 'Throughput', value, unit: 'per-second' }) as const;

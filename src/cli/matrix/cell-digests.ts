@@ -94,6 +94,12 @@ export function refuseOtherSide(before: Plan, cells: readonly SettledCell[]): vo
   const added = cells.find(({ id }) => before.cells.every((old) => old.id !== id));
   const isReplaced = before.cells.some((old) => cells.every(({ id }) => id !== old.id));
   if (added && isReplaced) throw cannotResume(added.id, 'what is compared');
+  // A plan lists each cell of the baseline just before that of the candidate.
+  const [baseline = -1, candidate = -1] = cells.map(({ id }) =>
+    before.cells.findIndex((old) => old.id === id),
+  );
+  if (cells[0] && candidate >= 0 && candidate < baseline)
+    throw cannotResume(cells[0].id, 'which side is the baseline');
 }
 
 /** A tag may have moved to another image. `imagesOf` needs Docker, so it is called only for cells with a tag. */
