@@ -182,6 +182,8 @@ function cellOf(
   const missing = settled.filter((one) => one.status === 'missing').length;
   const which = status === 'held' && seeds.length > 1 ? ' (first run)' : '';
   const repeated = runs.filter((run) => run !== decisive && run.json.outcome !== 'held');
+  const isStray =
+    decisive && codeOf[status] === exitCode.couldNotRun && !planned.has(decisive.json.seed);
   return {
     id,
     /** With its changed parameters. */
@@ -201,6 +203,9 @@ function cellOf(
     /** What a reader must know about the runs, e.g. that one was repeated. */
     notes: [
       ...(decisive ? excusesOf(decisive.json, bugs) : []),
+      ...(isStray
+        ? [`No plan lists this run. If it is out of date, remove its folder, ${decisive.json.run}.`]
+        : []),
       ...[...Map.groupBy(repeated, ({ json }) => json.outcome)].map(
         ([outcome, { length }]) => `${length} more: ${outcomeLook[outcome].word.toLowerCase()}`,
       ),

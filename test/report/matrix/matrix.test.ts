@@ -630,3 +630,11 @@ test('the finding of a run that passed is that of its first check', () => {
   const run = resultOf(cell, { verdicts: [verdictOf('durable', 'held')] });
   expect(findingOf(run)).toBe('durable: held');
 });
+
+test('says how to get rid of an unfinished run that no plan would repeat', () => {
+  const notesOf = (...runs: RunResult[]) => judged(runs).matrix.cells[0]?.notes;
+  const stray = killed(2);
+  expect(notesOf(held(), stray)).toEqual([expect.stringContaining(stray.json.run)]);
+  expect(notesOf(killed())).toEqual([]);
+  expect(notesOf(held(), violated(2))).toEqual([]);
+});
