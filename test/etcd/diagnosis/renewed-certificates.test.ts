@@ -18,7 +18,7 @@ function diagnosed(peers: readonly string[], commandLine: string[] = [], authori
     beginsAt: new Date(
       text.includes('early') ? '2027-01-02' : text.includes('new') ? 3000 : 0,
     ).toISOString(),
-    endsAt: '2099-01-01T00:00:00.000Z',
+    endsAt: `${text.includes('expired') ? 2026 : 2099}-01-01T00:00:00.000Z`,
     ...(text.includes('signed') && { isSigned: true }),
     ...(text.includes('rotating') && { isInRotation: true }),
     ...(text.includes('sha1') && { hasSha1: true }),
@@ -172,3 +172,9 @@ test.for([
     expect(diagnose(state, ['certificates']).unseen).toHaveLength(count);
   },
 );
+
+test('advises no restart with a renewed certificate that has expired since', () => {
+  const { refused, unseen } = diagnosed(['signed ca:1', 'new expired signed ca:1']);
+  expect(refused).toHaveLength(1);
+  expect(unseen).toBe('');
+});
