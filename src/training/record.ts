@@ -58,6 +58,9 @@ const redirection = /(?:^|[^0-9&])>{1,2} *(?![ >]|\/dev\/|["']?\/tmp\/|&)\S/;
 const runsText = /(?:sh -c|\beval|(?:^|[;&|])\s*watch(?: +[-\d]\S*)*) +$/;
 const commentOrArithmetic = /(?<=^|\s)#.*|\(\([^()]*\)\)/g;
 const onlyLooks = /^\s*(?:[ef]?grep|man|which) | --help\b|\betcd[cu]tl(?: help|.* -h)\b/;
+/** Copies and probes that etcd does not read. */
+const writesAside =
+  /\b(?:tee(?: +-a)?|cp(?!.* -\w*t| .*--target) .*) +["']?\/tmp\/\S*\s*$|\bdd .*\bof=(?:\/tmp\/|\/dev\/null|\S*\/probe\b)/;
 
 /** Whether a command line may change the cluster or its files, as opposed to looking at them. */
 export function changes(line: string): boolean {
@@ -73,7 +76,7 @@ export function changes(line: string): boolean {
   const substitution = /\$\([^()]*\)/g;
   const commands = [acting.replaceAll(substitution, '_'), ...(acting.match(substitution) ?? [])]
     .flatMap((each) => each.split(/[;&|\n]/))
-    .filter((command) => !onlyLooks.test(command));
+    .filter((command) => !onlyLooks.test(command) && !writesAside.test(command));
   return (
     redirection.test(acting) ||
     commands.some((command) => changing.some((pattern) => pattern.test(command)))
