@@ -94,6 +94,7 @@ async function look(patient: Patient): Promise<Examination> {
       id: (await known(admin.status()))?.memberId,
       hosts: [member.address, name, member.container],
       acceptsWrites,
+      isDown: isDown(member),
       list: await known(admin.memberList({ linearizable: false }, 2000)),
       // The request goes through the log, whose disk may hang for seconds.
       alarms: (await known(admin.alarms(acceptsWrites ? patientMs : undefined)))?.map(
@@ -122,11 +123,14 @@ async function causeOf(remains: () => Promise<boolean>): Promise<Examination['ca
   return found === undefined ? 'unknown' : found ? 'remains' : 'gone';
 }
 
+const isDown = ({ state }: Member): boolean => ['killed', 'stopped', 'exited'].includes(state);
+
 const tryWrites = ({ members }: Cluster) =>
   Promise.all(
     members.map(async (member) => ({
       name: member.name,
       acceptsWrites: await acceptsWrite(member),
+      isDown: isDown(member),
     })),
   );
 

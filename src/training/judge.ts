@@ -33,6 +33,8 @@ export interface ExaminedMember {
   /** The address and the names by which other members reach it. */
   readonly hosts: readonly string[];
   readonly acceptsWrites: boolean;
+  /** Its process has ended, which no stall explains. */
+  readonly isDown?: boolean;
   /** etcd's member list; the name is empty until a member has started. */
   readonly list:
     | readonly Pick<MemberInfo, 'id' | 'name' | 'isLearner' | 'peerUrls' | 'clientUrls'>[]
@@ -104,12 +106,12 @@ export function unsteady(before: Leadership, now: Leadership): CheckLine | undef
 }
 
 export function writesAccepted(
-  members: readonly Pick<ExaminedMember, 'name' | 'acceptsWrites'>[],
+  members: readonly Pick<ExaminedMember, 'name' | 'acceptsWrites' | 'isDown'>[],
 ): CheckLine {
   const refusing = members.filter(({ acceptsWrites }) => !acceptsWrites);
-  return refusing.length === 0
-    ? good('Every member accepts writes')
-    : late(`No writes through ${nameList(refusing)}`);
+  if (refusing.length === 0) return good('Every member accepts writes');
+  const line = refusing.some(({ isDown }) => isDown) ? bad : late;
+  return line(`No writes through ${nameList(refusing)}`);
 }
 
 function membersListed(members: readonly ExaminedMember[]): CheckLine {
@@ -234,7 +236,7 @@ function causeGone(cause: NonNullable<Examination['cause']>): CheckLine {
     case 'remains':
       return bad('It will break again: the cause is still there');
     case 'unknown':
-      return bad('It may break again: whether the cause is gone cannot be told yet');
+      return late('It may break again: whether the cause is gone cannot be told yet');
   }
 }
 
@@ -242,12 +244,13 @@ function causeGone(cause: NonNullable<Examination['cause']>): CheckLine {
 function nextStart(members: readonly ExaminedMember[]): CheckLine[] {
   const working = members.filter(({ acceptsWrites }) => acceptsWrites);
   if (working.length === 0) return [];
+  const mayBreak = 'It may break again at the next restart:';
   const problems = working.flatMap(({ name, nextStart: next }) =>
     next === undefined
-      ? [`the next start of ${name} could not be checked`]
-      : changesAtNextStart(next).map((change) => `${name} ${change}`),
+      ? [late(`${mayBreak} the next start of ${name} could not be checked`)]
+      : changesAtNextStart(next).map((change) => bad(`${mayBreak} ${name} ${change}`)),
   );
   return problems.length === 0 && working.flatMap(withoutFiles).length === 0
     ? [good('The next restart changes nothing')]
-    : problems.map((problem) => bad(`It may break again at the next restart: ${problem}`));
+    : problems;
 }

@@ -4,6 +4,7 @@ import {
   type ExaminedMember,
   judge,
   unsteady,
+  withStall,
 } from '../../src/training/judge.ts';
 import { unsafeFlags } from '../../src/training/unsafe-flags.ts';
 
@@ -361,4 +362,17 @@ test('nor while the flags of a member that takes no writes are unknown', () => {
   expect(judge({ ...repaired, members: stalled }).map(({ text }) => text)).not.toContain(
     'The cause is gone',
   );
+});
+
+test.for<[string, Partial<ExaminedMember>, Partial<Examination>, boolean]>([
+  ['a write that timed out', { acceptsWrites: false }, {}, true],
+  ['a next start that could not be read', { nextStart: undefined }, {}, true],
+  ['a cause that could not be read', {}, { cause: 'unknown' }, true],
+  ['a cause that remains', {}, { cause: 'remains' }, false],
+  ['a member that does not run', { acceptsWrites: false, isDown: true }, {}, false],
+])('whether a stall may explain %s', ([, member, changed, isExplained]) => {
+  const last = { ...working('m3'), ...member };
+  const lines = judge({ ...repaired, members: members.with(2, last), ...changed });
+  const wrong = withStall(lines, 5000).filter(({ ok }) => !ok);
+  expect(wrong.map(({ isDoubtful = false }) => isDoubtful)).toEqual([isExplained]);
 });
