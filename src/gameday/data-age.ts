@@ -121,14 +121,16 @@ export async function comparesTimes(condition: Condition): Promise<boolean> {
   );
 }
 
-/** For how long the rules behind a condition may keep a value: each until its next evaluation. */
+/** For how long the rules behind a condition may keep a value: each until its next evaluation. Slow ones are baselines. */
 export async function lagMs(condition: Condition): Promise<number> {
   const { asked, rules } = await withRules(condition);
   return 1000 * lagOf(asked, rules);
 }
 
 function lagOf(expr: string, recorded: readonly Recorded[]): number {
-  const rules = selectorsOf(expr).flatMap((selector) => rulesBehind(selector, recorded));
+  const rules = selectorsOf(expr)
+    .flatMap((selector) => rulesBehind(selector, recorded))
+    .filter(({ interval }) => interval <= baselineSeconds);
   const others = recorded.filter((rule) => !rules.includes(rule));
   return Math.max(0, ...rules.map((rule) => rule.interval + lagOf(rule.expr, others)));
 }

@@ -60,8 +60,8 @@ async function ageOf(
     const result = values.map((value) => ({ value: [0, `${value}`] }));
     const groups = [
       {
-        ...group,
         interval: 60,
+        ...group,
         rules: [...recorded, { name: 'Errors', query: 'errors > 0', ...rule }],
       },
       { name: 'more', interval: 60, rules: more },
@@ -344,4 +344,9 @@ test.for([
   [{ alert: 'Errors' }, 180_000],
 ] as const)('the rules behind %j keep a value for %i ms', async ([condition, ms]) => {
   expect(await ageOf(condition, { query: 'often:usual > 0' }, {}, { ask: lagMs })).toBe(ms);
+});
+
+test('a rule that runs once an hour is a baseline, and does not delay a condition', async () => {
+  const options = { ask: lagMs, group: { interval: 3600 } };
+  expect(await ageOf({ query: 'often > often:usual' }, {}, {}, options)).toBe(0);
 });
