@@ -173,8 +173,11 @@ test.for([
   },
 );
 
-test('advises no restart with a renewed certificate that has expired since', () => {
-  const { refused, unseen } = diagnosed(['signed ca:1', 'new expired signed ca:1']);
+test.for([
+  ['signed ca:1', 'new expired signed ca:1'],
+  ['expired signed ca:1', 'new signed ca:1'],
+])('advises no restart while a peer certificate has expired: %s, %s', (peers) => {
+  const { refused, unseen } = diagnosed(peers);
   expect(refused).toHaveLength(1);
   expect(unseen).toBe('');
 });

@@ -94,10 +94,10 @@ export function uncheckedCertificates(state: ClusterState): { name: string; what
   );
   const peers = peersIn(state);
   // Members refuse an expired certificate, and a restart would end the connections that still work.
-  const valid = peers.filter(
-    ({ own }) => !(Date.parse(own.endsAt ?? '') <= Date.parse(state.takenAt ?? '')),
-  );
-  const renewed = valid.filter(({ isRenewed }) => isRenewed);
+  const hasExpired = ({ own }: Peer): boolean =>
+    !own.isAutomatic && Date.parse(own.endsAt ?? '') <= Date.parse(state.takenAt ?? '');
+  const restartable = peers.some(hasExpired) ? [] : peers;
+  const renewed = restartable.filter(({ isRenewed }) => isRenewed);
   const takesCacert = certificatesInUse(state).some(
     ({ whose }) => !whose.startsWith(peerCertificateOf('')),
   );
@@ -111,7 +111,7 @@ export function uncheckedCertificates(state: ClusterState): { name: string; what
       state.certificates?.some((each) => isAuthority(each) && isNew(each, member)),
   );
   // A certificate may be installed long after it became valid.
-  const doubts = valid.flatMap((peer) => {
+  const doubts = restartable.flatMap((peer) => {
     const doubt = doubtAbout(peer, peers);
     return doubt && !(peer.isRenewed && doubt.isSure)
       ? `whether ${peer.name} has ever started with its peer certificate, which ${doubt.flaw}: restart it alone to see that it joins again`
