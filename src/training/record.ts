@@ -60,7 +60,7 @@ const commentOrArithmetic = /(?<=^|\s)#.*|\(\([^()]*\)\)/g;
 const onlyLooks = /^\s*(?:[ef]?grep|man|which) | --help\b|\betcd[cu]tl(?: help|.* -h)\b/;
 /** Copies and probes that etcd does not read. */
 const writesAside =
-  /\b(?:tee(?: +-a)?|cp(?!.* -\w*t| .*--target) .*) +["']?\/tmp\/\S*\s*$|\bdd .*\bof=(?:\/tmp\/|\/dev\/null|\S*\/probe\b)/;
+  /\b(?:tee(?: +-a)?|cp(?!.* -\w*t| .*--target) .*) +["']?\/tmp(?:\/\S*)?["']?\s*$|\bdd .*\bof=(?:\/tmp\/|\/dev\/null|\S*\/probe\b)/;
 
 /** Whether a command line may change the cluster or its files, as opposed to looking at them. */
 export function changes(line: string): boolean {
@@ -76,7 +76,8 @@ export function changes(line: string): boolean {
   const substitution = /\$\([^()]*\)/g;
   const commands = [acting.replaceAll(substitution, '_'), ...(acting.match(substitution) ?? [])]
     .flatMap((each) => each.split(/[;&|\n]/))
-    .filter((command) => !onlyLooks.test(command) && !writesAside.test(command));
+    .filter((command) => !onlyLooks.test(command))
+    .filter((command) => !writesAside.test(command.replaceAll(/\d?>+ *\S*/g, '')));
   return (
     redirection.test(acting) ||
     commands.some((command) => changing.some((pattern) => pattern.test(command)))

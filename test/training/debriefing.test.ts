@@ -20,6 +20,7 @@ describe('a command changes something, or only looks', () => {
   test.each([
     'member start m1',
     'cp -a /tmp/safe /members/m3/data',
+    'cp -v /backups/a /members/m3/ > /tmp/log',
     'cp -t /members/m3/data /tmp/safe',
     'echo 3.6.16 | tee /members/m1/version /tmp/version',
     'etcdctl member remove 8e9e05c52164694d',
@@ -82,6 +83,7 @@ describe('a command changes something, or only looks', () => {
     "etcdctl endpoint status -w json | jq '.[] | select(.Status.dbSize > 1000000)'",
     'etcdctl get a > "/tmp/a b"',
     'member logs m1 | tee /tmp/x',
+    'cp -a /members/m3/data /tmp 2>/dev/null',
     'cp -a /members/m3/data /tmp/safe',
     'dd if=/dev/zero of=$d/probe bs=4k count=1 oflag=sync',
     'etcdctl member remove --help',
