@@ -215,7 +215,13 @@ async function compare(
     for (const { key } of unexpected) returned.add(key);
     if (missing.length + unexpected.length > 0) differing.push(name);
   }
-  const hashes = await Promise.all(members.map(({ admin }) => admin.hashKv(reached)));
+  const hashes = await Promise.all(members.map(({ admin }) => admin.hashKv(reached))).catch(
+    (error: unknown) => {
+      // etcd 3.4 reads the revision of its last compaction, but does not hash it.
+      if (messageOf(error).includes('has been compacted')) return [];
+      throw error;
+    },
+  );
   // Versions differ in which old revisions they keep, and so do members after different compactions.
   const isComparable =
     new Set(statuses.map(({ version }) => version)).size === 1 &&
