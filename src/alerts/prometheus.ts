@@ -18,6 +18,8 @@ interface Evaluation {
   readonly isUnevaluated?: true;
   /** In seconds since 1970. */
   readonly evaluatedAt?: number;
+  /** For how many seconds an alert goes on firing after its cause has ended. */
+  readonly keepsFiring?: number;
 }
 
 export interface AlertRule extends Evaluation {
@@ -142,6 +144,7 @@ const rulesAnswer = z.object({
             health: z.string().optional(),
             lastError: z.string().optional(),
             lastEvaluation: z.string().default(''),
+            keepFiringFor: z.number().catch(0),
             alerts: z.array(activeAlert).catch([]),
           }),
         ),
@@ -174,6 +177,7 @@ export async function alertRules(
         index,
         interval,
         active: rule.alerts,
+        ...(rule.keepFiringFor > 0 && { keepsFiring: rule.keepFiringFor }),
         expr: rule.query,
         labels: rule.labels,
         ...evaluationOf(rule),

@@ -121,10 +121,11 @@ export async function comparesTimes(condition: Condition): Promise<boolean> {
   );
 }
 
-/** For how long the rules behind a condition may keep a value: each until its next evaluation. Slow ones are baselines. */
+/** For how long a condition may reflect the past: its data is old, and each rule keeps a value. Slow rules are baselines. */
 export async function lagMs(condition: Condition): Promise<number> {
   const { asked, rules } = await withRules(condition);
-  return 1000 * lagOf(asked, rules);
+  const ageMs = await dataAgeMs(condition);
+  return (Number.isFinite(ageMs) ? ageMs : 0) + 1000 * lagOf(asked, rules);
 }
 
 function lagOf(expr: string, recorded: readonly Recorded[]): number {
@@ -132,7 +133,10 @@ function lagOf(expr: string, recorded: readonly Recorded[]): number {
     .flatMap((selector) => rulesBehind(selector, recorded))
     .filter(({ interval }) => interval <= baselineSeconds);
   const others = recorded.filter((rule) => !rules.includes(rule));
-  return Math.max(0, ...rules.map((rule) => rule.interval + lagOf(rule.expr, others)));
+  const lags = rules.map(
+    ({ interval, keepsFiring = 0, expr: own }) => interval + keepsFiring + lagOf(own, others),
+  );
+  return Math.max(0, ...lags);
 }
 
 function rangeOf(expr: string, recorded: readonly Recorded[]): number {

@@ -51,7 +51,7 @@ export interface StageContext {
   readonly dataAgeMs: (condition: Condition) => Promise<number>;
   /** For how long the ranges behind a condition keep a sample. */
   readonly rangeMs: (condition: Condition) => Promise<number>;
-  /** For how long the rules behind a condition keep a value. */
+  /** For how long a condition may reflect the past, beside its ranges. */
   readonly lagMs: (condition: Condition) => Promise<number>;
   /** Whether a condition has an `offset` or reads the clock. */
   readonly comparesTimes: (condition: Condition) => Promise<boolean>;

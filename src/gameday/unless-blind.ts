@@ -18,13 +18,10 @@ export async function unlessBlind<Read extends Reading>(
   beganMs: readonly number[],
   context: StageContext,
 ): Promise<Read> {
-  const { clock, rangeMs, lagMs, dataAgeMs, scrapeGap } = context;
+  const { clock, rangeMs, lagMs, scrapeGap } = context;
   if (reading.state !== 'broken' || !condition.prometheus || limitsEvents(condition))
     return reading;
-  // Rules and offsets make a value older than the question.
-  const ageMs = await dataAgeMs(condition);
-  const oldestMs = (Number.isFinite(ageMs) ? ageMs : 0) + (await lagMs(condition));
-  const reachMs = (await rangeMs(condition)) + oldestMs + readsWithinMs;
+  const reachMs = (await rangeMs(condition)) + (await lagMs(condition)) + readsWithinMs;
   const gapSince = (ms: number) =>
     scrapeGap(condition, clock.nowMs() - ms + reachMs, true, fineSteps);
   const askedMs = clock.nowMs();

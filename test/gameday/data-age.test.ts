@@ -338,15 +338,23 @@ test.for([
   expect(await ageOf({ query }, {}, {}, { ask })).toBe(Number(compares));
 });
 
+const keptMs = async (condition: Condition) =>
+  (await lagMs(condition)) - (await dataAgeMs(condition));
+
 test.for([
   [{ query: 'often' }, 0],
   [{ query: 'often:high + often:before' }, 60_000],
   [{ alert: 'Errors' }, 180_000],
 ] as const)('the rules behind %j keep a value for %i ms', async ([condition, ms]) => {
-  expect(await ageOf(condition, { query: 'often:usual > 0' }, {}, { ask: lagMs })).toBe(ms);
+  expect(await ageOf(condition, { query: 'often:usual > 0' }, {}, { ask: keptMs })).toBe(ms);
+});
+
+test('an alert keeps its value for as long as its `keep_firing_for`', async () => {
+  const rule = { query: 'often > 0', keepFiringFor: 120 };
+  expect(await ageOf({ alert: 'Errors' }, rule, {}, { ask: keptMs })).toBe(180_000);
 });
 
 test('a rule that runs once an hour is a baseline, and does not delay a condition', async () => {
-  const options = { ask: lagMs, group: { interval: 3600 } };
+  const options = { ask: keptMs, group: { interval: 3600 } };
   expect(await ageOf({ query: 'often > often:usual' }, {}, {}, options)).toBe(0);
 });

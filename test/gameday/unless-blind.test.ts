@@ -19,8 +19,9 @@ async function stateOf(condition: Condition, gap: ScrapeGap, ...seconds: number[
     clock: { nowMs: () => nowMs },
     rangeMs: async ({ query = '' }: Condition) => (query.includes('[20s') ? 20_000 : 0),
     comparesTimes: async ({ query = '' }: Condition) => query.includes('offset'),
-    lagMs: async ({ alert }: Condition) => (alert === undefined ? 0 : 30_000),
-    dataAgeMs: async () => 2000,
+    lagMs: async ({ alert }: Condition) => (alert === undefined ? 2000 : 32_000),
+    // It also counts the time since drill last asked.
+    dataAgeMs: async () => 300_000,
     scrapeGap: async (_: Condition, lastedMs: number, __: boolean, steps = 200) =>
       lastedMs >= 50_000 && steps > 200 ? gap : undefined,
   } as unknown as StageContext;

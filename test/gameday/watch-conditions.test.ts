@@ -196,7 +196,7 @@ test.for([
   const scrapeGap = async (_: Condition, lastedMs: number) =>
     lastedMs >= keptMs + 5000 ? { kind, text: 'Prometheus restarted' } : undefined;
   context.day.hypothesis.push({ title: 'up', state: 'holds', value: '', broken: [], missing: [] });
-  const asked = { rangeMs: async () => keptMs, dataAgeMs: async () => 5000, scrapeGap };
+  const asked = { rangeMs: async () => keptMs, lagMs: async () => 5000, scrapeGap };
   expect(await watchHypothesis({ ...context, ...asked }, signal, 0)).toMatchObject([{ state }]);
   const [spans, none] = [[{ fromMs: 0 }], []];
   expect(context.day.hypothesis[0]).toMatchObject(
