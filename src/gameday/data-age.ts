@@ -1,16 +1,9 @@
-import { sum } from 'simple-statistics';
 import type { Recorded } from '../alerts/prometheus.ts';
-import {
-  type Delay,
-  delaysOf,
-  nestedRangesOf,
-  selectorsOf,
-  withoutComments,
-} from '../alerts/promql.ts';
+import { type Delay, delaysOf, selectorsOf } from '../alerts/promql.ts';
 import { promSeconds } from '../alerts/read-rules.ts';
 import { rulesBehind } from '../alerts/recording-rule.ts';
 import { duration } from '../report/format.ts';
-import { allRules, asRecorded, isAlerts, recordedBehind, rulesFor, twice } from './alert-rules.ts';
+import { allRules, asRecorded, isAlerts, recordedBehind, rulesFor } from './alert-rules.ts';
 import type { Condition } from './plan.ts';
 import { queryOffsets } from './query-offsets.ts';
 import {
@@ -24,7 +17,7 @@ import {
 } from './scrape-times.ts';
 
 /** A selector that looks this much further back than another is a baseline, as in `x > y offset 1d`. */
-const baselineSeconds = 300;
+export const baselineSeconds = 300;
 
 /** `offset` is the `query_offset` of its group, in seconds. */
 type Rule = Recorded & { readonly offset: number };
@@ -84,72 +77,15 @@ export async function dataAgeMs(
   return 1000 * (now - Math.min(now, ...times.flat()));
 }
 
-const askedOf = (promql: string, alert: string | undefined): string =>
+export const askedOf = (promql: string, alert: string | undefined): string =>
   alert === undefined ? promql : `ALERTS{alertname=${JSON.stringify(alert)}}`;
 
-/** Nobody would wait for a longer range to pass. */
-const longestRangeSeconds = 300;
-
-/** For how long the ranges behind a condition keep a sample, with those of its rules. */
-export async function rangeMs({
-  prometheus,
-  query: promql = '',
-  alert,
-}: Condition): Promise<number> {
-  if (prometheus === undefined) return 0;
-  const asked = askedOf(promql, alert);
-  // A lost answer hides rules. If Prometheus stays silent, the next wait says so.
-  const read = async () =>
-    rangeOf(asked, await rulesOf(prometheus, [asked], alert).catch(() => []));
-  return 1000 * Math.max(await read(), await read());
-}
-
-/** The expression of a condition, and the rules behind it. If Prometheus does not list them, there are none. */
-async function withRules({ prometheus, query: promql = '', alert }: Condition) {
-  if (prometheus === undefined) return { asked: '', rules: [] };
-  const asked = askedOf(promql, alert);
-  return { asked, rules: await twice(() => rulesOf(prometheus, [asked], alert)).catch(() => []) };
-}
-
-/** Whether a condition or one of its rules uses an `offset` or `time()`. */
-export async function comparesTimes(condition: Condition): Promise<boolean> {
-  const { asked, rules } = await withRules(condition);
-  return [asked, ...rules.map(({ expr }) => expr)].some(
-    (expr) =>
-      /\btime\s*\(/.test(withoutComments(expr)) ||
-      delaysOf(expr).some(({ delays }) => delays.some((delay) => 'offset' in delay)),
-  );
-}
-
-/** For how long a condition may reflect the past: its data is old, and each rule keeps a value. Slow rules are baselines. */
-export async function lagMs(condition: Condition): Promise<number> {
-  const { asked, rules } = await withRules(condition);
-  const ageMs = await dataAgeMs(condition);
-  return (Number.isFinite(ageMs) ? ageMs : 0) + 1000 * lagOf(asked, rules);
-}
-
-function lagOf(expr: string, recorded: readonly Recorded[]): number {
-  const rules = selectorsOf(expr)
-    .flatMap((selector) => rulesBehind(selector, recorded))
-    .filter(({ interval }) => interval <= baselineSeconds);
-  const others = recorded.filter((rule) => !rules.includes(rule));
-  const lags = rules.map(
-    ({ interval, keepsFiring = 0, expr: own }) => interval + keepsFiring + lagOf(own, others),
-  );
-  return Math.max(0, ...lags);
-}
-
-function rangeOf(expr: string, recorded: readonly Recorded[]): number {
-  const own = nestedRangesOf(expr).map((ranges) =>
-    sum(ranges.map(promSeconds).filter((seconds) => seconds <= longestRangeSeconds)),
-  );
-  const rules = selectorsOf(expr).flatMap((selector) => rulesBehind(selector, recorded));
-  const others = recorded.filter((rule) => !rules.includes(rule));
-  return Math.max(0, ...own) + Math.max(0, ...rules.map((rule) => rangeOf(rule.expr, others)));
-}
-
 /** The rules behind expressions. An alert rule counts as one that records `ALERTS`. */
-async function rulesOf(prometheus: string, asked: string[], alert?: string): Promise<Rule[]> {
+export async function rulesOf(
+  prometheus: string,
+  asked: string[],
+  alert?: string,
+): Promise<Rule[]> {
   const selectors = asked.flatMap(selectorsOf).filter(isAlerts);
   const all = await (alert === undefined
     ? selectors[0] && allRules(prometheus)

@@ -9,7 +9,8 @@ import { drillVersion } from '../lib/version.ts';
 import { sleep } from '../lib/wait.ts';
 import { sentenceCase } from '../report/format.ts';
 import { read } from './conditions.ts';
-import { comparesTimes, dataAgeMs, lagMs, rangeMs } from './data-age.ts';
+import { dataAgeMs } from './data-age.ts';
+import { comparesTimes, lagMs, lingersMs, rangeMs } from './look-back.ts';
 import type { Day } from './day.ts';
 import { type Heartbeat, startHeartbeat } from './heartbeat.ts';
 import { withLeftCluster } from './judge-day.ts';
@@ -154,6 +155,7 @@ export async function runGameDay(
       dataAgeMs: (condition) => dataAgeMs(condition, sightings),
       rangeMs,
       lagMs,
+      lingersMs,
       comparesTimes,
       scrapeGap,
       lastWriteMs: () => writes.lastWriteMs(),

@@ -53,6 +53,8 @@ export interface StageContext {
   readonly rangeMs: (condition: Condition) => Promise<number>;
   /** For how long a condition may reflect the past, beside its ranges. */
   readonly lagMs: (condition: Condition) => Promise<number>;
+  /** How much longer a break of it may outlast its cause. */
+  readonly lingersMs: (condition: Condition) => Promise<number>;
   /** Whether a condition has an `offset` or reads the clock. */
   readonly comparesTimes: (condition: Condition) => Promise<boolean>;
   /** What Prometheus did not scrape for a condition in the last `lastedMs`. */
@@ -168,10 +170,7 @@ async function runStage(
   if (isFinal && faultEndedMs !== undefined) await awaitRanges(context, faultEndedMs);
   const unscraped = needsScrape ? await awaitScrape(context) : undefined;
   const askedMs = clock.nowMs();
-  const gaps =
-    (isFinal || mayHaveFault(stage)) && !unscraped
-      ? await awaitTargets(context, startedMs, !needsScrape)
-      : [];
+  const gaps = unscraped ? [] : await awaitTargets(context, startedMs, !needsScrape);
   const pending = needsScrape && !unscraped ? await awaitPending(context) : undefined;
   // A restart of Prometheus or failed scrapes during these waits make a pending alert begin again.
   const later =

@@ -1,5 +1,6 @@
-import { nodes, parse } from '../alerts/promql.ts';
+import { metricOf, nodes, parse, selectorsOf } from '../alerts/promql.ts';
 import { judgeQuery, type Reading } from './conditions.ts';
+import { united } from './judge-day.ts';
 import type { Condition } from './plan.ts';
 import type { StageContext } from './run-stages.ts';
 
@@ -18,12 +19,20 @@ export async function unlessBlind<Read extends Reading>(
   beganMs: readonly number[],
   context: StageContext,
 ): Promise<Read> {
-  const { clock, rangeMs, lagMs, scrapeGap } = context;
+  const { plan, day, clock, rangeMs, lagMs, lingersMs, scrapeGap } = context;
   if (reading.state !== 'broken' || !condition.prometheus || limitsEvents(condition))
     return reading;
   const reachMs = (await rangeMs(condition)) + (await lagMs(condition)) + readsWithinMs;
+  const lingerMs = await lingersMs(condition);
+  const { broken = [], missing = [] } = day.hypothesis[plan.hypothesis.indexOf(condition)] ?? {};
+  const lapses = united([...broken, ...missing]);
+  /** The earliest time of a gap that explains a break. It lingers only if the condition has not held since. */
+  const earliestMs = (ms: number): number => {
+    const lapse = lapses.find(({ fromMs, toMs = Infinity }) => fromMs <= ms && ms <= toMs);
+    return Math.max(lapse?.fromMs ?? ms, ms - lingerMs) - reachMs;
+  };
   const gapSince = (ms: number) =>
-    scrapeGap(condition, clock.nowMs() - ms + reachMs, true, fineSteps);
+    scrapeGap(condition, clock.nowMs() - earliestMs(ms), true, fineSteps);
   const askedMs = clock.nowMs();
   const first = await gapSince(Math.min(...beganMs));
   if (first === undefined) return reading;
@@ -31,7 +40,7 @@ export async function unlessBlind<Read extends Reading>(
     (ms) =>
       !first.unreached?.some(
         ({ fromMs, toMs }) =>
-          askedMs + fromMs - readsWithinMs <= ms && ms <= askedMs + toMs + reachMs,
+          askedMs + fromMs - readsWithinMs <= ms && earliestMs(ms) <= askedMs + toMs,
       ),
   );
   // A restart or skipped scrapes cannot explain a break that came well after them.
@@ -58,6 +67,8 @@ function limitsEvents({ query, is }: Condition): boolean {
       : [],
   );
   return (
+    // By convention, a recorded series has a colon. A gap may reset it, as with `or vector(0)`.
+    selectorsOf(query).every((selector) => !metricOf(selector).includes(':')) &&
     names.length === 1 &&
     names.every((name) => ['rate', 'increase', 'changes', 'resets'].includes(name)) &&
     judgeQuery({ values: [0], warnings: [] }, is).state === 'holds'

@@ -2,7 +2,8 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, test, vi } from 'vitest';
-import { comparesTimes, dataAgeMs, lagMs, rangeMs } from '../../src/gameday/data-age.ts';
+import { dataAgeMs } from '../../src/gameday/data-age.ts';
+import { comparesTimes, lagMs, lingersMs, rangeMs } from '../../src/gameday/look-back.ts';
 import type { Condition } from '../../src/gameday/plan.ts';
 import type { Sightings } from '../../src/gameday/scrape-times.ts';
 
@@ -349,9 +350,13 @@ test.for([
   expect(await ageOf(condition, { query: 'often:usual > 0' }, {}, { ask: keptMs })).toBe(ms);
 });
 
-test('an alert keeps its value for as long as its `keep_firing_for`', async () => {
-  const rule = { query: 'often > 0', keepFiringFor: 120 };
-  expect(await ageOf({ alert: 'Errors' }, rule, {}, { ask: keptMs })).toBe(180_000);
+test.for([
+  [{ query: 'rate(often[5m])' }, 0],
+  [{ query: 'min_over_time(rate(often[1m])[10m:1m])' }, 600_000],
+  [{ alert: 'Errors' }, 3_720_000],
+] as const)('a break of %j may linger for %i ms', async ([condition, ms]) => {
+  const rule = { query: 'min_over_time(often[1h]) > 0', keepFiringFor: 120 };
+  expect(await ageOf(condition, rule, {}, { ask: lingersMs })).toBe(ms);
 });
 
 test('a rule that runs once an hour is a baseline, and does not delay a condition', async () => {

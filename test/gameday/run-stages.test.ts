@@ -65,6 +65,7 @@ async function hold(
       return query.includes('[1m]') || alert === 'Flaky' ? 60_000 : 0;
     },
     lagMs: async () => 0,
+    lingersMs: async () => 0,
     comparesTimes: async () => false,
     async scrapeGap(
       condition: Condition,
@@ -722,3 +723,19 @@ test.for([
     expect(day.stages[0]).toMatchObject({ state, result: expect.stringContaining(text) });
   },
 );
+
+test('a gap in the scrapes also counts in a backup that is not the last stage', async () => {
+  const left: ScrapeGap['kind'][] = ['job'];
+  const first = { backup: 'x' };
+  const { day } = await hold(
+    () => holds,
+    undefined,
+    undefined,
+    first,
+    undefined,
+    undefined,
+    undefined,
+    () => left.shift(),
+  );
+  expect(day.stages.map(({ state }) => state)).toEqual(['inconclusive', 'passed']);
+});

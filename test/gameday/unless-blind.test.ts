@@ -13,9 +13,17 @@ const failed: ScrapeGap = {
   unreached: [{ fromMs: -60_000, toMs: -50_000 }],
 };
 
+type Spans = readonly { readonly fromMs: number; readonly toMs?: number }[];
+type Lapsed = Condition & { readonly broken?: Spans; readonly missing?: Spans };
+
 /** The data is 2 s old. Breaks begin at these seconds. */
-async function stateOf(condition: Condition, gap: ScrapeGap, ...seconds: number[]) {
+async function stateOf(given: Lapsed, gap: ScrapeGap, ...seconds: number[]) {
+  const { broken, missing, ...fields } = given;
+  const condition = { prometheus: 'p', ...fields };
   const context = {
+    plan: { hypothesis: [condition] },
+    day: { hypothesis: [{ broken, missing }] },
+    lingersMs: async ({ query = '' }: Condition) => (query.includes('[10m') ? 40_000 : 0),
     clock: { nowMs: () => nowMs },
     rangeMs: async ({ query = '' }: Condition) => (query.includes('[20s') ? 20_000 : 0),
     comparesTimes: async ({ query = '' }: Condition) => query.includes('offset'),
@@ -27,7 +35,7 @@ async function stateOf(condition: Condition, gap: ScrapeGap, ...seconds: number[
   } as unknown as StageContext;
   const beganMs = seconds.map((second) => 1000 * second);
   const reading = { state: 'broken', value: '1' } as const;
-  return (await unlessBlind({ prometheus: 'p', ...condition }, reading, beganMs, context)).state;
+  return (await unlessBlind(condition, reading, beganMs, context)).state;
 }
 
 const rate = { query: 'sum(rate(puts[20s]))', is: '> 12' };
@@ -59,6 +67,7 @@ test.for([
   [quorum.query, quorum.is, 'broken'],
   ['max(changes(leader_changes[20s]))', '== 0', 'broken'],
   ['sum by (job) (rate(errors[20s]))', '< 1', 'broken'],
+  ['increase(job:changes[20s])', '< 1', 'no data'],
   ['1 - rate(served[20s])', '< 0.1', 'no data'],
   ['rate(sum(errors)[20s:1s])', '< 1', 'no data'],
   ['absent_over_time(puts[20s])', '== 0', 'no data'],
@@ -69,4 +78,19 @@ test.for([
 test('two separate gaps explain two breaks', async () => {
   const unreached = [...(failed.unreached ?? []), { fromMs: -10_000, toMs: -5000 }];
   expect(await stateOf(quorum, { ...failed, unreached }, 40, 90)).toBe('no data');
+});
+
+test.for<[string, Partial<Lapsed>, number, string]>([
+  ['began in the gap', { broken: [{ fromMs: 45_000 }] }, 95, 'no data'],
+  ['should have ended', { broken: [{ fromMs: 45_000 }] }, 96, 'broken'],
+  ['began later', { broken: [{ fromMs: 45_000, toMs: 60_000 }, { fromMs: 70_000 }] }, 70, 'broken'],
+  [
+    'the stage before excused',
+    { missing: [{ fromMs: 45_000, toMs: 70_000 }], broken: [{ fromMs: 70_000 }] },
+    70,
+    'no data',
+  ],
+])('a break that may linger for 40 s and %s', async ([, spans, second, state]) => {
+  const lowest = { query: 'min_over_time(job:with_leader[10m])', is: '>= 2', ...spans };
+  expect(await stateOf(lowest, failed, second)).toBe(state);
 });

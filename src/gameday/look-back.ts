@@ -1,0 +1,75 @@
+import { sum } from 'simple-statistics';
+import type { Recorded } from '../alerts/prometheus.ts';
+import { delaysOf, nestedRangesOf, selectorsOf, withoutComments } from '../alerts/promql.ts';
+import { promSeconds } from '../alerts/read-rules.ts';
+import { rulesBehind } from '../alerts/recording-rule.ts';
+import { twice } from './alert-rules.ts';
+import { askedOf, baselineSeconds, dataAgeMs, rulesOf } from './data-age.ts';
+import type { Condition } from './plan.ts';
+
+/** Nobody would wait for a longer range to pass. */
+const longestRangeSeconds = 300;
+
+/** The expression of a condition, or a rule behind it. */
+type Link = Pick<Recorded, 'expr' | 'interval' | 'keepsFiring'>;
+
+/** For how long the ranges behind a condition keep a sample, with those of its rules. */
+export async function rangeMs(condition: Condition): Promise<number> {
+  // A lost answer hides rules. If Prometheus stays silent, the next wait says so.
+  const read = () => longestMs(condition, ({ expr }) => rangeOf(expr, longestRangeSeconds));
+  return Math.max(await read(), await read());
+}
+
+/** For how long a condition may reflect the past: its data is old, and each rule keeps a value. Slow rules are baselines. */
+export async function lagMs(condition: Condition): Promise<number> {
+  const ageMs = await dataAgeMs(condition);
+  const keptMs = await longestMs(condition, ({ interval }) =>
+    interval > baselineSeconds ? -Infinity : interval,
+  );
+  return (Number.isFinite(ageMs) ? ageMs : 0) + keptMs;
+}
+
+/** How much longer than that a break may outlast its cause: by long ranges and `keep_firing_for`. */
+export const lingersMs = (condition: Condition): Promise<number> =>
+  longestMs(
+    condition,
+    ({ expr, keepsFiring = 0 }) =>
+      keepsFiring + rangeOf(expr, Infinity) - rangeOf(expr, longestRangeSeconds),
+  );
+
+/** Whether a condition or one of its rules uses an `offset` or `time()`. */
+export async function comparesTimes(condition: Condition): Promise<boolean> {
+  const { asked, rules } = await withRules(condition);
+  return [asked, ...rules.map(({ expr }) => expr)].some(
+    (expr) =>
+      /\btime\s*\(/.test(withoutComments(expr)) ||
+      delaysOf(expr).some(({ delays }) => delays.some((delay) => 'offset' in delay)),
+  );
+}
+
+/** The expression of a condition, and the rules behind it. If Prometheus does not list them, there are none. */
+async function withRules({ prometheus, query: promql = '', alert }: Condition) {
+  if (prometheus === undefined) return { asked: '', rules: [] };
+  const asked = askedOf(promql, alert);
+  return { asked, rules: await twice(() => rulesOf(prometheus, [asked], alert)).catch(() => []) };
+}
+
+/** The largest sum along a chain from a condition through its rules. */
+async function longestMs(condition: Condition, secondsOf: (link: Link) => number): Promise<number> {
+  const from = (link: Link, recorded: readonly Recorded[]): number => {
+    const rules = selectorsOf(link.expr).flatMap((selector) => rulesBehind(selector, recorded));
+    const others = recorded.filter((rule) => !rules.includes(rule));
+    return secondsOf(link) + Math.max(0, ...rules.map((rule) => from(rule, others)));
+  };
+  const { asked, rules } = await withRules(condition);
+  return 1000 * from({ expr: asked, interval: 0 }, rules);
+}
+
+/** In seconds, without the ranges that are longer than `most`. */
+const rangeOf = (expr: string, most: number): number =>
+  Math.max(
+    0,
+    ...nestedRangesOf(expr).map((ranges) =>
+      sum(ranges.map(promSeconds).filter((seconds) => seconds <= most)),
+    ),
+  );
