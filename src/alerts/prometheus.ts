@@ -18,6 +18,8 @@ interface Evaluation {
   readonly isUnevaluated?: true;
   /** In seconds since 1970. */
   readonly evaluatedAt?: number;
+  /** For how many seconds an alert is pending before it fires. */
+  readonly waits?: number;
   /** For how many seconds an alert goes on firing after its cause has ended. */
   readonly keepsFiring?: number;
 }
@@ -144,6 +146,7 @@ const rulesAnswer = z.object({
             health: z.string().optional(),
             lastError: z.string().optional(),
             lastEvaluation: z.string().default(''),
+            duration: z.number().catch(0),
             keepFiringFor: z.number().catch(0),
             alerts: z.array(activeAlert).catch([]),
           }),
@@ -177,6 +180,7 @@ export async function alertRules(
         index,
         interval,
         active: rule.alerts,
+        ...(rule.duration > 0 && { waits: rule.duration }),
         ...(rule.keepFiringFor > 0 && { keepsFiring: rule.keepFiringFor }),
         expr: rule.query,
         labels: rule.labels,

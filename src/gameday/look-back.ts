@@ -11,7 +11,7 @@ import type { Condition } from './plan.ts';
 const longestRangeSeconds = 300;
 
 /** The expression of a condition, or a rule behind it. */
-type Link = Pick<Recorded, 'expr' | 'interval' | 'keepsFiring'>;
+type Link = Pick<Recorded, 'expr' | 'interval' | 'waits' | 'keepsFiring'>;
 
 /** For how long the ranges behind a condition keep a sample, with those of its rules. */
 export async function rangeMs(condition: Condition): Promise<number> {
@@ -26,16 +26,20 @@ export async function lagMs(condition: Condition): Promise<number> {
   const keptMs = await longestMs(condition, ({ interval }) =>
     interval > baselineSeconds ? -Infinity : interval,
   );
-  return (Number.isFinite(ageMs) ? ageMs : 0) + keptMs;
+  // While a long range keeps its cause, an alert may still be pending.
+  const pendingMs = Math.min(
+    await longestMs(condition, ({ waits = 0 }) => waits),
+    await longestMs(condition, longRangeOf),
+  );
+  return (Number.isFinite(ageMs) ? ageMs : 0) + keptMs + pendingMs;
 }
 
 /** How much longer than that a break may outlast its cause: by long ranges and `keep_firing_for`. */
 export const lingersMs = (condition: Condition): Promise<number> =>
-  longestMs(
-    condition,
-    ({ expr, keepsFiring = 0 }) =>
-      keepsFiring + rangeOf(expr, Infinity) - rangeOf(expr, longestRangeSeconds),
-  );
+  longestMs(condition, (link) => (link.keepsFiring ?? 0) + longRangeOf(link));
+
+const longRangeOf = ({ expr }: Link): number =>
+  rangeOf(expr, Infinity) - rangeOf(expr, longestRangeSeconds);
 
 /** Whether a condition or one of its rules uses an `offset` or `time()`. */
 export async function comparesTimes(condition: Condition): Promise<boolean> {

@@ -57,7 +57,9 @@ async function restartWithin(prometheus: string, seconds: number): Promise<Scrap
     ({ values }) => values,
     () => [],
   );
-  return ageSeconds < seconds ? { kind: 'blind', text: 'Prometheus restarted' } : undefined;
+  return ageSeconds < seconds
+    ? { kind: 'blind', text: 'Prometheus started or restarted' }
+    : undefined;
 }
 
 /** Pushed samples arrive late. */

@@ -10,18 +10,17 @@ const readsWithinMs = 3000;
 const fineSteps = 3600;
 
 /**
- * Turns a broken reading into missing data if gaps in the scrapes may explain the start of each break. Skipped scrapes
+ * Turns a broken reading into missing data if gaps in the scrapes may explain each time at which it was broken. Skipped scrapes
  * make counters look frozen, and failed scrapes make series disappear.
  */
 export async function unlessBlind<Read extends Reading>(
   condition: Condition,
   reading: Read,
-  beganMs: readonly number[],
+  brokenMs: readonly number[],
   context: StageContext,
 ): Promise<Read> {
   const { plan, day, clock, rangeMs, lagMs, lingersMs, scrapeGap } = context;
-  if (reading.state !== 'broken' || !condition.prometheus || limitsEvents(condition))
-    return reading;
+  if (reading.state !== 'broken' || !condition.prometheus || ignoresGaps(condition)) return reading;
   const reachMs = (await rangeMs(condition)) + (await lagMs(condition)) + readsWithinMs;
   const lingerMs = await lingersMs(condition);
   const { broken = [], missing = [] } = day.hypothesis[plan.hypothesis.indexOf(condition)] ?? {};
@@ -34,9 +33,9 @@ export async function unlessBlind<Read extends Reading>(
   const gapSince = (ms: number) =>
     scrapeGap(condition, clock.nowMs() - earliestMs(ms), true, fineSteps);
   const askedMs = clock.nowMs();
-  const first = await gapSince(Math.min(...beganMs));
+  const first = await gapSince(Math.min(...brokenMs));
   if (first === undefined) return reading;
-  const left = beganMs.filter(
+  const left = brokenMs.filter(
     (ms) =>
       !first.unreached?.some(
         ({ fromMs, toMs }) =>
@@ -58,19 +57,26 @@ export const looksBack = async (
   { rangeMs, comparesTimes }: Pick<StageContext, 'rangeMs' | 'comparesTimes'>,
 ): Promise<boolean> => (await rangeMs(condition)) > 0 || (await comparesTimes(condition));
 
-/** Whether a condition is an upper limit on counted events. Missing samples cannot break it. */
-function limitsEvents({ query, is }: Condition): boolean {
-  if (query === undefined || is === undefined) return false;
-  const names = nodes(parse(query)).flatMap(({ name, from, to }) =>
-    ['FunctionIdentifier', 'BinaryExpr', 'UnaryExpr', 'SubqueryExpr'].includes(name)
-      ? query.slice(from, to)
-      : [],
-  );
+/** Whether missing samples cannot break a condition: it limits counted events or the highest sample, or the lowest one. */
+function ignoresGaps({ query, is }: Condition): boolean {
+  // By convention, a recorded series has a colon. A gap may reset it, as with `or vector(0)`.
+  if (!query || !is || selectorsOf(query).some((selector) => metricOf(selector).includes(':')))
+    return false;
+  const textsOf = (...kinds: string[]): string[] =>
+    nodes(parse(query)).flatMap(({ name, from, to }) =>
+      kinds.includes(name) ? query.slice(from, to) : [],
+    );
+  const steps = textsOf('FunctionIdentifier', 'BinaryExpr', 'UnaryExpr', 'SubqueryExpr');
+  const holdsAt = (value: number) =>
+    judgeQuery({ values: [value], warnings: [] }, is).state === 'holds';
+  const picks = (extreme: string): boolean =>
+    [...steps, ...textsOf('AggregateOp')].every((step) =>
+      [extreme, `${extreme}_over_time`].includes(step),
+    );
+  const countsEvents = /^(?:rate|increase|changes|resets)$/.test(steps.join());
   return (
-    // By convention, a recorded series has a colon. A gap may reset it, as with `or vector(0)`.
-    selectorsOf(query).every((selector) => !metricOf(selector).includes(':')) &&
-    names.length === 1 &&
-    names.every((name) => ['rate', 'increase', 'changes', 'resets'].includes(name)) &&
-    judgeQuery({ values: [0], warnings: [] }, is).state === 'holds'
+    (countsEvents && holdsAt(0)) ||
+    (picks('min') && holdsAt(Infinity)) ||
+    (picks('max') && holdsAt(-Infinity))
   );
 }

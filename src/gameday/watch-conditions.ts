@@ -11,6 +11,8 @@ export const lookEveryMs = 1000;
 export const looksBackAfterMs = 3000;
 /** The usual interval of Prometheus. Between two answers that are this far apart, an alert may come and go. */
 export const blindAfterMs = 15_000;
+/** On a busy machine, drill may see the end of a break this late. */
+const endsWithinMs = 10_000;
 
 /** Records when the hypothesis does not hold, and returns the worst reading of each such condition. */
 export async function watchHypothesis(
@@ -42,8 +44,16 @@ export async function watchHypothesis(
     if (!worst) return [];
     const shown = day.hypothesis[index];
     const own = shown?.broken.slice(earlier) ?? [];
-    const beganMs = own.length > 0 ? own.map(({ fromMs }) => fromMs) : [sinceMs];
-    const sure = await unlessBlind(condition, worst, beganMs, context);
+    const brokenMs = own.flatMap(({ fromMs, toMs = clock.nowMs() }) => [
+      fromMs,
+      Math.max(fromMs, toMs - endsWithinMs),
+    ]);
+    const sure = await unlessBlind(
+      condition,
+      worst,
+      own.length > 0 ? brokenMs : [sinceMs],
+      context,
+    );
     if (shown && sure !== worst) {
       const missing = united([...shown.missing, ...own]);
       day.hypothesis[index] = { ...shown, broken: shown.broken.slice(0, earlier), missing };

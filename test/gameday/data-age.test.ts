@@ -363,3 +363,13 @@ test('a rule that runs once an hour is a baseline, and does not delay a conditio
   const options = { ask: keptMs, group: { interval: 3600 } };
   expect(await ageOf({ query: 'often > often:usual' }, {}, {}, options)).toBe(0);
 });
+
+test.for([
+  ['min_over_time(often[10m]) > 0', 85_000],
+  ['min_over_time(often[5m]) > 0', 60_000],
+] as const)(
+  'an alert on %s with `for: 25s` may fire %i ms after its cause',
+  async ([query, ms]) => {
+    expect(await ageOf({ alert: 'Errors' }, { query, duration: 25 }, {}, { ask: keptMs })).toBe(ms);
+  },
+);

@@ -134,7 +134,7 @@ test('other targets of the metric do not hide a gap of those that the selector h
 });
 
 test.for([
-  ['restarted a second ago', 1, [], 'Prometheus restarted'],
+  ['restarted a second ago', 1, [], 'Prometheus started or restarted'],
   [
     'scrapes every 5 s',
     999,

@@ -5,7 +5,7 @@ import type { ScrapeGap } from '../../src/gameday/scrape-gap.ts';
 import { unlessBlind } from '../../src/gameday/unless-blind.ts';
 
 const nowMs = 100_000;
-const restart: ScrapeGap = { kind: 'blind', text: 'Prometheus restarted' };
+const restart: ScrapeGap = { kind: 'blind', text: 'Prometheus started or restarted' };
 /** From 40 s to 50 s. */
 const failed: ScrapeGap = {
   kind: 'job',
@@ -68,6 +68,11 @@ test.for([
   ['max(changes(leader_changes[20s]))', '== 0', 'broken'],
   ['sum by (job) (rate(errors[20s]))', '< 1', 'broken'],
   ['increase(job:changes[20s])', '< 1', 'no data'],
+  ['min(min_over_time(has_leader[20s]))', '>= 1', 'broken'],
+  ['max_over_time(pending[20s])', '< 1', 'broken'],
+  ['max_over_time(has_leader[20s])', '>= 1', 'no data'],
+  ['min_over_time(pending[20s])', '< 1', 'no data'],
+  ['sum(min_over_time(has_leader[20s]))', '>= 2', 'no data'],
   ['1 - rate(served[20s])', '< 0.1', 'no data'],
   ['rate(sum(errors)[20s:1s])', '< 1', 'no data'],
   ['absent_over_time(puts[20s])', '== 0', 'no data'],

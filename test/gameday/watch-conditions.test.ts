@@ -196,7 +196,7 @@ test.for([
     1000,
   );
   const scrapeGap = async (_: Condition, lastedMs: number) =>
-    lastedMs >= keptMs + 5000 ? { kind, text: 'Prometheus restarted' } : undefined;
+    lastedMs >= keptMs + 5000 ? { kind, text: 'Prometheus started or restarted' } : undefined;
   context.day.hypothesis.push({ title: 'up', state: 'holds', value: '', broken: [], missing: [] });
   const asked = { rangeMs: async () => keptMs, lagMs: async () => 5000, scrapeGap };
   expect(await watchHypothesis({ ...context, ...asked }, signal, 0)).toMatchObject([{ state }]);
@@ -204,4 +204,21 @@ test.for([
   expect(context.day.hypothesis[0]).toMatchObject(
     state === 'broken' ? { broken: spans, missing: none } : { broken: none, missing: spans },
   );
+});
+
+test.for([
+  [5000, 'no data'],
+  [50_000, 'broken'],
+] as const)('a break that begins in a gap of 3 s and lasts %i ms: %s', async ([lastsMs, state]) => {
+  const quorum = { prometheus: 'http://p', query: 'max(has_leader)', is: '>= 1' };
+  const broken = { state: 'broken', value: '0' } as const;
+  const { context, signal } = stalling({ hypothesis: [quorum] }, quorum.query, broken, lastsMs);
+  const nowMs = () => context.clock.nowMs();
+  const scrapeGap: StageContext['scrapeGap'] = async () => ({
+    kind: 'job',
+    text: 'no target',
+    unreached: [{ fromMs: -nowMs(), toMs: 3000 - nowMs() }],
+  });
+  context.day.hypothesis.push({ title: 'up', state: 'holds', value: '', broken: [], missing: [] });
+  expect(await watchHypothesis({ ...context, scrapeGap }, signal, 0)).toMatchObject([{ state }]);
 });
