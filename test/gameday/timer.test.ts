@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { Cron } from 'croner';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { programWords } from '../../src/cli/gameday/schedule.ts';
 import { nextDates } from '../../src/gameday/next-dates.ts';
 import { planSchema } from '../../src/gameday/plan.ts';
 import { readPlan } from '../../src/gameday/read-plan.ts';
@@ -152,4 +153,12 @@ test('the `TZ` of a shell says nothing about the zone of cron', () => {
 test('a pattern that matches no date gives no timer', () => {
   expect(() => onCalendar('0 10 20 * +2#1', 'UTC')).toThrow('No date matches');
   expect(onCalendar('0 10 20 * +2#1,2#3', 'UTC')).toEqual(['Tue *-*-20 10:00:00 UTC']);
+});
+
+test.for([
+  ['/my clone/src/cli/main.ts', ['/my clone/drill']],
+  ['/my clone/.bundle/cli/main.js', ['/my clone/drill']],
+  ['/usr/bin/drill', ['/usr/bin/node', '/usr/bin/drill']],
+] as const)('a timer starts %s as %j', ([script, words]) => {
+  expect(programWords(['/usr/bin/node', script])).toEqual(words);
 });

@@ -16,7 +16,7 @@ export default command({
   },
   run: ({ plan, as }) => {
     const words = [
-      ...programWords(),
+      ...programWords(process.argv),
       'gameday',
       'run',
       resolve(plan),
@@ -28,10 +28,9 @@ export default command({
   },
 });
 
-/** Schedulers have a short PATH, so the program has to be found without it. */
-function programWords(): string[] {
-  const [node, script = ''] = process.argv;
-  const clone = script.replace(/\/src\/cli\/main\.ts$/, '');
+/** Schedulers have a short PATH, so the program has to be found without it. Exported for its test. */
+export function programWords([node, script = '']: readonly string[]): string[] {
+  const clone = script.replace(/\/(?:src\/cli\/main\.ts|\.bundle\/cli\/main\.js)$/, '');
   // In a clone, the wrapper finds Node and installs what is new.
   return clone === script ? [node ?? process.execPath, script] : [`${clone}/drill`];
 }
