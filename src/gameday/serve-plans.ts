@@ -79,7 +79,15 @@ export async function servePlans(
         });
       running.add(day);
     }
-    planned = plansIn(folder, planned, t, say);
+    try {
+      planned = plansIn(folder, planned, t, say);
+      said.delete(folder);
+    } catch (error) {
+      // A deployment may replace the folder.
+      if (!said.has(folder)) said.clear();
+      say(folder, `Cannot read ${folder}, so no plan runs until it is back: ${messageOf(error)}`);
+      planned = new Map();
+    }
     await clock.sleep(lookEveryMs, signal);
   }
   await Promise.all(running);
@@ -108,7 +116,7 @@ function plansIn(
     const path = join(folder, name);
     try {
       // Cluster files may be beside the plans.
-      if (!/^[^#\n]*\bstages["']? *:/m.test(readText(path))) continue;
+      if (!/^[^#\n]*\b(?:stages|hypothesis)["']? *:/m.test(readText(path))) continue;
       const file = readPlan(path);
       const { plan, placeOf } = file;
       if (plan.schedule === undefined) continue;
@@ -116,7 +124,10 @@ function plansIn(
       if (problem !== undefined)
         throw new DrillError(`${placeOf(['schedule', 'timeZone'])}: ${problem}`);
       const next = nextTimeMs(plan, nowMs);
-      if (next === undefined) continue;
+      if (next === undefined)
+        throw new DrillError(
+          `${placeOf(['schedule', 'cron'])}: No date matches \`${plan.schedule.cron}\`. Correct it.`,
+        );
       const known = before.get(path);
       const isSame = JSON.stringify(known?.plan.schedule) === JSON.stringify(plan.schedule);
       // What is due is still to be run, unless the schedule has changed.

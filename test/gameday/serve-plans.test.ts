@@ -1,4 +1,4 @@
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
@@ -143,3 +143,26 @@ test.for([
     expect(lines.slice(1)).toEqual(skipped);
   },
 );
+
+test('says why a plan with a schedule will never run', async () => {
+  write('a', '0 9 30 2 *', 'a.yaml');
+  write('b', '0 9 * * 2', 'b.yaml');
+  const path = join(folder.path, 'b.yaml');
+  writeFileSync(path, readFileSync(path, 'utf8').replace('stages', 'stage'));
+  expect(await serveFor(2, { run: async () => undefined })).toEqual([
+    expect.stringMatching(/a\.yaml.*No date matches/),
+    expect.stringMatching(/b\.yaml.*stage/s),
+  ]);
+});
+
+test('goes on after a deployment has replaced its folder', async () => {
+  write('a', '0 9 * * 2', 'a.yaml');
+  const aside = `${folder.path}.old`;
+  const at = { 5: () => renameSync(folder.path, aside), 9: () => renameSync(aside, folder.path) };
+  const lines = await serveFor(70, { run: async () => undefined, at });
+  expect(lines.slice(1, 4)).toEqual([
+    expect.stringContaining('no plan runs until it is back'),
+    'a: next on 2026-12-15T08:00:00.000Z',
+    'a begins.',
+  ]);
+});
