@@ -74,9 +74,7 @@ function ignoresGaps({ query, is }: Condition): boolean {
       [extreme, `${extreme}_over_time`].includes(step),
     );
   const countsEvents = /^(?:rate|increase|changes|resets)$/.test(steps.join());
-  return (
-    (countsEvents && holdsAt(0)) ||
-    (picks('min') && holdsAt(Infinity)) ||
-    (picks('max') && holdsAt(-Infinity))
-  );
+  const [allowsLow, allowsHigh] = [holdsAt(-Infinity), holdsAt(Infinity)];
+  if (allowsHigh) return !allowsLow && picks('min');
+  return (countsEvents && holdsAt(0)) || (allowsLow && picks('max'));
 }

@@ -73,6 +73,8 @@ test.for([
   ['max_over_time(has_leader[20s])', '>= 1', 'no data'],
   ['min_over_time(pending[20s])', '< 1', 'no data'],
   ['sum(min_over_time(has_leader[20s]))', '>= 2', 'no data'],
+  ['max_over_time(is_leader[20s])', '!= 0', 'no data'],
+  ['min_over_time(is_leader[20s])', '!= 1', 'no data'],
   ['1 - rate(served[20s])', '< 0.1', 'no data'],
   ['rate(sum(errors)[20s:1s])', '< 1', 'no data'],
   ['absent_over_time(puts[20s])', '== 0', 'no data'],
