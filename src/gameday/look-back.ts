@@ -36,7 +36,11 @@ export async function lagMs(condition: Condition): Promise<number> {
 
 /** How much longer than that a break may outlast its cause: by long ranges and `keep_firing_for`. */
 export const lingersMs = (condition: Condition): Promise<number> =>
-  longestMs(condition, (link) => (link.keepsFiring ?? 0) + longRangeOf(link));
+  longestMs(condition, (link) => keptFiring(link) + longRangeOf(link));
+
+/** An alert ends only at an evaluation. */
+const keptFiring = ({ keepsFiring = 0, interval }: Link): number =>
+  interval > 0 ? interval * Math.ceil(keepsFiring / interval) : keepsFiring;
 
 const longRangeOf = ({ expr }: Link): number =>
   rangeOf(expr, Infinity) - rangeOf(expr, longestRangeSeconds);

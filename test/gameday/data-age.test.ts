@@ -355,7 +355,7 @@ test.for([
   [{ query: 'min_over_time(rate(often[1m])[10m:1m])' }, 600_000],
   [{ alert: 'Errors' }, 3_720_000],
 ] as const)('a break of %j may linger for %i ms', async ([condition, ms]) => {
-  const rule = { query: 'min_over_time(often[1h]) > 0', keepFiringFor: 120 };
+  const rule = { query: 'min_over_time(often[1h]) > 0', keepFiringFor: 90 };
   expect(await ageOf(condition, rule, {}, { ask: lingersMs })).toBe(ms);
 });
 
