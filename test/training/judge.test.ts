@@ -5,6 +5,7 @@ import {
   judge,
   unsteady,
   withStall,
+  writesAccepted,
 } from '../../src/training/judge.ts';
 import { unsafeFlags } from '../../src/training/unsafe-flags.ts';
 
@@ -375,4 +376,9 @@ test.for<[string, Partial<ExaminedMember>, Partial<Examination>, boolean]>([
   const lines = judge({ ...repaired, members: members.with(2, last), ...changed });
   const wrong = withStall(lines, 5000).filter(({ ok }) => !ok);
   expect(wrong.map(({ isDoubtful = false }) => isDoubtful)).toEqual([isExplained]);
+});
+
+test('one member that does not run is enough, beside one that timed out', () => {
+  const refusing = [true, false].map((isDown) => ({ name: 'm', acceptsWrites: false, isDown }));
+  expect(writesAccepted(refusing)).not.toHaveProperty('isTiming');
 });
