@@ -16,7 +16,7 @@ export interface ScrapeGap {
    */
   readonly kind: 'blind' | 'job' | 'ongoing' | 'some' | 'unknown';
   readonly text: string;
-  /** The times of `job` gaps, relative to the question. None if the condition reads `up`, and so sees them itself. */
+  /** When series were missing, relative to the question. A condition that reads `up` sees failed scrapes itself. */
   readonly unreached?: readonly { readonly fromMs: number; readonly toMs: number }[];
 }
 
@@ -50,16 +50,36 @@ export async function scrapeGap(
 /** A restart may be over between two questions. It loses scrapes, and how long alerts were pending. */
 async function restartWithin(prometheus: string, seconds: number): Promise<ScrapeGap | undefined> {
   // Other servers do not tell their start.
-  const age = startedAt(prometheus).then((start) =>
-    twice(() => query(prometheus, `time() - ${start}`)),
-  );
-  const [ageSeconds = Infinity] = await age.then(
+  const start = await startedAt(prometheus).catch(() => undefined);
+  if (start === undefined) return undefined;
+  const [age = Infinity] = await twice(() => query(prometheus, `time() - ${start}`)).then(
     ({ values }) => values,
     () => [],
   );
-  return ageSeconds < seconds
-    ? { kind: 'blind', text: 'Prometheus started or restarted' }
-    : undefined;
+  if (age >= seconds + firstScrapeSeconds) return undefined;
+  const filled = await filledAfter(prometheus, start, age);
+  if (age - filled >= seconds) return undefined;
+  // drill dates what it finds after a short downtime back to the last answer before it.
+  const unreached = [{ fromMs: -1000 * (age + shortDowntimeSeconds), toMs: 1000 * (filled - age) }];
+  return {
+    kind: age < seconds ? 'blind' : 'some',
+    text: 'Prometheus started or restarted',
+    ...(filled > 0 && { unreached }),
+  };
+}
+
+/** The default interval, and the time that discovery takes. */
+const firstScrapeSeconds = 70;
+const shortDowntimeSeconds = 15;
+
+/** A Prometheus that starts without recent samples lacks series until it has tried every target. For how many seconds. */
+async function filledAfter(prometheus: string, start: number, age: number): Promise<number> {
+  const range = { from: start, to: start + Math.min(age, firstScrapeSeconds), step: 1 };
+  const [series = []] = await twice(() =>
+    queryRange(prometheus, 'count(up) or vector(0)', range),
+  ).catch(() => []);
+  const counts = series.map(([, count]) => count);
+  return counts[0] === 0 ? counts.indexOf(Math.max(...counts)) || age : 0;
 }
 
 /** Pushed samples arrive late. */

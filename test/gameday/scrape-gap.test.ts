@@ -229,3 +229,26 @@ test('a gap lasts until all targets are back', async () => {
   const gap = await gapWith([3], [3, 0, 1, 2, 3], 0);
   expect(gap?.unreached).toEqual([{ fromMs: -3000, toMs: 1000 }]);
 });
+
+test.for([
+  [[3, 3, 3], 30, { kind: 'blind' }],
+  [[0, 1, 3, 3], 30, { kind: 'blind', unreached: [{ fromMs: -45_000, toMs: -28_000 }] }],
+  [[0, 0], 1, { kind: 'blind', unreached: [{ fromMs: -16_000, toMs: 0 }] }],
+  [[0, 1, 3, 3], 61, { kind: 'some', unreached: [{ fromMs: -76_000, toMs: -59_000 }] }],
+  [[0, 1, 3, 3], 62, undefined],
+] as const)('Prometheus knew %j targets after its start %i s ago', async ([counts, age, gap]) => {
+  await using server = createServer(({ url = '' }, response) => {
+    const asked = new URL(url, 'http://localhost').searchParams.get('query') ?? '';
+    const result = {
+      'time() - 0': [{ value: [0, `${age}`] }],
+      'count(up) or vector(0)': [{ values: counts.map((count, t) => [t, `${count}`]) }],
+    }[asked];
+    const started = { startTime: new Date(0).toISOString(), reloadConfigSuccess: true };
+    response.end(JSON.stringify({ data: { result: result ?? [], groups: [], ...started } }));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const prometheus = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  expect(await scrapeGap({ prometheus, query: 'sum(up)', is: '== 3' }, 60_000)).toEqual(
+    gap && { ...gap, text: 'Prometheus started or restarted' },
+  );
+});
