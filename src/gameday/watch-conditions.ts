@@ -44,10 +44,9 @@ export async function watchHypothesis(
     if (!worst) return [];
     const shown = day.hypothesis[index];
     const own = shown?.broken.slice(earlier) ?? [];
-    const brokenMs = own.flatMap(({ fromMs, toMs = clock.nowMs() }) => [
-      fromMs,
-      Math.max(fromMs, toMs - endsWithinMs),
-    ]);
+    const brokenMs = own.flatMap(({ fromMs, toMs = clock.nowMs() }) =>
+      timesIn(fromMs, toMs - endsWithinMs),
+    );
     const sure = await unlessBlind(
       condition,
       worst,
@@ -61,6 +60,13 @@ export async function watchHypothesis(
     return [{ ...sure, title: conditionTitle(condition) }];
   });
   return (await Promise.all(lapses)).flat();
+}
+
+/** The start and the end of a span, and about every second between them; at most 1,000 steps. */
+function timesIn(fromMs: number, toMs: number): number[] {
+  const steps = Math.min(1000, Math.ceil((toMs - fromMs) / lookEveryMs));
+  if (steps <= 0) return [fromMs];
+  return Array.from({ length: steps + 1 }, (_, step) => fromMs + ((toMs - fromMs) * step) / steps);
 }
 
 export async function watchStopConditions(

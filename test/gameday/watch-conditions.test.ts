@@ -209,7 +209,7 @@ test.for([
 test.for([
   [5000, 'no data'],
   [50_000, 'broken'],
-] as const)('a break that begins in a gap of 3 s and lasts %i ms: %s', async ([lastsMs, state]) => {
+] as const)('a break of %i ms from one gap to another: %s', async ([lastsMs, state]) => {
   const quorum = { prometheus: 'http://p', query: 'max(has_leader)', is: '>= 1' };
   const broken = { state: 'broken', value: '0' } as const;
   const { context, signal } = stalling({ hypothesis: [quorum] }, quorum.query, broken, lastsMs);
@@ -217,7 +217,10 @@ test.for([
   const scrapeGap: StageContext['scrapeGap'] = async () => ({
     kind: 'job',
     text: 'no target',
-    unreached: [{ fromMs: -nowMs(), toMs: 3000 - nowMs() }],
+    unreached: [
+      { fromMs: -nowMs(), toMs: 3000 - nowMs() },
+      { fromMs: -12_000, toMs: 0 },
+    ],
   });
   context.day.hypothesis.push({ title: 'up', state: 'holds', value: '', broken: [], missing: [] });
   expect(await watchHypothesis({ ...context, scrapeGap }, signal, 0)).toMatchObject([{ state }]);
