@@ -26,17 +26,19 @@ export async function lagMs(condition: Condition): Promise<number> {
   const keptMs = await longestMs(condition, ({ interval }) =>
     interval > baselineSeconds ? -Infinity : interval,
   );
-  // While a long range keeps its cause, an alert may still be pending.
+  // While its cause lingers, an alert may still be pending.
   const pendingMs = Math.min(
     await longestMs(condition, ({ waits = 0 }) => waits),
-    await longestMs(condition, longRangeOf),
+    await lingersMs(condition),
   );
   return (Number.isFinite(ageMs) ? ageMs : 0) + keptMs + pendingMs;
 }
 
-/** How much longer than that a break may outlast its cause: by long ranges and `keep_firing_for`. */
+/** How much longer than that a break may outlast its cause: by long ranges, slow rules and `keep_firing_for`. */
 export const lingersMs = (condition: Condition): Promise<number> =>
-  longestMs(condition, (link) => keptFiring(link) + longRangeOf(link));
+  longestMs(condition, (link) => keptFiring(link) + longRangeOf(link) + slowIntervalOf(link));
+
+const slowIntervalOf = ({ interval }: Link): number => (interval > baselineSeconds ? interval : 0);
 
 /** An alert ends only at an evaluation. */
 const keptFiring = ({ keepsFiring = 0, interval }: Link): number =>

@@ -339,8 +339,11 @@ test.for([
   expect(await ageOf({ query }, {}, {}, { ask })).toBe(Number(compares));
 });
 
-const keptMs = async (condition: Condition) =>
-  (await lagMs(condition)) - (await dataAgeMs(condition));
+/** The lag without the age of the data, which counts only if it is known. */
+async function keptMs(condition: Condition) {
+  const ageMs = await dataAgeMs(condition);
+  return (await lagMs(condition)) - (Number.isFinite(ageMs) ? ageMs : 0);
+}
 
 test.for([
   [{ query: 'often' }, 0],
@@ -373,3 +376,14 @@ test.for([
     expect(await ageOf({ alert: 'Errors' }, { query, duration: 25 }, {}, { ask: keptMs })).toBe(ms);
   },
 );
+
+test('a break lingers until the next evaluation of a slow rule', async () => {
+  const options = { ask: lingersMs, group: { interval: 330 } };
+  expect(await ageOf({ alert: 'Errors' }, {}, {}, options)).toBe(330_000);
+});
+
+test('an alert may be pending while another one keeps firing', async () => {
+  const more = [{ name: 'Page', query: 'ALERTS{alertname="Errors"}', duration: 45 }];
+  const rule = { query: 'often > 0', keepFiringFor: 60 };
+  expect(await ageOf({ alert: 'Page' }, rule, {}, { ask: keptMs, more })).toBe(165_000);
+});

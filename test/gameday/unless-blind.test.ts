@@ -101,3 +101,9 @@ test.for<[string, Partial<Lapsed>, number, string]>([
   const lowest = { query: 'min_over_time(job:with_leader[10m])', is: '>= 2', ...spans };
   expect(await stateOf(lowest, failed, second)).toBe(state);
 });
+
+test('a break lingers up to the very end of its span', async () => {
+  const lowest = { query: 'min_over_time(job:with_leader[10m])', is: '>= 2' };
+  const broken = [{ fromMs: 45_000, toMs: 80_000 }];
+  expect(await stateOf({ ...lowest, broken }, failed, 80)).toBe('no data');
+});
