@@ -126,7 +126,7 @@ function plansIn(
       const next = nextTimeMs(plan, nowMs);
       if (next === undefined)
         throw new DrillError(
-          `${placeOf(['schedule', 'cron'])}: No date matches \`${plan.schedule.cron}\`. Correct it.`,
+          `${placeOf(['schedule', 'cron'])}: No future date matches \`${plan.schedule.cron}\`, so the plan will not run.`,
         );
       const known = before.get(path);
       const isSame = JSON.stringify(known?.plan.schedule) === JSON.stringify(plan.schedule);

@@ -150,7 +150,7 @@ test('says why a plan with a schedule will never run', async () => {
   const path = join(folder.path, 'b.yaml');
   writeFileSync(path, readFileSync(path, 'utf8').replace('stages', 'stage'));
   expect(await serveFor(2, { run: async () => undefined })).toEqual([
-    expect.stringMatching(/a\.yaml.*No date matches/),
+    expect.stringMatching(/a\.yaml.*No future date matches/),
     expect.stringMatching(/b\.yaml.*stage/s),
   ]);
 });
