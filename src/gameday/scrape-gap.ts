@@ -5,8 +5,9 @@ import { matchersOf, metricOf, rangesOf, selectorsOf } from '../alerts/promql.ts
 import { rulesBehind } from '../alerts/recording-rule.ts';
 import { messageOf } from '../lib/errors.ts';
 import { amount, duration } from '../report/format.ts';
-import { isAlerts, rulesNamedIn, rulesReadBy, startedAt, twice } from './alert-rules.ts';
+import { isAlerts, rulesNamedIn, rulesReadBy } from './alert-rules.ts';
 import type { Condition } from './plan.ts';
+import { restartWithin } from './restart-gap.ts';
 
 /** How the targets behind a condition were scraped during a stage. */
 export interface ScrapeGap {
@@ -44,42 +45,12 @@ export async function scrapeGap(
       step: Math.ceil(seconds / mostSteps),
     }),
   );
-  return worstOf(await Promise.all([restartWithin(prometheus, lastedMs / 1000), gap]));
-}
-
-/** A restart may be over between two questions. It loses scrapes, and how long alerts were pending. */
-async function restartWithin(prometheus: string, seconds: number): Promise<ScrapeGap | undefined> {
-  // Other servers do not tell their start.
-  const start = await startedAt(prometheus).catch(() => undefined);
-  if (start === undefined) return undefined;
-  const [age = Infinity] = await twice(() => query(prometheus, `time() - ${start}`)).then(
-    ({ values }) => values,
-    () => [],
-  );
-  if (age >= seconds + firstScrapeSeconds) return undefined;
-  const filled = await filledAfter(prometheus, start, age);
-  if (age - filled >= seconds) return undefined;
-  // drill dates what it finds after a short downtime back to the last answer before it.
-  const unreached = [{ fromMs: -1000 * (age + shortDowntimeSeconds), toMs: 1000 * (filled - age) }];
-  return {
-    kind: age < seconds ? 'blind' : 'some',
-    text: 'Prometheus started or restarted',
-    ...(filled > 0 && { unreached }),
-  };
-}
-
-/** The default interval, and the time that discovery takes. */
-const firstScrapeSeconds = 70;
-const shortDowntimeSeconds = 15;
-
-/** A Prometheus that starts without recent samples lacks series until it has tried every target. For how many seconds. */
-async function filledAfter(prometheus: string, start: number, age: number): Promise<number> {
-  const range = { from: start, to: start + Math.min(age, firstScrapeSeconds), step: 1 };
-  const [series = []] = await twice(() =>
-    queryRange(prometheus, 'count(up) or vector(0)', range),
-  ).catch(() => []);
-  const counts = series.map(([, count]) => count);
-  return counts[0] === 0 ? counts.indexOf(Math.max(...counts)) || age : 0;
+  const selectors = async () => (await behindOf({ ...condition, prometheus })).selectors;
+  const [restart, other] = await Promise.all([
+    restartWithin(prometheus, lastedMs / 1000, selectors),
+    gap,
+  ]);
+  return worstOf(restart?.kind === 'some' ? [other, restart] : [restart, other]);
 }
 
 /** Pushed samples arrive late. */
@@ -127,11 +98,8 @@ interface GapOptions {
   readonly step: number;
 }
 
-async function gapBehind(
-  condition: Condition & { readonly prometheus: string },
-  seconds: number,
-  options: GapOptions,
-): Promise<ScrapeGap | undefined> {
+/** The scraped series that a condition reads, also through rules. */
+async function behindOf(condition: Condition & { readonly prometheus: string }) {
   const { prometheus, query: promql = '' } = condition;
   const own = [promql, ...(await rulesNamedIn(condition)).map(({ expr = '' }) => expr)];
   const { alerts, recorded } = await rulesReadBy(prometheus, own);
@@ -140,6 +108,16 @@ async function gapBehind(
   const hasRange = [...exprs, ...recorded.map(({ expr }) => expr)].some(
     (expr) => rangesOf(expr).length > 0,
   );
+  return { selectors, hasRange };
+}
+
+async function gapBehind(
+  condition: Condition & { readonly prometheus: string },
+  seconds: number,
+  options: GapOptions,
+): Promise<ScrapeGap | undefined> {
+  const { prometheus } = condition;
+  const { selectors, hasRange } = await behindOf(condition);
   const gaps = [...new Set(selectors)].map((selector) =>
     orUnknown(`the scrapes of ${selector}`, async () => {
       // The wider one may also select other jobs, which would hide a gap of this one.

@@ -397,22 +397,25 @@ test.for([
 );
 
 test.for([
-  ['job', 'inconclusive'],
-  ['ongoing', 'passed'],
-] as const)('a gap of kind %s in a pause that is not the last stage: %s', async ([kind, state]) => {
-  const gaps = [kind];
-  const pause: Stage = { pause: 'Stop m1', for: '5s' };
-  const { day, t } = await hold(
-    () => holds,
-    undefined,
-    undefined,
-    pause,
-    ...([undefined, undefined, undefined] as const),
-    () => gaps.shift(),
-  );
-  expect(day.stages[0]).toMatchObject({ state, result: expect.stringMatching(/: a gap\.$/) });
-  expect(t).toBeLessThan(60_000);
-});
+  ['job', { pause: 'Stop m1', for: '5s' }, 'inconclusive'],
+  ['job', { backup: 'x' }, 'inconclusive'],
+  ['ongoing', { pause: 'Stop m1', for: '5s' }, 'passed'],
+] as const)(
+  'a gap of kind %s in %j, which is not the last stage: %s',
+  async ([kind, stage, state]) => {
+    const gaps = [kind];
+    const { day, t } = await hold(
+      () => holds,
+      undefined,
+      undefined,
+      stage,
+      ...([undefined, undefined, undefined] as const),
+      () => gaps.shift(),
+    );
+    expect(day.stages[0]).toMatchObject({ state, result: expect.stringMatching(/: a gap\.$/) });
+    expect(t).toBeLessThan(60_000);
+  },
+);
 
 test('a stage is inconclusive if no new sample follows the return of a target', async () => {
   const { day } = await hold(
@@ -723,19 +726,3 @@ test.for([
     expect(day.stages[0]).toMatchObject({ state, result: expect.stringContaining(text) });
   },
 );
-
-test('a gap in the scrapes also counts in a backup that is not the last stage', async () => {
-  const left: ScrapeGap['kind'][] = ['job'];
-  const first = { backup: 'x' };
-  const { day } = await hold(
-    () => holds,
-    undefined,
-    undefined,
-    first,
-    undefined,
-    undefined,
-    undefined,
-    () => left.shift(),
-  );
-  expect(day.stages.map(({ state }) => state)).toEqual(['inconclusive', 'passed']);
-});

@@ -241,7 +241,10 @@ test.for([
     const asked = new URL(url, 'http://localhost').searchParams.get('query') ?? '';
     const result = {
       'time() - 0': [{ value: [0, `${age}`] }],
-      'count(up) or vector(0)': [{ values: counts.map((count, t) => [t, `${count}`]) }],
+      'count by (job) (up) and on (job) (count by (job) (last_over_time(up[1h])))': [
+        { metric: { job: 'etcd' }, value: [0, '3'] },
+      ],
+      'count(up{job="etcd"}) or vector(0)': [{ values: counts.map((count, t) => [t, `${count}`]) }],
     }[asked];
     const started = { startTime: new Date(0).toISOString(), reloadConfigSuccess: true };
     response.end(JSON.stringify({ data: { result: result ?? [], groups: [], ...started } }));

@@ -1,0 +1,63 @@
+import { query, queryByJob, queryRange } from '../alerts/prometheus.ts';
+import { startedAt, twice } from './alert-rules.ts';
+import type { ScrapeGap } from './scrape-gap.ts';
+
+/** A restart may be over between two questions. It loses scrapes, and how long alerts were pending. */
+export async function restartWithin(
+  prometheus: string,
+  seconds: number,
+  selectors: () => Promise<readonly string[]>,
+): Promise<ScrapeGap | undefined> {
+  // Other servers do not tell their start.
+  const start = await startedAt(prometheus).catch(() => undefined);
+  if (start === undefined) return undefined;
+  const [age = Infinity] = await twice(() => query(prometheus, `time() - ${start}`)).then(
+    ({ values }) => values,
+    () => [],
+  );
+  if (age >= seconds + firstScrapeSeconds) return undefined;
+  const filled = await filledAfter(prometheus, start, age, await targetsOf(prometheus, selectors));
+  if (age - filled >= seconds) return undefined;
+  // drill dates what it finds after a short downtime back to the last answer before it.
+  const unreached = [{ fromMs: -1000 * (age + shortDowntimeSeconds), toMs: 1000 * (filled - age) }];
+  return {
+    kind: age < seconds ? 'blind' : 'some',
+    text: 'Prometheus started or restarted',
+    ...(filled > 0 && { unreached }),
+  };
+}
+
+/** The default interval, and the time that discovery takes. */
+const firstScrapeSeconds = 70;
+const shortDowntimeSeconds = 15;
+
+/** A Prometheus that starts without recent samples lacks series until it has tried these targets. For how many seconds. */
+async function filledAfter(
+  prometheus: string,
+  start: number,
+  age: number,
+  up: string,
+): Promise<number> {
+  const range = { from: start, to: start + Math.min(age, firstScrapeSeconds), step: 1 };
+  const [series = []] = await twice(() =>
+    queryRange(prometheus, `count(${up}) or vector(0)`, range),
+  ).catch(() => []);
+  const counts = series.map(([, count]) => count);
+  return counts[0] === 0 ? counts.indexOf(Math.max(...counts)) || age : 0;
+}
+
+/** The `up` of the jobs that have these series; of all jobs if none is known. */
+async function targetsOf(
+  prometheus: string,
+  selectors: () => Promise<readonly string[]>,
+): Promise<string> {
+  const ask = async () => {
+    const had = (await selectors()).map(
+      (selector) => `count by (job) (last_over_time(${selector}[1h]))`,
+    );
+    const promql = `count by (job) (up) and on (job) (${had.join(' or ')})`;
+    return [...(await queryByJob(prometheus, promql)).keys()];
+  };
+  const jobs = await twice(ask).catch(() => []);
+  return jobs.map((job) => `up{job=${JSON.stringify(job)}}`).join(' or ') || 'up';
+}
