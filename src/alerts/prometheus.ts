@@ -12,7 +12,7 @@ export interface Answer {
   readonly warnings: readonly string[];
 }
 
-/** The last evaluation of a rule; `problem` says why it failed. */
+/** How a rule is evaluated; `problem` says why the last evaluation failed. */
 interface Evaluation {
   readonly problem?: string | undefined;
   readonly isUnevaluated?: true;

@@ -23,6 +23,7 @@ export async function rangeMs(condition: Condition): Promise<number> {
 /** For how long a condition may reflect the past: its data is old, and each rule keeps a value. Slow rules are baselines. */
 export async function lagMs(condition: Condition): Promise<number> {
   const ageMs = await dataAgeMs(condition);
+  // A chain ends at a baseline: the rules behind it do not count either.
   const keptMs = await longestMs(condition, ({ interval }) =>
     interval > baselineSeconds ? -Infinity : interval,
   );

@@ -50,6 +50,7 @@ export async function scrapeGap(
     restartWithin(prometheus, lastedMs / 1000, selectors),
     gap,
   ]);
+  // The first of a kind is named, and a start before this time says less than a target that was down in it.
   return worstOf(restart?.kind === 'some' ? [other, restart] : [restart, other]);
 }
 

@@ -83,7 +83,7 @@ export async function servePlans(
       planned = plansIn(folder, planned, t, say);
       said.delete(folder);
     } catch (error) {
-      // A deployment may replace the folder.
+      // A deployment may replace the folder. Its plans are announced again when it is back.
       if (!said.has(folder)) said.clear();
       say(folder, `Cannot read ${folder}, so no plan runs until it is back: ${messageOf(error)}`);
       planned = new Map();
