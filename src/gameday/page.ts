@@ -157,10 +157,21 @@ const spansText = (spans: Day['hypothesis'][number]['broken']): string =>
 /** Stages, the hypothesis and notes on one time axis. */
 function timeline(day: Day, { nowMs }: Now): Safe {
   const endMs = day.endedMs ?? nowMs;
+  const lane = (name: string, word: string, spans: 'broken' | 'missing', mark: string) => ({
+    name,
+    bars: day.hypothesis.flatMap((condition) =>
+      condition[spans].map(({ fromMs, toMs = endMs }) => ({
+        title: `${word}: ${condition.title}`,
+        startMs: fromMs,
+        endMs: toMs,
+        mark,
+      })),
+    ),
+  });
   return lanesSection({
     id: 'day',
     title: 'The day',
-    unit: 'stages, broken hypotheses, pauses of writes, and notes',
+    unit: 'stages, lapses of the hypothesis, pauses of writes, and notes',
     durationMs: endMs,
     lanes: [
       {
@@ -178,19 +189,10 @@ function timeline(day: Day, { nowMs }: Now): Safe {
               ],
         ),
       },
-      {
-        name: 'broken',
-        bars: day.hypothesis.flatMap(({ title, broken, missing }) =>
-          Object.entries({ 'Did not hold': broken, 'No data': missing }).flatMap(([word, spans]) =>
-            spans.map(({ fromMs, toMs = endMs }) => ({
-              title: `${word}: ${title}`,
-              startMs: fromMs,
-              endMs: toMs,
-              mark: 'fault-bar',
-            })),
-          ),
-        ),
-      },
+      lane('broken', 'Did not hold', 'broken', 'fault-bar'),
+      ...(day.hypothesis.some(({ missing }) => missing.length > 0)
+        ? [lane('no data', 'No data', 'missing', 'step-running')]
+        : []),
       {
         name: 'writes',
         bars: day.gaps.map(({ fromMs, toMs }) => ({

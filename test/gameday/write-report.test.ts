@@ -100,3 +100,14 @@ test.for([
   writeReport({ ...day, ...planOf(plan, output.path) }, own, output.path, () => undefined);
   expect(readFileSync(join(own, 'report.html'), 'utf8').includes('Compared with')).toBe(isCompared);
 });
+
+test('the timeline does not draw a time without data as a break', () => {
+  const own = join(folder.path, 'gameday-blind');
+  mkdirSync(own);
+  const missing = [{ fromMs: 1000, toMs: 2000 }];
+  const condition = { title: 'quorum', state: 'holds' as const, value: '3', broken: [], missing };
+  saveDay({ ...day, hypothesis: [condition] }, own, 5000);
+  const page = readFileSync(join(own, 'report.html'), 'utf8');
+  expect(page).toContain('No data: quorum');
+  expect(page).not.toMatch(/<rect\s+class="fault-bar"/);
+});
