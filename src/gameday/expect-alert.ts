@@ -42,7 +42,7 @@ export async function expectAlert(
     read,
     scrapeGap,
     ...context
-  }: Pick<StageContext, 'clock' | 'read' | 'scrapeGap' | 'rangeMs' | 'comparesTimes'>,
+  }: Pick<StageContext, 'clock' | 'read' | 'scrapeGap' | 'rangeMs' | 'offsetMs' | 'comparesTimes'>,
   perform: () => Promise<StageEnd>,
 ): Promise<StageEnd> {
   const startedMs = clock.nowMs();
@@ -97,7 +97,8 @@ export async function expectAlert(
           nowMs,
           silentMs,
           askedMs,
-          pendingMs: Math.min(pendingMs, causeMs),
+          pendingMs: Math.min(pendingMs, nowMs),
+          causeMs,
           isFirst,
           blind,
         };
@@ -112,7 +113,7 @@ export async function expectAlert(
   try {
     const end = await perform();
     ended.abort();
-    const { nowMs, silentMs, askedMs, pendingMs, blind, ...last } = await seen;
+    const { nowMs, silentMs, askedMs, pendingMs, causeMs, blind, ...last } = await seen;
     const fromMs = end.injectedMs ?? end.actedMs ?? startedMs;
     const afterMs = nowMs - fromMs;
     const isInTime = last.state === 'broken' && afterMs <= withinMs;
@@ -141,12 +142,14 @@ export async function expectAlert(
     const { onsetMs = 0, faultMs = Infinity, causesMs = [] } = end;
     const hadMs =
       reading.state === 'holds' ? Math.max(0, Math.min(afterMs, faultMs) - onsetMs) : afterMs;
+    // A rule with an offset first sees the time before the fault.
+    const reflectedMs = fromMs + (await context.offsetMs(silence(expected)));
     const judged = withAlert(end, expected, {
       ...last,
       ...reading,
       afterMs: hadMs,
       silentForMs: Math.max(0, askedMs - fromMs - onsetMs),
-      wasPending: pendingMs < fromMs,
+      wasPending: pendingMs < reflectedMs || causeMs < fromMs,
       hasLaterCause: causesMs.some((atMs) => atMs < nowMs && askedMs - atMs < withinMs),
     });
     const notes = [ruleProblem, gap?.kind === 'job' && gap.text].filter(Boolean);

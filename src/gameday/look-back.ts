@@ -58,6 +58,23 @@ export async function comparesTimes(condition: Condition): Promise<boolean> {
   );
 }
 
+/** How long a condition takes at least to reflect an event: the smallest sum of offsets along a chain through its rules. */
+export async function offsetMs(condition: Condition): Promise<number> {
+  const { asked, rules: all } = await withRules(condition);
+  const from = (expr: string, recorded: typeof all): number =>
+    least(
+      delaysOf(expr).map(({ selector, delays }) => {
+        const rules = rulesBehind(selector, recorded);
+        const others = recorded.filter((rule) => !rules.includes(rule));
+        const own = delays.map((delay) => ('offset' in delay && promSeconds(delay.offset)) || 0);
+        return sum(own) + least(rules.map((rule) => rule.offset + from(rule.expr, others)));
+      }),
+    );
+  return 1000 * from(asked, all);
+}
+
+const least = (values: readonly number[]): number => (values.length > 0 ? Math.min(...values) : 0);
+
 /** The expression of a condition, and the rules behind it. If Prometheus does not list them, there are none. */
 async function withRules({ prometheus, query: promql = '', alert }: Condition) {
   if (prometheus === undefined) return { asked: '', rules: [] };

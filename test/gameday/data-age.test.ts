@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, test, vi } from 'vitest';
 import { dataAgeMs } from '../../src/gameday/data-age.ts';
-import { comparesTimes, lagMs, lingersMs, rangeMs } from '../../src/gameday/look-back.ts';
+import { comparesTimes, lagMs, lingersMs, offsetMs, rangeMs } from '../../src/gameday/look-back.ts';
 import type { Condition } from '../../src/gameday/plan.ts';
 import type { Sightings } from '../../src/gameday/scrape-times.ts';
 
@@ -386,4 +386,20 @@ test('an alert may be pending while another one keeps firing', async () => {
   const more = [{ name: 'Page', query: 'ALERTS{alertname="Errors"}', duration: 45 }];
   const rule = { query: 'often > 0', keepFiringFor: 60 };
   expect(await ageOf({ alert: 'Page' }, rule, {}, { ask: keptMs, more })).toBe(165_000);
+});
+
+test.for([
+  ['often > 0', 0],
+  ['often offset 1m > 0', 60_000],
+  ['often > often offset 1m', 0],
+  ['often offset 2m > 0 or often offset 1m > 0', 60_000],
+  ['often:usual offset 1m > 0', 660_000],
+  ['vector(1)', 0],
+] as const)('an alert on %s needs %i ms to reflect a fault', async ([query, ms]) => {
+  expect(await ageOf({ alert: 'Errors' }, { query }, {}, { ask: offsetMs })).toBe(ms);
+});
+
+test('a query offset delays an alert, too', async () => {
+  const options = { ask: offsetMs, yaml: 'global:\n  rule_query_offset: 30s' };
+  expect(await ageOf({ alert: 'Errors' }, {}, {}, options)).toBe(30_000);
 });

@@ -19,6 +19,7 @@ async function stage(
   answerMs = 0,
   onsetMs = 0,
   causesMs?: number[],
+  offsetMs = 0,
 ): Promise<StageEnd> {
   const clock = virtualClock();
   const run = expectAlert(
@@ -27,6 +28,7 @@ async function stage(
       clock,
       scrapeGap: () => Promise.resolve(undefined),
       rangeMs: async () => 0,
+      offsetMs: async () => offsetMs,
       comparesTimes: async () => false,
       async read({ query }) {
         const reading = readAt(clock.nowMs(), query !== undefined);
@@ -363,3 +365,22 @@ test('without a fault, drill does not know how long a silent alert had', () => {
   const { result } = withAlert({ state: 'passed', actedMs: 0 }, expected, alert);
   expect(result).toContain('may have had only 1 s');
 });
+
+test.for([
+  ['..f', 'inconclusive'],
+  ['..ppf', 'inconclusive'],
+  ['...pf', 'passed'],
+  ['...f', 'passed'],
+  ['..rrf', 'passed'],
+] as const)(
+  'a fault at 1 s, and an alert with an offset of 2 s whose seconds are %s: %s',
+  async ([seconds, state]) => {
+    const readings: Record<string, Reading> = {
+      '.': silent,
+      p: { ...silent, isPending: true },
+      r: { ...silent, readsPending: true },
+    };
+    const readAt = (t: number) => readings[seconds[Math.floor(t / 1000)] ?? 'f'] ?? firing;
+    expect((await stage(readAt, 10_000, 1000, Infinity, 0, 0, [], 2000)).state).toBe(state);
+  },
+);
