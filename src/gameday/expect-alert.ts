@@ -143,13 +143,13 @@ export async function expectAlert(
     const hadMs =
       reading.state === 'holds' ? Math.max(0, Math.min(afterMs, faultMs) - onsetMs) : afterMs;
     // A rule with an offset first sees the time before the fault.
-    const reflectedMs = fromMs + (await context.offsetMs(silence(expected)));
+    const offsetMs = isInTime ? await context.offsetMs(silence(expected)) : 0;
     const judged = withAlert(end, expected, {
       ...last,
       ...reading,
       afterMs: hadMs,
       silentForMs: Math.max(0, askedMs - fromMs - onsetMs),
-      wasPending: pendingMs < reflectedMs || causeMs < fromMs,
+      wasPending: pendingMs < fromMs + offsetMs || causeMs < fromMs,
       hasLaterCause: causesMs.some((atMs) => atMs < nowMs && askedMs - atMs < withinMs),
     });
     const notes = [ruleProblem, gap?.kind === 'job' && gap.text].filter(Boolean);

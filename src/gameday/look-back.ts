@@ -58,16 +58,19 @@ export async function comparesTimes(condition: Condition): Promise<boolean> {
   );
 }
 
-/** How long a condition takes at least to reflect an event: the smallest sum of offsets along a chain through its rules. */
+/**
+ * How long a condition takes at least to reflect an event: the smallest sum of offsets along a chain through its rules.
+ * Query offsets are left out, because drill knows only their upper bound.
+ */
 export async function offsetMs(condition: Condition): Promise<number> {
   const { asked, rules: all } = await withRules(condition);
-  const from = (expr: string, recorded: typeof all): number =>
+  const from = (expr: string, recorded: readonly Recorded[]): number =>
     least(
       delaysOf(expr).map(({ selector, delays }) => {
         const rules = rulesBehind(selector, recorded);
         const others = recorded.filter((rule) => !rules.includes(rule));
         const own = delays.map((delay) => ('offset' in delay && promSeconds(delay.offset)) || 0);
-        return sum(own) + least(rules.map((rule) => rule.offset + from(rule.expr, others)));
+        return sum(own) + least(rules.map((rule) => from(rule.expr, others)));
       }),
     );
   return 1000 * from(asked, all);

@@ -398,8 +398,3 @@ test.for([
 ] as const)('an alert on %s needs %i ms to reflect a fault', async ([query, ms]) => {
   expect(await ageOf({ alert: 'Errors' }, { query }, {}, { ask: offsetMs })).toBe(ms);
 });
-
-test('a query offset delays an alert, too', async () => {
-  const options = { ask: offsetMs, yaml: 'global:\n  rule_query_offset: 30s' };
-  expect(await ageOf({ alert: 'Errors' }, {}, {}, options)).toBe(30_000);
-});
