@@ -24,6 +24,8 @@ export interface Reading {
   readonly over?: { readonly fromMs: number; readonly toMs: number };
   /** The longest pause of writes, if it was too long. */
   readonly pausedMs?: number;
+  /** It counts as missing data: it is broken, but a gap in the scrapes may be the cause. */
+  readonly isDoubtful?: true;
   /** An alert does not fire because a rule fails, which says nothing about the cluster. */
   readonly isSilent?: true;
   /** An alert does not fire yet, but may if nothing changes: it is pending, or its rule has yet to run. */

@@ -4,6 +4,9 @@ import { plain } from '../report/formats/github.ts';
 export const noteKinds = ['noticed', 'diagnosed', 'acted', 'question'] as const;
 export type NoteKind = (typeof noteKinds)[number];
 
+/** Why a break is no failure. */
+export const byGap = 'perhaps only because of a gap in the scrapes';
+
 const ms = z.number();
 const spans = z.array(z.object({ fromMs: ms, toMs: ms.optional() }));
 
@@ -65,6 +68,8 @@ export const daySchema = z.object({
       broken: spans,
       /** When nobody could tell. */
       missing: spans.default([]),
+      /** When it did not hold, but a gap in the scrapes may have been the cause. */
+      doubtful: spans.optional(),
     }),
   ),
   notes: z.array(
@@ -143,8 +148,9 @@ export function followUps({ stages, notes, hypothesis, notices, state, left }: D
         ? [`${title}: nobody noted whether this happened: ${expected}`]
         : [];
     }),
-    ...hypothesis.flatMap(({ title, broken, missing }) => [
+    ...hypothesis.flatMap(({ title, broken, doubtful = [], missing }) => [
       ...(broken.length === 0 ? [] : [`Did not hold ${times(broken)}: ${title}`]),
+      ...(doubtful.length === 0 ? [] : [`Did not hold ${times(doubtful)}, ${byGap}: ${title}`]),
       ...(missing.length === 0 ? [] : [`Had no data ${times(missing)}: ${title}`]),
     ]),
     ...notes.flatMap(({ kind, text }) => (kind === 'question' ? [`Answer: ${text}`] : [])),

@@ -124,13 +124,16 @@ export async function expectAlert(
           sinceMs <= fromMs + withinMs &&
           (last.state === 'broken' ? sinceMs === silentMs : forMs >= firesForMs),
       ) ?? [];
-    // A gap may also raise an alert, as when it lowers a `rate`.
+    const endedMs = clock.nowMs();
     const gap =
-      end.state === 'stopped' || (isInTime && !(await looksBack(silence(expected), context)))
+      end.state === 'stopped'
         ? undefined
-        : await scrapeGap(silence(expected), clock.nowMs() - startedMs, true);
+        : await scrapeGap(silence(expected), endedMs - startedMs, true);
+    // A gap may also raise an alert: series are missing, or it lowers a `rate`.
+    const wasMissing = gap?.unreached?.some((span) => endedMs + span.fromMs <= nowMs) ?? false;
     const reading =
-      gap?.kind === 'blind'
+      gap?.kind === 'blind' &&
+      (!isInTime || wasMissing || (await looksBack(silence(expected), context)))
         ? { state: 'no data' as const, value: gap.text }
         : unseen && !isInTime && last.state !== 'no data'
           ? {

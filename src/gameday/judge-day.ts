@@ -1,7 +1,7 @@
 import { exitCode } from '../lib/errors.ts';
 import { sentenceCase } from '../report/format.ts';
 import type { Reading } from './conditions.ts';
-import type { Day } from './day.ts';
+import { byGap, type Day } from './day.ts';
 import type { ScrapeGap } from './scrape-gap.ts';
 
 type Stage = Day['stages'][number];
@@ -66,11 +66,13 @@ export function withRecovery(
 /** The hypothesis must also hold during a stage. */
 export function withLapse(
   end: StageEnd,
-  { state, title, value }: Reading & { readonly title: string },
+  { state, title, value, isDoubtful }: Reading & { readonly title: string },
 ): StageEnd {
   const [worst, what]: [Stage['state'], string] =
-    state === 'broken' ? ['failed', 'did not hold'] : ['inconclusive', 'had no data'];
-  const isTold = end.result?.includes(`: ${title} (`) && end.state === worst;
+    state === 'broken'
+      ? ['failed', 'did not hold']
+      : ['inconclusive', isDoubtful ? `did not hold, ${byGap}` : 'had no data'];
+  const isTold = !isDoubtful && end.result?.includes(`: ${title} (`) && end.state === worst;
   return isTold ? end : worsened(end, worst, `The hypothesis ${what}: ${title} (${value}).`);
 }
 
@@ -136,6 +138,7 @@ export function withReading(
         ]
       : spans(shown.broken, state === 'broken'),
     missing: spans(shown.missing, state === 'no data'),
+    ...(shown.doubtful && { doubtful: spans(shown.doubtful, false) }),
   };
 }
 
@@ -181,9 +184,10 @@ export function judgeDay(
       if (['passed', 'failed', 'cleanup-failed'].includes(state)) return [];
       return [state === 'inconclusive' ? `${title} was inconclusive` : `${title} did not end`];
     }),
-    ...hypothesis.flatMap(({ title, missing }) =>
-      missing.length === 0 ? [] : [`the hypothesis had no data for a while: ${title}`],
-    ),
+    ...hypothesis.flatMap(({ title, doubtful = [], missing }) => [
+      ...(doubtful.length === 0 ? [] : [`the hypothesis did not hold, ${byGap}: ${title}`]),
+      ...(missing.length === 0 ? [] : [`the hypothesis had no data for a while: ${title}`]),
+    ]),
   ];
   const reasons = [...failures, ...unknown];
   if (reasons.length === 0) return { state: 'passed' };

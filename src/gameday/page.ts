@@ -1,7 +1,7 @@
 import { duration, instant, sentenceCase } from '../report/format.ts';
 import { lanesSection } from '../report/page/charts/lanes.ts';
 import { document, html, lines, type Safe, figureList, row, table } from '../report/page/html.ts';
-import { checklist, type Day, followUps, noteKinds, reactions } from './day.ts';
+import { byGap, checklist, type Day, followUps, noteKinds, reactions } from './day.ts';
 
 /** What the page shows beyond the day itself. */
 export interface Now {
@@ -136,12 +136,22 @@ const hypothesis = (day: Day): Safe =>
       ${table(
         'hypothesis',
         ['Must hold', 'Now', 'Did not hold', 'Had no data'],
-        day.hypothesis.map(({ title, state, value, broken, missing }) =>
-          row([title, `${state}: ${value}`, spansText(broken), spansText(missing)]),
+        day.hypothesis.map((each) =>
+          row([
+            each.title,
+            `${each.state}: ${each.value}`,
+            breaksText(each),
+            spansText(each.missing),
+          ]),
         ),
       )}
     </div>
   </section>`;
+
+const breaksText = ({ broken, doubtful = [] }: Day['hypothesis'][number]): string =>
+  doubtful.length === 0
+    ? spansText(broken)
+    : `${broken.length === 0 ? '' : `${spansText(broken)}; `}${spansText(doubtful)}, ${byGap}`;
 
 const spansText = (spans: Day['hypothesis'][number]['broken']): string =>
   spans.length === 0
@@ -157,17 +167,19 @@ const spansText = (spans: Day['hypothesis'][number]['broken']): string =>
 /** Stages, the hypothesis and notes on one time axis. */
 function timeline(day: Day, { nowMs }: Now): Safe {
   const endMs = day.endedMs ?? nowMs;
-  const lane = (name: string, word: string, spans: 'broken' | 'missing', mark: string) => ({
-    name,
-    bars: day.hypothesis.flatMap((condition) =>
-      condition[spans].map(({ fromMs, toMs = endMs }) => ({
+  const bars = (spans: 'broken' | 'doubtful' | 'missing', word: string, mark: string) =>
+    day.hypothesis.flatMap((condition) =>
+      (condition[spans] ?? []).map(({ fromMs, toMs = endMs }) => ({
         title: `${word}: ${condition.title}`,
         startMs: fromMs,
         endMs: toMs,
         mark,
       })),
-    ),
-  });
+    );
+  const unknown = [
+    ...bars('missing', 'No data', 'step-running'),
+    ...bars('doubtful', `Did not hold, ${byGap}`, 'step-running'),
+  ];
   return lanesSection({
     id: 'day',
     title: 'The day',
@@ -189,10 +201,8 @@ function timeline(day: Day, { nowMs }: Now): Safe {
               ],
         ),
       },
-      lane('broken', 'Did not hold', 'broken', 'fault-bar'),
-      ...(day.hypothesis.some(({ missing }) => missing.length > 0)
-        ? [lane('no data', 'No data', 'missing', 'step-running')]
-        : []),
+      { name: 'broken', bars: bars('broken', 'Did not hold', 'fault-bar') },
+      ...(unknown.length === 0 ? [] : [{ name: 'unknown', bars: unknown }]),
       {
         name: 'writes',
         bars: day.gaps.map(({ fromMs, toMs }) => ({

@@ -10,7 +10,7 @@ const readsWithinMs = 3000;
 const fineSteps = 3600;
 
 /**
- * Turns a broken reading into missing data if gaps in the scrapes may explain each time at which it was broken. Skipped scrapes
+ * Makes a broken reading doubtful if gaps in the scrapes may explain each time at which it was broken. Skipped scrapes
  * make counters look frozen, and failed scrapes make series disappear.
  */
 export async function unlessBlind<Read extends Reading>(
@@ -23,8 +23,12 @@ export async function unlessBlind<Read extends Reading>(
   if (reading.state !== 'broken' || !condition.prometheus || ignoresGaps(condition)) return reading;
   const reachMs = (await rangeMs(condition)) + (await lagMs(condition)) + readsWithinMs;
   const lingerMs = await lingersMs(condition);
-  const { broken = [], missing = [] } = day.hypothesis[plan.hypothesis.indexOf(condition)] ?? {};
-  const lapses = united([...broken, ...missing]);
+  const {
+    broken = [],
+    doubtful = [],
+    missing = [],
+  } = day.hypothesis[plan.hypothesis.indexOf(condition)] ?? {};
+  const lapses = united([...broken, ...doubtful, ...missing]);
   /** The earliest time of a gap that explains a break. It lingers only if the condition has not held since. */
   const earliestMs = (ms: number): number => {
     const lapse = lapses.find(({ fromMs, toMs = Infinity }) => fromMs <= ms && ms <= toMs);
@@ -47,7 +51,7 @@ export async function unlessBlind<Read extends Reading>(
   const isExplained =
     left.length === 0 || (gap?.kind === 'blind' && (await looksBack(condition, context)));
   return gap && isExplained
-    ? { ...reading, state: 'no data', value: `${reading.value}, but ${gap.text}` }
+    ? { ...reading, state: 'no data', isDoubtful: true, value: `${reading.value}; ${gap.text}` }
     : reading;
 }
 

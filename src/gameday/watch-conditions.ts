@@ -54,8 +54,8 @@ export async function watchHypothesis(
       context,
     );
     if (shown && sure !== worst) {
-      const missing = united([...shown.missing, ...own]);
-      day.hypothesis[index] = { ...shown, broken: shown.broken.slice(0, earlier), missing };
+      const doubtful = united([...(shown.doubtful ?? []), ...own]);
+      day.hypothesis[index] = { ...shown, broken: shown.broken.slice(0, earlier), doubtful };
     }
     return [{ ...sure, title: conditionTitle(condition) }];
   });

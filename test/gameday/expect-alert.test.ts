@@ -3,6 +3,7 @@ import { faultsOf } from '../../src/facts/faults.ts';
 import type { Reading } from '../../src/gameday/conditions.ts';
 import { expectAlert, longestFaultMs, withAlert } from '../../src/gameday/expect-alert.ts';
 import type { StageEnd } from '../../src/gameday/judge-day.ts';
+import type { ScrapeGap } from '../../src/gameday/scrape-gap.ts';
 import { faultEvents, isolate, runOf } from '../fixtures/run-builder.ts';
 import { virtualClock } from '../fixtures/virtual-clock.ts';
 
@@ -19,14 +20,14 @@ async function stage(
   answerMs = 0,
   onsetMs = 0,
   causesMs?: number[],
-  offsetMs = 0,
+  { offsetMs = 0, gap = undefined as ScrapeGap | undefined } = {},
 ): Promise<StageEnd> {
   const clock = virtualClock();
   const run = expectAlert(
     expected,
     {
       clock,
-      scrapeGap: () => Promise.resolve(undefined),
+      scrapeGap: async () => gap,
       rangeMs: async () => 0,
       offsetMs: async () => offsetMs,
       comparesTimes: async () => false,
@@ -381,6 +382,23 @@ test.for([
       r: { ...silent, readsPending: true },
     };
     const readAt = (t: number) => readings[seconds[Math.floor(t / 1000)] ?? 'f'] ?? firing;
-    expect((await stage(readAt, 10_000, 1000, Infinity, 0, 0, [], 2000)).state).toBe(state);
+    expect((await stage(readAt, 10_000, 1000, Infinity, 0, 0, [], { offsetMs: 2000 })).state).toBe(
+      state,
+    );
+  },
+);
+
+test.for([
+  ['blind', 3000, 'inconclusive', 'Whether Down fired in time is unknown: A gap.'],
+  ['blind', 3001, 'passed', 'The alert Down fired after 3 s.'],
+  ['job', 3000, 'passed', 'The alert Down fired after 3 s. A gap.'],
+] as const)(
+  'an alert fires at 3 s, and a gap of the kind %s hides series from %i ms on: %s',
+  async ([kind, fromMs, state, text]) => {
+    const gap = { kind, text: 'A gap', unreached: [{ fromMs: fromMs - 10_000, toMs: 0 }] };
+    const end = await stage((t) => (t < 3000 ? silent : firing), 10_000, 0, Infinity, 0, 0, [], {
+      gap,
+    });
+    expect(end).toMatchObject({ state, result: `Reverted. ${text}` });
   },
 );

@@ -164,3 +164,21 @@ test('spans that touch or overlap count as one', () => {
     { fromMs: 8 },
   ]);
 });
+
+test('a break that a gap may explain is told as a break, and ends with the next reading', () => {
+  const gap = 'did not hold, perhaps only because of a gap in the scrapes: quorum';
+  const reading = { title: 'quorum', state: 'no data', value: '1', isDoubtful: true } as const;
+  expect(withLapse({ state: 'passed' }, reading)).toEqual({
+    state: 'inconclusive',
+    result: `The hypothesis ${gap} (1).`,
+  });
+  const shown = { ...reading, broken: [], missing: [], doubtful: [{ fromMs: 1 }] };
+  expect(judgeDay({ stages: [], hypothesis: [shown] }, undefined)).toEqual({
+    state: 'inconclusive',
+    reason: `The hypothesis ${gap}`,
+  });
+  expect(withReading(shown, { state: 'broken', value: '1' }, 5)).toMatchObject({
+    doubtful: [{ fromMs: 1, toMs: 5 }],
+    broken: [{ fromMs: 5 }],
+  });
+});

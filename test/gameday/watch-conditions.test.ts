@@ -204,7 +204,9 @@ test.for([
   expect(await watchHypothesis({ ...context, ...asked }, signal, 0)).toMatchObject([{ state }]);
   const [spans, none] = [[{ fromMs: 0 }], []];
   expect(context.day.hypothesis[0]).toMatchObject(
-    state === 'broken' ? { broken: spans, missing: none } : { broken: none, missing: spans },
+    state === 'broken'
+      ? { broken: spans, missing: none }
+      : { broken: none, missing: none, doubtful: spans },
   );
 });
 

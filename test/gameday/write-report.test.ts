@@ -105,9 +105,18 @@ test('the timeline does not draw a time without data as a break', () => {
   const own = join(folder.path, 'gameday-blind');
   mkdirSync(own);
   const missing = [{ fromMs: 1000, toMs: 2000 }];
-  const condition = { title: 'quorum', state: 'holds' as const, value: '3', broken: [], missing };
+  const condition = {
+    title: 'quorum',
+    state: 'holds' as const,
+    value: '3',
+    broken: [],
+    missing,
+    doubtful: [{ fromMs: 3000, toMs: 4000 }],
+  };
   saveDay({ ...day, hypothesis: [condition] }, own, 5000);
   const page = readFileSync(join(own, 'report.html'), 'utf8');
   expect(page).toContain('No data: quorum');
+  expect(page).toContain('1 s at 3 s, perhaps only because of a gap in the scrapes');
+  expect(page).toContain('Did not hold once, perhaps only because of a gap in the scrapes: quorum');
   expect(page).not.toMatch(/<rect\s+class="fault-bar"/);
 });
