@@ -42,7 +42,7 @@ export async function expectAlert(
     read,
     scrapeGap,
     ...context
-  }: Pick<StageContext, 'clock' | 'read' | 'scrapeGap' | 'rangeMs' | 'offsetMs' | 'comparesTimes'>,
+  }: Pick<StageContext, 'clock' | 'read' | 'scrapeGap' | 'rangeMs' | 'offsetsMs' | 'comparesTimes'>,
   perform: () => Promise<StageEnd>,
 ): Promise<StageEnd> {
   const startedMs = clock.nowMs();
@@ -146,7 +146,7 @@ export async function expectAlert(
     const hadMs =
       reading.state === 'holds' ? Math.max(0, Math.min(afterMs, faultMs) - onsetMs) : afterMs;
     // A rule with an offset first sees the time before the fault.
-    const offsetMs = isInTime ? await context.offsetMs(silence(expected)) : 0;
+    const offsetMs = isInTime ? Math.min(...(await context.offsetsMs(silence(expected)))) : 0;
     const judged = withAlert(end, expected, {
       ...last,
       ...reading,

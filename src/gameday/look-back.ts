@@ -59,24 +59,25 @@ export async function comparesTimes(condition: Condition): Promise<boolean> {
 }
 
 /**
- * How long a condition takes at least to reflect an event: the smallest sum of offsets along a chain through its rules.
+ * How far back a condition reads: the sums of the offsets along the chains through its rules, at least one.
  * Query offsets are left out, because drill knows only their upper bound.
  */
-export async function offsetMs(condition: Condition): Promise<number> {
-  const { asked, rules: all } = await withRules(condition);
-  const from = (expr: string, recorded: readonly Recorded[]): number =>
-    least(
-      delaysOf(expr).map(({ selector, delays }) => {
+export async function offsetsMs(condition: Condition): Promise<number[]> {
+  const from = (expr: string, recorded: readonly Recorded[]): number[] =>
+    orZero(
+      delaysOf(expr).flatMap(({ selector, delays }) => {
         const rules = rulesBehind(selector, recorded);
         const others = recorded.filter((rule) => !rules.includes(rule));
         const own = delays.map((delay) => ('offset' in delay && promSeconds(delay.offset)) || 0);
-        return sum(own) + least(rules.map((rule) => from(rule.expr, others)));
+        const behind = orZero(rules.flatMap((rule) => from(rule.expr, others)));
+        return behind.map((ms) => ms + 1000 * sum(own));
       }),
     );
-  return 1000 * from(asked, all);
+  const { asked, rules } = await withRules(condition);
+  return from(asked, rules);
 }
 
-const least = (values: readonly number[]): number => (values.length > 0 ? Math.min(...values) : 0);
+const orZero = (values: number[]): number[] => (values.length > 0 ? [...new Set(values)] : [0]);
 
 /** The expression of a condition, and the rules behind it. If Prometheus does not list them, there are none. */
 async function withRules({ prometheus, query: promql = '', alert }: Condition) {

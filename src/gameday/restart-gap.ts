@@ -27,8 +27,8 @@ export async function restartWithin(
   };
 }
 
-/** The default interval, and the time that discovery takes. */
-const firstScrapeSeconds = 70;
+/** The longest interval at which series do not go stale, and the time that discovery takes. */
+const firstScrapeSeconds = 310;
 const shortDowntimeSeconds = 15;
 
 /** A Prometheus that starts without recent samples lacks series until it has tried these targets. For how many seconds. */
@@ -36,21 +36,28 @@ async function filledAfter(
   prometheus: string,
   start: number,
   age: number,
-  up: string,
+  ups: readonly string[],
 ): Promise<number> {
   const range = { from: start, to: start + Math.min(age, firstScrapeSeconds), step: 1 };
   const [series = []] = await twice(() =>
-    queryRange(prometheus, `count(${up}) or vector(0)`, range),
+    queryRange(prometheus, `count(${ups.join(' or ')}) or vector(0)`, range),
   ).catch(() => []);
   const counts = series.map(([, count]) => count);
-  return counts[0] === 0 ? counts.indexOf(Math.max(...counts)) || age : 0;
+  if (counts[0] !== 0) return 0;
+  // Until one target of each job has had its second turn, others may still wait for their first.
+  const turns = ups.map((up) => `count_over_time(${up}[1h])`).join(' or ');
+  const { values } = await twice(() => query(prometheus, `max by (job) (${turns})`)).catch(() => ({
+    values: [],
+  }));
+  const isFilling = age < firstScrapeSeconds && values.some((count) => count < 2);
+  return isFilling ? age : counts.indexOf(Math.max(...counts)) || age;
 }
 
 /** The `up` of the jobs that have these series; of all jobs if none is known. */
 async function targetsOf(
   prometheus: string,
   selectors: () => Promise<readonly string[]>,
-): Promise<string> {
+): Promise<string[]> {
   const ask = async () => {
     const had = (await selectors()).map(
       (selector) => `count by (job) (last_over_time(${selector}[1h]))`,
@@ -59,5 +66,5 @@ async function targetsOf(
     return [...(await queryByJob(prometheus, promql)).keys()];
   };
   const jobs = await twice(ask).catch(() => []);
-  return jobs.map((job) => `up{job=${JSON.stringify(job)}}`).join(' or ') || 'up';
+  return jobs.length === 0 ? ['up'] : jobs.map((job) => `up{job=${JSON.stringify(job)}}`);
 }

@@ -55,8 +55,8 @@ export interface StageContext {
   readonly lagMs: (condition: Condition) => Promise<number>;
   /** How much longer a break of it may outlast its cause. */
   readonly lingersMs: (condition: Condition) => Promise<number>;
-  /** How long a condition takes at least to reflect an event. */
-  readonly offsetMs: (condition: Condition) => Promise<number>;
+  /** The offsets with which a condition reads scraped series; at least one. */
+  readonly offsetsMs: (condition: Condition) => Promise<readonly number[]>;
   /** Whether a condition has an `offset` or reads the clock. */
   readonly comparesTimes: (condition: Condition) => Promise<boolean>;
   /** What Prometheus did not scrape for a condition in the last `lastedMs`. */

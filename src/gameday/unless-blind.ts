@@ -1,5 +1,6 @@
 import { metricOf, nodes, parse, selectorsOf } from '../alerts/promql.ts';
 import { judgeQuery, type Reading } from './conditions.ts';
+import { baselineSeconds } from './data-age.ts';
 import { united } from './judge-day.ts';
 import type { Condition } from './plan.ts';
 import type { StageContext } from './run-stages.ts';
@@ -19,10 +20,15 @@ export async function unlessBlind<Read extends Reading>(
   brokenMs: readonly number[],
   context: StageContext,
 ): Promise<Read> {
-  const { plan, day, clock, rangeMs, lagMs, lingersMs, scrapeGap } = context;
+  const { plan, day, clock, rangeMs, lagMs, lingersMs, offsetsMs, scrapeGap } = context;
   if (reading.state !== 'broken' || !condition.prometheus || ignoresGaps(condition)) return reading;
   const reachMs = (await rangeMs(condition)) + (await lagMs(condition)) + readsWithinMs;
   const lingerMs = await lingersMs(condition);
+  // Shorter offsets are part of the lag.
+  const baselineMs = Math.max(
+    0,
+    ...(await offsetsMs(condition)).filter((ms) => ms >= 1000 * baselineSeconds),
+  );
   const {
     broken = [],
     doubtful = [],
@@ -32,7 +38,9 @@ export async function unlessBlind<Read extends Reading>(
   /** The earliest time of a gap that explains a break. It lingers only if the condition has not held since. */
   const earliestMs = (ms: number): number => {
     const lapse = lapses.find(({ fromMs, toMs = Infinity }) => fromMs <= ms && ms <= toMs);
-    return Math.max(lapse?.fromMs ?? ms, ms - lingerMs) - reachMs;
+    const causedMs = Math.max(lapse?.fromMs ?? ms, ms - lingerMs);
+    // A baseline may reach back for weeks, and would always find a gap before the day.
+    return Math.max(0, causedMs - baselineMs) - reachMs;
   };
   const gapSince = (ms: number) =>
     scrapeGap(condition, clock.nowMs() - earliestMs(ms), true, fineSteps);

@@ -3,7 +3,13 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, test, vi } from 'vitest';
 import { dataAgeMs } from '../../src/gameday/data-age.ts';
-import { comparesTimes, lagMs, lingersMs, offsetMs, rangeMs } from '../../src/gameday/look-back.ts';
+import {
+  comparesTimes,
+  lagMs,
+  lingersMs,
+  offsetsMs,
+  rangeMs,
+} from '../../src/gameday/look-back.ts';
 import type { Condition } from '../../src/gameday/plan.ts';
 import type { Sightings } from '../../src/gameday/scrape-times.ts';
 
@@ -389,12 +395,15 @@ test('an alert may be pending while another one keeps firing', async () => {
 });
 
 test.for([
-  ['often > 0', 0],
-  ['often offset 1m > 0', 60_000],
-  ['often > often offset 1m', 0],
-  ['often offset 2m > 0 or often offset 1m > 0', 60_000],
-  ['often:usual offset 1m > 0', 660_000],
-  ['vector(1)', 0],
-] as const)('an alert on %s needs %i ms to reflect a fault', async ([query, ms]) => {
-  expect(await ageOf({ alert: 'Errors' }, { query }, {}, { ask: offsetMs })).toBe(ms);
+  ['often > 0', [0]],
+  ['often offset 1m > 0', [60_000]],
+  ['often > often offset 1m', [0, 60_000]],
+  ['often:usual offset 1m > 0', [660_000]],
+  ['vector(1)', [0]],
+] as const)('an alert on %s reads with the offsets %j', async ([query, all]) => {
+  const ask = async (condition: Condition) => {
+    expect(await offsetsMs(condition)).toEqual(all);
+    return 0;
+  };
+  await ageOf({ alert: 'Errors' }, { query }, {}, { ask });
 });

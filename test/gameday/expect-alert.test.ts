@@ -29,7 +29,7 @@ async function stage(
       clock,
       scrapeGap: async () => gap,
       rangeMs: async () => 0,
-      offsetMs: async () => offsetMs,
+      offsetsMs: async () => [60_000, offsetMs],
       comparesTimes: async () => false,
       async read({ query }) {
         const reading = readAt(clock.nowMs(), query !== undefined);

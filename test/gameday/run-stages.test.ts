@@ -66,7 +66,7 @@ async function hold(
     },
     lagMs: async () => 0,
     lingersMs: async () => 0,
-    offsetMs: async () => 0,
+    offsetsMs: async () => [0],
     comparesTimes: async () => false,
     async scrapeGap(
       condition: Condition,

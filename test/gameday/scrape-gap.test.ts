@@ -236,6 +236,12 @@ test.for([
   [[0, 0], 1, { kind: 'blind', unreached: [{ fromMs: -16_000, toMs: 0 }] }],
   [[0, 1, 3, 3], 61, { kind: 'some', unreached: [{ fromMs: -76_000, toMs: -59_000 }] }],
   [[0, 1, 3, 3], 62, undefined],
+  [[0, 1], 20, { kind: 'blind', unreached: [{ fromMs: -35_000, toMs: 0 }] }],
+  [
+    [0, ...Array<number>(99).fill(1), 3],
+    150,
+    { kind: 'some', unreached: [{ fromMs: -165_000, toMs: -50_000 }] },
+  ],
 ] as const)('Prometheus knew %j targets after its start %i s ago', async ([counts, age, gap]) => {
   await using server = createServer(({ url = '' }, response) => {
     const asked = new URL(url, 'http://localhost').searchParams.get('query') ?? '';
@@ -243,6 +249,9 @@ test.for([
       'time() - 0': [{ value: [0, `${age}`] }],
       'count by (job) (up) and on (job) (count by (job) (last_over_time(up[1h])))': [
         { metric: { job: 'etcd' }, value: [0, '3'] },
+      ],
+      'max by (job) (count_over_time(up{job="etcd"}[1h]))': [
+        { value: [0, counts.at(-1) === 3 ? '2' : '1'] },
       ],
       'count(up{job="etcd"}) or vector(0)': [{ values: counts.map((count, t) => [t, `${count}`]) }],
     }[asked];

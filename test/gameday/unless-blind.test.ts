@@ -26,6 +26,10 @@ async function stateOf(given: Lapsed, gap: ScrapeGap, ...seconds: number[]) {
     lingersMs: async ({ query = '' }: Condition) => (query.includes('[10m') ? 40_000 : 0),
     clock: { nowMs: () => nowMs },
     rangeMs: async ({ query = '' }: Condition) => (query.includes('[20s') ? 20_000 : 0),
+    offsetsMs: async ({ query = '' }: Condition) => [
+      0,
+      60_000 * Number(/offset (\d+)m/.exec(query)?.[1] ?? 0),
+    ],
     comparesTimes: async ({ query = '' }: Condition) => query.includes('offset'),
     lagMs: async ({ alert }: Condition) => (alert === undefined ? 2000 : 32_000),
     // It also counts the time since drill last asked.
@@ -107,3 +111,19 @@ test('a break lingers up to the very end of its span', async () => {
   const broken = [{ fromMs: 45_000, toMs: 80_000 }];
   expect(await stateOf({ ...lowest, broken }, failed, 80)).toBe('no data');
 });
+
+const longAgo = { ...failed, unreached: [{ fromMs: -120_000, toMs: -110_000 }] };
+
+test.for([
+  ['5m', restart, 'no data'],
+  ['5m', failed, 'no data'],
+  ['5m', longAgo, 'broken'],
+  ['4m', restart, 'broken'],
+] as const)(
+  'a baseline with `offset %s` breaks late, after the gap %j: %s',
+  async ([offset, gap, state]) => {
+    expect(await stateOf({ query: `puts / puts offset ${offset}`, is: '< 2' }, gap, 99)).toBe(
+      state,
+    );
+  },
+);
