@@ -106,13 +106,17 @@ export function reactions({ stages, notes, hypothesis, cluster }: Day): Record<s
   // The next fault or stage waits for the recovery, so what breaks later has another cause.
   const following = stages.find(({ startedMs = 0 }) => startedMs > sinceMs);
   const goesOnMs = struck?.againMs ?? following?.startedMs ?? Infinity;
-  // A span is no recovery if it is still open, or if it only closed because the data stopped.
-  const ends = hypothesis.flatMap(({ broken, missing }) =>
-    broken
-      .filter(({ fromMs, toMs = Infinity }) => fromMs < goesOnMs && toMs >= sinceMs)
-      .map(({ toMs = Infinity }) =>
-        missing.some(({ fromMs }) => fromMs === toMs) ? Infinity : toMs,
-      ),
+  const isCaused = ({ fromMs, toMs = Infinity }: z.infer<typeof spans>[number]): boolean =>
+    fromMs < goesOnMs && toMs >= sinceMs;
+  // A span is no recovery if it is still open or doubtful, or if it only closed because the data stopped.
+  const ends = hypothesis.flatMap(({ broken, doubtful = [], missing }) =>
+    doubtful.some(isCaused)
+      ? Infinity
+      : broken
+          .filter(isCaused)
+          .map(({ toMs = Infinity }) =>
+            missing.some(({ fromMs }) => fromMs === toMs) ? Infinity : toMs,
+          ),
   );
   const recoveredMs = Math.max(...ends);
   const found = {

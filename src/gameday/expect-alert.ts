@@ -5,7 +5,7 @@ import type { Disturbance } from './disturbances.ts';
 import type { StageEnd } from './judge-day.ts';
 import type { Condition, Stage } from './plan.ts';
 import type { StageContext } from './run-stages.ts';
-import { looksBack } from './unless-blind.ts';
+import { looksBack, recentBaselineMs } from './unless-blind.ts';
 import { blindAfterMs, looksBackAfterMs, overTime } from './watch-conditions.ts';
 
 type ExpectedAlert = NonNullable<Stage['expectAlert']>;
@@ -124,11 +124,16 @@ export async function expectAlert(
           sinceMs <= fromMs + withinMs &&
           (last.state === 'broken' ? sinceMs === silentMs : forMs >= firesForMs),
       ) ?? [];
+    const offsetsMs = end.state === 'stopped' ? [0] : await context.offsetsMs(silence(expected));
     const endedMs = clock.nowMs();
     const gap =
       end.state === 'stopped'
         ? undefined
-        : await scrapeGap(silence(expected), endedMs - startedMs, true);
+        : await scrapeGap(
+            silence(expected),
+            endedMs - startedMs + recentBaselineMs(offsetsMs),
+            true,
+          );
     // A gap may also raise an alert: series are missing, or it lowers a `rate`.
     const wasMissing = gap?.unreached?.some((span) => endedMs + span.fromMs <= nowMs) ?? false;
     const reading =
@@ -146,7 +151,7 @@ export async function expectAlert(
     const hadMs =
       reading.state === 'holds' ? Math.max(0, Math.min(afterMs, faultMs) - onsetMs) : afterMs;
     // A rule with an offset first sees the time before the fault.
-    const offsetMs = isInTime ? Math.min(...(await context.offsetsMs(silence(expected)))) : 0;
+    const offsetMs = isInTime ? Math.min(...offsetsMs) : 0;
     const judged = withAlert(end, expected, {
       ...last,
       ...reading,

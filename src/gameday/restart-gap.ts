@@ -45,7 +45,7 @@ async function filledAfter(
   const counts = series.map(([, count]) => count);
   if (counts[0] !== 0) return 0;
   // Until one target of each job has had its second turn, others may still wait for their first.
-  const turns = ups.map((up) => `count_over_time(${up}[1h])`).join(' or ');
+  const turns = ups.map((up) => `count_over_time(${up}[${Math.ceil(age) || 1}s])`).join(' or ');
   const { values } = await twice(() => query(prometheus, `max by (job) (${turns})`)).catch(() => ({
     values: [],
   }));

@@ -22,13 +22,10 @@ export async function unlessBlind<Read extends Reading>(
 ): Promise<Read> {
   const { plan, day, clock, rangeMs, lagMs, lingersMs, offsetsMs, scrapeGap } = context;
   if (reading.state !== 'broken' || !condition.prometheus || ignoresGaps(condition)) return reading;
-  const reachMs = (await rangeMs(condition)) + (await lagMs(condition)) + readsWithinMs;
+  const baselineMs = recentBaselineMs(await offsetsMs(condition));
+  const reachMs =
+    baselineMs + (await rangeMs(condition)) + (await lagMs(condition)) + readsWithinMs;
   const lingerMs = await lingersMs(condition);
-  // Shorter offsets are part of the lag.
-  const baselineMs = Math.max(
-    0,
-    ...(await offsetsMs(condition)).filter((ms) => ms >= 1000 * baselineSeconds),
-  );
   const {
     broken = [],
     doubtful = [],
@@ -38,9 +35,7 @@ export async function unlessBlind<Read extends Reading>(
   /** The earliest time of a gap that explains a break. It lingers only if the condition has not held since. */
   const earliestMs = (ms: number): number => {
     const lapse = lapses.find(({ fromMs, toMs = Infinity }) => fromMs <= ms && ms <= toMs);
-    const causedMs = Math.max(lapse?.fromMs ?? ms, ms - lingerMs);
-    // A baseline may reach back for weeks, and would always find a gap before the day.
-    return Math.max(0, causedMs - baselineMs) - reachMs;
+    return Math.max(lapse?.fromMs ?? ms, ms - lingerMs) - reachMs;
   };
   const gapSince = (ms: number) =>
     scrapeGap(condition, clock.nowMs() - earliestMs(ms), true, fineSteps);
@@ -62,6 +57,10 @@ export async function unlessBlind<Read extends Reading>(
     ? { ...reading, state: 'no data', isDoubtful: true, value: `${reading.value}; ${gap.text}` }
     : reading;
 }
+
+/** A baseline reads a gap after its offset. One of a day or a week would nearly always find a gap since, so it does not count. */
+export const recentBaselineMs = (offsetsMs: readonly number[]): number =>
+  Math.max(0, ...offsetsMs.filter((ms) => 1000 * baselineSeconds <= ms && ms <= 3_600_000));
 
 /** Whether the value of a condition changes merely because its samples get old. */
 export const looksBack = async (

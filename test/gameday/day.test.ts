@@ -197,3 +197,12 @@ test('a day without a fault has no times', () => {
   const stages = day.stages.map((each) => ({ ...each, title: 'Drill steady-state' }));
   expect(reactions({ ...day, stages })).toEqual({});
 });
+
+test('there is no time until recovered beside a doubtful break', () => {
+  const withDoubt = (fromMs: number, toMs: number): Day => ({
+    ...day,
+    hypothesis: day.hypothesis.map((each) => ({ ...each, doubtful: [{ fromMs, toMs }] })),
+  });
+  expect(reactions(withDoubt(21_000, 50_000))).toEqual({ 'Time until noticed': 5000 });
+  expect(reactions(withDoubt(1000, 2000))).toEqual(reactions(day));
+});

@@ -20,17 +20,17 @@ async function stage(
   answerMs = 0,
   onsetMs = 0,
   causesMs?: number[],
-  { offsetMs = 0, gap = undefined as ScrapeGap | undefined } = {},
+  { offsetMs = 0, gapAgeMs = 0, gap = undefined as ScrapeGap | undefined } = {},
 ): Promise<StageEnd> {
   const clock = virtualClock();
   const run = expectAlert(
     expected,
     {
       clock,
-      scrapeGap: async () => gap,
+      scrapeGap: async (_, lastedMs) => (lastedMs >= gapAgeMs ? gap : undefined),
       rangeMs: async () => 0,
       offsetsMs: async () => [60_000, offsetMs],
-      comparesTimes: async () => false,
+      comparesTimes: async () => offsetMs > 0,
       async read({ query }) {
         const reading = readAt(clock.nowMs(), query !== undefined);
         if (answerMs > 0) await clock.sleep(answerMs, new AbortController().signal);
@@ -402,3 +402,22 @@ test.for([
     expect(end).toMatchObject({ state, result: `Reverted. ${text}` });
   },
 );
+
+test.for([
+  [370_000, 'Whether Down fired in time is unknown: A gap.'],
+  [370_001, 'The alert Down fired after 1 min 02 s, later than 5 s.'],
+] as const)('a baseline of 5 min, and a gap %i ms before the end', async ([ageMs, text]) => {
+  const gap = { kind: 'blind', text: 'A gap' } as const;
+  const options = { offsetMs: 300_000, gap, gapAgeMs: ageMs };
+  const end = await stage(
+    (t) => (t < 62_000 ? silent : firing),
+    70_000,
+    0,
+    Infinity,
+    0,
+    0,
+    [],
+    options,
+  );
+  expect(end.result).toBe(`Reverted. ${text}`);
+});

@@ -250,7 +250,7 @@ test.for([
       'count by (job) (up) and on (job) (count by (job) (last_over_time(up[1h])))': [
         { metric: { job: 'etcd' }, value: [0, '3'] },
       ],
-      'max by (job) (count_over_time(up{job="etcd"}[1h]))': [
+      [`max by (job) (count_over_time(up{job="etcd"}[${age}s]))`]: [
         { value: [0, counts.at(-1) === 3 ? '2' : '1'] },
       ],
       'count(up{job="etcd"}) or vector(0)': [{ values: counts.map((count, t) => [t, `${count}`]) }],

@@ -112,12 +112,11 @@ test('a break lingers up to the very end of its span', async () => {
   expect(await stateOf({ ...lowest, broken }, failed, 80)).toBe('no data');
 });
 
-const longAgo = { ...failed, unreached: [{ fromMs: -120_000, toMs: -110_000 }] };
-
 test.for([
   ['5m', restart, 'no data'],
   ['5m', failed, 'no data'],
-  ['5m', longAgo, 'broken'],
+  ['60m', restart, 'no data'],
+  ['61m', restart, 'broken'],
   ['4m', restart, 'broken'],
 ] as const)(
   'a baseline with `offset %s` breaks late, after the gap %j: %s',
