@@ -19,7 +19,7 @@ export async function restartWithin(
   const filled = await filledAfter(prometheus, start, age, await targetsOf(prometheus, selectors));
   if (age - filled >= seconds) return undefined;
   // drill dates what it finds after a short downtime back to the last answer before it.
-  const unreached = [{ fromMs: -1000 * (age + shortDowntimeSeconds), toMs: 1000 * (filled - age) }];
+  const unreached = [{ fromMs: -1000 * age, toMs: 1000 * (filled - age), leadMs: shortDowntimeMs }];
   return {
     kind: age < seconds ? 'blind' : 'some',
     text: 'Prometheus started or restarted',
@@ -29,7 +29,7 @@ export async function restartWithin(
 
 /** The longest interval at which series do not go stale, and the time that discovery takes. */
 const firstScrapeSeconds = 310;
-const shortDowntimeSeconds = 15;
+const shortDowntimeMs = 15_000;
 
 /** A Prometheus that starts without recent samples lacks series until it has tried these targets. For how many seconds. */
 async function filledAfter(

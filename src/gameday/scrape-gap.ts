@@ -18,7 +18,12 @@ export interface ScrapeGap {
   readonly kind: 'blind' | 'job' | 'ongoing' | 'some' | 'unknown';
   readonly text: string;
   /** When series were missing, relative to the question. A condition that reads `up` sees failed scrapes itself. */
-  readonly unreached?: readonly { readonly fromMs: number; readonly toMs: number }[];
+  readonly unreached?: readonly {
+    readonly fromMs: number;
+    readonly toMs: number;
+    /** A break that lasts into this span may be dated this much earlier. */
+    readonly leadMs?: number;
+  }[];
 }
 
 const byWeight = ['ongoing', 'blind', 'job', 'unknown', 'some'] as const;

@@ -32,11 +32,13 @@ export async function unlessBlind<Read extends Reading>(
     missing = [],
   } = day.hypothesis[plan.hypothesis.indexOf(condition)] ?? {};
   const lapses = united([...broken, ...doubtful, ...missing]);
+  const lapseAt = (ms: number) =>
+    lapses.find(({ fromMs, toMs = Infinity }) => fromMs <= ms && ms <= toMs) ?? {
+      fromMs: ms,
+      toMs: ms,
+    };
   /** The earliest time of a gap that explains a break. It lingers only if the condition has not held since. */
-  const earliestMs = (ms: number): number => {
-    const lapse = lapses.find(({ fromMs, toMs = Infinity }) => fromMs <= ms && ms <= toMs);
-    return Math.max(lapse?.fromMs ?? ms, ms - lingerMs) - reachMs;
-  };
+  const earliestMs = (ms: number): number => Math.max(lapseAt(ms).fromMs, ms - lingerMs) - reachMs;
   const gapSince = (ms: number) =>
     scrapeGap(condition, clock.nowMs() - earliestMs(ms), true, fineSteps);
   const askedMs = clock.nowMs();
@@ -44,10 +46,10 @@ export async function unlessBlind<Read extends Reading>(
   if (first === undefined) return reading;
   const left = brokenMs.filter(
     (ms) =>
-      !first.unreached?.some(
-        ({ fromMs, toMs }) =>
-          askedMs + fromMs - readsWithinMs <= ms && earliestMs(ms) <= askedMs + toMs,
-      ),
+      !first.unreached?.some(({ fromMs, toMs, leadMs = 0 }) => {
+        const latestMs = Math.min(ms + leadMs, lapseAt(ms).toMs ?? Infinity) + readsWithinMs;
+        return askedMs + fromMs <= latestMs && earliestMs(ms) <= askedMs + toMs;
+      }),
   );
   // A restart or skipped scrapes cannot explain a break that came well after them.
   const gap = left.length === 0 ? first : await gapSince(Math.max(...left));

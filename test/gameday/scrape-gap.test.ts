@@ -232,15 +232,23 @@ test('a gap lasts until all targets are back', async () => {
 
 test.for([
   [[3, 3, 3], 30, { kind: 'blind' }],
-  [[0, 1, 3, 3], 30, { kind: 'blind', unreached: [{ fromMs: -45_000, toMs: -28_000 }] }],
-  [[0, 0], 1, { kind: 'blind', unreached: [{ fromMs: -16_000, toMs: 0 }] }],
-  [[0, 1, 3, 3], 61, { kind: 'some', unreached: [{ fromMs: -76_000, toMs: -59_000 }] }],
+  [
+    [0, 1, 3, 3],
+    30,
+    { kind: 'blind', unreached: [{ fromMs: -30_000, toMs: -28_000, leadMs: 15_000 }] },
+  ],
+  [[0, 0], 1, { kind: 'blind', unreached: [{ fromMs: -1000, toMs: 0, leadMs: 15_000 }] }],
+  [
+    [0, 1, 3, 3],
+    61,
+    { kind: 'some', unreached: [{ fromMs: -61_000, toMs: -59_000, leadMs: 15_000 }] },
+  ],
   [[0, 1, 3, 3], 62, undefined],
-  [[0, 1], 20, { kind: 'blind', unreached: [{ fromMs: -35_000, toMs: 0 }] }],
+  [[0, 1], 20, { kind: 'blind', unreached: [{ fromMs: -20_000, toMs: 0, leadMs: 15_000 }] }],
   [
     [0, ...Array<number>(99).fill(1), 3],
     150,
-    { kind: 'some', unreached: [{ fromMs: -165_000, toMs: -50_000 }] },
+    { kind: 'some', unreached: [{ fromMs: -150_000, toMs: -50_000, leadMs: 15_000 }] },
   ],
 ] as const)('Prometheus knew %j targets after its start %i s ago', async ([counts, age, gap]) => {
   await using server = createServer(({ url = '' }, response) => {

@@ -126,3 +126,16 @@ test.for([
     );
   },
 );
+
+test.for([
+  [45, 56_999, 'broken'],
+  [45, 57_000, 'no data'],
+  [41, 70_000, 'broken'],
+] as const)(
+  'Prometheus starts empty at 60 s, and a break lasts from %i s to %i ms: %s',
+  async ([second, toMs, state]) => {
+    const unreached = [{ fromMs: -40_000, toMs: -30_000, leadMs: 15_000 }];
+    const broken = [{ fromMs: 1000 * second, toMs }];
+    expect(await stateOf({ ...quorum, broken }, { ...restart, unreached }, second)).toBe(state);
+  },
+);
