@@ -33,12 +33,10 @@ export async function unlessBlind<Read extends Reading>(
   } = day.hypothesis[plan.hypothesis.indexOf(condition)] ?? {};
   const lapses = united([...broken, ...doubtful, ...missing]);
   const lapseAt = (ms: number) =>
-    lapses.find(({ fromMs, toMs = Infinity }) => fromMs <= ms && ms <= toMs) ?? {
-      fromMs: ms,
-      toMs: ms,
-    };
+    lapses.find(({ fromMs, toMs = Infinity }) => fromMs <= ms && ms <= toMs);
   /** The earliest time of a gap that explains a break. It lingers only if the condition has not held since. */
-  const earliestMs = (ms: number): number => Math.max(lapseAt(ms).fromMs, ms - lingerMs) - reachMs;
+  const earliestMs = (ms: number): number =>
+    Math.max(lapseAt(ms)?.fromMs ?? ms, ms - lingerMs) - reachMs;
   const gapSince = (ms: number) =>
     scrapeGap(condition, clock.nowMs() - earliestMs(ms), true, fineSteps);
   const askedMs = clock.nowMs();
@@ -47,7 +45,7 @@ export async function unlessBlind<Read extends Reading>(
   const left = brokenMs.filter(
     (ms) =>
       !first.unreached?.some(({ fromMs, toMs, leadMs = 0 }) => {
-        const latestMs = Math.min(ms + leadMs, lapseAt(ms).toMs ?? Infinity) + readsWithinMs;
+        const latestMs = Math.min(ms + leadMs + readsWithinMs, lapseAt(ms)?.toMs ?? Infinity);
         return askedMs + fromMs <= latestMs && earliestMs(ms) <= askedMs + toMs;
       }),
   );

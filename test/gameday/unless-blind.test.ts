@@ -128,8 +128,8 @@ test.for([
 );
 
 test.for([
-  [45, 56_999, 'broken'],
-  [45, 57_000, 'no data'],
+  [45, 59_999, 'broken'],
+  [45, 60_000, 'no data'],
   [41, 70_000, 'broken'],
 ] as const)(
   'Prometheus starts empty at 60 s, and a break lasts from %i s to %i ms: %s',
