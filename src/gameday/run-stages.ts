@@ -24,7 +24,7 @@ import {
   withStop,
   withUnseenFault,
 } from './judge-day.ts';
-import { type Condition, conditionTitle, type Plan, type Stage } from './plan.ts';
+import type { Condition, Plan, Stage } from './plan.ts';
 import type { ScrapeGap } from './scrape-gap.ts';
 import { unlessBlind } from './unless-blind.ts';
 import {
@@ -197,14 +197,13 @@ async function recover(context: StageContext): Promise<Wrong | undefined> {
   const endedMs = clock.nowMs();
   const needsWrites = [...plan.hypothesis, ...plan.stopConditions].some(({ check }) => check);
   while (!stop.signal.aborted) {
-    const wrong = await firstWrong(plan.hypothesis, context);
+    const isLate = clock.nowMs() > endedMs + recoversWithinMs;
+    const wrong = await firstWrong(plan.hypothesis, context, async (condition, reading) =>
+      isLate ? unlessBlind(condition, reading, [clock.nowMs()], context) : reading,
+    );
     // A pause of writes that is still within its limit may never end.
     const isPaused = needsWrites && context.lastWriteMs() < endedMs;
-    if (!wrong && !isPaused) return undefined;
-    if (wrong && clock.nowMs() > endedMs + recoversWithinMs) {
-      const condition = plan.hypothesis.find((each) => conditionTitle(each) === wrong.title);
-      return condition ? unlessBlind(condition, wrong, [clock.nowMs()], context) : wrong;
-    }
+    if (wrong ? isLate : !isPaused) return wrong;
     await clock.sleep(lookEveryMs, stop.signal);
   }
   return undefined;

@@ -40,7 +40,9 @@ export async function unlessBlind<Read extends Reading>(
   const gapSince = (ms: number) =>
     scrapeGap(condition, clock.nowMs() - earliestMs(ms), true, fineSteps);
   const askedMs = clock.nowMs();
-  const first = await gapSince(Math.min(...brokenMs));
+  // A long gap shows only from its beginning, because series tell which targets count.
+  const firstMs = Math.min(...brokenMs);
+  const first = await gapSince(lapseAt(firstMs)?.fromMs ?? firstMs);
   if (first === undefined) return reading;
   const left = brokenMs.filter(
     (ms) =>

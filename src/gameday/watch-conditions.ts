@@ -211,16 +211,17 @@ export async function readTwice(
 
 export type Wrong = Reading & { readonly title: string };
 
-/** The first condition that is broken, or else has no data. */
+/** The first condition that is broken, or else has no data. `review` may change a reading. */
 export async function firstWrong(
   conditions: readonly Condition[],
   context: StageContext,
+  review = async (_: Condition, reading: Reading): Promise<Reading> => reading,
 ): Promise<Wrong | undefined> {
   const ask = (condition: Condition) => context.read(condition, context.clock.nowMs());
   const readings = await Promise.all(
     conditions.map(async (condition) => ({
       title: conditionTitle(condition),
-      ...(await readTwice(() => ask(condition), context)),
+      ...(await review(condition, await readTwice(() => ask(condition), context))),
     })),
   );
   return (

@@ -727,3 +727,25 @@ test.for([
     expect(day.stages[0]).toMatchObject({ state, result: expect.stringContaining(text) });
   },
 );
+
+test.for([
+  [['b'], 'inconclusive'],
+  [['a', 'b'], 'failed'],
+] as const)(
+  'one query on two servers stays broken on %j, and only b has a gap: %s',
+  async ([servers, state]) => {
+    const pair = ['b', 'a'].map((prometheus) => ({
+      prometheus,
+      query: 'rate(orders[1m])',
+      is: '> 0',
+    }));
+    const read = ({ prometheus }: Condition, t: number) =>
+      t >= 10_000 && servers.some((each) => each === prometheus) ? broken : holds;
+    const gapAt = (t: number, { prometheus }: Condition) =>
+      t > 60_000 && prometheus === 'b' ? 'blind' : undefined;
+    for (const conditions of [pair, pair.toReversed()]) {
+      const { day } = await hold(read, ...usualDay, conditions, undefined, gapAt);
+      expect(day.stages[0]?.state).toBe(state);
+    }
+  },
+);

@@ -14,15 +14,19 @@ const failed: ScrapeGap = {
 };
 
 type Spans = readonly { readonly fromMs: number; readonly toMs?: number }[];
-type Lapsed = Condition & { readonly broken?: Spans; readonly missing?: Spans };
+type Lapsed = Condition & {
+  readonly broken?: Spans;
+  readonly missing?: Spans;
+  readonly doubtful?: Spans;
+};
 
 /** The data is 2 s old. Breaks begin at these seconds. */
 async function stateOf(given: Lapsed, gap: ScrapeGap, ...seconds: number[]) {
-  const { broken, missing, ...fields } = given;
+  const { broken, missing, doubtful, ...fields } = given;
   const condition = { prometheus: 'p', ...fields };
   const context = {
     plan: { hypothesis: [condition] },
-    day: { hypothesis: [{ broken, missing }] },
+    day: { hypothesis: [{ broken, missing, doubtful }] },
     lingersMs: async ({ query = '' }: Condition) => (query.includes('[10m') ? 40_000 : 0),
     clock: { nowMs: () => nowMs },
     rangeMs: async ({ query = '' }: Condition) => (query.includes('[20s') ? 20_000 : 0),
@@ -139,3 +143,8 @@ test.for([
     expect(await stateOf({ ...quorum, broken }, { ...restart, unreached }, second)).toBe(state);
   },
 );
+
+test('a gap that began long ago is looked for from the beginning of the break', async () => {
+  const ongoing = { ...failed, unreached: [{ fromMs: -60_000, toMs: 0 }] };
+  expect(await stateOf({ ...quorum, doubtful: [{ fromMs: 41_000 }] }, ongoing, 99)).toBe('no data');
+});
