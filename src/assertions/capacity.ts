@@ -100,7 +100,8 @@ function judgeCall(
   const tooFast = missedAbove(value);
   // A pace that the other search exceeded shows noise, not what was busy.
   const atLimit = missedAbove(most) ?? tooFast;
-  const isLate = [tooFast, atLimit].some((pace) => pace !== undefined && wasLate(pace));
+  const late = [tooFast, atLimit].find((pace) => pace !== undefined && wasLate(pace));
+  const isLate = late !== undefined;
   const isShared = tooFast !== undefined && tooFast.busyBefore >= mostOfOthers;
   const differ = most > value * (1 + mostNoise) || (value < atLeast && atLeast <= most);
   // A second search that broke off has found less than it would have.
@@ -120,7 +121,7 @@ function judgeCall(
         `The limit lies between ${count(most)} and ${count(atLimit?.perSecond ?? 0)} requests per second, as does the required rate (${count(atLeast)})`,
       isLate &&
         value < atLeast &&
-        `drill sends ${value > 0 ? `no more than ${count(value)} requests per second` : 'not even the lowest rate'} in time on this machine`,
+        `drill could not send ${count(late.perSecond)} requests per second in time on this machine`,
       isShared && !isLate && value < atLeast && `Only ${told}. Repeat it on a quiet machine`,
       differ &&
         hasEnded &&

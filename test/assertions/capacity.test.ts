@@ -404,3 +404,16 @@ test('calls the rate a lower bound if the search had a stricter limit', () => {
   );
   expect(judged(events).measurements[0]?.label).toBe('Requests per second, at least');
 });
+
+test('names the rate at which drill was late, not the result of the other search', () => {
+  const { summary } = judged([
+    ...paces(
+      1,
+      { perSecond: 800, isSustained: true },
+      { perSecond: 835, isSustained: false, lateMs: 40 },
+    ),
+    ...paces(2, { perSecond: 146, isSustained: true }, { perSecond: 152, isSustained: false }),
+    ...metrics({}),
+  ]);
+  expect(summary).toContain('drill could not send 835 requests per second in time');
+});
