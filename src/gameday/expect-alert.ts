@@ -5,7 +5,7 @@ import type { Disturbance } from './disturbances.ts';
 import type { StageEnd } from './judge-day.ts';
 import type { Condition, Stage } from './plan.ts';
 import type { StageContext } from './run-stages.ts';
-import { looksBack, recentBaselineMs } from './unless-blind.ts';
+import { looksBack, recentMs } from './unless-blind.ts';
 import { blindAfterMs, looksBackAfterMs, overTime } from './watch-conditions.ts';
 
 type ExpectedAlert = NonNullable<Stage['expectAlert']>;
@@ -125,13 +125,16 @@ export async function expectAlert(
           (last.state === 'broken' ? sinceMs === silentMs : forMs >= firesForMs),
       ) ?? [];
     const offsetsMs = end.state === 'stopped' ? [0] : await context.offsetsMs(silence(expected));
+    // A range that begins in a gap may hold too little to raise the alert.
+    const rangeMs =
+      isInTime || end.state === 'stopped' ? 0 : await context.rangeMs(silence(expected));
     const endedMs = clock.nowMs();
     const gap =
       end.state === 'stopped'
         ? undefined
         : await scrapeGap(
             silence(expected),
-            endedMs - startedMs + recentBaselineMs(offsetsMs),
+            endedMs - startedMs + recentMs(offsetsMs) + rangeMs,
             true,
           );
     // A gap may also raise an alert: series are missing, or it lowers a `rate`.

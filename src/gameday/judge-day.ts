@@ -145,8 +145,8 @@ export function withReading(
 type Spans = Day['hypothesis'][number]['missing'];
 
 /** Spans that touch or overlap, as one. */
-export function united(spans: Spans): Spans {
-  const all: Spans = [];
+export function united<Span extends Spans[number]>(spans: readonly Span[]): Span[] {
+  const all: Span[] = [];
   for (const span of spans.toSorted((one, other) => one.fromMs - other.fromMs)) {
     const last = all.at(-1);
     const lastEndMs = last?.toMs ?? Infinity;

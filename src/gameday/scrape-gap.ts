@@ -215,7 +215,10 @@ async function gapOf(
   const returned = `up and on (job) last_over_time(up[1h] offset ${seconds}s)`;
   const targets = `(count by (job) (up offset ${seconds}s) or count by (job) (${returned})) and on (job) ${had}`;
   const gaps: ScrapeGap[] = [];
-  for (const jobs of groupsOf(await queryByJob(prometheus, targets))) {
+  // If no job is left at either end, the targets have left the discovery.
+  const gone = `count by (job) (last_over_time(up[${seconds + 300}s])) and on (job) ${had}`;
+  const present = await queryByJob(prometheus, targets);
+  for (const jobs of groupsOf(present.size > 0 ? present : await queryByJob(prometheus, gone))) {
     const names = jobs.map((job) => JSON.stringify(job));
     const ups = names.map((name) => `up{job=${name}}`);
     const up = ups.join(' or ');

@@ -22,7 +22,10 @@ export async function unlessBlind<Read extends Reading>(
 ): Promise<Read> {
   const { plan, day, clock, rangeMs, lagMs, lingersMs, offsetsMs, scrapeGap } = context;
   if (reading.state !== 'broken' || !condition.prometheus || ignoresGaps(condition)) return reading;
-  const baselineMs = recentBaselineMs(await offsetsMs(condition));
+  // Shorter offsets are part of the lag.
+  const baselineMs = recentMs(
+    (await offsetsMs(condition)).filter((ms) => ms >= 1000 * baselineSeconds),
+  );
   const reachMs =
     baselineMs + (await rangeMs(condition)) + (await lagMs(condition)) + readsWithinMs;
   const lingerMs = await lingersMs(condition);
@@ -60,9 +63,9 @@ export async function unlessBlind<Read extends Reading>(
     : reading;
 }
 
-/** A baseline reads a gap after its offset. One of a day or a week would nearly always find a gap since, so it does not count. */
-export const recentBaselineMs = (offsetsMs: readonly number[]): number =>
-  Math.max(0, ...offsetsMs.filter((ms) => 1000 * baselineSeconds <= ms && ms <= 3_600_000));
+/** The longest offset after which a gap is read. One of a day or a week would nearly always find a gap since, so it does not count. */
+export const recentMs = (offsetsMs: readonly number[]): number =>
+  Math.max(0, ...offsetsMs.filter((ms) => ms <= 3_600_000));
 
 /** Whether the value of a condition changes merely because its samples get old. */
 export const looksBack = async (

@@ -3,8 +3,8 @@ import { duration } from '../report/format.ts';
 import type { LookBack, Reading } from './conditions.ts';
 import { stopReason, united, withReading } from './judge-day.ts';
 import { type Condition, conditionTitle } from './plan.ts';
+import { gapMemory } from './remember-gaps.ts';
 import type { StageContext } from './run-stages.ts';
-import { unlessBlind } from './unless-blind.ts';
 
 export const lookEveryMs = 1000;
 /** After more time without an answer, drill asks about the past. */
@@ -24,6 +24,7 @@ export async function watchHypothesis(
   const lapses = plan.hypothesis.map(async (condition, index) => {
     let worst: Reading | undefined;
     const earlier = day.hypothesis[index]?.broken.length ?? 0;
+    const gaps = gapMemory(condition, context);
     const record: OnReading = (reading, { atMs = clock.nowMs(), endedMs } = {}) => {
       const shown = day.hypothesis[index];
       if (shown)
@@ -34,6 +35,7 @@ export async function watchHypothesis(
                 ...shown,
                 broken: [...shown.broken, { fromMs: endedMs - lookEveryMs, toMs: endedMs }],
               };
+      gaps.note(reading, endedMs ?? atMs);
       const isShorter = (reading.pausedMs ?? 0) < (worst?.pausedMs ?? 0);
       if (reading.state === 'broken' ? !isShorter : reading.state === 'no data' && !worst)
         worst = reading;
@@ -47,12 +49,7 @@ export async function watchHypothesis(
     const brokenMs = own.flatMap(({ fromMs, toMs = clock.nowMs() }) =>
       timesIn(fromMs, toMs - endsWithinMs),
     );
-    const sure = await unlessBlind(
-      condition,
-      worst,
-      own.length > 0 ? brokenMs : [sinceMs],
-      context,
-    );
+    const sure = await gaps.judge(worst, own.length > 0 ? brokenMs : [sinceMs]);
     if (shown && sure !== worst) {
       const doubtful = united([...(shown.doubtful ?? []), ...own]);
       day.hypothesis[index] = { ...shown, broken: shown.broken.slice(0, earlier), doubtful };

@@ -29,7 +29,7 @@ async function stage(
       clock,
       scrapeGap: async (_, lastedMs) => (lastedMs >= gapAgeMs ? gap : undefined),
       rangeMs: async () => 0,
-      offsetsMs: async () => [60_000, offsetMs],
+      offsetsMs: async () => [offsetMs, 86_400_000],
       comparesTimes: async () => offsetMs > 0,
       async read({ query }) {
         const reading = readAt(clock.nowMs(), query !== undefined);
@@ -421,3 +421,14 @@ test.for([
   );
   expect(end.result).toBe(`Reverted. ${text}`);
 });
+
+test.for([
+  [130_000, 'inconclusive'],
+  [130_001, 'failed'],
+] as const)(
+  'a silent alert with an offset of 2 min, and a start %i ms before the end: %s',
+  async ([gapAgeMs, state]) => {
+    const options = { offsetMs: 120_000, gap: { kind: 'blind', text: 'A gap' } as const, gapAgeMs };
+    expect((await stage(() => silent, 10_000, 0, Infinity, 0, 0, [], options)).state).toBe(state);
+  },
+);

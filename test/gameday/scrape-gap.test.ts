@@ -272,3 +272,23 @@ test.for([
     gap && { ...gap, text: 'Prometheus started or restarted' },
   );
 });
+
+test('targets that have left the discovery at both ends of a stage are a gap', async () => {
+  await using server = createServer(({ url = '' }, response) => {
+    const asked = new URL(url, 'http://localhost').searchParams.get('query') ?? '';
+    const result = url.includes('query_range')
+      ? [{ values: asked.endsWith('or vector(0)') ? [[0, '0']] : [] }]
+      : asked === 'time()' || asked.startsWith('count by (job) (last_over_time(up[360s]))')
+        ? [{ metric: { job: 'etcd' }, value: [0, '1000'] }]
+        : [];
+    response.end(JSON.stringify({ data: { result, groups: [] } }));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const prometheus = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  expect(
+    await scrapeGap({ prometheus, query: 'sum(has_leader)', is: '> 1' }, 60_000),
+  ).toMatchObject({
+    kind: 'job',
+    text: expect.stringContaining('no target of has_leader in the job "etcd"'),
+  });
+});

@@ -1,0 +1,61 @@
+import type { Reading } from './conditions.ts';
+import { united } from './judge-day.ts';
+import type { Condition } from './plan.ts';
+import type { StageContext } from './run-stages.ts';
+import type { ScrapeGap } from './scrape-gap.ts';
+import { unlessBlind } from './unless-blind.ts';
+
+type Span = NonNullable<ScrapeGap['unreached']>[number];
+
+const asksEveryMs = 5000;
+
+/**
+ * Asks for the gaps behind the breaks of a condition while they last. Afterwards it may be too late: Prometheus tells only
+ * its last start, and may have lost its data.
+ */
+export function gapMemory(condition: Condition, given: StageContext) {
+  const context = remembering(given);
+  let asking: Promise<unknown> = Promise.resolve();
+  let nextMs = -Infinity;
+  let unasked: { reading: Reading; atMs: number } | undefined;
+  return {
+    /** Takes every reading, and does not delay the next one. */
+    note(reading: Reading, atMs: number): void {
+      if (reading.state === 'broken') unasked ??= { reading, atMs };
+      if (unasked === undefined || given.clock.nowMs() < nextMs) return;
+      const asked = unlessBlind(condition, unasked.reading, [unasked.atMs], context);
+      [asking, unasked, nextMs] = [asked, undefined, Infinity];
+      // After an error nothing more is asked, and `judge` throws it.
+      asked.then(
+        () => (nextMs = given.clock.nowMs() + asksEveryMs),
+        () => undefined,
+      );
+    },
+    async judge(reading: Reading, brokenMs: readonly number[]): Promise<Reading> {
+      await asking;
+      return unlessBlind(condition, reading, brokenMs, context);
+    },
+  };
+}
+
+/** Adds to each gap the times without series that earlier questions found. */
+function remembering(context: StageContext): StageContext {
+  let known: Span[] = [];
+  let text = '';
+  return {
+    ...context,
+    async scrapeGap(condition, lastedMs, ...rest) {
+      const askedMs = context.clock.nowMs();
+      const gap = await context.scrapeGap(condition, lastedMs, ...rest);
+      const all = [...known, ...shifted(gap?.unreached ?? [], askedMs)];
+      known = [...Map.groupBy(all, ({ leadMs }) => leadMs).values()].flatMap(united);
+      if (gap?.unreached) text = gap.text;
+      const unreached = shifted(known, -askedMs).filter(({ toMs }) => toMs >= -lastedMs);
+      if (unreached.length === 0) return gap;
+      return gap?.kind === 'blind' ? { ...gap, unreached } : { kind: 'job', text, unreached };
+    },
+  };
+}
+
+const shifted = (spans: readonly Span[], byMs: number): Span[] =>
+  spans.map((span) => ({ ...span, fromMs: span.fromMs + byMs, toMs: span.toMs + byMs }));

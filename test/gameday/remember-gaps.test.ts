@@ -1,0 +1,53 @@
+import { expect, test } from 'vitest';
+import { gapMemory } from '../../src/gameday/remember-gaps.ts';
+import type { StageContext } from '../../src/gameday/run-stages.ts';
+import type { ScrapeGap } from '../../src/gameday/scrape-gap.ts';
+
+const quorum = { prometheus: 'p', query: 'sum(has_leader) or vector(0)', is: '>= 2' };
+const broken = { state: 'broken', value: '0' } as const;
+
+/** Scrapes fail from 10 s to 30 s, and Prometheus forgets that at 40 s. The condition is broken in these seconds. */
+async function judged(fromSecond: number, toSecond: number, error?: Error) {
+  let nowMs = 0;
+  let questions = 0;
+  const gaps = gapMemory(quorum, {
+    plan: { hypothesis: [] },
+    day: { hypothesis: [] },
+    clock: { nowMs: () => nowMs },
+    rangeMs: async () => 0,
+    lagMs: async () => 0,
+    lingersMs: async () => 0,
+    offsetsMs: async () => [0],
+    async scrapeGap(): Promise<ScrapeGap | undefined> {
+      questions += 1;
+      if (nowMs >= 40_000) return undefined;
+      if (error) throw error;
+      const unreached = [{ fromMs: 10_000 - nowMs, toMs: Math.min(0, 30_000 - nowMs) }];
+      return { kind: 'job', text: 'no target', unreached };
+    },
+  } as unknown as StageContext);
+  const brokenMs: number[] = [];
+  for (; nowMs < 60_000; nowMs += 1000) {
+    const isBroken = 1000 * fromSecond <= nowMs && nowMs <= 1000 * toSecond;
+    if (isBroken) brokenMs.push(nowMs);
+    gaps.note(isBroken ? broken : { state: 'holds', value: '3' }, nowMs);
+    await new Promise(setImmediate);
+  }
+  return { ...(await gaps.judge(broken, brokenMs)), questions };
+}
+
+test('a gap explains a break although Prometheus has forgotten it', async () => {
+  expect(await judged(10, 29)).toMatchObject({
+    state: 'no data',
+    value: '0; no target',
+    questions: 6,
+  });
+});
+
+test('a remembered gap does not explain a break that outlasts it', async () => {
+  expect((await judged(10, 38)).state).toBe('broken');
+});
+
+test('the error of an earlier question is not lost', async () => {
+  await expect(judged(10, 29, new Error('early'))).rejects.toThrow('early');
+});
