@@ -1,3 +1,4 @@
+import { aborted } from '../lib/wait.ts';
 import type { Reading } from './conditions.ts';
 import { united } from './judge-day.ts';
 import type { Condition } from './plan.ts';
@@ -7,7 +8,7 @@ import { unlessBlind } from './unless-blind.ts';
 
 type Span = NonNullable<ScrapeGap['unreached']>[number];
 
-const asksEveryMs = 5000;
+const asksEveryMs = 10_000;
 
 /**
  * Asks for the gaps behind the breaks of a condition while they last. Afterwards it may be too late: Prometheus tells only
@@ -15,6 +16,7 @@ const asksEveryMs = 5000;
  */
 export function gapMemory(condition: Condition, given: StageContext) {
   const context = remembering(given);
+  const { clock, stop } = context;
   let asking: Promise<unknown> = Promise.resolve();
   let nextMs = -Infinity;
   let unasked: { reading: Reading; atMs: number } | undefined;
@@ -22,17 +24,18 @@ export function gapMemory(condition: Condition, given: StageContext) {
     /** Takes every reading, and does not delay the next one. */
     note(reading: Reading, atMs: number): void {
       if (reading.state === 'broken') unasked ??= { reading, atMs };
-      if (unasked === undefined || given.clock.nowMs() < nextMs) return;
+      if (unasked === undefined || clock.nowMs() < nextMs || stop.signal.aborted) return;
       const asked = unlessBlind(condition, unasked.reading, [unasked.atMs], context);
       [asking, unasked, nextMs] = [asked, undefined, Infinity];
       // After an error nothing more is asked, and `judge` throws it.
       asked.then(
-        () => (nextMs = given.clock.nowMs() + asksEveryMs),
+        () => (nextMs = clock.nowMs() + asksEveryMs),
         () => undefined,
       );
     },
     async judge(reading: Reading, brokenMs: readonly number[]): Promise<Reading> {
-      await asking;
+      // If Prometheus hangs, a day that is stopped must not wait for it twice.
+      await Promise.race([asking, aborted(stop.signal)]);
       return unlessBlind(condition, reading, brokenMs, context);
     },
   };

@@ -216,7 +216,7 @@ async function gapOf(
   const targets = `(count by (job) (up offset ${seconds}s) or count by (job) (${returned})) and on (job) ${had}`;
   const gaps: ScrapeGap[] = [];
   // If no job is left at either end, the targets have left the discovery.
-  const gone = `count by (job) (last_over_time(up[${seconds + 300}s])) and on (job) ${had}`;
+  const gone = `count by (job) (last_over_time(up[${seconds + 300}s])) and on (job) ${had} unless on (job) up`;
   const present = await queryByJob(prometheus, targets);
   for (const jobs of groupsOf(present.size > 0 ? present : await queryByJob(prometheus, gone))) {
     const names = jobs.map((job) => JSON.stringify(job));

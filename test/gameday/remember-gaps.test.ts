@@ -13,6 +13,7 @@ async function judged(fromSecond: number, toSecond: number, error?: Error) {
   const gaps = gapMemory(quorum, {
     plan: { hypothesis: [] },
     day: { hypothesis: [] },
+    stop: new AbortController(),
     clock: { nowMs: () => nowMs },
     rangeMs: async () => 0,
     lagMs: async () => 0,
@@ -40,7 +41,7 @@ test('a gap explains a break although Prometheus has forgotten it', async () => 
   expect(await judged(10, 29)).toMatchObject({
     state: 'no data',
     value: '0; no target',
-    questions: 6,
+    questions: 4,
   });
 });
 

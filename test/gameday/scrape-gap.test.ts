@@ -278,7 +278,8 @@ test('targets that have left the discovery at both ends of a stage are a gap', a
     const asked = new URL(url, 'http://localhost').searchParams.get('query') ?? '';
     const result = url.includes('query_range')
       ? [{ values: asked.endsWith('or vector(0)') ? [[0, '0']] : [] }]
-      : asked === 'time()' || asked.startsWith('count by (job) (last_over_time(up[360s]))')
+      : asked === 'time()' ||
+          /^count by \(job\) \(last_over_time.* unless on \(job\) up$/.test(asked)
         ? [{ metric: { job: 'etcd' }, value: [0, '1000'] }]
         : [];
     response.end(JSON.stringify({ data: { result, groups: [] } }));

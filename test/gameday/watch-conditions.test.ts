@@ -13,6 +13,7 @@ test.for([
   const context = {
     plan: { hypothesis: [{ prometheus: 'http://p', alert: 'Down' }] },
     day: { hypothesis: [] },
+    stop: new AbortController(),
     read: async () => ({ state: 'holds', value: 'silent' }),
     clock: {
       nowMs: () => nowMs,
@@ -119,6 +120,7 @@ test('a hidden sample is dated when it ended, not when it was found', async () =
   const context = {
     plan: { hypothesis: [allUp] },
     day: { hypothesis },
+    stop: new AbortController(),
     rangeMs: async () => 0,
     lagMs: async () => 0,
     lingersMs: async () => 0,
