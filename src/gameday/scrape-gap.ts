@@ -245,7 +245,9 @@ async function gapOf(
   }
   // One job may also scrape other clusters, or other programs. Targets that left its discovery have no `up`.
   const failing = await countsOf(`count(${behind}) > 1 unless on () (${seen})`);
-  const blind = timesOf(counts, (at) => atStart > 1 || Boolean(failing[at]));
+  const back = `up and on (job, instance) ${selector} and on (job, instance) last_over_time(${selector}[5m] offset ${seconds}s)`;
+  const usual = atStart || (await query(prometheus, back)).values.length;
+  const blind = timesOf(counts, (at) => usual > 1 || Boolean(failing[at]));
   if (blind.length > 0)
     gaps.push({
       kind: 'job',

@@ -293,3 +293,26 @@ test('targets that have left the discovery at both ends of a stage are a gap', a
     text: expect.stringContaining('no target of has_leader in the job "etcd"'),
   });
 });
+
+test.for([
+  [2, 'job'],
+  [0, undefined],
+] as const)(
+  'a shared job gets targets during a stage, of which %i had left it before: %s',
+  async ([back, kind]) => {
+    await using server = createServer(({ url = '' }, response) => {
+      const asked = new URL(url, 'http://localhost').searchParams.get('query') ?? '';
+      const counts = asked.includes('unless on ()') ? [0, 0] : [0, 2];
+      const length = asked === 'time()' ? 1 : asked.endsWith('[5m] offset 60s)') ? back : 0;
+      const result = url.includes('query_range')
+        ? [{ values: counts.map((count, t) => [t, `${count}`]) }]
+        : Array.from({ length }, () => ({ value: [0, '1000'] }));
+      response.end(JSON.stringify({ data: { result, groups: [] } }));
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const prometheus = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    expect(
+      (await scrapeGap({ prometheus, query: 'sum(has_leader)', is: '> 1' }, 60_000))?.kind,
+    ).toBe(kind);
+  },
+);
