@@ -4,7 +4,7 @@ import { plain } from '../report/formats/github.ts';
 export const noteKinds = ['noticed', 'diagnosed', 'acted', 'question'] as const;
 export type NoteKind = (typeof noteKinds)[number];
 
-/** Why a break is no failure. */
+/** Said of a doubtful break. */
 export const byGap = 'perhaps only because of a gap in the scrapes';
 
 const ms = z.number();

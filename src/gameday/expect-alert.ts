@@ -5,7 +5,7 @@ import type { Disturbance } from './disturbances.ts';
 import type { StageEnd } from './judge-day.ts';
 import type { Condition, Stage } from './plan.ts';
 import type { StageContext } from './run-stages.ts';
-import { looksBack, recentMs } from './unless-blind.ts';
+import { looksBack, longestOffsetMs } from './unless-blind.ts';
 import { blindAfterMs, looksBackAfterMs, overTime } from './watch-conditions.ts';
 
 type ExpectedAlert = NonNullable<Stage['expectAlert']>;
@@ -134,7 +134,7 @@ export async function expectAlert(
         ? undefined
         : await scrapeGap(
             silence(expected),
-            endedMs - startedMs + recentMs(offsetsMs) + rangeMs,
+            endedMs - startedMs + longestOffsetMs(offsetsMs) + rangeMs,
             true,
           );
     // A gap may also raise an alert: series are missing, or it lowers a `rate`.

@@ -23,7 +23,7 @@ export async function unlessBlind<Read extends Reading>(
   const { plan, day, clock, rangeMs, lagMs, lingersMs, offsetsMs, scrapeGap } = context;
   if (reading.state !== 'broken' || !condition.prometheus || ignoresGaps(condition)) return reading;
   // Shorter offsets are part of the lag.
-  const baselineMs = recentMs(
+  const baselineMs = longestOffsetMs(
     (await offsetsMs(condition)).filter((ms) => ms >= 1000 * baselineSeconds),
   );
   const reachMs =
@@ -63,8 +63,8 @@ export async function unlessBlind<Read extends Reading>(
     : reading;
 }
 
-/** The longest offset after which a gap is read. One of a day or a week would nearly always find a gap since, so it does not count. */
-export const recentMs = (offsetsMs: readonly number[]): number =>
+/** Only up to an hour: there has nearly always been some gap in the last day or week. */
+export const longestOffsetMs = (offsetsMs: readonly number[]): number =>
   Math.max(0, ...offsetsMs.filter((ms) => ms <= 3_600_000));
 
 /** Whether the value of a condition changes merely because its samples get old. */

@@ -20,7 +20,7 @@ async function stage(
   answerMs = 0,
   onsetMs = 0,
   causesMs?: number[],
-  { offsetMs = 0, gapAgeMs = 0, gap = undefined as ScrapeGap | undefined } = {},
+  { offsetMs = 0, rangeMs = 0, gapAgeMs = 0, gap = undefined as ScrapeGap | undefined } = {},
 ): Promise<StageEnd> {
   const clock = virtualClock();
   const run = expectAlert(
@@ -28,7 +28,7 @@ async function stage(
     {
       clock,
       scrapeGap: async (_, lastedMs) => (lastedMs >= gapAgeMs ? gap : undefined),
-      rangeMs: async () => 0,
+      rangeMs: async () => rangeMs,
       offsetsMs: async () => [offsetMs, 86_400_000],
       comparesTimes: async () => offsetMs > 0,
       async read({ query }) {
@@ -430,5 +430,27 @@ test.for([
   async ([gapAgeMs, state]) => {
     const options = { offsetMs: 120_000, gap: { kind: 'blind', text: 'A gap' } as const, gapAgeMs };
     expect((await stage(() => silent, 10_000, 0, Infinity, 0, 0, [], options)).state).toBe(state);
+  },
+);
+
+test.for([
+  [Infinity, 70_000, 'inconclusive'],
+  [Infinity, 70_001, 'failed'],
+  [3000, 70_000, 'passed'],
+] as const)(
+  'an alert with a range of 1 min fires at %d ms, and a start was %i ms before the end: %s',
+  async ([firesMs, gapAgeMs, state]) => {
+    const options = { rangeMs: 60_000, gap: { kind: 'blind', text: 'A gap' } as const, gapAgeMs };
+    const end = await stage(
+      (t) => (t < firesMs ? silent : firing),
+      10_000,
+      0,
+      Infinity,
+      0,
+      0,
+      [],
+      options,
+    );
+    expect(end.state).toBe(state);
   },
 );

@@ -5,20 +5,23 @@ import type { ScrapeGap } from '../../src/gameday/scrape-gap.ts';
 
 const quorum = { prometheus: 'p', query: 'sum(has_leader) or vector(0)', is: '>= 2' };
 const broken = { state: 'broken', value: '0' } as const;
+const withoutLookBack = {
+  plan: { hypothesis: [] },
+  day: { hypothesis: [] },
+  rangeMs: async () => 0,
+  lagMs: async () => 0,
+  lingersMs: async () => 0,
+  offsetsMs: async () => [0],
+};
 
 /** Scrapes fail from 10 s to 30 s, and Prometheus forgets that at 40 s. The condition is broken in these seconds. */
 async function judged(fromSecond: number, toSecond: number, error?: Error) {
   let nowMs = 0;
   let questions = 0;
   const gaps = gapMemory(quorum, {
-    plan: { hypothesis: [] },
-    day: { hypothesis: [] },
+    ...withoutLookBack,
     stop: new AbortController(),
     clock: { nowMs: () => nowMs },
-    rangeMs: async () => 0,
-    lagMs: async () => 0,
-    lingersMs: async () => 0,
-    offsetsMs: async () => [0],
     async scrapeGap(): Promise<ScrapeGap | undefined> {
       questions += 1;
       if (nowMs >= 40_000) return undefined;
@@ -51,4 +54,23 @@ test('a remembered gap does not explain a break that outlasts it', async () => {
 
 test('the error of an earlier question is not lost', async () => {
   await expect(judged(10, 29, new Error('early'))).rejects.toThrow('early');
+});
+
+test('a day that is stopped neither waits for an earlier question nor asks between readings', async () => {
+  const stop = new AbortController();
+  let questions = 0;
+  const context = {
+    ...withoutLookBack,
+    stop,
+    clock: { nowMs: () => 0 },
+    // The first one hangs.
+    scrapeGap: () => (++questions === 1 ? new Promise(() => undefined) : Promise.resolve()),
+  } as unknown as StageContext;
+  const gaps = gapMemory(quorum, context);
+  gaps.note(broken, 0);
+  await new Promise(setImmediate);
+  stop.abort();
+  gapMemory(quorum, context).note(broken, 0);
+  expect(await gaps.judge(broken, [0])).toBe(broken);
+  expect(questions).toBe(2);
 });

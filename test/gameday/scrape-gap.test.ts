@@ -260,6 +260,7 @@ test.for([
       ],
       [`max by (job) (count_over_time(up{job="etcd"}[${age}s]))`]: [
         { value: [0, counts.at(-1) === 3 ? '2' : '1'] },
+        { value: [0, '2'] },
       ],
       'count(up{job="etcd"}) or vector(0)': [{ values: counts.map((count, t) => [t, `${count}`]) }],
     }[asked];
