@@ -5,7 +5,7 @@ import type { Disturbance } from './disturbances.ts';
 import type { StageEnd } from './judge-day.ts';
 import type { Condition, Stage } from './plan.ts';
 import type { StageContext } from './run-stages.ts';
-import { looksBack, longestOffsetMs } from './unless-blind.ts';
+import { isRecent, looksBack } from './unless-blind.ts';
 import { blindAfterMs, looksBackAfterMs, overTime } from './watch-conditions.ts';
 
 type ExpectedAlert = NonNullable<Stage['expectAlert']>;
@@ -134,21 +134,26 @@ export async function expectAlert(
         ? undefined
         : await scrapeGap(
             silence(expected),
-            endedMs - startedMs + longestOffsetMs(offsetsMs) + rangeMs,
+            endedMs - startedMs + Math.max(0, ...offsetsMs.filter(isRecent)) + rangeMs,
             true,
           );
     // A gap may also raise an alert: series are missing, or it lowers a `rate`.
     const wasMissing = gap?.unreached?.some((span) => endedMs + span.fromMs <= nowMs) ?? false;
-    const reading =
+    // Only the gap of a start has a lead. It may last into a stage that began later.
+    const wasFilling = gap?.unreached?.some(
+      (span) => span.leadMs && endedMs + span.fromMs <= fromMs && fromMs <= endedMs + span.toMs,
+    );
+    const doubt = [
       gap?.kind === 'blind' &&
-      (!isInTime || wasMissing || (await looksBack(silence(expected), context)))
-        ? { state: 'no data' as const, value: gap.text }
-        : unseen && !isInTime && last.state !== 'no data'
-          ? {
-              state: 'no data' as const,
-              value: `there was no answer for ${duration(unseen.forMs)} (${unseen.value})`,
-            }
-          : last;
+        (!isInTime || wasMissing || (await looksBack(silence(expected), context))) &&
+        gap.text,
+      wasFilling && 'Prometheus had not tried every target since its start',
+      unseen &&
+        !isInTime &&
+        last.state !== 'no data' &&
+        `there was no answer for ${duration(unseen.forMs)} (${unseen.value})`,
+    ].find(Boolean);
+    const reading = doubt ? { state: 'no data' as const, value: doubt } : last;
     // A member that is asked to stop may serve until it is killed.
     const { onsetMs = 0, faultMs = Infinity, causesMs = [] } = end;
     const hadMs =

@@ -3,10 +3,8 @@ import type { Reading } from './conditions.ts';
 import { united } from './judge-day.ts';
 import type { Condition } from './plan.ts';
 import type { StageContext } from './run-stages.ts';
-import type { ScrapeGap } from './scrape-gap.ts';
-import { unlessBlind } from './unless-blind.ts';
-
-type Span = NonNullable<ScrapeGap['unreached']>[number];
+import type { ScrapeGap, Span } from './scrape-gap.ts';
+import { shifted, unlessBlind } from './unless-blind.ts';
 
 const asksEveryMs = 10_000;
 
@@ -41,24 +39,22 @@ export function gapMemory(condition: Condition, given: StageContext) {
   };
 }
 
-/** Adds to each gap the times without series that earlier questions found. */
+/** Adds to each gap the times that earlier questions found. */
 function remembering(context: StageContext): StageContext {
-  let known: Span[] = [];
-  let text = '';
+  const known: Record<'unreached' | 'untried', Span[]> = { unreached: [], untried: [] };
+  let last: ScrapeGap | undefined;
   return {
     ...context,
-    async scrapeGap(condition, lastedMs, ...rest) {
+    async scrapeGap(...question) {
       const askedMs = context.clock.nowMs();
-      const gap = await context.scrapeGap(condition, lastedMs, ...rest);
-      const all = [...known, ...shifted(gap?.unreached ?? [], askedMs)];
-      known = [...Map.groupBy(all, ({ leadMs }) => leadMs).values()].flatMap(united);
-      if (gap?.unreached) text = gap.text;
-      const unreached = shifted(known, -askedMs).filter(({ toMs }) => toMs >= -lastedMs);
-      if (unreached.length === 0) return gap;
-      return gap?.kind === 'blind' ? { ...gap, unreached } : { kind: 'job', text, unreached };
+      const gap = await context.scrapeGap(...question);
+      if (gap?.unreached?.length || gap?.untried?.length) last = gap;
+      const withKnown = (field: keyof typeof known): Span[] => {
+        const all = [...known[field], ...shifted(gap?.[field] ?? [], askedMs)];
+        known[field] = [...Map.groupBy(all, ({ leadMs }) => leadMs).values()].flatMap(united);
+        return shifted(known[field], -askedMs);
+      };
+      return last && { ...last, unreached: withKnown('unreached'), untried: withKnown('untried') };
     },
   };
 }
-
-const shifted = (spans: readonly Span[], byMs: number): Span[] =>
-  spans.map((span) => ({ ...span, fromMs: span.fromMs + byMs, toMs: span.toMs + byMs }));

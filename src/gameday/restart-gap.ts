@@ -1,6 +1,6 @@
 import { query, queryByJob, queryRange } from '../alerts/prometheus.ts';
 import { startedAt, twice } from './alert-rules.ts';
-import type { ScrapeGap } from './scrape-gap.ts';
+import type { ScrapeGap, Span } from './scrape-gap.ts';
 
 /** A restart may be over between two questions. It loses scrapes, and how long alerts were pending. */
 export async function restartWithin(
@@ -16,13 +16,15 @@ export async function restartWithin(
     () => [],
   );
   if (age >= seconds + firstScrapeSeconds) return undefined;
-  const filled = await filledAfter(prometheus, start, age, await targetsOf(prometheus, selectors));
+  const ups = await targetsOf(prometheus, selectors);
+  const filled = await filledAfter(prometheus, start, age, ups);
   if (age - filled >= seconds) return undefined;
   // drill dates what it finds after a short downtime back to the last answer before it.
   const unreached = [{ fromMs: -1000 * age, toMs: 1000 * (filled - age), leadMs: shortDowntimeMs }];
   return {
     kind: age < seconds ? 'blind' : 'some',
     text: 'Prometheus started or restarted',
+    untried: [await untriedAround(prometheus, start, age, ups)],
     ...(filled > 0 && { unreached }),
   };
 }
@@ -38,10 +40,7 @@ async function filledAfter(
   age: number,
   ups: readonly string[],
 ): Promise<number> {
-  const range = { from: start, to: start + Math.min(age, firstScrapeSeconds), step: 1 };
-  const [series = []] = await twice(() =>
-    queryRange(prometheus, `count(${ups.join(' or ')}) or vector(0)`, range),
-  ).catch(() => []);
+  const series = await afterStart(prometheus, `count(${ups.join(' or ')})`, start, age);
   const counts = series.map(([, count]) => count);
   if (counts[0] !== 0) return 0;
   // Until one target of each job has had its second turn, others may still wait for their first.
@@ -51,6 +50,29 @@ async function filledAfter(
   }));
   const isFilling = age < firstScrapeSeconds && values.some((count) => count < 2);
   return isFilling ? age : counts.indexOf(Math.max(...counts)) || age;
+}
+
+/** From the last scrape before a start to the first one after it. Without old samples, any earlier one may have been missed. */
+async function untriedAround(
+  prometheus: string,
+  start: number,
+  age: number,
+  ups: readonly string[],
+): Promise<Span> {
+  const times = ups.map((up) => `timestamp(${up})`).join(' or ');
+  const series = await afterStart(prometheus, `min(max by (job) (${times}))`, start, age);
+  const from = series[0]?.[1] || -Infinity;
+  const [to = start] = series.findLast(([, t]) => t > 0 && t < start) ?? [];
+  return { fromMs: 1000 * (from - start - age), toMs: 1000 * (to - start - age) };
+}
+
+/** The value of an expression in each second after a start, or 0. Empty if Prometheus does not answer. */
+async function afterStart(prometheus: string, promql: string, start: number, age: number) {
+  const range = { from: start, to: start + Math.min(age, firstScrapeSeconds), step: 1 };
+  const [series = []] = await twice(() =>
+    queryRange(prometheus, `${promql} or vector(0)`, range),
+  ).catch(() => []);
+  return series;
 }
 
 /** The `up` of the jobs that have these series; of all jobs if none is known. */

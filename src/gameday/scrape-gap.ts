@@ -17,13 +17,18 @@ export interface ScrapeGap {
    */
   readonly kind: 'blind' | 'job' | 'ongoing' | 'some' | 'unknown';
   readonly text: string;
-  /** When series were missing, relative to the question. A condition that reads `up` sees failed scrapes itself. */
-  readonly unreached?: readonly {
-    readonly fromMs: number;
-    readonly toMs: number;
-    /** A break that lasts into this span may be dated this much earlier. */
-    readonly leadMs?: number;
-  }[];
+  /** When series were missing. A condition that reads `up` sees failed scrapes itself. */
+  readonly unreached?: readonly Span[];
+  /** When Prometheus tried no target, so that series kept their last values. */
+  readonly untried?: readonly Span[];
+}
+
+/** Relative to the question. */
+export interface Span {
+  readonly fromMs: number;
+  readonly toMs: number;
+  /** A break that lasts into this span may be dated this much earlier. */
+  readonly leadMs?: number;
 }
 
 const byWeight = ['ongoing', 'blind', 'job', 'unknown', 'some'] as const;
@@ -31,7 +36,14 @@ const byWeight = ['ongoing', 'blind', 'job', 'unknown', 'some'] as const;
 function worstOf(gaps: readonly (ScrapeGap | undefined)[]): ScrapeGap | undefined {
   const [worst] = byWeight.flatMap((kind) => gaps.find((gap) => gap?.kind === kind) ?? []);
   const unreached = gaps.flatMap((gap) => gap?.unreached ?? []);
-  return worst && unreached.length > 0 ? { ...worst, unreached } : worst;
+  const untried = gaps.flatMap((gap) => gap?.untried ?? []);
+  return (
+    worst && {
+      ...worst,
+      ...(unreached.length > 0 && { unreached }),
+      ...(untried.length > 0 && { untried }),
+    }
+  );
 }
 
 /** The worst gap in the scrapes of the last `lastedMs`. Ranges, aggregations and alerts all hide missing series. */
@@ -66,9 +78,9 @@ const usualIntervalSeconds = 15;
 
 type Range = Parameters<typeof queryRange>[2];
 
-/** The scrape interval before a range, in seconds: the age at which the oldest of these `times` is usually replaced. */
-async function intervalOf(prometheus: string, times: string, range: Range) {
-  const before = { from: range.from - 300, to: range.from, step: 1 };
+/** The scrape interval before the time `to`, in seconds: the age at which the oldest of these `times` is usually replaced. */
+async function intervalOf(prometheus: string, times: string, to: number) {
+  const before = { from: to - 300, to, step: 1 };
   const [oldest = []] = await queryRange(prometheus, `min(${times})`, before);
   // An earlier gap is an outlier.
   const ages = oldest.flatMap(([at, t], index) =>
@@ -77,14 +89,19 @@ async function intervalOf(prometheus: string, times: string, range: Range) {
   return ages.length === 0 ? undefined : median(ages);
 }
 
-/** For how many seconds no target was tried. If a reload drops a job, its `up` stays for 5 minutes. */
-async function skippedFor(prometheus: string, times: string, range: Range, interval: number) {
+/** When no target was tried. If a reload drops a job, its `up` stays for 5 minutes. */
+async function untriedIn(prometheus: string, times: string, range: Range, interval: number) {
   const limit = 2 * interval + range.step + 3;
   const [newest = []] = await queryRange(prometheus, `max(${times})`, range);
-  const longest = Math.max(...newest.map(([, t], index) => t - (newest[index - 1]?.[1] ?? t)));
-  const [at = 0, t = 0] = newest.at(-1) ?? [];
-  return longest > limit ? longest : at - t > limit + lateSeconds ? at - t : undefined;
+  return newest.flatMap(([at, from], index): Span[] => {
+    const next = newest[index + 1]?.[1];
+    if ((next ?? at - lateSeconds) - from <= limit) return [];
+    return [{ fromMs: 1000 * (from - range.to), toMs: 1000 * ((next ?? at) - range.to) }];
+  });
 }
+
+const longestMs = (spans: readonly Span[]): number =>
+  Math.max(...spans.map(({ fromMs, toMs }) => toMs - fromMs));
 
 /** One answer can get lost. */
 const orUnknown = (
@@ -136,7 +153,7 @@ async function gapBehind(
   );
   const worst = worstOf(await Promise.all(gaps));
   const readsUp = selectors.some((selector) => metricOf(selector) === 'up');
-  return worst && readsUp ? { kind: worst.kind, text: worst.text } : worst;
+  return worst && readsUp ? { ...worst, unreached: [] } : worst;
 }
 
 /** The selectors of an expression, with those of their rules in place of recorded series. */
@@ -218,20 +235,27 @@ async function gapOf(
   // If no job is left at either end, the targets have left the discovery.
   const gone = `count by (job) (last_over_time(up[${seconds + 300}s])) and on (job) ${had} unless on (job) up`;
   const present = await queryByJob(prometheus, targets);
-  for (const jobs of groupsOf(present.size > 0 ? present : await queryByJob(prometheus, gone))) {
+  const old = present.size > 0 ? present : await queryByJob(prometheus, gone);
+  // The range may begin before the first scrape.
+  const added = `count by (job) (up) and on (job) ${had}`;
+  for (const jobs of groupsOf(old.size > 0 ? old : await queryByJob(prometheus, added))) {
     const names = jobs.map((job) => JSON.stringify(job));
     const ups = names.map((name) => `up{job=${name}}`);
     const up = ups.join(' or ');
     const times = ups.map((each) => `timestamp(${each})`).join(' or ');
-    const interval = await intervalOf(prometheus, times, range);
+    const interval =
+      (await intervalOf(prometheus, times, range.from)) ??
+      (await intervalOf(prometheus, times, range.to));
     intervals.push(interval ?? usualIntervalSeconds);
-    const skipped =
-      interval === undefined ? undefined : await skippedFor(prometheus, times, range, interval);
-    if (skipped !== undefined)
+    const untried =
+      interval === undefined ? [] : await untriedIn(prometheus, times, range, interval);
+    if (untried.length > 0)
       gaps.push({
         kind: 'blind',
-        text: `Prometheus tried no target of ${selector} for about ${duration(1000 * skipped)}`,
+        text: `Prometheus tried no target of ${selector} for about ${duration(longestMs(untried))}`,
+        untried,
       });
+    if (old.size === 0) continue;
     // A condition on `up` itself sees a failed scrape.
     const scraped = await countsOf(`(${up}) and on (job, instance) (up == 1 or ${selector})`);
     const dark = timesOf(scraped);

@@ -4,6 +4,7 @@ import { baselineSeconds } from './data-age.ts';
 import { united } from './judge-day.ts';
 import type { Condition } from './plan.ts';
 import type { StageContext } from './run-stages.ts';
+import type { Span } from './scrape-gap.ts';
 
 /** drill reads a condition every second, and twice if it has no data. */
 const readsWithinMs = 3000;
@@ -23,11 +24,11 @@ export async function unlessBlind<Read extends Reading>(
   const { plan, day, clock, rangeMs, lagMs, lingersMs, offsetsMs, scrapeGap } = context;
   if (reading.state !== 'broken' || !condition.prometheus || ignoresGaps(condition)) return reading;
   // Shorter offsets are part of the lag.
-  const baselineMs = longestOffsetMs(
-    (await offsetsMs(condition)).filter((ms) => ms >= 1000 * baselineSeconds),
+  const baselinesMs = (await offsetsMs(condition)).filter(
+    (ms) => ms >= 1000 * baselineSeconds && isRecent(ms),
   );
-  const reachMs =
-    baselineMs + (await rangeMs(condition)) + (await lagMs(condition)) + readsWithinMs;
+  const shiftsMs = [0, ...baselinesMs];
+  const reachMs = (await rangeMs(condition)) + (await lagMs(condition)) + readsWithinMs;
   const lingerMs = await lingersMs(condition);
   const {
     broken = [],
@@ -40,32 +41,33 @@ export async function unlessBlind<Read extends Reading>(
   /** The earliest time of a gap that explains a break. It lingers only if the condition has not held since. */
   const earliestMs = (ms: number): number =>
     Math.max(lapseAt(ms)?.fromMs ?? ms, ms - lingerMs) - reachMs;
-  const gapSince = (ms: number) =>
-    scrapeGap(condition, clock.nowMs() - earliestMs(ms), true, fineSteps);
-  const askedMs = clock.nowMs();
   // A long gap shows only from its beginning, because series tell which targets count.
   const firstMs = Math.min(...brokenMs);
-  const first = await gapSince(lapseAt(firstMs)?.fromMs ?? firstMs);
-  if (first === undefined) return reading;
-  const left = brokenMs.filter(
-    (ms) =>
-      !first.unreached?.some(({ fromMs, toMs, leadMs = 0 }) => {
-        const latestMs = Math.min(ms + leadMs + readsWithinMs, lapseAt(ms)?.toMs ?? Infinity);
-        return askedMs + fromMs <= latestMs && earliestMs(ms) <= askedMs + toMs;
-      }),
-  );
-  // A restart or skipped scrapes cannot explain a break that came well after them.
-  const gap = left.length === 0 ? first : await gapSince(Math.max(...left));
-  const isExplained =
-    left.length === 0 || (gap?.kind === 'blind' && (await looksBack(condition, context)));
-  return gap && isExplained
+  const sinceMs = earliestMs(lapseAt(firstMs)?.fromMs ?? firstMs) - Math.max(...shiftsMs);
+  const askedMs = clock.nowMs();
+  const gap = await scrapeGap(condition, askedMs - sinceMs, true, fineSteps);
+  if (gap === undefined) return reading;
+  const { unreached = [], untried = [] } = gap;
+  const causes = (await looksBack(condition, context)) ? [...unreached, ...untried] : unreached;
+  // A baseline reads each gap a second time, later by its offset.
+  const spans = shiftsMs.flatMap((ms) => shifted(causes, askedMs + ms));
+  const isExplained = (ms: number): boolean => {
+    const [afterMs, endMs] = [earliestMs(ms), lapseAt(ms)?.toMs ?? Infinity];
+    return spans.some(
+      ({ fromMs, toMs, leadMs = 0 }) =>
+        afterMs <= toMs && fromMs <= Math.min(ms + leadMs + readsWithinMs, endMs),
+    );
+  };
+  return brokenMs.every(isExplained)
     ? { ...reading, state: 'no data', isDoubtful: true, value: `${reading.value}; ${gap.text}` }
     : reading;
 }
 
-/** Only up to an hour: there has nearly always been some gap in the last day or week. */
-export const longestOffsetMs = (offsetsMs: readonly number[]): number =>
-  Math.max(0, ...offsetsMs.filter((ms) => ms <= 3_600_000));
+export const shifted = (spans: readonly Span[], byMs: number): Span[] =>
+  spans.map((span) => ({ ...span, fromMs: span.fromMs + byMs, toMs: span.toMs + byMs }));
+
+/** Gaps count for offsets of up to an hour: a question about a day or a week is too coarse to date them. */
+export const isRecent = (offsetMs: number): boolean => offsetMs <= 3_600_000;
 
 /** Whether the value of a condition changes merely because its samples get old. */
 export const looksBack = async (

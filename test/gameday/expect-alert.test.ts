@@ -454,3 +454,17 @@ test.for([
     expect(end.state).toBe(state);
   },
 );
+
+test.for([
+  [1000, 15_000, 'inconclusive'],
+  [999, 15_000, 'passed'],
+  [1000, 0, 'passed'],
+] as const)(
+  'a fault at 1 s, and series that are missing from before the stage until %i ms, with a lead of %i: %s',
+  async ([toMs, leadMs, state]) => {
+    const unreached = [{ fromMs: -20_000, toMs: toMs - 10_000, leadMs }];
+    const gap = { kind: 'some', text: 'A gap', unreached } as const;
+    const readAt = (t: number) => (t < 3000 ? silent : firing);
+    expect((await stage(readAt, 10_000, 1000, Infinity, 0, 0, [], { gap })).state).toBe(state);
+  },
+);

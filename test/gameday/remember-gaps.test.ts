@@ -12,10 +12,11 @@ const withoutLookBack = {
   lagMs: async () => 0,
   lingersMs: async () => 0,
   offsetsMs: async () => [0],
+  comparesTimes: async () => true,
 };
 
 /** Scrapes fail from 10 s to 30 s, and Prometheus forgets that at 40 s. The condition is broken in these seconds. */
-async function judged(fromSecond: number, toSecond: number, error?: Error) {
+async function judged(fromSecond: number, toSecond: number, error?: Error, field = 'unreached') {
   let nowMs = 0;
   let questions = 0;
   const gaps = gapMemory(quorum, {
@@ -26,8 +27,8 @@ async function judged(fromSecond: number, toSecond: number, error?: Error) {
       questions += 1;
       if (nowMs >= 40_000) return undefined;
       if (error) throw error;
-      const unreached = [{ fromMs: 10_000 - nowMs, toMs: Math.min(0, 30_000 - nowMs) }];
-      return { kind: 'job', text: 'no target', unreached };
+      const spans = [{ fromMs: 10_000 - nowMs, toMs: Math.min(0, 30_000 - nowMs) }];
+      return { kind: 'job', text: 'no target', [field]: spans };
     },
   } as unknown as StageContext);
   const brokenMs: number[] = [];
@@ -40,13 +41,16 @@ async function judged(fromSecond: number, toSecond: number, error?: Error) {
   return { ...(await gaps.judge(broken, brokenMs)), questions };
 }
 
-test('a gap explains a break although Prometheus has forgotten it', async () => {
-  expect(await judged(10, 29)).toMatchObject({
-    state: 'no data',
-    value: '0; no target',
-    questions: 4,
-  });
-});
+test.for(['unreached', 'untried'])(
+  '%s targets explain a break although Prometheus has forgotten them',
+  async (field) => {
+    expect(await judged(10, 29, undefined, field)).toMatchObject({
+      state: 'no data',
+      value: '0; no target',
+      questions: 4,
+    });
+  },
+);
 
 test('a remembered gap does not explain a break that outlasts it', async () => {
   expect((await judged(10, 38)).state).toBe('broken');

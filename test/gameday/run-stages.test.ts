@@ -74,6 +74,8 @@ async function hold(
       mayStayDown: boolean,
     ): Promise<ScrapeGap | undefined> {
       const kind = gapAt(clock.nowMs(), condition, lastedMs);
+      if (kind === 'blind')
+        return { kind, text: 'a gap', untried: [{ fromMs: -lastedMs, toMs: 0 }] };
       return kind && { kind: mayStayDown && kind === 'ongoing' ? 'some' : kind, text: 'a gap' };
     },
     lastWriteMs: () => lastWriteMs(clock.nowMs()),

@@ -184,6 +184,7 @@ test.for([
     const answers = {
       'count by (job)': { metric: { job: 'etcd' }, value: [0, '3'] },
       'time() - 0': { value: [0, `${ageSeconds}`] },
+      ...(asked === 'time()' && { [asked]: { value: [0, '60'] } }),
       // With a gap of 40 s.
       'min(timestamp(': series([
         [-11, -50],
@@ -207,7 +208,9 @@ test.for([
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const prometheus = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const gap = await scrapeGap({ prometheus, query: 'errors', is: '== 0' }, 60_000);
-  expect(gap).toEqual(text && { kind: 'blind', text: expect.stringContaining(text) });
+  expect(gap).toEqual(
+    text && { kind: 'blind', text: expect.stringContaining(text), untried: expect.any(Array) },
+  );
 });
 
 test('tells when the targets of each job were not reached, unless the condition sees that itself', async () => {
@@ -217,7 +220,7 @@ test('tells when the targets of each job were not reached, unless the condition 
     { fromMs: -2000, toMs: 0 },
     { fromMs: -3000, toMs: 1000 },
   ]);
-  expect(await timesOf('errors or up')).toBeUndefined();
+  expect(await timesOf('errors or up')).toEqual([]);
 });
 
 test('a gap does not begin with a member that has been down for longer than an interval', async () => {
@@ -270,7 +273,11 @@ test.for([
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const prometheus = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   expect(await scrapeGap({ prometheus, query: 'sum(up)', is: '== 3' }, 60_000)).toEqual(
-    gap && { ...gap, text: 'Prometheus started or restarted' },
+    gap && {
+      ...gap,
+      text: 'Prometheus started or restarted',
+      untried: [{ fromMs: -Infinity, toMs: -1000 * age }],
+    },
   );
 });
 
@@ -317,3 +324,71 @@ test.for([
     ).toBe(kind);
   },
 );
+
+test.for([
+  [
+    'a restart',
+    970,
+    'min(max by',
+    [
+      [970, 960],
+      [975, 960],
+      [976, 976],
+    ],
+    -40_000,
+    -25_000,
+  ],
+  [
+    'a start without data',
+    970,
+    'min(max by',
+    [
+      [970, 0],
+      [975, 0],
+      [976, 976],
+    ],
+    -Infinity,
+    -30_000,
+  ],
+  [
+    'skipped scrapes of a new job',
+    0,
+    'max(timestamp',
+    [
+      [961, 960],
+      [981, 980],
+      [995, 994],
+    ],
+    -40_000,
+    -20_000,
+  ],
+] as const)('dates %s', async ([, start, part, scrapes, fromMs, toMs]) => {
+  await using server = createServer(({ url = '' }, response) => {
+    const { searchParams } = new URL(url, 'http://localhost');
+    const answers = {
+      [part]: { values: scrapes.map(([at, t]) => [at, `${t}`]) },
+      'time() - ': { value: [0, `${1000 - start}`] },
+      'time()': { value: [0, '1000'] },
+      'count by (job) (up) and': { metric: { job: 'etcd' }, value: [0, '3'] },
+      'min(timestamp': {
+        values:
+          searchParams.get('end') === '1000'
+            ? [
+                [995, '990'],
+                [996, '995'],
+              ]
+            : [],
+      },
+    };
+    const [, answer] =
+      Object.entries(answers).find(([key]) => searchParams.get('query')?.startsWith(key)) ?? [];
+    const started = { startTime: new Date(1000 * start).toISOString(), reloadConfigSuccess: true };
+    response.end(
+      JSON.stringify({ data: { result: answer ? [answer] : [], groups: [], ...started } }),
+    );
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const prometheus = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const gap = await scrapeGap({ prometheus, query: 'rate(puts[1m])', is: '> 1' }, 60_000);
+  expect(gap?.untried).toEqual([{ fromMs, toMs }]);
+});

@@ -5,13 +5,12 @@ import type { ScrapeGap } from '../../src/gameday/scrape-gap.ts';
 import { unlessBlind } from '../../src/gameday/unless-blind.ts';
 
 const nowMs = 100_000;
-const restart: ScrapeGap = { kind: 'blind', text: 'Prometheus started or restarted' };
-/** From 40 s to 50 s. */
-const failed: ScrapeGap = {
-  kind: 'job',
-  text: 'no target',
-  unreached: [{ fromMs: -60_000, toMs: -50_000 }],
-};
+/** From 40 s to 50 s, or this many minutes earlier. */
+const gapTimes = (minutes = 0) => [
+  { fromMs: -60_000 - 60_000 * minutes, toMs: -50_000 - 60_000 * minutes },
+];
+const restart: ScrapeGap = { kind: 'blind', text: 'restarted', untried: gapTimes() };
+const failed: ScrapeGap = { kind: 'job', text: 'no target', unreached: gapTimes() };
 
 type Spans = readonly { readonly fromMs: number; readonly toMs?: number }[];
 type Lapsed = Condition & {
@@ -39,7 +38,9 @@ async function stateOf(given: Lapsed, gap: ScrapeGap, ...seconds: number[]) {
     // It also counts the time since drill last asked.
     dataAgeMs: async () => 300_000,
     scrapeGap: async (_: Condition, lastedMs: number, __: boolean, steps = 200) =>
-      lastedMs >= 50_000 && steps > 200 ? gap : undefined,
+      (gap.untried ?? gap.unreached)?.some(({ toMs }) => toMs >= -lastedMs) && steps > 200
+        ? gap
+        : undefined,
   } as unknown as StageContext;
   const beganMs = seconds.map((second) => 1000 * second);
   const reading = { state: 'broken', value: '1' } as const;
@@ -116,18 +117,24 @@ test('a break lingers up to the very end of its span', async () => {
   expect(await stateOf({ ...lowest, broken }, failed, 80)).toBe('no data');
 });
 
+test('a restart explains no break that came before it', async () => {
+  expect(await stateOf(rate, restart, 36)).toBe('broken');
+  expect(await stateOf(rate, restart, 37)).toBe('no data');
+});
+
 test.for([
-  ['5m', restart, 'no data'],
-  ['5m', failed, 'no data'],
-  ['60m', restart, 'no data'],
-  ['61m', restart, 'broken'],
-  ['4m', restart, 'broken'],
+  [5, 0, 'no data'],
+  [5, 2, 'broken'],
+  [5, 5, 'no data'],
+  [5, 6, 'broken'],
+  [60, 60, 'no data'],
+  [61, 61, 'broken'],
 ] as const)(
-  'a baseline with `offset %s` breaks late, after the gap %j: %s',
-  async ([offset, gap, state]) => {
-    expect(await stateOf({ query: `puts / puts offset ${offset}`, is: '< 2' }, gap, 99)).toBe(
-      state,
-    );
+  'a baseline with `offset %im` breaks %i min after a gap: %s',
+  async ([offset, minutes, state]) => {
+    const ratio = { query: `puts / puts offset ${offset}m`, is: '< 2' };
+    expect(await stateOf(ratio, { ...restart, untried: gapTimes(minutes) }, 45)).toBe(state);
+    expect(await stateOf(ratio, { ...failed, unreached: gapTimes(minutes) }, 45)).toBe(state);
   },
 );
 

@@ -199,8 +199,9 @@ test.for([
     { state: 'broken', value: '2' },
     1000,
   );
+  const untried = kind === 'blind' ? [{ fromMs: -Infinity, toMs: 0 }] : [];
   const scrapeGap = async (_: Condition, lastedMs: number) =>
-    lastedMs >= keptMs + 5000 ? { kind, text: 'Prometheus started or restarted' } : undefined;
+    lastedMs >= keptMs + 5000 ? { kind, text: 'restarted', untried } : undefined;
   context.day.hypothesis.push({ title: 'up', state: 'holds', value: '', broken: [], missing: [] });
   const asked = { rangeMs: async () => keptMs, lagMs: async () => 5000, scrapeGap };
   expect(await watchHypothesis({ ...context, ...asked }, signal, 0)).toMatchObject([{ state }]);
