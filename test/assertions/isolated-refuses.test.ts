@@ -248,3 +248,28 @@ test('fails for a write that a member acknowledged during such a moment', () => 
   const operations = [...refused, put('k', 2, { at: 15_310, member: 'm3' })];
   expect(judge(runOf({ events: [...events, ...restart], operations })).status).toBe('violated');
 });
+
+test('needs requests in each isolation of a member, unless it was short', () => {
+  const judged = (healingMs: number, ...more: typeof refused) => {
+    const again = faultEvents({ id: 'f2', cut: isolate(['m1']), injectedMs: 30_000, healingMs });
+    return judge(runOf({ events: [...events, ...again], operations: [...refused, ...more] }));
+  };
+  expect(judged(40_000)).toMatchObject({
+    status: 'inconclusive',
+    summary: 'No write or linearizable read was tried on m1 while isolated from 30 s on',
+  });
+  expect(judged(40_000, notOk('unknown', aPut, { at: 31_000 })).status).toBe('held');
+  expect(judged(40_000, put('k', 2, { at: 31_000 })).status).toBe('violated');
+  expect(judged(33_000).status).toBe('held');
+});
+
+test('needs no new requests when another fault joins an isolation', () => {
+  const long = faultEvents({ cut: isolate(['m1']), healingMs: 60_000 });
+  const other = faultEvents({
+    id: 'f2',
+    cut: isolate(['m1']),
+    injectedMs: 30_000,
+    healingMs: 40_000,
+  });
+  expect(judge(runOf({ events: [...long, ...other], operations: refused })).status).toBe('held');
+});

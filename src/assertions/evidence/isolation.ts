@@ -111,3 +111,19 @@ function isolatedMembers(cuts: readonly CutWindow[]): string[] {
   const lasting = isolatedFor(askedWithinMs);
   return [...new Set(lasting.length > 0 ? lasting : isolatedFor(1))].toSorted();
 }
+
+/** Each time for which a member stayed isolated, even if other faults came and went. */
+export function isolationsOf(run: RecordedRun) {
+  const all: { member: string; startMs: number; endMs: number }[] = [];
+  let before: CutWindow | undefined;
+  for (const cut of cutWindows(run)) {
+    for (const member of cut.effect.isolated) {
+      const last = all.findLast((each) => each.member === member);
+      if (last && before?.continues && before.effect.isolated.includes(member))
+        last.endMs = cut.endsMs;
+      else all.push({ member, startMs: cut.injectedMs, endMs: cut.endsMs });
+    }
+    before = cut;
+  }
+  return all;
+}
