@@ -4,7 +4,7 @@ import { objectsKept } from '../../src/assertions/objects-kept.ts';
 import type { EpochStart } from '../../src/record/history/epoch.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
 import { apiServer, objectWrite, storedObjects } from '../fixtures/objects.ts';
-import { finalRead, keyValue, put, runOf, stream } from '../fixtures/run-builder.ts';
+import { deleteEvent, finalRead, keyValue, put, runOf, stream } from '../fixtures/run-builder.ts';
 
 /** Revisions 2 to 8 each put a key. Those of 2 and 3 share a lease, and that of 4 has its own. */
 const written = ['77', '77', '88', '0', '0', '0', '0'].map((lease, index) => ({
@@ -85,5 +85,20 @@ test.for([
       { ...start, takenMs: 400 },
     ]);
     expect(judge({ ...run, history: { ...run.history, epochStarts } }).status).toBe(status);
+  },
+);
+
+test.for([
+  ['the survivor had the delete', [4, 5, 6, 8], 9, 'violated'],
+  ['the survivor lacked the delete', [4, 5, 6, 7, 8], 9, 'held'],
+  ['one more revision follows', [4, 5, 6, 8], 10, 'held'],
+] as const)(
+  'the keys of a lease are missing, revision 9 deleted another key, and %s',
+  ([, kept, revision, status]) => {
+    const run = runKeeping([...kept], revision);
+    const puts = written.map((kv) => ({ type: 'put', kv }) as const);
+    const watchRecords = () =>
+      stream('m1', [...puts, deleteEvent('k/7', 9), deleteEvent('k/8', 10)]);
+    expect(judge({ ...run, history: { ...run.history, watchRecords } }).status).toBe(status);
   },
 );

@@ -4,8 +4,9 @@ import type { Operation } from '../../record/history/operation.ts';
 import type { Violation } from '../../record/verdict.ts';
 import { amount } from '../../report/format.ts';
 import { atTime, describeOperation } from '../assertion.ts';
+import type { EventLog } from './event-log.ts';
 import type { FinalRead } from './final-read.ts';
-import type { Reused } from './reused-revisions.ts';
+import { lastInherited, type Reused } from './reused-revisions.ts';
 
 /**
  * Acknowledged writes of an epoch that are newer than the state that a later epoch was restored from: the RPO.
@@ -29,17 +30,19 @@ export interface LeftBehind {
 }
 
 /** What remains of a replaced epoch: the initial states of those that have their data from it. */
-export const keptStates = (epoch: Epoch, reused: Reused): FinalRead[] =>
+export const keptStates = (epoch: Epoch, log: EventLog, reused: Reused): FinalRead[] =>
   knownStarts(epoch, reused).map(({ number, start, revision }) => {
     const values = new Map([...start.state()].map((kv) => [kv.key, kv]));
-    const lastPut = values.values().reduce((last, kv) => Math.max(last, kv.modRevision), 1);
     return {
       source: `the state that ${epochTitle(number, start)} began with`,
       invokedMs: Infinity,
       revision,
       values,
       // A forced cluster has had a leader for a moment before its state can be read. Each lease that ends has a revision.
-      mostLeasesEnded: start.kind === 'force-new-cluster' ? start.restoredRevision - lastPut : 0,
+      mostLeasesEnded:
+        start.kind === 'force-new-cluster'
+          ? start.restoredRevision - lastInherited(values, epoch, log)
+          : 0,
     };
   });
 

@@ -4,9 +4,10 @@ import {
   type EpochStart,
   type RecordedEpochStart,
 } from '../../record/history/epoch.ts';
+import type { KeyValue } from '../../record/history/operation.ts';
 import { observed, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import { latestEvents } from './differences.ts';
-import { eventLog, type EventLog } from './event-log.ts';
+import { covers, eventLog, type EventLog, keyOf } from './event-log.ts';
 
 /**
  * How many of its last revisions a forced cluster may have written itself before its state was read. Each lease that ends
@@ -25,6 +26,26 @@ function reusedIn(next: RecordedEpochStart, { start }: Epoch, log: EventLog): nu
     if (ended <= reused) return ended === reused ? reused : 0;
   }
   return 0;
+}
+
+/**
+ * The last revision that a forced cluster certainly has from the old one: its last put or, if a key without a lease has
+ * gone since, the next write of that key.
+ */
+export function lastInherited(
+  kept: ReadonlyMap<string, KeyValue>,
+  { start }: Epoch,
+  log: EventLog,
+): number {
+  const lastPut = kept.values().reduce((last, kv) => Math.max(last, kv.modRevision), 1);
+  const gone = new Set<string>();
+  for (const [key, event] of latestEvents(log, lastPut, start?.state() ?? []))
+    if (event.type === 'put' && (event.kv.lease ?? '0') === '0' && !kept.has(key)) gone.add(key);
+  let last = lastPut;
+  for (let revision = lastPut + 1; gone.size > 0 && covers(log, revision); revision += 1)
+    for (const event of log.events.get(revision) ?? [])
+      if (gone.delete(keyOf(event))) last = revision;
+  return last;
 }
 
 /** How many revisions of an epoch each later one has reused, by the number of that later epoch. */

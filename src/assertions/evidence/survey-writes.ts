@@ -38,7 +38,7 @@ const isExplained = ({ lost, wrong, undecided }: Survey): boolean =>
 
 function survey(epoch: Epoch, log: EventLog, reused: Reused, shift?: Renumbering) {
   const reads =
-    epoch.next === undefined ? finalReads(epoch.operations()) : keptStates(epoch, reused);
+    epoch.next === undefined ? finalReads(epoch.operations()) : keptStates(epoch, log, reused);
   const [final] = reads;
   const startRevision = epoch.start === undefined ? 1 : firstRevision(epoch.start);
   // Later epochs may start from different revisions, which watchers saw in part.
