@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { formatDuration } from '../lib/duration.ts';
+import { acknowledgedWrite } from '../record/history/operation.ts';
 import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Measurement } from '../record/verdict.ts';
 import { amount } from '../report/format.ts';
@@ -38,14 +39,19 @@ interface Meanwhile {
   readonly unsent: Map<string, number>;
 }
 
-interface Asked {
+interface Answers {
   requests: number;
   /** How many the member could not serve, unless its own defragmentation explains that. */
   refused: number;
   /** The longest time. */
   tookMs: number;
+}
+
+interface Asked extends Answers {
   /** The longest time that one had already waited when the defragmentation began. */
   waitedMs: number;
+  /** Those sent after the first write that was acknowledged in time. Earlier slowness does not explain them. */
+  sincePrompt?: Answers & { readonly fromMs: number };
 }
 
 function judge(run: RecordedRun, { others: boundMs }: z.output<typeof options>): Findings {
@@ -71,7 +77,7 @@ function judge(run: RecordedRun, { others: boundMs }: z.output<typeof options>):
       );
     return lastStartOf(unended) > lastStartOf(all);
   };
-  const looked = askedDuring(run, all);
+  const looked = askedDuring(run, all, boundMs);
   const members = looked.flatMap(({ done, byMember, unsent }) =>
     votersAt(run, done.startedMs)
       .filter((member) => member !== done.member)
@@ -86,16 +92,16 @@ function judge(run: RecordedRun, { others: boundMs }: z.output<typeof options>):
   const measurements = looked.flatMap(costs);
   if (members.length + unknown.length === 0)
     return { skipped: 'The cluster has only one member', measurements };
-  const troubled = members
-    .filter(
-      ({ tookMs = 0, refused = 0, requests = 0 }) => tookMs > boundMs || refused > requests / 100,
-    )
-    .map((each) => {
-      const { done, tookMs = 0, waitedMs = 0 } = each;
-      const cause = disturbance(run, done, tookMs);
-      const before = waitedMs > boundMs ? 'it was already slow before' : undefined;
-      return { ...each, cause: cause === undefined ? before : `"${cause}" may explain that` };
-    });
+  const isBad = ({ tookMs = 0, refused = 0, requests = 0 }: Partial<Answers>): boolean =>
+    tookMs > boundMs || refused > requests / 100;
+  const troubled = members.filter(isBad).map((each) => {
+    const { done, tookMs = 0, waitedMs = 0, sincePrompt = {} } = each;
+    const cause = disturbance(run, done, tookMs);
+    if (cause !== undefined) return { ...each, cause: `"${cause}" may explain that` };
+    if (waitedMs <= boundMs) return { ...each, cause };
+    if (isBad(sincePrompt)) return { ...each, ...sincePrompt, cause };
+    return { ...each, cause: 'it was already slow before' };
+  });
   const blamed = troubled.filter(({ cause }) => cause === undefined);
   const slow = blamed.filter(({ tookMs = 0 }) => tookMs > boundMs);
   const refusing = blamed.filter((each) => !slow.includes(each));
@@ -181,7 +187,11 @@ const startOf = ({ startedMs, member }: Defragmentation) => ({
 /** Only the leader knows how long a lease lasts. */
 const forwarded: readonly string[] = ['lease-keepalive', 'lease-timetolive'];
 
-function askedDuring(run: RecordedRun, all: readonly Defragmentation[]): Meanwhile[] {
+function askedDuring(
+  run: RecordedRun,
+  all: readonly Defragmentation[],
+  boundMs: number,
+): Meanwhile[] {
   const looked = all.map((done) => ({
     done,
     byMember: new Map<string, Asked>(),
@@ -212,10 +222,18 @@ function askedDuring(run: RecordedRun, all: readonly Defragmentation[]): Meanwhi
       const untilMs = done.member === member ? returnedMs : Math.min(returnedMs, ownMs);
       const asked = byMember.get(member) ?? { requests: 0, refused: 0, tookMs: 0, waitedMs: 0 };
       byMember.set(member, asked);
-      asked.requests += 1;
-      // People defragment a full database, which refuses puts until its alarm is disarmed.
-      if (ownMs === Infinity && !isServed(outcome) && !isOutOfSpace(operation)) asked.refused += 1;
-      asked.tookMs = Math.max(asked.tookMs, untilMs - invokedMs);
+      const { sincePrompt } = asked;
+      const tallies =
+        sincePrompt && sincePrompt.fromMs <= invokedMs ? [asked, sincePrompt] : [asked];
+      for (const tally of tallies) {
+        tally.requests += 1;
+        // People defragment a full database, which refuses puts until its alarm is disarmed.
+        if (ownMs === Infinity && !isServed(outcome) && !isOutOfSpace(operation))
+          tally.refused += 1;
+        tally.tookMs = Math.max(tally.tookMs, untilMs - invokedMs);
+      }
+      if (acknowledgedWrite(operation) && returnedMs - invokedMs <= boundMs)
+        asked.sincePrompt ??= { fromMs: returnedMs, requests: 0, refused: 0, tookMs: 0 };
       asked.waitedMs = Math.max(asked.waitedMs, done.startedMs - invokedMs);
     }
   }

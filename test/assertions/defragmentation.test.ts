@@ -175,6 +175,21 @@ describe('defragments-alone', () => {
     });
   });
 
+  test('a request that was late excuses others only until its member writes in time again', () => {
+    const late = put('k', 8, { at: 600, tookMs: 900, member: 'm3' });
+    const judged = (next: typeof late) =>
+      judge(runOf({ events, operations: [...asked, late, next] }));
+    const slow = (at: number) => put('k', 9, { at, tookMs: 450, member: 'm3' });
+    expect(judged(slow(1050)).status).toBe('inconclusive');
+    expect(judged(slow(1200))).toMatchObject({
+      status: 'violated',
+      summary: 'm3 took 450 ms to answer while m1 was defragmented (limit 300 ms)',
+    });
+    expect(judged(notOk('failed', late.request, { at: 1200, member: 'm3' })).status).toBe(
+      'violated',
+    );
+  });
+
   test("does not count the part of a wait that the member's own defragmentation explains", () => {
     const soon = [defragmented('m1', 1000), defragmented('m2', 1600)];
     const waits = put('k', 9, { at: 1400, tookMs: 650, member: 'm2' });
