@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { electionsOf, wasAskedFor } from '../facts/elections.ts';
+import { electionsOf, isInTransfer, wasAskedFor } from '../facts/elections.ts';
 import { faultsOf, type Fault } from '../facts/faults.ts';
 import { type Step, stepsWithId } from '../facts/steps.ts';
 import { firstStopOf } from '../facts/stops.ts';
@@ -20,7 +20,7 @@ const options = z.strictObject({ during: z.string().optional() });
  * For faults that slow members down and isolate none: no election between injection and revert, and no time
  * without a leader for most members. With `during`, the same for steps with this id, in which nothing is broken.
  * In a run without faults, the same from when the scenario first took a member down.
- * Inconclusive if too few members answered to tell.
+ * Inconclusive if too few members answered to tell or, without `during`, if the scenario transferred leadership.
  */
 export const stableLeader = defineCheck(
   'stable-leader',
@@ -48,10 +48,14 @@ function judge(run: RecordedRun, { during }: z.output<typeof options>): Findings
   if (windows.length === 0) return { gaps: [`The run has no step with the id "${during}"`] };
   const losses = windows.flatMap((window) => {
     const untilMs = inheritsUntilMs(run, window);
-    return lossesDuring(run, window).map((loss) => ({ loss, isOwn: firstAt(loss) > untilMs }));
+    const excuseAt = (t: number): string | false =>
+      t <= untilMs
+        ? 'the leader was lost just before it'
+        : during === undefined && isInTransfer(run, t) && 'the scenario asked for a transfer';
+    return lossesDuring(run, window).map((loss) => ({ loss, excuse: excuseAt(firstAt(loss)) }));
   });
-  const lost = losses.flatMap(({ loss, isOwn }) => (isOwn ? loss : []));
-  const inherited = losses.findLast(({ isOwn }) => !isOwn)?.loss.message;
+  const lost = losses.flatMap(({ loss, excuse }) => (excuse ? [] : loss));
+  const excused = losses.findLast(({ excuse }) => excuse);
   const gaps = windows.flatMap((window) => [
     ...window.doubts,
     ...unseenBefore(run, window),
@@ -64,7 +68,7 @@ function judge(run: RecordedRun, { during }: z.output<typeof options>): Findings
   return {
     violations: lost,
     gaps: [
-      inherited && `${inherited}, but the leader was lost just before it`,
+      excused && `${excused.loss.message}, but ${excused.excuse}`,
       ...gaps,
       ...unwatchedEnd(run),
     ],

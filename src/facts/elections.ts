@@ -71,6 +71,15 @@ export const wasAskedFor = (run: RecordedRun, elected: Election): boolean =>
       ),
   );
 
+/** Whether `t` lies between the start of a successful transfer and the first report of its new leader. */
+export const isInTransfer = (run: RecordedRun, t: number): boolean =>
+  electionsOf(run).some((elected) => {
+    const transfer = transfersOf(run).find((each) => follows(each, elected));
+    if (transfer === undefined || !wasAskedFor(run, elected)) return false;
+    const reportedMs = reportsOf(run).find(inTermOf(run, elected))?.t ?? elected.t;
+    return t === elected.t || (transfer.beganMs <= t && t <= reportedMs);
+  });
+
 /** A transfer that may have led to the election at `t`: its target campaigned, which takes a term, and did not win. */
 export function failedTransfer(
   run: RecordedRun,

@@ -278,7 +278,7 @@ describe('after a step', () => {
 
 test.each([
   [1, 'held'],
-  [5, 'violated'],
+  [5, 'inconclusive'],
 ])('a transfer 8 s after a fault with %i cycles of 2 s began: %s', (cycles, status) => {
   const fault = faultEvents({ name: 'flapping' }).map((event) =>
     event.type === 'fault.injecting'
@@ -304,4 +304,30 @@ test.each([
 ])('an election follows the revert of a short %s of the leader: %s', (name, status) => {
   const fault = faultEvents({ name, healingMs: 11_000 });
   expect(judged([elected('m2', 3, 11_150)], { fault }).status).toBe(status);
+});
+
+describe('a transfer that the scenario asks for during a fault', () => {
+  const transfer: JournalEvent[] = [
+    { type: 'observation', t: 15_100, name: 'transfer', member: 'm2', data: { beganMs: 14_900 } },
+    elected('m2', 3, 15_000),
+    leaderSeen('m2', 3, 15_100),
+  ];
+
+  test('is inconclusive, with its moment without a leader', () => {
+    expect(judged(transfer)).toMatchObject({
+      status: 'inconclusive',
+      summary: `Leader changed at 15 s during "${title}": m2, term 3, but the scenario asked for a transfer`,
+    });
+    for (const t of [14_950, 15_050])
+      expect(judged([...transfer, ...noLeaderReported(['m1', 'm3'], t)]).status).toBe(
+        'inconclusive',
+      );
+  });
+
+  test('excuses no other loss of the leader', () => {
+    expect(judged([...transfer, elected('m2', 4, 16_500)]).status).toBe('violated');
+    expect(judged([...transfer, ...noLeaderReported(['m1', 'm3'], 14_000)]).status).toBe(
+      'violated',
+    );
+  });
 });
