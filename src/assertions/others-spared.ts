@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { faultsOf } from '../facts/faults.ts';
 import { isNearStall } from '../facts/stalled.ts';
 import { formatDuration } from '../lib/duration.ts';
 import type { Operation } from '../record/history/operation.ts';
@@ -6,6 +7,8 @@ import { observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Measurement } from '../record/verdict.ts';
 import { amount } from '../report/format.ts';
 import { atTime, defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
+import { otherStops } from './evidence/other-stops.ts';
+import { withoutCrashes } from './evidence/without-quorum.ts';
 import { isServed } from '../facts/is-served.ts';
 
 /** Fewer requests have no meaningful p99. */
@@ -17,7 +20,7 @@ const options = z.strictObject({ by: durationOption });
  * For work on one member that involves the other members, such as sending it a snapshot: their response
  * time at p99 grows by at most `by`. The drill names the times to compare (`spared` observations: `fromMs`,
  * `toMs`, `beforeFromMs`, `beforeToMs`). Requests that failed count too, and members that cannot serve 1 in 100
- * requests fail the check, however quickly they say so.
+ * requests fail the check, however quickly they say so. Inconclusive if a fault or stop of the other members may explain the result.
  */
 export const othersSpared = defineCheck(
   'others-spared',
@@ -48,8 +51,22 @@ function judge(run: RecordedRun, { by: boundMs }: z.output<typeof options>): Fin
       : `Other members answered in ${formatDuration(duringMs)} at p99, ${formatDuration(beforeMs)} before (limit: ${formatDuration(boundMs)} more)`;
     const forMs = isSlow ? grewMs - boundMs : boundMs;
     const unexplained = isSlow ? slowAnyway(run, each.during, beforeMs + boundMs) : [];
+    const hindrances = hindrancesBeside(run, each.member);
+    const meanwhile = hindrances.find(
+      ({ startMs, endMs }) => startMs < each.toMs && each.fromMs < endMs,
+    );
+    // It raises the limit. One that goes on slows down both times alike.
+    const earlier = hindrances.find(
+      ({ startMs, endMs }) =>
+        startMs < each.beforeToMs && each.beforeFromMs < endMs && endMs < each.toMs,
+    );
+    const doubt =
+      isSlow || isRefused
+        ? meanwhile && `"${meanwhile.title}" may explain that`
+        : duringMs > boundMs && earlier && `"${earlier.title}" may have slowed them down before`;
     return {
       ...each,
+      doubt,
       mayBeStalled: unexplained.length <= each.during.length / 100,
       beforeMs,
       duringMs,
@@ -61,7 +78,7 @@ function judge(run: RecordedRun, { by: boundMs }: z.output<typeof options>): Fin
   });
   return {
     violations: told
-      .filter(({ isBroken, requests }) => isBroken && requests >= fewest)
+      .filter(({ isBroken, doubt, requests }) => isBroken && !doubt && requests >= fewest)
       .map(({ sentence, fromMs, toMs, member, forMs, mayBeStalled }) => ({
         message: sentence,
         ...(mayBeStalled && { unlessStalled: { fromMs, toMs, forMs } }),
@@ -69,6 +86,7 @@ function judge(run: RecordedRun, { by: boundMs }: z.output<typeof options>): Fin
       })),
     gaps: [
       compared.length === 0 && 'The run recorded no times to compare',
+      ...told.map(({ sentence, doubt }) => doubt && `${sentence}, but ${doubt}`),
       ...told.flatMap(({ before, during, requests, member, fromMs }) =>
         requests >= fewest
           ? []
@@ -88,6 +106,27 @@ function judge(run: RecordedRun, { by: boundMs }: z.output<typeof options>): Fin
     measurements: told.flatMap(({ beforeMs, duringMs }) => measured(beforeMs, duringMs, boundMs)),
     held: told.map(({ sentence }) => sentence).join('. '),
   };
+}
+
+/** The faults and planned stops that hit more than `member` and its links. */
+function hindrancesBeside(run: RecordedRun, member: string) {
+  const faults = faultsOf(run)
+    .filter(({ cause }) => cause !== 'clock-skew')
+    .filter(({ targets, cut, flaps, shaped }) => {
+      const links = shaped ?? (cut ?? flaps)?.links ?? [];
+      return links.length > 0
+        ? links.some((link) => !link.includes(member))
+        : targets.some((target) => target !== member);
+    })
+    .map((fault) => ({ ...fault, revertedMs: fault.overMs }));
+  const stops = otherStops(withoutCrashes(run), []).filter(
+    ({ cut }) => !cut.down?.includes(member),
+  );
+  return [...faults, ...stops].map(({ title, injectingMs, revertedMs }) => ({
+    title,
+    startMs: injectingMs,
+    endMs: revertedMs,
+  }));
 }
 
 /** The requests that took longer than `limitMs`, although no stall of the machine was near. */

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 import { othersSpared } from '../../src/assertions/others-spared.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
-import { notOk, put, runOf } from '../fixtures/run-builder.ts';
+import { faultEvents, isolate, memberState, notOk, put, runOf } from '../fixtures/run-builder.ts';
 
 const assertion = othersSpared({ by: '100ms' });
 const spared: JournalEvent = {
@@ -118,3 +118,44 @@ test('does not blame other members for a few slow answers', () => {
     summary: 'Only 1 request to other members during the trouble on m3 at 5 s (100 required)',
   });
 });
+
+const meanwhile = { injectedMs: 4000, healingMs: 8000 };
+const delayTo = (member: string): JournalEvent[] =>
+  faultEvents({ name: 'delay', ...meanwhile }).map((event) =>
+    event.type === 'fault.injecting' ? { ...event, shaped: [['m1', member]] } : event,
+  );
+
+test.each([
+  [
+    'a slow disk on one of them',
+    'inconclusive',
+    faultEvents({ name: 'disk-throttle', ...meanwhile }),
+  ],
+  ['a delay between them', 'inconclusive', delayTo('m2')],
+  ['a stop of one of them', 'inconclusive', [memberState('m2', 'stopped', 5000)]],
+  ['a crash of one of them', 'violated', [memberState('m2', 'exited', 5000)]],
+  ['a delay to the member', 'violated', delayTo('m3')],
+  ['a cut of the member', 'violated', faultEvents({ cut: isolate(['m3']), ...meanwhile })],
+  ['a stop of the member', 'violated', [memberState('m3', 'stopped', 5000)]],
+  ['a wrong clock', 'violated', faultEvents({ name: 'clock-skew', ...meanwhile })],
+  ['a later fault', 'violated', faultEvents({ name: 'disk-throttle' })],
+])('other members slow down with %s: %s', (_, status, other) => {
+  const statusAt = (tookMs: number) => {
+    const operations = [...answers(1000, 5), ...answers(5000, tookMs)];
+    return assertion.judge(runOf({ events: [spared, ...other], operations })).status;
+  };
+  expect([statusAt(500), statusAt(5)]).toEqual([status, 'held']);
+});
+
+test.each([
+  [3000, 500, 'inconclusive'],
+  [3000, 50, 'held'],
+  [8000, 500, 'held'],
+])(
+  'a fault slows the time before, ends at %i, and answers take %i ms: %s',
+  (healingMs, tookMs, status) => {
+    const events = [spared, ...faultEvents({ name: 'disk-throttle', injectedMs: 900, healingMs })];
+    const operations = [...answers(1000, 500), ...answers(5000, tookMs)];
+    expect(assertion.judge(runOf({ events, operations })).status).toBe(status);
+  },
+);
