@@ -67,7 +67,7 @@ function elections(
   verdicts: readonly Verdict[],
   { longestWriteGap }: HeadlineFacts['activity'],
 ): string | undefined {
-  const measured = measurementOf(verdicts, 'election.time');
+  const measured = representative(verdicts).find(({ name }) => name === 'election.time');
   // Only `elects` knows when an election became due, and it may have measured an earlier one.
   const loadMs = eventsOf(run, 'load.started')[0]?.t;
   const isOnlyOne = electionsOf(run).filter(({ t }) => t >= (loadMs ?? 0)).length === 1;
@@ -150,11 +150,8 @@ function loss(run: RecordedRun, verdicts: readonly Verdict[]): string | undefine
   return `${mayHaveUndoneMore(run) ? 'at least ' : ''}${count(lost)} acknowledged ${lost === 1 ? 'write was' : 'writes were'} lost`;
 }
 
-const measurementOf = (verdicts: readonly Verdict[], name: string) =>
-  verdicts.flatMap((verdict) => verdict.measurements).find((m) => m.name === name);
-
 const measurement = (verdicts: readonly Verdict[], name: string): number | undefined =>
-  measurementOf(verdicts, name)?.value;
+  verdicts.flatMap((verdict) => verdict.measurements).find((m) => m.name === name)?.value;
 
 /** Why the run ended as it did, in one or two sentences. */
 export function resultOf({ outcome, checks: sorted, steps, durationMs }: HeadlineFacts): string {

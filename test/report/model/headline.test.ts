@@ -428,3 +428,16 @@ test('a fault does not last beyond the removal of its member', () => {
   const paused = faultEvents({ name: 'pause', effect: 'm1 was paused' });
   expect(headline(...paused, memberState('m1', 'removed', 11_000))).toContain('paused for 1 s');
 });
+
+test.for([
+  [1200, 'took over as leader.'],
+  [5000, 'took over as leader in 5 s.'],
+] as const)('after `elects` failed, an election of %i ms reads "%s"', ([value, said]) => {
+  const measurements: Measurement[] = [
+    { name: 'election.time', label: 'Time to elect', value, unit: 'ms', bound: 4200 },
+  ];
+  const verdicts = [
+    { ...violatedVerdict, assertion: 'elects', summary: 'No leader', measurements },
+  ];
+  expect(reportModel(partitionRun({ verdicts })).headline).toContain(said);
+});
