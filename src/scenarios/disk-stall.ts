@@ -9,6 +9,7 @@ import {
   resolveTargets,
   scenario,
 } from '../index.ts';
+import { diskBytesFor } from '../steps/disk-size.ts';
 import { hasMajorityWithoutOne } from '../steps/require-majority-without-one.ts';
 
 export default scenario(
@@ -33,7 +34,7 @@ export default scenario(
       violates: ['recovers-within', 'elects'],
       because: 'no majority can sync a write, so none is acknowledged until the disks respond',
     },
-    cluster: { disks: { data: 400 * 1024 * 1024 } },
+    cluster: ({ hold }) => ({ disks: { data: diskBytesFor(hold) } }),
     assertions: ({ hold }) => [elects(), ...ridesOut({ within: '5s', writes: 50, hold })],
   },
   async (stage) => {

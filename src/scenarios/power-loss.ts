@@ -13,6 +13,7 @@ import {
   survivesPowerCuts,
   syncDisks,
 } from '../index.ts';
+import { diskBytesFor } from '../steps/disk-size.ts';
 
 export default scenario(
   {
@@ -60,8 +61,8 @@ export default scenario(
       alongside: ['members-survive', ...propertyNames],
       because: 'etcd then acknowledges writes before they are on disk',
     },
-    cluster: ({ fsync }) => ({
-      disks: { data: 400 * 1024 * 1024, cloneable: true },
+    cluster: ({ fsync, hold }) => ({
+      disks: { data: diskBytesFor(hold), cloneable: true },
       extraFlags: fsync === 'off' ? ['--unsafe-no-fsync'] : [],
     }),
     assertions: ({ cuts, hold }) => [

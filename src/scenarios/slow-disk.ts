@@ -10,6 +10,7 @@ import {
   resolveTargets,
   scenario,
 } from '../index.ts';
+import { diskBytesFor } from '../steps/disk-size.ts';
 
 export default scenario(
   {
@@ -33,7 +34,7 @@ export default scenario(
       violates: ['fsync-within', 'recovers-within'],
       because: 'without a majority of fast disks, every write waits for a slow one',
     },
-    cluster: { disks: { data: 400 * 1024 * 1024 } },
+    cluster: ({ hold }) => ({ disks: { data: diskBytesFor(hold) } }),
     load: { defrag: false },
     assertions: ({ hold }) => [
       fsyncWithin({ p99: '512ms', of: 'quorum' }),

@@ -9,8 +9,7 @@ import {
   ridesOut,
   scenario,
 } from '../index.ts';
-
-const diskBytes = 400 * 1024 * 1024;
+import { diskBytesFor } from '../steps/disk-size.ts';
 
 export default scenario(
   {
@@ -33,8 +32,8 @@ export default scenario(
       violates: ['fsync-spared'],
       because: 'a WAL on the data disk competes with all other writes there',
     },
-    cluster: ({ wal }) => ({
-      disks: { data: diskBytes, ...(wal === 'own' ? { wal: diskBytes } : {}) },
+    cluster: ({ wal, hold }) => ({
+      disks: { data: diskBytesFor(hold), ...(wal === 'own' ? { wal: diskBytesFor(hold) } : {}) },
     }),
     load: { defrag: false },
     assertions: ({ hold }) => [
