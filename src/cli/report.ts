@@ -1,11 +1,15 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { DrillError, exitCode } from '../lib/errors.ts';
+import { listed } from '../lib/listed.ts';
 import { readRun } from '../record/journal/read.ts';
-import { createReporters } from '../report/formats/create.ts';
+import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
+import { createReporters, reportFiles } from '../report/formats/create.ts';
 import { outcomeOf } from '../report/model/outcome.ts';
 import { isStillRunning } from '../run/still-running.ts';
 import { command } from './command.ts';
 import { runFolder } from './run-folder.ts';
-import { screen } from './screen.ts';
+import { screen, warnings } from './screen.ts';
 import { flag } from './flag.ts';
 
 export default command({
@@ -26,17 +30,38 @@ export default command({
         `The drill in ${path} is still running. Wait for its reports, or follow it with \`drill show\`.`,
         exitCode.inconclusive,
       );
+    const wanted = names.length > 0 ? names : allButGithub;
+    const kept = new Map(
+      Object.entries(reportFiles).filter(
+        ([name, file]) =>
+          wanted.includes(name) && hasLostHistory(run) && existsSync(join(folder, file)),
+      ),
+    );
+    const renewed = wanted.filter((name) => !kept.has(name));
     let failures = 0;
-    const reporter = createReporters(names.length > 0 ? names : allButGithub, {
+    const reporter = createReporters(renewed, {
       screen,
       environment: process.env,
       onFailure: () => void (failures += 1),
     });
     for (const event of run.events) reporter.onEvent?.(event);
     await reporter.onEnd?.(run, folder);
+    if (kept.size > 0)
+      warnings.write(
+        `drill: Warning: Kept ${listed([...kept.values()])}, because history.bin is missing or incomplete. Copy it again, or remove a report to write it with too few operations.\n`,
+      );
     if (failures > 0) return exitCode.couldNotRun;
     return outcomeOf(run).exitCode ?? exitCode.inconclusive;
   },
 });
 
 const allButGithub = ['terminal', 'html', 'json', 'junit'];
+
+/** Whether the reports from the end of the run may count operations that are gone. */
+function hasLostHistory(run: RecordedRun): boolean {
+  const [ended] = eventsOf(run, 'run.ended');
+  const { cut, operationCount } = run.history;
+  // A run that never started ends at 0, without a history.
+  if (cut === undefined || ended === undefined || ended.t === 0) return false;
+  return ended.operations !== operationCount;
+}

@@ -4,12 +4,16 @@ import { githubReporter } from './github.ts';
 import { fileReporter, type Reporter, type ReporterContext } from './reporter.ts';
 import { terminalReporter } from './terminal.ts';
 
+/** What reporters write into the folder of a run. */
+export const reportFiles = { html: 'report.html', json: 'run.json', junit: 'junit.xml' } as const;
+
 /** In the order in which they run. The terminal is last, because it prints the paths of the other reports. */
 const reporters = {
   html: () =>
-    fileReporter('report.html', async () => (await import('../page/render.ts')).renderReport),
-  json: () => fileReporter('run.json', async () => (await import('./run-json.ts')).runJsonText),
-  junit: () => fileReporter('junit.xml', async () => (await import('./junit.ts')).runJunit),
+    fileReporter(reportFiles.html, async () => (await import('../page/render.ts')).renderReport),
+  json: () =>
+    fileReporter(reportFiles.json, async () => (await import('./run-json.ts')).runJsonText),
+  junit: () => fileReporter(reportFiles.junit, async () => (await import('./junit.ts')).runJunit),
   github: githubReporter,
   terminal: terminalReporter,
 } as const satisfies Record<string, (context: ReporterContext) => Reporter>;
