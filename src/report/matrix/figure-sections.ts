@@ -75,7 +75,7 @@ export function releasesSection(
       Each point is a run on ${machine ?? 'an unknown machine'}.
       ${others ? 'Hollow points come from other machines and must not be compared with the rest.' : null}
     </p>
-    ${[...Map.groupBy(shown, ({ cell }) => cell.replace(/ etcd=\S+/, ''))].map(
+    ${[...Map.groupBy(shown, titleOf)].map(
       ([name, own]) =>
         html`<details class="card">
           <summary>${name}</summary>
@@ -84,6 +84,9 @@ export function releasesSection(
     )}
   </section>`;
 }
+
+const titleOf = ({ cell, cluster }: RecordedFigures): string =>
+  cell.replace(/ etcd=\S+/, '') + (cluster ? ` (${cluster.name})` : '');
 
 /** A patched build reports the version of its release: `3.7.3 (dir:./bin)`. */
 function buildOf({ etcd, cell }: RecordedFigures): string {

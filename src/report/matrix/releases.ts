@@ -2,8 +2,9 @@ import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import semver from 'semver';
 import { z } from 'zod';
 import { explained } from '../../lib/errors.ts';
+import type { RunJson } from '../formats/run-json.ts';
 import { figureKinds, figuresOf } from './figures.ts';
-import { isConclusive, type RunResult } from './results.ts';
+import { flagIn, isConclusive, type RunResult } from './results.ts';
 
 /** A line of the file that `--history` keeps: the figures of one run. */
 const recordedFigures = z.object({
@@ -11,6 +12,8 @@ const recordedFigures = z.object({
   run: z.string(),
   startedAt: z.iso.datetime(),
   cell: z.string(),
+  /** Of an external cluster: the name of its series, and the ids of its members. */
+  cluster: z.object({ name: z.string(), members: z.array(z.string()) }).optional(),
   /** Versions of the members. */
   etcd: z.string(),
   machine: z.string(),
@@ -33,7 +36,10 @@ export const keepFigures = (path: string, runs: readonly RunResult[]): KeptFigur
       const lines = text.split('\n').map((line) => (line === '' ? undefined : figuresIn(line)));
       const before = lines.flatMap((line) => line ?? []);
       const known = new Set(before.map(({ run }) => run));
-      const added = runs.filter(({ json }) => !known.has(json.run)).flatMap(recorded);
+      const releases = [...before];
+      for (const run of runs)
+        if (!known.has(run.json.run)) releases.push(...recorded(run, releases));
+      const added = releases.slice(before.length);
       // A line that was cut off has no end.
       const end = text === '' || text.endsWith('\n') ? '' : '\n';
       if (added.length > 0)
@@ -42,7 +48,7 @@ export const keepFigures = (path: string, runs: readonly RunResult[]): KeptFigur
           `${end}${added.map((entry) => `${JSON.stringify(entry)}\n`).join('')}`,
         );
       return {
-        releases: [...before, ...added],
+        releases,
         notices: lines.flatMap((line, index) =>
           line === null
             ? [`Line ${index + 1} of ${path} is damaged, and its figures are left out. Delete it.`]
@@ -62,15 +68,36 @@ function figuresIn(line: string): RecordedFigures | null {
   }
 }
 
-function recorded({ cell: id, json }: RunResult): RecordedFigures[] {
+function recorded(
+  { cell, json }: RunResult,
+  earlier: readonly RecordedFigures[],
+): RecordedFigures[] {
   const { run, startedAt, outcome, versions, machine = 'unknown' } = json;
   if (!isConclusive(json)) return [];
   // A lower bound would make a slower release look the same.
   const exact = figureKinds.filter(({ isAtLeast }) => !isAtLeast?.(json));
   const figures = figuresOf(json, exact);
+  const entry: RecordedFigures = {
+    schema: 1,
+    run,
+    startedAt,
+    cell,
+    etcd: versions.etcd,
+    machine,
+    outcome,
+    figures,
+  };
+  if (versions.etcdSource !== 'running cluster') return [entry];
   // Its hosts, timeouts and load are not those of the clusters that drill starts.
-  const cell = versions.etcdSource === 'running cluster' ? `${id} external` : id;
-  return [{ schema: 1, run, startedAt, cell, etcd: versions.etcd, machine, outcome, figures }];
+  return [{ ...entry, cell: `${cell} external`, cluster: clusterOf(json, earlier) }];
+}
+
+/** Files of different clusters may have one name, so a cluster is known by any member that an earlier run saw. */
+function clusterOf(json: RunJson, earlier: readonly RecordedFigures[]): RecordedFigures['cluster'] {
+  const members = json.members.map(({ id }) => id);
+  const same = earlier.find(({ cluster }) => cluster?.members.some((id) => members.includes(id)));
+  const file = flagIn(json.command, 'on')?.replace(' --on ', '');
+  return { name: same?.cluster?.name ?? `${file}, member ${members[0]}`, members };
 }
 
 /** Oldest release first. Mixed versions count as the oldest of them. */

@@ -61,3 +61,24 @@ test.for([
   });
   expect(keepFigures(`${folder.path}/history`, [run]).releases[0]?.figures).toEqual(figures);
 });
+
+test('each external cluster is one series, even as its members are replaced', () => {
+  using folder = temporaryFolder();
+  const on = (etcd: string, ...ids: string[]) =>
+    resultOf(`kill members=3 etcd=${etcd}`, {
+      command: 'drill run kill --on cluster.yaml',
+      versions: { ...resultOf('kill').json.versions, etcd, etcdSource: 'running cluster' },
+      members: ids.map((id) => ({ name: id, id, version: etcd, image: '' })),
+    });
+  const path = `${folder.path}/history`;
+  keepFigures(path, [on('3.6.16', 'a1', 'a2', 'a3'), on('3.6.16', 'b1', 'b2', 'b3')]);
+  const { releases } = keepFigures(path, [
+    on('3.7.3', 'a3', 'a4', 'a5'),
+    on('3.7.3', 'a4', 'a5', 'a6'),
+  ]);
+  const page = String(releasesSection(releases, new Set(['kill members=3'])));
+  expect([...page.matchAll(/<summary>(.*?)</g)].map(([, name]) => name)).toEqual([
+    'kill members=3 external (cluster.yaml, member a1)',
+    'kill members=3 external (cluster.yaml, member b1)',
+  ]);
+});
