@@ -198,9 +198,12 @@ function namesakes(plans: readonly Plan[], runs: readonly RunResult[]): string[]
     const [first] = same;
     if (first === undefined) return [];
     const digests = new Set(digestsOf(first.cell, first.json.seed));
-    // A run records only the digest of its scenario. With other files, it may belong to any plan.
-    const ran = same.map(({ json: { scenarioSha256, command, run } }) =>
-      digests.has(scenarioSha256) && !flagIn(command, 'alerts') ? scenarioSha256 : run,
+    if (digests.size < 2) return [];
+    // A run records only the digest of its scenario. With other files and no plan beside it, it may belong to any.
+    const ran = same.map(({ folder, cell, json: { scenarioSha256, command, run } }) =>
+      digests.has(scenarioSha256) && !flagIn(command, 'alerts')
+        ? scenarioSha256
+        : (readPlan(dirname(folder))?.cells.find(({ id }) => id === cell)?.digest ?? run),
     );
     return digests.size > new Set(ran).size
       ? `Jobs ran \`${first.cell}\` with different files, and one has no result. Run it again, or remove its folder.`

@@ -247,3 +247,15 @@ test('merging a folder into itself twice does not keep the jobs that are removed
   rmSync(broken, { recursive: true });
   expect((await merge([all], all)).exitCode).toBe(0);
 });
+
+test('two runs with the binaries of one job do not stand in for another job', async () => {
+  using folder = temporaryFolder();
+  const all = join(folder.path, 'all');
+  const pending = { since: '2020-01-01T00:00:00.000Z', runs: [{ id: cell, seed: 7 }] };
+  for (const [job, digest] of Object.entries({ first: 'a', again: 'a', other: 'b' }))
+    plan(join(all, job), { cells: [{ id: cell, runs: 1, digest }], pending });
+  for (const job of ['first', 'again']) run(join(all, job));
+  expect((await merge([all], join(folder.path, 'merged'))).exitCode).toBe(2);
+  run(join(all, 'other'));
+  expect((await merge([all], join(folder.path, 'merged'))).exitCode).toBe(0);
+});
