@@ -128,6 +128,7 @@ function dayFinding(path: string): Finding {
     problems: isFailed ? [text] : [],
     gaps: isFailed || state === 'passed' ? [] : [text],
     exitCode: codeOfDay({ state, stages, left }),
+    ...(state === 'stopped' && soFar.state !== 'failed' && { isStopped: true }),
   };
 }
 

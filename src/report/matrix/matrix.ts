@@ -111,7 +111,10 @@ export function matrixOf(merged: Merged): Matrix {
         ? `${amount(days.length, 'game day')} without drills.`
         : headlineOf(cells),
       ...(!comparison && regressions.length > 0 ? ['A comparison failed.'] : []),
-      ...(failedDays.length > 0 ? ['A game day failed.'] : []),
+      ...(days.some((day) => day.problems.length > 0 && !day.isStopped)
+        ? ['A game day failed.']
+        : []),
+      ...(days.some((day) => day.isStopped) ? ['A game day was stopped.'] : []),
       ...(outdated.length + problems.length > 0
         ? ['The list of accepted bugs is out of date.']
         : []),

@@ -8,6 +8,7 @@ const finding = z.object({
   problems: z.array(z.string()),
   gaps: z.array(z.string()),
   exitCode: z.int().optional().describe('Of a game day'),
+  isStopped: z.boolean().optional().describe('A game day was stopped before anything failed'),
 });
 /** What a result says beside its runs. */
 export type Finding = z.infer<typeof finding>;

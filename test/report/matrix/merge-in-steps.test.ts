@@ -259,3 +259,15 @@ test('two runs with the binaries of one job do not stand in for another job', as
   run(join(all, 'other'));
   expect((await merge([all], join(folder.path, 'merged'))).exitCode).toBe(0);
 });
+
+test.each([
+  ['stopped', 'A game day was stopped.'],
+  ['failed', 'A game day failed.'],
+])('the headline tells that a day is %s, also in a second merge', async (state, said) => {
+  using folder = temporaryFolder();
+  const at = (name: string): string => join(folder.path, name);
+  day(at('job'), state);
+  const expected = { exitCode: 1, headline: `1 game day without drills. ${said}` };
+  expect(await merge([at('job')], at('first'))).toMatchObject(expected);
+  expect(await merge([at('first')], at('second'))).toMatchObject(expected);
+});
