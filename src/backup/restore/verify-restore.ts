@@ -19,6 +19,8 @@ export interface VerifiedRestore {
   /** At which cluster and backup were compared. */
   readonly revision: number;
   readonly keys: number;
+  /** How many of them may expire. */
+  readonly leasedKeys: number;
   /** Of the cluster, when it was compared. */
   readonly newest: number;
   /** How many keys it had then, if that is a later revision. */
@@ -99,6 +101,7 @@ export async function verifyRestore(
     revision,
     newest,
     keys: served,
+    leasedKeys: summary.leasedKeys,
     ...(newest > revision && { keysNow: (await answerOf(client, countKeys(client, 0))).keys }),
     hash,
     alarms,

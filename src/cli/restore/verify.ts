@@ -26,7 +26,7 @@ export default command({
   exitCodes: {
     0: 'The cluster serves what the backup contains',
     1: 'The cluster serves something else',
-    2: 'Inconclusive: a member was not asked, users differ, or the backup has no keys',
+    2: 'Inconclusive: a member was not asked, users differ, most keys are gone, or the backup has none',
     3: 'The cluster or the backup could not be read',
   },
   run: async (flags) => {
@@ -42,12 +42,16 @@ export default command({
       say(...verifiedLines(proof, flags.file));
       const { notAsked, missingAccess, extraAccess, keys } = proof;
       const isWhole = notAsked.length + missingAccess.length + extraAccess.length === 0 && keys > 0;
-      return isWhole ? exitCode.held : exitCode.inconclusive;
+      return isWhole && !hasLostKeys(proof) ? exitCode.held : exitCode.inconclusive;
     } finally {
       for (const client of [first, ...others]) await client?.[Symbol.asyncDispose]();
     }
   },
 });
+
+/** Whether most keys that cannot expire are gone since the restore. */
+const hasLostKeys = ({ keys, leasedKeys, keysNow = keys }: VerifiedRestore): boolean =>
+  keysNow < (keys - leasedKeys) / 2;
 
 const nameOf = ({ name, peerUrls }: MemberInfo): string => visible(name || peerUrls.join(','));
 
@@ -58,8 +62,8 @@ const onlyIn = (one: string, entries: readonly string[], other: string): string[
         `  the ${one} has ${visible(listed(entries))}, but the ${other} does not: unless that was changed since, it was restored from another backup`,
       ];
 
-export function verifiedLines(
-  {
+export function verifiedLines(proof: VerifiedRestore, file: string): string[] {
+  const {
     keys,
     revision,
     newest,
@@ -74,12 +78,10 @@ export function verifiedLines(
     learners,
     alarms,
     hasOldIds,
-  }: VerifiedRestore,
-  file: string,
-): string[] {
+  } = proof;
   const asked = members - notAsked.length;
   const [word, what] =
-    missingAccess.length + extraAccess.length === 0
+    missingAccess.length + extraAccess.length === 0 && !hasLostKeys(proof)
       ? ['verified', `${file} completely`]
       : ['inconclusive', `the keys of ${file}`];
   const serves = `${what}: ${amount(keys, 'key')} at revision ${revision}${hash === undefined ? ',' : `; hash ${hash}`} at`;

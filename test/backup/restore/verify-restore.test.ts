@@ -22,6 +22,7 @@ import { verifyRestore } from '../../../src/backup/restore/verify-restore.ts';
 import { openSnapshot } from '../../../src/backup/snapshot/open-snapshot.ts';
 import { liveKeys } from '../../../src/backup/snapshot/revisions.ts';
 import { openSnapshotFile } from '../../../src/backup/snapshot/snapshot-file.ts';
+import { drillHere } from '../../fixtures/drill.ts';
 import { answer, startFakeEtcd } from '../../fixtures/fake-etcd.ts';
 import { changed, goldenSnapshot, temporaryFolder, written } from '../../fixtures/snapshots.ts';
 
@@ -50,6 +51,7 @@ async function member(
     learners = [],
     clientURLs = [],
     extra = false,
+    keysNow = served().length,
     version = '3.5.35',
     writes,
     hasAuth = false,
@@ -76,6 +78,7 @@ async function member(
     readonly clientURLs?: string[];
     /** It serves a key that is not in the backup. */
     readonly extra?: boolean;
+    readonly keysNow?: number;
     readonly version?: string;
     readonly hasAuth?: boolean;
     readonly users?: string[];
@@ -146,7 +149,8 @@ async function member(
     if (revision > 0n && revision < (compactions.at(-1) ?? 0n))
       return { code: 11, details: 'etcdserver: mvcc: required revision has been compacted' };
     const added = extra ? [{ key: Buffer.from('zzz') }] : [];
-    return answer(RangeResponseSchema, { header, kvs: [...served(), ...added] });
+    const count = revision === 0n ? BigInt(keysNow) : 0n;
+    return answer(RangeResponseSchema, { header, count, kvs: [...served(), ...added] });
   });
   const client = openClient({ member: name, address: etcd.address });
   open.use(etcd);
@@ -378,7 +382,7 @@ test('names the members that were not asked, also if one was asked twice', async
     '  the backup has authentication on and the user "root", but the cluster does not: unless that was changed since, it was restored from another backup',
     '  not compared: passwords and roles',
   ]);
-  const found = await verifyRestore(snapshot, [await member('c', { ids: [1n] })]);
+  const found = await verifyRestore(snapshot, [await member('c', { ids: [1n], keysNow: 0 })]);
   const whole = { ...found, missingAccess: [], keysNow: found.keys };
   expect(verifiedLines(found, 'backup.db')).toContainEqual(
     expect.stringContaining('it has only 0 keys now'),
@@ -393,6 +397,26 @@ test('names the members that were not asked, also if one was asked twice', async
   expect(verifiedLines({ ...whole, keys: 0, users: 0, newest: 10 }, 'backup.db')).toEqual([
     'inconclusive: backup.db has no keys, so there was nothing to compare. Is it the right file?',
   ]);
+});
+
+test.each([
+  [150, 0, 'verified'],
+  [3, 2, 'inconclusive'],
+])('a cluster with %d keys left ends with exit code %d', async (keysNow, code, word) => {
+  const client = await member('m1', { ids: [1n], hasAuth: true, users: ['root'], keysNow });
+  const ended = await drillHere([
+    'restore',
+    'verify',
+    snapshot,
+    '--endpoints',
+    client.target.address,
+  ]);
+  expect([ended.exitCode, ended.stdout.split(':')[0]]).toEqual([code, word]);
+  const proof = await verifyRestore(snapshot, [client]);
+  // Keys with leases expire.
+  expect(verifiedLines({ ...proof, leasedKeys: proof.keys - 3 }, 'backup.db')[0]).toMatch(
+    /^verified/,
+  );
 });
 
 test('names a learner, which answers no comparison, but does not need it', async () => {
