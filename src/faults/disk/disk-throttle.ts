@@ -7,7 +7,7 @@ import {
   requireDisk,
 } from '../../cluster/member-disk.ts';
 import type { CommandResult } from '../../cluster/session.ts';
-import { DrillError } from '../../lib/errors.ts';
+import { DrillError, messageOf } from '../../lib/errors.ts';
 import { integer } from '../../lib/parameters.ts';
 import { defineFault, shellPhases } from '../define-fault.ts';
 import { type BlockLimits, blockLimits } from './block-limits.ts';
@@ -38,8 +38,9 @@ export const diskThrottle = defineFault({
 });
 
 const blockBytes = 4096;
-/** Test writes queue behind those of etcd. They are given up well before the time limit for a disk that hangs. */
+/** Test writes queue behind those of etcd. No further one begins after this time. */
 const longestMs = 3000;
+const diskAnswers = 'a write without the limit succeeded';
 
 async function prepare(
   id: string,
@@ -87,7 +88,7 @@ async function prepare(
     }),
     async verify() {
       await verifyLimits();
-      const tookMs = await measureMs();
+      const tookMs = await measureMs().catch(ifStillQueued);
       if (tookMs >= leastMs)
         return [
           `${writes} writes to the ${title} took ${tookMs >= longestMs ? 'at least ' : ''}${tookMs} ms (before: ${beforeMs} ms)`,
@@ -106,6 +107,13 @@ async function prepare(
   };
 }
 
+/** A write that waits for the limit cannot be interrupted, so it may outlast the time limit for a disk that hangs. */
+function ifStillQueued(error: unknown): number {
+  const message = messageOf(error);
+  if (message.includes(diskAnswers) && message.includes('no result after')) return longestMs;
+  throw error;
+}
+
 function requireNoLimits({ code, stdout, stderr }: CommandResult, title: string): void {
   if (code === 4)
     throw new DrillError(
@@ -119,10 +127,12 @@ function requireNoLimits({ code, stdout, stderr }: CommandResult, title: string)
     );
 }
 
-/** Bypasses the page cache, from within etcd's cgroup, and excludes the start of the program. */
+/** Bypasses the page cache, from within etcd's cgroup, and excludes the start of the program. The file has no name, so a kill leaves nothing. */
 const timedWrites = (id: string, writes: number): string => `
-file="$at/.drill-${id}"; trap 'rm -f "$file"' EXIT
+exec 8>"$at/.drill-${id}" && rm "$at/.drill-${id}" || exit 1
+file=/proc/self/fd/8
 dd if=/dev/zero of="$file" bs=${blockBytes} count=1 oflag=direct 2>/dev/null || exit 1
+echo '${diskAnswers}' >&2
 sh -c 'echo 0 >"$0/cgroup.procs" && LC_ALL=C timeout --foreground -s INT ${longestMs / 1000} dd if=/dev/zero of="$1" bs=${blockBytes} count=${writes} oflag=direct conv=notrunc 2>&1' "$cg" "$file" || [ $? -eq 124 ]`;
 
 /** The last line of `dd`: `12288 bytes (12 kB, 12 KiB) copied, 0.0105 s, 1.2 MB/s`. */

@@ -156,9 +156,10 @@ describe('disk-throttle', () => {
     await injectAndCompare(diskThrottle(m1, { bytes: 40_000, iops: 0 }), async () => undefined);
   });
 
-  test('does not take a very low limit for a disk that hangs', async () => {
+  // At 200 bytes/s, a single write outlasts the time limit.
+  test.each([2000, 200])('does not take %d bytes/s for a disk that hangs', async (bytes) => {
     const { proof } = await injectAndCompare(
-      diskThrottle(m1, { bytes: 2000, iops: 0 }),
+      diskThrottle(m1, { bytes, iops: 0 }),
       async () => undefined,
     );
     expect(proof.join()).toMatch(/^4 writes to the data disk of m1 took at least \d+ ms/);
