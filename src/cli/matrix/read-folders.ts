@@ -71,10 +71,27 @@ export async function readFolders(folders: readonly string[], output: string) {
         return `${path} names ${amount(length, 'run')} whose ${whose} missing. Copy ${them}, too.`;
       }),
     ],
-    notices: carriers.map(
-      ({ path }) => `Some findings come from ${path}. Remove it if it is out of date.`,
-    ),
+    notices: [
+      ...carriers.map(
+        ({ path }) => `Some findings come from ${path}. Remove it if it is out of date.`,
+      ),
+      ...mixedFiles(plans),
+    ],
   };
+}
+
+/** Shards may build their own binaries, but the old result of a shard that never started looks the same. */
+function mixedFiles(plans: readonly Plan[]): string[] {
+  const cells = plans.flatMap((plan) => plan.cells).filter(({ digest }) => digest !== undefined);
+  const [id] =
+    [...Map.groupBy(cells, (cell) => cell.id)].find(([, same]) =>
+      same.some(({ digest }) => digest !== same[0]?.digest),
+    ) ?? [];
+  return id === undefined
+    ? []
+    : [
+        `Jobs planned \`${id}\` with different scenarios, alert rules or binaries. Check that no result is from an earlier build.`,
+      ];
 }
 
 /** Keeps the first of each key. */

@@ -271,3 +271,20 @@ test.each([
   expect(await merge([at('job')], at('first'))).toMatchObject(expected);
   expect(await merge([at('first')], at('second'))).toMatchObject(expected);
 });
+
+test.for([
+  ['old', false],
+  ['new', true],
+] as const)('a shard with old binaries, and one with %s ones', async ([digest, isMixed]) => {
+  using folder = temporaryFolder();
+  const [all, output] = [join(folder.path, 'all'), join(folder.path, 'merged')];
+  const ids = [cell, 'pause members=3 etcd=3.7.3'];
+  for (const [index, id] of ids.entries()) {
+    const cells = ids.map((each) => ({ id: each, runs: 1, digest: index === 0 ? digest : 'old' }));
+    const pending = { since: '2020-01-01T00:00:00.000Z', runs: [{ id, seed: 7 }] };
+    plan(join(all, `${index}`), { cells, pending });
+    run(join(all, `${index}`), { cell: id });
+  }
+  const { exitCode, stdout } = await drillHere(['merge', all, '--output', output]);
+  expect([exitCode, /earlier\s+build/.test(stdout)]).toEqual([0, isMixed]);
+});
