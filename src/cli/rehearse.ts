@@ -1,6 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { findNextMinor } from '../backup/rehearse/next-minor.ts';
+import { hasOnlyOwnKeys, onlyOwnKeys } from '../backup/rehearse/only-own-keys.ts';
 import { refuseLocked } from '../backup/rehearse/refuse-locked.ts';
 import { rehearsalDrill, rehearsalSpec } from '../backup/rehearse/rehearsal-drill.ts';
 import { releaseOf } from '../backup/restore/release-of.ts';
@@ -113,7 +114,10 @@ async function run(flags: RehearseFlags): Promise<number> {
     operations: 0,
     keep: settled.keep,
     invocation: { command: commandOf(flags, image), seed: 0, machine: machineOf(engine) },
-    notices: kubernetesLines(snapshot.kubernetes).map((line) => line.trim()),
+    notices: [
+      ...(hasOnlyOwnKeys(snapshot.prefixes) ? [onlyOwnKeys] : []),
+      ...kubernetesLines(snapshot.kubernetes).map((line) => line.trim()),
+    ],
     drillVersion,
     reporter,
     interrupt: interruptSignal(),

@@ -1,5 +1,6 @@
 import { accessSync, constants } from 'node:fs';
 import { basename, join, relative } from 'node:path';
+import { onlyOwnKeys } from '../backup/rehearse/only-own-keys.ts';
 import { type Identity, oldestBackupMs } from '../backup/take/newest-backup.ts';
 import { readClusterFile } from '../cluster/attached/cluster-file.ts';
 import { type IdentifiedMember, identifyMembers } from '../cluster/attached/identify-members.ts';
@@ -108,7 +109,7 @@ export async function performStage(
   if (stage.fault !== undefined && end.code === exitCode.held)
     return { ...(await afterFault(faults, place.targets, stop)), ...injected };
   if (stage.rehearse !== undefined && end.folder !== undefined)
-    await noteOtherEtcd(end.folder, place);
+    await noteRehearsal(end.folder, place);
   const report = end.folder && relative(place.folder, join(end.folder, 'report.html'));
   const isAboutBackup =
     stage.rehearse === undefined
@@ -129,9 +130,10 @@ function untilNextFaultMs([first, ...others]: readonly Fault[]): number | undefi
   return next && next.injectingMs - first.injectingMs;
 }
 
-/** `rehearse` goes on with another version if that of the backup is not available. */
-async function noteOtherEtcd(folder: string, { note }: Place): Promise<void> {
+/** `rehearse` also passes with another version than that of the backup, and without data of applications. */
+async function noteRehearsal(folder: string, { note, isOwn }: Place): Promise<void> {
   const result = await readResult(folder).catch(() => undefined);
+  if (!isOwn && result?.json.notices.includes(onlyOwnKeys)) note(onlyOwnKeys);
   const notice = result?.json.notices.find((each) => each.startsWith('Using etcd '));
   if (notice !== undefined)
     note(`The rehearsal did not use the etcd of the backup: set \`etcd\` in its stage. ${notice}`);

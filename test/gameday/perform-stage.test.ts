@@ -9,6 +9,7 @@ import {
 } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { onlyOwnKeys } from '../../src/backup/rehearse/only-own-keys.ts';
 import { openSnapshot } from '../../src/backup/snapshot/open-snapshot.ts';
 import type { KeptBackup } from '../../src/backup/take/rotate.ts';
 import { comparisonLines } from '../../src/cli/backup/backup-lines.ts';
@@ -463,11 +464,11 @@ test('a rehearsal uses the etcd of its stage, or that of the cluster that made t
   expect(await flagsOf({ etcd: 'go:3.5.35' })).toEqual(['--etcd=go:3.5.35']);
 });
 
-test('a rehearsal with another etcd than that of the backup becomes a follow-up', async () => {
+test('a rehearsal with another etcd, or without data of an external cluster, becomes a follow-up', async () => {
   using folder = temporaryFolder();
   keep(folder.path, 2);
   const used = 'Using etcd 3.7.3: etcd 3.5.21 is not available';
-  const { json } = savedResult('rehearse', { notices: [used, 'Kubernetes: 3 pods'] });
+  const { json } = savedResult('rehearse', { notices: [used, onlyOwnKeys, 'Kubernetes: 3 pods'] });
   written(folder.path, JSON.stringify(json), 'run.json');
   const { argv } = process;
   onTestFinished(() => void (process.argv = argv));
@@ -475,8 +476,16 @@ test('a rehearsal with another etcd than that of the backup becomes a follow-up'
   process.argv = argv.with(1, written(folder.path, program, 'drill.cjs'));
   const notices: string[] = [];
   const place = { ...placeIn(folder.path), note: (text: string) => void notices.push(text) };
-  await performStage({ rehearse: folder.path }, place, new AbortController().signal);
-  expect(notices.slice(1)).toEqual([expect.stringContaining(used)]);
+  const noted = async (isOwn: boolean) => {
+    await performStage(
+      { rehearse: folder.path },
+      { ...place, isOwn },
+      new AbortController().signal,
+    );
+    return notices.splice(0).slice(1);
+  };
+  expect(await noted(true)).toEqual([expect.stringContaining(used)]);
+  expect(await noted(false)).toEqual([onlyOwnKeys, expect.stringContaining(used)]);
 });
 
 test('a fault began when its process said so, not when the day heard it', async () => {
