@@ -7,7 +7,7 @@ import { observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Measurement } from '../record/verdict.ts';
 import { amount } from '../report/format.ts';
 import { atTime, defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
-import { otherStops } from './evidence/other-stops.ts';
+import { goneMs, otherStops } from './evidence/other-stops.ts';
 import { withoutCrashes } from './evidence/without-quorum.ts';
 import { isServed } from '../facts/is-served.ts';
 
@@ -55,10 +55,12 @@ function judge(run: RecordedRun, { by: boundMs }: z.output<typeof options>): Fin
     const meanwhile = hindrances.find(
       ({ startMs, endMs }) => startMs < each.toMs && each.fromMs < endMs,
     );
-    // It raises the limit. One that goes on slows down both times alike.
+    // It raises the limit. One that covers both times slows them down alike.
     const earlier = hindrances.find(
       ({ startMs, endMs }) =>
-        startMs < each.beforeToMs && each.beforeFromMs < endMs && endMs < each.toMs,
+        startMs < each.beforeToMs &&
+        each.beforeFromMs < endMs &&
+        (endMs < each.toMs || each.beforeFromMs < startMs),
     );
     const doubt =
       isSlow || isRefused
@@ -119,9 +121,9 @@ function hindrancesBeside(run: RecordedRun, member: string) {
         : targets.some((target) => target !== member);
     })
     .map((fault) => ({ ...fault, revertedMs: fault.overMs }));
-  const stops = otherStops(withoutCrashes(run), []).filter(
-    ({ cut }) => !cut.down?.includes(member),
-  );
+  const stops = otherStops(withoutCrashes(run), [])
+    .filter(({ cut }) => !cut.down?.includes(member))
+    .map((stop) => ({ ...stop, revertedMs: goneMs(stop) }));
   return [...faults, ...stops].map(({ title, injectingMs, revertedMs }) => ({
     title,
     startMs: injectingMs,

@@ -159,3 +159,16 @@ test.each([
     expect(assertion.judge(runOf({ events, operations })).status).toBe(status);
   },
 );
+
+test('a member that left the cluster before excuses nothing', () => {
+  const out = { type: 'membership', t: 200, member: 'm2', standing: 'out' } as const;
+  const events = [memberState('m2', 'removed', 100), out, spared];
+  const operations = [...answers(1000, 5), ...answers(5000, 500)];
+  expect(assertion.judge(runOf({ events, operations })).status).toBe('violated');
+});
+
+test('a kill in the time before raises the limit, even if the member stays down', () => {
+  const events = [memberState('m2', 'killed', 1005), spared];
+  const operations = [...answers(1000, 500), ...answers(5000, 500)];
+  expect(assertion.judge(runOf({ events, operations })).status).toBe('inconclusive');
+});
