@@ -4,6 +4,7 @@ import type { Reading } from './conditions.ts';
 import { tooOld } from './data-age.ts';
 import type { Gap } from './judge-day.ts';
 import { type Condition, conditionTitle } from './plan.ts';
+import { isFilling } from './restart-gap.ts';
 import type { StageContext } from './run-stages.ts';
 import type { ScrapeGap } from './scrape-gap.ts';
 import { lookEveryMs, readTwice, type Wrong } from './watch-conditions.ts';
@@ -121,9 +122,9 @@ export async function awaitTargets(
 /** A scrape and an evaluation, at the default intervals. */
 const firstScrapeWithinMs = 130_000;
 
-/** Waits while Prometheus has nothing behind a condition, as after its first start: until then, every alert is silent. */
+/** Waits while Prometheus has nothing behind a condition, or lacks targets after its first start: until then, alerts mean little. */
 export async function awaitFirstScrape(
-  { stop, clock, dataAgeMs }: StageContext,
+  { stop, clock, dataAgeMs, scrapeGap }: StageContext,
   conditions: readonly Condition[],
 ): Promise<void> {
   const untilMs = clock.nowMs() + firstScrapeWithinMs;
@@ -131,7 +132,8 @@ export async function awaitFirstScrape(
     while (
       !stop.signal.aborted &&
       clock.nowMs() < untilMs &&
-      (await dataAgeMs(condition)) === Infinity
+      ((await dataAgeMs(condition)) === Infinity ||
+        isFilling(await scrapeGap(condition, lookEveryMs, true)))
     )
       await clock.sleep(lookEveryMs, stop.signal);
 }

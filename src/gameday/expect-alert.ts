@@ -4,6 +4,7 @@ import { type Reading, silentWithoutRule } from './conditions.ts';
 import type { Disturbance } from './disturbances.ts';
 import type { StageEnd } from './judge-day.ts';
 import type { Condition, Stage } from './plan.ts';
+import { isFilling } from './restart-gap.ts';
 import type { StageContext } from './run-stages.ts';
 import { isRecent, looksBack } from './unless-blind.ts';
 import { blindAfterMs, looksBackAfterMs, overTime } from './watch-conditions.ts';
@@ -125,29 +126,25 @@ export async function expectAlert(
           (last.state === 'broken' ? sinceMs === silentMs : forMs >= firesForMs),
       ) ?? [];
     const offsetsMs = end.state === 'stopped' ? [0] : await context.offsetsMs(silence(expected));
-    // A range that begins in a gap may hold too little to raise the alert.
-    const rangeMs =
-      isInTime || end.state === 'stopped' ? 0 : await context.rangeMs(silence(expected));
+    // A range that begins in a gap holds too little, which may silence the alert or raise it.
+    const rangeMs = end.state === 'stopped' ? 0 : await context.rangeMs(silence(expected));
+    const readFromMs = Math.min(startedMs, (isInTime ? pendingMs : startedMs) - rangeMs);
     const endedMs = clock.nowMs();
     const gap =
       end.state === 'stopped'
         ? undefined
         : await scrapeGap(
             silence(expected),
-            endedMs - startedMs + Math.max(0, ...offsetsMs.filter(isRecent)) + rangeMs,
+            endedMs - readFromMs + Math.max(0, ...offsetsMs.filter(isRecent)),
             true,
           );
     // A gap may also raise an alert: series are missing, or it lowers a `rate`.
     const wasMissing = gap?.unreached?.some((span) => endedMs + span.fromMs <= nowMs) ?? false;
-    // Only the gap of a start has a lead. It may last into a stage that began later.
-    const wasFilling = gap?.unreached?.some(
-      (span) => span.leadMs && endedMs + span.fromMs <= fromMs && fromMs <= endedMs + span.toMs,
-    );
     const doubt = [
       gap?.kind === 'blind' &&
         (!isInTime || wasMissing || (await looksBack(silence(expected), context))) &&
         gap.text,
-      wasFilling && 'Prometheus had not tried every target since its start',
+      isFilling(gap, fromMs - endedMs) && 'Prometheus had not tried every target since its start',
       unseen &&
         !isInTime &&
         last.state !== 'no data' &&

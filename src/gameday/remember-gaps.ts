@@ -39,12 +39,17 @@ export function gapMemory(condition: Condition, given: StageContext) {
   };
 }
 
-/** Adds to each gap the times that earlier questions found. */
+/** Adds what earlier questions found: the times of gaps, and the rules, which seem gone while Prometheus is down. */
 function remembering(context: StageContext): StageContext {
   const known: Record<'unreached' | 'untried', Span[]> = { unreached: [], untried: [] };
   let last: ScrapeGap | undefined;
   return {
     ...context,
+    rangeMs: joining(context.rangeMs, Math.max),
+    lingersMs: joining(context.lingersMs, Math.max),
+    lagMs: joining(context.lagMs, (now, before) => now || before),
+    comparesTimes: joining(context.comparesTimes, (now, before) => now || before),
+    offsetsMs: joining(context.offsetsMs, (now, before) => [...new Set([...now, ...before])]),
     async scrapeGap(...question) {
       const askedMs = context.clock.nowMs();
       const gap = await context.scrapeGap(...question);
@@ -56,5 +61,15 @@ function remembering(context: StageContext): StageContext {
       };
       return last && { ...last, unreached: withKnown('unreached'), untried: withKnown('untried') };
     },
+  };
+}
+
+/** Joins each answer with the result before it. */
+function joining<T>(ask: (condition: Condition) => Promise<T>, join: (now: T, before: T) => T) {
+  let known: T | undefined;
+  return async (condition: Condition): Promise<T> => {
+    const now = await ask(condition);
+    known = join(now, known ?? now);
+    return known;
   };
 }

@@ -1,6 +1,7 @@
-import { query, queryByJob, queryRange } from '../alerts/prometheus.ts';
+import { z } from 'zod';
+import { get, query, queryByJob, queryRange } from '../alerts/prometheus.ts';
 import { startedAt, twice } from './alert-rules.ts';
-import type { ScrapeGap, Span } from './scrape-gap.ts';
+import type { ScrapeGap } from './scrape-gap.ts';
 
 /** A restart may be over between two questions. It loses scrapes, and how long alerts were pending. */
 export async function restartWithin(
@@ -20,14 +21,21 @@ export async function restartWithin(
   const filled = await filledAfter(prometheus, start, age, ups);
   if (age - filled >= seconds) return undefined;
   // drill dates what it finds after a short downtime back to the last answer before it.
-  const unreached = [{ fromMs: -1000 * age, toMs: 1000 * (filled - age), leadMs: shortDowntimeMs }];
+  const span = { fromMs: -1000 * age, toMs: 1000 * (filled - age), leadMs: shortDowntimeMs };
   return {
     kind: age < seconds ? 'blind' : 'some',
     text: 'Prometheus started or restarted',
-    untried: [await untriedAround(prometheus, start, age, ups)],
-    ...(filled > 0 && { unreached }),
+    // Without its old samples, Prometheus cannot tell which scrapes it had skipped.
+    ...(filled > 0
+      ? { unreached: [span], untried: [{ ...span, fromMs: -Infinity }] }
+      : { untried: [span] }),
   };
 }
+
+/** Whether Prometheus had yet to try a target since its start, `atMs` after the question. Only that gap has a lead. */
+export const isFilling = (gap: ScrapeGap | undefined, atMs = 0): boolean =>
+  gap?.unreached?.some(({ fromMs, toMs, leadMs }) => leadMs && fromMs <= atMs && atMs <= toMs) ??
+  false;
 
 /** The longest interval at which series do not go stale, and the time that discovery takes. */
 const firstScrapeSeconds = 310;
@@ -40,31 +48,34 @@ async function filledAfter(
   age: number,
   ups: readonly string[],
 ): Promise<number> {
-  const series = await afterStart(prometheus, `count(${ups.join(' or ')})`, start, age);
-  const counts = series.map(([, count]) => count);
+  const counts = await afterStart(prometheus, `count(${ups.join(' or ')})`, start, age);
   if (counts[0] !== 0) return 0;
-  // Until one target of each job has had its second turn, others may still wait for their first.
-  const turns = ups.map((up) => `count_over_time(${up}[${Math.ceil(age) || 1}s])`).join(' or ');
-  const { values } = await twice(() => query(prometheus, `max by (job) (${turns})`)).catch(() => ({
-    values: [],
-  }));
-  const isFilling = age < firstScrapeSeconds && values.some((count) => count < 2);
-  return isFilling ? age : counts.indexOf(Math.max(...counts)) || age;
+  // Once a target of each job has had its second turn, all have had their first. Further ones were added later.
+  const turns = ups.map((up) => `count_over_time(${up}[${firstScrapeSeconds}s])`).join(' or ');
+  const jobs = await afterStart(prometheus, `count(max by (job) (${turns}))`, start, age);
+  const turned = await afterStart(prometheus, `count(max by (job) (${turns}) > 1)`, start, age);
+  const turnedAt = turned.indexOf(Math.max(1, ...jobs));
+  const mayBeFilling = turnedAt < 0 && age < firstScrapeSeconds;
+  if (mayBeFilling && (await hasUntried(prometheus, ups).catch(() => true))) return age;
+  const most = counts[turnedAt] ?? Math.max(...counts);
+  return counts.indexOf(most) || Math.min(age, firstScrapeSeconds);
 }
 
-/** From the last scrape before a start to the first one after it. Without old samples, any earlier one may have been missed. */
-async function untriedAround(
-  prometheus: string,
-  start: number,
-  age: number,
-  ups: readonly string[],
-): Promise<Span> {
-  const times = ups.map((up) => `timestamp(${up})`).join(' or ');
-  const series = await afterStart(prometheus, `min(max by (job) (${times}))`, start, age);
-  const from = series[0]?.[1] || -Infinity;
-  const [to = start] = series.findLast(([, t]) => t > 0 && t < start) ?? [];
-  return { fromMs: 1000 * (from - start - age), toMs: 1000 * (to - start - age) };
+const activeTargets = z.object({
+  data: z.object({
+    activeTargets: z.array(z.object({ health: z.string(), labels: z.object({ job: z.string() }) })),
+  }),
+});
+
+async function hasUntried(prometheus: string, ups: readonly string[]): Promise<boolean> {
+  const { data } = activeTargets.parse(await get(prometheus, 'api/v1/targets?state=active'));
+  return data.activeTargets.some(
+    ({ health, labels }) =>
+      health === 'unknown' && (ups[0] === 'up' || ups.includes(upOf(labels.job))),
+  );
 }
+
+const upOf = (job: string): string => `up{job=${JSON.stringify(job)}}`;
 
 /** The value of an expression in each second after a start, or 0. Empty if Prometheus does not answer. */
 async function afterStart(prometheus: string, promql: string, start: number, age: number) {
@@ -72,7 +83,7 @@ async function afterStart(prometheus: string, promql: string, start: number, age
   const [series = []] = await twice(() =>
     queryRange(prometheus, `${promql} or vector(0)`, range),
   ).catch(() => []);
-  return series;
+  return series.map(([, value]) => value);
 }
 
 /** The `up` of the jobs that have these series; of all jobs if none is known. */
@@ -88,5 +99,5 @@ async function targetsOf(
     return [...(await queryByJob(prometheus, promql)).keys()];
   };
   const jobs = await twice(ask).catch(() => []);
-  return jobs.length === 0 ? ['up'] : jobs.map((job) => `up{job=${JSON.stringify(job)}}`);
+  return jobs.length === 0 ? ['up'] : jobs.map(upOf);
 }

@@ -1,4 +1,3 @@
-import { median } from 'simple-statistics';
 import { matcherText } from '../alerts/matcher.ts';
 import { query, queryByJob, queryRange, type Recorded } from '../alerts/prometheus.ts';
 import { matchersOf, metricOf, rangesOf, selectorsOf } from '../alerts/promql.ts';
@@ -8,6 +7,7 @@ import { amount, duration } from '../report/format.ts';
 import { isAlerts, rulesNamedIn, rulesReadBy } from './alert-rules.ts';
 import type { Condition } from './plan.ts';
 import { restartWithin } from './restart-gap.ts';
+import { skippedScrapes } from './skipped-scrapes.ts';
 
 /** How the targets behind a condition were scraped during a stage. */
 export interface ScrapeGap {
@@ -19,7 +19,7 @@ export interface ScrapeGap {
   readonly text: string;
   /** When series were missing. A condition that reads `up` sees failed scrapes itself. */
   readonly unreached?: readonly Span[];
-  /** When Prometheus tried no target, so that series kept their last values. */
+  /** When Prometheus skipped scrapes, so that series kept their last values. */
   readonly untried?: readonly Span[];
 }
 
@@ -71,37 +71,7 @@ export async function scrapeGap(
   return worstOf(restart?.kind === 'some' ? [other, restart] : [restart, other]);
 }
 
-/** Pushed samples arrive late. */
-const lateSeconds = 30;
-
 const usualIntervalSeconds = 15;
-
-type Range = Parameters<typeof queryRange>[2];
-
-/** The scrape interval before the time `to`, in seconds: the age at which the oldest of these `times` is usually replaced. */
-async function intervalOf(prometheus: string, times: string, to: number) {
-  const before = { from: to - 300, to, step: 1 };
-  const [oldest = []] = await queryRange(prometheus, `min(${times})`, before);
-  // An earlier gap is an outlier.
-  const ages = oldest.flatMap(([at, t], index) =>
-    t < (oldest[index + 1]?.[1] ?? t) ? at - t : [],
-  );
-  return ages.length === 0 ? undefined : median(ages);
-}
-
-/** When no target was tried. If a reload drops a job, its `up` stays for 5 minutes. */
-async function untriedIn(prometheus: string, times: string, range: Range, interval: number) {
-  const limit = 2 * interval + range.step + 3;
-  const [newest = []] = await queryRange(prometheus, `max(${times})`, range);
-  return newest.flatMap(([at, from], index): Span[] => {
-    const next = newest[index + 1]?.[1];
-    if ((next ?? at - lateSeconds) - from <= limit) return [];
-    return [{ fromMs: 1000 * (from - range.to), toMs: 1000 * ((next ?? at) - range.to) }];
-  });
-}
-
-const longestMs = (spans: readonly Span[]): number =>
-  Math.max(...spans.map(({ fromMs, toMs }) => toMs - fromMs));
 
 /** One answer can get lost. */
 const orUnknown = (
@@ -242,23 +212,13 @@ async function gapOf(
     const names = jobs.map((job) => JSON.stringify(job));
     const ups = names.map((name) => `up{job=${name}}`);
     const up = ups.join(' or ');
-    const times = ups.map((each) => `timestamp(${each})`).join(' or ');
-    const interval =
-      (await intervalOf(prometheus, times, range.from)) ??
-      (await intervalOf(prometheus, times, range.to));
+    const { interval, gap } = await skippedScrapes(prometheus, selector, ups, range);
     intervals.push(interval ?? usualIntervalSeconds);
-    const untried =
-      interval === undefined ? [] : await untriedIn(prometheus, times, range, interval);
-    if (untried.length > 0)
-      gaps.push({
-        kind: 'blind',
-        text: `Prometheus tried no target of ${selector} for about ${duration(longestMs(untried))}`,
-        untried,
-      });
-    if (old.size === 0) continue;
+    if (gap) gaps.push(gap);
     // A condition on `up` itself sees a failed scrape.
     const scraped = await countsOf(`(${up}) and on (job, instance) (up == 1 or ${selector})`);
-    const dark = timesOf(scraped);
+    const firstAt = old.size > 0 ? 0 : scraped.findIndex(Boolean);
+    const dark = timesOf(scraped, (at) => at >= firstAt);
     const where = names.length === 1 ? ` in the job ${names[0]}` : '';
     if (dark.length > 0)
       gaps.push({

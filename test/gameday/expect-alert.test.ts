@@ -436,7 +436,8 @@ test.for([
 test.for([
   [Infinity, 70_000, 'inconclusive'],
   [Infinity, 70_001, 'failed'],
-  [3000, 70_000, 'passed'],
+  [3000, 67_000, 'inconclusive'],
+  [3000, 67_001, 'passed'],
 ] as const)(
   'an alert with a range of 1 min fires at %d ms, and a start was %i ms before the end: %s',
   async ([firesMs, gapAgeMs, state]) => {

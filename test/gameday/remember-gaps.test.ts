@@ -15,7 +15,7 @@ const withoutLookBack = {
   comparesTimes: async () => true,
 };
 
-/** Scrapes fail from 10 s to 30 s, and Prometheus forgets that at 40 s. The condition is broken in these seconds. */
+/** Scrapes fail from 10 s to 30 s, and Prometheus forgets that and its rules at 40 s. The condition is broken in these seconds. */
 async function judged(fromSecond: number, toSecond: number, error?: Error, field = 'unreached') {
   let nowMs = 0;
   let questions = 0;
@@ -23,6 +23,8 @@ async function judged(fromSecond: number, toSecond: number, error?: Error, field
     ...withoutLookBack,
     stop: new AbortController(),
     clock: { nowMs: () => nowMs },
+    comparesTimes: async () => false,
+    rangeMs: async () => (nowMs < 40_000 ? 1000 : 0),
     async scrapeGap(): Promise<ScrapeGap | undefined> {
       questions += 1;
       if (nowMs >= 40_000) return undefined;

@@ -208,8 +208,8 @@ test.for([
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const prometheus = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const gap = await scrapeGap({ prometheus, query: 'errors', is: '== 0' }, 60_000);
-  expect(gap).toEqual(
-    text && { kind: 'blind', text: expect.stringContaining(text), untried: expect.any(Array) },
+  expect(gap && { kind: gap.kind, text: gap.text }).toEqual(
+    text && { kind: 'blind', text: expect.stringContaining(text) },
   );
 });
 
@@ -247,6 +247,8 @@ test.for([
     { kind: 'some', unreached: [{ fromMs: -61_000, toMs: -59_000, leadMs: 15_000 }] },
   ],
   [[0, 1, 3, 3], 62, undefined],
+  [[0, 1, 3, 3, 4], 62, undefined],
+  [[0, 1, 2], 62, undefined],
   [[0, 1], 20, { kind: 'blind', unreached: [{ fromMs: -20_000, toMs: 0, leadMs: 15_000 }] }],
   [
     [0, ...Array<number>(99).fill(1), 3],
@@ -261,14 +263,20 @@ test.for([
       'count by (job) (up) and on (job) (count by (job) (last_over_time(up[1h])))': [
         { metric: { job: 'etcd' }, value: [0, '3'] },
       ],
-      [`max by (job) (count_over_time(up{job="etcd"}[${age}s]))`]: [
-        { value: [0, counts.at(-1) === 3 ? '2' : '1'] },
-        { value: [0, '2'] },
+      // The second turn comes when three targets are known.
+      'count(max by (job) (count_over_time(up{job="etcd"}[310s])) > 1) or vector(0)': [
+        { values: counts.map((count, t) => [t, count >= 3 ? '1' : '0']) },
       ],
       'count(up{job="etcd"}) or vector(0)': [{ values: counts.map((count, t) => [t, `${count}`]) }],
     }[asked];
+    const activeTargets = [
+      { health: counts.at(-1) === 2 ? 'up' : 'unknown', labels: { job: 'etcd' } },
+      { health: 'unknown', labels: { job: 'other' } },
+    ];
     const started = { startTime: new Date(0).toISOString(), reloadConfigSuccess: true };
-    response.end(JSON.stringify({ data: { result: result ?? [], groups: [], ...started } }));
+    response.end(
+      JSON.stringify({ data: { result: result ?? [], activeTargets, groups: [], ...started } }),
+    );
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const prometheus = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -276,7 +284,11 @@ test.for([
     gap && {
       ...gap,
       text: 'Prometheus started or restarted',
-      untried: [{ fromMs: -Infinity, toMs: -1000 * age }],
+      untried: [
+        'unreached' in gap
+          ? { ...gap.unreached[0], fromMs: -Infinity }
+          : { fromMs: -1000 * age, toMs: -1000 * age, leadMs: 15_000 },
+      ],
     },
   );
 });
@@ -325,70 +337,26 @@ test.for([
   },
 );
 
-test.for([
-  [
-    'a restart',
-    970,
-    'min(max by',
-    [
-      [970, 960],
-      [975, 960],
-      [976, 976],
-    ],
-    -40_000,
-    -25_000,
-  ],
-  [
-    'a start without data',
-    970,
-    'min(max by',
-    [
-      [970, 0],
-      [975, 0],
-      [976, 976],
-    ],
-    -Infinity,
-    -30_000,
-  ],
-  [
-    'skipped scrapes of a new job',
-    0,
-    'max(timestamp',
-    [
-      [961, 960],
-      [981, 980],
-      [995, 994],
-    ],
-    -40_000,
-    -20_000,
-  ],
-] as const)('dates %s', async ([, start, part, scrapes, fromMs, toMs]) => {
+test('dates a single skipped scrape of a job that is younger than the question', async () => {
+  const scrapes = [960, 965, 970, 975, 985, 990, 995];
+  const values = scrapes.flatMap((t, index) =>
+    [t, (scrapes[index + 1] ?? 1000) - 1].map((at) => [at, `${t}`]),
+  );
   await using server = createServer(({ url = '' }, response) => {
     const { searchParams } = new URL(url, 'http://localhost');
-    const answers = {
-      [part]: { values: scrapes.map(([at, t]) => [at, `${t}`]) },
-      'time() - ': { value: [0, `${1000 - start}`] },
-      'time()': { value: [0, '1000'] },
-      'count by (job) (up) and': { metric: { job: 'etcd' }, value: [0, '3'] },
-      'min(timestamp': {
-        values:
-          searchParams.get('end') === '1000'
-            ? [
-                [995, '990'],
-                [996, '995'],
-              ]
-            : [],
-      },
-    };
-    const [, answer] =
-      Object.entries(answers).find(([key]) => searchParams.get('query')?.startsWith(key)) ?? [];
-    const started = { startTime: new Date(1000 * start).toISOString(), reloadConfigSuccess: true };
-    response.end(
-      JSON.stringify({ data: { result: answer ? [answer] : [], groups: [], ...started } }),
-    );
+    const asked = searchParams.get('query') ?? '';
+    const result = asked.includes('timestamp(')
+      ? [{ values: searchParams.get('end') === '1000' ? values : [] }]
+      : asked === 'time()' || asked.startsWith('count by (job) (up) and')
+        ? [{ metric: { job: 'etcd' }, value: [0, '1000'] }]
+        : [];
+    response.end(JSON.stringify({ data: { result, groups: [] } }));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const prometheus = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const gap = await scrapeGap({ prometheus, query: 'rate(puts[1m])', is: '> 1' }, 60_000);
-  expect(gap?.untried).toEqual([{ fromMs, toMs }]);
+  expect(await scrapeGap({ prometheus, query: 'rate(puts[1m])', is: '> 1' }, 60_000)).toEqual({
+    kind: 'some',
+    text: 'Prometheus skipped a scrape of puts',
+    untried: [{ fromMs: -21_000, toMs: -15_000 }],
+  });
 });

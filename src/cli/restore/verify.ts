@@ -49,7 +49,7 @@ export default command({
   },
 });
 
-/** Whether most keys that cannot expire are gone since the restore. */
+/** Whether so few keys are left that most of those without a lease must be gone. */
 const hasLostKeys = ({ keys, leasedKeys, keysNow = keys }: VerifiedRestore): boolean =>
   keysNow < (keys - leasedKeys) / 2;
 
