@@ -121,6 +121,8 @@ export async function awaitTargets(
 
 /** A scrape and an evaluation, at the default intervals. */
 const firstScrapeWithinMs = 130_000;
+/** Gaps are dated in whole seconds, and that of a start must not reach into the first stage. */
+const roundingMs = 2000;
 
 /** Waits while Prometheus has nothing behind a condition, or lacks targets after its first start: until then, alerts mean little. */
 export async function awaitFirstScrape(
@@ -133,7 +135,7 @@ export async function awaitFirstScrape(
       !stop.signal.aborted &&
       clock.nowMs() < untilMs &&
       ((await dataAgeMs(condition)) === Infinity ||
-        isFilling(await scrapeGap(condition, lookEveryMs, true)))
+        isFilling(await scrapeGap(condition, roundingMs, true), -roundingMs))
     )
       await clock.sleep(lookEveryMs, stop.signal);
 }

@@ -55,7 +55,8 @@ function remembering(context: StageContext): StageContext {
       const gap = await context.scrapeGap(...question);
       if (gap?.unreached?.length || gap?.untried?.length) last = gap;
       const withKnown = (field: keyof typeof known): Span[] => {
-        const all = [...known[field], ...shifted(gap?.[field] ?? [], askedMs)];
+        const found = gap?.[field]?.map((span) => ({ text: gap.text, ...span })) ?? [];
+        const all = [...known[field], ...shifted(found, askedMs)];
         known[field] = [...Map.groupBy(all, ({ leadMs }) => leadMs).values()].flatMap(united);
         return shifted(known[field], -askedMs);
       };

@@ -29,14 +29,22 @@ export interface Span {
   readonly toMs: number;
   /** A break that lasts into this span may be dated this much earlier. */
   readonly leadMs?: number;
+  /** Its cause, unless the gap names it. */
+  readonly text?: string;
 }
 
 const byWeight = ['ongoing', 'blind', 'job', 'unknown', 'some'] as const;
 
 function worstOf(gaps: readonly (ScrapeGap | undefined)[]): ScrapeGap | undefined {
   const [worst] = byWeight.flatMap((kind) => gaps.find((gap) => gap?.kind === kind) ?? []);
-  const unreached = gaps.flatMap((gap) => gap?.unreached ?? []);
-  const untried = gaps.flatMap((gap) => gap?.untried ?? []);
+  const spansOf = (field: 'unreached' | 'untried'): Span[] =>
+    gaps.flatMap(
+      (gap) =>
+        gap?.[field]?.map((span) =>
+          gap.text === worst?.text ? span : { text: gap.text, ...span },
+        ) ?? [],
+    );
+  const [unreached, untried] = [spansOf('unreached'), spansOf('untried')];
   return (
     worst && {
       ...worst,

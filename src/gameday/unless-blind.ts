@@ -51,15 +51,16 @@ export async function unlessBlind<Read extends Reading>(
   const causes = (await looksBack(condition, context)) ? [...unreached, ...untried] : unreached;
   // A baseline reads each gap a second time, later by its offset.
   const spans = shiftsMs.flatMap((ms) => shifted(causes, askedMs + ms));
-  const isExplained = (ms: number): boolean => {
+  const causeAt = (ms: number): Span | undefined => {
     const [afterMs, endMs] = [earliestMs(ms), lapseAt(ms)?.toMs ?? Infinity];
-    return spans.some(
+    return spans.find(
       ({ fromMs, toMs, leadMs = 0 }) =>
         afterMs <= toMs && fromMs <= Math.min(ms + leadMs + readsWithinMs, endMs),
     );
   };
-  return brokenMs.every(isExplained)
-    ? { ...reading, state: 'no data', isDoubtful: true, value: `${reading.value}; ${gap.text}` }
+  const text = causeAt(Math.max(...brokenMs))?.text ?? gap.text;
+  return brokenMs.every(causeAt)
+    ? { ...reading, state: 'no data', isDoubtful: true, value: `${reading.value}; ${text}` }
     : reading;
 }
 

@@ -27,7 +27,8 @@ async function judged(fromSecond: number, toSecond: number, error?: Error, field
     rangeMs: async () => (nowMs < 40_000 ? 1000 : 0),
     async scrapeGap(): Promise<ScrapeGap | undefined> {
       questions += 1;
-      if (nowMs >= 40_000) return undefined;
+      if (nowMs >= 40_000)
+        return { kind: 'blind', text: 'restarted', untried: [{ fromMs: -1000, toMs: 0 }] };
       if (error) throw error;
       const spans = [{ fromMs: 10_000 - nowMs, toMs: Math.min(0, 30_000 - nowMs) }];
       return { kind: 'job', text: 'no target', [field]: spans };

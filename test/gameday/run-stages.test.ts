@@ -413,7 +413,7 @@ test.for([
       undefined,
       stage,
       ...([undefined, undefined, undefined] as const),
-      (nowMs) => (nowMs > 0 ? gaps.shift() : undefined),
+      (nowMs, _, lastedMs) => (lastedMs <= nowMs ? gaps.shift() : undefined),
     );
     expect(day.stages[0]).toMatchObject({ state, result: expect.stringMatching(/: a gap\.$/) });
     expect(t).toBeLessThan(60_000);

@@ -218,7 +218,7 @@ test('tells when the targets of each job were not reached, unless the condition 
     (await gapWith([6, 6, 3, 3], [3, 3, 0, 3], 0, { query }, [3, 2, 1, 0]))?.unreached;
   expect(await timesOf('errors')).toEqual([
     { fromMs: -2000, toMs: 0 },
-    { fromMs: -3000, toMs: 1000 },
+    { fromMs: -3000, toMs: 1000, text: expect.stringContaining('"other"') },
   ]);
   expect(await timesOf('errors or up')).toEqual([]);
 });
