@@ -49,8 +49,10 @@ export async function unlessBlind<Read extends Reading>(
   if (gap === undefined) return reading;
   const { unreached = [], untried = [] } = gap;
   const causes = (await looksBack(condition, context)) ? [...unreached, ...untried] : unreached;
-  // A baseline reads each gap a second time, later by its offset.
-  const spans = shiftsMs.flatMap((ms) => shifted(causes, askedMs + ms));
+  // A baseline reads each gap a second time, later by its offset. The latest cause is named.
+  const spans = shiftsMs
+    .flatMap((ms) => shifted(causes, askedMs + ms))
+    .toSorted((one, other) => other.toMs - one.toMs);
   const causeAt = (ms: number): Span | undefined => {
     const [afterMs, endMs] = [earliestMs(ms), lapseAt(ms)?.toMs ?? Infinity];
     return spans.find(

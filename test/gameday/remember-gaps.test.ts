@@ -30,7 +30,8 @@ async function judged(fromSecond: number, toSecond: number, error?: Error, field
       if (nowMs >= 40_000)
         return { kind: 'blind', text: 'restarted', untried: [{ fromMs: -1000, toMs: 0 }] };
       if (error) throw error;
-      const spans = [{ fromMs: 10_000 - nowMs, toMs: Math.min(0, 30_000 - nowMs) }];
+      const older = { fromMs: -nowMs, toMs: 26_000 - nowMs, leadMs: 1, text: 'an older gap' };
+      const spans = [older, { fromMs: 10_000 - nowMs, toMs: Math.min(0, 30_000 - nowMs) }];
       return { kind: 'job', text: 'no target', [field]: spans };
     },
   } as unknown as StageContext);
