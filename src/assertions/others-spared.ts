@@ -8,6 +8,7 @@ import type { Measurement } from '../record/verdict.ts';
 import { amount } from '../report/format.ts';
 import { atTime, defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
 import { goneMs, otherStops } from './evidence/other-stops.ts';
+import { settlesWithinMs } from './evidence/phase-leader.ts';
 import { withoutCrashes } from './evidence/without-quorum.ts';
 import { isServed } from '../facts/is-served.ts';
 
@@ -51,17 +52,15 @@ function judge(run: RecordedRun, { by: boundMs }: z.output<typeof options>): Fin
       : `Other members answered in ${formatDuration(duringMs)} at p99, ${formatDuration(beforeMs)} before (limit: ${formatDuration(boundMs)} more)`;
     const forMs = isSlow ? grewMs - boundMs : boundMs;
     const unexplained = isSlow ? slowAnyway(run, each.during, beforeMs + boundMs) : [];
-    const hindrances = hindrancesBeside(run, each.member);
-    const meanwhile = hindrances.find(
-      ({ startMs, endMs }) => startMs < each.toMs && each.fromMs < endMs,
+    // One that has settled, and covers both times, slows them down alike.
+    const hindrances = hindrancesBeside(run, each.member).filter(
+      ({ steadyMs, endMs }) => isRefused || each.beforeFromMs < steadyMs || endMs < each.toMs,
     );
-    // It raises the limit. One that covers both times slows them down alike.
-    const earlier = hindrances.find(
-      ({ startMs, endMs }) =>
-        startMs < each.beforeToMs &&
-        each.beforeFromMs < endMs &&
-        (endMs < each.toMs || each.beforeFromMs < startMs),
-    );
+    const between = (fromMs: number, toMs: number) =>
+      hindrances.find(({ startMs, endMs }) => startMs < toMs && fromMs < endMs);
+    const meanwhile = between(each.fromMs, each.toMs);
+    // It raises the limit.
+    const earlier = between(each.beforeFromMs, each.beforeToMs);
     const doubt =
       isSlow || isRefused
         ? meanwhile && `"${meanwhile.title}" may explain that`
@@ -120,13 +119,18 @@ function hindrancesBeside(run: RecordedRun, member: string) {
         ? links.some((link) => !link.includes(member))
         : targets.some((target) => target !== member);
     })
-    .map((fault) => ({ ...fault, revertedMs: fault.overMs }));
+    .map((fault) => ({
+      ...fault,
+      revertedMs: fault.overMs,
+      settlesMs: fault.flaps ? Infinity : fault.cut ? settlesWithinMs(run) : 0,
+    }));
   const stops = otherStops(withoutCrashes(run), [])
     .filter(({ cut }) => !cut.down?.includes(member))
-    .map((stop) => ({ ...stop, revertedMs: goneMs(stop) }));
-  return [...faults, ...stops].map(({ title, injectingMs, revertedMs }) => ({
+    .map((stop) => ({ ...stop, revertedMs: goneMs(stop), settlesMs: settlesWithinMs(run) }));
+  return [...faults, ...stops].map(({ title, injectingMs, revertedMs, settlesMs }) => ({
     title,
     startMs: injectingMs,
+    steadyMs: injectingMs + settlesMs,
     endMs: revertedMs,
   }));
 }

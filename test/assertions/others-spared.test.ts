@@ -167,8 +167,16 @@ test('a member that left the cluster before excuses nothing', () => {
   expect(assertion.judge(runOf({ events, operations })).status).toBe('violated');
 });
 
-test('a kill in the time before raises the limit, even if the member stays down', () => {
-  const events = [memberState('m2', 'killed', 1005), spared];
+test.each([995, 1005])('a kill at %i raises the limit, even if the member stays down', (atMs) => {
+  const events = [memberState('m2', 'killed', atMs), spared];
   const operations = [...answers(1000, 500), ...answers(5000, 500)];
   expect(assertion.judge(runOf({ events, operations })).status).toBe('inconclusive');
+});
+
+test('a fault that covers both times does not explain a slowdown', () => {
+  const throughout = faultEvents({ name: 'disk-throttle', injectedMs: 900, healingMs: 8000 });
+  const operations = [...answers(1000, 25), ...answers(5000, 500)];
+  expect(assertion.judge(runOf({ events: [spared, ...throughout], operations })).status).toBe(
+    'violated',
+  );
 });
