@@ -99,7 +99,8 @@ function judge(run: RecordedRun, { others: boundMs }: z.output<typeof options>):
     const cause = disturbance(run, done, tookMs);
     if (cause !== undefined) return { ...each, cause: `"${cause}" may explain that` };
     if (waitedMs <= boundMs) return { ...each, cause };
-    if (isBad(sincePrompt)) return { ...each, ...sincePrompt, cause };
+    if (isBad({ ...sincePrompt, requests: each.requests ?? 0 }))
+      return { ...each, ...sincePrompt, cause };
     return { ...each, cause: 'it was already slow before' };
   });
   const blamed = troubled.filter(({ cause }) => cause === undefined);

@@ -190,6 +190,16 @@ describe('defragments-alone', () => {
     );
   });
 
+  test('a request that was late does not lower the number of refusals that are allowed', () => {
+    const late = put('k', 8, { at: 600, tookMs: 900, member: 'm3' });
+    const many = Array.from({ length: 150 }, (_, nth) =>
+      put('k', 9 + nth, { at: 1001, tookMs: 5, member: 'm3' }),
+    );
+    const refused = notOk('failed', late.request, { at: 1200, member: 'm3' });
+    const operations = [...asked, late, ...many, refused];
+    expect(judge(runOf({ events, operations })).status).toBe('inconclusive');
+  });
+
   test("does not count the part of a wait that the member's own defragmentation explains", () => {
     const soon = [defragmented('m1', 1000), defragmented('m2', 1600)];
     const waits = put('k', 9, { at: 1400, tookMs: 650, member: 'm2' });
