@@ -32,9 +32,10 @@ export default scenario(
       violates: ['fsync-spared'],
       because: 'a WAL on the data disk competes with all other writes there',
     },
-    cluster: ({ wal, hold }) => ({
-      disks: { data: diskBytesFor(hold), ...(wal === 'own' ? { wal: diskBytesFor(hold) } : {}) },
-    }),
+    cluster: ({ wal, hold }) => {
+      const bytes = diskBytesFor(2 * hold);
+      return { disks: { data: bytes, ...(wal === 'own' ? { wal: bytes } : {}) } };
+    },
     load: { defrag: false },
     assertions: ({ hold }) => [
       fsyncSpared({ fault: 'disk-noisy', times: 5 }),

@@ -15,3 +15,10 @@ test.each([
 ])('with a long hold, the disks of %s have room for all WAL files', (_, { disks }) => {
   expect(disks?.wal ?? disks?.data).toBeGreaterThan(10 * 64_000_000);
 });
+
+test('wal-disk allows for both of its holds', () => {
+  const given = { parameters: { hold: 600_000, wal: 'own' } as never };
+  expect(settled(walDisk.definition.cluster ?? {}, given).disks?.wal).toBeGreaterThan(
+    10 * 64_000_000,
+  );
+});
