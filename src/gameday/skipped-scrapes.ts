@@ -28,7 +28,7 @@ export async function skippedScrapes(
     queryRange(prometheus, `max(${times})`, range),
     queryRange(prometheus, `min by (job) (${times})`, { ...range, from: range.from - 300 }),
   ]);
-  const untried = oldestByJob.flatMap((oldest) => overdueIn(oldest, range));
+  const untried = oldestByJob.flatMap((oldest) => overdueIn(oldest, newest, interval, range));
   const idle = idleFor(newest, 2 * interval + range.step + 3);
   if (idle !== undefined) {
     const text = `Prometheus tried no target of ${selector} for about ${duration(1000 * idle)}`;
@@ -47,11 +47,21 @@ function intervalIn(oldest: SampleTimes = []): number | undefined {
 }
 
 /** From when a scrape was due until that target was tried again. Exported for its test. */
-export function overdueIn(oldest: SampleTimes, { from, to, step }: Range): Span[] {
-  const interval = intervalIn(oldest) ?? Infinity;
+export function overdueIn(
+  oldest: SampleTimes,
+  newest: SampleTimes,
+  usual: number,
+  { from, to, step }: Range,
+): Span[] {
+  // Jobs may have different intervals, but longer steps make them look too short.
+  const interval = Math.max(intervalIn(oldest) ?? Infinity, step > 1 ? usual : 0);
+  const [lastAt = 0, lastT = 0] = newest.at(-1) ?? [];
+  const isIdle = lastAt - lastT > interval + step + 2;
+  // The `up` of one target that has left the discovery ends only after two intervals.
+  const openSlack = lateSeconds + (isIdle ? 0 : interval);
   return oldest.flatMap(([at, t], index) => {
     const [until = at, next] = oldest[index + 1] ?? [];
-    const slack = next === undefined ? lateSeconds : Math.max(interval / 2, 2);
+    const slack = next === undefined ? openSlack : Math.max(interval / 2, 2);
     if (next === t || until < from || until - t <= interval + step + slack) return [];
     return { fromMs: 1000 * (t + interval - to), toMs: 1000 * (until - to) };
   });
