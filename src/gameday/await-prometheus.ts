@@ -48,6 +48,24 @@ export async function awaitRanges(
   await clock.sleep(leftMs, stop.signal);
 }
 
+/** Waits until a start of Prometheus or a skipped scrape is out of the range of an alert, which it might raise. */
+export async function awaitWholeRange(
+  { stop, clock, rangeMs, scrapeGap, print }: StageContext,
+  alert: Condition,
+): Promise<void> {
+  const ask = async (): Promise<number> => {
+    const longestMs = await rangeMs(alert);
+    const gap = longestMs > 0 ? await scrapeGap(alert, longestMs, true) : undefined;
+    return Math.max(0, ...(gap?.untried ?? []).map(({ toMs }) => toMs + longestMs + roundingMs));
+  };
+  const leftMs = stop.signal.aborted ? 0 : await Promise.race([ask(), aborted(stop.signal)]);
+  if (!leftMs) return;
+  print(
+    `  waiting ${duration(leftMs)}, until the ranges of ${alert.alert} begin after a gap in the scrapes`,
+  );
+  await clock.sleep(leftMs, stop.signal);
+}
+
 /** Waits for a new sample behind every condition: Prometheus answers with old ones for 5 minutes, and without any, alerts are silent. */
 export async function awaitScrape(
   { plan, stop, clock, dataAgeMs }: StageContext,
@@ -121,7 +139,7 @@ export async function awaitTargets(
 
 /** A scrape and an evaluation, at the default intervals. */
 const firstScrapeWithinMs = 130_000;
-/** Gaps are dated in whole seconds, and that of a start must not reach into the first stage. */
+/** Gaps are dated in whole seconds, and that of a start must not reach into the next stage. */
 const roundingMs = 2000;
 
 /** Waits while Prometheus has nothing behind a condition, or lacks targets after its first start: until then, alerts mean little. */

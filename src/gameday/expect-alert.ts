@@ -140,10 +140,17 @@ export async function expectAlert(
           );
     // A gap may also raise an alert: series are missing, or it lowers a `rate`.
     const wasMissing = gap?.unreached?.some((span) => endedMs + span.fromMs <= nowMs) ?? false;
+    const skipped = gap?.untried?.find((span) => endedMs + span.fromMs <= nowMs);
     const doubt = [
       gap?.kind === 'blind' &&
         (!isInTime || wasMissing || (await looksBack(silence(expected), context))) &&
         gap.text,
+      skipped &&
+        last.state === 'broken' &&
+        (isInTime
+          ? await looksBack(silence(expected), context)
+          : afterMs - (skipped.toMs - skipped.fromMs) <= withinMs) &&
+        (skipped.text ?? gap?.text),
       isFilling(gap, fromMs - endedMs) && 'Prometheus had not tried every target since its start',
       unseen &&
         !isInTime &&
@@ -165,7 +172,8 @@ export async function expectAlert(
       wasPending: pendingMs < fromMs + offsetMs || causeMs < fromMs,
       hasLaterCause: causesMs.some((atMs) => atMs < nowMs && askedMs - atMs < withinMs),
     });
-    const notes = [ruleProblem, gap?.kind === 'job' && gap.text].filter(Boolean);
+    const isNamed = gap?.kind === 'job' || (skipped && !doubt);
+    const notes = [ruleProblem, isNamed && gap?.text].filter(Boolean);
     return { ...judged, result: [judged.result, ...notes.map((note) => `${note}.`)].join(' ') };
   } finally {
     ended.abort();

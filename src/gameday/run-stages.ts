@@ -6,6 +6,7 @@ import {
   awaitRanges,
   awaitScrape,
   awaitTargets,
+  awaitWholeRange,
   type NotingContext,
   notingPending,
   scrapesWithinMs,
@@ -145,6 +146,7 @@ async function runStage(
   const { endedMs } = day.stages[before.findLastIndex(hasFault)] ?? {};
   if (stage.expectAlert && endedMs !== undefined)
     await awaitRanges(context, endedMs, silence(stage.expectAlert));
+  if (stage.expectAlert) await awaitWholeRange(context, silence(stage.expectAlert));
   // An earlier fault that Prometheus has not seen yet would raise the alert during this stage.
   const unseen =
     stage.expectAlert &&

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { awaitFirstScrape } from '../../src/gameday/await-prometheus.ts';
+import { awaitFirstScrape, awaitWholeRange } from '../../src/gameday/await-prometheus.ts';
 import type { StageContext } from '../../src/gameday/run-stages.ts';
 import { virtualClock } from '../fixtures/virtual-clock.ts';
 
@@ -14,3 +14,20 @@ test('a day waits until a new Prometheus has tried every target', async () => {
   await clock.during(awaitFirstScrape(context as unknown as StageContext, [{ alert: 'Down' }]));
   expect(clock.nowMs()).toBe(42_000);
 });
+
+test.for([
+  [60_000, -20_000, 42_000],
+  [60_000, -60_001, 0],
+  [0, 0, 0],
+] as const)(
+  'an alert has a range of %i ms, and a gap ended at %i ms: its stage waits %i ms',
+  async ([rangeMs, toMs, waitsMs]) => {
+    const clock = virtualClock();
+    const scrapeGap = async (_: unknown, lastedMs: number) =>
+      lastedMs < -toMs ? undefined : { untried: [{ fromMs: -Infinity, toMs }] };
+    const stop = new AbortController();
+    const context = { clock, stop, rangeMs: async () => rangeMs, scrapeGap, print() {} };
+    await clock.during(awaitWholeRange(context as unknown as StageContext, { alert: 'Down' }));
+    expect(clock.nowMs()).toBe(waitsMs);
+  },
+);

@@ -469,3 +469,21 @@ test.for([
     expect((await stage(readAt, 10_000, 1000, Infinity, 0, 0, [], { gap })).state).toBe(state);
   },
 );
+
+test.for([
+  [3000, 60_000, 1000, 'inconclusive'],
+  [3000, 60_000, 4000, 'passed'],
+  [3000, 0, 1000, 'passed'],
+  [7000, 0, 1000, 'inconclusive'],
+  [8000, 0, 1000, 'failed'],
+  [Infinity, 60_000, 1000, 'failed'],
+] as const)(
+  'an alert fires at %d ms, has a range of %i ms, and a scrape is 2 s late from %i ms on: %s',
+  async ([firesMs, rangeMs, dueMs, state]) => {
+    const untried = [{ fromMs: dueMs - 10_000, toMs: dueMs - 8000 }];
+    const gap = { kind: 'some', text: 'Prometheus skipped a scrape', untried } as const;
+    const readAt = (t: number) => (t < firesMs ? silent : firing);
+    const end = await stage(readAt, 10_000, undefined, Infinity, 0, 0, [], { rangeMs, gap });
+    expect([end.state, end.result?.includes(gap.text)]).toEqual([state, dueMs < firesMs]);
+  },
+);
