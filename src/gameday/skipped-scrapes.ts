@@ -11,24 +11,37 @@ type SampleTimes = readonly (readonly [at: number, t: number])[];
 /** Pushed samples arrive late, and so do those of a scrape that times out. */
 const lateSeconds = 30;
 
-/** The usual interval of the targets in `ups`, in seconds, and the scrapes of them that Prometheus did not even try. */
+/**
+ * The longest interval of the targets in `ups` that `had` the series, in seconds, and the scrapes of them that Prometheus
+ * did not even try.
+ */
 export async function skippedScrapes(
   prometheus: string,
-  selector: string,
+  { selector, had }: { readonly selector: string; readonly had: string },
   ups: readonly string[],
   range: Range,
 ): Promise<{ interval?: number; gap?: ScrapeGap }> {
   const times = ups.map((up) => `timestamp(${up})`).join(' or ');
+  // Even within a job, each target may have its own interval.
+  const byTarget = ({ from, to, step }: Range) =>
+    queryRange(prometheus, `(${times}) and on (job, instance) ${had}`, {
+      from: from - 300,
+      to,
+      step,
+    });
   const intervalAt = async (to: number) =>
-    intervalIn((await queryRange(prometheus, `min(${times})`, { from: to - 300, to, step: 1 }))[0]);
+    Math.max(
+      0,
+      ...(await byTarget({ from: to, to, step: 1 })).map((each) => intervalIn(each) ?? 0),
+    );
   // The range may begin before the first scrape.
-  const interval = (await intervalAt(range.from)) ?? (await intervalAt(range.to));
-  if (interval === undefined) return {};
-  const [[newest = []], oldestByJob] = await Promise.all([
+  const interval = (await intervalAt(range.from)) || (await intervalAt(range.to));
+  if (interval === 0) return {};
+  const [[newest = []], targets] = await Promise.all([
     queryRange(prometheus, `max(${times})`, range),
-    queryRange(prometheus, `min by (job) (${times})`, { ...range, from: range.from - 300 }),
+    byTarget(range),
   ]);
-  const untried = oldestByJob.flatMap((oldest) => overdueIn(oldest, newest, interval, range));
+  const untried = targets.flatMap((target) => overdueIn(target, newest, range));
   const idle = idleFor(newest, 2 * interval + range.step + 3);
   if (idle !== undefined) {
     const text = `Prometheus tried no target of ${selector} for about ${duration(1000 * idle)}`;
@@ -38,32 +51,23 @@ export async function skippedScrapes(
   return { interval, ...(untried.length > 0 && { gap: { kind: 'some', text, untried } }) };
 }
 
-/** The age at which the oldest sample is usually replaced. A gap is an outlier. */
-function intervalIn(oldest: SampleTimes = []): number | undefined {
-  const ages = oldest.flatMap(([at, t], index) =>
-    t < (oldest[index + 1]?.[1] ?? t) ? at - t : [],
-  );
-  return ages.length === 0 ? undefined : median(ages);
+/** The usual time between two samples. A gap is an outlier, and long steps can only make it look longer. */
+function intervalIn(target: SampleTimes): number | undefined {
+  const times = target.map(([, t], index) => (target[index + 1]?.[1] ?? t) - t).filter(Boolean);
+  return times.length === 0 ? undefined : median(times);
 }
 
-/** From when a scrape was due until that target was tried again. Exported for its test. */
-export function overdueIn(
-  oldest: SampleTimes,
-  newest: SampleTimes,
-  usual: number,
-  { from, to, step }: Range,
-): Span[] {
-  // Jobs may have different intervals, but longer steps make them look too short.
-  const interval = Math.max(intervalIn(oldest) ?? Infinity, step > 1 ? usual : 0);
+/** From when a scrape of a target was due until it was tried again. Exported for its test. */
+export function overdueIn(target: SampleTimes, newest: SampleTimes, { from, to }: Range): Span[] {
+  const interval = intervalIn(target) ?? Infinity;
   const [lastAt = 0, lastT = 0] = newest.at(-1) ?? [];
-  const isIdle = lastAt - lastT > interval + step + 2;
-  // The `up` of one target that has left the discovery ends only after two intervals.
-  const openSlack = lateSeconds + (isIdle ? 0 : interval);
-  return oldest.flatMap(([at, t], index) => {
-    const [until = at, next] = oldest[index + 1] ?? [];
+  // If others are still scraped, it may have left the discovery, which ends its `up` only after two intervals.
+  const openSlack = lateSeconds + (lastAt - lastT > interval + 2 ? 0 : interval);
+  return target.flatMap(([at, t], index) => {
+    const next = target[index + 1]?.[1];
     const slack = next === undefined ? openSlack : Math.max(interval / 2, 2);
-    if (next === t || until < from || until - t <= interval + step + slack) return [];
-    return { fromMs: 1000 * (t + interval - to), toMs: 1000 * (until - to) };
+    if (next === t || (next ?? at) < from || at - t <= interval + slack) return [];
+    return { fromMs: 1000 * (t + interval - to), toMs: 1000 * ((next ?? at) - to) };
   });
 }
 

@@ -186,7 +186,7 @@ test.for([
       'time() - 0': { value: [0, `${ageSeconds}`] },
       ...(asked === 'time()' && { [asked]: { value: [0, '60'] } }),
       // With a gap of 40 s.
-      'min(timestamp(': series([
+      ')) and on (job, instance) last_over_time(errors': series([
         [-11, -50],
         [-6, -10],
         [-1, -5],
@@ -337,16 +337,20 @@ test.for([
   },
 );
 
-test('dates a single skipped scrape of a job that is younger than the question', async () => {
-  const scrapes = [960, 965, 970, 975, 985, 990, 995];
-  const values = scrapes.flatMap((t, index) =>
-    [t, (scrapes[index + 1] ?? 1000) - 1].map((at) => [at, `${t}`]),
-  );
+test('dates a single skipped scrape of a young job, but not the longer interval of another target', async () => {
+  const targets = [
+    [960, 965, 970, 975, 985, 990, 995],
+    [961, 976, 991],
+  ].map((scrapes) => ({
+    values: scrapes.flatMap((t, index) =>
+      [t, (scrapes[index + 1] ?? 1000) - 1].map((at) => [at, `${t}`]),
+    ),
+  }));
   await using server = createServer(({ url = '' }, response) => {
     const { searchParams } = new URL(url, 'http://localhost');
     const asked = searchParams.get('query') ?? '';
     const result = asked.includes('timestamp(')
-      ? [{ values: searchParams.get('end') === '1000' ? values : [] }]
+      ? targets.filter(() => searchParams.get('end') === '1000')
       : asked === 'time()' || asked.startsWith('count by (job) (up) and')
         ? [{ metric: { job: 'etcd' }, value: [0, '1000'] }]
         : [];
@@ -357,6 +361,6 @@ test('dates a single skipped scrape of a job that is younger than the question',
   expect(await scrapeGap({ prometheus, query: 'rate(puts[1m])', is: '> 1' }, 60_000)).toEqual({
     kind: 'some',
     text: 'Prometheus skipped a scrape of puts',
-    untried: [{ fromMs: -21_000, toMs: -15_000 }],
+    untried: [{ fromMs: -20_000, toMs: -15_000 }],
   });
 });

@@ -1,47 +1,49 @@
 import { expect, test } from 'vitest';
 import { overdueIn } from '../../src/gameday/skipped-scrapes.ts';
 
-/** The overdue times, in seconds, of two targets that are due in turn every 20 s. */
-function overdue(skipped: readonly number[], range = { from: 100, to: 200, step: 1 }): number[][] {
+/** The overdue times, in seconds, of two targets that are due in turn every 20 s. The first has no `up` while it `isGone`. */
+function overdue(
+  skipped: readonly number[],
+  range = { from: 100, to: 200, step: 1 },
+  isGone: (at: number) => boolean = () => false,
+): number[][] {
   const lastBy = (at: number, phase: number): number => {
     const due = at - ((at + phase) % 20);
     return skipped.includes(due) ? lastBy(due - 1, phase) : due;
   };
-  const timesOf = (pick: typeof Math.min) =>
+  const timesOf = (...phases: number[]) =>
     Array.from({ length: range.to / range.step + 1 }, (_, nth) => nth * range.step).map(
-      (at) => [at, pick(lastBy(at, 0), lastBy(at, 10))] as const,
+      (at) => [at, Math.max(...phases.map((phase) => lastBy(at, phase)))] as const,
     );
-  return overdueIn(timesOf(Math.min), timesOf(Math.max), 20, range).map(({ fromMs, toMs }) => [
-    range.to + fromMs / 1000,
-    range.to + toMs / 1000,
-  ]);
+  return [timesOf(0).filter(([at]) => !isGone(at)), timesOf(10)]
+    .flatMap((target) => overdueIn(target, timesOf(0, 10), range))
+    .map(({ fromMs, toMs }) => [range.to + fromMs / 1000, range.to + toMs / 1000]);
 }
 
 test.for([
   ['none', [], []],
-  ['one', [120], [[119, 140]]],
+  ['one', [120], [[120, 140]]],
   [
     'one of each target',
     [120, 130],
     [
-      [119, 140],
-      [129, 150],
+      [120, 140],
+      [130, 150],
     ],
   ],
   ['one before the range', [40], []],
-  ['the last, which may only be late', [180, 200], []],
-  ['all from some time on', [160, 170, 180, 190, 200], [[159, 200]]],
+  ['the last, which may only be late', [180, 190, 200], []],
+  ['all from some time on', [160, 170, 180, 190, 200], [[160, 200]]],
   ['the last of one target, which may have left', [160, 180, 200], []],
-  ['more of one target', [140, 160, 180, 200], [[139, 200]]],
+  ['more of one target', [140, 160, 180, 200], [[140, 200]]],
 ] as const)('dates skipped scrapes: %s', ([, skipped, spans]) => {
   expect(overdue(skipped)).toEqual(spans);
 });
 
-test('long steps do not make regular scrapes look late', () => {
-  const range = { from: 0, to: 3400, step: 17 };
-  const times = Array.from(
-    { length: 201 },
-    (_, nth) => [17 * nth, 17 * nth - ((17 * nth) % 15)] as const,
-  );
-  expect(overdueIn(times, times, 15, range)).toEqual([]);
+test('a target that left the discovery and came back was not skipped', () => {
+  expect(overdue([120, 140], undefined, (at) => at > 120 && at < 160)).toEqual([]);
+});
+
+test.for([13, 17, 20, 23, 37])('steps of %i s do not make regular scrapes look late', (step) => {
+  expect(overdue([], { from: 0, to: 200 * step, step })).toEqual([]);
 });
