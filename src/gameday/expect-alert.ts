@@ -2,11 +2,12 @@ import { durationMs } from '../lib/duration.ts';
 import { duration } from '../report/format.ts';
 import { type Reading, silentWithoutRule } from './conditions.ts';
 import type { Disturbance } from './disturbances.ts';
-import type { StageEnd } from './judge-day.ts';
+import { type StageEnd, united } from './judge-day.ts';
 import type { Condition, Stage } from './plan.ts';
 import { isFilling } from './restart-gap.ts';
 import type { StageContext } from './run-stages.ts';
-import { isRecent, looksBack } from './unless-blind.ts';
+import type { Span } from './scrape-gap.ts';
+import { fineSteps, isRecent, looksBack, needsSamples, shifted } from './unless-blind.ts';
 import { blindAfterMs, looksBackAfterMs, overTime } from './watch-conditions.ts';
 
 type ExpectedAlert = NonNullable<Stage['expectAlert']>;
@@ -43,7 +44,10 @@ export async function expectAlert(
     read,
     scrapeGap,
     ...context
-  }: Pick<StageContext, 'clock' | 'read' | 'scrapeGap' | 'rangeMs' | 'offsetsMs' | 'comparesTimes'>,
+  }: Pick<
+    StageContext,
+    'clock' | 'read' | 'scrapeGap' | 'rangeMs' | 'offsetsMs' | 'comparesTimes' | 'expressionsOf'
+  >,
   perform: () => Promise<StageEnd>,
 ): Promise<StageEnd> {
   const startedMs = clock.nowMs();
@@ -137,20 +141,29 @@ export async function expectAlert(
             silence(expected),
             endedMs - readFromMs + Math.max(0, ...offsetsMs.filter(isRecent)),
             true,
+            fineSteps,
           );
     // A gap may also raise an alert: series are missing, or it lowers a `rate`.
     const wasMissing = gap?.unreached?.some((span) => endedMs + span.fromMs <= nowMs) ?? false;
-    const skipped = gap?.untried?.find((span) => endedMs + span.fromMs <= nowMs);
+    // A member that is asked to stop may serve until it is killed.
+    const { onsetMs = 0, faultMs = Infinity, causesMs = [] } = end;
+    const hadMs =
+      last.state === 'holds' ? Math.max(0, Math.min(afterMs, faultMs) - onsetMs) : afterMs;
+    const skips = shifted(gap?.untried ?? [], endedMs - fromMs).filter(
+      (span) => span.fromMs <= afterMs,
+    );
+    const skipped = skips[0] && (skips[0].text ?? gap?.text);
+    const mayBeRaised = async () => {
+      const exprs = await context.expressionsOf(silence(expected));
+      const isSafe = exprs.length > 0 && exprs.every(needsSamples);
+      return !isSafe && (await looksBack(silence(expected), context));
+    };
+    const mayBeDelayed = withinMs <= hadMs && hadMs < extendedMs(withinMs, skips);
     const doubt = [
       gap?.kind === 'blind' &&
         (!isInTime || wasMissing || (await looksBack(silence(expected), context))) &&
         gap.text,
-      skipped &&
-        last.state === 'broken' &&
-        (isInTime
-          ? await looksBack(silence(expected), context)
-          : afterMs - (skipped.toMs - skipped.fromMs) <= withinMs) &&
-        (skipped.text ?? gap?.text),
+      skipped && (isInTime ? await mayBeRaised() : mayBeDelayed) && skipped,
       isFilling(gap, fromMs - endedMs) && 'Prometheus had not tried every target since its start',
       unseen &&
         !isInTime &&
@@ -158,10 +171,6 @@ export async function expectAlert(
         `there was no answer for ${duration(unseen.forMs)} (${unseen.value})`,
     ].find(Boolean);
     const reading = doubt ? { state: 'no data' as const, value: doubt } : last;
-    // A member that is asked to stop may serve until it is killed.
-    const { onsetMs = 0, faultMs = Infinity, causesMs = [] } = end;
-    const hadMs =
-      reading.state === 'holds' ? Math.max(0, Math.min(afterMs, faultMs) - onsetMs) : afterMs;
     // A rule with an offset first sees the time before the fault.
     const offsetMs = isInTime ? Math.min(...offsetsMs) : 0;
     const judged = withAlert(end, expected, {
@@ -179,6 +188,13 @@ export async function expectAlert(
     ended.abort();
   }
 }
+
+/** A limit, without counting the times in which scrapes were skipped. All are relative to the injection. */
+const extendedMs = (limitMs: number, skips: readonly Span[]): number =>
+  united(skips).reduce(
+    (ms, { fromMs, toMs }) => (fromMs <= ms ? ms + Math.max(0, toMs - Math.max(0, fromMs)) : ms),
+    limitMs,
+  );
 
 /** The end of a stage, with what the alert did. If the stage itself proves nothing, silence does not either. */
 export function withAlert(

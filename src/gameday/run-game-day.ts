@@ -10,7 +10,7 @@ import { sleep } from '../lib/wait.ts';
 import { sentenceCase } from '../report/format.ts';
 import { read } from './conditions.ts';
 import { dataAgeMs } from './data-age.ts';
-import { comparesTimes, lagMs, lingersMs, offsetsMs, rangeMs } from './look-back.ts';
+import { comparesTimes, expressionsOf, lagMs, lingersMs, offsetsMs, rangeMs } from './look-back.ts';
 import type { Day } from './day.ts';
 import { type Heartbeat, startHeartbeat } from './heartbeat.ts';
 import { withLeftCluster } from './judge-day.ts';
@@ -158,6 +158,7 @@ export async function runGameDay(
       lingersMs,
       offsetsMs,
       comparesTimes,
+      expressionsOf,
       scrapeGap,
       lastWriteMs: () => writes.lastWriteMs(),
       perform: (stage) => performStage(stage, place, stop.signal),

@@ -220,7 +220,7 @@ async function gapOf(
     const names = jobs.map((job) => JSON.stringify(job));
     const ups = names.map((name) => `up{job=${name}}`);
     const up = ups.join(' or ');
-    const { interval, gap } = await skippedScrapes(prometheus, { selector, had }, ups, range);
+    const { interval, gap } = await skippedScrapes(prometheus, selector, ups, range);
     intervals.push(interval ?? usualIntervalSeconds);
     if (gap) gaps.push(gap);
     // A condition on `up` itself sees a failed scrape.

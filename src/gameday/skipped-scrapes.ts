@@ -12,27 +12,27 @@ type SampleTimes = readonly (readonly [at: number, t: number])[];
 const lateSeconds = 30;
 
 /**
- * The longest interval of the targets in `ups` that `had` the series, in seconds, and the scrapes of them that Prometheus
+ * The longest interval of the targets in `ups` that had the series, in seconds, and the scrapes of them that Prometheus
  * did not even try.
  */
 export async function skippedScrapes(
   prometheus: string,
-  { selector, had }: { readonly selector: string; readonly had: string },
+  selector: string,
   ups: readonly string[],
   range: Range,
 ): Promise<{ interval?: number; gap?: ScrapeGap }> {
   const times = ups.map((up) => `timestamp(${up})`).join(' or ');
-  // Even within a job, each target may have its own interval.
-  const byTarget = ({ from, to, step }: Range) =>
-    queryRange(prometheus, `(${times}) and on (job, instance) ${had}`, {
-      from: from - 300,
-      to,
-      step,
-    });
+  // Even within a job, each target may have its own interval. A series may begin only after a gap.
+  const own = `(${times}) and on (job, instance) last_over_time(${selector}[${Math.ceil(range.to - range.from) + 300}s] @ ${range.to})`;
+  const byTarget = ({ from, to, step }: Range) => {
+    const ask = (promql: string) => queryRange(prometheus, promql, { from: from - 300, to, step });
+    // Before 2.33, Prometheus has no `@`.
+    return ask(own).catch(() => ask(times));
+  };
   const intervalAt = async (to: number) =>
     Math.max(
       0,
-      ...(await byTarget({ from: to, to, step: 1 })).map((each) => intervalIn(each) ?? 0),
+      ...(await byTarget({ from: to, to, step: 1 })).map((each) => usualIn(distancesIn(each))),
     );
   // The range may begin before the first scrape.
   const interval = (await intervalAt(range.from)) || (await intervalAt(range.to));
@@ -51,24 +51,36 @@ export async function skippedScrapes(
   return { interval, ...(untried.length > 0 && { gap: { kind: 'some', text, untried } }) };
 }
 
-/** The usual time between two samples. A gap is an outlier, and long steps can only make it look longer. */
-function intervalIn(target: SampleTimes): number | undefined {
-  const times = target.map(([, t], index) => (target[index + 1]?.[1] ?? t) - t).filter(Boolean);
-  return times.length === 0 ? undefined : median(times);
-}
+/** The times between samples. Long steps can only make them look longer. */
+const distancesIn = (target: SampleTimes): number[] =>
+  target.map(([, t], index) => (target[index + 1]?.[1] ?? t) - t).filter(Boolean);
+
+/** A gap is an outlier. */
+const usualIn = (distances: readonly number[]): number =>
+  distances.length === 0 ? 0 : median([...distances]);
 
 /** From when a scrape of a target was due until it was tried again. Exported for its test. */
 export function overdueIn(target: SampleTimes, newest: SampleTimes, { from, to }: Range): Span[] {
-  const interval = intervalIn(target) ?? Infinity;
+  const distances = distancesIn(target);
+  const usual = usualIn(distances) || Infinity;
+  // A reload may change the interval. Then two distances in a row are equal.
+  const steady = distances.map((seconds, nth) =>
+    Math.abs(seconds - (distances[nth + 1] ?? 0)) < 0.05 ? seconds : 0,
+  );
   const [lastAt = 0, lastT = 0] = newest.at(-1) ?? [];
-  // If others are still scraped, it may have left the discovery, which ends its `up` only after two intervals.
-  const openSlack = lateSeconds + (lastAt - lastT > interval + 2 ? 0 : interval);
-  return target.flatMap(([at, t], index) => {
-    const next = target[index + 1]?.[1];
-    const slack = next === undefined ? openSlack : Math.max(interval / 2, 2);
-    if (next === t || (next ?? at) < from || at - t <= interval + slack) return [];
-    return { fromMs: 1000 * (t + interval - to), toMs: 1000 * ((next ?? at) - to) };
-  });
+  return target
+    .filter(([, t], index) => t !== target[index + 1]?.[1])
+    .flatMap(([at, t], nth, samples) => {
+      const next = samples[nth + 1]?.[1];
+      if ((next ?? at) < from || at - t <= usual) return [];
+      const near = [steady.slice(0, nth).findLast(Boolean), steady.slice(nth).find(Boolean)];
+      const interval = Math.max(usual, ...near.map((seconds) => seconds ?? 0));
+      // If others are still scraped, it may have left the discovery, which ends its `up` only after two intervals.
+      const openSlack = lateSeconds + (lastAt - lastT > interval + 2 ? 0 : interval);
+      const slack = next === undefined ? openSlack : Math.max(interval / 2, 2);
+      if (at - t <= interval + slack) return [];
+      return { fromMs: 1000 * (t + interval - to), toMs: 1000 * ((next ?? at) - to) };
+    });
 }
 
 /** For how many seconds no target was tried, if over `limit`. If a reload drops a job, its `up` stays for 5 minutes. */

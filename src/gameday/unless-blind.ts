@@ -9,7 +9,7 @@ import type { Span } from './scrape-gap.ts';
 /** drill reads a condition every second, and twice if it has no data. */
 const readsWithinMs = 3000;
 /** A break shows gaps of a single scrape, which the usual steps may miss in a long stage. */
-const fineSteps = 3600;
+export const fineSteps = 3600;
 
 /**
  * Makes a broken reading doubtful if gaps in the scrapes may explain each time at which it was broken. Skipped scrapes
@@ -98,4 +98,10 @@ function ignoresGaps({ query, is }: Condition): boolean {
   const [allowsLow, allowsHigh] = [holdsAt(-Infinity), holdsAt(Infinity)];
   if (allowsHigh) return !allowsLow && picks('min');
   return (countsEvents && holdsAt(0)) || (allowsLow && picks('max'));
+}
+
+/** The same for the expression of an alert, such as `increase(x[1m]) > 0`. */
+export function needsSamples(expr: string): boolean {
+  const [, query, limit] = /^(.+) >=? ([\d.e+]+)$/s.exec(expr) ?? [];
+  return query !== undefined && ignoresGaps({ query, is: `<= ${limit}` });
 }

@@ -20,7 +20,13 @@ async function stage(
   answerMs = 0,
   onsetMs = 0,
   causesMs?: number[],
-  { offsetMs = 0, rangeMs = 0, gapAgeMs = 0, gap = undefined as ScrapeGap | undefined } = {},
+  {
+    offsetMs = 0,
+    rangeMs = 0,
+    gapAgeMs = 0,
+    expr = '',
+    gap = undefined as ScrapeGap | undefined,
+  } = {},
 ): Promise<StageEnd> {
   const clock = virtualClock();
   const run = expectAlert(
@@ -30,6 +36,7 @@ async function stage(
       scrapeGap: async (_, lastedMs) => (lastedMs >= gapAgeMs ? gap : undefined),
       rangeMs: async () => rangeMs,
       offsetsMs: async () => [offsetMs, 86_400_000],
+      expressionsOf: async () => (expr ? [expr] : []),
       comparesTimes: async () => offsetMs > 0,
       async read({ query }) {
         const reading = readAt(clock.nowMs(), query !== undefined);
@@ -474,8 +481,9 @@ test.for([
   [3000, 60_000, 1000, 'inconclusive'],
   [3000, 60_000, 4000, 'passed'],
   [3000, 0, 1000, 'passed'],
-  [7000, 0, 1000, 'inconclusive'],
-  [8000, 0, 1000, 'failed'],
+  [6000, 0, 1000, 'inconclusive'],
+  [7000, 0, 1000, 'failed'],
+  [6000, 0, 5500, 'failed'],
   [Infinity, 60_000, 1000, 'failed'],
 ] as const)(
   'an alert fires at %d ms, has a range of %i ms, and a scrape is 2 s late from %i ms on: %s',
@@ -485,5 +493,46 @@ test.for([
     const readAt = (t: number) => (t < firesMs ? silent : firing);
     const end = await stage(readAt, 10_000, undefined, Infinity, 0, 0, [], { rangeMs, gap });
     expect([end.state, end.result?.includes(gap.text)]).toEqual([state, dueMs < firesMs]);
+  },
+);
+
+test.for([
+  ['increase(x[1m]) > 0', 'passed'],
+  ['sum by (job) (changes(x[1m])) >= 2', 'passed'],
+  ['changes(x[1m]) == 0', 'inconclusive'],
+  ['rate(x[1m]) / rate(y[1m]) > 0.1', 'inconclusive'],
+  ['absent(y) or rate(x[1m]) > 0', 'inconclusive'],
+] as const)('%s fires in time after a skipped scrape: %s', async ([expr, state]) => {
+  const gap = { kind: 'some', text: 'A skip', untried: [{ fromMs: -9000, toMs: -8000 }] } as const;
+  const readAt = (t: number) => (t < 3000 ? silent : firing);
+  const given = { rangeMs: 60_000, expr, gap };
+  expect((await stage(readAt, 10_000, undefined, Infinity, 0, 0, [], given)).state).toBe(state);
+});
+
+test.for([
+  [[[1000, 7000]], 'inconclusive'],
+  [
+    [
+      [1000, 4000],
+      [2000, 5000],
+    ],
+    'failed',
+  ],
+  [
+    [
+      [7000, 10_000],
+      [1000, 4000],
+    ],
+    'inconclusive',
+  ],
+  [[[-9000, 1000]], 'failed'],
+] as const)(
+  'an alert is silent for 10 s, with scrapes skipped at %j: %s',
+  async ([spans, state]) => {
+    const untried = spans.map(([from, to]) => ({ fromMs: from - 10_000, toMs: to - 10_000 }));
+    const gap = { kind: 'some', text: 'A skip', untried } as const;
+    expect((await stage(() => silent, 10_000, undefined, Infinity, 0, 0, [], { gap })).state).toBe(
+      state,
+    );
   },
 );

@@ -68,6 +68,7 @@ async function hold(
     lingersMs: async () => 0,
     offsetsMs: async () => [0],
     comparesTimes: async () => false,
+    expressionsOf: async () => [],
     async scrapeGap(
       condition: Condition,
       lastedMs: number,

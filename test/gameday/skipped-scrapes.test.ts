@@ -47,3 +47,7 @@ test('a target that left the discovery and came back was not skipped', () => {
 test.for([13, 17, 20, 23, 37])('steps of %i s do not make regular scrapes look late', (step) => {
   expect(overdue([], { from: 0, to: 200 * step, step })).toEqual([]);
 });
+
+test('an interval that a reload has made longer is no gap', () => {
+  expect(overdue([280, 320, 360], { from: 100, to: 400, step: 1 })).toEqual([]);
+});
