@@ -9,6 +9,8 @@ import { shellPhases } from '../define-fault.ts';
 import { type Link, linksBetween } from './member-links.ts';
 import type { PingPlan, Pings } from './ping.ts';
 import { type Shape, type ShapedLink, type Shaper, shaperFor } from './shaper.ts';
+import { isDown } from './verify-cut.ts';
+import { verifyNoBypass } from './verify-no-bypass.ts';
 import {
   type Effects,
   type Senders,
@@ -41,6 +43,9 @@ export function shapeTraffic<L extends Link>(
     prepare: (id) => prepare(id, senders, pings),
   };
 }
+
+/** Members that drill starts have a single address. */
+const mayBypass = (member: FaultTarget): boolean => !member.isRemovable && !isDown(member);
 
 async function prepare(id: string, senders: Senders, plan: PingPlan): Promise<PreparedFault> {
   const shapers = new Map<FaultTarget, Shaper>();
@@ -78,7 +83,10 @@ async function prepare(id: string, senders: Senders, plan: PingPlan): Promise<Pr
 
     async verifyActive(check) {
       await countPackets();
-      if (check === 'last') effects = await verifyStillShaped(senders, plan);
+      if (check !== 'last') return;
+      effects = await verifyStillShaped(senders, plan);
+      const links = [...senders.values()].flat();
+      await verifyNoBypass(links.filter(({ from, to }) => [from, to].every(mayBypass)));
     },
 
     async verifyHealed() {

@@ -1,11 +1,10 @@
-import { isIPv6 } from 'node:net';
-import { peerTrafficOf } from '../../cluster/attached/peer-address.ts';
 import { type FaultTarget, FaultNotVerified } from '../../cluster/fault.ts';
 import { retryWithin } from '../../lib/wait.ts';
 import { type CountedRule, readCounters } from './iptables-counters.ts';
 import { type PortScope, portOf, rulesPerSource } from './iptables-rules.ts';
 import { type Link, connectAll, forEachMember, linksWith } from './member-links.ts';
 import { type Reach, severedByOthers } from './other-cuts.ts';
+import { verifyNoBypass } from './verify-no-bypass.ts';
 
 /** A cut as the firewall rules implement it. */
 export interface Cut {
@@ -79,7 +78,7 @@ export async function verifyStillCut(cut: Cut): Promise<void> {
     severedByOthers(cut.id, links(cut)),
   ]);
   await verifyUnreachable(cut);
-  await verifyNoBypass(cut);
+  await verifyNoBypass(cut.severed);
   const after = await readTraffic(cut);
   // A failed attempt shows only that one of the two directions is cut.
   const unseen = await unexplained(
@@ -111,27 +110,6 @@ async function verifyUnreachable(cut: Cut): Promise<void> {
   for (const [{ from, to }, attempt] of await connectAll(links(cut), port, silentAfterMs)) {
     if (attempt !== 'silent')
       throw new FaultNotVerified(`${from.name} still reaches ${to.name}:${port}`);
-  }
-}
-
-/** The rules drop only IPv4. If the name of a peer has both kinds of address, etcd tries the other after a while. */
-export async function verifyNoBypass({ severed }: Pick<Cut, 'severed'>): Promise<void> {
-  const members = new Set(severed.flatMap(({ from, to }) => [from, to]));
-  const traffic = new Map(
-    await Promise.all(
-      [...members].map(async (member) => {
-        const peerUrl = `http://${member.address}:${portOf.peer}`;
-        return [member, await peerTrafficOf(member.session, peerUrl)] as const;
-      }),
-    ),
-  );
-  for (const { from, to } of severed) {
-    const ends = [traffic.get(from)?.to, traffic.get(from)?.from].flat();
-    const bypass = traffic.get(to)?.own.find((own) => isIPv6(own) && ends.includes(own));
-    if (bypass)
-      throw new FaultNotVerified(
-        `${from.name} reaches ${to.name} at ${bypass}, and drill cuts only IPv4. Use IPv4 addresses in the peer URLs`,
-      );
   }
 }
 
