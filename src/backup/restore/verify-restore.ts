@@ -2,7 +2,7 @@ import { openAdmin } from '../../etcd/admin.ts';
 import type { Alarm, MemberInfo } from '../../etcd/admin-answers.ts';
 import { EtcdError } from '../../etcd/error.ts';
 import type { EtcdClient } from '../../etcd/client.ts';
-import { countKeys } from '../../etcd/read-keys.ts';
+import { readKeys } from '../../etcd/read-keys.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';
 import { amount } from '../../report/format.ts';
 import { type Comparison, compareKeyspace } from '../compare/compare-keyspace.ts';
@@ -25,6 +25,7 @@ export interface VerifiedRestore {
   readonly newest: number;
   /** How many keys it had then, if that is a later revision. */
   readonly keysNow?: number;
+  readonly leasedKeysNow?: number;
   /** HashKV of every endpoint at `revision`; undefined where etcd does not hash a compacted one. */
   readonly hash: number | undefined;
   /** The voters of the restored cluster. */
@@ -102,11 +103,20 @@ export async function verifyRestore(
     newest,
     keys: served,
     leasedKeys: summary.leasedKeys,
-    ...(newest > revision && { keysNow: (await answerOf(client, countKeys(client, 0))).keys }),
+    ...(newest > revision && (await answerOf(client, countNow(client)))),
     hash,
     alarms,
     ...(await compareAccess(client, summary)),
   };
+}
+
+async function countNow(client: EtcdClient) {
+  const counts = { keysNow: 0, leasedKeysNow: 0 };
+  for await (const { lease } of readKeys(client, { revision: 0 })) {
+    counts.keysNow += 1;
+    if (lease !== 0n) counts.leasedKeysNow += 1;
+  }
+  return counts;
 }
 
 function unhashed(error: unknown): undefined {

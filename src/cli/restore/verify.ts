@@ -49,9 +49,13 @@ export default command({
   },
 });
 
-/** Whether so few keys are left that most of those without a lease must be gone. */
-const hasLostKeys = ({ keys, leasedKeys, keysNow = keys }: VerifiedRestore): boolean =>
-  keysNow < (keys - leasedKeys) / 2;
+/** Whether most keys without a lease are gone. */
+const hasLostKeys = ({
+  keys,
+  leasedKeys,
+  keysNow = keys,
+  leasedKeysNow = leasedKeys,
+}: VerifiedRestore): boolean => keysNow - leasedKeysNow < (keys - leasedKeys) / 2;
 
 const nameOf = ({ name, peerUrls }: MemberInfo): string => visible(name || peerUrls.join(','));
 
@@ -68,6 +72,8 @@ export function verifiedLines(proof: VerifiedRestore, file: string): string[] {
     revision,
     newest,
     keysNow = keys,
+    leasedKeys,
+    leasedKeysNow = leasedKeys,
     hash,
     members,
     formerMembers,
@@ -111,9 +117,9 @@ export function verifiedLines(proof: VerifiedRestore, file: string): string[] {
           `  it has ${amount(newest - revision, 'later revision')}: unless clients wrote or leases expired since, it was restored from a later backup`,
         ]
       : []),
-    ...(keysNow < keys / 2
+    ...(hasLostKeys(proof)
       ? [
-          `  WARNING: it has only ${amount(keysNow, 'key')} now. Unless the others had leases, they were deleted again, or etcd runs on an earlier restore`,
+          `  WARNING: it has only ${amount(keysNow - leasedKeysNow, 'key')} without a lease now, of ${keys - leasedKeys}. The others were deleted again, or etcd runs on another restore`,
         ]
       : []),
     ...onlyIn('backup', missingAccess, 'cluster'),

@@ -52,6 +52,7 @@ async function member(
     clientURLs = [],
     extra = false,
     keysNow = served().length,
+    leasedNow = 0,
     version = '3.5.35',
     writes,
     hasAuth = false,
@@ -79,6 +80,8 @@ async function member(
     /** It serves a key that is not in the backup. */
     readonly extra?: boolean;
     readonly keysNow?: number;
+    /** How many of them have a lease. */
+    readonly leasedNow?: number;
     readonly version?: string;
     readonly hasAuth?: boolean;
     readonly users?: string[];
@@ -149,8 +152,9 @@ async function member(
     if (revision > 0n && revision < (compactions.at(-1) ?? 0n))
       return { code: 11, details: 'etcdserver: mvcc: required revision has been compacted' };
     const added = extra ? [{ key: Buffer.from('zzz') }] : [];
-    const count = revision === 0n ? BigInt(keysNow) : 0n;
-    return answer(RangeResponseSchema, { header, count, kvs: [...served(), ...added] });
+    const now = Array.from({ length: keysNow }, (_, nth) => ({ lease: nth < leasedNow ? 1n : 0n }));
+    const kvs = revision === 0n ? now : [...served(), ...added];
+    return answer(RangeResponseSchema, { header, kvs });
   });
   const client = openClient({ member: name, address: etcd.address });
   open.use(etcd);
@@ -385,7 +389,7 @@ test('names the members that were not asked, also if one was asked twice', async
   const found = await verifyRestore(snapshot, [await member('c', { ids: [1n], keysNow: 0 })]);
   const whole = { ...found, missingAccess: [], keysNow: found.keys };
   expect(verifiedLines(found, 'backup.db')).toContainEqual(
-    expect.stringContaining('it has only 0 keys now'),
+    expect.stringContaining('it has only 0 keys without a lease now'),
   );
   expect(verifiedLines({ ...whole, users: 0 }, 'backup.db')).toEqual([
     `verified: the cluster serves backup.db completely: ${proof.keys} keys at revision 10; hash 7 at its endpoint`,
@@ -400,24 +404,34 @@ test('names the members that were not asked, also if one was asked twice', async
 });
 
 test.each([
-  [150, 0, 'verified'],
-  [3, 2, 'inconclusive'],
-])('a cluster with %d keys left ends with exit code %d', async (keysNow, code, word) => {
-  const client = await member('m1', { ids: [1n], hasAuth: true, users: ['root'], keysNow });
-  const ended = await drillHere([
-    'restore',
-    'verify',
-    snapshot,
-    '--endpoints',
-    client.target.address,
-  ]);
-  expect([ended.exitCode, ended.stdout.split(':')[0]]).toEqual([code, word]);
-  const proof = await verifyRestore(snapshot, [client]);
-  // Keys with leases expire.
-  expect(verifiedLines({ ...proof, leasedKeys: proof.keys - 3 }, 'backup.db')[0]).toMatch(
-    /^verified/,
-  );
-});
+  [150, 0, 0, 'verified'],
+  [3, 0, 2, 'inconclusive'],
+  [150, 147, 2, 'inconclusive'],
+])(
+  'a cluster with %d keys left, %d with a lease, ends with exit code %d',
+  async (keysNow, leasedNow, code, word) => {
+    const client = await member('m1', {
+      ids: [1n],
+      hasAuth: true,
+      users: ['root'],
+      keysNow,
+      leasedNow,
+    });
+    const ended = await drillHere([
+      'restore',
+      'verify',
+      snapshot,
+      '--endpoints',
+      client.target.address,
+    ]);
+    expect([ended.exitCode, ended.stdout.split(':')[0]]).toEqual([code, word]);
+    const proof = await verifyRestore(snapshot, [client]);
+    // Keys with leases expire.
+    expect(verifiedLines({ ...proof, leasedKeys: proof.keys - 3 }, 'backup.db')[0]).toMatch(
+      /^verified/,
+    );
+  },
+);
 
 test('names a learner, which answers no comparison, but does not need it', async () => {
   const proof = await verifyRestore(snapshot, [await member('m1', { learners: [2n] })]);
