@@ -155,7 +155,9 @@ export async function expectAlert(
     const skipped = skips[0] && (skips[0].text ?? gap?.text);
     const mayBeRaised = async () => {
       const exprs = await context.expressionsOf(silence(expected));
-      const isSafe = exprs.length > 0 && exprs.every(needsSamples);
+      // The first scrape after a gap also brings what happened before the fault.
+      const hidesCause = skips.some((span) => span.fromMs < 0 && span.toMs > 0);
+      const isSafe = !hidesCause && exprs.length > 0 && exprs.every(needsSamples);
       return !isSafe && (await looksBack(silence(expected), context));
     };
     const mayBeDelayed = withinMs <= hadMs && hadMs < extendedMs(withinMs, skips);

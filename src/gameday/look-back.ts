@@ -3,7 +3,7 @@ import type { Recorded } from '../alerts/prometheus.ts';
 import { delaysOf, nestedRangesOf, selectorsOf, withoutComments } from '../alerts/promql.ts';
 import { promSeconds } from '../alerts/read-rules.ts';
 import { rulesBehind } from '../alerts/recording-rule.ts';
-import { rulesNamedIn, twice } from './alert-rules.ts';
+import { twice } from './alert-rules.ts';
 import { askedOf, baselineSeconds, dataAgeMs, rulesOf } from './data-age.ts';
 import type { Condition } from './plan.ts';
 
@@ -58,12 +58,9 @@ export async function comparesTimes(condition: Condition): Promise<boolean> {
   );
 }
 
-/** The expressions of the rules of an alert; none if Prometheus does not list them. */
-export const expressionsOf = (alert: Condition): Promise<string[]> =>
-  twice(() => rulesNamedIn(alert)).then(
-    (rules) => rules.map(({ expr = '' }) => expr),
-    () => [],
-  );
+/** The expressions of the rules behind a condition. */
+export const expressionsOf = async (condition: Condition): Promise<string[]> =>
+  (await withRules(condition)).rules.map(({ expr }) => expr);
 
 /**
  * How far back a condition reads: the sums of the offsets along the chains through its rules, at least one.

@@ -60,8 +60,8 @@ export interface StageContext {
   readonly offsetsMs: (condition: Condition) => Promise<readonly number[]>;
   /** Whether a condition has an `offset` or reads the clock. */
   readonly comparesTimes: (condition: Condition) => Promise<boolean>;
-  /** The expressions of the rules of an alert. */
-  readonly expressionsOf: (alert: Condition) => Promise<readonly string[]>;
+  /** The expressions of the rules behind a condition. */
+  readonly expressionsOf: (condition: Condition) => Promise<readonly string[]>;
   /** What Prometheus did not scrape for a condition in the last `lastedMs`. */
   readonly scrapeGap: (
     condition: Condition,

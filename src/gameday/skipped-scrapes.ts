@@ -63,10 +63,11 @@ const usualIn = (distances: readonly number[]): number =>
 export function overdueIn(target: SampleTimes, newest: SampleTimes, { from, to }: Range): Span[] {
   const distances = distancesIn(target);
   const usual = usualIn(distances) || Infinity;
-  // A reload may change the interval. Then two distances in a row are equal.
-  const steady = distances.map((seconds, nth) =>
-    Math.abs(seconds - (distances[nth + 1] ?? 0)) < 0.05 ? seconds : 0,
-  );
+  // A reload may change the interval. Then four distances in a row are equal, or the last ones.
+  const steady = distances.map((seconds, nth) => {
+    const later = distances.slice(nth + 1, nth + 4);
+    return later.length > 0 && later.every((each) => Math.abs(each - seconds) < 0.05) ? seconds : 0;
+  });
   const [lastAt = 0, lastT = 0] = newest.at(-1) ?? [];
   return target
     .filter(([, t], index) => t !== target[index + 1]?.[1])

@@ -5,6 +5,7 @@ import { expect, test, vi } from 'vitest';
 import { dataAgeMs } from '../../src/gameday/data-age.ts';
 import {
   comparesTimes,
+  expressionsOf,
   lagMs,
   lingersMs,
   offsetsMs,
@@ -343,6 +344,15 @@ test.for([
 ] as const)('%s compares times: %s', async ([query, compares]) => {
   const ask = async (condition: Condition) => Number(await comparesTimes(condition));
   expect(await ageOf({ query }, {}, {}, { ask })).toBe(Number(compares));
+});
+
+const countRules = async (condition: Condition) => (await expressionsOf(condition)).length;
+
+test.for([
+  ['often > 0', 1],
+  ['often:high > 0', 2],
+] as const)('an alert on %s has %i expressions behind it', async ([query, count]) => {
+  expect(await ageOf({ alert: 'Errors' }, { query }, {}, { ask: countRules })).toBe(count);
 });
 
 /** The lag without the age of the data, which counts only if it is known. */

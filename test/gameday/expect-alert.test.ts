@@ -36,7 +36,7 @@ async function stage(
       scrapeGap: async (_, lastedMs) => (lastedMs >= gapAgeMs ? gap : undefined),
       rangeMs: async () => rangeMs,
       offsetsMs: async () => [offsetMs, 86_400_000],
-      expressionsOf: async () => (expr ? [expr] : []),
+      expressionsOf: async () => (expr ? expr.split('; ') : []),
       comparesTimes: async () => offsetMs > 0,
       async read({ query }) {
         const reading = readAt(clock.nowMs(), query !== undefined);
@@ -499,6 +499,7 @@ test.for([
 test.for([
   ['increase(x[1m]) > 0', 'passed'],
   ['sum by (job) (changes(x[1m])) >= 2', 'passed'],
+  ['stalled > 0; rate(x[1m]) == bool 0', 'inconclusive'],
   ['changes(x[1m]) == 0', 'inconclusive'],
   ['rate(x[1m]) / rate(y[1m]) > 0.1', 'inconclusive'],
   ['absent(y) or rate(x[1m]) > 0', 'inconclusive'],
@@ -536,3 +537,16 @@ test.for([
     );
   },
 );
+
+test('a skipped scrape hides whether events came before the fault', async () => {
+  const gap = {
+    kind: 'some',
+    text: 'A skip',
+    untried: [{ fromMs: -12_000, toMs: -8000 }],
+  } as const;
+  const readAt = (t: number) => (t < 3000 ? silent : firing);
+  const given = { rangeMs: 60_000, expr: 'increase(x[1m]) > 0', gap };
+  expect((await stage(readAt, 10_000, undefined, Infinity, 0, 0, [], given)).state).toBe(
+    'inconclusive',
+  );
+});

@@ -31,6 +31,14 @@ test.for([
       [130, 150],
     ],
   ],
+  [
+    'two of one target',
+    [100, 140],
+    [
+      [100, 120],
+      [140, 160],
+    ],
+  ],
   ['one before the range', [40], []],
   ['the last, which may only be late', [180, 190, 200], []],
   ['all from some time on', [160, 170, 180, 190, 200], [[160, 200]]],
@@ -49,5 +57,5 @@ test.for([13, 17, 20, 23, 37])('steps of %i s do not make regular scrapes look l
 });
 
 test('an interval that a reload has made longer is no gap', () => {
-  expect(overdue([280, 320, 360], { from: 100, to: 400, step: 1 })).toEqual([]);
+  expect(overdue([280, 320, 360, 400], { from: 100, to: 400, step: 1 })).toEqual([]);
 });
