@@ -53,9 +53,15 @@ export const isOutOfReach = (lacks: Lacks): boolean =>
 
 /** What the address of a member rules out. */
 export function lacksOfAddress(info: MemberInfo, members: readonly MemberInfo[]): Lacks {
-  const { hostname, port, host } = new URL(peerUrlOf(info));
-  if (hostname.startsWith('[') || port !== '2380')
-    return { address: `its peer address is ${host}, and network faults need IPv4 and port 2380` };
+  const first = new URL(peerUrlOf(info));
+  const { hostname } = first;
+  const unfit = hostname.startsWith('[')
+    ? first
+    : [first, ...urlsOf(info)].find(({ port }) => port !== '2380');
+  if (unfit)
+    return {
+      address: `its peer address is ${unfit.host}, and network faults need IPv4 and port 2380`,
+    };
   const hosts = hostsOf(info);
   if (hosts.length > 1)
     return {
@@ -67,10 +73,12 @@ export function lacksOfAddress(info: MemberInfo, members: readonly MemberInfo[])
   return neighbour ? { address: `it shares the address ${hostname} with another member` } : {};
 }
 
+const urlsOf = ({ peerUrls }: MemberInfo): URL[] =>
+  peerUrls.map((url) => new URL(url)).filter(({ host }) => !isOwnAddress(host));
+
 /** The hosts between which the peers of a member fail over. A name beside one IP address usually stands for it. */
-function hostsOf({ peerUrls }: MemberInfo): string[] {
-  const urls = peerUrls.map((url) => new URL(url)).filter(({ host }) => !isOwnAddress(host));
-  const hosts = [...new Set(urls.map(({ hostname }) => hostname))];
+function hostsOf(info: MemberInfo): string[] {
+  const hosts = [...new Set(urlsOf(info).map(({ hostname }) => hostname))];
   const addresses = hosts.filter((host) => isIPv4(host) || host.startsWith('['));
   return hosts.length === 2 && addresses.length === 1 ? addresses : hosts;
 }

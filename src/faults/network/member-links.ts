@@ -10,6 +10,9 @@ export interface Link<M = FaultTarget> {
 export const linksBetween = <M>(from: readonly M[], to: readonly M[]): Link<M>[] =>
   from.flatMap((a) => to.filter((b) => b !== a).map((b) => ({ from: a, to: b })));
 
+export const isDown = ({ state = '' }: FaultTarget): boolean =>
+  ['killed', 'stopped', 'exited'].includes(state);
+
 /** Acts on each member of a grouping, all at the same time. */
 export const forEachMember = <T, L extends Link>(
   groups: ReadonlyMap<FaultTarget, readonly L[]>,

@@ -13,7 +13,7 @@ import {
   twoSides,
 } from './cut-shapes.ts';
 import { addChain, countRules, dropRules, portOf, removeChain } from './iptables-rules.ts';
-import { type Link, linksWith } from './member-links.ts';
+import { isDown, type Link, linksWith } from './member-links.ts';
 import { tryLinks } from './other-cuts.ts';
 import {
   readRulesBefore,
@@ -22,14 +22,7 @@ import {
   verifyReconnected,
   verifyRulesRestored,
 } from './revert-cut.ts';
-import {
-  type Cut,
-  isDown,
-  receiversOf,
-  verifyCut,
-  verifyRules,
-  verifyStillCut,
-} from './verify-cut.ts';
+import { type Cut, receiversOf, verifyCut, verifyRules, verifyStillCut } from './verify-cut.ts';
 
 /** The options of a cut along any shape. */
 interface CutOptions {

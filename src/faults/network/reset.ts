@@ -17,8 +17,9 @@ import {
   type ResetConnections,
 } from './connections.ts';
 import { portOf } from './iptables-rules.ts';
-import { isDown } from './verify-cut.ts';
+import { isDown, type Link, linksBetween } from './member-links.ts';
 import { requireReset } from './revert-cut.ts';
+import { verifyNoBypass } from './verify-no-bypass.ts';
 
 const reconnectsWithinMs = 10_000;
 
@@ -47,7 +48,8 @@ export const reset = defineFault({
       title: `Reset the connections of ${nameList(members)} to ${peers}`,
       effect: `${scope} connections of ${nameList(members)} were reset`,
       momentary: true,
-      prepare: () => prepare(members, filterOf),
+      prepare: () =>
+        prepare(members, filterOf, linksBetween(members, scope === 'peer' ? others : [])),
     };
   },
 });
@@ -55,6 +57,7 @@ export const reset = defineFault({
 async function prepare(
   members: readonly FaultTarget[],
   filterOf: (member: FaultTarget) => string,
+  links: readonly Link[],
 ): Promise<PreparedFault> {
   const down = members.find(isDown);
   if (down)
@@ -74,6 +77,7 @@ async function prepare(
   return {
     undoScripts: new Map(),
     async inject() {
+      await verifyNoBypass(links);
       await Promise.all(
         members.map(async (member) => {
           resets.set(member, await resetConnections(member, filterOf(member)));

@@ -9,7 +9,6 @@ import { shellPhases } from '../define-fault.ts';
 import { type Link, linksBetween } from './member-links.ts';
 import type { PingPlan, Pings } from './ping.ts';
 import { type Shape, type ShapedLink, type Shaper, shaperFor } from './shaper.ts';
-import { isDown } from './verify-cut.ts';
 import { verifyNoBypass } from './verify-no-bypass.ts';
 import {
   type Effects,
@@ -43,9 +42,6 @@ export function shapeTraffic<L extends Link>(
     prepare: (id) => prepare(id, senders, pings),
   };
 }
-
-/** Members that drill starts have a single address. */
-const mayBypass = (member: FaultTarget): boolean => !member.isRemovable && !isDown(member);
 
 async function prepare(id: string, senders: Senders, plan: PingPlan): Promise<PreparedFault> {
   const shapers = new Map<FaultTarget, Shaper>();
@@ -85,8 +81,7 @@ async function prepare(id: string, senders: Senders, plan: PingPlan): Promise<Pr
       await countPackets();
       if (check !== 'last') return;
       effects = await verifyStillShaped(senders, plan);
-      const links = [...senders.values()].flat();
-      await verifyNoBypass(links.filter(({ from, to }) => [from, to].every(mayBypass)));
+      await verifyNoBypass([...senders.values()].flat());
     },
 
     async verifyHealed() {

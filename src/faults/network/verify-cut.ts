@@ -2,7 +2,7 @@ import { type FaultTarget, FaultNotVerified } from '../../cluster/fault.ts';
 import { retryWithin } from '../../lib/wait.ts';
 import { type CountedRule, readCounters } from './iptables-counters.ts';
 import { type PortScope, portOf, rulesPerSource } from './iptables-rules.ts';
-import { type Link, connectAll, forEachMember, linksWith } from './member-links.ts';
+import { type Link, connectAll, forEachMember, isDown, linksWith } from './member-links.ts';
 import { type Reach, severedByOthers } from './other-cuts.ts';
 import { verifyNoBypass } from './verify-no-bypass.ts';
 
@@ -24,9 +24,6 @@ const said = {
   refused: 'etcd was down',
   silent: 'etcd was down',
 };
-
-export const isDown = ({ state = '' }: FaultTarget): boolean =>
-  ['killed', 'stopped', 'exited'].includes(state);
 
 /**
  * Verifies for each severed direction that packets are dropped, for each open one that they arrive, and

@@ -1,10 +1,14 @@
 import { peerTrafficOf } from '../../cluster/attached/peer-address.ts';
 import { FaultNotVerified } from '../../cluster/fault.ts';
 import { portOf } from './iptables-rules.ts';
-import type { Link } from './member-links.ts';
+import { isDown, type Link } from './member-links.ts';
 
 /** A network fault knows one IPv4 address of each member. If the name of a peer has others, etcd may reconnect to them. */
-export async function verifyNoBypass(links: readonly Link[]): Promise<void> {
+export async function verifyNoBypass(all: readonly Link[]): Promise<void> {
+  // Members that drill starts have a single address.
+  const links = all.filter(({ from, to }) =>
+    [from, to].every((member) => !member.isRemovable && !isDown(member)),
+  );
   const members = new Set(links.flatMap(({ from, to }) => [from, to]));
   const traffic = new Map(
     await Promise.all(

@@ -240,6 +240,12 @@ test.each([
   );
 });
 
+test('a second peer URL on another port rules out network faults', () => {
+  const peerUrls = ['http://10.0.0.1:2380', 'https://10.0.0.1:2381'];
+  const info = { id: '1', name: 'a', peerUrls, clientUrls: [], isLearner: false };
+  expect(lacksOfAddress(info, [info])).toEqual({ address: expect.stringContaining(':2381') });
+});
+
 test('names the faults that a host cannot have, once per reason', () => {
   const plain = { name: 'a', lacks: lacksOfHost(k3s) };
   const { unit: _, ...pod } = k3s;
