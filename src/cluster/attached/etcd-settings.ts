@@ -1,10 +1,10 @@
 import { isIP } from 'node:net';
-import { parse } from 'yaml';
 import { endpointOf, isWildcard } from '../../etcd/endpoint.ts';
 import { flagValue } from '../../etcd/flag-value.ts';
 import { quoted } from '../../lib/advice.ts';
 import type { Listener } from '../fault.ts';
 import { changed, changedAtMs } from './file-times.ts';
+import { parseSettings } from './parse-settings.ts';
 
 /** How an etcd process was started. */
 export interface EtcdInvocation {
@@ -20,11 +20,6 @@ export interface EtcdInvocation {
   /** A program in between may add settings, and the process cannot be read. */
   readonly isGuess?: boolean;
 }
-
-/** The settings in a configuration file. Like etcd, it takes the last value of a repeated key, and resolves `<<`. */
-export const parseSettings = (text: string): Record<string, unknown> => ({
-  ...(parse(text, { uniqueKeys: false, merge: true }) as object),
-});
 
 /** Prints a configuration file for `parseFile`, after a line with its times. Not every container has `stat`. Errors quote the first line. */
 export const printFile = (path: string): string =>

@@ -102,7 +102,7 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
         return await explained(
           async () => parseFile(await session.must(printFile(seen))),
           (reason) =>
-            `Cannot read ${path} on ${host}, the configuration file of etcd: ${reason.split('\n', 1)[0]}. Repair it, or etcd cannot start again.`,
+            `Cannot read ${path} on ${host}, the configuration file of etcd: ${reason.split('\n', 1)[0]}. Repair it, or etcd may not start again.`,
         );
       };
       const file = await fileOf(started);

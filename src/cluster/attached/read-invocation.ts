@@ -6,7 +6,8 @@ import { extract } from 'tar-stream';
 import { docker } from '../../docker/docker-errors.ts';
 import type { Engine } from '../../docker/engine.ts';
 import { DrillError } from '../../lib/errors.ts';
-import { type EtcdInvocation, namesEtcd, parseSettings, settingOf } from './etcd-settings.ts';
+import { type EtcdInvocation, namesEtcd, settingOf } from './etcd-settings.ts';
+import { parseSettings } from './parse-settings.ts';
 import { readProcess } from './read-process.ts';
 
 /** How a container starts etcd. */

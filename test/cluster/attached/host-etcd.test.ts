@@ -72,7 +72,7 @@ test('names a configuration file that is no YAML', async () => {
   const lines = ['process etcd', 'pid 7', 'folder /d', 'word etcd', 'word --config-file=/e.yml'];
   await expect(
     findHostEtcds(hostWith(lines, { '/proc/7/root/e.yml': 'a: [' }), 'h'),
-  ).rejects.toThrow(/^Cannot read \/e\.yml on h, .* etcd cannot start again/s);
+  ).rejects.toThrow(/^Cannot read \/e\.yml on h, .* etcd may not start again/s);
 });
 
 test('reads the settings of k3s from the folder that it really uses', async () => {

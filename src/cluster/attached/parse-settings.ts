@@ -1,0 +1,26 @@
+import { parseDocument } from 'yaml';
+
+/** YAML 1.2 wants a space here, but etcd does not: before a comment, and where a list or a quoted string goes on. */
+const lacksSpace = /^(?:Comments must be separated|Flow \w+ in block collection|Missing closing)/;
+const mostSpaces = 200;
+
+/**
+ * The settings in a configuration file. Like etcd, it reads the first document, takes the last value of a repeated key, and
+ * resolves `<<`.
+ */
+export function parseSettings(given: string): Record<string, unknown> {
+  let text = given;
+  let first: Error | undefined;
+  for (let spaces = 0; spaces <= mostSpaces; spaces += 1) {
+    const document = parseDocument(text, { uniqueKeys: false, merge: true });
+    const error = document.errors.find(({ code }) => code !== 'MULTIPLE_DOCS');
+    if (error === undefined) return { ...(document.toJS() as object) };
+    if (!lacksSpace.test(error.message)) throw error;
+    first ??= error;
+    const next = text.length - text.slice(error.pos[0]).trimStart().length;
+    if (next === text.length) break;
+    const at = error.message.startsWith('Comments') ? next : text.lastIndexOf('\n', next) + 1;
+    text = `${text.slice(0, at)} ${text.slice(at)}`;
+  }
+  throw first;
+}
