@@ -280,17 +280,23 @@ describe('fails', () => {
     expect(judge(run).status).not.toBe('violated');
   });
 
-  test('if the first of two refused attempts was applied', () => {
+  test.for([
+    [900, 'Put #0 of client 1 (key "k/9", refused by m1) was'],
+    [
+      50,
+      'Put #1 of client 1 (key "k/9", refused by m1), or an earlier refused write of that value, was',
+    ],
+  ] as const)('if one of two refused attempts was applied, the second at %i ms', ([at, said]) => {
     const run = runOf({
       operations: [
         notOk('failed', aPut, { at: 1 }),
         put('k/2', 3, { at: 100 }),
-        notOk('failed', aPut, { at: 900 }),
+        notOk('failed', aPut, { at }),
         finalRead([keyValue('k/2', 3), keyValue('k/9', 2, 'unsure')], 3),
       ],
       watch: stream('m1', [putEvent('k/9', 2, 'unsure'), putEvent('k/2', 3)]),
     });
-    expect(judge(run).summary).toContain('was applied anyway, at revision 2');
+    expect(judge(run).summary).toContain(`${said} applied anyway, at revision 2`);
   });
 
   test('if a refused write was applied', () => {

@@ -74,7 +74,7 @@ function survey(epoch: Epoch, log: EventLog, reused: Reused, shift?: Renumbering
     /** Writes with unknown outcome, and how many of them were executed. */
     unknown: new Set(tally.others.unknown.values()).size,
     unknownExecuted: appeared.unknown,
-    failed: new Set([...tally.others.failed.values()].map(({ position }) => position)).size,
+    failed: new Set([...tally.others.failed.values()].flat().map(({ position }) => position)).size,
     gaps: [
       ...(shift ? [`Lost writes cannot be counted from revision ${shift.revision} on`] : []),
       ...gapsOf(epoch, tally, log, final, compared.find(({ isCovered }) => !isCovered)?.read),

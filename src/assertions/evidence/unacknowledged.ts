@@ -4,9 +4,14 @@ import { describeOperation } from '../assertion.ts';
 import { putsOf } from './effects.ts';
 import type { EventLog } from './event-log.ts';
 
+export interface Refused {
+  readonly operation: Operation;
+  readonly position: number;
+}
+
 /** Writes that were not acknowledged, by their key and value; every put of the load has a unique value. */
 export const unacknowledged = () => ({
-  failed: new Map<string, { readonly operation: Operation; readonly position: number }>(),
+  failed: new Map<string, Refused[]>(),
   unknown: new Map<string, number>(),
   /** Keys whose value a put of unknown outcome may have written again (`ignoreValue`). */
   kept: new Set<string>(),
@@ -24,7 +29,8 @@ export function noteUnacknowledged(
   for (const put of putsOf(operation)) {
     const id = identity(put.key, put.value);
     if (status === 'unknown') into.unknown.set(id, position);
-    else if (!into.failed.has(id)) into.failed.set(id, { operation, position });
+    else if (into.failed.has(id)) into.failed.get(id)?.push({ operation, position });
+    else into.failed.set(id, [{ operation, position }]);
   }
   for (const each of status === 'unknown' ? singleRequests(operation.request) : [])
     if (each.kind === 'put' && each.ignoreValue) into.kept.add(each.key);
@@ -36,7 +42,7 @@ export function appearedIn(
   { failed, unknown, kept }: Unacknowledged,
   operations: () => Iterable<Operation>,
 ) {
-  const visible: { revision: number; sentMs: number; message: string; operations: number[] }[] = [];
+  const visible: { revision: number; refused: readonly Refused[]; seenMs: number }[] = [];
   const executed = new Set<number>();
   for (const [revision, events] of log.events) {
     for (const event of events) {
@@ -45,31 +51,43 @@ export function appearedIn(
       const position = unknown.get(id);
       const refused = failed.get(id);
       if (position !== undefined) executed.add(position);
-      else if (refused !== undefined && !kept.has(event.kv.key)) {
-        const message = `${sentenceCase(describeOperation(refused.operation, refused.position))} was applied anyway, at revision ${revision}`;
-        visible.push({
-          revision,
-          sentMs: refused.operation.invokedMs,
-          message,
-          operations: [refused.position],
-        });
-      }
+      else if (refused !== undefined && !kept.has(event.kv.key))
+        visible.push({ revision, refused, seenMs: Infinity });
     }
   }
   // A scenario may repeat a refused put until it is acknowledged, or send a value that was there before.
-  const explained = new Set<number>();
+  const acknowledged = new Set<number>();
   for (const { outcome, returnedMs } of visible.length === 0 ? [] : operations()) {
     if (outcome.status !== 'ok') continue;
     const { result } = outcome;
-    if (wrote(result)) explained.add(result.revision);
-    for (const { revision, sentMs } of visible)
-      if (returnedMs < sentMs && revision <= result.revision) explained.add(revision);
+    if (wrote(result)) acknowledged.add(result.revision);
+    for (const each of visible)
+      if (each.revision <= result.revision) each.seenMs = Math.min(each.seenMs, returnedMs);
   }
   return {
     failed: visible
-      .filter(({ revision }) => !explained.has(revision))
-      .map(({ message, operations: positions }) => ({ message, operations: positions })),
+      .filter(({ revision }) => !acknowledged.has(revision))
+      .flatMap(({ revision, refused, seenMs }) =>
+        appliedAnyway(
+          revision,
+          refused.filter(({ operation }) => operation.invokedMs <= seenMs),
+        ),
+      ),
     unknown: executed.size,
+  };
+}
+
+const mostNamed = 10;
+
+/** Nothing tells writes of the same value apart. */
+function appliedAnyway(revision: number, suspects: readonly Refused[]) {
+  const last = suspects.at(-1);
+  if (last === undefined) return [];
+  const name = sentenceCase(describeOperation(last.operation, last.position));
+  const others = suspects.length > 1 ? ', or an earlier refused write of that value,' : '';
+  return {
+    message: `${name}${others} was applied anyway, at revision ${revision}`,
+    operations: suspects.slice(-mostNamed).map(({ position }) => position),
   };
 }
 
