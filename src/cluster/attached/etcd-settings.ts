@@ -120,10 +120,12 @@ const splitScript = (word: string): string[] =>
 const variableIn = (environment: readonly string[], name: string): string | undefined =>
   environment.find((each) => each.startsWith(`${name}=`))?.slice(name.length + 1) || undefined;
 
-/** In files, settings of TLS have shorter names in sections of their own. */
+/** In files, settings of TLS have shorter names in sections of their own. etcd ignores a key in the wrong place. */
 function settingIn(file: Readonly<Record<string, unknown>>, name: string): string | undefined {
   const [, ofPeers, inSection = ''] = /^(peer-)?(?:cert-(?=allowed))?(.*)$/.exec(name) ?? [];
-  const value = file[name] ?? sectionOf(file, ofPeers ? 'peer' : 'client')[inSection];
+  const value = ofTls.test(inSection)
+    ? sectionOf(file, ofPeers ? 'peer' : 'client')[inSection]
+    : file[name];
   if (inSection.startsWith('allowed') && Array.isArray(value)) return value.join(',');
   if (value === undefined || value === null) return undefined;
   if (typeof value !== 'string') return JSON.stringify(value);
@@ -131,12 +133,16 @@ function settingIn(file: Readonly<Record<string, unknown>>, name: string): strin
   return /^\d+(?:_\d+)+$/.test(value) ? value.replaceAll('_', '') : value;
 }
 
+const ofTls =
+  /^(?:(?:client-)?(?:cert|key)-file|client-cert-auth|(?:trusted-)?ca-file|auto-tls|allowed-(?:cn|hostname)|skip-client-san-verification)$/;
+
 const sectionOf = (
   file: EtcdInvocation['file'],
   side: 'client' | 'peer',
-): Record<string, unknown> => ({
-  ...(file?.[`${side}-transport-security`] as object | undefined),
-});
+): Record<string, unknown> =>
+  Object.fromEntries(
+    Object.entries(file?.[`${side}-transport-security`] ?? {}).filter(([key]) => ofTls.test(key)),
+  );
 
 /** Pattern for the end of the path of a log file. etcd also keeps their folder open, whose name may end in `.wal`. */
 export const logFile = '/0[0-9a-f]*-[0-9a-f]*[.]wal';

@@ -415,6 +415,17 @@ test.runIf(process.platform === 'linux')(
   },
 );
 
+test('ignores keys in the wrong section of a file, as etcd does', () => {
+  const file = {
+    'client-cert-auth': true,
+    'client-transport-security': { 'election-timeout': 5000 },
+  };
+  const invocation = { command: ['etcd'], environment: [], file };
+  expect(settingOf(invocation, 'client-cert-auth')).toBeUndefined();
+  expect(settingOf(invocation, 'election-timeout')).toBeUndefined();
+  expect(namesIn(invocation)).not.toContain('election-timeout');
+});
+
 test('reads the settings of TLS in their sections of a file', () => {
   const sections = {
     'peer-transport-security': {
