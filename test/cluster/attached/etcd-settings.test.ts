@@ -282,6 +282,16 @@ test.for([
   expect(startsEtcd(command)).toBe(starts);
 });
 
+test.for([
+  [['--initial-cluster-token'], undefined],
+  [['--initial-cluster-token', ''], '1h'],
+  [['--name', '--data-dir'], '1h'],
+  [['--pre-vote'], '1h'],
+] as const)('after %j, the retention is %s', ([before, retention]) => {
+  const command = ['etcd', ...before, '--auto-compaction-retention=1h'];
+  expect(settingOf({ command, environment: [] }, 'auto-compaction-retention')).toBe(retention);
+});
+
 test('the last value of a repeated flag counts', () => {
   const command = ['etcd', '--election-timeout=1000', '--election-timeout', '5000'];
   expect(settingOf({ command, environment: [] }, 'election-timeout')).toBe('5000');
@@ -416,11 +426,11 @@ test.runIf(process.platform === 'linux')(
 );
 
 test('ignores keys in the wrong section of a file, as etcd does', () => {
-  const file = {
+  const misplaced = {
     'client-cert-auth': true,
     'client-transport-security': { 'election-timeout': 5000 },
   };
-  const invocation = { command: ['etcd'], environment: [], file };
+  const invocation = { command: ['etcd'], environment: [], file: misplaced };
   expect(settingOf(invocation, 'client-cert-auth')).toBeUndefined();
   expect(settingOf(invocation, 'election-timeout')).toBeUndefined();
   expect(namesIn(invocation)).not.toContain('election-timeout');
