@@ -20,6 +20,7 @@ const leastReservedBytes = 32 * 1024 ** 2;
  *
  * - `no snapshot`: it has no snapshot file.
  * - `purged`: its first log file is gone.
+ * - `damaged`: a later one is gone or does not begin with a record, or the only one.
  * - `full`: it has no room beside its log. Root may use the reserved blocks.
  * - `moved`: the database or the log that it has open is not where its settings lead now. Only in this root, because
  *   links in another cannot be followed from here.
@@ -32,6 +33,13 @@ export function printFileFaults(folder: string, invocation: EtcdInvocation): str
   return `(
 ! ls ${seen(member)}/snap 2>/dev/null | grep -qx db || ls ${seen(member)}/snap | grep -q '[.]snap$' || echo no snapshot
 ls ${log} 2>/dev/null | grep '[.]wal$' | head -n 1 | grep -qv '^0*-' && echo purged
+begins() { [ "$(head -c 8 | tr -d '\\0' | wc -c)" -gt 0 ]; } 2>/dev/null
+set -- $(ls ${log} 2>/dev/null | grep -Ex '[0-9a-f]{16}-[0-9a-f]{16}[.]wal'); next=
+for file; do
+  [ -z "$next" ] || [ $((0x\${file%-*})) -le "$next" ] || echo damaged
+  [ -z "$next" -a $# != 1 ] || begins 2>/dev/null <${log}/$file || [ ! -r ${log}/$file ] || ! echo x | begins || echo damaged
+  next=$((0x\${file%-*} + 1))
+done
 set -- $(stat -fc '%a %f %S %b' ${log}/. 2>/dev/null) 0 0 0 0
 [ $4 = 0 ] || [ $(($1 * $3)) -ge ${leastFreeBytes} ] || [ $(($2 * $3)) -ge ${leastReservedBytes} -a "$(stat -Lc %u ${folder})" = 0 ] || echo full
 ! ${openFiles(folder)} | grep -q '${logFile}[^/ ][^/]*$' || echo moved
@@ -51,6 +59,8 @@ export async function whyCannotStart(
 ): Promise<string | undefined> {
   if (printed.includes('full'))
     return 'the disk of its write-ahead log is full, and etcd usually needs free space to start. Make room';
+  if (printed.includes('damaged'))
+    return 'a file of its write-ahead log was deleted or emptied, and etcd cannot start without it. Replace the member';
   if (!printed.includes('no snapshot')) return undefined;
   const { metrics = {} } = (await readMetrics(target)) ?? {};
   if (!printed.includes('purged') && sumOf(metrics, 'etcd_network_snapshot_receive_success') === 0)

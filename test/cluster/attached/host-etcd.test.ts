@@ -22,7 +22,7 @@ import { printFileFaults, whyCannotStart } from '../../../src/cluster/attached/f
 import type { Session } from '../../../src/cluster/session.ts';
 import { quoted } from '../../../src/lib/advice.ts';
 import { startFakeMembers } from '../../fixtures/fake-members.ts';
-import { temporaryFolder } from '../../fixtures/snapshots.ts';
+import { temporaryFolder, written } from '../../fixtures/snapshots.ts';
 
 // github.com/etcd-io/etcd/issues/13526
 test.each([
@@ -611,6 +611,25 @@ exec 8>d/member/wal/${log} 9>d/member/snap/db; echo; read -r _`;
     );
   },
 );
+
+test.for([
+  [{ 0: 'x' }, false],
+  [{ 9: 'x', a: 'x', b: 'x' }, false],
+  [{ 0: '', 1: 'x' }, false],
+  [{ 0: '' }, true],
+  [{ 0: 'x', 1: '\0'.repeat(9) + 'x' }, true],
+  [{ 0: 'x', 2: 'x' }, true],
+] as const)('a log with the files %j is damaged: %s', async ([files, isDamaged]) => {
+  using folder = temporaryFolder();
+  for (const [number, text] of Object.entries(files))
+    written(folder.path, text, `${number.padStart(16, '0')}-${'0'.repeat(16)}.wal`);
+  const command = ['etcd', '--wal-dir', folder.path];
+  const script = printFileFaults('/proc/self', { command, environment: [] });
+  const { stdout } = spawnSync('sh', ['-c', script], { encoding: 'utf8' });
+  expect(await whyCannotStart(stdout, { member: 'm1', address: '127.0.0.1:1' })).toEqual(
+    isDamaged ? expect.stringContaining('deleted or emptied') : undefined,
+  );
+});
 
 test.for([
   ['3.6.16', true],
