@@ -191,10 +191,10 @@ export async function expectAlert(
   }
 }
 
-/** A limit, without counting the times in which scrapes were skipped. All are relative to the injection. */
+/** A limit that begins again after each skip, as the `for` of a rule may. All are relative to the injection. */
 const extendedMs = (limitMs: number, skips: readonly Span[]): number =>
   united(skips).reduce(
-    (ms, { fromMs, toMs }) => (fromMs <= ms ? ms + Math.max(0, toMs - Math.max(0, fromMs)) : ms),
+    (ms, { fromMs, toMs }) => (fromMs <= ms ? Math.max(ms, toMs + limitMs) : ms),
     limitMs,
   );
 

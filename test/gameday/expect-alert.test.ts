@@ -481,8 +481,8 @@ test.for([
   [3000, 60_000, 1000, 'inconclusive'],
   [3000, 60_000, 4000, 'passed'],
   [3000, 0, 1000, 'passed'],
-  [6000, 0, 1000, 'inconclusive'],
-  [7000, 0, 1000, 'failed'],
+  [7000, 0, 1000, 'inconclusive'],
+  [8000, 0, 1000, 'failed'],
   [6000, 0, 5500, 'failed'],
   [Infinity, 60_000, 1000, 'failed'],
 ] as const)(
