@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { endpointOf, isWildcard } from '../../etcd/endpoint.ts';
-import { flagValue } from '../../etcd/flag-value.ts';
+import { flagValue, withTakenFlags } from '../../etcd/flag-value.ts';
 import { quoted } from '../../lib/advice.ts';
 import type { Listener } from '../fault.ts';
 import { changed, changedAtMs } from './file-times.ts';
@@ -76,7 +76,7 @@ export function namesIn(invocation: EtcdInvocation): string[] {
       return value === undefined ? [] : `--${name}=${value}`;
     }),
     ...environment.flatMap((each) => /^ETCD_\w+(?==.)/s.exec(each)?.[0] ?? []),
-    ...Object.keys(file ?? {}),
+    ...Object.keys(file ?? {}).filter((key) => !ofTls.test(key.replace(/^peer-(?!skip)/, ''))),
     ...Object.entries(sectionOf(file, 'client')).flatMap(([key, value]) => (value ? key : [])),
     ...Object.entries(sectionOf(file, 'peer')).flatMap(([key, value]) =>
       value ? `peer-${key}` : [],
@@ -103,7 +103,7 @@ export const namesEtcd = (command: readonly string[]): boolean =>
 function wordsOf({ command, environment, isLiteral }: EtcdInvocation): string[] {
   const expand = (whole: string, plain?: string, braced?: string, otherwise?: string): string =>
     isLiteral ? whole : (variableIn(environment, plain ?? braced ?? '') ?? otherwise ?? whole);
-  return command.flatMap((word) =>
+  return (isLiteral ? withTakenFlags(command) : command).flatMap((word) =>
     splitScript(word.replaceAll(/\$(?:(\w+)|\{(\w+)(?::?-([^}]*))?\})/g, expand)),
   );
 }

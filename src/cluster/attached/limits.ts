@@ -60,7 +60,7 @@ export function lacksOfAddress(info: MemberInfo, members: readonly MemberInfo[])
     : [first, ...urlsOf(info)].find(({ port }) => port !== '2380');
   if (unfit)
     return {
-      address: `its peer address is ${unfit.host}, and network faults need IPv4 and port 2380`,
+      address: `${unfit === first ? 'its' : 'another'} peer address is ${unfit.host}, and network faults need IPv4 and port 2380`,
     };
   const hosts = hostsOf(info);
   if (hosts.length > 1)

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { EtcdTarget } from '../client.ts';
-import { flagValue } from '../flag-value.ts';
+import { flagValue, withTakenFlags } from '../flag-value.ts';
 import { getHttp } from '../get-http.ts';
 import { isSwitchedOn } from '../is-switched-on.ts';
 import type { MemberState } from './state.ts';
@@ -51,7 +51,7 @@ export async function readCommandLine(
 ): Promise<Told> {
   try {
     const { body } = await getHttp(target, '/debug/vars', 2000);
-    return toldBy(variables.parse(JSON.parse(body)).cmdline, isFileKnown);
+    return toldBy(withTakenFlags(variables.parse(JSON.parse(body)).cmdline), isFileKnown);
   } catch {
     return {}; // what depends on it counts as not looked at
   }

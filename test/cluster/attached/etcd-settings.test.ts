@@ -289,7 +289,10 @@ test.for([
   [['--pre-vote'], '1h'],
 ] as const)('after %j, the retention is %s', ([before, retention]) => {
   const command = ['etcd', ...before, '--auto-compaction-retention=1h'];
-  expect(settingOf({ command, environment: [] }, 'auto-compaction-retention')).toBe(retention);
+  const read = (given: { isLiteral?: true }) =>
+    settingOf({ command, environment: [], ...given }, 'auto-compaction-retention');
+  // The command of a unit has lost its empty arguments.
+  expect([read({ isLiteral: true }), read({})]).toEqual([retention, '1h']);
 });
 
 test('the last value of a repeated flag counts', () => {
@@ -433,7 +436,7 @@ test('ignores keys in the wrong section of a file, as etcd does', () => {
   const invocation = { command: ['etcd'], environment: [], file: misplaced };
   expect(settingOf(invocation, 'client-cert-auth')).toBeUndefined();
   expect(settingOf(invocation, 'election-timeout')).toBeUndefined();
-  expect(namesIn(invocation)).not.toContain('election-timeout');
+  expect(namesIn(invocation)).toEqual(['client-transport-security']);
 });
 
 test('reads the settings of TLS in their sections of a file', () => {
