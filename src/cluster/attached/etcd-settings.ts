@@ -101,9 +101,10 @@ export const namesEtcd = (command: readonly string[]): boolean =>
 
 /** A shell may be in between: `sh -c "etcd --name $NAME"`. Variables that only the shell knows stay as they are. */
 function wordsOf({ command, environment, isLiteral }: EtcdInvocation): string[] {
+  if (isLiteral) return withTakenFlags(command);
   const expand = (whole: string, plain?: string, braced?: string, otherwise?: string): string =>
-    isLiteral ? whole : (variableIn(environment, plain ?? braced ?? '') ?? otherwise ?? whole);
-  return (isLiteral ? withTakenFlags(command) : command).flatMap((word) =>
+    variableIn(environment, plain ?? braced ?? '') ?? otherwise ?? whole;
+  return command.flatMap((word) =>
     splitScript(word.replaceAll(/\$(?:(\w+)|\{(\w+)(?::?-([^}]*))?\})/g, expand)),
   );
 }

@@ -295,6 +295,13 @@ test.for([
   expect([read({ isLiteral: true }), read({})]).toEqual([retention, '1h']);
 });
 
+test('an argument of a process is never a script', () => {
+  const command = ['etcd', '--data-dir', '/srv/etcd -old'];
+  expect(settingOf({ command, environment: [], isLiteral: true }, 'data-dir')).toBe(
+    '/srv/etcd -old',
+  );
+});
+
 test('the last value of a repeated flag counts', () => {
   const command = ['etcd', '--election-timeout=1000', '--election-timeout', '5000'];
   expect(settingOf({ command, environment: [] }, 'election-timeout')).toBe('5000');
