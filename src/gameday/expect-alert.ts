@@ -152,6 +152,7 @@ export async function expectAlert(
     const skips = shifted(gap?.untried ?? [], endedMs - fromMs).filter(
       (span) => span.fromMs <= afterMs,
     );
+    /** What to say about the first skip. */
     const skipped = skips[0] && (skips[0].text ?? gap?.text);
     const mayBeRaised = async () => {
       const exprs = await context.expressionsOf(silence(expected));

@@ -337,30 +337,34 @@ test.for([
   },
 );
 
-test('dates a single skipped scrape of a young job, but not the longer interval of another target', async () => {
-  const targets = [
-    [960, 965, 970, 975, 985, 990, 995],
-    [961, 976, 991],
-  ].map((scrapes) => ({
-    values: scrapes.flatMap((t, index) =>
-      [t, (scrapes[index + 1] ?? 1000) - 1].map((at) => [at, `${t}`]),
-    ),
-  }));
-  await using server = createServer(({ url = '' }, response) => {
-    const { searchParams } = new URL(url, 'http://localhost');
-    const asked = searchParams.get('query') ?? '';
-    const result = asked.includes('timestamp(')
-      ? targets.filter(() => searchParams.get('end') === '1000')
-      : asked === 'time()' || asked.startsWith('count by (job) (up) and')
-        ? [{ metric: { job: 'etcd' }, value: [0, '1000'] }]
-        : [];
-    response.end(JSON.stringify({ data: { result, groups: [] } }));
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const prometheus = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  expect(await scrapeGap({ prometheus, query: 'rate(puts[1m])', is: '> 1' }, 60_000)).toEqual({
-    kind: 'some',
-    text: 'Prometheus skipped a scrape of puts',
-    untried: [{ fromMs: -20_000, toMs: -15_000 }],
-  });
-});
+test.for(['2.42', '2.31'])(
+  'dates a single skipped scrape of a young job, but not the longer interval of another target: Prometheus %s',
+  async (version) => {
+    const targets = [
+      [960, 965, 970, 975, 985, 990, 995],
+      [961, 976, 991],
+    ].map((scrapes) => ({
+      values: scrapes.flatMap((t, index) =>
+        [t, (scrapes[index + 1] ?? 1000) - 1].map((at) => [at, `${t}`]),
+      ),
+    }));
+    await using server = createServer(({ url = '' }, response) => {
+      const { searchParams } = new URL(url, 'http://localhost');
+      const asked = searchParams.get('query') ?? '';
+      if (version === '2.31' && asked.includes(' @ ')) return void response.writeHead(400).end();
+      const result = asked.includes('timestamp(')
+        ? targets.filter(() => searchParams.get('end') === '1000')
+        : asked === 'time()' || asked.startsWith('count by (job) (up) and')
+          ? [{ metric: { job: 'etcd' }, value: [0, '1000'] }]
+          : [];
+      response.end(JSON.stringify({ data: { result, groups: [] } }));
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const prometheus = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    expect(await scrapeGap({ prometheus, query: 'rate(puts[1m])', is: '> 1' }, 60_000)).toEqual({
+      kind: 'some',
+      text: 'Prometheus skipped a scrape of puts',
+      untried: [{ fromMs: -20_000, toMs: -15_000 }],
+    });
+  },
+);

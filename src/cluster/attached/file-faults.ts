@@ -20,7 +20,8 @@ const leastReservedBytes = 32 * 1024 ** 2;
  *
  * - `no snapshot`: it has no snapshot file.
  * - `purged`: its first log file is gone.
- * - `damaged`: a later one is gone or does not begin with a record, or the only one.
+ * - `damaged`: its log has a gap, or a file that does not begin with a record. etcd may not need the oldest of several.
+ *   A file that cannot be read, or a shell without these programs, shows nothing.
  * - `full`: it has no room beside its log. Root may use the reserved blocks.
  * - `moved`: the database or the log that it has open is not where its settings lead now. Only in this root, because
  *   links in another cannot be followed from here.
