@@ -76,14 +76,10 @@ export async function verifyRestore(
   // Members restored from different backups agree up to the older one.
   const newest = await newestOf(clients);
   const latest = await sameHash(clients, newest);
-  await requireSameState(clients);
   const admin = openAdmin(client);
   // After a compaction, the newest hash leaves out values that were overwritten.
   const hash = newest > revision ? await sameHash(clients, revision).catch(unhashed) : latest;
-  const [{ raftIndex }, alarms] = await answerOf(
-    client,
-    Promise.all([admin.status(answeredWithinMs), admin.alarms(answeredWithinMs)]),
-  );
+  const { raftIndex } = await answerOf(client, admin.status(answeredWithinMs));
   // A later backup contains this one as its history. A restore starts a new log, and each revision takes an entry.
   if (newest - revision > raftIndex)
     throw new DrillError(
@@ -92,6 +88,9 @@ export async function verifyRestore(
     );
   // What looks like a raised revision may be a compaction in a later backup, which has the writes after it, too.
   if (newest > revision && newest - expected > raftIndex) throw compacted(client, expected, bump);
+  // These requests add entries, so a restore that fails above must not get them: it would pass after some tries.
+  await requireSameState(clients);
+  const alarms = await answerOf(client, admin.alarms(answeredWithinMs));
   const version = backup.manifest?.etcdVersion ?? summary.clusterVersion;
   const formerMembers = withoutLearners(membersOf(backup), version).length;
   const { users } = summary;

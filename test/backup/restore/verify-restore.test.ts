@@ -97,6 +97,7 @@ async function member(
   let applied = latest;
   const lists = [...leases];
   const etcd = await startFakeEtcd((method, body) => {
+    if (['Alarm', 'UserList', 'Authenticate'].includes(method)) raftIndex += 1n;
     if (method === 'Status')
       return answer(StatusResponseSchema, {
         header,
@@ -271,6 +272,15 @@ test('detects a cluster that was restored from a later backup', async () => {
     message: expect.stringMatching(/^m1 was restored from a later backup/),
   });
   await verifyRestore(snapshot, [await member('m1', { raftIndex: 40n })]);
+});
+
+test('fails a later backup at the second try, too', async () => {
+  const clients = [
+    await member('m1', { raftIndex: 39n }),
+    await member('m2', { memberId: 2n }),
+  ] as const;
+  for (let tries = 0; tries < 2; tries += 1)
+    await expect(verifyRestore(snapshot, clients)).rejects.toThrow('from a later backup');
 });
 
 test.for([10n, 50n])('verifies a fully compacted backup on etcd 3.4, at %s', async (latest) => {
