@@ -6,7 +6,7 @@ import type { Machine } from '../../etcd/diagnosis/machine.ts';
 import { dataFolderOf, type EtcdInvocation, settingOf } from './etcd-settings.ts';
 import type { Place } from './identify-members.ts';
 import { deletedFiles, whyEmptied } from './limits.ts';
-import { whyCannotStart } from './file-faults.ts';
+import { spareIn, whyCannotStart } from './file-faults.ts';
 import { whyMissing } from './missing-files.ts';
 import { readRealPaths } from './read-process.ts';
 
@@ -17,7 +17,7 @@ export async function findData(
   invocation: EtcdInvocation,
   members: readonly Pick<Place, 'container'>[],
   target: EtcdTarget,
-): Promise<Pick<Machine, 'lost' | 'hasNoVolume' | 'hidesFiles'>> {
+): Promise<Pick<Machine, 'lost' | 'hasNoVolume' | 'hidesFiles' | 'lacksSpareLog'>> {
   const what = `inspect the volumes of ${info.Name.slice(1)}`;
   const unheld = await docker(engine, what, () => unheldVolumes(engine, info, members));
   const mounts = [
@@ -43,12 +43,12 @@ export async function findData(
   const volumes = await docker(engine, what, () => anonymousVolumes(engine, info));
   const own = { lost: removed, volumes };
   const outside = whyEmptied(info, real?.folders ?? folders, [], real?.links, own);
-  const unseen = real === undefined && { hidesFiles: true };
-  if (outside === undefined) return { ...unseen };
+  const files = real ? spareIn(real.faults) : { hidesFiles: true };
+  if (outside === undefined) return files;
   const isKnown = real !== undefined || !invocation.isGuess;
   return info.HostConfig.AutoRemove && isKnown
     ? { lost: outside }
-    : { ...unseen, hasNoVolume: true };
+    : { ...files, hasNoVolume: true };
 }
 
 /** The volumes that a container neither names nor takes from another one. */

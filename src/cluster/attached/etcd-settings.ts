@@ -123,6 +123,8 @@ const variableIn = (environment: readonly string[], name: string): string | unde
 
 /** In files, settings of TLS have shorter names in sections of their own. etcd ignores a key in the wrong place. */
 function settingIn(file: Readonly<Record<string, unknown>>, name: string): string | undefined {
+  // Only a flag or a variable names a revocation list.
+  if (name.endsWith('-crl-file')) return undefined;
   const [, ofPeers, inSection = ''] = /^(peer-)?(?:cert-(?=allowed))?(.*)$/.exec(name) ?? [];
   const value = ofTls.test(inSection)
     ? sectionOf(file, ofPeers ? 'peer' : 'client')[inSection]

@@ -1,6 +1,9 @@
+import { posix } from 'node:path';
 import { openAdmin, patientMs } from '../../etcd/admin.ts';
 import { type EtcdTarget, openClient } from '../../etcd/client.ts';
+import type { Machine } from '../../etcd/diagnosis/machine.ts';
 import { readMetrics, sumOf } from '../../etcd/diagnosis/read-metrics.ts';
+import { isSwitchedOn } from '../../etcd/is-switched-on.ts';
 import { supports } from '../../etcd/releases/features.ts';
 import { quoted } from '../../lib/advice.ts';
 import {
@@ -20,17 +23,23 @@ const leastReservedBytes = 32 * 1024 ** 2;
  *
  * - `no snapshot`: it has no snapshot file.
  * - `purged`: its first log file is gone.
- * - `damaged`: its log has a gap, or a file that does not begin with a record. etcd may not need the oldest of several.
- *   A file that cannot be read, or a shell without these programs, shows nothing.
+ * - `damaged`: its log has a gap, a file that does not begin with a record, or a last file that was truncated and so has a
+ *   hole. etcd may not need the oldest of several. A file that cannot be read, or a shell without these programs, shows nothing.
+ * - `denied`: its user may not write to a file or folder. A group may stand for an ACL, and a shared folder may show any owner.
+ * - `no output`: the folder of a file in `--log-outputs` is gone. With rotation, etcd creates it.
+ * - `no spare`: the file with which its log will continue was deleted.
  * - `full`: it has no room beside its log. Root may use the reserved blocks.
  * - `moved`: the database or the log that it has open is not where its settings lead now. Only in this root, because
  *   links in another cannot be followed from here.
+ *
+ * Relative paths begin at `cwd`, which is relative to `folder`.
  */
-export function printFileFaults(folder: string, invocation: EtcdInvocation): string {
+export function printFileFaults(folder: string, invocation: EtcdInvocation, cwd = 'cwd'): string {
   const seen = (path: string) =>
-    `${folder}/${path.startsWith('/') ? 'root' : 'cwd/'}${quoted(path)}`;
+    `${folder}/${path.startsWith('/') ? 'root' : `${quoted(cwd)}/`}${quoted(path)}`;
   const member = `${dataFolderOf(invocation)}/member`;
   const log = seen(settingOf(invocation, 'wal-dir') || `${member}/wal`);
+  const written = [dataFolderOf(invocation), member, `${member}/snap`, `${member}/snap/db`];
   return `(
 ! ls ${seen(member)}/snap 2>/dev/null | grep -qx db || ls ${seen(member)}/snap | grep -q '[.]snap$' || echo no snapshot
 ls ${log} 2>/dev/null | grep '[.]wal$' | head -n 1 | grep -qv '^0*-' && echo purged
@@ -41,14 +50,35 @@ for file; do
   [ -z "$next" -a $# != 1 ] || begins 2>/dev/null <${log}/$file || [ ! -r ${log}/$file ] || ! echo x | begins || echo damaged
   next=$((0x\${file%-*} + 1))
 done
+[ $# = 0 ] || stat -Lc '%s %b %B' ${log}/$file 2>/dev/null | { read -r size blocks each && [ $size -lt 64000000 -a $((blocks * each)) -lt $size ] && echo damaged; }
+user=$(stat -Lc %u ${folder} 2>/dev/null)
+grep -qs '^CapEff:.*[2367abef]$' ${folder}/status || for path in ${written.map(seen).join(' ')} ${log} ${log}/$file; do
+  case $(stat -fc %T "$path") in ext* | xfs | btrfs | zfs | tmpfs | overlay*) ;; *) continue ;; esac
+  case $(stat -Lc '%u %A' "$path") in "$user "?rw*) ;; "$user "*) echo denied ;; '' | *' '????rw* | *rw?) ;; *) echo denied ;; esac
+done 2>/dev/null
+! ${openFiles(folder)} | grep -q '/[01][.]tmp (deleted)$' || echo no spare
 set -- $(stat -fc '%a %f %S %b' ${log}/. 2>/dev/null) 0 0 0 0
 [ $4 = 0 ] || [ $(($1 * $3)) -ge ${leastFreeBytes} ] || [ $(($2 * $3)) -ge ${leastReservedBytes} -a "$(stat -Lc %u ${folder})" = 0 ] || echo full
+for path in ${outputFoldersOf(invocation).map(seen).join(' ')}; do [ -d "$path" -o -L "$path" -o ! -x "\${path%/*}" ] || echo no output; done
 ! ${openFiles(folder)} | grep -q '${logFile}[^/ ][^/]*$' || echo moved
 [ ${folder}/root -ef / ] || exit 0
 [ ! -d ${log} -o ! -r ${log} ] || ls ${log} | grep -q '[.]wal$' || echo moved
 ${openFiles(folder)} | grep '[.]wal$' | while read -r file; do [ ${folder}/root"$file" -ef ${log}/"\${file##*/}" ] || [ ! -f ${folder}/root"$file" ] || echo moved; done
 for fd in ${folder}/fd/*; do [ ! $fd -ef ${seen(member)}/snap/db ] || exit 0; done; echo moved )`;
 }
+
+const outputFoldersOf = (invocation: EtcdInvocation): string[] =>
+  isSwitchedOn(settingOf(invocation, 'enable-log-rotation'))
+    ? []
+    : (settingOf(invocation, 'log-outputs') ?? '')
+        .replaceAll(/["[\]]/g, '')
+        .split(',')
+        .filter((output) => output.startsWith('/'))
+        .map((file) => posix.dirname(file));
+
+/** A restart is the remedy for this, so it is no reason of `whyCannotStart`. */
+export const spareIn = (printed = ''): Pick<Machine, 'lacksSpareLog'> =>
+  printed.includes('no spare') ? { lacksSpareLog: true } : {};
 
 /**
  * Why a member cannot start again, by what `printFileFaults` printed and its metrics. Without a snapshot file it needs
@@ -61,7 +91,11 @@ export async function whyCannotStart(
   if (printed.includes('full'))
     return 'the disk of its write-ahead log is full, and etcd usually needs free space to start. Make room';
   if (printed.includes('damaged'))
-    return 'a file of its write-ahead log was deleted or emptied, and etcd cannot start without it. Replace the member';
+    return 'a file of its write-ahead log was deleted or truncated, and etcd cannot start without it. Replace the member';
+  if (printed.includes('denied'))
+    return 'its user may not write to its database, its write-ahead log or one of their folders. Correct their owner and mode';
+  if (printed.includes('no output'))
+    return 'the folder of a file in `--log-outputs` is gone, and etcd does not create it. Create it again';
   if (!printed.includes('no snapshot')) return undefined;
   const { metrics = {} } = (await readMetrics(target)) ?? {};
   if (!printed.includes('purged') && sumOf(metrics, 'etcd_network_snapshot_receive_success') === 0)

@@ -12,7 +12,7 @@ import { describeHost } from './describe-host.ts';
 import { type EtcdInvocation, parseFile, printFile, settingOf } from './etcd-settings.ts';
 import { printFileFaults, whyCannotStart } from './file-faults.ts';
 import { isK3s, manifestsOf, mountsOfPod, mountsOfUnit } from './host-service.ts';
-import { deletedFiles, otherFolder, whyDataIsLost } from './limits.ts';
+import { deletedFiles, orphaned, otherFolder, whyDataIsLost } from './limits.ts';
 import { mayStartOtherwise, nextInvocationOf, unitStartOf } from './unit-start.ts';
 
 /** An etcd process on a host, and what the host offers. */
@@ -34,8 +34,6 @@ export interface HostEtcd {
   readonly boundUnits?: readonly string[];
   /** The manifests of its static pod; usually one or none. */
   readonly manifests: readonly string[];
-  /** Its static pod has outlived the kubelet. */
-  readonly lacksKubelet?: true;
   readonly invocation: EtcdInvocation;
   /** What its unit would start now. */
   readonly nextInvocation?: EtcdInvocation;
@@ -89,14 +87,12 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
         isLiteral: true,
       } as const;
       const fileOf = async (
-        invocation: EtcdInvocation,
+        given: EtcdInvocation,
         cwd = 'cwd',
       ): Promise<Partial<EtcdInvocation>> => {
         // k3s writes the settings of its etcd to this file.
-        const path = isK3s({ processName })
-          ? `${folder}/config`
-          : settingOf(invocation, 'config-file');
-        if (path === undefined) return {};
+        const path = isK3s({ processName }) ? `${folder}/config` : settingOf(given, 'config-file');
+        if (!path) return {};
         // Resolved as the process would: from its working directory, and inside its container.
         const seen = `/proc/${process('pid')[0]}/${path.startsWith('/') ? 'root' : `${cwd}/`}${path}`;
         return await explained(
@@ -116,7 +112,11 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
       const nextFile = mayStartOtherwise(starts)
         ? await fileOf(next, nextCwd).catch(() => ({}))
         : file;
-      const printFaults = printFileFaults(`/proc/${process('pid')[0]}`, { ...started, ...file });
+      const isStartedDirectly = process('starts').length > 0;
+      const invocation = { ...started, ...file };
+      // The working directory of the process follows a move, unlike that of its unit.
+      const base = isStartedDirectly ? nextCwd : undefined;
+      const printFaults = printFileFaults(`/proc/${process('pid')[0]}`, invocation, base);
       const fileFaults = isK3s({ processName }) ? '' : await session.must(printFaults);
       const isGone = process('deleted').length > 0 || fileFaults.includes('moved');
       const pods = manifestsOf(manifests, started.command);
@@ -139,14 +139,14 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
         folder,
         ...(unit !== undefined && { unit, boundUnits: process('bound') }),
         starts,
-        ...(process('starts').length > 0 && { isStartedDirectly: true as const }),
+        ...(isStartedDirectly && { isStartedDirectly }),
         manifests: pods.map(({ name }) => name),
         ...(unit === undefined &&
           pods.length > 0 &&
-          lines.includes('no kubelet') && { lacksKubelet: true as const }),
+          lines.includes('no kubelet') && { lost: orphaned }),
         ...(lost !== undefined && { lost }),
         ...(fileFaults.trim() !== '' && { fileFaults }),
-        invocation: { ...started, ...file },
+        invocation,
         ...(unit !== undefined && { nextInvocation: { ...next, ...nextFile } }),
         ...(replaced !== undefined && { replaced }),
         hasNamesake: processes.filter((each) => each('process')[0] === processName).length > 1,

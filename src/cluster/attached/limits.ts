@@ -198,11 +198,12 @@ export const whyDataIsLost = (
     })
     .find(Boolean);
 
+export const orphaned = 'no kubelet runs on its host, so its static pod would not start again';
+
 /** What a host's missing programs, or the way in which it runs etcd, rule out. */
 export function lacksOfHost(etcd: HostEtcd, diskIsShared?: string): Lacks {
   const { unit, manifests, missing, processName, hasNamesake, replaced, lost } = etcd;
   const changed = `${replaced} was replaced after etcd started, so a restart may change its version. Restart it yourself first`;
-  const orphaned = 'no kubelet runs on its host, so its static pod would not start again';
   const namesake = `the host runs another process called ${processName}`;
   const unknown =
     manifests.length > 1
@@ -219,7 +220,6 @@ export function lacksOfHost(etcd: HostEtcd, diskIsShared?: string): Lacks {
     ...(unit === undefined && { start: 'its kubelet waits longer after each crash' }),
     ...(replaced !== undefined && { stop: changed, start: changed }),
     ...(lost !== undefined && { stop: lost, start: lost }),
-    ...(etcd.lacksKubelet && { stop: orphaned, start: orphaned }),
     ...(serviceOf(etcd) === undefined && { stop: unknown, start: unknown }),
     // The disk may be that of another cluster.
     ...(hasNamesake && { name: namesake, ...(!isK3s(etcd) && { disk: namesake }) }),

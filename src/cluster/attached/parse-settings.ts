@@ -5,8 +5,8 @@ const lacksSpace = /^(?:Comments must be separated|Flow \w+ in block collection|
 const mostSpaces = 200;
 
 /**
- * The settings in a configuration file. Like etcd, it reads the first document, takes the last value of a repeated key, and
- * resolves `<<`.
+ * The settings in a configuration file. Like etcd, it reads the first document, takes the last value of a repeated key,
+ * ignores the case of keys, and resolves `<<`.
  */
 export function parseSettings(given: string): Record<string, unknown> {
   let text = given;
@@ -14,7 +14,7 @@ export function parseSettings(given: string): Record<string, unknown> {
   for (let spaces = 0; spaces <= mostSpaces; spaces += 1) {
     const document = parseDocument(text, { uniqueKeys: false, merge: true });
     const error = document.errors.find(({ code }) => code !== 'MULTIPLE_DOCS');
-    if (error === undefined) return { ...(document.toJS() as object) };
+    if (error === undefined) return inLowerCase(document.toJS() ?? {});
     if (!lacksSpace.test(error.message)) throw error;
     first ??= error;
     const next = text.length - text.slice(error.pos[0]).trimStart().length;
@@ -24,3 +24,6 @@ export function parseSettings(given: string): Record<string, unknown> {
   }
   throw first;
 }
+
+const inLowerCase = (settings: object): Record<string, unknown> =>
+  Object.fromEntries(Object.entries(settings).map(([key, value]) => [key.toLowerCase(), value]));

@@ -70,7 +70,7 @@ export async function readProcess(container: Docker.Container): Promise<EtcdInvo
     isLiteral: true,
   } as const;
   const path = settingOf(started, 'config-file');
-  if (path === undefined) return started;
+  if (!path) return started;
   return {
     ...started,
     ...parseFile(await run(printFile(path.startsWith('/') ? path : `cwd/${path}`))),

@@ -7,6 +7,8 @@ export interface Machine extends AsyncDisposable {
   readonly lost?: string;
   /** drill cannot look at its files: in k3s, or in an image without a shell. */
   readonly hidesFiles?: boolean;
+  /** The file that it has preallocated for its write-ahead log was deleted. */
+  readonly lacksSpareLog?: boolean;
   /** Its data is part of its container. */
   readonly hasNoVolume?: boolean;
   /** Only for k3s, RKE2 and k0s: whether it would join another server if it had no data. */

@@ -105,6 +105,8 @@ const memberState = z.object({
   lost: z.string().optional(),
   /** Whether drill could not look at its files, although it knows its machine. */
   hidesFiles: z.boolean().optional(),
+  /** Whether the file that it has preallocated for its write-ahead log was deleted. */
+  lacksSpareLog: z.boolean().optional(),
   /** Whether its data is part of its container. */
   hasNoVolume: z.boolean().optional(),
   /** Only for k3s, RKE2 and k0s: whether it would join another server if it had no data. */

@@ -62,6 +62,13 @@ test.for([
   expect(settingOf({ command, environment }, name)).toBe(value);
 });
 
+test('ignores the case of keys in a file, and a revocation list there', () => {
+  const file = parseFile('\nForce-New-Cluster: true\npeer-crl-file: /a.crl');
+  const invocation = { command: ['etcd'], environment, ...file };
+  expect(settingOf(invocation, 'force-new-cluster')).toBe('true');
+  expect(settingOf(invocation, 'peer-crl-file')).toBeUndefined();
+});
+
 test('reads numbers of a file as etcd does', () => {
   const file = { 'election-timeout': '5_000', name: 'etcd_1' };
   expect(settingOf({ command: ['etcd'], environment, file }, 'election-timeout')).toBe('5000');

@@ -18,7 +18,11 @@ import {
   lacksOfSettings,
 } from '../../../src/cluster/attached/limits.ts';
 import { findHostDisk, findOwnDisk } from '../../../src/cluster/attached/own-disk.ts';
-import { printFileFaults, whyCannotStart } from '../../../src/cluster/attached/file-faults.ts';
+import {
+  printFileFaults,
+  spareIn,
+  whyCannotStart,
+} from '../../../src/cluster/attached/file-faults.ts';
 import type { Session } from '../../../src/cluster/session.ts';
 import { quoted } from '../../../src/lib/advice.ts';
 import { startFakeMembers } from '../../fixtures/fake-members.ts';
@@ -627,7 +631,7 @@ test.for([
   const script = printFileFaults('/proc/self', { command, environment: [] });
   const { stdout } = spawnSync('sh', ['-c', script], { encoding: 'utf8' });
   expect(await whyCannotStart(stdout, { member: 'm1', address: '127.0.0.1:1' })).toEqual(
-    isDamaged ? expect.stringContaining('deleted or emptied') : undefined,
+    isDamaged ? expect.stringContaining('deleted or truncated') : undefined,
   );
 });
 
@@ -659,6 +663,57 @@ test.for([
     );
   },
 );
+
+/** What `printFileFaults` finds after a change to the files of a running stand-in. */
+function faultsAfter(change: string, ...flags: string[]): string {
+  using folder = temporaryFolder();
+  const command = ['etcd', '--data-dir=d', ...flags.map((flag) => flag.replace('~', folder.path))];
+  const script = `wal=d/member/wal/${'0'.repeat(16)}-${'0'.repeat(16)}.wal
+mkdir -p p/fd logs d/member/snap d/member/wal; touch d/member/snap/1.snap; ln -s .. p/cwd; ln -s / p/root
+exec 7>d/member/wal/0.tmp 8>$wal 9>d/member/snap/db; seq 100000 >&8; rmdir p/fd; ln -s /proc/$$/fd p/fd
+${change}
+${printFileFaults('p', { command, environment: [] })}`;
+  return spawnSync('sh', ['-c', script], { cwd: folder.path, encoding: 'utf8' }).stdout;
+}
+
+const ownedByOther = (mode: string, type = 'xfs') =>
+  `stat() { case "$2 $3" in '%u %A '*/db) echo 4711 ${mode} ;; %T*) echo ${type} ;; *) command stat "$@" ;; esac; }`;
+
+test.for([
+  ['true', ['--log-outputs=stderr,~/logs/etcd.log'], undefined],
+  ['truncate -s 4096 $wal; echo x >&8', [], 'deleted or truncated'],
+  ['rmdir logs', ['--log-outputs=stderr,~/logs/etcd.log'], '`--log-outputs` is gone'],
+  ['rmdir logs', ['--log-outputs=~/logs/etcd.log', '--enable-log-rotation'], undefined],
+  ['chmod u-w $wal', [], 'may not write'],
+  ["chmod u-w $wal; echo 'CapEff: 000001ffffffffff' >p/status", [], undefined],
+  [ownedByOther('-rw-r--r--'), [], 'may not write'],
+  [ownedByOther('-rw-rw----'), [], undefined],
+  [ownedByOther('-rw-------', 'fuseblk'), [], undefined],
+] as const)('after `%s`, etcd with %j cannot start: %s', async ([change, flags, why]) => {
+  const target = { member: 'm1', address: '127.0.0.1:1' };
+  expect(await whyCannotStart(faultsAfter(change, ...flags), target)).toEqual(
+    why && expect.stringContaining(why),
+  );
+});
+
+test('finds that the next file of the log was deleted', () => {
+  expect(spareIn(faultsAfter('true'))).toEqual({});
+  expect(spareIn(faultsAfter('rm d/member/wal/0.tmp'))).toEqual({ lacksSpareLog: true });
+});
+
+test('looks for relative folders in the working directory of the unit', async () => {
+  const scripts: string[] = [];
+  const lines = ['process etcd', 'pid 7', 'folder /old/d', 'enters /new', 'starts etcd'];
+  const must = async (script: string) => (scripts.push(script), lines.join('\n'));
+  await findHostEtcds({ must } as Session, 'h');
+  expect(scripts.at(-1)).toContain('/proc/7/root/new/default.etcd/member');
+});
+
+test('ignores an empty `--config-file`', async () => {
+  const lines = ['process etcd', 'pid 7', 'folder /d', 'word --config-file='];
+  const [etcd] = await findHostEtcds(hostWith(lines), 'h');
+  expect(etcd?.invocation).not.toHaveProperty('file');
+});
 
 test('takes the flags of a running etcd literally, and follows `--wal-dir`', async () => {
   using folder = temporaryFolder();

@@ -895,6 +895,7 @@ const broken: readonly [string, Partial<ClusterState>, RegExp][] = [
     m2({ lost: 'the disk of its write-ahead log is full' }),
     /m2 would not come back from a restart: the disk .* is full.*do not restart m2/,
   ],
+  ['data-files', m2({ lacksSpareLog: true }), /m2 will exit .*Restart m2 now/],
   ['learner', m2({ isLearner: true }), /m2 is a learner.*refuses to hash.*member promote m2-id/],
   [
     'own-cluster',
@@ -3907,4 +3908,10 @@ test.for([
 ])('a few commits of %d ms: %d unchecked', ([p50Ms = 0, count]) => {
   const few = m2(doing({ commits: { count: 9, p50Ms, p99Ms: 500 } }));
   expect(diagnose({ ...healthy, ...few }, ['slow-disk']).unseen.length).toBe(count);
+});
+
+test('the files of a member whose unit has changed do not pass', () => {
+  expect(rules['data-files']({ ...healthy, ...m2({ nextStart: 'other' }) })).toEqual({
+    unseen: expect.stringContaining('with which m2 would start again'),
+  });
 });

@@ -1,24 +1,35 @@
 import { nameList } from '../../../lib/listed.ts';
 import { withoutFlags } from '../compare-members.ts';
-import { judged, type Rule } from '../rule.ts';
+import { hiddenNextStart } from '../edited.ts';
+import { judged, type Problem, type Rule } from '../rule.ts';
+import type { MemberState } from '../state.ts';
 
 /** A member keeps working with the files that it has open, so only its machine shows that they are lost. */
-export const dataFiles: Rule = ({ members }) => {
+export const dataFiles: Rule = (state) => {
+  const { members } = state;
   if (members.every(({ settings }) => settings === undefined)) return { unseen: withoutFlags };
   const hidden = members.filter(({ settings, hidesFiles }) => settings === undefined || hidesFiles);
   return judged(
-    members.flatMap(({ name, lost }) =>
-      lost === undefined
-        ? []
-        : {
-            severity: 'warning',
-            member: name,
-            why: `${name} would not come back from a restart: ${lost}`,
-            remedy: `Take a backup, and do not restart ${name} until this is repaired`,
-          },
-    ),
+    members.flatMap((member) => problemOf(member) ?? []),
     'no sign that a member has lost files, or would lose them in a restart',
-    hidden.length > 0 &&
-      `the files of ${nameList(hidden)}, which drill sees only with \`--on\`, and not in k3s or in an image without a shell`,
+    hidden.length > 0
+      ? `the files of ${nameList(hidden)}, which drill sees only with \`--on\`, and not in k3s or in an image without a shell`
+      : hiddenNextStart(state),
   );
 };
+
+function problemOf({ name, lost, lacksSpareLog }: MemberState): Problem | undefined {
+  const warning = { severity: 'warning', member: name } as const;
+  if (lost !== undefined)
+    return {
+      ...warning,
+      why: `${name} would not come back from a restart: ${lost}`,
+      remedy: `Take a backup, and do not restart ${name} until this is repaired`,
+    };
+  if (!lacksSpareLog) return undefined;
+  return {
+    ...warning,
+    why: `${name} will exit when the current file of its write-ahead log is full: the \`.tmp\` file that etcd had prepared as the next one was deleted`,
+    remedy: `Restart ${name} now, while the other members are healthy`,
+  };
+}
