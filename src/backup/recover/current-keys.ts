@@ -25,7 +25,7 @@ export async function readCurrent(client: EtcdClient, prefix: Buffer): Promise<C
     const kv = storedOf(answer);
     if (kv.createRevision < (oldest?.createRevision ?? Infinity)) oldest = kv;
     names.add(fingerprint(kv.key));
-    values.add(valuePrint(kv));
+    values.add(valuePrint(kv, kv.lease !== 0n));
   }
   return {
     clusterId,
@@ -33,14 +33,16 @@ export async function readCurrent(client: EtcdClient, prefix: Buffer): Promise<C
     keys,
     oldest,
     fateOf(stored) {
-      if (values.has(valuePrint(stored))) return 'kept';
+      if (values.has(valuePrint(stored, false))) return 'kept';
+      // A key that has got a lease since will expire.
+      if (stored.lease !== 0n && values.has(valuePrint(stored, true))) return 'kept';
       return names.has(fingerprint(stored.key)) ? 'changed' : 'deleted';
     },
   };
 }
 
-function valuePrint({ key, value }: StoredKeyValue): string {
-  const length = Buffer.alloc(4);
-  length.writeUInt32LE(key.length);
-  return fingerprint(Buffer.concat([length, key, value]));
+function valuePrint({ key, value }: StoredKeyValue, hasLease: boolean): string {
+  const head = Buffer.alloc(5, Number(hasLease));
+  head.writeUInt32LE(key.length);
+  return fingerprint(Buffer.concat([head, key, value]));
 }

@@ -34,9 +34,8 @@ export function readMembers(
     );
   refuseTwice(members, 'name', ({ name }) => [name]);
   refuseTwice(members, 'peer address', ({ peerUrls }) => peerUrls);
-  refuseTwice(members, 'directory', ({ dataDir, walDir }) =>
-    [dataDir, walDir].filter((path) => path !== undefined),
-  );
+  refuseTwice(members, 'directory', foldersOf);
+  refuseNested(members);
   if (members.every(({ dataDir }) => dataDir === undefined))
     throw new DrillError(
       'No `--member` has a data directory, so nothing would be restored on this host: write `--member NAME=PEER-URL=DATA-DIR` for those that live here.',
@@ -121,5 +120,17 @@ function refuseTwice(
         );
       owners.set(value, whole(member));
     }
+  }
+}
+
+const foldersOf = ({ dataDir, walDir }: PlannedMember): string[] =>
+  [dataDir, walDir].filter((path) => path !== undefined);
+
+function refuseNested(members: readonly PlannedMember[]): void {
+  const folders = members.flatMap(foldersOf);
+  for (const outer of folders) {
+    const inner = folders.find((folder) => folder.startsWith(`${outer}/`));
+    if (inner !== undefined)
+      throw new DrillError(`The directory ${inner} lies in ${outer}: each member needs its own.`);
   }
 }

@@ -6,7 +6,9 @@ import { readKeys } from '../../etcd/read-keys.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';
 import { amount } from '../../report/format.ts';
 import { type Comparison, compareKeyspace } from '../compare/compare-keyspace.ts';
+import { fingerprint, FingerprintSet } from '../snapshot/fingerprints.ts';
 import type { SnapshotSummary } from '../snapshot/open-snapshot.ts';
+import { storedKeys } from '../snapshot/stored-keys.ts';
 import { membersOf, verifyBackup } from '../take/verify-backup.ts';
 import { notComparable } from './not-comparable.ts';
 import { requireOneNewCluster } from './one-new-cluster.ts';
@@ -23,9 +25,8 @@ export interface VerifiedRestore {
   readonly leasedKeys: number;
   /** Of the cluster, when it was compared. */
   readonly newest: number;
-  /** How many keys it had then, if that is a later revision. */
-  readonly keysNow?: number;
-  readonly leasedKeysNow?: number;
+  /** How many keys of the backup that have no lease it lacked then. */
+  readonly goneKeys: number;
   /** HashKV of every endpoint at `revision`; undefined where etcd does not hash a compacted one. */
   readonly hash: number | undefined;
   /** The voters of the restored cluster. */
@@ -102,20 +103,21 @@ export async function verifyRestore(
     newest,
     keys: served,
     leasedKeys: summary.leasedKeys,
-    ...(newest > revision && (await answerOf(client, countNow(client)))),
+    goneKeys: newest > revision ? await answerOf(client, countGone(client, summary)) : 0,
     hash,
     alarms,
     ...(await compareAccess(client, summary)),
   };
 }
 
-async function countNow(client: EtcdClient) {
-  const counts = { keysNow: 0, leasedKeysNow: 0 };
-  for await (const { lease } of readKeys(client, { revision: 0 })) {
-    counts.keysNow += 1;
-    if (lease !== 0n) counts.leasedKeysNow += 1;
-  }
-  return counts;
+async function countGone(client: EtcdClient, summary: SnapshotSummary): Promise<number> {
+  const names = new FingerprintSet();
+  for await (const { key } of readKeys(client, { revision: 0 }))
+    names.add(fingerprint(Buffer.from(key)));
+  let gone = 0;
+  for await (const { key, lease } of storedKeys(summary))
+    if (lease === 0n && !names.has(fingerprint(key))) gone += 1;
+  return gone;
 }
 
 function unhashed(error: unknown): undefined {

@@ -4,7 +4,7 @@ import type { MemberInfo } from '../../etcd/admin-answers.ts';
 import { openClient } from '../../etcd/client.ts';
 import { exitCode } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';
-import { amount, visible } from '../../report/format.ts';
+import { amount, count, visible } from '../../report/format.ts';
 import { accessFlags, on, readTargets } from '../access.ts';
 import { say } from '../screen.ts';
 import { command } from '../command.ts';
@@ -50,12 +50,8 @@ export default command({
 });
 
 /** Whether most keys without a lease are gone. */
-const hasLostKeys = ({
-  keys,
-  leasedKeys,
-  keysNow = keys,
-  leasedKeysNow = leasedKeys,
-}: VerifiedRestore): boolean => keysNow - leasedKeysNow < (keys - leasedKeys) / 2;
+const hasLostKeys = ({ keys, leasedKeys, goneKeys }: VerifiedRestore): boolean =>
+  goneKeys > (keys - leasedKeys) / 2;
 
 const nameOf = ({ name, peerUrls }: MemberInfo): string => visible(name || peerUrls.join(','));
 
@@ -71,9 +67,8 @@ export function verifiedLines(proof: VerifiedRestore, file: string): string[] {
     keys,
     revision,
     newest,
-    keysNow = keys,
     leasedKeys,
-    leasedKeysNow = leasedKeys,
+    goneKeys,
     hash,
     members,
     formerMembers,
@@ -119,7 +114,7 @@ export function verifiedLines(proof: VerifiedRestore, file: string): string[] {
       : []),
     ...(hasLostKeys(proof)
       ? [
-          `  WARNING: it has only ${amount(keysNow - leasedKeysNow, 'key')} without a lease now, of ${keys - leasedKeys}. The others were deleted again, or etcd runs on another restore`,
+          `  WARNING: it now lacks ${count(goneKeys)} of the backup's ${amount(keys - leasedKeys, 'key')} without a lease. They were deleted again, or etcd runs on another restore`,
         ]
       : []),
     ...onlyIn('backup', missingAccess, 'cluster'),

@@ -113,3 +113,9 @@ test('refuses a WAL directory that contains the data directory', () => {
     'contains the data directory',
   );
 });
+
+test('refuses a data directory inside another', () => {
+  const members = (second: string) => ['m1=http://a:1=/d', `m2=http://a:2=${second}`];
+  expect(() => readMembers(members('/d/m2'))).toThrow('/d/m2 lies in /d');
+  expect(readMembers(members('/d2'))).toHaveLength(2);
+});

@@ -51,8 +51,7 @@ async function member(
     learners = [],
     clientURLs = [],
     extra = false,
-    keysNow = served().length,
-    leasedNow = 0,
+    now = served(),
     version = '3.5.35',
     writes,
     hasAuth = false,
@@ -79,9 +78,8 @@ async function member(
     readonly clientURLs?: string[];
     /** It serves a key that is not in the backup. */
     readonly extra?: boolean;
-    readonly keysNow?: number;
-    /** How many of them have a lease. */
-    readonly leasedNow?: number;
+    /** Its keys at the newest revision. */
+    readonly now?: ReturnType<typeof served>;
     readonly version?: string;
     readonly hasAuth?: boolean;
     readonly users?: string[];
@@ -153,7 +151,6 @@ async function member(
     if (revision > 0n && revision < (compactions.at(-1) ?? 0n))
       return { code: 11, details: 'etcdserver: mvcc: required revision has been compacted' };
     const added = extra ? [{ key: Buffer.from('zzz') }] : [];
-    const now = Array.from({ length: keysNow }, (_, nth) => ({ lease: nth < leasedNow ? 1n : 0n }));
     const kvs = revision === 0n ? now : [...served(), ...added];
     return answer(RangeResponseSchema, { header, kvs });
   });
@@ -396,10 +393,10 @@ test('names the members that were not asked, also if one was asked twice', async
     '  the backup has authentication on and the user "root", but the cluster does not: unless that was changed since, it was restored from another backup',
     '  not compared: passwords and roles',
   ]);
-  const found = await verifyRestore(snapshot, [await member('c', { ids: [1n], keysNow: 0 })]);
-  const whole = { ...found, missingAccess: [], keysNow: found.keys };
+  const found = await verifyRestore(snapshot, [await member('c', { ids: [1n], now: [] })]);
+  const whole = { ...found, missingAccess: [], goneKeys: 0 };
   expect(verifiedLines(found, 'backup.db')).toContainEqual(
-    expect.stringContaining('it has only 0 keys without a lease now'),
+    expect.stringContaining(`it now lacks ${found.keys - 1} of the backup's`),
   );
   expect(verifiedLines({ ...whole, users: 0 }, 'backup.db')).toEqual([
     `verified: the cluster serves backup.db completely: ${proof.keys} keys at revision 10; hash 7 at its endpoint`,
@@ -408,40 +405,34 @@ test('names the members that were not asked, also if one was asked twice', async
   expect(verifiedLines({ ...whole, formerMembers: 3 }, 'backup.db')[1]).toMatch(
     /^ {2}WARNING: it has one member, and the backup lists 3/,
   );
-  expect(verifiedLines({ ...whole, keys: 0, users: 0, newest: 10 }, 'backup.db')).toEqual([
+  expect(
+    verifiedLines({ ...whole, keys: 0, leasedKeys: 0, users: 0, newest: 10 }, 'backup.db'),
+  ).toEqual([
     'inconclusive: backup.db has no keys, so there was nothing to compare. Is it the right file?',
   ]);
 });
 
 test.each([
-  [150, 0, 0, 'verified'],
-  [3, 0, 2, 'inconclusive'],
-  [150, 147, 2, 'inconclusive'],
-])(
-  'a cluster with %d keys left, %d with a lease, ends with exit code %d',
-  async (keysNow, leasedNow, code, word) => {
-    const client = await member('m1', {
-      ids: [1n],
-      hasAuth: true,
-      users: ['root'],
-      keysNow,
-      leasedNow,
-    });
-    const ended = await drillHere([
-      'restore',
-      'verify',
-      snapshot,
-      '--endpoints',
-      client.target.address,
-    ]);
-    expect([ended.exitCode, ended.stdout.split(':')[0]]).toEqual([code, word]);
-    const proof = await verifyRestore(snapshot, [client]);
-    // Keys with leases expire.
-    expect(verifiedLines({ ...proof, leasedKeys: proof.keys - 3 }, 'backup.db')[0]).toMatch(
-      /^verified/,
-    );
-  },
-);
+  ['all keys', 0, 'verified', served()],
+  ['a lease on every key', 0, 'verified', served().map((kv) => ({ ...kv, lease: 1n }))],
+  ['three keys', 2, 'inconclusive', served().slice(0, 3)],
+  ['other keys', 2, 'inconclusive', served().map((kv) => ({ ...kv, key: kv.key.toReversed() }))],
+])('a cluster that now has %s ends with exit code %d', async (_, code, word, now) => {
+  const client = await member('m1', { ids: [1n], hasAuth: true, users: ['root'], now });
+  const ended = await drillHere([
+    'restore',
+    'verify',
+    snapshot,
+    '--endpoints',
+    client.target.address,
+  ]);
+  expect([ended.exitCode, ended.stdout.split(':')[0]]).toEqual([code, word]);
+});
+
+test('does not miss keys with a lease, which expire', async () => {
+  const client = await member('m1', { now: served().filter(({ lease }) => lease === 0n) });
+  expect(await verifyRestore(snapshot, [client])).toMatchObject({ leasedKeys: 1, goneKeys: 0 });
+});
 
 test('names a learner, which answers no comparison, but does not need it', async () => {
   const proof = await verifyRestore(snapshot, [await member('m1', { learners: [2n] })]);
