@@ -24,7 +24,8 @@ const leastReservedBytes = 32 * 1024 ** 2;
  * - `no snapshot`: it has no snapshot file.
  * - `purged`: its first log file is gone.
  * - `damaged`: its log has a gap, a file that does not begin with a record, or a last file that was truncated and so has a
- *   hole. etcd may not need the oldest of several. A file that cannot be read, or a shell without these programs, shows nothing.
+ *   hole (a compressed file looks alike). etcd may not need the oldest of several. A file that cannot be read, or a shell
+ *   without these programs, shows nothing.
  * - `denied`: its user may not write to a file or folder. A group may stand for an ACL, and a shared folder may show any owner.
  * - `no output`: the folder of a file in `--log-outputs` is gone. With rotation, etcd creates it.
  * - `no spare`: the file with which its log will continue was deleted.
@@ -50,7 +51,7 @@ for file; do
   [ -z "$next" -a $# != 1 ] || begins 2>/dev/null <${log}/$file || [ ! -r ${log}/$file ] || ! echo x | begins || echo damaged
   next=$((0x\${file%-*} + 1))
 done
-[ $# = 0 ] || stat -Lc '%s %b %B' ${log}/$file 2>/dev/null | { read -r size blocks each && [ $size -lt 64000000 -a $((blocks * each)) -lt $size ] && echo damaged; }
+[ $# = 0 ] || ! stat -fc %T ${log}/. 2>/dev/null | grep -qE '^(ext|xfs|tmpfs)' || stat -Lc '%s %b %B' ${log}/$file 2>/dev/null | { read -r size blocks each && [ $size -lt 64000000 -a $((blocks * each)) -lt $size ] && echo damaged; }
 user=$(stat -Lc %u ${folder} 2>/dev/null)
 grep -qs '^CapEff:.*[2367abef]$' ${folder}/status || for path in ${written.map(seen).join(' ')} ${log} ${log}/$file; do
   case $(stat -fc %T "$path") in ext* | xfs | btrfs | zfs | tmpfs | overlay*) ;; *) continue ;; esac
@@ -59,7 +60,10 @@ done 2>/dev/null
 ! ${openFiles(folder)} | grep -q '/[01][.]tmp (deleted)$' || echo no spare
 set -- $(stat -fc '%a %f %S %b' ${log}/. 2>/dev/null) 0 0 0 0
 [ $4 = 0 ] || [ $(($1 * $3)) -ge ${leastFreeBytes} ] || [ $(($2 * $3)) -ge ${leastReservedBytes} -a "$(stat -Lc %u ${folder})" = 0 ] || echo full
-for path in ${outputFoldersOf(invocation).map(seen).join(' ')}; do [ -d "$path" -o -L "$path" -o ! -x "\${path%/*}" ] || echo no output; done
+for path in ${outputFoldersOf(invocation).map(seen).join(' ')}; do
+  up=$path; until [ -e "$up" -o -L "$up" ]; do up=\${up%/*}; done
+  [ "$up" = "$path" -o ! -x "$up" ] || echo no output
+done
 ! ${openFiles(folder)} | grep -q '${logFile}[^/ ][^/]*$' || echo moved
 [ ${folder}/root -ef / ] || exit 0
 [ ! -d ${log} -o ! -r ${log} ] || ls ${log} | grep -q '[.]wal$' || echo moved

@@ -164,7 +164,9 @@ export async function readHostEtcd(
   target: EtcdTarget,
 ): Promise<HostEtcd> {
   const etcd = etcdOf(info, await findHostEtcds(session, host), host);
-  const lost = etcd.lost ?? (await whyCannotStart(etcd.fileFaults ?? '', target));
+  // A full disk may be what stopped the kubelet.
+  if (etcd.lost !== undefined && etcd.lost !== orphaned) return etcd;
+  const lost = await whyCannotStart(etcd.fileFaults ?? '', target);
   return { ...etcd, ...(lost !== undefined && { lost }) };
 }
 

@@ -26,4 +26,9 @@ export function parseSettings(given: string): Record<string, unknown> {
 }
 
 const inLowerCase = (settings: object): Record<string, unknown> =>
-  Object.fromEntries(Object.entries(settings).map(([key, value]) => [key.toLowerCase(), value]));
+  Object.fromEntries(
+    Object.entries(settings).map(([key, value]) => [
+      key.toLowerCase(),
+      /-transport-security$/i.test(key) && value ? inLowerCase(value) : value,
+    ]),
+  );

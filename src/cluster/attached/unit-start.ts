@@ -25,7 +25,9 @@ ${scriptsChanged}
 ${findUnitFiles}
 is_program() { [ "$(head -c 4 "$1" | tail -c 3 | tr -d '\\0')" = ELF ]; }
 ${forces}
-show WorkingDirectory | sed -n 's,^!*/,enters /,p'
+enters=$(show WorkingDirectory)
+# With \`!\`, a unit starts in the root if the folder is missing.
+case $enters in /*) echo "enters $enters" ;; !/*) [ -d "/proc/$pid/root\${enters#?}" ] && echo "enters \${enters#?}" || echo 'enters /' ;; esac
 cd "$(show WorkingDirectory | sed 's/^!*//')"
 on_disk() { printf '%s\\n' "$loaded" "$added" | while read -r each; do echo "$each"; sed -n 's/^[[:blank:]]*EnvironmentFile *= *-\\{0,1\\}//p' <"$each"; echo; done; }
 program=$(show ExecStart | sed -n 's/^{ path=\\([^;]*\\) ;.*/\\1/p')

@@ -63,9 +63,12 @@ test.for([
 });
 
 test('ignores the case of keys in a file, and a revocation list there', () => {
-  const file = parseFile('\nForce-New-Cluster: true\npeer-crl-file: /a.crl');
+  const file = parseFile(
+    '\nForce-New-Cluster: true\npeer-crl-file: /a.crl\nclient-transport-security: { Auto-TLS: true }',
+  );
   const invocation = { command: ['etcd'], environment, ...file };
   expect(settingOf(invocation, 'force-new-cluster')).toBe('true');
+  expect(settingOf(invocation, 'auto-tls')).toBe('true');
   expect(settingOf(invocation, 'peer-crl-file')).toBeUndefined();
 });
 

@@ -5,7 +5,12 @@ import type { AddressInfo } from 'node:net';
 import { realpathSync, writeFileSync } from 'node:fs';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { describeHost, controls, pidOf } from '../../../src/cluster/attached/describe-host.ts';
-import { clientFilesOf, etcdOf, findHostEtcds } from '../../../src/cluster/attached/host-etcd.ts';
+import {
+  clientFilesOf,
+  etcdOf,
+  findHostEtcds,
+  readHostEtcd,
+} from '../../../src/cluster/attached/host-etcd.ts';
 import { replacedProgram } from '../../../src/cluster/attached/replaced-program.ts';
 import {
   boundUnitsOf,
@@ -676,19 +681,22 @@ ${printFileFaults('p', { command, environment: [] })}`;
   return spawnSync('sh', ['-c', script], { cwd: folder.path, encoding: 'utf8' }).stdout;
 }
 
-const ownedByOther = (mode: string, type = 'xfs') =>
+/** Pretends the type of the file system, and that the database belongs to another user. */
+const onDisk = (type: string, mode = '-rw-rw-rw-') =>
   `stat() { case "$2 $3" in '%u %A '*/db) echo 4711 ${mode} ;; %T*) echo ${type} ;; *) command stat "$@" ;; esac; }`;
 
 test.for([
   ['true', ['--log-outputs=stderr,~/logs/etcd.log'], undefined],
-  ['truncate -s 4096 $wal; echo x >&8', [], 'deleted or truncated'],
+  [`truncate -s 4096 $wal; echo x >&8; ${onDisk('xfs')}`, [], 'deleted or truncated'],
+  [`truncate -s 4096 $wal; echo x >&8; ${onDisk('zfs')}`, [], undefined],
   ['rmdir logs', ['--log-outputs=stderr,~/logs/etcd.log'], '`--log-outputs` is gone'],
   ['rmdir logs', ['--log-outputs=~/logs/etcd.log', '--enable-log-rotation'], undefined],
+  ['rmdir logs', ['--log-outputs=~/logs/m1/etcd.log'], '`--log-outputs` is gone'],
   ['chmod u-w $wal', [], 'may not write'],
   ["chmod u-w $wal; echo 'CapEff: 000001ffffffffff' >p/status", [], undefined],
-  [ownedByOther('-rw-r--r--'), [], 'may not write'],
-  [ownedByOther('-rw-rw----'), [], undefined],
-  [ownedByOther('-rw-------', 'fuseblk'), [], undefined],
+  [onDisk('xfs', '-rw-r--r--'), [], 'may not write'],
+  [onDisk('xfs', '-rw-rw----'), [], undefined],
+  [onDisk('fuseblk', '-rw-------'), [], undefined],
 ] as const)('after `%s`, etcd with %j cannot start: %s', async ([change, flags, why]) => {
   const target = { member: 'm1', address: '127.0.0.1:1' };
   expect(await whyCannotStart(faultsAfter(change, ...flags), target)).toEqual(
@@ -707,6 +715,21 @@ test('looks for relative folders in the working directory of the unit', async ()
   const must = async (script: string) => (scripts.push(script), lines.join('\n'));
   await findHostEtcds({ must } as Session, 'h');
   expect(scripts.at(-1)).toContain('/proc/7/root/new/default.etcd/member');
+});
+
+test.for([
+  ['', 'no kubelet'],
+  ['full', 'is full'],
+] as const)('a static pod without a kubelet and with the faults %j: %s', async ([faults, why]) => {
+  const lines = ['process etcd', 'folder /d', 'word etcd', 'manifest /a', 'no kubelet', faults];
+  const host = hostWith(lines, {
+    '/a': `spec:
+  containers: [{ command: [etcd], volumeMounts: [{ name: data, mountPath: /d }] }]
+  volumes: [{ name: data, hostPath: { path: /d } }]`,
+  });
+  const info = { id: '1', name: 'default', peerUrls: [], clientUrls: [], isLearner: false };
+  const target = { member: 'm1', address: '127.0.0.1:1' };
+  expect((await readHostEtcd(host, 'h', info, target)).lost).toContain(why);
 });
 
 test('ignores an empty `--config-file`', async () => {

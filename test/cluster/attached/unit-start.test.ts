@@ -226,7 +226,8 @@ onLinux.for([
 
 onLinux.for([
   ['/srv/a b', ['/srv/a b']],
-  ['!/srv', ['/srv']],
+  ['!/usr', ['/usr']],
+  ['!/missing', ['/']],
   ['', []],
 ] as const)('a unit with the working directory %j starts in %j', ([value, folders]) => {
   expect(printedFor([etcd, `WorkingDirectory=${value}`], '')('enters')).toEqual(folders);
