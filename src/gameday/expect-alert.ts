@@ -161,12 +161,19 @@ export async function expectAlert(
       const isSafe = !hidesCause && exprs.length > 0 && exprs.every(needsSamples);
       return !isSafe && (await looksBack(silence(expected), context));
     };
-    const mayBeDelayed = withinMs <= hadMs && hadMs < extendedMs(withinMs, skips);
+    const mayBeDelayed = async () => {
+      // A skip may empty a range, and rules that cannot be read may have one.
+      const restarts =
+        (await looksBack(silence(expected), context)) ||
+        (await context.expressionsOf(silence(expected))).length === 0;
+      return withinMs <= hadMs && hadMs < extendedMs(withinMs, skips, restarts);
+    };
     const doubt = [
       gap?.kind === 'blind' &&
         (!isInTime || wasMissing || (await looksBack(silence(expected), context))) &&
         gap.text,
-      skipped && (isInTime ? await mayBeRaised() : mayBeDelayed) && skipped,
+      skipped && (await (isInTime ? mayBeRaised() : mayBeDelayed())) && skipped,
+      gap?.kind === 'unknown' && !isInTime && gap.text,
       isFilling(gap, fromMs - endedMs) && 'Prometheus had not tried every target since its start',
       unseen &&
         !isInTime &&
@@ -184,7 +191,7 @@ export async function expectAlert(
       wasPending: pendingMs < fromMs + offsetMs || causeMs < fromMs,
       hasLaterCause: causesMs.some((atMs) => atMs < nowMs && askedMs - atMs < withinMs),
     });
-    const isNamed = gap?.kind === 'job' || (skipped && !doubt);
+    const isNamed = gap?.kind === 'job' || ((skipped || gap?.kind === 'unknown') && !doubt);
     const notes = [ruleProblem, isNamed && gap?.text].filter(Boolean);
     return { ...judged, result: [judged.result, ...notes.map((note) => `${note}.`)].join(' ') };
   } finally {
@@ -192,12 +199,12 @@ export async function expectAlert(
   }
 }
 
-/** A limit that begins again after each skip, as the `for` of a rule may. All are relative to the injection. */
-const extendedMs = (limitMs: number, skips: readonly Span[]): number =>
-  united(skips).reduce(
-    (ms, { fromMs, toMs }) => (fromMs <= ms ? Math.max(ms, toMs + limitMs) : ms),
-    limitMs,
-  );
+/** A limit that pauses during each skip, or that `restarts` after it, like the `for` of a rule. All are relative to the injection. */
+const extendedMs = (limitMs: number, skips: readonly Span[], restarts: boolean): number =>
+  united(skips).reduce((ms, { fromMs, toMs }) => {
+    if (fromMs > ms) return ms;
+    return Math.max(ms, toMs + (restarts ? limitMs : ms - Math.max(0, fromMs)));
+  }, limitMs);
 
 /** The end of a stage, with what the alert did. If the stage itself proves nothing, silence does not either. */
 export function withAlert(

@@ -550,3 +550,34 @@ test('a skipped scrape hides whether events came before the fault', async () => 
     'inconclusive',
   );
 });
+
+test.for([
+  [0, 6500, 'inconclusive'],
+  [0, 7500, 'failed'],
+  [60_000, 7500, 'inconclusive'],
+] as const)(
+  'after a skip from 3 to 6 s, a rule with a range of %i ms fires at %i ms: %s',
+  async ([rangeMs, firesMs, state]) => {
+    const untried = [{ fromMs: -7000, toMs: -4000 }];
+    const given = {
+      rangeMs,
+      expr: 'x == 0',
+      gap: { kind: 'some', text: 'A skip', untried },
+    } as const;
+    const readAt = (t: number) => (t < firesMs ? silent : firing);
+    expect((await stage(readAt, 10_000, undefined, Infinity, 0, 0, [], given)).state).toBe(state);
+  },
+);
+
+test.for([
+  [3000, 'passed'],
+  [8000, 'inconclusive'],
+] as const)(
+  'an alert fires at %i ms, and the scrapes cannot be checked: %s',
+  async ([firesMs, state]) => {
+    const gap = { kind: 'unknown', text: 'the scrapes could not be checked' } as const;
+    const readAt = (t: number) => (t < firesMs ? silent : firing);
+    const end = await stage(readAt, 10_000, undefined, Infinity, 0, 0, [], { gap });
+    expect(end).toMatchObject({ state, result: expect.stringContaining(gap.text) });
+  },
+);
