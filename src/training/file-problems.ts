@@ -51,7 +51,10 @@ export function fileProblems(files: RunningFiles): string[] {
   if (lost.length > 0) return lost;
   if (hasGap(walFiles)) return ['cannot start with a gap between the files of its write-ahead log'];
   if (lacksSnapshot(files)) return [`cannot start without a \`*.snap\` file in ${snapFolder}`];
-  if (emptied[0]) return [`cannot start: the log file ${emptied[0]} was truncated`];
+  // The oldest files may be empty once etcd has unlocked them.
+  const first = walFiles.find((name) => name.endsWith('.wal') && !emptied.includes(name)) ?? '';
+  const needed = emptied.find((name) => name > first || locked.includes(`${walFolder}/${name}`));
+  if (needed) return [`cannot start: the log file ${needed} was truncated`];
   const denied = files.protectedFiles.find((path) =>
     [...locked, ...foldersOf(files)].includes(path),
   );

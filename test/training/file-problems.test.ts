@@ -78,3 +78,10 @@ test.for([
     );
   },
 );
+
+test('only the oldest log files may be empty, once they are unlocked', () => {
+  const after = (...emptied: string[]) =>
+    problems([db, '/wal/etcd/2-a.wal', next], ['0-0.wal', '1-9.wal', '2-a.wal'], { emptied });
+  expect(after('0-0.wal', '1-9.wal')).toEqual([]);
+  expect(after('1-9.wal')).toEqual(['cannot start: the log file 1-9.wal was truncated']);
+});

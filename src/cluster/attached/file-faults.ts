@@ -21,11 +21,11 @@ const leastReservedBytes = 32 * 1024 ** 2;
 /**
  * Prints what is wrong with the files of the etcd that has this folder in /proc.
  *
- * - `no snapshot`: it has no snapshot file.
+ * - `no snapshot`: it has no snapshot file, or only empty ones.
  * - `purged`: its first log file is gone.
  * - `damaged`: its log has a gap, a file that does not begin with a record, or a last file that was truncated and so has a
- *   hole (a compressed file looks alike). etcd may not need the oldest of several. A file that cannot be read, or a shell
- *   without these programs, shows nothing.
+ *   hole (a compressed file looks alike). The oldest files may be empty once etcd has closed them. A file that cannot
+ *   be read, or a shell without these programs, shows nothing.
  * - `denied`: its user may not write to a file or folder. A group may stand for an ACL, and a shared folder may show any owner.
  * - `no output`: the folder of a file in `--log-outputs` is gone. With rotation, etcd creates it.
  * - `no spare`: the file with which its log will continue was deleted.
@@ -42,15 +42,16 @@ export function printFileFaults(folder: string, invocation: EtcdInvocation, cwd 
   const log = seen(settingOf(invocation, 'wal-dir') || `${member}/wal`);
   const written = [dataFolderOf(invocation), member, `${member}/snap`, `${member}/snap/db`];
   return `(
-! ls ${seen(member)}/snap 2>/dev/null | grep -qx db || ls ${seen(member)}/snap | grep -q '[.]snap$' || echo no snapshot
+! ls ${seen(member)}/snap 2>/dev/null | grep -qx db || (for file in ${seen(member)}/snap/*.snap; do [ ! -s "$file" ] || exit 0; done; exit 1) || echo no snapshot
 ls ${log} 2>/dev/null | grep '[.]wal$' | head -n 1 | grep -qv '^0*-' && echo purged
 begins() { [ "$(head -c 8 | tr -d '\\0' | wc -c)" -gt 0 ]; } 2>/dev/null
 set -- $(ls ${log} 2>/dev/null | grep -Ex '[0-9a-f]{16}-[0-9a-f]{16}[.]wal'); next=
 for file; do
   [ -z "$next" ] || [ $((0x\${file%-*})) -le "$next" ] || echo damaged
-  [ -z "$next" -a $# != 1 ] || begins 2>/dev/null <${log}/$file || [ ! -r ${log}/$file ] || ! echo x | begins || echo damaged
-  next=$((0x\${file%-*} + 1))
+  if begins 2>/dev/null <${log}/$file || [ ! -r ${log}/$file ] || ! echo x | begins; then next=$((0x\${file%-*} + 1))
+  elif [ -n "$next" ] || ${openFiles(folder)} | grep -qF "/$file"; then echo damaged; fi
 done
+[ $# = 0 -o -n "$next" ] || echo damaged
 [ $# = 0 ] || ! stat -fc %T ${log}/. 2>/dev/null | grep -qE '^(ext|xfs|tmpfs)' || stat -Lc '%s %b %B' ${log}/$file 2>/dev/null | { read -r size blocks each && [ $size -lt 64000000 -a $((blocks * each)) -lt $size ] && echo damaged; }
 user=$(stat -Lc %u ${folder} 2>/dev/null)
 grep -qs '^CapEff:.*[2367abef]$' ${folder}/status || for path in ${written.map(seen).join(' ')} ${log} ${log}/$file; do
@@ -111,5 +112,5 @@ export async function whyCannotStart(
     .catch(() => undefined);
   return status && supports(status.version, 'start without a snapshot file')
     ? undefined
-    : 'its `*.snap` files were deleted, and etcd before 3.7 cannot start without one. Wait until it writes the next, or replace the member';
+    : 'its `*.snap` files were deleted or emptied, and etcd before 3.7 cannot start without one. Wait until it writes the next, or replace the member';
 }

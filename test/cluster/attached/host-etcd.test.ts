@@ -605,7 +605,7 @@ test.for([
   'etcd with %s, the log %s and %i snapshots from the leader lacks a snapshot file: %s',
   async ([file, log, received, lacks]) => {
     using folder = temporaryFolder();
-    const start = `mkdir -p d/member/snap d/member/wal; touch d/member/snap/${file}
+    const start = `mkdir -p d/member/snap d/member/wal; echo x >d/member/snap/${file}; touch d/member/snap/empty.snap
 exec 8>d/member/wal/${log} 9>d/member/snap/db; echo; read -r _`;
     const etcd = await etcdFoundIn(
       spawn('sh', ['-c', start, '--data-dir=d'], { cwd: folder.path }),
@@ -625,6 +625,7 @@ test.for([
   [{ 0: 'x' }, false],
   [{ 9: 'x', a: 'x', b: 'x' }, false],
   [{ 0: '', 1: 'x' }, false],
+  [{ 0: '', 1: '', 3: 'x' }, false],
   [{ 0: '' }, true],
   [{ 0: 'x', 1: '\0'.repeat(9) + 'x' }, true],
   [{ 0: 'x', 2: 'x' }, true],
@@ -674,7 +675,7 @@ function faultsAfter(change: string, ...flags: string[]): string {
   using folder = temporaryFolder();
   const command = ['etcd', '--data-dir=d', ...flags.map((flag) => flag.replace('~', folder.path))];
   const script = `wal=d/member/wal/${'0'.repeat(16)}-${'0'.repeat(16)}.wal
-mkdir -p p/fd logs d/member/snap d/member/wal; touch d/member/snap/1.snap; ln -s .. p/cwd; ln -s / p/root
+mkdir -p p/fd logs d/member/snap d/member/wal; echo x >d/member/snap/1.snap; ln -s .. p/cwd; ln -s / p/root
 exec 7>d/member/wal/0.tmp 8>$wal 9>d/member/snap/db; seq 100000 >&8; rmdir p/fd; ln -s /proc/$$/fd p/fd
 ${change}
 ${printFileFaults('p', { command, environment: [] })}`;
@@ -692,6 +693,7 @@ test.for([
   ['rmdir logs', ['--log-outputs=stderr,~/logs/etcd.log'], '`--log-outputs` is gone'],
   ['rmdir logs', ['--log-outputs=~/logs/etcd.log', '--enable-log-rotation'], undefined],
   ['rmdir logs', ['--log-outputs=~/logs/m1/etcd.log'], '`--log-outputs` is gone'],
+  [`: >$wal; echo x >d/member/wal/${'1'.padStart(16, '0')}-${'0'.repeat(16)}.wal`, [], 'truncated'],
   ['chmod u-w $wal', [], 'may not write'],
   ["chmod u-w $wal; echo 'CapEff: 000001ffffffffff' >p/status", [], undefined],
   [onDisk('xfs', '-rw-r--r--'), [], 'may not write'],
