@@ -31,8 +31,8 @@ function judge(
 ): Findings {
   const tries = new Map<string, number>();
   const unanswered = new Map<string, IsolatedOperation[]>();
-  /** Members whose last read found no connection. */
-  const unconnected = new Set<string>();
+  /** Members whose last read could not be sent, and why. */
+  const unsent = new Map<string, string>();
   /** The member of each read that was excused. */
   const excused: string[] = [];
   const hindrances = faultsOf(run).filter(slowsTargets);
@@ -42,17 +42,18 @@ function judge(
   );
   for (const asked of operations) {
     if (asked.ending === 'pending' || !isSerializableRead(asked.operation.request)) continue;
-    const { member, invokedMs, returnedMs } = asked.operation;
+    const { member, invokedMs, returnedMs, outcome } = asked.operation;
     const tookMs = returnedMs - invokedMs;
-    if (asked.ending === 'unsent') {
-      if (Math.min(tookMs, returnedMs - asked.cut.injectedMs) >= timeoutMs) unconnected.add(member);
+    if (outcome.status === 'never-sent') {
+      if (Math.min(tookMs, returnedMs - asked.cut.injectedMs) >= timeoutMs)
+        unsent.set(member, outcome.error.message);
       continue;
     }
-    unconnected.delete(member);
+    unsent.delete(member);
     // The answer may have come in time, and drill noticed it too late.
     const isUnheard = isExplained(run, { fromMs: invokedMs, toMs: returnedMs, forMs: tookMs / 2 });
     // A user without permission gets an answer, too.
-    const isFailed = !isServed(asked.operation.outcome);
+    const isFailed = !isServed(outcome);
     const isHindered = hindrances.some(
       (fault) => fault.targets.includes(member) && mayAct(fault, invokedMs, returnedMs),
     );
@@ -83,8 +84,13 @@ function judge(
       untried.length > 0 && silence,
       unjudged.length > 0 &&
         `No serializable read was answered by ${listed(unjudged)} while isolated, but ${excuse} may explain that`,
-      unconnected.size > 0 &&
-        `Clients could not connect to ${listed([...unconnected])} while isolated. After a restart, etcd accepts no clients until it has a quorum`,
+      ...[...unsent].map(([member, why]) => {
+        if (exits.some((exit) => exit.member === member))
+          return `Clients could not connect to ${member} while isolated. After a restart, etcd accepts no clients until it has a quorum`;
+        return why.startsWith('could not authenticate')
+          ? `Clients could not log in to ${member} while isolated, because that needs a quorum. Keep the cut shorter than the \`ttl\` of their tokens`
+          : `Clients could not connect to ${member} while isolated: ${why}`;
+      }),
     ],
     counts: { reads },
     held: `${amount(reads, 'serializable read')} answered by ${listed(isolated)} while isolated, ${excused.length === 0 ? 'none failed' : `and ${excused.length} failed, which ${excuse} may explain`}`,

@@ -172,3 +172,15 @@ test.each([
   const operations = [...answered, notOk('unknown', request, { at: 13_000, tookMs: 1000 })];
   expect(judge(runOf({ events: [...events, other], operations })).status).toBe(status);
 });
+
+test('tells an expired token from a missing connection', () => {
+  const unsent = notOk('never-sent', request, { at: 13_000, tookMs: 3000 });
+  const error = { code: -1, message: 'could not authenticate as root: no answer' };
+  const operations = [
+    ...answered,
+    { ...unsent, outcome: { status: 'never-sent', error } } as const,
+  ];
+  const { status, summary } = judge(runOf({ events, operations }));
+  expect([status, summary]).toEqual(['inconclusive', expect.stringContaining('not log in to m1')]);
+  expect(summary).not.toContain('restart');
+});
