@@ -14,6 +14,7 @@ import { clusterFile } from '../../src/cluster/attached/cluster-file.ts';
 import { findMistakes } from '../../src/gameday/find-mistakes.ts';
 import { readPlan } from '../../src/gameday/read-plan.ts';
 import type { RunJson } from '../../src/report/formats/run-json.ts';
+import { isControl, readResult } from '../../src/report/matrix/results.ts';
 import { readRun } from '../../src/record/journal/read.ts';
 import { eventsOf, type RecordedRun } from '../../src/record/journal/recorded-run.ts';
 import type { Verdict } from '../../src/record/verdict.ts';
@@ -83,6 +84,15 @@ describe.each(versions)('%s', { timeout: 180_000 }, (version) => {
         ...corrected[version],
         ...corrected[basename(folder)],
       });
+    }
+  });
+
+  // Before `drill report` writes them anew.
+  test('`drill merge` reads each of its results', async () => {
+    for (const path of saved('**/run.json')) {
+      const { outcome } = JSON.parse(readFileSync(path, 'utf8')) as RunJson;
+      const json = (await readResult(dirname(path)))?.json;
+      expect(json && (isControl(json) ? outcome : json.outcome)).toBe(outcome);
     }
   });
 

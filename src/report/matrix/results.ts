@@ -124,7 +124,11 @@ export async function readResult(folder: string): Promise<RunResult | undefined>
   const json = isLost
     ? runJsonOf(reportModel(await readRun(folder)))
     : explained(
-        () => withOldControl(runJson.parse(JSON.parse(readFileSync(path, 'utf8')))),
+        // 0.1 had no rehearsals.
+        () =>
+          withOldControl(
+            runJson.parse({ backup: null, ...JSON.parse(readFileSync(path, 'utf8')) }),
+          ),
         (reason) => `Could not read ${path}: ${reason}`,
       );
   return { folder, cell: json.cell ?? cellOf(json), json };
