@@ -5,6 +5,7 @@ import { listed } from '../lib/listed.ts';
 import { readRun } from '../record/journal/read.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { createReporters, reportFiles } from '../report/formats/create.ts';
+import { readResult } from '../report/matrix/results.ts';
 import { outcomeOf } from '../report/model/outcome.ts';
 import { isStillRunning } from '../run/still-running.ts';
 import { command } from './command.ts';
@@ -29,6 +30,10 @@ export default command({
       throw new DrillError(
         `The drill in ${path} is still running. Wait for its reports, or follow it with \`drill show\`.`,
         exitCode.inconclusive,
+      );
+    if (await hasLostItsEnd(run, folder))
+      throw new DrillError(
+        `journal.jsonl in ${path} lacks its end, although run.json has a result. Copy it again, or remove run.json to write the reports from what is left.`,
       );
     const wanted = names.length > 0 ? names : allButGithub;
     const kept = new Map(
@@ -64,4 +69,12 @@ function hasLostHistory(run: RecordedRun): boolean {
   // A run that never started ends at 0, without a history.
   if (cut === undefined || ended === undefined || ended.t === 0) return false;
   return ended.operations !== operationCount;
+}
+
+/** The journal of a killed run has no end either, but then no `run.json` says otherwise. */
+async function hasLostItsEnd(run: RecordedRun, folder: string): Promise<boolean> {
+  if (eventsOf(run, 'run.ended').length > 0) return false;
+  // `report` is the remedy for a file that cannot be read.
+  const saved = await readResult(folder).catch(() => undefined);
+  return saved !== undefined && saved.json.outcome !== 'died';
 }

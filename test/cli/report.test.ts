@@ -29,3 +29,18 @@ test.each([
   expect(existsSync(at('junit.xml'))).toBe(true);
   expect(exitCode).toBe(0);
 });
+
+test('`report` does not replace a result with a journal that lacks its end', async () => {
+  using folder = temporaryFolder();
+  const at = (name: string): string => join(folder.path, name);
+  for (const name of ['journal.jsonl', 'history.bin'])
+    written(folder.path, gunzipSync(readFileSync(join(saved, `${name}.gz`))), name);
+  await drillHere(['report', folder.path]);
+  const before = readFileSync(at('run.json'), 'utf8');
+  truncateSync(at('journal.jsonl'), statSync(at('journal.jsonl')).size >> 1);
+  expect((await drillHere(['report', folder.path])).stderr).toContain('lacks its end');
+  expect(readFileSync(at('run.json'), 'utf8')).toBe(before);
+  rmSync(at('run.json'));
+  for (let times = 0; times < 2; times += 1)
+    expect((await drillHere(['report', folder.path])).exitCode).toBe(2);
+});
