@@ -37,12 +37,15 @@ export async function restoreCluster(
   }
 }
 
+const aboutMachine =
+  /no space left on device|disk quota exceeded|read-only file system|input\/output error|too many open files|cannot allocate memory|runtime: out of memory/i;
+
 /** Exported for its test. */
 export function classified(error: unknown): DrillError {
   const message = messageOf(error);
   const isBackupAtFault =
     (error instanceof MemberEnded || error instanceof SnapshotRefused) &&
-    !/no space left on device|input\/output error/i.test(message);
+    !aboutMachine.test(message);
   const code = isBackupAtFault ? exitCode.violated : exitCode.inconclusive;
   return new DrillError(message, code, error);
 }

@@ -55,6 +55,7 @@ test.each([
     exitCode.inconclusive,
     new SnapshotRefused('`etcdutl snapshot restore`: no space left on device'),
   ],
+  [exitCode.inconclusive, new SnapshotRefused('fatal error: runtime: out of memory')],
   [exitCode.inconclusive, new DrillError('Could not start m1: the engine has no free port')],
   [
     exitCode.inconclusive,
