@@ -17,6 +17,7 @@ import { runCell } from '../run/run-cell.ts';
 import { command } from './command.ts';
 import { flag } from './flag.ts';
 import { interruptSignal } from './interrupt.ts';
+import { runFlags } from './run-flags.ts';
 import { runName } from './run-name.ts';
 import { print, warnings } from './screen.ts';
 import { writableFolder } from './writable-folder.ts';
@@ -25,7 +26,11 @@ export default command({
   flags: {
     run: flag.argument('DIR', 'Folder of a failed run of `chaos`', { required: true }),
     check: flag.text('NAME', 'Look only for failures of this check'),
-    workers: flag.integer({ min: 1, max: 100 }, 'Run N clusters at a time', { default: '2' }),
+    workers: flag.integer({ min: 1, max: 100 }, 'Run N clusters at a time; one with `--subnet`', {
+      default: '2',
+    }),
+    publish: runFlags.publish,
+    subnet: runFlags.subnet,
     output: flag.text('DIR', 'Write the results to a new folder in DIR', { default: 'reports' }),
   },
   examples: {
@@ -41,8 +46,14 @@ export default command({
     4: 'A replay could not remove a fault or container',
     130: 'Interrupted; the smallest sequence so far was written',
   },
-  run: async ({ run: path, check, workers, output }) => {
-    const { begun, ...failed } = failedRun(await readRun(resolve(path)), check);
+  run: async ({ run: path, check, workers, publish, subnet, output }) => {
+    const { begun, ...recorded } = failedRun(await readRun(resolve(path)), check);
+    // The run may be from another machine, so its own network flags do not count.
+    const network = [
+      ...(publish ? ['--publish', publish] : []),
+      ...(subnet ? ['--subnet', subnet] : []),
+    ];
+    const failed = { ...recorded, flags: [...recorded.flags, ...network] };
     const folder = join(writableFolder(resolve(output)), runName('shrink'));
     mkdirSync(folder);
     const interrupt = interruptSignal();
@@ -62,7 +73,7 @@ export default command({
       const result = await replayUntilFailed(wanted, {
         runs,
         enough,
-        workers,
+        workers: subnet ? 1 : workers,
         folder,
         interrupt,
         onEnd,

@@ -81,7 +81,7 @@ test('a check that replays do not have is refused, and does not count as passed'
 });
 
 /** Shrinks a run of one action, with replays that all end like this. */
-async function shrinkWith(end: Partial<RunJson>) {
+async function shrinkWith(end: Partial<RunJson>, ...flags: string[]) {
   using run = temporaryFolder();
   using replay = temporaryFolder();
   const actions = [{ at: 'recovery', do: 'defragment', on: 'leader' }];
@@ -97,7 +97,7 @@ async function shrinkWith(end: Partial<RunJson>) {
   onTestFinished(() => void (process.argv = argv));
   const program = `process.send(${JSON.stringify(replay.path)}, () => process.disconnect())`;
   process.argv = argv.with(1, written(replay.path, program, 'drill.cjs'));
-  return await drillHere(['shrink', run.path, '--output', replay.path, '--workers', '1']);
+  return await drillHere(['shrink', run.path, '--output', replay.path, '--workers', '1', ...flags]);
 }
 
 test('says what a replay could not remove, with exit code 4', async () => {
@@ -108,6 +108,12 @@ test('says what a replay could not remove, with exit code 4', async () => {
   });
   expect(stderr).toContain('The containers are left');
   expect(exitCode).toBe(4);
+});
+
+test('replays use the network that it is given', async () => {
+  const flags = ['--publish', '10.0.0.1', '--subnet', '10.99.0.0/24'];
+  const failed = { outcome: 'violated' as const, verdicts: [verdictOf('durable', 'violated')] };
+  expect((await shrinkWith(failed, ...flags)).stdout).toContain(flags.join(' '));
 });
 
 test('says why replays could not run, instead of calling the failure not reproduced', async () => {
