@@ -59,7 +59,7 @@ test.each<[string, ClusterState]>([
   ['a downgrade to 3.4 is still enabled', on35({ isDowngradeUnknown: true })],
   ['same values, because that needs the role root', { ...unhashed({}), lacksRoot: true }],
   ['same values, because no answer', unhashed({ notHashed: 'no answer' })],
-  ['the revisions of all members', unhashed({ differsFrom: undefined, dbSizeBytes: 2 ** 29 })],
+  ['the data of m1, m2 and m3', unhashed({ differsFrom: undefined, dbSizeBytes: 2 ** 29 })],
   ['the quota of m2 and m3', onlyFromLeader({ quotaBytes: undefined })],
   ['the connection between m2 and m3', onlyFromLeader({ reaches: undefined })],
   ['where their ports can be reached', on35({ certificates: [{ whose: peer.whose }] })],

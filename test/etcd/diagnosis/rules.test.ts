@@ -3915,3 +3915,9 @@ test('the files of a member whose unit has changed do not pass', () => {
     unseen: expect.stringContaining('with which m2 would start again'),
   });
 });
+
+test('names the member whose data was not compared', () => {
+  expect(rules['different-data']({ ...healthy, ...m2({ differsFrom: undefined }) })).toEqual({
+    unseen: 'the data of m2',
+  });
+});

@@ -13,11 +13,12 @@ export const differentData: Rule = (state) => {
   const lacking = members.filter(({ lacks }) => lacks !== undefined);
   if ((differing.length === 0 || lacking.length > 0) && withoutAuth)
     return { problems: [differentAuth(withoutAuth)] };
-  if (differing.length === 0 && members.some(({ differsFrom }) => differsFrom === undefined))
+  const untold = members.filter(({ differsFrom }) => differsFrom === undefined);
+  if (differing.length === 0 && untold.length > 0)
     return {
       unseen: members.some(({ version }) => version.startsWith('3.3.'))
         ? untoldProgress
-        : 'the revisions of all members',
+        : `the data of ${nameList(untold)}`,
     };
   const hiding = members.filter(({ hidesUsersOrLeases }) => hidesUsersOrLeases);
   const unseen = [
