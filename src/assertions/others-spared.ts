@@ -99,7 +99,7 @@ function judge(run: RecordedRun, { by: boundMs }: z.output<typeof options>): Fin
         requests < fewest || unsent <= (during.length + unsent) / 100
           ? []
           : [
-              `${amount(unsent, 'request')} to other members found no connection during the trouble on ${member} ${atTime(fromMs)}`,
+              `${amount(unsent, 'request')} to other members could not be sent during the trouble on ${member} ${atTime(fromMs)}`,
             ],
       ),
     ],

@@ -1,3 +1,4 @@
+import { unansweredLogin } from '../etcd/explain-silence.ts';
 import { faultsOf, mayAct, slowsTargets } from '../facts/faults.ts';
 import { isServed } from '../facts/is-served.ts';
 import { isExplained } from '../facts/stalled.ts';
@@ -12,6 +13,8 @@ import { type IsolatedOperation, whileIsolated } from './evidence/isolation.ts';
 
 /** A connection, or the news of an exit, takes less than this. */
 const timeoutMs = 1000;
+/** A member that started this long before a cut has had a quorum. */
+const startsWithinMs = 2000;
 const excuse = 'another fault, a defragmentation or a stall of drill';
 
 /**
@@ -46,7 +49,7 @@ function judge(
     const tookMs = returnedMs - invokedMs;
     if (outcome.status === 'never-sent') {
       if (Math.min(tookMs, returnedMs - asked.cut.injectedMs) >= timeoutMs)
-        unsent.set(member, outcome.error.message);
+        unsent.set(member, whyUnsent(run, asked, outcome.error.message));
       continue;
     }
     unsent.delete(member);
@@ -84,17 +87,28 @@ function judge(
       untried.length > 0 && silence,
       unjudged.length > 0 &&
         `No serializable read was answered by ${listed(unjudged)} while isolated, but ${excuse} may explain that`,
-      ...[...unsent].map(([member, why]) => {
-        if (exits.some((exit) => exit.member === member))
-          return `Clients could not connect to ${member} while isolated. After a restart, etcd accepts no clients until it has a quorum`;
-        return why.startsWith('could not authenticate')
-          ? `Clients could not log in to ${member} while isolated, because that needs a quorum. Keep the cut shorter than the \`ttl\` of their tokens`
-          : `Clients could not connect to ${member} while isolated: ${why}`;
-      }),
+      ...unsent.values(),
     ],
     counts: { reads },
     held: `${amount(reads, 'serializable read')} answered by ${listed(isolated)} while isolated, ${excused.length === 0 ? 'none failed' : `and ${excused.length} failed, which ${excuse} may explain`}`,
   };
+}
+
+function whyUnsent(run: RecordedRun, { cut, operation }: IsolatedOperation, error: string): string {
+  const { member, returnedMs } = operation;
+  const hasRestarted = eventsOf(run, 'member.state').some(
+    (change) =>
+      change.member === member &&
+      change.state === 'starting' &&
+      cut.injectedMs - startsWithinMs < change.t &&
+      change.t < returnedMs,
+  );
+  const unconnected = `Clients could not connect to ${member} while isolated`;
+  if (hasRestarted)
+    return `${unconnected}. After a restart, etcd accepts no clients until it has a quorum`;
+  return unansweredLogin.test(error)
+    ? `Clients could not log in to ${member} while isolated, because that needs a quorum. A token that expires during the cut cannot be renewed`
+    : `${unconnected}: ${error}`;
 }
 
 function violationOf(

@@ -107,7 +107,7 @@ test('is inconclusive if clients could not connect to another member', () => {
     );
   expect(judged(...answers(1000, 5), ...answers(5000, 5), ...unsent(50))).toMatchObject({
     status: 'inconclusive',
-    summary: '50 requests to other members found no connection during the trouble on m3 at 5 s',
+    summary: '50 requests to other members could not be sent during the trouble on m3 at 5 s',
   });
   expect(judged(...answers(1000, 5), ...answers(5000, 5), ...unsent(2)).status).toBe('held');
 });

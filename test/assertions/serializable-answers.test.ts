@@ -173,14 +173,23 @@ test.each([
   expect(judge(runOf({ events: [...events, other], operations })).status).toBe(status);
 });
 
-test('tells an expired token from a missing connection', () => {
+test.for([
+  ['etcdserver: request timed out', [], 'could not log in to m1'],
+  ['etcdserver: request timed out', [12_500], 'After a restart'],
+  ['etcdserver: request timed out', [1000, 30_000], 'could not log in to m1'],
+  ['connect ECONNREFUSED', [], 'ECONNREFUSED'],
+] as const)('a login ends with "%s", and m1 starts at %j: %s', ([why, startsMs, said]) => {
   const unsent = notOk('never-sent', request, { at: 13_000, tookMs: 3000 });
-  const error = { code: -1, message: 'could not authenticate as root: no answer' };
+  const error = { code: -1, message: `could not authenticate as root: ${why}` };
   const operations = [
     ...answered,
     { ...unsent, outcome: { status: 'never-sent', error } } as const,
   ];
-  const { status, summary } = judge(runOf({ events, operations }));
-  expect([status, summary]).toEqual(['inconclusive', expect.stringContaining('not log in to m1')]);
-  expect(summary).not.toContain('restart');
+  const starts = startsMs.map(
+    (t) => ({ type: 'member.state', t, member: 'm1', state: 'starting' }) as const,
+  );
+  expect(judge(runOf({ events: [...events, ...starts], operations }))).toMatchObject({
+    status: 'inconclusive',
+    summary: expect.stringContaining(said),
+  });
 });
