@@ -10,7 +10,7 @@ export interface RunningFiles {
   readonly snapFolder: string;
   /** The names in `walFolder`. */
   readonly walFiles: readonly string[];
-  /** The names in `snapFolder`. */
+  /** The names in `snapFolder`, without empty files. */
   readonly snapFiles: readonly string[];
   readonly version: string;
   /** What etcd has printed, in all of its starts. */
@@ -67,11 +67,11 @@ export function fileProblems(files: RunningFiles): string[] {
 }
 
 /** The log lacks entries if its first file was purged, or if the leader has sent a snapshot since the data was created. */
-function lacksSnapshot({ version, snapFiles, walFiles, printed }: RunningFiles): boolean {
+function lacksSnapshot({ version, snapFiles, walFiles, emptied, printed }: RunningFiles): boolean {
   if (supports(version, 'start without a snapshot file')) return false;
   if (snapFiles.some((name) => name.endsWith('.snap'))) return false;
   return (
-    !walFiles.some((name) => /^0+-0+\.wal$/.test(name)) ||
+    !walFiles.some((name) => /^0+-0+\.wal$/.test(name) && !emptied.includes(name)) ||
     printed.lastIndexOf('"applied incoming Raft snapshot"') >
       printed.lastIndexOf('"starting local member"')
   );

@@ -133,7 +133,9 @@ async function readFileProblems(
       walFolder: wal,
       snapFolder: snap,
       walFiles: await inLog('ls'),
-      snapFiles: await inLog(`ls ${quoted(root + snap)}`),
+      snapFiles: await inLog(
+        `find ${quoted(root + snap)}/ -maxdepth 1 -type f -size +0c -printf '%f\\n'`,
+      ),
       version: now.version,
       printed: await readFile(logFile, 'utf8'),
       emptied: await inLog(listEmptied),

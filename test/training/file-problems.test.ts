@@ -83,5 +83,9 @@ test('only the oldest log files may be empty, once they are unlocked', () => {
   const after = (...emptied: string[]) =>
     problems([db, '/wal/etcd/2-a.wal', next], ['0-0.wal', '1-9.wal', '2-a.wal'], { emptied });
   expect(after('0-0.wal', '1-9.wal')).toEqual([]);
+  const withoutSnapshot = { emptied: ['0-0.wal'], snapFiles: ['db'] };
+  expect(problems([db, log, next], ['0-0.wal', '1-9.wal'], withoutSnapshot)).toEqual([
+    expect.stringContaining('without a `*.snap` file'),
+  ]);
   expect(after('1-9.wal')).toEqual(['cannot start: the log file 1-9.wal was truncated']);
 });

@@ -22,7 +22,7 @@ const leastReservedBytes = 32 * 1024 ** 2;
  * Prints what is wrong with the files of the etcd that has this folder in /proc.
  *
  * - `no snapshot`: it has no snapshot file, or only empty ones.
- * - `purged`: its first log file is gone.
+ * - `purged`: its first log file is gone or empty.
  * - `damaged`: its log has a gap, a file that does not begin with a record, or a last file that was truncated and so has a
  *   hole (a compressed file looks alike). The oldest files may be empty once etcd has closed them. A file that cannot
  *   be read, or a shell without these programs, shows nothing.
@@ -49,7 +49,7 @@ set -- $(ls ${log} 2>/dev/null | grep -Ex '[0-9a-f]{16}-[0-9a-f]{16}[.]wal'); ne
 for file; do
   [ -z "$next" ] || [ $((0x\${file%-*})) -le "$next" ] || echo damaged
   if begins 2>/dev/null <${log}/$file || [ ! -r ${log}/$file ] || ! echo x | begins; then next=$((0x\${file%-*} + 1))
-  elif [ -n "$next" ] || ${openFiles(folder)} | grep -qF "/$file"; then echo damaged; fi
+  elif [ -n "$next" ] || ${openFiles(folder)} | grep -qF "/$file"; then echo damaged; else echo purged; fi
 done
 [ $# = 0 -o -n "$next" ] || echo damaged
 [ $# = 0 ] || ! stat -fc %T ${log}/. 2>/dev/null | grep -qE '^(ext|xfs|tmpfs)' || stat -Lc '%s %b %B' ${log}/$file 2>/dev/null | { read -r size blocks each && [ $size -lt 64000000 -a $((blocks * each)) -lt $size ] && echo damaged; }
@@ -62,7 +62,7 @@ done 2>/dev/null
 set -- $(stat -fc '%a %f %S %b' ${log}/. 2>/dev/null) 0 0 0 0
 [ $4 = 0 ] || [ $(($1 * $3)) -ge ${leastFreeBytes} ] || [ $(($2 * $3)) -ge ${leastReservedBytes} -a "$(stat -Lc %u ${folder})" = 0 ] || echo full
 for path in ${outputFoldersOf(invocation).map(seen).join(' ')}; do
-  up=$path; until [ -e "$up" -o -L "$up" ]; do up=\${up%/*}; done
+  up=$path; until [ -d "$up" -o -L "$up" ]; do up=\${up%/*}; done
   [ "$up" = "$path" -o ! -x "$up" ] || echo no output
 done
 ! ${openFiles(folder)} | grep -q '${logFile}[^/ ][^/]*$' || echo moved

@@ -694,6 +694,12 @@ test.for([
   ['rmdir logs', ['--log-outputs=~/logs/etcd.log', '--enable-log-rotation'], undefined],
   ['rmdir logs', ['--log-outputs=~/logs/m1/etcd.log'], '`--log-outputs` is gone'],
   [`: >$wal; echo x >d/member/wal/${'1'.padStart(16, '0')}-${'0'.repeat(16)}.wal`, [], 'truncated'],
+  [
+    `exec 8>d/member/wal/${'1'.padStart(16, '0')}-${'0'.repeat(16)}.wal; echo x >&8; : >$wal; rm d/member/snap/1.snap`,
+    [],
+    '`*.snap` files',
+  ],
+  ['rmdir logs; touch logs', ['--log-outputs=~/logs/etcd.log'], '`--log-outputs` is gone'],
   ['chmod u-w $wal', [], 'may not write'],
   ["chmod u-w $wal; echo 'CapEff: 000001ffffffffff' >p/status", [], undefined],
   [onDisk('xfs', '-rw-r--r--'), [], 'may not write'],
