@@ -106,7 +106,7 @@ function whyUnsent(run: RecordedRun, { cut, operation }: IsolatedOperation, erro
   const unconnected = `Clients could not connect to ${member} while isolated`;
   if (hasRestarted)
     return `${unconnected}. After a restart, etcd accepts no clients until it has a quorum`;
-  return unansweredLogin.test(error)
+  return unansweredLogin.test(error) || error.endsWith('leader changed')
     ? `Clients could not log in to ${member} while isolated, because that needs a quorum. A token that expires during the cut cannot be renewed`
     : `${unconnected}: ${error}`;
 }

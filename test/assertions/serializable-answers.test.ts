@@ -177,6 +177,7 @@ test.for([
   ['etcdserver: request timed out', [], 'could not log in to m1'],
   ['etcdserver: request timed out', [12_500], 'After a restart'],
   ['etcdserver: request timed out', [1000, 30_000], 'could not log in to m1'],
+  ['etcdserver: leader changed', [], 'could not log in to m1'],
   ['connect ECONNREFUSED', [], 'ECONNREFUSED'],
 ] as const)('a login ends with "%s", and m1 starts at %j: %s', ([why, startsMs, said]) => {
   const unsent = notOk('never-sent', request, { at: 13_000, tookMs: 3000 });
