@@ -194,3 +194,17 @@ test.for([
     summary: expect.stringContaining(said),
   });
 });
+
+test.for([
+  ['m1', 'disk-full', 'held'],
+  ['m2', 'disk-full', 'violated'],
+  ['m1', 'clock', 'violated'],
+] as const)('a read on m1 fails just before %s exits under %s: %s', ([member, name, status]) => {
+  const fault = faultEvents({ name, id: 'f2', injectedMs: 13_200 }).map((event) =>
+    event.type === 'fault.injecting' ? { ...event, targets: [member] } : event,
+  );
+  const detail = 'exit code 1: no space left on device';
+  const exit = { type: 'member.state', t: 13_500, member, state: 'exited', detail } as const;
+  const operations = [...answered, notOk('unknown', request, { at: 12_500, tookMs: 100 })];
+  expect(judge(runOf({ events: [...events, ...fault, exit], operations })).status).toBe(status);
+});

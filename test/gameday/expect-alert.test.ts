@@ -581,3 +581,17 @@ test.for([
     expect(end).toMatchObject({ state, result: expect.stringContaining(gap.text) });
   },
 );
+
+test('a gap before the alert counts, although another follows it', async () => {
+  const unreached = [
+    { fromMs: -9000, toMs: -8000 },
+    { fromMs: -2000, toMs: -1000 },
+  ];
+  const stateWith = async (spans: typeof unreached) => {
+    const gap = { kind: 'blind', text: 'A gap', unreached: spans } as const;
+    const readAt = (t: number) => (t < 3000 ? silent : firing);
+    return (await stage(readAt, 10_000, undefined, Infinity, 0, 0, [], { gap })).state;
+  };
+  expect(await stateWith(unreached)).toBe('inconclusive');
+  expect(await stateWith(unreached.slice(1))).toBe('passed');
+});

@@ -73,9 +73,9 @@ test.for([
 ] as const)(
   'without a snapshot file, %s with the log %s, after %s, starts: %s',
   ([version, first, printed, starts]) => {
-    expect(problems([db, log, next], [first], { version, printed, snapFiles: ['db'] })).toEqual(
-      starts ? [] : ['cannot start without a `*.snap` file in /data/snap'],
-    );
+    expect(
+      problems([db, log, next], ['0.tmp', first], { version, printed, snapFiles: ['db'] }),
+    ).toEqual(starts ? [] : ['cannot start without a `*.snap` file in /data/snap']);
   },
 );
 
