@@ -57,7 +57,10 @@ export interface Judged {
 /** How the run itself ended, without its old verdicts: they are the ones that give no reasons. */
 function endOf(saved: RecordedRun): Outcome {
   const ended = eventsOf(saved, 'run.ended').at(-1);
-  if (ended === undefined) return end('inconclusive', ['The run was killed before it was judged']);
+  if (ended === undefined)
+    return end('inconclusive', [
+      'The journal lacks its end: drill was killed, or the file is incomplete',
+    ]);
   const { outcome, apartFromChecks = outcome } = ended;
   const reasons = ended.reasons.filter(
     (reason) => reason !== controlPassed && reason !== controlStrayed,

@@ -88,7 +88,9 @@ test('does not blame etcd for a mistake in the scenario, after which nothing was
 test('never passes a run that died', async () => {
   const { outcome } = await judgeSaved(save());
   expect(outcome.exitCode).toBe(2);
-  expect(outcome.reasons).toContain('The run was killed before it was judged');
+  expect(outcome.reasons).toContain(
+    'The journal lacks its end: drill was killed, or the file is incomplete',
+  );
 });
 
 test('watches the leader only until the first verdict', async () => {
