@@ -17,6 +17,8 @@ export interface RunningFiles {
   readonly printed: string;
   /** The log files that do not begin with a record. */
   readonly emptied: readonly string[];
+  /** The other log files that have lost their end. */
+  readonly shortened: readonly string[];
   /** The files and folders of the member that their owner may not read or write. */
   readonly protectedFiles: readonly string[];
   /** On the fuller one of its disks. */
@@ -53,7 +55,9 @@ export function fileProblems(files: RunningFiles): string[] {
   if (lacksSnapshot(files)) return [`cannot start without a \`*.snap\` file in ${snapFolder}`];
   // The oldest files may be empty once etcd has unlocked them.
   const first = walFiles.find((name) => name.endsWith('.wal') && !emptied.includes(name)) ?? '';
-  const needed = emptied.find((name) => name > first || locked.includes(`${walFolder}/${name}`));
+  const needed =
+    files.shortened[0] ??
+    emptied.find((name) => name > first || locked.includes(`${walFolder}/${name}`));
   if (needed) return [`cannot start: the log file ${needed} was truncated`];
   const denied = files.protectedFiles.find((path) =>
     [...locked, ...foldersOf(files)].includes(path),

@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises';
+import { fullLogBytes, leastFileBytes } from '../cluster/attached/file-faults.ts';
 import type { Member } from '../cluster/member.ts';
 import type { Session } from '../cluster/session.ts';
 import { docker } from '../docker/docker-errors.ts';
@@ -95,11 +96,13 @@ async function isWritten(
 
 const listLockedFiles = `pid=$(pgrep -nx etcd) && cd /proc/$pid/fdinfo &&
 for fd in $(grep -ls ^lock: *); do readlink ../fd/$fd || true; done`;
-/** etcd goes on writing where it was, so a file that was truncated has a hole, and less than its preallocated size. */
-const listEmptied = String.raw`for file in *.wal; do
-  [ -e "$file" ] || continue
+const isEmptied = String.raw`[ "$(head -c 8 "$file" | tr -d '\0' | wc -c)" = 0 ]`;
+const listEmptied = `for file in *.wal; do [ -e "$file" ] && ${isEmptied} && echo "$file"; done`;
+/** etcd goes on writing where it was, so a last file that was truncated has a hole. After a repair, it is only short. */
+const listShortened = `last=$(ls *.wal | tail -n 1); for file in *.wal; do
+  [ -e "$file" ] && ! ${isEmptied} || continue
   set -- $(stat -c '%s %b %B' "$file")
-  [ "$(head -c 8 "$file" | tr -d '\0' | wc -c)" = 0 ] || [ $1 -lt 64000000 -a $(($2 * $3)) -lt $1 ] && echo "$file"
+  [ $1 -lt ${fullLogBytes} ] && [ "$file" != "$last" -o $1 -lt ${leastFileBytes} -o $(($2 * $3)) -lt $1 ] && echo "$file"
 done`;
 /** A healthy member replaces files, too: when it begins a log file, defragments or receives a snapshot. */
 const settlesWithinMs = 3000;
@@ -134,11 +137,12 @@ async function readFileProblems(
       snapFolder: snap,
       walFiles: await inLog('ls'),
       snapFiles: await inLog(
-        `find ${quoted(root + snap)}/ -maxdepth 1 -type f -size +0c -printf '%f\\n'`,
+        `find ${quoted(root + snap)}/ -maxdepth 1 -type f -size +${leastFileBytes}c -printf '%f\\n'`,
       ),
       version: now.version,
       printed: await readFile(logFile, 'utf8'),
       emptied: await inLog(listEmptied),
+      shortened: await inLog(listShortened),
       protectedFiles: denied.map((path) => path.replace(root, '')),
       freeBytes: Math.min(...free.map(Number)),
     });

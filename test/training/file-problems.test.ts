@@ -12,6 +12,7 @@ const problems = (locked: string[], walFiles = ['0.tmp', '1-9.wal'], more = {}):
     version: '3.6.16',
     printed: '',
     emptied: [],
+    shortened: [],
     protectedFiles: ['/data/snap/db.copy'],
     freeBytes: 1e9,
     ...more,
@@ -52,6 +53,7 @@ test('old log files may be purged, but not from the middle', () => {
 
 test.for([
   [{ emptied: ['1-9.wal'] }, 'cannot start: the log file 1-9.wal was truncated'],
+  [{ shortened: ['0-0.wal'] }, 'cannot start: the log file 0-0.wal was truncated'],
   [{ protectedFiles: [db] }, `lacks the permission to read and write ${db}`],
   [{ protectedFiles: ['/data'] }, 'lacks the permission to read and write /data'],
   [{ freeBytes: 7 * 1024 ** 2 }, 'has only 7 MiB of free disk space'],

@@ -14,6 +14,10 @@ import {
   settingOf,
 } from './etcd-settings.ts';
 
+/** etcd begins the next log file only when the last one has this size. */
+export const fullLogBytes = 64_000_000;
+/** No snapshot or log file is smaller, unlike one that was emptied with `echo`. */
+export const leastFileBytes = 32;
 const leastFreeBytes = 1024 ** 2;
 /** Half a log file. */
 const leastReservedBytes = 32 * 1024 ** 2;
@@ -23,9 +27,9 @@ const leastReservedBytes = 32 * 1024 ** 2;
  *
  * - `no snapshot`: it has no snapshot file, or only empty ones.
  * - `purged`: its first log file is gone or empty.
- * - `damaged`: its log has a gap, a file that does not begin with a record, or a last file that was truncated and so has a
- *   hole (a compressed file looks alike). The oldest files may be empty once etcd has closed them. A file that cannot
- *   be read, or a shell without these programs, shows nothing.
+ * - `damaged`: its log has a gap, or a file that is too short or does not begin with a record. A last file that was
+ *   truncated has a hole, like a compressed one. The oldest files may be empty once etcd has closed them. A file that
+ *   cannot be read, or a shell without these programs, shows nothing.
  * - `denied`: its user may not write to a file or folder. A group may stand for an ACL, and a shared folder may show any owner.
  * - `no output`: the folder of a file in `--log-outputs` is gone. With rotation, etcd creates it.
  * - `no spare`: the file with which its log will continue was deleted.
@@ -42,17 +46,19 @@ export function printFileFaults(folder: string, invocation: EtcdInvocation, cwd 
   const log = seen(settingOf(invocation, 'wal-dir') || `${member}/wal`);
   const written = [dataFolderOf(invocation), member, `${member}/snap`, `${member}/snap/db`];
   return `(
-! ls ${seen(member)}/snap 2>/dev/null | grep -qx db || (for file in ${seen(member)}/snap/*.snap; do [ ! -s "$file" ] || exit 0; done; exit 1) || echo no snapshot
+! ls ${seen(member)}/snap 2>/dev/null | grep -qx db || (for file in ${seen(member)}/snap/*.snap; do [ ! -f "$file" ] || [ "$(stat -Lc %s "$file" 2>/dev/null || echo ${leastFileBytes})" -lt ${leastFileBytes} ] || exit 0; done; exit 1) || echo no snapshot
 ls ${log} 2>/dev/null | grep '[.]wal$' | head -n 1 | grep -qv '^0*-' && echo purged
 begins() { [ "$(head -c 8 | tr -d '\\0' | wc -c)" -gt 0 ]; } 2>/dev/null
-set -- $(ls ${log} 2>/dev/null | grep -Ex '[0-9a-f]{16}-[0-9a-f]{16}[.]wal'); next=
+set -- $(ls ${log} 2>/dev/null | grep -Ex '[0-9a-f]{16}-[0-9a-f]{16}[.]wal'); next= size=
 for file; do
-  [ -z "$next" ] || [ $((0x\${file%-*})) -le "$next" ] || echo damaged
+  [ -z "$next" ] || [ $((0x\${file%-*})) -le "$next" -a \${size:-${fullLogBytes}} -ge ${fullLogBytes} ] || echo damaged
   if begins 2>/dev/null <${log}/$file || [ ! -r ${log}/$file ] || ! echo x | begins; then next=$((0x\${file%-*} + 1))
   elif [ -n "$next" ] || ${openFiles(folder)} | grep -qF "/$file"; then echo damaged; else echo purged; fi
+  size=$(stat -Lc %s ${log}/$file 2>/dev/null)
 done
+[ \${size:-${leastFileBytes}} -ge ${leastFileBytes} ] || echo damaged
 [ $# = 0 -o -n "$next" ] || echo damaged
-[ $# = 0 ] || ! stat -fc %T ${log}/. 2>/dev/null | grep -qE '^(ext|xfs|tmpfs)' || stat -Lc '%s %b %B' ${log}/$file 2>/dev/null | { read -r size blocks each && [ $size -lt 64000000 -a $((blocks * each)) -lt $size ] && echo damaged; }
+[ $# = 0 ] || ! stat -fc %T ${log}/. 2>/dev/null | grep -qE '^(ext|xfs|tmpfs)' || stat -Lc '%s %b %B' ${log}/$file 2>/dev/null | { read -r size blocks each && [ $size -lt ${fullLogBytes} -a $((blocks * each)) -lt $size ] && echo damaged; }
 user=$(stat -Lc %u ${folder} 2>/dev/null)
 grep -qs '^CapEff:.*[2367abef]$' ${folder}/status || for path in ${written.map(seen).join(' ')} ${log} ${log}/$file; do
   case $(stat -fc %T "$path") in ext* | xfs | btrfs | zfs | tmpfs | overlay*) ;; *) continue ;; esac

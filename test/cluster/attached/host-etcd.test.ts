@@ -2,7 +2,7 @@ import { type ChildProcessWithoutNullStreams, spawn, spawnSync } from 'node:chil
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { realpathSync, writeFileSync } from 'node:fs';
+import { realpathSync, truncateSync, writeFileSync } from 'node:fs';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { describeHost, controls, pidOf } from '../../../src/cluster/attached/describe-host.ts';
 import {
@@ -605,7 +605,7 @@ test.for([
   'etcd with %s, the log %s and %i snapshots from the leader lacks a snapshot file: %s',
   async ([file, log, received, lacks]) => {
     using folder = temporaryFolder();
-    const start = `mkdir -p d/member/snap d/member/wal; echo x >d/member/snap/${file}; touch d/member/snap/empty.snap
+    const start = `mkdir -p d/member/snap d/member/wal; seq 99 >d/member/snap/${file}; echo >d/member/snap/empty.snap
 exec 8>d/member/wal/${log} 9>d/member/snap/db; echo; read -r _`;
     const etcd = await etcdFoundIn(
       spawn('sh', ['-c', start, '--data-dir=d'], { cwd: folder.path }),
@@ -629,10 +629,14 @@ test.for([
   [{ 0: '' }, true],
   [{ 0: 'x', 1: '\0'.repeat(9) + 'x' }, true],
   [{ 0: 'x', 2: 'x' }, true],
+  [{ 0: '\n', 1: 'x' }, true],
+  [{ 0: '\n' }, true],
 ] as const)('a log with the files %j is damaged: %s', async ([files, isDamaged]) => {
   using folder = temporaryFolder();
-  for (const [number, text] of Object.entries(files))
-    written(folder.path, text, `${number.padStart(16, '0')}-${'0'.repeat(16)}.wal`);
+  for (const [number, text] of Object.entries(files)) {
+    const path = written(folder.path, text, `${number.padStart(16, '0')}-${'0'.repeat(16)}.wal`);
+    if (text.endsWith('x')) truncateSync(path, 64_000_000);
+  }
   const command = ['etcd', '--wal-dir', folder.path];
   const script = printFileFaults('/proc/self', { command, environment: [] });
   const { stdout } = spawnSync('sh', ['-c', script], { encoding: 'utf8' });
@@ -675,7 +679,7 @@ function faultsAfter(change: string, ...flags: string[]): string {
   using folder = temporaryFolder();
   const command = ['etcd', '--data-dir=d', ...flags.map((flag) => flag.replace('~', folder.path))];
   const script = `wal=d/member/wal/${'0'.repeat(16)}-${'0'.repeat(16)}.wal
-mkdir -p p/fd logs d/member/snap d/member/wal; echo x >d/member/snap/1.snap; ln -s .. p/cwd; ln -s / p/root
+mkdir -p p/fd logs d/member/snap d/member/wal; seq 99 >d/member/snap/1.snap; ln -s .. p/cwd; ln -s / p/root
 exec 7>d/member/wal/0.tmp 8>$wal 9>d/member/snap/db; seq 100000 >&8; rmdir p/fd; ln -s /proc/$$/fd p/fd
 ${change}
 ${printFileFaults('p', { command, environment: [] })}`;
@@ -693,9 +697,9 @@ test.for([
   ['rmdir logs', ['--log-outputs=stderr,~/logs/etcd.log'], '`--log-outputs` is gone'],
   ['rmdir logs', ['--log-outputs=~/logs/etcd.log', '--enable-log-rotation'], undefined],
   ['rmdir logs', ['--log-outputs=~/logs/m1/etcd.log'], '`--log-outputs` is gone'],
-  [`: >$wal; echo x >d/member/wal/${'1'.padStart(16, '0')}-${'0'.repeat(16)}.wal`, [], 'truncated'],
+  [`: >$wal; seq 99 >d/member/wal/${'1'.padStart(16, '0')}-${'0'.repeat(16)}.wal`, [], 'truncated'],
   [
-    `exec 8>d/member/wal/${'1'.padStart(16, '0')}-${'0'.repeat(16)}.wal; echo x >&8; : >$wal; rm d/member/snap/1.snap`,
+    `exec 8>d/member/wal/${'1'.padStart(16, '0')}-${'0'.repeat(16)}.wal; seq 99 >&8; : >$wal; rm d/member/snap/1.snap`,
     [],
     '`*.snap` files',
   ],
