@@ -31,20 +31,28 @@ const leastReservedBytes = 32 * 1024 ** 2;
  *   truncated has a hole, like a compressed one. The oldest files may be empty once etcd has closed them. A file that
  *   cannot be read, or a shell without these programs, shows nothing.
  * - `denied`: its user may not write to a file or folder. A group may stand for an ACL, and a shared folder may show any owner.
- * - `no output`: the folder of a file in `--log-outputs` is gone. With rotation, etcd creates it.
  * - `no spare`: the file with which its log will continue was deleted.
  * - `full`: it has no room beside its log. Root may use the reserved blocks.
- * - `moved`: the database or the log that it has open is not where its settings lead now. Only in this root, because
- *   links in another cannot be followed from here.
+ * - `moved`: the database or the log that it has open is not where its settings lead now.
+ * - `no output`: the folder of a file in `--log-outputs` is gone. With rotation, etcd creates it.
+ * - `no certificate`: a file of TLS is gone.
  *
- * Relative paths begin at `cwd`, which is relative to `folder`.
+ * The last three need an etcd in this root, because links in another cannot be followed from here. Relative paths begin at
+ * `cwd`, which is relative to `folder`.
  */
 export function printFileFaults(folder: string, invocation: EtcdInvocation, cwd = 'cwd'): string {
   const seen = (path: string) =>
     `${folder}/${path.startsWith('/') ? 'root' : `${quoted(cwd)}/`}${quoted(path)}`;
   const member = `${dataFolderOf(invocation)}/member`;
   const log = seen(settingOf(invocation, 'wal-dir') || `${member}/wal`);
-  const written = [dataFolderOf(invocation), member, `${member}/snap`, `${member}/snap/db`];
+  const outputs = outputsOf(invocation);
+  const written = [
+    dataFolderOf(invocation),
+    member,
+    `${member}/snap`,
+    `${member}/snap/db`,
+    ...outputs,
+  ];
   return `(
 ! ls ${seen(member)}/snap 2>/dev/null | grep -qx db || (for file in ${seen(member)}/snap/*.snap; do [ ! -f "$file" ] || [ "$(stat -Lc %s "$file" 2>/dev/null || echo ${leastFileBytes})" -lt ${leastFileBytes} ] || exit 0; done; exit 1) || echo no snapshot
 ls ${log} 2>/dev/null | grep '[.]wal$' | head -n 1 | grep -qv '^0*-' && echo purged
@@ -62,30 +70,35 @@ done
 user=$(stat -Lc %u ${folder} 2>/dev/null)
 grep -qs '^CapEff:.*[2367abef]$' ${folder}/status || for path in ${written.map(seen).join(' ')} ${log} ${log}/$file; do
   case $(stat -fc %T "$path") in ext* | xfs | btrfs | zfs | tmpfs | overlay*) ;; *) continue ;; esac
-  case $(stat -Lc '%u %A' "$path") in "$user "?rw*) ;; "$user "*) echo denied ;; '' | *' '????rw* | *rw?) ;; *) echo denied ;; esac
+  case $(stat -Lc '%u %A' "$path") in "$user "??w*) ;; "$user "*) echo denied ;; '' | *' '?????w* | *w?) ;; *) echo denied ;; esac
 done 2>/dev/null
 ! ${openFiles(folder)} | grep -q '/[01][.]tmp (deleted)$' || echo no spare
 set -- $(stat -fc '%a %f %S %b' ${log}/. 2>/dev/null) 0 0 0 0
 [ $4 = 0 ] || [ $(($1 * $3)) -ge ${leastFreeBytes} ] || [ $(($2 * $3)) -ge ${leastReservedBytes} -a "$(stat -Lc %u ${folder})" = 0 ] || echo full
-for path in ${outputFoldersOf(invocation).map(seen).join(' ')}; do
-  up=$path; until [ -d "$up" -o -L "$up" ]; do up=\${up%/*}; done
-  [ "$up" = "$path" -o ! -x "$up" ] || echo no output
-done
 ! ${openFiles(folder)} | grep -q '${logFile}[^/ ][^/]*$' || echo moved
 [ ${folder}/root -ef / ] || exit 0
+lacks() { up=$1; until [ -d "$up" -o -L "$up" ]; do up=\${up%/*}; done; [ "$up" != "$1" -a -x "$up" ]; }
+for path in ${outputs.map((file) => seen(posix.dirname(file))).join(' ')}; do ! lacks "$path" || echo no output; done
+for path in ${tlsFilesOf(invocation).map(seen).join(' ')}; do [ -e "$path" ] || ! lacks "$path" || echo no certificate; done
 [ ! -d ${log} -o ! -r ${log} ] || ls ${log} | grep -q '[.]wal$' || echo moved
 ${openFiles(folder)} | grep '[.]wal$' | while read -r file; do [ ${folder}/root"$file" -ef ${log}/"\${file##*/}" ] || [ ! -f ${folder}/root"$file" ] || echo moved; done
 for fd in ${folder}/fd/*; do [ ! $fd -ef ${seen(member)}/snap/db ] || exit 0; done; echo moved )`;
 }
 
-const outputFoldersOf = (invocation: EtcdInvocation): string[] =>
+const outputsOf = (invocation: EtcdInvocation): string[] =>
   isSwitchedOn(settingOf(invocation, 'enable-log-rotation'))
     ? []
     : (settingOf(invocation, 'log-outputs') ?? '')
         .replaceAll(/["[\]]/g, '')
         .split(',')
-        .filter((output) => output.startsWith('/'))
-        .map((file) => posix.dirname(file));
+        .filter((output) => /^\/(?!dev\/|proc\/)/.test(output));
+
+/** Without `https`, etcd may ignore them. */
+const tlsFilesOf = (invocation: EtcdInvocation): string[] =>
+  Object.entries({ client: '', peer: 'peer-' })
+    .filter(([side]) => settingOf(invocation, `listen-${side}-urls`)?.includes('https:'))
+    .flatMap(([, prefix]) => ['cert', 'key', 'trusted-ca'].map((kind) => `${prefix}${kind}-file`))
+    .flatMap((name) => settingOf(invocation, name) || []);
 
 /** A restart is the remedy for this, so it is no reason of `whyCannotStart`. */
 export const spareIn = (printed = ''): Pick<Machine, 'lacksSpareLog'> =>
@@ -104,9 +117,11 @@ export async function whyCannotStart(
   if (printed.includes('damaged'))
     return 'a file of its write-ahead log was deleted or truncated, and etcd cannot start without it. Replace the member';
   if (printed.includes('denied'))
-    return 'its user may not write to its database, its write-ahead log or one of their folders. Correct their owner and mode';
+    return 'its user may not write to its database, its write-ahead log, one of their folders, or a file in `--log-outputs`. Correct their owner and mode';
   if (printed.includes('no output'))
     return 'the folder of a file in `--log-outputs` is gone, and etcd does not create it. Create it again';
+  if (printed.includes('no certificate'))
+    return 'a certificate, key or authority that its settings name is gone. Put the file back';
   if (!printed.includes('no snapshot')) return undefined;
   const { metrics = {} } = (await readMetrics(target)) ?? {};
   if (!printed.includes('purged') && sumOf(metrics, 'etcd_network_snapshot_receive_success') === 0)
