@@ -30,7 +30,7 @@ const leastReservedBytes = 32 * 1024 ** 2;
  * - `damaged`: its log has a gap, or a file that is too short or does not begin with a record. A last file that was
  *   truncated has a hole, like a compressed one. The oldest files may be empty once etcd has closed them. A file that
  *   cannot be read, or a shell without these programs, shows nothing.
- * - `denied`: its user may not write to a file or folder. A group may stand for an ACL, and a shared folder may show any owner.
+ * - `denied`: its user may not write to a file or folder, or not read its data. A group may stand for an ACL, and a shared folder may show any owner.
  * - `no spare`: the file with which its log will continue was deleted.
  * - `full`: it has no room beside its log. Root may use the reserved blocks.
  * - `moved`: the database or the log that it has open is not where its settings lead now.
@@ -46,13 +46,7 @@ export function printFileFaults(folder: string, invocation: EtcdInvocation, cwd 
   const member = `${dataFolderOf(invocation)}/member`;
   const log = seen(settingOf(invocation, 'wal-dir') || `${member}/wal`);
   const outputs = outputsOf(invocation);
-  const written = [
-    dataFolderOf(invocation),
-    member,
-    `${member}/snap`,
-    `${member}/snap/db`,
-    ...outputs,
-  ];
+  const data = [dataFolderOf(invocation), member, `${member}/snap`, `${member}/snap/db`];
   return `(
 ! ls ${seen(member)}/snap 2>/dev/null | grep -qx db || (for file in ${seen(member)}/snap/*.snap; do [ ! -f "$file" ] || [ "$(stat -Lc %s "$file" 2>/dev/null || echo ${leastFileBytes})" -lt ${leastFileBytes} ] || exit 0; done; exit 1) || echo no snapshot
 ls ${log} 2>/dev/null | grep '[.]wal$' | head -n 1 | grep -qv '^0*-' && echo purged
@@ -68,10 +62,12 @@ done
 [ $# = 0 -o -n "$next" ] || echo damaged
 [ $# = 0 ] || ! stat -fc %T ${log}/. 2>/dev/null | grep -qE '^(ext|xfs|tmpfs)' || stat -Lc '%s %b %B' ${log}/$file 2>/dev/null | { read -r size blocks each && [ $size -lt ${fullLogBytes} -a $((blocks * each)) -lt $size ] && echo damaged; }
 user=$(stat -Lc %u ${folder} 2>/dev/null)
-grep -qs '^CapEff:.*[2367abef]$' ${folder}/status || for path in ${written.map(seen).join(' ')} ${log} ${log}/$file; do
+needs() { r=$1; shift; grep -qs '^CapEff:.*[2367abef]$' ${folder}/status || for path; do
   case $(stat -fc %T "$path") in ext* | xfs | btrfs | zfs | tmpfs | overlay*) ;; *) continue ;; esac
-  case $(stat -Lc '%u %A' "$path") in "$user "??w*) ;; "$user "*) echo denied ;; '' | *' '?????w* | *w?) ;; *) echo denied ;; esac
-done 2>/dev/null
+  case $(stat -Lc '%u %A' "$path") in "$user "?\${r}w*) ;; "$user "*) echo denied ;; '' | *' '?????w* | *w?) ;; *) echo denied ;; esac
+done; } 2>/dev/null
+needs r ${data.map(seen).join(' ')} ${log} ${log}/$file
+needs '?' ${outputs.map(seen).join(' ')}
 ! ${openFiles(folder)} | grep -q '/[01][.]tmp (deleted)$' || echo no spare
 set -- $(stat -fc '%a %f %S %b' ${log}/. 2>/dev/null) 0 0 0 0
 [ $4 = 0 ] || [ $(($1 * $3)) -ge ${leastFreeBytes} ] || [ $(($2 * $3)) -ge ${leastReservedBytes} -a "$(stat -Lc %u ${folder})" = 0 ] || echo full
@@ -79,7 +75,10 @@ set -- $(stat -fc '%a %f %S %b' ${log}/. 2>/dev/null) 0 0 0 0
 [ ${folder}/root -ef / ] || exit 0
 lacks() { up=$1; until [ -d "$up" -o -L "$up" ]; do up=\${up%/*}; done; [ "$up" != "$1" -a -x "$up" ]; }
 for path in ${outputs.map((file) => seen(posix.dirname(file))).join(' ')}; do ! lacks "$path" || echo no output; done
-for path in ${tlsFilesOf(invocation).map(seen).join(' ')}; do [ -e "$path" ] || ! lacks "$path" || echo no certificate; done
+for path in ${tlsFilesOf(invocation).map(seen).join(' ')}; do
+  ! to=$(readlink -m "$path" 2>/dev/null) || [ -e "$path" ] || path=${folder}/root$to
+  [ -e "$path" ] || ! lacks "$path" || echo no certificate
+done
 [ ! -d ${log} -o ! -r ${log} ] || ls ${log} | grep -q '[.]wal$' || echo moved
 ${openFiles(folder)} | grep '[.]wal$' | while read -r file; do [ ${folder}/root"$file" -ef ${log}/"\${file##*/}" ] || [ ! -f ${folder}/root"$file" ] || echo moved; done
 for fd in ${folder}/fd/*; do [ ! $fd -ef ${seen(member)}/snap/db ] || exit 0; done; echo moved )`;
@@ -93,10 +92,11 @@ const outputsOf = (invocation: EtcdInvocation): string[] =>
         .split(',')
         .filter((output) => /^\/(?!dev\/|proc\/)/.test(output));
 
-/** Without `https`, etcd may ignore them. */
+/** Without `https`, or with a certificate of its own making, etcd may ignore them. */
 const tlsFilesOf = (invocation: EtcdInvocation): string[] =>
   Object.entries({ client: '', peer: 'peer-' })
     .filter(([side]) => settingOf(invocation, `listen-${side}-urls`)?.includes('https:'))
+    .filter(([, prefix]) => settingOf(invocation, `${prefix}cert-file`))
     .flatMap(([, prefix]) => ['cert', 'key', 'trusted-ca'].map((kind) => `${prefix}${kind}-file`))
     .flatMap((name) => settingOf(invocation, name) || []);
 
@@ -117,7 +117,7 @@ export async function whyCannotStart(
   if (printed.includes('damaged'))
     return 'a file of its write-ahead log was deleted or truncated, and etcd cannot start without it. Replace the member';
   if (printed.includes('denied'))
-    return 'its user may not write to its database, its write-ahead log, one of their folders, or a file in `--log-outputs`. Correct their owner and mode';
+    return 'its user may not read and write its database, its write-ahead log or one of their folders, or may not write to a file in `--log-outputs`. Correct their owner and mode';
   if (printed.includes('no output'))
     return 'the folder of a file in `--log-outputs` is gone, and etcd does not create it. Create it again';
   if (printed.includes('no certificate'))

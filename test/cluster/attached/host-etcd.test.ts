@@ -690,6 +690,12 @@ ${printFileFaults('p', { command, environment: [] })}`;
 const onDisk = (type: string, mode = '-rw-rw-rw-') =>
   `stat() { case "$2 $3" in '%u %A '*/db) echo 4711 ${mode} ;; %T*) echo ${type} ;; *) command stat "$@" ;; esac; }`;
 
+const peerTls = [
+  '--listen-peer-urls=https://a:1',
+  '--peer-cert-file=crt',
+  '--peer-trusted-ca-file=ca',
+] as const;
+
 test.for([
   ['true', ['--log-outputs=stderr,~/logs/etcd.log'], undefined],
   [`truncate -s 4096 $wal; echo x >&8; ${onDisk('xfs')}`, [], 'deleted or truncated'],
@@ -706,9 +712,14 @@ test.for([
   ['rmdir logs; touch logs', ['--log-outputs=~/logs/etcd.log'], '`--log-outputs` is gone'],
   ['install -m 444 /dev/null logs/e.log', ['--log-outputs=~/logs/e.log'], 'may not write'],
   ['install -m 200 /dev/null logs/e.log', ['--log-outputs=~/logs/e.log,/dev/stdout'], undefined],
-  ['true', ['--listen-peer-urls=https://a:1', '--peer-trusted-ca-file=ca'], 'Put the file back'],
-  ['touch ca', ['--listen-peer-urls=https://a:1', '--peer-trusted-ca-file=ca'], undefined],
-  ['true', ['--listen-peer-urls=https://a:1', '--trusted-ca-file=ca'], undefined],
+  ['touch crt', peerTls, 'Put the file back'],
+  ['touch crt; ln -s /no-such-folder/ca ca', peerTls, 'Put the file back'],
+  ['touch crt ca', peerTls, undefined],
+  ['touch crt; mkdir new; ln -s new/ca ca', peerTls, 'Put the file back'],
+  ['touch crt; mkdir new; ln -s new/ca ca; touch ca', peerTls, undefined],
+  ['true', ['--listen-peer-urls=https://a:1', '--cert-file=crt'], undefined],
+  ['true', [peerTls[0], '--peer-auto-tls', '--peer-trusted-ca-file=ca'], undefined],
+  ['chmod u-r d/member/snap/db', [], 'may not read'],
   ['chmod u-w $wal', [], 'may not write'],
   ["chmod u-w $wal; echo 'CapEff: 000001ffffffffff' >p/status", [], undefined],
   [onDisk('xfs', '-rw-r--r--'), [], 'may not write'],
