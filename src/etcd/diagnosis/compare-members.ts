@@ -253,8 +253,13 @@ export const unwatched = {
 export const noneLeft = (state: ClusterState): Judgement =>
   watchedIn(state).length === 0 ? unwatched : judgedTogether(state, [], [], '');
 
-export const withoutFlags =
-  'the settings of the members, which need `--on` with hosts or containers';
+/** Settings of other members show that `--on` was given. */
+export function withoutFlags({ members }: ClusterState): string {
+  const unread = members.filter(({ settings }) => settings === undefined);
+  return unread.length < members.length
+    ? `the settings of ${nameList(unread)}, which drill could not read`
+    : 'the settings of the members, which need `--on` with hosts or containers';
+}
 
 /** With `--listen-client-http-urls`, as in k3s and RKE2, they serve only gRPC. */
 export const hiddenQuota =

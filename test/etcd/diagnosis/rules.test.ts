@@ -3921,3 +3921,16 @@ test('names the member whose data was not compared', () => {
     unseen: 'the data of m2',
   });
 });
+
+test.for(['own-cluster', 'timeouts'] as const)(
+  '%s names a member whose settings are unread',
+  (id) => {
+    const members = healthy.members.map((each, index) => ({
+      ...each,
+      settings: index === 1 ? undefined : {},
+    }));
+    expect(rules[id]({ ...healthy, members })).toEqual({
+      unseen: 'the settings of m2, which drill could not read',
+    });
+  },
+);

@@ -35,7 +35,7 @@ export const authentication: Rule = (state) => {
       openPeerPorts(state),
       'clients need a certificate',
       members.some((each) => !each.settings && !settingOf(each, 'listen-client-urls')) &&
-        withoutFlags,
+        withoutFlags(state),
     );
   if (hasAuth === 'unknown' || needsCertificate === undefined)
     return { unseen: 'whether clients have to log in' };

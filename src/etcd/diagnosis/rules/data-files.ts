@@ -7,7 +7,8 @@ import type { MemberState } from '../state.ts';
 /** A member keeps working with the files that it has open, so only its machine shows that they are lost. */
 export const dataFiles: Rule = (state) => {
   const { members } = state;
-  if (members.every(({ settings }) => settings === undefined)) return { unseen: withoutFlags };
+  if (members.every(({ settings }) => settings === undefined))
+    return { unseen: withoutFlags(state) };
   const hidden = members.filter(({ settings, hidesFiles }) => settings === undefined || hidesFiles);
   return judged(
     members.flatMap((member) => problemOf(member) ?? []),

@@ -24,7 +24,8 @@ export const ownCluster: Rule = (state) => {
         remedy: `Remove that setting from the flags, variables or configuration file of ${name}, and only then restart it`,
       })),
     };
-  if (members.some(({ settings }) => settings === undefined)) return { unseen: withoutFlags };
+  if (members.some(({ settings }) => settings === undefined))
+    return { unseen: withoutFlags(state) };
   const isRancher = distributionOf(state)?.bundle?.includes('RKE2') === true;
   const untold = members.filter(
     ({ joins, settings }) =>

@@ -19,7 +19,7 @@ export const timeouts: Rule = (state) => {
         },
   );
   const [first] = set;
-  if (first === undefined || set.length < members.length) return { unseen: withoutFlags };
+  if (first === undefined || set.length < members.length) return { unseen: withoutFlags(state) };
   const different = set.find(({ heartbeatMs, electionMs }) =>
     [heartbeatMs - first.heartbeatMs, electionMs - first.electionMs].some((by) => by !== 0),
   );
