@@ -1,4 +1,3 @@
-import { posix } from 'node:path';
 import { openAdmin, patientMs } from '../../etcd/admin.ts';
 import { type EtcdTarget, openClient } from '../../etcd/client.ts';
 import type { Machine } from '../../etcd/diagnosis/machine.ts';
@@ -35,9 +34,9 @@ const leastReservedBytes = 32 * 1024 ** 2;
  * - `full`: it has no room beside its log. Root may use the reserved blocks.
  * - `moved`: the database or the log that it has open is not where its settings lead now.
  * - `no output`: the folder of a file in `--log-outputs` is gone. With rotation, etcd creates it.
- * - `no certificate`: a file of TLS is gone.
+ * - `no certificate`, `closed certificate`: a file of TLS is gone, or its user may not read it.
  *
- * The last three need an etcd in this root, because links in another cannot be followed from here. Relative paths begin at
+ * The last four need an etcd in this root, because links in another cannot be followed from here. Relative paths begin at
  * `cwd`, which is relative to `folder`.
  */
 export function printFileFaults(folder: string, invocation: EtcdInvocation, cwd = 'cwd'): string {
@@ -62,22 +61,26 @@ done
 [ $# = 0 -o -n "$next" ] || echo damaged
 [ $# = 0 ] || ! stat -fc %T ${log}/. 2>/dev/null | grep -qE '^(ext|xfs|tmpfs)' || stat -Lc '%s %b %B' ${log}/$file 2>/dev/null | { read -r size blocks each && [ $size -lt ${fullLogBytes} -a $((blocks * each)) -lt $size ] && echo damaged; }
 user=$(stat -Lc %u ${folder} 2>/dev/null)
-needs() { r=$1; shift; grep -qs '^CapEff:.*[2367abef]$' ${folder}/status || for path; do
+needs() { own=$1 other=$2 fault=$3; shift 3; grep -qs '^CapEff:.*[2-7a-f]$' ${folder}/status || for path; do
   case $(stat -fc %T "$path") in ext* | xfs | btrfs | zfs | tmpfs | overlay*) ;; *) continue ;; esac
-  case $(stat -Lc '%u %A' "$path") in "$user "?\${r}w*) ;; "$user "*) echo denied ;; '' | *' '?????w* | *w?) ;; *) echo denied ;; esac
+  case $(stat -Lc '%u %A' "$path") in "$user "d??[-S]*) false ;; "$user "?$own*) ;; "$user "*) false ;; '' | *' '????$other* | *$other) ;; *) false ;; esac || echo $fault
 done; } 2>/dev/null
-needs r ${data.map(seen).join(' ')} ${log} ${log}/$file
-needs '?' ${outputs.map(seen).join(' ')}
+needs rw '?w?' denied ${data.map(seen).join(' ')} ${log} ${log}/$file
+needs '?w' '?w?' denied ${outputs.map(seen).join(' ')}
 ! ${openFiles(folder)} | grep -q '/[01][.]tmp (deleted)$' || echo no spare
 set -- $(stat -fc '%a %f %S %b' ${log}/. 2>/dev/null) 0 0 0 0
 [ $4 = 0 ] || [ $(($1 * $3)) -ge ${leastFreeBytes} ] || [ $(($2 * $3)) -ge ${leastReservedBytes} -a "$(stat -Lc %u ${folder})" = 0 ] || echo full
 ! ${openFiles(folder)} | grep -q '${logFile}[^/ ][^/]*$' || echo moved
 [ ${folder}/root -ef / ] || exit 0
 lacks() { up=$1; until [ -d "$up" -o -L "$up" ]; do up=\${up%/*}; done; [ "$up" != "$1" -a -x "$up" ]; }
-for path in ${outputs.map((file) => seen(posix.dirname(file))).join(' ')}; do ! lacks "$path" || echo no output; done
+for path in ${outputs.map(seen).join(' ')}; do
+  ! lacks "\${path%/*}" || echo no output
+  [ -e "$path" -o -L "$path" -o ! -x "\${path%/*}" ] || needs '?w' '?w?' denied "\${path%/*}"
+done
 for path in ${tlsFilesOf(invocation).map(seen).join(' ')}; do
   ! to=$(readlink -m "$path" 2>/dev/null) || [ -e "$path" ] || path=${folder}/root$to
   [ -e "$path" ] || ! lacks "$path" || echo no certificate
+  needs r 'r??' 'closed certificate' "$path"
 done
 [ ! -d ${log} -o ! -r ${log} ] || ls ${log} | grep -q '[.]wal$' || echo moved
 ${openFiles(folder)} | grep '[.]wal$' | while read -r file; do [ ${folder}/root"$file" -ef ${log}/"\${file##*/}" ] || [ ! -f ${folder}/root"$file" ] || echo moved; done
@@ -117,11 +120,13 @@ export async function whyCannotStart(
   if (printed.includes('damaged'))
     return 'a file of its write-ahead log was deleted or truncated, and etcd cannot start without it. Replace the member';
   if (printed.includes('denied'))
-    return 'its user may not read and write its database, its write-ahead log or one of their folders, or may not write to a file in `--log-outputs`. Correct their owner and mode';
+    return 'its user may not read and write its database, its write-ahead log or one of their folders, or may not create or write to a file in `--log-outputs`. Correct their owner and mode';
   if (printed.includes('no output'))
     return 'the folder of a file in `--log-outputs` is gone, and etcd does not create it. Create it again';
   if (printed.includes('no certificate'))
     return 'a certificate, key or authority that its settings name is gone. Put the file back';
+  if (printed.includes('closed certificate'))
+    return 'its user may not read a certificate, key or authority that its settings name. Correct the owner and mode';
   if (!printed.includes('no snapshot')) return undefined;
   const { metrics = {} } = (await readMetrics(target)) ?? {};
   if (!printed.includes('purged') && sumOf(metrics, 'etcd_network_snapshot_receive_success') === 0)

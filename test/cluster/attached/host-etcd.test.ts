@@ -686,9 +686,9 @@ ${printFileFaults('p', { command, environment: [] })}`;
   return spawnSync('sh', ['-c', script], { cwd: folder.path, encoding: 'utf8' }).stdout;
 }
 
-/** Pretends the type of the file system, and that the database belongs to another user. */
-const onDisk = (type: string, mode = '-rw-rw-rw-') =>
-  `stat() { case "$2 $3" in '%u %A '*/db) echo 4711 ${mode} ;; %T*) echo ${type} ;; *) command stat "$@" ;; esac; }`;
+/** Pretends the type of the file system, and that a file belongs to another user. */
+const onDisk = (type: string, mode = '-rw-rw-rw-', file = 'db') =>
+  `stat() { case "$2 $3" in '%u %A '*/${file}) echo 4711 ${mode} ;; %T*) echo ${type} ;; *) command stat "$@" ;; esac; }`;
 
 const peerTls = [
   '--listen-peer-urls=https://a:1',
@@ -710,19 +710,34 @@ test.for([
     '`*.snap` files',
   ],
   ['rmdir logs; touch logs', ['--log-outputs=~/logs/etcd.log'], '`--log-outputs` is gone'],
-  ['install -m 444 /dev/null logs/e.log', ['--log-outputs=~/logs/e.log'], 'may not write'],
+  [
+    'install -m 444 /dev/null logs/e.log',
+    ['--log-outputs=~/logs/e.log'],
+    'may not create or write',
+  ],
   ['install -m 200 /dev/null logs/e.log', ['--log-outputs=~/logs/e.log,/dev/stdout'], undefined],
   ['touch crt', peerTls, 'Put the file back'],
   ['touch crt; ln -s /no-such-folder/ca ca', peerTls, 'Put the file back'],
+  [`touch crt ca; ${onDisk('xfs', '-rw-------', 'crt')}`, peerTls, 'may not read a certificate'],
+  [`touch crt ca; ${onDisk('xfs', '-r--r-----', 'crt')}`, peerTls, undefined],
+  [`touch crt ca; ${onDisk('xfs', '-rw----r--', 'crt')}`, peerTls, undefined],
+  ['touch crt ca; chmod 400 crt', peerTls, undefined],
+  [onDisk('xfs', 'drwxr-xr-x', 'logs'), ['--log-outputs=~/logs/e.log'], 'may not create'],
+  [
+    `touch logs/e.log; ${onDisk('xfs', 'drwxr-xr-x', 'logs')}`,
+    ['--log-outputs=~/logs/e.log'],
+    undefined,
+  ],
+  [onDisk('xfs', 'drw-------', 'snap').replace('4711', '$(id -u)'), [], 'may not read'],
   ['touch crt ca', peerTls, undefined],
   ['touch crt; mkdir new; ln -s new/ca ca', peerTls, 'Put the file back'],
   ['touch crt; mkdir new; ln -s new/ca ca; touch ca', peerTls, undefined],
   ['true', ['--listen-peer-urls=https://a:1', '--cert-file=crt'], undefined],
   ['true', [peerTls[0], '--peer-auto-tls', '--peer-trusted-ca-file=ca'], undefined],
   ['chmod u-r d/member/snap/db', [], 'may not read'],
-  ['chmod u-w $wal', [], 'may not write'],
+  ['chmod u-w $wal', [], 'may not read and write'],
   ["chmod u-w $wal; echo 'CapEff: 000001ffffffffff' >p/status", [], undefined],
-  [onDisk('xfs', '-rw-r--r--'), [], 'may not write'],
+  [onDisk('xfs', '-rw-r--r--'), [], 'may not read and write'],
   [onDisk('xfs', '-rw-rw----'), [], undefined],
   [onDisk('fuseblk', '-rw-------'), [], undefined],
 ] as const)('after `%s`, etcd with %j cannot start: %s', async ([change, flags, why]) => {

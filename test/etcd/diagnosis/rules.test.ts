@@ -3922,7 +3922,7 @@ test('names the member whose data was not compared', () => {
   });
 });
 
-test.for(['own-cluster', 'timeouts'] as const)(
+test.for(['own-cluster', 'timeouts', 'data-files'] as const)(
   '%s names a member whose settings are unread',
   (id) => {
     const members = healthy.members.map((each, index) => ({
@@ -3930,7 +3930,7 @@ test.for(['own-cluster', 'timeouts'] as const)(
       settings: index === 1 ? undefined : {},
     }));
     expect(rules[id]({ ...healthy, members })).toEqual({
-      unseen: 'the settings of m2, which drill could not read',
+      unseen: expect.stringMatching(/^the \w+ of m2, which drill could not read$/),
     });
   },
 );

@@ -10,11 +10,14 @@ export const dataFiles: Rule = (state) => {
   if (members.every(({ settings }) => settings === undefined))
     return { unseen: withoutFlags(state) };
   const hidden = members.filter(({ settings, hidesFiles }) => settings === undefined || hidesFiles);
+  const why = hidden.some(({ hidesFiles }) => hidesFiles)
+    ? 'sees only with `--on`, and not in k3s or in an image without a shell'
+    : 'could not read';
   return judged(
     members.flatMap((member) => problemOf(member) ?? []),
     'no sign that a member has lost files, or would lose them in a restart',
     hidden.length > 0
-      ? `the files of ${nameList(hidden)}, which drill sees only with \`--on\`, and not in k3s or in an image without a shell`
+      ? `the files of ${nameList(hidden)}, which drill ${why}`
       : hiddenNextStart(state),
   );
 };
