@@ -33,7 +33,8 @@ async function stage(
     expected,
     {
       clock,
-      scrapeGap: async (_, lastedMs) => (lastedMs >= gapAgeMs ? gap : undefined),
+      scrapeGap: async (_, lastedMs, mayStayDown) =>
+        mayStayDown && lastedMs >= gapAgeMs ? gap : undefined,
       rangeMs: async () => rangeMs,
       offsetsMs: async () => [offsetMs, 86_400_000],
       expressionsOf: async () => (expr ? expr.split('; ') : []),
@@ -538,18 +539,18 @@ test.for([
   },
 );
 
-test('a skipped scrape hides whether events came before the fault', async () => {
-  const gap = {
-    kind: 'some',
-    text: 'A skip',
-    untried: [{ fromMs: -12_000, toMs: -8000 }],
-  } as const;
-  const readAt = (t: number) => (t < 3000 ? silent : firing);
-  const given = { rangeMs: 60_000, expr: 'increase(x[1m]) > 0', gap };
-  expect((await stage(readAt, 10_000, undefined, Infinity, 0, 0, [], given)).state).toBe(
-    'inconclusive',
-  );
-});
+test.for([
+  [-8000, 'inconclusive'],
+  [-10_000, 'passed'],
+] as const)(
+  'a skip from before the fault until %i ms may hide earlier events: %s',
+  async ([toMs, state]) => {
+    const gap = { kind: 'some', text: 'A skip', untried: [{ fromMs: -12_000, toMs }] } as const;
+    const readAt = (t: number) => (t < 3000 ? silent : firing);
+    const given = { rangeMs: 60_000, expr: 'increase(x[1m]) > 0', gap };
+    expect((await stage(readAt, 10_000, undefined, Infinity, 0, 0, [], given)).state).toBe(state);
+  },
+);
 
 test.for([
   [0, 6500, 'inconclusive'],

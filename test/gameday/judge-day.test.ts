@@ -157,6 +157,12 @@ test.for([[[]], [[{ fromMs: 2500 }]], [[{ fromMs: 2000, toMs: 3000 }]]])(
   },
 );
 
+test('a pause of writes continues a break that ended when it began', () => {
+  const reading = judgeWrites([{ lengthMs: 1700, stalledMs: 0, endedMs: 3000 }], 700);
+  const shown = withReading({ ...part, broken: [{ fromMs: 1000, toMs: 2000 }] }, reading, 3900);
+  expect(shown.broken).toEqual([{ fromMs: 1000, toMs: 3000 }]);
+});
+
 test('spans that touch or overlap count as one', () => {
   const spans = [[8, 9], [1, 3], [3, 6], [4, 5], [9]] as const;
   expect(united(spans.map(([fromMs, toMs]) => ({ fromMs, toMs })))).toEqual([
