@@ -7,7 +7,7 @@ import { dataFolderOf, type EtcdInvocation, settingOf } from './etcd-settings.ts
 import type { Place } from './identify-members.ts';
 import { deletedFiles, whyEmptied } from './limits.ts';
 import { spareIn, whyCannotStart } from './file-faults.ts';
-import { whyMissing } from './missing-files.ts';
+import { whyElsewhere, whyMissing } from './missing-files.ts';
 import { readRealPaths } from './read-process.ts';
 
 /** Whether the data of the member in a container survives a restart, and a new container. */
@@ -29,8 +29,9 @@ export async function findData(
   const real = await readRealPaths(engine.docker.getContainer(info.Id), invocation, mounts).catch(
     () => undefined,
   );
-  if (real?.lostLog || (real?.faults.includes('moved') && !invocation.isGuess))
-    return { lost: deletedFiles };
+  if (real?.lostLog) return { lost: deletedFiles };
+  if (real?.faults.includes('moved') && !invocation.isGuess)
+    return { lost: whyElsewhere(info, invocation) };
   const log = settingOf(invocation, 'wal-dir') || `${folder}/member/wal`;
   // `wal` and `snap` can be mounted separately.
   const folders = [folder, log, `${folder}/member/snap`];

@@ -2,6 +2,7 @@ import { isIP } from 'node:net';
 import { endpointOf, isWildcard } from '../../etcd/endpoint.ts';
 import { flagValue, withTakenFlags } from '../../etcd/flag-value.ts';
 import { quoted } from '../../lib/advice.ts';
+import { DrillError } from '../../lib/errors.ts';
 import type { Listener } from '../fault.ts';
 import { changed, changedAtMs } from './file-times.ts';
 import { parseSettings } from './parse-settings.ts';
@@ -37,6 +38,15 @@ export function parseFile(printed: string): Pick<EtcdInvocation, 'file' | 'fileC
   const [, times = '', text = ''] = /^([^\n]*)\n(.*)$/s.exec(printed) ?? [];
   const fileChangedAtMs = changedAtMs(times);
   return { file: parseSettings(text), ...(fileChangedAtMs && { fileChangedAtMs }) };
+}
+
+/** A configuration file that is gone or invalid. */
+export class BrokenSettings extends DrillError {
+  constructor(where: string, reason: string) {
+    super(
+      `Cannot read ${where}, the configuration file of etcd: ${reason.split('\n', 1)[0]?.replace(/:$/, '')}. Repair it, or etcd may not start again.`,
+    );
+  }
 }
 
 /** An etcd setting by the name of its flag, such as `listen-client-urls`. */

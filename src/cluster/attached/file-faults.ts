@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import { openAdmin, patientMs } from '../../etcd/admin.ts';
 import { type EtcdTarget, openClient } from '../../etcd/client.ts';
 import type { Machine } from '../../etcd/diagnosis/machine.ts';
@@ -35,17 +36,25 @@ const leastReservedBytes = 32 * 1024 ** 2;
  * - `moved`: the database or the log that it has open is not where its settings lead now.
  * - `no output`: the folder of a file in `--log-outputs` is gone. With rotation, etcd creates it.
  * - `no certificate`, `closed certificate`: a file of TLS is gone, or its user may not read it.
+ * - `closed folder`, `closed settings`: its user may not enter a folder above one of its files, or not read its configuration file.
  *
- * The last four need an etcd in this root, because links in another cannot be followed from here. Relative paths begin at
+ * Those from `moved` on need an etcd in this root, because links in another cannot be followed from here. Relative paths begin at
  * `cwd`, which is relative to `folder`.
  */
 export function printFileFaults(folder: string, invocation: EtcdInvocation, cwd = 'cwd'): string {
   const seen = (path: string) =>
     `${folder}/${path.startsWith('/') ? 'root' : `${quoted(cwd)}/`}${quoted(path)}`;
   const member = `${dataFolderOf(invocation)}/member`;
-  const log = seen(settingOf(invocation, 'wal-dir') || `${member}/wal`);
+  const wal = settingOf(invocation, 'wal-dir') || `${member}/wal`;
+  const log = seen(wal);
   const outputs = outputsOf(invocation);
   const data = [dataFolderOf(invocation), member, `${member}/snap`, `${member}/snap/db`];
+  const { command, environment } = invocation;
+  const settings = [settingOf({ command, environment }, 'config-file') ?? ''].filter(Boolean);
+  const certificates = tlsFilesOf(invocation);
+  const above = [...data, `${wal}/0.tmp`, ...outputs, ...settings, ...certificates].flatMap(
+    foldersAbove,
+  );
   return `(
 ! ls ${seen(member)}/snap 2>/dev/null | grep -qx db || (for file in ${seen(member)}/snap/*.snap; do [ ! -f "$file" ] || [ "$(stat -Lc %s "$file" 2>/dev/null || echo ${leastFileBytes})" -lt ${leastFileBytes} ] || exit 0; done; exit 1) || echo no snapshot
 ls ${log} 2>/dev/null | grep '[.]wal$' | head -n 1 | grep -qv '^0*-' && echo purged
@@ -63,7 +72,7 @@ done
 user=$(stat -Lc %u ${folder} 2>/dev/null)
 needs() { own=$1 other=$2 fault=$3; shift 3; grep -qs '^CapEff:.*[2-7a-f]$' ${folder}/status || for path; do
   case $(stat -fc %T "$path") in ext* | xfs | btrfs | zfs | tmpfs | overlay*) ;; *) continue ;; esac
-  case $(stat -Lc '%u %A' "$path") in "$user "d??[-S]*) false ;; "$user "?$own*) ;; "$user "*) false ;; '' | *' '????$other* | *$other) ;; *) false ;; esac || echo $fault
+  case $(stat -Lc '%u %A' "$path") in "$user "?$own*) ;; "$user "*) false ;; '' | *' '????$other* | *$other) ;; *) false ;; esac || echo $fault
 done; } 2>/dev/null
 needs rw '?w?' denied ${data.map(seen).join(' ')} ${log} ${log}/$file
 needs '?w' '?w?' denied ${outputs.map(seen).join(' ')}
@@ -72,19 +81,28 @@ set -- $(stat -fc '%a %f %S %b' ${log}/. 2>/dev/null) 0 0 0 0
 [ $4 = 0 ] || [ $(($1 * $3)) -ge ${leastFreeBytes} ] || [ $(($2 * $3)) -ge ${leastReservedBytes} -a "$(stat -Lc %u ${folder})" = 0 ] || echo full
 ! ${openFiles(folder)} | grep -q '${logFile}[^/ ][^/]*$' || echo moved
 [ ${folder}/root -ef / ] || exit 0
+needs '??[xs]' '??[xst]' 'closed folder' ${[...new Set(above)].map(seen).join(' ')}
+needs r 'r??' 'closed settings' ${settings.map(seen).join(' ')}
 lacks() { up=$1; until [ -d "$up" -o -L "$up" ]; do up=\${up%/*}; done; [ "$up" != "$1" -a -x "$up" ]; }
+isClosed() { up=$1; until [ -d "$up" ]; do up=\${up%/*}; done; [ ! -x "$up" ]; }
 for path in ${outputs.map(seen).join(' ')}; do
   ! lacks "\${path%/*}" || echo no output
   [ -e "$path" -o -L "$path" -o ! -x "\${path%/*}" ] || needs '?w' '?w?' denied "\${path%/*}"
 done
-for path in ${tlsFilesOf(invocation).map(seen).join(' ')}; do
+for path in ${certificates.map(seen).join(' ')}; do
   ! to=$(readlink -m "$path" 2>/dev/null) || [ -e "$path" ] || path=${folder}/root$to
   [ -e "$path" ] || ! lacks "$path" || echo no certificate
   needs r 'r??' 'closed certificate' "$path"
 done
 [ ! -d ${log} -o ! -r ${log} ] || ls ${log} | grep -q '[.]wal$' || echo moved
 ${openFiles(folder)} | grep '[.]wal$' | while read -r file; do [ ${folder}/root"$file" -ef ${log}/"\${file##*/}" ] || [ ! -f ${folder}/root"$file" ] || echo moved; done
-for fd in ${folder}/fd/*; do [ ! $fd -ef ${seen(member)}/snap/db ] || exit 0; done; echo moved )`;
+for fd in ${folder}/fd/*; do [ ! $fd -ef ${seen(member)}/snap/db ] || exit 0; done
+[ ! -e ${seen(member)}/snap/db ] && isClosed ${seen(member)}/snap/db || echo moved )`;
+}
+
+function foldersAbove(path: string): string[] {
+  const up = posix.dirname(path);
+  return up === '/' || up === '.' ? [] : [...foldersAbove(up), up];
 }
 
 const outputsOf = (invocation: EtcdInvocation): string[] =>
@@ -95,13 +113,14 @@ const outputsOf = (invocation: EtcdInvocation): string[] =>
         .split(',')
         .filter((output) => /^\/(?!dev\/|proc\/)/.test(output));
 
-/** Without `https`, or with a certificate of its own making, etcd may ignore them. */
+/** etcd loads those for peers even without `https`. With a certificate of its own making, it may ignore them. */
 const tlsFilesOf = (invocation: EtcdInvocation): string[] =>
-  Object.entries({ client: '', peer: 'peer-' })
-    .filter(([side]) => settingOf(invocation, `listen-${side}-urls`)?.includes('https:'))
-    .filter(([, prefix]) => settingOf(invocation, `${prefix}cert-file`))
-    .flatMap(([, prefix]) => ['cert', 'key', 'trusted-ca'].map((kind) => `${prefix}${kind}-file`))
+  ['peer-', ...(settingOf(invocation, 'listen-client-urls')?.includes('https:') ? [''] : [])]
+    .filter((prefix) => settingOf(invocation, `${prefix}cert-file`))
+    .flatMap((prefix) => tlsKinds.map((kind) => `${prefix}${kind}-file`))
     .flatMap((name) => settingOf(invocation, name) || []);
+
+const tlsKinds = ['cert', 'key', 'client-cert', 'client-key', 'trusted-ca'];
 
 /** A restart is the remedy for this, so it is no reason of `whyCannotStart`. */
 export const spareIn = (printed = ''): Pick<Machine, 'lacksSpareLog'> =>
@@ -121,10 +140,14 @@ export async function whyCannotStart(
     return 'a file of its write-ahead log was deleted or truncated, and etcd cannot start without it. Replace the member';
   if (printed.includes('denied'))
     return 'its user may not read and write its database, its write-ahead log or one of their folders, or may not create or write to a file in `--log-outputs`. Correct their owner and mode';
+  if (printed.includes('closed settings'))
+    return 'its user may not read its configuration file. Correct the owner and mode';
   if (printed.includes('no output'))
     return 'the folder of a file in `--log-outputs` is gone, and etcd does not create it. Create it again';
   if (printed.includes('no certificate'))
     return 'a certificate, key or authority that its settings name is gone. Put the file back';
+  if (printed.includes('closed folder'))
+    return 'its user may not enter a folder above its data, or above a file that its settings name. Correct the owner and mode';
   if (printed.includes('closed certificate'))
     return 'its user may not read a certificate, key or authority that its settings name. Correct the owner and mode';
   if (!printed.includes('no snapshot')) return undefined;

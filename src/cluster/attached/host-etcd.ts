@@ -9,7 +9,13 @@ import { DrillError, explained } from '../../lib/errors.ts';
 import { hostIn } from '../../lib/own-address.ts';
 import type { Session } from '../session.ts';
 import { describeHost } from './describe-host.ts';
-import { type EtcdInvocation, parseFile, printFile, settingOf } from './etcd-settings.ts';
+import {
+  BrokenSettings,
+  type EtcdInvocation,
+  parseFile,
+  printFile,
+  settingOf,
+} from './etcd-settings.ts';
 import { printFileFaults, whyCannotStart } from './file-faults.ts';
 import { isK3s, manifestsOf, mountsOfPod, mountsOfUnit } from './host-service.ts';
 import { deletedFiles, orphaned, otherFolder, whyDataIsLost } from './limits.ts';
@@ -97,8 +103,7 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
         const seen = `/proc/${process('pid')[0]}/${path.startsWith('/') ? 'root' : `${cwd}/`}${path}`;
         return await explained(
           async () => parseFile(await session.must(printFile(seen))),
-          (reason) =>
-            `Cannot read ${path} on ${host}, the configuration file of etcd: ${reason.split('\n', 1)[0]}. Repair it, or etcd may not start again.`,
+          (reason) => new BrokenSettings(`${path} on ${host}`, reason).message,
         );
       };
       const file = await fileOf(started);
@@ -217,11 +222,17 @@ export function etcdOf(
   });
   const [only, another] = fits;
   if (only !== undefined && another === undefined) return only;
+  const isEdited = ({ invocation, starts }: HostEtcd) =>
+    isAfterStart(invocation.fileChangedAtMs, starts?.startedAtMs);
+  if (found.some(isEdited)) throw new DrillError(editedIdentity(name, host));
   const names = found.map(({ invocation }) => settingOf(invocation, 'name') ?? 'default');
   throw new DrillError(
     `The member ${name} (${peerUrls.join(', ')}) does not run on ${host}, but ${names.join(', ')}. Correct the cluster file, or write it again with \`drill attach --save\`.`,
   );
 }
+
+export const editedIdentity = (name: string, place: string): string =>
+  `${place}: the configuration file of etcd has changed since its start, and does not fit the member ${name}. Check its name and URLs before a restart. If they are right, correct the cluster file.`;
 
 /** The URLs at which other machines may reach its client port, the most likely first. `address` is that of the host. */
 export function clientUrlsOf({ invocation }: HostEtcd, address: string): string[] {

@@ -1,4 +1,5 @@
 import { connectEngine } from '../../docker/connect-engine.ts';
+import { isAfterStart } from '../../etcd/diagnosis/edited.ts';
 import type { CpuPeriods, Machine } from '../../etcd/diagnosis/machine.ts';
 import type { MemberInfo } from '../../etcd/admin-answers.ts';
 import { discoverySettings } from '../../etcd/upgrade/rules/conflicting-settings.ts';
@@ -11,12 +12,12 @@ import { type EtcdInvocation, namesIn, settingOf } from './etcd-settings.ts';
 import { spareIn } from './file-faults.ts';
 import { inspectMember } from './find-containers.ts';
 import { pidOf } from './describe-host.ts';
-import { type HostEtcd, readHostEtcd } from './host-etcd.ts';
+import { editedIdentity, type HostEtcd, readHostEtcd } from './host-etcd.ts';
 import { isK3s } from './host-service.ts';
 import { urlFlags } from '../../etcd/diagnosis/read-command-line.ts';
 import type { Place } from './identify-members.ts';
 import { readRancher } from './rancher.ts';
-import { invocationOf, readInvocation } from './read-invocation.ts';
+import { invocationOf, readInvocation, unlessBroken } from './read-invocation.ts';
 import { readScriptTimes } from './read-process.ts';
 import { openHostShell } from './ssh.ts';
 
@@ -117,15 +118,19 @@ export async function machineOf(
   if (container === undefined) return undefined;
   const engine = await connectEngine({ env: process.env });
   const inspected = await inspectMember(engine, container);
-  const invocation = await readInvocation(engine, inspected).catch(() => undefined);
+  const invocation = await readInvocation(engine, inspected).catch(unlessBroken);
   if (invocation === undefined || invocation.isGuess) return undefined;
   const differences = differencesFrom(info, invocation);
+  const startedAtMs = Date.parse(inspected.State.StartedAt);
+  const isEdited = isAfterStart(invocation.fileChangedAtMs, startedAtMs);
   if (differences.length > 1)
     throw new DrillError(
-      `The container ${container} does not run ${info.name}: it has ${listed(differences)}. Correct the cluster file, or write it again with \`drill attach --save\`.`,
+      isEdited
+        ? editedIdentity(info.name, container)
+        : `The container ${container} does not run ${info.name}: it has ${listed(differences)}. Correct the cluster file, or write it again with \`drill attach --save\`.`,
     );
-  // A member without a leader cannot publish a new address.
-  if (differences.length > 0) return undefined;
+  // A member without a leader cannot publish a new address. An edited file only shows the next start.
+  if (differences.length > 0 && !isEdited) return undefined;
   // Without a shell there is no script. The result says in any case that the next start is not known.
   const scripts = await readScriptTimes(
     engine.docker.getContainer(container),
@@ -134,7 +139,7 @@ export async function machineOf(
   return {
     ...(scripts?.writtenAtMs && { unitChangedAtMs: scripts.writtenAtMs }),
     hasOwnNetwork: inspected.HostConfig.NetworkMode !== 'host',
-    startedAtMs: Date.parse(inspected.State.StartedAt),
+    startedAtMs,
     ...factsOf(invocation),
     ...(await findData(engine, inspected, invocation, [{ container }], target)),
     async readCpu() {

@@ -4,8 +4,9 @@ import type Docker from 'dockerode';
 import { extract } from 'tar-stream';
 import { isGone } from '../../docker/docker-errors.ts';
 import type { Engine } from '../../docker/engine.ts';
+import { isAfterStart } from '../../etcd/diagnosis/edited.ts';
 import { dataFolderOf, type EtcdInvocation, settingOf } from './etcd-settings.ts';
-import { deletedFiles } from './limits.ts';
+import { deletedFiles, otherFolder } from './limits.ts';
 import { hasShell } from './read-process.ts';
 
 const listsWithinMs = 5000;
@@ -16,9 +17,10 @@ const listsWithinMs = 5000;
  */
 export async function whyMissing(
   engine: Engine,
-  { Id, State, Path, Config }: Docker.ContainerInspectInfo,
+  info: Docker.ContainerInspectInfo,
   invocation: EtcdInvocation,
 ): Promise<string | undefined> {
+  const { Id, State, Path, Config } = info;
   const container = engine.docker.getContainer(Id);
   // Another program, or a script called `etcd`, may name another folder.
   if (State.Status !== 'running' || posix.basename(Path) !== 'etcd' || (await hasShell(container)))
@@ -33,8 +35,15 @@ export async function whyMissing(
     (await isMissing(`${member}/snap/db`, (path) =>
       container.infoArchive({ path }).then(() => false),
     )) || (await isMissing(log, (path) => lacksLog(container, path)));
-  return isLost ? deletedFiles : undefined;
+  return isLost ? whyElsewhere(info, invocation) : undefined;
 }
+
+/** Why the files of a member are not where its settings lead. */
+export const whyElsewhere = (
+  { State }: Docker.ContainerInspectInfo,
+  { fileChangedAtMs }: EtcdInvocation,
+): string =>
+  isAfterStart(fileChangedAtMs, Date.parse(State.StartedAt)) ? otherFolder : deletedFiles;
 
 /** The engine lists a folder only as an archive. This reads it up to the name of the first log file. */
 async function lacksLog(container: Docker.Container, folder: string): Promise<boolean> {

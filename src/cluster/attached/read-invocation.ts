@@ -3,28 +3,54 @@ import { text } from 'node:stream/consumers';
 import { isDeepStrictEqual } from 'node:util';
 import type Docker from 'dockerode';
 import { extract } from 'tar-stream';
-import { docker } from '../../docker/docker-errors.ts';
+import { docker, isGone } from '../../docker/docker-errors.ts';
 import type { Engine } from '../../docker/engine.ts';
-import { DrillError } from '../../lib/errors.ts';
-import { type EtcdInvocation, namesEtcd, settingOf } from './etcd-settings.ts';
+import { DrillError, messageOf } from '../../lib/errors.ts';
+import {
+  BrokenSettings,
+  type EtcdInvocation,
+  namesEtcd,
+  parseFile,
+  settingOf,
+} from './etcd-settings.ts';
 import { parseSettings } from './parse-settings.ts';
 import { readProcess } from './read-process.ts';
 
-/** How a container starts etcd. */
+/** How a container starts etcd. Throws `BrokenSettings` if its configuration file would stop the next start. */
 export async function readInvocation(
   engine: Engine,
   info: Docker.ContainerInspectInfo,
 ): Promise<EtcdInvocation> {
   // Even a program called `etcd` may be a script that adds flags.
-  const running = await readProcess(engine.docker.getContainer(info.Id)).catch(() => undefined);
-  if (running === undefined) {
+  const seen = await readProcess(engine.docker.getContainer(info.Id)).catch(() => undefined);
+  if (seen === undefined) {
     const declared = await withFile(engine, info, invocationOf(info));
     return { ...declared, isGuess: !namesEtcd(declared.command) };
   }
+  const { started, printed } = seen;
+  if (printed === undefined) return started;
+  const path = fileOf(info, started);
+  const read = async () => ({
+    ...started,
+    ...parsed(`${path} of ${info.Name.slice(1)}`, () => parseFile(printed)),
+  });
+  if (!info.Mounts.some(({ Destination }) => Destination === path)) return read();
   // If the host replaces a file that is mounted on its own, the container sees the old one until it restarts.
-  const path = fileOf(info, running);
-  if (!info.Mounts.some(({ Destination }) => Destination === path)) return running;
-  return withFile(engine, info, running).catch(() => running);
+  const old = await read().catch(() => ({ ...started, file: {} }));
+  return (await withFile(engine, info, old).catch(unlessBroken)) ?? read();
+}
+
+/** For callers that can do without the settings. */
+export function unlessBroken(error: unknown): undefined {
+  if (error instanceof BrokenSettings) throw error;
+}
+
+function parsed<T>(where: string, parse: () => T): T {
+  try {
+    return parse();
+  } catch (error) {
+    throw new BrokenSettings(where, messageOf(error));
+  }
 }
 
 function fileOf(
@@ -43,21 +69,26 @@ async function withFile(
 ): Promise<EtcdInvocation> {
   const path = fileOf(info, invocation);
   if (!path) return invocation;
-  const name = info.Name.slice(1);
-  const archive = await docker(engine, `read ${path} of ${name}`, () =>
+  const where = `${path} of ${info.Name.slice(1)}`;
+  const archive = await docker(engine, `read ${where}`, () =>
     engine.docker.getContainer(info.Id).getArchive({ path }),
-  );
+  ).catch((error: DrillError) => {
+    // A script may write the file anew, and the engine sees neither /dev nor /proc.
+    const isNeeded = invocationOf(info).isLiteral && !/^\/(?:dev|proc)\//.test(path);
+    throw isNeeded && isGone(error.cause) ? new BrokenSettings(where, 'it is gone') : error;
+  });
   const entries = extract();
   archive.once('error', (error) => entries.destroy(error)).pipe(entries);
   for await (const entry of entries) {
-    const file = parseSettings(await text(entry));
+    const content = await text(entry);
+    const file = parsed(where, () => parseSettings(content));
     const isReplaced = invocation.file !== undefined && !isDeepStrictEqual(invocation.file, file);
     const fileChangedAtMs = isReplaced
       ? Date.now()
       : Math.max(entry.header.mtime?.getTime() ?? 0, invocation.fileChangedAtMs ?? 0);
     if (Object.keys(file).length > 0) return { ...invocation, file, fileChangedAtMs };
   }
-  throw new DrillError(`${path} of ${name} has no settings, or is a link.`);
+  throw new DrillError(`${where} has no settings, or is a link.`);
 }
 
 export const invocationOf = ({

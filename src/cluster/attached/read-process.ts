@@ -4,14 +4,7 @@ import { text } from 'node:stream/consumers';
 import { finished } from 'node:stream/promises';
 import type Docker from 'dockerode';
 import { quoted } from '../../lib/advice.ts';
-import {
-  type EtcdInvocation,
-  logFile,
-  openFiles,
-  parseFile,
-  printFile,
-  settingOf,
-} from './etcd-settings.ts';
+import { type EtcdInvocation, logFile, openFiles, printFile, settingOf } from './etcd-settings.ts';
 import { printFileFaults } from './file-faults.ts';
 import { changed, changedAtMs, forces, scriptsChanged } from './file-times.ts';
 
@@ -60,8 +53,10 @@ export async function readRealPaths(
   };
 }
 
-/** How the etcd in a container was really started. */
-export async function readProcess(container: Docker.Container): Promise<EtcdInvocation> {
+/** How the etcd in a container was really started, and what `printFile` prints for its configuration file. */
+export async function readProcess(
+  container: Docker.Container,
+): Promise<{ started: EtcdInvocation; printed?: string }> {
   const run = await besideEtcd(container);
   const [words, variables] = await Promise.all([run('cat cmdline'), run('cat environ')]);
   const started = {
@@ -70,11 +65,8 @@ export async function readProcess(container: Docker.Container): Promise<EtcdInvo
     isLiteral: true,
   } as const;
   const path = settingOf(started, 'config-file');
-  if (!path) return started;
-  return {
-    ...started,
-    ...parseFile(await run(printFile(path.startsWith('/') ? path : `cwd/${path}`))),
-  };
+  if (!path) return { started };
+  return { started, printed: await run(printFile(path.startsWith('/') ? path : `cwd/${path}`)) };
 }
 
 /**

@@ -209,6 +209,12 @@ test('tells several etcds of a host apart', () => {
   const peerUrls = ['http://10.0.0.1:12380'];
   expect(etcdOf({ ...info, name: 'b', peerUrls }, both, 'h')).toBe(second);
   expect(() => etcdOf({ ...info, name: 'a', peerUrls }, both, 'h')).toThrow('does not run on h');
+  const edited = {
+    ...first,
+    invocation: { ...first.invocation, fileChangedAtMs: 60_000 },
+    starts: { startedAtMs: 0 },
+  };
+  expect(() => etcdOf({ ...info, name: 'c', peerUrls }, [edited], 'h')).toThrow('has changed');
 });
 
 test('names what the address of a member rules out', () => {

@@ -3,39 +3,61 @@ import type Docker from 'dockerode';
 import { pack } from 'tar-stream';
 import { expect, test } from 'vitest';
 import { dataFolderOf } from '../../../src/cluster/attached/etcd-settings.ts';
-import { invocationOf, readInvocation } from '../../../src/cluster/attached/read-invocation.ts';
+import {
+  invocationOf,
+  readInvocation,
+  unlessBroken,
+} from '../../../src/cluster/attached/read-invocation.ts';
 import type { Engine } from '../../../src/docker/engine.ts';
 
 /** What the shell of the container prints for a script. */
-function outputOf(script: string): string {
+function outputOf(script: string, file: string): string {
   if (script.includes('Uid:')) return '/proc/1 0:0\n';
   if (script.includes('cmdline')) return 'etcd\0--config-file\0/etc/etcd.yaml\0';
-  return script.includes('environ') ? '' : '1\nname: old';
+  return script.includes('environ') ? '' : `1\n${file}`;
 }
 
-const shell = {
+const shellWith = (file: string) => ({
   exec: async ({ Cmd }: { Cmd: string[] }) => ({
-    start: async () => Readable.from([`${outputOf(Cmd.join(' '))}\ndrill-done`]),
+    start: async () => Readable.from([`${outputOf(Cmd.join(' '), file)}\ndrill-done`]),
   }),
   modem: { demuxStream: (from: Readable, to: Writable) => from.pipe(to, { end: false }) },
-};
+});
+
+/** Reads a container whose shell, if it has one, sees `inside`, and whose engine sees `outside`. */
+function read(inside: string | undefined, outside: string | undefined, at: string, Path = 'etcd') {
+  const getArchive = async () => {
+    if (outside === undefined) throw Object.assign(new Error('no such file'), { statusCode: 404 });
+    const archive = pack();
+    archive.entry({ name: 'etcd.yaml', mtime: new Date(0) }, outside);
+    archive.finalize();
+    return archive;
+  };
+  const container = { ...(inside !== undefined && shellWith(inside)), getArchive };
+  const engine = {
+    location: { kind: 'local' },
+    dataRoot: '/',
+    docker: { getContainer: () => container },
+  };
+  const info = {
+    Name: '/m1',
+    Path,
+    Args: ['--config-file=/etc/etcd.yaml'],
+    Config: { WorkingDir: '', Env: [] },
+    Mounts: [{ Destination: at }],
+  };
+  return readInvocation(
+    engine as unknown as Engine,
+    info as unknown as Docker.ContainerInspectInfo,
+  );
+}
 
 test.for([
   ['/etc/etcd.yaml', 'name: new', 'new'],
   ['/etc/etcd.yaml', '', 'old'],
   ['/etc', 'name: new', 'old'],
 ] as const)('with a mount at %s and %j on the host, the name is %s', async ([at, text, name]) => {
-  const archive = pack();
-  archive.entry({ name: 'etcd.yaml', mtime: new Date(0) }, text);
-  archive.finalize();
-  const engine = {
-    docker: { getContainer: () => ({ ...shell, getArchive: async () => archive }) },
-  };
-  const info = { Name: '/m1', Config: { WorkingDir: '' }, Mounts: [{ Destination: at }] };
-  const { file, fileChangedAtMs = 0 } = await readInvocation(
-    engine as unknown as Engine,
-    info as Docker.ContainerInspectInfo,
-  );
+  const { file, fileChangedAtMs = 0 } = await read('name: old', text, at);
   expect(file).toEqual({ name });
   expect(fileChangedAtMs > 1000, 'counts as edited').toBe(name === 'new');
 });
@@ -46,4 +68,29 @@ test.for([
 ] as const)('a container that starts %s with %j has its data in %s', ([Path, Args, folder]) => {
   const info = { Path, Args, Config: { Env: ['HOST=m1'] } };
   expect(dataFolderOf(invocationOf(info as unknown as Docker.ContainerInspectInfo))).toBe(folder);
+});
+
+const invalid = 'name: a: b';
+
+test.for([
+  [invalid, undefined, '/etc'],
+  [invalid, undefined, '/etc/etcd.yaml'],
+  ['name: old', invalid, '/etc/etcd.yaml'],
+  [undefined, invalid, '/etc'],
+  [undefined, undefined, '/etc'],
+] as const)(
+  '%j inside and %j outside, mounted at %s, must be repaired',
+  async ([inside, outside, at]) => {
+    await expect(read(inside, outside, at).catch(unlessBroken)).rejects.toThrow(
+      /^Cannot read .etc.etcd.yaml of m1, the configuration file of etcd: .*\. Repair it/,
+    );
+  },
+);
+
+test('takes a repaired file that the container does not see yet', async () => {
+  expect((await read(invalid, 'name: new', '/etc/etcd.yaml')).file).toEqual({ name: 'new' });
+});
+
+test('does not miss a file that a script may write', async () => {
+  expect(await read(undefined, undefined, '/etc', 'start.sh').catch(unlessBroken)).toBeUndefined();
 });

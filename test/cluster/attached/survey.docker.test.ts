@@ -77,7 +77,7 @@ async function startedBy(line: string, before = '', mounts: readonly string[] = 
   const place = { target: { member: 'm1', address: '' }, container };
   return Object.assign(stack.move(), {
     survey: () => survey([member], announce),
-    machine: () => machineOf(place, member.info),
+    machine: (own = {}) => machineOf(place, { ...member.info, ...own }),
   });
 }
 
@@ -208,6 +208,30 @@ test('sees a tmpfs below the data folder without a look at the process', async (
     await docker(['rm', '--volumes', container]);
   }
 });
+
+test.concurrent.for([
+  ['edits `data-dir`', `sleep 7; echo 'data-dir: /new' >yml`, '', 'undo the edit'],
+  ['closes the data', 'chmod 0 /var/tmp/d', '--user=4711', 'may not'],
+] as const)('does not call data deleted if somebody %s', async ([, change, user, why]) => {
+  const files = `echo 'data-dir: /var/tmp/d' >yml; d=/var/tmp/d/member; mkdir -p $d/snap $d/wal; exec 8>$d/wal/0-0.wal 9>$d/snap/db`;
+  const line = `${files}; ${change}; exec ./etcd -c "$wait" --config-file=yml`;
+  await using started = await startedBy(line, '', user ? [user] : []);
+  await using machine = await started.machine();
+  expect(machine?.lost).toContain(why);
+});
+
+test.concurrent.for([
+  [0, false],
+  [7, true],
+] as const)(
+  'a file with another name, written after %i s, is that of the member: %s',
+  async ([seconds, isRead]) => {
+    const line = `sleep ${seconds}; echo 'name: m2' >yml; exec ./etcd -c "$wait" --config-file=yml`;
+    await using started = await startedBy(line);
+    await using machine = await started.machine({ name: 'm1', clientUrls: [] });
+    expect(machine !== undefined).toBe(isRead);
+  },
+);
 
 test('says that the settings are unknown if it finds no etcd process', async () => {
   await using started = await startedBy('eval "$wait"');
