@@ -1,6 +1,6 @@
 import { connectEngine } from '../../docker/connect-engine.ts';
 import { isAfterStart } from '../../etcd/diagnosis/edited.ts';
-import type { CpuPeriods, Machine } from '../../etcd/diagnosis/machine.ts';
+import type { CpuPeriods, FindMachine, Machine } from '../../etcd/diagnosis/machine.ts';
 import type { MemberInfo } from '../../etcd/admin-answers.ts';
 import { discoverySettings } from '../../etcd/upgrade/rules/conflicting-settings.ts';
 import { checkedValues } from '../../etcd/upgrade/rules/wrong-types.ts';
@@ -101,11 +101,12 @@ function typeOf(value: unknown): string {
 export async function machinesIn(
   file: string | undefined,
   env: NodeJS.ProcessEnv,
-): Promise<(address: string, info: MemberInfo) => Promise<Machine | undefined>> {
+): Promise<FindMachine> {
   const places = file === undefined ? [] : await readClusterFile(file, env);
   return async (address, info) => {
     const place = places.find(({ target }) => target.address === address);
-    return place && machineOf(place, info);
+    const isNamed = places.some(({ host, container }) => host ?? container);
+    return (place && (await machineOf(place, info))) ?? (isNamed ? 'unread' : undefined);
   };
 }
 

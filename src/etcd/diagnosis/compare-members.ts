@@ -253,10 +253,9 @@ export const unwatched = {
 export const noneLeft = (state: ClusterState): Judgement =>
   watchedIn(state).length === 0 ? unwatched : judgedTogether(state, [], [], '');
 
-/** Settings of other members show that `--on` was given. */
 export function withoutFlags({ members }: ClusterState): string {
   const unread = members.filter(({ settings }) => settings === undefined);
-  return unread.length < members.length
+  return unread.length < members.length || unread.some(({ hasUnreadMachine }) => hasUnreadMachine)
     ? `the settings of ${nameList(unread)}, which drill could not read`
     : 'the settings of the members, which need `--on` with hosts or containers';
 }

@@ -1,3 +1,5 @@
+import type { MemberInfo } from '../admin-answers.ts';
+
 /** What only the machine of a member tells. */
 export interface Machine extends AsyncDisposable {
   readonly host?: string;
@@ -28,6 +30,12 @@ export interface Machine extends AsyncDisposable {
   /** Since the start of its container or service; undefined if it has no CPU limit. */
   readCpu(): Promise<CpuPeriods | undefined>;
 }
+
+/** The machine of the member at an address. Undefined if the user named no machines. */
+export type FindMachine = (
+  address: string,
+  info: MemberInfo,
+) => Promise<Machine | 'unread' | undefined>;
 
 export interface CpuPeriods {
   readonly periods: number;

@@ -21,7 +21,7 @@ import { compareUsersAndLeases, findDifferences } from './find-differences.ts';
 import { findNamedCluster } from './find-named-cluster.ts';
 import { forgottenLearners } from './forgotten-learners.ts';
 import { lastLook, withHeard, withLateEnds } from './last-look.ts';
-import type { Machine } from './machine.ts';
+import type { FindMachine } from './machine.ts';
 import { askAsStranger, askForAccess, askV2Api } from './read-access.ts';
 import { readCertificates, refusedAt } from './read-certificates.ts';
 import { readCommandLine } from './read-command-line.ts';
@@ -42,8 +42,7 @@ export interface ReadOptions {
   readonly watchMs?: number;
   /** Whether members also hash their data, which delays their writes for a moment. */
   readonly comparesValues?: boolean;
-  /** The machine of the member at this address, if it is known. */
-  readonly machineOf?: (address: string, info: MemberInfo) => Promise<Machine | undefined>;
+  readonly machineOf?: FindMachine;
 }
 
 /** Reads the state of the cluster behind the named addresses, and returns the members that answer, and a voter among them. */
@@ -86,12 +85,14 @@ export async function readCluster(
   const awaited = new Set<EtcdTarget>();
   const watch = async (target: EtcdTarget) => {
     const found = members.find(({ name }) => name === target.member);
-    const machine = found && (await machineOf(target.address, found.info));
+    const read = found && (await machineOf(target.address, found.info));
+    const machine = read === 'unread' ? undefined : read;
     if (machine) machines.use(machine);
     const seen = await watchMember(target, watchMs, machine, awaited);
     if (!found) return seen;
     return {
       ...seen,
+      ...(read === 'unread' && { hasUnreadMachine: true }),
       ...(await refusedAt(target, found.info)),
       ...(await readCommandLine(target, machine?.keyTypes !== undefined)),
     };

@@ -103,6 +103,8 @@ const memberState = z.object({
   hasOwnNetwork: z.boolean().optional(),
   /** Why it would not come back from a restart. */
   lost: z.string().optional(),
+  /** Whether the user named machines, but drill could not read its settings there. */
+  hasUnreadMachine: z.boolean().optional(),
   /** Whether drill could not look at its files, although it knows its machine. */
   hidesFiles: z.boolean().optional(),
   /** Whether the file that it has preallocated for its write-ahead log was deleted. */

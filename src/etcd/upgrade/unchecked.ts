@@ -37,6 +37,7 @@ const usual = [...usuallyHidden, hiddenLinks, hiddenQuota, untoldProgress];
 
 export const uncheckedFacts = (state: ClusterState, to: string): Unchecked[] => [
   ...unknownReleases(state, to),
+  ...unreadMachines(state),
   ...flags(state, to),
   ...values(state, to),
   ...newGo(state, to),
@@ -78,9 +79,18 @@ function replacedFiles(state: ClusterState): Unchecked[] {
 
 function force({ members }: ClusterState): Unchecked {
   const hasFlags = members.every((member) => member.flags ?? member.commandLine);
-  const what = `whether a ${hasFlags ? '' : 'flag, '}variable or file sets \`force-new-cluster\`, with which a member forms a separate cluster when it restarts. \`--on\` checks this`;
+  const what = `whether a ${hasFlags ? '' : 'flag, '}variable or file sets \`force-new-cluster\`, with which a member forms a separate cluster when it restarts${hint(members)}`;
   return { name: 'own-cluster', what, isUsual: true };
 }
+
+function unreadMachines({ members }: ClusterState): Unchecked[] {
+  const unread = members.filter(({ hasUnreadMachine }) => hasUnreadMachine);
+  const what = `whether ${nameList(unread)} would come back from a restart: drill could not read the settings and files. Check that the cluster file names the right host or container`;
+  return unread.length === 0 ? [] : [{ name: 'machines', what, isUsual: true }];
+}
+
+const hint = (members: ClusterState['members']): string =>
+  members.some(({ hasUnreadMachine }) => hasUnreadMachine) ? '' : '. `--on` checks this';
 
 const hidesUsers = ({ members }: ClusterState): boolean =>
   members.some(({ hidesUsersOrLeases }) => hidesUsersOrLeases);
@@ -117,14 +127,14 @@ function flags({ members }: ClusterState, to: string): Unchecked[] {
   const what =
     silent.length > 0
       ? `flags of ${nameList(silent)}`
-      : 'variables and configuration files of the members';
+      : `variables and configuration files of ${unread.length < members.length ? nameList(unread) : 'the members'}`;
   const isUpgrade = unread.some(({ version }) => minorOf(version) < minorOf(to));
   const named = (isUpgrade ? refused : refused.slice(0, 3)).map((flag) => `\`${flag}\``).join(', ');
   const except = named.includes('=') ? ', but not those with a value' : '';
   return [
     {
       name: 'flags',
-      what: `the ${what}, which etcd does not report. ${to} does not start with ${isUpgrade ? '' : 'later flags such as '}${named}, and ignores them as \`ETCD_…\` variables${except}. \`--on\` checks this`,
+      what: `the ${what}, which etcd does not report. ${to} does not start with ${isUpgrade ? '' : 'later flags such as '}${named}, and ignores them as \`ETCD_…\` variables${except}${hint(members)}`,
       isUsual: true,
     },
   ];

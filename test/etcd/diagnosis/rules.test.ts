@@ -925,7 +925,7 @@ const broken: readonly [string, Partial<ClusterState>, RegExp][] = [
   [
     'timeouts',
     m2({ settings: { 'initial-cluster': 'a,b', 'election-timeout': '5000' } }),
-    /m2 with .*election-timeout 5000/,
+    /m2 to .*election-timeout 5000/,
   ],
   [
     'timeouts',
@@ -1956,6 +1956,23 @@ test.each([
   const { findings } = diagnose({ ...healthy, ...busy }, ['growth']);
   expect(findings.map(({ severity }) => severity)).toEqual(fills ? ['failure'] : []);
 });
+
+test.for([
+  [0, 'runs with'],
+  [60_000, 'at its next start'],
+] as const)(
+  'a file that forces a new cluster, written %i ms after the start: %s',
+  ([fileChangedAtMs, why]) => {
+    const settings = { 'force-new-cluster': 'true' };
+    const members = healthy.members.map((each) => ({
+      ...each,
+      settings,
+      fileChangedAtMs,
+      startedAtMs: 0,
+    }));
+    expect(diagnose({ ...healthy, members }, ['own-cluster']).findings[0]?.why).toContain(why);
+  },
+);
 
 test('the command line of a member tells that it is forced, without its machine', () => {
   const members = healthy.members.map((each) => ({

@@ -1060,6 +1060,19 @@ test('data that a restart empties blocks the change, and data in no volume is na
   expect(namesOf(cluster())).not.toContain('data-files');
 });
 
+test('names a member whose machine is unread, and does not ask for `--on` again', () => {
+  const toldOf = (state: ClusterState) =>
+    uncheckedFacts(state, '3.6.17')
+      .map(({ what }) => what)
+      .join('\n');
+  const unread = { settings: undefined, flags: undefined };
+  const told = toldOf(cluster({}, { ...unread, hasUnreadMachine: true }));
+  expect(told).toContain('would come back from a restart: drill could not read');
+  expect(told).not.toContain('`--on` checks');
+  expect(toldOf(cluster({}, unread))).toContain('`--on` checks');
+  expect(toldOf(cluster({}, unread))).not.toContain('could not read');
+});
+
 test.for([
   ['jwt,priv-key=/k.pem,sign-method=RS256', true],
   ['simple', false],

@@ -2,7 +2,7 @@ import { nameList } from '../../../lib/listed.ts';
 import { isSwitchedOn } from '../../is-switched-on.ts';
 import { withoutFlags } from '../compare-members.ts';
 import { distributionOf } from '../distribution.ts';
-import { hiddenNextStart, withUnreadStart } from '../edited.ts';
+import { hiddenNextStart, isAfterStart, withUnreadStart } from '../edited.ts';
 import { judged, type Rule } from '../rule.ts';
 
 /**
@@ -17,10 +17,13 @@ export const ownCluster: Rule = (state) => {
   );
   if (forced.length > 0)
     return {
-      problems: forced.map(({ name }) => ({
+      problems: forced.map(({ name, isForced, fileChangedAtMs, startedAtMs }) => ({
         severity: 'failure',
         member: name,
-        why: `${name} runs with \`--force-new-cluster\`: if it starts like that again, it forms a separate cluster`,
+        why:
+          !isForced && isAfterStart(fileChangedAtMs, startedAtMs)
+            ? `the configuration file of ${name} sets \`force-new-cluster\`: at its next start, it forms a separate cluster`
+            : `${name} runs with \`--force-new-cluster\`: if it starts like that again, it forms a separate cluster`,
         remedy: `Remove that setting from the flags, variables or configuration file of ${name}, and only then restart it`,
       })),
     };

@@ -30,7 +30,7 @@ export const timeouts: Rule = (state) => {
       problems: [
         {
           severity: 'warning',
-          why: `${first.name} runs with ${told(first)}, and ${different.name} with ${told(different)}`,
+          why: `${first.name} is set to ${told(first)}, and ${different.name} to ${told(different)}`,
           remedy: 'Use the same timeouts on all members',
         },
       ],
