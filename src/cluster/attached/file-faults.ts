@@ -30,12 +30,13 @@ const leastReservedBytes = 32 * 1024 ** 2;
  * - `damaged`: its log has a gap, or a file that is too short or does not begin with a record. A last file that was
  *   truncated has a hole, like a compressed one. The oldest files may be empty once etcd has closed them. A file that
  *   cannot be read, or a shell without these programs, shows nothing.
- * - `denied`: its user may not write to a file or folder, or not read its data. A group may stand for an ACL, and a shared folder may show any owner.
+ * - `denied`: its user may not write to a file or folder, or not read its data. With an ACL, which
+ *   only the `ls` of GNU shows, the rights of the group count for everybody. A shared folder may show any owner.
  * - `no spare`: the file with which its log will continue was deleted.
  * - `full`: it has no room beside its log. Root may use the reserved blocks.
  * - `moved`: the database or the log that it has open is not where its settings lead now.
  * - `no output`: the folder of a file in `--log-outputs` is gone. With rotation, etcd creates it.
- * - `no certificate`, `closed certificate`: a file of TLS is gone, or its user may not read it.
+ * - `no certificate`, `closed certificate`: a file of TLS or of tokens is gone or empty, or its user may not read it.
  * - `closed folder`, `closed settings`: its user may not enter a folder above one of its files, or not read its configuration file.
  *
  * Those from `moved` on need an etcd in this root, because links in another cannot be followed from here. Relative paths begin at
@@ -51,7 +52,7 @@ export function printFileFaults(folder: string, invocation: EtcdInvocation, cwd 
   const data = [dataFolderOf(invocation), member, `${member}/snap`, `${member}/snap/db`];
   const { command, environment } = invocation;
   const settings = [settingOf({ command, environment }, 'config-file') ?? ''].filter(Boolean);
-  const certificates = tlsFilesOf(invocation);
+  const certificates = [...tlsFilesOf(invocation), ...tokenKeysOf(invocation)];
   const above = [...data, `${wal}/0.tmp`, ...outputs, ...settings, ...certificates].flatMap(
     foldersAbove,
   );
@@ -70,9 +71,11 @@ done
 [ $# = 0 -o -n "$next" ] || echo damaged
 [ $# = 0 ] || ! stat -fc %T ${log}/. 2>/dev/null | grep -qE '^(ext|xfs|tmpfs)' || stat -Lc '%s %b %B' ${log}/$file 2>/dev/null | { read -r size blocks each && [ $size -lt ${fullLogBytes} -a $((blocks * each)) -lt $size ] && echo damaged; }
 user=$(stat -Lc %u ${folder} 2>/dev/null)
-needs() { own=$1 other=$2 fault=$3; shift 3; grep -qs '^CapEff:.*[2-7a-f]$' ${folder}/status || for path; do
-  case $(stat -fc %T "$path") in ext* | xfs | btrfs | zfs | tmpfs | overlay*) ;; *) continue ;; esac
-  case $(stat -Lc '%u %A' "$path") in "$user "?$own*) ;; "$user "*) false ;; '' | *' '????$other* | *$other) ;; *) false ;; esac || echo $fault
+groups=$(sed -n 's/^Gid:[^0-9]*\\([0-9]*\\).*/\\1/p; s/^Groups://p' ${folder}/status 2>/dev/null)
+shares() { [ -z "$groups" ] || ! ls --version >/dev/null || ls -Lld "$1" | grep -q '^[^ ]*+' || echo $groups $(id -G "$user") | grep -qw "$(stat -Lc %g "$1")"; }
+needs() { own=$1 other=$2 fault=$3; shift 3; grep -qs '^CapEff:.*[2-7a-f]$' ${folder}/status || for each; do
+  case $(stat -fc %T "$each") in ext* | xfs | btrfs | zfs | tmpfs | overlay*) ;; *) continue ;; esac
+  case $(stat -Lc '%u %A' "$each") in "$user "?$own*) ;; "$user "*) false ;; '' | *$other) ;; *' '????$other*) shares "$each" ;; *) false ;; esac || echo $fault
 done; } 2>/dev/null
 needs rw '?w?' denied ${data.map(seen).join(' ')} ${log} ${log}/$file
 needs '?w' '?w?' denied ${outputs.map(seen).join(' ')}
@@ -92,12 +95,14 @@ done
 for path in ${certificates.map(seen).join(' ')}; do
   ! to=$(readlink -m "$path" 2>/dev/null) || [ -e "$path" ] || path=${folder}/root$to
   [ -e "$path" ] || ! lacks "$path" || echo no certificate
+  [ -s "$path" -o ! -f "$path" ] || echo no certificate
+  while to=\${to%/*}; [ -n "$to" ]; do needs '??[xs]' '??[xst]' 'closed folder' ${folder}/root"$to"; done
   needs r 'r??' 'closed certificate' "$path"
 done
 [ ! -d ${log} -o ! -r ${log} ] || ls ${log} | grep -q '[.]wal$' || echo moved
 ${openFiles(folder)} | grep '[.]wal$' | while read -r file; do [ ${folder}/root"$file" -ef ${log}/"\${file##*/}" ] || [ ! -f ${folder}/root"$file" ] || echo moved; done
 for fd in ${folder}/fd/*; do [ ! $fd -ef ${seen(member)}/snap/db ] || exit 0; done
-[ ! -e ${seen(member)}/snap/db ] && isClosed ${seen(member)}/snap/db || echo moved )`;
+[ ! -e ${seen(member)}/snap/db ] && isClosed ${seen(member)}/snap/db && echo closed folder || echo moved )`;
 }
 
 function foldersAbove(path: string): string[] {
@@ -115,10 +120,18 @@ const outputsOf = (invocation: EtcdInvocation): string[] =>
 
 /** etcd loads those for peers even without `https`. With a certificate of its own making, it may ignore them. */
 const tlsFilesOf = (invocation: EtcdInvocation): string[] =>
-  ['peer-', ...(settingOf(invocation, 'listen-client-urls')?.includes('https:') ? [''] : [])]
+  ['peer-', ...(servesTls(invocation) ? [''] : [])]
     .filter((prefix) => settingOf(invocation, `${prefix}cert-file`))
     .flatMap((prefix) => tlsKinds.map((kind) => `${prefix}${kind}-file`))
     .flatMap((name) => settingOf(invocation, name) || []);
+
+const servesTls = (invocation: EtcdInvocation): boolean =>
+  ['client', 'client-http', 'metrics'].some((kind) =>
+    /https:|unixs:/.test(settingOf(invocation, `listen-${kind}-urls`) ?? ''),
+  );
+
+const tokenKeysOf = (invocation: EtcdInvocation): string[] =>
+  settingOf(invocation, 'auth-token')?.match(/(?<=^jwt\b.*,(?:priv|pub)-key=)[^,]+/g) ?? [];
 
 const tlsKinds = ['cert', 'key', 'client-cert', 'client-key', 'trusted-ca'];
 
@@ -145,7 +158,7 @@ export async function whyCannotStart(
   if (printed.includes('no output'))
     return 'the folder of a file in `--log-outputs` is gone, and etcd does not create it. Create it again';
   if (printed.includes('no certificate'))
-    return 'a certificate, key or authority that its settings name is gone. Put the file back';
+    return 'a certificate, key or authority that its settings name is gone or empty. Put the file back';
   if (printed.includes('closed folder'))
     return 'its user may not enter a folder above its data, or above a file that its settings name. Correct the owner and mode';
   if (printed.includes('closed certificate'))

@@ -222,8 +222,9 @@ export function etcdOf(
   });
   const [only, another] = fits;
   if (only !== undefined && another === undefined) return only;
-  const isEdited = ({ invocation, starts }: HostEtcd) =>
-    isAfterStart(invocation.fileChangedAtMs, starts?.startedAtMs);
+  // k3s writes that file after its own start.
+  const isEdited = (etcd: HostEtcd) =>
+    !isK3s(etcd) && isAfterStart(etcd.invocation.fileChangedAtMs, etcd.starts?.startedAtMs);
   if (found.some(isEdited)) throw new DrillError(editedIdentity(name, host));
   const names = found.map(({ invocation }) => settingOf(invocation, 'name') ?? 'default');
   throw new DrillError(
@@ -232,7 +233,7 @@ export function etcdOf(
 }
 
 export const editedIdentity = (name: string, place: string): string =>
-  `${place}: the configuration file of etcd has changed since its start, and does not fit the member ${name}. Check its name and URLs before a restart. If they are right, correct the cluster file.`;
+  `No etcd of ${place} has the name and URLs of the member ${name}, and a configuration file there has changed since its start. Correct that file before a restart, or else the cluster file.`;
 
 /** The URLs at which other machines may reach its client port, the most likely first. `address` is that of the host. */
 export function clientUrlsOf({ invocation }: HostEtcd, address: string): string[] {

@@ -5,11 +5,19 @@ import { extract } from 'tar-stream';
 import { isGone } from '../../docker/docker-errors.ts';
 import type { Engine } from '../../docker/engine.ts';
 import { isAfterStart } from '../../etcd/diagnosis/edited.ts';
+import { messageOf } from '../../lib/errors.ts';
 import { dataFolderOf, type EtcdInvocation, settingOf } from './etcd-settings.ts';
 import { deletedFiles, otherFolder } from './limits.ts';
 import { hasShell } from './read-process.ts';
 
 const listsWithinMs = 5000;
+
+export const lostMount =
+  'a file that is mounted on its own was deleted on the host, and the engine has made a folder in its place';
+
+/** The engine mounts everything anew to read a file, as it does to start the container. */
+export const hasLostMount = (error: unknown): boolean =>
+  /\bmount.*not a directory/.test(messageOf(error));
 
 /**
  * Without a shell, the engine still tells whether the next start finds a database and a log. It does not see `/dev`, and
@@ -25,17 +33,23 @@ export async function whyMissing(
   // Another program, or a script called `etcd`, may name another folder.
   if (State.Status !== 'running' || posix.basename(Path) !== 'etcd' || (await hasShell(container)))
     return undefined;
-  const isMissing = async (given: string, lacks: (path: string) => Promise<boolean>) => {
+  const whyLacks = async (given: string, lacks: (path: string) => Promise<boolean>) => {
     const path = posix.resolve('/', Config.WorkingDir, given);
-    return !path.startsWith('/dev/') && (await lacks(path).catch(isGone));
+    try {
+      if (path.startsWith('/dev/') || !(await lacks(path))) return undefined;
+    } catch (error) {
+      if (hasLostMount(error)) return `${lostMount}. Put the file back`;
+      if (!isGone(error)) return undefined;
+    }
+    return whyElsewhere(info, invocation);
   };
   const member = `${dataFolderOf(invocation)}/member`;
   const log = settingOf(invocation, 'wal-dir') || `${member}/wal`;
-  const isLost =
-    (await isMissing(`${member}/snap/db`, (path) =>
+  return (
+    (await whyLacks(`${member}/snap/db`, (path) =>
       container.infoArchive({ path }).then(() => false),
-    )) || (await isMissing(log, (path) => lacksLog(container, path)));
-  return isLost ? whyElsewhere(info, invocation) : undefined;
+    )) ?? whyLacks(log, (path) => lacksLog(container, path))
+  );
 }
 
 /** Why the files of a member are not where its settings lead. */

@@ -13,6 +13,7 @@ import {
   parseFile,
   settingOf,
 } from './etcd-settings.ts';
+import { hasLostMount, lostMount } from './missing-files.ts';
 import { parseSettings } from './parse-settings.ts';
 import { readProcess } from './read-process.ts';
 
@@ -28,7 +29,7 @@ export async function readInvocation(
     return { ...declared, isGuess: !namesEtcd(declared.command) };
   }
   const { started, printed } = seen;
-  if (printed === undefined) return started;
+  if (printed === undefined) return withFile(engine, info, started);
   const path = fileOf(info, started);
   const read = async () => ({
     ...started,
@@ -73,9 +74,12 @@ async function withFile(
   const archive = await docker(engine, `read ${where}`, () =>
     engine.docker.getContainer(info.Id).getArchive({ path }),
   ).catch((error: DrillError) => {
-    // A script may write the file anew, and the engine sees neither /dev nor /proc.
-    const isNeeded = invocationOf(info).isLiteral && !/^\/(?:dev|proc)\//.test(path);
-    throw isNeeded && isGone(error.cause) ? new BrokenSettings(where, 'it is gone') : error;
+    if (hasLostMount(error.cause)) throw new BrokenSettings(where, lostMount);
+    // An unseen script may write the file anew, and the engine sees neither /dev nor /proc.
+    const isNeeded = invocation.isLiteral && !/^\/(?:dev|proc)\//.test(path);
+    throw isNeeded && isGone(error.cause)
+      ? new BrokenSettings(where, 'it is gone, or closed to its user')
+      : error;
   });
   const entries = extract();
   archive.once('error', (error) => entries.destroy(error)).pipe(entries);
@@ -87,6 +91,11 @@ async function withFile(
       ? Date.now()
       : Math.max(entry.header.mtime?.getTime() ?? 0, invocation.fileChangedAtMs ?? 0);
     if (Object.keys(file).length > 0) return { ...invocation, file, fileChangedAtMs };
+    // Of a mount that it does not list, such as a config of Swarm, the engine shows an empty file.
+    const isListed = info.Mounts.some(({ Destination }) =>
+      `${path}/`.startsWith(`${Destination}/`),
+    );
+    if (entry.header.type === 'file' && isListed) throw new BrokenSettings(where, 'it is empty');
   }
   throw new DrillError(`${where} has no settings, or is a link.`);
 }

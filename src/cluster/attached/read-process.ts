@@ -53,10 +53,10 @@ export async function readRealPaths(
   };
 }
 
-/** How the etcd in a container was really started, and what `printFile` prints for its configuration file. */
+/** How the etcd in a container was really started, and what `printFile` prints for its configuration file, if its user can read that. */
 export async function readProcess(
   container: Docker.Container,
-): Promise<{ started: EtcdInvocation; printed?: string }> {
+): Promise<{ started: EtcdInvocation; printed?: string | undefined }> {
   const run = await besideEtcd(container);
   const [words, variables] = await Promise.all([run('cat cmdline'), run('cat environ')]);
   const started = {
@@ -66,7 +66,8 @@ export async function readProcess(
   } as const;
   const path = settingOf(started, 'config-file');
   if (!path) return { started };
-  return { started, printed: await run(printFile(path.startsWith('/') ? path : `cwd/${path}`)) };
+  const print = printFile(path.startsWith('/') ? path : `cwd/${path}`);
+  return { started, printed: await run(print).catch(() => undefined) };
 }
 
 /**

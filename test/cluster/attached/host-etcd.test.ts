@@ -690,6 +690,8 @@ ${printFileFaults('p', { command, environment: [] })}`;
 const onDisk = (type: string, mode = '-rw-rw-rw-', file = 'db') =>
   `stat() { case "$2 $3" in '%u %A '*/${file}) echo 4711 ${mode} ;; %T*) echo ${type} ;; *) command stat "$@" ;; esac; }`;
 
+const inGroups = (groups: string) => `echo "Groups: ${groups}" >p/status; id() { :; }`;
+
 const peerTls = [
   '--listen-peer-urls=https://a:1',
   '--peer-cert-file=crt',
@@ -716,12 +718,16 @@ test.for([
     'may not create or write',
   ],
   ['install -m 200 /dev/null logs/e.log', ['--log-outputs=~/logs/e.log,/dev/stdout'], undefined],
-  ['touch crt', peerTls, 'Put the file back'],
-  ['touch crt; ln -s /no-such-folder/ca ca', peerTls, 'Put the file back'],
-  [`touch crt ca; ${onDisk('xfs', '-rw-------', 'crt')}`, peerTls, 'may not read a certificate'],
-  [`touch crt ca; ${onDisk('xfs', '-r--r-----', 'crt')}`, peerTls, undefined],
-  [`touch crt ca; ${onDisk('xfs', '-rw----r--', 'crt')}`, peerTls, undefined],
-  ['touch crt ca; chmod 400 crt', peerTls, undefined],
+  ['echo >crt', peerTls, 'Put the file back'],
+  ['echo >crt; ln -s /no-such-folder/ca ca', peerTls, 'Put the file back'],
+  [
+    `seq 9 | tee crt >ca; ${onDisk('xfs', '-rw-------', 'crt')}`,
+    peerTls,
+    'may not read a certificate',
+  ],
+  [`seq 9 | tee crt >ca; ${onDisk('xfs', '-r--r-----', 'crt')}`, peerTls, undefined],
+  [`seq 9 | tee crt >ca; ${onDisk('xfs', '-rw----r--', 'crt')}`, peerTls, undefined],
+  ['seq 9 | tee crt >ca; chmod 400 crt', peerTls, undefined],
   [onDisk('xfs', 'drwxr-xr-x', 'logs'), ['--log-outputs=~/logs/e.log'], 'may not create'],
   [
     `touch logs/e.log; ${onDisk('xfs', 'drwxr-xr-x', 'logs')}`,
@@ -731,17 +737,17 @@ test.for([
   [onDisk('xfs', 'drw-------', 'snap').replace('4711', '$(id -u)'), [], 'may not enter'],
   [onDisk('xfs', 'drwx------', 'logs'), ['--log-outputs=~/logs/e.log'], 'may not create'],
   [
-    `mkdir -p tls/a; touch tls/a/crt; ${onDisk('xfs', 'drwxr--r--', 'tls')}`,
+    `mkdir -p tls/a; echo >tls/a/crt; ${onDisk('xfs', 'drwxr--r--', 'tls')}`,
     ['--peer-cert-file=tls/a/crt'],
     'may not enter',
   ],
   [
-    `mkdir -p tls/a; touch tls/a/crt; ${onDisk('xfs', 'drwx--x---', 'tls')}`,
+    `mkdir -p tls/a; echo >tls/a/crt; ${onDisk('xfs', 'drwx--x---', 'tls')}`,
     ['--peer-cert-file=tls/a/crt'],
     undefined,
   ],
   [
-    `mkdir -p tls/a; touch tls/a/crt; ${onDisk('xfs', 'drwx-----t', 'tls')}`,
+    `mkdir -p tls/a; echo >tls/a/crt; ${onDisk('xfs', 'drwx-----t', 'tls')}`,
     ['--peer-cert-file=tls/a/crt'],
     undefined,
   ],
@@ -752,12 +758,28 @@ test.for([
   ],
   [`touch yml; ${onDisk('xfs', '-rw-r--r--', 'yml')}`, ['--config-file=yml'], undefined],
   ['true', ['--listen-peer-urls=http://a:1', '--peer-cert-file=crt'], 'Put the file back'],
-  ['touch crt ca', [...peerTls, '--peer-client-key-file=key'], 'Put the file back'],
-  ['touch crt ca', peerTls, undefined],
-  ['touch crt; mkdir new; ln -s new/ca ca', peerTls, 'Put the file back'],
-  ['touch crt; mkdir new; ln -s new/ca ca; touch ca', peerTls, undefined],
+  ['seq 9 | tee crt >ca', [...peerTls, '--peer-client-key-file=key'], 'Put the file back'],
+  ['seq 9 | tee crt >ca', peerTls, undefined],
+  ['echo >crt; mkdir new; ln -s new/ca ca', peerTls, 'Put the file back'],
+  ['echo >crt; mkdir new; ln -s new/ca ca; echo >ca', peerTls, undefined],
   ['true', ['--listen-peer-urls=https://a:1', '--cert-file=crt'], undefined],
   ['true', [peerTls[0], '--peer-auto-tls', '--peer-trusted-ca-file=ca'], undefined],
+  ['touch crt; echo >ca', peerTls, 'gone or empty'],
+  ['true', ['--listen-metrics-urls=https://a:1', '--cert-file=crt'], 'Put the file back'],
+  ['echo >pub', ['--auth-token=jwt,pub-key=pub,priv-key=key,ttl=1m'], 'Put the file back'],
+  ['echo >key', ['--auth-token=jwt,priv-key=key,ttl=1m'], undefined],
+  [
+    `mkdir old; echo >old/crt; ln -s old/crt crt; ${onDisk('xfs', 'drwx------', 'old')}`,
+    ['--peer-cert-file=crt'],
+    'may not enter',
+  ],
+  [`${inGroups('4712')}; ${onDisk('xfs', '-rw-rw----')}`, [], 'may not read and write'],
+  [`${inGroups('4712 $(id -g)')}; ${onDisk('xfs', '-rw-rw----')}`, [], undefined],
+  [
+    `${inGroups('4712')}; ${onDisk('xfs', '-rw-rw----')}; ls() { [ $1 = -Lld ] && echo -rw-rw----+ || command ls "$@"; }`,
+    [],
+    undefined,
+  ],
   ['chmod u-r d/member/snap/db', [], 'may not read'],
   ['chmod u-w $wal', [], 'may not read and write'],
   ["chmod u-w $wal; echo 'CapEff: 000001ffffffffff' >p/status", [], undefined],

@@ -54,7 +54,6 @@ function read(inside: string | undefined, outside: string | undefined, at: strin
 
 test.for([
   ['/etc/etcd.yaml', 'name: new', 'new'],
-  ['/etc/etcd.yaml', '', 'old'],
   ['/etc', 'name: new', 'old'],
 ] as const)('with a mount at %s and %j on the host, the name is %s', async ([at, text, name]) => {
   const { file, fileChangedAtMs = 0 } = await read('name: old', text, at);
@@ -76,6 +75,8 @@ test.for([
   [invalid, undefined, '/etc'],
   [invalid, undefined, '/etc/etcd.yaml'],
   ['name: old', invalid, '/etc/etcd.yaml'],
+  ['name: old', '', '/etc/etcd.yaml'],
+  [undefined, '', '/etc'],
   [undefined, invalid, '/etc'],
   [undefined, undefined, '/etc'],
 ] as const)(
@@ -93,4 +94,8 @@ test('takes a repaired file that the container does not see yet', async () => {
 
 test('does not miss a file that a script may write', async () => {
   expect(await read(undefined, undefined, '/etc', 'start.sh').catch(unlessBroken)).toBeUndefined();
+});
+
+test('does not call a file empty whose mount the engine does not list', async () => {
+  expect(await read(undefined, '', '/data').catch(unlessBroken)).toBeUndefined();
 });

@@ -1,3 +1,4 @@
+import { rmSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { specOf } from '../../../src/cli/shared-cluster.ts';
 import { findContainers } from '../../../src/cluster/attached/find-containers.ts';
@@ -232,6 +233,20 @@ test.concurrent.for([
     expect(machine !== undefined).toBe(isRead);
   },
 );
+
+test.concurrent('finds that the file behind a script is gone', async () => {
+  await using started = await startedBy('exec ./etcd -c "$wait" --config-file=/gone.yml');
+  await expect(started.machine()).rejects.toThrow(/gone.yml of .* it is gone/);
+});
+
+test.concurrent('finds that a mounted file was deleted on the host', async () => {
+  using folder = temporaryFolder();
+  const file = written(folder.path, 'name: m1');
+  const line = 'exec ./etcd -c "$wait" --config-file=/c.yml';
+  await using started = await startedBy(line, '', [`--volume=${file}:/c.yml`]);
+  rmSync(file);
+  await expect(started.machine()).rejects.toThrow('was deleted on the host');
+});
 
 test('says that the settings are unknown if it finds no etcd process', async () => {
   await using started = await startedBy('eval "$wait"');
