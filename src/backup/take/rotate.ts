@@ -92,10 +92,11 @@ export async function rotate(
     const backups = await backupsIn(folder);
     const others = backups.filter(
       (backup) =>
-        backup.isComplete &&
+        existsSync(backup.path) &&
         backup.path !== taken.path &&
         backup.manifest.clusterId === taken.manifest.clusterId &&
-        !hasSameOrigin(backup, taken),
+        // A file of another size may have been compressed or encrypted.
+        !(backup.isComplete && hasSameOrigin(backup, taken)),
     );
     if (others[0])
       warn(

@@ -1,5 +1,6 @@
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import type { Manifest } from '../../../src/backup/take/manifest.ts';
 import { readRetention } from '../../../src/backup/take/read-retention.ts';
@@ -169,6 +170,20 @@ test('keeps the backups of another node with the same ids, and does not count th
   );
   expect(removed).toEqual([oldest.path]);
   expect(warnings).toEqual([expect.stringContaining(ofOther.path)]);
+});
+
+test('keeps a backup that was compressed under its name', async () => {
+  using folder = temporaryFolder();
+  const bytes = goldenSnapshot();
+  const [taken, packed] = [bytes, gzipSync(bytes)].map((content, days) => {
+    const about = manifest(days, { sizeBytes: bytes.length });
+    written(folder.path, JSON.stringify(about), `${about.file}.json`);
+    return { path: written(folder.path, content, about.file), manifest: about };
+  });
+  const warnings: string[] = [];
+  const warn = (text: string) => warnings.push(text);
+  expect(await rotate(folder.path, taken ?? expect.fail(), { last: 5 }, nowMs, warn)).toEqual([]);
+  expect(warnings).toEqual([expect.stringContaining(`${packed?.path}`)]);
 });
 
 test('a damaged backup does not take the place of the last good one', async () => {
