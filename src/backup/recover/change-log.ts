@@ -13,7 +13,7 @@ export interface Change {
 export interface ChangeLog {
   /** Takes events by ascending revision. */
   add(event: WatchEvent): void;
-  /** The newest first, only some of each kind. */
+  /** The newest first, only some of each kind. The largest stays, however old. */
   newest(kind: Change['kind']): readonly Change[];
   /** Number of revisions with deletions or overwrites. */
   changes(): number;
@@ -23,6 +23,10 @@ export interface ChangeLog {
   lastExpired(): number | undefined;
   /** The first revision of the newest deletions that belong together: of the largest part, if they are split. */
   beginOfLast(): number | undefined;
+  /** The first revision of all parts. */
+  beginOfAll(): number | undefined;
+  /** The revision of the oldest deletion. */
+  firstDeleted(): number | undefined;
   /** Whether some of these keys were written between the deletions, so that no revision has them all. */
   isSplit(): boolean;
 }
@@ -46,6 +50,7 @@ export function changeLog(): ChangeLog {
   let expired = 0;
   let end = -Infinity;
   let lastExpired: number | undefined;
+  let firstDeleted: number | undefined;
   let deletions: Deletion[] = [];
   const namespaces = new Map<string | undefined, Deletion | undefined>();
   const follow = (key: string, revision: number, prev: WatchEvent['prev']): void => {
@@ -78,7 +83,11 @@ export function changeLog(): ChangeLog {
       return;
     }
     list.unshift({ revision, kind, keys: 1, first: key, last: key });
-    if (list.length > kept[kind]) list.pop();
+    if (list.length > kept[kind]) {
+      const isLargest = list.slice(0, -1).every(({ keys }) => keys < (list.at(-1)?.keys ?? 0));
+      list.splice(isLargest ? -2 : -1, 1);
+    }
+    if (kind === 'deleted') firstDeleted ??= revision;
     changes += 1;
   };
   return {
@@ -106,6 +115,8 @@ export function changeLog(): ChangeLog {
     expired: () => expired,
     lastExpired: () => lastExpired,
     beginOfLast: () => largestRun(deletions),
+    beginOfAll: () => deletions[0]?.begin,
+    firstDeleted: () => firstDeleted,
     isSplit: () => deletions.some(({ writtenAt }) => writtenAt >= (deletions[0]?.begin ?? 0)),
   };
 }

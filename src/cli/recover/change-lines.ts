@@ -29,7 +29,7 @@ export function changeLines(
       ? ' (`--since` lists older ones)'
       : '';
   const first = log.beginOfLast() ?? log.newest('changed')[0]?.revision;
-  const hasOlder = log.newest('deleted').some(({ revision }) => revision < (first ?? 0));
+  const begin = log.beginOfAll() ?? 0;
   return [
     `${where}, between revision ${from} and ${to}${olderText}:`,
     ...shown.map((change) => `  ${changeText(change)}${timeText(change.revision, backups)}`),
@@ -48,7 +48,8 @@ export function changeLines(
           '',
           'To see what can be written back, name the revision before the change:',
           `  ${commandAt(first - 1)}`,
-          ...(log.isSplit() ? [split] : hasOlder ? [newestOnly(first)] : []),
+          ...(log.isSplit() ? [split(begin)] : []),
+          ...((log.firstDeleted() ?? begin) < begin ? [newestOnly(begin)] : []),
           ...(log.beginOfLast() === undefined && log.changes() > 1 ? [lastOnly] : []),
         ]),
   ];
@@ -90,8 +91,8 @@ function sinceItBegan(backups: readonly KeptBackup[], revision: number): readonl
   );
 }
 
-const split =
-  'That is before the largest of the newest deletions. Keys were written between them, so repeat it for each other one that was a mistake, the newest first.';
+const split = (begin: number): string =>
+  `That is before the largest of the newest deletions. Keys were written between them, so repeat it for each other one that was a mistake, the newest first. Revision ${begin - 1} is before all of them.`;
 
 const newestOnly = (first: number): string =>
   `That leaves out the deletions before revision ${first}. To undo one of them, name the revision before it.`;

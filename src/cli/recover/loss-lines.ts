@@ -96,6 +96,8 @@ const leftOutLines = (
       ]
     : []),
   ...(changed > 0 && !given.changed
-    ? [`Left out: ${amount(changed, 'key')} with another value now (\`--changed\` includes them)`]
+    ? [
+        `Left out: ${amount(changed, 'key')} with another value or a lease now (\`--changed\` includes them)`,
+      ]
     : []),
 ];

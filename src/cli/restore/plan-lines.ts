@@ -69,7 +69,9 @@ export function doneLines(
       ({ member, uids }) =>
         `restored ${member.name} into ${placeOf(member)}; the files belong to ${[...uids].map((uid) => (uid === 0 ? 'root' : `user ${uid}`)).join(', and the log to ')}`,
     ),
-    ...(others === '' ? [] : [`Next: restore ${others} with the commands of the plan.`]),
+    ...(others === ''
+      ? []
+      : [`Next: restore ${others} with the commands of the plan, unless that is done.`]),
     `${others === '' ? 'Next' : 'Then'}: ${ofRoot}start all members${quotaText(summary)}, and run`,
     `  ${program()} restore verify ${quoted(plan.snapshot)} --endpoints HOST:PORT,…${verifyFlags(plan.bump, summary)}`,
   ];

@@ -57,6 +57,17 @@ test('names the revision before a deletion', () => {
   expect(lines(1, 9, false, 7).at(-1)).toBe('  recover --revision 6');
 });
 
+test('lists a mass deletion behind many small ones, and says that the command leaves it out', () => {
+  const log = changeLog();
+  for (const key of ['/a/1', '/a/2']) log.add({ type: 'delete', key, modRevision: 7 });
+  for (let modRevision = 2000; modRevision < 2025; modRevision += 1)
+    log.add({ type: 'delete', key: '/job', modRevision });
+  const changes = { clusterId: 'aa', from: 1, to: 2025, isCompacted: false, log };
+  const told = changeLines(changes, { prefix: '' }, { backups: [], commandAt: String });
+  expect(told).toContain('  revision 7: 2 keys deleted, /a/1 … /a/2');
+  expect(told.slice(-2)).toEqual(['  1999', expect.stringContaining('before revision 2000')]);
+});
+
 test('tells the time of a deletion by the backups of the same cluster only', async () => {
   const backup = (clusterId: string, revision: number, takenAt: string) =>
     ({ isComplete: true, manifest: { clusterId, revision, takenAt } }) as KeptBackup;

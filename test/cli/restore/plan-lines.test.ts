@@ -116,7 +116,7 @@ test('says to restore the other hosts before anything starts, and to raise the q
   const large = { ...summary, databaseBytes: 3 * 2 ** 30 };
   const done = (uid: number) => doneLines({ plan, summary: large, probed: [] }, () => uid);
   expect(done(112).slice(1, 3)).toEqual([
-    'Next: restore m2 with the commands of the plan.',
+    'Next: restore m2 with the commands of the plan, unless that is done.',
     'Then: start all members with `--quota-backend-bytes=6442450944`, and run',
   ]);
   expect(done(0)[2]).toContain(
