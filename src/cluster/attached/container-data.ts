@@ -6,7 +6,7 @@ import type { Machine } from '../../etcd/diagnosis/machine.ts';
 import { dataFolderOf, type EtcdInvocation, settingOf } from './etcd-settings.ts';
 import type { Place } from './identify-members.ts';
 import { deletedFiles, whyEmptied } from './limits.ts';
-import { spareIn, whyCannotStart } from './file-faults.ts';
+import { remarksIn, whyCannotStart } from './file-faults.ts';
 import { whyElsewhere, whyMissing } from './missing-files.ts';
 import { readRealPaths } from './read-process.ts';
 
@@ -44,7 +44,7 @@ export async function findData(
   const volumes = await docker(engine, what, () => anonymousVolumes(engine, info));
   const own = { lost: removed, volumes };
   const outside = whyEmptied(info, real?.folders ?? folders, [], real?.links, own);
-  const files = real ? spareIn(real.faults) : { hidesFiles: true };
+  const files = real ? remarksIn(real.faults) : { hidesFiles: true };
   if (outside === undefined) return files;
   const isKnown = real !== undefined || !invocation.isGuess;
   return info.HostConfig.AutoRemove && isKnown

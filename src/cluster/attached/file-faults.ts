@@ -35,6 +35,7 @@ const leastReservedBytes = 32 * 1024 ** 2;
  * - `no spare`: the file with which its log will continue was deleted.
  * - `full`: it has no room beside its log. Root may use the reserved blocks.
  * - `moved`: the database or the log that it has open is not where its settings lead now.
+ * - `unseen`: this shell may not look there. It may lack groups that etcd has.
  * - `no output`: the folder of a file in `--log-outputs` is gone. With rotation, etcd creates it.
  * - `no certificate`, `closed certificate`: a file of TLS or of tokens is gone or empty, or its user may not read it.
  * - `closed folder`, `closed settings`: its user may not enter a folder above one of its files, or not read its configuration file.
@@ -93,16 +94,18 @@ for path in ${outputs.map(seen).join(' ')}; do
   [ -e "$path" -o -L "$path" -o ! -x "\${path%/*}" ] || needs '?w' '?w?' denied "\${path%/*}"
 done
 for path in ${certificates.map(seen).join(' ')}; do
+  given=$path
   ! to=$(readlink -m "$path" 2>/dev/null) || [ -e "$path" ] || path=${folder}/root$to
   [ -e "$path" ] || ! lacks "$path" || echo no certificate
   [ -s "$path" -o ! -f "$path" ] || echo no certificate
+  case $given in ${folder}/root/*) ;; *) to= ;; esac
   while to=\${to%/*}; [ -n "$to" ]; do needs '??[xs]' '??[xst]' 'closed folder' ${folder}/root"$to"; done
   needs r 'r??' 'closed certificate' "$path"
 done
 [ ! -d ${log} -o ! -r ${log} ] || ls ${log} | grep -q '[.]wal$' || echo moved
 ${openFiles(folder)} | grep '[.]wal$' | while read -r file; do [ ${folder}/root"$file" -ef ${log}/"\${file##*/}" ] || [ ! -f ${folder}/root"$file" ] || echo moved; done
 for fd in ${folder}/fd/*; do [ ! $fd -ef ${seen(member)}/snap/db ] || exit 0; done
-[ ! -e ${seen(member)}/snap/db ] && isClosed ${seen(member)}/snap/db && echo closed folder || echo moved )`;
+[ ! -e ${seen(member)}/snap/db ] && isClosed ${seen(member)}/snap/db && echo unseen || echo moved )`;
 }
 
 function foldersAbove(path: string): string[] {
@@ -135,9 +138,11 @@ const tokenKeysOf = (invocation: EtcdInvocation): string[] =>
 
 const tlsKinds = ['cert', 'key', 'client-cert', 'client-key', 'trusted-ca'];
 
-/** A restart is the remedy for this, so it is no reason of `whyCannotStart`. */
-export const spareIn = (printed = ''): Pick<Machine, 'lacksSpareLog'> =>
-  printed.includes('no spare') ? { lacksSpareLog: true } : {};
+/** What is no reason of `whyCannotStart`. A restart is the remedy for a lost spare file. */
+export const remarksIn = (printed = ''): Pick<Machine, 'lacksSpareLog' | 'hidesFiles'> => ({
+  ...(printed.includes('no spare') && { lacksSpareLog: true }),
+  ...(printed.includes('unseen') && { hidesFiles: true }),
+});
 
 /**
  * Why a member cannot start again, by what `printFileFaults` printed and its metrics. Without a snapshot file it needs

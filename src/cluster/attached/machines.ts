@@ -9,7 +9,7 @@ import { listed } from '../../lib/listed.ts';
 import { readClusterFile } from './cluster-file.ts';
 import { findData } from './container-data.ts';
 import { type EtcdInvocation, namesIn, settingOf } from './etcd-settings.ts';
-import { spareIn } from './file-faults.ts';
+import { remarksIn } from './file-faults.ts';
 import { inspectMember } from './find-containers.ts';
 import { pidOf } from './describe-host.ts';
 import { editedIdentity, type HostEtcd, readHostEtcd } from './host-etcd.ts';
@@ -182,7 +182,7 @@ async function onHost(host: string, info: MemberInfo, target: Place['target']): 
       ...factsOf(etcd.invocation),
       ...etcd.starts,
       ...(etcd.lost !== undefined && { lost: etcd.lost }),
-      ...spareIn(etcd.fileFaults),
+      ...remarksIn(etcd.fileFaults),
       ...(await joiningOf(etcd, info, (script) => session.must(script))),
       // The flags of k3s are not for its etcd, whose file it writes after its own start.
       ...(isK3s(etcd) && { flags: [], fileChangedAtMs: 0, hidesFiles: true }),

@@ -24,12 +24,14 @@ export async function readInvocation(
 ): Promise<EtcdInvocation> {
   // Even a program called `etcd` may be a script that adds flags.
   const seen = await readProcess(engine.docker.getContainer(info.Id)).catch(() => undefined);
-  if (seen === undefined) {
+  const guess = async () => {
     const declared = await withFile(engine, info, invocationOf(info));
-    return { ...declared, isGuess: !namesEtcd(declared.command) };
-  }
+    return { ...declared, isGuess: seen !== undefined || !namesEtcd(declared.command) };
+  };
+  if (seen === undefined) return guess();
   const { started, printed } = seen;
-  if (printed === undefined) return withFile(engine, info, started);
+  if (printed === undefined)
+    return (await withFile(engine, info, started).catch(unlessBroken)) ?? guess();
   const path = fileOf(info, started);
   const read = async () => ({
     ...started,
@@ -71,12 +73,16 @@ async function withFile(
   const path = fileOf(info, invocation);
   if (!path) return invocation;
   const where = `${path} of ${info.Name.slice(1)}`;
+  const isListed = info.Mounts.some(({ Destination }) => `${path}/`.startsWith(`${Destination}/`));
   const archive = await docker(engine, `read ${where}`, () =>
     engine.docker.getContainer(info.Id).getArchive({ path }),
   ).catch((error: DrillError) => {
     if (hasLostMount(error.cause)) throw new BrokenSettings(where, lostMount);
-    // An unseen script may write the file anew, and the engine sees neither /dev nor /proc.
-    const isNeeded = invocation.isLiteral && !/^\/(?:dev|proc)\//.test(path);
+    // A script may write the file anew, and the engine sees neither /dev nor /proc.
+    const isNeeded =
+      invocation.isLiteral &&
+      (isListed || path === fileOf(info, invocationOf(info))) &&
+      !/^\/(?:dev|proc)\//.test(path);
     throw isNeeded && isGone(error.cause)
       ? new BrokenSettings(where, 'it is gone, or closed to its user')
       : error;
@@ -92,9 +98,6 @@ async function withFile(
       : Math.max(entry.header.mtime?.getTime() ?? 0, invocation.fileChangedAtMs ?? 0);
     if (Object.keys(file).length > 0) return { ...invocation, file, fileChangedAtMs };
     // Of a mount that it does not list, such as a config of Swarm, the engine shows an empty file.
-    const isListed = info.Mounts.some(({ Destination }) =>
-      `${path}/`.startsWith(`${Destination}/`),
-    );
     if (entry.header.type === 'file' && isListed) throw new BrokenSettings(where, 'it is empty');
   }
   throw new DrillError(`${where} has no settings, or is a link.`);

@@ -182,7 +182,7 @@ function volumes({ members }: ClusterState): Unchecked[] {
 
 function dataFiles({ members }: ClusterState): Unchecked[] {
   const hidden = members.filter(({ hidesFiles }) => hidesFiles);
-  const what = `whether ${nameList(hidden)} would find all files and free space at the next start: drill sees only part of that in k3s and in an image without a shell`;
+  const what = `whether ${nameList(hidden)} would find all files and free space at the next start: drill sees only part of that in k3s, in an image without a shell, and in folders that are closed to it`;
   return hidden.length === 0 ? [] : [{ name: 'data-files', what, isUsual: true }];
 }
 

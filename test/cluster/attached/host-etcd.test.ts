@@ -25,7 +25,7 @@ import {
 import { findHostDisk, findOwnDisk } from '../../../src/cluster/attached/own-disk.ts';
 import {
   printFileFaults,
-  spareIn,
+  remarksIn,
   whyCannotStart,
 } from '../../../src/cluster/attached/file-faults.ts';
 import type { Session } from '../../../src/cluster/session.ts';
@@ -770,8 +770,13 @@ test.for([
   ['echo >key', ['--auth-token=jwt,priv-key=key,ttl=1m'], undefined],
   [
     `mkdir old; echo >old/crt; ln -s old/crt crt; ${onDisk('xfs', 'drwx------', 'old')}`,
-    ['--peer-cert-file=crt'],
+    ['--peer-cert-file=~/crt'],
     'may not enter',
+  ],
+  [
+    `echo >crt; ${onDisk('xfs', 'drwx------', '"${PWD##*/}"')}`,
+    ['--peer-cert-file=crt'],
+    undefined,
   ],
   [`${inGroups('4712')}; ${onDisk('xfs', '-rw-rw----')}`, [], 'may not read and write'],
   [`${inGroups('4712 $(id -g)')}; ${onDisk('xfs', '-rw-rw----')}`, [], undefined],
@@ -794,8 +799,8 @@ test.for([
 });
 
 test('finds that the next file of the log was deleted', () => {
-  expect(spareIn(faultsAfter('true'))).toEqual({});
-  expect(spareIn(faultsAfter('rm d/member/wal/0.tmp'))).toEqual({ lacksSpareLog: true });
+  expect(remarksIn(faultsAfter('true'))).toEqual({});
+  expect(remarksIn(faultsAfter('rm d/member/wal/0.tmp'))).toEqual({ lacksSpareLog: true });
 });
 
 test('looks for relative folders in the working directory of the unit', async () => {

@@ -234,10 +234,20 @@ test.concurrent.for([
   },
 );
 
-test.concurrent('finds that the file behind a script is gone', async () => {
-  await using started = await startedBy('exec ./etcd -c "$wait" --config-file=/gone.yml');
+test.concurrent('finds that the mounted file behind a script is gone', async () => {
+  const line = 'exec ./etcd -c "$wait" --config-file=/conf/gone.yml';
+  await using started = await startedBy(line, '', ['--volume=/conf']);
   await expect(started.machine()).rejects.toThrow(/gone.yml of .* it is gone/);
 });
+
+test.concurrent.for(['/dev/fd/63', '/removed.yml'])(
+  'a script may pass its settings in %s',
+  async (path) => {
+    await using started = await startedBy(`exec ./etcd -c "$wait" --config-file=${path}`);
+    expect(await started.machine()).toBeUndefined();
+    expect((await started.survey())[0]?.warning).toContain('cannot read the settings');
+  },
+);
 
 test.concurrent('finds that a mounted file was deleted on the host', async () => {
   using folder = temporaryFolder();

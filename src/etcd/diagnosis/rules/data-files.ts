@@ -11,7 +11,7 @@ export const dataFiles: Rule = (state) => {
     return { unseen: withoutFlags(state) };
   const hidden = members.filter(({ settings, hidesFiles }) => settings === undefined || hidesFiles);
   const why = hidden.some(({ hidesFiles }) => hidesFiles)
-    ? 'sees only with `--on`, and not in k3s or in an image without a shell'
+    ? 'sees only with `--on`, and not in k3s, in an image without a shell, or in folders that are closed to it'
     : 'could not read';
   return judged(
     members.flatMap((member) => problemOf(member) ?? []),
