@@ -192,7 +192,7 @@ async function backupProblem(
       (looksBelow && saved.map((each) => dirname(each)).includes(rehearse))
     ) {
       const version = running[0]?.status.storageVersion ?? '';
-      await requireEtcd(etcd, { path: 'The backup of the day', version });
+      await requireEtcd(etcd, { clusterVersion: '', path: 'The backup of the day', version });
       return lockedOut(access, running);
     }
     const { path } = await requireNewest(rehearse, identityOf(running), running.length === 0);

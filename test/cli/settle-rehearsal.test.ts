@@ -57,6 +57,9 @@ describe('rejects a file before the start if', () => {
         '/backups/monday.db was written by etcd 3.7, and etcd 3.6.16 does not start from it. Choose etcd 3.7 or newer with `--etcd`.',
       ),
     );
+    expect(() => refuseNewer({ ...of37, version: '', clusterVersion: '3.7.0' }, '3.6.16')).toThrow(
+      'written by etcd 3.7',
+    );
     refuseNewer(of37, '3.7.3');
     // 3.5 does not look.
     refuseNewer(of37, '3.5.35');

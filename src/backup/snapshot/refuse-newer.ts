@@ -14,10 +14,17 @@ export const cancelDowngrade =
  * start from the data of every newer version, but 3.5 not while a downgrade to another version is enabled.
  */
 export function refuseNewer(
-  { path, version, downgradeTo }: Pick<SnapshotSummary, 'path' | 'version' | 'downgradeTo'>,
+  {
+    path,
+    version,
+    clusterVersion,
+    downgradeTo,
+  }: Pick<SnapshotSummary, 'path' | 'version' | 'clusterVersion' | 'downgradeTo'>,
   etcd: string,
 ): void {
-  const written = version === '' ? 0 : minorOf(version);
+  // The storage version follows that of the cluster after some seconds.
+  const versions = downgradeTo === undefined ? [version, clusterVersion] : [version];
+  const written = Math.max(...versions.map((each) => (each === '' ? 0 : minorOf(each))));
   const reads = minorOf(etcd);
   const target = downgradeTo === undefined ? reads : minorOf(downgradeTo);
   if (reads === 5 && target !== 5)

@@ -1,3 +1,4 @@
+import minorOf from 'semver/functions/minor.js';
 import { resolve } from 'node:path';
 import { type VerifiedBackup, verifyBackup } from '../../backup/take/verify-backup.ts';
 import { command, json } from '../command.ts';
@@ -36,7 +37,10 @@ export const rawRisks = [
 
 export function verifiedLines({ summary, manifest }: VerifiedBackup): string[] {
   const { path, sha256, version, keys, revision, sizeBytes } = summary;
-  const format = version === '' ? 'etcd 3.5 or older' : version;
+  const isYoung = summary.clusterVersion !== '' && minorOf(summary.clusterVersion) > 5;
+  const format =
+    version ||
+    (isYoung ? `not yet recorded, cluster version ${summary.clusterVersion}` : 'etcd 3.5 or older');
   const whole = [
     summary.isRaw ? `${path} can be read` : `${path} is intact`,
     ...(summary.isRaw ? rawRisks.map((risk) => `  ${risk}`) : []),
