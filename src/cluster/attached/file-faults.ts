@@ -36,6 +36,7 @@ const leastReservedBytes = 32 * 1024 ** 2;
  * - `full`: it has no room beside its log. Root may use the reserved blocks.
  * - `moved`: the database or the log that it has open is not where its settings lead now.
  * - `unseen`: this shell may not look there. It may lack groups that etcd has.
+ * - `stale`: a mount with a certificate or an output was deleted or replaced outside, so the next start sees something else.
  * - `no output`: the folder of a file in `--log-outputs` is gone. With rotation, etcd creates it.
  * - `no certificate`, `closed certificate`: a file of TLS or of tokens is gone or empty, or its user may not read it.
  * - `closed folder`, `closed settings`: its user may not enter a folder above one of its files, or not read its configuration file.
@@ -79,6 +80,8 @@ needs() { own=$1 other=$2 fault=$3; shift 3; grep -qs '^CapEff:.*[2-7a-f]$' ${fo
   case $(stat -Lc '%u %A' "$each") in "$user "?$own*) ;; "$user "*) false ;; '' | *$other) ;; *' '????$other*) shares "$each" ;; *) false ;; esac || echo $fault
 done; } 2>/dev/null
 needs rw '?w?' denied ${data.map(seen).join(' ')} ${log} ${log}/$file
+needs r 'r??' denied ${log}/*.wal
+${openFiles(folder)} | grep '[.]wal$' | while read -r file; do needs rw '?w?' denied ${log}/"\${file##*/}"; done
 needs '?w' '?w?' denied ${outputs.map(seen).join(' ')}
 ! ${openFiles(folder)} | grep -q '/[01][.]tmp (deleted)$' || echo no spare
 set -- $(stat -fc '%a %f %S %b' ${log}/. 2>/dev/null) 0 0 0 0
@@ -89,11 +92,16 @@ needs '??[xs]' '??[xst]' 'closed folder' ${[...new Set(above)].map(seen).join(' 
 needs r 'r??' 'closed settings' ${settings.map(seen).join(' ')}
 lacks() { up=$1; until [ -d "$up" -o -L "$up" ]; do up=\${up%/*}; done; [ "$up" != "$1" -a -x "$up" ]; }
 isClosed() { up=$1; until [ -d "$up" ]; do up=\${up%/*}; done; [ ! -x "$up" ]; }
+isStale() { grep -s '//deleted ' ${folder}/mountinfo | while read -r _ _ _ _ at _; do
+  case $1/ in ${folder}/root"$(printf %b "$at")"/*) echo stale ;; esac
+done | grep stale; }
 for path in ${outputs.map(seen).join(' ')}; do
+  ! isStale "$path" || continue
   ! lacks "\${path%/*}" || echo no output
   [ -e "$path" -o -L "$path" -o ! -x "\${path%/*}" ] || needs '?w' '?w?' denied "\${path%/*}"
 done
 for path in ${certificates.map(seen).join(' ')}; do
+  ! isStale "$path" || continue
   given=$path
   ! to=$(readlink -m "$path" 2>/dev/null) || [ -e "$path" ] || path=${folder}/root$to
   [ -e "$path" ] || ! lacks "$path" || echo no certificate
@@ -113,18 +121,24 @@ function foldersAbove(path: string): string[] {
   return up === '/' || up === '.' ? [] : [...foldersAbove(up), up];
 }
 
+const isNoFile = /^(?:std(?:out|err)|default|systemd\/journal|)$|^\/(?:dev|proc)\/|^\w+:|^ /;
+
 const outputsOf = (invocation: EtcdInvocation): string[] =>
   isSwitchedOn(settingOf(invocation, 'enable-log-rotation'))
     ? []
     : (settingOf(invocation, 'log-outputs') ?? '')
         .replaceAll(/["[\]]/g, '')
         .split(',')
-        .filter((output) => /^\/(?!dev\/|proc\/)/.test(output));
+        .filter((output) => !isNoFile.test(output));
 
 /** etcd loads those for peers even without `https`. With a certificate of its own making, it may ignore them. */
 const tlsFilesOf = (invocation: EtcdInvocation): string[] =>
   ['peer-', ...(servesTls(invocation) ? [''] : [])]
-    .filter((prefix) => settingOf(invocation, `${prefix}cert-file`))
+    .filter(
+      (prefix) =>
+        settingOf(invocation, `${prefix}cert-file`) ||
+        !isSwitchedOn(settingOf(invocation, `${prefix}auto-tls`)),
+    )
     .flatMap((prefix) => tlsKinds.map((kind) => `${prefix}${kind}-file`))
     .flatMap((name) => settingOf(invocation, name) || []);
 
@@ -139,8 +153,11 @@ const tokenKeysOf = (invocation: EtcdInvocation): string[] =>
 const tlsKinds = ['cert', 'key', 'client-cert', 'client-key', 'trusted-ca'];
 
 /** What is no reason of `whyCannotStart`. A restart is the remedy for a lost spare file. */
-export const remarksIn = (printed = ''): Pick<Machine, 'lacksSpareLog' | 'hidesFiles'> => ({
+export const remarksIn = (
+  printed = '',
+): Pick<Machine, 'lacksSpareLog' | 'hidesFiles' | 'hasStaleMount'> => ({
   ...(printed.includes('no spare') && { lacksSpareLog: true }),
+  ...(printed.includes('stale') && { hasStaleMount: true }),
   ...(printed.includes('unseen') && { hidesFiles: true }),
 });
 

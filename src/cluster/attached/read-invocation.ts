@@ -30,7 +30,8 @@ export async function readInvocation(
   };
   if (seen === undefined) return guess();
   const { started, printed } = seen;
-  if (printed === undefined)
+  // Its first line has the times. A pipe is empty once etcd has read it.
+  if (printed === undefined || !/\n\s*\S/.test(printed))
     return (await withFile(engine, info, started).catch(unlessBroken)) ?? guess();
   const path = fileOf(info, started);
   const read = async () => ({

@@ -3,7 +3,7 @@ import minorOf from 'semver/functions/minor.js';
 import { nameList } from '../../lib/listed.ts';
 import { hiddenLinks, hiddenQuota } from '../diagnosis/compare-members.ts';
 import { diagnose } from '../diagnosis/diagnose.ts';
-import { editedIn, hiddenNextStart, withUnreadStart } from '../diagnosis/edited.ts';
+import { editedIn, hiddenMounts, hiddenNextStart, withUnreadStart } from '../diagnosis/edited.ts';
 import { usuallyHidden } from '../diagnosis/hidden-certificates.ts';
 import { peerLinks } from '../diagnosis/peer-links.ts';
 import {
@@ -43,6 +43,7 @@ export const uncheckedFacts = (state: ClusterState, to: string): Unchecked[] => 
   ...newGo(state, to),
   ...editedUnits(state),
   ...editedFiles(state),
+  ...staleMounts(state),
   ...volumes(state),
   ...dataFiles(state),
   ...tokenKeys(state),
@@ -171,6 +172,11 @@ function editedFiles(state: ClusterState): Unchecked[] {
   const edited = editedIn(state, 'fileChangedAtMs');
   const what = `whether ${nameList(edited)} can start with the configuration file, which seems to have changed since the last start`;
   return edited.length === 0 ? [] : [{ name: 'config-file', what, isUsual: false }];
+}
+
+function staleMounts(state: ClusterState): Unchecked[] {
+  const what = hiddenMounts(state);
+  return what === undefined ? [] : [{ name: 'mounts', what, isUsual: false }];
 }
 
 /** The program may also be replaced inside the container. */

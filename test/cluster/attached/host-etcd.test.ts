@@ -692,6 +692,8 @@ const onDisk = (type: string, mode = '-rw-rw-rw-', file = 'db') =>
 
 const inGroups = (groups: string) => `echo "Groups: ${groups}" >p/status; id() { :; }`;
 
+const staleLogs = 'echo "1 2 3:4 /host//deleted $PWD/logs rw" >p/mountinfo';
+
 const peerTls = [
   '--listen-peer-urls=https://a:1',
   '--peer-cert-file=crt',
@@ -785,6 +787,21 @@ test.for([
     [],
     undefined,
   ],
+  ['rmdir logs', ['--log-outputs=default,logs/e.log'], '`--log-outputs` is gone'],
+  ['true', ['--log-outputs=systemd/journal,e.log'], undefined],
+  [`${staleLogs}; rmdir logs`, ['--log-outputs=~/logs/e.log'], undefined],
+  ['true', ['--peer-trusted-ca-file=ca'], 'Put the file back'],
+  [
+    `seq 99 >d/member/wal/old.wal; ${onDisk('xfs', '-rw-------', 'old.wal')}`,
+    [],
+    'may not read and write',
+  ],
+  [`seq 99 >d/member/wal/old.wal; ${onDisk('xfs', '-rw-r--r--', 'old.wal')}`, [], undefined],
+  [
+    `exec 6>d/member/wal/old.wal; ${onDisk('xfs', '-rw-r--r--', 'old.wal')}`,
+    [],
+    'may not read and write',
+  ],
   ['chmod u-r d/member/snap/db', [], 'may not read'],
   ['chmod u-w $wal', [], 'may not read and write'],
   ["chmod u-w $wal; echo 'CapEff: 000001ffffffffff' >p/status", [], undefined],
@@ -796,6 +813,13 @@ test.for([
   expect(await whyCannotStart(faultsAfter(change, ...flags), target)).toEqual(
     why && expect.stringContaining(why),
   );
+});
+
+test('finds a mount that was deleted outside, if a setting leads there', () => {
+  expect(remarksIn(faultsAfter(staleLogs, '--peer-cert-file=~/logs/crt'))).toEqual({
+    hasStaleMount: true,
+  });
+  expect(remarksIn(faultsAfter(staleLogs, '--log-outputs=~/logs.txt'))).toEqual({});
 });
 
 test('finds that the next file of the log was deleted', () => {

@@ -77,6 +77,7 @@ test.for([
   ['name: old', invalid, '/etc/etcd.yaml'],
   ['name: old', '', '/etc/etcd.yaml'],
   [undefined, '', '/etc'],
+  ['', '', '/etc'],
   [undefined, invalid, '/etc'],
   [undefined, undefined, '/etc'],
 ] as const)(
