@@ -17,9 +17,7 @@ export async function findData(
   invocation: EtcdInvocation,
   members: readonly Pick<Place, 'container'>[],
   target: EtcdTarget,
-): Promise<
-  Pick<Machine, 'lost' | 'hasNoVolume' | 'hidesFiles' | 'lacksSpareLog' | 'hasStaleMount'>
-> {
+): Promise<Pick<Machine, 'lost' | 'hasNoVolume' | 'hidesFiles' | 'lacksSpareLog' | 'doubt'>> {
   const what = `inspect the volumes of ${info.Name.slice(1)}`;
   const unheld = await docker(engine, what, () => unheldVolumes(engine, info, members));
   const mounts = [

@@ -155,11 +155,36 @@ const tlsKinds = ['cert', 'key', 'client-cert', 'client-key', 'trusted-ca'];
 /** What is no reason of `whyCannotStart`. A restart is the remedy for a lost spare file. */
 export const remarksIn = (
   printed = '',
-): Pick<Machine, 'lacksSpareLog' | 'hidesFiles' | 'hasStaleMount'> => ({
+): Pick<Machine, 'lacksSpareLog' | 'hidesFiles' | 'doubt'> => ({
   ...(printed.includes('no spare') && { lacksSpareLog: true }),
-  ...(printed.includes('stale') && { hasStaleMount: true }),
+  ...(printed.includes('stale') && {
+    doubt:
+      'a mount with a certificate or a log file was deleted or replaced on the host, and the container still sees the old one',
+  }),
   ...(printed.includes('unseen') && { hidesFiles: true }),
 });
+
+const repairable = {
+  denied:
+    'its user may not read and write its database, its write-ahead log or one of their folders, or may not create or write to a file in `--log-outputs`. Correct their owner and mode',
+  'closed settings': 'its user may not read its configuration file. Correct the owner and mode',
+  'no output':
+    'the folder of a file in `--log-outputs` is gone, and etcd does not create it. Create it again',
+  'no certificate':
+    'a certificate, key or authority that its settings name is gone or empty. Put the file back',
+  'closed folder':
+    'its user may not enter a folder above its data, or above a file that its settings name. Correct the owner and mode',
+  'closed certificate':
+    'its user may not read a certificate, key or authority that its settings name. Correct the owner and mode',
+};
+
+/** A program that runs before etcd may correct owners, and create folders and certificates. */
+export function afterScript<T extends Pick<Machine, 'lost' | 'doubt'>>(found: T) {
+  const { lost = '', ...rest } = found;
+  return Object.values(repairable).includes(lost)
+    ? { ...rest, doubt: `unless what starts it repairs this, ${lost}` }
+    : found;
+}
 
 /**
  * Why a member cannot start again, by what `printFileFaults` printed and its metrics. Without a snapshot file it needs
@@ -173,28 +198,20 @@ export async function whyCannotStart(
     return 'the disk of its write-ahead log is full, and etcd usually needs free space to start. Make room';
   if (printed.includes('damaged'))
     return 'a file of its write-ahead log was deleted or truncated, and etcd cannot start without it. Replace the member';
-  if (printed.includes('denied'))
-    return 'its user may not read and write its database, its write-ahead log or one of their folders, or may not create or write to a file in `--log-outputs`. Correct their owner and mode';
-  if (printed.includes('closed settings'))
-    return 'its user may not read its configuration file. Correct the owner and mode';
-  if (printed.includes('no output'))
-    return 'the folder of a file in `--log-outputs` is gone, and etcd does not create it. Create it again';
-  if (printed.includes('no certificate'))
-    return 'a certificate, key or authority that its settings name is gone or empty. Put the file back';
-  if (printed.includes('closed folder'))
-    return 'its user may not enter a folder above its data, or above a file that its settings name. Correct the owner and mode';
-  if (printed.includes('closed certificate'))
-    return 'its user may not read a certificate, key or authority that its settings name. Correct the owner and mode';
-  if (!printed.includes('no snapshot')) return undefined;
+  if (await lacksSnapshot(printed, target))
+    return 'its `*.snap` files were deleted or emptied, and etcd before 3.7 cannot start without one. Wait until it writes the next, or replace the member';
+  return Object.entries(repairable).find(([fault]) => printed.includes(fault))?.[1];
+}
+
+async function lacksSnapshot(printed: string, target: EtcdTarget): Promise<boolean> {
+  if (!printed.includes('no snapshot')) return false;
   const { metrics = {} } = (await readMetrics(target)) ?? {};
   if (!printed.includes('purged') && sumOf(metrics, 'etcd_network_snapshot_receive_success') === 0)
-    return undefined;
+    return false;
   await using client = openClient(target);
   // One that does not tell its version may need the file.
   const status = await openAdmin(client)
     .status(patientMs)
     .catch(() => undefined);
-  return status && supports(status.version, 'start without a snapshot file')
-    ? undefined
-    : 'its `*.snap` files were deleted or emptied, and etcd before 3.7 cannot start without one. Wait until it writes the next, or replace the member';
+  return !status || !supports(status.version, 'start without a snapshot file');
 }

@@ -9,7 +9,7 @@ import { listed } from '../../lib/listed.ts';
 import { readClusterFile } from './cluster-file.ts';
 import { findData } from './container-data.ts';
 import { type EtcdInvocation, namesIn, settingOf } from './etcd-settings.ts';
-import { remarksIn } from './file-faults.ts';
+import { afterScript, remarksIn } from './file-faults.ts';
 import { inspectMember } from './find-containers.ts';
 import { pidOf } from './describe-host.ts';
 import { editedIdentity, type HostEtcd, readHostEtcd } from './host-etcd.ts';
@@ -137,12 +137,13 @@ export async function machineOf(
     engine.docker.getContainer(container),
     invocationOf(inspected).command,
   ).catch(() => undefined);
+  const data = await findData(engine, inspected, invocation, [{ container }], target);
   return {
     ...(scripts?.writtenAtMs && { unitChangedAtMs: scripts.writtenAtMs }),
     hasOwnNetwork: inspected.HostConfig.NetworkMode !== 'host',
     startedAtMs,
     ...factsOf(invocation),
-    ...(await findData(engine, inspected, invocation, [{ container }], target)),
+    ...(invocationOf(inspected).isLiteral ? data : afterScript(data)),
     async readCpu() {
       const stats = await engine.docker
         .getContainer(container)
@@ -177,12 +178,15 @@ async function onHost(host: string, info: MemberInfo, target: Place['target']): 
   const session = await openHostShell(host);
   try {
     const etcd = await readHostEtcd(session, host, info, target);
+    const data = {
+      ...(etcd.lost !== undefined && { lost: etcd.lost }),
+      ...remarksIn(etcd.fileFaults),
+    };
     return {
       host,
       ...factsOf(etcd.invocation),
       ...etcd.starts,
-      ...(etcd.lost !== undefined && { lost: etcd.lost }),
-      ...remarksIn(etcd.fileFaults),
+      ...(etcd.isStartedDirectly && !etcd.isPrepared ? data : afterScript(data)),
       ...(await joiningOf(etcd, info, (script) => session.must(script))),
       // The flags of k3s are not for its etcd, whose file it writes after its own start.
       ...(isK3s(etcd) && { flags: [], fileChangedAtMs: 0, hidesFiles: true }),

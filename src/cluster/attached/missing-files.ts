@@ -12,12 +12,16 @@ import { hasShell } from './read-process.ts';
 
 const listsWithinMs = 5000;
 
-export const lostMount =
-  'a file that is mounted on its own was deleted on the host, and the engine has made a folder in its place';
+export const lostMount = 'a file or folder that the container mounts is gone on the host';
 
-/** The engine mounts everything anew to read a file, as it does to start the container. */
-export const hasLostMount = (error: unknown): boolean =>
-  /\bmount.*not a directory/.test(messageOf(error));
+/**
+ * The engine mounts everything anew to read a file, as it does to start the container. If a source is gone, it finds
+ * nothing at all, or makes a folder in the place of a file.
+ */
+export const hasLostMount = async (container: Docker.Container, error: unknown): Promise<boolean> =>
+  isGone(error)
+    ? container.infoArchive({ path: '/' }).then(() => false, isGone)
+    : /\bmount.*not a directory/.test(messageOf(error));
 
 /**
  * Without a shell, the engine still tells whether the next start finds a database and a log. It does not see `/dev`, and
@@ -38,7 +42,7 @@ export async function whyMissing(
     try {
       if (path.startsWith('/dev/') || !(await lacks(path))) return undefined;
     } catch (error) {
-      if (hasLostMount(error)) return `${lostMount}. Put the file back`;
+      if (await hasLostMount(container, error)) return `${lostMount}. Put it back`;
       if (!isGone(error)) return undefined;
     }
     return whyElsewhere(info, invocation);

@@ -9,12 +9,17 @@ const mostSpaces = 200;
  * ignores the case of keys, and resolves `<<`.
  */
 export function parseSettings(given: string): Record<string, unknown> {
-  let text = given;
+  // etcd also reads UTF-16, which PowerShell writes. As UTF-8, it has two invalid bytes first, and many zeros.
+  let text = given.startsWith('\uFFFD\uFFFD') ? given.slice(2).replaceAll('\0', '') : given;
   let first: Error | undefined;
   for (let spaces = 0; spaces <= mostSpaces; spaces += 1) {
     const document = parseDocument(text, { uniqueKeys: false, merge: true });
     const error = document.errors.find(({ code }) => code !== 'MULTIPLE_DOCS');
-    if (error === undefined) return inLowerCase(document.toJS() ?? {});
+    if (error === undefined) {
+      const settings: unknown = document.toJS() ?? {};
+      if (settings?.constructor !== Object) throw new Error('it has no `key: value`');
+      return inLowerCase(settings);
+    }
     if (!lacksSpace.test(error.message)) throw error;
     first ??= error;
     const next = text.length - text.slice(error.pos[0]).trimStart().length;

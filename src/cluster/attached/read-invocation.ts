@@ -75,19 +75,20 @@ async function withFile(
   if (!path) return invocation;
   const where = `${path} of ${info.Name.slice(1)}`;
   const isListed = info.Mounts.some(({ Destination }) => `${path}/`.startsWith(`${Destination}/`));
-  const archive = await docker(engine, `read ${where}`, () =>
-    engine.docker.getContainer(info.Id).getArchive({ path }),
-  ).catch((error: DrillError) => {
-    if (hasLostMount(error.cause)) throw new BrokenSettings(where, lostMount);
-    // A script may write the file anew, and the engine sees neither /dev nor /proc.
-    const isNeeded =
-      invocation.isLiteral &&
-      (isListed || path === fileOf(info, invocationOf(info))) &&
-      !/^\/(?:dev|proc)\//.test(path);
-    throw isNeeded && isGone(error.cause)
-      ? new BrokenSettings(where, 'it is gone, or closed to its user')
-      : error;
-  });
+  const container = engine.docker.getContainer(info.Id);
+  const archive = await docker(engine, `read ${where}`, () => container.getArchive({ path })).catch(
+    async (error: DrillError) => {
+      if (await hasLostMount(container, error.cause)) throw new BrokenSettings(where, lostMount);
+      // A script may write the file anew, and the engine sees neither /dev nor /proc.
+      const isNeeded =
+        invocation.isLiteral &&
+        (isListed || path === fileOf(info, invocationOf(info))) &&
+        !/^\/(?:dev|proc)\//.test(path);
+      throw isNeeded && isGone(error.cause)
+        ? new BrokenSettings(where, 'it is gone, or closed to its user')
+        : error;
+    },
+  );
   const entries = extract();
   archive.once('error', (error) => entries.destroy(error)).pipe(entries);
   for await (const entry of entries) {

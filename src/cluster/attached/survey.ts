@@ -201,8 +201,8 @@ async function surveyContainer(
     ...(isAfterStart(scripts?.writtenAtMs, startedAtMs) && {
       warning: `The start script of ${info.Name.slice(1)} has changed since its start, and a restart applies that. Check that it is as intended.`,
     }),
-    ...(data.hasStaleMount && {
-      warning: `A file or folder that ${info.Name.slice(1)} mounts was deleted or replaced on the host, and a restart applies that. Check that etcd finds its certificates and may write its log.`,
+    ...(data.doubt && {
+      warning: `Check that ${info.Name.slice(1)} would come back from a restart: ${data.doubt}.`,
     }),
     ...(namesEtcd([info.Path]) && edited(info.Name.slice(1), invocation, startedAtMs)),
     traffic,

@@ -26,10 +26,9 @@ export function hiddenNextStart(state: ClusterState): string | undefined {
 export const withUnreadStart = ({ members }: ClusterState): MemberState[] =>
   members.filter(({ settings, nextStart }) => settings !== undefined && nextStart === undefined);
 
-/** A container sees the old files until it restarts. */
-export function hiddenMounts({ members }: ClusterState): string | undefined {
-  const stale = members.filter(({ hasStaleMount }) => hasStaleMount);
-  return stale.length === 0
-    ? undefined
-    : `whether ${nameList(stale)} would find all certificates and log files again, because a mounted file or folder was deleted or replaced on the host`;
-}
+export const doubtsIn = ({ members }: ClusterState): string | undefined =>
+  members
+    .flatMap(({ name, doubt }) =>
+      doubt ? `whether ${name} would come back from a restart: ${doubt}` : [],
+    )
+    .join('; ') || undefined;

@@ -9,8 +9,8 @@ export interface Machine extends AsyncDisposable {
   readonly lost?: string;
   /** drill cannot look at its files: in k3s, or in an image without a shell. */
   readonly hidesFiles?: boolean;
-  /** A mount with a certificate or a log file was deleted or replaced outside its container. */
-  readonly hasStaleMount?: boolean;
+  /** Why it may not come back from a restart. */
+  readonly doubt?: string;
   /** The file that it has preallocated for its write-ahead log was deleted. */
   readonly lacksSpareLog?: boolean;
   /** Its data is part of its container. */

@@ -107,8 +107,8 @@ const memberState = z.object({
   hasUnreadMachine: z.boolean().optional(),
   /** Whether drill could not look at its files, although it knows its machine. */
   hidesFiles: z.boolean().optional(),
-  /** Whether a mount with a certificate or a log file was deleted or replaced outside its container. */
-  hasStaleMount: z.boolean().optional(),
+  /** Why it may not come back from a restart. */
+  doubt: z.string().optional(),
   /** Whether the file that it has preallocated for its write-ahead log was deleted. */
   lacksSpareLog: z.boolean().optional(),
   /** Whether its data is part of its container. */

@@ -38,7 +38,7 @@ export async function watchMember(
     ...(machine.hasOwnNetwork && { hasOwnNetwork: true }),
     ...(machine.lost && { lost: machine.lost }),
     ...(machine.hidesFiles && { hidesFiles: true }),
-    ...(machine.hasStaleMount && { hasStaleMount: true }),
+    ...(machine.doubt && { doubt: machine.doubt }),
     ...(machine.lacksSpareLog && { lacksSpareLog: true }),
     ...(machine.joins && { joins: machine.joins }),
     ...(machine.hasNoVolume && { hasNoVolume: true }),

@@ -3,7 +3,7 @@ import minorOf from 'semver/functions/minor.js';
 import { nameList } from '../../lib/listed.ts';
 import { hiddenLinks, hiddenQuota } from '../diagnosis/compare-members.ts';
 import { diagnose } from '../diagnosis/diagnose.ts';
-import { editedIn, hiddenMounts, hiddenNextStart, withUnreadStart } from '../diagnosis/edited.ts';
+import { editedIn, doubtsIn, hiddenNextStart, withUnreadStart } from '../diagnosis/edited.ts';
 import { usuallyHidden } from '../diagnosis/hidden-certificates.ts';
 import { peerLinks } from '../diagnosis/peer-links.ts';
 import {
@@ -43,7 +43,7 @@ export const uncheckedFacts = (state: ClusterState, to: string): Unchecked[] => 
   ...newGo(state, to),
   ...editedUnits(state),
   ...editedFiles(state),
-  ...staleMounts(state),
+  ...doubtfulStarts(state),
   ...volumes(state),
   ...dataFiles(state),
   ...tokenKeys(state),
@@ -174,9 +174,9 @@ function editedFiles(state: ClusterState): Unchecked[] {
   return edited.length === 0 ? [] : [{ name: 'config-file', what, isUsual: false }];
 }
 
-function staleMounts(state: ClusterState): Unchecked[] {
-  const what = hiddenMounts(state);
-  return what === undefined ? [] : [{ name: 'mounts', what, isUsual: false }];
+function doubtfulStarts(state: ClusterState): Unchecked[] {
+  const what = doubtsIn(state);
+  return what === undefined ? [] : [{ name: 'restart', what, isUsual: false }];
 }
 
 /** The program may also be replaced inside the container. */

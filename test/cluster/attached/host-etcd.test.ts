@@ -817,7 +817,7 @@ test.for([
 
 test('finds a mount that was deleted outside, if a setting leads there', () => {
   expect(remarksIn(faultsAfter(staleLogs, '--peer-cert-file=~/logs/crt'))).toEqual({
-    hasStaleMount: true,
+    doubt: expect.stringContaining('deleted or replaced'),
   });
   expect(remarksIn(faultsAfter(staleLogs, '--log-outputs=~/logs.txt'))).toEqual({});
 });

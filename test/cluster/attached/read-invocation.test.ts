@@ -33,7 +33,11 @@ function read(inside: string | undefined, outside: string | undefined, at: strin
     archive.finalize();
     return archive;
   };
-  const container = { ...(inside !== undefined && shellWith(inside)), getArchive };
+  const container = {
+    ...(inside !== undefined && shellWith(inside)),
+    getArchive,
+    infoArchive: async () => ({}),
+  };
   const engine = {
     location: { kind: 'local' },
     dataRoot: '/',
@@ -78,6 +82,7 @@ test.for([
   ['name: old', '', '/etc/etcd.yaml'],
   [undefined, '', '/etc'],
   ['', '', '/etc'],
+  ['404 not found', undefined, '/etc'],
   [undefined, invalid, '/etc'],
   [undefined, undefined, '/etc'],
 ] as const)(
@@ -99,4 +104,9 @@ test('does not miss a file that a script may write', async () => {
 
 test('does not call a file empty whose mount the engine does not list', async () => {
   expect(await read(undefined, '', '/data').catch(unlessBroken)).toBeUndefined();
+});
+
+test('reads a file that PowerShell wrote', async () => {
+  const text = Buffer.from('\uFEFFname: m1\r\n', 'utf16le').toString();
+  expect((await read(text, undefined, '/etc')).file).toEqual({ name: 'm1' });
 });

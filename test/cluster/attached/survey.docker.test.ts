@@ -1,4 +1,5 @@
-import { rmSync } from 'node:fs';
+import { mkdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { specOf } from '../../../src/cli/shared-cluster.ts';
 import { findContainers } from '../../../src/cluster/attached/find-containers.ts';
@@ -218,7 +219,32 @@ test.concurrent.for([
   const line = `${files}; ${change}; exec ./etcd -c "$wait" --config-file=yml`;
   await using started = await startedBy(line, '', user ? [user] : []);
   await using machine = await started.machine();
-  expect(machine?.lost).toContain(why);
+  expect(machine?.lost ?? machine?.doubt).toContain(why);
+});
+
+test.concurrent('a script may create the folder of the log again, but drill does not rely on it', async () => {
+  const files =
+    'install -D /dev/null /d/member/snap/db; mkdir /d/member/wal; exec 8>/d/member/wal/0-0.wal 9</d/member/snap/db';
+  await using started = await startedBy(
+    `${files}; exec ./etcd -c "$wait" --data-dir=/d --log-outputs=/logs/e.log`,
+  );
+  await using machine = await started.machine();
+  expect([machine?.lost, machine?.doubt]).toEqual([undefined, expect.stringContaining('is gone')]);
+  expect((await started.survey())[0]?.lacks.stop).toContain('is gone');
+});
+
+test.concurrent('names a mount whose source is gone, and not the file that it wanted', async () => {
+  using folder = temporaryFolder();
+  const source = join(folder.path, 'backups');
+  mkdirSync(source);
+  const mounts = ['--volume=/conf', `--mount=type=bind,src=${source},dst=/backups`];
+  await using started = await startedBy(
+    'exec ./etcd -c "$wait" --config-file=/conf/c.yml',
+    '',
+    mounts,
+  );
+  rmSync(source, { recursive: true });
+  await expect(started.machine()).rejects.toThrow('is gone on the host');
 });
 
 test.concurrent.for([
@@ -255,7 +281,7 @@ test.concurrent('finds that a mounted file was deleted on the host', async () =>
   const line = 'exec ./etcd -c "$wait" --config-file=/c.yml';
   await using started = await startedBy(line, '', [`--volume=${file}:/c.yml`]);
   rmSync(file);
-  await expect(started.machine()).rejects.toThrow('was deleted on the host');
+  await expect(started.machine()).rejects.toThrow('is gone on the host');
 });
 
 test('says that the settings are unknown if it finds no etcd process', async () => {

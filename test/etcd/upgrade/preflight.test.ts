@@ -1058,8 +1058,8 @@ test('data that a restart empties blocks the change, and data in no volume is na
   expect(namesOf(cluster())).not.toContain('volumes');
   expect(namesOf(cluster({}, { hidesFiles: true }))).toContain('data-files');
   expect(namesOf(cluster())).not.toContain('data-files');
-  expect(namesOf(cluster({}, { hasStaleMount: true }))).toContain('mounts');
-  expect(namesOf(cluster())).not.toContain('mounts');
+  expect(namesOf(cluster({}, { doubt: 'a mount is gone' }))).toContain('restart');
+  expect(namesOf(cluster())).not.toContain('restart');
 });
 
 test('names a member whose machine is unread, and does not ask for `--on` again', () => {

@@ -1,6 +1,6 @@
 import { nameList } from '../../../lib/listed.ts';
 import { withoutFlags } from '../compare-members.ts';
-import { hiddenMounts, hiddenNextStart } from '../edited.ts';
+import { doubtsIn, hiddenNextStart } from '../edited.ts';
 import { judged, type Problem, type Rule } from '../rule.ts';
 import type { MemberState } from '../state.ts';
 
@@ -16,9 +16,10 @@ export const dataFiles: Rule = (state) => {
   return judged(
     members.flatMap((member) => problemOf(member) ?? []),
     'no sign that a member has lost files, or would lose them in a restart',
-    hidden.length > 0
-      ? `the files of ${nameList(hidden)}, which drill ${why}`
-      : (hiddenMounts(state) ?? hiddenNextStart(state)),
+    doubtsIn(state) ??
+      (hidden.length > 0
+        ? `the files of ${nameList(hidden)}, which drill ${why}`
+        : hiddenNextStart(state)),
   );
 };
 
