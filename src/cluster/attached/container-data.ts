@@ -38,13 +38,16 @@ export async function findData(
   const lost =
     whyEmptied(info, folders, unheld) ??
     (real && whyEmptied(info, real.folders, unheld, real.links)) ??
-    (await (real ? whyCannotStart(real.faults, target) : whyMissing(engine, info, invocation)));
+    (real ? undefined : await whyMissing(engine, info, invocation));
   if (lost !== undefined) return { lost };
   const removed = 'in no named volume, so `docker run --rm` deletes it when the container stops';
   const volumes = await docker(engine, what, () => anonymousVolumes(engine, info));
   const own = { lost: removed, volumes };
   const outside = whyEmptied(info, real?.folders ?? folders, [], real?.links, own);
-  const files = real ? remarksIn(real.faults) : { hidesFiles: true };
+  const why = real && (await whyCannotStart(real.faults, target));
+  const files = real
+    ? { ...remarksIn(real.faults), ...(why && { lost: why }) }
+    : { hidesFiles: true };
   if (outside === undefined) return files;
   const isKnown = real !== undefined || !invocation.isGuess;
   return info.HostConfig.AutoRemove && isKnown

@@ -105,7 +105,7 @@ for path in ${certificates.map(seen).join(' ')}; do
   given=$path
   ! to=$(readlink -m "$path" 2>/dev/null) || [ -e "$path" ] || path=${folder}/root$to
   [ -e "$path" ] || ! lacks "$path" || echo no certificate
-  [ -s "$path" -o ! -f "$path" ] || echo no certificate
+  [ -s "$path" -o ! -f "$path" -o "$given" = ${seen(idleAuthorityOf(invocation) ?? '/')} ] || echo no certificate
   case $given in ${folder}/root/*) ;; *) to= ;; esac
   while to=\${to%/*}; [ -n "$to" ]; do needs '??[xs]' '??[xst]' 'closed folder' ${folder}/root"$to"; done
   needs r 'r??' 'closed certificate' "$path"
@@ -131,16 +131,19 @@ const outputsOf = (invocation: EtcdInvocation): string[] =>
         .split(',')
         .filter((output) => !isNoFile.test(output));
 
-/** etcd loads those for peers even without `https`. With a certificate of its own making, it may ignore them. */
+/** etcd loads those for peers even without `https`. */
 const tlsFilesOf = (invocation: EtcdInvocation): string[] =>
   ['peer-', ...(servesTls(invocation) ? [''] : [])]
-    .filter(
-      (prefix) =>
-        settingOf(invocation, `${prefix}cert-file`) ||
-        !isSwitchedOn(settingOf(invocation, `${prefix}auto-tls`)),
-    )
-    .flatMap((prefix) => tlsKinds.map((kind) => `${prefix}${kind}-file`))
-    .flatMap((name) => settingOf(invocation, name) || []);
+    .filter((prefix) => settingOf(invocation, `${prefix}cert-file`))
+    .flatMap((prefix) => tlsKinds.map((kind) => settingOf(invocation, `${prefix}${kind}-file`)))
+    .concat(idleAuthorityOf(invocation))
+    .flatMap((path) => path || []);
+
+/** Without a certificate for peers, etcd still opens their authority, unless it makes its own. That file may be empty. */
+const idleAuthorityOf = (invocation: EtcdInvocation): string | undefined =>
+  settingOf(invocation, 'peer-cert-file') || isSwitchedOn(settingOf(invocation, 'peer-auto-tls'))
+    ? undefined
+    : settingOf(invocation, 'peer-trusted-ca-file');
 
 const servesTls = (invocation: EtcdInvocation): boolean =>
   ['client', 'client-http', 'metrics'].some((kind) =>

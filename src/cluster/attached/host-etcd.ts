@@ -173,7 +173,8 @@ export async function readHostEtcd(
 ): Promise<HostEtcd> {
   const etcd = etcdOf(info, await findHostEtcds(session, host), host);
   // A full disk may be what stopped the kubelet.
-  if (etcd.lost !== undefined && etcd.lost !== orphaned) return etcd;
+  const isExplained = etcd.lost === orphaned && etcd.fileFaults?.includes('full');
+  if (etcd.lost !== undefined && !isExplained) return etcd;
   const lost = await whyCannotStart(etcd.fileFaults ?? '', target);
   return { ...etcd, ...(lost !== undefined && { lost }) };
 }

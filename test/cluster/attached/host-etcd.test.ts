@@ -791,6 +791,7 @@ test.for([
   ['true', ['--log-outputs=systemd/journal,e.log'], undefined],
   [`${staleLogs}; rmdir logs`, ['--log-outputs=~/logs/e.log'], undefined],
   ['true', ['--peer-trusted-ca-file=ca'], 'Put the file back'],
+  ['touch ca', ['--peer-trusted-ca-file=ca', '--peer-client-key-file=key'], undefined],
   [
     `seq 99 >d/member/wal/old.wal; ${onDisk('xfs', '-rw-------', 'old.wal')}`,
     [],
@@ -837,6 +838,7 @@ test('looks for relative folders in the working directory of the unit', async ()
 
 test.for([
   ['', 'no kubelet'],
+  ['denied', 'no kubelet'],
   ['full', 'is full'],
 ] as const)('a static pod without a kubelet and with the faults %j: %s', async ([faults, why]) => {
   const lines = ['process etcd', 'folder /d', 'word etcd', 'manifest /a', 'no kubelet', faults];

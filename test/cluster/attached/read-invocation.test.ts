@@ -110,3 +110,10 @@ test('reads a file that PowerShell wrote', async () => {
   const text = Buffer.from('\uFEFFname: m1\r\n', 'utf16le').toString();
   expect((await read(text, undefined, '/etc')).file).toEqual({ name: 'm1' });
 });
+
+test('reads a file whose lines end with CR', async () => {
+  expect((await read('name: m1\rcors: a\r', undefined, '/etc')).file).toEqual({
+    name: 'm1',
+    cors: 'a',
+  });
+});

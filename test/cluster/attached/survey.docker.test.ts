@@ -231,6 +231,7 @@ test.concurrent('a script may create the folder of the log again, but drill does
   await using machine = await started.machine();
   expect([machine?.lost, machine?.doubt]).toEqual([undefined, expect.stringContaining('is gone')]);
   expect((await started.survey())[0]?.lacks.stop).toContain('is gone');
+  expect(machine?.hasNoVolume, 'the other checks go on').toBe(true);
 });
 
 test.concurrent('names a mount whose source is gone, and not the file that it wanted', async () => {
