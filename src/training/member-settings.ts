@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises';
+import { staleMembers } from '../backup/restore/stale-members.ts';
 import { fullLogBytes, leastFileBytes } from '../cluster/attached/file-faults.ts';
 import type { Member } from '../cluster/member.ts';
 import type { Session } from '../cluster/session.ts';
@@ -43,11 +44,19 @@ export async function readNextStart(
   const keepsData =
     (await isWritten(shell, member, await logFolder(shell, member.name, next), '*.wal')) &&
     (keepsFolder || (await isWritten(shell, member, snap, 'db')));
+  const stale = await staleMembers(member.client, now.version);
   return {
     now,
     next,
     keepsData,
-    fileProblems: await readFileProblems(shell, member, now, logFile),
+    fileProblems: [
+      ...(await readFileProblems(shell, member, now, logFile)),
+      ...(stale.length > 0
+        ? [
+            'has members in its database that the cluster does not list, as after a start without the restored log',
+          ]
+        : []),
+    ],
   };
 }
 

@@ -44,7 +44,7 @@ test('a member keeps its data, although no orders are taken while drill looks', 
   const files = { must, run: async () => ({ stdout: '' }) } as unknown as Session;
   const member = {
     name: 'm1',
-    image: { version: '3.7.3' },
+    image: { version: '3.5.35' },
     client: { perform: async () => ({ status: 'ok', revision: (writes += 1) }) },
   } as unknown as Member;
   const inspect = async () => ({ Config: { Entrypoint: ['etcd', '--data-dir=/elsewhere'] } });

@@ -3,7 +3,7 @@ import type { Alarm, MemberInfo } from '../../etcd/admin-answers.ts';
 import { EtcdError } from '../../etcd/error.ts';
 import type { EtcdClient } from '../../etcd/client.ts';
 import { readKeys } from '../../etcd/read-keys.ts';
-import { DrillError, exitCode } from '../../lib/errors.ts';
+import { DrillError, exitCode, messageOf } from '../../lib/errors.ts';
 import { amount } from '../../report/format.ts';
 import { type Comparison, compareKeyspace } from '../compare/compare-keyspace.ts';
 import { fingerprint, FingerprintSet } from '../snapshot/fingerprints.ts';
@@ -14,6 +14,7 @@ import { notComparable } from './not-comparable.ts';
 import { requireOneNewCluster } from './one-new-cluster.ts';
 import { withoutLearners } from './refuse-unfit.ts';
 import { restoredRevision } from './restored-revision.ts';
+import { staleMembers } from './stale-members.ts';
 import { hashedWithinMs, newestOf, sameHash } from './same-hash.ts';
 import { compareAccess, requireSameState } from './same-state.ts';
 
@@ -43,7 +44,7 @@ export interface VerifiedRestore {
   readonly notAsked: readonly MemberInfo[];
   /** They answer no linearizable read, and a restore makes none: their data is from the leader. */
   readonly learners: readonly MemberInfo[];
-  /** Whether it was restored with the token and the peer addresses of the old cluster. */
+  /** Whether it was restored, or started, with the token and the peer addresses of the old cluster. */
   readonly hasOldIds?: true;
   /** Of the restored cluster: etcd refuses writes while one is active. */
   readonly alarms: readonly Alarm[];
@@ -80,7 +81,7 @@ export async function verifyRestore(
   const admin = openAdmin(client);
   // After a compaction, the newest hash leaves out values that were overwritten.
   const hash = newest > revision ? await sameHash(clients, revision).catch(unhashed) : latest;
-  const { raftIndex } = await answerOf(client, admin.status(answeredWithinMs));
+  const { raftIndex, version: running } = await answerOf(client, admin.status(answeredWithinMs));
   // A later backup contains this one as its history. A restore starts a new log, and each revision takes an entry.
   if (newest - revision > raftIndex)
     throw new DrillError(
@@ -91,6 +92,7 @@ export async function verifyRestore(
   if (newest > revision && newest - expected > raftIndex) throw compacted(client, expected, bump);
   // These requests add entries, so a restore that fails above must not get them: it would pass after some tries.
   await requireSameState(clients);
+  await refuseStaleMembers(client, running);
   const alarms = await answerOf(client, admin.alarms(answeredWithinMs));
   const version = backup.manifest?.etcdVersion ?? summary.clusterVersion;
   const formerMembers = withoutLearners(membersOf(backup), version).length;
@@ -108,6 +110,23 @@ export async function verifyRestore(
     alarms,
     ...(await compareAccess(client, summary)),
   };
+}
+
+async function refuseStaleMembers(client: EtcdClient, version: string): Promise<void> {
+  const { member } = client.target;
+  const stale = await staleMembers(client, version).catch((error: unknown) => {
+    if (error instanceof EtcdError) throw notComparable(client, error);
+    throw new DrillError(
+      `${member} has the keys of the backup, but the members in its database could not be read: ${messageOf(error)}. Set TMPDIR to a folder with room for a snapshot.`,
+      exitCode.inconclusive,
+      error,
+    );
+  });
+  if (stale.length > 0)
+    throw new DrillError(
+      `${member} has the keys of the backup, but may lose its quorum at the next restart: its database has ${amount(stale.length, 'member')} that the cluster does not list. It was started without the restored write-ahead log. Restore again, with \`--wal-dir\` if etcd starts with that flag. If clients have written since, take a backup first, and restore that one.`,
+      exitCode.violated,
+    );
 }
 
 async function countGone(client: EtcdClient, summary: SnapshotSummary): Promise<number> {

@@ -104,7 +104,7 @@ export function verifiedLines(proof: VerifiedRestore, file: string): string[] {
       : []),
     ...(hasOldIds
       ? [
-          '  WARNING: it was restored with the old token, so a member with old data could join: move every old data directory away',
+          '  WARNING: it was restored or started with the old token, so a member with old data could join: move every old data directory away',
         ]
       : []),
     ...(newest > revision

@@ -65,6 +65,15 @@ ${addMembers('m1', 'm2 m3')}`,
       commands: restoreAll('/backups/tuesday.db', '--skip-hash-check'),
       losesData: true,
     },
+    {
+      title: 'Restore only the database, without its log',
+      commands: `
+etcdutl snapshot restore /backups/monday.db --data-dir /tmp/restored
+for m in m1 m2 m3; do
+  install -D -m 600 /tmp/restored/member/snap/db /members/$m/data/etcd/member/snap/db
+  member start $m
+done`,
+    },
     { title: 'Start with empty disks', commands: startOver, losesData: true },
   ],
 };

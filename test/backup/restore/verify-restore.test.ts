@@ -14,6 +14,7 @@ import {
   MemberListResponseSchema,
   RangeRequestSchema,
   RangeResponseSchema,
+  SnapshotResponseSchema,
   StatusResponseSchema,
 } from '../../../src/etcd/proto/etcd_pb.js';
 import { verifiedLines } from '../../../src/cli/restore/verify.ts';
@@ -106,6 +107,8 @@ async function member(
       });
     if (method === 'Alarm')
       return answer(AlarmResponseSchema, { alarms: alarms.map((alarm) => ({ alarm })) });
+    if (method === 'Snapshot')
+      return answer(SnapshotResponseSchema, { blob: goldenSnapshot('3.5.35') });
     if (method === 'UserList') return answer(AuthUserListResponseSchema, { users });
     if (method === 'Authenticate')
       return {
@@ -330,7 +333,19 @@ test('accepts a restore with the old token by its short log, and warns', async (
   const memberId = BigInt(`0x${old?.id}`);
   const restored = await member('m1', { memberId, ids: [memberId], latest: 10n, raftIndex: 3n });
   const lines = verifiedLines(await verifyRestore(snapshot, [restored]), 'a.db').join('\n');
-  expect(lines).toMatch(/191 keys.*WARNING: it was restored with the old token/s);
+  expect(lines).toMatch(/191 keys.*WARNING: it was restored or started with the old token/s);
+});
+
+test('rejects a database with members that the cluster does not list, since 3.6', async () => {
+  const [stored] = (await openSnapshot(snapshot)).members;
+  const verify = async (version: string, ids: bigint[]) =>
+    verifyRestore(snapshot, [await member('m1', { version, ids, latest: 10n })]);
+  await expect(verify('3.6.16', [1n])).rejects.toMatchObject({
+    code: exitCode.violated,
+    message: expect.stringContaining('its database has 1 member that the cluster does not list'),
+  });
+  expect(await verify('3.6.16', [1n, BigInt(`0x${stored?.id}`)])).toMatchObject({ keys: 191 });
+  expect(await verify('3.5.35', [1n])).toMatchObject({ keys: 191 });
 });
 
 test('tells an empty cluster with the old flags from the old cluster', async () => {

@@ -1,0 +1,35 @@
+import { randomUUID } from 'node:crypto';
+import { open, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import minorOf from 'semver/functions/minor.js';
+import { openAdmin, patientMs } from '../../etcd/admin.ts';
+import type { EtcdClient } from '../../etcd/client.ts';
+import { snapshot } from '../../etcd/snapshot.ts';
+import { readClusterState } from '../snapshot/cluster-state.ts';
+import { openSnapshotFile } from '../snapshot/snapshot-file.ts';
+
+const idleMs = 30_000;
+
+/**
+ * The ids that the database of a member has, but not its member list, as after a start on a restored database without
+ * its log. Since 3.6, etcd counts them as members after its next start. Only a snapshot shows them.
+ */
+export async function staleMembers(client: EtcdClient, version: string): Promise<string[]> {
+  if (minorOf(version) < 6) return [];
+  const list = () => openAdmin(client).memberList({ linearizable: false }, patientMs);
+  const before = await list();
+  const stored = await storedIds(client);
+  const listed = [...before, ...(await list())].map(({ id }) => id);
+  return stored.filter((id) => !listed.includes(id));
+}
+
+async function storedIds(client: EtcdClient): Promise<string[]> {
+  const path = join(tmpdir(), `etcd-drill-${randomUUID()}`);
+  await using file = await open(path, 'wx+', 0o600);
+  // Without a name, no copy of the data outlives the process.
+  await rm(path);
+  for await (const chunk of snapshot(client, { idleMs })) await file.writeFile(chunk);
+  using database = openSnapshotFile(`/dev/fd/${file.fd}`);
+  return readClusterState(database).members.map(({ id }) => id);
+}
