@@ -71,20 +71,28 @@ export async function requireOneNewCluster(
       `Cannot compare ${clients[0].target.member} with the backup. ${nameVoter}`,
       exitCode.inconclusive,
     );
-  try {
-    const all = await openAdmin(client).memberList();
-    const members = all.filter(({ isLearner }) => !isLearner);
-    const notAsked = members.filter(({ id }) => !asked.some(({ memberId }) => memberId === id));
-    return {
-      voters: [client, ...others],
-      members: members.length,
-      notAsked,
-      ...(old.length > 0 && { hasOldIds: true }),
-      learners: all.filter(({ isLearner }) => isLearner),
-    };
-  } catch (error) {
-    throw notComparable(client, error);
-  }
+  const all = await openAdmin(client)
+    .memberList()
+    .catch((error: unknown) => {
+      throw notComparable(client, error);
+    });
+  const members = all.filter(({ isLearner }) => !isLearner);
+  const notAsked = members.filter(({ id }) => !asked.some(({ memberId }) => memberId === id));
+  const taken = members.flatMap((each) => (notAsked.includes(each) ? [] : each.peerUrls));
+  // etcd adds no member with the address of another.
+  const stale = notAsked.filter(({ peerUrls }) => peerUrls.some((url) => taken.includes(url)));
+  if (stale.length > 0)
+    throw new DrillError(
+      `The cluster lists members from before this start, at the addresses of its own: ${listed(stale.map(({ id }) => id))}. Remove each with \`etcdctl member remove\`, and verify again.`,
+      exitCode.violated,
+    );
+  return {
+    voters: [client, ...others],
+    members: members.length,
+    notAsked,
+    ...(old.length > 0 && { hasOldIds: true }),
+    learners: all.filter(({ isLearner }) => isLearner),
+  };
 }
 
 async function partOf(client: EtcdClient): Promise<MemberStatus> {

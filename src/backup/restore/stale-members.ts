@@ -13,7 +13,7 @@ const idleMs = 30_000;
 
 /**
  * The ids that the database of a member has, but not its member list, as after a start on a restored database without
- * its log. Since 3.6, etcd counts them as members after its next start. Only a snapshot shows them.
+ * its log. After the next start, 3.6 lists them, and 3.7 also counts them as voters. Only a snapshot shows them.
  */
 export async function staleMembers(client: EtcdClient, version: string): Promise<string[]> {
   if (minorOf(version) < 6) return [];

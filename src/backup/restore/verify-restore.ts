@@ -92,7 +92,7 @@ export async function verifyRestore(
   if (newest > revision && newest - expected > raftIndex) throw compacted(client, expected, bump);
   // These requests add entries, so a restore that fails above must not get them: it would pass after some tries.
   await requireSameState(clients);
-  await refuseStaleMembers(client, running);
+  for (const each of clients) await refuseStaleMembers(each, running);
   const alarms = await answerOf(client, admin.alarms(answeredWithinMs));
   const version = backup.manifest?.etcdVersion ?? summary.clusterVersion;
   const formerMembers = withoutLearners(membersOf(backup), version).length;
@@ -124,7 +124,7 @@ async function refuseStaleMembers(client: EtcdClient, version: string): Promise<
   });
   if (stale.length > 0)
     throw new DrillError(
-      `${member} has the keys of the backup, but may lose its quorum at the next restart: its database has ${amount(stale.length, 'member')} that the cluster does not list. It was started without the restored write-ahead log. Restore again, with \`--wal-dir\` if etcd starts with that flag. If clients have written since, take a backup first, and restore that one.`,
+      `${member} has the keys of the backup, but its database has ${amount(stale.length, 'member')} that the cluster does not list. They return at the next restart, and since etcd 3.7 they count for the quorum. It was started without the restored write-ahead log. Restore again, with \`--wal-dir\` if etcd starts with that flag. If clients have written since, take a backup first, and restore that one.`,
       exitCode.violated,
     );
 }

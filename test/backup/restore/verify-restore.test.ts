@@ -51,6 +51,7 @@ async function member(
     ids = [1n, 2n],
     learners = [],
     clientURLs = [],
+    peerURLs = [],
     extra = false,
     now = served(),
     version = '3.5.35',
@@ -77,6 +78,7 @@ async function member(
     readonly ids?: readonly bigint[];
     readonly learners?: readonly bigint[];
     readonly clientURLs?: string[];
+    readonly peerURLs?: string[];
     /** It serves a key that is not in the backup. */
     readonly extra?: boolean;
     /** Its keys at the newest revision. */
@@ -125,6 +127,7 @@ async function member(
           ID,
           name: `m${ID}`,
           clientURLs,
+          peerURLs,
           isLearner: learners.includes(ID),
         })),
       });
@@ -346,6 +349,19 @@ test('rejects a database with members that the cluster does not list, since 3.6'
   });
   expect(await verify('3.6.16', [1n, BigInt(`0x${stored?.id}`)])).toMatchObject({ keys: 191 });
   expect(await verify('3.5.35', [1n])).toMatchObject({ keys: 191 });
+});
+
+test('looks into the database of every voter', async () => {
+  const [stored] = (await openSnapshot(snapshot)).members;
+  const alike = { version: '3.7.3', latest: 10n };
+  const first = await member('m1', { ...alike, ids: [1n, 2n, BigInt(`0x${stored?.id}`)] });
+  const second = await member('m2', { ...alike, memberId: 2n });
+  await expect(verifyRestore(snapshot, [first, second])).rejects.toThrow(/^m2 has the keys/);
+});
+
+test('names a listed member that has the address of another', async () => {
+  const doubled = await member('m1', { peerURLs: ['http://m1:2380'] });
+  await expect(verifyRestore(snapshot, [doubled])).rejects.toThrow('of its own: 2. Remove');
 });
 
 test('tells an empty cluster with the old flags from the old cluster', async () => {
