@@ -79,11 +79,11 @@ export async function requireOneNewCluster(
   const members = all.filter(({ isLearner }) => !isLearner);
   const notAsked = members.filter(({ id }) => !asked.some(({ memberId }) => memberId === id));
   const taken = members.flatMap((each) => (notAsked.includes(each) ? [] : each.peerUrls));
-  // etcd adds no member with the address of another.
+  // `member add` refuses an address that is in use, so these are left over from a restore.
   const stale = notAsked.filter(({ peerUrls }) => peerUrls.some((url) => taken.includes(url)));
   if (stale.length > 0)
     throw new DrillError(
-      `The cluster lists members from before this start, at the addresses of its own: ${listed(stale.map(({ id }) => id))}. Remove each with \`etcdctl member remove\`, and verify again.`,
+      `The cluster lists stale members with the same peer addresses as running ones: ${listed(stale.map(({ id }) => id))}. Remove each with \`etcdctl member remove\`, and verify again.`,
       exitCode.violated,
     );
   return {

@@ -37,6 +37,7 @@ export const rawRisks = [
 
 export function verifiedLines({ summary, manifest }: VerifiedBackup): string[] {
   const { path, sha256, version, keys, revision, sizeBytes } = summary;
+  // Since 3.6, a new cluster takes some seconds to record its storage version.
   const isYoung = summary.clusterVersion !== '' && minorOf(summary.clusterVersion) > 5;
   const format =
     version ||

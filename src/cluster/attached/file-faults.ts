@@ -121,7 +121,8 @@ function foldersAbove(path: string): string[] {
   return up === '/' || up === '.' ? [] : [...foldersAbove(up), up];
 }
 
-const isNoFile = /^(?:std(?:out|err)|default|systemd\/journal|)$|^\/(?:dev|proc)\/|^\w+:|^ /;
+/** Outputs that are not plain files. */
+const notAFile = /^(?:std(?:out|err)|default|systemd\/journal|)$|^\/(?:dev|proc)\/|^\w+:|^ /;
 
 const outputsOf = (invocation: EtcdInvocation): string[] =>
   isSwitchedOn(settingOf(invocation, 'enable-log-rotation'))
@@ -129,7 +130,7 @@ const outputsOf = (invocation: EtcdInvocation): string[] =>
     : (settingOf(invocation, 'log-outputs') ?? '')
         .replaceAll(/["[\]]/g, '')
         .split(',')
-        .filter((output) => !isNoFile.test(output));
+        .filter((output) => !notAFile.test(output));
 
 /** etcd loads those for peers even without `https`. */
 const tlsFilesOf = (invocation: EtcdInvocation): string[] =>
@@ -155,7 +156,7 @@ const tokenKeysOf = (invocation: EtcdInvocation): string[] =>
 
 const tlsKinds = ['cert', 'key', 'client-cert', 'client-key', 'trusted-ca'];
 
-/** What is no reason of `whyCannotStart`. A restart is the remedy for a lost spare file. */
+/** Findings that do not prove that a restart would fail. A lost spare file is even repaired by one. */
 export const remarksIn = (
   printed = '',
 ): Pick<Machine, 'lacksSpareLog' | 'hidesFiles' | 'doubt'> => ({
@@ -167,6 +168,7 @@ export const remarksIn = (
   ...(printed.includes('unseen') && { hidesFiles: true }),
 });
 
+/** Faults that a start script may repair. The first match is reported. */
 const repairable = {
   denied:
     'its user may not read and write its database, its write-ahead log or one of their folders, or may not create or write to a file in `--log-outputs`. Correct their owner and mode',

@@ -30,7 +30,7 @@ export async function readInvocation(
   };
   if (seen === undefined) return guess();
   const { started, printed } = seen;
-  // Its first line has the times. A pipe is empty once etcd has read it.
+  // The first line has only the file's times. Nothing follows if the file is empty, or a pipe that etcd has drained.
   if (printed === undefined || !/\n\s*\S/.test(printed))
     return (await withFile(engine, info, started).catch(unlessBroken)) ?? guess();
   const path = fileOf(info, started);

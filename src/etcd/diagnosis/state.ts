@@ -103,7 +103,7 @@ const memberState = z.object({
   hasOwnNetwork: z.boolean().optional(),
   /** Why it would not come back from a restart. */
   lost: z.string().optional(),
-  /** Whether the user named machines, but drill could not read its settings there. */
+  /** Whether `--on` names hosts or containers, but drill could not read this member's settings. */
   hasUnreadMachine: z.boolean().optional(),
   /** Whether drill could not look at its files, although it knows its machine. */
   hidesFiles: z.boolean().optional(),

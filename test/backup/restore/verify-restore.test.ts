@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import { fromBinary } from '@bufbuild/protobuf';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { notComparable } from '../../../src/backup/restore/not-comparable.ts';
 import { exitCode } from '../../../src/lib/errors.ts';
 import { openClient, type EtcdClient } from '../../../src/etcd/client.ts';
@@ -351,6 +351,16 @@ test('rejects a database with members that the cluster does not list, since 3.6'
   expect(await verify('3.5.35', [1n])).toMatchObject({ keys: 191 });
 });
 
+test('is inconclusive if it cannot store a snapshot', async () => {
+  const restored = await member('m1', { version: '3.7.3', ids: [1n], latest: 10n });
+  vi.stubEnv('TMPDIR', `${folder.path}/missing`);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  await expect(verifyRestore(snapshot, [restored])).rejects.toMatchObject({
+    code: exitCode.inconclusive,
+    message: expect.stringContaining('Set TMPDIR'),
+  });
+});
+
 test('looks into the database of every voter', async () => {
   const [stored] = (await openSnapshot(snapshot)).members;
   const alike = { version: '3.7.3', latest: 10n };
@@ -361,7 +371,7 @@ test('looks into the database of every voter', async () => {
 
 test('names a listed member that has the address of another', async () => {
   const doubled = await member('m1', { peerURLs: ['http://m1:2380'] });
-  await expect(verifyRestore(snapshot, [doubled])).rejects.toThrow('of its own: 2. Remove');
+  await expect(verifyRestore(snapshot, [doubled])).rejects.toThrow('as running ones: 2. Remove');
 });
 
 test('tells an empty cluster with the old flags from the old cluster', async () => {

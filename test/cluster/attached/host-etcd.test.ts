@@ -11,6 +11,7 @@ import {
   findHostEtcds,
   readHostEtcd,
 } from '../../../src/cluster/attached/host-etcd.ts';
+import { machinesIn } from '../../../src/cluster/attached/machines.ts';
 import { replacedProgram } from '../../../src/cluster/attached/replaced-program.ts';
 import {
   boundUnitsOf,
@@ -919,3 +920,17 @@ test.runIf(process.platform === 'linux')('the `flock` of BusyBox counts as missi
   expect(await described('BusyBox v1.37.0')).toContain('missing flock');
   expect(await described('Usage:')).not.toContain('missing flock');
 });
+
+test.for([
+  ['container: other', 'unread'],
+  ['', undefined],
+] as const)(
+  'a member that is not in a cluster file with %j has the machine %s',
+  async ([place, found]) => {
+    using folder = temporaryFolder();
+    const file = `${folder.path}/cluster.yaml`;
+    writeFileSync(file, `members: [{ endpoint: 'http://127.0.0.1:1', ${place} }]`);
+    const info = { id: '1', name: 'm1', peerUrls: [], clientUrls: [], isLearner: false };
+    expect(await (await machinesIn(file, {}))('127.0.0.1:2', info)).toBe(found);
+  },
+);

@@ -1974,6 +1974,14 @@ test.for([
   },
 );
 
+test('does not pass the files of a member that may not come back', () => {
+  const members = healthy.members.map((each) => ({ ...each, doubt: 'a mount is gone' }));
+  expect(diagnose(healthy, ['data-files']).unseen).toEqual([]);
+  expect(diagnose({ ...healthy, members }, ['data-files']).unseen).toMatchObject([
+    { what: expect.stringContaining('m1 would come back from a restart: a mount is gone') },
+  ]);
+});
+
 test('the command line of a member tells that it is forced, without its machine', () => {
   const members = healthy.members.map((each) => ({
     ...each,
