@@ -39,7 +39,7 @@ export async function surveyPlaces(
   login: Login,
 ): Promise<SurveyedMember[]> {
   const members = await survey(await identifyMembers(places), printSteps(process.stderr));
-  const unread = members.flatMap(({ warning }) => warning ?? []);
+  const unread = members.flatMap((member) => member.warnings ?? []);
   for (const warning of [...unread, ...(await warningsFor(members, login))])
     warnings.write(`drill: Warning: ${visible(warning)}\n`);
   return members;

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { edited } from '../../src/cluster/attached/survey.ts';
+import { isAfterStart } from '../../src/etcd/diagnosis/edited.ts';
+import type { EtcdInvocation } from '../../src/cluster/attached/etcd-settings.ts';
 import { parseClusterSpec } from '../../src/cluster/spec.ts';
 import type { DrillRun } from '../../src/run/run-drill.ts';
 import { startEvent } from '../../src/run/start-event.ts';
@@ -30,7 +31,10 @@ test.for([
           name: 'm1',
           info: { isLearner },
           invocation,
-          ...(invocation && edited('m1', invocation, 60_000)),
+          isEdited: isAfterStart(
+            (invocation as EtcdInvocation | undefined)?.fileChangedAtMs,
+            60_000,
+          ),
         },
       ],
     },

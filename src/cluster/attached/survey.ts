@@ -10,6 +10,7 @@ import { allSettled } from '../../lib/all-settled.ts';
 import { confined } from '../pods/confined.ts';
 import { findData } from './container-data.ts';
 import { dataFolderOf, type EtcdInvocation, namesEtcd } from './etcd-settings.ts';
+import { remarksIn } from './file-faults.ts';
 import { readHostEtcd } from './host-etcd.ts';
 import { isK3s, serviceOf } from './host-service.ts';
 import type { IdentifiedMember } from './identify-members.ts';
@@ -45,7 +46,7 @@ export interface SurveyedMember extends IdentifiedMember {
   /** What people must know before they break it. */
   readonly notice?: string;
   /** What drill could not find out. */
-  readonly warning?: string;
+  readonly warnings?: readonly string[];
 }
 
 /** Finds out what drill can do to each member. Changes nothing. */
@@ -114,28 +115,32 @@ async function surveyMember(
 
 type Survey = Omit<SurveyedMember, keyof IdentifiedMember>;
 
-/** Exported for its test. */
-export const edited = (name: string, { fileChangedAtMs }: EtcdInvocation, startedAtMs?: number) =>
-  isAfterStart(fileChangedAtMs, startedAtMs) && {
-    isEdited: true,
-    warning: `The configuration file of ${name} seems to have changed since its start. drill judges by the timeouts in that file, and a restart applies it. Check that it is as intended.`,
-  };
+const editedFile = (name: string): string =>
+  `The configuration file of ${name} seems to have changed since its start. drill judges by the timeouts in that file, and a restart applies it. Check that it is as intended.`;
+
+const doubted = (name: string, doubt?: string) =>
+  doubt && `Check that ${name} would come back from a restart: ${doubt}.`;
 
 async function surveyHost({ name, info, target }: IdentifiedMember, host: string): Promise<Survey> {
   await using session = await openHostShell(host);
   const etcd = await readHostEtcd(session, host, info, target);
   const disk = await findHostDisk(session, etcd);
   const traffic = await peerTrafficOf(session, peerUrlOf(info));
+  // k3s and start scripts may write that file after their own start.
+  const isEdited =
+    (etcd.isStartedDirectly ?? etcd.starts?.nextStart) !== undefined &&
+    isAfterStart(etcd.invocation.fileChangedAtMs, etcd.starts?.startedAtMs);
   return {
     runsAs: `${serviceOf(etcd)?.name ?? etcd.processName} on ${host}`,
     invocation: etcd.invocation,
     nextInvocation: etcd.nextInvocation,
-    ...(mayStartOtherwise(etcd.starts) && {
-      warning: `The unit of ${name} seems to have changed since its start, and a restart applies that. Check that it is as intended.`,
-    }),
-    // k3s and start scripts may write that file after their own start.
-    ...((etcd.isStartedDirectly ?? etcd.starts?.nextStart) &&
-      edited(name, etcd.invocation, etcd.starts?.startedAtMs)),
+    ...(isEdited && { isEdited }),
+    warnings: [
+      mayStartOtherwise(etcd.starts) &&
+        `The unit of ${name} seems to have changed since its start, and a restart applies that. Check that it is as intended.`,
+      isEdited && editedFile(name),
+      doubted(name, remarksIn(etcd.fileFaults).doubt),
+    ].flatMap((each) => each || []),
     traffic,
     lacks: {
       ...(await lacksOfFirewall(session)),
@@ -156,6 +161,7 @@ async function surveyContainer(
   const engine = await connectEngine({ env: process.env });
   const container = engine.docker.getContainer(id);
   const info = await docker(engine, `find the container ${id}`, () => container.inspect());
+  const name = info.Name.slice(1);
   const image = await ensureToolbox({ engine, announce });
   const runWith = async (more: Docker.HostConfig, script: string) => {
     const hostConfig = {
@@ -166,10 +172,8 @@ async function surveyContainer(
       CapAdd: ['DAC_OVERRIDE'],
       ...(info.State.Running && { NetworkMode: `container:${info.Id}` }),
     };
-    const { status, output } = await docker(
-      engine,
-      `examine the container ${info.Name.slice(1)}`,
-      () => runOnce(engine, { image, command: ['sh', '-c', script], hostConfig }),
+    const { status, output } = await docker(engine, `examine the container ${name}`, () =>
+      runOnce(engine, { image, command: ['sh', '-c', script], hostConfig }),
     );
     return { code: status, stdout: output, stderr: output };
   };
@@ -190,26 +194,26 @@ async function surveyContainer(
   const lost = whyRemoved(info) ?? data.lost ?? (hasNamesake ? namesake : undefined);
   const unfit = 'unfit' in disk ? disk.unfit : whyWipedIfFull(info);
   const startedAtMs = Date.parse(info.State.StartedAt);
+  const isEdited = namesEtcd([info.Path]) && isAfterStart(invocation.fileChangedAtMs, startedAtMs);
   // Without a shell there is no script.
   const scripts = await readScriptTimes(container, invocationOf(info).command).catch(
     () => undefined,
   );
   return {
-    runsAs: `container ${info.Name.slice(1)}`,
+    runsAs: `container ${name}`,
     invocation,
     ...(isAfterStart(scripts?.forcedAtMs, startedAtMs) && { nextInvocation: forcedStart }),
-    ...(isAfterStart(scripts?.writtenAtMs, startedAtMs) && {
-      warning: `The start script of ${info.Name.slice(1)} has changed since its start, and a restart applies that. Check that it is as intended.`,
-    }),
-    ...(data.doubt && {
-      warning: `Check that ${info.Name.slice(1)} would come back from a restart: ${data.doubt}.`,
-    }),
-    ...(namesEtcd([info.Path]) && edited(info.Name.slice(1), invocation, startedAtMs)),
+    ...(isEdited && { isEdited }),
+    warnings: [
+      isAfterStart(scripts?.writtenAtMs, startedAtMs) &&
+        `The start script of ${name} has changed since its start, and a restart applies that. Check that it is as intended.`,
+      isEdited && editedFile(name),
+      doubted(name, data.doubt),
+      invocation.isGuess &&
+        `drill cannot read the settings of etcd in ${name}, which ${info.Path} starts. It assumes etcd's defaults, unless the container has flags or variables. Check that \`--force-new-cluster\` is not set.`,
+    ].flatMap((each) => each || []),
     traffic,
-    network: { id: info.Id, name: info.Name.slice(1), mode: info.HostConfig.NetworkMode ?? '' },
-    ...(invocation.isGuess && {
-      warning: `drill cannot read the settings of etcd in ${info.Name.slice(1)}, which ${info.Path} starts. It assumes etcd's defaults, unless the container has flags or variables. Check that \`--force-new-cluster\` is not set.`,
-    }),
+    network: { id: info.Id, name, mode: info.HostConfig.NetworkMode ?? '' },
     lacks: {
       // The sidecar ends with the member, but the rules of the host stay.
       ...(info.HostConfig.NetworkMode === 'host' && {
@@ -220,7 +224,7 @@ async function surveyContainer(
       ...(lost !== undefined && { stop: lost, start: lost }),
     },
     ...(engine.location.kind === 'beside' && {
-      notice: `drill runs in a container, too: if that is killed, a member that ${info.Name.slice(1)} runs may stay stopped.`,
+      notice: `drill runs in a container, too: if that is killed, a member that ${name} runs may stay stopped.`,
     }),
   };
 }

@@ -272,7 +272,7 @@ test.concurrent.for(['/dev/fd/63', '/removed.yml'])(
   async (path) => {
     await using started = await startedBy(`exec ./etcd -c "$wait" --config-file=${path}`);
     expect(await started.machine()).toBeUndefined();
-    expect((await started.survey())[0]?.warning).toContain('cannot read the settings');
+    expect((await started.survey())[0]?.warnings?.join()).toContain('cannot read the settings');
   },
 );
 
@@ -290,7 +290,7 @@ test('says that the settings are unknown if it finds no etcd process', async () 
   const members = await started.survey();
   await using machine = await started.machine();
   expect(machine).toBeUndefined();
-  expect(members[0]?.warning).toContain('cannot read the settings of etcd');
+  expect(members[0]?.warnings?.join()).toContain('cannot read the settings of etcd');
 });
 
 test.concurrent.for([
@@ -306,7 +306,7 @@ test.concurrent.for([
     `true || { ${start}; }; `,
   );
   const members = await started.survey();
-  expect(members[0]?.warning).toContain('The start script of');
+  expect(members[0]?.warnings?.join()).toContain('The start script of');
   expect(members[0]?.lacks.stop).toEqual(
     isRefused ? expect.stringContaining('its next start has') : undefined,
   );
@@ -354,4 +354,13 @@ test('a member that is gone does not cut short the probes of the others, which w
   } finally {
     await docker(['rm', '--force', container]);
   }
+});
+
+test.concurrent('warns of a changed script and of unknown settings at once', async () => {
+  const edit = "sleep 7; echo 'exec etcd' >start.sh";
+  await using started = await startedBy(`${edit}; eval "$wait"`, 'true || . /tmp/start.sh; ');
+  expect((await started.survey())[0]?.warnings).toEqual([
+    expect.stringContaining('The start script of'),
+    expect.stringContaining('cannot read the settings'),
+  ]);
 });
