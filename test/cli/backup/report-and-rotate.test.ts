@@ -65,3 +65,14 @@ test('removes no older backup if etcd has lost keys', async () => {
     reportAndRotate({ ...backup, comparison }, false, rotate, () => undefined),
   ).rejects.toThrow('lacks 1 key that etcd still counts');
 });
+
+test.for([
+  ['3.7.0', 'not yet recorded, cluster version 3.7.0'],
+  ['3.5.0', 'etcd 3.5 or older'],
+] as const)(
+  'names the format of a backup of %s without a storage version',
+  ([clusterVersion, said]) => {
+    const young = { ...summary, version: '', clusterVersion };
+    expect(verifiedLines({ summary: young, manifest })).toContain(`  storage format: ${said}`);
+  },
+);

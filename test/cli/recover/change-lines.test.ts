@@ -152,3 +152,17 @@ test('says that the command leaves out older deletions', () => {
   expect(lastLine(1990, 2000)).toBe('  1989');
   expect(lastLine(7, 2000)).toMatch(/^That leaves out the deletions before revision 2000/);
 });
+
+test('names the revision before all deletions if keys were written between them', () => {
+  const log = changeLog();
+  const remove = (key: string, writtenAt: number, modRevision: number) => {
+    const prev = { key, value: '', version: 1, createRevision: writtenAt, modRevision: writtenAt };
+    log.add({ type: 'delete', key, modRevision, prev });
+  };
+  remove('/a/1', 2, 7);
+  for (const key of ['/a/2', '/a/3']) remove(key, 8, 9);
+  const changes = { clusterId: 'aa', from: 1, to: 9, isCompacted: false, log };
+  expect(
+    changeLines(changes, { prefix: '' }, { backups: [], commandAt: String }).slice(-2),
+  ).toEqual(['  8', expect.stringContaining('Revision 6 is before all of them')]);
+});
