@@ -102,11 +102,8 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
         const path = isK3s({ processName }) ? `${folder}/config` : settingOf(given, 'config-file');
         if (!path) return {};
         // Resolved as the process would: from its working directory, and inside its container.
-        const seen = `/proc/${process('pid')[0]}/${path.startsWith('/') ? 'root' : `${cwd}/`}${path}`;
-        return await explained(
-          async () => parseFile(await session.must(printFile(seen))),
-          (reason) => new BrokenSettings(`${path} on ${host}`, reason).message,
-        );
+        const from = `/proc/${process('pid')[0]}/${path.startsWith('/') ? 'root' : `${cwd}/`}`;
+        return await readSettings(session, host, from, path);
       };
       const file = await fileOf(started);
       const starts = {
@@ -161,6 +158,20 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
         missing,
       };
     }),
+  );
+}
+
+async function readSettings(session: Session, host: string, from: string, path: string) {
+  if (/^\/(?:dev|proc\/self)\/(?:stdin$|fd\/)/.test(path))
+    throw new DrillError(
+      `etcd on ${host} read its settings from ${path}, which drill cannot read again. Put them into a file, or use \`--endpoints\`.`,
+    );
+  const { code, stdout, stderr } = await session.run(printFile(from + path));
+  const broken = (reason: string) => new BrokenSettings(`${path} on ${host}`, reason);
+  if (code !== 0) throw broken(stderr.trim().split(': ').at(-1) ?? '');
+  return explained(
+    () => parseFile(stdout),
+    (reason) => broken(reason).message,
   );
 }
 

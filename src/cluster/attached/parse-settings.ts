@@ -9,9 +9,7 @@ const mostSpaces = 200;
  * ignores the case of keys, and resolves `<<`.
  */
 export function parseSettings(given: string): Record<string, unknown> {
-  // etcd also reads UTF-16, which PowerShell writes. As UTF-8, it has two invalid bytes first, and many zeros.
-  let text = given.startsWith('\uFFFD\uFFFD') ? given.slice(2).replaceAll('\0', '') : given;
-  text = text.replaceAll(/\r\n?/g, '\n');
+  let text = given.replaceAll(/\r\n?/g, '\n');
   let first: Error | undefined;
   for (let spaces = 0; spaces <= mostSpaces; spaces += 1) {
     const document = parseDocument(text, { uniqueKeys: false, merge: true });

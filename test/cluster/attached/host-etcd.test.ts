@@ -67,9 +67,13 @@ controls etcd.service 7`;
 /** A host that describes its processes with these lines, and has these files. */
 const hostWith = (lines: readonly string[], files: Record<string, string> = {}) =>
   ({
-    must: async (script: string) => {
-      const [, time, path = ''] = /(echo .*)?cat (\S+?)(?:; \})?$/.exec(script) ?? [];
-      return path in files ? `${time ? '60\n' : ''}${files[path]}` : lines.join('\n');
+    must: async (script: string) =>
+      files[/^cat (\S+)$/.exec(script)?.[1] ?? ''] ?? lines.join('\n'),
+    run: async (script: string) => {
+      const [, path = ''] = /cat (\S+); \}$/.exec(script) ?? [];
+      return path in files
+        ? { code: 0, stdout: `60\n${files[path]}`, stderr: '' }
+        : { code: 1, stdout: '\n', stderr: `cat: ${path}: No such file or directory\n` };
     },
   }) as Session;
 
@@ -83,6 +87,15 @@ test('names a configuration file that is no YAML', async () => {
   await expect(
     findHostEtcds(hostWith(lines, { '/proc/7/root/e.yml': 'a: [' }), 'h'),
   ).rejects.toThrow(/^Cannot read \/e\.yml on h, .* etcd may not start again/s);
+});
+
+test.for([
+  ['/e.yml', 'Cannot read /e.yml on h, the configuration file of etcd: No such file or directory.'],
+  ['/dev/fd/63', 'read its settings from /dev/fd/63, which drill cannot read again'],
+  ['/dev/stdin', 'read its settings from /dev/stdin, which drill cannot read again'],
+] as const)('says why it cannot read the configuration file %s', async ([path, said]) => {
+  const lines = ['process etcd', 'pid 7', 'folder /d', `word --config-file=${path}`];
+  await expect(findHostEtcds(hostWith(lines), 'h')).rejects.toThrow(said);
 });
 
 test('reads the settings of k3s from the folder that it really uses', async () => {
@@ -887,9 +900,9 @@ async function etcdFoundIn(standIn: ChildProcessWithoutNullStreams, more = ':') 
   onTestFinished(() => void standIn.kill());
   await once(standIn.stdout, 'data');
   const mocks = `pgrep() { echo ${standIn.pid}; }; systemctl() { :; }; ${more}`;
-  const must = async (script: string) =>
-    spawnSync('sh', ['-c', `${mocks}; ${script}`], { encoding: 'utf8' }).stdout;
-  const [etcd] = await findHostEtcds({ must } as Session, 'h');
+  const mocked = (script: string) => run(`${mocks}; ${script}`);
+  const must = async (script: string) => (await mocked(script)).stdout;
+  const [etcd] = await findHostEtcds({ must, run: mocked } as Session, 'h');
   return etcd;
 }
 

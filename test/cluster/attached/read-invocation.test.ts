@@ -25,7 +25,12 @@ const shellWith = (file: string) => ({
 });
 
 /** Reads a container whose shell, if it has one, sees `inside`, and whose engine sees `outside`. */
-function read(inside: string | undefined, outside: string | undefined, at: string, Path = 'etcd') {
+function read(
+  inside: string | undefined,
+  outside: string | Buffer | undefined,
+  at: string,
+  Path = 'etcd',
+) {
   const getArchive = async () => {
     if (outside === undefined) throw Object.assign(new Error('no such file'), { statusCode: 404 });
     const archive = pack();
@@ -107,8 +112,8 @@ test('does not call a file empty whose mount the engine does not list', async ()
 });
 
 test('reads a file that PowerShell wrote', async () => {
-  const text = Buffer.from('\uFEFFname: m1\r\n', 'utf16le').toString();
-  expect((await read(text, undefined, '/etc')).file).toEqual({ name: 'm1' });
+  const bytes = Buffer.from('\uFEFFname: mü\r\n', 'utf16le');
+  expect((await read(undefined, bytes, '/etc')).file).toEqual({ name: 'mü' });
 });
 
 test('reads a file whose lines end with CR', async () => {
