@@ -8,6 +8,7 @@ import type { EtcdClient, EtcdTarget } from '../../etcd/client.ts';
 import { nameVoter } from '../../etcd/explain-silence.ts';
 import { isProxy } from '../../etcd/is-proxy.ts';
 import { findSplit } from '../../etcd/split-cluster.ts';
+import { describeStale, restoreAgain } from '../../etcd/stale-entries.ts';
 import { notComparable } from './not-comparable.ts';
 import { restoredRevision } from './restored-revision.ts';
 
@@ -78,14 +79,11 @@ export async function requireOneNewCluster(
     });
   const members = all.filter(({ isLearner }) => !isLearner);
   const notAsked = members.filter(({ id }) => !asked.some(({ memberId }) => memberId === id));
-  const taken = members.flatMap((each) => (notAsked.includes(each) ? [] : each.peerUrls));
-  // `member add` refuses an address that is in use, so these are left over from a restore.
-  const stale = notAsked.filter(({ peerUrls }) => peerUrls.some((url) => taken.includes(url)));
-  if (stale.length > 0)
-    throw new DrillError(
-      `The cluster lists stale members with the same peer addresses as running ones: ${listed(stale.map(({ id }) => id))}. Remove each with \`etcdctl member remove\`, and verify again.`,
-      exitCode.violated,
-    );
+  const stale = describeStale(
+    notAsked,
+    members.filter((each) => !notAsked.includes(each)),
+  );
+  if (stale) throw new DrillError(`The cluster ${stale}. ${restoreAgain}.`, exitCode.violated);
   return {
     voters: [client, ...others],
     members: members.length,

@@ -3,6 +3,7 @@ import type { Alarm, MemberInfo } from '../../etcd/admin-answers.ts';
 import { EtcdError } from '../../etcd/error.ts';
 import type { EtcdClient } from '../../etcd/client.ts';
 import { readKeys } from '../../etcd/read-keys.ts';
+import { restoreAgain } from '../../etcd/stale-entries.ts';
 import { DrillError, exitCode, messageOf } from '../../lib/errors.ts';
 import { amount } from '../../report/format.ts';
 import { type Comparison, compareKeyspace } from '../compare/compare-keyspace.ts';
@@ -124,7 +125,7 @@ async function refuseStaleMembers(client: EtcdClient, version: string): Promise<
   });
   if (stale.length > 0)
     throw new DrillError(
-      `${member} has the keys of the backup, but its database has ${amount(stale.length, 'member')} that the cluster does not list. They return at the next restart, and since etcd 3.7 they count for the quorum. It was started without the restored write-ahead log. Restore again, with \`--wal-dir\` if etcd starts with that flag. If clients have written since, take a backup first, and restore that one.`,
+      `${member} has the keys of the backup, but its database has ${amount(stale.length, 'member')} that the cluster does not list. They return at the next restart, and since etcd 3.7 they count for the quorum. It was started without the restored write-ahead log. ${restoreAgain}.`,
       exitCode.violated,
     );
 }

@@ -3,6 +3,7 @@ import { type VerifiedRestore, verifyRestore } from '../../backup/restore/verify
 import type { MemberInfo } from '../../etcd/admin-answers.ts';
 import { openClient } from '../../etcd/client.ts';
 import { exitCode } from '../../lib/errors.ts';
+import { looksStale } from '../../etcd/stale-entries.ts';
 import { listed } from '../../lib/listed.ts';
 import { amount, count, visible } from '../../report/format.ts';
 import { accessFlags, on, readTargets } from '../access.ts';
@@ -81,6 +82,7 @@ export function verifiedLines(proof: VerifiedRestore, file: string): string[] {
     hasOldIds,
   } = proof;
   const asked = members - notAsked.length;
+  const unstarted = notAsked.filter(looksStale);
   const [word, what] =
     missingAccess.length + extraAccess.length === 0 && !hasLostKeys(proof)
       ? ['verified', `${file} completely`]
@@ -96,6 +98,11 @@ export function verifiedLines(proof: VerifiedRestore, file: string): string[] {
     ...(notAsked.length === 0
       ? []
       : [`  not asked: ${listed(notAsked.map(nameOf))}; verify again with every member`]),
+    ...(unstarted.length === 0
+      ? []
+      : [
+          `  never started: ${listed(unstarted.map(nameOf))}. If there is no such member, restore again with the whole data directory: removing it may crash etcd 3.6`,
+        ]),
     ...learners.map((learner) => `  not compared: the learner ${nameOf(learner)}`),
     ...(members === 1 && formerMembers > 1
       ? [

@@ -12,6 +12,7 @@ import {
   neverJoined,
   neverStarted,
 } from '../find-members.ts';
+import { describeStale, restoreAgain } from '../stale-entries.ts';
 import { hashInTurn } from '../hash-in-turn.ts';
 import { answersWithinMs } from '../locate-member.ts';
 import type { MemberInfo } from '../admin-answers.ts';
@@ -62,7 +63,13 @@ export async function readCluster(
     forgotten.includes(info.id) ? { ...info, isLearner: true } : info,
   );
   const unknown = missing.filter(({ silence }) => silence === undefined);
-  if (unknown.length > 0) throw cannotFind(unknown.map(({ info }) => info));
+  const absent = unknown.map(({ info }) => info);
+  const stale = describeStale(
+    absent,
+    members.map(({ info }) => info),
+  );
+  if (stale) throw new BrokenCluster(`the cluster ${stale}`, restoreAgain);
+  if (absent.length > 0) throw cannotFind(absent);
   if (members.length === 0) throw cannotReach(missing.flatMap(({ silence }) => silence ?? []));
   const silent = missing.flatMap(({ info, silence }) =>
     silence

@@ -371,7 +371,9 @@ test('looks into the database of every voter', async () => {
 
 test('names a listed member that has the address of another', async () => {
   const doubled = await member('m1', { peerURLs: ['http://m1:2380'] });
-  await expect(verifyRestore(snapshot, [doubled])).rejects.toThrow('as running ones: 2. Remove');
+  await expect(verifyRestore(snapshot, [doubled])).rejects.toThrow(
+    'as running ones: 2. Restore again',
+  );
 });
 
 test('tells an empty cluster with the old flags from the old cluster', async () => {
@@ -431,6 +433,7 @@ test('names the members that were not asked, also if one was asked twice', async
   expect(verifiedLines(proof, 'backup.db')).toEqual([
     `inconclusive: 1 of 3 members serves the keys of backup.db: ${proof.keys} keys at revision 10; hash 7 at it`,
     '  not asked: m2 and m3; verify again with every member',
+    expect.stringMatching(/^ {2}never started: m2 and m3\. If there is no such member/),
     '  the backup has authentication on and the user "root", but the cluster does not: unless that was changed since, it was restored from another backup',
     '  not compared: passwords and roles',
   ]);

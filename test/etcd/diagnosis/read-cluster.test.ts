@@ -279,3 +279,24 @@ test('members that agree have each alarm once, and the same authentication', asy
   expect(state.alarms).toEqual([{ memberId: '9', alarm: 'NOSPACE' }]);
   expect([state.hasAuth, state.withoutAuth]).toEqual([false, undefined]);
 });
+
+test.for([
+  ['m1', 2380, /stale members .*: 2\. Restore again .* Do not use `etcdctl member remove`/],
+  ['m2', 2381, /was started without m2/],
+] as const)('the list has an unstarted %s at the peer port %i', async ([name, port, said]) => {
+  const own = {
+    ID: 1n,
+    name: 'm1',
+    peerURLs: ['http://10.0.0.1:2380'],
+    clientURLs: ['http://127.0.0.1:1'],
+  };
+  const members = [own, { ID: 2n, name, peerURLs: [`http://10.0.0.1:${port}`] }];
+  const status = { header: { memberId: 1n, clusterId: 7n }, version: '3.6.16', leader: 1n };
+  await using server = await startFakeEtcd((method) =>
+    method === 'MemberList'
+      ? answer(MemberListResponseSchema, { members })
+      : answer(StatusResponseSchema, status),
+  );
+  const { address } = server;
+  await expect(readCluster([{ member: address, address }])).rejects.toThrow(said);
+});
