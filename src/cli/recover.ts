@@ -165,14 +165,17 @@ async function recover(client: EtcdClient, given: Flags): Promise<number> {
     );
   }
   const losses = noLosses();
-  const plan = { revision, given, wanted: 0, leased: 0, doomed: 0 };
+  const plan = { revision, given, wanted: 0, leased: 0, doomed: 0, needsBoth: false };
   const namespaces = usedNamespaces();
   const planned = async () => ({ ...plan, namespaces: await namespaces.unfit(client) });
   const wanted = async function* (): AsyncGenerator<LostKey, void> {
     for await (const lost of lostKeys(keys, current, losses)) {
-      if (lost.fate === 'changed' && !given.changed) continue;
       const { lease, value } = lost.stored;
       const isLeased = lease !== 0n && !given['without-lease'];
+      if (lost.fate === 'changed' && !given.changed) {
+        plan.needsBoth ||= isLeased;
+        continue;
+      }
       const end = isBeingDeleted(value.toString('latin1')) ? 'doomed' : 'wanted';
       plan[isLeased ? 'leased' : end] += 1;
       if (isLeased || end === 'doomed') continue;

@@ -92,7 +92,7 @@ function sinceItBegan(backups: readonly KeptBackup[], revision: number): readonl
 }
 
 const split = (begin: number): string =>
-  `That is before the longest run of the newest deletions. Keys were written between them, so repeat it for each other one that was a mistake, the newest first. Revision ${begin - 1} is before all of them.`;
+  `That is before the longest run of the newest deletions. Keys were written between them, so it may write outdated values: if a later deletion was a mistake, undo that first. Then go on with the earlier ones. Revision ${begin - 1} is before all of them.`;
 
 const newestOnly = (first: number): string =>
   `That leaves out the deletions before revision ${first}. To undo one of them, name the revision before it.`;

@@ -9,6 +9,8 @@ interface Plan {
   readonly wanted: number;
   /** Keys that are left out because they had a lease. */
   readonly leased: number;
+  /** A changed key that is left out had a lease. */
+  readonly needsBoth?: boolean;
   /** Objects that Kubernetes was deleting. */
   readonly doomed: number;
   /** Namespaces of wanted objects that are gone, or that it is deleting now. */
@@ -68,7 +70,7 @@ const mostNamespaces = 10;
 
 const leftOutLines = (
   { kept, deleted, changed }: Losses,
-  { revision, leased, doomed, namespaces = [], given }: Plan,
+  { revision, leased, needsBoth, doomed, namespaces = [], given }: Plan,
 ): string[] => [
   ...(kept + deleted + changed === 0
     ? [
@@ -97,7 +99,7 @@ const leftOutLines = (
     : []),
   ...(changed > 0 && !given.changed
     ? [
-        `Left out: ${amount(changed, 'key')} with another value or a lease now (\`--changed\` includes them)`,
+        `Left out: ${amount(changed, 'key')} with another value or a lease now (\`--changed\` includes them${needsBoth ? ', and `--without-lease` those that had a lease' : ''})`,
       ]
     : []),
 ];

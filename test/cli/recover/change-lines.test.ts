@@ -166,3 +166,11 @@ test('names the revision before all deletions if keys were written between them'
     changeLines(changes, { prefix: '' }, { backups: [], commandAt: String }).slice(-2),
   ).toEqual(['  8', expect.stringContaining('Revision 6 is before all of them')]);
 });
+
+test.for([true, false])('names both flags if a changed key had a lease: %s', (needsBoth) => {
+  const given = { prefix: '', changed: false };
+  const plan = { revision: 3, given, wanted: 0, leased: 0, doomed: 0, needsBoth };
+  const line = lossLines({ ...noLosses(), changed: 1 }, plan, '').at(-1);
+  expect(line).toContain('`--changed` includes them');
+  expect(line?.includes('`--without-lease`')).toBe(needsBoth);
+});
