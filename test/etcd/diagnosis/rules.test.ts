@@ -710,7 +710,7 @@ const broken: readonly [string, Partial<ClusterState>, RegExp][] = [
   [
     'active-alarm',
     { alarms: [{ memberId: 'm2-id', alarm: 'CORRUPT' }] },
-    /members have different data.*hashkv --command-timeout 10m --endpoints 10\.0\.0\.1:2379,10\.0\.0\.2:2379,10\.0\.0\.3:2379/,
+    /could not compare the data.*hashkv --command-timeout 10m --endpoints 10\.0\.0\.1:2379,10\.0\.0\.2:2379,10\.0\.0\.3:2379/,
   ],
   [
     'active-alarm',
@@ -720,7 +720,7 @@ const broken: readonly [string, Partial<ClusterState>, RegExp][] = [
         each.name === 'm3' ? { ...each, version: '3.7.5', hash: 8 } : { ...each, hash: 7 },
       ),
     },
-    /members have different data.*each release has its own/,
+    /could not compare the data.*each release has its own/,
   ],
   [
     'different-data',
@@ -3959,3 +3959,37 @@ test.for(['own-cluster', 'timeouts', 'data-files'] as const)(
     });
   },
 );
+
+test.for<[Partial<ClusterState>, RegExp]>([
+  [
+    { lacksRoot: true },
+    /could not compare the data of the members\. Run this again as a user with/,
+  ],
+  [
+    { members: names.map((name, hash) => ({ ...member(name), hash })) },
+    /have different data\. Compare/,
+  ],
+  [m2({ differsFrom: ['m1'] }), /have different data\. Compare/],
+])('with the alarm CORRUPT, says that members differ only if it saw that: %#', ([change, said]) => {
+  const state = {
+    ...healthy,
+    alarms: [{ memberId: '0', alarm: 'CORRUPT' }],
+    ...change,
+  };
+  const [finding] = diagnose(state, ['active-alarm']).findings;
+  expect(`${finding?.why}. ${finding?.remedy}`).toMatch(said);
+});
+
+test.for([
+  ['3.5.16', /so is a learner whose address was changed$/],
+  ['3.5.36', /^all members vote$/],
+] as const)('what a list without learners shows in %s', ([version, said]) => {
+  expect(diagnose({ ...healthy, ...all({ version }) }, ['learner']).passed[0]?.why).toMatch(said);
+});
+
+test('names the role that it needs to compare users and leases', () => {
+  const state = { ...healthy, ...all({ hidesUsersOrLeases: true }), lacksRoot: true };
+  expect(diagnose(state, ['different-data']).unseen[0]?.what).toContain(
+    'm3, which need the role root',
+  );
+});

@@ -131,6 +131,8 @@ function corrupt(state: ClusterState): Problem {
       remedy: `It stays after a member is replaced, and returns with a restored backup. Such a backup may have the wrong data: check that, or restore an older one. Then end the alarm${started.length < everybody.length ? ', once all members run' : ''}`,
       commands: [disarm],
     };
+  const isUncompared =
+    agreeing.size < 2 && members.every(({ differsFrom = [] }) => differsFrom.length === 0);
   return wrong.length > 0
     ? {
         severity: 'failure',
@@ -141,9 +143,8 @@ function corrupt(state: ClusterState): Problem {
       }
     : {
         severity: 'failure',
-        why: 'the alarm CORRUPT is active, and etcd refuses writes: the members have different data',
-        remedy:
-          'Compare their revisions and hashes (each release has its own), replace the member that differs from most, and then end the alarm',
+        why: `the alarm CORRUPT is active, and etcd refuses writes: ${isUncompared ? 'drill could not compare the data of the members' : 'the members have different data'}`,
+        remedy: `${state.lacksRoot ? 'Run this again as a user with the role root. Or compare' : 'Compare'} their revisions and hashes (each release has its own), replace ${isUncompared ? 'any' : 'the'} member that differs from most, and then end the alarm`,
         commands: [
           etcdctl(state, ['endpoint', 'status'], members),
           etcdctl(state, ['endpoint', 'hashkv', ...patiently], members),

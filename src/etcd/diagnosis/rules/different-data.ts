@@ -22,7 +22,11 @@ export const differentData: Rule = (state) => {
     };
   const hiding = members.filter(({ hidesUsersOrLeases }) => hidesUsersOrLeases);
   const unseen = [
-    ...(hiding.length > 0 ? [`the users and leases of ${nameList(hiding)}`] : []),
+    ...(hiding.length > 0
+      ? [
+          `the users and leases of ${nameList(hiding)}${state.lacksRoot ? ', which need the role root' : ''}`,
+        ]
+      : []),
     ...(hasUncomparedValues(state)
       ? [`whether the members have the same values, ${whyUncompared(state)}`]
       : []),

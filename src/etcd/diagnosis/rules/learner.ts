@@ -1,4 +1,5 @@
 import { count } from '../../../report/format.ts';
+import { hasFlaw } from '../../releases/releases.ts';
 import { etcdctl, replacement } from '../commands.ts';
 import { entriesBehind } from '../compare-members.ts';
 import type { Problem, Rule } from '../rule.ts';
@@ -9,7 +10,13 @@ import { peerAddress } from './peer-address.ts';
 export const learner: Rule = (state) => {
   const learners = state.members.filter(({ isLearner }) => isLearner);
   const which = state.listed?.some(({ isLearner }) => isLearner) ? 'started members' : 'members';
-  if (learners.length === 0) return { passed: `all ${which} vote` };
+  const mayForget = state.members.some(({ version }) => version && hasFlaw(version, '21694'));
+  if (learners.length === 0)
+    return {
+      passed: mayForget
+        ? `all ${which} are listed as voters; in this release, so is a learner whose address was changed`
+        : `all ${which} vote`,
+    };
   // Another rule says what to do about the rest. Once promoted, a member that is down counts for the quorum.
   const links = peerAddress(state);
   const unreached = 'problems' in links ? links.problems.map(({ member }) => member) : [];
