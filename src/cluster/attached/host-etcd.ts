@@ -162,7 +162,8 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
 }
 
 async function readSettings(session: Session, host: string, from: string, path: string) {
-  if (/^\/(?:dev|proc\/self)\/(?:stdin$|fd\/)/.test(path))
+  const isPipe = async () => (await session.run(`[ -p ${quoted(from + path)} ]`)).code === 0;
+  if (/^\/(?:dev|proc\/self)\/(?:stdin$|fd\/)/.test(path) || (await isPipe()))
     throw new DrillError(
       `etcd on ${host} read its settings from ${path}, which drill cannot read again. Put them into a file, or use \`--endpoints\`.`,
     );
