@@ -130,11 +130,11 @@ function judgeCall(
     measurements: [
       measurement(
         'capacity',
-        `Requests per second${isLate || misjudged.length > 0 ? ', at least' : ''}`,
+        `Requests per second${isLate || isOpen || misjudged.length > 0 ? ', at least' : ''}`,
         value,
         'per-second',
       ),
-      ...growth(run, paces, value),
+      ...(isOpen ? [] : growth(run, paces, value)),
     ],
     held: told,
   };

@@ -22,6 +22,8 @@ const keepsUp = 0.95;
 const hangsMs = 1000;
 /** Fewer requests do not show how many of them change a key. */
 const leastSample = 100;
+/** All clients share one thread. From this use of it, they wait for drill and not for etcd. */
+const saturated = 0.85;
 /** The numbers of clients that are not the load, such as those with leases, begin here. */
 const firstOtherClient = 1_000_000;
 
@@ -36,7 +38,7 @@ const options = z.strictObject({
 
 /**
  * The cluster acknowledges enough writes per second in every step with the id `during`. Too few are inconclusive if other
- * programs kept the processors busy, or if the load does not send enough or was idle.
+ * programs kept the processors busy, or if the load does not or cannot send enough, or was idle.
  */
 export const throughput = defineCheck(
   'throughput',
@@ -98,6 +100,10 @@ function judge(
     return names ? `${most}, and the clients of ${names} sent their whole share` : undefined;
   };
   const busy = observed(run, 'idle-load').at(-1)?.busy ?? 0;
+  const isSaturated = ({ startMs, endMs }: TimeSpan): boolean =>
+    observed(run, 'sender').some(
+      (each) => each.busy >= saturated && startMs < each.t && each.t <= endMs,
+    );
   const excuseOf = (pace: (typeof paces)[number]): string | undefined => {
     const { name, value, seconds, acknowledged } = pace;
     if (acknowledged >= atLeast * pace.loadSeconds) return `the load was idle in "${name}"`;
@@ -109,6 +115,7 @@ function judge(
     if (more) return `the load may have reached only members that did not serve. ${more}`;
     if (value > 0 && 1000 * acknowledged >= atLeast * (pace.endMs - pace.heldUntilMs))
       return `clients still waited for requests that were lost before "${name}"`;
+    if (value > 0 && isSaturated(pace)) return 'drill could not send more on this machine';
     if (seconds < leastSeconds) return `"${name}" lasted only ${formatDuration(1000 * seconds)}`;
     // Other programs slow a cluster down, but do not stop it.
     if (value === 0 || busy < mostOfOthers) return undefined;
@@ -134,11 +141,17 @@ function judge(
     ],
     counts: { writes: sum(paces.map(({ acknowledged }) => acknowledged)) },
     measurements: [
-      !slow.some(limitOf) && measurement('throughput', 'Throughput', slowest.value, 'per-second'),
+      !slow.some(limitOf) &&
+        measurement(
+          'throughput',
+          `Throughput${isSaturated(slowest) ? ', at least' : ''}`,
+          slowest.value,
+          'per-second',
+        ),
       slowest.tookMs.length > 0 &&
         measurement('throughput.p99', '99th percentile latency', quantile(slowest.tookMs, 0.99)),
     ],
-    held: told(slowest.value),
+    held: `${told(slowest.value)}${isSaturated(slowest) ? '. The limit is drill itself: the cluster may answer more' : ''}`,
   };
 }
 

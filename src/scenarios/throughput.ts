@@ -60,9 +60,10 @@ export default scenario(
     },
     short: { hold: '5s' },
     control: {
-      set: { required: '1000000' },
+      // With more clients, drill itself may be the limit.
+      set: { required: '1000000', clients: '1' },
       violates: ['throughput'],
-      because: 'no cluster acknowledges that many writes',
+      because: 'no cluster acknowledges that many writes of one client',
     },
     load: (parameters) => ({
       ...(parameters.p99 > 0
@@ -116,18 +117,21 @@ const lookEveryMs = 250;
 
 /** Ends as inconclusive if the writes of the next second may fill the database. */
 async function writeWhileRoom(
-  { cluster, load, nowMs }: Stage,
+  { cluster, load, nowMs, observe }: Stage,
   requests: Requests,
   holdMs: number,
 ): Promise<void> {
   const leader = await cluster.leader();
   const writes = { ...requestsOf(requests), mix: { put: 1 }, putsPerTxn: keysPerWrite(requests) };
-  for (const endMs = nowMs() + holdMs; nowMs() < endMs;) {
+  const [beganMs, began] = [nowMs(), process.threadCpuUsage()];
+  for (const endMs = beganMs + holdMs; nowMs() < endMs;) {
     const before = load.counts().acknowledgedWrites;
     await load.run(Math.min(lookEveryMs, Math.max(0, endMs - nowMs())));
     const perSecond = ((load.counts().acknowledgedWrites - before) * 1000) / lookEveryMs;
     await requireRoom([leader], writes, perSecond);
   }
+  const { user, system } = process.threadCpuUsage(began);
+  observe('sender', { busy: (user + system) / 1000 / Math.max(1, nowMs() - beganMs) });
 }
 
 interface Requests {

@@ -3,7 +3,7 @@ import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 import { throughput } from '../../src/assertions/throughput.ts';
 import { loadSpec, mostWrites } from '../../src/load/spec.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
-import { figuresOf } from '../../src/report/matrix/figures.ts';
+import { figureKinds, figuresOf } from '../../src/report/matrix/figures.ts';
 import { resultOf } from '../fixtures/results.ts';
 import {
   faultEvents,
@@ -313,4 +313,19 @@ test('does not round a low rate to a whole number', () => {
   const run = runOf({ events, operations: [put('k', 2, { at: 2000 })] });
   expect(judged(1, run).status).not.toBe('held');
   expect(judged(0.5, run).summary).toBe('0.5 writes per second (required: 0.5)');
+});
+
+test.each([
+  [0.9, 2999, 11, 'inconclusive', true],
+  [0.9, 2999, 10, 'held', true],
+  [0.8, 2999, 11, 'violated', false],
+  [0.9, 999, 11, 'violated', false],
+  [0.9, 3001, 11, 'violated', false],
+])('with a sender %d busy until %i ms, requiring %i is %s', (busy, t, atLeast, status, isBound) => {
+  const sender = { type: 'observation', t, name: 'sender', data: { busy } } as const;
+  const verdict = judged(atLeast, runOf({ events: [...events, sender], operations }));
+  expect(verdict.status).toBe(status);
+  expect(/drill itself|drill could not send/.test(verdict.summary)).toBe(isBound);
+  const kind = figureKinds.find(({ name }) => name === 'throughput');
+  expect(kind?.isAtLeast?.(resultOf('', { verdicts: [verdict] }).json)).toBe(isBound);
 });

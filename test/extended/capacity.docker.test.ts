@@ -11,6 +11,13 @@ test('names throttled processors as the limit of the capacity', async () => {
   expect([0, 2]).toContain(exitCode);
 });
 
+test('records how busy its own sender was', async () => {
+  await using run = await startRun(['throughput', '--set', 'hold=2s', '--set', 'required=1']);
+  await run.ended;
+  const data = { busy: expect.closeTo(0.5, 0) };
+  expect(run.events()).toContainEqual(expect.objectContaining({ name: 'sender', data }));
+});
+
 /** Searches for the capacity while `fault` is active on all members. */
 const throttled = (fault: string): string => `
 import { bandwidth, capacity, diskThrottle, findCapacity, scenario } from 'etcd-drill';

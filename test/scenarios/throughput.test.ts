@@ -43,6 +43,7 @@ test.for([
       cluster: { leader: async () => ({ admin }) },
       load,
       nowMs: () => nowMs,
+      observe: () => undefined,
       step: (_: unknown, body: () => unknown) => body(),
       parameters: readParameters('throughput', throughput.definition.parameters ?? {}, [
         'value=20000',
@@ -67,6 +68,7 @@ test.for([
     client: () => ({ must: async ({ success = [] }) => written.push(...success) }),
     load: { whileIdle: (body: () => unknown) => body() },
     nowMs: () => 0,
+    observe: () => undefined,
     step: (_: unknown, body: () => unknown) => body(),
     parameters: readParameters('throughput', throughput.definition.parameters ?? {}, given),
   };

@@ -1,7 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { connectEngine } from '../../docker/connect-engine.ts';
-import type { Engine } from '../../docker/engine.ts';
 import { printSteps } from '../../docker/setup/print-steps.ts';
 import { quoted } from '../../lib/advice.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';
@@ -44,6 +43,7 @@ import {
   refuseRetagged,
 } from './cell-digests.ts';
 import { type PlannedRun, plannedRuns, readShard } from './planned-runs.ts';
+import { clustersOn } from './clusters-on.ts';
 import { matrixProgress } from './progress.ts';
 
 /** Performs all planned runs, each in a separate process, and merges their results. */
@@ -263,7 +263,7 @@ async function prepareHosts(flags: RunFlags, runs: readonly PlannedRun[]): Promi
   for (const url of urls) {
     const env = envOf(url);
     const { engine } = await prepareEngine(env, flags, announce, versions, onMissing);
-    const workers = flags.subnet === undefined ? (flags.workers ?? clustersOn(engine)) : 1;
+    const workers = flags.subnet === undefined ? (flags.workers ?? clustersOn(engine, runs)) : 1;
     for (let place = 0; place < workers; place++) places.push({ env, place });
   }
   const inTurn = places.toSorted((one, other) => one.place - other.place).map(({ env }) => env);
@@ -272,10 +272,6 @@ async function prepareHosts(flags: RunFlags, runs: readonly PlannedRun[]): Promi
 
 const envOf = (url: string | undefined): NodeJS.ProcessEnv =>
   url === undefined ? process.env : { ...process.env, DOCKER_HOST: url };
-
-/** A cluster and its clients keep about two cores busy, and need less than 2 GiB. */
-const clustersOn = ({ cpus, memoryBytes }: Engine): number =>
-  Math.max(1, Math.floor(Math.min(cpus / 2, memoryBytes / 2 ** 31)));
 
 /** Whether the engine is still there. */
 const answers = (env: NodeJS.ProcessEnv): Promise<boolean> =>

@@ -217,6 +217,8 @@ const schemas = {
   idle: z.object({ beganMs: z.number() }),
   /** Share of the processor time that was used while the clients sent nothing. */
   'idle-load': z.object({ busy: z.number() }),
+  /** Share of the time in a step for which the thread of drill's clients was computing. */
+  sender: z.object({ busy: z.number() }),
   kept: z.object({ endpoints: z.array(z.string()) }),
   login: z.object({
     after: z.string(),

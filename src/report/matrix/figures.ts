@@ -37,8 +37,12 @@ const rate = { unit: 'per-second', better: 'higher', negligible: 0.05 } as const
 const isCalm = ({ faults, verdicts }: RunJson): boolean =>
   faults.length === 0 && verdicts.every(({ assertion }) => assertion !== 'capacity');
 
-const isSendersLimit = ({ name, label }: Measurement): boolean =>
-  name === 'capacity' && label.endsWith('at least');
+const isLowerBound =
+  (figure: string) =>
+  ({ verdicts }: RunJson): boolean =>
+    verdicts.some(({ measurements }) =>
+      measurements.some(({ name, label }) => name === figure && label.endsWith('at least')),
+    );
 
 /** In percent. */
 function served({ operations: { total, errors }, verdicts }: RunJson): number | undefined {
@@ -70,17 +74,17 @@ export const figureKinds: readonly FigureKind[] = [
   { name: 'restore', label: 'Time to full service', ...time, of: measured(/^rto\.full-service$/) },
   {
     name: 'throughput',
-    label: 'Writes per second',
+    label: 'Keys written per second',
     ...rate,
     of: measured(/^throughput$/),
+    isAtLeast: isLowerBound('throughput'),
   },
   {
     name: 'capacity',
     label: 'Requests per second in time',
     ...rate,
     of: measured(/^capacity$/),
-    isAtLeast: ({ verdicts }) =>
-      verdicts.some(({ measurements }) => measurements.some(isSendersLimit)),
+    isAtLeast: isLowerBound('capacity'),
   },
   {
     name: 'p99',
