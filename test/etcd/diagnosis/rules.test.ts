@@ -3971,7 +3971,7 @@ test.for<[Partial<ClusterState>, RegExp]>([
   ],
   [m2({ differsFrom: ['m1'] }), /have different data\. Compare/],
 ])('with the alarm CORRUPT, says that members differ only if it saw that: %#', ([change, said]) => {
-  const state = {
+  const state: ClusterState = {
     ...healthy,
     alarms: [{ memberId: '0', alarm: 'CORRUPT' }],
     ...change,
