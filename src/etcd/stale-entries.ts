@@ -1,5 +1,6 @@
 import { listed } from '../lib/listed.ts';
 import type { MemberInfo } from './admin-answers.ts';
+import { BrokenCluster } from './broken-cluster.ts';
 
 /** For members that remain from a start on a restored database without its log. 3.6 has them only in the database. */
 export const restoreAgain =
@@ -9,16 +10,22 @@ export const restoreAgain =
 export const looksStale = ({ name, clientUrls }: MemberInfo): boolean =>
   name !== '' && clientUrls.length === 0;
 
+/** About absent members of which one `looksStale`. */
+export const ifStale =
+  'If there is no such member, restore again with the whole data directory: after a restore, removing it may crash etcd 3.6';
+
 /** `member add` refuses an address that is in use, so absent members with that of a running one remain from a restore. */
-export function describeStale(
+export function findStale(
   absent: readonly MemberInfo[],
   running: readonly MemberInfo[],
-): string | undefined {
+): BrokenCluster | undefined {
   const taken = running.flatMap(({ peerUrls }) => peerUrls);
   const stale = absent.filter(
     (each) => looksStale(each) && each.peerUrls.some((url) => taken.includes(url)),
   );
-  return stale.length === 0
-    ? undefined
-    : `lists stale members with the same peer addresses as running ones: ${listed(stale.map(({ id }) => id))}`;
+  if (stale.length === 0) return undefined;
+  return new BrokenCluster(
+    `the cluster lists stale members with the same peer addresses as running ones: ${listed(stale.map(({ id }) => id))}`,
+    restoreAgain,
+  );
 }

@@ -8,7 +8,7 @@ import type { EtcdClient, EtcdTarget } from '../../etcd/client.ts';
 import { nameVoter } from '../../etcd/explain-silence.ts';
 import { isProxy } from '../../etcd/is-proxy.ts';
 import { findSplit } from '../../etcd/split-cluster.ts';
-import { describeStale, restoreAgain } from '../../etcd/stale-entries.ts';
+import { findStale } from '../../etcd/stale-entries.ts';
 import { notComparable } from './not-comparable.ts';
 import { restoredRevision } from './restored-revision.ts';
 
@@ -79,11 +79,11 @@ export async function requireOneNewCluster(
     });
   const members = all.filter(({ isLearner }) => !isLearner);
   const notAsked = members.filter(({ id }) => !asked.some(({ memberId }) => memberId === id));
-  const stale = describeStale(
+  const stale = findStale(
     notAsked,
     members.filter((each) => !notAsked.includes(each)),
   );
-  if (stale) throw new DrillError(`The cluster ${stale}. ${restoreAgain}.`, exitCode.violated);
+  if (stale) throw new DrillError(stale.message, exitCode.violated);
   return {
     voters: [client, ...others],
     members: members.length,

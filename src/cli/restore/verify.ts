@@ -3,7 +3,7 @@ import { type VerifiedRestore, verifyRestore } from '../../backup/restore/verify
 import type { MemberInfo } from '../../etcd/admin-answers.ts';
 import { openClient } from '../../etcd/client.ts';
 import { exitCode } from '../../lib/errors.ts';
-import { looksStale } from '../../etcd/stale-entries.ts';
+import { ifStale, looksStale } from '../../etcd/stale-entries.ts';
 import { listed } from '../../lib/listed.ts';
 import { amount, count, visible } from '../../report/format.ts';
 import { accessFlags, on, readTargets } from '../access.ts';
@@ -100,9 +100,7 @@ export function verifiedLines(proof: VerifiedRestore, file: string): string[] {
       : [`  not asked: ${listed(notAsked.map(nameOf))}; verify again with every member`]),
     ...(unstarted.length === 0
       ? []
-      : [
-          `  never started: ${listed(unstarted.map(nameOf))}. If there is no such member, restore again with the whole data directory: removing it may crash etcd 3.6`,
-        ]),
+      : [`  never started: ${listed(unstarted.map(nameOf))}. ${ifStale}`]),
     ...learners.map((learner) => `  not compared: the learner ${nameOf(learner)}`),
     ...(members === 1 && formerMembers > 1
       ? [

@@ -7,6 +7,7 @@ import {
   type FoundMember,
   findMembers,
 } from '../../etcd/find-members.ts';
+import { findStale, ifStale, looksStale } from '../../etcd/stale-entries.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { lockHolder } from './lock-cluster.ts';
 
@@ -45,9 +46,15 @@ export async function identifyMembers(places: readonly Place[]): Promise<Identif
       `${what}, and another drill uses this cluster (${holder}). Its fault may be the cause: wait until it ends.`,
     );
   }
-  if (missing.length > 0)
+  const absent = missing.map(({ info }) => info);
+  const stale = findStale(
+    absent,
+    members.map(({ info }) => info),
+  );
+  if (stale) throw stale;
+  if (absent.length > 0)
     throw new DrillError(
-      `The cluster has ${listed.length} members, but drill cannot reach these: ${missing.map(({ info }) => describeMissing(info)).join(', ')}.${balancers(cluster)} Name an address for each that leads to no other member, or remove them from the cluster if they are gone.`,
+      `The cluster has ${listed.length} members, but drill cannot reach these: ${absent.map(describeMissing).join(', ')}.${balancers(cluster)} Name an address for each that leads to no other member${absent.some(looksStale) ? `. ${ifStale}` : ', or remove them from the cluster if they are gone'}.`,
     );
   return members
     .filter((member) => !hasMachines || placeOf(places, member) !== undefined)

@@ -12,7 +12,7 @@ import {
   neverJoined,
   neverStarted,
 } from '../find-members.ts';
-import { describeStale, restoreAgain } from '../stale-entries.ts';
+import { findStale, ifStale, looksStale } from '../stale-entries.ts';
 import { hashInTurn } from '../hash-in-turn.ts';
 import { answersWithinMs } from '../locate-member.ts';
 import type { MemberInfo } from '../admin-answers.ts';
@@ -64,11 +64,11 @@ export async function readCluster(
   );
   const unknown = missing.filter(({ silence }) => silence === undefined);
   const absent = unknown.map(({ info }) => info);
-  const stale = describeStale(
+  const stale = findStale(
     absent,
     members.map(({ info }) => info),
   );
-  if (stale) throw new BrokenCluster(`the cluster ${stale}`, restoreAgain);
+  if (stale) throw stale;
   if (absent.length > 0) throw cannotFind(absent);
   if (members.length === 0) throw cannotReach(missing.flatMap(({ silence }) => silence ?? []));
   const silent = missing.flatMap(({ info, silence }) =>
@@ -272,7 +272,7 @@ function cannotFind(unknown: readonly MemberInfo[]): DrillError {
   if (absent.length > 0)
     return new BrokenCluster(
       `the cluster was started without ${absent.map(describeMissing).join(', ')}`,
-      `Start it there if it is down, and name its client address in \`--endpoints\`, too. ${mayHaveData}`,
+      `Start it there if it is down, and name its client address in \`--endpoints\`, too. ${absent.some(looksStale) ? `${ifStale}. ` : ''}${mayHaveData}`,
     );
   const who = unknown.map(describeMissing).join(', ');
   return new DrillError(

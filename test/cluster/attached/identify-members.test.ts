@@ -34,3 +34,29 @@ test.each([
   const target = { member: 'm1', address: etcd.address };
   await expect(identifyMembers([{ target }])).rejects.toThrow(message);
 });
+
+test.for([
+  ['m1', 2380, /stale members .*: 2\. Restore again/],
+  ['m2', 2381, /no other member\. If there is no such member, restore again/],
+] as const)('the list has an unstarted "%s" at the peer port %i', async ([name, port, said]) => {
+  const header = { memberId: 1n, clusterId: 7n };
+  await using etcd = await startFakeEtcd((method) =>
+    method === 'Status'
+      ? answer(StatusResponseSchema, { header, version: '3.6.0', leader: 1n })
+      : answer(MemberListResponseSchema, {
+          header,
+          members: [
+            {
+              ID: 1n,
+              name: 'm1',
+              peerURLs: ['http://h:2380'],
+              clientURLs: [`http://${etcd.address}`],
+            },
+            { ID: 2n, name, peerURLs: [`http://h:${port}`] },
+          ],
+        }),
+  );
+  await expect(
+    identifyMembers([{ target: { member: 'm1', address: etcd.address } }]),
+  ).rejects.toThrow(said);
+});

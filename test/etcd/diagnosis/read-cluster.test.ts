@@ -282,7 +282,7 @@ test('members that agree have each alarm once, and the same authentication', asy
 
 test.for([
   ['m1', 2380, /stale members .*: 2\. Restore again .* Do not use `etcdctl member remove`/],
-  ['m2', 2381, /was started without m2/],
+  ['m2', 2381, /was started without m2.* removing it may crash etcd 3\.6/],
 ] as const)('the list has an unstarted %s at the peer port %i', async ([name, port, said]) => {
   const own = {
     ID: 1n,
