@@ -12,7 +12,7 @@ export function backupLine(manifest: Manifest): string {
     `${amount(keys, 'key')} at revision ${revision}${manifest.survivor ? '' : ` (the cluster was at ${acknowledgedRevision})`}, ${sizeText(sizeBytes)}, ` +
     `from ${member.name || `member ${member.id}`} of cluster ${clusterId}, etcd ${etcdVersion}${alarmText(manifest.alarms ?? [])}` +
     (manifest.survivor
-      ? '\n  the latest acknowledged writes may be missing, because this member had no leader'
+      ? '\n  the latest acknowledged writes may be missing, because no leader confirmed the data of this member'
       : '')
   );
 }

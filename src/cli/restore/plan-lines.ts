@@ -1,5 +1,6 @@
 import type { Tool } from '../../backup/restore/find-tool.ts';
 import { localMembers, type PlannedMember } from '../../backup/restore/planned-member.ts';
+import { withoutLearners } from '../../backup/restore/refuse-unfit.ts';
 import type { RestorePlan } from '../../backup/restore/restore-files.ts';
 import { restoredRevision } from '../../backup/restore/restored-revision.ts';
 import { type Probed, restoredIds } from '../../backup/restore/running-members.ts';
@@ -29,6 +30,7 @@ export const planLines = (
     (member) =>
       `    ${member.name} at ${member.peerUrls.join(',')}${member.dataDir === undefined ? ', on another host' : ` into ${placeOf(member)}`}`,
   ),
+  ...promotedLines(plan, summary, manifest?.etcdVersion ?? summary.clusterVersion),
   ...logLines(plan),
   ...answerLines(probed),
   ...(summary.isRaw ? rawRisks.map((risk) => `  WARNING: ${risk}`) : []),
@@ -182,8 +184,21 @@ function originLines(manifest: SettledRestore['manifest']): string[] {
     return ['  no manifest: when it was taken is unknown, and later writes are lost'];
   const age = ageText(Date.now() - Date.parse(manifest.takenAt));
   return [
-    `  taken ${manifest.takenAt}, ${age}: later writes are lost${manifest.survivor ? ', and perhaps the last ones before, because its member had no leader' : ''}`,
+    `  taken ${manifest.takenAt}, ${age}: later writes are lost${manifest.survivor ? ', and perhaps the last ones before, because no leader confirmed its data' : ''}`,
   ];
+}
+
+function promotedLines(plan: RestorePlan, { members }: SettledRestore['summary'], version: string) {
+  const voters = withoutLearners(members, version);
+  const learners = members.filter((each) => !voters.includes(each));
+  return plan.members
+    .filter(({ peerUrls }) =>
+      learners.some((old) => old.peerUrls.some((url) => peerUrls.includes(url))),
+    )
+    .map(
+      ({ name }) =>
+        `  WARNING: ${name} was a learner, and will vote. To keep it a learner, leave it out, and add it afterwards with \`etcdctl member add --learner\``,
+    );
 }
 
 /** etcd 3.5.15 also leaves out the names of added members that run. */

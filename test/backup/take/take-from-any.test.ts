@@ -171,3 +171,13 @@ test('does not take the majority for lagging if one member is at a higher revisi
     comparison: { different: ['m3'] },
   });
 });
+
+test.for([
+  [[], /^That is a learner: .*`--from-survivor`/],
+  [['etcdserver: no leader'], /^Start members .*`--from-survivor`/],
+  [['connect ECONNREFUSED'], /^Start members .*`--from-survivor`/],
+] as const)('a learner refuses the read, and the voters say %j', ([others, advice]) => {
+  const errors = ['etcdserver: rpc not supported for learner', ...others];
+  const target = { member: 'm1', address: '10.0.0.1:2379' };
+  expect(adviceFor(errors.map((error) => ({ target, error })))).toMatch(advice);
+});

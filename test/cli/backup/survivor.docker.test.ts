@@ -28,7 +28,7 @@ test(
         return end.exitCode === 0 ? end.stdout : undefined;
       });
       expect(saved).toContain(
-        'the latest acknowledged writes may be missing, because this member had no leader',
+        'the latest acknowledged writes may be missing, because no leader confirmed the data of this member',
       );
       expect((await backUp()).stderr).toContain(
         'back up the one that is left with `--from-survivor`',

@@ -216,3 +216,28 @@ test('the plan says that keys with a lease may stay for a whole TTL', () => {
   const lines = planLines({ plan, summary: { ...summary, leasedKeys: 2 }, probed: [] }, flags);
   expect(lines).toContainEqual(expect.stringContaining('2 keys, deleted up to one TTL after'));
 });
+
+test.for([
+  ['3.7.3', true, 1],
+  ['3.7.3', false, 0],
+  ['3.5.16', true, 0],
+] as const)(
+  'in a backup of %s, m2 is listed as a learner: %s',
+  ([etcdVersion, isLearner, warnings]) => {
+    const old = {
+      id: '2',
+      name: 'm2',
+      peerUrls: ['http://10.0.0.2:2380'],
+      clientUrls: [],
+      isLearner,
+    };
+    const backup = {
+      summary: { ...summary, members: [old] },
+      manifest: { ...manifest, etcdVersion },
+    };
+    const lines = planLines({ plan, ...backup, probed: [] }, flags);
+    expect(lines.filter((line) => line.includes('m2 was a learner, and will vote'))).toHaveLength(
+      warnings,
+    );
+  },
+);
