@@ -148,7 +148,9 @@ function judge(
           slowest.value,
           'per-second',
         ),
+      // Requests would have waited in drill.
       slowest.tookMs.length > 0 &&
+        !isSaturated(slowest) &&
         measurement('throughput.p99', '99th percentile latency', quantile(slowest.tookMs, 0.99)),
     ],
     held: `${told(slowest.value)}${isSaturated(slowest) ? '. The limit is drill itself: the cluster may answer more' : ''}`,

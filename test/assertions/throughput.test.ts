@@ -327,5 +327,8 @@ test.each([
   expect(verdict.status).toBe(status);
   expect(/drill itself|drill could not send/.test(verdict.summary)).toBe(isBound);
   const kind = figureKinds.find(({ name }) => name === 'throughput');
-  expect(kind?.isAtLeast?.(resultOf('', { verdicts: [verdict] }).json)).toBe(isBound);
+  const { json } = resultOf('', { verdicts: [verdict] });
+  expect(kind?.isAtLeast?.(json)).toBe(isBound);
+  expect(verdict.measurements).toHaveLength(isBound ? 1 : 2);
+  expect(figuresOf(json)['p99']).toBe(isBound ? undefined : 5);
 });

@@ -28,7 +28,7 @@ export interface EtcdInvocation {
  * reads UTF-16, which PowerShell writes; that is printed in hexadecimal.
  */
 export const printFile = (path: string): string =>
-  `{ ${changed}; echo $(changed ${quoted(path)} 2>/dev/null)
+  `[ ! -p ${quoted(path)} ] && { ${changed}; echo $(changed ${quoted(path)} 2>/dev/null)
 { [ -f ${quoted(path)} ] && od -An -N2 -tx1 ${quoted(path)} | grep -qE 'ff +fe|fe +ff' && od -An -v -tx1 ${quoted(path)}; } 2>/dev/null || cat ${quoted(path)}; }`;
 
 /** Prints the paths of the open files in a folder of /proc. The `readlink` of BusyBox takes only one link. */

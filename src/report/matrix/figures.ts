@@ -92,7 +92,7 @@ export const figureKinds: readonly FigureKind[] = [
     ...time,
     // A drill that measures a step may prepare it with other requests.
     of: (run) =>
-      isCalm(run)
+      isCalm(run) && !isLowerBound('throughput')(run)
         ? (measured(/^throughput\.p99$/)(run) ?? run.operations.latency?.p99Ms)
         : undefined,
   },
