@@ -5,6 +5,7 @@ import { hasFlaw } from '../releases/releases.ts';
 import { startAdded } from '../start-added.ts';
 import { distributionOf } from './distribution.ts';
 import { isShared, startWithAll } from './initial-cluster.ts';
+import { mostAgreeing } from './most-agreeing.ts';
 import type { ClusterState, MemberState } from './state.ts';
 
 /** What recommended commands need besides an endpoint. */
@@ -84,8 +85,17 @@ export function listedAs(
 export function replacement(
   state: Shell & Pick<ClusterState, 'listed' | 'prefixes'>,
   name: string,
-  others = answering(state).filter((member) => member.name !== name),
+  agreeing?: readonly MemberState[],
 ): { readonly how: string; readonly commands: readonly string[] } {
+  const others = agreeing ?? answering(state).filter((member) => member.name !== name);
+  const doubted = others.find(
+    ({ isLeader, differsFrom = [] }) => isLeader && differsFrom.length > 0,
+  );
+  if (doubted && !agreeing && !mostAgreeing(state).includes(doubted))
+    return {
+      how: `replace it, but not before the others agree: it would get the data of the leader ${doubted.name}, which may be wrong`,
+      commands: [],
+    };
   const runs = answering(state).some((each) => each.name === name);
   if (others.length > 0 && answering(state).every(({ unhealthy }) => unhealthy === noLeader))
     return {
@@ -123,6 +133,25 @@ export function replacement(
   return {
     how: `remove it from the cluster, add it again, and start it ${start}${first}`,
     commands: info ? [...remove, etcdctl(state, addAgain(info), at)] : [],
+  };
+}
+
+/** How to replace members with wrong data. A new member copies the leader, so none of them may lead meanwhile. */
+export function replacements(
+  state: Parameters<typeof replacement>[0],
+  wrong: readonly MemberState[],
+  agreeing: readonly MemberState[],
+) {
+  const steps = wrong.map(({ name }) => replacement(state, name, agreeing));
+  const leader = wrong.length > 1 ? wrong.filter(({ isLeader }) => isLeader) : [];
+  const [heir] = leader.length > 0 ? answering({ members: agreeing }) : [];
+  return {
+    first: heir ? `make ${heir.name} the leader, because a new member copies that one, and ` : '',
+    how: steps[0]?.how,
+    commands: [
+      ...(heir ? [etcdctl(state, ['move-leader', heir.id ?? ''], leader)] : []),
+      ...steps.flatMap(({ commands }) => commands),
+    ],
   };
 }
 

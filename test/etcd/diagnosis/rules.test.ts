@@ -3993,3 +3993,62 @@ test('names the role that it needs to compare users and leases', () => {
     'm3, which need the role root',
   );
 });
+
+/** Members in groups with equal data. The first member leads. */
+function inGroups(...groups: readonly (readonly string[])[]): ClusterState {
+  const members = groups.flatMap((group) =>
+    group.map((name) => ({
+      ...member(name),
+      hash: 7,
+      differsFrom: groups.flat().flatMap((other) => (group.includes(other) ? [] : `${other}-id`)),
+    })),
+  );
+  const infos = members.map(({ name }) => ({
+    ...listed[0]!,
+    name,
+    id: `${name}-id`,
+    peerUrls: [`https://${name}:2380`],
+  }));
+  return { ...healthy, members, listed: infos };
+}
+
+test.for([
+  ['different-data', []],
+  ['active-alarm', [{ memberId: '0', alarm: 'CORRUPT' }]],
+] as const)(
+  '%s moves the leadership before it replaces members that would copy it',
+  ([rule, alarms]) => {
+    const commandsOf = (...groups: string[][]) =>
+      diagnose({ ...inGroups(...groups), alarms }, [rule]).findings[0]?.commands?.join('\n');
+    expect(commandsOf(['m2', 'm1'], ['m3', 'm4', 'm5'])).toMatch(
+      /move-leader m3-id --endpoints 10\.0\.0\.1:2379\n.*remove m2-id[^]*remove m1-id/,
+    );
+    expect(commandsOf(['m1', 'm2', 'm3'], ['m4', 'm5'])).not.toContain('move-leader');
+    expect(commandsOf(['m1'], ['m2', 'm3'])).toMatch(/^(?![^]*move-leader)[^]*remove m1-id/);
+  },
+);
+
+test.for([
+  [[['m1'], ['m2']], false],
+  [[['m1', 'm3', 'm4'], ['m2']], true],
+] as const)('with the data of %j, a member that is down may be replaced: %s', ([groups, mayBe]) => {
+  const state = inGroups(...groups);
+  const down = { ...member('m9'), id: undefined, unhealthy: 'down', differsFrom: undefined };
+  const info = { ...listed[0]!, name: 'm9', id: 'm9-id', peerUrls: ['https://m9:2380'] };
+  const [finding] = diagnose(
+    { ...state, members: [...state.members, down], listed: [...(state.listed ?? []), info] },
+    ['unhealthy-member'],
+  ).findings;
+  expect(finding?.remedy.includes('not before the others agree')).toBe(!mayBe);
+  expect(finding?.commands).toHaveLength(mayBe ? 2 : 0);
+});
+
+test('no command ends the alarm CORRUPT before the data is repaired', () => {
+  const alarms = (['NOSPACE', 'CORRUPT'] as const).map((alarm) => ({ memberId: '0', alarm }));
+  const { findings } = diagnose({ ...inGroups(['m1'], ['m2'], ['m3']), alarms }, ['active-alarm']);
+  expect(findings.map(({ why }) => /CORRUPT|NOSPACE/.exec(why)?.[0])).toEqual([
+    'CORRUPT',
+    'NOSPACE',
+  ]);
+  expect(findings.flatMap(({ commands = [] }) => commands).join()).not.toContain('disarm');
+});

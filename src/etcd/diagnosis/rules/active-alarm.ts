@@ -1,10 +1,11 @@
 import { listed, nameList } from '../../../lib/listed.ts';
 import { bytes, sentenceCase } from '../../../report/format.ts';
-import { answering, etcdctl, patiently, replacement } from '../commands.ts';
+import { answering, etcdctl, patiently, replacements } from '../commands.ts';
 import { howToRaiseQuota } from '../distribution.ts';
 import { freeSpace } from '../free-space.ts';
 import { neverStarted } from '../../find-members.ts';
 import { howToCompact } from '../how-to-compact.ts';
+import { mostAgreeing } from '../most-agreeing.ts';
 import { keptRevisions, retentionOf } from '../retention.ts';
 import { judged, type Problem, type Rule } from '../rule.ts';
 import type { ClusterState } from '../state.ts';
@@ -21,11 +22,13 @@ export const activeAlarm: Rule = (state) => {
   const canTell = state.members.some(({ unhealthy, isLearner }) => !unhealthy && !isLearner);
   if (state.alarms.length === 0 && !canTell)
     return { unseen: 'alarms, which only a voter with a leader lists' };
-  return judged(
-    [...problemOf('NOSPACE', full), ...problemOf('CORRUPT', corrupt)],
-    'no alarm is active',
-  );
+  const [corruption, space] = [problemOf('CORRUPT', corrupt), problemOf('NOSPACE', full)];
+  const later = space.map(({ severity, why }) => ({ severity, why, remedy: afterCorrupt }));
+  return judged([...corruption, ...(corruption.length > 0 ? later : space)], 'no alarm is active');
 };
+
+const afterCorrupt =
+  'Repair the cause of CORRUPT first, because `etcdctl alarm disarm` ends both alarms. If this one returns, run `drill diagnose` again';
 
 /** `etcdctl` ends only the alarms that its endpoint lists. */
 function partial(state: ClusterState, alarm: string, names: readonly string[]): Problem {
@@ -106,10 +109,14 @@ function corrupt(state: ClusterState): Problem {
   const hashed = new Set(known.map(({ version }) => version)).size > 1 ? [] : known;
   const agreeing = Map.groupBy(hashed, ({ hash }) => hash);
   // Fewer have no quorum without the one that would be stopped.
-  const most = [...agreeing.values()].find((group) => group.length > voters / 2) ?? [];
-  const wrong = most.length > 0 ? hashed.filter((member) => !most.includes(member)) : [];
+  const byHash = [...agreeing.values()].find((group) => group.length > voters / 2) ?? [];
+  const differing = members.filter(({ differsFrom = [] }) => differsFrom.length > 0);
+  // Members that only lack the last revisions have the same hash.
+  const [most, suspects] =
+    agreeing.size < 2 && differing.length > 0 ? [mostAgreeing(state), differing] : [byHash, hashed];
+  const wrong = most.length > 0 ? suspects.filter((member) => !most.includes(member)) : [];
   const names = wrong.map(({ name }) => name);
-  const steps = names.map((name) => replacement(state, name, most));
+  const { first, how, commands } = replacements(state, wrong, most);
   const disarm = etcdctl(state, ['alarm', 'disarm'], answering({ members: most }).slice(0, 1));
   // Hashes are of the oldest revision among the members, so they miss what only some have.
   const areAlike =
@@ -131,24 +138,22 @@ function corrupt(state: ClusterState): Problem {
       remedy: `It stays after a member is replaced, and returns with a restored backup. Such a backup may have the wrong data: check that, or restore an older one. Then end the alarm${started.length < everybody.length ? ', once all members run' : ''}`,
       commands: [disarm],
     };
-  const isUncompared =
-    agreeing.size < 2 && members.every(({ differsFrom = [] }) => differsFrom.length === 0);
+  const isUncompared = agreeing.size < 2 && differing.length === 0;
   return wrong.length > 0
     ? {
         severity: 'failure',
         member: names[0],
         why: `the alarm CORRUPT is active, and etcd refuses writes: the data of ${listed(names)} differs from that of most members`,
-        remedy: `${names.length > 1 ? 'For one after another: stop it' : `Stop ${listed(names)}`}, ${steps[0]?.how}. End the alarm once all run`,
-        commands: [...steps.flatMap(({ commands }) => commands), disarm],
+        remedy: `${sentenceCase(names.length > 1 ? `${first}for one after another: stop it` : `stop ${listed(names)}`)}, ${how}. End the alarm once all run`,
+        commands: [...commands, disarm],
       }
     : {
         severity: 'failure',
         why: `the alarm CORRUPT is active, and etcd refuses writes: ${isUncompared ? 'drill could not compare the data of the members' : 'the members have different data'}`,
-        remedy: `${state.lacksRoot ? 'Run this again as a user with the role root. Or compare' : 'Compare'} their revisions and hashes (each release has its own), replace ${isUncompared ? 'any' : 'the'} member that differs from most, and then end the alarm`,
+        remedy: `${state.lacksRoot ? 'Run this again as a user with the role root. Or compare' : 'Compare'} their revisions and hashes (each release has its own), replace ${isUncompared ? 'any' : 'the'} member that differs from most, and only then run \`etcdctl alarm disarm\``,
         commands: [
           etcdctl(state, ['endpoint', 'status'], members),
           etcdctl(state, ['endpoint', 'hashkv', ...patiently], members),
-          etcdctl(state, ['alarm', 'disarm']),
         ],
       };
 }

@@ -1,6 +1,7 @@
 import { listed, nameList } from '../../../lib/listed.ts';
-import { etcdctl, replacement } from '../commands.ts';
+import { etcdctl, replacements } from '../commands.ts';
 import { whyNotToHash } from '../compare-hashes.ts';
+import { mostAgreeing } from '../most-agreeing.ts';
 import { judged, type Problem, type Rule } from '../rule.ts';
 import type { ClusterState, MemberState } from '../state.ts';
 
@@ -78,16 +79,7 @@ const differentAuth = (names: readonly string[]): Problem => ({
 });
 
 function problemOf(state: ClusterState, differing: readonly MemberState[]): Problem {
-  const { members, listed: everybody = members } = state;
-  const voters = everybody.filter(({ isLearner }) => !isLearner).length;
-  const known = members.filter(({ differsFrom }) => differsFrom !== undefined);
-  const most = known.filter(
-    ({ differsFrom = [], isLearner }) =>
-      !isLearner &&
-      known.filter(({ id = '', isLearner: learns }) => !learns && !differsFrom.includes(id))
-        .length >
-        voters / 2,
-  );
+  const most = mostAgreeing(state);
   const wrong = most.length > 0 ? differing.filter((member) => !most.includes(member)) : differing;
   const names = wrong.map(({ name }) => name);
   const save = wrong.map((member) =>
@@ -117,11 +109,11 @@ function problemOf(state: ClusterState, differing: readonly MemberState[]): Prob
       ...failure,
       remedy: 'It is not clear which of them is wrong: run this again when clients write less',
     };
-  const steps = names.map((name) => replacement(state, name, most));
+  const { first, how, commands } = replacements(state, wrong, most);
   return {
     ...failure,
     member: names[0],
-    remedy: `Most members agree. Save the data of ${listed(names)}, which may have writes that the others lack. Then stop ${names.length > 1 ? 'one after another' : 'it'}, ${steps[0]?.how}`,
-    commands: [...save, ...steps.flatMap(({ commands }) => commands)],
+    remedy: `Most members agree. Save the data of ${listed(names)}, which may have writes that the others lack. Then ${first}stop ${names.length > 1 ? 'one after another' : 'it'}, ${how}`,
+    commands: [...save, ...commands],
   };
 }

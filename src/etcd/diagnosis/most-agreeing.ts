@@ -1,0 +1,14 @@
+import type { ClusterState, MemberState } from './state.ts';
+
+/** The voters that have the same data as a majority of all voters. */
+export function mostAgreeing({
+  members,
+  listed,
+}: Pick<ClusterState, 'members' | 'listed'>): MemberState[] {
+  const voters = (listed ?? members).filter(({ isLearner }) => !isLearner).length;
+  const known = members.filter(({ differsFrom, isLearner }) => differsFrom && !isLearner);
+  return known.filter(
+    ({ differsFrom = [] }) =>
+      known.filter(({ id = '' }) => !differsFrom.includes(id)).length > voters / 2,
+  );
+}
