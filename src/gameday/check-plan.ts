@@ -20,12 +20,13 @@ import { neverStarted } from '../etcd/find-members.ts';
 import { faultNamed } from '../faults/registry.ts';
 import { durationMs, formatDuration } from '../lib/duration.ts';
 import { messageOf } from '../lib/errors.ts';
+import { whyJobless, whyTooSlow } from './cannot-fire.ts';
 import { type Reading, read, silentWithoutRule } from './conditions.ts';
 import { dataAgeMs, nothingScraped } from './data-age.ts';
 import { silence } from './expect-alert.ts';
 import { startHeartbeat } from './heartbeat.ts';
 import { identityOf, requireNewest } from './choose-backup.ts';
-import { conditionTitle, type Plan, type Stage, stageTitle } from './plan.ts';
+import { type Condition, conditionTitle, type Plan, type Stage, stageTitle } from './plan.ts';
 import type { Fields } from './read-plan.ts';
 import { requireEtcd } from './require-etcd.ts';
 import { problemWith, settleDrill, waitsOf } from './settle-stage.ts';
@@ -79,8 +80,10 @@ export async function checkPlan(
 /** Without scrapes, alerts are silent, and the day would wait for a sample in vain. */
 async function readScraped(...[condition, pauses]: Parameters<typeof read>): Promise<Reading> {
   const reading = await read(condition, pauses);
-  const isBlind = reading.state === 'holds' && (await dataAgeMs(condition)) === Infinity;
-  return isBlind ? { state: 'no data', value: nothingScraped } : reading;
+  if (reading.state !== 'holds') return reading;
+  const isBlind = (await dataAgeMs(condition)) === Infinity;
+  const value = isBlind ? nothingScraped : await whyJobless(condition).catch(messageOf);
+  return value === undefined ? reading : { state: 'no data', value };
 }
 
 /** Asks the guard that precedes every fault. */
@@ -142,28 +145,32 @@ async function checkedLater(stage: Stage): Promise<string> {
     : '';
 }
 
-const checkConditions = (
+function checkConditions(
   { hypothesis, stopConditions, stages }: Pick<Plan, 'hypothesis' | 'stopConditions' | 'stages'>,
-  ask: (condition: Plan['hypothesis'][number]) => Promise<Reading>,
-): Promise<Precondition[]> =>
-  Promise.all(
-    [
-      ...hypothesis,
-      ...stopConditions,
-      ...stages.flatMap((stage) => (stage.expectAlert ? [silence(stage.expectAlert)] : [])),
-    ].map(async (condition, index): Promise<Precondition> => {
-      const isExpected = index >= hypothesis.length + stopConditions.length;
-      const { state, value } = await ask(condition);
-      return {
-        what: `Now: ${conditionTitle(condition)}${value === silentWithoutRule ? ' (its rule cannot be read, so its name is not checked)' : ''}`,
-        problem: {
-          holds: undefined,
-          'no data': `There is no data: ${value}. Correct the address, the query or the name.`,
-          broken: `It is not met (${value}), so ${isExpected ? 'its stage would be inconclusive' : 'the game day would not start'}.`,
-        }[state],
-      };
-    }),
-  );
+  ask: (condition: Condition) => Promise<Reading>,
+): Promise<Precondition[]> {
+  const check = async (condition: Condition, expected?: Stage['expectAlert']) => {
+    const { state, value } = await ask(condition);
+    const unmet = `It is not met (${value}), so ${expected ? 'its stage would be inconclusive' : 'the game day would not start'}.`;
+    const early = async () =>
+      expected && (value === 'pending' ? unmet : await whyTooSlow(expected).catch(messageOf));
+    return {
+      what: `Now: ${conditionTitle(condition)}${value === silentWithoutRule ? ' (its rule cannot be read, so its name is not checked)' : ''}${value === 'pending' && !expected ? ' (it is pending: the day waits for that to end)' : ''}`,
+      problem:
+        state === 'holds'
+          ? await early()
+          : state === 'broken'
+            ? unmet
+            : `There is no data: ${value}. Correct the address, the query or the name.`,
+    };
+  };
+  return Promise.all([
+    ...[...hypothesis, ...stopConditions].map((condition) => check(condition)),
+    ...stages.flatMap(({ expectAlert }) =>
+      expectAlert ? check(silence(expectAlert), expectAlert) : [],
+    ),
+  ]);
+}
 
 /** Why a backup cannot be saved. Its folder is created on the day. */
 function folderProblem({ backup }: Stage): string | undefined {

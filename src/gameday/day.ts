@@ -130,7 +130,15 @@ export function reactions({ stages, notes, hypothesis, cluster }: Day): Record<s
 }
 
 /** What is left to do, one sentence each. */
-export function followUps({ stages, notes, hypothesis, notices, state, left }: Day): string[] {
+export function followUps({
+  stages,
+  notes,
+  hypothesis,
+  notices,
+  state,
+  reason,
+  left,
+}: Day): string[] {
   const times = ({ length }: readonly unknown[]): string =>
     length === 1 ? 'once' : `${length} times`;
   const isOver = state !== 'running' && state !== 'not-started';
@@ -142,6 +150,7 @@ export function followUps({ stages, notes, hypothesis, notices, state, left }: D
   };
   return [
     ...(left === undefined ? [] : [left]),
+    ...(state === 'stopped' && reason ? [`The day was stopped: ${reason}`] : []),
     ...notices,
     ...stages.flatMap((stage, index) => {
       const { title, state: end, result, expected, startedMs } = stage;

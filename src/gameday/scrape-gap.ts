@@ -249,9 +249,10 @@ async function gapOf(
   if (gaps.length > 0) return worstOf(gaps);
   const steps = counts.filter((count) => count < atStart).length;
   if (steps === 0) return undefined;
+  const varies = new Set(counts.filter((count) => count < atStart)).size > 1;
   return {
     kind: 'some',
-    text: `Prometheus did not scrape ${some(atStart - Math.min(...counts))} ${during(steps)}`,
+    text: `Prometheus did not scrape ${varies ? 'up to ' : ''}${some(atStart - Math.min(...counts))} ${during(steps)}`,
   };
 }
 

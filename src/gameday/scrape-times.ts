@@ -98,7 +98,7 @@ function ofJobsIn(selectors: readonly string[]): string {
   return jobs.includes('') ? '' : ` and (${targets.join(' or ')})`;
 }
 
-const jobOf = (selector: string): string =>
+export const jobOf = (selector: string): string =>
   matchersOf(selector)
     .filter(({ label }) => label === 'job')
     .map(matcherText)

@@ -247,3 +247,50 @@ test.for<[Stage, boolean]>([
   const [point] = await checkOwnCluster(planOf(stage), 3);
   expect(point?.what.includes('kernel')).toBe(isSaid);
 });
+
+/** A Prometheus with one rule for the alert Down, and series that match `known`. */
+async function prometheusWith(rule: object, known = /^$/) {
+  const groups = [{ rules: [{ name: 'Down', query: 'has_leader == 0', ...rule }] }];
+  const server = createServer(({ url = '' }, response) => {
+    const asked = new URL(url, 'http://h').searchParams.get('query') ?? '';
+    const hasValue = asked === 'time()' || asked.includes('timestamp(up)') || known.test(asked);
+    const result = hasValue ? [{ value: [0, '1000'] }] : [];
+    response.end(JSON.stringify({ data: { groups, result } }));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const prometheus = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  return { prometheus, [Symbol.asyncDispose]: () => server[Symbol.asyncDispose]() };
+}
+
+test.for([
+  ['has_leader{job="etcd"} == 0', /^$/, true],
+  ['has_leader{job="etcd"} == 0', /^count\(\{__name__="up",job="etcd"/, false],
+  ['has_leader{job="etcd"} == 0', /^count\(\{__name__=~".\+",job="etcd"/, false],
+  ['a{job="old"} == 0 or a{job="etcd"} == 0', /^count\(.*job="etcd"/, false],
+  ['a{job="old"} == 0 or b == 0', /^$/, false],
+  ['absent(up{job="etcd"})', /^$/, false],
+] as const)('the rule %s with the series %s cannot fire: %s', async ([query, known, isBlind]) => {
+  await using server = await prometheusWith({ query }, known);
+  await using cluster = await startFakeMembers([{}]);
+  const found = await identifyMembers(cluster.at(1).map((target) => ({ target })));
+  const members = found.map((each) => ({ ...each, runsAs: '', lacks: {} }));
+  const hypothesis = [{ prometheus: server.prometheus, alert: 'Down' }];
+  const points = await checkPlan({ ...planOf({ pause: 'Talk' }), hypothesis }, members, {}, 1000);
+  expect(points.at(-1)?.problem).toEqual(
+    isBlind ? expect.stringContaining('no series with job="etcd", so Down cannot fire') : undefined,
+  );
+});
+
+test.for([
+  [{ duration: 60 }, undefined],
+  [{ duration: 180 }, /^Its rule waits 3 min .* within 1m/],
+  [
+    { alerts: [{ state: 'pending', labels: {}, value: '0', activeAt: '2026-01-01T00:00:00Z' }] },
+    /^It is not met \(pending\)/,
+  ],
+] as const)('an alert with %j is expected within a minute', async ([rule, problem]) => {
+  await using server = await prometheusWith(rule);
+  const expectAlert = { prometheus: server.prometheus, name: 'Down', within: '1m' };
+  const [, alert] = await checkOwnCluster(planOf({ pause: 'Wait', expectAlert }), 3);
+  expect(alert?.problem).toEqual(problem && expect.stringMatching(problem));
+});

@@ -124,6 +124,9 @@ test('what drill did not see is left to do, too', () => {
     hypothesis: day.hypothesis.map((one) => ({ ...one, broken: [], missing: one.broken })),
     notes: day.notes.slice(0, 2),
   };
+  expect(followUps({ ...unseen, state: 'stopped', reason: 'Ctrl-C' })[0]).toBe(
+    'The day was stopped: Ctrl-C',
+  );
   expect(followUps(unseen)).toEqual([
     'plan.yaml:5:7: `for` has no effect',
     'Pause: nobody noted whether this happened: Nobody is paged',

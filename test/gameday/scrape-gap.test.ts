@@ -73,6 +73,7 @@ test.for([
     0,
     /^job: Prometheus scraped no target of errors in the job "etcd" for about 1/,
   ],
+  [[3, 2, 1, 3], [], 0, /^some: Prometheus did not scrape up to 2 of 3 targets/],
   [[3, 2, 2], [], 1, /^ongoing: Prometheus still cannot scrape 1 of 3 targets of errors$/],
   [undefined, [], 0, /^unknown: the scrapes of errors could not be checked/],
 ] as const)('scraped targets %j, in the job %j, %d still down', async ([own, job, down, said]) => {

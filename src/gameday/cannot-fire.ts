@@ -1,0 +1,34 @@
+import { selectorsOf } from '../alerts/promql.ts';
+import { query } from '../alerts/prometheus.ts';
+import { durationMs, formatDuration } from '../lib/duration.ts';
+import { listed } from '../lib/listed.ts';
+import { rulesFor } from './alert-rules.ts';
+import type { Condition, Stage } from './plan.ts';
+import { jobOf } from './scrape-times.ts';
+
+const rulesNamed = async (name: string, prometheus: string) =>
+  ((await rulesFor(name, prometheus)) ?? []).filter((rule) => rule.name === name);
+
+/** Set if the rules of an alert read only jobs of which Prometheus has no series at all, scraped or pushed. */
+export async function whyJobless({ alert, prometheus }: Condition): Promise<string | undefined> {
+  if (alert === undefined || prometheus === undefined) return undefined;
+  const exprs = (await rulesNamed(alert, prometheus)).map(({ expr = '' }) => expr);
+  const jobs = [...new Set(exprs.flatMap(selectorsOf).map(jobOf))];
+  const needsNoSeries = exprs.some((expr) => /\b(?:absent|vector)/.test(expr));
+  if (jobs.length === 0 || jobs.includes('') || needsNoSeries) return undefined;
+  // The second query reads every series of a job, so it is asked only if there is no target.
+  for (const name of ['__name__="up"', '__name__=~".+"'])
+    for (const job of jobs)
+      if ((await query(prometheus, `count({${name},${job}})`)).values.length > 0) return undefined;
+  return `Prometheus has no series with ${listed(jobs)}, so ${alert} cannot fire`;
+}
+
+/** Set if each rule of an expected alert waits longer than the stage does. */
+export async function whyTooSlow(expected: NonNullable<Stage['expectAlert']>) {
+  const { name, prometheus, within } = expected;
+  const waitsMs = (await rulesNamed(name, prometheus)).map(({ waits = 0 }) => 1000 * waits);
+  const leastMs = Math.min(...waitsMs);
+  return waitsMs.length === 0 || leastMs <= durationMs(within)
+    ? undefined
+    : `Its rule waits ${formatDuration(leastMs)} (\`for\`), so it cannot fire within ${within}. Raise \`within\`.`;
+}
