@@ -59,11 +59,23 @@ function judge(run: RecordedRun, { again: boundMs }: z.output<typeof options>): 
     found.reduce((sum, { counts }) => sum + counts[kind], 0);
   return {
     violations: found.flatMap(({ violations }) => violations),
-    gaps: found.flatMap(({ gaps }) => gaps),
+    gaps: [...found.flatMap(({ gaps }) => gaps), fullAgain(run, outages.at(-1)?.disarmedMs)],
     counts: { puts: total('puts'), reads: total('reads'), deletes: total('deletes') },
     measurements: worst(found.flatMap(({ measurements }) => measurements)),
     held: found.map(({ held }) => held).join('. '),
   };
+}
+
+/** One accepted put is no recovery if the database is full again. */
+function fullAgain(run: RecordedRun, disarmedMs = Infinity): string | undefined {
+  const fromMs = firstPutAfter(run, disarmedMs) ?? Infinity;
+  const refused = Iterator.from(run.history.operations()).find(
+    (operation) => operation.invokedMs >= fromMs && isOutOfSpace(operation),
+  );
+  return (
+    refused &&
+    `The database was full again ${atTime(refused.invokedMs)}, after the alarm was cleared. If that is intended, record this alarm, too`
+  );
 }
 
 function judgeOutage(run: RecordedRun, outage: Outage, boundMs: number) {

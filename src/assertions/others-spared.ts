@@ -1,3 +1,4 @@
+import { sum } from 'simple-statistics';
 import { z } from 'zod';
 import { faultsOf } from '../facts/faults.ts';
 import { isNearStall } from '../facts/stalled.ts';
@@ -15,13 +16,16 @@ import { isServed } from '../facts/is-served.ts';
 /** Fewer requests have no meaningful p99. */
 const fewest = 100;
 
+/** Clients that wait send no more, so a member that hangs hardly shows in the percentile. */
+const mostSilent = 0.1;
+
 const options = z.strictObject({ by: durationOption });
 
 /**
  * For work on one member that involves the other members, such as sending it a snapshot: their response
  * time at p99 grows by at most `by`. The drill names the times to compare (`spared` observations: `fromMs`,
  * `toMs`, `beforeFromMs`, `beforeToMs`). Requests that failed count too, and members that cannot serve 1 in 100
- * requests fail the check, however quickly they say so. Inconclusive if a fault or stop of the other members may explain the result.
+ * requests fail the check, however quickly they say so. So does one that is silent for a tenth of the time. Inconclusive if a fault or stop of the other members may explain the result.
  */
 export const othersSpared = defineCheck(
   'others-spared',
@@ -46,12 +50,20 @@ function judge(run: RecordedRun, { by: boundMs }: z.output<typeof options>): Fin
     const requests = Math.min(each.before.length, each.during.length);
     const refused = each.during.filter((answer) => !answer.isServed).length;
     const isSlow = grewMs > boundMs;
-    const isRefused = !isSlow && refused > each.during.length / 100;
+    const limitMs = beforeMs + boundMs;
+    const wereSilent = silentOnes(each.before, limitMs, each.beforeFromMs, each.beforeToMs);
+    const [silent] = silentOnes(each.during, limitMs, each.fromMs, each.toMs).filter(({ member }) =>
+      wereSilent.every((old) => old.member !== member),
+    );
+    const isMany = refused > each.during.length / 100;
+    const isRefused = !isSlow && (isMany || silent !== undefined);
     const sentence = isRefused
-      ? `Other members could not serve ${refused} of ${amount(each.during.length, 'request')}`
+      ? isMany || !silent
+        ? `Other members could not serve ${refused} of ${amount(each.during.length, 'request')}`
+        : `${silent.member} served no request for ${formatDuration(silent.longestMs)}`
       : `Other members answered in ${formatDuration(duringMs)} at p99, ${formatDuration(beforeMs)} before (limit: ${formatDuration(boundMs)} more)`;
-    const forMs = isSlow ? grewMs - boundMs : boundMs;
-    const unexplained = isSlow ? slowAnyway(run, each.during, beforeMs + boundMs) : [];
+    const forMs = isSlow ? grewMs - boundMs : isMany || !silent ? boundMs : silent.tooLongMs;
+    const unexplained = isSlow ? slowAnyway(run, each.during, limitMs) : [];
     // One that has settled, and covers both times, slows them down alike.
     const hindrances = hindrancesBeside(run, each.member).filter(
       ({ steadyMs, endMs }) => isRefused || each.beforeFromMs < steadyMs || endMs < each.toMs,
@@ -141,7 +153,26 @@ const slowAnyway = (run: RecordedRun, all: readonly Answer[], limitMs: number): 
     ({ sentMs, tookMs }) => tookMs > limitMs && !isNearStall(run, sentMs, sentMs + tookMs),
   );
 
+/** The members that kept all their clients waiting for longer than `limitMs`, for too much of the time. */
+function silentOnes(all: readonly Answer[], limitMs: number, fromMs: number, toMs: number) {
+  return [...Map.groupBy(all, ({ member }) => member)].flatMap(([member, own]) => {
+    const servedMs = own.flatMap((each) => (each.isServed ? each.sentMs + each.tookMs : []));
+    servedMs.sort((a, b) => a - b);
+    const slow = own.filter(({ tookMs }) => tookMs > limitMs);
+    const silences = [
+      ...Map.groupBy(slow, ({ sentMs }) => servedMs.find((t) => t > sentMs) ?? Infinity),
+    ].map(([endMs, waiting]) => {
+      const lastMs = Math.max(...waiting.map(({ sentMs, tookMs }) => sentMs + tookMs));
+      return Math.min(endMs, lastMs, toMs) - Math.min(...waiting.map(({ sentMs }) => sentMs));
+    });
+    const lateMs = sum(silences.map((ms) => Math.max(0, ms - limitMs)));
+    const tooLongMs = lateMs - mostSilent * (toMs - fromMs);
+    return tooLongMs > 0 ? [{ member, tooLongMs, longestMs: Math.max(...silences) }] : [];
+  });
+}
+
 interface Answer {
+  readonly member: string;
   readonly sentMs: number;
   readonly tookMs: number;
   readonly isServed: boolean;
@@ -160,7 +191,8 @@ function asked(run: RecordedRun, except: string, fromMs: number, toMs: number): 
 const answers = (...of: Parameters<typeof asked>): Answer[] =>
   asked(...of)
     .filter(({ outcome }) => outcome.status !== 'never-sent')
-    .map(({ invokedMs, returnedMs, outcome }) => ({
+    .map(({ member, invokedMs, returnedMs, outcome }) => ({
+      member,
       sentMs: invokedMs,
       tookMs: returnedMs - invokedMs,
       isServed: isServed(outcome),

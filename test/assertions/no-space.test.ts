@@ -43,6 +43,14 @@ describe('no-space', () => {
     });
   });
 
+  test('does not pass if the database is full again after one put', () => {
+    expect(judge([...asked, again, stillFull(6000)])).toMatchObject({
+      status: 'inconclusive',
+      summary: expect.stringContaining('The database was full again at 6 s'),
+    });
+    expect(judge([...asked, stillFull(5200), again]).status).toBe('held');
+  });
+
   test('does not expect requests to a learner', () => {
     const learner = membership('m4', 'learner', 500);
     expect(judge([...asked, again], [learner, ...events]).status).toBe('held');

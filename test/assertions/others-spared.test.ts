@@ -180,3 +180,30 @@ test('a fault that covers both times does not explain a slowdown', () => {
     'violated',
   );
 });
+
+test.for([
+  ['hangs', [[5000, 3000]], 'violated'],
+  [
+    'answers slowly, one request at a time',
+    [
+      [5000, 250],
+      [5251, 250],
+    ],
+    'violated',
+  ],
+  ['hangs briefly', [[5000, 300]], 'held'],
+  ['hangs only at the end', [[6800, 3000]], 'held'],
+  [
+    'hung before, too',
+    [
+      [1000, 3000],
+      [5000, 3000],
+    ],
+    'held',
+  ],
+] as const)('a member that %s gets too few requests for the percentile', ([, waits, status]) => {
+  const own = waits.map(([at, tookMs]) => put('k', at, { at, tookMs, member: 'm2' }));
+  const verdict = judged(...answers(1000, 5), ...answers(5000, 5), ...own);
+  expect(verdict.status).toBe(status);
+  expect(verdict.summary.startsWith('m2 served no request for')).toBe(status === 'violated');
+});
