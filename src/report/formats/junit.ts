@@ -15,9 +15,19 @@ export function junitXml(model: ReportModel): string {
   const { header, verdicts, durationMs } = model;
   const { versions } = header;
   const cases = [
-    ...verdicts.map((verdict) =>
-      testCase(header.drill, verdict.assertion, verdict.title, resultOf(verdict)),
-    ),
+    ...verdicts.map((verdict, index) => {
+      const { assertion, title } = verdict;
+      // Some build servers merge cases of one name, and may hide the one that failed.
+      const nth = verdicts
+        .slice(0, index + 1)
+        .filter((each) => each.assertion === assertion && each.title === title).length;
+      return testCase(
+        header.drill,
+        assertion,
+        nth > 1 ? `${title} (${nth})` : title,
+        resultOf(verdict),
+      );
+    }),
     ...runItself(model),
   ];
   const properties = {

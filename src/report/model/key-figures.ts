@@ -42,8 +42,11 @@ export function keyFigures(
   faults: readonly (Fault & { readonly absentMs: number })[],
 ): KeyFigure[] {
   const measured = representative(verdicts);
+  // A scenario may measure a rate before and under a fault.
+  const rateOf = ({ unit, value }: Measurement): number => (unit === 'per-second' ? value : 0);
+  const slowestFirst = measured.toSorted((one, other) => rateOf(one) - rateOf(other));
   const sought = first
-    .flatMap((name) => measured.find((figure) => figure.name === name) ?? [])
+    .flatMap((name) => slowestFirst.find((figure) => figure.name === name) ?? [])
     .filter(({ name, value, bound = Infinity }) => name !== 'rpo.time' || value > bound);
   const proved = faults
     .filter(({ proof, isMomentary }) => proof === 'proved' && !isMomentary)

@@ -11,6 +11,12 @@ function junitOf(shape: Parameters<typeof partitionRun>[0]): string {
 }
 
 describe('junitXml', () => {
+  test('numbers a check that a scenario uses twice', () => {
+    const xml = junitOf({ verdicts: [violatedVerdict, violatedVerdict] });
+    expect(xml).toContain(`name="${violatedVerdict.title}"`);
+    expect(xml).toContain(`name="${violatedVerdict.title} (2)"`);
+  });
+
   test('distinguishes failed, inconclusive and skipped checks', () => {
     const xml = junitOf({ verdicts: [violatedVerdict, inconclusiveVerdict, ...heldVerdicts] });
     expect(xml).toContain('tests="6" failures="1" errors="1" skipped="1"');

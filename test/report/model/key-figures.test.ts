@@ -5,6 +5,7 @@ import { keyFigures } from '../../../src/report/model/key-figures.ts';
 import { partitionRun } from '../../fixtures/recorded-run.ts';
 import { faultEvents, runOf } from '../../fixtures/run-builder.ts';
 import { shownOnTerminal } from '../../fixtures/screen.ts';
+import { verdictOf } from '../../fixtures/results.ts';
 
 const recovered: Verdict = {
   assertion: 'recovers-within',
@@ -60,4 +61,13 @@ test('a momentary fault has no duration', () => {
   );
   expect(lasting?.keyFigures.map(({ label }) => label)).toContain('Fault active');
   expect(momentary?.keyFigures.map(({ label }) => label)).not.toContain('Fault active');
+});
+
+test('shows the lower of two rates', () => {
+  const rates = [600, 50].map((value) =>
+    verdictOf('throughput', 'held', [
+      { name: 'throughput', label: 'T', value, unit: 'per-second' },
+    ]),
+  );
+  expect(keyFigures(rates, null, []).map(({ value }) => value)).toEqual([50]);
 });
