@@ -155,7 +155,7 @@ test('misses it also if it had been added again, and so has another id there', a
 test('members of two clusters join with the tool that set them up', async () => {
   await using cluster = await startCluster([{ id: 1 }, { id: 2, clusterId: 9n }]);
   await expect(findMembers([cluster.at(1), cluster.at(2)])).rejects.toThrow(
-    /different clusters .* with the tool that set them up.* Without one, run `etcdctl member add`/,
+    /different clusters .* with the tool that set them up.* Without one, take one at a time: run `etcdctl member add --learner`/,
   );
 });
 

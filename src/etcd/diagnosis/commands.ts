@@ -136,6 +136,9 @@ export function replacement(
   };
 }
 
+export const saveEach = (state: Shell, members: readonly MemberState[]): string[] =>
+  members.map((member) => etcdctl(state, ['snapshot', 'save', `${member.name}.db`], [member]));
+
 /** How to replace members with wrong data. A new member copies the leader, so none of them may lead meanwhile. */
 export function replacements(
   state: Parameters<typeof replacement>[0],
@@ -145,10 +148,14 @@ export function replacements(
   const steps = wrong.map(({ name }) => replacement(state, name, agreeing));
   const leader = wrong.length > 1 ? wrong.filter(({ isLeader }) => isLeader) : [];
   const [heir] = leader.length > 0 ? answering({ members: agreeing }) : [];
+  const names = list(wrong.map(({ name }) => name));
+  const first = heir
+    ? `make ${heir.name} the leader, because a new member copies that one, and `
+    : '';
   return {
-    first: heir ? `make ${heir.name} the leader, because a new member copies that one, and ` : '',
-    how: steps[0]?.how,
+    how: `Save the data of ${names}, which may have writes that the others lack. Then ${first}stop ${wrong.length > 1 ? 'one after another' : 'it'}, ${steps[0]?.how}`,
     commands: [
+      ...saveEach(state, wrong),
       ...(heir ? [etcdctl(state, ['move-leader', heir.id ?? ''], leader)] : []),
       ...steps.flatMap(({ commands }) => commands),
     ],

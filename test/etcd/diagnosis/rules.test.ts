@@ -1293,7 +1293,7 @@ test('stops no member with other data if the rest has no quorum', () => {
       },
       ['active-alarm'],
     ).findings[0];
-  expect(findingWith(['m5'])?.remedy).toContain('Stop m1');
+  expect(findingWith(['m5'])?.remedy).toContain('Save the data of m1');
   expect(findingWith(['m4', 'm5'])?.remedy).toContain('Compare their revisions and hashes');
 });
 
@@ -1814,7 +1814,7 @@ test('a member cannot be added while another voter is down', () => {
   const corrupt = stateWith((name) => ({ hash: names.includes(name) ? 7 : 8 }));
   const alarms = [{ memberId: '0', alarm: 'CORRUPT' }] as const;
   expect(diagnose({ ...corrupt, alarms }, ['active-alarm']).findings[0]?.remedy).toMatch(
-    /^For one after another: stop it/,
+    /Then stop one after another/,
   );
 });
 
@@ -4024,7 +4024,9 @@ test.for([
       /move-leader m3-id --endpoints 10\.0\.0\.1:2379\n.*remove m2-id[^]*remove m1-id/,
     );
     expect(commandsOf(['m1', 'm2', 'm3'], ['m4', 'm5'])).not.toContain('move-leader');
-    expect(commandsOf(['m1'], ['m2', 'm3'])).toMatch(/^(?![^]*move-leader)[^]*remove m1-id/);
+    expect(commandsOf(['m1'], ['m2', 'm3'])).toMatch(
+      /^(?![^]*move-leader).*snapshot save m1\.db[^]*remove m1-id/,
+    );
   },
 );
 
@@ -4043,6 +4045,14 @@ test.for([
   expect(finding?.commands).toHaveLength(mayBe ? 2 : 0);
 });
 
+test('members with one hash but different revisions are no majority', () => {
+  const state = inGroups(['m1'], ['m2'], ['m3']);
+  const members = state.members.map((each) => ({ ...each, hash: each.name === 'm3' ? 8 : 7 }));
+  const alarms = [{ memberId: '0', alarm: 'CORRUPT' }] as const;
+  const [finding] = diagnose({ ...state, members, alarms }, ['active-alarm']).findings;
+  expect(finding?.why).toMatch(/the members have different data$/);
+});
+
 test('no command ends the alarm CORRUPT before the data is repaired', () => {
   const alarms = (['NOSPACE', 'CORRUPT'] as const).map((alarm) => ({ memberId: '0', alarm }));
   const { findings } = diagnose({ ...inGroups(['m1'], ['m2'], ['m3']), alarms }, ['active-alarm']);
@@ -4051,4 +4061,21 @@ test('no command ends the alarm CORRUPT before the data is repaired', () => {
     'NOSPACE',
   ]);
   expect(findings.flatMap(({ commands = [] }) => commands).join()).not.toContain('disarm');
+});
+
+test('a learner is promoted at the leader', () => {
+  const members = names.map((name) => ({
+    ...member(name),
+    isLeader: name === 'm2',
+    isLearner: name === 'm3',
+  }));
+  expect(diagnose({ ...healthy, members }, ['learner']).findings[0]?.commands).toEqual([
+    'etcdctl member promote m3-id --endpoints 10.0.0.2:2379',
+  ]);
+});
+
+test('a removed member keeps its data, and returns without costing the quorum', () => {
+  const [finding] = diagnose({ ...healthy, strangers: ['10.0.0.4:2379'] }, ['stranger']).findings;
+  expect(finding?.remedy).toMatch(/first copy its data directory.* empty data/);
+  expect(finding?.commands).toEqual([expect.stringContaining('--peer-urls=URL --learner')]);
 });

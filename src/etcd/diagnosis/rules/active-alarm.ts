@@ -23,8 +23,9 @@ export const activeAlarm: Rule = (state) => {
   if (state.alarms.length === 0 && !canTell)
     return { unseen: 'alarms, which only a voter with a leader lists' };
   const [corruption, space] = [problemOf('CORRUPT', corrupt), problemOf('NOSPACE', full)];
+  const isCorrupt = state.alarms.some(({ alarm, onlyOn }) => alarm === 'CORRUPT' && !onlyOn);
   const later = space.map(({ severity, why }) => ({ severity, why, remedy: afterCorrupt }));
-  return judged([...corruption, ...(corruption.length > 0 ? later : space)], 'no alarm is active');
+  return judged([...corruption, ...(isCorrupt ? later : space)], 'no alarm is active');
 };
 
 const afterCorrupt =
@@ -113,10 +114,10 @@ function corrupt(state: ClusterState): Problem {
   const differing = members.filter(({ differsFrom = [] }) => differsFrom.length > 0);
   // Members that only lack the last revisions have the same hash.
   const [most, suspects] =
-    agreeing.size < 2 && differing.length > 0 ? [mostAgreeing(state), differing] : [byHash, hashed];
+    differing.length > 0 ? [mostAgreeing(state), differing] : [byHash, hashed];
   const wrong = most.length > 0 ? suspects.filter((member) => !most.includes(member)) : [];
   const names = wrong.map(({ name }) => name);
-  const { first, how, commands } = replacements(state, wrong, most);
+  const { how, commands } = replacements(state, wrong, most);
   const disarm = etcdctl(state, ['alarm', 'disarm'], answering({ members: most }).slice(0, 1));
   // Hashes are of the oldest revision among the members, so they miss what only some have.
   const areAlike =
@@ -144,13 +145,13 @@ function corrupt(state: ClusterState): Problem {
         severity: 'failure',
         member: names[0],
         why: `the alarm CORRUPT is active, and etcd refuses writes: the data of ${listed(names)} differs from that of most members`,
-        remedy: `${sentenceCase(names.length > 1 ? `${first}for one after another: stop it` : `stop ${listed(names)}`)}, ${how}. End the alarm once all run`,
+        remedy: `${how}. End the alarm once all run`,
         commands: [...commands, disarm],
       }
     : {
         severity: 'failure',
         why: `the alarm CORRUPT is active, and etcd refuses writes: ${isUncompared ? 'drill could not compare the data of the members' : 'the members have different data'}`,
-        remedy: `${state.lacksRoot ? 'Run this again as a user with the role root. Or compare' : 'Compare'} their revisions and hashes (each release has its own), replace ${isUncompared ? 'any' : 'the'} member that differs from most, and only then run \`etcdctl alarm disarm\``,
+        remedy: `${state.lacksRoot ? 'Run this again as a user with the role root. Or compare' : 'Compare'} their revisions and hashes (each release has its own), replace ${isUncompared ? 'any' : 'the'} member that differs from most while another one leads, and only then run \`etcdctl alarm disarm\``,
         commands: [
           etcdctl(state, ['endpoint', 'status'], members),
           etcdctl(state, ['endpoint', 'hashkv', ...patiently], members),

@@ -1,5 +1,5 @@
 import { listed, nameList } from '../../../lib/listed.ts';
-import { etcdctl, replacements } from '../commands.ts';
+import { replacements, saveEach } from '../commands.ts';
 import { whyNotToHash } from '../compare-hashes.ts';
 import { mostAgreeing } from '../most-agreeing.ts';
 import { judged, type Problem, type Rule } from '../rule.ts';
@@ -75,16 +75,13 @@ const differentAuth = (names: readonly string[]): Problem => ({
   member: names[0],
   why: `the members have different data: authentication is off on ${listed(names)}, so clients need no login there, but it is on for other members`,
   remedy:
-    'Perhaps each was restored from a different backup. Replace the members that are wrong, or stop all members, and restore all of them from one file with `drill restore`',
+    'Perhaps each was restored from a different backup. Replace the members that are wrong while a right one leads, or stop all members, and restore all of them from one file with `drill restore`',
 });
 
 function problemOf(state: ClusterState, differing: readonly MemberState[]): Problem {
   const most = mostAgreeing(state);
   const wrong = most.length > 0 ? differing.filter((member) => !most.includes(member)) : differing;
   const names = wrong.map(({ name }) => name);
-  const save = wrong.map((member) =>
-    etcdctl(state, ['snapshot', 'save', `${member.name}.db`], [member]),
-  );
   const evidence = differing.map(({ name, revision, hash }) =>
     hash === undefined ? `${name} is at revision ${revision}` : `${name} has the hash ${hash}`,
   );
@@ -101,7 +98,7 @@ function problemOf(state: ClusterState, differing: readonly MemberState[]): Prob
       ...failure,
       remedy:
         'Perhaps each was restored from a different backup. Save the data of each, choose one file, stop all members, and restore all of them from this file with `drill restore`',
-      commands: save,
+      commands: saveEach(state, wrong),
     };
   // Under load, small differences show only between some of the members.
   if (wrong.length === 0)
@@ -109,11 +106,11 @@ function problemOf(state: ClusterState, differing: readonly MemberState[]): Prob
       ...failure,
       remedy: 'It is not clear which of them is wrong: run this again when clients write less',
     };
-  const { first, how, commands } = replacements(state, wrong, most);
+  const { how, commands } = replacements(state, wrong, most);
   return {
     ...failure,
     member: names[0],
-    remedy: `Most members agree. Save the data of ${listed(names)}, which may have writes that the others lack. Then ${first}stop ${names.length > 1 ? 'one after another' : 'it'}, ${how}`,
-    commands: [...save, ...commands],
+    remedy: `Most members agree. ${how}`,
+    commands,
   };
 }

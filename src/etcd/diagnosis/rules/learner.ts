@@ -30,6 +30,7 @@ export const learner: Rule = (state) => {
 function problemOf(state: ClusterState, member: MemberState): Problem {
   const { name, listedId = '', id = listedId, isForgotten } = member;
   const problem = { severity: 'warning', member: name } as const;
+  const leaders = state.members.filter(({ isLeader }) => isLeader);
   const behind = entriesBehind(state, name);
   if (!isForgotten && behind !== undefined)
     return {
@@ -42,10 +43,10 @@ function problemOf(state: ClusterState, member: MemberState): Problem {
       ...problem,
       why: `${name} is a learner, which does not vote, and refuses to hash its values for a comparison`,
       remedy: 'Promote it once it is in sync, or remove it',
-      commands: [etcdctl(state, ['member', 'promote', id])],
+      // With authentication, followers of older releases cannot pass it on.
+      commands: [etcdctl(state, ['member', 'promote', id], leaders[0] && [leaders[0]])],
     };
   const { how } = replacement(state, name);
-  const leaders = state.members.filter(({ isLeader }) => isLeader);
   return {
     ...problem,
     why: `${name} may not vote, so drill counts it as a learner: its metrics call it one, but the member list does not. Either etcd forgot that it is a learner when its address was changed, or it was promoted while it was down`,

@@ -8,15 +8,26 @@ export const stranger: Rule = (state) => {
   const { strangers, unlisted = [] } = state;
   if (strangers === undefined) return { unseen: 'the addresses that were named' };
   const distribution = distributionOf(state);
+  // A new voter would cost a single one its quorum. 3.3 has no learners.
+  const learns = state.members.every(({ version }) => !version.startsWith('3.3.'));
+  const join = `add it, start it ${startAdded} and the \`--initial-cluster\` that this prints${learns ? ', and promote it' : ''}`;
   return judged(
     [
       ...unlisted.map(stillRunning),
       ...strangers.map((address): Problem => ({
         severity: 'warning',
         why: `nothing answers at ${address}, and no member announces this address: one may have been removed there`,
-        remedy: `If it was removed for good, also remove the address from all clients. To get it back, ${distribution?.join ?? `add it, and start it ${startAdded}`}`,
+        remedy: `If it was removed for good, also remove the address from all clients. To get it back, first copy its data directory: after \`--force-new-cluster\` or a restore, it may have writes that this cluster lacks. Then ${distribution?.join ?? join}`,
         ...(!distribution && {
-          commands: [etcdctl(state, ['member', 'add', 'NAME', '--peer-urls=URL'])],
+          commands: [
+            etcdctl(state, [
+              'member',
+              'add',
+              'NAME',
+              '--peer-urls=URL',
+              ...(learns ? ['--learner'] : []),
+            ]),
+          ],
         }),
       })),
     ],

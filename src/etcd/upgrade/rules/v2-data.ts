@@ -51,11 +51,11 @@ export const v2Data: Rule = ({ clusterVersion, members, v2Keys = 'none' }, to) =
   return v2Keys === 'some'
     ? refuse(
         `has keys, with which ${to} does not start`,
-        `${moveClients}. Only then delete them with \`ETCDCTL_API=2 etcdctl rm --recursive KEY\`, restart each member with \`--snapshot-count=100\` (in place of \`ETCD_SNAPSHOT_COUNT\`, if that is set) until it has written a snapshot, and look with ${check} on each host. Then confirm with \`--v2store-checked\`, which has no effect while a member serves keys.`,
+        `${moveClients}. Only then delete them with \`ETCDCTL_API=2 etcdctl --endpoints URL rm --recursive KEY\` (of 3.5 or older), restart each member with \`--snapshot-count=100\` (in place of \`ETCD_SNAPSHOT_COUNT\`, if that is set) until it has written a snapshot, which takes 100 writes, and look with ${check} on each host. Then confirm with \`--v2store-checked\`, which has no effect while a member serves keys.`,
       )
     : refuse(
         `may have data, with which ${to} does not start`,
-        `Run ${check} on the host of each member. If it finds data in WAL records, restart the member without \`--enable-v2\`, but with \`--snapshot-count=100\` (in place of \`ETCD_SNAPSHOT_COUNT\`, if that is set) until it has written a snapshot. If it finds keys in the store, start all members with \`--enable-v2\`, and run this command again: it says how to remove them. Then confirm with \`--v2store-checked\`.`,
+        `Run ${check} on the host of each member. If it finds data in WAL records, restart the member without \`--enable-v2\`, but with \`--snapshot-count=100\` (in place of \`ETCD_SNAPSHOT_COUNT\`, if that is set) until it has written a snapshot, which takes 100 writes. If it finds keys in the store, start all members with \`--enable-v2\`, and run this command again: it says how to remove them. Then confirm with \`--v2store-checked\`.`,
       );
 };
 
