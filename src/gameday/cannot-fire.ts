@@ -2,7 +2,7 @@ import { selectorsOf } from '../alerts/promql.ts';
 import { query } from '../alerts/prometheus.ts';
 import { durationMs, formatDuration } from '../lib/duration.ts';
 import { listed } from '../lib/listed.ts';
-import { rulesFor } from './alert-rules.ts';
+import { isAlerts, recordedBehind, rulesFor } from './alert-rules.ts';
 import type { Condition, Stage } from './plan.ts';
 import { jobOf } from './scrape-times.ts';
 
@@ -16,19 +16,24 @@ export async function whyJobless({ alert, prometheus }: Condition): Promise<stri
   const jobs = [...new Set(exprs.flatMap(selectorsOf).map(jobOf))];
   const needsNoSeries = exprs.some((expr) => /\b(?:absent|vector)/.test(expr));
   if (jobs.length === 0 || jobs.includes('') || needsNoSeries) return undefined;
-  // The second query reads every series of a job, so it is asked only if there is no target.
-  for (const name of ['__name__="up"', '__name__=~".+"'])
-    for (const job of jobs)
-      if ((await query(prometheus, `count({${name},${job}})`)).values.length > 0) return undefined;
+  // A rule may set the label, and write series only during a fault.
+  const isWritten =
+    exprs.flatMap(selectorsOf).some(isAlerts) ||
+    (await recordedBehind(prometheus, exprs)).length > 0;
+  if (isWritten) return undefined;
+  // The later queries read every series of a job, so they are asked only if there is no target.
+  const targets = jobs.map((job) => `count(last_over_time(up{${job}}[1d]))`);
+  for (const asked of [...targets, ...jobs.map((job) => `count({__name__=~".+",${job}})`)])
+    if ((await query(prometheus, asked)).values.length > 0) return undefined;
   return `Prometheus has no series with ${listed(jobs)}, so ${alert} cannot fire`;
 }
 
-/** Set if each rule of an expected alert waits longer than the stage does. */
+/** Set if each rule of an expected alert waits as long as the stage does. A scrape comes on top. */
 export async function whyTooSlow(expected: NonNullable<Stage['expectAlert']>) {
   const { name, prometheus, within } = expected;
   const waitsMs = (await rulesNamed(name, prometheus)).map(({ waits = 0 }) => 1000 * waits);
   const leastMs = Math.min(...waitsMs);
-  return waitsMs.length === 0 || leastMs <= durationMs(within)
+  return waitsMs.length === 0 || leastMs < durationMs(within)
     ? undefined
     : `Its rule waits ${formatDuration(leastMs)} (\`for\`), so it cannot fire within ${within}. Raise \`within\`.`;
 }

@@ -264,10 +264,11 @@ async function prometheusWith(rule: object, known = /^$/) {
 
 test.for([
   ['has_leader{job="etcd"} == 0', /^$/, true],
-  ['has_leader{job="etcd"} == 0', /^count\(\{__name__="up",job="etcd"/, false],
+  ['has_leader{job="etcd"} == 0', /^count\(last_over_time\(up\{job="etcd"/, false],
   ['has_leader{job="etcd"} == 0', /^count\(\{__name__=~".\+",job="etcd"/, false],
   ['a{job="old"} == 0 or a{job="etcd"} == 0', /^count\(.*job="etcd"/, false],
   ['a{job="old"} == 0 or b == 0', /^$/, false],
+  ['ALERTS{job="storage"}', /^$/, false],
   ['absent(up{job="etcd"})', /^$/, false],
 ] as const)('the rule %s with the series %s cannot fire: %s', async ([query, known, isBlind]) => {
   await using server = await prometheusWith({ query }, known);
@@ -282,7 +283,8 @@ test.for([
 });
 
 test.for([
-  [{ duration: 60 }, undefined],
+  [{ duration: 59 }, undefined],
+  [{ duration: 60 }, /^Its rule waits/],
   [{ duration: 180 }, /^Its rule waits 3 min .* within 1m/],
   [
     { alerts: [{ state: 'pending', labels: {}, value: '0', activeAt: '2026-01-01T00:00:00Z' }] },

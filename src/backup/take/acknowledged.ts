@@ -77,10 +77,10 @@ export const needsRoot =
 export function adviceFor(silent: readonly Silence[]): string {
   const reasons = silent.map(({ error }) => messageOf(error)).join('\n');
   if (needsLogin(reasons)) return needsRoot;
-  if (silent.length > 0 && silent.every(({ error }) => learnerRefusal.test(messageOf(error))))
-    return 'That is a learner: name a voting member. If they are all lost for good, back it up with `--from-survivor`.';
-  if (learnerRefusal.test(reasons) || /no leader|timed out|deadline/i.test(reasons))
+  if (/no leader|timed out|deadline/i.test(reasons))
     return 'Start members until the cluster has a leader. If the others are lost for good, back up the one that is left with `--from-survivor`.';
+  if (learnerRefusal.test(reasons))
+    return 'Name a voting member that runs. If all are lost for good, back up the learner with `--from-survivor`.';
   const [remedy] = silent.flatMap((each) => remedyFor(each) ?? []);
   return remedy ?? 'Check that etcd is running there, and that these are client addresses.';
 }

@@ -173,9 +173,9 @@ test('does not take the majority for lagging if one member is at a higher revisi
 });
 
 test.for([
-  [[], /^That is a learner: .*`--from-survivor`/],
+  [[], /^Name a voting member .*`--from-survivor`/],
   [['etcdserver: no leader'], /^Start members .*`--from-survivor`/],
-  [['connect ECONNREFUSED'], /^Start members .*`--from-survivor`/],
+  [['connect ECONNREFUSED'], /^Name a voting member .*`--from-survivor`/],
 ] as const)('a learner refuses the read, and the voters say %j', ([others, advice]) => {
   const errors = ['etcdserver: rpc not supported for learner', ...others];
   const target = { member: 'm1', address: '10.0.0.1:2379' };
