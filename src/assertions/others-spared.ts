@@ -1,10 +1,10 @@
-import { sum } from 'simple-statistics';
+import { max, min, sum } from 'simple-statistics';
 import { z } from 'zod';
 import { faultsOf } from '../facts/faults.ts';
 import { isNearStall } from '../facts/stalled.ts';
 import { formatDuration } from '../lib/duration.ts';
 import type { Operation } from '../record/history/operation.ts';
-import { observed, type RecordedRun } from '../record/journal/recorded-run.ts';
+import { type Observed, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Measurement } from '../record/verdict.ts';
 import { amount } from '../report/format.ts';
 import { atTime, defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
@@ -25,7 +25,7 @@ const options = z.strictObject({ by: durationOption });
  * For work on one member that involves the other members, such as sending it a snapshot: their response
  * time at p99 grows by at most `by`. The drill names the times to compare (`spared` observations: `fromMs`,
  * `toMs`, `beforeFromMs`, `beforeToMs`). Requests that failed count too, and members that cannot serve 1 in 100
- * requests fail the check, however quickly they say so. So does one that is silent for a tenth of the time. Inconclusive if a fault or stop of the other members may explain the result.
+ * requests fail the check, however quickly they say so. So does one that is silent for a tenth of the time more than before. Inconclusive if a fault or stop of the other members may explain the result.
  */
 export const othersSpared = defineCheck(
   'others-spared',
@@ -51,18 +51,15 @@ function judge(run: RecordedRun, { by: boundMs }: z.output<typeof options>): Fin
     const refused = each.during.filter((answer) => !answer.isServed).length;
     const isSlow = grewMs > boundMs;
     const limitMs = beforeMs + boundMs;
-    const wereSilent = silentOnes(each.before, limitMs, each.beforeFromMs, each.beforeToMs);
-    const [silent] = silentOnes(each.during, limitMs, each.fromMs, each.toMs).filter(({ member }) =>
-      wereSilent.every((old) => old.member !== member),
-    );
     const isMany = refused > each.during.length / 100;
+    const silent = isSlow || isMany ? undefined : silentOne(each, limitMs);
     const isRefused = !isSlow && (isMany || silent !== undefined);
     const sentence = isRefused
-      ? isMany || !silent
+      ? !silent
         ? `Other members could not serve ${refused} of ${amount(each.during.length, 'request')}`
         : `${silent.member} served no request for ${formatDuration(silent.longestMs)}`
       : `Other members answered in ${formatDuration(duringMs)} at p99, ${formatDuration(beforeMs)} before (limit: ${formatDuration(boundMs)} more)`;
-    const forMs = isSlow ? grewMs - boundMs : isMany || !silent ? boundMs : silent.tooLongMs;
+    const forMs = isSlow ? grewMs - boundMs : !silent ? boundMs : silent.tooLongMs;
     const unexplained = isSlow ? slowAnyway(run, each.during, limitMs) : [];
     // One that has settled, and covers both times, slows them down alike.
     const hindrances = hindrancesBeside(run, each.member).filter(
@@ -153,22 +150,37 @@ const slowAnyway = (run: RecordedRun, all: readonly Answer[], limitMs: number): 
     ({ sentMs, tookMs }) => tookMs > limitMs && !isNearStall(run, sentMs, sentMs + tookMs),
   );
 
-/** The members that kept all their clients waiting for longer than `limitMs`, for too much of the time. */
-function silentOnes(all: readonly Answer[], limitMs: number, fromMs: number, toMs: number) {
-  return [...Map.groupBy(all, ({ member }) => member)].flatMap(([member, own]) => {
-    const servedMs = own.flatMap((each) => (each.isServed ? each.sentMs + each.tookMs : []));
-    servedMs.sort((a, b) => a - b);
-    const slow = own.filter(({ tookMs }) => tookMs > limitMs);
-    const silences = [
-      ...Map.groupBy(slow, ({ sentMs }) => servedMs.find((t) => t > sentMs) ?? Infinity),
-    ].map(([endMs, waiting]) => {
-      const lastMs = Math.max(...waiting.map(({ sentMs, tookMs }) => sentMs + tookMs));
-      return Math.min(endMs, lastMs, toMs) - Math.min(...waiting.map(({ sentMs }) => sentMs));
-    });
+/** A member that kept all its clients waiting for longer than `limitMs`, and for more of the time than before. */
+function silentOne(
+  { before, during, ...times }: Observed<'spared'> & Record<'before' | 'during', readonly Answer[]>,
+  limitMs: number,
+) {
+  const [beforeMs, duringMs] = [times.beforeToMs - times.beforeFromMs, times.toMs - times.fromMs];
+  for (const member of new Set(during.map((each) => each.member))) {
+    const usual =
+      sum(silencesOf(member, before, limitMs, times.beforeToMs)) / Math.max(1, beforeMs);
+    const silences = silencesOf(member, during, limitMs, times.toMs);
     const lateMs = sum(silences.map((ms) => Math.max(0, ms - limitMs)));
-    const tooLongMs = lateMs - mostSilent * (toMs - fromMs);
-    return tooLongMs > 0 ? [{ member, tooLongMs, longestMs: Math.max(...silences) }] : [];
-  });
+    const tooLongMs = lateMs - (usual + mostSilent) * duringMs;
+    if (tooLongMs > 0) return { member, tooLongMs, longestMs: Math.max(...silences) };
+  }
+  return undefined;
+}
+
+/** Each lasts from a request that was slow or failed to the next that the member served. */
+function silencesOf(member: string, all: readonly Answer[], limitMs: number, toMs: number) {
+  const own = all.filter((each) => each.member === member);
+  const endOf = ({ sentMs, tookMs }: Answer): number => sentMs + tookMs;
+  const servedMs = own
+    .filter((each) => each.isServed)
+    .map(endOf)
+    .toSorted((a, b) => a - b);
+  const waiting = own.filter((each) => each.tookMs > limitMs || !each.isServed);
+  const byEnd = Map.groupBy(waiting, ({ sentMs }) => servedMs.find((t) => t > sentMs) ?? Infinity);
+  return [...byEnd].map(
+    ([endMs, some]) =>
+      Math.min(endMs, max(some.map(endOf)), toMs) - min(some.map(({ sentMs }) => sentMs)),
+  );
 }
 
 interface Answer {

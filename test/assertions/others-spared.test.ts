@@ -191,6 +191,14 @@ test.for([
     ],
     'violated',
   ],
+  [
+    'had a hiccup before, and hangs',
+    [
+      [1000, 500],
+      [5000, 3000],
+    ],
+    'violated',
+  ],
   ['hangs briefly', [[5000, 300]], 'held'],
   ['hangs only at the end', [[6800, 3000]], 'held'],
   [
@@ -206,4 +214,16 @@ test.for([
   const verdict = judged(...answers(1000, 5), ...answers(5000, 5), ...own);
   expect(verdict.status).toBe(status);
   expect(verdict.summary.startsWith('m2 served no request for')).toBe(status === 'violated');
+});
+
+test('a member hangs although each request gives up before the limit', () => {
+  const request = { kind: 'put', key: 'k', value: 'v' } as const;
+  const lost = [5000, 6000].map((at) =>
+    notOk('unknown', request, { at, tookMs: 1000, member: 'm2' }),
+  );
+  const operations = [...answers(1000, 5), ...answers(5000, 5), ...lost];
+  expect(othersSpared({ by: '1s' }).judge(runOf({ events: [spared], operations }))).toMatchObject({
+    status: 'violated',
+    summary: 'm2 served no request for 2 s',
+  });
 });
