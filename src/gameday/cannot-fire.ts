@@ -1,10 +1,14 @@
-import { selectorsOf } from '../alerts/promql.ts';
-import { query } from '../alerts/prometheus.ts';
+import { z } from 'zod';
+import { accepts } from '../alerts/matcher.ts';
+import { matchersOf, selectorsOf } from '../alerts/promql.ts';
+import { get } from '../alerts/prometheus.ts';
 import { durationMs, formatDuration } from '../lib/duration.ts';
 import { listed } from '../lib/listed.ts';
 import { isAlerts, recordedBehind, rulesFor } from './alert-rules.ts';
 import type { Condition, Stage } from './plan.ts';
 import { jobOf } from './scrape-times.ts';
+
+const jobNames = z.object({ data: z.array(z.string()) });
 
 const rulesNamed = async (name: string, prometheus: string) =>
   ((await rulesFor(name, prometheus)) ?? []).filter((rule) => rule.name === name);
@@ -15,16 +19,21 @@ export async function whyJobless({ alert, prometheus }: Condition): Promise<stri
   const exprs = (await rulesNamed(alert, prometheus)).map(({ expr = '' }) => expr);
   const jobs = [...new Set(exprs.flatMap(selectorsOf).map(jobOf))];
   const needsNoSeries = exprs.some((expr) => /\b(?:absent|vector)/.test(expr));
-  if (jobs.length === 0 || jobs.includes('') || needsNoSeries) return undefined;
+  if (jobs.length === 0 || needsNoSeries) return undefined;
   // A rule may set the label, and write series only during a fault.
   const isWritten =
     exprs.flatMap(selectorsOf).some(isAlerts) ||
     (await recordedBehind(prometheus, exprs)).length > 0;
   if (isWritten) return undefined;
-  // The later queries read every series of a job, so they are asked only if there is no target.
-  const targets = jobs.map((job) => `count(last_over_time(up{${job}}[1d]))`);
-  for (const asked of [...targets, ...jobs.map((job) => `count({__name__=~".+",${job}})`)])
-    if ((await query(prometheus, asked)).values.length > 0) return undefined;
+  // These are of all time, so offsets and ranges do not matter. Not every server lists them.
+  const known = jobNames.safeParse(
+    await get(prometheus, 'api/v1/label/job/values').catch(() => undefined),
+  );
+  const isKnown = (selector: string): boolean =>
+    ['', ...(known.data?.data ?? [])].some((job) =>
+      matchersOf(selector).every((matcher) => matcher.label !== 'job' || accepts(matcher, job)),
+    );
+  if (!known.success || exprs.flatMap(selectorsOf).some(isKnown)) return undefined;
   return `Prometheus has no series with ${listed(jobs)}, so ${alert} cannot fire`;
 }
 

@@ -9,6 +9,7 @@ import type { KeptBackup } from '../../src/backup/take/rotate.ts';
 import { type Lacks, lacksOfHost } from '../../src/cluster/attached/limits.ts';
 import type { HostEtcd } from '../../src/cluster/attached/host-etcd.ts';
 import { identifyMembers } from '../../src/cluster/attached/identify-members.ts';
+import { whyJobless } from '../../src/gameday/cannot-fire.ts';
 import {
   backupNeededAtMs,
   checkOwnCluster,
@@ -248,14 +249,14 @@ test.for<[Stage, boolean]>([
   expect(point?.what.includes('kernel')).toBe(isSaid);
 });
 
-/** A Prometheus with one rule for the alert Down, and series that match `known`. */
-async function prometheusWith(rule: object, known = /^$/) {
+/** A Prometheus with one rule for the alert Down, and series of these jobs. */
+async function prometheusWith(rule: object, jobs?: readonly string[]) {
   const groups = [{ rules: [{ name: 'Down', query: 'has_leader == 0', ...rule }] }];
   const server = createServer(({ url = '' }, response) => {
     const asked = new URL(url, 'http://h').searchParams.get('query') ?? '';
-    const hasValue = asked === 'time()' || asked.includes('timestamp(up)') || known.test(asked);
+    const hasValue = asked === 'time()' || asked.includes('timestamp(up)');
     const result = hasValue ? [{ value: [0, '1000'] }] : [];
-    response.end(JSON.stringify({ data: { groups, result } }));
+    response.end(JSON.stringify({ data: url.endsWith('/values') ? jobs : { groups, result } }));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const prometheus = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -263,23 +264,27 @@ async function prometheusWith(rule: object, known = /^$/) {
 }
 
 test.for([
-  ['has_leader{job="etcd"} == 0', /^$/, true],
-  ['has_leader{job="etcd"} == 0', /^count\(last_over_time\(up\{job="etcd"/, false],
-  ['has_leader{job="etcd"} == 0', /^count\(\{__name__=~".\+",job="etcd"/, false],
-  ['a{job="old"} == 0 or a{job="etcd"} == 0', /^count\(.*job="etcd"/, false],
-  ['a{job="old"} == 0 or b == 0', /^$/, false],
-  ['ALERTS{job="storage"}', /^$/, false],
-  ['absent(up{job="etcd"})', /^$/, false],
-] as const)('the rule %s with the series %s cannot fire: %s', async ([query, known, isBlind]) => {
+  ['has_leader{job="etcd"} == 0', ['node'], true],
+  ['has_leader{job="etcd",zone="a"} == 0', ['node', 'etcd'], false],
+  ['has_leader{job="etcd"} == 0', undefined, false],
+  ['a{job="old"} == 0 or a{job=~"et.*"} == 0', ['etcd'], false],
+  ['a{job="old"} == 0 or b == 0', [], false],
+  ['ALERTS{job="storage"}', [], false],
+  ['absent(up{job="etcd"})', [], false],
+] as const)('the rule %s with the jobs %j cannot fire: %s', async ([query, known, isBlind]) => {
   await using server = await prometheusWith({ query }, known);
+  const why = await whyJobless({ prometheus: server.prometheus, alert: 'Down' });
+  expect(why !== undefined).toBe(isBlind);
+});
+
+test('rejects a hypothesis whose alert reads a job that does not exist', async () => {
+  await using server = await prometheusWith({ query: 'up{job="etdc"} == 0' }, ['etcd']);
   await using cluster = await startFakeMembers([{}]);
   const found = await identifyMembers(cluster.at(1).map((target) => ({ target })));
   const members = found.map((each) => ({ ...each, runsAs: '', lacks: {} }));
   const hypothesis = [{ prometheus: server.prometheus, alert: 'Down' }];
   const points = await checkPlan({ ...planOf({ pause: 'Talk' }), hypothesis }, members, {}, 1000);
-  expect(points.at(-1)?.problem).toEqual(
-    isBlind ? expect.stringContaining('no series with job="etcd", so Down cannot fire') : undefined,
-  );
+  expect(points.at(-1)?.problem).toContain('no series with job="etdc", so Down cannot fire');
 });
 
 test.for([
