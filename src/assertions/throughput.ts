@@ -1,4 +1,4 @@
-import { quantile, sum } from 'simple-statistics';
+import { min, quantile, sum } from 'simple-statistics';
 import { z } from 'zod';
 import { idleMs } from '../facts/idle.ts';
 import { isServed } from '../facts/is-served.ts';
@@ -115,7 +115,10 @@ function judge(
     if (more) return `the load may have reached only members that did not serve. ${more}`;
     if (value > 0 && 1000 * acknowledged >= atLeast * (pace.endMs - pace.heldUntilMs))
       return `clients still waited for requests that were lost before "${name}"`;
-    if (value > 0 && isSaturated(pace)) return 'drill could not send more on this machine';
+    // Each client waits for its answer, so even the quickest one limits the rate.
+    const isWithinReach = () => 1000 * puts * clients >= atLeast * min(pace.tookMs);
+    if (pace.tookMs.length > 0 && isSaturated(pace) && isWithinReach())
+      return 'drill could not send more on this machine';
     if (seconds < leastSeconds) return `"${name}" lasted only ${formatDuration(1000 * seconds)}`;
     // Other programs slow a cluster down, but do not stop it.
     if (value === 0 || busy < mostOfOthers) return undefined;

@@ -60,10 +60,9 @@ export default scenario(
     },
     short: { hold: '5s' },
     control: {
-      // With more clients, drill itself may be the limit.
-      set: { required: '1000000', clients: '1' },
+      set: { required: '1000000' },
       violates: ['throughput'],
-      because: 'no cluster acknowledges that many writes of one client',
+      because: 'no cluster acknowledges that many writes',
     },
     load: (parameters) => ({
       ...(parameters.p99 > 0

@@ -332,3 +332,11 @@ test.each([
   expect(verdict.measurements).toHaveLength(isBound ? 1 : 2);
   expect(figuresOf(json)['p99']).toBe(isBound ? undefined : 5);
 });
+
+test.each([
+  [200, 'inconclusive'],
+  [201, 'violated'],
+])('one busy client whose answers take 5 ms must write %i per second: %s', (atLeast, status) => {
+  const sender = { type: 'observation', t: 2999, name: 'sender', data: { busy: 1 } } as const;
+  expect(judged(atLeast, runOf({ events: [...events, sender], operations })).status).toBe(status);
+});
