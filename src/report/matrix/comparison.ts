@@ -176,7 +176,8 @@ function fewestRuns(confidence: number): number {
 /** Whether a comparison of so many runs and drills can have a verdict at all: if not, the number that it takes. */
 export function missingForVerdict(runs: number, drills: number): number | undefined {
   const enoughFor = (figures: number): number => fewestRuns(1 - falseAlarms / figures);
-  return runs < enoughFor(drills) ? enoughFor(drills * figureKinds.length) : undefined;
+  // No run has all figures: some need a fault, and others a run without one.
+  return runs < enoughFor(drills) ? enoughFor(drills * (figureKinds.length - 1)) : undefined;
 }
 
 /** How much larger the candidate's figures are, with the interval that contains the true difference. */

@@ -30,6 +30,14 @@ const measured =
     return found.length === 0 ? undefined : mean(found.map((each) => each.mean ?? each.value));
   };
 
+/** A scenario may measure before and under a fault. The mean of the two would hide the lower one. */
+const ratesOf = (name: string, { verdicts }: RunJson): number[] =>
+  verdicts
+    .flatMap(({ measurements }) =>
+      measurements.flatMap((each) => (each.name === name ? each.value : [])),
+    )
+    .toSorted((a, b) => a - b);
+
 const time = { unit: 'ms', better: 'lower', negligible: 0.05 } as const;
 const rate = { unit: 'per-second', better: 'higher', negligible: 0.05 } as const;
 
@@ -76,7 +84,14 @@ export const figureKinds: readonly FigureKind[] = [
     name: 'throughput',
     label: 'Keys written per second',
     ...rate,
-    of: measured(/^throughput$/),
+    of: (run) => ratesOf('throughput', run)[0],
+    isAtLeast: isLowerBound('throughput'),
+  },
+  {
+    name: 'best-throughput',
+    label: 'Keys written per second, fastest check',
+    ...rate,
+    of: (run) => ratesOf('throughput', run).slice(1).at(-1),
     isAtLeast: isLowerBound('throughput'),
   },
   {

@@ -7,7 +7,7 @@ import {
 } from '../../../src/report/matrix/comparison.ts';
 import { openFigures, verdictText } from '../../../src/report/matrix/comparison-text.ts';
 import { matrixOf } from '../../../src/report/matrix/matrix.ts';
-import { figuresOf } from '../../../src/report/matrix/figures.ts';
+import { figureKinds, figuresOf } from '../../../src/report/matrix/figures.ts';
 import { resultOf, verdictOf } from '../../fixtures/results.ts';
 
 describe('compareSamples', () => {
@@ -346,4 +346,17 @@ test.for([
     '3.7.4',
   );
   expect(drills[0]?.figures[0]?.verdict).toBe(verdict);
+});
+
+test.for([
+  [[200], { throughput: 200 }],
+  [[200, 5], { throughput: 5, 'best-throughput': 200 }],
+] as const)('the rates %j of one run are not averaged', ([rates, figures]) => {
+  const verdicts = rates.map((value) =>
+    verdictOf('throughput', 'held', [
+      { name: 'throughput', label: 't', value, unit: 'per-second' },
+    ]),
+  );
+  const kinds = figureKinds.filter(({ unit }) => unit === 'per-second');
+  expect(figuresOf(resultOf('', { verdicts }).json, kinds)).toEqual(figures);
 });
