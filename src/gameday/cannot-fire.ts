@@ -8,6 +8,7 @@ import { isAlerts, recordedBehind, rulesFor } from './alert-rules.ts';
 import type { Condition, Stage } from './plan.ts';
 import { jobOf } from './scrape-times.ts';
 
+const readsClock = /\b(?:time|minute|hour|month|year|days?_\w+)\s*\(/;
 const jobNames = z.object({ data: z.array(z.string()) });
 
 const rulesNamed = async (name: string, prometheus: string) =>
@@ -16,10 +17,15 @@ const rulesNamed = async (name: string, prometheus: string) =>
 /** Set if the rules of an alert read only jobs of which Prometheus has no series at all, scraped or pushed. */
 export async function whyJobless({ alert, prometheus }: Condition): Promise<string | undefined> {
   if (alert === undefined || prometheus === undefined) return undefined;
-  const exprs = (await rulesNamed(alert, prometheus)).map(({ expr = '' }) => expr);
+  const rules = await rulesNamed(alert, prometheus);
+  const exprs = rules.map(({ expr = '' }) => expr);
   const jobs = [...new Set(exprs.flatMap(selectorsOf).map(jobOf))];
-  const needsNoSeries = exprs.some((expr) => /\b(?:absent|vector)/.test(expr));
-  if (jobs.length === 0 || needsNoSeries) return undefined;
+  // Without series, only the clock changes a result. With `absent`, the alert is active already.
+  const mayFire = rules.some(
+    ({ active, isUnevaluated, expr = '' }) =>
+      active.length > 0 || isUnevaluated === true || readsClock.test(expr),
+  );
+  if (jobs.length === 0 || mayFire) return undefined;
   // A rule may set the label, and write series only during a fault.
   const isWritten =
     exprs.flatMap(selectorsOf).some(isAlerts) ||

@@ -270,11 +270,18 @@ test.for([
   ['a{job="old"} == 0 or a{job=~"et.*"} == 0', ['etcd'], false],
   ['a{job="old"} == 0 or b == 0', [], false],
   ['ALERTS{job="storage"}', [], false],
-  ['absent(up{job="etcd"})', [], false],
+  ['absent(up{job="etcd"}) and on () hour() > 8', [], false],
+  ['(sum(errors{job="vector-db"}) or vector(0)) > 5', [], true],
 ] as const)('the rule %s with the jobs %j cannot fire: %s', async ([query, known, isBlind]) => {
   await using server = await prometheusWith({ query }, known);
   const why = await whyJobless({ prometheus: server.prometheus, alert: 'Down' });
   expect(why !== undefined).toBe(isBlind);
+});
+
+test('an alert on a missing job can fire if it is pending', async () => {
+  const alerts = [{ state: 'pending', labels: {}, value: '1', activeAt: '2026-01-01T00:00:00Z' }];
+  await using server = await prometheusWith({ query: 'absent(up{job="etcd"})', alerts }, []);
+  expect(await whyJobless({ prometheus: server.prometheus, alert: 'Down' })).toBeUndefined();
 });
 
 test('rejects a hypothesis whose alert reads a job that does not exist', async () => {
