@@ -1,5 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import minorOf from 'semver/functions/minor.js';
 import { DrillError, exitCode } from '../../lib/errors.ts';
 import { openAdmin } from '../../etcd/admin.ts';
 import type { MemberStatus } from '../../etcd/admin-answers.ts';
@@ -22,6 +23,8 @@ export interface Backup {
   readonly comparison?: DataComparison;
   /** The version to which a downgrade is enabled. */
   readonly downgradeTo?: string;
+  /** How many members the database has, but not the member list. Only since 3.6, which lists them after a restart. */
+  readonly staleMembers?: number;
   /** The snapshot contains objects of Kubernetes. */
   readonly isOfKubernetes?: true;
 }
@@ -65,8 +68,10 @@ export async function takeBackup(request: BackupRequest): Promise<Backup> {
     if (summary.alarms.some(({ alarm }) => alarm === 'CORRUPT')) throw corrupt(source);
     const comparison = request.cluster && (await compareData(source, summary, request.cluster));
     const file = nameOf(takenAt, summary.revision);
+    const members = await membersIn(summary, source);
+    const staleMembers = minorOf(status.version) < 6 ? 0 : summary.members.length - members.length;
     const manifest: Manifest = {
-      ...manifestOf({ ...summary, members: await membersIn(summary, source) }, status, known),
+      ...manifestOf({ ...summary, members }, status, known),
       ...(request.known === undefined && { survivor: true }),
       file,
       takenAt,
@@ -91,6 +96,7 @@ export async function takeBackup(request: BackupRequest): Promise<Backup> {
       manifest,
       ...(comparison && { comparison }),
       ...(downgradeTo && { downgradeTo }),
+      ...(staleMembers > 0 && { staleMembers }),
       ...(summary.kubernetes && { isOfKubernetes: true }),
     };
   } catch (error) {

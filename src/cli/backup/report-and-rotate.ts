@@ -1,11 +1,12 @@
 import type { Backup } from '../../backup/take/take-backup.ts';
+import { restoreAgain } from '../../etcd/stale-entries.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';
 import { amount } from '../../report/format.ts';
 import { backupLine, comparisonLines, downgradeLines } from './backup-lines.ts';
 
 /** Prints the new backup even if removing old ones fails. JSON is one document, with what was removed. */
 export async function reportAndRotate(
-  { path, manifest, comparison, downgradeTo }: Backup,
+  { path, manifest, comparison, downgradeTo, staleMembers }: Backup,
   json: boolean,
   rotate: (removed: string[]) => Promise<unknown>,
   print: (text: string) => void,
@@ -17,6 +18,7 @@ export async function reportAndRotate(
         `  ${backupLine(manifest)}`,
         ...comparisonLines(comparison),
         ...downgradeLines(downgradeTo),
+        ...(staleMembers ? [staleLine(staleMembers)] : []),
       ].join('\n'),
     );
   const removed: string[] = [];
@@ -24,10 +26,16 @@ export async function reportAndRotate(
     if (comparison?.lostKeys) throw incomplete(comparison.lostKeys);
     await rotate(removed);
   } finally {
-    if (json) print(JSON.stringify({ path, manifest, comparison, downgradeTo, removed }, null, 2));
+    if (json)
+      print(
+        JSON.stringify({ path, manifest, comparison, downgradeTo, staleMembers, removed }, null, 2),
+      );
     else for (const name of removed) print(`removed ${name}`);
   }
 }
+
+const staleLine = (count: number): string =>
+  `  WARNING: the database has ${amount(count, 'member')} that the cluster does not list. Unless that was a removal just now, etcd 3.7 counts such members for the quorum after a restart. ${restoreAgain}.`;
 
 /** The file is kept, because etcd has nothing better to give. */
 const incomplete = (lostKeys: number): DrillError =>

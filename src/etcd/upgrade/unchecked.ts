@@ -53,6 +53,7 @@ export const uncheckedFacts = (state: ClusterState, to: string): Unchecked[] => 
   ...largeEntries(state, to),
   ...oldClients(state, to),
   ...oldPromotions(state, to),
+  ...staleMembers(to),
   ...revocationLists(state, to),
   ...unusedAuthorities(state, to),
   ...diagnose(state, general).unseen.flatMap(({ rule: name, what }): Unchecked | Unchecked[] => {
@@ -235,6 +236,12 @@ function largeEntries({ members }: ClusterState, to: string): Unchecked[] {
   return allowing.length > 0 && !gte(to, '3.5.5')
     ? [{ name: 'large-requests', what, isUsual: false }]
     : [];
+}
+
+/** Only a snapshot shows them. */
+function staleMembers(to: string): Unchecked[] {
+  const what = `whether the database has stale members from a restore, which ${to} counts for the quorum: \`drill backup\` warns of them`;
+  return minorOf(to) < 7 ? [] : [{ name: 'stale-members', what, isUsual: true }];
 }
 
 /** What clients may rely on, by the minor version that ends it. */

@@ -76,3 +76,15 @@ test.for([
     expect(verifiedLines({ summary: young, manifest })).toContain(`  storage format: ${said}`);
   },
 );
+
+test.for([3, undefined])('warns of stale members in the database: %s', async (staleMembers) => {
+  const told: string[] = [];
+  const taken = { ...backup, ...(staleMembers && { staleMembers }) };
+  await reportAndRotate(
+    taken,
+    false,
+    () => Promise.resolve([]),
+    (text) => told.push(text),
+  );
+  expect(told.join().includes('3 members that the cluster does not list')).toBe(staleMembers === 3);
+});

@@ -1175,3 +1175,10 @@ test('v2 data blocks no change of members that already run 3.6', () => {
   expect(rulesOf(cluster())).not.toContain('v2-data');
   expect(rulesOf(of35('3.5.35'))).toContain('v2-data');
 });
+
+test.for([
+  ['3.6.17', false],
+  ['3.7.3', true],
+] as const)('stale members matter for a change to %s: %s', ([to, isListed]) => {
+  expect(uncheckedFacts(cluster(), to).some(({ name }) => name === 'stale-members')).toBe(isListed);
+});
