@@ -51,6 +51,16 @@ describe('no-space', () => {
     expect(judge([...asked, stillFull(5200), again]).status).toBe('held');
   });
 
+  test.for(['NOSPACE', 'CORRUPT'])('%s during the outage begins no second one', (alarm) => {
+    const more = { ...raised, t: 3000, data: { alarm } } as JournalEvent;
+    expect(judge([...asked, again], [raised, more, disarmed]).status).toBe('held');
+  });
+
+  test('ignores other alarms', () => {
+    const corrupt = { ...raised, data: { alarm: 'CORRUPT' } } as JournalEvent;
+    expect(judge([again], [corrupt]).status).toBe('not-exercised');
+  });
+
   test('does not expect requests to a learner', () => {
     const learner = membership('m4', 'learner', 500);
     expect(judge([...asked, again], [learner, ...events]).status).toBe('held');

@@ -227,3 +227,16 @@ test('a member hangs although each request gives up before the limit', () => {
     summary: 'm2 served no request for 2 s',
   });
 });
+
+test.for([
+  ['links', { cut: isolate('m1') }, ['m3']],
+  ['members', { name: 'pause' }, ['m3', 'm1']],
+] as const)('a fault that also hits other %s may explain slow answers', ([, shape, targets]) => {
+  const fault = faultEvents({ ...shape, injectedMs: 4000, healingMs: 8000 }).map((event) =>
+    event.type === 'fault.injecting' ? { ...event, targets: [...targets] } : event,
+  );
+  const operations = [...answers(1000, 5), ...answers(5000, 500)];
+  expect(assertion.judge(runOf({ events: [...fault, spared], operations })).status).toBe(
+    'inconclusive',
+  );
+});
