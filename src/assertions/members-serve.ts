@@ -14,7 +14,7 @@ import { atTime, defineCheck, durationOption, type Findings } from './assertion.
 import { nextStrikeMs } from './evidence/depositions.ts';
 import { tooLate } from './evidence/stalls.ts';
 import { butStopped, type ForeignStop, foreignStops } from './evidence/foreign-stops.ts';
-import { defragmentations } from './evidence/defragmentations.ts';
+import { answersIn, defragmentedMs, silencesIn } from './evidence/silences.ts';
 
 const options = z.strictObject({ within: durationOption, during: z.string() });
 
@@ -98,12 +98,6 @@ const withoutLocalReads = (run: RecordedRun): RecordedRun => ({
   },
 });
 
-interface Silence {
-  readonly member: string;
-  readonly fromMs: number;
-  forMs: number;
-}
-
 function askedDuring(run: RecordedRun, { startMs, endMs }: Step, boundMs: number) {
   const untilMs = nextStrikeMs(run, endMs);
   const found = { requests: 0, unserved: 0, excused: 0, members: new Set<string>() };
@@ -126,33 +120,6 @@ function askedDuring(run: RecordedRun, { startMs, endMs }: Step, boundMs: number
     if (stop || isNearStall(run, invokedMs, returnedMs)) found.excused += 1;
   }
   return { ...found, rejected, stopped };
-}
-
-/** When clients waited for a member or got errors from it, and it served none of them. */
-function silencesIn(run: RecordedRun, step: Step): Silence[] {
-  const servedMs = new Map<string, number>();
-  const current = new Map<string, Silence>();
-  const found: Silence[] = [];
-  const joins = eventsOf(run, 'membership').filter(({ standing }) => standing !== 'out');
-  const untilMs = nextStrikeMs(run, step.endMs);
-  for (const { member, askedMs, returnedMs, served } of answersIn(run, step)) {
-    let silence = current.get(member);
-    const lastMs = silence ? silence.fromMs + silence.forMs : 0;
-    const hasRejoined = joins.some(
-      (each) => each.member === member && lastMs < each.t && each.t <= returnedMs,
-    );
-    // The time from an error until a client asks again and is served does not count.
-    if (!silence || hasRejoined || (served && askedMs > lastMs)) {
-      silence = { member, fromMs: Math.max(askedMs, servedMs.get(member) ?? 0), forMs: 0 };
-      current.set(member, silence);
-      found.push(silence);
-    }
-    silence.forMs = Math.min(returnedMs, untilMs) - silence.fromMs;
-    if (!served) continue;
-    servedMs.set(member, returnedMs);
-    current.delete(member);
-  }
-  return found;
 }
 
 /** Members that were down or under a fault and that no client saw serve again within the limit. */
@@ -210,29 +177,3 @@ function unprovenIn(run: RecordedRun, { name, startMs, endMs }: Step, boundMs: n
       : [];
   });
 }
-
-/** `askedMs` is when the oldest request of the step was sent that the member had not answered before this one. */
-function answersIn(run: RecordedRun, { startMs, endMs }: Step) {
-  const answers = [];
-  for (const { member, invokedMs, returnedMs, outcome } of run.history.operations()) {
-    const isInStep = invokedMs >= startMs && invokedMs < endMs;
-    const served = isServed(outcome);
-    if (isInStep || served)
-      answers.push({ member, askedMs: isInStep ? invokedMs : Infinity, returnedMs, served });
-  }
-  const oldestMs = new Map<string, number>();
-  for (const answer of answers.toReversed()) {
-    answer.askedMs = Math.min(answer.askedMs, oldestMs.get(answer.member) ?? Infinity);
-    oldestMs.set(answer.member, answer.askedMs);
-  }
-  return answers;
-}
-
-/** A member serves no requests while drill defragments it. */
-const defragmentedMs = (run: RecordedRun, { member, fromMs, forMs }: Silence): number =>
-  defragmentations(run)
-    .filter((done) => done.member === member)
-    .map(
-      ({ startedMs, endedMs }) => Math.min(endedMs, fromMs + forMs) - Math.max(startedMs, fromMs),
-    )
-    .reduce((sum, ms) => sum + Math.max(0, ms), 0);

@@ -1,8 +1,10 @@
 import { max, min, sum } from 'simple-statistics';
 import { z } from 'zod';
+import { neverStarted, votersAt } from '../facts/cluster.ts';
 import { faultsOf } from '../facts/faults.ts';
 import { isNearStall } from '../facts/stalled.ts';
 import { formatDuration } from '../lib/duration.ts';
+import { listed } from '../lib/listed.ts';
 import type { Operation } from '../record/history/operation.ts';
 import { type Observed, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Measurement } from '../record/verdict.ts';
@@ -10,6 +12,7 @@ import { amount } from '../report/format.ts';
 import { atTime, defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
 import { goneMs, otherStops } from './evidence/other-stops.ts';
 import { settlesWithinMs } from './evidence/phase-leader.ts';
+import { defragmentedMs, type Silence, silencesIn } from './evidence/silences.ts';
 import { withoutCrashes } from './evidence/without-quorum.ts';
 import { isServed } from '../facts/is-served.ts';
 
@@ -52,14 +55,14 @@ function judge(run: RecordedRun, { by: boundMs }: z.output<typeof options>): Fin
     const isSlow = grewMs > boundMs;
     const limitMs = beforeMs + boundMs;
     const isMany = refused > each.during.length / 100;
-    const silent = isSlow || isMany ? undefined : silentOne(each, limitMs);
+    const silent = isSlow || isMany ? undefined : silentOne(run, each, limitMs);
     const isRefused = !isSlow && (isMany || silent !== undefined);
     const sentence = isRefused
       ? !silent
         ? `Other members could not serve ${refused} of ${amount(each.during.length, 'request')}`
         : `${silent.member} served no request for ${formatDuration(silent.longestMs)}`
       : `Other members answered in ${formatDuration(duringMs)} at p99, ${formatDuration(beforeMs)} before (limit: ${formatDuration(boundMs)} more)`;
-    const forMs = isSlow ? grewMs - boundMs : !silent ? boundMs : silent.tooLongMs;
+    const forMs = isSlow ? grewMs - boundMs : boundMs;
     const unexplained = isSlow ? slowAnyway(run, each.during, limitMs) : [];
     // One that has settled, and covers both times, slows them down alike.
     const hindrances = hindrancesBeside(run, each.member).filter(
@@ -70,9 +73,11 @@ function judge(run: RecordedRun, { by: boundMs }: z.output<typeof options>): Fin
     const meanwhile = between(each.fromMs, each.toMs);
     // It raises the limit.
     const earlier = between(each.beforeFromMs, each.beforeToMs);
+    // An earlier fault may have lost those requests.
+    const since = silent && silent.excess.fromMs < each.fromMs && 'its clients waited since before';
     const doubt =
       isSlow || isRefused
-        ? meanwhile && `"${meanwhile.title}" may explain that`
+        ? (meanwhile && `"${meanwhile.title}" may explain that`) || since
         : duringMs > boundMs && earlier && `"${earlier.title}" may have slowed them down before`;
     return {
       ...each,
@@ -82,16 +87,16 @@ function judge(run: RecordedRun, { by: boundMs }: z.output<typeof options>): Fin
       duringMs,
       requests,
       isBroken: isSlow || isRefused,
-      forMs,
+      excess: silent?.excess ?? { fromMs: each.fromMs, toMs: each.toMs, forMs },
       sentence,
     };
   });
   return {
     violations: told
       .filter(({ isBroken, doubt, requests }) => isBroken && !doubt && requests >= fewest)
-      .map(({ sentence, fromMs, toMs, member, forMs, mayBeStalled }) => ({
+      .map(({ sentence, fromMs, member, excess, mayBeStalled }) => ({
         message: sentence,
-        ...(mayBeStalled && { unlessStalled: { fromMs, toMs, forMs } }),
+        ...(mayBeStalled && { unlessStalled: excess }),
         moments: [{ t: fromMs, member, text: 'other members slow down' }],
       })),
     gaps: [
@@ -111,6 +116,13 @@ function judge(run: RecordedRun, { by: boundMs }: z.output<typeof options>): Fin
               `${amount(unsent, 'request')} to other members could not be sent during the trouble on ${member} ${atTime(fromMs)}`,
             ],
       ),
+      ...told.map((each) => {
+        const unasked = each.requests < fewest ? [] : unaskedOf(run, each);
+        return (
+          unasked.length > 0 &&
+          `No request was sent to ${listed(unasked)} during the trouble on ${each.member} ${atTime(each.fromMs)}`
+        );
+      }),
     ],
     counts: { compared: compared.length },
     measurements: told.flatMap(({ beforeMs, duringMs }) => measured(beforeMs, duringMs, boundMs)),
@@ -150,41 +162,43 @@ const slowAnyway = (run: RecordedRun, all: readonly Answer[], limitMs: number): 
     ({ sentMs, tookMs }) => tookMs > limitMs && !isNearStall(run, sentMs, sentMs + tookMs),
   );
 
-/** A member that kept all its clients waiting for longer than `limitMs`, and for more of the time than before. */
-function silentOne(
-  { before, during, ...times }: Observed<'spared'> & Record<'before' | 'during', readonly Answer[]>,
-  limitMs: number,
-) {
-  const [beforeMs, duringMs] = [times.beforeToMs - times.beforeFromMs, times.toMs - times.fromMs];
-  for (const member of new Set(during.map((each) => each.member))) {
-    const usual =
-      sum(silencesOf(member, before, limitMs, times.beforeToMs)) / Math.max(1, beforeMs);
-    const silences = silencesOf(member, during, limitMs, times.toMs);
-    const lateMs = sum(silences.map((ms) => Math.max(0, ms - limitMs)));
-    const tooLongMs = lateMs - (usual + mostSilent) * duringMs;
-    if (tooLongMs > 0) return { member, tooLongMs, longestMs: Math.max(...silences) };
+/** Another member at which a request would have waited for longer than `limitMs`, for more of the time than before. */
+function silentOne(run: RecordedRun, times: Observed<'spared'>, limitMs: number) {
+  const { fromMs, toMs, beforeFromMs, beforeToMs } = times;
+  const long = silencesIn(run, { startMs: 0, endMs: Math.max(toMs, beforeToMs) + limitMs }).filter(
+    ({ member, forMs }) => member !== times.member && forMs > limitMs,
+  );
+  for (const [member, own] of Map.groupBy(long, (each) => each.member)) {
+    const usualMs = sum(own.map((each) => overlapMs(each, beforeFromMs, beforeToMs)));
+    const lateOf = (each: Silence): number =>
+      overlapMs({ ...each, forMs: each.forMs - limitMs - defragmentedMs(run, each) }, fromMs, toMs);
+    const late = own.filter((each) => lateOf(each) > 0);
+    const allowed = usualMs / Math.max(1, beforeToMs - beforeFromMs) + mostSilent;
+    const forMs = sum(late.map(lateOf)) - allowed * (toMs - fromMs);
+    if (forMs <= 0) continue;
+    const span = {
+      fromMs: min(late.map((each) => each.fromMs)),
+      toMs: max(late.map((each) => each.fromMs + each.forMs)),
+    };
+    return { member, longestMs: max(late.map((each) => each.forMs)), excess: { ...span, forMs } };
   }
   return undefined;
 }
 
-/** Each lasts from a request that was slow or failed to the next that the member served. */
-function silencesOf(member: string, all: readonly Answer[], limitMs: number, toMs: number) {
-  const own = all.filter((each) => each.member === member);
-  const endOf = ({ sentMs, tookMs }: Answer): number => sentMs + tookMs;
-  const servedMs = own
-    .filter((each) => each.isServed)
-    .map(endOf)
-    .toSorted((a, b) => a - b);
-  const waiting = own.filter((each) => each.tookMs > limitMs || !each.isServed);
-  const byEnd = Map.groupBy(waiting, ({ sentMs }) => servedMs.find((t) => t > sentMs) ?? Infinity);
-  return [...byEnd].map(
-    ([endMs, some]) =>
-      Math.min(endMs, max(some.map(endOf)), toMs) - min(some.map(({ sentMs }) => sentMs)),
-  );
+const overlapMs = (silence: Silence, fromMs: number, toMs: number): number =>
+  Math.max(0, Math.min(silence.fromMs + silence.forMs, toMs) - Math.max(silence.fromMs, fromMs));
+
+/** The other voters that got no request meanwhile. */
+function unaskedOf(run: RecordedRun, { member, fromMs, toMs }: Observed<'spared'>): string[] {
+  const known = new Set([
+    member,
+    ...neverStarted(run),
+    ...asked(run, member, fromMs, toMs).map((each) => each.member),
+  ]);
+  return votersAt(run, fromMs).filter((voter) => !known.has(voter));
 }
 
 interface Answer {
-  readonly member: string;
   readonly sentMs: number;
   readonly tookMs: number;
   readonly isServed: boolean;
@@ -203,8 +217,7 @@ function asked(run: RecordedRun, except: string, fromMs: number, toMs: number): 
 const answers = (...of: Parameters<typeof asked>): Answer[] =>
   asked(...of)
     .filter(({ outcome }) => outcome.status !== 'never-sent')
-    .map(({ member, invokedMs, returnedMs, outcome }) => ({
-      member,
+    .map(({ invokedMs, returnedMs, outcome }) => ({
       sentMs: invokedMs,
       tookMs: returnedMs - invokedMs,
       isServed: isServed(outcome),

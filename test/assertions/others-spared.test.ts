@@ -2,7 +2,14 @@ import { expect, test } from 'vitest';
 import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 import { othersSpared } from '../../src/assertions/others-spared.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
-import { faultEvents, isolate, memberState, notOk, put, runOf } from '../fixtures/run-builder.ts';
+import {
+  faultEvents,
+  isolate,
+  memberState,
+  notOk,
+  put,
+  runOf as runWith,
+} from '../fixtures/run-builder.ts';
 
 const assertion = othersSpared({ by: '100ms' });
 const spared: JournalEvent = {
@@ -21,6 +28,16 @@ const answers = (fromMs: number, tookMs: number, slow = 0, member = 'm1') =>
       member,
     }),
   );
+/** Unless it has requests already, m2 gets one of those to m1. */
+function runOf({ operations = [], ...parts }: Parameters<typeof runWith>[0]) {
+  const given = operations.some(({ member }) => member === 'm2')
+    ? undefined
+    : operations.findLast(({ member, invokedMs }) => member === 'm1' && invokedMs === 6990);
+  return runWith({
+    ...parts,
+    operations: operations.map((each) => (each === given ? { ...each, member: 'm2' } : each)),
+  });
+}
 const judged = (...operations: ReturnType<typeof answers>) =>
   assertion.judge(runOf({ events: [spared], operations }));
 
@@ -200,7 +217,7 @@ test.for([
     'violated',
   ],
   ['hangs briefly', [[5000, 300]], 'held'],
-  ['hangs only at the end', [[6800, 3000]], 'held'],
+  ['hangs only at the end', [[6850, 3000]], 'held'],
   [
     'hung before, too',
     [
@@ -229,7 +246,7 @@ test('a member hangs although each request gives up before the limit', () => {
 });
 
 test.for([
-  ['links', { cut: isolate('m1') }, ['m3']],
+  ['links', { cut: isolate(['m1']) }, ['m3']],
   ['members', { name: 'pause' }, ['m3', 'm1']],
 ] as const)('a fault that also hits other %s may explain slow answers', ([, shape, targets]) => {
   const fault = faultEvents({ ...shape, injectedMs: 4000, healingMs: 8000 }).map((event) =>
@@ -239,4 +256,45 @@ test.for([
   expect(assertion.judge(runOf({ events: [...fault, spared], operations })).status).toBe(
     'inconclusive',
   );
+});
+
+const hang = (at: number, tookMs: number) => put('k', at, { at, tookMs, member: 'm2' });
+const calm = [...answers(1000, 5), ...answers(5000, 5)];
+
+test('a hang counts in full even if the limit is as long as the compared time', () => {
+  const run = runOf({ events: [spared], operations: [...calm, hang(5500, 3000)] });
+  expect(othersSpared({ by: '2s' }).judge(run).summary).toBe('m2 served no request for 3 s');
+});
+
+test('does not pass a member whose clients waited since before', () => {
+  expect(judged(...calm, hang(4900, 3000))).toMatchObject({
+    status: 'inconclusive',
+    summary: expect.stringContaining('but its clients waited since before'),
+  });
+});
+
+test('does not pass a member that got no request', () => {
+  expect(assertion.judge(runWith({ events: [spared], operations: calm }))).toMatchObject({
+    status: 'inconclusive',
+    summary: expect.stringMatching(/^No request was sent to m2 during/),
+  });
+});
+
+test.for<[string, JournalEvent, string]>([
+  [
+    'its defragmentation',
+    {
+      type: 'observation',
+      t: 5600,
+      name: 'defragmented',
+      member: 'm2',
+      data: { startedMs: 5000, durationMs: 600 },
+    },
+    'held',
+  ],
+  ['a stall', { type: 'stall', t: 5500, where: 'drill', lastedMs: 450 }, 'inconclusive'],
+  ['a later stall', { type: 'stall', t: 6900, where: 'drill', lastedMs: 450 }, 'violated'],
+])('a member is silent during %s', ([, event, status]) => {
+  const run = runOf({ events: [spared, event], operations: [...calm, hang(5000, 600)] });
+  expect(excuseStalls(run, assertion.judge(run)).status).toBe(status);
 });
