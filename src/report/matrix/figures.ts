@@ -31,12 +31,18 @@ const measured =
   };
 
 /** A scenario may measure before and under a fault. The mean of the two would hide the lower one. */
-const ratesOf = (name: string, { verdicts }: RunJson): number[] =>
-  verdicts
-    .flatMap(({ measurements }) =>
-      measurements.flatMap((each) => (each.name === name ? each.value : [])),
-    )
-    .toSorted((a, b) => a - b);
+function oneRate(choose: (slowestFirst: Measurement[]) => Measurement | undefined) {
+  const chosen = ({ verdicts }: RunJson) =>
+    choose(
+      verdicts
+        .flatMap(({ measurements }) => measurements.filter(({ name }) => name === 'throughput'))
+        .toSorted((a, b) => a.value - b.value),
+    );
+  return {
+    of: (run: RunJson) => chosen(run)?.value,
+    isAtLeast: (run: RunJson) => chosen(run)?.label.endsWith('at least') ?? false,
+  };
+}
 
 const time = { unit: 'ms', better: 'lower', negligible: 0.05 } as const;
 const rate = { unit: 'per-second', better: 'higher', negligible: 0.05 } as const;
@@ -84,15 +90,13 @@ export const figureKinds: readonly FigureKind[] = [
     name: 'throughput',
     label: 'Keys written per second',
     ...rate,
-    of: (run) => ratesOf('throughput', run)[0],
-    isAtLeast: isLowerBound('throughput'),
+    ...oneRate(([slowest]) => slowest),
   },
   {
     name: 'best-throughput',
     label: 'Keys written per second, fastest check',
     ...rate,
-    of: (run) => ratesOf('throughput', run).slice(1).at(-1),
-    isAtLeast: isLowerBound('throughput'),
+    ...oneRate(([, ...others]) => others.at(-1)),
   },
   {
     name: 'capacity',

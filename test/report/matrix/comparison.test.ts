@@ -354,9 +354,11 @@ test.for([
 ] as const)('the rates %j of one run are not averaged', ([rates, figures]) => {
   const verdicts = rates.map((value) =>
     verdictOf('throughput', 'held', [
-      { name: 'throughput', label: 't', value, unit: 'per-second' },
+      { name: 'throughput', label: value > 5 ? 't, at least' : 't', value, unit: 'per-second' },
     ]),
   );
   const kinds = figureKinds.filter(({ unit }) => unit === 'per-second');
-  expect(figuresOf(resultOf('', { verdicts }).json, kinds)).toEqual(figures);
+  const { json } = resultOf('', { verdicts });
+  expect(figuresOf(json, kinds)).toEqual(figures);
+  expect(kinds[0]?.isAtLeast?.(json)).toBe(rates.length === 1);
 });
