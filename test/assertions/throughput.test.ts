@@ -340,3 +340,24 @@ test.each([
   const sender = { type: 'observation', t: 2999, name: 'sender', data: { busy: 1 } } as const;
   expect(judged(atLeast, runOf({ events: [...events, sender], operations })).status).toBe(status);
 });
+
+test.for([100, 3500])(
+  'a cut of all clients at %i ms, outside the step, excuses nothing',
+  (injectedMs) => {
+    const links = ['m1', 'm2', 'm3'].map((member): [string, string] => ['clients', member]);
+    const cut = { ...isolate([], { scope: 'client' }), links };
+    const fault = faultEvents({ cut, injectedMs, healingMs: injectedMs + 200 });
+    expect(judged(11, runOf({ events: [...events, ...fault], operations })).status).toBe(
+      'violated',
+    );
+  },
+);
+
+test('a load that sends less than is required cannot fail a cluster, even one that stops', () => {
+  const load = { type: 'load.started', t: 0, clients: 1, writesPerSecond: 10 } as JournalEvent;
+  const lost = notOk('unknown', { kind: 'put', key: 'k', value: 'v' }, { at: 1100, tookMs: 3000 });
+  expect(judged(11, runOf({ events: [load, ...events], operations: [lost] }))).toMatchObject({
+    status: 'inconclusive',
+    summary: expect.stringContaining('the load sends at most 10'),
+  });
+});

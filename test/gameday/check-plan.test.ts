@@ -269,7 +269,7 @@ test.for([
   ['has_leader{job="etcd"} == 0', undefined, false],
   ['a{job="old"} == 0 or a{job=~"et.*"} == 0', ['etcd'], false],
   ['a{job="old"} == 0 or b == 0', [], false],
-  ['ALERTS{job="storage"}', [], false],
+  ['ALERTS{job="storage"} or a{job="old"}', [], false],
   ['absent(up{job="etcd"}) and on () hour() > 8', [], false],
   ['(sum(errors{job="vector-db"}) or vector(0)) > 5', [], true],
 ] as const)('the rule %s with the jobs %j cannot fire: %s', async ([query, known, isBlind]) => {
