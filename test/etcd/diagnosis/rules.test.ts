@@ -4079,3 +4079,8 @@ test('a removed member keeps its data, and returns without costing the quorum', 
   expect(finding?.remedy).toMatch(/first copy its data directory.* empty data/);
   expect(finding?.commands).toEqual([expect.stringContaining('--peer-urls=URL --learner')]);
 });
+
+test('half of the voters are no majority', () => {
+  const [finding] = diagnose(inGroups(['m1', 'm2'], ['m3', 'm4']), ['different-data']).findings;
+  expect(finding?.remedy).toContain('choose one file');
+});
