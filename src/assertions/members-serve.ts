@@ -14,7 +14,7 @@ import { atTime, defineCheck, durationOption, type Findings } from './assertion.
 import { nextStrikeMs } from './evidence/depositions.ts';
 import { tooLate } from './evidence/stalls.ts';
 import { butStopped, type ForeignStop, foreignStops } from './evidence/foreign-stops.ts';
-import { answersIn, defragmentedMs, silencesIn } from './evidence/silences.ts';
+import { answersIn, defragmentedMs, silencesIn, withOnly } from './evidence/silences.ts';
 
 const options = z.strictObject({ within: durationOption, during: z.string() });
 
@@ -87,16 +87,8 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
 }
 
 /** A member answers serializable reads even if it is cut off. */
-const withoutLocalReads = (run: RecordedRun): RecordedRun => ({
-  ...run,
-  history: {
-    ...run.history,
-    *operations() {
-      for (const operation of run.history.operations())
-        if (!isSerializableRead(operation.request)) yield operation;
-    },
-  },
-});
+const withoutLocalReads = (run: RecordedRun): RecordedRun =>
+  withOnly(run, ({ request }) => !isSerializableRead(request));
 
 function askedDuring(run: RecordedRun, { startMs, endMs }: Step, boundMs: number) {
   const untilMs = nextStrikeMs(run, endMs);

@@ -10,14 +10,17 @@ import { type Observed, observed, type RecordedRun } from '../record/journal/rec
 import type { Measurement } from '../record/verdict.ts';
 import { amount } from '../report/format.ts';
 import { atTime, defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
+import { defragmentations } from './evidence/defragmentations.ts';
+import { nextStrikeMs } from './evidence/depositions.ts';
 import { goneMs, otherStops } from './evidence/other-stops.ts';
 import { settlesWithinMs } from './evidence/phase-leader.ts';
-import { defragmentedMs, type Silence, silencesIn } from './evidence/silences.ts';
+import { defragmentedMs, type Silence, silencesIn, withOnly } from './evidence/silences.ts';
 import { withoutCrashes } from './evidence/without-quorum.ts';
 import { isServed } from '../facts/is-served.ts';
 
 /** Fewer requests have no meaningful p99. */
 const fewest = 100;
+const fewestOfEach = 5;
 
 /** Clients that wait send no more, so a member that hangs hardly shows in the percentile. */
 const mostSilent = 0.1;
@@ -65,7 +68,7 @@ function judge(run: RecordedRun, { by: boundMs }: z.output<typeof options>): Fin
     const forMs = isSlow ? grewMs - boundMs : boundMs;
     const unexplained = isSlow ? slowAnyway(run, each.during, limitMs) : [];
     // One that has settled, and covers both times, slows them down alike.
-    const hindrances = hindrancesBeside(run, each.member).filter(
+    const hindrances = hindrancesBeside(run, each.member, boundMs).filter(
       ({ steadyMs, endMs }) => isRefused || each.beforeFromMs < steadyMs || endMs < each.toMs,
     );
     const between = (fromMs: number, toMs: number) =>
@@ -117,10 +120,10 @@ function judge(run: RecordedRun, { by: boundMs }: z.output<typeof options>): Fin
             ],
       ),
       ...told.map((each) => {
-        const unasked = each.requests < fewest ? [] : unaskedOf(run, each);
+        const unasked = each.requests < fewest || each.isBroken ? [] : unaskedOf(run, each);
         return (
           unasked.length > 0 &&
-          `No request was sent to ${listed(unasked)} during the trouble on ${each.member} ${atTime(each.fromMs)}`
+          `Too few requests were sent to ${listed(unasked)} during the trouble on ${each.member} ${atTime(each.fromMs)}: every member needs one of \`load.clients\``
         );
       }),
     ],
@@ -130,8 +133,8 @@ function judge(run: RecordedRun, { by: boundMs }: z.output<typeof options>): Fin
   };
 }
 
-/** The faults and planned stops that hit more than `member` and its links. */
-function hindrancesBeside(run: RecordedRun, member: string) {
+/** The faults, planned stops and long defragmentations that hit more than `member` and its links. */
+function hindrancesBeside(run: RecordedRun, member: string, boundMs: number) {
   const faults = faultsOf(run)
     .filter(({ cause }) => cause !== 'clock-skew')
     .filter(({ targets, cut, flaps, shaped }) => {
@@ -148,12 +151,22 @@ function hindrancesBeside(run: RecordedRun, member: string) {
   const stops = otherStops(withoutCrashes(run), [])
     .filter(({ cut }) => !cut.down?.includes(member))
     .map((stop) => ({ ...stop, revertedMs: goneMs(stop), settlesMs: settlesWithinMs(run) }));
-  return [...faults, ...stops].map(({ title, injectingMs, revertedMs, settlesMs }) => ({
-    title,
-    startMs: injectingMs,
-    steadyMs: injectingMs + settlesMs,
-    endMs: revertedMs,
-  }));
+  const defragmented = defragmentations(run)
+    .filter((each) => each.member !== member && each.endedMs - each.startedMs > boundMs)
+    .map((each) => ({
+      title: `Defragment ${each.member}`,
+      injectingMs: each.startedMs,
+      revertedMs: each.endedMs,
+      settlesMs: Infinity,
+    }));
+  return [...faults, ...stops, ...defragmented].map(
+    ({ title, injectingMs, revertedMs, settlesMs }) => ({
+      title,
+      startMs: injectingMs,
+      steadyMs: injectingMs + settlesMs,
+      endMs: revertedMs,
+    }),
+  );
 }
 
 /** The requests that took longer than `limitMs`, although no stall of the machine was near. */
@@ -164,15 +177,37 @@ const slowAnyway = (run: RecordedRun, all: readonly Answer[], limitMs: number): 
 
 /** Another member at which a request would have waited for longer than `limitMs`, for more of the time than before. */
 function silentOne(run: RecordedRun, times: Observed<'spared'>, limitMs: number) {
-  const { fromMs, toMs, beforeFromMs, beforeToMs } = times;
-  const long = silencesIn(run, { startMs: 0, endMs: Math.max(toMs, beforeToMs) + limitMs }).filter(
-    ({ member, forMs }) => member !== times.member && forMs > limitMs,
+  const startMs = Math.min(times.fromMs, times.beforeFromMs);
+  const lastMs = Math.max(times.toMs, times.beforeToMs);
+  const endMs = Math.min(lastMs + limitMs, nextStrikeMs(run, lastMs));
+  const near = withOnly(
+    run,
+    ({ member, outcome, invokedMs, returnedMs }) =>
+      member !== times.member &&
+      outcome.status !== 'never-sent' &&
+      returnedMs >= startMs &&
+      invokedMs < endMs,
   );
+  const long = silencesIn(near, { startMs: 0, endMs }).filter(({ forMs }) => forMs > limitMs);
+  return (
+    tooSilent(run, long, times, limitMs, times.fromMs) ?? tooSilent(run, long, times, limitMs, 0)
+  );
+}
+
+/** Silences from before `sinceMs` only show what is usual. */
+function tooSilent(
+  run: RecordedRun,
+  long: readonly Silence[],
+  times: Observed<'spared'>,
+  limitMs: number,
+  sinceMs: number,
+) {
+  const { fromMs, toMs, beforeFromMs, beforeToMs } = times;
   for (const [member, own] of Map.groupBy(long, (each) => each.member)) {
     const usualMs = sum(own.map((each) => overlapMs(each, beforeFromMs, beforeToMs)));
     const lateOf = (each: Silence): number =>
       overlapMs({ ...each, forMs: each.forMs - limitMs - defragmentedMs(run, each) }, fromMs, toMs);
-    const late = own.filter((each) => lateOf(each) > 0);
+    const late = own.filter((each) => each.fromMs >= sinceMs && lateOf(each) > 0);
     const allowed = usualMs / Math.max(1, beforeToMs - beforeFromMs) + mostSilent;
     const forMs = sum(late.map(lateOf)) - allowed * (toMs - fromMs);
     if (forMs <= 0) continue;
@@ -188,14 +223,16 @@ function silentOne(run: RecordedRun, times: Observed<'spared'>, limitMs: number)
 const overlapMs = (silence: Silence, fromMs: number, toMs: number): number =>
   Math.max(0, Math.min(silence.fromMs + silence.forMs, toMs) - Math.max(silence.fromMs, fromMs));
 
-/** The other voters that got no request meanwhile. */
+/** The other voters whose hang no client would have seen. drill's compactions also ask one now and then. */
 function unaskedOf(run: RecordedRun, { member, fromMs, toMs }: Observed<'spared'>): string[] {
-  const known = new Set([
-    member,
-    ...neverStarted(run),
-    ...asked(run, member, fromMs, toMs).map((each) => each.member),
-  ]);
-  return votersAt(run, fromMs).filter((voter) => !known.has(voter));
+  const byMember = Map.groupBy(asked(run, member, fromMs, toMs), (each) => each.member);
+  const isWatched = (own: readonly Operation[] = []): boolean =>
+    own.length >= fewestOfEach ||
+    sum(own.map(({ invokedMs, returnedMs }) => returnedMs - invokedMs)) >= (toMs - fromMs) / 2;
+  const left = [member, ...neverStarted(run)];
+  return votersAt(run, fromMs).filter(
+    (voter) => !left.includes(voter) && !isWatched(byMember.get(voter)),
+  );
 }
 
 interface Answer {

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 import { othersSpared } from '../../src/assertions/others-spared.ts';
+import type { Operation } from '../../src/record/history/operation.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
 import {
   faultEvents,
@@ -28,14 +29,17 @@ const answers = (fromMs: number, tookMs: number, slow = 0, member = 'm1') =>
       member,
     }),
   );
-/** Unless it has requests already, m2 gets one of those to m1. */
+/** m2 gets the last five requests to m1 in the compared time, unless it has one that hangs until then. */
 function runOf({ operations = [], ...parts }: Parameters<typeof runWith>[0]) {
-  const given = operations.some(({ member }) => member === 'm2')
-    ? undefined
-    : operations.findLast(({ member, invokedMs }) => member === 'm1' && invokedMs === 6990);
+  const hangs = operations.some(
+    ({ member, invokedMs, returnedMs }) =>
+      member === 'm2' && invokedMs < 7000 && returnedMs >= 7000,
+  );
+  const isGiven = ({ member, invokedMs }: Operation) =>
+    !hangs && member === 'm1' && invokedMs >= 6950 && invokedMs < 7000;
   return runWith({
     ...parts,
-    operations: operations.map((each) => (each === given ? { ...each, member: 'm2' } : each)),
+    operations: operations.map((each) => (isGiven(each) ? { ...each, member: 'm2' } : each)),
   });
 }
 const judged = (...operations: ReturnType<typeof answers>) =>
@@ -273,10 +277,11 @@ test('does not pass a member whose clients waited since before', () => {
   });
 });
 
-test('does not pass a member that got no request', () => {
-  expect(assertion.judge(runWith({ events: [spared], operations: calm }))).toMatchObject({
+test('does not pass a member that got hardly any request', () => {
+  const operations = [...calm, hang(6900, 5)];
+  expect(assertion.judge(runWith({ events: [spared], operations }))).toMatchObject({
     status: 'inconclusive',
-    summary: expect.stringMatching(/^No request was sent to m2 during/),
+    summary: expect.stringMatching(/^Too few requests were sent to m2 during/),
   });
 });
 
@@ -298,3 +303,45 @@ test.for<[string, JournalEvent, string]>([
   const run = runOf({ events: [spared, event], operations: [...calm, hang(5000, 600)] });
   expect(excuseStalls(run, assertion.judge(run)).status).toBe(status);
 });
+
+const aPut = { kind: 'put', key: 'k', value: 'v' } as const;
+
+test('a hang goes on after a request has given up', () => {
+  const lost = notOk('unknown', aPut, { at: 5000, tookMs: 900, member: 'm2' });
+  const run = runOf({ events: [spared], operations: [...calm, lost, hang(5950, 900)] });
+  expect(othersSpared({ by: '1s' }).judge(run).summary).toBe('m2 served no request for 1.85 s');
+});
+
+test('a member that drill cannot connect to does not count as hanging', () => {
+  const unsent = [5000, 5500, 6000, 6500].map((at) =>
+    notOk('never-sent', aPut, { at, member: 'm2' }),
+  );
+  expect(judged(...calm, ...unsent).summary).toMatch(/^4 requests .* could not be sent/);
+});
+
+test('a fault just after the compared time is not blamed on the member', () => {
+  const later = faultEvents({ name: 'pause', injectedMs: 7110 });
+  const run = runOf({
+    events: [spared, ...later],
+    operations: [...calm, ...answers(4500, 5, 0, 'm2'), hang(6700, 3000)],
+  });
+  expect(othersSpared({ by: '1s' }).judge(run).status).toBe('held');
+});
+
+test('a wait from before does not excuse a later hang', () => {
+  expect(judged(...calm, hang(4900, 400), hang(5500, 1000)).status).toBe('violated');
+});
+
+test.for([
+  ['m2', 600, 'inconclusive'],
+  ['m2', 50, 'violated'],
+  ['m3', 600, 'violated'],
+] as const)(
+  'answers are slow while %s is defragmented for %i ms: %s',
+  ([member, durationMs, status]) => {
+    const data = { startedMs: 5000, durationMs };
+    const done: JournalEvent = { type: 'observation', t: 5600, name: 'defragmented', member, data };
+    const operations = [...answers(1000, 5), ...answers(5000, 5, 10)];
+    expect(assertion.judge(runOf({ events: [spared, done], operations })).status).toBe(status);
+  },
+);

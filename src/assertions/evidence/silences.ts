@@ -1,8 +1,11 @@
 import { isServed } from '../../facts/is-served.ts';
 import type { TimeSpan } from '../../facts/write-gaps.ts';
+import type { Operation } from '../../record/history/operation.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import { defragmentations } from './defragmentations.ts';
 import { nextStrikeMs } from './depositions.ts';
+
+const retriesWithinMs = 200;
 
 export interface Silence {
   readonly member: string;
@@ -23,8 +26,10 @@ export function silencesIn(run: RecordedRun, step: TimeSpan): Silence[] {
     const hasRejoined = joins.some(
       (each) => each.member === member && lastMs < each.t && each.t <= returnedMs,
     );
-    // The time from an error until a client asks again and is served does not count.
-    if (!silence || hasRejoined || (served && askedMs > lastMs)) {
+    // The time from an error until a client asks again and is served does not count, unless a hang outlasts the deadline.
+    const waitsAgain =
+      askedMs - lastMs <= retriesWithinMs && returnedMs - askedMs > retriesWithinMs;
+    if (!silence || hasRejoined || (served && askedMs > lastMs && !waitsAgain)) {
       silence = { member, fromMs: Math.max(askedMs, servedMs.get(member) ?? 0), forMs: 0 };
       current.set(member, silence);
       found.push(silence);
@@ -62,3 +67,15 @@ export const defragmentedMs = (run: RecordedRun, { member, fromMs, forMs }: Sile
       ({ startedMs, endedMs }) => Math.min(endedMs, fromMs + forMs) - Math.max(startedMs, fromMs),
     )
     .reduce((sum, ms) => sum + Math.max(0, ms), 0);
+
+/** The same run with only these operations. */
+export const withOnly = (
+  run: RecordedRun,
+  keeps: (operation: Operation) => boolean,
+): RecordedRun => ({
+  ...run,
+  history: {
+    ...run.history,
+    operations: () => Iterator.from(run.history.operations()).filter(keeps),
+  },
+});
