@@ -24,7 +24,7 @@ test('checks a cluster without changing it', async () => {
         '  promoted-learners: members that were added and removed again, if there were any, can come back after an upgrade from 3.5.16 to 3.6.16 and cost the quorum.',
         '    First: Upgrade every member to 3.5.36, then restart each one again.',
         '  v2-data: the store of the v2 API may have data, with which 3.6.16 does not start.',
-        '    First: Run `etcdutl check v2store --data-dir DIR` of etcd 3.5 (3.5.32 or later) on the host of each member. If it finds data in WAL records, restart the member without `--enable-v2`, but with `--snapshot-count=100` (in place of `ETCD_SNAPSHOT_COUNT`, if that is set) until it has written a snapshot. If it finds keys in the store, start all members with `--enable-v2`, and run this command again: it says how to remove them. Then confirm with `--v2store-checked`.',
+        '    First: Run `etcdutl check v2store --data-dir DIR` of etcd 3.5 (3.5.32 or later) on the host of each member. If it finds data in WAL records, restart the member without `--enable-v2`, but with `--snapshot-count=100` (in place of `ETCD_SNAPSHOT_COUNT`, if that is set) until it has written a snapshot, which takes 100 writes. If it finds keys in the store, start all members with `--enable-v2`, and run this command again: it says how to remove them. Then confirm with `--v2store-checked`.',
         'No client can write while the only voter restarts.',
         'Not checked: the variables and configuration files of the members, which etcd does not report. 3.6.16 does not start with `--auto-compaction-mode=`, `--discovery-fallback=proxy`, `--enable-v2`, `--experimental-corrupt-check-time=-*`, `--experimental-enable-v2v3`, `--proxy`, `--proxy-*`, `--v2-deprecation=not-yet`, and ignores them as `ETCD_…` variables, but not those with a value. `--on` checks this.',
       ].join('\n'),
@@ -84,7 +84,7 @@ test(
       '3.7.4',
     ]);
     expect(stdout).toContain(
-      'Safe to change to 3.7.4: every member is healthy, and the cluster version is 3.7.0.',
+      'Safe to change to 3.7.4, as far as checked: every member is healthy, and the cluster version is 3.7.0.',
     );
   },
 );
