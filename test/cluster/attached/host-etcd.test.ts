@@ -5,6 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { realpathSync, truncateSync, writeFileSync } from 'node:fs';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { describeHost, controls, pidOf } from '../../../src/cluster/attached/describe-host.ts';
+import { printFile } from '../../../src/cluster/attached/etcd-settings.ts';
 import {
   clientFilesOf,
   etcdOf,
@@ -947,3 +948,13 @@ test.for([
     expect(await (await machinesIn(file, {}))('127.0.0.1:2', info)).toBe(found);
   },
 );
+
+test('does not wait for settings in a named pipe', async () => {
+  using folder = temporaryFolder();
+  const start = 'mkdir -p d/member/snap; exec 9>d/member/snap/db; mkfifo e.yml; echo; read -r _';
+  const standIn = spawn('sh', ['-c', start, '--config-file=e.yml'], { cwd: folder.path });
+  await expect(etcdFoundIn(standIn)).rejects.toThrow('e.yml, which drill cannot read again');
+  // Containers have only this guard.
+  const printed = spawnSync('sh', ['-c', printFile('e.yml')], { cwd: folder.path, timeout: 5000 });
+  expect(printed.status).toBe(1);
+});

@@ -4084,3 +4084,9 @@ test('half of the voters are no majority', () => {
   const [finding] = diagnose(inGroups(['m1', 'm2'], ['m3', 'm4']), ['different-data']).findings;
   expect(finding?.remedy).toContain('choose one file');
 });
+
+test('a removed member of etcd 3.3 does not return as a learner', () => {
+  const state = { ...healthy, ...all({ version: '3.3.25' }), strangers: ['10.0.0.4:2379'] };
+  const [finding] = diagnose(state, ['stranger']).findings;
+  expect(finding?.commands).toEqual([expect.stringContaining('--peer-urls=URL --endpoints')]);
+});
