@@ -14,7 +14,13 @@ import { defragmentations } from './evidence/defragmentations.ts';
 import { nextStrikeMs } from './evidence/depositions.ts';
 import { goneMs, otherStops } from './evidence/other-stops.ts';
 import { settlesWithinMs } from './evidence/phase-leader.ts';
-import { defragmentedMs, type Silence, silencesIn, withOnly } from './evidence/silences.ts';
+import {
+  defragmentedMs,
+  retriesWithinMs,
+  type Silence,
+  silencesIn,
+  withOnly,
+} from './evidence/silences.ts';
 import { withoutCrashes } from './evidence/without-quorum.ts';
 import { isServed } from '../facts/is-served.ts';
 
@@ -175,6 +181,10 @@ const slowAnyway = (run: RecordedRun, all: readonly Answer[], limitMs: number): 
     ({ sentMs, tookMs }) => tookMs > limitMs && !isNearStall(run, sentMs, sentMs + tookMs),
   );
 
+/** A client that waits to connect waits for the member, too: after a deadline, it opens a new connection. */
+const mayHaveReached = ({ outcome, invokedMs, returnedMs }: Operation): boolean =>
+  outcome.status !== 'never-sent' || returnedMs - invokedMs > retriesWithinMs;
+
 /** Another member at which a request would have waited for longer than `limitMs`, for more of the time than before. */
 function silentOne(run: RecordedRun, times: Observed<'spared'>, limitMs: number) {
   const startMs = Math.min(times.fromMs, times.beforeFromMs);
@@ -182,11 +192,11 @@ function silentOne(run: RecordedRun, times: Observed<'spared'>, limitMs: number)
   const endMs = Math.min(lastMs + limitMs, nextStrikeMs(run, lastMs));
   const near = withOnly(
     run,
-    ({ member, outcome, invokedMs, returnedMs }) =>
-      member !== times.member &&
-      outcome.status !== 'never-sent' &&
-      returnedMs >= startMs &&
-      invokedMs < endMs,
+    (each) =>
+      each.member !== times.member &&
+      mayHaveReached(each) &&
+      each.returnedMs >= startMs &&
+      each.invokedMs < endMs,
   );
   const long = silencesIn(near, { startMs: 0, endMs }).filter(({ forMs }) => forMs > limitMs);
   return (
@@ -204,9 +214,12 @@ function tooSilent(
 ) {
   const { fromMs, toMs, beforeFromMs, beforeToMs } = times;
   for (const [member, own] of Map.groupBy(long, (each) => each.member)) {
-    const usualMs = sum(own.map((each) => overlapMs(each, beforeFromMs, beforeToMs)));
-    const lateOf = (each: Silence): number =>
-      overlapMs({ ...each, forMs: each.forMs - limitMs - defragmentedMs(run, each) }, fromMs, toMs);
+    const less = (each: Silence, ms = 0): Silence => ({
+      ...each,
+      forMs: each.forMs - ms - defragmentedMs(run, each),
+    });
+    const usualMs = sum(own.map((each) => overlapMs(less(each), beforeFromMs, beforeToMs)));
+    const lateOf = (each: Silence): number => overlapMs(less(each, limitMs), fromMs, toMs);
     const late = own.filter((each) => each.fromMs >= sinceMs && lateOf(each) > 0);
     const allowed = usualMs / Math.max(1, beforeToMs - beforeFromMs) + mostSilent;
     const forMs = sum(late.map(lateOf)) - allowed * (toMs - fromMs);
@@ -225,7 +238,10 @@ const overlapMs = (silence: Silence, fromMs: number, toMs: number): number =>
 
 /** The other voters whose hang no client would have seen. drill's compactions also ask one now and then. */
 function unaskedOf(run: RecordedRun, { member, fromMs, toMs }: Observed<'spared'>): string[] {
-  const byMember = Map.groupBy(asked(run, member, fromMs, toMs), (each) => each.member);
+  const byMember = Map.groupBy(
+    asked(run, member, fromMs, toMs).filter(mayHaveReached),
+    (each) => each.member,
+  );
   const isWatched = (own: readonly Operation[] = []): boolean =>
     own.length >= fewestOfEach ||
     sum(own.map(({ invokedMs, returnedMs }) => returnedMs - invokedMs)) >= (toMs - fromMs) / 2;

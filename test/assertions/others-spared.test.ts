@@ -345,3 +345,36 @@ test.for([
     expect(assertion.judge(runOf({ events: [spared, done], operations })).status).toBe(status);
   },
 );
+
+test('a member hangs although its clients wait to connect', () => {
+  const unsent = [5000, 6000].map((at) =>
+    notOk('never-sent', aPut, { at, tookMs: 1000, member: 'm2' }),
+  );
+  expect(judged(...calm, ...unsent).summary).toBe('m2 served no request for 2 s');
+});
+
+test('requests that could not be sent do not show that a member serves', () => {
+  const unsent = [1, 2, 3, 4, 5].map((nth) =>
+    notOk('never-sent', aPut, { at: 5000 + nth, member: 'm2' }),
+  );
+  const operations = [...calm, ...answers(5001, 5), ...answers(5002, 5), ...unsent];
+  expect(assertion.judge(runWith({ events: [spared], operations })).status).toBe('inconclusive');
+});
+
+test('a defragmentation before does not make silence usual', () => {
+  const data = { startedMs: 1000, durationMs: 1500 };
+  const done: JournalEvent = {
+    type: 'observation',
+    t: 2500,
+    name: 'defragmented',
+    member: 'm2',
+    data,
+  };
+  const operations = [...calm, hang(1000, 1500), hang(5000, 1000)];
+  expect(assertion.judge(runOf({ events: [spared, done], operations })).status).toBe('violated');
+});
+
+test('a quick error does not lengthen the wait that follows', () => {
+  const failed = notOk('failed', aPut, { at: 5000, tookMs: 2, member: 'm2' });
+  expect(judged(...calm, failed, hang(5190, 850)).summary).toBe('m2 served no request for 850 ms');
+});

@@ -5,7 +5,7 @@ import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts
 import { defragmentations } from './defragmentations.ts';
 import { nextStrikeMs } from './depositions.ts';
 
-const retriesWithinMs = 200;
+export const retriesWithinMs = 200;
 
 export interface Silence {
   readonly member: string;
@@ -28,7 +28,8 @@ export function silencesIn(run: RecordedRun, step: TimeSpan): Silence[] {
     );
     // The time from an error until a client asks again and is served does not count, unless a hang outlasts the deadline.
     const waitsAgain =
-      askedMs - lastMs <= retriesWithinMs && returnedMs - askedMs > retriesWithinMs;
+      askedMs - lastMs <= retriesWithinMs &&
+      Math.min(silence?.forMs ?? 0, returnedMs - askedMs) > retriesWithinMs;
     if (!silence || hasRejoined || (served && askedMs > lastMs && !waitsAgain)) {
       silence = { member, fromMs: Math.max(askedMs, servedMs.get(member) ?? 0), forMs: 0 };
       current.set(member, silence);
