@@ -14,7 +14,7 @@ export default scenario(
     summary:
       'Add latency between all members. With timeouts that fit the round trip, the leader keeps its role and writes continue.',
     teaches:
-      'This drill shows which heartbeat interval and election timeout a network needs. The defaults of etcd fit round trips up to 50 ms; a write costs one round trip more. Above that, use the values that the result recommends from the measured round trips. Constant latency alone does not replace a leader, because heartbeats keep arriving. But if votes take longer than the election timeout, the first disturbance leaves the cluster without a leader.',
+      'This drill shows which heartbeat interval and election timeout a network needs. The defaults of etcd fit round trips below 100 ms; a write costs one round trip more. Above that, use the values that the result recommends from the measured round trips. Constant latency alone does not replace a leader, because heartbeats keep arriving. But if votes take longer than the election timeout, the first disturbance leaves the cluster without a leader.',
     external: [delay],
     matrix: { members: [3, 5] },
     parameters: {

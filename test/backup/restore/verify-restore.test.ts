@@ -317,7 +317,7 @@ test.each([
   const clients = [await member('m1'), await member('m2', state)] as const;
   await expect(verifyRestore(snapshot, [...clients])).rejects.toMatchObject({
     code: exitCode.inconclusive,
-    message: `Cannot compare m2 with the backup: ${reason}. Name endpoints of a cluster that has a leader.`,
+    message: `Cannot compare m2 with the backup: ${reason}. Check that it is running and connected to a leader, and try again.`,
   });
 });
 
