@@ -40,7 +40,7 @@ export const v2Data: Rule = ({ clusterVersion, members, v2Keys = 'none' }, to) =
   if (v2Keys === 'served' || v2Keys === 'locked' || (v2Keys === 'none' && members.some(servesV2)))
     return refuse(
       `is in use: even \`/health\` of a member that serves it writes to the log, and crashes every member on ${to}`,
-      'Restart each member without `--enable-v2`, also as `ETCD_ENABLE_V2` or in its configuration file. Then run this command again.',
+      'Restart each member without `--enable-v2`, also as `ETCD_ENABLE_V2` or in its configuration file. Then run this command again, without `--v2store-checked`: only a check after that restart counts.',
     );
   if (v2Keys === 'none') return [];
   if (v2Keys === 'some' && members.some((each) => hasSetting(each, 'experimental-enable-v2v3')))
@@ -51,7 +51,7 @@ export const v2Data: Rule = ({ clusterVersion, members, v2Keys = 'none' }, to) =
   return v2Keys === 'some'
     ? refuse(
         `has keys, with which ${to} does not start`,
-        `${moveClients}. Only then delete them with \`ETCDCTL_API=2 etcdctl --endpoints URL rm --recursive KEY\` (of 3.5 or older), restart each member with \`--snapshot-count=100\` (in place of \`ETCD_SNAPSHOT_COUNT\`, if that is set) until it has written a snapshot, which takes 100 writes, and look with ${check} on each host. Then confirm with \`--v2store-checked\`, which has no effect while a member serves keys.`,
+        `${moveClients}. Only then delete them with \`ETCDCTL_API=2 etcdctl --endpoints URL rm --recursive KEY\` (of 3.5 or older), restart each member without \`--enable-v2\`, but with \`--snapshot-count=100\` (in place of \`ETCD_SNAPSHOT_COUNT\`, if that is set) until it has written a snapshot, which takes 100 writes, and look with ${check} on each host. Then confirm with \`--v2store-checked\`, which has no effect while a member serves keys.`,
       )
     : refuse(
         `may have data, with which ${to} does not start`,
