@@ -27,8 +27,8 @@ export default command({
   exitCodes: {
     0: 'The cluster serves what the backup contains',
     1: 'The cluster serves something else',
-    2: 'Inconclusive: a member was not asked, users differ, most keys are gone, or the backup has none',
-    3: 'The cluster or the backup could not be read',
+    2: 'Inconclusive: a member was not compared, users differ, most keys are gone, or the backup has none',
+    3: 'The backup could not be read, or a flag is wrong',
   },
   run: async (flags) => {
     const bump = flags['bump-revision'];
