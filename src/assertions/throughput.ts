@@ -1,4 +1,4 @@
-import { min, quantile, sum } from 'simple-statistics';
+import { quantile, sum } from 'simple-statistics';
 import { z } from 'zod';
 import { idleMs } from '../facts/idle.ts';
 import { isServed } from '../facts/is-served.ts';
@@ -24,6 +24,8 @@ const hangsMs = 1000;
 const leastSample = 100;
 /** All clients share one thread. From this use of it, they wait for drill and not for etcd. */
 const saturated = 0.85;
+/** No answer comes sooner. Measured times cannot tell: those of a saturated thread are mostly its own. */
+const quickestMs = 0.1;
 /** The numbers of clients that are not the load, such as those with leases, begin here. */
 const firstOtherClient = 1_000_000;
 
@@ -115,9 +117,9 @@ function judge(
     if (more) return `the load may have reached only members that did not serve. ${more}`;
     if (value > 0 && 1000 * acknowledged >= atLeast * (pace.endMs - pace.heldUntilMs))
       return `clients still waited for requests that were lost before "${name}"`;
-    // Each client waits for its answer, so even the quickest one limits the rate.
-    const isWithinReach = () => 1000 * puts * clients >= atLeast * min(pace.tookMs);
-    if (pace.tookMs.length > 0 && isSaturated(pace) && isWithinReach())
+    // Each client waits for its answer.
+    const isWithinReach = 1000 * puts * clients >= atLeast * quickestMs;
+    if (pace.tookMs.length > 0 && isSaturated(pace) && isWithinReach)
       return 'drill could not send more on this machine';
     if (seconds < leastSeconds) return `"${name}" lasted only ${formatDuration(1000 * seconds)}`;
     // Other programs slow a cluster down, but do not stop it.

@@ -334,9 +334,9 @@ test.each([
 });
 
 test.each([
-  [200, 'inconclusive'],
-  [201, 'violated'],
-])('one busy client whose answers take 5 ms must write %i per second: %s', (atLeast, status) => {
+  [10_000, 'inconclusive'],
+  [10_001, 'violated'],
+])('one busy client must write %i per second: %s', (atLeast, status) => {
   const sender = { type: 'observation', t: 2999, name: 'sender', data: { busy: 1 } } as const;
   expect(judged(atLeast, runOf({ events: [...events, sender], operations })).status).toBe(status);
 });
