@@ -9,7 +9,8 @@ import type { Condition, Stage } from './plan.ts';
 import { jobOf } from './scrape-times.ts';
 
 const readsClock = /\b(?:time|minute|hour|month|year|days?_\w+)\s*\(/;
-const jobNames = z.object({ data: z.array(z.string()) });
+/** With `remote_read`, a warning says that jobs are left out. */
+const jobNames = z.object({ data: z.array(z.string()), warnings: z.tuple([]).optional() });
 
 const rulesNamed = async (name: string, prometheus: string) =>
   ((await rulesFor(name, prometheus)) ?? []).filter((rule) => rule.name === name);

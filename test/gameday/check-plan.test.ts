@@ -250,13 +250,19 @@ test.for<[Stage, boolean]>([
 });
 
 /** A Prometheus with one rule for the alert Down, and series of these jobs. */
-async function prometheusWith(rule: object, jobs?: readonly string[]) {
+async function prometheusWith(
+  rule: object,
+  jobs?: readonly string[],
+  warnings?: readonly string[],
+) {
   const groups = [{ rules: [{ name: 'Down', query: 'has_leader == 0', ...rule }] }];
   const server = createServer(({ url = '' }, response) => {
     const asked = new URL(url, 'http://h').searchParams.get('query') ?? '';
     const hasValue = asked === 'time()' || asked.includes('timestamp(up)');
     const result = hasValue ? [{ value: [0, '1000'] }] : [];
-    response.end(JSON.stringify({ data: url.endsWith('/values') ? jobs : { groups, result } }));
+    response.end(
+      JSON.stringify({ data: url.endsWith('/values') ? jobs : { groups, result }, warnings }),
+    );
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const prometheus = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -276,6 +282,15 @@ test.for([
   await using server = await prometheusWith({ query }, known);
   const why = await whyJobless({ prometheus: server.prometheus, alert: 'Down' });
   expect(why !== undefined).toBe(isBlind);
+});
+
+test('a job may exist if Prometheus warns that its list is incomplete', async () => {
+  await using server = await prometheusWith(
+    { query: 'up{job="far"} == 0' },
+    [],
+    ['not implemented'],
+  );
+  expect(await whyJobless({ prometheus: server.prometheus, alert: 'Down' })).toBeUndefined();
 });
 
 test('an alert on a missing job can fire if it is pending', async () => {
