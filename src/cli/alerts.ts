@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { join, relative, resolve } from 'node:path';
+import { defaultEtcdVersion } from '../docker/images/etcd-versions.ts';
 import { findResult } from '../alerts/find-result.ts';
 import { holdMs, lookbackMs } from '../alerts/hold.ts';
 import { type RuleResult, judgeRule, type Rule, testsFor } from '../alerts/judge-rule.ts';
@@ -24,7 +25,7 @@ import { writableFolder } from './writable-folder.ts';
 const alertsFlags = {
   file: flag.argument('FILE', 'Alert rules of Prometheus', { required: true }),
   only: flag.list('NAME', 'Test only the rules of this name'),
-  etcd: flag.text('VERSION', 'Choose the etcd version', { otherwise: 'newest' }),
+  etcd: flag.text('VERSION', 'Choose the etcd version', { otherwise: defaultEtcdVersion }),
   ...prometheusFlags,
   workers: flag.integer({ min: 1, max: 100 }, 'Run N clusters at a time', {
     otherwise: 'by cores',

@@ -20,7 +20,9 @@ const usualDrills = ['kill', 'throughput', 'snapshot-restore'];
 export default command({
   flags: {
     drills: { ...runFlags.drills, otherwise: usualDrills.join(', ') },
-    baseline: flag.text('VERSION', 'Choose the version that you run now', { otherwise: 'newest' }),
+    baseline: flag.text('VERSION', 'Choose the version that you run now', {
+      otherwise: defaultEtcdVersion,
+    }),
     candidate: flag.text('VERSION', 'Choose the version to compare it with', {
       otherwise: 'the same',
     }),

@@ -69,7 +69,7 @@ export default command({
   ],
   exitCodes: {
     0: 'The changes were shown, or the keys written back',
-    1: 'Some keys were not written: they had changed, or etcd refused them',
+    1: 'Some keys had changed or were refused by etcd, or the backup does not match its manifest',
     3: 'The cluster or the backup could not be read, or writing ended early',
   },
   run: async (given) => {

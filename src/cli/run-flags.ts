@@ -1,3 +1,4 @@
+import { defaultEtcdVersion } from '../docker/images/etcd-versions.ts';
 import { type FlagTable, type FlagValues, inGroup } from './flags.ts';
 import { flag } from './flag.ts';
 
@@ -5,7 +6,7 @@ import { flag } from './flag.ts';
 export const clusterFlags = {
   members: flag.integer({ min: 1, max: 9 }, 'Set the number of members, 1 to 9', { default: '3' }),
   etcd: flag.text('VERSION', 'Choose the etcd version, or one per member with commas', {
-    otherwise: 'newest',
+    otherwise: defaultEtcdVersion,
   }),
 } as const satisfies FlagTable;
 

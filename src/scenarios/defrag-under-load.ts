@@ -27,7 +27,7 @@ export default scenario(
     summary:
       'Compact, then defragment one member after another under load, the leader last. The space is freed, and only clients of the member being defragmented wait.',
     teaches:
-      'Deleting and overwriting keys frees no space: compaction drops old revisions, and defragmentation returns their space to the file system. etcd never defragments by itself. While a member defragments, it answers no request, for a time that grows with its database, so clients need all endpoints. While the leader defragments, no member can renew a lease. Defragmenting without compacting first costs the same and frees nothing.',
+      'Deleting and overwriting keys frees no space: compaction drops old revisions, and defragmentation returns their space to the file system. etcd never defragments by itself. While a member defragments, it answers no request, for a time that grows with its database, so clients need all endpoints. While the leader defragments, no member can renew a lease. Defragmenting without compacting first costs the same and frees little.',
     matrix: { members: [3, 5, 7] },
     parameters: {
       megabytes: integer({ min: 8, max: 1000 }, 64, 'size of all revisions, in MiB'),

@@ -23,7 +23,7 @@ export default scenario(
     summary:
       'Add members under load, then remove them again, while other members are down for maintenance. Clients keep writing throughout.',
     teaches:
-      'A member added as a learner cannot harm the quorum before it is promoted. Added as a voter it raises the majority at once: until it has started and caught up, the cluster tolerates one failure less. By default etcd accepts one learner at a time and requires all voters to be connected for 5 s before the next change, so growing from 3 to 7 members takes about half a minute. When shrinking, remove followers, not the leader.',
+      'A member added as a learner cannot harm the quorum before it is promoted. Added as a voter it raises the majority at once: until it has started and caught up, the cluster tolerates one failure less. By default etcd accepts one learner at a time and adds a member only if a majority of the enlarged cluster has been connected for 5 s (older releases: all voters), so a change may have to wait for the one before it. When shrinking, remove followers, not the leader.',
     elects: true,
     matrix: { members: [3, 5] },
     parameters: {

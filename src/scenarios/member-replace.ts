@@ -113,7 +113,7 @@ interface Replacement {
 
 const ways = { 'remove-first': removeFirst, 'add-first': addFirst };
 
-/** etcd accepts no new member, not even a learner, while a voter is disconnected. */
+/** etcd accepts no new member, not even a learner, while one of three voters is disconnected. */
 async function removeFirst(
   stage: Stage,
   { replaced, phase, meanwhile }: Replacement,

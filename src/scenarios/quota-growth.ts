@@ -11,7 +11,7 @@ export default scenario(
     summary:
       'Write far more revisions than the quota can hold. Auto-compaction limits the database size, so no put is rejected.',
     teaches:
-      'etcd keeps every revision of every key until it is compacted, so overwriting a few keys fills the quota. Auto-compaction limits the space in use. The file never shrinks, but etcd reuses the free space in it without defragmentation. `periodic` with a retention below one hour compacts at that interval; `revision` checks only every 5 minutes. Without auto-compaction, every cluster reaches its quota sooner or later.',
+      'etcd keeps every revision of every key until it is compacted, so overwriting a few keys fills the quota. Auto-compaction limits the space in use. The file never shrinks, but etcd reuses the free space in it without defragmentation. `periodic` with a retention below one hour compacts at that interval; `revision` checks only every 5 minutes. Without compaction, every cluster reaches its quota sooner or later.',
     matrix: { members: [3, 5, 7] },
     parameters: {
       compaction: choice(

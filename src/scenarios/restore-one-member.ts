@@ -39,7 +39,7 @@ export default scenario(
       set: { afterwards: 'leave' },
       violates: ['converges', 'full-service-within'],
       alongside: ['timeline'],
-      because: 'a member that was restored alone never rejoins',
+      because: 'a member that was restored alone never becomes a healthy member',
     },
     assertions: [
       triggered(),

@@ -13,7 +13,7 @@ export default command({
     'MEMBERS is leader, follower, learner, minority, majority, all, random, zone:NAME, or names separated by commas.',
   ],
   exitCodes: {
-    0: 'The fault was injected, verified and reverted',
+    0: 'The fault was injected, verified, and reverted unless it is irreversible',
     1: 'The fault was reverted, but a member did not recover',
     2: 'The fault had no effect, or ended early',
     3: 'The fault could not be injected',
