@@ -145,3 +145,22 @@ describe('refuses, with a remedy,', () => {
     expect(said).toMatch(/1 of the 3 members does not answer: \S+:2379.*ECONNREFUSED/);
   });
 });
+
+// Last, because the member loses its data.
+test('systemd repairs the owner of a state folder, but not a move on the host', async () => {
+  const sh = (script: string) => docker(['exec', 'staging3', 'sh', '-ec', script]);
+  const diagnosed = async () =>
+    (await onHosts('diagnose', '--on', file, '--quick', '--verbose')).stdout.replaceAll(
+      /\s+/g,
+      ' ',
+    );
+  const dropIn = '/run/systemd/system/etcd.service.d';
+  await sh(`systemctl stop etcd; cp -a /var/lib/etcd/default /var/lib/own; mkdir -p ${dropIn}
+echo '[Service]\nDynamicUser=yes\nStateDirectory=own' >${dropIn}/own.conf
+echo '\nETCD_DATA_DIR=/var/lib/own' >>/etc/default/etcd; systemctl daemon-reload; systemctl start etcd`);
+  expect(await diagnosed()).toContain('no sign that a member has lost files');
+  await sh('chown -R root: /var/lib/private/own');
+  expect(await diagnosed()).toContain('unless what starts it repairs this');
+  await sh('mv /var/lib/private/own /var/lib/private/old');
+  expect(await diagnosed()).toContain('was deleted, moved or replaced while it runs');
+});

@@ -183,10 +183,19 @@ const repairable = {
     'its user may not read a certificate, key or authority that its settings name. Correct the owner and mode',
 };
 
-/** A program that runs before etcd may correct owners, and create folders and certificates. */
-export function afterScript<T extends Pick<Machine, 'lost' | 'doubt'>>(found: T) {
+/** A program that runs before etcd may correct owners, and create folders and certificates. systemd does so for folders. */
+const repaired = {
+  anything: Object.values(repairable),
+  folders: [repairable.denied, repairable['no output']],
+  nothing: [],
+};
+
+export function afterScript<T extends Pick<Machine, 'lost' | 'doubt'>>(
+  found: T,
+  prepares: keyof typeof repaired,
+) {
   const { lost = '', ...rest } = found;
-  return Object.values(repairable).includes(lost)
+  return repaired[prepares].some((each) => each === lost)
     ? { ...rest, doubt: `unless what starts it repairs this, ${lost}` }
     : found;
 }

@@ -36,8 +36,8 @@ export interface HostEtcd {
   readonly starts?: Pick<Machine, 'startedAtMs' | 'nextStart' | 'unitChangedAtMs'>;
   /** Its unit runs etcd, and no script. */
   readonly isStartedDirectly?: true;
-  /** Its unit has an `ExecStartPre`. */
-  readonly isPrepared?: boolean;
+  /** Its unit has an `ExecStartPre`, or else a `StateDirectory` or `LogsDirectory`. */
+  readonly prepares?: 'anything' | 'folders';
   /** Running units that systemd stops whenever this one stops: by `BindsTo=`, and whatever stops with those. */
   readonly boundUnits?: readonly string[];
   /** The manifests of its static pod; usually one or none. */
@@ -144,7 +144,8 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
         ...(unit !== undefined && { unit, boundUnits: process('bound') }),
         starts,
         ...(isStartedDirectly && { isStartedDirectly }),
-        ...(process('prepares').length > 0 && { isPrepared: true }),
+        ...(process('makes').length > 0 && { prepares: 'folders' as const }),
+        ...(process('prepares').length > 0 && { prepares: 'anything' as const }),
         manifests: pods.map(({ name }) => name),
         ...(unit === undefined &&
           pods.length > 0 &&

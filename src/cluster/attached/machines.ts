@@ -143,7 +143,7 @@ export async function machineOf(
     hasOwnNetwork: inspected.HostConfig.NetworkMode !== 'host',
     startedAtMs,
     ...factsOf(invocation),
-    ...(invocationOf(inspected).isLiteral ? data : afterScript(data)),
+    ...afterScript(data, invocationOf(inspected).isLiteral ? 'nothing' : 'anything'),
     async readCpu() {
       const stats = await engine.docker
         .getContainer(container)
@@ -186,7 +186,7 @@ async function onHost(host: string, info: MemberInfo, target: Place['target']): 
       host,
       ...factsOf(etcd.invocation),
       ...etcd.starts,
-      ...(etcd.isStartedDirectly && !etcd.isPrepared ? data : afterScript(data)),
+      ...afterScript(data, etcd.isStartedDirectly ? (etcd.prepares ?? 'nothing') : 'anything'),
       ...(await joiningOf(etcd, info, (script) => session.must(script))),
       // The flags of k3s are not for its etcd, whose file it writes after its own start.
       ...(isK3s(etcd) && { flags: [], fileChangedAtMs: 0, hidesFiles: true }),

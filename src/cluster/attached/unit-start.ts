@@ -41,6 +41,7 @@ printf 'runs %s\\n' "$words"
 # systemd overlooks a file that was moved into place with an old date.
 for each in $loaded; do changed "$each"; done
 words_of ExecStartPre | while read -r each; do echo 'prepares it'; scripts_changed "$each"; scripts_in "$each" | forces; done
+show StateDirectory | sed -n 's/^./makes &/p'; show LogsDirectory | sed -n 's/^./makes &/p'
 IFS='
 '
 files=$(show EnvironmentFiles | sed 's/ (ignore_errors=[a-z]*)$//')

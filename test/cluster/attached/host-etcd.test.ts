@@ -26,6 +26,7 @@ import {
 } from '../../../src/cluster/attached/limits.ts';
 import { findHostDisk, findOwnDisk } from '../../../src/cluster/attached/own-disk.ts';
 import {
+  afterScript,
   printFileFaults,
   remarksIn,
   whyCannotStart,
@@ -957,4 +958,27 @@ test('does not wait for settings in a named pipe', async () => {
   // Containers have only this guard.
   const printed = spawnSync('sh', ['-c', printFile('e.yml')], { cwd: folder.path, timeout: 5000 });
   expect(printed.status).toBe(1);
+});
+
+test.for([
+  ['denied', 'nothing', 'lost'],
+  ['denied', 'folders', 'doubt'],
+  ['no certificate', 'folders', 'lost'],
+  ['no certificate', 'anything', 'doubt'],
+  ['damaged', 'anything', 'lost'],
+] as const)(
+  'the fault "%s" after a start that prepares %s: %s',
+  async ([fault, prepares, kind]) => {
+    const lost = (await whyCannotStart(fault, { member: 'm1', address: '127.0.0.1:1' })) ?? '';
+    expect(Object.keys(afterScript({ lost }, prepares))).toEqual([kind]);
+  },
+);
+
+test.for([
+  [['makes etcd'], 'folders'],
+  [['makes etcd', 'prepares it'], 'anything'],
+  [[], undefined],
+] as const)('a unit with %j prepares %s', async ([lines, prepares]) => {
+  const [etcd] = await findHostEtcds(hostWith(['process etcd', 'folder /d', ...lines]), 'h');
+  expect(etcd?.prepares).toBe(prepares);
 });
