@@ -45,9 +45,19 @@ export function clockAhead(
 /** `Date` and the time of the boot are both cut to the second. */
 const ageErrorMs = 2000;
 
+/** etcd cannot read it in a unit with `ProcSubset=pid`. */
+export const tellsStart = ({ metrics }: Reading): boolean =>
+  'process_start_time_seconds' in metrics;
+
+/** These only grow while a process runs. */
+export const countsOf = ({ metrics }: Reading) =>
+  Object.entries(metrics).filter(([key]) => key.endsWith('_seconds_count'));
+
 /** A step of the host's clock moves the start time, too, but leaves the age of the process and its processor time. */
 export function restartedBetween(first: Reading, last: Reading): boolean {
   const grown = (name: string): number => sumOf(last.metrics, name) - sumOf(first.metrics, name);
+  if (!tellsStart(first) || !tellsStart(last))
+    return countsOf(first).some(([key, count]) => (last.metrics[key] ?? count) < count);
   if (grown('process_start_time_seconds') === 0) return false;
   if (last.clockAheadMs === undefined || grown('process_cpu_seconds_total') < 0) return true;
   const readAtMs = Date.now() - (performance.now() - last.atMs) + last.clockAheadMs;

@@ -10,7 +10,13 @@ import {
   unreachedSince,
 } from './heard-by.ts';
 import type { CpuPeriods, Machine } from './machine.ts';
-import { type Reading, readMetrics, restartedBetween } from './read-metrics.ts';
+import {
+  countsOf,
+  type Reading,
+  readMetrics,
+  restartedBetween,
+  tellsStart,
+} from './read-metrics.ts';
 import type { MemberState } from './state.ts';
 import { awakeClock, outagesIn, timeAnswers, timeQuorumReads } from './time-answers.ts';
 
@@ -64,7 +70,8 @@ export async function watchMember(
   const [last, cpuAfter] = await Promise.all([readMetrics(target), machine?.readCpu()]);
   const either = first ?? last;
   const known = { ...told, ...(either && toldBy(either)), ...outagesIn(probed) };
-  if (!first || !last) return { ...known, ...(known.starts > 0 && { hasRestarted: true }) };
+  if (!first || !last || (!tellsStart(last) && known.starts > 0))
+    return { ...known, ...(known.starts > 0 && { hasRestarted: true }) };
   const activity = activityBetween(first, last, answersMs, recent, reads);
   const slowestGrowth =
     recent && late && Math.min(growth(first, recent), growth(recent, late), growth(late, last));
@@ -81,7 +88,7 @@ export async function watchMember(
           () => readLinks(target),
         )
       : reaches && { reaches };
-  const { startedAtMs, compactedAtMs, compactedRevision, quotaBytes } = toldBy(last);
+  const { compactedAtMs, compactedRevision, quotaBytes } = toldBy(last);
   return {
     ...known,
     blindMs,
@@ -90,7 +97,9 @@ export async function watchMember(
     // A member forgets the time of its last compaction when it restarts.
     ...(compactedAtMs && { compactedAtMs }),
     ...(compactedRevision !== undefined && { compactedRevision }),
-    ...(startedAtMs !== undefined && { hasRestarted: restartedBetween(first, last) }),
+    ...((tellsStart(last) || countsOf(last).length > 0) && {
+      hasRestarted: restartedBetween(first, last),
+    }),
     ...links,
     ...(activity && {
       activity: {

@@ -31,6 +31,23 @@ test.for([
   expect(await watchMember({ member: 'm1', address }, 100)).toMatchObject({ hasRestarted });
 });
 
+test.for([
+  ['etcd_disk_wal_fsync_duration_seconds_count', 9, false],
+  ['etcd_disk_wal_fsync_duration_seconds_count', 8, true],
+  ['etcd_debugging_mvcc_keys_total', 8, undefined],
+] as const)(
+  'without a start time, %s goes from 9 to %i: restarted is %s',
+  async ([name, later, hasRestarted]) => {
+    let answers = 0;
+    await using server = createServer((_, answer) =>
+      answer.end(`${name} ${answers++ === 0 ? 9 : later}\n`),
+    );
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+    expect((await watchMember({ member: 'm1', address }, 100)).hasRestarted).toBe(hasRestarted);
+  },
+);
+
 test('tells the quota that a member has at the end', async () => {
   let answers = 0;
   await using server = createServer((_, answer) =>
