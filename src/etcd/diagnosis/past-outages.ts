@@ -29,7 +29,7 @@ function silenceOf({ members }: ClusterState, member: MemberState): Problem {
     severity: hasWitness && !isLearner ? 'failure' : 'warning',
     member: name,
     why: `${name} did not answer for ${seconds(silentMs)} while drill watched${hasWitness ? '' : '. The network of this machine may be the cause'}`,
-    remedy: `Read the log of ${name}, and check whether its host was paused, ran out of memory or CPU time, or lost its network`,
+    remedy: `Read the log of ${name}, and check whether its host was paused, ran out of memory or CPU time, or lost its network, and any firewall or tunnel on the way to it`,
   };
 }
 
