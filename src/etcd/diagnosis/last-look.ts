@@ -3,7 +3,7 @@ import type { EtcdTarget } from '../client.ts';
 import { activityBetween } from './activity.ts';
 import { withWorst } from './both-watches.ts';
 import { heardBy } from './heard-by.ts';
-import { type Reading, readMetrics } from './read-metrics.ts';
+import { type Reading, readMetrics, tellsStart } from './read-metrics.ts';
 import type { ClusterState, MemberState } from './state.ts';
 
 /** etcd closes its client port first, and waits 7 s for open watches before it leaves Raft. */
@@ -40,5 +40,11 @@ export async function withLateEnds(
   if (!now) return seen;
   const whole = activityBetween(before, now, []);
   if (whole === undefined) return { ...seen, hasRestarted: true, starts: (seen.starts ?? 0) + 1 };
-  return seen.activity ? { ...seen, activity: withWorst(seen.activity, whole) } : seen;
+  // It may have been out of reach at the end of the watch.
+  const isSteady = seen.unreachedMs !== undefined && tellsStart(now);
+  return {
+    ...seen,
+    ...(isSteady && { hasRestarted: false }),
+    ...(seen.activity && { activity: withWorst(seen.activity, whole) }),
+  };
 }

@@ -12,18 +12,27 @@ const leastOverlapMs = 500;
 export function pastOutages(state: ClusterState): Problem[] {
   const together = restartedTogether(state);
   return [
-    ...state.members.filter(wasSilent).map((each) => silenceOf(state, each)),
+    ...state.members.flatMap((each) => {
+      if (wasSilent(each)) return silenceOf(state, each, silentMsOf(each), 'silentMs');
+      // As behind a firewall. Other findings name a restart, and a member that has not returned.
+      const { id, hasRestarted, unreachedMs = 0 } = each;
+      const wasRefusing = id !== undefined && hasRestarted === false && unreachedMs >= outageMs;
+      return wasRefusing ? silenceOf(state, each, unreachedMs, 'unreachedMs') : [];
+    }),
     ...together,
     ...(together.some(({ severity }) => severity === 'failure') ? [] : withoutLeader(state)),
   ];
 }
 
 /** Only a member that answered meanwhile shows that the network of this machine worked. */
-function silenceOf({ members }: ClusterState, member: MemberState): Problem {
-  const { name, isLearner } = member;
-  const silentMs = silentMsOf(member);
+function silenceOf(
+  { members }: ClusterState,
+  { name, isLearner }: MemberState,
+  silentMs: number,
+  kind: 'silentMs' | 'unreachedMs',
+): Problem {
   const hasWitness = members.some(
-    (other) => other.id !== undefined && (other.silentMs ?? Infinity) < silentMs / 2,
+    (other) => other.id !== undefined && (other[kind] ?? Infinity) < silentMs / 2,
   );
   return {
     severity: hasWitness && !isLearner ? 'failure' : 'warning',

@@ -65,6 +65,8 @@ const memberState = z.object({
   silentMs: z.number().optional(),
   /** The same if it began before the watch, or on an open connection: a member that stops closes these first. */
   hungMs: z.number().optional(),
+  /** Like `silentMs`, but refused and broken connections count, too. */
+  unreachedMs: z.number().optional(),
   /** For how long drill's own machine stood still meanwhile. */
   blindMs: z.number().optional(),
   /** The longest time in which it answered that it has no leader. */

@@ -111,12 +111,8 @@ export function outagesIn(probes: readonly Probe[]) {
   const waits = (runs: readonly Run[]): number =>
     longest(runs.map((run) => ({ ...run, last: run.next ?? run.last })));
   return {
-    silentMs: Math.max(
-      waits(silences),
-      // A firewall may refuse. Another finding names a member that has not returned.
-      longest(downs.filter(({ next }) => next)),
-      longest(probes.map((one) => ({ first: one, last: one }))),
-    ),
+    silentMs: Math.max(waits(silences), longest(probes.map((one) => ({ first: one, last: one })))),
+    unreachedMs: longest(downs),
     hungMs: waits(silences.filter(({ first }) => first.outcome === 'hung' || first === probes[0])),
     leaderlessMs: longest(leaderless),
     allLeaderlessMs: leaderless.reduce((ms, run) => ms + longest([run]), 0),

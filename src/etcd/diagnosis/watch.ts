@@ -70,8 +70,7 @@ export async function watchMember(
   const [last, cpuAfter] = await Promise.all([readMetrics(target), machine?.readCpu()]);
   const either = first ?? last;
   const known = { ...told, ...(either && toldBy(either)), ...outagesIn(probed) };
-  if (!first || !last || (!tellsStart(last) && known.starts > 0))
-    return { ...known, ...(known.starts > 0 && { hasRestarted: true }) };
+  if (!first || !last) return { ...known, ...(known.starts > 0 && { hasRestarted: true }) };
   const activity = activityBetween(first, last, answersMs, recent, reads);
   const slowestGrowth =
     recent && late && Math.min(growth(first, recent), growth(recent, late), growth(late, last));
@@ -89,6 +88,9 @@ export async function watchMember(
         )
       : reaches && { reaches };
   const { compactedAtMs, compactedRevision, quotaBytes } = toldBy(last);
+  const hasRestarted = restartedBetween(first, last);
+  // The counts of a member that keeps crashing need not fall.
+  const wouldTell = tellsStart(last) || (countsOf(last).length > 0 && known.starts < 2);
   return {
     ...known,
     blindMs,
@@ -97,9 +99,7 @@ export async function watchMember(
     // A member forgets the time of its last compaction when it restarts.
     ...(compactedAtMs && { compactedAtMs }),
     ...(compactedRevision !== undefined && { compactedRevision }),
-    ...((tellsStart(last) || countsOf(last).length > 0) && {
-      hasRestarted: restartedBetween(first, last),
-    }),
+    ...((hasRestarted || wouldTell) && { hasRestarted }),
     ...links,
     ...(activity && {
       activity: {

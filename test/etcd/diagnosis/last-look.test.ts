@@ -34,6 +34,15 @@ test.each([
   expect(await withLateEnds(server.target, before, seen)).toMatchObject(expected);
 });
 
+test('tells that a member without metrics at the end of the watch did not restart', async () => {
+  await using server = await serving(() => metricsOf(100, 0));
+  const before = await readMetrics(server.target);
+  expect(await withLateEnds(server.target, before, { unreachedMs: 9000 })).toEqual({
+    unreachedMs: 9000,
+    hasRestarted: false,
+  });
+});
+
 const stateOf = (...ids: (string | undefined)[]) =>
   ({ members: ids.map((id) => ({ id })) }) as unknown as ClusterState;
 

@@ -2310,6 +2310,19 @@ test.each<[string, Partial<MemberState>[], RegExp[]]>([
     })),
     [/had no leader for 10 s/],
   ],
+  [
+    'a member refuses connections',
+    [{ unreachedMs: 250 }, { unreachedMs: 5000, hasRestarted: false }],
+    [/^m2 did not answer for 5 s while drill watched$/],
+  ],
+  [
+    'a tunnel refuses for all',
+    [0, 1, 2].map(() => ({ silentMs: 250, unreachedMs: 9000, hasRestarted: false })),
+    [],
+  ],
+  ['a member refuses briefly', [{}, { unreachedMs: 4999, hasRestarted: false }], []],
+  ['a member refuses while it restarts', [{}, { ...downFor(0, 9000), unreachedMs: 9000 }], []],
+  ['a member may have started late', [{}, { unreachedMs: 9000, hasRestarted: undefined }], []],
   ['a learner restarts', [{}, {}, { ...downFor(0, 9000), isLearner: true }], []],
   ['all restart', [downFor(0, 1300), downFor(90, 1300), downFor(95, 1300)], [/m1, m2 and m3/]],
   [

@@ -25,8 +25,8 @@ test.each([
   ['answered answered', { silentMs: 1000, hungMs: 0, leaderlessMs: 0, starts: 0, downMs: [] }],
   ['answered hung silent closed answered', { hungMs: 11_000, starts: 1, downMs: [[1000, 13_000]] }],
   ['answered closed silent silent answered', { silentMs: 11_000, hungMs: 0, starts: 1 }],
-  ['answered closed lost closed answered', { silentMs: 3000, hungMs: 0 }],
-  ['answered closed closed closed', { silentMs: 1000 }],
+  ['answered closed lost closed answered', { silentMs: 1000, unreachedMs: 3000 }],
+  ['answered closed closed closed', { unreachedMs: 3000 }],
   ['silent silent closed answered', { hungMs: 11_000, starts: 1 }],
   ['closed answered lost answered closed leaderless closed', { starts: 2 }],
   [
