@@ -378,3 +378,17 @@ test('a quick error does not lengthen the wait that follows', () => {
   const failed = notOk('failed', aPut, { at: 5000, tookMs: 2, member: 'm2' });
   expect(judged(...calm, failed, hang(5190, 850)).summary).toBe('m2 served no request for 850 ms');
 });
+
+test('a member that joined long before hangs like any other', () => {
+  const joined = { type: 'membership', t: 200, member: 'm2', standing: 'voter' } as const;
+  const lost = [5000, 6000].map((at) => notOk('unknown', aPut, { at, tookMs: 1000, member: 'm2' }));
+  const run = runOf({ events: [joined, spared], operations: [...calm, ...lost] });
+  expect(othersSpared({ by: '1s' }).judge(run).summary).toBe('m2 served no request for 2 s');
+});
+
+test('names the percentile if members are slow and one also hangs', () => {
+  const { summary } = judged(...answers(1000, 5), ...answers(5000, 500), hang(4900, 3000));
+  expect(summary).toMatch(
+    /^Other members answered in 500 ms at p99, 5 ms before \(limit: 100 ms more\)$/,
+  );
+});
