@@ -146,6 +146,24 @@ describe('refuses, with a remedy,', () => {
   });
 });
 
+test('sees a move of the folder that `BindPaths=` mounts', async () => {
+  const sh = (script: string) => docker(['exec', 'staging3', 'sh', '-ec', script]);
+  const diagnosed = async () => (await onHosts('diagnose', '--on', file, '--quick')).stdout;
+  const dropIn = '/run/systemd/system/etcd.service.d';
+  await sh(`systemctl stop etcd; cp -a /var/lib/etcd/default /srv/etcd; mkdir -p ${dropIn}
+echo '[Service]\nBindPaths=/srv/etcd:/var/lib/etcd/default /usr/share:/mnt' >${dropIn}/bind.conf
+systemctl daemon-reload; systemctl start etcd`);
+  const before = await diagnosed();
+  await sh('mv /srv/etcd /srv/old');
+  const after = await diagnosed();
+  await sh(`systemctl stop etcd; rm -r ${dropIn} /var/lib/etcd/default; mv /srv/old /var/lib/etcd/default
+systemctl daemon-reload; systemctl start etcd`);
+  expect([before, after].map((each) => each.includes('would not come back'))).toEqual([
+    false,
+    true,
+  ]);
+});
+
 // Last, because the member loses its data.
 test('systemd repairs the owner of a state folder, but not a move on the host', async () => {
   const sh = (script: string) => docker(['exec', 'staging3', 'sh', '-ec', script]);
@@ -159,7 +177,9 @@ test('systemd repairs the owner of a state folder, but not a move on the host', 
 echo '[Service]\nDynamicUser=yes\nStateDirectory=own' >${dropIn}/own.conf
 echo '\nETCD_DATA_DIR=/var/lib/own' >>/etc/default/etcd; systemctl daemon-reload; systemctl start etcd`);
   expect(await diagnosed()).toContain('no sign that a member has lost files');
-  await sh('chown -R root: /var/lib/private/own');
+  await sh('chown -R root: /var/lib/private/own/member');
+  expect(await diagnosed()).toContain('would not come back from a restart');
+  await sh('chown root: /var/lib/private/own');
   expect(await diagnosed()).toContain('unless what starts it repairs this');
   await sh('mv /var/lib/private/own /var/lib/private/old');
   expect(await diagnosed()).toContain('was deleted, moved or replaced while it runs');

@@ -15,10 +15,13 @@ ${openFiles('/proc/$pid')} | sed -n 's,${logFile}$,,p' | sed 's,/[^/]*/wal$,,'; 
 const printLinkedFolder =
   '(for fd in /proc/$pid/fd/*; do [ ! $fd -ef "/proc/$pid/root$data/member/snap/db" ] || { echo "database $(dirname "$(readlink $fd)")"; exit 0; }; done; exit 1)';
 
-/** With `DynamicUser=`, etcd sees its `StateDirectory=` through a mount, which hides a move on the host. */
-const printMovedState = `case $data in /var/lib/private/*)
-  [ "/proc/$pid/root$data" -ef "$data" ] || systemctl show -p BindPaths "$unit" | grep -q =. || echo 'deleted folder' ;;
-esac`;
+/** With `BindPaths=` or `DynamicUser=`, etcd sees its data through a mount, which hides a move on the host. */
+const printMovedSource = `binds=$(systemctl show -p BindPaths "$unit" | sed 's/^BindPaths=//')
+case $data in /var/lib/private/*) binds=\${binds:-$data:$data} ;; esac
+[ "$(id -u)" != 0 ] || for each in $binds; do
+  to=\${each#*:}; to=\${to%%:*}
+  case $each=$data/ in /*:/*="$to"/*) [ "\${each%%:*}" -ef "/proc/$pid/root$to" ] || echo 'deleted folder' ;; esac
+done`;
 
 /** An etcd in a container may have the same path for its data. */
 const hasHostNetwork = '[ "$(readlink /proc/$pid/ns/net)" = "$(readlink /proc/self/ns/net)" ]';
@@ -58,7 +61,7 @@ for pid in $(${findProcesses}); do
     systemctl show -p BindPaths -p PrivateTmp -p RuntimeDirectory -p RuntimeDirectoryPreserve "$unit" | sed 's/^/property /'
     # Usually the data is mounted into it from a disk.
     ! stat -fc %T "/proc/$pid/root$data" "/proc/$pid/root$data/member/snap" "/proc/$pid/root\${wal:-$data}" 2>/dev/null | grep -qx tmpfs || systemctl show -p TemporaryFileSystem "$unit" | sed 's/^/property /'
-    ${printMovedState}
+    ${printMovedSource}
     bound_units "$unit" | sed 's/^/bound /'
     ${printUnitStart}
   elif [ "$(systemctl show -p MainPID "$unit" 2>/dev/null)" = MainPID=$pid ]; then

@@ -36,7 +36,7 @@ export interface HostEtcd {
   readonly starts?: Pick<Machine, 'startedAtMs' | 'nextStart' | 'unitChangedAtMs'>;
   /** Its unit runs etcd, and no script. */
   readonly isStartedDirectly?: true;
-  /** Its unit has an `ExecStartPre`, or else a `StateDirectory` or `LogsDirectory`. */
+  /** Its unit has an `ExecStartPre`, or else a `StateDirectory` or `LogsDirectory` that systemd will repair. */
   readonly prepares?: 'anything' | 'folders';
   /** Running units that systemd stops whenever this one stops: by `BindsTo=`, and whatever stops with those. */
   readonly boundUnits?: readonly string[];

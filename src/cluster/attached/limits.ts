@@ -171,7 +171,7 @@ export function whyOthersLoseNetwork(
 }
 
 export const deletedFiles =
-  'its database or write-ahead log was deleted, moved or replaced while it runs, so a restart would lose its data. Replace the member';
+  'its database or write-ahead log was deleted, moved or replaced while it runs, so a restart would lose its data. Move it back, or else replace the member';
 
 export const otherFolder =
   'its files are not where its configuration file says, which has changed since its start. If that names another folder now, undo the edit, or move the files while it is stopped. Otherwise replace the member';

@@ -41,7 +41,10 @@ printf 'runs %s\\n' "$words"
 # systemd overlooks a file that was moved into place with an old date.
 for each in $loaded; do changed "$each"; done
 words_of ExecStartPre | while read -r each; do echo 'prepares it'; scripts_changed "$each"; scripts_in "$each" | forces; done
-show StateDirectory | sed -n 's/^./makes &/p'; show LogsDirectory | sed -n 's/^./makes &/p'
+# systemd creates these folders. It corrects the owners below one only if its own is wrong.
+for each in $(show StateDirectory | sed 's,[^ ][^ ]*,lib/&,g'; show LogsDirectory | sed 's,[^ ][^ ]*,log/&,g'); do
+  [ "$(stat -Lc %u "/proc/$pid/root/var/\${each%%:*}")" = "$(stat -Lc %u /proc/$pid)" ] || echo "makes $each"
+done
 IFS='
 '
 files=$(show EnvironmentFiles | sed 's/ (ignore_errors=[a-z]*)$//')
