@@ -7,12 +7,14 @@ import type { Activity, MemberState } from './state.ts';
  */
 export function withFirstWatch(member: MemberState, first: Partial<MemberState> = {}): MemberState {
   const { leaderlessMs = 0, allLeaderlessMs = 0, blindMs = 0, refusedMs = [], downMs = [] } = first;
+  const { unreachedMs = 0 } = first;
   const silentMs = Math.max(silentMsOf(first), silentMsOf(member));
   return {
     ...member,
     ...(silentMs > 0 && { silentMs, hungMs: silentMs }),
     ...(leaderlessMs > (member.leaderlessMs ?? 0) && { leaderlessMs }),
     ...(allLeaderlessMs > (member.allLeaderlessMs ?? 0) && { allLeaderlessMs }),
+    ...(first.hasRestarted === false && unreachedMs > (member.unreachedMs ?? 0) && { unreachedMs }),
     ...(blindMs > (member.blindMs ?? 0) && { blindMs }),
     ...(first.hasRestarted && {
       hasRestarted: true,

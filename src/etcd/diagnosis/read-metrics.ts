@@ -50,7 +50,7 @@ export const tellsStart = ({ metrics }: Reading): boolean =>
   'process_start_time_seconds' in metrics;
 
 /** These only grow while a process runs. */
-export const countsOf = ({ metrics }: Reading) =>
+const countsOf = ({ metrics }: Reading) =>
   Object.entries(metrics).filter(([key]) => key.endsWith('_seconds_count'));
 
 /** A step of the host's clock moves the start time, too, but leaves the age of the process and its processor time. */
@@ -63,6 +63,17 @@ export function restartedBetween(first: Reading, last: Reading): boolean {
   const readAtMs = Date.now() - (performance.now() - last.atMs) + last.clockAheadMs;
   const ageMs = readAtMs - 1000 * sumOf(last.metrics, 'process_start_time_seconds');
   return ageMs < last.atMs - first.atMs + ageErrorMs + answersWithinMs;
+}
+
+/**
+ * Undefined if the metrics cannot tell. Without a start time, a new process may overtake the counts of a young one, so
+ * after `refusals` they must be higher than it would get meanwhile.
+ */
+export function knownRestart(first: Reading, last: Reading, refusals: number): boolean | undefined {
+  if (restartedBetween(first, last)) return true;
+  const tells = ([key, count]: [string, number]): boolean =>
+    refusals === 0 || (count >= 100 && (last.metrics[key] ?? Infinity) < 2 * count);
+  return tellsStart(last) || countsOf(first).some(tells) ? false : undefined;
 }
 
 function parse(text: string): Metrics {

@@ -10,13 +10,7 @@ import {
   unreachedSince,
 } from './heard-by.ts';
 import type { CpuPeriods, Machine } from './machine.ts';
-import {
-  countsOf,
-  type Reading,
-  readMetrics,
-  restartedBetween,
-  tellsStart,
-} from './read-metrics.ts';
+import { knownRestart, type Reading, readMetrics } from './read-metrics.ts';
 import type { MemberState } from './state.ts';
 import { awakeClock, outagesIn, timeAnswers, timeQuorumReads } from './time-answers.ts';
 
@@ -88,9 +82,7 @@ export async function watchMember(
         )
       : reaches && { reaches };
   const { compactedAtMs, compactedRevision, quotaBytes } = toldBy(last);
-  const hasRestarted = restartedBetween(first, last);
-  // The counts of a member that keeps crashing need not fall.
-  const wouldTell = tellsStart(last) || (countsOf(last).length > 0 && known.starts < 2);
+  const hasRestarted = knownRestart(first, last, known.starts);
   return {
     ...known,
     blindMs,
@@ -99,7 +91,7 @@ export async function watchMember(
     // A member forgets the time of its last compaction when it restarts.
     ...(compactedAtMs && { compactedAtMs }),
     ...(compactedRevision !== undefined && { compactedRevision }),
-    ...((hasRestarted || wouldTell) && { hasRestarted }),
+    ...(hasRestarted !== undefined && { hasRestarted }),
     ...links,
     ...(activity && {
       activity: {

@@ -3340,6 +3340,8 @@ test('an outage of the first watch counts after a second one', () => {
   expect(restarted).toMatchObject({ silentMs: 100, hasRestarted: true, starts: 3 });
   const hung = withFirstWatch(m3, doing({ longestSyncMs: 8192, writes: 1 }));
   expect(hung.activity).toEqual({ ...idle, longestSyncMs: 8192 });
+  expect(withFirstWatch(m3, { unreachedMs: 9000, hasRestarted: false }).unreachedMs).toBe(9000);
+  expect(withFirstWatch(m3, { unreachedMs: 9000 }).unreachedMs).toBeUndefined();
   expect(withFirstWatch(m3)).toMatchObject(m3);
 });
 

@@ -3,6 +3,7 @@ import { createServer } from 'node:http';
 import { type AddressInfo, createServer as createSocketServer } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { linksBetween, unreachedSince } from '../../../src/etcd/diagnosis/heard-by.ts';
+import { knownRestart } from '../../../src/etcd/diagnosis/read-metrics.ts';
 import type { MemberState } from '../../../src/etcd/diagnosis/state.ts';
 import {
   watchMember,
@@ -45,6 +46,19 @@ test.for([
     await once(server.listen(0, '127.0.0.1'), 'listening');
     const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
     expect((await watchMember({ member: 'm1', address }, 100)).hasRestarted).toBe(hasRestarted);
+  },
+);
+
+test.for([
+  [99, 99, undefined],
+  [100, 200, undefined],
+  [100, 199, false],
+  [99, 98, true],
+] as const)(
+  'after a refusal, a count goes from %i to %i: restarted is %s',
+  ([before, after, hasRestarted]) => {
+    const reading = (count: number) => ({ atMs: 0, metrics: { sync_seconds_count: count } });
+    expect(knownRestart(reading(before), reading(after), 1)).toBe(hasRestarted);
   },
 );
 

@@ -19,7 +19,7 @@ export const restarts: Rule = ({ members }) => {
       })),
     'no member restarted',
     untold.length > 0 &&
-      `${nameList(untold)}, which had no metrics on this port at the start or the end of the watch`,
+      `${nameList(untold)}, which had no start time in the metrics on this port at the start or the end of the watch`,
   );
 };
 
