@@ -151,7 +151,7 @@ test('sees a move of the folder that `BindPaths=` mounts', async () => {
   const diagnosed = async () => (await onHosts('diagnose', '--on', file, '--quick')).stdout;
   const dropIn = '/run/systemd/system/etcd.service.d';
   await sh(`systemctl stop etcd; cp -a /var/lib/etcd/default /srv/etcd; mkdir -p ${dropIn}
-echo '[Service]\nBindPaths=/srv/etcd:/var/lib/etcd/default /usr/share:/mnt' >${dropIn}/bind.conf
+echo '[Service]\nBindPaths=-/srv/etcd:/var/lib/etcd/default /usr/share:/mnt' >${dropIn}/bind.conf
 systemctl daemon-reload; systemctl start etcd`);
   const before = await diagnosed();
   await sh('mv /srv/etcd /srv/old');

@@ -20,7 +20,8 @@ const printMovedSource = `binds=$(systemctl show -p BindPaths "$unit" | sed 's/^
 case $data in /var/lib/private/*) binds=\${binds:-$data:$data} ;; esac
 [ "$(id -u)" != 0 ] || for each in $binds; do
   to=\${each#*:}; to=\${to%%:*}
-  case $each=$data/ in /*:/*="$to"/*) [ "\${each%%:*}" -ef "/proc/$pid/root$to" ] || echo 'deleted folder' ;; esac
+  case $each in -*) each=\${each#-}; cut -d ' ' -f 5 /proc/$pid/mountinfo | grep -qxF "$to" || continue ;; esac
+  case "$each $data/member/snap/ $wal/" in /*:/*" $to"/*) [ "\${each%%:*}" -ef "/proc/$pid/root$to" ] || echo 'deleted folder' ;; esac
 done`;
 
 /** An etcd in a container may have the same path for its data. */

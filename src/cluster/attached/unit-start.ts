@@ -41,9 +41,9 @@ printf 'runs %s\\n' "$words"
 # systemd overlooks a file that was moved into place with an old date.
 for each in $loaded; do changed "$each"; done
 words_of ExecStartPre | while read -r each; do echo 'prepares it'; scripts_changed "$each"; scripts_in "$each" | forces; done
-# systemd creates these folders. It corrects the owners below one only if its own is wrong.
+# systemd creates these folders, and sets their mode. It corrects the owners below one only if its own is wrong.
 for each in $(show StateDirectory | sed 's,[^ ][^ ]*,lib/&,g'; show LogsDirectory | sed 's,[^ ][^ ]*,log/&,g'); do
-  [ "$(stat -Lc %u "/proc/$pid/root/var/\${each%%:*}")" = "$(stat -Lc %u /proc/$pid)" ] || echo "makes $each"
+  case $(stat -Lc '%u:%g %A' "/proc/$pid/root/var/\${each%%:*}") in "$(stat -Lc %u:%g /proc/$pid) drwx"*) ;; *) echo "makes $each" ;; esac
 done
 IFS='
 '
