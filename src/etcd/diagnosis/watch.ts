@@ -130,9 +130,10 @@ export function withoutFalseRestarts(
   before: readonly Pick<MemberState, 'leadsTerm'>[],
   after: readonly Pick<MemberState, 'leadsTerm'>[],
 ): readonly Partial<MemberState>[] {
-  const drops = before.flatMap(({ leadsTerm }, index) =>
-    leadsTerm && leadsTerm === after[index]?.leadsTerm ? (seen[index]?.refusedMs ?? []) : [],
+  const steady = seen.filter(
+    (_, index) => before[index]?.leadsTerm && before[index].leadsTerm === after[index]?.leadsTerm,
   );
+  const drops = steady.flatMap(({ refusedMs = [] }) => refusedMs);
   return seen.map((member) => {
     const { hasRestarted, refusedMs = [], downMs = [], ...rest } = member;
     const shared = refusedMs.filter(([fromMs, toMs]) =>
@@ -145,6 +146,7 @@ export function withoutFalseRestarts(
     const isOwn = ([atMs]: readonly number[]): boolean => shared.every(([at]) => at !== atMs);
     return {
       ...rest,
+      ...(steady.includes(member) && { hasRestarted: false }),
       ...((isCertain || starts > 0) && hasRestarted !== undefined && { hasRestarted }),
       starts,
       refusedMs: refusedMs.filter(isOwn),

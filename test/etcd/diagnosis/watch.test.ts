@@ -186,17 +186,12 @@ const away = (fromMs: number, more = {}): Partial<MemberState> => ({
   ...more,
 });
 
-test.for<[string, Partial<MemberState>[], number, (true | undefined)[]]>([
-  [
-    'the leader seems to restart, and keeps its term',
-    [away(0), away(90)],
-    2,
-    [undefined, undefined],
-  ],
+test.for<[string, Partial<MemberState>[], number, (boolean | undefined)[]]>([
+  ['the leader seems to restart, and keeps its term', [away(0), away(90)], 2, [false, undefined]],
   ['the leader restarts, and wins again', [away(0), away(90)], 3, [true, true]],
   ['only a follower restarts', [{}, away(90)], 2, [undefined, true]],
-  ['a follower restarts at another time', [away(0), away(9000)], 2, [undefined, true]],
-  ['metrics prove a restart', [away(0), away(90, { blindMs: 0 })], 2, [undefined, true]],
+  ['a follower restarts at another time', [away(0), away(9000)], 2, [false, true]],
+  ['metrics prove a restart', [away(0), away(90, { blindMs: 0 })], 2, [false, true]],
 ])('the restarts that count if %s', ([, seen, leadsTerm, counted]) => {
   const kept = withoutFalseRestarts(seen, [{ leadsTerm: 2 }, {}], [{ leadsTerm }, {}]);
   expect(kept.map(({ hasRestarted }) => hasRestarted)).toEqual(counted);
