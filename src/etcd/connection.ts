@@ -55,8 +55,8 @@ export type Waiter = (session: Session | undefined, error: string) => void;
 export interface Connection {
   /** The returned function cancels the request. */
   acquire(waiter: Waiter): () => void;
-  /** Pending calls on the session finish; new ones use another. */
-  retire(session: Session): void;
+  /** Pending calls on the session, by default the current one, finish; new ones use another. */
+  retire(session?: Session): void;
   close(): void;
 }
 
@@ -88,7 +88,8 @@ export function openConnection(address: string, tls?: Tls): Connection {
         if (waiters.size === 0) abandonAttempts();
       };
     },
-    retire(session) {
+    retire(session = current) {
+      if (session === undefined) return;
       if (current === session) current = undefined;
       session.retired = true;
       if (session.streams === 0) session.http2.destroy();

@@ -110,6 +110,8 @@ export async function readCluster(
     const look = (): Promise<ClusterState> =>
       readState(
         clients.map((client) => {
+          // A firewall may let open connections go on, and refuse new ones.
+          client.connection.retire();
           const { member: name, ...rest } = client.target;
           const isSplitOff = apart.some(({ target }) => target.address === rest.address);
           return { ...rest, name, clusterId, isSplitOff, admin: openAdmin(client) };
@@ -191,6 +193,7 @@ export async function readCluster(
         ...(forgotten.includes(member.id ?? '') && { isLearner: true, isForgotten: true }),
         ...(listedId && { listedId }),
         ...(heldStatus(first.members[index]) && { heldStatus: true as const }),
+        ...(!member.id && first.members[index]?.id && { isLost: true as const }),
         ...(hash !== undefined && { hash }),
         ...heard[index],
         ...differences[index],

@@ -124,6 +124,8 @@ const memberState = z.object({
   connected: texts.optional(),
   /** When the watch began, it took the request for its status, which reads the database, and did not answer. */
   heldStatus: z.literal(true).optional(),
+  /** It answered when the watch began, and no longer does. */
+  isLost: z.literal(true).optional(),
   /** Ids of the members to which it could connect when it was last asked. */
   reaches: texts.optional(),
   /** Ids of members among which it did not hear from at least one, although their connections look open. */

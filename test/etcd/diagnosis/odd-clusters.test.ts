@@ -1,3 +1,6 @@
+import { once } from 'node:events';
+import { type AddressInfo, connect, createServer } from 'node:net';
+import { pipeline } from 'node:stream';
 import { expect, test } from 'vitest';
 import { diagnose } from '../../../src/etcd/diagnosis/diagnose.ts';
 import { readCluster } from '../../../src/etcd/diagnosis/read-cluster.ts';
@@ -90,6 +93,22 @@ test('a member that is removed while it is watched is not missed', async () => {
     members.splice(0, 3, { lists: [1, 2] }, { lists: [1, 2] }, { fails: { Status: 'stopped' } });
   });
   expect(await failuresOf(cluster.at(1), { watchMs: 1 })).toEqual([]);
+});
+
+test('a member is lost if it refuses new connections, although open ones go on', async () => {
+  const members: FakeMember[] = [{}, {}, {}];
+  let alarms = 0;
+  const firewall = createServer((socket) => {
+    const port = Number(cluster.at(3)[0]?.address.split(':')[1]);
+    pipeline(socket, connect(port, '127.0.0.1'), socket, () => socket.destroy());
+  });
+  await using cluster = await startFakeMembers(members, (method) => {
+    if (method === 'Alarm' && ++alarms === 3) firewall.close();
+  });
+  await once(firewall.listen(0, '127.0.0.1'), 'listening');
+  members[2] = { urls: [`http://127.0.0.1:${(firewall.address() as AddressInfo).port}`] };
+  const { state } = await readCluster(cluster.at(1), { watchMs: 1 });
+  expect(state.members.map(({ isLost }) => isLost)).toEqual([undefined, undefined, true]);
 });
 
 test('a balancer that moves to another member does not hide the one that failed', async () => {

@@ -475,6 +475,16 @@ test('a member that only others can reach is not called broken', () => {
   ]);
   expect(findings[0]).not.toHaveProperty('commands');
 
+  const lost = members.map((each) =>
+    each.name === 'm2' ? { ...each, isLost: true as const } : each,
+  );
+  expect(diagnose({ ...healthy, members: lost }, ['unhealthy-member']).findings).toMatchObject([
+    {
+      severity: 'failure',
+      why: expect.stringMatching(/^m2 runs, but stopped answering/) as string,
+    },
+  ]);
+
   const hung = members.map((each) => (each.name === 'm2' ? { ...each, isReached: true } : each));
   expect(diagnose({ ...healthy, members: hung }, ['unhealthy-member']).findings).toMatchObject([
     { severity: 'failure', member: 'm2', remedy: expect.stringContaining('log of m2') as string },

@@ -114,7 +114,14 @@ function problemOf(state: ClusterState, member: MemberState): Problem {
   const link = linkTo(state, name);
   // A member that hangs refuses no connection, and one whose name is unknown here was not asked.
   const isElsewhere = /ECONNREFUSED|ENOTFOUND|EAI_AGAIN/.test(unhealthy ?? '');
-  if (link === 'heard' || (link === 'connected' && isElsewhere))
+  const runs = link === 'heard' || (link === 'connected' && isElsewhere);
+  if (runs && member.isLost)
+    return {
+      ...failure,
+      why: `${name} runs, but stopped answering while drill watched (${unhealthy})`,
+      remedy: `Check any firewall, proxy or tunnel on the way to the client port of ${name}, and read its log`,
+    };
+  if (runs)
     return {
       severity: 'warning',
       member: name,
