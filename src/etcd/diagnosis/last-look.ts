@@ -36,10 +36,15 @@ export async function withLateEnds(
   before: Reading | undefined,
   seen: Partial<MemberState>,
 ): Promise<Partial<MemberState>> {
-  const now = before && !seen.hasRestarted && (await readMetrics(target));
+  // Without metrics at both ends, a restart was only concluded from refusals.
+  const isCertain = seen.hasRestarted === true && seen.blindMs !== undefined;
+  const now = before && !isCertain && (await readMetrics(target));
   if (!now) return seen;
   const whole = activityBetween(before, now, []);
-  if (whole === undefined) return { ...seen, hasRestarted: true, starts: (seen.starts ?? 0) + 1 };
+  if (whole === undefined)
+    return seen.hasRestarted
+      ? seen
+      : { ...seen, hasRestarted: true, starts: (seen.starts ?? 0) + 1 };
   // It may have been out of reach at the end of the watch.
   const isSteady = seen.unreachedMs !== undefined && tellsStart(now);
   return {

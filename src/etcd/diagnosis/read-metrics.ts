@@ -59,10 +59,16 @@ export function restartedBetween(first: Reading, last: Reading): boolean {
   if (!tellsStart(first) || !tellsStart(last))
     return countsOf(first).some(([key, count]) => (last.metrics[key] ?? count) < count);
   if (grown('process_start_time_seconds') === 0) return false;
-  if (last.clockAheadMs === undefined || grown('process_cpu_seconds_total') < 0) return true;
-  const readAtMs = Date.now() - (performance.now() - last.atMs) + last.clockAheadMs;
-  const ageMs = readAtMs - 1000 * sumOf(last.metrics, 'process_start_time_seconds');
-  return ageMs < last.atMs - first.atMs + ageErrorMs + answersWithinMs;
+  return grown('process_cpu_seconds_total') < 0 || !startedBefore(last, first.atMs);
+}
+
+/** Whether the process is clearly older than a time by `performance.now()`. */
+export function startedBefore(reading: Reading, sinceMs: number): boolean {
+  const { atMs, metrics, clockAheadMs } = reading;
+  if (clockAheadMs === undefined || !tellsStart(reading)) return false;
+  const readAtMs = Date.now() - (performance.now() - atMs) + clockAheadMs;
+  const ageMs = readAtMs - 1000 * sumOf(metrics, 'process_start_time_seconds');
+  return ageMs >= atMs - sinceMs + ageErrorMs + answersWithinMs;
 }
 
 /**

@@ -10,7 +10,7 @@ import {
   unreachedSince,
 } from './heard-by.ts';
 import type { CpuPeriods, Machine } from './machine.ts';
-import { knownRestart, type Reading, readMetrics } from './read-metrics.ts';
+import { knownRestart, type Reading, readMetrics, startedBefore } from './read-metrics.ts';
 import type { MemberState } from './state.ts';
 import { awakeClock, outagesIn, timeAnswers, timeQuorumReads } from './time-answers.ts';
 
@@ -64,7 +64,11 @@ export async function watchMember(
   const [last, cpuAfter] = await Promise.all([readMetrics(target), machine?.readCpu()]);
   const either = first ?? last;
   const known = { ...told, ...(either && toldBy(either)), ...outagesIn(probed) };
-  if (!first || !last) return { ...known, ...(known.starts > 0 && { hasRestarted: true }) };
+  if (!first || !last)
+    return {
+      ...known,
+      ...(known.starts > 0 && { hasRestarted: !last || !startedBefore(last, startMs) }),
+    };
   const activity = activityBetween(first, last, answersMs, recent, reads);
   const slowestGrowth =
     recent && late && Math.min(growth(first, recent), growth(recent, late), growth(late, last));

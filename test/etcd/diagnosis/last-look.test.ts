@@ -43,6 +43,22 @@ test('tells that a member without metrics at the end of the watch did not restar
   });
 });
 
+test.for([
+  [100, false],
+  [Date.now() / 1000 + 3600, true],
+] as const)(
+  'after a refusal, the start time tells whether it was a restart, case %#',
+  async ([startedAt, hasRestarted]) => {
+    const answers = [metricsOf(100, 0), metricsOf(startedAt, 0)];
+    await using server = await serving(() => answers.shift() ?? '');
+    const seen = { unreachedMs: 9000, hasRestarted: true, starts: 1 };
+    expect(await withLateEnds(server.target, await readMetrics(server.target), seen)).toEqual({
+      ...seen,
+      hasRestarted,
+    });
+  },
+);
+
 const stateOf = (...ids: (string | undefined)[]) =>
   ({ members: ids.map((id) => ({ id })) }) as unknown as ClusterState;
 

@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import { type AddressInfo, createServer as createSocketServer } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { linksBetween, unreachedSince } from '../../../src/etcd/diagnosis/heard-by.ts';
-import { knownRestart } from '../../../src/etcd/diagnosis/read-metrics.ts';
+import { knownRestart, startedBefore } from '../../../src/etcd/diagnosis/read-metrics.ts';
 import type { MemberState } from '../../../src/etcd/diagnosis/state.ts';
 import {
   watchMember,
@@ -59,6 +59,20 @@ test.for([
   ([before, after, hasRestarted]) => {
     const reading = (count: number) => ({ atMs: 0, metrics: { sync_seconds_count: count } });
     expect(knownRestart(reading(before), reading(after), 1)).toBe(hasRestarted);
+  },
+);
+
+test.for([
+  [60, 0, true],
+  [42, 0, false],
+  [60, undefined, false],
+] as const)(
+  'a process of %i s, by a clock %s ms ahead, began before a watch of 40 s: %s',
+  ([age, clockAheadMs, isOlder]) => {
+    const atMs = performance.now();
+    const metrics = { process_start_time_seconds: Date.now() / 1000 - age };
+    const reading = { atMs, metrics, ...(clockAheadMs !== undefined && { clockAheadMs }) };
+    expect(startedBefore(reading, atMs - 40_000)).toBe(isOlder);
   },
 );
 
