@@ -1,4 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { BrokenCluster } from '../broken-cluster.ts';
 import type { EtcdTarget } from '../client.ts';
 import { activityBetween } from './activity.ts';
 import { withWorst } from './both-watches.ts';
@@ -15,19 +16,38 @@ export async function withHeard(targets: readonly EtcdTarget[], state: ClusterSt
   return { state, heard: isSilent ? await Promise.all(targets.map(heardBy)) : [] };
 }
 
-/** The state after a watch. A member that stops or starts runs only for its peers, so it gets time to finish. */
+/**
+ * The state after a watch. A member that stops or starts runs only for its peers, so it gets time to finish, twice. It
+ * `isLost` if it did so at every look: in a rolling restart, each look may find another one.
+ */
 export async function lastLook(
   targets: readonly EtcdTarget[],
   first: ClusterState,
   look: () => Promise<ClusterState>,
+  wait = (): Promise<void> => pause(stopsWithinMs),
 ): ReturnType<typeof withHeard> {
-  const last = await withHeard(targets, await look());
-  const running = last.heard.flatMap(({ peers, connected }) => [...peers, ...connected]);
-  const mayChange = first.members.some(({ id }, index) => {
-    const now = last.state.members[index];
-    return id !== undefined && running.includes(id) && now?.id === undefined && !now?.isReached;
-  });
-  return mayChange ? withHeard(targets, await pause(stopsWithinMs).then(look)) : last;
+  let lost = first.members.flatMap(({ id }, index) => (id === undefined ? [] : index));
+  for (let left = 2; ; left -= 1) {
+    // It fails if nobody answers, as while a single member restarts.
+    const seen = await look().catch((error: unknown) => {
+      if (left === 0 || error instanceof BrokenCluster) throw error;
+      return undefined;
+    });
+    const { state, heard } = seen ? await withHeard(targets, seen) : { state: first, heard: [] };
+    const running = heard.flatMap(({ peers, connected }) => [...peers, ...connected]);
+    const changing = first.members.flatMap(({ id }, index) => {
+      const now = state.members[index];
+      return id !== undefined && running.includes(id) && !now?.id && !now?.isReached ? index : [];
+    });
+    lost = lost.filter((index) => changing.includes(index));
+    if (seen && (left === 0 || changing.length === 0)) {
+      const members = state.members.map((each, index) =>
+        lost.includes(index) ? { ...each, isLost: true as const } : each,
+      );
+      return { state: { ...state, members }, heard };
+    }
+    await wait();
+  }
 }
 
 /** Adds what ended only after the watch, and so is missing from its metrics: a restart, or a wait for the disk. */

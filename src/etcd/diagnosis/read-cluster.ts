@@ -193,7 +193,6 @@ export async function readCluster(
         ...(forgotten.includes(member.id ?? '') && { isLearner: true, isForgotten: true }),
         ...(listedId && { listedId }),
         ...(heldStatus(first.members[index]) && { heldStatus: true as const }),
-        ...(!member.id && first.members[index]?.id && { isLost: true as const }),
         ...(hash !== undefined && { hash }),
         ...heard[index],
         ...differences[index],

@@ -124,7 +124,7 @@ const memberState = z.object({
   connected: texts.optional(),
   /** When the watch began, it took the request for its status, which reads the database, and did not answer. */
   heldStatus: z.literal(true).optional(),
-  /** It answered when the watch began, and no longer does. */
+  /** It answered when the watch began. Now only its peers hear it, for longer than a stop takes. */
   isLost: z.literal(true).optional(),
   /** Ids of the members to which it could connect when it was last asked. */
   reaches: texts.optional(),

@@ -16,6 +16,8 @@ import { awakeClock, outagesIn, timeAnswers, timeQuorumReads } from './time-answ
 
 /** etcd measures them every 30 s. */
 const roundTripsEveryMs = 31_000;
+/** The start time is that of a script, which may wait this long before it becomes etcd. */
+const scriptMs = 120_000;
 const lateMs = 15_000;
 const reconnectsWithinMs = 2000;
 
@@ -67,7 +69,7 @@ export async function watchMember(
   if (!first || !last)
     return {
       ...known,
-      ...(known.starts > 0 && { hasRestarted: !last || !startedBefore(last, startMs) }),
+      ...(known.starts > 0 && { hasRestarted: !last || !startedBefore(last, startMs - scriptMs) }),
     };
   const activity = activityBetween(first, last, answersMs, recent, reads);
   const slowestGrowth =

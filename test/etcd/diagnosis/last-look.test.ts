@@ -81,3 +81,26 @@ test.concurrent.for([
     expect(looked).toBe(looks);
   },
 );
+
+test.for([
+  ['one member stays out of reach', ['b', 'b', 'b'], [undefined, true, undefined]],
+  ['it returns late', ['b', 'b', ''], [undefined, undefined, undefined]],
+  ['members restart in turn', ['b', 'c', 'c'], [undefined, undefined, undefined]],
+  ['nobody answers at first', ['all', 'all', ''], [undefined, undefined, undefined]],
+] as const)('which members are lost if %s', async ([, silent, lost]) => {
+  const link = (id: string) => `etcd_network_active_peers{Local="a",Remote="${id}"} 1\n`;
+  await using server = await serving(() => link('b') + link('c'));
+  const left = [...silent];
+  const look = async () => {
+    const away = left.shift();
+    if (away === 'all') throw new Error('No member answers');
+    return stateOf(...['a', 'b', 'c'].map((id) => (id === away ? undefined : id)));
+  };
+  const { state } = await lastLook([server.target], stateOf('a', 'b', 'c'), look, async () => {});
+  expect([left, state.members.map(({ isLost }) => isLost)]).toEqual([[], lost]);
+});
+
+test('the last look fails if nobody returns', async () => {
+  const look = () => Promise.reject(new Error('No member answers'));
+  await expect(lastLook([], stateOf('a'), look, async () => {})).rejects.toThrow('No member');
+});

@@ -95,7 +95,7 @@ test('a member that is removed while it is watched is not missed', async () => {
   expect(await failuresOf(cluster.at(1), { watchMs: 1 })).toEqual([]);
 });
 
-test('a member is lost if it refuses new connections, although open ones go on', async () => {
+test('a member does not answer if it refuses new connections, although open ones go on', async () => {
   const members: FakeMember[] = [{}, {}, {}];
   let alarms = 0;
   const firewall = createServer((socket) => {
@@ -108,7 +108,7 @@ test('a member is lost if it refuses new connections, although open ones go on',
   await once(firewall.listen(0, '127.0.0.1'), 'listening');
   members[2] = { urls: [`http://127.0.0.1:${(firewall.address() as AddressInfo).port}`] };
   const { state } = await readCluster(cluster.at(1), { watchMs: 1 });
-  expect(state.members.map(({ isLost }) => isLost)).toEqual([undefined, undefined, true]);
+  expect(state.members.map(({ id }) => id)).toEqual(['1', '2', undefined]);
 });
 
 test('a balancer that moves to another member does not hide the one that failed', async () => {
