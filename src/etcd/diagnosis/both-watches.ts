@@ -15,6 +15,7 @@ export function withFirstWatch(member: MemberState, first: Partial<MemberState> 
     ...(leaderlessMs > (member.leaderlessMs ?? 0) && { leaderlessMs }),
     ...(allLeaderlessMs > (member.allLeaderlessMs ?? 0) && { allLeaderlessMs }),
     ...(first.hasRestarted === false && unreachedMs > (member.unreachedMs ?? 0) && { unreachedMs }),
+    ...(first.absentMs && { absentMs: [...first.absentMs, ...(member.absentMs ?? [])] }),
     ...(blindMs > (member.blindMs ?? 0) && { blindMs }),
     ...(first.hasRestarted && {
       hasRestarted: true,

@@ -218,9 +218,11 @@ export function slowerThanTold({ members }: ClusterState): MemberState[] {
 /** Round trips between members, without outdated ones. */
 export function linksIn(state: ClusterState): Link[] {
   const outdated = fasterThanTold(state);
-  const started = state.members.flatMap(({ name, hasRestarted }) => (hasRestarted ? name : []));
+  const started = state.members.flatMap((each) =>
+    each.hasRestarted || wasSilent(each) ? each.name : [],
+  );
   const links = linksOf(state.members.filter((member) => !outdated.includes(member)));
-  // Probes wait for a member that starts. That explains no link of a member whose other links are long, too.
+  // Probes wait for a member that starts or hangs. That explains no link of a member whose other links are long, too.
   const isFar = (name: string): boolean => {
     const others = links.filter(
       ({ ends }) => ends.includes(name) && !ends.some((end) => started.includes(end)),

@@ -1,3 +1,4 @@
+import { sum } from 'simple-statistics';
 import { nameList } from '../../lib/listed.ts';
 import { quorum } from '../../facts/quorum.ts';
 import { amount } from '../../report/format.ts';
@@ -13,11 +14,11 @@ export function pastOutages(state: ClusterState): Problem[] {
   const together = restartedTogether(state);
   return [
     ...state.members.flatMap((each) => {
-      if (wasSilent(each)) return silenceOf(state, each, silentMsOf(each), 'silentMs');
+      if (wasSilent(each)) return silenceOf(state, each, silentMsOf(each));
       // As behind a firewall. Other findings name a restart, and a member that has not returned.
       const { id, hasRestarted, unreachedMs = 0 } = each;
       const wasRefusing = id !== undefined && hasRestarted === false && unreachedMs >= outageMs;
-      return wasRefusing ? silenceOf(state, each, unreachedMs, 'unreachedMs') : [];
+      return wasRefusing ? silenceOf(state, each, unreachedMs) : [];
     }),
     ...together,
     ...(together.some(({ severity }) => severity === 'failure') ? [] : withoutLeader(state)),
@@ -27,12 +28,23 @@ export function pastOutages(state: ClusterState): Problem[] {
 /** Only a member that answered meanwhile shows that the network of this machine worked. */
 function silenceOf(
   { members }: ClusterState,
-  { name, isLearner }: MemberState,
+  { name, isLearner, absentMs = [] }: MemberState,
   silentMs: number,
-  kind: 'silentMs' | 'unreachedMs',
 ): Problem {
+  const [longest] = absentMs
+    .filter(([from, to]) => to - from >= silentMs / 2)
+    .toSorted(([a, b], [c, d]) => d - c - (b - a));
+  // One late answer has no time, and neither has a state that an earlier version saved.
+  const awayMs = (other: MemberState): number =>
+    longest && other.absentMs
+      ? sum(
+          other.absentMs.map(([from, to]) =>
+            Math.max(0, Math.min(to, longest[1]) - Math.max(from, longest[0])),
+          ),
+        )
+      : (other.silentMs ?? Infinity);
   const hasWitness = members.some(
-    (other) => other.id !== undefined && (other[kind] ?? Infinity) < silentMs / 2,
+    (other) => other.id !== undefined && awayMs(other) < silentMs / 2,
   );
   return {
     severity: hasWitness && !isLearner ? 'failure' : 'warning',

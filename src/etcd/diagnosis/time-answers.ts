@@ -119,6 +119,7 @@ export function outagesIn(probes: readonly Probe[]) {
     starts: refused.length,
     refusedMs: refused.map(spanOf),
     downMs: downs.map(spanOf),
+    absentMs: downs.map(spanOf),
   } satisfies Partial<MemberState>;
 }
 

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { linksIn } from '../../../src/etcd/diagnosis/compare-members.ts';
 import { distributionOf } from '../../../src/etcd/diagnosis/distribution.ts';
 import {
   diagnose,
@@ -2226,6 +2227,13 @@ test.each([
   expect(diagnose(state, ['authentication']).findings).toMatchObject(found);
 });
 
+const away = (fromMs: number, toMs: number): Partial<MemberState> => ({
+  hasRestarted: false,
+  silentMs: toMs - fromMs,
+  unreachedMs: toMs - fromMs,
+  absentMs: [[fromMs, toMs]],
+});
+
 const downFor = (fromMs: number, toMs: number): Partial<MemberState> => ({
   hasRestarted: true,
   activity: undefined,
@@ -2322,12 +2330,18 @@ test.each<[string, Partial<MemberState>[], RegExp[]]>([
   ],
   [
     'a member refuses connections',
-    [{ unreachedMs: 250 }, { unreachedMs: 5000, hasRestarted: false }],
+    [{ absentMs: [] }, { ...away(0, 5000), silentMs: 250 }],
     [/^m2 did not answer for 5 s while drill watched$/],
   ],
+  ['a tunnel refuses for all', [0, 1, 2].map(() => ({ ...away(0, 9000), silentMs: 250 })), []],
   [
-    'a tunnel refuses for all',
-    [0, 1, 2].map(() => ({ silentMs: 250, unreachedMs: 9000, hasRestarted: false })),
+    'members hang in turn',
+    [away(0, 7000), away(10_000, 17_000), away(20_000, 27_000)],
+    [/^m1 did not answer/, /^m2 did not answer/, /^m3 did not answer/],
+  ],
+  [
+    'one tunnel hangs while the others refuse',
+    [away(0, 8000), { ...away(0, 8000), silentMs: 250 }, { ...away(90, 8000), silentMs: 250 }],
     [],
   ],
   ['a member refuses briefly', [{}, { unreachedMs: 4999, hasRestarted: false }], []],
@@ -4115,3 +4129,15 @@ test('a removed member of etcd 3.3 does not return as a learner', () => {
   const [finding] = diagnose(state, ['stranger']).findings;
   expect(finding?.commands).toEqual([expect.stringContaining('--peer-urls=URL --endpoints')]);
 });
+
+test.for([
+  [4999, 3],
+  [5000, 2],
+] as const)(
+  'a long round trip to a member that hung for %i ms leaves %i links',
+  ([silentMs, left]) => {
+    const one = doing({ roundTripsMs: { 'm2-id': 250, 'm3-id': 1 } });
+    const hung = { ...doing({ roundTripsMs: { 'm1-id': 250, 'm3-id': 1 } }), silentMs };
+    expect(linksIn(changing(one, hung, doing({ roundTripsMs: {} })))).toHaveLength(left);
+  },
+);
