@@ -218,20 +218,27 @@ export function slowerThanTold({ members }: ClusterState): MemberState[] {
 /** Round trips between members, without outdated ones. */
 export function linksIn(state: ClusterState): Link[] {
   const outdated = fasterThanTold(state);
-  const started = state.members.flatMap((each) =>
-    each.hasRestarted || wasSilent(each) ? each.name : [],
-  );
+  const started = state.members.flatMap(({ name, hasRestarted }) => (hasRestarted ? name : []));
   const links = linksOf(state.members.filter((member) => !outdated.includes(member)));
-  // Probes wait for a member that starts or hangs. That explains no link of a member whose other links are long, too.
+  // Probes wait for a member that starts. That explains no link of a member whose other links are long, too.
   const isFar = (name: string): boolean => {
     const others = links.filter(
       ({ ends }) => ends.includes(name) && !ends.some((end) => started.includes(end)),
     );
     return others.length > 0 && others.every(({ ms }) => ms >= longTripMs);
   };
+  // They also wait for one that hangs, but its usual reads do not.
+  const hasHung = (ends: readonly string[]): boolean => {
+    const both = state.members.filter(({ name }) => ends.includes(name));
+    return (
+      both.some(wasSilent) &&
+      both.every(({ activity }) => (activity?.quorumReadMs ?? 0) < longTripMs)
+    );
+  };
   return links.filter(
     ({ ends, ms }) =>
-      ms < longTripMs || !ends.some((end) => started.includes(end)) || ends.some(isFar),
+      ms < longTripMs ||
+      (!hasHung(ends) && (!ends.some((end) => started.includes(end)) || ends.some(isFar))),
   );
 }
 

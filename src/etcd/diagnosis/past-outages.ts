@@ -31,15 +31,14 @@ function silenceOf(
   { name, isLearner, absentMs = [] }: MemberState,
   silentMs: number,
 ): Problem {
-  const [longest] = absentMs
-    .filter(([from, to]) => to - from >= silentMs / 2)
-    .toSorted(([a, b], [c, d]) => d - c - (b - a));
-  // One late answer has no time, and neither has a state that an earlier version saved.
+  const offBy = ([from, to]: readonly [number, number]): number => Math.abs(to - from - silentMs);
+  const [span] = absentMs.toSorted((one, other) => offBy(one) - offBy(other));
+  // A state that an earlier version saved has no times.
   const awayMs = (other: MemberState): number =>
-    longest && other.absentMs
+    span && other.absentMs
       ? sum(
           other.absentMs.map(([from, to]) =>
-            Math.max(0, Math.min(to, longest[1]) - Math.max(from, longest[0])),
+            Math.max(0, Math.min(to, span[1]) - Math.max(from, span[0])),
           ),
         )
       : (other.silentMs ?? Infinity);

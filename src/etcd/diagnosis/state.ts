@@ -75,7 +75,7 @@ const memberState = z.object({
   allLeaderlessMs: z.number().optional(),
   /** From when to when it did not answer, by a clock that is the same for all members. */
   downMs: spans.optional(),
-  /** The same, including the times in which only the way to it was down. */
+  /** The same, including late answers and the times in which only the way to it was down. */
   absentMs: spans.optional(),
   /** Those of these times that count as `starts`. */
   refusedMs: spans.optional(),

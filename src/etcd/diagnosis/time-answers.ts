@@ -104,6 +104,13 @@ export function outagesIn(probes: readonly Probe[]) {
   const silences = runsOf(probes, ['hung', 'silent']);
   const downs = runsOf(probes, ['hung', 'silent', 'closed', 'lost']);
   const leaderless = runsOf(probes, ['leaderless']);
+  // The answer after a time without one is part of that.
+  const late = probes.filter(
+    (one) =>
+      ['answered', 'leaderless'].includes(one.outcome) &&
+      one.endedMs - one.askedMs >= 1000 &&
+      !downs.some(({ next }) => next === one),
+  );
   const refused = downs.filter(({ wasClosed, next }) => wasClosed && next);
   const longest = (runs: readonly Run[]): number =>
     Math.max(0, ...runs.map(({ first, last }) => Math.round(last.awakeMs[1] - first.awakeMs[0])));
@@ -119,7 +126,7 @@ export function outagesIn(probes: readonly Probe[]) {
     starts: refused.length,
     refusedMs: refused.map(spanOf),
     downMs: downs.map(spanOf),
-    absentMs: downs.map(spanOf),
+    absentMs: [...downs, ...late.map((one) => ({ first: one, last: one }))].map(spanOf),
   } satisfies Partial<MemberState>;
 }
 

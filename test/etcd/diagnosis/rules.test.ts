@@ -2344,6 +2344,23 @@ test.each<[string, Partial<MemberState>[], RegExp[]]>([
     [away(0, 8000), { ...away(0, 8000), silentMs: 250 }, { ...away(90, 8000), silentMs: 250 }],
     [],
   ],
+  [
+    'a member restarts, and later the network of this machine hangs',
+    [
+      {
+        ...away(20_000, 27_000),
+        hasRestarted: true,
+        hungMs: 7000,
+        absentMs: [
+          [0, 9000],
+          [20_000, 27_000],
+        ],
+      },
+      away(20_000, 27_000),
+      away(20_000, 27_000),
+    ],
+    [],
+  ],
   ['a member refuses briefly', [{}, { unreachedMs: 4999, hasRestarted: false }], []],
   ['a member refuses while it restarts', [{}, { ...downFor(0, 9000), unreachedMs: 9000 }], []],
   ['a member may have started late', [{}, { unreachedMs: 9000, hasRestarted: undefined }], []],
@@ -4131,13 +4148,19 @@ test('a removed member of etcd 3.3 does not return as a learner', () => {
 });
 
 test.for([
-  [4999, 3],
-  [5000, 2],
+  [4999, {}, 3],
+  [5000, {}, 2],
+  [5000, { quorumReadMs: 250 }, 3],
 ] as const)(
-  'a long round trip to a member that hung for %i ms leaves %i links',
-  ([silentMs, left]) => {
+  'a long round trip to a member that hung for %i ms, with %j, leaves %i links',
+  ([silentMs, reads, left]) => {
     const one = doing({ roundTripsMs: { 'm2-id': 250, 'm3-id': 1 } });
-    const hung = { ...doing({ roundTripsMs: { 'm1-id': 250, 'm3-id': 1 } }), silentMs };
-    expect(linksIn(changing(one, hung, doing({ roundTripsMs: {} })))).toHaveLength(left);
+    const hung = {
+      ...doing({ roundTripsMs: { 'm1-id': 250, 'm3-id': 1 }, ...reads }),
+      silentMs,
+    };
+    const state = changing(one, hung, doing({ roundTripsMs: {} }));
+    expect(linksIn(state)).toHaveLength(left);
+    expect(JSON.stringify(diagnose(state, ['timeouts']))).not.toContain('fit round trips');
   },
 );

@@ -27,6 +27,15 @@ test.each([
   ['answered closed silent silent answered', { silentMs: 11_000, hungMs: 0, starts: 1 }],
   ['answered closed lost closed answered', { silentMs: 1000, unreachedMs: 3000 }],
   ['answered closed closed closed', { unreachedMs: 3000 }],
+  [
+    'answered closed answered',
+    {
+      absentMs: [
+        [1000, 3000],
+        [0, 1000],
+      ],
+    },
+  ],
   ['silent silent closed answered', { hungMs: 11_000, starts: 1 }],
   ['closed answered lost answered closed leaderless closed', { starts: 2 }],
   [

@@ -1,5 +1,5 @@
 import { fits, timeoutsFor } from '../../timeouts.ts';
-import { linksIn, slowerThanTold, withoutFlags } from '../compare-members.ts';
+import { linksIn, slowerThanTold, withoutFlags, wasSilent } from '../compare-members.ts';
 import { judged, type Rule } from '../rule.ts';
 import { defragmentation } from './defragmentation.ts';
 import { heavyRequests } from './heavy-requests.ts';
@@ -46,7 +46,11 @@ export const timeouts: Rule = (state) => {
   const isBusy = [defragmentation, heavyRequests, starvedCpu].some(
     (rule) => 'problems' in rule(state),
   );
-  if (isBusy || voters.some(({ hasRestarted }) => hasRestarted) || slowerThanTold(state).length > 0)
+  if (
+    isBusy ||
+    voters.some((each) => each.hasRestarted || wasSilent(each)) ||
+    slowerThanTold(state).length > 0
+  )
     return { unseen: 'the usual round trips, because a member answered late or restarted' };
   const rttMs = Math.max(0, ...trips);
   return judged(
