@@ -25,7 +25,9 @@ import { writableFolder } from './writable-folder.ts';
 const alertsFlags = {
   file: flag.argument('FILE', 'Alert rules of Prometheus', { required: true }),
   only: flag.list('NAME', 'Test only the rules of this name'),
-  etcd: flag.text('VERSION', 'Choose the etcd version', { otherwise: defaultEtcdVersion }),
+  etcd: flag.text('VERSION', 'Choose the etcd version', {
+    otherwise: `etcd ${defaultEtcdVersion}`,
+  }),
   ...prometheusFlags,
   workers: flag.integer({ min: 1, max: 100 }, 'Run N clusters at a time', {
     otherwise: 'by cores',

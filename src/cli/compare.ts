@@ -21,7 +21,7 @@ export default command({
   flags: {
     drills: { ...runFlags.drills, otherwise: usualDrills.join(', ') },
     baseline: flag.text('VERSION', 'Choose the version that you run now', {
-      otherwise: defaultEtcdVersion,
+      otherwise: `etcd ${defaultEtcdVersion}`,
     }),
     candidate: flag.text('VERSION', 'Choose the version to compare it with', {
       otherwise: 'the same',

@@ -6,7 +6,7 @@ import { flag } from './flag.ts';
 export const clusterFlags = {
   members: flag.integer({ min: 1, max: 9 }, 'Set the number of members, 1 to 9', { default: '3' }),
   etcd: flag.text('VERSION', 'Choose the etcd version, or one per member with commas', {
-    otherwise: defaultEtcdVersion,
+    otherwise: `etcd ${defaultEtcdVersion}`,
   }),
 } as const satisfies FlagTable;
 
