@@ -20,7 +20,7 @@ export default scenario(
     summary:
       'Transfer leadership to each follower in turn under load. A planned transfer interrupts writes far less than a failed leader.',
     teaches:
-      'MoveLeader tells an up-to-date follower to campaign at once, so no election timeout has to pass: writes pause for milliseconds instead of one to two seconds. Transfer leadership before you stop, upgrade or remove a leader. During the transfer, the old leader rejects writes of its own clients with `raft proposal dropped`, so they must try again. It silently drops those that followers forward: their clients only notice when their own deadline expires, so keep that deadline short.',
+      'MoveLeader tells an up-to-date follower to campaign at once, so no election timeout has to pass: writes pause for milliseconds instead of one to two seconds. Transfer leadership before you stop, upgrade or remove a leader. During the transfer, writes sent directly to the old leader fail with `raft proposal dropped` and must be retried. Writes forwarded by followers are dropped without an error, so keep client timeouts short.',
     external: ({ how }) => (how === 'kill' ? [kill] : []),
     matrix: { members: [3, 5, 7] },
     parameters: {

@@ -27,7 +27,7 @@ export default command({
   exitCodes: {
     0: 'The cluster serves what the backup contains',
     1: 'The cluster serves something else, or the backup does not match its manifest',
-    2: 'Inconclusive: a member was not compared, users differ, most keys are gone, or the backup has none',
+    2: 'Inconclusive: a member could not be checked, users differ, most keys are missing, or the backup is empty',
     3: 'The backup could not be read, or a flag is wrong',
   },
   run: async (flags) => {

@@ -17,8 +17,8 @@ export async function withHeard(targets: readonly EtcdTarget[], state: ClusterSt
 }
 
 /**
- * The state after a watch. A member that stops or starts runs only for its peers, so it gets time to finish, twice. It
- * `isLost` if it did so at every look: in a rolling restart, each look may find another one.
+ * The state after a watch. A member that is stopping or starting talks to its peers but not to clients, so this waits and
+ * checks again, up to twice. `isLost` needs the same member every time: a rolling restart moves on to the next one.
  */
 export async function lastLook(
   targets: readonly EtcdTarget[],
@@ -28,7 +28,7 @@ export async function lastLook(
 ): ReturnType<typeof withHeard> {
   let lost = first.members.flatMap(({ id }, index) => (id === undefined ? [] : index));
   for (let left = 2; ; left -= 1) {
-    // It fails if nobody answers, as while a single member restarts.
+    // Retry if no member responds: a single-member cluster may be restarting.
     const seen = await look().catch((error: unknown) => {
       if (left === 0 || error instanceof BrokenCluster) throw error;
       return undefined;

@@ -75,10 +75,10 @@ const memberState = z.object({
   allLeaderlessMs: z.number().optional(),
   /** From when to when it did not answer, by a clock that is the same for all members. */
   downMs: spans.optional(),
-  /** The same, including late answers and the times in which only the way to it was down. */
-  absentMs: spans.optional(),
   /** Those of these times that count as `starts`. */
   refusedMs: spans.optional(),
+  /** Like `downMs`, but includes slow answers and outages of the connection to it, such as a dropped tunnel. */
+  absentMs: spans.optional(),
   /** Up to which revision it removed old ones, −1 for never. It remembers that. */
   compactedRevision: z.number().optional(),
   /** The flags, `ETCD_…` variables and settings in the file of etcd, if known; some without their values. */

@@ -104,7 +104,7 @@ export function outagesIn(probes: readonly Probe[]) {
   const silences = runsOf(probes, ['hung', 'silent']);
   const downs = runsOf(probes, ['hung', 'silent', 'closed', 'lost']);
   const leaderless = runsOf(probes, ['leaderless']);
-  // The answer after a time without one is part of that.
+  // Slow answers, except those that end an outage: its span already includes them.
   const late = probes.filter(
     (one) =>
       ['answered', 'leaderless'].includes(one.outcome) &&

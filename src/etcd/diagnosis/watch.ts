@@ -16,7 +16,7 @@ import { awakeClock, outagesIn, timeAnswers, timeQuorumReads } from './time-answ
 
 /** etcd measures them every 30 s. */
 const roundTripsEveryMs = 31_000;
-/** The start time is that of a script, which may wait this long before it becomes etcd. */
+/** A wrapper script may wait this long before it runs `exec etcd`, which keeps the script's start time. */
 const scriptMs = 120_000;
 const lateMs = 15_000;
 const reconnectsWithinMs = 2000;

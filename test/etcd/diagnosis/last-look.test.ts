@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, test } from 'vitest';
+import { BrokenCluster } from '../../../src/etcd/broken-cluster.ts';
 import { activityBetween } from '../../../src/etcd/diagnosis/activity.ts';
 import { lastLook, withLateEnds } from '../../../src/etcd/diagnosis/last-look.ts';
 import { readMetrics } from '../../../src/etcd/diagnosis/read-metrics.ts';
@@ -86,7 +87,7 @@ test.for([
   ['one member stays out of reach', ['b', 'b', 'b'], [undefined, true, undefined]],
   ['it returns late', ['b', 'b', ''], [undefined, undefined, undefined]],
   ['members restart in turn', ['b', 'c', 'c'], [undefined, undefined, undefined]],
-  ['nobody answers at first', ['all', 'all', ''], [undefined, undefined, undefined]],
+  ['no member responds at first', ['all', 'all', ''], [undefined, undefined, undefined]],
 ] as const)('which members are lost if %s', async ([, silent, lost]) => {
   const link = (id: string) => `etcd_network_active_peers{Local="a",Remote="${id}"} 1\n`;
   await using server = await serving(() => link('b') + link('c'));
@@ -100,7 +101,15 @@ test.for([
   expect([left, state.members.map(({ isLost }) => isLost)]).toEqual([[], lost]);
 });
 
-test('the last look fails if nobody returns', async () => {
+test('gives up if no member comes back', async () => {
   const look = () => Promise.reject(new Error('No member answers'));
   await expect(lastLook([], stateOf('a'), look, async () => {})).rejects.toThrow('No member');
+});
+
+test('does not wait for a cluster that responds but cannot commit', async () => {
+  const broken = new BrokenCluster('no member can commit', 'Read the logs');
+  let waits = 0;
+  const wait = async () => void (waits += 1);
+  await expect(lastLook([], stateOf('a'), () => Promise.reject(broken), wait)).rejects.toBe(broken);
+  expect(waits).toBe(0);
 });

@@ -4164,3 +4164,20 @@ test.for([
     expect(JSON.stringify(diagnose(state, ['timeouts']))).not.toContain('fit round trips');
   },
 );
+
+test('outages of the first watch keep their times', () => {
+  const later = { ...member('m1'), ...away(50_000, 57_000) };
+  expect(withFirstWatch(later, away(0, 7000)).absentMs).toEqual([
+    [0, 7000],
+    [50_000, 57_000],
+  ]);
+});
+
+test.for([
+  [4999, false],
+  [5000, true],
+] as const)('after a hang of %i ms, the timeouts are not checked: %s', ([silentMs, isSkipped]) => {
+  const near = doing({ roundTripsMs: { 'm1-id': 1, 'm2-id': 1, 'm3-id': 1 } });
+  const result = diagnose(changing(near, { ...near, silentMs }, near), ['timeouts']);
+  expect(JSON.stringify(result.unseen).includes('answered late or restarted')).toBe(isSkipped);
+});
