@@ -29,9 +29,12 @@ export function readHistory(path: string): History {
   });
   const schema = historySchema(version);
   const operations = () => records(path, blocks, blockType.operations, schema.operation);
-  const countOf = (type: number): number =>
-    blocks.reduce((sum, { head }) => sum + (head.type === type ? head.records : 0), 0);
+  const countOf = (type: number, of: 'records' | 'columnBytes' = 'records'): number =>
+    blocks.reduce((sum, { head }) => sum + (head.type === type ? head[of] : 0), 0);
   const operationCount = countOf(blockType.operations);
+  const isSmall =
+    operationCount <= mostInMemory.operations &&
+    countOf(blockType.operations, 'columnBytes') <= mostInMemory.bytes;
   const starts = epochStarts(path, blocks, schema);
   const began = starts.find(({ kind }) => kind === 'shared');
   return {
@@ -40,13 +43,13 @@ export function readHistory(path: string): History {
     ...(began && { began }),
     epochStarts: starts.filter((start) => start !== began),
     ...(cut === undefined ? {} : { cut }),
-    operations: operationCount > mostInMemory ? operations : onceRead(operations),
+    operations: isSmall ? onceRead(operations) : operations,
     watchRecords: () => records(path, blocks, blockType.watch, schema.watch),
   };
 }
 
-/** Every check reads all operations, which takes longer than checking them: short histories stay in memory. */
-const mostInMemory = 100_000;
+/** Every check reads all operations, which takes longer than checking them: small histories stay in memory. */
+const mostInMemory = { operations: 100_000, bytes: 128 << 20 };
 
 function onceRead<T>(read: () => Iterable<T>): () => Iterable<T> {
   let all: readonly T[] | undefined;

@@ -61,6 +61,24 @@ test('keeps order and count over many blocks, and can be read twice', async () =
   expect([...read.operations()].length).toBe(20_000);
 });
 
+test.each([
+  [2, true],
+  [140, false],
+])('keeps %i values of 1 MiB in memory: %s', async (count, isKept) => {
+  const path = join(folder, 'kept.bin');
+  const writer = openHistoryWriter(path);
+  for (const each of puts(count)) {
+    const value = `${each.invokedMs}`.padEnd(1 << 20, '.');
+    writer.operation({ ...each, request: { kind: 'put', key: 'k', value } });
+    await writer.drained?.();
+  }
+  await writer.close();
+  const read = readHistory(path);
+  const [[first], [again]] = [read.operations(), read.operations()];
+  expect(first?.invokedMs).toBe(0);
+  expect(first === again).toBe(isKept);
+});
+
 test('reads a lone surrogate as it was sent', async () => {
   const [first] = puts(1);
   if (first === undefined) throw new Error('no operation');
