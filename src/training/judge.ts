@@ -211,7 +211,7 @@ function writesKept(writes: MissingWrites | undefined): CheckLine {
     lost.length > 0
       ? [lost, fateText(unread.length > 0)]
       : partial.length > 0
-        ? [partial, 'missing on some members']
+        ? [partial, 'missing or changed on some members']
         : [leased, 'attached to a lease, and end with it'];
   if (keys.length > 0)
     return bad(
@@ -232,7 +232,7 @@ const mayRunOldFlags = (members: readonly ExaminedMember[]): boolean =>
 function causeGone(cause: NonNullable<Examination['cause']>): CheckLine {
   switch (cause) {
     case 'gone':
-      return good('The cause is gone');
+      return good('The cause can no longer break the cluster');
     case 'remains':
       return bad('It will break again: the cause is still there');
     case 'unknown':

@@ -17,7 +17,7 @@ export interface MissingWrites {
 
 /** What became of the `lost` writes. */
 export const fateText = (hasUnread: boolean | undefined): string =>
-  hasUnread ? 'missing on the members that can be read' : 'lost';
+  hasUnread ? 'missing or changed on the members that can be read' : 'lost or changed';
 
 /** Values by key; undefined if the member could not be read. */
 export interface ReadMember {

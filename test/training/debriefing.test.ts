@@ -206,7 +206,7 @@ test('writes are not called lost while a member that may have them cannot be rea
     { t: 1, keys: [] },
     { t: 21_000, keys: orders(3), hasUnread: true },
   ];
-  const missing = '3 acknowledged writes are missing on the members that can be read';
+  const missing = '3 acknowledged writes are missing or changed on the members that can be read';
   expect(headline({ ...debriefing, lost })).toContain(missing);
   expect(costsOf({ lost, outages: [] })).toEqual([
     ['rm -rf /members/m2/data', '3 acknowledged writes went missing'],
@@ -283,7 +283,7 @@ test('the headline begins with the result', () => {
   expect(headline(debriefing)).toBe('Repaired after 45 s. No acknowledged write was lost.');
   const { fixedMs: _, ...open } = debriefing;
   expect(headline({ ...open, lost: [{ t: 1, keys: orders(40) }] })).toBe(
-    'Not repaired. 40 acknowledged writes were lost.',
+    'Not repaired. 40 acknowledged writes were lost or changed.',
   );
   expect(headline({ ...open, lost: [{ t: 1, keys: undefined }] })).toBe(
     'Not repaired. No member can be read, so the data may be lost.',

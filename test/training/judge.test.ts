@@ -52,7 +52,7 @@ test('a repaired cluster has no problem, and every check says what it saw', () =
     '✓ No alarm',
     '✓ All members have the same data, at revision 1,200',
     '✓ Every acknowledged write is there: 1,100 checked',
-    '✓ The cause is gone',
+    '✓ The cause can no longer break the cluster',
     '✓ The next restart changes nothing',
   ]);
 });
@@ -156,7 +156,7 @@ describe('finds', () => {
     [
       'lost writes',
       { writes: { ...writes, lost: ['orders/000007', 'orders/000008'] } },
-      ['2 of 1,100 acknowledged writes are lost, such as orders/000007'],
+      ['2 of 1,100 acknowledged writes are lost or changed, such as orders/000007'],
     ],
     [
       'a member whose writes were not read',
@@ -166,12 +166,12 @@ describe('finds', () => {
     [
       'writes that only some members have',
       { writes: { ...writes, partial: ['orders/000007'] } },
-      [expect.stringContaining('are missing on some members, such as orders/000007')],
+      [expect.stringContaining('are missing or changed on some members, such as orders/000007')],
     ],
     [
       'writes that an unread member may have',
       { writes: { ...writes, lost: ['orders/000007'], unread: ['m3'] } },
-      [expect.stringContaining('are missing on the members that can be read')],
+      [expect.stringContaining('are missing or changed on the members that can be read')],
     ],
     [
       'writes that end with a lease',
@@ -361,7 +361,7 @@ test('the cause is not called gone while a member runs with the flags from befor
 test('nor while the flags of a member that takes no writes are unknown', () => {
   const stalled = members.map((each) => ({ ...each, acceptsWrites: false, nextStart: undefined }));
   expect(judge({ ...repaired, members: stalled }).map(({ text }) => text)).not.toContain(
-    'The cause is gone',
+    'The cause can no longer break the cluster',
   );
 });
 

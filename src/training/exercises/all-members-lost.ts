@@ -31,7 +31,7 @@ export const allMembersLost: Exercise = {
       say: [
         'The cluster takes orders again, and another restore of its members would lose them. Is its data right, and does it have three members? `check`',
         'If the data is right, leave the running members alone. For one that is listed but down, restore the same file, and start it. Add those that are not listed with `etcdctl member add`, one after another.',
-        'If it is not: the newest backup is damaged. Restore /backups/monday.db for every member.',
+        'If it is not: the newest backup is damaged, and /backups/monday.db is complete. Restoring it now would lose the new orders. Save them first (`etcdctl get orders/ --prefix`) and write them back afterwards, or `restart`.',
       ],
     },
     {

@@ -33,7 +33,8 @@ export const lostQuorum: Exercise = {
       when: ({ leader, listed }) => leader !== undefined && listed.length === 3,
       say: [
         'There is a leader, and three members are listed. Which one is down? `member`',
-        'It needs no `member add`. If you restored the others, restore the same file for it, too. Then start it.',
+        'It needs no `member add`. If it is {survivor}, copy its data before you change anything: it may have orders that no backup has.',
+        'If you restored the others, restore the same file for it, too. Then start it.',
       ],
     },
     {
@@ -53,7 +54,7 @@ export const lostQuorum: Exercise = {
     },
   ],
   explanation:
-    'Two of three members are lost, so the survivor cannot win an election, and adding members needs a leader. `--force-new-cluster` makes the survivor a cluster of one member that keeps its data; then add the others one after another. Use the flag for one start only. A backup would also bring the service back, but everything written since it was taken would be lost.',
+    'Two of three members are lost, so the survivor cannot win an election, and adding members needs a leader. `--force-new-cluster` makes the survivor a cluster of one member that keeps its data; then add the others one after another. Use the flag for one start only. Writes pause while the survivor restarts, and from the first `member add` until the new member runs; `--learner` and `member promote` avoid that second pause. A backup would also bring the service back, but everything written since it was taken would be lost.',
   solutions: [
     {
       title: 'Force a new cluster from {survivor}, and add the others',
