@@ -49,11 +49,14 @@ export async function tryLogin(
   const issuer = random.sample(members, 1).at(0) ?? (await cluster.leader());
   const { token, refused } = await tokenFor(issuer, session);
   if (token === undefined) return observe('login', { after, refused }, issuer);
-  for (const member of members) {
-    const old = await refusalOf(member, session.token);
-    const fresh = await refusalOf(member, token, refusedAfterMs);
-    const data = { after, kept: old === undefined, ...(fresh !== undefined && { refused: fresh }) };
-    observe('login', data, member);
+  // At once, and before the old token, which may hang until the new one has expired.
+  const refusals = await Promise.all(
+    members.map((member) => refusalOf(member, token, refusedAfterMs)),
+  );
+  for (const [index, member] of members.entries()) {
+    const fresh = refusals[index];
+    const kept = (await refusalOf(member, session.token)) === undefined;
+    observe('login', { after, kept, ...(fresh !== undefined && { refused: fresh }) }, member);
   }
 }
 
