@@ -12,12 +12,13 @@ import { hasOtherHistory } from '../backup/take/other-history.ts';
 import { backupsIn } from '../backup/take/rotate.ts';
 import { findSplit } from '../etcd/split-cluster.ts';
 import { verifyBackup } from '../backup/take/verify-backup.ts';
+import { openAdmin } from '../etcd/admin.ts';
 import { byCluster } from '../etcd/by-cluster.ts';
 import { type EtcdClient, type EtcdTarget, openClient } from '../etcd/client.ts';
 import { isProxy } from '../etcd/is-proxy.ts';
 import type { Login } from '../etcd/diagnosis/commands.ts';
 import { endpointText } from '../etcd/endpoint.ts';
-import { EtcdError } from '../etcd/error.ts';
+import { EtcdError, needsLogin } from '../etcd/error.ts';
 import type { Silence } from '../etcd/explain-silence.ts';
 import { type Answer, askStatus, firstVoter, isAnswer } from '../etcd/locate-member.ts';
 import { countKeys } from '../etcd/read-keys.ts';
@@ -140,11 +141,15 @@ async function list(client: EtcdClient, given: Flags): Promise<void> {
   const commandAt = (revision: number): string =>
     commandLine('recover', flags, { ...given, revision, yes: false });
   print(changeLines(changes, given, { backups, commandAt }));
+  if (given.yes)
+    warnings.write(
+      'drill: Warning: nothing was written: `--yes` needs `--revision` or `--from`.\n',
+    );
 }
 
 async function recover(client: EtcdClient, given: Flags): Promise<number> {
   const prefix = Buffer.from(given.prefix);
-  const { revision, keys, clusterId } = await earlierKeys(client, given, prefix);
+  const { revision, keys, clusterId, members } = await earlierKeys(client, given, prefix);
   const current = await readCurrent(client, prefix);
   // After a restore, the cluster has another id than its backups.
   const isSameCluster = clusterId === undefined || clusterId === current.clusterId;
@@ -163,7 +168,10 @@ async function recover(client: EtcdClient, given: Flags): Promise<number> {
     warnings.write(
       `drill: Warning: ${proxy}. If it has a namespace, this comparison is wrong, and \`--yes\` writes to the wrong keys. ${advice}\n`,
     );
-  }
+  } else if (clusterId === undefined && members && (await hasNoneOf(client, members)))
+    warnings.write(
+      'drill: Warning: this cluster has none of the members in the backup: unless it was restored from their cluster, it never had these keys.\n',
+    );
   const losses = noLosses();
   const plan = { revision, given, wanted: 0, leased: 0, doomed: 0, needsBoth: false };
   const namespaces = usedNamespaces();
@@ -195,6 +203,17 @@ async function recover(client: EtcdClient, given: Flags): Promise<number> {
   return result.skipped === 0 ? exitCode.held : exitCode.violated;
 }
 
+/** False if that is unknown: a user may have permission for the prefix only. */
+async function hasNoneOf(client: EtcdClient, members: readonly { readonly id: string }[]) {
+  const listed = await openAdmin(client)
+    .memberList({ linearizable: false })
+    .catch((error: unknown) => {
+      if (error instanceof EtcdError && needsLogin(error.details)) return members;
+      throw error;
+    });
+  return members.length > 0 && !listed.some((one) => members.some(({ id }) => id === one.id));
+}
+
 /** The keys to compare with, from a backup or from an old revision. */
 async function earlierKeys(client: EtcdClient, given: Flags, prefix: Buffer) {
   if (given.from !== undefined) {
@@ -206,6 +225,7 @@ async function earlierKeys(client: EtcdClient, given: Flags, prefix: Buffer) {
       revision: summary.revision,
       keys: keysIn(path, prefix),
       clusterId: manifest?.clusterId,
+      members: summary.members,
     };
   }
   const revision = given.revision ?? 0;

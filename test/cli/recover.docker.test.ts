@@ -1,4 +1,6 @@
+import { rm } from 'node:fs/promises';
 import { expect, test } from 'vitest';
+import { manifestPath } from '../../src/backup/take/manifest.ts';
 import { openClient } from '../../src/etcd/client.ts';
 import { startSingleEtcd } from '../fixtures/docker/single-etcd.ts';
 import { drill } from '../fixtures/drill.ts';
@@ -17,6 +19,11 @@ test('says that a backup is of another cluster', { timeout: 60_000 }, async () =
     /the backup is of cluster \w+, and this is cluster/,
   );
   expect((await recover(one)).stderr).not.toContain('the backup is of cluster');
+  await rm(manifestPath(path));
+  expect((await recover(other)).stderr).toContain('none of the members in the backup');
+  expect((await recover(one)).stderr).toBe('');
+  const listed = await drill(['recover', '--prefix', '/', '--yes', '--endpoints', one.address]);
+  expect(listed.stderr).toContain('nothing was written');
 });
 
 test('writes deleted keys back, and touches nothing else', { timeout: 60_000 }, async () => {

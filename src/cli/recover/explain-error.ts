@@ -74,6 +74,12 @@ export async function requireSpace(
   if (!isFull(error)) return;
   const { state, voter } = (await readCluster([target]).catch(() => undefined)) ?? {};
   if (state === undefined || voter === undefined) return;
+  if (state.lacksRoot)
+    throw new DrillError(
+      `${error.message}. The database is full, and only a user with the role root may free space. Run the command again as one: it then lists the steps that keep the deleted keys.`,
+      undefined,
+      error,
+    );
   const { members } = state;
   const compacted = Math.max(...members.map(({ compactedRevision = 0 }) => compactedRevision));
   const safe =

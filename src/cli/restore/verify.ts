@@ -83,10 +83,9 @@ export function verifiedLines(proof: VerifiedRestore, file: string): string[] {
   } = proof;
   const asked = members - notAsked.length;
   const unstarted = notAsked.filter(looksStale);
-  const [word, what] =
-    missingAccess.length + extraAccess.length === 0 && !hasLostKeys(proof)
-      ? ['verified', `${file} completely`]
-      : ['inconclusive', `the keys of ${file}`];
+  const isVerified = missingAccess.length + extraAccess.length === 0 && !hasLostKeys(proof);
+  const word = isVerified ? 'verified' : 'inconclusive';
+  const what = isVerified && goneKeys === 0 ? `${file} completely` : `the keys of ${file}`;
   const serves = `${what}: ${amount(keys, 'key')} at revision ${revision}${hash === undefined ? ',' : `; hash ${hash}`} at`;
   const empty = `inconclusive: ${file} has no keys, so there was nothing to compare. Is it the right file?`;
   return [
@@ -117,9 +116,9 @@ export function verifiedLines(proof: VerifiedRestore, file: string): string[] {
           `  it has ${amount(newest - revision, 'later revision')}: unless clients wrote or leases expired since, it was restored from a later backup`,
         ]
       : []),
-    ...(hasLostKeys(proof)
+    ...(goneKeys > 0
       ? [
-          `  WARNING: it now lacks ${count(goneKeys)} of the backup's ${amount(keys - leasedKeys, 'key')} without a lease. They were deleted again, or etcd runs on another restore`,
+          `  WARNING: it now lacks ${count(goneKeys)} of the backup's ${amount(keys - leasedKeys, 'key')} without a lease. They were deleted since, or etcd runs on another restore`,
         ]
       : []),
     ...onlyIn('backup', missingAccess, 'cluster'),

@@ -446,6 +446,11 @@ test('names the members that were not asked, also if one was asked twice', async
     `verified: the cluster serves backup.db completely: ${proof.keys} keys at revision 10; hash 7 at its endpoint`,
     expect.stringMatching(/^  it has 40 later revisions: unless clients wrote/),
   ]);
+  expect(verifiedLines({ ...whole, users: 0, goneKeys: 1 }, 'backup.db')).toEqual([
+    expect.stringMatching(/^verified: the cluster serves the keys of backup.db: /),
+    expect.stringContaining('40 later revisions'),
+    expect.stringContaining("WARNING: it now lacks 1 of the backup's"),
+  ]);
   expect(verifiedLines({ ...whole, formerMembers: 3 }, 'backup.db')[1]).toMatch(
     /^ {2}WARNING: it has one member, and the backup lists 3/,
   );

@@ -51,6 +51,8 @@ test('does not say that nothing was deleted if keys with a lease were', () => {
     '  expired or deleted: keys with a lease, 1 time, last at revision 3',
     '  no other key was deleted or overwritten',
   ]);
+  const given = { prefix: '/a/', 'without-lease': true };
+  expect(changeLines(changes, given, { backups: [], commandAt: String }).at(-1)).toBe('  2');
 });
 
 test('names the revision before a deletion', () => {

@@ -38,6 +38,14 @@ test('warns if it does not know that the compaction keeps every key', async () =
   );
 });
 
+test('lists no commands for a user who may not run them', async () => {
+  const fails = { Authenticate: 'authentication failed', HashKV: 'permission denied' };
+  await using cluster = await startFakeMembers([{ fails }]);
+  await expect(requireSpace(cluster.at(1)[0]!, full, 292, {})).rejects.toThrow(
+    /only a user with the role root[^`]*$/,
+  );
+});
+
 const endpointOf = ({ address }: typeof target): string => `http://${address}`;
 
 test('sends nobody who is logged in to look for another user', () => {
