@@ -113,7 +113,10 @@ async function findAt(named: readonly EtcdTarget[], electionMs: number): Promise
   const running = located.flatMap(({ there }) => (there && isAnswer(there) ? there : []));
   const split = await splitOff(running.map(({ target, status }) => ({ ...status, target })));
   const isUnlisted = (id?: string): boolean => listed.every((info) => info.id !== id);
-  const left = silent.filter((each) => located.every(({ own }) => own !== each));
+  const unowned = silent.filter((each) => located.every(({ own }) => own !== each));
+  // A member that hung at first may have been found since, at the address that it announces.
+  const again = running.length > reached.size && unowned.map(({ target }) => askStatus(target));
+  const left = again ? (await Promise.all(again)).filter(isSilence) : unowned;
   // Any other named address that does not answer is probably that of a missing member.
   const found = located.map(({ info, there, own }) => {
     if (!there || !isAnswer(there)) return { info, asked: own ?? left.shift() ?? there };

@@ -89,7 +89,7 @@ export function activityBetween(
     stalled: shareOf(stallsMs),
     ...(ownReads.length > 0 && {
       readsStalled: shareOf(readsMs.filter((ms) => ms >= 1000)),
-      ...(answered.length === ownReads.length && {
+      ...(ownReads.slice(-latestReads).every(({ isAnswered }) => isAnswered) && {
         quorumReadMs: total(latestMs) / latestMs.length,
       }),
     }),

@@ -228,13 +228,10 @@ export function linksIn(state: ClusterState): Link[] {
     return others.length > 0 && others.every(({ ms }) => ms >= longTripMs);
   };
   // They also wait for one that hangs, but its usual reads do not.
-  const hasHung = (ends: readonly string[]): boolean => {
-    const both = state.members.filter(({ name }) => ends.includes(name));
-    return (
-      both.some(wasSilent) &&
-      both.every(({ activity }) => (activity?.quorumReadMs ?? 0) < longTripMs)
-    );
-  };
+  const hung = state.members.filter(
+    (each) => wasSilent(each) && (each.activity?.quorumReadMs ?? 0) < longTripMs,
+  );
+  const hasHung = (ends: readonly string[]) => hung.some(({ name }) => ends.includes(name));
   return links.filter(
     ({ ends, ms }) =>
       ms < longTripMs ||
@@ -254,13 +251,15 @@ const linksOf = (members: readonly MemberState[]): Link[] =>
     }),
   );
 
-export const unwatched = {
-  unseen: 'what the members do, which needs metrics on their client ports and no `--quick`',
-} as const;
+export const unwatched = ({ members }: ClusterState): Judgement => ({
+  unseen: members.some(({ hasRestarted }) => hasRestarted)
+    ? 'what the members do, because restarts interrupted the watch. Run again'
+    : 'what the members do, which needs metrics on their client ports and no `--quick`',
+});
 
 /** For a rule that has no member left to look at. */
 export const noneLeft = (state: ClusterState): Judgement =>
-  watchedIn(state).length === 0 ? unwatched : judgedTogether(state, [], [], '');
+  watchedIn(state).length === 0 ? unwatched(state) : judgedTogether(state, [], [], '');
 
 export function withoutFlags({ members }: ClusterState): string {
   const unread = members.filter(({ settings }) => settings === undefined);

@@ -25,32 +25,42 @@ export function pastOutages(state: ClusterState): Problem[] {
   ];
 }
 
-/** Only a member that answered meanwhile shows that the network of this machine worked. */
 function silenceOf(
-  { members }: ClusterState,
-  { name, isLearner, absentMs = [] }: MemberState,
-  silentMs: number,
+  state: ClusterState,
+  { name, isLearner, hasRestarted, absentMs = [] }: MemberState,
+  longestMs: number,
 ): Problem {
-  const offBy = ([from, to]: readonly [number, number]): number => Math.abs(to - from - silentMs);
-  const [span] = absentMs.toSorted((one, other) => offBy(one) - offBy(other));
-  // A state that an earlier version saved has no times.
-  const awayMs = (other: MemberState): number =>
-    span && other.absentMs
-      ? sum(
-          other.absentMs.map(([from, to]) =>
-            Math.max(0, Math.min(to, span[1]) - Math.max(from, span[0])),
-          ),
-        )
-      : (other.silentMs ?? Infinity);
-  const hasWitness = members.some(
-    (other) => other.id !== undefined && awayMs(other) < silentMs / 2,
-  );
+  const offBy = ([from, to]: Span): number => Math.abs(to - from - longestMs);
+  const [longest, ...shorter] = absentMs.toSorted((one, other) => offBy(one) - offBy(other));
+  // A stall of this machine's network must not hide a shorter outage of the member.
+  const outages = [
+    { span: longest, ms: longestMs },
+    ...(hasRestarted === false ? shorter : []).map((span) => ({ span, ms: span[1] - span[0] })),
+  ];
+  const seen = outages.find(({ span, ms }) => ms >= outageMs && isWitnessed(state, ms, span));
+  const [hasWitness, silentMs] = [seen !== undefined, seen?.ms ?? longestMs];
   return {
     severity: hasWitness && !isLearner ? 'failure' : 'warning',
     member: name,
     why: `${name} did not answer for ${seconds(silentMs)} while drill watched${hasWitness ? '' : '. The network of this machine may be the cause'}`,
     remedy: `Read the log of ${name}, and check whether its host was paused, ran out of memory or CPU time, or lost its network, and any firewall or tunnel on the way to it`,
   };
+}
+
+type Span = readonly [fromMs: number, toMs: number];
+
+/** Only a member that answered meanwhile shows that the network of this machine worked. */
+function isWitnessed({ members }: ClusterState, ms: number, span?: Span): boolean {
+  // A state that an earlier version saved has no times.
+  const awayMs = ({ absentMs, silentMs = Infinity }: MemberState): number =>
+    span && absentMs
+      ? sum(
+          absentMs.map(([from, to]) =>
+            Math.max(0, Math.min(to, span[1]) - Math.max(from, span[0])),
+          ),
+        )
+      : silentMs;
+  return members.some((other) => other.id !== undefined && awayMs(other) < ms / 2);
 }
 
 /** A silence is the restart only if no connection was refused, as when a host reboots. */

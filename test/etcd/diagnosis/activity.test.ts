@@ -150,3 +150,13 @@ test('the time of reads is that of the latest ones', () => {
   const activity = activityBetween(reading, { ...reading, atMs: 40_000 }, [0], reading, reads);
   expect(activity?.quorumReadMs).toBe(2);
 });
+
+test.for([
+  [10, 2],
+  [99, undefined],
+] as const)('if read %i of 100 gets no answer, the latest take %s ms', ([lost, ms]) => {
+  const reads = Array.from({ length: 100 }, (_, at) => ({ ms: 2, isAnswered: at !== lost }));
+  const reading = { atMs: 0, metrics: {} };
+  const activity = activityBetween(reading, { ...reading, atMs: 40_000 }, [0], reading, reads);
+  expect(activity?.quorumReadMs).toBe(ms);
+});

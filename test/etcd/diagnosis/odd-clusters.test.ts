@@ -121,3 +121,12 @@ test('a balancer that moves to another member does not hide the one that failed'
     'led to m2 first, and now leads to m3',
   );
 });
+
+test('a member that was silent only at first is no stranger', async () => {
+  const late: { fails: Record<string, string> } = { fails: { Status: 'request timed out' } };
+  await using cluster = await startFakeMembers([{}, {}, late], (method) => {
+    if (method === 'MemberList') late.fails = {};
+  });
+  const { members, strangers } = await findMembers(cluster.at(1, 2, 3));
+  expect([members.length, strangers]).toEqual([3, []]);
+});

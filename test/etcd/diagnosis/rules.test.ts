@@ -2361,6 +2361,21 @@ test.each<[string, Partial<MemberState>[], RegExp[]]>([
     ],
     [],
   ],
+  [
+    'a member hangs, and later the network of this machine, for longer',
+    [
+      {
+        ...away(20_000, 29_000),
+        absentMs: [
+          [0, 8000],
+          [20_000, 29_000],
+        ],
+      },
+      away(20_000, 29_000),
+      away(20_000, 29_000),
+    ],
+    [/^m1 did not answer for 8 s while drill watched$/],
+  ],
   ['a member refuses briefly', [{}, { unreachedMs: 4999, hasRestarted: false }], []],
   ['a member refuses while it restarts', [{}, { ...downFor(0, 9000), unreachedMs: 9000 }], []],
   ['a member may have started late', [{}, { unreachedMs: 9000, hasRestarted: undefined }], []],
@@ -4154,7 +4169,7 @@ test.for([
 ] as const)(
   'a long round trip to a member that hung for %i ms, with %j, leaves %i links',
   ([silentMs, reads, left]) => {
-    const one = doing({ roundTripsMs: { 'm2-id': 250, 'm3-id': 1 } });
+    const one = doing({ roundTripsMs: { 'm2-id': 250, 'm3-id': 1 }, quorumReadMs: 45 });
     const hung = {
       ...doing({ roundTripsMs: { 'm1-id': 250, 'm3-id': 1 }, ...reads }),
       silentMs,
@@ -4180,4 +4195,11 @@ test.for([
   const near = doing({ roundTripsMs: { 'm1-id': 1, 'm2-id': 1, 'm3-id': 1 } });
   const result = diagnose(changing(near, { ...near, silentMs }, near), ['timeouts']);
   expect(JSON.stringify(result.unseen).includes('answered late or restarted')).toBe(isSkipped);
+});
+
+test('a rolling restart is not blamed on missing metrics', () => {
+  const state = changing(downFor(0, 1000), downFor(9000, 10_000), downFor(18_000, 19_000));
+  expect(JSON.stringify(diagnose(state, ['slow-network']).unseen)).toContain(
+    'restarts interrupted',
+  );
 });

@@ -8,7 +8,7 @@ const briefMs = 1000;
 /** A member answers no client while it defragments its database. */
 export const defragmentation: Rule = (state) => {
   const watched = watchedIn(state);
-  if (watched.length === 0) return unwatched;
+  if (watched.length === 0) return unwatched(state);
   const defragmented = watched.filter(({ activity }) => activity.defragmentations > 0);
   const longestMs = Math.max(
     0,

@@ -114,7 +114,7 @@ function forecast(state: ClusterState, currentBytes: number): Judgement {
     };
   });
   const [first] = growing.toSorted((a, b) => a.leftSeconds - b.leftSeconds);
-  if (first === undefined) return unwatched;
+  if (first === undefined) return unwatched(state);
   if (grownBytes <= -leastBytes)
     return {
       unseen: 'the growth of the database, because it freed pages meanwhile, as in a compaction',

@@ -12,7 +12,7 @@ const busyCores = 0.2;
 /** Reads of many keys at once keep a member from everything else. */
 export const heavyRequests: Rule = (state) => {
   const watched = watchedIn(state);
-  if (watched.length === 0) return unwatched;
+  if (watched.length === 0) return unwatched(state);
   // Heartbeats and writes take processor time on every member.
   const calm = watched.filter(({ activity }) => !isHeavy(activity, activity.sentBytes));
   const usualCores =

@@ -14,7 +14,7 @@ export const leaderChanges: Rule = (state) => {
   const watched = watchedIn(state);
   // A member with a bad link loses the leader alone.
   const counted = watched.flatMap(({ activity }) => activity.leaderChanges ?? []);
-  if (counted.length === 0) return unwatched;
+  if (counted.length === 0) return unwatched(state);
   // Another rule says why. What is only a warning breaks nothing.
   if (causes.some((rule) => hasFailure(rule(state)))) return { problems: [] };
   const changes = median(counted);

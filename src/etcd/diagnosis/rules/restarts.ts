@@ -4,9 +4,10 @@ import { judged, type Rule } from '../rule.ts';
 import type { MemberState } from '../state.ts';
 
 /** A member that is stopped again and again answers in between, so it looks healthy. */
-export const restarts: Rule = ({ members }) => {
+export const restarts: Rule = (state) => {
+  const { members } = state;
   const untold = members.filter(({ hasRestarted }) => hasRestarted === undefined);
-  if (untold.length === members.length) return unwatched;
+  if (untold.length === members.length) return unwatched(state);
   return judged(
     members
       .filter(({ hasRestarted }) => hasRestarted)
