@@ -168,15 +168,15 @@ export const remarksIn = (
   ...(printed.includes('unseen') && { hidesFiles: true }),
 });
 
-/** Faults that a start script may repair. The first match is reported. */
+/** Faults that a start script may repair. The first match is reported, so those that systemd never repairs lead. */
 const repairable = {
-  denied:
-    'its user may not read and write its database, its write-ahead log or one of their folders, or may not create or write to a file in `--log-outputs`. Correct their owner and mode',
-  'closed settings': 'its user may not read its configuration file. Correct the owner and mode',
-  'no output':
-    'the folder of a file in `--log-outputs` is gone, and etcd does not create it. Create it again',
   'no certificate':
     'a certificate, key or authority that its settings name is gone or empty. Put the file back',
+  'closed settings': 'its user may not read its configuration file. Correct the owner and mode',
+  denied:
+    'its user may not read and write its database, its write-ahead log or one of their folders, or may not create or write to a file in `--log-outputs`. Correct their owner and mode',
+  'no output':
+    'the folder of a file in `--log-outputs` is gone, and etcd does not create it. Create it again',
   'closed folder':
     'its user may not enter a folder above its data, or above a file that its settings name. Correct the owner and mode',
   'closed certificate':

@@ -966,6 +966,7 @@ test.for([
   ['no certificate', 'folders', 'lost'],
   ['no certificate', 'anything', 'doubt'],
   ['damaged', 'anything', 'lost'],
+  ['denied, no certificate', 'folders', 'lost'],
 ] as const)(
   'the fault "%s" after a start that prepares %s: %s',
   async ([fault, prepares, kind]) => {
