@@ -59,7 +59,7 @@ export default command({
   exitCodes: {
     0: 'Nothing got worse',
     1: 'A figure got worse, or a check failed',
-    2: 'A figure needs more runs, or only one side has it',
+    2: 'A figure needs more runs, only one side has it, or drill could send no more',
     130: 'Interrupted; continue with `--resume`',
   },
   run: async ({ drills, baseline = defaultEtcdVersion, candidate = baseline, runs, ...flags }) => {

@@ -67,11 +67,14 @@ export function comparisonOf(runs: readonly RunResult[], baseline: string, candi
         const sampleOf = (side: string): Sample => {
           const its = own.filter(({ cell }) => sideOf(cell, apart) === side);
           const values = its.flatMap(({ figures }) => figures[kind.name] ?? []);
-          const limited = its.filter(({ json }) => kind.isAtLeast?.(json)).length;
-          return { values, share: values.length / its.length, isAtLeast: limited > its.length / 2 };
+          const mostly = (is: FigureKind['isAtLeast']): boolean =>
+            its.filter(({ json }) => is?.(json)).length > its.length / 2;
+          const [isAtLeast, isMoot] = [mostly(kind.isAtLeast), mostly(kind.isMoot)];
+          return { values, share: values.length / its.length, isAtLeast, isMoot };
         };
         const [before, after] = [sampleOf(baseline), sampleOf(candidate)];
-        return before.values.length + after.values.length === 0 ? [] : [{ kind, before, after }];
+        const isEmpty = before.values.length + after.values.length === 0;
+        return isEmpty || before.isMoot || after.isMoot ? [] : [{ kind, before, after }];
       }),
     }),
   );
@@ -109,6 +112,7 @@ interface Sample {
   readonly values: readonly number[];
   readonly share: number;
   readonly isAtLeast: boolean;
+  readonly isMoot: boolean;
 }
 
 function compared(

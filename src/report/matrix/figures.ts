@@ -14,6 +14,8 @@ export interface FigureKind {
   readonly of: (run: RunJson) => number | undefined;
   /** Whether the run shows only the limit of drill, so that etcd may do better. */
   readonly isAtLeast?: (run: RunJson) => boolean;
+  /** Whether the run lacks it only because etcd was faster than drill. */
+  readonly isMoot?: (run: RunJson) => boolean;
 }
 
 /** The mean of all faults in the run. A check that failed although all times are within their limits has not timed the worst. */
@@ -114,6 +116,7 @@ export const figureKinds: readonly FigureKind[] = [
       isCalm(run) && !isLowerBound('throughput')(run)
         ? (measured(/^throughput\.p99$/)(run) ?? run.operations.latency?.p99Ms)
         : undefined,
+    isMoot: isLowerBound('throughput'),
   },
   {
     name: 'served',

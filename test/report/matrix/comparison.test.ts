@@ -362,3 +362,25 @@ test.for([
   expect(figuresOf(json, kinds)).toEqual(figures);
   expect(kinds[0]?.isAtLeast?.(json)).toBe(rates.length === 1);
 });
+
+test.for([
+  ['', ['throughput', 'p99']],
+  [', at least', ['throughput']],
+] as const)('a faster throughput%s is compared by %j', ([about, names]) => {
+  const runsOf = (etcd: string, value: number, label: string) => {
+    const verdicts = [
+      verdictOf('throughput', 'held', [
+        { name: 'throughput', label, value, unit: 'per-second' },
+        { name: 'throughput.p99', label: 'p99', value: 10, unit: 'ms' },
+      ]),
+    ];
+    return Array.from({ length: 15 }, () =>
+      resultOf(`throughput members=3 etcd=${etcd}`, { verdicts, faults: [] }),
+    );
+  };
+  const runs = [...runsOf('3.7.3', 5000, 't'), ...runsOf('3.7.4', 10_000, `t${about}`)];
+  const comparison = comparisonOf(runs, '3.7.3', '3.7.4');
+  const compared = comparison.drills[0]?.figures.map(({ kind }) => kind.name);
+  expect(compared?.filter((name) => name !== 'served')).toEqual(names);
+  expect(openFigures(comparison)).toEqual([]);
+});
