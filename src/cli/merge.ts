@@ -1,4 +1,5 @@
-import { relative, resolve } from 'node:path';
+import { existsSync } from 'node:fs';
+import { join, relative, resolve } from 'node:path';
 import { DrillError } from '../lib/errors.ts';
 import { createReporters, defaultReporters } from '../report/formats/create.ts';
 import { refuseComparison } from '../report/matrix/earlier-results.ts';
@@ -45,6 +46,10 @@ export default command({
     const reporters = reporter.length > 0 ? reporter : defaultReporters(process.env);
     createReporters(reporters, context); // rejects unknown names
     refuseComparison(output, 'Choose another `--output`.');
+    if (['run.json', 'journal.jsonl'].some((file) => existsSync(join(output, file))))
+      throw new DrillError(
+        `${output} has the reports of a single run. Choose another \`--output\`.`,
+      );
     const { inputs, isEmpty, planned, runs, gaps, notices } = await readFolders(
       folders,
       resolve(output),

@@ -52,6 +52,11 @@ test('an entry may take the fields of another one', () => {
   expect(acceptedBugs(path)[1]).toMatchObject({ check: 'converges', reason: 'known' });
 });
 
+test('takes the issue from a link to one of its comments', () => {
+  const link = 'https://github.com/etcd-io/etcd/issues/15247#issuecomment-1';
+  expect(read(`issue: ${link}`)).toMatchObject([{ issue: '15247' }]);
+});
+
 test('names a misspelled field, not the one that it lacks', () => {
   using folder = temporaryFolder();
   const path = join(folder.path, 'accepted.yaml');

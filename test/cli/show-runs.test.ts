@@ -52,3 +52,7 @@ test('an older control run that passed does not look like a pass', async () => {
   const [run] = await listRuns(folder.path);
   expect(run?.look.word).toBe('Passed, but had to fail');
 });
+
+test('the folder of a single run links to its report, not to the list', async () => {
+  expect(await listRuns('reports/sample')).toMatchObject([{ href: 'report.html' }]);
+});

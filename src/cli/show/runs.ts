@@ -55,7 +55,7 @@ export async function listRuns(folder: string): Promise<ListedRun[]> {
       const result = await read(join(folder, name)).catch((error: unknown) =>
         damaged(join(folder, path), error),
       );
-      if (result) all.push({ name, href: `${hrefOf(name)}${page}`, ...result });
+      if (result) all.push({ name, href: `${hrefOf(name)}${page}` || 'report.html', ...result });
     }
   return all.toSorted((a, b) => b.startedAt.localeCompare(a.startedAt));
 }

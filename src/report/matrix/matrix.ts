@@ -185,6 +185,7 @@ function cellOf(
   const missing = settled.filter((one) => one.status === 'missing').length;
   const which = status === 'held' && seeds.length > 1 ? ' (first run)' : '';
   const repeated = runs.filter((run) => run !== decisive && run.json.outcome !== 'held');
+  const accepted = repeated.filter(({ json }) => statusOf(json, bugs) === 'accepted');
   const isStray =
     decisive && codeOf[status] === exitCode.couldNotRun && !planned.has(decisive.json.seed);
   return {
@@ -205,12 +206,12 @@ function cellOf(
         : findingOf(decisive, bugs) + which,
     /** What a reader must know about the runs, e.g. that one was repeated. */
     notes: [
-      ...(decisive ? excusesOf(decisive.json, bugs) : []),
+      ...new Set([decisive ?? [], accepted].flat().flatMap(({ json }) => excusesOf(json, bugs))),
       ...(isStray
         ? [`No plan lists this run. If it is out of date, remove its folder, ${decisive.json.run}.`]
         : []),
-      ...[...Map.groupBy(repeated, ({ json }) => json.outcome)].map(
-        ([outcome, { length }]) => `${length} more: ${outcomeLook[outcome].word.toLowerCase()}`,
+      ...[...Map.groupBy(repeated, ({ json }) => statusOf(json, bugs))].map(
+        ([theirs, { length }]) => `${length} more: ${cellLook[theirs].word.toLowerCase()}`,
       ),
     ],
   };

@@ -298,6 +298,13 @@ describe('an accepted bug', () => {
     expect(matrix.cells[0]?.notes).toEqual(['fixed in 3.7.4']);
   });
 
+  test('shows the reasons of all runs, and does not call them failed', () => {
+    const verdicts = [verdictOf('converges', 'violated')];
+    const runs = [run(), resultOf(cell, { ...run().json, seed: 2, verdicts })];
+    const { matrix } = judged(runs, [1, 2], [bug, { ...bug, check: 'converges', reason: 'new' }]);
+    expect(matrix.cells[0]?.notes).toEqual(['fixed in 3.7.4', 'new', '1 more: accepted']);
+  });
+
   test.each<[string, Partial<AcceptedBug>]>([
     ['another check', { check: 'converges' }],
     ['another version', { versions: '<3.7.0' }],

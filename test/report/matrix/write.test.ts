@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -152,6 +152,13 @@ test('a comparison without enough runs makes the merged result inconclusive', as
   const { exitCode, stdout } = await drill(['merge', place, '--output', join(folder, 'open')]);
   expect(stdout).toContain('not enough runs');
   expect(exitCode).toBe(2);
+});
+
+test('a merged result does not replace the reports of a run', async () => {
+  const place = join(folder, 'single');
+  cpSync('reports/sample', place, { recursive: true });
+  const { exitCode, stderr } = await drill(['merge', place, '--output', place]);
+  expect([exitCode, stderr]).toEqual([3, expect.stringContaining('the reports of a single run')]);
 });
 
 test('a merged result does not replace the result of a comparison', async () => {
