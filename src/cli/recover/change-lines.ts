@@ -6,7 +6,7 @@ import { amount, visible } from '../../report/format.ts';
 /** Lists the newest deletions and overwrites. `commandAt`: shows what can be written back from a revision. */
 export function changeLines(
   { from, to, isCompacted, log }: Changes,
-  given: { readonly prefix: string; readonly since?: number; readonly 'without-lease'?: boolean },
+  given: { readonly prefix: string; readonly since?: number },
   {
     backups,
     commandAt,
@@ -28,8 +28,7 @@ export function changeLines(
     : from > 1 && given.since === undefined
       ? ' (`--since` lists older ones)'
       : '';
-  const leased = given['without-lease'] ? log.lastExpired() : undefined;
-  const first = log.beginOfLast() ?? log.newest('changed')[0]?.revision ?? leased;
+  const first = log.beginOfLast() ?? log.newest('changed')[0]?.revision;
   const begin = log.beginOfAll() ?? 0;
   return [
     `${where}, between revision ${from} and ${to}${olderText}:`,

@@ -228,10 +228,14 @@ export function linksIn(state: ClusterState): Link[] {
     return others.length > 0 && others.every(({ ms }) => ms >= longTripMs);
   };
   // They also wait for one that hangs, but its usual reads do not.
-  const hung = state.members.filter(
-    (each) => wasSilent(each) && (each.activity?.quorumReadMs ?? 0) < longTripMs,
-  );
-  const hasHung = (ends: readonly string[]) => hung.some(({ name }) => ends.includes(name));
+  const readsSlowly = ({ activity }: MemberState) => (activity?.quorumReadMs ?? 0) >= longTripMs;
+  // If even the leader reads slowly, the members may only be busy.
+  const isBusy = state.members.some((each) => each.isLeader && readsSlowly(each));
+  const hasHung = (ends: readonly string[]): boolean => {
+    const both = state.members.filter(({ name }) => ends.includes(name));
+    const hung = both.filter(wasSilent);
+    return hung.length > 0 && !(isBusy ? hung : both).some(readsSlowly);
+  };
   return links.filter(
     ({ ends, ms }) =>
       ms < longTripMs ||

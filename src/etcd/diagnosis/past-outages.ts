@@ -35,7 +35,7 @@ function silenceOf(
   // A stall of this machine's network must not hide a shorter outage of the member.
   const outages = [
     { span: longest, ms: longestMs },
-    ...(hasRestarted === false ? shorter : []).map((span) => ({ span, ms: span[1] - span[0] })),
+    ...(hasRestarted ? [] : shorter).map((span) => ({ span, ms: span[1] - span[0] })),
   ];
   const seen = outages.find(({ span, ms }) => ms >= outageMs && isWitnessed(state, ms, span));
   const [hasWitness, silentMs] = [seen !== undefined, seen?.ms ?? longestMs];

@@ -51,8 +51,19 @@ test('does not say that nothing was deleted if keys with a lease were', () => {
     '  expired or deleted: keys with a lease, 1 time, last at revision 3',
     '  no other key was deleted or overwritten',
   ]);
-  const given = { prefix: '/a/', 'without-lease': true };
-  expect(changeLines(changes, given, { backups: [], commandAt: String }).at(-1)).toBe('  2');
+});
+
+test('names the revision before deleted keys with a lease, if they are asked for', () => {
+  const log = changeLog(true);
+  for (const modRevision of [5, 6, 7]) {
+    const key = `/a/${modRevision}`;
+    const prev = { key, value: '', createRevision: 2, modRevision: 2, version: 1, lease: '7' };
+    log.add({ type: 'delete', key, modRevision, prev });
+  }
+  const changes = { clusterId: 'aa', from: 1, to: 9, isCompacted: false, log };
+  expect(changeLines(changes, { prefix: '' }, { backups: [], commandAt: String }).at(-1)).toBe(
+    '  4',
+  );
 });
 
 test('names the revision before a deletion', () => {

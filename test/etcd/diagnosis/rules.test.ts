@@ -4203,3 +4203,9 @@ test('a rolling restart is not blamed on missing metrics', () => {
     'restarts interrupted',
   );
 });
+
+test('a hang of the leader does not hide a follower whose reads show that it is far', () => {
+  const leader = { ...doing({ roundTripsMs: { 'm2-id': 250 }, quorumReadMs: 2 }), silentMs: 6000 };
+  const far = doing({ roundTripsMs: { 'm1-id': 250 }, quorumReadMs: 250 });
+  expect(linksIn(changing(leader, far))).toContainEqual({ ends: ['m1', 'm2'], ms: 250 });
+});
