@@ -261,6 +261,10 @@ export const unwatched = ({ members }: ClusterState): Judgement => ({
     : 'what the members do, which needs metrics on their client ports and no `--quick`',
 });
 
+/** If the members changed, drill watched again, and keeps no counts of the first watch. */
+export const sinceChange = ({ firstWatch }: ClusterState): string =>
+  firstWatch ? ' after the member list had changed' : '';
+
 /** For a rule that has no member left to look at. */
 export const noneLeft = (state: ClusterState): Judgement =>
   watchedIn(state).length === 0 ? unwatched(state) : judgedTogether(state, [], [], '');

@@ -11,6 +11,7 @@ import { withFirstWatch } from '../../../src/etcd/diagnosis/both-watches.ts';
 import { firstRoom } from '../../../src/etcd/diagnosis/next-compaction.ts';
 import { bridges } from '../../../src/etcd/diagnosis/peer-links.ts';
 import { retentionOf } from '../../../src/etcd/diagnosis/retention.ts';
+import { leaderChanges } from '../../../src/etcd/diagnosis/rules/leader-changes.ts';
 import { growth } from '../../../src/etcd/diagnosis/rules/growth.ts';
 import { uncheckedFacts } from '../../../src/etcd/upgrade/unchecked.ts';
 import type { Activity, ClusterState, MemberState } from '../../../src/etcd/diagnosis/state.ts';
@@ -4208,4 +4209,49 @@ test('a hang of the leader does not hide a follower whose reads show that it is 
   const leader = { ...doing({ roundTripsMs: { 'm2-id': 250 }, quorumReadMs: 2 }), silentMs: 6000 };
   const far = doing({ roundTripsMs: { 'm1-id': 250 }, quorumReadMs: 250 });
   expect(linksIn(changing(leader, far))).toContainEqual({ ends: ['m1', 'm2'], ms: 250 });
+});
+
+test.for([
+  [0.04, []],
+  [0.4, ['heavy-requests']],
+] as const)('a few slow reads among large ones, at %d cores: %j', ([cores, found]) => {
+  const polled = {
+    sentBytes: 7e7,
+    reads: 226,
+    writes: 0,
+    slowRequests: 5,
+    cores: idle.cores + cores,
+  };
+  const { findings } = diagnose({ ...healthy, ...changed3({}, polled) }, ['heavy-requests']);
+  expect(findings.map(({ rule }) => rule)).toEqual(found);
+});
+
+test.for([
+  ['25s', 'passed'],
+  ['1h', 'unseen'],
+] as const)('no growth across a compaction, with a retention of %s: %s', ([retention, result]) => {
+  const members = all({
+    quotaBytes: 2 ** 31,
+    compactedAtMs: Date.parse(takenAt) - 5000,
+    settings: retaining(retention),
+    ...doing({ grownBytes: 0, hasCompacted: true }),
+  });
+  expect(growth({ ...healthy, ...members })).toHaveProperty(result);
+});
+
+test('an import that has ended is no reason to discard the history', () => {
+  const activity = doing({ grownBytes: 2 ** 27, slowestGrowth: 2000 });
+  const members = all({ ...growing, compactedAtMs: 0, settings: retaining('1h'), ...activity });
+  expect(diagnose({ ...healthy, ...members }, ['growth']).findings).toMatchObject([
+    { severity: 'warning', remedy: expect.stringMatching(/^Unless that was a single import/) },
+  ]);
+});
+
+test('does not say that the leader stayed in a watch that it dropped', () => {
+  const state = { ...healthy, ...all(doing({ leaderChanges: 0 })) };
+  const firstWatch = { voters: 3, untilMs: 1 };
+  expect([leaderChanges(state), leaderChanges({ ...state, firstWatch })]).toEqual([
+    { passed: 'the leader stayed' },
+    { passed: 'the leader stayed after the member list had changed' },
+  ]);
 });

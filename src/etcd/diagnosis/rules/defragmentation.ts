@@ -1,5 +1,5 @@
 import { milliseconds } from '../../../report/format.ts';
-import { judgedTogether, unwatched, watchedIn } from '../compare-members.ts';
+import { judgedTogether, sinceChange, unwatched, watchedIn } from '../compare-members.ts';
 import type { Rule } from '../rule.ts';
 
 /** Less than an election takes. Many teams defragment by a schedule. */
@@ -26,7 +26,7 @@ export const defragmentation: Rule = (state) => {
         remedy: 'Defragment one member at a time, the leader last, and only after a compaction',
       })),
     defragmented.length === 0
-      ? 'no member defragmented its database'
+      ? `no member defragmented its database${sinceChange(state)}`
       : `no member defragmented its database for more than ${milliseconds(longestMs)}`,
   );
 };

@@ -91,6 +91,10 @@ function currentBytesOf(state: ClusterState) {
   return { least, likely: estimatedBytes(state) ?? least, most };
 }
 
+const freedPages = {
+  unseen: 'the growth of the database, because it freed pages meanwhile, as in a compaction',
+};
+
 /** No compaction frees the `currentBytes` of the newest values. */
 function forecast(state: ClusterState, currentBytes: number): Judgement {
   const { members } = state;
@@ -115,10 +119,7 @@ function forecast(state: ClusterState, currentBytes: number): Judgement {
   });
   const [first] = growing.toSorted((a, b) => a.leftSeconds - b.leftSeconds);
   if (first === undefined) return unwatched(state);
-  if (grownBytes <= -leastBytes)
-    return {
-      unseen: 'the growth of the database, because it freed pages meanwhile, as in a compaction',
-    };
+  if (grownBytes <= -leastBytes) return freedPages;
   const { member, leftSeconds, fillsInSeconds } = first;
   if (
     deletionBytes * (member.activity?.lostKeys ?? 0) > grownBytes / 2 &&
@@ -185,6 +186,15 @@ function forecast(state: ClusterState, currentBytes: number): Judgement {
   const hasCompactor = hasCompacted && retention > 0;
   if (isSoon && (leftSeconds > hourSeconds || hasCompactor) && 'unseen' in compactions)
     return compactions;
+  // What a compaction freed is missing from the growth, unless one comes in every watch.
+  const { hasCompacted: hasFreed, seconds = 0 } = member.activity ?? {};
+  if (!isSoon && hasFreed && !(retention > 0 && retention <= 2 * seconds)) return freedPages;
+  if (isSoon && isBurst) {
+    const why = `${mayReach}, though only in a part of the watch`;
+    const remedy =
+      'Unless that was a single import, find the client that writes so much, and run this again';
+    return { problems: [{ severity: 'warning', member: member.name, why, remedy }] };
+  }
   const { isRead, clause } = outlook(state, leftSeconds, { hasCompacted, isKept });
   const { how, commands } = freeSpace(state);
   return judged(

@@ -8,6 +8,7 @@ const most = { bytesPerSecond: 4 * 1024 ** 2, bytesPerAnswer: 256 * 1024, slowRe
 /** Half of what makes a request slow. */
 const slowWorkMs = 50;
 const busyCores = 0.2;
+const idleCores = 0.05;
 
 /** Reads of many keys at once keep a member from everything else. */
 export const heavyRequests: Rule = (state) => {
@@ -76,10 +77,11 @@ function isHeavy({ seconds, reads, writes, slowRequests }: Activity, sentBytes: 
   return isLarge && reads > 0 && slowRequests >= most.slowRequests;
 }
 
-/** Any short stall makes a few of many small reads slow. A few large ones among them look the same, unless they fill the processor. */
+/** Any short stall makes a few of many light reads slow. A few large ones among them look the same, unless they fill the processor. */
 function mayBeStall({ reads, slowRequests, cores, seconds }: Activity, readBytes: number): boolean {
   const isFilled = cores >= 0.5 && (1000 * cores * seconds) / slowRequests >= slowWorkMs;
-  return readBytes < most.bytesPerAnswer * reads && slowRequests < (isFilled ? 0.01 : 0.05) * reads;
+  const isLight = readBytes < most.bytesPerAnswer * reads || cores < idleCores;
+  return isLight && slowRequests < (isFilled ? 0.01 : 0.05) * reads;
 }
 
 /**

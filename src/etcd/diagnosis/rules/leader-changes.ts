@@ -1,4 +1,4 @@
-import { median, unwatched, watchedIn } from '../compare-members.ts';
+import { median, sinceChange, unwatched, watchedIn } from '../compare-members.ts';
 import { type Judgement, judged, type Rule } from '../rule.ts';
 import { defragmentation } from './defragmentation.ts';
 import { heavyRequests } from './heavy-requests.ts';
@@ -32,8 +32,8 @@ export const leaderChanges: Rule = (state) => {
               'Unless somebody moved the leadership, read in the logs of the members why they called elections, and check their disks, their processors and the network between them',
           },
         ],
-    ['the leader stayed', 'the leader changed once'][changes] ??
-      `the leader changed ${changes} times, while members restarted`,
+    (['the leader stayed', 'the leader changed once'][changes] ??
+      `the leader changed ${changes} times, while members restarted`) + sinceChange(state),
   );
 };
 
