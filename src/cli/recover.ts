@@ -170,7 +170,7 @@ async function recover(client: EtcdClient, given: Flags): Promise<number> {
     );
   } else if (clusterId === undefined && members && (await hasNoneOf(client, members)))
     warnings.write(
-      'drill: Warning: this cluster has none of the members in the backup: unless it was restored from their cluster, it never had these keys.\n',
+      'drill: Warning: this cluster has none of the members in the backup: unless it was restored or they were all replaced since, the backup is of another cluster.\n',
     );
   const losses = noLosses();
   const plan = { revision, given, wanted: 0, leased: 0, doomed: 0, needsBoth: false };

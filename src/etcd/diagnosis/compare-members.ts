@@ -255,8 +255,9 @@ const linksOf = (members: readonly MemberState[]): Link[] =>
     }),
   );
 
+/** Only a member with metrics at both ends of the watch has `blindMs`. */
 export const unwatched = ({ members }: ClusterState): Judgement => ({
-  unseen: members.some(({ hasRestarted }) => hasRestarted)
+  unseen: members.some(({ hasRestarted, blindMs }) => hasRestarted && blindMs !== undefined)
     ? 'what the members do, because restarts interrupted the watch. Run again'
     : 'what the members do, which needs metrics on their client ports and no `--quick`',
 });

@@ -4198,11 +4198,14 @@ test.for([
   expect(JSON.stringify(result.unseen).includes('answered late or restarted')).toBe(isSkipped);
 });
 
-test('a rolling restart is not blamed on missing metrics', () => {
-  const state = changing(downFor(0, 1000), downFor(9000, 10_000), downFor(18_000, 19_000));
-  expect(JSON.stringify(diagnose(state, ['slow-network']).unseen)).toContain(
-    'restarts interrupted',
+test.for([
+  [{ blindMs: 0 }, 'restarts interrupted'],
+  [{}, 'needs metrics'],
+] as const)('a rolling restart of members with %j: %s', ([metrics, reason]) => {
+  const state = changing(
+    ...[0, 9000, 18_000].map((ms) => ({ ...downFor(ms, ms + 1000), ...metrics })),
   );
+  expect(JSON.stringify(diagnose(state, ['slow-network']).unseen)).toContain(reason);
 });
 
 test('a hang of the leader does not hide a follower whose reads show that it is far', () => {
