@@ -264,7 +264,9 @@ export const unwatched = ({ members }: ClusterState): Judgement => ({
 
 /** If the members changed, drill watched again, and keeps no counts of the first watch. */
 export const sinceChange = ({ firstWatch }: ClusterState): string =>
-  firstWatch ? ' after the member list had changed' : '';
+  firstWatch
+    ? ' in the second watch; the first is not counted, because the member list changed'
+    : '';
 
 /** For a rule that has no member left to look at. */
 export const noneLeft = (state: ClusterState): Judgement =>

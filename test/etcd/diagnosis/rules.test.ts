@@ -4255,6 +4255,9 @@ test('does not say that the leader stayed in a watch that it dropped', () => {
   const firstWatch = { voters: 3, untilMs: 1 };
   expect([leaderChanges(state), leaderChanges({ ...state, firstWatch })]).toEqual([
     { passed: 'the leader stayed' },
-    { passed: 'the leader stayed after the member list had changed' },
+    {
+      passed:
+        'the leader stayed in the second watch; the first is not counted, because the member list changed',
+    },
   ]);
 });

@@ -27,6 +27,6 @@ export const defragmentation: Rule = (state) => {
       })),
     defragmented.length === 0
       ? `no member defragmented its database${sinceChange(state)}`
-      : `no member defragmented its database for more than ${milliseconds(longestMs)}`,
+      : `no member defragmented its database for more than ${milliseconds(longestMs)}${sinceChange(state)}`,
   );
 };
